@@ -12,8 +12,8 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs'
+import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
-import { setFlagsFromString } from 'node:v8'
 import { Script } from 'node:vm'
 
 /** Of different builds of samsa and of Node; the oldest ones go. */
@@ -74,6 +74,9 @@ export class CompiledScript {
    */
   keepAtEnd(): void {
     if (this.#file === undefined || this.#isKept) return
+    const { setFlagsFromString } = createRequire(process.execPath)(
+      'node:v8',
+    ) as typeof import('node:v8')
     // V8 forgets what hasn't run for a while. It takes only code that was kept with the flags it has itself.
     setFlagsFromString('--no-flush-bytecode')
     process.once('exit', () => {

@@ -1,4 +1,3 @@
-import dns from 'node:dns'
 import os from 'node:os'
 
 /** The name by which this machine calls itself. */
@@ -8,8 +7,9 @@ export function machineName(): string {
 
 /** The address of a host, as a connection from there has it; undefined when it isn't found. */
 export async function addressOf(host: string): Promise<string | undefined> {
+  const { lookup } = await import('node:dns/promises')
   try {
-    const { address, family } = await dns.promises.lookup(host)
+    const { address, family } = await lookup(host)
     // IPv6 addresses can be written in many ways.
     return family === 6 ? new URL(`http://[${address}]`).hostname.slice(1, -1) : address
   } catch {

@@ -14,6 +14,7 @@ import type {
   HttpResponse,
 } from './http.js'
 import { NetworkError } from './network.js'
+import { listen } from './node-listen.js'
 
 const LOOPBACK = ['127.0.0.1', '::1'] as const
 const EVERYWHERE = ['0.0.0.0', '::'] as const
@@ -249,16 +250,9 @@ class Door {
     this.#port.maxConnections = maxConnections
   }
 
-  listen(host: string, port: number): Promise<AddressInfo> {
-    return new Promise((resolve, reject) => {
-      this.#port.once('error', (cause: NodeJS.ErrnoException) => {
-        reject(new NetworkError(cause.code ?? 'EIO', cause.message, { cause }))
-      })
-      this.#port.listen({ port, host, ipv6Only: true }, () => {
-        this.#port.on('error', () => {})
-        resolve(this.#port.address() as AddressInfo)
-      })
-    })
+  async listen(host: string, port: number): Promise<AddressInfo> {
+    await listen(this.#port, { host, port, ipv6Only: true })
+    return this.#port.address() as AddressInfo
   }
 
   async close(): Promise<void> {

@@ -2,36 +2,26 @@ import net from 'node:net'
 import type { ConnectionOptions } from 'node:tls'
 import { HandshakeTurns } from './handshake-turns.js'
 import { type Network, NetworkError, type NetworkListener, type NetworkSocket } from './network.js'
+import { listen, networkError } from './node-listen.js'
 import { NodeSocket } from './node-socket.js'
 import { maxOpenSockets } from './open-file-limit.js'
 import type { TlsClient, TlsServer } from './tls.js'
 
-const LISTEN_BACKLOG = 511
 /** So many may be open whatever the process' limit, which isn't looked up before. */
 const FEW_SOCKETS = 32
-
-function networkError(cause: NodeJS.ErrnoException): NetworkError {
-  return new NetworkError(cause.code ?? 'EIO', cause.message, { cause })
-}
 
 /** The machine's network: TCP. What TLS needs is loaded with the first that speaks it. */
 export const systemNetwork: Network = {
   async listen(host, port, onConnection, tls) {
     const socketOf = tls === undefined ? plainSocket : await secureSockets(tls)
-    return new Promise((resolve, reject) => {
-      // What comes is read once it is known where to.
-      const pauseOnConnect = tls === undefined
-      const ways = { noDelay: true, allowHalfOpen: true, pauseOnConnect }
-      const server = net.createServer(ways, (socket) => {
-        onConnection(socketOf(socket))
-      })
-      server.once('error', (error) => reject(networkError(error)))
-      const options = { port, backlog: LISTEN_BACKLOG, ...(host === '' ? {} : { host }) }
-      server.listen(options, () => {
-        server.on('error', () => {})
-        resolve(listenerOf(server))
-      })
+    // What comes is read once it is known where to.
+    const pauseOnConnect = tls === undefined
+    const ways = { noDelay: true, allowHalfOpen: true, pauseOnConnect }
+    const server = net.createServer(ways, (socket) => {
+      onConnection(socketOf(socket))
     })
+    await listen(server, { host, port })
+    return listenerOf(server)
   },
 
   hasRoomBeside(sockets) {

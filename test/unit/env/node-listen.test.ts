@@ -1,0 +1,48 @@
+import { once } from 'node:events'
+import net from 'node:net'
+import t from 'tap'
+import { listen } from '../../../src/env/node-listen.js'
+
+const ways = {
+  'bound at once': () => net.createServer((socket) => socket.end('hello')),
+  // As with a Node whose listen() is all that there is.
+  "by Node's listen()": () => {
+    const server = net.createServer((socket) => socket.end('hello'))
+    const bind = server._listen2
+    server._listen2 = undefined
+    server.listen = (options) => {
+      server._listen2 = bind
+      return net.Server.prototype.listen.call(server, options)
+    }
+    return server
+  },
+}
+
+for (const [way, create] of Object.entries(ways)) {
+  t.test(`a port that is ${way}`, async (t) => {
+    const server = create()
+    await listen(server, { host: '127.0.0.1', port: 0 })
+    t.teardown(() => server.close())
+    const { address, port } = server.address()
+    t.equal(address, '127.0.0.1')
+    const [said] = await once(net.connect(port, address), 'data')
+    t.equal(String(said), 'hello')
+
+    await t.rejects(listen(create(), { host: address, port }), {
+      code: 'EADDRINUSE',
+      message: `listen EADDRINUSE: address already in use 127.0.0.1:${port}`,
+    })
+    for (const none of [-1, 65536, 0.5]) {
+      await t.rejects(listen(create(), { host: address, port: none }), {
+        code: 'ERR_SOCKET_BAD_PORT',
+      })
+    }
+  })
+}
+
+t.test('a name is looked up', async (t) => {
+  const server = net.createServer()
+  await listen(server, { host: 'localhost', port: 0 })
+  t.teardown(() => server.close())
+  t.match(server.address().address, /^(127\.0\.0\.1|::1)$/)
+})
