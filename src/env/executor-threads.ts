@@ -202,6 +202,8 @@ export class ThreadExecutor implements Executor {
   }
 
   #rest(thread: Thread): void {
+    // Who closes waits for its end, and the process mustn't end before.
+    if (this.#isClosed) return
     thread.worker.unref()
     thread.timer = setTimeout(() => this.#end(thread), this.#options.idleMs)
     thread.timer.unref()

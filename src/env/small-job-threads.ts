@@ -24,6 +24,7 @@ interface Thread {
 export class SmallJobThreads {
   readonly #threads = new Set<Thread>()
   #canStart = true
+  #isClosed = false
 
   constructor(
     private readonly job: SmallJob,
@@ -37,7 +38,7 @@ export class SmallJobThreads {
 
   /** @returns undefined when no thread has room; otherwise resolves as {@link Executor.share} does */
   give(bytes: Uint8Array, numbers: readonly number[]): Promise<Outcome> | undefined {
-    if (bytes.length > MAX_SMALL_JOB_BYTES) return undefined
+    if (this.#isClosed || bytes.length > MAX_SMALL_JOB_BYTES) return undefined
     const thread = this.#leastBusy()
     if (thread === undefined) return undefined
     if (thread.given.length === 0) {
@@ -49,7 +50,7 @@ export class SmallJobThreads {
   }
 
   async close(): Promise<void> {
-    this.#canStart = false
+    this.#isClosed = true
     await Promise.all([...this.#threads].map(({ worker }) => worker.terminate()))
   }
 
@@ -89,6 +90,8 @@ export class SmallJobThreads {
   }
 
   #rest(thread: Thread): void {
+    // Who closes waits for its end, and the process mustn't end before.
+    if (this.#isClosed) return
     const { worker } = thread
     worker.unref()
     clearTimeout(thread.timer)

@@ -150,39 +150,54 @@ t.test("the broker's own threads say of a batch what is said at once", async (t)
   t.equal(threaded.constructor, inline.constructor)
 })
 
-/** A thread is there only where the event loop leaves a core. */
+/** Holds the event loop, so that what a thread answers meanwhile is still unread. */
+const holdLoop = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50)
+
+t.test('closing comes to its end while the answer of a thread is on its way', async (t) => {
+  const executor = open(t)
+  await executor.run(job('echo'), { bytes: Buffer.alloc(1) })
+  const last = executor.run(job('echo'), { bytes: Buffer.alloc(1) }).catch(() => {})
+  holdLoop()
+  await t.resolves(Promise.all([executor.close(), last]))
+})
+
 const skip = os.availableParallelism() < 2
 
-t.test('small jobs beside others are shared with a thread', { skip }, async (t) => {
-  const executor = openExecutor()
-  t.teardown(() => executor.close())
-  const rules = [START_MS, 0, 0, Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER]
-  const share = (batch: Buffer) => executor.share(checkCompressed, batch, rules)
-  const batches = Object.values(CompressionType).map((compression) =>
-    batchOf(['x'.repeat(1000), 'y'], { compression }),
-  )
-  const areShared = () => {
-    const [first, second] = [share(batches[0]!), share(batches[0]!)]
-    return first === undefined && second !== undefined
-  }
-  await until(areShared, 'the first of a turn is done at once, and the second in the thread')
-  // More than there is room for, from all places in a word, and some that are damaged.
-  for (let round = 0; round < 20; round++) {
-    const given = batches.map((batch) => {
-      const isBroken = round % 5 === 4
-      const bytes = Buffer.concat([Buffer.alloc(round), batch]).subarray(round)
-      if (isBroken) bytes.fill(0xff, 61)
-      return { isBroken, outcome: share(bytes) }
-    })
-    for (const { isBroken, outcome } of given) {
-      const found = await outcome
-      if (outcome === undefined) continue
-      t.strictSame(found && [...found.subarray(0, 2)], isBroken ? undefined : [START_MS, 1])
+t.test(
+  'small jobs beside others are shared with a thread (needs two cores)',
+  { skip },
+  async (t) => {
+    const executor = openExecutor()
+    t.teardown(() => executor.close())
+    const rules = [START_MS, 0, 0, Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER]
+    const share = (batch: Buffer) => executor.share(checkCompressed, batch, rules)
+    const batches = Object.values(CompressionType).map((compression) =>
+      batchOf(['x'.repeat(1000), 'y'], { compression }),
+    )
+    const areShared = () => {
+      const [first, second] = [share(batches[0]!), share(batches[0]!)]
+      return first === undefined && second !== undefined
     }
-  }
-  await until(areShared)
-  const left = share(batches[0]!)
-  await executor.close()
-  await left
-  t.equal(share(batches[0]!), undefined, 'nothing is shared any more')
-})
+    await until(areShared, 'the first of a turn is done at once, and the second in the thread')
+    // More than there is room for, from all places in a word, and some that are damaged.
+    for (let round = 0; round < 20; round++) {
+      const given = batches.map((batch) => {
+        const isBroken = round % 5 === 4
+        const bytes = Buffer.concat([Buffer.alloc(round), batch]).subarray(round)
+        if (isBroken) bytes.fill(0xff, 61)
+        return { isBroken, outcome: share(bytes) }
+      })
+      for (const { isBroken, outcome } of given) {
+        const found = await outcome
+        if (outcome === undefined) continue
+        t.strictSame(found && [...found.subarray(0, 2)], isBroken ? undefined : [START_MS, 1])
+      }
+    }
+    await until(areShared)
+    const left = share(batches[0]!)
+    holdLoop()
+    await executor.close()
+    await left
+    t.equal(share(batches[0]!), undefined, 'nothing is shared any more')
+  },
+)

@@ -8,13 +8,11 @@ const ways = {
   // As with a Node whose listen() is all that there is.
   "by Node's listen()": () => {
     const server = net.createServer((socket) => socket.end('hello'))
-    const bind = server._listen2
-    server._listen2 = undefined
-    server.listen = (options) => {
-      server._listen2 = bind
+    const listen = (options: net.ListenOptions) => {
+      Reflect.deleteProperty(server, '_listen2')
       return net.Server.prototype.listen.call(server, options)
     }
-    return server
+    return Object.assign(server, { _listen2: undefined, listen })
   },
 }
 
@@ -23,7 +21,7 @@ for (const [way, create] of Object.entries(ways)) {
     const server = create()
     await listen(server, { host: '127.0.0.1', port: 0 })
     t.teardown(() => server.close())
-    const { address, port } = server.address()
+    const { address, port } = server.address() as net.AddressInfo
     t.equal(address, '127.0.0.1')
     const [said] = await once(net.connect(port, address), 'data')
     t.equal(String(said), 'hello')
@@ -44,5 +42,5 @@ t.test('a name is looked up', async (t) => {
   const server = net.createServer()
   await listen(server, { host: 'localhost', port: 0 })
   t.teardown(() => server.close())
-  t.match(server.address().address, /^(127\.0\.0\.1|::1)$/)
+  t.match((server.address() as net.AddressInfo).address, /^(127\.0\.0\.1|::1)$/)
 })
