@@ -5,8 +5,11 @@ import { monotonicMs } from './machine-time.js'
 import type { Evictable, OpenFiles } from './open-files.js'
 import type { PageCache } from './page-cache.js'
 
-/** A larger write, or one after a slow one, goes through the thread pool. */
-const MAX_SYNC_WRITE_BYTES = 8 * 1024 * 1024
+/**
+ * A larger write, or one after a slow one, goes through the thread pool. Beside such a copy the trip costs
+ * little, and the event loop reads and checks the next batch meanwhile.
+ */
+const MAX_SYNC_WRITE_BYTES = 512 * 1024
 /** A write into the page cache that took longer found the system throttling its writers. */
 const SLOW_WRITE_MS = 5
 /** How long writes keep off the event loop after a slow one: first, and at the most. */

@@ -19,7 +19,8 @@ function writesAtOnce(pace: WritePace, fromMs: number, toMs: number, writeMs: nu
 t.test('quick writes are done at once, large ones never', async (t) => {
   const pace = new WritePace()
   t.equal(writesAtOnce(pace, 0, 1000, QUICK_MS), 500)
-  t.ok(pace.mayWait(9 * 1024 * 1024, 1000))
+  t.notOk(pace.mayWait(512 * 1024, 1000))
+  t.ok(pace.mayWait(512 * 1024 + 1, 1000))
 })
 
 t.test('one slow write keeps the others off the event loop for a moment only', async (t) => {
