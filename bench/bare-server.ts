@@ -1,9 +1,10 @@
-// node bare-server.js DIRECTORY: what producing costs at the least with Node. It cuts what comes into frames,
-// checks their sum, writes them to a file for each connection, and answers. It says on which port. When it is
-// told a compression, it also decompresses each batch, and compresses it like that if it isn't yet.
+// node bare-server.js DIRECTORY: what producing costs at the least with Node. It reads frames into memory that it
+// uses again, checks their sum, writes them to a file for each connection, and answers. It says on which port. When
+// it is told a compression, it also decompresses each batch, and compresses it like that if it isn't yet.
 import { closeSync, openSync, unlinkSync, writevSync } from 'node:fs'
-import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
+import type { NetworkSocket } from '../src/env/network.js'
+import { systemNetwork } from '../src/env/network-node.js'
 import { encodeResponseFrame } from '../src/protocol/codec/headers.js'
 import { compress, decompress } from '../src/protocol/records/compression.js'
 import { crc32c } from '../src/protocol/records/crc32c.js'
@@ -16,6 +17,7 @@ import {
   magic,
 } from '../src/protocol/records/index.js'
 import { ProduceResponse } from '../src/protocol/schema/produce.js'
+import { FrameMemory } from '../src/request/frame-memory.js'
 import { FrameReader } from '../src/request/frame-reader.js'
 import { PRODUCE_VERSION } from './load/requests.js'
 
@@ -54,24 +56,31 @@ function checked(frame: Buffer): Buffer {
 }
 
 const [directory] = process.argv.slice(2)
+const memory = new FrameMemory()
 let connections = 0
 
-function serve(socket: Socket): void {
+function serve(socket: NetworkSocket): void {
   const path = join(directory!, `${connections++}.log`)
   const file = openSync(path, 'w')
   // Gone with the connection.
   unlinkSync(path)
-  const reader = new FrameReader(MAX_FRAME_BYTES)
-  socket.on('data', (bytes: Buffer) => {
-    const frames: Buffer[] = []
-    reader.push(bytes, (frame) => frames.push(checked(frame)))
-    if (frames.length === 0) return
-    writevSync(file, frames)
-    socket.write(frames.length === 1 ? ANSWER : Buffer.concat(frames.map(() => ANSWER)))
+  const reader = new FrameReader(MAX_FRAME_BYTES, memory)
+  socket.start({
+    room: () => reader.room,
+    onData: (bytes) => {
+      const frames: Buffer[] = []
+      reader.push(bytes, (frame) => frames.push(frame))
+      reader.reserve()
+      if (frames.length === 0) return
+      writevSync(file, frames.map(checked))
+      for (const frame of frames) memory.give(frame)
+      socket.write(frames.map(() => ANSWER))
+    },
+    onDrain: () => {},
+    onEnd: () => socket.destroy(),
+    onClose: () => closeSync(file),
   })
-  socket.on('error', () => socket.destroy())
-  socket.on('close', () => closeSync(file))
 }
 
-const server = createServer({ noDelay: true }, serve)
-server.listen(0, '127.0.0.1', () => process.send!((server.address() as AddressInfo).port))
+const { address } = await systemNetwork.listen('127.0.0.1', 0, serve)
+process.send!(address.port)

@@ -1,5 +1,7 @@
 // Preloaded into a broker's process, this says on request for how long its event loop was held up.
 import { readFileSync } from 'node:fs'
+import { PerformanceObserver } from 'node:perf_hooks'
+import type { LongestTurn } from './longest-turn.js'
 
 /** How often the event loop has its turn when nothing holds it up. */
 const INTERVAL_MS = 1
@@ -13,24 +15,40 @@ function times() {
 }
 
 let last = times()
+/** Of each turn. */
 const heldMs: number[] = []
-let cpuMs = 0
+const ranMs: number[] = []
+const endedMs: number[] = []
+/** When V8 began to collect garbage. */
+const collectedMs: number[] = []
+
+const collections = new PerformanceObserver((entries) => {
+  for (const { startTime } of entries.getEntries()) collectedMs.push(startTime)
+})
+collections.observe({ type: 'gc' })
 
 const timer = setInterval(() => {
   const next = times()
   // Other programs that keep the cores busy are no fault of the broker's.
   const waited = next.waited - last.waited
   heldMs.push(next.now - last.now - waited - INTERVAL_MS)
-  cpuMs = Math.max(cpuMs, next.ran - last.ran)
+  endedMs.push(next.now)
+  ranMs.push(next.ran - last.ran)
   last = next
 }, INTERVAL_MS)
 timer.unref()
 
+const longest = (all: readonly number[]): number => all.reduce((a, b) => Math.max(a, b), 0)
+
 process.on('message', () => {
-  heldMs.sort((a, b) => a - b)
-  const p999Ms = heldMs[Math.floor(heldMs.length * 0.999)] ?? 0
-  process.send!({ heldMs: Math.max(0, heldMs.at(-1) ?? 0), p999Ms, cpuMs })
-  heldMs.length = 0
-  cpuMs = 0
+  const collecting = new Set(collectedMs.map((at) => endedMs.findIndex((end) => end > at)))
+  const found: LongestTurn = {
+    heldMs: longest(heldMs),
+    ownMs: longest(heldMs.map((ms, at) => (collecting.has(at) ? 0 : Math.min(ms, ranMs[at]!)))),
+    cpuMs: longest(ranMs),
+  }
+  process.send!(found)
+  for (const list of [heldMs, ranMs, endedMs, collectedMs]) list.length = 0
+  last = times()
 })
 process.channel?.unref()

@@ -1,5 +1,9 @@
+import { rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { startProbedBareServer } from './bare-servers.js'
 import type { Benchmark, BenchmarkOptions } from './benchmark.js'
 import { untilCompacted } from './compaction.js'
+import { Connection } from './load/connection.js'
 import { load } from './load/load.js'
 import {
   configureTopic,
@@ -8,6 +12,7 @@ import {
   isAcknowledged,
   leaderCount,
 } from './load/requests.js'
+import { type LongestTurn, longestTurnOf } from './longest-turn.js'
 import { RegistryBroker } from './registry-broker.js'
 import type { Report } from './report.js'
 
@@ -20,6 +25,10 @@ const SETTINGS = {
   'metadata.log.max.record.bytes.between.snapshots': '500000',
 }
 const AFTERWARDS_MS = 1500
+
+function tell(report: Report, name: string, { heldMs, ownMs }: LongestTurn): void {
+  report.add('samsa', { [`${name}: longest, ms`]: heldMs, [`${name}: own work, ms`]: ownMs })
+}
 
 /** Puts a broker to work step by step, and says of each how long its event loop was held up. */
 class Steps {
@@ -56,8 +65,7 @@ class Steps {
   }
 
   async #tell(name: string): Promise<void> {
-    const { heldMs, p999Ms } = await this.broker.longestTurn()
-    this.report.add('samsa', { [`${name}: longest, ms`]: heldMs, [`${name}: p99.9, ms`]: p999Ms })
+    tell(this.report, name, await this.broker.longestTurn())
   }
 }
 
@@ -125,23 +133,44 @@ async function largeGroup(steps: Steps, { amount, seconds }: BenchmarkOptions): 
   )
 }
 
+/** What V8 and the kernel hold up any program for that gets as many clients as that group has. */
+async function floor(_: Steps, { amount, directory, report }: BenchmarkOptions): Promise<void> {
+  const bare = await startProbedBareServer(join(directory, 'bare'))
+  const clients = amount(1000, 10)
+  const connections: Connection[] = []
+  try {
+    await longestTurnOf(bare.process)
+    while (connections.length < clients) connections.push(await Connection.open(bare.port))
+    await new Promise((resolve) => setTimeout(resolve, amount(AFTERWARDS_MS, 0)))
+    tell(report, `a ${bare.name} takes ${clients} connections`, await longestTurnOf(bare.process))
+  } finally {
+    for (const connection of connections) connection.close()
+    await bare.stop()
+  }
+}
+
 const PARTS: Readonly<Record<string, Part>> = {
   recompression,
   compaction,
   deletion,
   partitions: manyPartitions,
   group: largeGroup,
+  floor,
 }
 
 /** How long the event loop is held up by what is much work at once. */
 export const loop: Benchmark = async (options) => {
-  const steps = new Steps(options.directory, options.report)
-  try {
-    await steps.start('start of an empty one')
-    for (const [name, part] of Object.entries(PARTS)) {
-      if (options.only === undefined || options.only === name) await part(steps, options)
+  for (let round = 0; round < options.rounds; round++) {
+    const directory = join(options.directory, String(round))
+    const steps = new Steps(directory, options.report)
+    try {
+      await steps.start('start of an empty one')
+      for (const [name, part] of Object.entries(PARTS)) {
+        if ((options.only ?? name) === name) await part(steps, { ...options, directory })
+      }
+    } finally {
+      await steps.stop()
+      rmSync(directory, { recursive: true, force: true })
     }
-  } finally {
-    await steps.stop()
   }
 }

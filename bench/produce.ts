@@ -51,12 +51,13 @@ export const produce: Benchmark = async (options) => {
         if (!isBare) await createTopic(broker.port, topic, PARTITIONS)
         warmUpMemory(directory, amount(WRITTEN_MEGABYTES_A_SECOND * seconds, 1))
         const duration = round === 0 ? Math.max(seconds, warmUpSeconds) : seconds
-        const { megabytesPerSecond, cpuMicros } = await measured(broker, () =>
+        const { megabytesPerSecond, cpuMicros, loadCpuMicros } = await measured(broker, () =>
           load(broker.port, 'produce', topic, duration, records, acks),
         )
         if (!isBare) await deleteTopic(broker.port, topic)
         figures[`${name}: MB/s`] = megabytesPerSecond
         figures[`${name}: µs CPU a request`] = cpuMicros
+        figures[`${name}: the same in the load generator`] = loadCpuMicros
       }
       return figures
     })

@@ -6,23 +6,13 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { DIST } from './brokers.js'
 import { endWithUs } from './children.js'
+import { type LongestTurn, longestTurnOf, WITH_PROBE } from './longest-turn.js'
 
 const V1 = 'application/vnd.schemaregistry.v1+json'
-const PROBE = 'build/bench/loop-probe.js'
 
 export interface Answer {
   readonly status: number
   readonly text: string
-}
-
-/** The longest of all turns of an event loop, milliseconds. */
-export interface LongestTurn {
-  /** Without what the thread waited for a core. */
-  readonly heldMs: number
-  /** What 99.9% of the turns didn't exceed, by the same measure. */
-  readonly p999Ms: number
-  /** Processor time of that thread, without that of others which collect garbage with it. */
-  readonly cpuMs: number
 }
 
 /** A samsa in a process of its own, with a schema registry or without. */
@@ -45,7 +35,7 @@ export class RegistryBroker {
     const child = spawn(
       process.execPath,
       [
-        ...(isProbed ? ['--import', join(process.cwd(), PROBE)] : []),
+        ...(isProbed ? WITH_PROBE : []),
         ...[join(dist, 'cli.cjs'), 'start', '--port', '0', '--log-level', 'warn', ...options],
       ],
       { stdio: ['ignore', 'pipe', 'inherit', 'ipc'], env: { ...process.env, ...env } },
@@ -94,10 +84,8 @@ export class RegistryBroker {
   }
 
   /** Since this was last asked. */
-  async longestTurn(): Promise<LongestTurn> {
-    this.child.send('read')
-    const [turn] = await once(this.child, 'message')
-    return turn
+  longestTurn(): Promise<LongestTurn> {
+    return longestTurnOf(this.child)
   }
 
   async stop(): Promise<void> {

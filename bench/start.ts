@@ -4,10 +4,13 @@ import { startBareServer } from './bare-servers.js'
 import type { Benchmark } from './benchmark.js'
 import { ask } from './load/requests.js'
 import { residentBytes } from './process-stats.js'
+import type { Figures } from './report.js'
 
-const IDLE_MS = 5_000
+/** V8 gives back what a start has left when a process has been quiet for 8 s. */
+const IDLE_MS = 15_000
 const TOPICS = 1_000
 const START = 'start to first Metadata, ms'
+const STARTED = 'just started, MB resident'
 const IDLE = 'idle, MB resident'
 
 function createTopics(port: number, count: number): Promise<unknown> {
@@ -16,9 +19,10 @@ function createTopics(port: number, count: number): Promise<unknown> {
   return ask(port, CreateTopicsRequest, 7, { topics, timeoutMs: 60_000, validateOnly: false })
 }
 
-async function idleMegabytes(pid: number, idleMs: number): Promise<number> {
+async function memoryOf(pid: number, idleMs: number): Promise<Figures> {
+  const started = residentBytes(pid) / 1e6
   await new Promise((resolve) => setTimeout(resolve, idleMs))
-  return residentBytes(pid) / 1e6
+  return { [STARTED]: started, [IDLE]: residentBytes(pid) / 1e6 }
 }
 
 /** From a cold process to the first answer, in an empty directory and in one with 1,000 topics. */
@@ -28,20 +32,20 @@ export const start: Benchmark = async ({ directory, rounds, amount, report, star
     for (const [index, starter] of starters.entries()) {
       const at = join(directory, `${index}-${round}`)
       const empty = await starter(at)
-      const idle = await idleMegabytes(empty.pid, idleMs)
+      const memory = await memoryOf(empty.pid, idleMs)
       await createTopics(empty.port, amount(TOPICS, 10))
       await empty.stop()
       const full = await starter(at)
       report.add(full.name, {
         [START]: empty.startMs,
         'the same with 1,000 topics, ms': full.startMs,
-        [IDLE]: idle,
+        ...memory,
       })
       await full.stop()
     }
     // What a start takes at the least with Node.
     const bare = await startBareServer(join(directory, `bare-${round}`))
-    report.add(bare.name, { [START]: bare.startMs, [IDLE]: await idleMegabytes(bare.pid, idleMs) })
+    report.add(bare.name, { [START]: bare.startMs, ...(await memoryOf(bare.pid, idleMs)) })
     await bare.stop()
   }
 }

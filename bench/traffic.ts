@@ -13,13 +13,14 @@ const MEGABYTE = 1e6
 export async function measured(
   broker: Contender,
   run: () => Promise<Throughput>,
-): Promise<{ megabytesPerSecond: number; cpuMicros: number }> {
+): Promise<{ megabytesPerSecond: number; cpuMicros: number; loadCpuMicros: number }> {
   const before = cpuSeconds(broker.pid)
-  const { bytes, seconds, requests } = await run()
+  const { bytes, seconds, requests, ownCpuMicros = Number.NaN } = await run()
   const cpu = cpuSeconds(broker.pid) - before
   return {
     megabytesPerSecond: bytes / MEGABYTE / seconds,
     cpuMicros: (cpu * 1e6) / requests,
+    loadCpuMicros: ownCpuMicros / requests,
   }
 }
 

@@ -12,6 +12,8 @@ export interface Throughput {
   readonly requests: number
   readonly bytes: number
   readonly seconds: number
+  /** Processor time of the load itself, where it is known, microseconds. */
+  readonly ownCpuMicros?: number
 }
 
 export const connectionsTo = (port: number): number[] => Array<number>(CONNECTIONS).fill(port)
@@ -44,6 +46,7 @@ export async function saturate(
     })
     connections.push(connection)
   }
+  const cpuBefore = process.cpuUsage()
   const startedNs = process.hrtime.bigint()
   setTimeout(() => {
     isOver = true
@@ -56,8 +59,9 @@ export async function saturate(
   }
   await allAnswered
   const elapsed = Number(process.hrtime.bigint() - startedNs) / 1e9
+  const { user, system } = process.cpuUsage(cpuBefore)
   for (const connection of connections) connection.close()
-  return { requests, bytes, seconds: elapsed }
+  return { requests, bytes, seconds: elapsed, ownCpuMicros: user + system }
 }
 
 /** Batches of records of 1 KB, each connection to a partition of its own, five in flight. */
