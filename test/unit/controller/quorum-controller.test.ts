@@ -6,12 +6,13 @@ import { MemoryDisk } from '../../../src/env/disk-memory.js'
 import { silentLogger } from '../../../src/env/logger.js'
 import { seededRandom } from '../../../src/env/random.js'
 import { decodeRecord, encodeRecord, type NewRecord } from '../../../src/metadata/record.js'
-import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
+import { ErrorCode } from '../../../src/protocol/errors.js'
 import { METADATA_DIRECTORY, openQuorum } from '../../../src/raft/quorum.js'
 import { openMetadataLog } from '../../support/metadata-log.js'
 import { until } from '../../support/until.js'
 import { SESSION_MS, uuid } from './cluster.js'
 import { FakeRaft } from './fake-raft.js'
+import { codeOf, leading } from './leading.js'
 import { World } from './world.js'
 
 /** `metadata.max.idle.interval.ms` */
@@ -19,26 +20,8 @@ const IDLE_MS = 500
 /** `leader.imbalance.check.interval.seconds` and `unclean.leader.election.interval.ms` */
 const ELECTIONS_MS = 300_000
 
-/** Leads, with everything committed at once. */
-function leading(properties: Readonly<Record<string, string>> = {}): World<FakeRaft> {
-  const world = new World(new FakeRaft(), properties)
-  world.raft.commitsAtOnce = true
-  world.raft.elect()
-  return world
-}
-
 const typesIn = (batch: readonly Buffer[] | undefined): string[] =>
   (batch ?? []).map((record) => decodeRecord(record).type)
-
-async function codeOf(asked: Promise<unknown>): Promise<ErrorCode | undefined> {
-  try {
-    await asked
-    return undefined
-  } catch (error) {
-    if (error instanceof KafkaError) return error.code
-    throw error
-  }
-}
 
 t.test('a new log begins as Apache Kafka begins it', async (t) => {
   const { raft, loader } = leading()
@@ -322,54 +305,6 @@ t.test('closing tells those who wait', async (t) => {
   world.controller.close()
   t.equal(await waiting, ErrorCode.NOT_CONTROLLER)
   t.equal(world.clock.nextDueMs, undefined)
-})
-
-t.test('more partitions than a batch holds change in several', async (t) => {
-  const world = leading({ 'metadata.max.idle.interval.ms': '0' })
-  await world.register('run 1')
-  await world.heartbeat()
-  const topic = { numPartitions: 9_990, replicationFactor: 1, assignments: [], configs: [] }
-  await world.long(world.ask('CreateTopics', { topics: [{ ...topic, name: 'many' }] }))
-  await world.long(world.ask('CreateTopics', { topics: [{ ...topic, name: 'more' }] }))
-  const before = world.raft.appended.length
-  world.pass(SESSION_MS)
-  t.strictSame(
-    world.raft.appended.slice(before).map((batch) => batch.length),
-    [10_000, 9_981],
-  )
-  t.equal(world.loader.image.brokers.get(1)!.fenced, true)
-})
-
-t.test('a long decision holds nobody up, and is seen as a whole', async (t) => {
-  const world = leading()
-  await world.register('run 1')
-  await world.heartbeat()
-  const large = { numPartitions: 1000, replicationFactor: 1, assignments: [], configs: [] }
-  const topics = [{ ...large, name: 'large' }]
-  const created = world.long(world.ask('CreateTopics', { topics }))
-  await world.create('small')
-  t.strictSame([...world.loader.image.topicsByName.keys()], ['small'])
-  t.equal((await created).topics[0]!.errorCode, ErrorCode.NONE)
-  t.equal(world.loader.image.topicsByName.get('large')!.partitions.size, 1000)
-  t.equal(world.raft.appended.at(-1)!.length, 1001, 'in one batch')
-})
-
-t.test('a long decision takes into account what others decide meanwhile', async (t) => {
-  const world = leading()
-  await world.register('run 1')
-  await world.heartbeat()
-  const topic = { numPartitions: 1000, replicationFactor: 1, assignments: [], configs: [] }
-  const late = world.long(world.ask('CreateTopics', { topics: [{ ...topic, name: 'orders' }] }))
-  t.equal((await world.create('orders')).topics[0]!.errorCode, ErrorCode.NONE)
-  t.equal((await late).topics[0]!.errorCode, ErrorCode.TOPIC_ALREADY_EXISTS)
-  t.equal(world.loader.image.topicsByName.get('orders')!.partitions.size, 1)
-
-  const lost = codeOf(
-    world.long(world.ask('CreateTopics', { topics: [{ ...topic, name: 'lost' }] })),
-  )
-  world.raft.lose()
-  t.equal(await lost, ErrorCode.NOT_CONTROLLER)
-  t.equal(world.loader.image.topicsByName.has('lost'), false)
 })
 
 t.test('over a quorum of one: what was decided is there after a restart', async (t) => {
