@@ -8,7 +8,7 @@ export const WITH_PROBE = ['--import', new URL('./loop-probe.js', import.meta.ur
 export interface LongestTurn {
   /** Without what the thread waited for a core. */
   readonly heldMs: number
-  /** Without what it waited for in the kernel, too, and of the turns in which V8 collected no garbage. */
+  /** Without what it waited for in the kernel, too, and without V8's garbage collection. */
   readonly ownMs: number
   /** Processor time of that thread, without that of others which collect garbage with it. */
   readonly cpuMs: number

@@ -1,6 +1,6 @@
 // Preloaded into a broker's process, this says on request for how long its event loop was held up.
 import { readFileSync } from 'node:fs'
-import { PerformanceObserver } from 'node:perf_hooks'
+import { type PerformanceEntry, PerformanceObserver } from 'node:perf_hooks'
 import type { LongestTurn } from './longest-turn.js'
 
 /** How often the event loop has its turn when nothing holds it up. */
@@ -19,13 +19,9 @@ let last = times()
 const heldMs: number[] = []
 const ranMs: number[] = []
 const endedMs: number[] = []
-/** When V8 began to collect garbage. */
-const collectedMs: number[] = []
+const collections: PerformanceEntry[] = []
 
-const collections = new PerformanceObserver((entries) => {
-  for (const { startTime } of entries.getEntries()) collectedMs.push(startTime)
-})
-collections.observe({ type: 'gc' })
+new PerformanceObserver((list) => collections.push(...list.getEntries())).observe({ type: 'gc' })
 
 const timer = setInterval(() => {
   const next = times()
@@ -41,14 +37,18 @@ timer.unref()
 const longest = (all: readonly number[]): number => all.reduce((a, b) => Math.max(a, b), 0)
 
 process.on('message', () => {
-  const collecting = new Set(collectedMs.map((at) => endedMs.findIndex((end) => end > at)))
+  const ownMs = heldMs.map((ms, turn) => Math.min(ms, ranMs[turn]!))
+  for (const { startTime, duration } of collections) {
+    const turn = endedMs.findIndex((end) => end > startTime)
+    if (turn !== -1) ownMs[turn]! -= duration
+  }
   const found: LongestTurn = {
     heldMs: longest(heldMs),
-    ownMs: longest(heldMs.map((ms, at) => (collecting.has(at) ? 0 : Math.min(ms, ranMs[at]!)))),
+    ownMs: longest(ownMs),
     cpuMs: longest(ranMs),
   }
   process.send!(found)
-  for (const list of [heldMs, ranMs, endedMs, collectedMs]) list.length = 0
+  for (const list of [heldMs, ranMs, endedMs, collections]) list.length = 0
   last = times()
 })
 process.channel?.unref()

@@ -9,8 +9,11 @@ import {
   configureTopic,
   createTopic,
   deleteTopic,
+  fetchAll,
   isAcknowledged,
   leaderCount,
+  listEndOffsets,
+  produceToAll,
 } from './load/requests.js'
 import { type LongestTurn, longestTurnOf } from './longest-turn.js'
 import { RegistryBroker } from './registry-broker.js'
@@ -115,6 +118,15 @@ async function manyPartitions(steps: Steps, { amount }: BenchmarkOptions): Promi
     for (const topic of topics) await leaderCount(port, topic)
   })
   await steps.run('Metadata of all topics at once', (port) => leaderCount(port))
+  await steps.run('ListOffsets of half of them at once', (port) =>
+    listEndOffsets(port, topics.slice(0, 5), partitions),
+  )
+  await steps.run('Fetch of the other half at once', (port) =>
+    fetchAll(port, topics.slice(5), partitions),
+  )
+  await steps.run(`the first records of ${partitions} of them at once`, (port) =>
+    produceToAll(port, topics[0]!, partitions),
+  )
   await steps.run('a topic is created and deleted beside them', async (port) => {
     await createTopic(port, 'one-more', 1)
     await isAcknowledged(port, 'one-more')
@@ -127,10 +139,13 @@ async function manyPartitions(steps: Steps, { amount }: BenchmarkOptions): Promi
 async function largeGroup(steps: Steps, { amount, seconds }: BenchmarkOptions): Promise<void> {
   const { port, pid } = steps.broker
   const members = amount(1000, 10)
-  await createTopic(port, 'shared', members)
-  await steps.run(`a group of ${members} members forms`, () =>
-    load(port, 'large-consumer', 'shared', pid, members, members, seconds),
-  )
+  // For the first one, V8 compiles the coordinator's code, and the kernel makes room for the sockets.
+  for (const which of ['first', 'second']) {
+    await createTopic(port, which, members)
+    await steps.run(`a ${which} group of ${members} members forms`, () =>
+      load(port, 'large-consumer', which, pid, members, members, seconds),
+    )
+  }
 }
 
 /** What V8 and the kernel hold up any program for that gets as many clients as that group has. */

@@ -166,6 +166,36 @@ export async function offsetAt(port: number, name: string, timestamp: bigint): P
   return topics[0]!.partitions[0]!.offset
 }
 
+/** Asks for the end offsets of all partitions of these topics in one request. */
+export function listEndOffsets(port: number, names: string[], count: number): Promise<unknown> {
+  const partitions = Array.from({ length: count }, (_, partitionIndex) => {
+    return { partitionIndex, timestamp: -1n }
+  })
+  const topics = names.map((name) => ({ name, partitions }))
+  return ask(port, ListOffsetsRequest, 7, { replicaId: -1, topics })
+}
+
+/** Fetches from the beginning of all partitions of these topics in one request. */
+export function fetchAll(port: number, names: string[], count: number): Promise<unknown> {
+  const partitions = Array.from({ length: count }, (_, partition) => {
+    return { partition, fetchOffset: 0, partitionMaxBytes: 1024 }
+  })
+  const topics = names.map((topic) => ({ topic, partitions }))
+  const body = { maxWaitMs: 0, minBytes: 1, topics, forgottenTopicsData: [] }
+  return ask(port, FetchRequest, FETCH_VERSION, body)
+}
+
+/** Writes a record to each partition of a topic in one request. */
+export function produceToAll(port: number, name: string, count: number): Promise<unknown> {
+  const records = batchOf(1, 100, Date.now())
+  const partitionData = Array.from({ length: count }, (_, index) => ({ index, records }))
+  const body = { transactionalId: null, acks: -1, timeoutMs: 30_000 }
+  return ask(port, ProduceRequest, PRODUCE_VERSION, {
+    ...body,
+    topicData: [{ name, partitionData }],
+  })
+}
+
 export async function deleteTopic(port: number, name: string): Promise<void> {
   await ask(port, DeleteTopicsRequest, 6, {
     topics: [{ name, topicId: ZERO_UUID }],

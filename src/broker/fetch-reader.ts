@@ -15,7 +15,7 @@ import {
 } from './fetch-partition.js'
 import { type FetchIsolation, type LogView, viewOf } from './log-view.js'
 import { NO_LEADER_EPOCH, type Partition } from './partition.js'
-import type { ReplicaManager } from './replica-manager.js'
+import { PARTITIONS_A_TURN, type ReplicaManager } from './replica-manager.js'
 import type { LeaderThrottle } from './replication/leader-throttle.js'
 import type { Follower } from './replication/leadership.js'
 import type { NearestReplica } from './replication/nearest-replica.js'
@@ -115,7 +115,9 @@ interface Opened {
 export class FetchReader {
   readonly #data: FetchedData
   #bytesLeft: number
+  /** Bytes that had been read, and partitions, when this turn began. */
   #bytesOfTurns = 0
+  #partitionsOfTurns = 0
 
   constructor(
     private readonly services: FetchReaderServices,
@@ -133,7 +135,7 @@ export class FetchReader {
 
   #from(index: number): FetchedData | Promise<FetchedData> {
     for (let at = index; at < this.asked.length; at++) {
-      if (this.#data.bytes - this.#bytesOfTurns >= MAX_BYTES_A_TURN) return this.#inNextTurn(at)
+      if (this.#isTurnOver(at)) return this.#inNextTurn(at)
       const request = this.asked[at]!
       const opened = this.#open(request)
       if (opened === undefined) continue
@@ -145,7 +147,15 @@ export class FetchReader {
     return this.#data
   }
 
+  #isTurnOver(at: number): boolean {
+    return (
+      this.#data.bytes - this.#bytesOfTurns >= MAX_BYTES_A_TURN ||
+      at - this.#partitionsOfTurns >= PARTITIONS_A_TURN
+    )
+  }
+
   #inNextTurn(at: number): Promise<FetchedData> {
+    this.#partitionsOfTurns = at
     this.#bytesOfTurns = this.#data.bytes
     return new Promise((resolve) => {
       this.services.disk.atTurnEnd(() => resolve(this.#from(at)))

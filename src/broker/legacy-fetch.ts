@@ -1,6 +1,7 @@
 import type { Disk } from '../env/disk.js'
 import { KafkaError } from '../protocol/errors.js'
 import { convertDown } from '../protocol/records/index.js'
+import { nextTurn } from '../storage/slices.js'
 import { type FetchedPartition, failedPartition } from './fetch-partition.js'
 
 /** From this version on, messages have timestamps (KIP-32). */
@@ -19,7 +20,7 @@ export async function convertFetched(
   const magic = apiVersion < VERSION_WITH_TIMESTAMPS ? 0 : 1
   for (const { request, answer } of fetched) {
     if (answer.records.length === 0) continue
-    await new Promise<void>((resolve) => disk.atTurnEnd(resolve))
+    await nextTurn(disk)
     try {
       answer.records = convertDown(answer.records, magic, request.fetchOffset)
     } catch (error) {

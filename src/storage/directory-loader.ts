@@ -11,6 +11,7 @@ import type { LogConfig } from './log-config.js'
 import type { LogContext } from './log-context.js'
 import { type LogOrigin, openPartitionLog } from './open-partition-log.js'
 import type { PartitionLog } from './partition-log.js'
+import { nextTurn } from './slices.js'
 
 /** Milliseconds between two messages on how far the loading is. */
 const PROGRESS_INTERVAL_MS = 5000
@@ -77,7 +78,7 @@ export async function loadDirectory(directory: DataDirectory, options: LoadOptio
       saidMs = nowMs()
       logger.info({ directory: path, done, of: found.length, hadCleanShutdown }, 'opening logs')
     }
-    await nextTurn(context)
+    await nextTurn(context.disk)
   }
   directory.isLoaded = true
   if (done === 0) return
@@ -102,7 +103,7 @@ async function sweep(
       found.push({ name, ...parsed, isFuture: false })
     } else if (name.endsWith(DELETE_DIRECTORY_SUFFIX)) {
       context.disk.remove(`${path}/${name}`)
-      await nextTurn(context)
+      await nextTurn(context.disk)
     } else if (parsed === undefined && name !== 'lost+found') {
       context.logger.warn({ directory: `${path}/${name}` }, 'this is no log and is left alone')
     }
@@ -119,10 +120,4 @@ function readOffsets(file: { path: string; read(): Offsets }, { logger }: LogCon
     logger.warn({ file: file.path, reason: (error as Error).message }, 'the checkpoint is ignored')
     return new Map()
   }
-}
-
-function nextTurn({ disk }: LogContext): Promise<void> {
-  return new Promise((resolve) => {
-    disk.atTurnEnd(resolve)
-  })
 }

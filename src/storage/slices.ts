@@ -11,6 +11,11 @@ export function runAtOnce<T>(work: Slices<T>): T {
   }
 }
 
+/** Resolves when others have had their turn of the event loop. */
+export function nextTurn(disk: Disk): Promise<void> {
+  return new Promise((resolve) => disk.atTurnEnd(resolve))
+}
+
 /** Runs a slice in a turn of the event loop, the first one now. Rejects with what the work throws. */
 export function runInSlices<T>(disk: Disk, work: Slices<T>): Promise<T> {
   return new Promise((resolve, reject) => {

@@ -1,4 +1,5 @@
 import type { Clocks } from '../../env/clock.js'
+import type { Disk } from '../../env/disk.js'
 import type { Logger } from '../../env/logger.js'
 import type { Input } from '../../protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
@@ -6,9 +7,10 @@ import { ListOffsetsRequest, ListOffsetsResponse } from '../../protocol/schema/l
 import { type Handler, handler, type RequestContext } from '../../request/handler.js'
 import { asKafkaError } from '../../request/unexpected-error.js'
 import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
+import { nextTurn } from '../../storage/slices.js'
 import { findSegmentOffsets } from '../legacy-offset-lookup.js'
 import { type FoundOffset, findOffset, OffsetLookup } from '../offset-lookup.js'
-import type { ReplicaManager } from '../replica-manager.js'
+import { PARTITIONS_A_TURN, type ReplicaManager } from '../replica-manager.js'
 
 const CONSUMER_REPLICA_ID = -1
 /** Of somebody who wants to know what this replica has, whoever leads. */
@@ -26,6 +28,7 @@ export interface ListOffsetsServices {
   readonly authorizer: Authorizer
   readonly logger: Logger
   readonly clocks: Clocks
+  readonly disk: Disk
 }
 
 type Answer = Input<typeof ListOffsetsResponse>
@@ -66,6 +69,7 @@ class ListOffsets {
     }
     const refused: Answer['topics'][number][] = []
     const listed: Answer['topics'][number][] = []
+    let count = 0
     for (const { name, partitions } of this.request.topics) {
       if (!this.#mayDescribe(name)) {
         const code = ErrorCode.TOPIC_AUTHORIZATION_FAILED
@@ -75,6 +79,7 @@ class ListOffsets {
       }
       const answers = new Map<number, PartitionAnswer>()
       for (const partition of partitions) {
+        if (++count % PARTITIONS_A_TURN === 0) await nextTurn(this.services.disk)
         answers.set(partition.partitionIndex, await this.#partition(name, partition))
       }
       listed.push({ name, partitions: [...answers.values()] })

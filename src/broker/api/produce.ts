@@ -1,4 +1,5 @@
 import type { Clocks } from '../../env/clock.js'
+import type { Disk } from '../../env/disk.js'
 import type { Logger } from '../../env/logger.js'
 import type { MetadataImage } from '../../metadata/image.js'
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
@@ -24,6 +25,7 @@ import { asKafkaError } from '../../request/unexpected-error.js'
 import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
 import type { PreparedBatch } from '../../storage/batch-preparation.js'
 import { carriesTransaction, validateRequest } from '../../storage/log-validator.js'
+import { nextTurn } from '../../storage/slices.js'
 import type { VerificationGuard } from '../../storage/transaction-verification.js'
 import type { AddPartitionsToTxnManager } from '../add-partitions-to-txn-manager.js'
 import { CurrentLeaders } from '../current-leader.js'
@@ -49,8 +51,11 @@ const VERSION_WITH_BATCHES = 3
 const VERSION_WITH_LEADERS = 10
 /** From this version on, topics are named by id (KIP-516). */
 const VERSION_WITH_TOPIC_IDS = 13
+/** The first batch of a partition makes its directory and files: so many take some milliseconds. */
+const NEW_LOGS_A_TURN = 8
 
 export interface ProduceServices {
+  readonly disk: Disk
   readonly replicas: ReplicaManager
   readonly metadata: MetadataImage
   readonly authorizer: Authorizer
@@ -242,16 +247,25 @@ class Produce {
     this.#appends = this.#entries.map((entry) => this.#prepare(entry, verified, nowMs))
   }
 
-  /** @returns when everything is appended, where a batch has to be waited for */
+  /** @returns when everything is appended, where a batch or a turn has to be waited for */
   #appendAll(): Promise<void> | undefined {
-    const appendEach = (appends: readonly (Append | undefined)[]) => {
-      for (const append of appends) this.#append(append)
-    }
     const appends = this.#appends
     if (appends.some((append) => append instanceof Promise)) {
-      return Promise.all(appends).then(appendEach)
+      return Promise.all(appends).then((prepared) => this.#appendFrom(prepared, 0))
     }
-    appendEach(appends as (Append | undefined)[])
+    return this.#appendFrom(appends as (Append | undefined)[], 0)
+  }
+
+  #appendFrom(appends: readonly (Append | undefined)[], from: number): Promise<void> | undefined {
+    let newLogs = 0
+    for (let at = from; at < appends.length; at++) {
+      const append = appends[at]
+      if (append === undefined) continue
+      if (append.partition.log.logEndOffset === 0 && ++newLogs > NEW_LOGS_A_TURN) {
+        return nextTurn(this.services.disk).then(() => this.#appendFrom(appends, at))
+      }
+      this.#append(append)
+    }
     return undefined
   }
 
@@ -325,9 +339,7 @@ class Produce {
     return records.length < HEADER_SIZE || magic(records, 0) < MAGIC_V2
   }
 
-  #append(append: Append | undefined): void {
-    if (append === undefined) return
-    const { partition, batch, guard, answer } = append
+  #append({ partition, batch, guard, answer }: Append): void {
     const { acks, timeoutMs } = this.request
     const done = (error: KafkaError | null): void => {
       if (error === null) this.#pending.complete()

@@ -1,5 +1,6 @@
 import type { Clock } from '../../env/clock.js'
 import type { Disk } from '../../env/disk.js'
+import { nextTurn } from '../slices.js'
 import type { CleanerConfig } from './cleaner-config.js'
 
 /** How much longer than it may a second's I/O takes before the cleaner waits, ms. */
@@ -54,9 +55,7 @@ export class CleanerPace {
       }
       this.#periodStartMs = this.clock.now()
     }
-    await new Promise<void>((resolve) => {
-      this.disk.atTurnEnd(resolve)
-    })
+    await nextTurn(this.disk)
     if (this.#isStopped) throw new CleaningAborted()
   }
 

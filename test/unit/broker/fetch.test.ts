@@ -306,3 +306,18 @@ t.test('a large fetch gives others their turn', async (t) => {
     t.strictSame(values, [value])
   }
 })
+
+t.test(
+  'a fetch of many partitions gives others their turn, and misses nothing meanwhile',
+  async (t) => {
+    const { plane, ask } = await rigFor(t)
+    const topicId = plane.createTopic('pets', 1000)
+    const wanted = Array.from({ length: 1000 }, (_, partition) => ({ topicId, partition }))
+    const asked = ask(wanted, { maxWaitMs: 60_000 })
+    t.ok([...plane.logs.logs()].length < 1000, 'not all are opened at once')
+    await plane.append('pets', batchOf('a'), 0)
+    const found = summary(await asked)
+    t.equal(found.length, 1000)
+    t.strictSame(found[0], [0, ErrorCode.NONE, ['a']])
+  },
+)

@@ -191,3 +191,23 @@ t.test('log directories are described, with partitions that have no files yet', 
   const one = await describe([{ topic: 'pets', partitions: [1, 9] }])
   t.match(one.topics, [{ name: 'pets', partitions: [size(1, batch.length)] }])
 })
+
+t.test('others have their turn while the offsets of many partitions are found', async (t) => {
+  const plane = await DataPlane.start(t)
+  plane.createTopic('pets', 1000)
+  await plane.append('pets', batchOf(['a', 'b']), 999)
+  const partitions = Array.from({ length: 1000 }, (_, partitionIndex) => {
+    return { partitionIndex, timestamp: LATEST }
+  })
+  let othersHadTurn = false
+  setImmediate(() => {
+    othersHadTurn = true
+  })
+  const body = { replicaId: -1, topics: [{ name: 'pets', partitions }] }
+  const answer = (await plane.ask(listOffsets(plane), 11, body)) as Body
+  t.ok(othersHadTurn)
+  t.strictSame(
+    answer.topics[0].partitions.map(({ offset }: Body) => offset),
+    [...Array(999).fill(0), 2],
+  )
+})

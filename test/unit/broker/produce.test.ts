@@ -203,3 +203,24 @@ t.test('a topic that has moved to a new id is unknown by the old one', async (t)
   })
   t.equal(partitionOf(answer).errorCode, ErrorCode.UNKNOWN_TOPIC_ID)
 })
+
+t.test(
+  'the first batches of many partitions leave others their turn, and keep their order',
+  async (t) => {
+    const { plane, handler } = await rigFor(t)
+    plane.createTopic('pets', 100)
+    const peer = newPeer()
+    const send = async (indexes: number[]): Promise<number[]> => {
+      const partitionData = indexes.map((index) => ({ index, records: batchOf(['a']) }))
+      const body = { acks: -1, timeoutMs: 1000, topicData: [{ name: 'pets', partitionData }] }
+      const { responses } = (await plane.ask(handler, VERSION, body, peer)) as Body
+      return responses[0].partitionResponses.map(({ baseOffset }: Body) => baseOffset)
+    }
+    const all = send([...Array(100).keys()])
+    const next = send([99])
+    await new Promise(setImmediate)
+    t.equal(plane.replicas.partition('pets', 99).log.logEndOffset, 0)
+    t.strictSame(await all, Array(100).fill(0))
+    t.strictSame(await next, [1])
+  },
+)
