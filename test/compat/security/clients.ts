@@ -37,7 +37,9 @@ const program =
       ...{ timeoutMs: TIMEOUT_MS, input },
       ...options,
     })
-    if (code !== 0) throw new Error(`${command} ended with ${code}: ${stderr}`)
+    // librdkafka's threads that still try TLS may crash their process while it exits, when all has been said.
+    const hasSaidAll = code === 0 || (code === null && stdout.endsWith('}'))
+    if (!hasSaidAll) throw new Error(`${command} ${args.join(' ')} ended with ${code}: ${stderr}`)
     const seen: Seen = JSON.parse(stdout)
     return Object.fromEntries(Object.entries(seen).map(([name, what]) => [name, stable(what)]))
   }
