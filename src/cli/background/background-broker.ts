@@ -35,6 +35,8 @@ export function backgroundDirectory(environment: Environment): string {
  * runs, so that nobody takes another process for it.
  */
 export class BackgroundBroker {
+  #state: BackgroundState | undefined
+
   constructor(
     readonly disk: Disk,
     readonly directory: string,
@@ -49,10 +51,12 @@ export class BackgroundBroker {
       .sort((a, b) => a.state!.startedMs - b.state!.startedMs)
   }
 
-  /** Undefined until clients can use it. */
+  /** Undefined until clients can use it. Once known, it stays so when the broker has ended. */
   get state(): BackgroundState | undefined {
+    if (this.#state !== undefined) return this.#state
     const text = this.disk.readFile(`${this.directory}/${STATE_FILE}`)
-    return text && JSON.parse(text.toString('utf8'))
+    this.#state = text && JSON.parse(text.toString('utf8'))
+    return this.#state
   }
 
   get logFile(): string {
@@ -60,13 +64,14 @@ export class BackgroundBroker {
   }
 
   async isRunning(): Promise<boolean> {
-    if (this.disk.stat(this.directory) === undefined) return false
     try {
       const lock = await this.disk.lock(this.directory)
       lock.release()
       return false
     } catch (error) {
       if (error instanceof DiskError && error.code === 'ELOCKED') return true
+      // A broker that ends removes it, which may be at this very moment.
+      if (this.disk.stat(this.directory) === undefined) return false
       throw error
     }
   }

@@ -1,0 +1,27 @@
+import t from 'tap'
+import { BackgroundBroker } from '../../../src/cli/background/background-broker.js'
+import { NodeDisk } from '../../../src/env/disk-node.js'
+import { temporaryDirectory } from '../../support/teardown.js'
+
+/** The broker ends, and removes its directory, just before anybody tries its lock. */
+class Vanishing extends NodeDisk {
+  override lock(path: string) {
+    this.remove(path)
+    return super.lock(path)
+  }
+}
+
+t.test('a broker that ends while it is looked at has ended, and is still known', async (t) => {
+  const environment = { XDG_STATE_HOME: temporaryDirectory(t) }
+  const disk = new Vanishing()
+  const directory = `${environment.XDG_STATE_HOME}/samsa/one`
+  disk.makeDirectory(directory)
+  const none = { directories: null, controlUrl: null, schemaRegistryUrl: null, logins: null }
+  const state = { pid: 1, addresses: 'localhost:9092', startedMs: 0, ...none }
+  new BackgroundBroker(disk, directory).announce(state)
+
+  const [found] = BackgroundBroker.all(disk, environment)
+  t.equal(await found!.isRunning(), false)
+  t.strictSame(found!.state, state)
+  t.doesNotThrow(() => found!.forget())
+})
