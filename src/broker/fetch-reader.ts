@@ -4,6 +4,7 @@ import { ZERO_UUID } from '../protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
 import { asKafkaError } from '../request/unexpected-error.js'
 import type { Log, LogSlice } from '../storage/log.js'
+import { nextTurn } from '../storage/slices.js'
 import type { FetchReservation } from './fetch-memory.js'
 import {
   emptyPartition,
@@ -157,9 +158,7 @@ export class FetchReader {
   #inNextTurn(at: number): Promise<FetchedData> {
     this.#partitionsOfTurns = at
     this.#bytesOfTurns = this.#data.bytes
-    return new Promise((resolve) => {
-      this.services.disk.atTurnEnd(() => resolve(this.#from(at)))
-    })
+    return nextTurn(this.services.disk).then(() => this.#from(at))
   }
 
   async #continue(

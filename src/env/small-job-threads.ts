@@ -38,7 +38,7 @@ export class SmallJobThreads {
 
   /** @returns undefined when no thread has room; otherwise resolves as {@link Executor.share} does */
   give(bytes: Uint8Array, numbers: readonly number[]): Promise<Outcome> | undefined {
-    if (this.#isClosed || bytes.length > MAX_SMALL_JOB_BYTES) return undefined
+    if (bytes.length > MAX_SMALL_JOB_BYTES) return undefined
     const thread = this.#leastBusy()
     if (thread === undefined) return undefined
     if (thread.given.length === 0) {
