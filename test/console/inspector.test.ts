@@ -118,6 +118,25 @@ t.test('an exchange that an address leads to stays in sight', async (t) => {
   t.ok(await row.isVisible())
 })
 
+t.test('rows that are gone when the browser tells of their last move do no harm', async (t) => {
+  const broker = await start(t)
+  await listTopics(broker, 'early', 40)
+  const page = await openPage(t, broker.controlUrl!, 'inspector')
+  const table = page.getByRole('grid', { name: 'Exchanges' })
+  const gone = await table.elementHandle()
+  await page.goto(`${broker.controlUrl}/console/#/topics`)
+  await table.waitFor({ state: 'detached' })
+  const errors = await gone!.evaluate((element) => {
+    const said: string[] = []
+    addEventListener('error', ({ message }) => said.push(message))
+    for (const each of [element, ...element.querySelectorAll('.scroller')]) {
+      each.dispatchEvent(new Event('scroll'))
+    }
+    return said
+  })
+  t.strictSame(errors, [])
+})
+
 t.test('a filter is completed while it is typed', async (t) => {
   const broker = await start(t)
   const page = await openPage(t, broker.controlUrl!, 'inspector')

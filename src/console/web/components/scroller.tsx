@@ -101,7 +101,8 @@ function useTop(
   settle.current = () => moveTo(top)
   const timer = useRef<ReturnType<typeof setTimeout> | undefined>(undefined)
   const scrolled = () => {
-    const at = box.current!.scrollTop
+    // The browser tells of a move in its next frame, when the rows may be gone.
+    const at = box.current?.scrollTop ?? last.current
     if (at === last.current) return
     const next = topAfter(extent, top, last.current, at)
     last.current = at
@@ -110,7 +111,7 @@ function useTop(
     clearTimeout(timer.current)
     timer.current = setTimeout(() => settle.current(0), SETTLE_MS)
   }
-  useEffect(() => () => clearTimeout(timer.current), [])
+  useLayoutEffect(() => () => clearTimeout(timer.current), [])
   useLayoutEffect(() => {
     if (begin > 0 && extent.view > 0) moveTo(top)
   }, [extent.view === 0])
