@@ -40,8 +40,8 @@ const FILES: readonly [directory: string, kind: RegExp, least: number][] = [
   ['__cluster_metadata-0', /^\d+-\d+\.checkpoint$/, 1],
 ]
 
-/** Apache Kafka's fault comes about once in five directories. */
-const MAX_ATTEMPTS = 8
+/** Apache Kafka's fault comes in one of five directories, and in two on a busy machine. */
+const MAX_ATTEMPTS = 12
 
 /** A broker of the row, and how it ends. */
 interface Turn {

@@ -11,7 +11,7 @@ import { STATE_PARTITIONS } from './brokers.js'
 import { committedOffsets } from './content.js'
 import type { Ledger } from './ledger.js'
 import { dataOf, readPartition } from './partition-log.js'
-import { Transaction } from './transactions.js'
+import { Transaction, UNSTABLE_OFFSET_COMMIT } from './transactions.js'
 import { type Complain, ready } from './workload.js'
 
 const TOPIC = 'prepared'
@@ -67,7 +67,8 @@ export class Prepared {
   /**
    * Waits until the transaction that the broker of before had decided is complete.
    *
-   * @returns whether it has ended in all partitions
+   * @returns whether it has ended in all partitions, also in that of its group: the broker that was killed may
+   *   have told just the others
    */
   async hasEnded(c: Conversation): Promise<boolean> {
     if (!this.#pending) return true
@@ -76,7 +77,9 @@ export class Prepared {
       const { lastStableOffset, highWatermark } = await readPartition(c, TOPIC, partition)
       if (lastStableOffset !== highWatermark) return false
     }
-    return true
+    await ready(c, GROUP)
+    const offsets = await committedOffsets(c, GROUP, true)
+    return !offsets[`${TOPIC}-0`]?.endsWith(` ${UNSTABLE_OFFSET_COMMIT}`)
   }
 
   async check(c: Conversation, complain: Complain): Promise<void> {

@@ -6,7 +6,7 @@ import { TOPICS, TRANSACTIONAL, TRANSACTIONS } from './names.js'
 import { dataOf, readPartition } from './partition-log.js'
 import { type Complain, ready } from './workload.js'
 
-const UNSTABLE_OFFSET_COMMIT = 88
+export const UNSTABLE_OFFSET_COMMIT = 88
 const PARTITIONS = TOPICS[TRANSACTIONS]!.partitions
 const BATCHES = 3
 const TRANSACTION_TIMEOUT_MS = 15 * 60 * 1000
