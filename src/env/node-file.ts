@@ -1,4 +1,5 @@
 import fs from 'node:fs'
+import { byteLength, skip } from './buffers.js'
 import { type DiskCallback, DiskError, type DiskFile, type DiskReadCallback } from './disk.js'
 import { attempt, diskError } from './disk-node-error.js'
 import { monotonicMs } from './machine-time.js'
@@ -16,20 +17,6 @@ const SLOW_WRITE_MS = 5
 const FIRST_SLOW_PERIOD_MS = 30
 const MAX_SLOW_PERIOD_MS = 1000
 const SLOW_PERIOD_GROWTH = 4
-
-function byteLength(buffers: readonly Buffer[]): number {
-  let total = 0
-  for (let i = 0; i < buffers.length; i++) total += buffers[i]!.length
-  return total
-}
-
-/** What is left of the buffers after `count` bytes of them. */
-function skip(buffers: readonly Buffer[], count: number): Buffer[] {
-  let left = count
-  let first = 0
-  while (left >= buffers[first]!.length) left -= buffers[first++]!.length
-  return [buffers[first]!.subarray(left), ...buffers.slice(first + 1)]
-}
 
 /**
  * When writing at once would stall the event loop. Copying into the page cache on the loop costs less

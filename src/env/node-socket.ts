@@ -1,10 +1,15 @@
+import { writeSync, writevSync } from 'node:fs'
 import net from 'node:net'
+import { skip } from './buffers.js'
 import { nextTick } from './machine-time.js'
 import type { NetworkAddress, NetworkSocket, SocketListener } from './network.js'
 
 const MAPPED_IPV4 = '::ffff:'
 /** As much as is read at once. */
 const RECEIVED_BYTES = 128 * 1024
+
+/** So much is written without Node's stream. From its high-water mark on, only the stream tells when it has drained. */
+const MAX_DIRECT_BYTES = 16 * 1024 - 1
 
 /** An IPv4 peer of a port that is open for both versions, as the peer itself would say it. */
 const plain = (address = ''): string =>
@@ -19,7 +24,11 @@ interface WriteProgress {
 }
 
 /** What a socket has of the connection itself. */
-type Handle = WriteProgress & { readonly useUserBuffer?: unknown }
+interface Handle extends WriteProgress {
+  readonly useUserBuffer?: unknown
+  /** Negative on Windows. */
+  readonly fd?: number
+}
 
 const handleOf = (socket: net.Socket) => socket as unknown as { _handle: Handle | null }
 
@@ -44,6 +53,12 @@ export function bytesTaken(socket: net.Socket): number {
   // Where Node's own timeout of sockets looks, too: nothing public tells how far a write has come.
   const handle = handleOf(socket)._handle
   return handle === null ? 0 : handle.bytesWritten - handle.writeQueueSize
+}
+
+/** Where what is written goes on the wire as it is; undefined with TLS, and where Node doesn't say. */
+function descriptorOf(socket: net.Socket): number | undefined {
+  const fd = handleOf(socket)._handle?.fd ?? -1
+  return fd < 0 || 'encrypted' in socket ? undefined : fd
 }
 
 /**
@@ -89,31 +104,39 @@ export function tell(socket: net.Socket, listener: SocketListener): void {
 /** 'close' follows, and says all there is to know. */
 const ignore = (): void => {}
 
+function callAll(callbacks: readonly (() => void)[]): void {
+  for (const callback of callbacks) callback()
+}
+
 /** A TCP connection. */
 export class NodeSocket implements NetworkSocket {
   readonly remote: NetworkAddress
   readonly local: NetworkAddress
-  #isCorked = false
-  readonly #uncork = (): void => {
-    this.#isCorked = false
-    this.socket.uncork()
-  }
+  /** What has been written since the last {@link #flush}. */
+  #gathered: Buffer[] = []
+  #gatheredBytes = 0
+  #whenTaken: (() => void)[] = []
+  #isFlushDue = false
+  /** Undefined where the socket can only be written as a stream. */
+  readonly #fd: number | undefined
+  #directBytes = 0
 
   constructor(private socket: net.Socket) {
     const { remote, local } = addressesOf(socket)
     this.remote = remote
     this.local = local
+    this.#fd = descriptorOf(socket)
     socket.setNoDelay(true)
     socket.setKeepAlive(true)
     socket.on('error', ignore)
   }
 
   get queuedBytes(): number {
-    return this.socket.writableLength
+    return this.#gatheredBytes + this.socket.writableLength
   }
 
   get sentBytes(): number {
-    return bytesTaken(this.socket)
+    return this.#directBytes + bytesTaken(this.socket)
   }
 
   start(listener: SocketListener): void {
@@ -135,18 +158,61 @@ export class NodeSocket implements NetworkSocket {
   }
 
   write(buffers: readonly Buffer[], done?: () => void): void {
-    if (!this.#isCorked) {
-      this.#isCorked = true
-      this.socket.cork()
-      nextTick(this.#uncork)
+    for (const buffer of buffers) {
+      this.#gathered.push(buffer)
+      this.#gatheredBytes += buffer.length
     }
+    if (done !== undefined) this.#whenTaken.push(done)
+    if (this.#isFlushDue) return
+    this.#isFlushDue = true
+    nextTick(this.#flush)
+  }
+
+  readonly #flush = (): void => {
+    const buffers = this.#gathered
+    const bytes = this.#gatheredBytes
+    const whenTaken = this.#whenTaken
+    this.#gathered = []
+    this.#gatheredBytes = 0
+    this.#whenTaken = []
+    this.#isFlushDue = false
+    const taken = this.#writeDirectly(buffers, bytes)
+    if (taken === bytes) callAll(whenTaken)
+    else this.#writeToStream(skip(buffers, taken), whenTaken)
+  }
+
+  /**
+   * The system nearly always takes a small answer whole, and a stream's work around that costs half as much as
+   * the rest of a small request.
+   *
+   * @returns how many bytes it took; the stream finds out why not more
+   */
+  #writeDirectly(buffers: readonly Buffer[], bytes: number): number {
+    const { socket } = this
+    if (this.#fd === undefined || bytes === 0 || bytes > MAX_DIRECT_BYTES) return 0
+    // The descriptor of a socket that is closed may be another file's by now.
+    if (!socket.writable || socket.writableLength > 0) return 0
+    try {
+      const taken =
+        buffers.length === 1 ? writeSync(this.#fd, buffers[0]!) : writevSync(this.#fd, buffers)
+      this.#directBytes += taken
+      return taken
+    } catch {
+      return 0
+    }
+  }
+
+  #writeToStream(buffers: readonly Buffer[], whenTaken: readonly (() => void)[]): void {
+    const { socket } = this
     const last = buffers.length - 1
-    for (let i = 0; i < last; i++) this.socket.write(buffers[i]!)
-    if (last >= 0) this.socket.write(buffers[last]!, done)
-    else done?.()
+    socket.cork()
+    for (let i = 0; i < last; i++) socket.write(buffers[i]!)
+    socket.write(buffers[last]!, () => callAll(whenTaken))
+    socket.uncork()
   }
 
   end(): void {
+    this.#flush()
     // Where the peer has ended and the system has everything, nothing is left to wait for.
     if (this.socket.readableEnded && this.socket.writableLength === 0) this.socket.destroy()
     else this.socket.end()

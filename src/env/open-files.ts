@@ -126,15 +126,15 @@ export class OpenFiles {
 
   /** Makes room for so many more. */
   #shrink(more: number): void {
-    if (this.#isTooMany(this.#files.size + more)) this.#shrinkTo(this.#bound - more)
+    if (this.#isTooMany(this.#files.size + more)) this.#shrinkTo(this.#bound() - more)
   }
 
-  get #bound(): number {
+  #bound(): number {
     return this.maxOpen ?? maxOpenFiles()
   }
 
   #isTooMany(count: number): boolean {
-    return (count > FEW || this.maxOpen !== undefined) && count > this.#bound
+    return (count > FEW || this.maxOpen !== undefined) && count > this.#bound()
   }
 
   // Each file is looked at twice at most: the first look may only take its mark.

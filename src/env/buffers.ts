@@ -1,0 +1,13 @@
+export function byteLength(buffers: readonly Buffer[]): number {
+  let total = 0
+  for (let i = 0; i < buffers.length; i++) total += buffers[i]!.length
+  return total
+}
+
+/** What is left of the buffers after `count` bytes of them. */
+export function skip(buffers: readonly Buffer[], count: number): Buffer[] {
+  let left = count
+  let first = 0
+  while (left >= buffers[first]!.length) left -= buffers[first++]!.length
+  return [buffers[first]!.subarray(left), ...buffers.slice(first + 1)]
+}

@@ -1,0 +1,40 @@
+import { connect } from 'node:net'
+import type { NetworkSocket } from '../../../src/env/network.js'
+import { systemNetwork } from '../../../src/env/network-node.js'
+import type { Teardown } from '../../support/teardown.js'
+import { until } from '../../support/until.js'
+
+/** Both ends of a connection, with what each of them heard. */
+export async function pair(t: Teardown) {
+  const accepted: NetworkSocket[] = []
+  const heard: string[] = []
+  const received: Buffer[] = []
+  let drains = 0
+  const listener = await systemNetwork.listen('127.0.0.1', 0, (socket) => {
+    socket.start({
+      onData: (bytes) => received.push(bytes),
+      onDrain: () => drains++,
+      onEnd: () => heard.push('end'),
+      onClose: () => heard.push('close'),
+    })
+    accepted.push(socket)
+  })
+  const client = connect(listener.address.port, '127.0.0.1')
+  client.on('error', () => {})
+  const socket = await until(() => accepted[0], 'the connection')
+  const close = async () => {
+    client.destroy()
+    socket.destroy()
+    await listener.close()
+  }
+  t.teardown(close)
+  return {
+    listener,
+    socket,
+    client,
+    heard,
+    received: () => Buffer.concat(received),
+    drains: () => drains,
+    close,
+  }
+}
