@@ -14,7 +14,8 @@ export const UNTOLD_LEADER: CurrentLeader = { leaderId: 0, leaderEpoch: 0 }
 
 /** The leaders that one answer names, and where they are. */
 export class CurrentLeaders {
-  readonly #endpoints = new Map<number, Node>()
+  /** Undefined while it names none, as nearly all do. */
+  #endpoints: Map<number, Node> | undefined
 
   constructor(
     private readonly metadata: MetadataImage,
@@ -22,14 +23,17 @@ export class CurrentLeaders {
   ) {}
 
   get nodeEndpoints(): Node[] {
-    return [...this.#endpoints.values()]
+    return this.#endpoints === undefined ? [] : [...this.#endpoints.values()]
   }
 
   of(topic: string, partition: number): CurrentLeader {
     const image = this.metadata.topicsByName.get(topic)?.partitions.get(partition)
     if (image === undefined) return UNKNOWN_LEADER
     const node = aliveNodeOf(this.metadata, image.leader, this.listener)
-    if (node !== undefined) this.#endpoints.set(node.nodeId, node)
+    if (node !== undefined) {
+      this.#endpoints ??= new Map()
+      this.#endpoints.set(node.nodeId, node)
+    }
     return { leaderId: image.leader, leaderEpoch: image.leaderEpoch }
   }
 }

@@ -1,5 +1,6 @@
 import type { Logger } from '../env/logger.js'
 import { ApiKey, apiName } from '../protocol/api-keys.js'
+import { readInt16 } from '../protocol/big-endian.js'
 import {
   decodeRequestHeader,
   encodeResponseFrame,
@@ -94,8 +95,7 @@ export class RequestDispatcher {
 
   /** Whether the request in `frame` may begin while others of its connection that may are under way. */
   overlaps(frame: Buffer): boolean {
-    if (frame.length < 2 || this.#handlers.get(frame.readInt16BE(0))?.overlaps !== true)
-      return false
+    if (frame.length < 2 || this.#handlers.get(readInt16(frame, 0))?.overlaps !== true) return false
     return this.#interceptors?.isOrdering !== true
   }
 
@@ -129,8 +129,12 @@ export class RequestDispatcher {
         context,
         context.throttleTimeMs === 0 ? answer : withThrottleTime(handler, context, answer),
       )
-    const answer = this.#ask(handler, context, request, frame.length)
-    return answer instanceof Promise ? answer.then(finish) : finish(answer)
+    const answer =
+      this.#quotas?.areSet === true
+        ? this.#ask(handler, context, request, frame.length)
+        : this.#call(handler, context, request)
+    if (!(answer instanceof Promise)) return finish(answer)
+    return answer.then(finish, (error) => finish(this.#refuse(handler, context, request, error)))
   }
 
   #intercept(chain: InterceptorChain, exchange: Exchange): Reply | Promise<Reply> {
@@ -180,10 +184,19 @@ export class RequestDispatcher {
     context: RequestContext,
     request: unknown,
   ): Answer<unknown> | Promise<Answer<unknown>> {
+    const answer = this.#call(handler, context, request)
+    if (!(answer instanceof Promise)) return answer
+    return answer.catch((error: unknown) => this.#refuse(handler, context, request, error))
+  }
+
+  /** As {@link #handle}, but a promise may be rejected. */
+  #call(
+    handler: Handler,
+    context: RequestContext,
+    request: unknown,
+  ): Answer<unknown> | Promise<Answer<unknown>> {
     try {
-      const answer = handler.handle(context, request)
-      if (!(answer instanceof Promise)) return answer
-      return answer.catch((error: unknown) => this.#refuse(handler, context, request, error))
+      return handler.handle(context, request)
     } catch (error) {
       return this.#refuse(handler, context, request, error)
     }

@@ -8,7 +8,7 @@ const MAX_IDLE_BYTES = 32 * 1024 * 1024
 
 /** What memory for so many bytes has room for: 4, 6, 8, 12, 16, 24 KB and so on. */
 function capacityFor(bytes: number): number {
-  const power = 2 ** (32 - Math.clz32(bytes - 1))
+  const power = (1 << (31 - Math.clz32(bytes - 1))) * 2
   return bytes <= power * 0.75 ? power * 0.75 : power
 }
 

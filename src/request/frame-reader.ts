@@ -1,3 +1,4 @@
+import { readInt32 } from '../protocol/big-endian.js'
 import { foreignProtocol } from './foreign-protocol.js'
 import type { FrameMemory } from './frame-memory.js'
 
@@ -132,7 +133,7 @@ export class FrameReader {
   }
 
   #sizeAt(bytes: Buffer, at: number): number {
-    const size = bytes.readInt32BE(at)
+    const size = readInt32(bytes, at)
     if (size < 0 || size > this.maxFrameBytes) {
       const impossible = `a frame of ${size} bytes; 0 to ${this.maxFrameBytes} are allowed`
       const reason = foreignProtocol(bytes.subarray(at, at + SIZE_BYTES)) ?? impossible

@@ -163,7 +163,7 @@ export class Connection implements SocketListener, LargeRequestReader {
   advance(): void {
     if (this.#isAdvancing) return
     this.#isAdvancing = true
-    while (!this.#isWaiting && this.#hasQueued && this.#mayBegin(this.#queued[this.#next]!)) {
+    while (!this.#isWaiting && this.#hasQueued() && this.#mayBegin(this.#queued[this.#next]!)) {
       if (this.owner.turns.isOver) {
         this.#isWaiting = true
         this.owner.turns.wait(this.#onTurn)
@@ -173,7 +173,7 @@ export class Connection implements SocketListener, LargeRequestReader {
       this.#unqueued(frame)
       this.#begin(frame)
     }
-    if (this.#next > 0) this.#queued = this.#hasQueued ? this.#queued.slice(this.#next) : []
+    if (this.#next > 0) this.#queued = this.#queued.slice(this.#next)
     this.#next = 0
     this.#isAdvancing = false
     this.#setPaused(
@@ -229,7 +229,7 @@ export class Connection implements SocketListener, LargeRequestReader {
     this.#next = 0
   }
 
-  get #hasQueued(): boolean {
+  #hasQueued(): boolean {
     return this.#next < this.#queued.length
   }
 
@@ -257,15 +257,15 @@ export class Connection implements SocketListener, LargeRequestReader {
     const last = this.#inFlight.at(-1)
     if (last === undefined) return true
     if (!last.overlaps || this.#inFlight.length >= limits.maxInFlight) return false
-    return this.#dispatcher.overlaps(frame)
+    return this.#dispatcher().overlaps(frame)
   }
 
-  get #dispatcher(): Pick<RequestDispatcher, 'overlaps' | 'dispatch'> {
+  #dispatcher(): Pick<RequestDispatcher, 'overlaps' | 'dispatch'> {
     return this.#login ?? this.owner.dispatcherOf(this.peer.listener)!
   }
 
   #begin(frame: Buffer): void {
-    const dispatcher = this.#dispatcher
+    const dispatcher = this.#dispatcher()
     const request: InFlight = {
       bytes: frame.length,
       overlaps: dispatcher.overlaps(frame),
@@ -328,7 +328,7 @@ export class Connection implements SocketListener, LargeRequestReader {
   }
 
   #endIfDone(): void {
-    if (!this.#isEnding || this.#hasQueued) return
+    if (!this.#isEnding || this.#hasQueued()) return
     if (this.#isClosed) {
       this.owner.closed(this)
       return

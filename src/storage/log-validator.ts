@@ -92,13 +92,14 @@ export function carriesTransaction(records: Buffer | null): boolean {
  * @throws KafkaError INVALID_RECORD, CORRUPT_MESSAGE, UNSUPPORTED_COMPRESSION_TYPE
  */
 export function validateRequest(produceVersion: number, records: Buffer | null): number {
-  const prefix = `Produce requests with version ${produceVersion}`
   const size = records === null ? -1 : nextBatchSize(records, 0)
   if (records === null || size < 0) {
-    throw invalid(`${prefix} must have at least one record batch per partition`)
+    throw invalid(`${requestsOf(produceVersion)} must have at least one record batch per partition`)
   }
   if (magic(records, 0) !== MAGIC_V2) {
-    throw invalid(`${prefix} are only allowed to contain record batches with magic version 2`)
+    throw invalid(
+      `${requestsOf(produceVersion)} are only allowed to contain record batches with magic version 2`,
+    )
   }
   if (size < HEADER_SIZE) throw corrupt(`A record batch of ${size} bytes lacks its header`)
   if (produceVersion < ZSTD_MIN_PRODUCE_VERSION) {
@@ -106,15 +107,19 @@ export function validateRequest(produceVersion: number, records: Buffer | null):
     if (compressionType(records, 0) === CompressionType.ZSTD) {
       throw new KafkaError(
         ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
-        `${prefix} are not allowed to use ZStandard compression`,
+        `${requestsOf(produceVersion)} are not allowed to use ZStandard compression`,
       )
     }
   }
   if (nextBatchSize(records, size) >= 0) {
-    throw invalid(`${prefix} are only allowed to contain exactly one record batch per partition`)
+    throw invalid(
+      `${requestsOf(produceVersion)} are only allowed to contain exactly one record batch per partition`,
+    )
   }
   return size
 }
+
+const requestsOf = (version: number): string => `Produce requests with version ${version}`
 
 /**
  * Checks what can be said of a batch without looking at its records.
@@ -286,12 +291,13 @@ function requireKnownCompression(type: number): void {
   throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, `Unknown compression type id: ${type}`)
 }
 
+const rangeOf = (batch: Buffer): string => `[0, ${lastOffsetDelta(batch, 0)}]`
+
 /** What `LogValidator.validateBatch` checks. */
 function checkHeader(batch: Buffer, topicPartition: string): void {
-  const range = `[0, ${lastOffsetDelta(batch, 0)}]`
   if (lastOffsetDelta(batch, 0) < 0) {
     throw invalid(
-      `Batch has an invalid offset range: ${range} in topic partition ${topicPartition}`,
+      `Batch has an invalid offset range: ${rangeOf(batch)} in topic partition ${topicPartition}`,
     )
   }
   const count = recordsCount(batch, 0)
@@ -302,7 +308,7 @@ function checkHeader(batch: Buffer, topicPartition: string): void {
   }
   if (lastOffsetDelta(batch, 0) + 1 !== count) {
     throw invalid(
-      `Inconsistent batch offset range ${range} and count of records ${count} ` +
+      `Inconsistent batch offset range ${rangeOf(batch)} and count of records ${count} ` +
         `in topic partition ${topicPartition}`,
     )
   }

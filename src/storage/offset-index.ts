@@ -1,3 +1,4 @@
+import { readInt32, writeInt32 } from '../protocol/big-endian.js'
 import { IndexEntries } from './index-entries.js'
 
 /** An int32 offset relative to the segment's, an int32 position in its file. */
@@ -33,9 +34,9 @@ export class OffsetIndex {
   static load(baseOffset: number, bytes: Buffer): OffsetIndex | undefined {
     if (bytes.length % ENTRY_SIZE !== 0) return undefined
     const entries = new IndexEntries(ENTRY_SIZE, bytes)
-    entries.count = entries.lastWhere((at) => at === 0 || bytes.readInt32BE(at) > 0) + 1
+    entries.count = entries.lastWhere((at) => at === 0 || readInt32(bytes, at) > 0) + 1
     // The first batch of a segment never gets an entry, so that an entry's position is never 0.
-    if (entries.count === 1 && bytes.readInt32BE(4) === 0) entries.count = 0
+    if (entries.count === 1 && readInt32(bytes, 4) === 0) entries.count = 0
     const index = new OffsetIndex(baseOffset, entries)
     return index.#isSane() ? index : undefined
   }
@@ -73,8 +74,8 @@ export class OffsetIndex {
       throw new RangeError(`index entry for ${offset} after the one for ${this.lastOffset}`)
     }
     const at = this.#entries.add()
-    this.#entries.buffer.writeInt32BE(offset - this.baseOffset, at)
-    this.#entries.buffer.writeInt32BE(position, at + 4)
+    writeInt32(this.#entries.buffer, at, offset - this.baseOffset)
+    writeInt32(this.#entries.buffer, at + 4, position)
   }
 
   /** The entry with the largest offset that is at most `offset`; the segment's begin if none is. */
@@ -94,7 +95,7 @@ export class OffsetIndex {
    */
   offsetFrom(position: number): number | undefined {
     const bytes = this.#entries.buffer
-    const isBefore = (at: number) => bytes.readInt32BE(at + 4) < position + (at === 0 ? 1 : 0)
+    const isBefore = (at: number) => readInt32(bytes, at + 4) < position + (at === 0 ? 1 : 0)
     const slot = this.#entries.lastWhere(isBefore) + 1
     return slot < this.#entries.count ? this.#entry(slot).offset : undefined
   }
@@ -112,19 +113,19 @@ export class OffsetIndex {
   #slot(offset: number): number {
     const relative = offset - this.baseOffset
     const bytes = this.#entries.buffer
-    return this.#entries.lastWhere((at) => bytes.readInt32BE(at) <= relative)
+    return this.#entries.lastWhere((at) => readInt32(bytes, at) <= relative)
   }
 
   #relative(slot: number): number {
-    return slot < 0 ? 0 : this.#entries.buffer.readInt32BE(this.#entries.at(slot))
+    return slot < 0 ? 0 : readInt32(this.#entries.buffer, this.#entries.at(slot))
   }
 
   #entry(slot: number): OffsetPosition {
     if (slot < 0) return { offset: this.baseOffset, position: 0 }
     const at = this.#entries.at(slot)
     return {
-      offset: this.baseOffset + this.#entries.buffer.readInt32BE(at),
-      position: this.#entries.buffer.readInt32BE(at + 4),
+      offset: this.baseOffset + readInt32(this.#entries.buffer, at),
+      position: readInt32(this.#entries.buffer, at + 4),
     }
   }
 

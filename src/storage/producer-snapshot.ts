@@ -1,5 +1,5 @@
+import { readInt64, writeInt64 } from '../protocol/big-endian.js'
 import { crc32c } from '../protocol/records/crc32c.js'
-import { readInt64, writeInt64 } from '../protocol/records/int64.js'
 import { ProducerEntry } from './producer-entry.js'
 
 /** The file's version, int16, then an unsigned int32 checksum of all after it, then a count. */

@@ -1,4 +1,4 @@
-import { readInt64, writeInt64 } from '../protocol/records/int64.js'
+import { readInt32, readInt64, writeInt32, writeInt64 } from '../protocol/big-endian.js'
 import { IndexEntries } from './index-entries.js'
 
 /** An int64 timestamp, then an int32 offset relative to the segment's. */
@@ -70,7 +70,7 @@ export class TimeIndex {
     if (timestamp <= this.last.timestamp) return
     const at = this.#entries.add()
     writeInt64(this.#entries.buffer, at, timestamp)
-    this.#entries.buffer.writeInt32BE(offset - this.baseOffset, at + 8)
+    writeInt32(this.#entries.buffer, at + 8, offset - this.baseOffset)
   }
 
   /** The last entry with a timestamp of at most `timestamp`; -1 at the base offset if none is. */
@@ -83,7 +83,7 @@ export class TimeIndex {
   truncateTo(offset: number): void {
     const relative = offset - this.baseOffset
     const bytes = this.#entries.buffer
-    this.#entries.count = this.#entries.lastWhere((at) => bytes.readInt32BE(at + 8) < relative) + 1
+    this.#entries.count = this.#entries.lastWhere((at) => readInt32(bytes, at + 8) < relative) + 1
   }
 
   toBuffer(): Buffer {
@@ -94,10 +94,10 @@ export class TimeIndex {
     if (slot < 0) return { timestamp: NO_TIMESTAMP, offset: this.baseOffset }
     const at = this.#entries.at(slot)
     const bytes = this.#entries.buffer
-    return { timestamp: readInt64(bytes, at), offset: this.baseOffset + bytes.readInt32BE(at + 8) }
+    return { timestamp: readInt64(bytes, at), offset: this.baseOffset + readInt32(bytes, at + 8) }
   }
 }
 
 function isZero(bytes: Buffer, at: number): boolean {
-  return readInt64(bytes, at) === 0 && bytes.readInt32BE(at + 8) === 0
+  return readInt64(bytes, at) === 0 && readInt32(bytes, at + 8) === 0
 }

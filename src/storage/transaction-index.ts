@@ -1,4 +1,4 @@
-import { readInt64, writeInt64 } from '../protocol/records/int64.js'
+import { readInt64, writeInt64 } from '../protocol/big-endian.js'
 import { IndexEntries } from './index-entries.js'
 
 /** An int16 version, then int64 producer id, first offset, last offset and last stable offset. */

@@ -128,7 +128,7 @@ t.test('rows that are gone when the browser tells of their last move do no harm'
   await table.waitFor({ state: 'detached' })
   const errors = await gone!.evaluate((element) => {
     const said: string[] = []
-    addEventListener('error', ({ message }) => said.push(message))
+    element.ownerDocument.defaultView.onerror = (message: string) => said.push(message)
     for (const each of [element, ...element.querySelectorAll('.scroller')]) {
       each.dispatchEvent(new Event('scroll'))
     }

@@ -148,20 +148,20 @@ class Fetch {
       : this.#answerOrWait(data)
   }
 
-  get #minBytes(): number {
+  #minBytes(): number {
     return Math.min(this.request.minBytes, this.#maxBytes)
   }
 
-  get #isolation(): FetchIsolation {
+  #isolation(): FetchIsolation {
     if (this.#follower !== undefined) return 'logEnd'
     return this.request.isolationLevel === READ_COMMITTED ? 'lastStable' : 'highWatermark'
   }
 
-  get #onlyLeader(): boolean {
+  #onlyLeader(): boolean {
     return this.#follower !== undefined || this.requestContext.apiVersion < VERSION_WITH_RACKS
   }
 
-  get #nearest(): NearestReplica | undefined {
+  #nearest(): NearestReplica | undefined {
     const { rackId } = this.request
     const { metadata, config } = this.services
     if (rackId === '' || this.#follower !== undefined) return undefined
@@ -200,9 +200,9 @@ class Fetch {
     return new FetchReader(this.services, this.#interesting, {
       maxBytes: limit,
       reservation,
-      isolation: this.#isolation,
-      onlyLeader: this.#onlyLeader,
-      nearest: this.#nearest,
+      isolation: this.#isolation(),
+      onlyLeader: this.#onlyLeader(),
+      nearest: this.#nearest(),
       follower,
       throttle: this.#throttle,
       isHard: this.requestContext.apiVersion < VERSION_WITH_MAX_BYTES,
@@ -212,7 +212,7 @@ class Fetch {
   #answerOrWait(data: FetchedData): Answer<FetchAnswer> | Promise<Answer<FetchAnswer>> {
     const { maxWaitMs } = this.request
     const { isShort, maxBytes } = data.reservation
-    const minBytes = isShort ? Math.min(maxBytes, this.#minBytes) : this.#minBytes
+    const minBytes = isShort ? Math.min(maxBytes, this.#minBytes()) : this.#minBytes()
     const { hasEnded } = this.requestContext.peer
     const isEnough = data.bytes >= minBytes || data.isUrgent || hasEnded
     if (maxWaitMs <= 0 || isEnough) return this.#answer(data)
@@ -229,9 +229,9 @@ class Fetch {
       const operation = new DelayedFetch({
         replicas,
         positions,
-        minBytes: this.#minBytes,
-        isolation: this.#isolation,
-        onlyLeader: this.#onlyLeader,
+        minBytes: this.#minBytes(),
+        isolation: this.#isolation(),
+        onlyLeader: this.#onlyLeader(),
         throttle: this.#throttle,
         onComplete: () => {
           stopListening()

@@ -86,10 +86,10 @@ export class Leadership implements IsrOwner {
   /** @throws KafkaError NOT_ENOUGH_REPLICAS when fewer are in sync than `acks=all` needs */
   requireInSync(): void {
     const { isr } = this.#replicas
-    if (isr.length >= this.#minIsr) return
+    if (isr.length >= this.#minIsr()) return
     throw new KafkaError(
       ErrorCode.NOT_ENOUGH_REPLICAS,
-      `${this.#led.name} has ${isr.length} replicas in sync and needs ${this.#minIsr}`,
+      `${this.#led.name} has ${isr.length} replicas in sync and needs ${this.#minIsr()}`,
     )
   }
 
@@ -101,7 +101,7 @@ export class Leadership implements IsrOwner {
    */
   isCommitted(offset: number): boolean {
     if (this.#led.highWatermark < offset) return false
-    if (this.#replicas.maximalIsr.length >= this.#minIsr) return true
+    if (this.#replicas.maximalIsr.length >= this.#minIsr()) return true
     throw new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND)
   }
 
@@ -150,7 +150,7 @@ export class Leadership implements IsrOwner {
     return this.#replicas.refuse(change, errorCode)
   }
 
-  get #minIsr(): number {
+  #minIsr(): number {
     return this.#replicas.minIsr(this.#led.settings.minInsyncReplicas)
   }
 

@@ -74,10 +74,13 @@ default: (m.unknownTags ??= []).push(r.unknownTag(tag, size))
     const label = JSON.stringify(name)
     const count = compact ? 'compactCount' : 'count'
     const item = elementPlan(name, element, compact)
+    const read = this.value(item)
+    // Most have one element, and an empty array that is pushed to takes room for seventeen.
     const body = `const n = r.${count}(${label}, ${minBytes(element, this.version, this.flexible)})
 if (n < 0) return ${nullable ? 'null' : `r.failNull(${label})`}
-const out = []
-for (let i = 0; i < n; i++) out.push(${this.value(item)})
+if (n === 0) return []
+const out = [${read}]
+for (let i = 1; i < n; i++) out.push(${read})
 return out`
     return this.source.add('array', 'r', body)
   }

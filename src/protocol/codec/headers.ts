@@ -1,5 +1,6 @@
 import { ApiKey } from '../api-keys.js'
 import { type Api, apis } from '../apis.js'
+import { readInt16 } from '../big-endian.js'
 import { ErrorCode } from '../errors.js'
 import { decode, writeMessage } from './codec.js'
 import { int16, int32, string } from './field.js'
@@ -62,9 +63,9 @@ export interface DecodedRequestHeader {
  */
 export function decodeRequestHeader(frame: Buffer, offset = 0): DecodedRequestHeader {
   if (frame.length - offset < 4) throw new DecodeError('no request header', offset)
-  const apiKey = frame.readInt16BE(offset)
+  const apiKey = readInt16(frame, offset)
   if (!apis.has(apiKey)) throw new DecodeError(`unknown API key ${apiKey}`, offset)
-  const version = requestHeaderVersion(apiKey, frame.readInt16BE(offset + 2))
+  const version = requestHeaderVersion(apiKey, readInt16(frame, offset + 2))
   const { value, end } = decode(RequestHeader, version, frame, offset)
   return { header: value, bodyOffset: end }
 }
@@ -144,6 +145,6 @@ export function answeredVersion(
   const isRefusal =
     key === ApiKey.ApiVersions &&
     frame.length >= API_VERSIONS_ERROR_AT + 2 &&
-    frame.readInt16BE(API_VERSIONS_ERROR_AT) === ErrorCode.UNSUPPORTED_VERSION
+    readInt16(frame, API_VERSIONS_ERROR_AT) === ErrorCode.UNSUPPORTED_VERSION
   return isRefusal ? 0 : apiVersion
 }

@@ -1,3 +1,4 @@
+import { writeInt32 } from '../big-endian.js'
 import { putUuid } from './uuid.js'
 
 /** A value that can't be put into the bytes it is for: a mistake of the caller. */
@@ -197,7 +198,7 @@ export class Writer {
   /** What was written after `beginFrame`, behind its size. */
   frame(): Buffer[] {
     const chunks = this.chunks()
-    chunks[0]!.writeInt32BE(this.doneBytes - 4, 0)
+    writeInt32(chunks[0]!, 0, this.doneBytes - 4)
     return chunks
   }
 

@@ -1,5 +1,5 @@
+import { readInt8, readInt16, readInt32, readInt64, writeInt32, writeInt64 } from '../big-endian.js'
 import { crc32c } from './crc32c.js'
-import { readInt64, writeInt64 } from './int64.js'
 
 /**
  * A v2 record batch (KIP-98) as it lies in a buffer: functions over the buffer and the position of
@@ -53,7 +53,7 @@ export function baseOffset(buffer: Buffer, at: number): number {
 
 /** Offset of the batch's last record. */
 export function lastOffset(buffer: Buffer, at: number): number {
-  return readInt64(buffer, at) + buffer.readInt32BE(at + LAST_OFFSET_DELTA)
+  return readInt64(buffer, at) + readInt32(buffer, at + LAST_OFFSET_DELTA)
 }
 
 /** Offset that follows the batch. */
@@ -63,21 +63,21 @@ export function nextOffset(buffer: Buffer, at: number): number {
 
 /** Bytes of the whole batch, header included, as its length field says. */
 export function batchSize(buffer: Buffer, at: number): number {
-  return LOG_OVERHEAD + buffer.readInt32BE(at + BATCH_LENGTH)
+  return LOG_OVERHEAD + readInt32(buffer, at + BATCH_LENGTH)
 }
 
 export function partitionLeaderEpoch(buffer: Buffer, at: number): number {
-  return buffer.readInt32BE(at + PARTITION_LEADER_EPOCH)
+  return readInt32(buffer, at + PARTITION_LEADER_EPOCH)
 }
 
 /** The format's version: 2 for all that this module handles. Stands there in formats 0 and 1 too. */
 export function magic(buffer: Buffer, at: number): number {
-  return buffer.readInt8(at + MAGIC)
+  return readInt8(buffer, at + MAGIC)
 }
 
 /** The checksum that the batch carries, unsigned. */
 export function checksum(buffer: Buffer, at: number): number {
-  return buffer.readUInt32BE(at + CRC)
+  return readInt32(buffer, at + CRC) >>> 0
 }
 
 /** The checksum that the batch should carry: over everything from the attributes on. */
@@ -90,7 +90,7 @@ export function isChecksumValid(buffer: Buffer, at: number): boolean {
 }
 
 export function attributes(buffer: Buffer, at: number): number {
-  return buffer.readInt16BE(at + ATTRIBUTES)
+  return readInt16(buffer, at + ATTRIBUTES)
 }
 
 /** The number of a {@link CompressionType}; 5 to 7 stand for nothing. */
@@ -120,7 +120,7 @@ export function deleteHorizonMs(buffer: Buffer, at: number): number | undefined 
 }
 
 export function lastOffsetDelta(buffer: Buffer, at: number): number {
-  return buffer.readInt32BE(at + LAST_OFFSET_DELTA)
+  return readInt32(buffer, at + LAST_OFFSET_DELTA)
 }
 
 /** What the records' timestamp deltas add to; of the first record, unless a delete horizon is set. */
@@ -147,11 +147,11 @@ export function hasProducerId(buffer: Buffer, at: number): boolean {
 }
 
 export function producerEpoch(buffer: Buffer, at: number): number {
-  return buffer.readInt16BE(at + PRODUCER_EPOCH)
+  return readInt16(buffer, at + PRODUCER_EPOCH)
 }
 
 export function baseSequence(buffer: Buffer, at: number): number {
-  return buffer.readInt32BE(at + BASE_SEQUENCE)
+  return readInt32(buffer, at + BASE_SEQUENCE)
 }
 
 /** Sequence of the last record; they go on at 0 after 2^31 - 1. */
@@ -159,7 +159,7 @@ export function lastSequence(buffer: Buffer, at: number): number {
   const base = baseSequence(buffer, at)
   return base === NO_SEQUENCE
     ? NO_SEQUENCE
-    : incrementSequence(base, buffer.readInt32BE(at + LAST_OFFSET_DELTA))
+    : incrementSequence(base, readInt32(buffer, at + LAST_OFFSET_DELTA))
 }
 
 /** The sequence that comes `increment` after `sequence`. */
@@ -169,7 +169,7 @@ export function incrementSequence(sequence: number, increment: number): number {
 }
 
 export function recordsCount(buffer: Buffer, at: number): number {
-  return buffer.readInt32BE(at + RECORDS_COUNT)
+  return readInt32(buffer, at + RECORDS_COUNT)
 }
 
 /** Sets the base offset, in place; the checksum doesn't cover it. */
@@ -179,12 +179,12 @@ export function setBaseOffset(buffer: Buffer, at: number, offset: number): void 
 
 /** Sets the base offset so that the last record has this one, in place, as Kafka's setLastOffset. */
 export function setLastOffset(buffer: Buffer, at: number, offset: number): void {
-  writeInt64(buffer, at, offset - buffer.readInt32BE(at + LAST_OFFSET_DELTA))
+  writeInt64(buffer, at, offset - readInt32(buffer, at + LAST_OFFSET_DELTA))
 }
 
 /** Sets the epoch, in place; the checksum doesn't cover it. */
 export function setPartitionLeaderEpoch(buffer: Buffer, at: number, epoch: number): void {
-  buffer.writeInt32BE(epoch, at + PARTITION_LEADER_EPOCH)
+  writeInt32(buffer, at + PARTITION_LEADER_EPOCH, epoch)
 }
 
 /** Sets type and largest timestamp in place, and the checksum anew if that changed anything. */
@@ -204,7 +204,7 @@ export function setMaxTimestamp(
 
 /** Says of a batch that fills the rest of the buffer how its records are compressed now. */
 export function setCompression(buffer: Buffer, at: number, type: CompressionType): void {
-  buffer.writeInt32BE(buffer.length - at - LOG_OVERHEAD, at + BATCH_LENGTH)
+  writeInt32(buffer, at + BATCH_LENGTH, buffer.length - at - LOG_OVERHEAD)
   buffer.writeInt16BE((attributes(buffer, at) & ~COMPRESSION_MASK) | type, at + ATTRIBUTES)
   updateChecksum(buffer, at)
 }
@@ -250,17 +250,17 @@ export interface BatchHeader {
 /** Writes the header in front of the records of a batch of `size` bytes, with its checksum. */
 export function writeHeader(buffer: Buffer, at: number, size: number, header: BatchHeader): void {
   writeInt64(buffer, at, header.baseOffset)
-  buffer.writeInt32BE(size - LOG_OVERHEAD, at + BATCH_LENGTH)
-  buffer.writeInt32BE(header.partitionLeaderEpoch, at + PARTITION_LEADER_EPOCH)
+  writeInt32(buffer, at + BATCH_LENGTH, size - LOG_OVERHEAD)
+  writeInt32(buffer, at + PARTITION_LEADER_EPOCH, header.partitionLeaderEpoch)
   buffer.writeInt8(MAGIC_V2, at + MAGIC)
   buffer.writeInt16BE(header.attributes, at + ATTRIBUTES)
-  buffer.writeInt32BE(header.lastOffsetDelta, at + LAST_OFFSET_DELTA)
+  writeInt32(buffer, at + LAST_OFFSET_DELTA, header.lastOffsetDelta)
   writeInt64(buffer, at + BASE_TIMESTAMP, header.baseTimestamp)
   writeInt64(buffer, at + MAX_TIMESTAMP, header.maxTimestamp)
   writeInt64(buffer, at + PRODUCER_ID, header.producerId)
   buffer.writeInt16BE(header.producerEpoch, at + PRODUCER_EPOCH)
-  buffer.writeInt32BE(header.baseSequence, at + BASE_SEQUENCE)
-  buffer.writeInt32BE(header.recordsCount, at + RECORDS_COUNT)
+  writeInt32(buffer, at + BASE_SEQUENCE, header.baseSequence)
+  writeInt32(buffer, at + RECORDS_COUNT, header.recordsCount)
   updateChecksum(buffer, at)
 }
 

@@ -1,5 +1,5 @@
+import { readInt64, writeInt64 } from '../../big-endian.js'
 import { COMPRESSION_MASK, CompressionType, TIMESTAMP_TYPE_MASK, TimestampType } from '../batch.js'
-import { readInt64, writeInt64 } from '../int64.js'
 import { corrupt } from '../record-error.js'
 import { crc32 } from './crc32.js'
 

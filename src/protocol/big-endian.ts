@@ -1,0 +1,46 @@
+/*
+ * Integers at a position of a buffer, as Kafka has them on the wire and in files. A request reads dozens of
+ * them, and Buffer's own methods check their arguments in a way that V8 can't compile away. Those are left
+ * what doesn't fit: they throw a RangeError that says why.
+ */
+
+const TWO_32 = 2 ** 32
+
+export function readInt8(buffer: Buffer, at: number): number {
+  const byte = buffer[at]
+  return byte === undefined ? buffer.readInt8(at) : (byte << 24) >> 24
+}
+
+export function readInt16(buffer: Buffer, at: number): number {
+  if (at < 0 || at + 2 > buffer.length) return buffer.readInt16BE(at)
+  return ((buffer[at]! << 24) >> 16) | buffer[at + 1]!
+}
+
+export function readInt32(buffer: Buffer, at: number): number {
+  if (at < 0 || at + 4 > buffer.length) return buffer.readInt32BE(at)
+  return (buffer[at]! << 24) | (buffer[at + 1]! << 16) | (buffer[at + 2]! << 8) | buffer[at + 3]!
+}
+
+/** Saturates to ±(2^53 - 1). */
+export function readInt64(buffer: Buffer, at: number): number {
+  const value = readInt32(buffer, at) * TWO_32 + (readInt32(buffer, at + 4) >>> 0)
+  if (value > Number.MAX_SAFE_INTEGER) return Number.MAX_SAFE_INTEGER
+  return Math.max(value, Number.MIN_SAFE_INTEGER)
+}
+
+export function writeInt32(buffer: Buffer, at: number, value: number): void {
+  if ((value | 0) !== value || at < 0 || at + 4 > buffer.length) {
+    buffer.writeInt32BE(value, at)
+    return
+  }
+  buffer[at] = value >> 24
+  buffer[at + 1] = value >> 16
+  buffer[at + 2] = value >> 8
+  buffer[at + 3] = value
+}
+
+/** @param value a safe integer */
+export function writeInt64(buffer: Buffer, at: number, value: number): void {
+  writeInt32(buffer, at, Math.floor(value / TWO_32))
+  writeInt32(buffer, at + 4, value | 0)
+}

@@ -1,0 +1,46 @@
+import t from 'tap'
+import {
+  readInt8,
+  readInt16,
+  readInt32,
+  readInt64,
+  writeInt32,
+  writeInt64,
+} from '../../../src/protocol/big-endian.js'
+
+t.test('integers are read as Buffer reads them', async (t) => {
+  const bytes = Buffer.from('00017f80ffff8000007fffffff0102', 'hex')
+  for (let at = 0; at + 4 <= bytes.length; at++) {
+    t.strictSame(
+      [readInt8(bytes, at), readInt16(bytes, at), readInt32(bytes, at)],
+      [bytes.readInt8(at), bytes.readInt16BE(at), bytes.readInt32BE(at)],
+    )
+  }
+})
+
+t.test('an int64 is written as Buffer writes it, and read back', async (t) => {
+  const { MAX_SAFE_INTEGER: max } = Number
+  for (const value of [0, 1, -1, 2 ** 31, -(2 ** 31) - 1, 2 ** 32, 2 ** 32 - 1, max, -max]) {
+    const bytes = Buffer.alloc(9)
+    writeInt64(bytes, 1, value)
+    t.equal(bytes.readBigInt64BE(1), BigInt(value))
+    t.equal(readInt64(bytes, 1), value)
+  }
+  t.equal(readInt64(Buffer.from('7fffffffffffffff', 'hex'), 0), max)
+  t.equal(readInt64(Buffer.from('8000000000000000', 'hex'), 0), -max)
+})
+
+t.test('what does not fit is refused', async (t) => {
+  const bytes = Buffer.alloc(8)
+  for (const [read, size] of [
+    [readInt8, 1],
+    [readInt16, 2],
+    [readInt32, 4],
+    [readInt64, 8],
+  ] as const) {
+    t.equal(read(bytes, 8 - size), 0)
+    for (const at of [-1, 9 - size]) t.throws(() => read(bytes, at), { name: 'RangeError' })
+  }
+  t.throws(() => writeInt32(bytes, 5, 0), { name: 'RangeError' })
+  t.throws(() => writeInt32(bytes, 0, 2 ** 31), { name: 'RangeError' })
+})
