@@ -1,6 +1,4 @@
-import { closeSync, openSync, readFileSync } from 'node:fs'
 import net, { connect, type Server } from 'node:net'
-import { join } from 'node:path'
 import t from 'tap'
 import { VirtualClock } from '../../../src/env/clock-virtual.js'
 import { NetworkError, type NetworkSocket } from '../../../src/env/network.js'
