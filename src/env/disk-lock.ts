@@ -2,6 +2,7 @@ import fs from 'node:fs'
 import net from 'node:net'
 import { join } from 'node:path'
 import { DiskError, type DiskLock } from './disk.js'
+import { listenAtPath } from './node-listen.js'
 
 /** The file that Apache Kafka locks (java.nio `FileChannel.lock`). */
 const KAFKA_LOCK_FILE = '.lock'
@@ -88,10 +89,11 @@ function listen(path: string): Promise<net.Server | undefined> {
       if (error.code === 'EADDRINUSE') resolve(undefined)
       else reject(error)
     })
-    server.listen(path, () => {
+    server.once('listening', () => {
       server.unref()
       resolve(server)
     })
+    listenAtPath(server, path)
   })
 }
 

@@ -20,7 +20,8 @@ interface Binding {
   _listen2?(
     address: string | null,
     port: number,
-    family: 4 | 6,
+    /** -1 for a Unix socket, which has that as its port, too. */
+    family: 4 | 6 | -1,
     backlog: number,
     descriptor: undefined,
     flags: number,
@@ -61,4 +62,11 @@ export function listen(server: Server, address: ListenAddress): Promise<void> {
       server.listen({ port, backlog: BACKLOG, ipv6Only, exclusive: true, ...(host && { host }) })
     }
   })
+}
+
+/** Opens a Unix socket for this process alone, without `node:cluster`. The server tells what came of it. */
+export function listenAtPath(server: Server, path: string): void {
+  const binding = server as Binding
+  if (binding._listen2 === undefined) server.listen({ path, exclusive: true })
+  else binding._listen2(path, -1, -1, BACKLOG, undefined, 0)
 }

@@ -1,10 +1,13 @@
-import { spawn } from 'node:child_process'
+import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdirSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { promisify } from 'node:util'
 import t from 'tap'
 import { lockDirectory } from '../../../src/env/disk-lock.js'
 import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
+
+const MODULE = JSON.stringify(new URL('../../../src/env/disk-lock.js', import.meta.url).href)
 
 function directoryFor(t: Teardown, name = 'data'): string {
   const root = temporaryDirectory(t)
@@ -16,7 +19,7 @@ function directoryFor(t: Teardown, name = 'data'): string {
 /** A process that holds the directory until it is killed; its first line says that it does. */
 async function holderOf(path: string) {
   const script = `
-    import { lockDirectory } from ${JSON.stringify(new URL('../../../src/env/disk-lock.js', import.meta.url).href)}
+    import { lockDirectory } from ${MODULE}
     await lockDirectory(${JSON.stringify(path)})
     console.log('held')
     setInterval(() => {}, 1000)`
@@ -55,4 +58,23 @@ t.test('another process holds it until it dies, however it dies', async (t) => {
   await once(holder, 'exit')
   const lock = await lockDirectory(path)
   lock.release()
+})
+
+t.test('of the workers of node:cluster, too, only one gets it', async (t) => {
+  const path = directoryFor(t)
+  const script = join(path, 'workers.mjs')
+  writeFileSync(
+    script,
+    `import cluster from 'node:cluster'
+    import { once } from 'node:events'
+    import { lockDirectory } from ${MODULE}
+    if (cluster.isPrimary) {
+      for (let i = 0; i < 2; i++) console.log((await once(cluster.fork(), 'message'))[0])
+      cluster.disconnect()
+    } else {
+      process.send(await lockDirectory(${JSON.stringify(path)}).then(() => 'held', ({ code }) => code))
+    }`,
+  )
+  const { stdout } = await promisify(execFile)(process.execPath, [script])
+  t.equal(stdout, 'held\nELOCKED\n')
 })
