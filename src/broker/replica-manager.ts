@@ -21,9 +21,6 @@ import type { FollowerLag, ReplicaFetchers } from './replication/replica-fetcher
 import { ReplicationCounts } from './replication/replication-counts.js'
 import { type TopicSettings, topicSettings } from './topic-settings.js'
 
-/** So many partitions of a request are gone through in a turn of the event loop: each may have to be opened. */
-export const PARTITIONS_A_TURN = 128
-
 export interface ReplicationOptions {
   /** `replica.lag.time.max.ms` */
   readonly maxLagMs: number

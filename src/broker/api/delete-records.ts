@@ -1,3 +1,4 @@
+import type { Disk } from '../../env/disk.js'
 import type { Logger } from '../../env/logger.js'
 import type { Input } from '../../protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
@@ -9,6 +10,7 @@ import { type Handler, handler, type RequestContext } from '../../request/handle
 import { asKafkaError } from '../../request/unexpected-error.js'
 import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
 import { isInternalTopic } from '../internal-topic.js'
+import { PartitionTurns } from '../partition-turns.js'
 import type { ReplicaManager } from '../replica-manager.js'
 
 /** `lowWatermark` of a partition of which nothing was deleted. */
@@ -17,6 +19,7 @@ const NO_LOW_WATERMARK = -1
 export interface DeleteRecordsServices {
   readonly replicas: ReplicaManager
   readonly authorizer: Authorizer
+  readonly disk: Disk
   readonly logger: Logger
 }
 
@@ -27,12 +30,14 @@ type PartitionAnswer = Answer['topics'][number]['partitions'][number]
 export const deleteRecords = (services: DeleteRecordsServices): Handler =>
   handler(DeleteRecordsRequest, DeleteRecordsResponse, {
     handle: async (context, { topics, timeoutMs }) => {
-      const deleted = topics.map(async ({ name, partitions }) => {
-        const answers = partitions.map(({ partitionIndex, offset }) =>
+      const turns = new PartitionTurns(services.disk)
+      const deleted: Promise<Answer['topics'][number]>[] = []
+      for (const { name, partitions } of topics) {
+        const answers = await turns.map(partitions, ({ partitionIndex, offset }) =>
           deleteBefore(services, context, name, partitionIndex, offset, timeoutMs),
         )
-        return { name, partitions: await Promise.all(answers) }
-      })
+        deleted.push(Promise.all(answers).then((partitions) => ({ name, partitions })))
+      }
       return { topics: await Promise.all(deleted) }
     },
     refuse: ({ topics }, { code }) => ({

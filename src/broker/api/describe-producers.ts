@@ -1,3 +1,4 @@
+import type { Disk } from '../../env/disk.js'
 import type { MetadataImage } from '../../metadata/image.js'
 import { requireTopicName } from '../../metadata/topic-name.js'
 import type { Input } from '../../protocol/codec/index.js'
@@ -8,12 +9,14 @@ import {
 } from '../../protocol/schema/describe-producers.js'
 import { type Handler, handler, type RequestContext } from '../../request/handler.js'
 import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
+import { PartitionTurns } from '../partition-turns.js'
 import type { ReplicaManager } from '../replica-manager.js'
 
 export interface DescribeProducersServices {
   readonly replicas: ReplicaManager
   readonly metadata: MetadataImage
   readonly authorizer: Authorizer
+  readonly disk: Disk
 }
 
 type Answer = Input<typeof DescribeProducersResponse>
@@ -22,17 +25,18 @@ type PartitionAnswer = Answer['topics'][number]['partitions'][number]
 /** Who writes to partitions, with which transactions open (KIP-664). */
 export const describeProducers = (services: DescribeProducersServices): Handler =>
   handler(DescribeProducersRequest, DescribeProducersResponse, {
-    handle: (context, { topics }) => ({
-      topics: topics.map(({ name, partitionIndexes }) => {
+    handle: async (context, { topics }) => {
+      const turns = new PartitionTurns(services.disk)
+      const answers: Answer['topics'][number][] = []
+      for (const { name, partitionIndexes } of topics) {
         const refusal = refusalOf(services, context, name)
-        return {
-          name,
-          partitions: partitionIndexes.map((index) =>
-            refusal === undefined ? described(services, name, index) : failed(index, refusal),
-          ),
-        }
-      }),
-    }),
+        const partitions = await turns.map(partitionIndexes, (index) =>
+          refusal === undefined ? described(services, name, index) : failed(index, refusal),
+        )
+        answers.push({ name, partitions })
+      }
+      return { topics: answers }
+    },
     refuse: ({ topics }, error) => ({
       topics: topics.map(({ name, partitionIndexes }) => ({
         name,

@@ -10,7 +10,8 @@ import { AclOperation, type Authorizer, ResourceType } from '../../security/auth
 import { nextTurn } from '../../storage/slices.js'
 import { findSegmentOffsets } from '../legacy-offset-lookup.js'
 import { type FoundOffset, findOffset, OffsetLookup } from '../offset-lookup.js'
-import { PARTITIONS_A_TURN, type ReplicaManager } from '../replica-manager.js'
+import { PARTITIONS_A_TURN } from '../partition-turns.js'
+import type { ReplicaManager } from '../replica-manager.js'
 
 const CONSUMER_REPLICA_ID = -1
 /** Of somebody who wants to know what this replica has, whoever leads. */

@@ -1,3 +1,4 @@
+import type { Disk } from '../../env/disk.js'
 import type { Input } from '../../protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import {
@@ -11,11 +12,13 @@ import {
   CLUSTER_NAME,
   ResourceType,
 } from '../../security/authorizer.js'
+import { PartitionTurns } from '../partition-turns.js'
 import type { ReplicaManager } from '../replica-manager.js'
 
 export interface OffsetForLeaderEpochServices {
   readonly replicas: ReplicaManager
   readonly authorizer: Authorizer
+  readonly disk: Disk
 }
 
 type Answer = Input<typeof OffsetForLeaderEpochResponse>
@@ -25,12 +28,13 @@ type PartitionRequest = OffsetForLeaderEpochRequest['topics'][number]['partition
 /** Says where epochs ended (KIP-320, Kafka's `KafkaApis.handleOffsetForLeaderEpochRequest`). */
 export const offsetForLeaderEpoch = (services: OffsetForLeaderEpochServices): Handler =>
   handler(OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse, {
-    handle: (context, { topics }) => {
+    handle: async (context, { topics }) => {
+      const turns = new PartitionTurns(services.disk)
       const answers: Answer['topics'][number][] = []
       const refused: Answer['topics'][number][] = []
       for (const { topic, partitions } of topics) {
         if (mayDescribe(services.authorizer, context, topic)) {
-          const ends = partitions.map((each) => endOf(services.replicas, topic, each))
+          const ends = await turns.map(partitions, (each) => endOf(services.replicas, topic, each))
           answers.push({ topic, partitions: ends })
         } else {
           refused.push({

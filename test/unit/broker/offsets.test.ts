@@ -1,6 +1,7 @@
 import t from 'tap'
 import { deleteRecords } from '../../../src/broker/api/delete-records.js'
 import { describeLogDirs } from '../../../src/broker/api/describe-log-dirs.js'
+import { describeProducers } from '../../../src/broker/api/describe-producers.js'
 import { fetch } from '../../../src/broker/api/fetch.js'
 import { listOffsets } from '../../../src/broker/api/list-offsets.js'
 import { offsetForLeaderEpoch } from '../../../src/broker/api/offset-for-leader-epoch.js'
@@ -210,4 +211,28 @@ t.test('others have their turn while the offsets of many partitions are found', 
     answer.topics[0].partitions.map(({ offset }: Body) => offset),
     [...Array(999).fill(0), 2],
   )
+})
+
+t.test('nor do other requests open all of their many partitions at once', async (t) => {
+  const indexes = [...Array(1000).keys()]
+  const ends = indexes.map((partition) => ({ partition, leaderEpoch: 0 }))
+  const starts = indexes.map((partitionIndex) => ({ partitionIndex, offset: -1 }))
+  const requests = [
+    [offsetForLeaderEpoch, 4, { topic: 'pets', partitions: ends }, 'endOffset'],
+    [deleteRecords, 2, { name: 'pets', partitions: starts }, 'lowWatermark'],
+    [describeProducers, 0, { name: 'pets', partitionIndexes: indexes }, 'errorCode'],
+  ] as const
+  for (const [api, version, topic, field] of requests) {
+    const plane = await DataPlane.start(t)
+    plane.createTopic('pets', 1000)
+    await plane.append('pets', batchOf(['a', 'b']), 999)
+    const asked = plane.ask(api(plane), version, { topics: [topic], timeoutMs: 1000 })
+    await new Promise(setImmediate)
+    t.ok([...plane.logs.logs()].length < 1000, api.name)
+    const { partitions } = ((await asked) as Body).topics[0]
+    t.strictSame(
+      partitions.map((each: Body) => each[field]),
+      [...Array(999).fill(0), api === describeProducers ? ErrorCode.NONE : 2],
+    )
+  }
 })

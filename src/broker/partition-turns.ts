@@ -1,0 +1,22 @@
+import type { Disk } from '../env/disk.js'
+import { nextTurn } from '../storage/slices.js'
+
+/** So many partitions of a request are gone through in a turn of the event loop: each may have to be opened. */
+export const PARTITIONS_A_TURN = 128
+
+/** Goes through the partitions of one request, topic by topic, so that others have their turns in between. */
+export class PartitionTurns {
+  #count = 0
+
+  constructor(private readonly disk: Disk) {}
+
+  /** As `Array.map`: a promise that `visit` returns isn't waited for. */
+  async map<T, U>(partitions: readonly T[], visit: (partition: T) => U): Promise<U[]> {
+    const results: U[] = []
+    for (const partition of partitions) {
+      if (++this.#count % PARTITIONS_A_TURN === 0) await nextTurn(this.disk)
+      results.push(visit(partition))
+    }
+    return results
+  }
+}
