@@ -1,6 +1,7 @@
-// node bare-server.js DIRECTORY: what producing costs at the least with Node. It reads frames into memory that it
+// node bare-server.js DIRECTORY [checks]: what producing costs at the least with Node. It reads frames into memory that it
 // uses again, checks their sum, writes them to a file for each connection, and answers. It says on which port. When
-// it is told a compression, it also decompresses each batch, and compresses it like that if it isn't yet.
+// it is told a compression, it also decompresses each batch, and compresses it like that if it isn't yet. With
+// `checks`, it does what `checked-produce.ts` says instead.
 import { closeSync, openSync, unlinkSync, writevSync } from 'node:fs'
 import { join } from 'node:path'
 import type { NetworkSocket } from '../src/env/network.js'
@@ -19,6 +20,7 @@ import {
 import { ProduceResponse } from '../src/protocol/schema/produce.js'
 import { FrameMemory } from '../src/request/frame-memory.js'
 import { FrameReader } from '../src/request/frame-reader.js'
+import { checkedProduce, type Taken } from './checked-produce.js'
 import { PRODUCE_VERSION } from './load/requests.js'
 
 /** Of a Produce request, what follows its one batch: three empty lists of tags. */
@@ -46,7 +48,7 @@ function batchIn(frame: Buffer): Buffer {
 }
 
 /** What is to be written of a request. */
-function checked(frame: Buffer): Buffer {
+function summed(frame: Buffer): Buffer {
   crc32c(frame)
   if (wanted === undefined) return frame
   const batch = batchIn(frame)
@@ -55,7 +57,10 @@ function checked(frame: Buffer): Buffer {
   return type === wanted ? batch : compress(wanted, content)
 }
 
-const [directory] = process.argv.slice(2)
+const [directory, checks] = process.argv.slice(2)
+const take = checks
+  ? checkedProduce
+  : (frame: Buffer): Taken => ({ bytes: summed(frame), answer: ANSWER })
 const memory = new FrameMemory()
 let connections = 0
 
@@ -72,9 +77,13 @@ function serve(socket: NetworkSocket): void {
       reader.push(bytes, (frame) => frames.push(frame))
       reader.reserve()
       if (frames.length === 0) return
-      writevSync(file, frames.map(checked))
+      const taken = frames.map(take)
+      writevSync(
+        file,
+        taken.map(({ bytes }) => bytes),
+      )
       for (const frame of frames) memory.give(frame)
-      socket.write(frames.map(() => ANSWER))
+      socket.write(taken.map(({ answer }) => answer))
     },
     onDrain: () => {},
     onEnd: () => socket.destroy(),

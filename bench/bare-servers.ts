@@ -7,6 +7,7 @@ import { endWithUs } from './children.js'
 import { WITH_PROBE } from './longest-turn.js'
 
 export const BARE_NAME = 'bare Node server'
+export const CHECKING_NAME = 'one that checks'
 
 export interface BareServer extends Contender {
   /** Has it decompress batches from now on, and compress those anew that have another compression. */
@@ -18,11 +19,12 @@ async function startBare(
   script: string,
   directory: string,
   execArgv: string[] = [],
+  args: string[] = [],
 ): Promise<BareServer> {
   mkdirSync(directory)
   const startedMs = performance.now()
   const path = new URL(script, import.meta.url).pathname
-  const child = endWithUs(fork(path, [directory], { env: ENVIRONMENT, execArgv }))
+  const child = endWithUs(fork(path, [directory, ...args], { env: ENVIRONMENT, execArgv }))
   const [port] = (await once(child, 'message')) as [number]
   const startMs = performance.now() - startedMs
   const stop = async () => {
@@ -39,5 +41,10 @@ export const startBareServer = (directory: string) => startBare('bare-server.js'
 /** The same, which can be asked for its longest turn. */
 export const startProbedBareServer = (directory: string) =>
   startBare('bare-server.js', directory, WITH_PROBE)
+/** The same, which also does to each request what the protocol asks of a broker. */
+export const startCheckingServer = async (directory: string): Promise<BareServer> => ({
+  ...(await startBare('bare-server.js', directory, [], ['checks'])),
+  name: CHECKING_NAME,
+})
 /** The same for fetching, with logs that can be produced to. */
 export const startBareLog = (directory: string) => startBare('bare-log.js', directory)

@@ -1,6 +1,6 @@
 import { closeSync, openSync, unlinkSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
-import { BARE_NAME, startBareServer } from './bare-servers.js'
+import { BARE_NAME, CHECKING_NAME, startBareServer, startCheckingServer } from './bare-servers.js'
 import type { Benchmark } from './benchmark.js'
 import type { Contender } from './brokers.js'
 import { inTurns } from './in-turns.js'
@@ -40,14 +40,14 @@ export const produce: Benchmark = async (options) => {
   const warmUpSeconds = amount(WARM_UP_SECONDS, 0)
   const running: Contender[] = []
   try {
-    for (const [index, start] of [...starters, startBareServer].entries()) {
+    for (const [index, start] of [...starters, startBareServer, startCheckingServer].entries()) {
       running.push(await start(join(directory, String(index))))
     }
     await inTurns(running, options, async (broker, round) => {
       const figures: Record<string, number> = {}
       for (const [name, [records, acks]] of Object.entries(LOADS)) {
         const topic = `produced-${round}-${records}-${acks}`
-        const isBare = broker.name === BARE_NAME
+        const isBare = broker.name === BARE_NAME || broker.name === CHECKING_NAME
         if (!isBare) await createTopic(broker.port, topic, PARTITIONS)
         warmUpMemory(directory, amount(WRITTEN_MEGABYTES_A_SECOND * seconds, 1))
         const duration = round === 0 ? Math.max(seconds, warmUpSeconds) : seconds
