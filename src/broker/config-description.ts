@@ -212,13 +212,13 @@ export class ConfigDescription {
       [Source.STATIC_BROKER, (name) => properties.get(name)],
       [Source.DEFAULT, defaultText],
     ]
-    const all = levels.flatMap(([source, find]) =>
-      names.flatMap((name) => {
+    const all: Synonym[] = []
+    for (const [source, find] of levels) {
+      for (const name of names) {
         const value = find(name)
-        if (value === undefined) return []
-        return [{ name, value: isSensitive(type) ? null : value, source }]
-      }),
-    )
+        if (value !== undefined) all.push({ name, value: isSensitive(type) ? null : value, source })
+      }
+    }
     // A coarser unit or a listener's override doesn't come before the setting itself.
     const first = all.findIndex(({ name }) => name === brokerName)
     return first < 0 ? [] : all.slice(first)

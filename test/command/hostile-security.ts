@@ -219,7 +219,11 @@ async function deafClients({ safe }: Ports, times: number): Promise<void> {
   const frames = new FrameReader(MEGABYTE)
   let answers = 0
   reader.on('data', (chunk: Buffer) => frames.push(chunk, () => answers++)).resume()
-  await until(() => answers === DEAF_REQUESTS + 2, 'all answers')
+  // He takes turns with all others, so how long it takes in all depends on how many they are.
+  while (answers < DEAF_REQUESTS + 2) {
+    const before = answers
+    await until(() => answers > before, 'the next answer')
+  }
   for (const socket of [reader, ...deaf]) socket.destroy()
 }
 
