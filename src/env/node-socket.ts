@@ -182,8 +182,8 @@ export class NodeSocket implements NetworkSocket {
   }
 
   /**
-   * The system nearly always takes a small answer whole, and a stream's work around that costs half as much as
-   * the rest of a small request.
+   * The system nearly always takes a small answer whole, and a stream's work around that is up to a tenth of a
+   * small request.
    *
    * @returns how many bytes it took; the stream finds out why not more
    */
