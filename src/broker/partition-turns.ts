@@ -10,11 +10,17 @@ export class PartitionTurns {
 
   constructor(private readonly disk: Disk) {}
 
+  /** Counts a partition. @returns what to wait for before it, if this turn has had enough */
+  next(): Promise<void> | undefined {
+    return ++this.#count % PARTITIONS_A_TURN === 0 ? nextTurn(this.disk) : undefined
+  }
+
   /** As `Array.map`: a promise that `visit` returns isn't waited for. */
   async map<T, U>(partitions: readonly T[], visit: (partition: T) => U): Promise<U[]> {
     const results: U[] = []
     for (const partition of partitions) {
-      if (++this.#count % PARTITIONS_A_TURN === 0) await nextTurn(this.disk)
+      const turn = this.next()
+      if (turn !== undefined) await turn
       results.push(visit(partition))
     }
     return results

@@ -129,12 +129,8 @@ export class RequestDispatcher {
         context,
         context.throttleTimeMs === 0 ? answer : withThrottleTime(handler, context, answer),
       )
-    const answer =
-      this.#quotas?.areSet === true
-        ? this.#ask(handler, context, request, frame.length)
-        : this.#call(handler, context, request)
-    if (!(answer instanceof Promise)) return finish(answer)
-    return answer.then(finish, (error) => finish(this.#refuse(handler, context, request, error)))
+    const answer = this.#ask(handler, context, request, frame.length)
+    return answer instanceof Promise ? answer.then(finish) : finish(answer)
   }
 
   #intercept(chain: InterceptorChain, exchange: Exchange): Reply | Promise<Reply> {
@@ -184,19 +180,10 @@ export class RequestDispatcher {
     context: RequestContext,
     request: unknown,
   ): Answer<unknown> | Promise<Answer<unknown>> {
-    const answer = this.#call(handler, context, request)
-    if (!(answer instanceof Promise)) return answer
-    return answer.catch((error: unknown) => this.#refuse(handler, context, request, error))
-  }
-
-  /** As {@link #handle}, but a promise may be rejected. */
-  #call(
-    handler: Handler,
-    context: RequestContext,
-    request: unknown,
-  ): Answer<unknown> | Promise<Answer<unknown>> {
     try {
-      return handler.handle(context, request)
+      const answer = handler.handle(context, request)
+      if (!(answer instanceof Promise)) return answer
+      return answer.catch((error: unknown) => this.#refuse(handler, context, request, error))
     } catch (error) {
       return this.#refuse(handler, context, request, error)
     }

@@ -229,6 +229,7 @@ export class Connection implements SocketListener, LargeRequestReader {
     this.#next = 0
   }
 
+  // No getter: in Node 20, each use of a private one is a call into V8's runtime.
   #hasQueued(): boolean {
     return this.#next < this.#queued.length
   }

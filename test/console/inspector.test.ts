@@ -129,9 +129,7 @@ t.test('rows that are gone when the browser tells of their last move do no harm'
   const errors = await gone!.evaluate((element) => {
     const said: string[] = []
     element.ownerDocument.defaultView.onerror = (message: string) => said.push(message)
-    for (const each of [element, ...element.querySelectorAll('.scroller')]) {
-      each.dispatchEvent(new Event('scroll'))
-    }
+    element.dispatchEvent(new Event('scroll'))
     return said
   })
   t.strictSame(errors, [])

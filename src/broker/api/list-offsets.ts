@@ -7,10 +7,9 @@ import { ListOffsetsRequest, ListOffsetsResponse } from '../../protocol/schema/l
 import { type Handler, handler, type RequestContext } from '../../request/handler.js'
 import { asKafkaError } from '../../request/unexpected-error.js'
 import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
-import { nextTurn } from '../../storage/slices.js'
 import { findSegmentOffsets } from '../legacy-offset-lookup.js'
 import { type FoundOffset, findOffset, OffsetLookup } from '../offset-lookup.js'
-import { PARTITIONS_A_TURN } from '../partition-turns.js'
+import { PartitionTurns } from '../partition-turns.js'
 import type { ReplicaManager } from '../replica-manager.js'
 
 const CONSUMER_REPLICA_ID = -1
@@ -70,7 +69,7 @@ class ListOffsets {
     }
     const refused: Answer['topics'][number][] = []
     const listed: Answer['topics'][number][] = []
-    let count = 0
+    const turns = new PartitionTurns(this.services.disk)
     for (const { name, partitions } of this.request.topics) {
       if (!this.#mayDescribe(name)) {
         const code = ErrorCode.TOPIC_AUTHORIZATION_FAILED
@@ -80,7 +79,7 @@ class ListOffsets {
       }
       const answers = new Map<number, PartitionAnswer>()
       for (const partition of partitions) {
-        if (++count % PARTITIONS_A_TURN === 0) await nextTurn(this.services.disk)
+        await turns.next()
         answers.set(partition.partitionIndex, await this.#partition(name, partition))
       }
       listed.push({ name, partitions: [...answers.values()] })
