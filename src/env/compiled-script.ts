@@ -18,6 +18,7 @@ import { Script } from 'node:vm'
 
 /** Of different builds of samsa and of Node; the oldest ones go. */
 const MAX_KEPT = 8
+/** It follows the code, as V8 copies code that doesn't begin at a multiple of eight. */
 const DIGEST_BYTES = 20
 /** Of `.cache/samsa/compiled`. */
 const DEPTH = 3
@@ -94,7 +95,7 @@ export class CompiledScript {
       const code = this.#script.createCachedData()
       // In one step, as others may be reading.
       const near = `${this.#file}.${process.pid}`
-      writeFileSync(near, Buffer.concat([digestOf(code), code]), { mode: 0o600 })
+      writeFileSync(near, Buffer.concat([code, digestOf(code)]), { mode: 0o600 })
       renameSync(near, this.#file)
       removeOldest(directory)
     } catch {
@@ -124,8 +125,8 @@ function readWhole(file: string): Buffer | undefined {
     const owner = process.getuid?.()
     if (owner !== undefined && fstatSync(descriptor).uid !== owner) return undefined
     const bytes = readFileSync(descriptor)
-    const code = bytes.subarray(DIGEST_BYTES)
-    return digestOf(code).equals(bytes.subarray(0, DIGEST_BYTES)) ? code : undefined
+    const code = bytes.subarray(0, -DIGEST_BYTES)
+    return digestOf(code).equals(bytes.subarray(-DIGEST_BYTES)) ? code : undefined
   } catch {
     return undefined
   } finally {

@@ -12,13 +12,15 @@ const POLYNOMIAL = 0x82f63b78
  */
 const FEW_BYTES = 1024 * 1024
 
-const table = once(() =>
-  Int32Array.from({ length: 256 }, (_, byte) => {
-    let sum = byte
-    for (let bit = 0; bit < 8; bit++) sum = (sum >>> 1) ^ (sum & 1 ? POLYNOMIAL : 0)
-    return sum
-  }),
-)
+const table = once(() => {
+  const sums = new Int32Array(256)
+  // A CRC is linear: the sum of a byte is that of its lowest bit, XOR that of the others.
+  for (let bit = 128, sum = POLYNOMIAL; bit > 0; bit >>= 1) {
+    for (let others = 0; others < 256; others += 2 * bit) sums[others + bit] = sum ^ sums[others]!
+    sum = (sum >>> 1) ^ (sum & 1 ? POLYNOMIAL : 0)
+  }
+  return sums
+})
 
 function ofFew(buffer: Buffer, start: number, end: number): number {
   const sums = table()
