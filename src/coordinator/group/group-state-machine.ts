@@ -36,7 +36,7 @@ import { StreamsGroups } from './streams/streams-groups.js'
 /** So many tombstones go in one batch, which must not be larger than the topic allows. */
 export const MAX_TOMBSTONES = 1000
 
-const EXPIRATION_TIMER = 'expiration'
+const EXPIRATION_TIMER = { kind: 'offsets', name: 'expiration', key: 'expiration' }
 
 /** The groups of one partition of `__consumer_offsets` (Kafka's `GroupCoordinatorShard`). */
 export class GroupStateMachine implements StateMachine {
@@ -186,7 +186,7 @@ export class GroupStateMachine implements StateMachine {
     const { clocks, config, context } = this.services
     const { logical } = clocks
     const delayMs = config.offsetsRetentionCheckIntervalMs
-    context.timers.set(EXPIRATION_TIMER, logical, delayMs, EXPIRATION_TIMER, () => {
+    context.timers.set(EXPIRATION_TIMER, logical, delayMs, () => {
       for (const group of this.#groups.all()) {
         // Most groups have nothing that expires.
         if (this.#expired(group).length === 0) continue

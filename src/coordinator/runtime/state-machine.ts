@@ -69,13 +69,25 @@ export interface StateMachineContext {
   schedule(key: string, name: string, operation: Operation<void>): void
 }
 
-/** Named timers, at most one a name. */
+/** What tells a timer from the others of its partition. */
+export interface TimerId {
+  /** Of what it is about: `classic`, `transaction`. */
+  readonly kind: string
+  /** Of what it waits for: `session`, `markers`. */
+  readonly name: string
+  /** What it is about: the id of a group or a transaction. */
+  readonly key: string
+  /** Undefined for one that is about all of it. */
+  readonly memberId?: string | undefined
+}
+
+/** Timers, at most one for each id. */
 export interface CoordinatorTimers {
   /**
-   * Schedules `operation` when the delay is over, replacing a timer of the same name. One that was
+   * Schedules `operation` when the delay is over, replacing a timer of the same id. One that was
    * cancelled while its operation waited for its turn doesn't run.
    */
-  set(name: string, clock: Clock, delayMs: number, key: string, operation: Operation<void>): void
-  cancel(name: string): void
-  has(name: string): boolean
+  set(id: TimerId, clock: Clock, delayMs: number, operation: Operation<void>): void
+  cancel(id: TimerId): void
+  has(id: TimerId): boolean
 }

@@ -1,12 +1,11 @@
 import type { Clock, Timer } from '../../env/clock.js'
-import { type CoordinatorTimers, NOTHING, type Operation } from './state-machine.js'
+import { type CoordinatorTimers, NOTHING, type Operation, type TimerId } from './state-machine.js'
 
 /** Hands a timer's operation to its partition. */
 export type Schedule = (key: string, name: string, operation: Operation<void>) => void
 
-interface Entry {
+interface Entry extends TimerId {
   readonly clock: Clock
-  readonly key: string
   operation: Operation<void>
   delayMs: number
   dueMs: number
@@ -18,17 +17,18 @@ interface Entry {
 
 /** The timers of one partition. */
 export class PartitionTimers implements CoordinatorTimers {
-  readonly #entries = new Map<string, Entry>()
+  /** By key and member: one text of both would have to be made and hashed for each heartbeat. */
+  readonly #entries = new Map<string, Map<string | undefined, Entry[]>>()
 
   constructor(private readonly schedule: Schedule) {}
 
-  get size(): number {
-    return this.#entries.size
+  get isEmpty(): boolean {
+    return this.#entries.size === 0
   }
 
-  set(name: string, clock: Clock, delayMs: number, key: string, operation: Operation<void>): void {
+  set(id: TimerId, clock: Clock, delayMs: number, operation: Operation<void>): void {
     const dueMs = clock.now() + delayMs
-    const known = this.#entries.get(name)
+    const known = this.#find(id)
     // Sessions are begun anew with each heartbeat, and hardly ever end.
     if (known?.timer !== undefined && known.clock === clock && known.armedMs <= dueMs) {
       known.delayMs = delayMs
@@ -36,42 +36,75 @@ export class PartitionTimers implements CoordinatorTimers {
       known.operation = operation
       return
     }
-    known?.timer?.cancel()
-    const entry = { clock, key, operation, delayMs, dueMs, armedMs: dueMs, timer: undefined }
-    this.#entries.set(name, entry)
-    this.#arm(name, entry, delayMs)
+    const { kind, name, key, memberId } = id
+    const timer = undefined
+    const entry = { kind, name, key, memberId, clock, operation, delayMs, dueMs, armedMs: 0, timer }
+    this.#add(entry)
+    if (known !== undefined) this.#remove(known)
+    this.#arm(entry, dueMs, delayMs)
   }
 
-  #arm(name: string, entry: Entry, delayMs: number): void {
-    entry.armedMs = entry.clock.now() + delayMs
-    entry.timer = entry.clock.after(delayMs, () => {
-      const leftMs = entry.dueMs - entry.armedMs
-      if (leftMs > 0) {
-        // The clock may have been put forward between the two.
-        this.#arm(name, entry, Math.min(leftMs, entry.delayMs))
-        return
-      }
-      entry.timer = undefined
-      this.schedule(entry.key, name, () => {
-        // It may have been cancelled or set anew while it waited for its turn.
-        if (this.#entries.get(name) !== entry) return NOTHING
-        this.#entries.delete(name)
-        return entry.operation()
-      })
-    })
+  cancel(id: TimerId): void {
+    const entry = this.#find(id)
+    if (entry !== undefined) this.#remove(entry)
   }
 
-  cancel(name: string): void {
-    this.#entries.get(name)?.timer?.cancel()
-    this.#entries.delete(name)
-  }
-
-  has(name: string): boolean {
-    return this.#entries.has(name)
+  has(id: TimerId): boolean {
+    return this.#find(id) !== undefined
   }
 
   cancelAll(): void {
-    for (const { timer } of this.#entries.values()) timer?.cancel()
+    for (const members of this.#entries.values()) {
+      for (const { timer } of [...members.values()].flat()) timer?.cancel()
+    }
     this.#entries.clear()
+  }
+
+  #arm(entry: Entry, armedMs: number, delayMs: number): void {
+    entry.armedMs = armedMs
+    entry.timer = entry.clock.after(delayMs, () => this.#goOff(entry))
+  }
+
+  #goOff(entry: Entry): void {
+    // The clock may have been put forward since it was armed.
+    const leftMs = Math.min(entry.dueMs - entry.armedMs, entry.delayMs)
+    if (entry.dueMs > entry.armedMs) {
+      this.#arm(entry, entry.clock.now() + leftMs, leftMs)
+      return
+    }
+    entry.timer = undefined
+    this.schedule(entry.key, `${entry.kind} ${entry.name}`, () => {
+      // It may have been cancelled or set anew while it waited for its turn.
+      if (this.#find(entry) !== entry) return NOTHING
+      this.#remove(entry)
+      return entry.operation()
+    })
+  }
+
+  #find({ kind, name, key, memberId }: TimerId): Entry | undefined {
+    const entries = this.#entries.get(key)?.get(memberId)
+    return entries?.find((entry) => entry.name === name && entry.kind === kind)
+  }
+
+  #add(entry: Entry): void {
+    const { key, memberId } = entry
+    let members = this.#entries.get(key)
+    if (members === undefined) {
+      members = new Map()
+      this.#entries.set(key, members)
+    }
+    const entries = members.get(memberId)
+    if (entries === undefined) members.set(memberId, [entry])
+    else entries.push(entry)
+  }
+
+  #remove(entry: Entry): void {
+    const { key, memberId, timer } = entry
+    timer?.cancel()
+    const members = this.#entries.get(key)!
+    const others = members.get(memberId)!.filter((each) => each !== entry)
+    if (others.length > 0) members.set(memberId, others)
+    else members.delete(memberId)
+    if (members.size === 0) this.#entries.delete(key)
   }
 }

@@ -160,8 +160,8 @@ export class MarkerSender {
     if (ending.isWaiting) return
     ending.isWaiting = true
     const delayMs = Math.min(FIRST_BACKOFF_MS * 2 ** ending.failures++, MAX_BACKOFF_MS)
-    const name = `markers of ${transactionalId}`
-    context.timers.set(name, clocks.pacing, delayMs, transactionalId, () => {
+    const timer = { kind: 'transaction', name: 'markers', key: transactionalId }
+    context.timers.set(timer, clocks.pacing, delayMs, () => {
       ending.isWaiting = false
       if (this.#isCurrent(ending) && !ending.isAbandoned) this.#goOn(ending)
       return NOTHING

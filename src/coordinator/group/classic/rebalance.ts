@@ -1,6 +1,6 @@
 import { ErrorCode } from '../../../protocol/errors.js'
 import type { CoordinatorRecord } from '../../runtime/record.js'
-import { NOTHING, type Outcome } from '../../runtime/state-machine.js'
+import { NOTHING, type Outcome, type TimerId } from '../../runtime/state-machine.js'
 import { groupRecord } from '../group-records.js'
 import type { GroupServices } from '../group-services.js'
 import { type JoinAnswer, refusedSync } from './answers.js'
@@ -10,8 +10,8 @@ import type { MemberSessions } from './sessions.js'
 
 export const NO_ASSIGNMENTS: ReadonlyMap<string, Buffer> = new Map()
 
-const joinTimer = (groupId: string) => `join ${groupId}`
-const syncTimer = (groupId: string) => `sync ${groupId}`
+const joinTimer = (key: string): TimerId => ({ kind: 'classic', name: 'join', key })
+const syncTimer = (key: string): TimerId => ({ kind: 'classic', name: 'sync', key })
 
 /**
  * How a classic group comes from one generation to the next: everybody is to join again, those who
@@ -164,12 +164,12 @@ export class Rebalance {
   /** All of these are what real clients wait for, so they run on the pacing clock. */
   #setTimer(
     group: ClassicGroup,
-    name: string,
+    id: TimerId,
     delayMs: number,
     act: () => readonly CoordinatorRecord[],
   ): void {
     const { clocks, context, groups } = this.services
-    context.timers.set(name, clocks.pacing, delayMs, group.groupId, (): Outcome<void> => {
+    context.timers.set(id, clocks.pacing, delayMs, (): Outcome<void> => {
       if (groups.get(group.groupId) !== group) return NOTHING
       return { records: act(), response: undefined }
     })

@@ -1,4 +1,4 @@
-import type { Operation } from '../../runtime/state-machine.js'
+import type { Operation, TimerId } from '../../runtime/state-machine.js'
 import type { GroupServices } from '../group-services.js'
 import type { ClassicGroup } from './classic-group.js'
 import type { ClassicMember } from './classic-member.js'
@@ -35,7 +35,7 @@ export class MemberSessions {
   }
 
   end(group: ClassicGroup, memberId: string): void {
-    this.services.context.timers.cancel(timerName(group.groupId, memberId))
+    this.services.context.timers.cancel(sessionTimer(group, memberId))
   }
 
   #set(
@@ -44,14 +44,12 @@ export class MemberSessions {
     clock: GroupServices['clocks']['logical'],
     delayMs: number,
   ): void {
-    const name = timerName(group.groupId, memberId)
-    this.services.context.timers.set(name, clock, delayMs, group.groupId, () =>
+    this.services.context.timers.set(sessionTimer(group, memberId), clock, delayMs, () =>
       this.onExpired(group, memberId),
     )
   }
 }
 
-// Both ids may hold any character.
-function timerName(groupId: string, memberId: string): string {
-  return `session ${groupId.length} ${groupId} ${memberId}`
+function sessionTimer({ groupId }: ClassicGroup, memberId: string): TimerId {
+  return { kind: 'classic', name: 'session', key: groupId, memberId }
 }

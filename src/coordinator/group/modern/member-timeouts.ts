@@ -71,13 +71,16 @@ export class MemberTimeouts<Member extends RevokingMember> {
    */
   afterReconciliation(groupId: string, member: Member, before: Pick<Member, 'state'>): void {
     const { memberId, memberEpoch, rebalanceTimeoutMs } = member
-    const timer = { name: 'rebalance', groupId, memberId }
     if (member.state !== MemberState.UNREVOKED_PARTITIONS) {
-      if (before.state === MemberState.UNREVOKED_PARTITIONS) this.timers.cancel(timer)
+      if (before.state === MemberState.UNREVOKED_PARTITIONS) {
+        this.timers.cancel({ name: 'rebalance', groupId, memberId })
+      }
       return
     }
     this.timers.set({
-      ...timer,
+      name: 'rebalance',
+      groupId,
+      memberId,
       // It is what a real client does with its records that takes so long.
       clock: this.services.clocks.pacing,
       delayMs: rebalanceTimeoutMs,

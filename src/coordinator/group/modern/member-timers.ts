@@ -1,7 +1,7 @@
 import type { Clock } from '../../../env/clock.js'
 import { ErrorCode, type KafkaError } from '../../../protocol/errors.js'
 import type { CoordinatorRecord } from '../../runtime/record.js'
-import { NOTHING, type Operation, type Outcome } from '../../runtime/state-machine.js'
+import { NOTHING, type Operation, type Outcome, type TimerId } from '../../runtime/state-machine.js'
 import type { GroupServices } from '../group-services.js'
 
 /** When a member couldn't be fenced, because its records couldn't be appended, it is tried again. */
@@ -43,45 +43,39 @@ export class MemberTimers {
 
   /** Begins the time, or begins it anew. */
   set(timeout: MemberTimeout): void {
-    const { clock, delayMs, groupId } = timeout
-    const name = this.#nameOf(timeout)
     const expire = (): Outcome<void> =>
-      timeout.isDue?.() === false ? NOTHING : this.#fence(name, timeout, expire)
-    this.services.context.timers.set(name, clock, delayMs, groupId, expire)
+      timeout.isDue?.() === false ? NOTHING : this.#fence(timeout, expire)
+    this.services.context.timers.set(this.#idOf(timeout), timeout.clock, timeout.delayMs, expire)
   }
 
   has(timer: MemberTimer): boolean {
-    return this.services.context.timers.has(this.#nameOf(timer))
+    return this.services.context.timers.has(this.#idOf(timer))
   }
 
   cancel(timer: MemberTimer): void {
-    this.services.context.timers.cancel(this.#nameOf(timer))
+    this.services.context.timers.cancel(this.#idOf(timer))
   }
 
-  #fence(
-    name: string,
-    { groupId, memberId, why }: MemberTimeout,
-    again: Operation<void>,
-  ): Outcome<void> {
+  #fence(timeout: MemberTimeout, again: Operation<void>): Outcome<void> {
+    const { groupId, memberId, why } = timeout
     const records = this.fence(groupId, memberId)
     if (records === undefined) return NOTHING
     this.services.logger.info({ groupId, memberId }, `a member is fenced: ${why}`)
     return {
       records,
       response: undefined,
-      completed: (error) => this.#retry(error, name, groupId, again),
+      completed: (error) => this.#retry(error, this.#idOf(timeout), again),
     }
   }
 
-  #retry(error: KafkaError | null, name: string, groupId: string, again: Operation<void>): void {
+  #retry(error: KafkaError | null, id: TimerId, again: Operation<void>): void {
     if (error === null || error.code === ErrorCode.NOT_COORDINATOR) return
     const { clocks, context } = this.services
-    if (context.timers.has(name)) return
-    context.timers.set(name, clocks.pacing, RETRY_BACKOFF_MS, groupId, again)
+    if (context.timers.has(id)) return
+    context.timers.set(id, clocks.pacing, RETRY_BACKOFF_MS, again)
   }
 
-  /** Both ids may hold any character. */
-  #nameOf({ name, groupId, memberId }: MemberTimer): string {
-    return `${this.kind} ${name} ${groupId.length} ${groupId} ${memberId}`
+  #idOf({ name, groupId, memberId }: MemberTimer): TimerId {
+    return { kind: this.kind, name, key: groupId, memberId }
   }
 }

@@ -1,5 +1,6 @@
 import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../../../protocol/java/hash.js'
 import type { CoordinatorRecord } from '../../runtime/record.js'
+import type { TimerId } from '../../runtime/state-machine.js'
 import type { GroupServices } from '../group-services.js'
 import { assignedBy, mayAssign, newTargetRecords } from '../modern/new-target.js'
 import { sameTarget } from '../modern/target-assignment.js'
@@ -45,7 +46,7 @@ export class StreamsTargets {
     const delayMs = this.settings.initialRebalanceDelayMs(groupId)
     const timer = delayTimer(groupId)
     if (delayMs === 0 || context.timers.has(timer)) return
-    context.timers.set(timer, clocks.pacing, delayMs, groupId, () => ({
+    context.timers.set(timer, clocks.pacing, delayMs, () => ({
       records: assign(),
       response: undefined,
     }))
@@ -104,8 +105,8 @@ export class StreamsTargets {
   }
 }
 
-function delayTimer(groupId: string): string {
-  return `streams initial rebalance ${groupId}`
+function delayTimer(groupId: string): TimerId {
+  return { kind: 'streams', name: 'initial rebalance', key: groupId }
 }
 
 function targetOf(group: StreamsGroup, member: StreamsGroupMember | undefined): Tasks {

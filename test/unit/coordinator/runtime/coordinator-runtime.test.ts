@@ -17,6 +17,8 @@ import { Asked, settle } from '../asked.js'
 import { COMMIT_TIMEOUT_MS, startJournal as start } from './journal.js'
 import { MemoryCoordinatorLog } from './memory-coordinator-log.js'
 
+const timer = (name: string) => ({ kind: 'journal', name, key: 'k' })
+
 t.test('an operation is appended and applied, then committed and answered', async (t) => {
   const { log, journal, write } = start()
   log.holdsAppends = true
@@ -121,7 +123,7 @@ t.test('with the leadership everybody who waits is answered, and nothing is left
   const machine = journal()
   log.holdsAppends = true
   const appending = write('a')
-  machine.context.timers.set('timer', logical, 1000, 'k', () => machine.write('late') as never)
+  machine.context.timers.set(timer('timer'), logical, 1000, () => machine.write('late') as never)
   runtime.resign(0)
   log.completeAppends()
   logical.advance(10_000)
@@ -157,16 +159,16 @@ t.test('timers', async (t) => {
     ran.push(name)
     return NOTHING
   }
-  timers.set('a', logical, 100, 'k', note('a'))
-  timers.set('b', logical, 100, 'k', note('b'))
-  timers.set('a', logical, 200, 'k', note('a, set anew'))
-  timers.cancel('b')
+  timers.set(timer('a'), logical, 100, note('a'))
+  timers.set(timer('b'), logical, 100, note('b'))
+  timers.set(timer('a'), logical, 200, note('a, set anew'))
+  timers.cancel(timer('b'))
   logical.advance(199)
   t.strictSame(ran, [])
-  t.equal(timers.has('a'), true)
+  t.equal(timers.has(timer('a')), true)
   logical.advance(1)
   t.strictSame(ran, ['a, set anew'])
-  t.equal(timers.has('a'), false)
+  t.equal(timers.has(timer('a')), false)
 })
 
 t.test('while too much waits for its commit, nothing more is appended', async (t) => {

@@ -3,13 +3,15 @@ import { NOTHING, type Operation } from '../../../../src/coordinator/runtime/sta
 import { PartitionTimers } from '../../../../src/coordinator/runtime/timers.js'
 import { ManualClock } from '../../storage/storage-fixture.js'
 
+const SESSION = { kind: 'classic', name: 'session', key: 'group', memberId: 'member' }
+
 function timersOf() {
   const clock = new ManualClock()
   const ended: number[] = []
   const timers = new PartitionTimers((_key, _name, operation) => operation())
   const startMs = clock.now()
   const begin = (delayMs: number) =>
-    timers.set('session', clock, delayMs, 'group', () => {
+    timers.set(SESSION, clock, delayMs, () => {
       ended.push(clock.now() - startMs)
       return NOTHING
     })
@@ -27,7 +29,7 @@ test('a timer that is set again and again goes off once, when the last says', as
   t.strictSame(ended, [])
   clock.advance(1)
   t.strictSame(ended, [27_000 + 45_000])
-  t.equal(timers.size, 0)
+  t.equal(timers.isEmpty, true)
   t.equal(clock.pendingTimers, 0)
 })
 
@@ -48,7 +50,7 @@ test('a timer that was set anew and cancelled never goes off', async (t) => {
   clock.advance(5000)
   begin(10_000)
   clock.advance(6000)
-  timers.cancel('session')
+  timers.cancel(SESSION)
   t.equal(clock.pendingTimers, 0)
   clock.advance(60_000)
   t.strictSame(ended, [])
@@ -59,12 +61,12 @@ test('one that is cancelled while its operation waits for its turn does nothing'
   const waiting: Operation<void>[] = []
   const timers = new PartitionTimers((_key, _name, operation) => waiting.push(operation))
   let hasRun = false
-  timers.set('session', clock, 1, 'group', () => {
+  timers.set(SESSION, clock, 1, () => {
     hasRun = true
     return NOTHING
   })
   clock.advance(1)
-  timers.cancel('session')
+  timers.cancel(SESSION)
   for (const operation of waiting) operation()
   t.equal(hasRun, false)
 })
@@ -79,7 +81,7 @@ test('how late the clock is does not add up', async (t) => {
   const timers = new PartitionTimers((_key, _name, operation) => operation())
   let endedMs = 0
   const begin = () =>
-    timers.set('session', late, 6000, 'group', () => {
+    timers.set(SESSION, late, 6000, () => {
       endedMs = clock.now()
       return NOTHING
     })
@@ -91,4 +93,32 @@ test('how late the clock is does not add up', async (t) => {
   clock.advance(60_000)
   t.ok(endedMs - lastMs >= 6000)
   t.ok(endedMs - lastMs <= 6020, `after ${endedMs - lastMs} ms`)
+})
+
+test('timers that differ in any part of their ids go off and are cancelled by themselves', async (t) => {
+  const { clock, timers } = timersOf()
+  const ids = [
+    SESSION,
+    { ...SESSION, kind: 'consumer' },
+    { ...SESSION, name: 'join' },
+    { ...SESSION, key: 'other' },
+    { ...SESSION, memberId: '' },
+    { ...SESSION, memberId: undefined },
+  ]
+  for (const cancelled of ids) {
+    const ended: object[] = []
+    for (const id of ids) {
+      timers.set(id, clock, 1000, () => {
+        ended.push(id)
+        return NOTHING
+      })
+    }
+    timers.cancel({ ...cancelled })
+    clock.advance(1000)
+    t.strictSame(
+      ended,
+      ids.filter((id) => id !== cancelled),
+    )
+    t.ok(timers.isEmpty, 'nothing is kept of them')
+  }
 })
