@@ -4,10 +4,14 @@ import { setImmediate } from './machine-time.js'
 /** So long may many small tasks hold the event loop; then everything else gets its turn on it, ms. */
 export const TURN_MS = 3
 
+/** What so many sockets have brought in a turn is begun at once. */
+export const FEW_ARRIVALS = 16
+
 /** Shares the event loop among those who have much to do at once. */
 export class Turns {
   /** Undefined between two turns. */
   #beganMs: number | undefined
+  #arrivals = 0
   readonly #waiting: (() => void)[] = []
 
   constructor(private readonly clock: Pick<Clock, 'now'>) {}
@@ -21,13 +25,24 @@ export class Turns {
     return false
   }
 
-  /** Calls `goOn` in one of the next turns, after those who wait already. */
+  /**
+   * Counts work that a read of a socket has brought. Each read drives our code out of the processor's caches, so
+   * where many sockets have something, it takes less time to read them all first.
+   *
+   * @returns whether that work is to {@link wait}
+   */
+  arrive(): boolean {
+    return this.isOver || ++this.#arrivals > FEW_ARRIVALS
+  }
+
+  /** Calls `goOn` at the end of this turn or of a later one, after those who wait already. */
   wait(goOn: () => void): void {
     this.#waiting.push(goOn)
   }
 
   readonly #next = (): void => {
     this.#beganMs = undefined
+    this.#arrivals = 0
     while (this.#waiting.length > 0 && !this.isOver) this.#waiting.shift()!()
   }
 }

@@ -105,6 +105,7 @@ export class Connection implements SocketListener, LargeRequestReader {
       this.owner.refused(this, error.message, error.bytes)
       this.#isEnding = true
     }
+    if (!this.#isWaiting && this.#hasQueued() && this.owner.turns.arrive()) this.#waitForTurn()
     this.advance()
   }
 
@@ -165,8 +166,7 @@ export class Connection implements SocketListener, LargeRequestReader {
     this.#isAdvancing = true
     while (!this.#isWaiting && this.#hasQueued() && this.#mayBegin(this.#queued[this.#next]!)) {
       if (this.owner.turns.isOver) {
-        this.#isWaiting = true
-        this.owner.turns.wait(this.#onTurn)
+        this.#waitForTurn()
         break
       }
       const frame = this.#queued[this.#next++]!
@@ -184,6 +184,11 @@ export class Connection implements SocketListener, LargeRequestReader {
     )
     if (this.#isClosed) this.#tellClosed()
     this.#endIfDone()
+  }
+
+  #waitForTurn(): void {
+    this.#isWaiting = true
+    this.owner.turns.wait(this.#onTurn)
   }
 
   readonly #onTurn = (): void => {

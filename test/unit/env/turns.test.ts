@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
-import { TURN_MS, Turns } from '../../../src/env/turns.js'
+import { FEW_ARRIVALS, TURN_MS, Turns } from '../../../src/env/turns.js'
 
 /** Tasks of a millisecond each, which wait for their turn. */
 function start() {
@@ -38,4 +38,13 @@ t.test('who comes while others wait comes after them', async (t) => {
   add('late')
   while (ran.length < 2 * TURN_MS + 2) await setImmediate()
   t.equal(ran.indexOf('late'), ran.length - 1)
+})
+
+t.test('in each turn, only the first few arrivals are begun at once', async (t) => {
+  const turns = new Turns({ now: () => 0 })
+  for (const turn of ['first', 'second']) {
+    const waits = Array.from({ length: FEW_ARRIVALS + 2 }, () => turns.arrive())
+    t.strictSame(waits, [...Array(FEW_ARRIVALS).fill(false), true, true], turn)
+    await setImmediate()
+  }
 })

@@ -1,6 +1,7 @@
 import t from 'tap'
 import type { Clock } from '../../../src/env/clock.js'
 import { silentLogger } from '../../../src/env/logger.js'
+import { FEW_ARRIVALS } from '../../../src/env/turns.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.js'
 import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.js'
@@ -47,6 +48,20 @@ t.test('connections do not wait for each other', async (t) => {
   script.settle('quick')
   t.strictSame(await quick.answers(1), [7])
   t.strictSame(slow.frames, [])
+})
+
+t.test('of a crowd that sends at once and ends, everybody is answered in order', async (t) => {
+  const script = new Script()
+  const { server, client } = await serverWith(t, script.all, {}, new ManualClock())
+  const clients = await Promise.all(Array.from({ length: 3 * FEW_ARRIVALS }, client))
+  await until(() => server.connectionCount === clients.length, 'all to be connected')
+  for (const [at, c] of clients.entries()) {
+    c.send(produce(1, `a${at}`), produce(2, `b${at}`))
+    c.socket.end()
+  }
+  await until(() => script.begun.length === 2 * clients.length, 'all to be begun')
+  for (const name of script.begun.toReversed()) script.settle(name)
+  for (const c of clients) t.strictSame(await c.answers(2), [1, 2])
 })
 
 t.test('who has sent much in advance lets others go on in between', async (t) => {
