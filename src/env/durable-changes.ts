@@ -7,10 +7,13 @@ import type { OpenFiles } from './open-files.js'
 
 /** Changes that are under way at a time; each has a descriptor open meanwhile. */
 const MAX_UNDER_WAY = 16
+/** Of so few, the event loop makes the files itself: each may take the kernel half a millisecond. */
+const FEW_UNDER_WAY = 4
 /** So few are written to the page cache at once: to wait for a thread takes longer. */
 const FEW_BYTES = 64 * 1024
 
 const sync = promisify<number, void>((descriptor, done) => fs.fsync(descriptor, done))
+const openLater = promisify(fs.open)
 const writeLater = promisify(fs.writeFile)
 
 interface Replacement {
@@ -22,7 +25,7 @@ interface Replacement {
 
 /**
  * Brings files and the entries of directories to where they survive a crash. The event loop doesn't wait for the
- * disk; it does itself what only changes the page cache.
+ * disk; it does itself what only changes the page cache, unless that is much.
  */
 export class DurableChanges {
   /** Replacements that wait until fewer changes are under way. */
@@ -138,11 +141,15 @@ export class DurableChanges {
 
   async #withFile(
     path: string,
-    flags: string,
+    flags: 'r' | 'w',
     use: (descriptor: number) => Promise<void>,
   ): Promise<DiskError | null> {
     try {
-      const descriptor = await this.openFiles.attemptLater(async () => fs.openSync(path, flags))
+      const descriptor = await this.openFiles.attemptLater(async () =>
+        flags === 'w' && this.#underWay > FEW_UNDER_WAY
+          ? openLater(path, flags)
+          : fs.openSync(path, flags),
+      )
       await use(descriptor).finally(() => fs.closeSync(descriptor))
       return null
     } catch (error) {
