@@ -35,6 +35,8 @@ type Answer = Input<typeof ListOffsetsResponse>
 type PartitionAnswer = Answer['topics'][number]['partitions'][number]
 type TopicRequest = ListOffsetsRequest['topics'][number]
 type PartitionRequest = TopicRequest['partitions'][number]
+/** How often a request names each partition of each topic. */
+type TimesNamed = ReadonlyMap<string, ReadonlyMap<number, number>>
 
 /** Finds offsets by time (Kafka's `KafkaApis.handleListOffsetRequest`). */
 export const listOffsets = (services: ListOffsetsServices): Handler =>
@@ -53,14 +55,14 @@ function failed(partitionIndex: number, errorCode: ErrorCode): PartitionAnswer {
 }
 
 class ListOffsets {
-  readonly #duplicates: ReadonlySet<string>
+  readonly #timesNamed: TimesNamed
 
   constructor(
     private readonly services: ListOffsetsServices,
     private readonly context: RequestContext,
     private readonly request: ListOffsetsRequest,
   ) {
-    this.#duplicates = duplicatePartitions(request)
+    this.#timesNamed = timesNamed(request)
   }
 
   async run(): Promise<Answer> {
@@ -108,7 +110,7 @@ class ListOffsets {
 
   #find(topic: string, request: PartitionRequest): Promise<FoundOffset | undefined> {
     const { partitionIndex, timestamp, currentLeaderEpoch } = request
-    if (this.#duplicates.has(`${partitionIndex}/${topic}`)) {
+    if (this.#timesNamed.get(topic)!.get(partitionIndex)! > 1) {
       throw new KafkaError(ErrorCode.INVALID_REQUEST)
     }
     const lookup = OffsetLookup.of(timestamp, this.context.apiVersion)
@@ -144,15 +146,14 @@ class ListOffsets {
   }
 }
 
-function duplicatePartitions({ topics }: ListOffsetsRequest): Set<string> {
-  const seen = new Set<string>()
-  const duplicates = new Set<string>()
+function timesNamed({ topics }: ListOffsetsRequest): TimesNamed {
+  const byTopic = new Map<string, Map<number, number>>()
   for (const { name, partitions } of topics) {
+    const times = byTopic.get(name) ?? new Map<number, number>()
+    byTopic.set(name, times)
     for (const { partitionIndex } of partitions) {
-      const key = `${partitionIndex}/${name}`
-      if (seen.has(key)) duplicates.add(key)
-      seen.add(key)
+      times.set(partitionIndex, (times.get(partitionIndex) ?? 0) + 1)
     }
   }
-  return duplicates
+  return byTopic
 }

@@ -32,6 +32,7 @@ import { CurrentLeaders } from '../current-leader.js'
 import type { DynamicBrokerConfig } from '../dynamic-broker-config.js'
 import { isInternalTopic } from '../internal-topic.js'
 import type { Partition } from '../partition.js'
+import { PARTITIONS_A_TURN, PartitionTurns } from '../partition-turns.js'
 import { PendingProduce, type ProducePartitionAnswer } from '../pending-produce.js'
 import {
   produceOperation,
@@ -135,6 +136,9 @@ interface Append {
   readonly answer: ProducePartitionAnswer
 }
 
+/** Undefined for a batch that is answered already. */
+type Prepared = Append | undefined | Promise<Append | undefined>
+
 /** What a request has for a partition, and may be appended. */
 interface Entry {
   readonly topic: string
@@ -149,7 +153,7 @@ class Produce {
   readonly #leaders: CurrentLeaders
   readonly #pending: PendingProduce
   readonly #entries: Entry[] = []
-  #appends: readonly (Append | undefined | Promise<Append | undefined>)[] = []
+  #appends: readonly Prepared[] | Promise<readonly Prepared[]> = []
 
   constructor(
     private readonly services: ProduceServices,
@@ -243,13 +247,17 @@ class Produce {
   }
 
   #prepareAll(verified: VerifiedPartitions): void {
-    const nowMs = this.services.clocks.logical.now()
-    this.#appends = this.#entries.map((entry) => this.#prepare(entry, verified, nowMs))
+    const { clocks, disk } = this.services
+    const nowMs = clocks.logical.now()
+    const prepare = (entry: Entry): Prepared => this.#prepare(entry, verified, nowMs)
+    const entries = this.#entries
+    const areFew = entries.length <= PARTITIONS_A_TURN
+    this.#appends = areFew ? entries.map(prepare) : new PartitionTurns(disk).map(entries, prepare)
   }
 
   /** @returns when everything is appended, where a batch or a turn has to be waited for */
-  #appendAll(): Promise<void> | undefined {
-    const appends = this.#appends
+  #appendAll(appends = this.#appends): Promise<void> | undefined {
+    if (appends instanceof Promise) return appends.then((all) => this.#appendAll(all))
     if (appends.some((append) => append instanceof Promise)) {
       return Promise.all(appends).then((prepared) => this.#appendFrom(prepared, 0))
     }
@@ -261,7 +269,8 @@ class Produce {
     for (let at = from; at < appends.length; at++) {
       const append = appends[at]
       if (append === undefined) continue
-      if (append.partition.log.logEndOffset === 0 && ++newLogs > NEW_LOGS_A_TURN) {
+      if (append.partition.log.logEndOffset === 0) newLogs++
+      if (newLogs > NEW_LOGS_A_TURN || at - from >= PARTITIONS_A_TURN) {
         return nextTurn(this.services.disk).then(() => this.#appendFrom(appends, at))
       }
       this.#append(append)
@@ -285,12 +294,7 @@ class Produce {
     return validateRequest(this.context.apiVersion, records)
   }
 
-  /** @returns undefined for what is answered already */
-  #prepare(
-    entry: Entry,
-    verified: VerifiedPartitions,
-    nowMs: number,
-  ): Append | undefined | Promise<Append | undefined> {
+  #prepare(entry: Entry, verified: VerifiedPartitions, nowMs: number): Prepared {
     const { topic, answer } = entry
     let partition: Partition | undefined
     const failed = (error: unknown): undefined => {

@@ -224,3 +224,30 @@ t.test(
     t.strictSame(await next, [1])
   },
 )
+
+t.test(
+  'many partitions are opened in several turns, and the next request comes after them',
+  async (t) => {
+    const { plane, handler } = await rigFor(t)
+    plane.createTopic('pets', 1000)
+    const peer = newPeer()
+    const send = async (indexes: number[]): Promise<[number, number][]> => {
+      const partitionData = indexes.map((index) => ({ index, records: batchOf(['a']) }))
+      const body = { acks: -1, timeoutMs: 1000, topicData: [{ name: 'pets', partitionData }] }
+      const { responses } = (await plane.ask(handler, VERSION, body, peer)) as Body
+      return responses[0].partitionResponses.map((each: Body) => [each.errorCode, each.baseOffset])
+    }
+    for (const offset of [0, 1]) {
+      const all = send([...Array(1001).keys()])
+      const next = send([999])
+      await new Promise(setImmediate)
+      if (offset === 0) t.ok([...plane.logs.logs()].length < 1000)
+      t.strictSame(await all, [
+        ...Array(999).fill([ErrorCode.NONE, offset]),
+        [ErrorCode.NONE, 2 * offset],
+        [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, -1],
+      ])
+      t.strictSame(await next, [[ErrorCode.NONE, 2 * offset + 1]])
+    }
+  },
+)
