@@ -96,7 +96,8 @@ export function startersOf(earlier?: string): readonly Starter[] {
   return [samsaWith('samsa'), ...before, startApacheKafka]
 }
 
-async function contender(
+/** Waits until a process that was launched at that time answers Metadata. */
+export async function contender(
   name: string,
   startedNs: bigint,
   child: ChildProcess,
@@ -114,7 +115,8 @@ async function contender(
   return { name, startMs, port, pid: child.pid!, stop }
 }
 
-async function terminate(
+/** Resolves when the process has ended. */
+export async function terminate(
   child: ChildProcess,
   signal: 'SIGTERM' | 'SIGKILL' = 'SIGTERM',
 ): Promise<void> {

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { BARE_NAME, startBareLog } from './bare-servers.js'
+import { isBare, startBareLog } from './bare-servers.js'
 import type { Benchmark, BenchmarkOptions } from './benchmark.js'
 import type { Contender } from './brokers.js'
 import { inTurns } from './in-turns.js'
@@ -24,18 +24,17 @@ async function measure(
   round: number,
   seconds: number,
 ): Promise<Figures> {
-  const isBare = broker.name === BARE_NAME
   const slices = await measured(broker, () => load(broker.port, 'fetch', TOPIC, records, seconds))
 
   const followed = `followed-${round}`
-  if (!isBare) await createTopic(broker.port, followed, 1)
+  if (!isBare(broker)) await createTopic(broker.port, followed, 1)
   let megabytes = 0
   const followers = await measured(broker, async () => {
     const read = await load<Throughput>(broker.port, 'follow', followed, seconds)
     megabytes = read.bytes / 1e6
     return { ...read, requests: megabytes }
   })
-  if (!isBare) await deleteTopic(broker.port, followed)
+  if (!isBare(broker)) await deleteTopic(broker.port, followed)
 
   return {
     'slices of 1 MB, MB/s': slices.megabytesPerSecond,
@@ -54,7 +53,7 @@ export const fetching: Benchmark = async (options) => {
     for (const [index, start] of [...starters, startBareLog].entries()) {
       const broker = await start(join(directory, String(index)))
       running.push(broker)
-      if (broker.name !== BARE_NAME) await createTopic(broker.port, TOPIC, 1)
+      if (!isBare(broker)) await createTopic(broker.port, TOPIC, 1)
       records.set(broker, await load(broker.port, 'fill', TOPIC, fetchedBytes(options), Date.now()))
     }
     await inTurns(running, options, (broker, round) =>

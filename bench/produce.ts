@@ -1,6 +1,6 @@
 import { closeSync, openSync, unlinkSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
-import { BARE_NAME, CHECKING_NAME, startBareServer, startCheckingServer } from './bare-servers.js'
+import { isBare, startBareServer, startCheckingServer } from './bare-servers.js'
 import type { Benchmark } from './benchmark.js'
 import type { Contender } from './brokers.js'
 import { inTurns } from './in-turns.js'
@@ -47,14 +47,13 @@ export const produce: Benchmark = async (options) => {
       const figures: Record<string, number> = {}
       for (const [name, [records, acks]] of Object.entries(LOADS)) {
         const topic = `produced-${round}-${records}-${acks}`
-        const isBare = broker.name === BARE_NAME || broker.name === CHECKING_NAME
-        if (!isBare) await createTopic(broker.port, topic, PARTITIONS)
+        if (!isBare(broker)) await createTopic(broker.port, topic, PARTITIONS)
         warmUpMemory(directory, amount(WRITTEN_MEGABYTES_A_SECOND * seconds, 1))
         const duration = round === 0 ? Math.max(seconds, warmUpSeconds) : seconds
         const { megabytesPerSecond, cpuMicros, loadCpuMicros } = await measured(broker, () =>
           load(broker.port, 'produce', topic, duration, records, acks),
         )
-        if (!isBare) await deleteTopic(broker.port, topic)
+        if (!isBare(broker)) await deleteTopic(broker.port, topic)
         figures[`${name}: MB/s`] = megabytesPerSecond
         figures[`${name}: µs CPU a request`] = cpuMicros
         figures[`${name}: the same in the load generator`] = loadCpuMicros

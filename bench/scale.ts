@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import type { Benchmark } from './benchmark.js'
 import type { Contender } from './brokers.js'
+import { inTurns } from './in-turns.js'
 import { load } from './load/load.js'
 import type { Throughput } from './load/loads.js'
 import { createTopic, deleteTopic } from './load/requests.js'
@@ -40,28 +41,35 @@ const SIZES: readonly Size[] = [
   })),
 ]
 
-async function produce(broker: Contender, size: Size, seconds: number): Promise<number> {
-  const { name, partitions, connections, records } = size
-  const { port } = broker
-  const id = name.replaceAll(' ', '-')
-  const topics = topicsOf(id, partitions)
-  for (const [topic, count] of topics) {
+const idOf = ({ name }: Size): string => name.replaceAll(' ', '-')
+
+async function createTopics({ port }: Contender, size: Size): Promise<void> {
+  for (const [topic, count] of topicsOf(idOf(size), size.partitions)) {
     await createTopic(port, topic, count)
     // A partition's first batch opens its files.
     await load(port, 'each', topic, count)
   }
-  const { cpuMicros } = await measured(broker, () =>
-    load<Throughput>(port, 'spread', id, seconds, partitions, connections, records),
-  )
+}
+
+async function deleteTopics({ port }: Contender, size: Size): Promise<void> {
+  const topics = topicsOf(idOf(size), size.partitions)
   // More of them would take longer than all the rest.
   if (topics.length === 1) await deleteTopic(port, topics[0]![0])
   // What it has written goes a second later, which is work, too.
-  if (records >= LARGE_RECORDS) await new Promise((resolve) => setTimeout(resolve, DELETED_MS))
+  if (size.records >= LARGE_RECORDS) await new Promise((resolve) => setTimeout(resolve, DELETED_MS))
+}
+
+async function produce(broker: Contender, size: Size, seconds: number): Promise<number> {
+  const { partitions, connections, records } = size
+  const { cpuMicros } = await measured(broker, () =>
+    load<Throughput>(broker.port, 'spread', idOf(size), seconds, partitions, connections, records),
+  )
   return cpuMicros
 }
 
 /** The processor time of a request, in microseconds, while partitions, connections and batches become more or larger. */
-export const scale: Benchmark = async ({ directory, seconds, amount, report, starters }) => {
+export const scale: Benchmark = async (options) => {
+  const { directory, seconds, amount, starters } = options
   const running: Contender[] = []
   const sizes = SIZES.filter(({ name }) => amount(1, 0) === 1 || name.startsWith('10 '))
   try {
@@ -69,12 +77,14 @@ export const scale: Benchmark = async ({ directory, seconds, amount, report, sta
       running.push(await start(join(directory, String(index)), PROPERTIES))
     }
     const warmUp = { name: 'warm up', partitions: 10, connections: 10, records: 1 }
+    for (const broker of running) await createTopics(broker, warmUp)
     await Promise.all(running.map((each) => produce(each, warmUp, amount(WARM_UP_SECONDS, 0.1))))
     for (const size of sizes) {
-      for (const broker of running) {
-        const micros = await produce(broker, size, seconds)
-        report.add(broker.name, { [size.name]: micros })
-      }
+      for (const broker of running) await createTopics(broker, size)
+      await inTurns(running, options, async (broker) => ({
+        [size.name]: await produce(broker, size, seconds),
+      }))
+      for (const broker of running) await deleteTopics(broker, size)
     }
   } finally {
     await Promise.all(running.map((each) => each.stop()))

@@ -1,4 +1,4 @@
-import { BARE_NAME, startBareServer } from './bare-servers.js'
+import { isBare, startBareServer, startCheckingServer } from './bare-servers.js'
 import type { Benchmark } from './benchmark.js'
 import type { Contender } from './brokers.js'
 import { brokersInTurns } from './in-turns.js'
@@ -32,14 +32,13 @@ async function measured(
 async function measure(broker: Contender, round: number, seconds: number): Promise<Figures> {
   const topic = `small-${round}`
   const { port } = broker
-  const isBare = broker.name === BARE_NAME
-  if (!isBare) await createTopic(port, topic, PARTITIONS)
+  if (!isBare(broker)) await createTopic(port, topic, PARTITIONS)
   const records = (connections: number) =>
     measured(broker, `a record, ${connections} connections`, () =>
       load(port, 'single', topic, PARTITIONS, connections, seconds),
     )
   const figures = { ...(await records(FEW)), ...(await records(MANY)) }
-  if (isBare) return figures
+  if (isBare(broker)) return figures
   const metadata = await measured(broker, `Metadata, ${FEW} connections`, () =>
     load(port, 'metadata', topic, FEW, seconds),
   )
@@ -51,7 +50,8 @@ async function measure(broker: Contender, round: number, seconds: number): Promi
 export const small: Benchmark = (options) => {
   const { seconds, amount, starters } = options
   const warmUpSeconds = Math.max(seconds, amount(WARM_UP_SECONDS, 0))
-  return brokersInTurns({ ...options, starters: [...starters, startBareServer] }, (broker, round) =>
+  const all = [...starters, startBareServer, startCheckingServer]
+  return brokersInTurns({ ...options, starters: all }, (broker, round) =>
     measure(broker, round, round === 0 ? warmUpSeconds : seconds),
   )
 }

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { CreateTopicsRequest } from '../src/protocol/schema/create-topics.js'
-import { startBareServer } from './bare-servers.js'
+import { startBareListener } from './bare-servers.js'
 import type { Benchmark } from './benchmark.js'
 import { ask } from './load/requests.js'
 import { residentBytes } from './process-stats.js'
@@ -44,7 +44,7 @@ export const start: Benchmark = async ({ directory, rounds, amount, report, star
       await full.stop()
     }
     // What a start takes at the least with Node.
-    const bare = await startBareServer(join(directory, `bare-${round}`))
+    const bare = await startBareListener()
     report.add(bare.name, { [START]: bare.startMs, ...(await memoryOf(bare.pid, idleMs)) })
     await bare.stop()
   }

@@ -22,7 +22,7 @@ import { MetadataRequest, type MetadataResponse } from '../../src/protocol/schem
 import { ProduceRequest, type ProduceResponse } from '../../src/protocol/schema/produce.js'
 import { RawConnection } from './raw-connection.js'
 
-const METADATA_VERSION = 12
+export const METADATA_VERSION = 12
 export const PRODUCE_VERSION = 11
 const FETCH_VERSION = 12
 
