@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import type { Benchmark } from './benchmark.js'
+import type { Benchmark, BenchmarkOptions } from './benchmark.js'
 import type { Contender } from './brokers.js'
 import { inTurns } from './in-turns.js'
 import { load } from './load/load.js'
@@ -7,13 +7,13 @@ import type { Throughput } from './load/loads.js'
 import { createTopic, deleteTopic } from './load/requests.js'
 import { topicsOf } from './load/spread-load.js'
 import { measured } from './traffic.js'
+import { warmUpMemory } from './warm-up-memory.js'
 
 /** Java's compiler needs some time. */
 const WARM_UP_SECONDS = 12
 /** Batches of 10 MB, and a little more for what is around them. */
 const PROPERTIES = { 'message.max.bytes': '11000000' }
 
-const LARGE_RECORDS = 100
 const DELETED_MS = 1500
 
 /** How much of something there is, and what is sent to it. */
@@ -51,20 +51,27 @@ async function createTopics({ port }: Contender, size: Size): Promise<void> {
   }
 }
 
-async function deleteTopics({ port }: Contender, size: Size): Promise<void> {
-  const topics = topicsOf(idOf(size), size.partitions)
-  // More of them would take longer than all the rest.
-  if (topics.length === 1) await deleteTopic(port, topics[0]![0])
-  // What it has written goes a second later, which is work, too.
-  if (size.records >= LARGE_RECORDS) await new Promise((resolve) => setTimeout(resolve, DELETED_MS))
-}
-
 async function produce(broker: Contender, size: Size, seconds: number): Promise<number> {
   const { partitions, connections, records } = size
   const { cpuMicros } = await measured(broker, () =>
     load<Throughput>(broker.port, 'spread', idOf(size), seconds, partitions, connections, records),
   )
   return cpuMicros
+}
+
+/** With a topic that goes after it: gigabytes that pile up would have the kernel write them out meanwhile. */
+async function produceMuch(
+  broker: Contender,
+  size: Size,
+  { directory, seconds }: BenchmarkOptions,
+): Promise<number> {
+  await createTopics(broker, size)
+  warmUpMemory(directory, seconds)
+  const micros = await produce(broker, size, seconds)
+  for (const [topic] of topicsOf(idOf(size), size.partitions)) await deleteTopic(broker.port, topic)
+  // What it has written goes a second later, which is work, too.
+  await new Promise((resolve) => setTimeout(resolve, DELETED_MS))
+  return micros
 }
 
 /** The processor time of a request, in microseconds, while partitions, connections and batches become more or larger. */
@@ -80,11 +87,13 @@ export const scale: Benchmark = async (options) => {
     for (const broker of running) await createTopics(broker, warmUp)
     await Promise.all(running.map((each) => produce(each, warmUp, amount(WARM_UP_SECONDS, 0.1))))
     for (const size of sizes) {
-      for (const broker of running) await createTopics(broker, size)
+      const isMuch = size.records > 1
+      if (!isMuch) for (const broker of running) await createTopics(broker, size)
       await inTurns(running, options, async (broker) => ({
-        [size.name]: await produce(broker, size, seconds),
+        [size.name]: await (isMuch
+          ? produceMuch(broker, size, options)
+          : produce(broker, size, seconds)),
       }))
-      for (const broker of running) await deleteTopics(broker, size)
     }
   } finally {
     await Promise.all(running.map((each) => each.stop()))
