@@ -37,11 +37,22 @@ export class PartitionTimers implements CoordinatorTimers {
       return
     }
     const { kind, name, key, memberId } = id
-    const timer = undefined
-    const entry = { kind, name, key, memberId, clock, operation, delayMs, dueMs, armedMs: 0, timer }
+    const entry = {
+      kind,
+      name,
+      key,
+      memberId,
+      clock,
+      operation,
+      delayMs,
+      dueMs,
+      armedMs: dueMs,
+      timer: undefined,
+    }
+    // First, so that the tables of its key stay.
     this.#add(entry)
     if (known !== undefined) this.#remove(known)
-    this.#arm(entry, dueMs, delayMs)
+    this.#arm(entry, delayMs)
   }
 
   cancel(id: TimerId): void {
@@ -60,16 +71,16 @@ export class PartitionTimers implements CoordinatorTimers {
     this.#entries.clear()
   }
 
-  #arm(entry: Entry, armedMs: number, delayMs: number): void {
-    entry.armedMs = armedMs
+  #arm(entry: Entry, delayMs: number): void {
     entry.timer = entry.clock.after(delayMs, () => this.#goOff(entry))
   }
 
   #goOff(entry: Entry): void {
-    // The clock may have been put forward since it was armed.
-    const leftMs = Math.min(entry.dueMs - entry.armedMs, entry.delayMs)
     if (entry.dueMs > entry.armedMs) {
-      this.#arm(entry, entry.clock.now() + leftMs, leftMs)
+      // The clock may have been put forward since it was armed.
+      const leftMs = Math.min(entry.dueMs - entry.armedMs, entry.delayMs)
+      entry.armedMs = entry.clock.now() + leftMs
+      this.#arm(entry, leftMs)
       return
     }
     entry.timer = undefined

@@ -204,18 +204,28 @@ t.test('a topic that has moved to a new id is unknown by the old one', async (t)
   t.equal(partitionOf(answer).errorCode, ErrorCode.UNKNOWN_TOPIC_ID)
 })
 
+/** One connection to a topic of so many partitions. `send` gives what `pick` takes of each one's answer. */
+async function producerOfMany<T>(
+  t: Parameters<typeof rigFor>[0],
+  partitions: number,
+  pick: (answer: Body) => T,
+) {
+  const { plane, handler } = await rigFor(t)
+  plane.createTopic('pets', partitions)
+  const peer = newPeer()
+  const send = async (indexes: number[]): Promise<T[]> => {
+    const partitionData = indexes.map((index) => ({ index, records: batchOf(['a']) }))
+    const body = { acks: -1, timeoutMs: 1000, topicData: [{ name: 'pets', partitionData }] }
+    const { responses } = (await plane.ask(handler, VERSION, body, peer)) as Body
+    return responses[0].partitionResponses.map(pick)
+  }
+  return { plane, send }
+}
+
 t.test(
   'the first batches of many partitions leave others their turn, and keep their order',
   async (t) => {
-    const { plane, handler } = await rigFor(t)
-    plane.createTopic('pets', 100)
-    const peer = newPeer()
-    const send = async (indexes: number[]): Promise<number[]> => {
-      const partitionData = indexes.map((index) => ({ index, records: batchOf(['a']) }))
-      const body = { acks: -1, timeoutMs: 1000, topicData: [{ name: 'pets', partitionData }] }
-      const { responses } = (await plane.ask(handler, VERSION, body, peer)) as Body
-      return responses[0].partitionResponses.map(({ baseOffset }: Body) => baseOffset)
-    }
+    const { plane, send } = await producerOfMany(t, 100, ({ baseOffset }: Body) => baseOffset)
     const all = send([...Array(100).keys()])
     const next = send([99])
     await new Promise(setImmediate)
@@ -228,15 +238,10 @@ t.test(
 t.test(
   'many partitions are opened in several turns, and the next request comes after them',
   async (t) => {
-    const { plane, handler } = await rigFor(t)
-    plane.createTopic('pets', 1000)
-    const peer = newPeer()
-    const send = async (indexes: number[]): Promise<[number, number][]> => {
-      const partitionData = indexes.map((index) => ({ index, records: batchOf(['a']) }))
-      const body = { acks: -1, timeoutMs: 1000, topicData: [{ name: 'pets', partitionData }] }
-      const { responses } = (await plane.ask(handler, VERSION, body, peer)) as Body
-      return responses[0].partitionResponses.map((each: Body) => [each.errorCode, each.baseOffset])
-    }
+    const { plane, send } = await producerOfMany(t, 1000, (each: Body) => [
+      each.errorCode,
+      each.baseOffset,
+    ])
     for (const offset of [0, 1]) {
       const all = send([...Array(1001).keys()])
       const next = send([999])
