@@ -18,6 +18,8 @@ import { plainAlert, TlsAlert, TlsAlerts } from './tls-alert.js'
  * memory twice otherwise, for as long as its reader takes, and nobody else would be served meanwhile.
  */
 const SLICE_BYTES = 256 * 1024
+/** The first byte of a client that speaks TLS (RFC 8446, 5.1). */
+const HANDSHAKE_RECORD = 22
 /** What a client without a certificate has done wrong, as OpenSSL calls it. */
 const MISSING: NodeJS.ErrnoException = Object.assign(new Error('no certificate'), {
   code: 'ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE',
@@ -62,7 +64,7 @@ export class TlsServerSocket implements NetworkSocket {
   constructor(
     private readonly wire: net.Socket,
     private readonly tls: TlsServer,
-    private readonly turns: HandshakeTurns,
+    private readonly turns: Pick<HandshakeTurns, 'add'>,
   ) {
     const { remote, local } = addressesOf(wire)
     this.remote = remote
@@ -88,7 +90,7 @@ export class TlsServerSocket implements NetworkSocket {
     this.#listener = listener
     this.wire.once('close', this.#closedEarly)
     // Until it says something, a client takes up no more than its socket.
-    this.wire.once('readable', () => this.turns.add(() => this.#begin(listener)))
+    this.wire.once('readable', () => this.#waitForTurn(listener))
   }
 
   pause(): void {
@@ -123,10 +125,28 @@ export class TlsServerSocket implements NetworkSocket {
 
   readonly #closedEarly = (): void => this.#listener!.onClose()
 
+  #waitForTurn(listener: SocketListener): void {
+    const { wire } = this
+    // Taken out, as Node tells of the end only when all before it is read.
+    const said: Buffer | null = wire.read()
+    if (said === null) {
+      wire.destroy()
+      return
+    }
+    // Who has given up gets no handshake. Of those who don't speak TLS, the log is still to tell.
+    const speaksTls = said[0] === HANDSHAKE_RECORD
+    const drop = () => wire.destroy()
+    if (speaksTls) wire.once('end', drop)
+    else wire.unshift(said)
+    this.turns.add(() => {
+      if (wire.destroyed) return
+      wire.removeListener('end', drop)
+      if (speaksTls) wire.unshift(said)
+      this.#begin(listener)
+    })
+  }
+
   #begin(listener: SocketListener): void {
-    // It has ended without a word.
-    if (this.wire.readableLength === 0) this.wire.destroy()
-    if (this.wire.destroyed) return
     this.wire.removeListener('close', this.#closedEarly)
     this.#secure = this.#shakeHands(listener)
     const gatherer = new RecordGatherer(listener)
