@@ -11,12 +11,37 @@ import { measured } from './traffic.js'
 
 const FETCHED_BYTES = 512 * 1024 * 1024
 const TOPIC = 'fetched'
+const WIDE_TOPIC = 'wide'
+const WIDE_PARTITIONS = 50
 /** Java compiles for so long. */
 const WARM_UP_SECONDS = 10
 
 /** How much is written to be fetched. */
 export const fetchedBytes = ({ amount }: BenchmarkOptions): number =>
   amount(FETCHED_BYTES, 4 * 1024 * 1024)
+
+/** A topic of which each partition has more than a fetch takes of it. */
+async function createWide({ port }: Contender): Promise<void> {
+  await createTopic(port, WIDE_TOPIC, WIDE_PARTITIONS)
+  await load(port, 'fill-each', WIDE_TOPIC, WIDE_PARTITIONS, 2 * 1024 * 1024)
+}
+
+async function catchUp(broker: Contender, seconds: number): Promise<Figures> {
+  const { megabytesPerSecond, cpuMicros } = await measured(broker, async () => {
+    const read = await load<Throughput>(
+      broker.port,
+      'catch-up',
+      WIDE_TOPIC,
+      WIDE_PARTITIONS,
+      seconds,
+    )
+    return { ...read, requests: read.bytes / 1e6 }
+  })
+  return {
+    '50 partitions at once, MB/s': megabytesPerSecond,
+    '50 partitions at once, µs CPU a MB': cpuMicros,
+  }
+}
 
 async function measure(
   broker: Contender,
@@ -41,6 +66,7 @@ async function measure(
     'slices of 1 MB, µs CPU a request': slices.cpuMicros,
     'ten followers, MB/s': followers.megabytesPerSecond,
     'ten followers, µs CPU a MB': followers.cpuMicros,
+    ...(!isBare(broker) && (await catchUp(broker, seconds))),
   }
 }
 
@@ -53,7 +79,8 @@ export const fetching: Benchmark = async (options) => {
     for (const [index, start] of [...starters, startBareLog].entries()) {
       const broker = await start(join(directory, String(index)))
       running.push(broker)
-      if (!isBare(broker)) await createTopic(broker.port, TOPIC, 1)
+      if (!isBare(broker))
+        await Promise.all([createTopic(broker.port, TOPIC, 1), createWide(broker)])
       records.set(broker, await load(broker.port, 'fill', TOPIC, fetchedBytes(options), Date.now()))
     }
     await inTurns(running, options, (broker, round) =>

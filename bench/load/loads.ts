@@ -1,5 +1,5 @@
 import { RawConnection } from './raw-connection.js'
-import { endOfFetched, fetchFrame, produceFrame } from './requests.js'
+import { endOfFetched, fetchAllFrame, fetchFrame, produceFrame } from './requests.js'
 
 export const RECORD_BYTES = 1024
 export const RECORDS_PER_BATCH = 16
@@ -106,6 +106,17 @@ export async function fetchLoad(
   }
   let next = 0
   return saturate(connectionsTo(port), 2, seconds, () => frames[next++ % frames.length]!)
+}
+
+/** Two consumers that are behind in so many partitions, and ask for all of them at once. */
+export function catchUpLoad(
+  port: number,
+  topic: string,
+  partitions: number,
+  seconds: number,
+): Promise<Throughput> {
+  const frame = fetchAllFrame(topic, partitions)
+  return saturate([port, port], 1, seconds, () => frame)
 }
 
 /**

@@ -56,6 +56,21 @@ export async function fill(
   return batches * RECORDS_PER_BATCH
 }
 
+/** Writes about so many bytes to each partition. @returns how many batches */
+export async function fillEach(
+  port: number,
+  topic: string,
+  partitions: number,
+  bytes: number,
+): Promise<number> {
+  const frames = Array.from({ length: partitions }, (_, partition) =>
+    produceFrame(topic, partition, RECORDS_PER_BATCH, RECORD_BYTES),
+  )
+  const batches = partitions * Math.ceil(bytes / frames[0]!.length)
+  await sendAll(port, batches, (index) => frames[index % partitions]!)
+  return batches
+}
+
 /**
  * Writes about so many bytes to partition 0: values of 100 bytes, whose keys come again and again in
  * an order that is the same each time.

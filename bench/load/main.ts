@@ -3,14 +3,15 @@ import { metadataRequests, singleRecords } from './closed-loop.js'
 import { compressedLoad } from './compressed-load.js'
 import { followLoad } from './follow-load.js'
 import { groupLoad, largeGroupLoad } from './group-load.js'
-import { fetchLoad, latencyLoad, produceLoad, replicatedLoad } from './loads.js'
+import { catchUpLoad, fetchLoad, latencyLoad, produceLoad, replicatedLoad } from './loads.js'
 import { logins } from './logins.js'
-import { fill, fillKeyed, scan, writeEach } from './logs.js'
+import { fill, fillEach, fillKeyed, scan, writeEach } from './logs.js'
 import { shareLoad } from './share-load.js'
 import { spreadLoad } from './spread-load.js'
 import { transactionLoad } from './transaction-load.js'
 
 const loads = {
+  'catch-up': catchUpLoad,
   classic: groupLoad.bind(undefined, 'classic'),
   compressed: compressedLoad,
   consumer: groupLoad.bind(undefined, 'consumer'),
@@ -18,6 +19,7 @@ const loads = {
   fetch: fetchLoad,
   fill,
   follow: followLoad,
+  'fill-each': fillEach,
   'fill-keyed': fillKeyed,
   'large-consumer': largeGroupLoad.bind(undefined, 'consumer'),
   'large-streams': largeGroupLoad.bind(undefined, 'streams'),

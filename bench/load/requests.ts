@@ -255,6 +255,22 @@ export function fetchFrame(
   })
 }
 
+/** A Fetch request for all partitions of a topic from their start, with the limits of a consumer that has set none. */
+export function fetchAllFrame(topic: string, count: number): Buffer {
+  const partitions = Array.from({ length: count }, (_, partition) => ({
+    partition,
+    fetchOffset: 0,
+    partitionMaxBytes: 1024 * 1024,
+  }))
+  return requestFrame(FetchRequest, FETCH_VERSION, {
+    maxWaitMs: 500,
+    minBytes: 1,
+    maxBytes: 50 * 1024 * 1024,
+    topics: [{ topic, partitions }],
+    forgottenTopicsData: [],
+  })
+}
+
 /** The offset after the last record in the answer to a {@link fetchFrame}, 0 when there is none. */
 export function endOfFetched(answer: Buffer): number {
   const { body } = decodeResponseFrame(FetchResponse, FETCH_VERSION, answer)

@@ -107,17 +107,16 @@ t.test('the index cache lets go of what was used longest ago', async (t) => {
   t.equal(cache.bytes, 40)
 })
 
-t.test('the buffer pool keeps no more idle than its bound', async (t) => {
-  const pool = new BufferPool(200 * 1024)
-  const first = pool.take(100_000)
-  const second = pool.take(80 * 1024)
-  t.ok(first.length >= 100_000)
-  pool.give(second)
-  pool.give(first)
-  t.equal(pool.idleBytes, 80 * 1024)
-  t.equal(pool.take(60_000), second)
-  t.equal(pool.idleBytes, 0)
-  t.equal(pool.take(9 * MEGABYTE).length, 9 * MEGABYTE)
+t.test('the buffer pool has its buffers used again, those of the largest fetch too', async (t) => {
+  const pool = new BufferPool()
+  for (const bytes of [1, 100_000, MEGABYTE + 4096, 9 * MEGABYTE, 55 * MEGABYTE]) {
+    const taken = pool.take(bytes)
+    t.ok(taken.length >= bytes)
+    pool.give(taken)
+    t.ok(pool.take(bytes) === taken, `${bytes} bytes`)
+    t.ok(pool.take(bytes) !== taken, 'which only one can have')
+  }
+  t.equal(pool.take(70 * MEGABYTE).length, 70 * MEGABYTE)
 })
 
 t.test('leader epochs', async (t) => {

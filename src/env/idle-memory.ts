@@ -1,0 +1,44 @@
+const DEFAULT_MAX_BYTES = 32 * 1024 * 1024
+
+/**
+ * Memory that is to be used again. Fresh memory costs more than reading into it, and much of it has the garbage
+ * collector go through the whole heap again and again.
+ *
+ * So much is kept for certain. What is more would lie about until the next collection anyway, and can be had until then.
+ */
+export class IdleMemory<Memory extends { readonly byteLength: number }> {
+  readonly #bySize = new Map<number, { kept: Memory[]; spare: WeakRef<Memory>[] }>()
+  #keptBytes = 0
+
+  constructor(private readonly maxKeptBytes = DEFAULT_MAX_BYTES) {}
+
+  get keptBytes(): number {
+    return this.#keptBytes
+  }
+
+  /** @returns undefined if there is none of just this size */
+  take(bytes: number): Memory | undefined {
+    const idle = this.#bySize.get(bytes)
+    if (idle === undefined) return undefined
+    let memory = idle.kept.pop()
+    if (memory !== undefined) this.#keptBytes -= bytes
+    while (memory === undefined && idle.spare.length > 0) memory = idle.spare.pop()!.deref()
+    return memory
+  }
+
+  /** @param memory of one of a few sizes */
+  give(memory: Memory): void {
+    const bytes = memory.byteLength
+    let idle = this.#bySize.get(bytes)
+    if (idle === undefined) {
+      idle = { kept: [], spare: [] }
+      this.#bySize.set(bytes, idle)
+    }
+    if (this.#keptBytes + bytes > this.maxKeptBytes) {
+      idle.spare.push(new WeakRef(memory))
+      return
+    }
+    idle.kept.push(memory)
+    this.#keptBytes += bytes
+  }
+}
