@@ -1,5 +1,5 @@
 import { once } from '../once.js'
-import { loadNative } from './native-binary.js'
+import { loadNative, loadSse42 } from './native-binary.js'
 import { runtimeRequire } from './runtime-require.js'
 
 type Checksum = (bytes: Uint8Array) => number
@@ -34,8 +34,8 @@ let checksum: Checksum | undefined
 let summedBytes = 0
 
 function load(): Checksum {
-  const native = loadNative('@node-rs/crc32') as { readonly crc32c: Checksum } | undefined
-  if (native !== undefined) return native.crc32c
+  const native = loadSse42('crc32-sse42') ?? loadNative('@node-rs/crc32')
+  if (native !== undefined) return (native as { readonly crc32c: Checksum }).crc32c
   const { buf } = runtimeRequire('crc-32/crc32c') as { buf(bytes: Uint8Array): number }
   return (bytes) => buf(bytes) >>> 0
 }

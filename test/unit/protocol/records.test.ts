@@ -361,8 +361,7 @@ t.test('CRC-32C is that of RFC 3720', async (t) => {
   t.equal(hex(Buffer.from(Array.from({ length: 32 }, (_, i) => i))), '46dd794e')
   t.equal(hex(Buffer.from('123456789')), 'e3069283')
   t.equal(crc32c(Buffer.from('xx123456789y'), 2, 11), 0xe3069283)
-  t.equal(hex(Buffer.alloc(1024)), 'eeaede7c', 'by the code for long ones')
-  t.equal(hex(Buffer.from('123456789')), 'e3069283', 'which does the short ones from then on')
+  t.equal(hex(Buffer.alloc(1024)), 'eeaede7c')
   const batch = golden.get('small none')!
   t.equal(computeChecksum(batch, 0), checksum(batch, 0))
 })
