@@ -27,7 +27,10 @@ import type { PreparedBatch } from '../../storage/batch-preparation.js'
 import { carriesTransaction, validateRequest } from '../../storage/log-validator.js'
 import { nextTurn } from '../../storage/slices.js'
 import type { VerificationGuard } from '../../storage/transaction-verification.js'
-import type { AddPartitionsToTxnManager } from '../add-partitions-to-txn-manager.js'
+import type {
+  AddPartitionsToTxnManager,
+  PartitionToVerify,
+} from '../add-partitions-to-txn-manager.js'
 import { CurrentLeaders } from '../current-leader.js'
 import type { DynamicBrokerConfig } from '../dynamic-broker-config.js'
 import { isInternalTopic } from '../internal-topic.js'
@@ -226,14 +229,19 @@ class Produce {
     const operation = produceOperation(this.context.apiVersion)
     const writer = { transactionalId, producerId: id, producerEpoch: epoch, operation }
     const { partitionsToTxn, config, clocks } = this.services
-    return verifyProduce(
-      { partitionsToTxn, config, clock: clocks.pacing },
-      writer,
-      transactional.flatMap(({ topic, index, records }) => {
-        const partition = this.#find(topic, index)
-        return partition === undefined ? [] : { partition, sequence: baseSequence(records, 0) }
-      }),
-    )
+    const found = this.#map(transactional, ({ topic, index, records }) => {
+      const partition = this.#find(topic, index)
+      return partition === undefined ? [] : [{ partition, sequence: baseSequence(records, 0) }]
+    })
+    const verify = (partitions: PartitionToVerify[][]) =>
+      verifyProduce({ partitionsToTxn, config, clock: clocks.pacing }, writer, partitions.flat())
+    return found instanceof Promise ? found.then(verify) : verify(found)
+  }
+
+  /** In several turns of the event loop where they are many. */
+  #map<T>(entries: readonly Entry[], visit: (entry: Entry) => T): T[] | Promise<T[]> {
+    if (entries.length <= PARTITIONS_A_TURN) return entries.map(visit)
+    return new PartitionTurns(this.services.disk).map(entries, visit)
   }
 
   /** Undefined for one that isn't here; its append says why. */
@@ -247,12 +255,8 @@ class Produce {
   }
 
   #prepareAll(verified: VerifiedPartitions): void {
-    const { clocks, disk } = this.services
-    const nowMs = clocks.logical.now()
-    const prepare = (entry: Entry): Prepared => this.#prepare(entry, verified, nowMs)
-    const entries = this.#entries
-    const areFew = entries.length <= PARTITIONS_A_TURN
-    this.#appends = areFew ? entries.map(prepare) : new PartitionTurns(disk).map(entries, prepare)
+    const nowMs = this.services.clocks.logical.now()
+    this.#appends = this.#map(this.#entries, (entry) => this.#prepare(entry, verified, nowMs))
   }
 
   /** @returns when everything is appended, where a batch or a turn has to be waited for */

@@ -256,3 +256,19 @@ t.test(
     }
   },
 )
+
+t.test('no turn appends to more than 128 partitions of a request', async (t) => {
+  const { plane, send } = await producerOfMany(t, 300, ({ errorCode }: Body) => errorCode)
+  const indexes = [...Array(300).keys()]
+  await send(indexes)
+  const again = send(indexes)
+  const logs = indexes.map((index) => plane.replicas.partition('pets', index).log)
+  const seen = new Set<number>()
+  while (!seen.has(logs.length)) {
+    await new Promise(setImmediate)
+    seen.add(logs.filter(({ nextOffset }) => nextOffset === 2).length)
+  }
+  seen.delete(0)
+  t.strictSame([...seen], [128, 256, 300])
+  t.strictSame(await again, Array(300).fill(ErrorCode.NONE))
+})

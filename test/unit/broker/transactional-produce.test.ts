@@ -20,10 +20,15 @@ async function rigFor(t: Teardown, properties: Record<string, string> = {}) {
   plane.createTopic('__transaction_state')
   const handler = produce(plane)
   const peer = newPeer()
-  const send = async (records: readonly Buffer[], version: number, more: object = {}) => {
+  const send = async (
+    records: readonly Buffer[],
+    version: number,
+    more: object = {},
+    name = 'pets',
+  ) => {
     const partitionData = records.map((batch, index) => ({ index, records: batch }))
     const body = { transactionalId: 'txn', acks: -1, timeoutMs: 1000, ...more }
-    const topicData = [{ name: 'pets', partitionData }]
+    const topicData = [{ name, partitionData }]
     return (await plane.ask(handler, version, { ...body, topicData }, peer)) as Body
   }
   const sendOne = async (batch: Buffer, version = ADDS_PARTITION, more: object = {}) =>
@@ -243,4 +248,21 @@ t.test('a fetch of what is committed waits for the end of transactions', async (
   plane.clock.advance(1000)
   await settle()
   t.ok(most.isSettled)
+})
+
+t.test('many partitions are opened in several turns, and asked about at once', async (t) => {
+  const { plane, send } = await rigFor(t)
+  plane.createTopic('wide', 1000)
+  const batches = Array.from({ length: 1000 }, () => txnBatch(0))
+  const all = send(batches, ADDS_PARTITION, {}, 'wide')
+  const next = send([txnBatch(1)], ADDS_PARTITION, {}, 'wide')
+  await new Promise(setImmediate)
+  t.ok([...plane.logs.logs()].length < 500)
+  const outcome = ({ errorCode, baseOffset }: Body) => [errorCode, baseOffset]
+  t.strictSame(partitionsOf(await all).map(outcome), Array(1000).fill([ErrorCode.NONE, 0]))
+  t.strictSame(partitionsOf(await next).map(outcome), [[ErrorCode.NONE, 1]])
+  t.strictSame(
+    plane.transactions.asked.map(({ topics }) => topics),
+    [[{ name: 'wide', partitions: [...batches.keys()] }]],
+  )
 })
