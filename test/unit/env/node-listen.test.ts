@@ -1,7 +1,8 @@
 import { once } from 'node:events'
 import net from 'node:net'
 import t from 'tap'
-import { listen } from '../../../src/env/node-listen.js'
+import { listen, listenAtPath } from '../../../src/env/node-listen.js'
+import { temporaryDirectory } from '../../support/teardown.js'
 
 const ways = {
   'bound at once': () => net.createServer((socket) => socket.end('hello')),
@@ -35,6 +36,22 @@ for (const [way, create] of Object.entries(ways)) {
         code: 'ERR_SOCKET_BAD_PORT',
       })
     }
+  })
+
+  const skip = process.platform === 'win32' && 'Windows has pipes instead'
+  t.test(`a Unix socket that is ${way}`, { skip }, async (t) => {
+    const path = `${temporaryDirectory(t)}/socket`
+    const server = create()
+    const listening = once(server, 'listening')
+    listenAtPath(server, path)
+    await listening
+    const [said] = await once(net.connect(path), 'data')
+    t.equal(String(said), 'hello')
+    const second = create()
+    const refused = once(second, 'error')
+    listenAtPath(second, path)
+    t.match(await refused, [{ code: 'EADDRINUSE' }])
+    server.close()
   })
 }
 
