@@ -3,6 +3,7 @@ import net from 'node:net'
 import { skip } from './buffers.js'
 import { nextTick } from './machine-time.js'
 import type { NetworkAddress, NetworkSocket, SocketListener } from './network.js'
+import { together } from './together.js'
 
 const MAPPED_IPV4 = '::ffff:'
 /** As much as is read at once. */
@@ -108,6 +109,8 @@ function callAll(callbacks: readonly (() => void)[]): void {
   for (const callback of callbacks) callback()
 }
 
+const atTickEnd = together(nextTick)
+
 /** A TCP connection. */
 export class NodeSocket implements NetworkSocket {
   readonly remote: NetworkAddress
@@ -165,7 +168,7 @@ export class NodeSocket implements NetworkSocket {
     if (done !== undefined) this.#whenTaken.push(done)
     if (this.#isFlushDue) return
     this.#isFlushDue = true
-    nextTick(this.#flush)
+    atTickEnd(this.#flush)
   }
 
   readonly #flush = (): void => {

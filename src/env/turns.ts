@@ -18,10 +18,8 @@ export class Turns {
 
   /** Whether who has something to do is to {@link wait} with it. */
   get isOver(): boolean {
-    const nowMs = this.clock.now()
-    if (this.#beganMs !== undefined) return nowMs - this.#beganMs >= TURN_MS
-    this.#beganMs = nowMs
-    setImmediate(this.#next)
+    if (this.#beganMs !== undefined) return this.clock.now() - this.#beganMs >= TURN_MS
+    this.#begin()
     return false
   }
 
@@ -29,15 +27,21 @@ export class Turns {
    * Counts work that a read of a socket has brought. Each read drives our code out of the processor's caches, so
    * where many sockets have something, it takes less time to read them all first.
    *
-   * @returns whether that work is to {@link wait}
+   * @returns whether that work is to {@link wait}, even if the turn isn't over
    */
   arrive(): boolean {
-    return this.isOver || ++this.#arrivals > FEW_ARRIVALS
+    if (this.#beganMs === undefined) this.#begin()
+    return ++this.#arrivals > FEW_ARRIVALS
   }
 
   /** Calls `goOn` at the end of this turn or of a later one, after those who wait already. */
   wait(goOn: () => void): void {
     this.#waiting.push(goOn)
+  }
+
+  #begin(): void {
+    this.#beganMs = this.clock.now()
+    setImmediate(this.#next)
   }
 
   readonly #next = (): void => {

@@ -1,6 +1,7 @@
-import type { Disk, DiskCallback, DiskError } from '../env/disk.js'
+import type { DiskCallback, DiskError } from '../env/disk.js'
 import type { KafkaError } from '../protocol/errors.js'
 import type { AppendCallback, LogAppendInfo } from './log.js'
+import type { LogContext } from './log-context.js'
 import type { LogSegment } from './segment.js'
 
 /** An append on its way to the file. */
@@ -54,7 +55,7 @@ export class AppendQueue {
   readonly #whenIdle: (() => void)[] = []
 
   constructor(
-    private readonly disk: Disk,
+    private readonly context: Pick<LogContext, 'atTurnEnd'>,
     private readonly owner: AppendQueueOwner,
   ) {}
 
@@ -72,7 +73,7 @@ export class AppendQueue {
     if (this.#pending.length === FULL_GROUP || hasManyBytes) queueMicrotask(this.#onGroupFull)
     if (this.#isScheduled) return
     this.#isScheduled = true
-    this.disk.atTurnEnd(this.#onTurnEnd)
+    this.context.atTurnEnd(this.#onTurnEnd)
   }
 
   /** Fails what is on its way, and all that follows. */

@@ -1,6 +1,7 @@
 import type { Timer } from '../env/clock.js'
 import { DiskError } from '../env/disk.js'
 import { inlineExecutor } from '../env/executor.js'
+import { together } from '../env/together.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
 import { METADATA_TOPIC, METADATA_TOPIC_ID } from '../protocol/metadata-topic.js'
 import { BufferPool } from './buffer-pool.js'
@@ -78,6 +79,7 @@ class DiskLogManager implements LogManager {
     this.#options = options
     this.#context = {
       disk: options.disk,
+      atTurnEnd: together((writeAll) => options.disk.atTurnEnd(writeAll)),
       clock: options.clocks.logical,
       random: options.random,
       executor: options.executor ?? inlineExecutor,

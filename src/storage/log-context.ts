@@ -11,6 +11,8 @@ import type { ProducerStateConfig } from './producer-state.js'
 /** What the logs of a node share. */
 export interface LogContext {
   readonly disk: Disk
+  /** As the disk's, but all logs write before anybody hears of it: that takes less processor time. */
+  readonly atTurnEnd: (write: () => void) => void
   /** The logical one: retention, segment age, producer expiry. */
   readonly clock: Clock
   readonly random: Random

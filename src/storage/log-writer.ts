@@ -53,7 +53,7 @@ export class LogWriter implements AppendQueueOwner {
     this.nextOffset = log.offsets.end
     this.flusher = new LogFlusher(context.disk, log.files)
     this.roller = new SegmentRoller(context, log, this.flusher)
-    this.queue = new AppendQueue(context.disk, this)
+    this.queue = new AppendQueue(context, this)
   }
 
   /** See `Log.append`. */

@@ -28,6 +28,7 @@ export function openMetadataLog(options: MetadataLogOptions): Log {
   const directory = `${logDirectory}/${METADATA_DIRECTORY}`
   const context = {
     disk,
+    atTurnEnd: (task: () => void) => disk.atTurnEnd(task),
     clock,
     random,
     logger: silentLogger,
