@@ -111,8 +111,10 @@ const FIBONACCI_LOW = 0x7f4a7c15
 /** The upper half of the 64 bits that a hash is multiplied to. */
 function fibonacciHash(hash: number): number {
   const low = hash >>> 0
-  const [a, b] = [low & 0xffff, low >>> 16]
-  const [c, d] = [FIBONACCI_LOW & 0xffff, FIBONACCI_LOW >>> 16]
+  const a = low & 0xffff
+  const b = low >>> 16
+  const c = FIBONACCI_LOW & 0xffff
+  const d = FIBONACCI_LOW >>> 16
   const middle = b * c + ((a * c) >>> 16)
   const carried = b * d + (middle >>> 16) + (((middle & 0xffff) + a * d) >>> 16)
   const ofSign = hash < 0 ? -FIBONACCI_LOW : 0

@@ -1,3 +1,6 @@
 export function sameSet<T>(a: ReadonlySet<T>, b: ReadonlySet<T>): boolean {
-  return a === b || (a.size === b.size && [...a].every((each) => b.has(each)))
+  if (a === b) return true
+  if (a.size !== b.size) return false
+  for (const each of a) if (!b.has(each)) return false
+  return true
 }

@@ -149,8 +149,9 @@ export class TargetAssignments<
 export function sameTarget(a: MemberAssignment, b: MemberAssignment): boolean {
   if (a === b) return true
   if (a.size !== b.size) return false
-  return [...a].every(([topicId, partitions]) => {
+  for (const [topicId, partitions] of a) {
     const others = b.get(topicId)
-    return others !== undefined && sameSet(partitions, others)
-  })
+    if (others === undefined || !sameSet(partitions, others)) return false
+  }
+  return true
 }

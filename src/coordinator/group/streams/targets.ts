@@ -118,15 +118,15 @@ function specOf(
   group: StreamsGroup,
   updated: StreamsGroupMember | undefined,
 ): ReadonlyMap<string, TaskMember> {
-  const members = new Map(group.membersInOrder().map((member) => [member.memberId, member]))
-  if (updated !== undefined) members.set(updated.memberId, updated)
-  const ids = inHashOrder(members.keys(), javaHashCode, bucketsOfGrownMap(members.size))
-  return new Map(
-    ids.map((memberId) => {
-      const { processId } = members.get(memberId)!
-      return [memberId, { processId, target: group.targetOf(memberId) }]
-    }),
-  )
+  const ids = [...group.memberIdsInOrder()]
+  if (updated !== undefined && group.member(updated.memberId) === undefined)
+    ids.push(updated.memberId)
+  const spec = new Map<string, TaskMember>()
+  for (const memberId of inHashOrder(ids, javaHashCode, bucketsOfGrownMap(ids.length))) {
+    const { processId } = memberId === updated?.memberId ? updated : group.member(memberId)!
+    spec.set(memberId, { processId, target: group.targetOf(memberId) })
+  }
+  return spec
 }
 
 function sameTasks(a: Tasks, b: Tasks): boolean {

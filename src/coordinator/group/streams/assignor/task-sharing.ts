@@ -36,7 +36,10 @@ export class TaskSharing {
 
   constructor(group: TaskGroup, subtopologies: ReadonlyMap<string, TaskSubtopology>) {
     const tasks = new Map([...subtopologies].map(([id, each]) => [id, tasksOf(id, each)]))
-    this.tasks = [...tasks.values()].flat()
+    // `flat` takes V8 many times as long.
+    const allTasks: Task[] = []
+    for (const each of tasks.values()) for (const task of each) allTasks.push(task)
+    this.tasks = allTasks
     const processes = new Map<string, Process>()
     this.members = [...group.members].map(([memberId, { processId, target }]) => {
       const process = processes.get(processId) ?? new Process()
@@ -144,15 +147,19 @@ export class TaskSharing {
 }
 
 function tasksOf(subtopologyId: string, { taskCount, isStateful }: TaskSubtopology): Task[] {
-  return Array.from({ length: taskCount }, (_, partition) => ({
-    subtopologyId,
-    partition,
-    isStateful,
-    formerActive: undefined,
-    formerStandbys: NOBODY,
-    active: undefined,
-    standbys: NOBODY,
-  }))
+  const tasks: Task[] = []
+  for (let partition = 0; partition < taskCount; partition++) {
+    tasks.push({
+      subtopologyId,
+      partition,
+      isStateful,
+      formerActive: undefined,
+      formerStandbys: NOBODY,
+      active: undefined,
+      standbys: NOBODY,
+    })
+  }
+  return tasks
 }
 
 /** @param tasks by subtopology and partition */
