@@ -14,7 +14,7 @@ import { until } from '../../support/until.js'
 import { EXPECTED } from '../java-client/expected.js'
 import { compileJava, Scenarios } from '../java-client/java.js'
 import { PROMPT } from '../java-client/prompt.js'
-import { clientOf, producerOf, readAll, topicOf, unique } from '../kafkajs/client.js'
+import { clientOf, producerOf, readAll, unique } from '../kafkajs/client.js'
 
 const NODES = [1, 2, 3]
 const READY_WITHIN_MS = 240_000
@@ -67,14 +67,15 @@ async function startNodes(): Promise<ApacheKafka[]> {
 
 const capture = new Capture({ clock: systemClock, nowMs: preciseNow() })
 let bootstrap = ''
+let nodes: ApacheKafka[] = []
 
 t.before(async () => {
-  const [first] = await startNodes()
+  nodes = await startNodes()
   const tap = await Tap.open({
     network: systemNetwork,
     clock: systemClock,
     logger: silentLogger,
-    upstream: [{ host: '127.0.0.1', port: first!.port }],
+    upstream: [{ host: '127.0.0.1', port: nodes[0]!.port }],
     host: '127.0.0.1',
     port: 0,
     hear: (broker) => capture.listener(broker),
@@ -83,9 +84,23 @@ t.before(async () => {
   bootstrap = `127.0.0.1:${tap.address.port}`
 })
 
+/** Apache Kafka answers before its brokers know a new topic, and kafkajs gives up on one that doesn't. */
+async function knownTopic(numPartitions: number): Promise<string> {
+  const topic = unique('topic')
+  const admin = clientOf(bootstrap).admin()
+  await admin.connect()
+  await admin.createTopics({ topics: [{ topic, numPartitions }], waitForLeaders: false })
+  await admin.disconnect()
+  for (const { bootstrapServers } of nodes) {
+    const listed = () => run('kcat', ['-L', '-b', bootstrapServers])
+    await until(async () => (await listed()).stdout.includes(topic), `${topic} at each broker`)
+  }
+  return topic
+}
+
 t.test('kafkajs: records, a group and a transaction', async (t) => {
   const kafka = clientOf(bootstrap, 20)
-  const topic = await topicOf(kafka, 6)
+  const topic = await knownTopic(6)
   const producer = producerOf(kafka, {
     transactionalId: unique('transaction'),
     maxInFlightRequests: 1,
@@ -113,7 +128,7 @@ t.test('librdkafka: producers and groups of either protocol', async (t) => {
 })
 
 t.test('kcat: with each kind of acknowledgement', async (t) => {
-  const topic = await topicOf(clientOf(bootstrap), 3)
+  const topic = await knownTopic(3)
   const count = 500
   for (const acks of ['all', '1', '0']) {
     const produce = `seq ${count} | kcat -P -b ${bootstrap} -t ${topic} -X acks=${acks}`
