@@ -33,8 +33,10 @@ export class HandshakeTurns {
       return
     }
     this.#newcomers = 0
-    this.#waiting.pop()!()
+    const begin = this.#waiting.pop()!
     this.#isUnderWay = this.#waiting.length > 0
     if (this.#isUnderWay) setImmediate(this.#next)
+    // Last, so that the others have their turn even if it throws.
+    begin()
   }
 }
