@@ -1,5 +1,11 @@
 const DEFAULT_MAX_BYTES = 32 * 1024 * 1024
 
+/** What memory for so many bytes has room for, so that it is of few sizes: 4, 6, 8, 12, 16, 24 KB and so on. */
+export function capacityFor(bytes: number): number {
+  const power = (1 << (31 - Math.clz32(bytes - 1))) * 2
+  return bytes <= power * 0.75 ? power * 0.75 : power
+}
+
 /**
  * Memory that is to be used again. Fresh memory costs more than reading into it, and much of it has the garbage
  * collector go through the whole heap again and again.
@@ -26,7 +32,7 @@ export class IdleMemory<Memory extends { readonly byteLength: number }> {
     return memory
   }
 
-  /** @param memory of one of a few sizes */
+  /** @param memory of a size that {@link capacityFor} gave */
   give(memory: Memory): void {
     const bytes = memory.byteLength
     let idle = this.#bySize.get(bytes)

@@ -1,4 +1,4 @@
-import { IdleMemory } from '../env/idle-memory.js'
+import { capacityFor, IdleMemory } from '../env/idle-memory.js'
 
 /** Set in the build for tests, where whoever looks at memory that was given back is to be found out. */
 declare const SAMSA_POISONS: boolean | undefined
@@ -6,12 +6,6 @@ const POISON = 0xdb
 
 /** Smaller frames are left to the garbage collector, to which they are no burden. */
 const MIN_BYTES = 4 * 1024
-
-/** What memory for so many bytes has room for: 4, 6, 8, 12, 16, 24 KB and so on. */
-function capacityFor(bytes: number): number {
-  const power = (1 << (31 - Math.clz32(bytes - 1))) * 2
-  return bytes <= power * 0.75 ? power * 0.75 : power
-}
 
 /** Memory for the frames of a server's connections, which is used again. What is in use is bounded by those who read. */
 export class FrameMemory {

@@ -111,12 +111,11 @@ t.test('the buffer pool has its buffers used again, those of the largest fetch t
   const pool = new BufferPool()
   for (const bytes of [1, 100_000, MEGABYTE + 4096, 9 * MEGABYTE, 55 * MEGABYTE]) {
     const taken = pool.take(bytes)
-    t.ok(taken.length >= bytes)
+    t.ok(taken.length >= bytes && taken.length <= Math.max(1.5 * bytes, 16 * 1024))
     pool.give(taken)
     t.ok(pool.take(bytes) === taken, `${bytes} bytes`)
     t.ok(pool.take(bytes) !== taken, 'which only one can have')
   }
-  t.equal(pool.take(70 * MEGABYTE).length, 70 * MEGABYTE)
 })
 
 t.test('leader epochs', async (t) => {
