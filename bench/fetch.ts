@@ -13,6 +13,7 @@ const FETCHED_BYTES = 512 * 1024 * 1024
 const TOPIC = 'fetched'
 const WIDE_TOPIC = 'wide'
 const WIDE_PARTITIONS = 50
+const WIDE_PARTITION_BYTES = 2 * 1024 * 1024
 /** Java compiles for so long. */
 const WARM_UP_SECONDS = 10
 
@@ -21,9 +22,9 @@ export const fetchedBytes = ({ amount }: BenchmarkOptions): number =>
   amount(FETCHED_BYTES, 4 * 1024 * 1024)
 
 /** A topic of which each partition has more than a fetch takes of it. */
-async function createWide({ port }: Contender): Promise<void> {
+async function createWide({ port }: Contender, bytesEach: number): Promise<void> {
   await createTopic(port, WIDE_TOPIC, WIDE_PARTITIONS)
-  await load(port, 'fill-each', WIDE_TOPIC, WIDE_PARTITIONS, 2 * 1024 * 1024)
+  await load(port, 'fill-each', WIDE_TOPIC, WIDE_PARTITIONS, bytesEach)
 }
 
 async function catchUp(broker: Contender, seconds: number): Promise<Figures> {
@@ -80,7 +81,10 @@ export const fetching: Benchmark = async (options) => {
       const broker = await start(join(directory, String(index)))
       running.push(broker)
       if (!isBare(broker))
-        await Promise.all([createTopic(broker.port, TOPIC, 1), createWide(broker)])
+        await Promise.all([
+          createTopic(broker.port, TOPIC, 1),
+          createWide(broker, amount(WIDE_PARTITION_BYTES, 1)),
+        ])
       records.set(broker, await load(broker.port, 'fill', TOPIC, fetchedBytes(options), Date.now()))
     }
     await inTurns(running, options, (broker, round) =>
