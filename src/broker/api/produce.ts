@@ -231,10 +231,12 @@ class Produce {
     const { partitionsToTxn, config, clocks } = this.services
     const found = this.#map(transactional, ({ topic, index, records }) => {
       const partition = this.#find(topic, index)
-      return partition === undefined ? [] : [{ partition, sequence: baseSequence(records, 0) }]
+      return partition && { partition, sequence: baseSequence(records, 0) }
     })
-    const verify = (partitions: PartitionToVerify[][]) =>
-      verifyProduce({ partitionsToTxn, config, clock: clocks.pacing }, writer, partitions.flat())
+    const verify = (all: (PartitionToVerify | undefined)[]) => {
+      const partitions = all.filter((each) => each !== undefined)
+      return verifyProduce({ partitionsToTxn, config, clock: clocks.pacing }, writer, partitions)
+    }
     return found instanceof Promise ? found.then(verify) : verify(found)
   }
 
