@@ -1,4 +1,3 @@
-import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../../../protocol/java/hash.js'
 import type { GroupMetadata } from '../group-metadata.js'
 import {
   type GroupSpec,
@@ -38,9 +37,7 @@ export class UpdatedGroupSpec implements GroupSpec {
     const { memberId, instanceId } = updatedMember
     const former = instanceId === null ? undefined : group.staticMembers.get(instanceId)
     this.#replaced = former === memberId ? undefined : former
-    const ids = group.memberIdsInOrder().filter((each) => each !== this.#replaced)
-    if (group.member(memberId) === undefined) ids.push(memberId)
-    this.memberIds = inHashOrder(ids, javaHashCode, bucketsOfGrownMap(ids.length))
+    this.memberIds = group.memberIdsToAssign(memberId, this.#replaced)
     this.#collectAssigned()
   }
 

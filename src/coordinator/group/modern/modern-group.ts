@@ -1,5 +1,10 @@
 import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { inTimelineOrder, javaHashCode } from '../../../protocol/java/hash.js'
+import {
+  bucketsOfGrownMap,
+  inHashOrder,
+  inTimelineOrder,
+  javaHashCode,
+} from '../../../protocol/java/hash.js'
 import type { ModernMember } from './modern-member.js'
 
 const INITIAL_EPOCH = 1
@@ -78,13 +83,24 @@ export abstract class ModernGroup<Member extends ModernMember = ModernMember, Ta
 
   /** As Kafka goes through them, which decides who comes first where one has to. */
   membersInOrder(): Member[] {
-    return this.memberIdsInOrder().map((memberId) => this.#members.get(memberId)!)
+    return this.#idsInOrder().map((memberId) => this.#members.get(memberId)!)
   }
 
-  /** The same, their ids. */
-  memberIdsInOrder(): readonly string[] {
+  #idsInOrder(): readonly string[] {
     this.#order ??= inTimelineOrder(this.#members.keys(), javaHashCode, this.#mostMembers)
     return this.#order
+  }
+
+  /**
+   * The ids of the members as they will be, in the order in which Kafka's assignors go through them.
+   *
+   * @param joining may be a member already
+   * @param replaced who leaves for it
+   */
+  memberIdsToAssign(joining: string | undefined, replaced?: string): string[] {
+    const ids = this.#idsInOrder().filter((each) => each !== replaced)
+    if (joining !== undefined && !this.#members.has(joining)) ids.push(joining)
+    return inHashOrder(ids, javaHashCode, bucketsOfGrownMap(ids.length))
   }
 
   get staticMembers(): ReadonlyMap<string, string> {

@@ -1,4 +1,3 @@
-import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../../../protocol/java/hash.js'
 import type { CoordinatorRecord } from '../../runtime/record.js'
 import type { TimerId } from '../../runtime/state-machine.js'
 import type { GroupServices } from '../group-services.js'
@@ -118,11 +117,8 @@ function specOf(
   group: StreamsGroup,
   updated: StreamsGroupMember | undefined,
 ): ReadonlyMap<string, TaskMember> {
-  const ids = [...group.memberIdsInOrder()]
-  if (updated !== undefined && group.member(updated.memberId) === undefined)
-    ids.push(updated.memberId)
   const spec = new Map<string, TaskMember>()
-  for (const memberId of inHashOrder(ids, javaHashCode, bucketsOfGrownMap(ids.length))) {
+  for (const memberId of group.memberIdsToAssign(updated?.memberId)) {
     const { processId } = memberId === updated?.memberId ? updated : group.member(memberId)!
     spec.set(memberId, { processId, target: group.targetOf(memberId) })
   }
