@@ -111,15 +111,19 @@ function callAll(callbacks: readonly (() => void)[]): void {
 
 const atTickEnd = together(nextTick)
 
+/** What has been written in this tick. */
+interface Gathered {
+  readonly buffers: Buffer[]
+  bytes: number
+  readonly whenTaken: (() => void)[]
+}
+
 /** A TCP connection. */
 export class NodeSocket implements NetworkSocket {
   readonly remote: NetworkAddress
   readonly local: NetworkAddress
-  /** What has been written since the last {@link #flush}. */
-  #gathered: Buffer[] = []
-  #gatheredBytes = 0
-  #whenTaken: (() => void)[] = []
-  #isFlushDue = false
+  /** Not kept empty in between: it would grow old, and the garbage collector keeps what old objects have had. */
+  #gathered: Gathered | undefined
   /** Undefined where the socket can only be written as a stream. */
   readonly #fd: number | undefined
   #directBytes = 0
@@ -135,7 +139,7 @@ export class NodeSocket implements NetworkSocket {
   }
 
   get queuedBytes(): number {
-    return this.#gatheredBytes + this.socket.writableLength
+    return (this.#gathered?.bytes ?? 0) + this.socket.writableLength
   }
 
   get sentBytes(): number {
@@ -161,24 +165,20 @@ export class NodeSocket implements NetworkSocket {
   }
 
   write(buffers: readonly Buffer[], done?: () => void): void {
+    if (this.#gathered === undefined) atTickEnd(this.#flush)
+    this.#gathered ??= { buffers: [], bytes: 0, whenTaken: [] }
+    const gathered = this.#gathered
     for (const buffer of buffers) {
-      this.#gathered.push(buffer)
-      this.#gatheredBytes += buffer.length
+      gathered.buffers.push(buffer)
+      gathered.bytes += buffer.length
     }
-    if (done !== undefined) this.#whenTaken.push(done)
-    if (this.#isFlushDue) return
-    this.#isFlushDue = true
-    atTickEnd(this.#flush)
+    if (done !== undefined) gathered.whenTaken.push(done)
   }
 
   readonly #flush = (): void => {
-    const buffers = this.#gathered
-    const bytes = this.#gatheredBytes
-    const whenTaken = this.#whenTaken
-    this.#gathered = []
-    this.#gatheredBytes = 0
-    this.#whenTaken = []
-    this.#isFlushDue = false
+    if (this.#gathered === undefined) return
+    const { buffers, bytes, whenTaken } = this.#gathered
+    this.#gathered = undefined
     const taken = this.#writeDirectly(buffers, bytes)
     if (taken === bytes) callAll(whenTaken)
     else this.#writeToStream(skip(buffers, taken), whenTaken)

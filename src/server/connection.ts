@@ -211,7 +211,9 @@ export class Connection implements SocketListener, LargeRequestReader {
 
   readonly #onFrame = (frame: Buffer): void => {
     this.owner.frameListener?.requested(this.peer, frame)
-    this.#queued.push(frame)
+    // An array that has waited is old, and the garbage collector keeps what old objects have had.
+    if (this.#queued.length === 0) this.#queued = [frame]
+    else this.#queued.push(frame)
     this.#queuedBytes += frame.length
     if (frame.length <= this.owner.limits.maxQueuedBytes) return
     const { largeRequests } = this.owner
