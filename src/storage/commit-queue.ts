@@ -24,7 +24,7 @@ export interface CommitTimeout {
  */
 export class CommitQueue {
   readonly #waiting = new Set<Waiting>()
-  /** For the first of them, or for one before that has its answer. */
+  /** For the first of them, or for one before that has its answer: most have that at once, and share it. */
   #timer: Timer | undefined
 
   /**
@@ -59,6 +59,8 @@ export class CommitQueue {
 
   /** Nobody will know here what becomes of what they wait for. */
   fail(error: KafkaError): void {
+    this.#timer?.cancel()
+    this.#timer = undefined
     for (const waiting of [...this.#waiting]) this.#answer(waiting, error)
   }
 
@@ -79,11 +81,6 @@ export class CommitQueue {
   }
 
   #answer(waiting: Waiting, error: KafkaError | null): void {
-    if (!this.#waiting.delete(waiting)) return
-    if (this.#waiting.size === 0) {
-      this.#timer?.cancel()
-      this.#timer = undefined
-    }
-    waiting.done(error)
+    if (this.#waiting.delete(waiting)) waiting.done(error)
   }
 }

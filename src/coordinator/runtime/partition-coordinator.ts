@@ -12,7 +12,7 @@ import { CommitQueue } from '../../storage/commit-queue.js'
 import type { TransactionContext } from '../../storage/log.js'
 import type { CoordinatorLog } from './coordinator-log.js'
 import { LogReplay } from './log-replay.js'
-import { type CoordinatorRecordTypes, encodeCoordinatorRecord } from './record.js'
+import { type CoordinatorRecordTypes, encodeCoordinatorRecords } from './record.js'
 import type { ReplayTurns } from './replay-turns.js'
 import {
   NOTHING,
@@ -281,7 +281,7 @@ export class PartitionCoordinator<S extends StateMachine> {
   #batchOf({ records }: Outcome<unknown>, producer: TransactionalProducer | undefined): Buffer {
     const { log, clocks, recordTypes, compression, baseSequence } = this.options
     const batch = buildBatch({
-      records: records.map((record) => encodeCoordinatorRecord(recordTypes, record)),
+      records: encodeCoordinatorRecords(recordTypes, records),
       timestamp: clocks.logical.now(),
       compression,
       baseSequence: baseSequence ?? FIRST_SEQUENCE,

@@ -31,20 +31,23 @@ export interface RecordBytes {
 /** Keys have one version; their type stands where other messages have theirs. */
 const KEY_VERSION = 0
 
-/** The bytes of a record, as Kafka's `CoordinatorRecordSerde` writes them. */
-export function encodeCoordinatorRecord(
+/** Most records have less. */
+const USUAL_RECORD_BYTES = 256
+
+/** The bytes of records, as Kafka's `CoordinatorRecordSerde` writes them. */
+export function encodeCoordinatorRecords(
   types: CoordinatorRecordTypes,
-  record: CoordinatorRecord,
-): RecordBytes {
-  const schemas = types.get(record.type)
-  if (schemas === undefined) throw new RangeError(`no coordinator record has type ${record.type}`)
-  return {
-    key: encode(schemas.key, record.type, KEY_VERSION, record.key),
-    value:
-      record.value === null
-        ? null
-        : encode(schemas.value, record.version, record.version, record.value),
-  }
+  records: readonly CoordinatorRecord[],
+): RecordBytes[] {
+  const writer = new Writer(USUAL_RECORD_BYTES * records.length)
+  return records.map(({ type, key, version, value }) => {
+    const schemas = types.get(type)
+    if (schemas === undefined) throw new RangeError(`no coordinator record has type ${type}`)
+    return {
+      key: encode(writer, schemas.key, type, KEY_VERSION, key),
+      value: value === null ? null : encode(writer, schemas.value, version, version, value),
+    }
+  })
 }
 
 /**
@@ -75,10 +78,14 @@ export function decodeCoordinatorRecord(
   return { type, key: decodedKey, version, value: decoded }
 }
 
-function encode(schema: AnyMessage, prefix: number, version: number, message: unknown): Buffer {
-  const writer = new Writer()
+function encode(
+  writer: Writer,
+  schema: AnyMessage,
+  prefix: number,
+  version: number,
+  message: unknown,
+): Buffer {
   writer.int16(prefix, 'version')
   codecOf(schema, version).write(writer, message)
-  const chunks = writer.chunks()
-  return chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks)
+  return writer.take()
 }

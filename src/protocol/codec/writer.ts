@@ -43,6 +43,13 @@ export class Writer {
     return this.done
   }
 
+  /** What was written since it was last taken, which has no record bytes. */
+  take(): Buffer {
+    const taken = this.buffer.subarray(this.start, this.position)
+    this.start = this.position
+    return taken
+  }
+
   bool(value: boolean, field: string): void {
     if (typeof value !== 'boolean') failValue(value, 'a boolean', field)
     this.byte(value ? 1 : 0)

@@ -145,6 +145,6 @@ function writeRecords(target: Buffer, start: number, records: readonly SizedReco
 function writeNullable(target: Buffer, at: number, bytes: Buffer | null | undefined): number {
   if (!bytes) return writeVarint(target, at, -1)
   const start = writeVarint(target, at, bytes.length)
-  bytes.copy(target, start)
+  target.set(bytes, start)
   return start + bytes.length
 }

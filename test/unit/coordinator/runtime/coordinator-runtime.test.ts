@@ -3,7 +3,7 @@ import { groupTombstone, offsetTombstone } from '../../../../src/coordinator/gro
 import { MAX_WAITING_FOR_COMMIT } from '../../../../src/coordinator/runtime/partition-coordinator.js'
 import {
   type CoordinatorRecord,
-  encodeCoordinatorRecord,
+  encodeCoordinatorRecords,
 } from '../../../../src/coordinator/runtime/record.js'
 import { NOTHING } from '../../../../src/coordinator/runtime/state-machine.js'
 import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.js'
@@ -291,7 +291,7 @@ t.test('a log that cannot be read leaves its groups without a coordinator', asyn
   t.equal(asked.errorCode, ErrorCode.NOT_COORDINATOR)
 })
 
-const bytesOf = (record: CoordinatorRecord) => encodeCoordinatorRecord(groupRecords, record)
+const bytesOf = (record: CoordinatorRecord) => encodeCoordinatorRecords(groupRecords, [record])[0]!
 
 function batchOf(record: CoordinatorRecord): Buffer {
   return buildBatch({ records: [bytesOf(record)] })

@@ -1,4 +1,4 @@
-import { encodeCoordinatorRecord } from '../../../../src/coordinator/runtime/record.js'
+import { encodeCoordinatorRecords } from '../../../../src/coordinator/runtime/record.js'
 import type { Producer } from '../../../../src/coordinator/transaction/decisions.js'
 import type {
   TransactionMarker,
@@ -232,7 +232,7 @@ export class TestTransactions {
   /** Puts on the log what another coordinator has written. */
   append(transaction: Transaction): void {
     const record = transactionRecord(transaction, this.transactionVersion)
-    const records = [encodeCoordinatorRecord(transactionRecords, record)]
+    const records = encodeCoordinatorRecords(transactionRecords, [record])
     const compression = CompressionType.NONE
     this.log.add(buildBatch({ records, timestamp: this.logical.now(), compression }))
   }

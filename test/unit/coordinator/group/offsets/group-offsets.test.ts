@@ -1,6 +1,6 @@
 import t from 'tap'
 import { offsetCommitRecord } from '../../../../../src/coordinator/group/group-records.js'
-import { encodeCoordinatorRecord } from '../../../../../src/coordinator/runtime/record.js'
+import { encodeCoordinatorRecords } from '../../../../../src/coordinator/runtime/record.js'
 import { ZERO_UUID } from '../../../../../src/protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
 import { groupRecords } from '../../../../../src/protocol/record-types.js'
@@ -235,7 +235,9 @@ function logWithTransaction(): MemoryCoordinatorLog {
     topicId: ZERO_UUID,
   }
   const bytesOf = (topic: string, offset: bigint) =>
-    encodeCoordinatorRecord(groupRecords, offsetCommitRecord(GROUP, topic, 0, { ...value, offset }))
+    encodeCoordinatorRecords(groupRecords, [
+      offsetCommitRecord(GROUP, topic, 0, { ...value, offset }),
+    ])[0]!
   log.add(buildBatch({ records: [bytesOf('a', 1n)] }))
   log.add(
     buildBatch({
