@@ -27,14 +27,22 @@ export class PartitionTimers implements CoordinatorTimers {
   }
 
   set(id: TimerId, clock: Clock, delayMs: number, operation: Operation<void>): void {
+    this.#begin(id, clock, delayMs, operation).operation = operation
+  }
+
+  renew(id: TimerId, clock: Clock, delayMs: number, operation: Operation<void>): void {
+    this.#begin(id, clock, delayMs, operation)
+  }
+
+  /** @param operation of a new entry, where the known one can't be put off */
+  #begin(id: TimerId, clock: Clock, delayMs: number, operation: Operation<void>): Entry {
     const dueMs = clock.now() + delayMs
     const known = this.#find(id)
     // Sessions are begun anew with each heartbeat, and hardly ever end.
     if (known?.timer !== undefined && known.clock === clock && known.armedMs <= dueMs) {
       known.delayMs = delayMs
       known.dueMs = dueMs
-      known.operation = operation
-      return
+      return known
     }
     const { kind, name, key, memberId } = id
     const entry = {
@@ -53,6 +61,7 @@ export class PartitionTimers implements CoordinatorTimers {
     this.#add(entry)
     if (known !== undefined) this.#remove(known)
     this.#arm(entry, delayMs)
+    return entry
   }
 
   cancel(id: TimerId): void {

@@ -79,6 +79,7 @@ export function inHashOrder<Key>(
  */
 function byPlace<Key>(keys: Key[], size: number, placeOf: (key: Key) => number): Key[] {
   const count = keys.length
+  if (count < 2) return keys
   const places: number[] = []
   let isSorted = true
   for (let at = 0; at < count; at++) {
@@ -88,7 +89,7 @@ function byPlace<Key>(keys: Key[], size: number, placeOf: (key: Key) => number):
   }
   if (isSorted) return keys
   // How many keys come before those of a place says where they go, without a comparison.
-  const next = new Uint32Array(size + 1)
+  const next = new Array<number>(size + 1).fill(0)
   for (const place of places) next[place + 1]!++
   for (let place = 1; place < size; place++) next[place]! += next[place - 1]!
   const sorted = keys.slice()

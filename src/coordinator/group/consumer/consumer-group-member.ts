@@ -121,11 +121,15 @@ function assignmentOf(
   topics: ConsumerGroupCurrentMemberAssignmentValue['assignedPartitions'],
   memberEpoch: number,
 ): EpochAssignment {
+  if (topics.length === 0) return NO_PARTITIONS
   const assignment = new Map<string, ReadonlyMap<number, number>>()
   for (const { topicId, partitions, assignmentEpochs } of topics) {
-    const epochs = assignmentEpochs?.length === partitions.length ? assignmentEpochs : undefined
-    const epochOf = (index: number) => epochs?.[index] ?? Math.max(memberEpoch, 0)
-    assignment.set(topicId, new Map(partitions.map((each, index) => [each, epochOf(index)])))
+    const written = assignmentEpochs?.length === partitions.length ? assignmentEpochs : undefined
+    const epochs = new Map<number, number>()
+    partitions.forEach((partition, index) => {
+      epochs.set(partition, written?.[index] ?? Math.max(memberEpoch, 0))
+    })
+    assignment.set(topicId, epochs)
   }
   return assignment
 }

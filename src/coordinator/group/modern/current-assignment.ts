@@ -130,7 +130,7 @@ function nextAssignment<Member extends ReconciledMember>(
   const { subscribedTopicIds, targetAssignment, partitionEpoch } = with_
   const { assignedPartitions, partitionsPendingRevocation } = member
   // The target may be older than what the member subscribes to.
-  const target = new Map([...targetAssignment].filter(([id]) => subscribedTopicIds.has(id)))
+  const target = ofTopics(targetAssignment, subscribedTopicIds)
   const found = differences(assignedPartitions, target, (topicId, partition) => {
     const isOwn = partitionsPendingRevocation.get(topicId)?.has(partition) ?? false
     return isOwn || partitionEpoch(topicId, partition) === UNASSIGNED_EPOCH
@@ -155,6 +155,13 @@ function nextAssignment<Member extends ReconciledMember>(
   }
 }
 
+function ofTopics(assignment: MemberAssignment, topicIds: ReadonlySet<string>): MemberAssignment {
+  for (const topicId of assignment.keys()) {
+    if (!topicIds.has(topicId)) return new Map([...assignment].filter(([id]) => topicIds.has(id)))
+  }
+  return assignment
+}
+
 /** What separates an assignment from its target. */
 export interface Differences {
   readonly kept: EpochAssignment
@@ -165,18 +172,25 @@ export interface Differences {
   readonly hasUnreleased: boolean
 }
 
+const NO_DIFFERENCES: Differences = {
+  kept: NO_PARTITIONS,
+  toRevoke: NO_PARTITIONS,
+  toAssign: new Map(),
+  hasUnreleased: false,
+}
+
 /** @param isFree whether nobody has what is to be assigned, any more */
 export function differences(
   current: EpochAssignment,
   target: MemberAssignment,
   isFree: (id: string, partition: number) => boolean,
 ): Differences {
+  if (current.size === 0 && target.size === 0) return NO_DIFFERENCES
   const kept: Epochs = new Map()
   const toRevoke: Epochs = new Map()
   const toAssign = new Map<string, number[]>()
   let hasUnreleased = false
-  for (const id of new Set([...target.keys(), ...current.keys()])) {
-    const wanted = target.get(id) ?? NOTHING
+  for (const [id, wanted] of target) {
     const owned = current.get(id)
     for (const [partition, epoch] of owned ?? []) {
       put(wanted.has(partition) ? kept : toRevoke, id, partition, epoch)
@@ -189,6 +203,10 @@ export function differences(
     }
     if (free.length > 0) toAssign.set(id, free)
   }
+  for (const [id, owned] of current) {
+    if (target.has(id)) continue
+    for (const [partition, epoch] of owned) put(toRevoke, id, partition, epoch)
+  }
   return { kept, toRevoke, toAssign, hasUnreleased }
 }
 
@@ -197,6 +215,7 @@ export function assigned(
   { kept, toAssign }: Pick<Differences, 'kept' | 'toAssign'>,
   epoch: number,
 ): EpochAssignment {
+  if (toAssign.size === 0) return kept
   const next = new Map(kept)
   for (const [id, partitions] of toAssign) {
     const epochs = new Map(kept.get(id))
@@ -206,16 +225,19 @@ export function assigned(
   return next
 }
 
-const NOTHING: ReadonlySet<number> = new Set()
-
 function put(assignment: Epochs, topicId: string, partition: number, epoch: number): void {
   const epochs = assignment.get(topicId)
-  if (epochs === undefined) assignment.set(topicId, new Map([[partition, epoch]]))
+  if (epochs === undefined) assignment.set(topicId, new Map<number, number>().set(partition, epoch))
   else epochs.set(partition, epoch)
 }
 
-function inOrder(epochs: ReadonlyMap<number, number>): Map<number, number> {
-  return new Map([...epochs].sort(([a], [b]) => a - b))
+function inOrder(epochs: ReadonlyMap<number, number>): ReadonlyMap<number, number> {
+  let last = -1
+  for (const partition of epochs.keys()) {
+    if (partition < last) return new Map([...epochs].sort(([a], [b]) => a - b))
+    last = partition
+  }
+  return epochs
 }
 
 /** Partitions as if all of them had been assigned at the same member epoch. */
@@ -233,12 +255,11 @@ export function atEpoch(
 
 export function sameAssignment(a: EpochAssignment, b: EpochAssignment): boolean {
   if (a === b) return true
-  return (
-    a.size === b.size &&
-    [...a].every(([topicId, partitions]) => {
-      const others = b.get(topicId)
-      if (others === undefined || others.size !== partitions.size) return false
-      return [...partitions].every(([partition, epoch]) => others.get(partition) === epoch)
-    })
-  )
+  if (a.size !== b.size) return false
+  for (const [topicId, partitions] of a) {
+    const others = b.get(topicId)
+    if (others?.size !== partitions.size) return false
+    for (const [partition, epoch] of partitions) if (others.get(partition) !== epoch) return false
+  }
+  return true
 }

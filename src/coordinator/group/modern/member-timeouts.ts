@@ -54,14 +54,7 @@ export class MemberTimeouts<Member extends RevokingMember> {
     memberId: string,
     delayMs = this.settings.sessionTimeoutMs(groupId),
   ): void {
-    this.timers.set({
-      name: 'session',
-      groupId,
-      memberId,
-      clock: this.services.clocks.logical,
-      delayMs,
-      why: 'its session is over',
-    })
+    this.timers.beginSession(groupId, memberId, delayMs)
   }
 
   /**

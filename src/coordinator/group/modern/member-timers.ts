@@ -43,9 +43,23 @@ export class MemberTimers {
 
   /** Begins the time, or begins it anew. */
   set(timeout: MemberTimeout): void {
-    const expire = (): Outcome<void> =>
-      timeout.isDue?.() === false ? NOTHING : this.#fence(timeout, expire)
-    this.services.context.timers.set(this.#idOf(timeout), timeout.clock, timeout.delayMs, expire)
+    const { clock, delayMs } = timeout
+    this.services.context.timers.set(this.#idOf(timeout), clock, delayMs, this.#expiry(timeout))
+  }
+
+  /** Begins a member's session, or begins it anew. */
+  beginSession(groupId: string, memberId: string, delayMs: number): void {
+    const { clocks, context } = this.services
+    const clock = clocks.logical
+    const session = {
+      name: 'session',
+      groupId,
+      memberId,
+      clock,
+      delayMs,
+      why: 'its session is over',
+    }
+    context.timers.renew(this.#idOf(session), clock, delayMs, this.#expiry(session))
   }
 
   has(timer: MemberTimer): boolean {
@@ -54,6 +68,12 @@ export class MemberTimers {
 
   cancel(timer: MemberTimer): void {
     this.services.context.timers.cancel(this.#idOf(timer))
+  }
+
+  #expiry(timeout: MemberTimeout): Operation<void> {
+    const expire = (): Outcome<void> =>
+      timeout.isDue?.() === false ? NOTHING : this.#fence(timeout, expire)
+    return expire
   }
 
   #fence(timeout: MemberTimeout, again: Operation<void>): Outcome<void> {

@@ -89,14 +89,7 @@ export class ShareGroups {
   }
 
   #beginSession(groupId: string, memberId: string): void {
-    this.#timers.set({
-      name: 'session',
-      groupId,
-      memberId,
-      clock: this.services.clocks.logical,
-      delayMs: this.#settings.sessionTimeoutMs(groupId),
-      why: 'its session is over',
-    })
+    this.#timers.beginSession(groupId, memberId, this.#settings.sessionTimeoutMs(groupId))
   }
 
   /** The records that remove a member (Kafka's `GroupMetadataManager.shareGroupFenceMember`). */

@@ -122,3 +122,22 @@ test('timers that differ in any part of their ids go off and are cancelled by th
     t.ok(timers.isEmpty, 'nothing is kept of them')
   }
 })
+
+test('a timer that is renewed goes off when the last says, and can begin again then', async (t) => {
+  const { clock, timers } = timersOf()
+  let ends = 0
+  const renew = (delayMs: number) =>
+    timers.renew(SESSION, clock, delayMs, () => {
+      ends++
+      return NOTHING
+    })
+  for (const [round, lastMs] of [45_000, 1000].entries()) {
+    renew(45_000)
+    clock.advance(3000)
+    renew(lastMs)
+    clock.advance(lastMs - 1)
+    t.equal(ends, round)
+    clock.advance(1)
+    t.strictSame([ends, clock.pendingTimers], [round + 1, 0])
+  }
+})
