@@ -10,6 +10,11 @@ import { temporaryDirectory } from '../support/teardown.js'
 import type { Engine } from './engine.js'
 
 const INSTALLING_MS = 300_000
+/**
+ * Testcontainers has the container run a script as soon as its file is there, when the engine may still be writing it.
+ * Nothing of samsa has run by then.
+ */
+const RAN_TOO_EARLY = /testcontainers_start\.sh: .*(Permission denied|Text file busy)/
 
 /** A program that starts an image, says where clients find it, and waits for the end of its input. */
 interface Program {
@@ -63,25 +68,39 @@ export function testcontainers(t: Test, engine: Engine, image: string): void {
         const env = { ...process.env, ...engine.environment }
         // tap puts it there for the processes of its tests.
         delete env.NODE_OPTIONS
-        const [name, ...args] = [...command, image, kind]
-        const child = spawn(name!, args, { cwd, env, stdio: ['pipe', 'pipe', 'pipe'] })
-        const ended = once(child, 'close')
-        let errors = ''
-        child.stderr.on('data', (text) => {
-          errors += text
-        })
-        let address: string | undefined
-        for await (const line of createInterface({ input: child.stdout })) {
-          address = /^ready (\S+)$/.exec(line)?.[1]
-          if (address !== undefined) break
+        const start = () => started([...command, image, kind], cwd, env)
+        let running = await start()
+        if (running.address === undefined && RAN_TOO_EARLY.test(running.errors)) {
+          running = await start()
         }
+        const { address, errors, end } = running
         if (address === undefined) t.fail(kind, { errors })
         else t.equal(await usedAt(address, kind.startsWith('sasl')), '1', kind)
-        child.stdin.end()
-        await ended
+        await end()
       }
     })
   }
+}
+
+/** Runs a {@link Program} until it says where clients find the broker, or has ended without. */
+async function started(command: readonly string[], cwd: string, env: NodeJS.ProcessEnv) {
+  const [name, ...args] = command
+  const child = spawn(name!, args, { cwd, env, stdio: ['pipe', 'pipe', 'pipe'] })
+  const ended = once(child, 'close')
+  const end = () => {
+    child.stdin.end()
+    return ended
+  }
+  let errors = ''
+  child.stderr.on('data', (text) => {
+    errors += text
+  })
+  for await (const line of createInterface({ input: child.stdout })) {
+    const address = /^ready (\S+)$/.exec(line)?.[1]
+    if (address !== undefined) return { address, errors, end }
+  }
+  await end()
+  return { address: undefined, errors, end }
 }
 
 /** @returns how many records a topic has after one was produced */
