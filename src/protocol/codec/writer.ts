@@ -32,7 +32,7 @@ export class Writer {
     this.buffer = Buffer.allocUnsafe(sizeHint)
   }
 
-  /** Bytes written so far. */
+  /** Bytes written so far, without those that {@link take} gave. */
   get length(): number {
     return this.doneBytes + this.position - this.start
   }
