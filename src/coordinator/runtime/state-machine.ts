@@ -88,11 +88,6 @@ export interface CoordinatorTimers {
    * cancelled while its operation waited for its turn doesn't run.
    */
   set(id: TimerId, clock: Clock, delayMs: number, operation: Operation<void>): void
-  /**
-   * As {@link set}, for one whose operation is the same each time: if it runs, it may keep the one that it has. The
-   * garbage collector would have to move each new one.
-   */
-  renew(id: TimerId, clock: Clock, delayMs: number, operation: Operation<void>): void
   cancel(id: TimerId): void
   has(id: TimerId): boolean
 }

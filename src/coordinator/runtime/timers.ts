@@ -27,22 +27,14 @@ export class PartitionTimers implements CoordinatorTimers {
   }
 
   set(id: TimerId, clock: Clock, delayMs: number, operation: Operation<void>): void {
-    this.#begin(id, clock, delayMs, operation).operation = operation
-  }
-
-  renew(id: TimerId, clock: Clock, delayMs: number, operation: Operation<void>): void {
-    this.#begin(id, clock, delayMs, operation)
-  }
-
-  /** @param operation of a new entry, where the known one can't be put off */
-  #begin(id: TimerId, clock: Clock, delayMs: number, operation: Operation<void>): Entry {
     const dueMs = clock.now() + delayMs
     const known = this.#find(id)
     // Sessions are begun anew with each heartbeat, and hardly ever end.
     if (known?.timer !== undefined && known.clock === clock && known.armedMs <= dueMs) {
       known.delayMs = delayMs
       known.dueMs = dueMs
-      return known
+      known.operation = operation
+      return
     }
     const { kind, name, key, memberId } = id
     const entry = {
@@ -61,7 +53,6 @@ export class PartitionTimers implements CoordinatorTimers {
     this.#add(entry)
     if (known !== undefined) this.#remove(known)
     this.#arm(entry, delayMs)
-    return entry
   }
 
   cancel(id: TimerId): void {

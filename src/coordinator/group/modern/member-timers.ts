@@ -49,17 +49,8 @@ export class MemberTimers {
 
   /** Begins a member's session, or begins it anew. */
   beginSession(groupId: string, memberId: string, delayMs: number): void {
-    const { clocks, context } = this.services
-    const clock = clocks.logical
-    const session = {
-      name: 'session',
-      groupId,
-      memberId,
-      clock,
-      delayMs,
-      why: 'its session is over',
-    }
-    context.timers.renew(this.#idOf(session), clock, delayMs, this.#expiry(session))
+    const clock = this.services.clocks.logical
+    this.set({ name: 'session', groupId, memberId, clock, delayMs, why: 'its session is over' })
   }
 
   has(timer: MemberTimer): boolean {

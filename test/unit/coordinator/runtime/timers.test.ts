@@ -123,11 +123,11 @@ test('timers that differ in any part of their ids go off and are cancelled by th
   }
 })
 
-test('a timer that is renewed goes off when the last says, and can begin again then', async (t) => {
+test('a timer that is set anew goes off when the last says, and can begin again then', async (t) => {
   const { clock, timers } = timersOf()
   let ends = 0
   const renew = (delayMs: number) =>
-    timers.renew(SESSION, clock, delayMs, () => {
+    timers.set(SESSION, clock, delayMs, () => {
       ends++
       return NOTHING
     })
