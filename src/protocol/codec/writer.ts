@@ -43,8 +43,13 @@ export class Writer {
     return this.done
   }
 
-  /** What was written since it was last taken, which has no record bytes. */
+  /**
+   * What was written since it was last taken.
+   *
+   * @throws EncodeError if record bytes were written, which are chunks of their own
+   */
   take(): Buffer {
+    if (this.done.length > 0) throw new EncodeError('Record bytes are to be had by chunks() only')
     const taken = this.buffer.subarray(this.start, this.position)
     this.start = this.position
     return taken
