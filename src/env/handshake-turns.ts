@@ -18,24 +18,27 @@ export class HandshakeTurns {
   #hasNewcomer = false
   #newcomers = 0
 
+  /** @param inNextTurn calls what it is given in the next turn of the event loop */
+  constructor(private readonly inNextTurn: (run: () => void) => void = setImmediate) {}
+
   add(begin: () => void): void {
     this.#waiting.push(begin)
     this.#hasNewcomer = this.#isUnderWay
     if (this.#isUnderWay) return
     this.#isUnderWay = true
-    setImmediate(this.#next)
+    this.inNextTurn(this.#next)
   }
 
   readonly #next = (): void => {
     if (this.#hasNewcomer && this.#newcomers++ < MAX_NEWCOMERS) {
       this.#hasNewcomer = false
-      setImmediate(this.#next)
+      this.inNextTurn(this.#next)
       return
     }
     this.#newcomers = 0
     const begin = this.#waiting.pop()!
     this.#isUnderWay = this.#waiting.length > 0
-    if (this.#isUnderWay) setImmediate(this.#next)
+    if (this.#isUnderWay) this.inNextTurn(this.#next)
     // Last, so that the others have their turn even if it throws.
     begin()
   }

@@ -32,3 +32,21 @@ t.test('a single one begins at once', async (t) => {
   await setImmediate()
   t.ok(isBegun)
 })
+
+t.test("one that throws doesn't hold up the others", async (t) => {
+  const calls: (() => void)[] = []
+  const turns = new HandshakeTurns((run) => calls.push(run))
+  const begun: string[] = []
+  turns.add(() => begun.push('before'))
+  turns.add(() => {
+    throw new Error('broken')
+  })
+  const runAll = () => {
+    while (calls.length > 0) calls.shift()!()
+  }
+  t.throws(runAll, /broken/)
+  runAll()
+  turns.add(() => begun.push('later'))
+  runAll()
+  t.strictSame(begun, ['before', 'later'])
+})
