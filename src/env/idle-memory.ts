@@ -1,7 +1,7 @@
 const DEFAULT_MAX_BYTES = 32 * 1024 * 1024
 
 /** What memory for so many bytes has room for, so that it is of few sizes: 4, 6, 8, 12, 16, 24 KB and so on. */
-export function capacityFor(bytes: number): number {
+function capacityFor(bytes: number): number {
   const power = (1 << (31 - Math.clz32(bytes - 1))) * 2
   return bytes <= power * 0.75 ? power * 0.75 : power
 }
@@ -12,8 +12,11 @@ export function capacityFor(bytes: number): number {
  *
  * So much is kept for certain. What is more would lie about until the next collection anyway, and can be had until then.
  */
-export class IdleMemory<Memory extends { readonly byteLength: number }> {
-  readonly #bySize = new Map<number, { kept: Memory[]; spare: WeakRef<Memory>[] }>()
+export class IdleMemory {
+  readonly #bySize = new Map<
+    number,
+    { kept: ArrayBufferLike[]; spare: WeakRef<ArrayBufferLike>[] }
+  >()
   #keptBytes = 0
 
   constructor(private readonly maxKeptBytes = DEFAULT_MAX_BYTES) {}
@@ -22,8 +25,13 @@ export class IdleMemory<Memory extends { readonly byteLength: number }> {
     return this.#keptBytes
   }
 
-  /** @returns undefined if there is none of just this size */
-  take(bytes: number): Memory | undefined {
+  /** Memory for so many bytes and up to half as many more, holding whatever was in it. It is fresh if none is idle. */
+  take(bytes: number): ArrayBufferLike {
+    const capacity = capacityFor(bytes)
+    return this.#idleOf(capacity) ?? Buffer.allocUnsafeSlow(capacity).buffer
+  }
+
+  #idleOf(bytes: number): ArrayBufferLike | undefined {
     const idle = this.#bySize.get(bytes)
     if (idle === undefined) return undefined
     let memory = idle.kept.pop()
@@ -32,8 +40,8 @@ export class IdleMemory<Memory extends { readonly byteLength: number }> {
     return memory
   }
 
-  /** @param memory of a size that {@link capacityFor} gave */
-  give(memory: Memory): void {
+  /** @param memory as {@link take} gave it */
+  give(memory: ArrayBufferLike): void {
     const bytes = memory.byteLength
     let idle = this.#bySize.get(bytes)
     if (idle === undefined) {

@@ -1,4 +1,4 @@
-import { capacityFor, IdleMemory } from '../env/idle-memory.js'
+import { IdleMemory } from '../env/idle-memory.js'
 
 /** Set in the build for tests, where whoever looks at memory that was given back is to be found out. */
 declare const SAMSA_POISONS: boolean | undefined
@@ -9,7 +9,7 @@ const MIN_BYTES = 4 * 1024
 
 /** Memory for the frames of a server's connections, which is used again. What is in use is bounded by those who read. */
 export class FrameMemory {
-  readonly #idle = new IdleMemory<ArrayBufferLike>()
+  readonly #idle = new IdleMemory()
 
   get idleBytes(): number {
     return this.#idle.keptBytes
@@ -18,9 +18,7 @@ export class FrameMemory {
   /** Memory for so many bytes, holding whatever was in it. */
   take(bytes: number): Buffer {
     if (bytes < MIN_BYTES) return Buffer.allocUnsafe(bytes)
-    const capacity = capacityFor(bytes)
-    const memory = this.#idle.take(capacity) ?? Buffer.allocUnsafeSlow(capacity).buffer
-    return Buffer.from(memory, 0, bytes)
+    return Buffer.from(this.#idle.take(bytes), 0, bytes)
   }
 
   /**

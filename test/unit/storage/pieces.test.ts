@@ -113,8 +113,8 @@ t.test('the buffer pool has its buffers used again, those of the largest fetch t
     const taken = pool.take(bytes)
     t.ok(taken.length >= bytes && taken.length <= Math.max(1.5 * bytes, 16 * 1024))
     pool.give(taken)
-    t.ok(pool.take(bytes) === taken, `${bytes} bytes`)
-    t.ok(pool.take(bytes) !== taken, 'which only one can have')
+    t.ok(pool.take(bytes).buffer === taken.buffer, `${bytes} bytes`)
+    t.ok(pool.take(bytes).buffer !== taken.buffer, 'which only one can have')
   }
 })
 
