@@ -1,12 +1,10 @@
-import type { Duplex } from 'node:stream'
-import * as zlib from 'node:zlib'
 import { ErrorCode, KafkaError } from '../errors.js'
 import { CompressionType } from './batch.js'
 import { TooLargeError } from './growing-buffer.js'
+import { compressGzip, decompressGzip, gzipSlices } from './gzip.js'
 import { compressLz4, decompressLz4, lz4Slices } from './lz4.js'
-import { corrupt } from './record-error.js'
 import { compressSnappy, decompressSnappy, snappySlices } from './snappy.js'
-import { compressZstd, decompressZstd, refuseLargeFrames, zstdSlices } from './zstd.js'
+import { compressZstd, decompressZstd, zstdSlices } from './zstd.js'
 
 /** What records that are wanted in memory as a whole may come to, bytes. */
 export const DEFAULT_MAX_DECOMPRESSED_BYTES = 512 * 1024 * 1024
@@ -15,15 +13,6 @@ export const DEFAULT_MAX_DECOMPRESSED_BYTES = 512 * 1024 * 1024
 export const COMPRESSION_NAMES = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const
 
 const ZSTD_DEFAULT_LEVEL = 3
-const STREAM_CHUNK_BYTES = 256 * 1024
-/** Deflate can't make more of a byte. */
-const GZIP_MAX_RATIO = 1032
-const MAX_GZIP_CHUNK_BYTES = 1024 * 1024
-
-/** What node:zlib has from Node 22.15 on. */
-interface NodeZstdStreams {
-  readonly createZstdDecompress: (options: { readonly chunkSize: number }) => Duplex
-}
 
 /**
  * Compresses a batch's records.
@@ -44,7 +33,7 @@ function compressOnce(type: CompressionType, bytes: Buffer, level: number | unde
     case CompressionType.NONE:
       return bytes
     case CompressionType.GZIP:
-      return zlib.gzipSync(bytes, { level: level ?? zlib.constants.Z_DEFAULT_COMPRESSION })
+      return compressGzip(bytes, level)
     case CompressionType.SNAPPY:
       return compressSnappy(bytes)
     case CompressionType.LZ4:
@@ -113,50 +102,14 @@ function slicesOf(
 ): Iterable<Buffer> | AsyncIterable<Buffer> {
   switch (type) {
     case CompressionType.GZIP:
-      return streamed(zlib.createGunzip({ chunkSize: STREAM_CHUNK_BYTES }), bytes)
+      return gzipSlices(bytes)
     case CompressionType.SNAPPY:
       return snappySlices(bytes, maxBytes)
     case CompressionType.LZ4:
       return lz4Slices(bytes, maxBytes)
-    case CompressionType.ZSTD: {
-      const { createZstdDecompress } = zlib as Partial<NodeZstdStreams>
-      if (createZstdDecompress === undefined) return zstdSlices(bytes, maxBytes)
-      refuseLargeFrames(bytes, maxBytes)
-      return streamed(createZstdDecompress({ chunkSize: STREAM_CHUNK_BYTES }), bytes)
-    }
+    case CompressionType.ZSTD:
+      return zstdSlices(bytes, maxBytes)
     default:
       return [decompress(type, bytes, maxBytes)]
-  }
-}
-
-async function* streamed(codec: Duplex, bytes: Buffer): AsyncGenerator<Buffer, void> {
-  codec.end(bytes)
-  try {
-    yield* codec
-  } catch (cause) {
-    throw corrupt(`compressed records can't be decompressed: ${(cause as Error).message}`)
-  }
-}
-
-/**
- * Room for what gzip's last bytes say it comes to, so that zlib is called only once. If they are wrong,
- * it takes a few calls more.
- */
-function gzipChunkSize(bytes: Buffer): number {
-  const size = bytes.length < 4 ? 0 : bytes.readUInt32LE(bytes.length - 4)
-  const likely = Math.min(size + 1, GZIP_MAX_RATIO * bytes.length, MAX_GZIP_CHUNK_BYTES)
-  return Math.max(likely, zlib.constants.Z_MIN_CHUNK)
-}
-
-function decompressGzip(bytes: Buffer, maxBytes: number): Buffer {
-  try {
-    return zlib.gunzipSync(bytes, {
-      maxOutputLength: maxBytes,
-      chunkSize: gzipChunkSize(bytes),
-    })
-  } catch (cause) {
-    if ((cause as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE')
-      throw new TooLargeError(maxBytes)
-    throw corrupt(`gzip data can't be decompressed: ${(cause as Error).message}`)
   }
 }

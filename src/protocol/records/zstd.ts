@@ -1,8 +1,10 @@
+import type { Duplex } from 'node:stream'
 import * as zlib from 'node:zlib'
 import { ErrorCode, KafkaError } from '../errors.js'
 import { decompressZstdBlocks } from './block-codecs.js'
 import { TooLargeError } from './growing-buffer.js'
 import { corrupt } from './record-error.js'
+import { streamed } from './streamed.js'
 import { zstdFrames } from './zstd-frame.js'
 import { loadWasmZstd, loadWasmZstdLater } from './zstd-wasm.js'
 
@@ -12,6 +14,7 @@ type Compress = (bytes: Buffer, level: number) => Buffer
 /** What node:zlib has from Node 22.15 on. */
 interface NodeZstd {
   zstdCompressSync(bytes: Buffer, options: { readonly params: Record<number, number> }): Buffer
+  readonly createZstdDecompress: (options: { readonly chunkSize: number }) => Duplex
   readonly constants: { readonly ZSTD_c_compressionLevel: number }
 }
 
@@ -58,19 +61,28 @@ export function prepareZstd(): void {
  * @throws KafkaError CORRUPT_MESSAGE
  */
 export function decompressZstd(bytes: Buffer, maxBytes: number, scratch?: Buffer): Buffer {
-  const parts = [...zstdSlices(bytes, maxBytes, scratch)]
+  const parts = [...decompressFrames(bytes, maxBytes, scratch)]
   return parts.length === 1 ? parts[0]! : Buffer.concat(parts)
 }
 
 /** @throws TooLargeError where the frames themselves say that they come to more */
-export function refuseLargeFrames(bytes: Buffer, maxBytes: number): void {
+function refuseLargeFrames(bytes: Buffer, maxBytes: number): void {
   let size = 0
   for (const { contentSize = 0 } of zstdFrames(bytes)) size += contentSize
   if (size > maxBytes) throw new TooLargeError(maxBytes)
 }
 
-/** As {@link decompressZstd}, frame by frame. */
-export function* zstdSlices(
+/** As {@link decompressZstd}, piece by piece; before Node 22.15, a frame is one piece. */
+export function zstdSlices(
+  bytes: Buffer,
+  maxBytes: number,
+): Iterable<Buffer> | AsyncIterable<Buffer> {
+  if (!isInNode) return decompressFrames(bytes, maxBytes)
+  refuseLargeFrames(bytes, maxBytes)
+  return streamed((zlib as unknown as NodeZstd).createZstdDecompress, bytes)
+}
+
+function* decompressFrames(
   bytes: Buffer,
   maxBytes: number,
   scratch?: Buffer,
