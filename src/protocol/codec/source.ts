@@ -5,7 +5,8 @@ export class Source {
   /** Adds a function and returns its name. The body may use what was added before. */
   add(hint: string, parameters: string, body: string): string {
     const name = `${hint}${this.functions.length}`
-    this.functions.push(`function ${name}(${parameters}) {\n${body}\n}`)
+    // In parentheses, V8 compiles it at once; without them, it would read it once more when it is called.
+    this.functions.push(`const ${name} = (function (${parameters}) {\n${body}\n});`)
     return name
   }
 
