@@ -25,6 +25,8 @@ const USUAL = [
   /ControllerApis - .* Unexpected error handling request .*\n.*NotControllerException/,
   // Another node asks while this one starts or stops.
   /ControllerApis - .*\(apiKey=API_VERSIONS.*\n.*NullPointerException: .*\.(raftManager|featuresPublisher)\(\)" is null/,
+  // It can't count its answer to that, as it has removed its metrics.
+  /KafkaRequestHandler - .*\n.*NullPointerException: .*ErrorMeter\.getOrCreateMeter\(\)/,
 ]
 const ERROR_LEVEL = 50
 
