@@ -2,16 +2,17 @@ import { createHash } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { build, transform } from 'esbuild'
+import { DEFERRED, deferring } from './deferred.mjs'
 import { sharedChunk } from './shared-chunk.mjs'
 
-/** What a start loads is together in this one. */
+/** What a broker needs is together in this one, so that it doesn't depend on files once it runs. */
 const START = 'start.js'
+const COMMAND_ENTRY = 'src/cli/command.ts'
 const START_ENTRY = 'src/cli/start.ts'
-/**
- * As a function of a module's variables, so that `src/cli/launcher.ts` can run it. In parentheses, V8 compiles
- * it at once; without them, it would read it all once more when it is called.
- */
-const asFunction = (code) => `(function(exports, require, module, __filename){${code}})`
+/** As a function of a module's variables, so that `src/cli/launcher.ts` can run it. */
+const asFunction = (code) => `function(exports, require, module, __filename){${code}}`
+/** In parentheses, V8 compiles it at once; without them, it reads it all once more when it is called. */
+const atOnce = (code) => `(${asFunction(code)})`
 /** Fast to read for V8, and still short lines in the trace of an error. */
 const COMPACT = { minifyWhitespace: true, minifySyntax: true, lineLimit: 160 }
 
@@ -30,7 +31,7 @@ const withoutGetters = (code) =>
       return `module.exports = {__esModule: true,${names.replace(/(\S+) as (\S+?)(?=,|\s)/g, '$2: $1')}};`
     })
 
-/** The paths of the files that those of these entry points import, and of these. */
+/** The names of the files that those of these entry points import, and of these. */
 function loadedBy(outputs, entryPoints) {
   const loaded = new Set()
   const visit = (path) => {
@@ -43,7 +44,7 @@ function loadedBy(outputs, entryPoints) {
   for (const each of entryPoints) {
     visit(Object.keys(outputs).find((path) => outputs[path].entryPoint === each))
   }
-  return loaded
+  return new Set([...loaded].map((path) => basename(path)))
 }
 
 /**
@@ -51,24 +52,31 @@ function loadedBy(outputs, entryPoints) {
  * Node 20 keeps what V8 has compiled of scripts alone.
  *
  * @param common options for esbuild, of which `define` has all that sources ask for
+ * @param environment says where compiled code is kept, instead of that of the process
  * @returns esbuild's results
  */
-export async function buildCommand(common, folder) {
-  const command = {
-    ...common,
-    entryPoints: [{ in: 'src/cli/command.ts', out: 'command' }],
-    format: 'esm',
-    // What a command doesn't need isn't loaded for it.
-    splitting: true,
-    outdir: 'command',
-  }
+export async function buildCommand(common, folder, environment) {
+  const starts = [COMMAND_ENTRY, START_ENTRY]
+  const command = await deferring(
+    {
+      ...common,
+      entryPoints: [{ in: COMMAND_ENTRY, out: 'command' }],
+      format: 'esm',
+      // What a command doesn't need isn't loaded for it.
+      splitting: true,
+      outdir: 'command',
+    },
+    starts,
+  )
   // In one scope, modules find each other's functions at once, and V8 has a fifth less to load.
-  const plugins = [await sharedChunk(command, START_ENTRY, Number.POSITIVE_INFINITY)]
+  const shared = await sharedChunk(command, START_ENTRY, Number.POSITIVE_INFINITY)
+  const plugins = [...command.plugins, shared]
   const { metafile, outputFiles } = await build({ ...command, plugins, write: false })
   const { outputs } = metafile
   const scripts = join(folder, 'cli')
   mkdirSync(scripts, { recursive: true })
-  const together = loadedBy(outputs, ['src/cli/command.ts', START_ENTRY])
+  const atStart = loadedBy(outputs, starts)
+  const later = loadedBy(outputs, DEFERRED)
   const parts = []
   await Promise.all(
     outputFiles.map(async ({ path, text }) => {
@@ -80,9 +88,9 @@ export async function buildCommand(common, folder) {
         ...COMPACT,
       })
       const name = basename(path)
-      const isOfStart = [...together].some((each) => basename(each) === name)
-      if (isOfStart) parts.push(`${JSON.stringify(name)}:${asFunction(code)}`)
-      else writeFileSync(join(scripts, name), asFunction(code))
+      if (atStart.has(name)) parts.push(`${JSON.stringify(name)}:${atOnce(code)}`)
+      else if (later.has(name)) parts.push(`${JSON.stringify(name)}:${asFunction(code)}`)
+      else writeFileSync(join(scripts, name), atOnce(code))
     }),
   )
   const start = `({${parts.sort().join(',')}})`
@@ -95,6 +103,7 @@ export async function buildCommand(common, folder) {
     format: 'cjs',
     banner: { js: '#!/usr/bin/env node' },
     define: {
+      ...(environment && { 'process.env': JSON.stringify(environment) }),
       SAMSA_START: JSON.stringify(createHash('sha256').update(start).digest('hex').slice(0, 16)),
     },
     metafile: true,

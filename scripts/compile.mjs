@@ -1,7 +1,8 @@
 // Compiles sources and tests, file by file, to build/, and puts the tests' data beside them.
 import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { build } from 'esbuild'
+import { buildCommand } from './command.mjs'
 import { bundlePage } from './page.mjs'
 import { bundleWorkers } from './worker.mjs'
 
@@ -37,18 +38,18 @@ export async function compile() {
     sourcesContent: false,
     logLevel: 'warning',
   }
+  const { platform, target, define, logLevel } = common
   await Promise.all([
     build({ ...common, entryPoints: sources, outdir: 'build', outbase: '.' }),
-    // The command that tests start many times, in few files as it is shipped.
-    build({
-      ...common,
-      entryPoints: [{ in: 'src/cli/main.ts', out: 'samsa' }],
-      splitting: true,
-      outdir: 'build',
-      chunkNames: 'samsa/[name]-[hash]',
-      bundle: true,
-      packages: 'external',
-    }),
+    // Tests run the command as it is shipped. What it has compiled stays beside it.
+    buildCommand(
+      {
+        ...{ absWorkingDir: resolve('.'), platform, target, define, logLevel },
+        ...{ bundle: true, packages: 'external', metafile: true },
+      },
+      'build/command',
+      { XDG_CACHE_HOME: resolve('build/cache') },
+    ),
   ])
   for (const file of files) if (!file.endsWith('.ts')) cpSync(file, join('build', file))
   return sources

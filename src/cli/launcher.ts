@@ -17,6 +17,8 @@ type Part = (
   name: string,
 ) => void
 
+const DEFER = 'defer:'
+
 const directory = join(__dirname, 'cli')
 const ownRequire = createRequire(__filename)
 const start = new CompiledScript(join(directory, 'start.js'), {
@@ -26,7 +28,20 @@ const start = new CompiledScript(join(directory, 'start.js'), {
 const parts = start.run() as Readonly<Record<string, Part>>
 const modules = new Map<string, Module>()
 
+/** The exports of a script that is run when one of them is first asked for (`scripts/deferred.mjs`). */
+function deferred(name: string): object {
+  const get = (_: object, key: string): unknown => {
+    const loaded = load(`./${name}`) as Record<string, unknown>
+    // From now on they are found without this.
+    Object.assign(exports, loaded)
+    return loaded[key]
+  }
+  const exports: object = Object.create(new Proxy({}, { get }))
+  return exports
+}
+
 function load(id: string): unknown {
+  if (id.startsWith(DEFER)) return deferred(id.slice(DEFER.length))
   if (!id.startsWith('./')) return ownRequire(id)
   const name = basename(id)
   const known = modules.get(name)

@@ -1,7 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import type { Teardown } from '../support/teardown.js'
-import { MAIN } from './samsa.js'
 
 /** What a command has come to. */
 export interface Ended {
@@ -23,7 +22,7 @@ export class CommandLine {
   /** @param environment beside that of this process */
   constructor(t: Teardown, directory: string, environment: Readonly<Record<string, string>> = {}) {
     const env = { ...process.env, ...environment }
-    this.#process = fork(REPEATER, [MAIN], { cwd: directory, env })
+    this.#process = fork(REPEATER, { cwd: directory, env })
     t.teardown(() => this.#process.kill('SIGKILL'))
   }
 

@@ -5,7 +5,7 @@ import { WireClient } from '../oracle/wire-client.js'
 import type { Teardown } from '../support/teardown.js'
 import { until } from '../support/until.js'
 
-export const MAIN = fileURLToPath(new URL('../../samsa.js', import.meta.url))
+export const MAIN = fileURLToPath(new URL('../../command/cli.cjs', import.meta.url))
 const READY = /^samsa is ready at (\S+):(\d+),/m
 
 /** The command as a process of its own. */

@@ -1,7 +1,7 @@
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs'
-import { delimiter, join, resolve } from 'node:path'
+import { delimiter, join } from 'node:path'
 import t from 'tap'
-import { Samsa } from '../command/samsa.js'
+import { MAIN, Samsa } from '../command/samsa.js'
 import { run } from '../support/run.js'
 import { temporaryDirectory } from '../support/teardown.js'
 import { until } from '../support/until.js'
@@ -17,10 +17,7 @@ const snippets = snippetsOf(PAGE, readFileSync(PAGE, 'utf8')).filter(
 t.test('the commands of the page, one after the other', async (t) => {
   const directory = temporaryDirectory(t)
   const command = join(directory, 'samsa')
-  writeFileSync(
-    command,
-    `#!/bin/sh\nexec '${process.execPath}' '${resolve('build/samsa.js')}' "$@"\n`,
-  )
+  writeFileSync(command, `#!/bin/sh\nexec '${process.execPath}' '${MAIN}' "$@"\n`)
   chmodSync(command, 0o755)
 
   const [start, ...others] = snippets.filter(({ info }) => !info.startsWith('no-run'))

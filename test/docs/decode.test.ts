@@ -1,6 +1,7 @@
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { delimiter, join, resolve } from 'node:path'
+import { delimiter, join } from 'node:path'
 import t from 'tap'
+import { MAIN } from '../command/samsa.js'
 import { run } from '../support/run.js'
 import { temporaryDirectory } from '../support/teardown.js'
 import { batchOf } from '../unit/storage/storage-fixture.js'
@@ -13,10 +14,7 @@ const PAGE = 'docs/decode.md'
 t.test('the examples of the page print what it says', async (t) => {
   const directory = temporaryDirectory(t)
   const command = join(directory, 'samsa')
-  writeFileSync(
-    command,
-    `#!/bin/sh\nexec '${process.execPath}' '${resolve('build/samsa.js')}' "$@"\n`,
-  )
+  writeFileSync(command, `#!/bin/sh\nexec '${process.execPath}' '${MAIN}' "$@"\n`)
   chmodSync(command, 0o755)
   const log = join(directory, 'samsa-data/orders-0')
   mkdirSync(log, { recursive: true })

@@ -1,5 +1,6 @@
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
+import { MAIN } from '../../command/samsa.js'
 import { java, tools } from '../../support/apache-kafka/apache-kafka.js'
 
 const HEAP = '350m'
@@ -23,7 +24,7 @@ export function commandsIn(directory: string, pids: string): string {
   const words = (...all: readonly string[]) => all.map((word) => `'${word}'`).join(' ')
   const running = (mainClass: string, heap: string) =>
     words('java', ...QUICK_START, ...java(mainClass, 'warn', heap))
-  add('samsa', `exec ${words(process.execPath, resolve('build/samsa.js'))} "$@"`)
+  add('samsa', `exec ${words(process.execPath, MAIN)} "$@"`)
   for (const [name, mainClass] of Object.entries(tools)) {
     add(`kafka-${name}.sh`, `exec ${running(mainClass, '256m')} "$@"`)
   }
