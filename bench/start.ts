@@ -9,6 +9,8 @@ import type { Figures } from './report.js'
 /** V8 gives back what a start has left when a process has been quiet for 8 s. */
 const IDLE_MS = 15_000
 const TOPICS = 1_000
+/** A single start of a tenth of a second says more of the machine's moment than of the program. */
+const STARTS_A_ROUND = 4
 const START = 'start to first Metadata, ms'
 const STARTED = 'just started, MB resident'
 const IDLE = 'idle, MB resident'
@@ -29,6 +31,14 @@ async function memoryOf(pid: number, idleMs: number): Promise<Figures> {
 export const start: Benchmark = async ({ directory, rounds, amount, report, starters }) => {
   const idleMs = amount(IDLE_MS, 0)
   for (let round = 0; round < rounds; round++) {
+    for (let turn = 0; turn < amount(STARTS_A_ROUND, 1); turn++) {
+      // The last is what a start takes at the least with Node.
+      for (const [index, starter] of [...starters, startBareListener].entries()) {
+        const { name, startMs, stop } = await starter(join(directory, `${index}-${round}-${turn}`))
+        report.add(name, { [START]: startMs })
+        await stop()
+      }
+    }
     for (const [index, starter] of starters.entries()) {
       const at = join(directory, `${index}-${round}`)
       const empty = await starter(at)
@@ -37,15 +47,13 @@ export const start: Benchmark = async ({ directory, rounds, amount, report, star
       await empty.stop()
       const full = await starter(at)
       report.add(full.name, {
-        [START]: empty.startMs,
         'the same with 1,000 topics, ms': full.startMs,
         ...memory,
       })
       await full.stop()
     }
-    // What a start takes at the least with Node.
     const bare = await startBareListener()
-    report.add(bare.name, { [START]: bare.startMs, ...(await memoryOf(bare.pid, idleMs)) })
+    report.add(bare.name, await memoryOf(bare.pid, idleMs))
     await bare.stop()
   }
 }
