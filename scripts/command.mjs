@@ -3,6 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { build, transform } from 'esbuild'
 import { DEFERRED, deferring } from './deferred.mjs'
+import { loadedWith } from './import-graph.mjs'
 import { sharedChunk } from './shared-chunk.mjs'
 
 /** What a broker needs is together in this one, so that it doesn't depend on files once it runs. */
@@ -31,21 +32,9 @@ const withoutGetters = (code) =>
       return `module.exports = {__esModule: true,${names.replace(/(\S+) as (\S+?)(?=,|\s)/g, '$2: $1')}};`
     })
 
-/** The names of the files that those of these entry points import, and of these. */
-function loadedBy(outputs, entryPoints) {
-  const loaded = new Set()
-  const visit = (path) => {
-    if (loaded.has(path) || outputs[path] === undefined) return
-    for (const { kind, path: next } of outputs[path].imports) {
-      if (kind === 'import-statement') visit(next)
-    }
-    loaded.add(path)
-  }
-  for (const each of entryPoints) {
-    visit(Object.keys(outputs).find((path) => outputs[path].entryPoint === each))
-  }
-  return new Set([...loaded].map((path) => basename(path)))
-}
+/** The names of the scripts that are loaded with those of these entry points. */
+const loadedBy = (outputs, entryPoints) =>
+  new Set([...loadedWith(outputs, entryPoints)].map((path) => basename(path)))
 
 /**
  * Builds the command into `folder`: `cli.cjs`, which runs scripts in `cli/`. They are scripts and no modules, as

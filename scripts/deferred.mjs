@@ -1,5 +1,6 @@
 import { basename, relative, resolve } from 'node:path'
 import { build } from 'esbuild'
+import { withImports } from './import-graph.mjs'
 
 /**
  * Modules that the command runs when something of them is first used, as `import defer` would have it, and with them
@@ -62,12 +63,7 @@ const nameOf = (path) => path.slice('src/'.length, -'.ts'.length).replaceAll('/'
 export async function deferring(options, starts) {
   const { inputs } = (await build({ ...options, splitting: false, write: false, metafile: true }))
     .metafile
-  const atStart = new Set(starts)
-  for (const path of atStart) {
-    for (const { kind, path: next } of inputs[path]?.imports ?? []) {
-      if (kind === 'import-statement' && !DEFERRED.includes(next)) atStart.add(next)
-    }
-  }
+  const atStart = withImports(inputs, starts, DEFERRED)
   const sourceOf = (path) => relative(options.absWorkingDir, path).replaceAll('\\', '/')
   // Each import that esbuild asks about takes time.
   const filter = new RegExp(

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { build } from 'esbuild'
+import { loadedWith } from './import-graph.mjs'
 
 /** Larger chunks cost more to read than to find. */
 const SMALL_BYTES = 32 * 1024
@@ -21,14 +22,7 @@ export async function sharedChunk(options, start, largest = SMALL_BYTES) {
   const { outputs } = metafile
   const root = options.entryPoints[0].in
   const entries = Object.values(outputs).flatMap(({ entryPoint }) => entryPoint ?? [])
-  const loaded = new Set()
-  const visit = (path) => {
-    if (loaded.has(path) || outputs[path] === undefined) return
-    loaded.add(path)
-    for (const each of outputs[path].imports) if (each.kind === 'import-statement') visit(each.path)
-  }
-  visit(Object.keys(outputs).find((path) => outputs[path].entryPoint === start))
-  const atStart = [...loaded].map((path) => outputs[path])
+  const atStart = [...loadedWith(outputs, [start])].map((path) => outputs[path])
   const small = atStart.filter(
     ({ entryPoint, bytes }) => entryPoint === undefined && bytes < largest,
   )
