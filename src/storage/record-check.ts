@@ -19,6 +19,7 @@ import {
   readOutlineUnsized,
   remaining,
 } from '../protocol/records/record-slices.js'
+import { type RecordSurvey, surveyRecords } from '../protocol/records/record-survey.js'
 import { VarintReader } from '../protocol/records/varint.js'
 import type { ValidationConfig } from './log-validator.js'
 import { type RefusedRecord, refuse } from './record-validation-error.js'
@@ -81,10 +82,12 @@ export function contentOf(batch: Buffer, maxBytes: number): Buffer {
 export function checkContent(batch: Buffer, content: Buffer, rules: RecordRules): CheckedRecords {
   const isCompressed = compressionType(batch, 0) !== CompressionType.NONE
   const check = new RecordCheck(batch, rules)
+  const count = recordsCount(batch, 0)
+  const survey = surveyRecords(content, count)
+  if (survey !== undefined && check.addAll(survey)) return check.end()
   const reader = new VarintReader(content)
   reader.reset(content, 0, content.length)
   const outline = { index: 0, timestampDelta: 0, offsetDelta: 0, keySize: 0, valueSize: 0 }
-  const count = recordsCount(batch, 0)
   // Kafka doesn't compare what it passes over with the size that a record says it has.
   const read = isCompressed && !mustRebuild(batch, rules) ? readOutlineUnsized : readOutline
   for (; outline.index < count; outline.index++) {
@@ -159,6 +162,16 @@ class RecordCheck {
     const sizes = { keySize, valueSize, compressed }
     this.#refused ??= []
     this.#refused.push({ index, offset: offsetDelta, timestamp, withoutKey, appendTime, ...sizes })
+  }
+
+  /** @returns false, and adds nothing, if one of them may have to be refused */
+  addAll({ minTimestampDelta, maxTimestampDelta, allHaveKeys }: RecordSurvey): boolean {
+    if (this.#appendTime || (!allHaveKeys && this.#rules.config.compact)) return false
+    const first = this.#baseTimestamp + minTimestampDelta
+    const last = this.#baseTimestamp + maxTimestampDelta
+    if (this.#createTimeWanted && (first < this.#earliest || last > this.#latest)) return false
+    this.#maxTimestamp = Math.max(this.#maxTimestamp, last)
+    return true
   }
 
   end(): CheckedRecords {
