@@ -21,10 +21,17 @@ export interface PendingAppend {
  */
 export const FULL_GROUP = 8
 /**
- * Nor do so many bytes: a write of its own costs little beside them. Their producer can send the next ones
- * meanwhile, and who reads the log finds more at once.
+ * Nor do so many bytes, which wouldn't stay in the processor's cache. Fewer do wait: each write drives our code
+ * out of that cache, so it takes less time to check the batches of all sockets first.
  */
-export const FULL_GROUP_BYTES = 64 * 1024
+export const FULL_GROUP_BYTES = 256 * 1024
+/**
+ * The same where the log is being read. Answering its readers makes turns long: meanwhile the producer can send
+ * its next batches, and they find more at once.
+ */
+export const FULL_FOLLOWED_GROUP_BYTES = 64 * 1024
+/** A log counts as being read for so many writes after a read. */
+export const FOLLOWED_WRITES = 16
 
 /** What the queue tells its log. */
 export interface AppendQueueOwner {
@@ -47,6 +54,7 @@ export class AppendQueue {
   #pending: PendingAppend[] = []
   /** Of those that wait for the end of the turn. */
   #pendingBytes = 0
+  #followedWrites = 0
   #inFlight: PendingAppend[] = []
   #isWriting = false
   #isScheduled = false
@@ -66,14 +74,20 @@ export class AppendQueue {
   submit(append: PendingAppend): void {
     this.#pending.push(append)
     if (this.#isWriting) return
-    const hadFewBytes = this.#pendingBytes < FULL_GROUP_BYTES
+    const fullBytes = this.#followedWrites > 0 ? FULL_FOLLOWED_GROUP_BYTES : FULL_GROUP_BYTES
+    const hadFewBytes = this.#pendingBytes < fullBytes
     this.#pendingBytes += append.bytes?.length ?? 0
-    const hasManyBytes = hadFewBytes && this.#pendingBytes >= FULL_GROUP_BYTES
+    const hasManyBytes = hadFewBytes && this.#pendingBytes >= fullBytes
     // What else the caller submits goes with them.
     if (this.#pending.length === FULL_GROUP || hasManyBytes) queueMicrotask(this.#onGroupFull)
     if (this.#isScheduled) return
     this.#isScheduled = true
     this.context.atTurnEnd(this.#onTurnEnd)
+  }
+
+  /** Somebody reads the log. */
+  noteRead(): void {
+    this.#followedWrites = FOLLOWED_WRITES
   }
 
   /** Fails what is on its way, and all that follows. */
@@ -109,6 +123,7 @@ export class AppendQueue {
     const group = end === -1 ? this.#pending : this.#pending.splice(0, end)
     if (end === -1) this.#pending = []
     this.#pendingBytes = 0
+    if (this.#followedWrites > 0) this.#followedWrites--
     this.#inFlight = group
     this.#isWriting = true
     const buffers: Buffer[] = []

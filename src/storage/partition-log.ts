@@ -156,6 +156,7 @@ export class PartitionLog implements Log, AvailabilityOwner {
     upToOffset: number,
     minOneBatch: boolean,
   ): LogSlice | Promise<LogSlice> {
+    this.#writer.queue.noteRead()
     return this.#reader.read(offset, maxBytes, upToOffset, minOneBatch)
   }
 

@@ -3,7 +3,12 @@ import { MemoryDisk } from '../../../src/env/disk-memory.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { CompressionType } from '../../../src/protocol/records/batch.js'
 import { buildBatch } from '../../../src/protocol/records/builder.js'
-import { FULL_GROUP, FULL_GROUP_BYTES } from '../../../src/storage/append-queue.js'
+import {
+  FOLLOWED_WRITES,
+  FULL_FOLLOWED_GROUP_BYTES,
+  FULL_GROUP,
+  FULL_GROUP_BYTES,
+} from '../../../src/storage/append-queue.js'
 import { AppendOrigin, type Log } from '../../../src/storage/log.js'
 import {
   append,
@@ -70,6 +75,18 @@ t.test('appends', async (t) => {
     submit(2, 'x'.repeat(FULL_GROUP_BYTES / 2))
     await Promise.resolve()
     t.equal(written, FULL_GROUP + 4, 'or much')
+    const writtenAtOnce = async () => {
+      await append(log, batchOf(['before']))
+      const before = written
+      submit(2, 'x'.repeat(FULL_FOLLOWED_GROUP_BYTES / 2))
+      await Promise.resolve()
+      return written - before
+    }
+    t.equal(await writtenAtOnce(), 0)
+    await log.read(0, 1, 1, true)
+    t.equal(await writtenAtOnce(), 2, 'which is less where the log is read')
+    for (let i = 0; i < FOLLOWED_WRITES; i++) await append(log, batchOf(['unread']))
+    t.equal(await writtenAtOnce(), 0, 'until nobody has for some writes')
   })
 
   t.test(
