@@ -1,6 +1,3 @@
-/** They would move the cursor, or worse. */
-const CONTROL_CHARACTERS = /\p{Cc}/gu
-
 /** What is piped in, as it comes. */
 export const inputBytes = (): AsyncIterable<Buffer> => process.stdin
 
@@ -21,9 +18,9 @@ export function endWithReaders(): void {
   process.stdout.on('error', () => process.exit(0))
 }
 
-/** Text without what a terminal would act on. */
+/** Text without what a terminal would act on: it would move the cursor, or worse. */
 export const printable = (text: string): string =>
-  text.replace(CONTROL_CHARACTERS, (character) => {
+  text.replace(/\p{Cc}/gu, (character) => {
     return `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`
   })
 

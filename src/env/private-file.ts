@@ -6,7 +6,7 @@ const OWNER_ONLY = 0o600
 export function writePrivateFile(path: string, text: string | Buffer): void {
   const aside = `${path}.tmp`
   // One that is left from before might be open to others.
-  fs.rmSync(aside, { force: true })
+  if (fs.lstatSync(aside, { throwIfNoEntry: false }) !== undefined) fs.unlinkSync(aside)
   fs.writeFileSync(aside, text, { mode: OWNER_ONLY, flag: 'wx' })
   fs.renameSync(aside, path)
 }

@@ -12,6 +12,7 @@ function handOut(value: ParsedValue): ConfigValue {
 export class Config<T extends ConfigTable> {
   /** What was given, unknown names among it. */
   readonly originals: ReadonlyMap<string, string>
+  /** What was given, and the defaults that somebody has asked for. */
   readonly #parsed = new Map<string, ParsedValue>()
 
   /** @throws ConfigException for the first value that isn't acceptable, or that is missing */
@@ -20,23 +21,37 @@ export class Config<T extends ConfigTable> {
     originals: ReadonlyMap<string, string>,
   ) {
     this.originals = originals
-    for (const [name, key] of Object.entries(table)) {
-      this.#parsed.set(name, parseKey(name, key, originals.get(name)))
+    for (const name of Object.keys(table)) {
+      if (originals.has(name) || table[name]!.defaultValue === undefined) {
+        this.#parse(name, originals.get(name))
+      }
     }
   }
 
   get<K extends keyof T & string>(name: K): ValueOf<T, K> {
-    return handOut(this.#parsed.get(name) ?? null) as ValueOf<T, K>
+    return handOut(this.#valueOf(name)) as ValueOf<T, K>
   }
 
   /** The value as DescribeConfigs prints it; undefined for an unknown name. */
   text(name: string): string | null | undefined {
     const key = this.table[name]
-    return key && formatValue(this.#parsed.get(name) ?? null, key.type)
+    return key && formatValue(this.#valueOf(name), key.type)
   }
 
   /** Given names that the table doesn't know. */
   unknownNames(): string[] {
     return [...this.originals.keys()].filter((name) => !Object.hasOwn(this.table, name))
+  }
+
+  #valueOf(name: string): ParsedValue {
+    const value = this.#parsed.get(name)
+    if (value !== undefined) return value
+    return Object.hasOwn(this.table, name) ? this.#parse(name, undefined) : null
+  }
+
+  #parse(name: string, text: string | undefined): ParsedValue {
+    const value = parseKey(name, this.table[name]!, text)
+    this.#parsed.set(name, value)
+    return value
   }
 }

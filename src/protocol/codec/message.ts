@@ -55,6 +55,14 @@ interface Options {
   readonly legacy?: VersionText
 }
 
+// One getter for all messages: with one of its own, V8 would keep each as a hash table.
+const FIELDS: PropertyDescriptor & ThisType<{ readonly makeFields: () => Fields }> = {
+  enumerable: true,
+  get() {
+    return this.makeFields()
+  },
+}
+
 /** @param fields made when somebody needs them: most processes see few of all messages */
 function message<F extends Fields>(
   kind: MessageKind,
@@ -65,8 +73,7 @@ function message<F extends Fields>(
   fields: () => F,
   options: Options = {},
 ): MessageOf<F> {
-  const made = once(fields)
-  const schema: Omit<MessageOf<F>, '$value' | '$input'> = {
+  const schema: Omit<MessageOf<F>, '$value' | '$input' | 'fields'> & { makeFields: () => F } = {
     name,
     kind,
     key,
@@ -74,12 +81,10 @@ function message<F extends Fields>(
     flexible: parseVersions(flexible),
     advertised: parseVersions(options.advertised ?? versions),
     legacy: options.legacy === undefined ? NO_VERSIONS : parseVersions(options.legacy),
-    get fields() {
-      return made()
-    },
+    makeFields: once(fields),
     codecs: [],
   }
-  return schema as MessageOf<F>
+  return Object.defineProperty<unknown>(schema, 'fields', FIELDS) as MessageOf<F>
 }
 
 /** A request: the API's name, valid versions, flexible versions, fields in the order of the wire. */
