@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto'
 import {
   closeSync,
   existsSync,
@@ -18,8 +17,6 @@ import { Script } from 'node:vm'
 
 /** Of different builds of samsa and of Node; the oldest ones go. */
 const MAX_KEPT = 8
-/** It follows the code, as V8 copies code that doesn't begin at a multiple of eight. */
-const DIGEST_BYTES = 20
 /** Of `.cache/samsa/compiled`. */
 const DEPTH = 3
 
@@ -95,7 +92,7 @@ export class CompiledScript {
       const code = this.#script.createCachedData()
       // In one step, as others may be reading.
       const near = `${this.#file}.${process.pid}`
-      writeFileSync(near, Buffer.concat([code, digestOf(code)]), { mode: 0o600 })
+      writeFileSync(near, Buffer.concat([code, code]), { mode: 0o600 })
       renameSync(near, this.#file)
       removeOldest(directory)
     } catch {
@@ -111,9 +108,10 @@ function makeDirectory(path: string, depth: number): void {
   mkdirSync(path, { mode: 0o700 })
 }
 
-const digestOf = (code: Buffer): Buffer => createHash('sha1').update(code).digest()
-
-/** The code in a file, if it is whole and of this user. */
+/**
+ * The code in a file, if it is whole and of this user. It is there twice: to compare the halves takes a
+ * fraction of the time that loading `node:crypto` and a checksum would.
+ */
 function readWhole(file: string): Buffer | undefined {
   let descriptor: number
   try {
@@ -125,8 +123,8 @@ function readWhole(file: string): Buffer | undefined {
     const owner = process.getuid?.()
     if (owner !== undefined && fstatSync(descriptor).uid !== owner) return undefined
     const bytes = readFileSync(descriptor)
-    const code = bytes.subarray(0, -DIGEST_BYTES)
-    return digestOf(code).equals(bytes.subarray(-DIGEST_BYTES)) ? code : undefined
+    const code = bytes.subarray(0, bytes.length >> 1)
+    return code.equals(bytes.subarray(code.length)) ? code : undefined
   } catch {
     return undefined
   } finally {

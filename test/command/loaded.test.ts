@@ -4,36 +4,45 @@ import { join } from 'node:path'
 import { Kafka, logLevel, Partitioners } from 'kafkajs'
 import t, { type Test } from 'tap'
 import { temporaryDirectory } from '../support/teardown.js'
+import { CommandLine } from './command-line.js'
 import { Samsa } from './samsa.js'
 
 /** As `scripts/deferred.mjs` names them: `coordinator.group.group-store.js`. */
 const DEFERRED = /\..+\.js$/
 
-/** Which of the deferred modules a broker runs, from its start to its end. */
-async function deferredThatRun(t: Test, use: (kafka: Kafka) => Promise<void>): Promise<string[]> {
+/** Which of the deferred modules a broker runs, from its start to its end, and `node:crypto` if it loads that. */
+async function deferredThatRun(
+  t: Test,
+  use: (kafka: Kafka, address: string) => Promise<void>,
+): Promise<string[]> {
   const directory = temporaryDirectory(t)
   const coverage = join(directory, 'coverage')
   const broker = new Samsa(t, directory, ['--port', '0'], { NODE_V8_COVERAGE: coverage })
   const { host, port } = await broker.ready()
-  await use(new Kafka({ brokers: [`${host}:${port}`], logLevel: logLevel.NOTHING }))
+  const address = `${host}:${port}`
+  await use(new Kafka({ brokers: [address], logLevel: logLevel.NOTHING }), address)
   await broker.kill('SIGTERM')
   const scripts: Profiler.ScriptCoverage[] = readdirSync(coverage).flatMap(
     (name) => JSON.parse(readFileSync(join(coverage, name), 'utf8')).result,
   )
-  return scripts
+  const deferred = scripts
     .find(({ url }) => url.endsWith('/start.js'))!
     .functions.filter(
       ({ functionName, ranges }) => DEFERRED.test(functionName) && ranges[0]!.count > 0,
     )
     .map(({ functionName }) => functionName)
+  return [...deferred, ...scripts.map(({ url }) => url).filter((url) => url === 'node:crypto')]
 }
 
-t.test('a broker starts and takes records without what is deferred', async (t) => {
-  const ran = await deferredThatRun(t, async (kafka) => {
+t.test('a broker starts, takes records and hands them out without what is deferred', async (t) => {
+  const ran = await deferredThatRun(t, async (kafka, address) => {
     const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner })
     await producer.connect()
-    await producer.send({ topic: 'orders', messages: [{ value: 'a' }] })
+    await producer.send({ topic: 'orders', messages: [{ value: 'a book' }] })
     await producer.disconnect()
+    const samsa = new CommandLine(t, temporaryDirectory(t))
+    const read = await samsa.run('records', 'orders', '--bootstrap', address)
+    t.match(read, { exitCode: 0, stdout: /a book/ })
   })
   t.strictSame(ran, [])
 })
