@@ -211,7 +211,8 @@ const apacheKafka = ['java', 'maven', 'kafka']
  */
 export const parts = [
   // Those that wait come first, so that others compute meanwhile.
-  { name: 'command', files: ['command'], quick: true },
+  // How it starts and stops; `command` has all that it does.
+  { name: 'command-start', files: ['command/command', 'command/loaded'], quick: true },
   { name: 'kafkajs', files: ['compat/kafkajs'], quick: true },
   // One lab, and how they run; `labs-whole` runs each.
   { name: 'labs', files: ['labs/command', 'labs/run-lab', 'labs/client'], quick: true },
@@ -221,6 +222,7 @@ export const parts = [
   { name: 'unit', files: ['unit'], quick: true },
   { name: 'simulation', files: ['simulation'], quick: true },
   { name: 'tidy', files: ['tidy'], quick: true },
+  { name: 'command', files: ['command'] },
   { name: 'docs', files: ['docs/links', 'docs/snippets', 'docs/tables'] },
   { name: 'labs-whole', files: ['labs/labs'] },
   { name: 'hostile', files: ['hostile'] },

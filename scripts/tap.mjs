@@ -8,6 +8,16 @@ const QUIET = ['--disable-warning=TimeoutNegativeWarning'].filter((flag) =>
   process.allowedNodeEnvironmentFlags.has(flag.split('=')[0]),
 )
 
+/**
+ * Many short processes share few cores: V8's threads would take a fifth of them to collect garbage, and to optimise what
+ * is soon over.
+ */
+export const FRUGAL = [
+  '--min-semi-space-size=16',
+  '--single-threaded-gc',
+  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=1000000'] : []),
+]
+
 /** Counts the assertions of a file or block, and of the blocks in it, into `tally`. */
 function count(parser, path, tally) {
   let block
@@ -65,7 +75,7 @@ function byProcess(files) {
 }
 
 /** Runs files in one process, and counts them into `tally`. `goOn` is told which one begins. */
-function runFiles(files, tally, goOn, { env, timeoutSeconds, node }) {
+function runFiles(files, tally, goOn, { env, timeoutSeconds, node, flags }) {
   return new Promise((resolve) => {
     const failedBefore = tally.failed
     const path = []
@@ -73,7 +83,7 @@ function runFiles(files, tally, goOn, { env, timeoutSeconds, node }) {
       tally.failed++
       tally.failures.push({ title: `${path[0] ?? files[0]} ${title}` })
     }
-    const child = spawn(node, [...QUIET, 'scripts/tap-files.mjs', ...files], {
+    const child = spawn(node, [...QUIET, ...flags, 'scripts/tap-files.mjs', ...files], {
       env: { ...process.env, ...env, TAP: '1', TAP_TIMEOUT: `${timeoutSeconds}` },
       stdio: ['ignore', 'pipe', 'inherit'],
     })
@@ -106,7 +116,7 @@ function runFiles(files, tally, goOn, { env, timeoutSeconds, node }) {
 /** @returns `{ passed, failed, slowest }`; failures are printed as files end */
 export async function runTap(
   files,
-  { env = {}, timeoutSeconds = 300, jobs = 2, node = process.execPath } = {},
+  { env = {}, timeoutSeconds = 300, jobs = 2, node = process.execPath, flags = [] } = {},
 ) {
   const tally = { passed: 0, failed: 0, failures: [] }
   const times = []
@@ -124,7 +134,7 @@ export async function runTap(
       if (file) running.add(file)
     }
     for (let some = waiting.shift(); some !== undefined; some = waiting.shift()) {
-      await runFiles(some, tally, goOn, { env, timeoutSeconds, node })
+      await runFiles(some, tally, goOn, { env, timeoutSeconds, node, flags })
       goOn(undefined)
     }
   }

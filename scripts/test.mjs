@@ -6,7 +6,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { compile } from './compile.mjs'
 import { missingTool, nodeBinary, parts, toolEnvironment } from './parts.mjs'
-import { runTap } from './tap.mjs'
+import { FRUGAL, runTap } from './tap.mjs'
 
 const BUILT_MARK = 'node_modules/.tap-plugins'
 
@@ -49,7 +49,8 @@ function chosen() {
     return names.map((name) => parts.find((part) => part.name === name) ?? partOf(name))
   }
   const quick = parts.filter((part) => part.quick)
-  if (!flags.all) return [{ name: 'quick', chosenFiles: [...new Set(quick.flatMap(filesOf))] }]
+  if (!flags.all)
+    return [{ name: 'quick', chosenFiles: [...new Set(quick.flatMap(filesOf))], flags: FRUGAL }]
   return parts.filter((part) => !part.soak && !part.quick)
 }
 
@@ -74,6 +75,7 @@ async function runPart(part) {
     timeoutSeconds: part.timeoutSeconds,
     jobs: part.jobs ?? (part.timeoutSeconds ? 1 : 4),
     node: part.node && nodeBinary(part.node),
+    flags: part.flags,
   })
   passed += result.passed
   failed += result.failed
