@@ -73,6 +73,21 @@ t.test('what is written is read at the other end, until both have ended', async 
   t.equal(sockets[0]!.remote.host, '127.0.0.1')
 })
 
+t.test('a client that has ended its half is still answered', async (t) => {
+  const { sockets, heard, client, text } = await port(t)
+  const socket = client()
+  const answers: Buffer[] = []
+  socket.on('data', (bytes) => answers.push(bytes))
+  await once(socket, 'secureConnect')
+  socket.end('ping')
+  await until(() => heard.includes('end'), 'its end')
+  t.equal(text(), 'ping')
+  sockets[0]!.write([Buffer.from('pong')])
+  sockets[0]!.end()
+  await once(socket, 'close')
+  t.equal(answers.join(''), 'pong')
+})
+
 t.test('a large answer is encrypted as its reader takes it', async (t) => {
   const { sockets, heard, client } = await port(t)
   const socket = client()
