@@ -35,6 +35,10 @@ export function commandsIn(directory: string, pids: string): string {
     `echo $! | tee -a ${words(pids)} > server.pid`,
   )
   // The one of the machine that it is run on, which has a folder of its own here.
-  add('kafka-server-stop.sh', 'kill "$(cat server.pid)"')
+  add(
+    'kafka-server-stop.sh',
+    'pid=$(cat server.pid)',
+    'ps -ww -o args= -p "$pid" | grep -q kafka.Kafka && kill "$pid"',
+  )
   return bin
 }
