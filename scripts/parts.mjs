@@ -213,7 +213,13 @@ export const parts = [
   // Those that wait come first, so that others compute meanwhile.
   // How it starts and stops; `command` has all that it does.
   { name: 'command-start', files: ['command/command', 'command/loaded'], quick: true },
-  { name: 'kafkajs', files: ['compat/kafkajs'], quick: true },
+  {
+    name: 'kafkajs',
+    files: ['admin', 'consume', 'faults', 'produce', 'transactions'].map(
+      (name) => `compat/kafkajs/${name}`,
+    ),
+    quick: true,
+  },
   // One lab, and how they run; `labs-whole` runs each.
   { name: 'labs', files: ['labs/command', 'labs/run-lab', 'labs/client'], quick: true },
   // Those that take longest by themselves, so that nothing is left to wait for at the end.
@@ -223,6 +229,10 @@ export const parts = [
   { name: 'simulation', files: ['simulation'], quick: true },
   { name: 'tidy', files: ['tidy'], quick: true },
   { name: 'command', files: ['command'] },
+  {
+    name: 'kafkajs-clusters',
+    files: ['cluster', 'cluster-groups', 'tap'].map((name) => `compat/kafkajs/${name}`),
+  },
   { name: 'docs', files: ['docs/links', 'docs/snippets', 'docs/tables'] },
   { name: 'labs-whole', files: ['labs/labs'] },
   { name: 'hostile', files: ['hostile'] },

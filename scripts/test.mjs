@@ -48,10 +48,9 @@ function chosen() {
   if (names.length > 0) {
     return names.map((name) => parts.find((part) => part.name === name) ?? partOf(name))
   }
-  const quick = parts.filter((part) => part.quick)
-  if (!flags.all)
-    return [{ name: 'quick', chosenFiles: [...new Set(quick.flatMap(filesOf))], flags: FRUGAL }]
-  return parts.filter((part) => !part.soak && !part.quick)
+  if (flags.all) return parts.filter((part) => !part.soak && !part.quick)
+  const chosenFiles = [...new Set(parts.filter((part) => part.quick).flatMap(filesOf))]
+  return [{ name: 'quick', chosenFiles, nodeFlags: FRUGAL }]
 }
 
 let passed = 0
@@ -75,7 +74,7 @@ async function runPart(part) {
     timeoutSeconds: part.timeoutSeconds,
     jobs: part.jobs ?? (part.timeoutSeconds ? 1 : 4),
     node: part.node && nodeBinary(part.node),
-    flags: part.flags,
+    flags: part.nodeFlags,
   })
   passed += result.passed
   failed += result.failed
