@@ -21,8 +21,8 @@ export interface PendingAppend {
  */
 export const FULL_GROUP = 8
 /**
- * Nor do so many bytes, which wouldn't stay in the processor's cache. Fewer do wait: each write drives our code
- * out of that cache, so it takes less time to check the batches of all sockets first.
+ * Nor do so many bytes. Fewer do wait: it takes less time to check the batches of all sockets first, and to
+ * write them then (`docs/performance.md`).
  */
 export const FULL_GROUP_BYTES = 256 * 1024
 /**

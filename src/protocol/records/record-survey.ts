@@ -20,7 +20,7 @@ const SIGN = 1 << 2
 const sizeOf = (packed: Packed): number => (packed & 3) + 1
 const numberOf = (packed: Packed): number => (packed >> 3) ^ -((packed >> 2) & 1)
 /** Of a key or value with the length before it, which is negative for null. */
-const spanOf = (length: Packed): number => (length & 3) + 1 + (length & 4 ? 0 : length >> 3)
+const spanOf = (length: Packed): number => (length & 3) + 1 + (length & SIGN ? 0 : length >> 3)
 
 // Short enough for V8 to put it in the place of each call. Past the end there is `undefined`, which is less than nothing.
 function packedAt(bytes: Buffer, at: number): Packed {
