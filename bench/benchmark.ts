@@ -16,6 +16,8 @@ export interface BenchmarkOptions {
   readonly report: Report
   /** Those that are compared, the first with each of the others. */
   readonly starters: readonly Starter[]
+  /** Apache Kafka with a JVM that gives up speed for a quick start; undefined where samsa runs alone. */
+  readonly tunedKafka?: Starter
   /** As {@link starters}, with three nodes each. */
   readonly clusters: readonly ClusterStarter[]
   /** The `dist` of another build of samsa to compare with. */

@@ -70,19 +70,21 @@ export const samsaWith =
     startSamsa(name, DIST, directory, more, port, options)
 
 /** Apache Kafka, from when its process was launched: formatting its directory isn't counted. */
-async function startApacheKafka(
-  directory: string,
-  more: Properties = {},
-  chosenPort?: number,
-): Promise<Contender> {
-  const launched = await launchApacheKafka({
-    directory,
-    properties: { ...PROPERTIES, ...more },
-    ...(chosenPort !== undefined && { port: chosenPort }),
-  })
-  const { process: child, port, stop } = launched
-  return contender('Apache Kafka', process.hrtime.bigint(), child, port, stop)
-}
+const apacheKafka =
+  (name: string, isUntuned: boolean): Starter =>
+  async (directory, more, chosenPort) => {
+    const launched = await launchApacheKafka({
+      directory,
+      isUntuned,
+      properties: { ...PROPERTIES, ...more },
+      ...(chosenPort !== undefined && { port: chosenPort }),
+    })
+    const { process: child, port, stop } = launched
+    return contender(name, process.hrtime.bigint(), child, port, stop)
+  }
+
+/** As the tests start it. The first one that is stopped leaves its classes to the next. */
+export const tunedKafka: Starter = apacheKafka('tuned to start', false)
 
 /** Another build of samsa, to see what a change costs. */
 const earlierSamsa =
@@ -93,7 +95,7 @@ const earlierSamsa =
 /** @param earlier the `dist` of another build of samsa that is compared too */
 export function startersOf(earlier?: string): readonly Starter[] {
   const before = earlier === undefined ? [] : [earlierSamsa(earlier)]
-  return [samsaWith('samsa'), ...before, startApacheKafka]
+  return [samsaWith('samsa'), ...before, apacheKafka('Apache Kafka', true)]
 }
 
 /** Waits until a process that was launched at that time answers Metadata. */

@@ -44,7 +44,7 @@ const launchSamsa =
   }
 
 const launchKafka: Launch = async (directory, port, properties) =>
-  (await launchApacheKafka({ directory, port, properties, heap: '1g' })).process
+  (await launchApacheKafka({ directory, port, properties, heap: '1g', isUntuned: true })).process
 
 class Nodes implements Cluster {
   readonly pids = new Map<number, number>()

@@ -15,7 +15,7 @@ import {
   missingForApacheKafka,
 } from '../test/support/apache-kafka/apache-kafka.js'
 import type { Benchmark } from './benchmark.js'
-import { startersOf } from './brokers.js'
+import { startersOf, tunedKafka } from './brokers.js'
 import { cluster } from './cluster.js'
 import { clusterStarters } from './clusters.js'
 import { codecs } from './codecs.js'
@@ -110,6 +110,7 @@ try {
     amount: (whole) => whole,
     report,
     starters: startersOf(values.earlier),
+    tunedKafka,
     clusters: clusterStarters(values.earlier),
     ...(values.earlier !== undefined && { earlier: values.earlier }),
     ...(values.only !== undefined && { only: values.only }),

@@ -28,12 +28,14 @@ async function memoryOf(pid: number, idleMs: number): Promise<Figures> {
 }
 
 /** From a cold process to the first answer, in an empty directory and in one with 1,000 topics. */
-export const start: Benchmark = async ({ directory, rounds, amount, report, starters }) => {
+export const start: Benchmark = async (options) => {
+  const { directory, rounds, amount, report, starters, tunedKafka } = options
+  // The last is what a start takes at the least with Node.
+  const timed = [...starters, ...(tunedKafka ? [tunedKafka] : []), startBareListener]
   const idleMs = amount(IDLE_MS, 0)
   for (let round = 0; round < rounds; round++) {
     for (let turn = 0; turn < amount(STARTS_A_ROUND, 1); turn++) {
-      // The last is what a start takes at the least with Node.
-      for (const [index, starter] of [...starters, startBareListener].entries()) {
+      for (const [index, starter] of timed.entries()) {
         const { name, startMs, stop } = await starter(join(directory, `${index}-${round}-${turn}`))
         report.add(name, { [START]: startMs })
         await stop()

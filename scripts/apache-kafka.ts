@@ -19,6 +19,7 @@ async function start([directory, ...rest]: string[]): Promise<void> {
   const kafka = await startApacheKafka({
     directory,
     properties,
+    isUntuned: true,
     ...(port === undefined ? {} : { port: Number(port) }),
   })
   console.log(`Apache Kafka on ${kafka.bootstrapServers}, data in ${kafka.dataDirectory}`)

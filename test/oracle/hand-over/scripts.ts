@@ -1,11 +1,9 @@
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { MAIN } from '../../command/samsa.js'
-import { java, tools } from '../../support/apache-kafka/apache-kafka.js'
+import { java, shortLived, tools } from '../../support/apache-kafka/apache-kafka.js'
 
 const HEAP = '350m'
-/** A start takes half the processor time. */
-const QUICK_START = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
 
 /**
  * Puts the commands into a folder that the pages of the docs take for granted: `samsa`, and the scripts of
@@ -23,7 +21,7 @@ export function commandsIn(directory: string, pids: string): string {
   }
   const words = (...all: readonly string[]) => all.map((word) => `'${word}'`).join(' ')
   const running = (mainClass: string, heap: string) =>
-    words('java', ...QUICK_START, ...java(mainClass, 'warn', heap))
+    words('java', ...shortLived(), ...java(mainClass, 'warn', heap))
   add('samsa', `exec ${words(process.execPath, MAIN)} "$@"`)
   for (const [name, mainClass] of Object.entries(tools)) {
     add(`kafka-${name}.sh`, `exec ${running(mainClass, '256m')} "$@"`)

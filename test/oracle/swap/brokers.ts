@@ -75,10 +75,7 @@ export class Directory {
       controllerPort: await freePort(),
       properties: PROPERTIES,
       heap: '256m',
-      javaOptions: [
-        ...['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'],
-        `-Dorg.slf4j.simpleLogger.log.${MARKERS}=info`,
-      ],
+      javaOptions: [`-Dorg.slf4j.simpleLogger.log.${MARKERS}=info`],
     }
     const { propertiesFile, dataDirectory } = await configureApacheKafka(options)
     return new Directory(t, options, propertiesFile, dataDirectory)

@@ -14,8 +14,6 @@ import type { Kind } from '../mixed-nodes.js'
 export const HOST = '127.0.0.1'
 /** A node waits for the others, which may start slowly. */
 const READY_WITHIN_MS = 90_000
-/** What a server that runs for a minute gains nothing from. */
-const JAVA_OPTIONS = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
 
 /** Errors that Apache Kafka logs while all is well and no other kind is there. */
 const USUAL = [
@@ -94,7 +92,6 @@ async function startKafka(t: Teardown, options: NodeOptions): Promise<Started> {
     properties,
     ...('controller.quorum.voters' in properties ? {} : { quorum }),
     heap: '300m',
-    javaOptions: JAVA_OPTIONS,
   }
   const { propertiesFile } = await configureApacheKafka(kafkaOptions)
   const format = ['format', '-t', CLUSTER_ID, '-c', propertiesFile, '--ignore-formatted']

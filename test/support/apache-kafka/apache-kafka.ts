@@ -65,10 +65,15 @@ export function installApacheKafka(): void {
 const classArchive = (): string => join(apacheKafkaHome(), 'classes.jsa')
 const QUIETLY = ['-Xlog:cds=off', '-Xlog:cds+dynamic=off']
 
+/** For a JVM that ends before optimised code pays off, which halves its processor time again. */
+export const shortLived = (): string[] => [
+  ...['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'],
+  ...(existsSync(classArchive()) ? [`-XX:SharedArchiveFile=${classArchive()}`, ...QUIETLY] : []),
+]
+
 export function java(mainClass: string, logLevel: string, heap: string): string[] {
   return [
     `-Xmx${heap}`,
-    ...(existsSync(classArchive()) ? [`-XX:SharedArchiveFile=${classArchive()}`, ...QUIETLY] : []),
     '-cp',
     join(apacheKafkaHome(), '*'),
     `-Dorg.slf4j.simpleLogger.defaultLogLevel=${logLevel}`,
@@ -98,6 +103,8 @@ export interface ApacheKafkaOptions {
   readonly heap?: string
   /** Arguments for `java` before the class path. */
   readonly javaOptions?: readonly string[]
+  /** Java runs with its own defaults, as benchmarks need it; otherwise it is tuned to start quickly. */
+  readonly isUntuned?: boolean
 }
 
 /** A running broker. */
@@ -157,15 +164,17 @@ export async function configureApacheKafka(
 
 /** Starts a broker and doesn't wait for it. */
 export async function launchApacheKafka(options: ApacheKafkaOptions): Promise<ApacheKafka> {
-  const { directory, heap = '1g' } = options
+  const { directory, heap = '1g', isUntuned } = options
   const { port, dataDirectory, propertiesFile } = await configureApacheKafka(options)
   const release = options.release === undefined ? [] : ['--release-version', options.release]
   format(propertiesFile, dataDirectory, [...(quorumArguments(options) ?? []), ...release])
   const output = openSync(join(directory, 'server.log'), 'a')
-  const newArchive = existsSync(classArchive()) ? undefined : join(directory, 'classes.jsa')
+  const newArchive =
+    isUntuned || existsSync(classArchive()) ? undefined : join(directory, 'classes.jsa')
   const child = spawn(
     'java',
     [
+      ...(isUntuned ? [] : shortLived()),
       ...(newArchive ? [`-XX:ArchiveClassesAtExit=${newArchive}`, ...QUIETLY] : []),
       ...(options.javaOptions ?? []),
       ...java('kafka.Kafka', 'warn', heap),
@@ -221,7 +230,7 @@ function format(propertiesFile: string, dataDirectory: string, flags: readonly s
   const result = spawnSync(
     'java',
     [
-      ...SHORT_LIVED,
+      ...shortLived(),
       ...java('kafka.tools.StorageTool', 'error', '256m'),
       ...['format', '-t', CLUSTER_ID, '-c', propertiesFile, ...flags],
     ],
@@ -302,13 +311,10 @@ export interface ToolResult {
   readonly stderr: string
 }
 
-/** Half the processor time of a start: a tool ends before optimised code pays off. */
-const SHORT_LIVED = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
-
 /** Starts a tool, or any main class of the jars, with its three streams as pipes. */
 export function spawnTool(tool: Tool | { readonly mainClass: string }, args: readonly string[]) {
   const mainClass = typeof tool === 'string' ? tools[tool] : tool.mainClass
-  return spawn('java', [...SHORT_LIVED, ...java(mainClass, 'warn', '512m'), ...args])
+  return spawn('java', [...shortLived(), ...java(mainClass, 'warn', '512m'), ...args])
 }
 
 /** Runs a tool to its end. With a timeout it is stopped after that, as by Ctrl-C. */
