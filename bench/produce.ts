@@ -21,7 +21,8 @@ const LOADS: Readonly<Record<string, readonly [number, number]>> = {
 
 /** Small and large batches, as many as each broker takes, and the floor below them. */
 export const produce: Benchmark = async (options) => {
-  const { directory, seconds, amount, starters } = options
+  const { directory, seconds, amount, starters, only = '' } = options
+  const loads = Object.entries(LOADS).filter(([name]) => name.startsWith(only))
   const warmUpSeconds = amount(WARM_UP_SECONDS, 0)
   const running: Contender[] = []
   try {
@@ -30,7 +31,7 @@ export const produce: Benchmark = async (options) => {
     }
     await inTurns(running, options, async (broker, round) => {
       const figures: Record<string, number> = {}
-      for (const [name, [records, acks]] of Object.entries(LOADS)) {
+      for (const [name, [records, acks]] of loads) {
         const topic = `produced-${round}-${records}-${acks}`
         if (!isBare(broker)) await createTopic(broker.port, topic, PARTITIONS)
         warmUpMemory(directory, amount(seconds, 0))
