@@ -25,6 +25,11 @@ const tearDown = async () => {
 t.teardown(tearDown)
 t.teardown = (end) => teardowns.unshift(end)
 
+// After a failure, clients may go on looking for brokers that are gone.
+t.on('end', () => {
+  if (!t.passing()) process.stdout.write('', () => process.exit(1))
+})
+
 for (const file of files) {
   await t.test(file, async () => {
     t.setTimeout(timeoutMs)

@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
+import { setTimeout as after } from 'node:timers/promises'
 import type kafkajs from 'kafkajs'
 import { javaCommand, kill } from '../../compat/java-client/java.js'
 import { Copier, clientOf, PARTITIONS, TOPIC as STEPS } from '../../nodes/copier.js'
@@ -16,6 +17,10 @@ const PYTHON = process.env.SAMSA_TEST_PYTHON ?? 'python3'
 const WRITE_EVERY_MS = 200
 /** Who has lost its place in a classic group waits so long for it. */
 const SESSION_MS = 6000
+
+/** Where a test has failed and no broker is left, kafkajs would look for one for many minutes first. */
+const leave = (disconnected: Promise<void> | undefined) =>
+  Promise.race([disconnected, after(SESSION_MS, undefined, { ref: false })])
 
 /** Errors by which applications go on as they would when Apache Kafka alone is restarted node by node. */
 const ORDINARY: ReadonlyMap<string, RegExp> = new Map([
@@ -64,7 +69,7 @@ export class Clients {
   static async start(t: Teardown, bootstrap: readonly string[], classes: string): Promise<Clients> {
     const kafka = clientOf([...bootstrap])
     const admin = kafka.admin()
-    t.teardown(() => admin.disconnect())
+    t.teardown(() => leave(admin.disconnect()))
     await admin.connect()
     const topics = [STEPS, NUMBERS, COPIED].map((topic) => ({
       topic,
@@ -135,7 +140,7 @@ export class Clients {
   async #readSteps(): Promise<void> {
     const sequences = PARTITIONS.map((partition) => this.#sequence(`kafkajs reads ${partition}`))
     const consumer = this.kafka.consumer({ groupId: 'kafkajs-readers', sessionTimeout: SESSION_MS })
-    this.t.teardown(() => consumer.disconnect())
+    this.t.teardown(() => leave(consumer.disconnect()))
     consumer.on('consumer.crash', ({ payload: { error, restart } }) => {
       // Otherwise it goes on by itself.
       if (!restart) this.#saw('kafkajs reads', `${error}`)
@@ -151,7 +156,7 @@ export class Clients {
 
   async #copySteps(): Promise<void> {
     const copier = new Copier(this.kafka)
-    this.t.teardown(() => copier.close())
+    this.t.teardown(() => leave(copier.close()))
     let isStarted = false
     while (this.#isWriting) {
       try {
