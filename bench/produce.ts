@@ -8,22 +8,19 @@ import { createTopic, deleteTopic } from './load/requests.js'
 import { measured } from './traffic.js'
 import { warmUpMemory } from './warm-up-memory.js'
 
-/** For each load: Java's compiler needs some time. */
-const WARM_UP_SECONDS = 5
 const PARTITIONS = 4
 
-/** Records of 1 KB in a batch, and acks. */
-const LOADS: Readonly<Record<string, readonly [number, number]>> = {
-  '16 KB, acks=1': [16, 1],
-  '16 KB, acks=all': [16, -1],
-  '1 MB, acks=all': [960, -1],
+/** Records of 1 KB in a batch, acks, and seconds to warm up: Apache Kafka has a third of its speed for the first ten. */
+const LOADS: Readonly<Record<string, readonly [number, number, number]>> = {
+  '16 KB, acks=1': [16, 1, 20],
+  '16 KB, acks=all': [16, -1, 10],
+  '1 MB, acks=all': [960, -1, 5],
 }
 
 /** Small and large batches, as many as each broker takes, and the floor below them. */
 export const produce: Benchmark = async (options) => {
   const { directory, seconds, amount, starters, only = '' } = options
   const loads = Object.entries(LOADS).filter(([name]) => name.startsWith(only))
-  const warmUpSeconds = amount(WARM_UP_SECONDS, 0)
   const running: Contender[] = []
   try {
     for (const [index, start] of [...starters, startBareServer, startCheckingServer].entries()) {
@@ -31,7 +28,7 @@ export const produce: Benchmark = async (options) => {
     }
     await inTurns(running, options, async (broker, round) => {
       const figures: Record<string, number> = {}
-      for (const [name, [records, acks]] of loads) {
+      for (const [name, [records, acks, warmUpSeconds]] of loads) {
         const topic = `produced-${round}-${records}-${acks}`
         if (!isBare(broker)) await createTopic(broker.port, topic, PARTITIONS)
         warmUpMemory(directory, amount(seconds, 0))
