@@ -71,7 +71,7 @@ function serve(socket: NetworkSocket): void {
   unlinkSync(path)
   const reader = new FrameReader(MAX_FRAME_BYTES, memory)
   socket.start({
-    room: () => reader.room,
+    room: () => reader.room(),
     onData: (bytes) => {
       const frames: Buffer[] = []
       reader.push(bytes, (frame) => frames.push(frame))
@@ -87,7 +87,10 @@ function serve(socket: NetworkSocket): void {
     },
     onDrain: () => {},
     onEnd: () => socket.destroy(),
-    onClose: () => closeSync(file),
+    onClose: () => {
+      reader.leaveRoom()
+      closeSync(file)
+    },
   })
 }
 

@@ -91,7 +91,7 @@ export class Connection implements SocketListener, LargeRequestReader {
   }
 
   room(): Buffer | undefined {
-    return this.#frames.room
+    return this.#isClosed ? undefined : this.#frames.room()
   }
 
   onData(bytes: Buffer): void {
@@ -126,6 +126,7 @@ export class Connection implements SocketListener, LargeRequestReader {
       this.#isClosed = true
       this.#isEnding = true
       this.#linger?.cancel()
+      this.#frames.leaveRoom()
       this.#endThrottle()
       this.#leaveLarge()
       this.#tellEnded()

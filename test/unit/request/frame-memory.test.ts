@@ -48,3 +48,11 @@ t.test('what lies idle is bounded', async (t) => {
   for (const each of taken) memory.give(each)
   t.equal(memory.idleBytes, 32 * MEGABYTE)
 })
+
+t.test('only so many connections have a room of their own', async (t) => {
+  const memory = new FrameMemory()
+  const rooms = Array.from({ length: 100 }, () => memory.takeRoom()).filter((room) => room)
+  t.equal(rooms.length, 64)
+  memory.giveRoom(rooms[0]!)
+  t.equal(memory.takeRoom()?.buffer, rooms[0]!.buffer)
+})

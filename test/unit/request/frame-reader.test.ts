@@ -85,19 +85,19 @@ t.test('a large frame that is let in is read to its place', async (t) => {
   const reader = new FrameReader(MAX_BYTES * 10, new FrameMemory())
   const body = Buffer.alloc(5 * MAX_BYTES, 'abc')
   const stream = Buffer.concat([sized(body), sized(Buffer.from('next'))])
-  t.equal(reader.room, undefined, 'nobody knows yet what comes')
+  t.equal(reader.room(), undefined, 'nobody knows yet what comes')
   t.strictSame(read(reader, stream.subarray(0, 1000)), [])
-  t.equal(reader.room, undefined, 'it may not be let in')
+  t.equal(reader.room(), undefined, 'it may not be let in')
   reader.reserve()
-  const room = reader.room!
+  const room = reader.room()!
   t.equal(room.length, body.length + 4 - 1000)
   stream.copy(room, 0, 1000, 200_000)
   t.strictSame(read(reader, room.subarray(0, 199_000)), [])
-  t.equal(reader.room!.buffer, room.buffer)
-  t.equal(reader.room!.byteOffset, room.byteOffset + 199_000)
+  t.equal(reader.room()!.buffer, room.buffer)
+  t.equal(reader.room()!.byteOffset, room.byteOffset + 199_000)
   const frames = read(reader, stream.subarray(200_000))
   t.strictSame(frames, [body, Buffer.from('next')], 'also if the rest is read elsewhere')
-  t.equal(reader.room, undefined)
+  t.equal(reader.room(), undefined)
 })
 
 t.test('frames of a reader with memory outlive the chunks that they came in', async (t) => {
@@ -107,4 +107,84 @@ t.test('frames of a reader with memory outlive the chunks that they came in', as
   reader.push(chunk, (frame) => frames.push(frame))
   chunk.fill(0)
   t.strictSame(frames, [Buffer.from('one'), Buffer.alloc(9000, 'two')])
+})
+
+/** Reads to where the reader says, or to `shared`, as a socket does. @returns the frames themselves */
+function readAsSocket(reader: FrameReader, bytes: Buffer, shared: Buffer): Buffer[] {
+  const frames: Buffer[] = []
+  for (let at = 0; at < bytes.length; ) {
+    const room = reader.room() ?? shared
+    const length = bytes.copy(room, 0, at)
+    reader.push(room.subarray(0, length), (frame) => frames.push(frame))
+    reader.reserve()
+    at += length
+  }
+  return frames
+}
+
+const SHARED = Buffer.alloc(128 * 1024)
+const batches = (...fills: readonly string[]) => fills.map((fill) => Buffer.alloc(16_000, fill))
+const streamOf = (bodies: readonly Buffer[]) => Buffer.concat(bodies.map(sized))
+
+t.test('after a read with many frames, the next ones stay where they are read', async (t) => {
+  const memory = new FrameMemory()
+  const reader = new FrameReader(MAX_BYTES, memory)
+  const places = (frames: readonly Buffer[]) => new Set(frames.map(({ buffer }) => buffer)).size
+  const many = batches('a', 'b', 'c')
+  t.equal(places(readAsSocket(reader, streamOf(many), SHARED)), 3, 'the first are copied')
+  const frames = readAsSocket(reader, streamOf(many), SHARED)
+  t.strictSame(frames, many)
+  t.equal(places(frames), 1)
+
+  reader.leaveRoom()
+  for (const frame of frames.slice(1)) memory.give(frame)
+  t.equal(memory.idleBytes, 0, 'one of them is still in use')
+  memory.give(frames[0]!)
+  t.equal(memory.idleBytes, 128 * 1024)
+})
+
+t.test('a frame that comes alone holds on to no more memory than it needs', async (t) => {
+  const reader = new FrameReader(MAX_BYTES, new FrameMemory())
+  readAsSocket(reader, streamOf(batches('a', 'b', 'c')), SHARED)
+  const [alone] = readAsSocket(reader, streamOf(batches('d')), SHARED)
+  t.equal(alone!.buffer.byteLength, 16 * 1024)
+  t.equal(reader.room(), undefined, 'nor does its connection')
+})
+
+t.test('no frame is written over before it is given back, whoever reads what', async (t) => {
+  const connection = fc.nat(2)
+  const sizes = fc.array(fc.constantFrom(10, 4095, 4096, 16_000, 40_000, 90_000), { maxLength: 9 })
+  const step = fc.record({ connection, sizes, rest: fc.nat(3), given: fc.array(fc.nat()) })
+  let stayed = 0
+  fc.assert(
+    fc.property(fc.array(step, { minLength: 10, maxLength: 25 }), (steps) => {
+      const memory = new FrameMemory()
+      const connections = [0, 1, 2].map(() => ({
+        reader: new FrameReader(MAX_BYTES, memory),
+        unsent: Buffer.alloc(0),
+        expected: [] as Buffer[],
+      }))
+      const held: { frame: Buffer; body: Buffer }[] = []
+      let count = 0
+      for (const { connection, sizes, rest, given } of steps) {
+        const own = connections[connection]!
+        const bodies = sizes.map((size) => Buffer.alloc(size, `${count++} `))
+        own.expected.push(...bodies)
+        const bytes = Buffer.concat([own.unsent, streamOf(bodies)])
+        const end = Math.max(0, bytes.length - rest * 3001)
+        own.unsent = bytes.subarray(end)
+        for (const frame of readAsSocket(own.reader, bytes.subarray(0, end), SHARED)) {
+          held.push({ frame, body: own.expected.shift()! })
+          if (frame.byteOffset > 8192) stayed++
+        }
+        if (!held.every(({ frame, body }) => frame.equals(body))) return false
+        for (const at of given) {
+          for (const { frame } of held.splice(at % held.length, 1)) memory.give(frame)
+        }
+      }
+      return true
+    }),
+    { seed: 1, numRuns: 40 },
+  )
+  t.ok(stayed > 100, `${stayed} frames stayed in a room`)
 })

@@ -89,6 +89,32 @@ function writtenTo(disk: MemoryDisk, partition: number): Buffer[] {
   return values
 }
 
+t.test('connections that have closed leave their rooms to others', async (t) => {
+  const server = await BrokerServer.start(optionsOf(new MemoryDisk(2 ** 30)))
+  t.teardown(() => server.close())
+  const { memory } = server.sockets
+  const rooms = Array.from({ length: 100 }, () => memory.takeRoom()).filter((room) => room)
+  memory.giveRoom(rooms[0]!)
+  const isTaken = () => {
+    const room = memory.takeRoom()
+    if (room !== undefined) memory.giveRoom(room)
+    return room === undefined
+  }
+  const client = await RawClient.connect(server.endpoints[0]!.port)
+  const clientSoftwareName = 'a'.repeat(12_000)
+  const request = requestFrame(ApiKey.ApiVersions, 3, 1, { clientSoftwareName })
+  let answers = 0
+  await until(async () => {
+    client.send(Buffer.concat([request, request, request]))
+    answers += 3
+    await until(() => client.frames.length === answers, 'answers')
+    return isTaken()
+  }, 'a read with many frames')
+  client.socket.resetAndDestroy()
+  await until(() => server.sockets.connectionCount === 0, 'the end')
+  t.notOk(isTaken())
+})
+
 t.test('a request is written over only when its bytes are on the log', async (t) => {
   const poison = poisonWhatIsGivenBack()
   t.teardown(poison.end)
