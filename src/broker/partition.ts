@@ -346,7 +346,8 @@ export class Partition {
   /** Moves the high watermark as far as it may. @returns whether it has moved; who waits knows it then */
   commit(): boolean {
     const { log } = this
-    const committed = this.#leadership?.committedOffset
+    const isBehind = log.highWatermark < log.logEndOffset
+    const committed = isBehind ? this.#leadership?.committedOffset : undefined
     const isMore = committed !== undefined && committed > log.highWatermark
     const hasMoved = isMore && log.updateHighWatermark(committed)
     this.bytes.commit(log.highWatermark)

@@ -1,7 +1,7 @@
 import type { Input } from '../protocol/codec/index.js'
 import { ErrorCode, errorName, type KafkaError } from '../protocol/errors.js'
 import { TooLargeError } from '../protocol/records/growing-buffer.js'
-import type { ProduceResponse } from '../protocol/schema/produce.js'
+import type { ProduceRequest, ProduceResponse } from '../protocol/schema/produce.js'
 import {
   type Answer,
   CLOSE_CONNECTION,
@@ -9,7 +9,7 @@ import {
   type RequestContext,
 } from '../request/handler.js'
 import { RecordValidationError } from '../storage/record-validation-error.js'
-import { UNKNOWN_LEADER } from './current-leader.js'
+import { type CurrentLeaders, UNKNOWN_LEADER } from './current-leader.js'
 import { VerificationError } from './produce-verification.js'
 import type { ProducedBatch } from './produced-batch.js'
 
@@ -20,6 +20,27 @@ export type ProducePartitionAnswer = Mutable<
 >
 
 const NO_RECORD_ERRORS: readonly never[] = []
+
+type TopicRequest = ProduceRequest['topicData'][number]
+
+const partitionAnswer = ({
+  index,
+}: TopicRequest['partitionData'][number]): ProducePartitionAnswer => ({
+  index,
+  errorCode: ErrorCode.NONE,
+  baseOffset: -1,
+  logAppendTimeMs: -1,
+  logStartOffset: -1,
+  recordErrors: NO_RECORD_ERRORS,
+  errorMessage: null,
+  currentLeader: UNKNOWN_LEADER,
+})
+
+const topicAnswer = ({ name, topicId, partitionData }: TopicRequest) => ({
+  name,
+  topicId,
+  partitionResponses: partitionData.map(partitionAnswer),
+})
 
 /** Errors that Kafka answers without the log start offset. */
 const WITHOUT_LOG_START: ReadonlySet<ErrorCode> = new Set([
@@ -33,45 +54,24 @@ const WITHOUT_LOG_START: ReadonlySet<ErrorCode> = new Set([
 
 /** One Produce request while its appends are under way: counts them, and makes the answer. */
 export class PendingProduce {
-  readonly #responses: ProduceAnswer['responses'][number][] = []
+  /** As the request has them. {@link complete} or {@link fail} is to follow for each partition. */
+  readonly responses: readonly ReturnType<typeof topicAnswer>[]
   /** Partitions not complete, and one until all are submitted. */
   #left = 1
   #hasErrors = false
   #resolve: ((answer: Answer<ProduceAnswer>) => void) | undefined
 
   /**
-   * @param acks 0 when nobody waits for an answer
-   * @param nodeEndpoints asked for when all is complete
+   * @param leaders those that the answers of the partitions name
    * @param context is told then that the logs have all of the request
    */
   constructor(
-    private readonly acks: number,
-    private readonly nodeEndpoints: () => ProduceAnswer['nodeEndpoints'],
+    private readonly request: ProduceRequest,
+    private readonly leaders: CurrentLeaders,
     private readonly context: Pick<RequestContext, 'isDoneWithBytes'>,
-  ) {}
-
-  /** @returns where the answers of its partitions belong */
-  addTopic(name: string, topicId: string): ProducePartitionAnswer[] {
-    const partitionResponses: ProducePartitionAnswer[] = []
-    this.#responses.push({ name, topicId, partitionResponses })
-    return partitionResponses
-  }
-
-  /** Adds a partition; {@link complete} or {@link fail} is to follow. */
-  addPartition(into: ProducePartitionAnswer[], index: number): ProducePartitionAnswer {
-    const answer: ProducePartitionAnswer = {
-      index,
-      errorCode: ErrorCode.NONE,
-      baseOffset: -1,
-      logAppendTimeMs: -1,
-      logStartOffset: -1,
-      recordErrors: NO_RECORD_ERRORS,
-      errorMessage: null,
-      currentLeader: UNKNOWN_LEADER,
-    }
-    into.push(answer)
-    this.#left++
-    return answer
+  ) {
+    this.responses = request.topicData.map(topicAnswer)
+    for (const { partitionData } of request.topicData) this.#left += partitionData.length
   }
 
   /** The batch is on the log: where it is, is told whatever becomes of it. */
@@ -118,11 +118,8 @@ export class PendingProduce {
 
   #result(): Answer<ProduceAnswer> {
     this.context.isDoneWithBytes = true
-    if (this.acks !== 0) {
-      return {
-        responses: this.#responses,
-        nodeEndpoints: this.nodeEndpoints() ?? [],
-      }
+    if (this.request.acks !== 0) {
+      return { responses: this.responses, nodeEndpoints: this.leaders.nodeEndpoints }
     }
     // Only a closed connection makes a producer that expects no answer look for what is wrong.
     return this.#hasErrors ? CLOSE_CONNECTION : NO_ANSWER

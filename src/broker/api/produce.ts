@@ -164,13 +164,15 @@ class Produce {
     private readonly request: ProduceRequest,
   ) {
     this.#leaders = new CurrentLeaders(services.metadata, context.listener)
-    const nodeEndpoints = () => this.#leaders.nodeEndpoints
-    this.#pending = new PendingProduce(request.acks, nodeEndpoints, context)
+    this.#pending = new PendingProduce(request, this.#leaders, context)
   }
 
   /** Begins with what may be done before the requests that have come earlier take effect. */
   prepare(): void {
-    for (const topic of this.request.topicData) this.#topic(topic)
+    let at = 0
+    for (const topic of this.request.topicData) {
+      this.#topic(topic, this.#pending.responses[at++]!.partitionResponses)
+    }
     if (this.request.transactionalId === null) this.#prepareAll(NOT_VERIFIED)
   }
 
@@ -195,13 +197,16 @@ class Produce {
     return this.#pending.answer()
   }
 
-  #topic({ name: givenName, topicId, partitionData }: TopicRequest): void {
+  #topic(
+    { name: givenName, topicId, partitionData }: TopicRequest,
+    answers: readonly ProducePartitionAnswer[],
+  ): void {
     const { replicas } = this.services
     const byId = this.context.apiVersion >= VERSION_WITH_TOPIC_IDS
     const name = byId ? replicas.topicById(topicId)?.name : givenName
-    const answers = this.#pending.addTopic(givenName, topicId)
+    let at = 0
     for (const { index, records } of partitionData) {
-      const answer = this.#pending.addPartition(answers, index)
+      const answer = answers[at++]!
       try {
         const size = this.#check(name, index, records)
         this.#entries.push({ topic: name!, index, records: records!, size, answer })
@@ -303,19 +308,24 @@ class Produce {
   #prepare(entry: Entry, verified: VerifiedPartitions, nowMs: number): Prepared {
     const { topic, answer } = entry
     let partition: Partition | undefined
-    const failed = (error: unknown): undefined => {
-      this.#fail(answer, error, topic, partition)
-    }
     try {
       const { opened, guard } = this.#open(entry, verified)
       partition = opened
       const batch = this.#prepareBatch(opened, entry, nowMs)
       if (batch === undefined) return undefined
       if (!(batch instanceof Promise)) return { partition, batch, guard, answer }
-      return batch.then((batch) => ({ partition: opened, batch, guard, answer }), failed)
+      return this.#whenPrepared(batch, { partition, guard, answer })
     } catch (error) {
-      return failed(error)
+      return this.#fail(answer, error, topic, partition)
     }
+  }
+
+  #whenPrepared(batch: Promise<PreparedBatch>, append: Omit<Append, 'batch'>): Prepared {
+    const { answer, partition } = append
+    return batch.then(
+      (batch) => ({ ...append, batch }),
+      (error: unknown) => this.#fail(answer, error, partition.topic, partition),
+    )
   }
 
   #open({ topic, index }: Entry, verified: VerifiedPartitions) {
@@ -373,7 +383,7 @@ class Produce {
     cause: unknown,
     topic: string | undefined,
     partition: Partition | undefined,
-  ): void {
+  ): undefined {
     const error = asKafkaError(cause, this.services.logger, UNEXPECTED)
     const tellsLeaders = this.context.apiVersion >= VERSION_WITH_LEADERS
     const { NOT_LEADER_OR_FOLLOWER } = ErrorCode

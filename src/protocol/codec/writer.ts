@@ -24,7 +24,7 @@ export class Writer {
   private position = 0
   /** Where in `buffer` the bytes begin that aren't in `done`. */
   private start = 0
-  private readonly done: Buffer[] = []
+  private done: Buffer[] = []
   private doneBytes = 0
 
   /** @param sizeHint how many bytes to make room for at first */
@@ -328,7 +328,10 @@ export class Writer {
   /** Moves what is in `buffer` to the finished chunks. */
   private cut(): void {
     if (this.position === this.start) return
-    this.done.push(this.buffer.subarray(this.start, this.position))
+    const chunk = this.buffer.subarray(this.start, this.position)
+    // Most messages are one chunk, and an empty array that is pushed to takes room for seventeen.
+    if (this.done.length === 0) this.done = [chunk]
+    else this.done.push(chunk)
     this.doneBytes += this.position - this.start
     this.start = this.position
   }
