@@ -10,6 +10,8 @@ import { answersMetadata } from './load/requests.js'
 /** The `dist` of the samsa that is measured. */
 export const DIST = process.env.BENCH_DIST ?? 'dist'
 
+export const APACHE_KAFKA = 'Apache Kafka'
+
 /** One of the two brokers that are compared. */
 export interface Contender {
   readonly name: string
@@ -95,7 +97,7 @@ const earlierSamsa =
 /** @param earlier the `dist` of another build of samsa that is compared too */
 export function startersOf(earlier?: string): readonly Starter[] {
   const before = earlier === undefined ? [] : [earlierSamsa(earlier)]
-  return [samsaWith('samsa'), ...before, apacheKafka('Apache Kafka', true)]
+  return [samsaWith('samsa'), ...before, apacheKafka(APACHE_KAFKA, true)]
 }
 
 /** Waits until a process that was launched at that time answers Metadata. */

@@ -74,7 +74,7 @@ export const codecs: Benchmark = async (options) => {
       bare.compressAs(type)
       return () => {}
     }
-    await inTurns(running, options, (broker, round) =>
+    await inTurns(running, { ...options, untilWarm: true }, (broker, round) =>
       measure(broker, broker === bare ? withoutTopic : withTopic, round, options),
     )
   } finally {

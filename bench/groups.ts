@@ -87,7 +87,7 @@ export const groups: Benchmark = async (options) => {
     for (const [index, start] of starters.entries()) {
       running.push(await start(join(directory, String(index)), PROPERTIES))
     }
-    await inTurns(running, options, async (broker, round) => {
+    await inTurns(running, { ...options, untilWarm: true }, async (broker, round) => {
       const figures: Record<string, number> = {}
       for (const part of chosen) Object.assign(figures, await part!(broker, round, options))
       return { ...figures, 'MB resident': residentBytes(broker.pid) / 1e6 }

@@ -1,7 +1,16 @@
 import { join } from 'node:path'
 import type { BenchmarkOptions } from './benchmark.js'
-import type { Contender, Properties } from './brokers.js'
+import { APACHE_KAFKA, type Contender, type Properties } from './brokers.js'
 import type { Figures } from './report.js'
+
+/** On two cores, Apache Kafka gets faster until it has been under load for a minute, and rounds have pauses. */
+const JAVA_WARM_UP_MS = 120_000
+const NODE_WARM_UP_MS = 15_000
+
+interface Warming {
+  /** Rounds -1, -2 and so on follow round 0 until a contender has its full speed. They aren't counted either. */
+  readonly untilWarm?: boolean
+}
 
 /**
  * Puts contenders to the same work in turns. The first round, 0, warms up and isn't counted; who only
@@ -9,20 +18,29 @@ import type { Figures } from './report.js'
  */
 export async function inTurns<Each extends { readonly name: string }>(
   contenders: readonly Each[],
-  { rounds, report, amount }: Pick<BenchmarkOptions, 'rounds' | 'report' | 'amount'>,
+  {
+    rounds,
+    report,
+    amount,
+    untilWarm,
+  }: Pick<BenchmarkOptions, 'rounds' | 'report' | 'amount'> & Warming,
   measure: (contender: Each, round: number) => Promise<Figures>,
 ): Promise<void> {
-  for (let round = amount(0, 1); round <= rounds; round++) {
-    for (const contender of contenders) {
-      const figures = await measure(contender, round)
-      if (round > 0) report.add(contender.name, figures)
-    }
+  for (const contender of contenders.slice(0, amount(contenders.length, 0))) {
+    const warmAt =
+      Date.now() + (contender.name === APACHE_KAFKA ? JAVA_WARM_UP_MS : NODE_WARM_UP_MS)
+    let round = 0
+    do await measure(contender, round--)
+    while (untilWarm && Date.now() < warmAt)
+  }
+  for (let round = 1; round <= rounds; round++) {
+    for (const contender of contenders) report.add(contender.name, await measure(contender, round))
   }
 }
 
 /** The same with brokers that are started for it, each in a new directory. */
 export async function brokersInTurns(
-  options: BenchmarkOptions,
+  options: BenchmarkOptions & Warming,
   measure: (broker: Contender, round: number, directory: string) => Promise<Figures>,
   properties: Properties = {},
 ): Promise<void> {

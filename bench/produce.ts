@@ -10,11 +10,11 @@ import { warmUpMemory } from './warm-up-memory.js'
 
 const PARTITIONS = 4
 
-/** Records of 1 KB in a batch, acks, and seconds to warm up: Apache Kafka has a third of its speed for the first ten. */
-const LOADS: Readonly<Record<string, readonly [number, number, number]>> = {
-  '16 KB, acks=1': [16, 1, 20],
-  '16 KB, acks=all': [16, -1, 10],
-  '1 MB, acks=all': [960, -1, 5],
+/** Records of 1 KB in a batch, and acks. */
+const LOADS: Readonly<Record<string, readonly [number, number]>> = {
+  '16 KB, acks=1': [16, 1],
+  '16 KB, acks=all': [16, -1],
+  '1 MB, acks=all': [960, -1],
 }
 
 /** Small and large batches, as many as each broker takes, and the floor below them. */
@@ -26,15 +26,14 @@ export const produce: Benchmark = async (options) => {
     for (const [index, start] of [...starters, startBareServer, startCheckingServer].entries()) {
       running.push(await start(join(directory, String(index))))
     }
-    await inTurns(running, options, async (broker, round) => {
+    await inTurns(running, { ...options, untilWarm: true }, async (broker, round) => {
       const figures: Record<string, number> = {}
-      for (const [name, [records, acks, warmUpSeconds]] of loads) {
+      for (const [name, [records, acks]] of loads) {
         const topic = `produced-${round}-${records}-${acks}`
         if (!isBare(broker)) await createTopic(broker.port, topic, PARTITIONS)
         warmUpMemory(directory, amount(seconds, 0))
-        const duration = round === 0 ? Math.max(seconds, warmUpSeconds) : seconds
         const { megabytesPerSecond, cpuMicros, loadCpuMicros } = await measured(broker, () =>
-          load(broker.port, 'produce', topic, duration, records, acks),
+          load(broker.port, 'produce', topic, seconds, records, acks),
         )
         if (!isBare(broker)) await deleteTopic(broker.port, topic)
         figures[`${name}: MB/s`] = megabytesPerSecond

@@ -11,8 +11,6 @@ import type { Figures } from './report.js'
 const PARTITIONS = 4
 const FEW = 16
 const MANY = 100
-/** For each load: Java's compiler needs some time. */
-const WARM_UP_SECONDS = 12
 
 async function measured(
   broker: Contender,
@@ -48,10 +46,9 @@ async function measure(broker: Contender, round: number, seconds: number): Promi
 
 /** Requests that carry next to nothing, from clients that wait for each answer, and the floor below them. */
 export const small: Benchmark = (options) => {
-  const { seconds, amount, starters } = options
-  const warmUpSeconds = Math.max(seconds, amount(WARM_UP_SECONDS, 0))
+  const { seconds, starters } = options
   const all = [...starters, startBareServer, startCheckingServer]
-  return brokersInTurns({ ...options, starters: all }, (broker, round) =>
-    measure(broker, round, round === 0 ? warmUpSeconds : seconds),
+  return brokersInTurns({ ...options, starters: all, untilWarm: true }, (broker, round) =>
+    measure(broker, round, seconds),
   )
 }

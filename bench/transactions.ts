@@ -8,8 +8,6 @@ import { cpuSeconds } from './process-stats.js'
 import type { Figures } from './report.js'
 
 const PRODUCERS = 20
-/** Java's compiler needs some time. */
-const WARM_UP_SECONDS = 15
 
 async function measure(broker: Contender, round: number, seconds: number): Promise<Figures> {
   const topic = `committed-${round}`
@@ -25,10 +23,7 @@ async function measure(broker: Contender, round: number, seconds: number): Promi
 }
 
 /** Twenty producers, each of which commits transactions of ten records. */
-export const transactions: Benchmark = (options) => {
-  const { seconds, amount } = options
-  const warmUpSeconds = Math.max(seconds, amount(WARM_UP_SECONDS, 0))
-  return brokersInTurns(options, (broker, round) =>
-    measure(broker, round, round === 0 ? warmUpSeconds : seconds),
+export const transactions: Benchmark = (options) =>
+  brokersInTurns({ ...options, untilWarm: true }, (broker, round) =>
+    measure(broker, round, options.seconds),
   )
-}
