@@ -201,9 +201,11 @@ const tools = {
 }
 
 const apacheKafka = ['java', 'maven', 'kafka']
+const kafkajsClusters = ['cluster', 'cluster-groups', 'tap'].map((name) => `compat/kafkajs/${name}`)
+const cleanerCrash = ['unit/storage/cleaner/crash']
 
 /**
- * `files` names folders or files of test/; `quick` parts are what `npm test` runs, in one go.
+ * `files` names folders or files of test/, and `without` those of them that are left out; `quick` parts are what `npm test` runs, in one go.
  * `soak` parts are long and only run by their name or by `npm run test:soak`.
  * `node`: the release to run them on, by default the one that runs this.
  * `jobs`: so many files at once; 1 by default where there is a `timeoutSeconds`, or else 4,
@@ -213,26 +215,18 @@ export const parts = [
   // Those that wait come first, so that others compute meanwhile.
   // How it starts and stops; `command` has all that it does.
   { name: 'command-start', files: ['command/command', 'command/loaded'], quick: true },
-  {
-    name: 'kafkajs',
-    files: ['admin', 'consume', 'faults', 'produce', 'transactions'].map(
-      (name) => `compat/kafkajs/${name}`,
-    ),
-    quick: true,
-  },
+  { name: 'kafkajs', files: ['compat/kafkajs'], without: kafkajsClusters, quick: true },
   // One lab, and how they run; `labs-whole` runs each.
   { name: 'labs', files: ['labs/command', 'labs/run-lab', 'labs/client'], quick: true },
   // Those that take longest by themselves, so that nothing is left to wait for at the end.
   { name: 'testing', files: ['unit/testing'], quick: true },
   { name: 'recordings', files: ['oracle/recordings'], quick: true },
-  { name: 'unit', files: ['unit'], quick: true },
+  { name: 'unit', files: ['unit'], without: cleanerCrash, quick: true },
   { name: 'simulation', files: ['simulation'], quick: true },
   { name: 'tidy', files: ['tidy'], quick: true },
   { name: 'command', files: ['command'] },
-  {
-    name: 'kafkajs-clusters',
-    files: ['cluster', 'cluster-groups', 'tap'].map((name) => `compat/kafkajs/${name}`),
-  },
+  { name: 'kafkajs-clusters', files: kafkajsClusters },
+  { name: 'cleaner-crash', files: cleanerCrash },
   { name: 'docs', files: ['docs/links', 'docs/snippets', 'docs/tables'] },
   { name: 'labs-whole', files: ['labs/labs'] },
   { name: 'hostile', files: ['hostile'] },

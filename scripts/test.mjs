@@ -26,13 +26,14 @@ const ci = process.env.CI === 'true'
 const files = await compile()
 buildTap()
 
-const filesOf = (part) =>
-  files.filter((file) =>
-    part.files.some((path) => {
-      const at = `build/test/${path}`
-      return file.startsWith(`${at}/`) || file.startsWith(`${at}.`)
-    }),
-  )
+const isAmong = (paths, file) =>
+  paths.some((path) => {
+    const at = `build/test/${path}`
+    return file.startsWith(`${at}/`) || file.startsWith(`${at}.`)
+  })
+
+const filesOf = ({ files: paths, without = [] }) =>
+  files.filter((file) => isAmong(paths, file) && !isAmong(without, file))
 
 /** The files whose path contains `name`, with as much time as they have in their own parts. */
 function partOf(name) {
