@@ -8,7 +8,7 @@ const JAVA_WARM_UP_MS = 120_000
 const NODE_WARM_UP_MS = 15_000
 
 interface Warming {
-  /** Rounds -1, -2 and so on follow round 0 until a contender has its full speed. They aren't counted either. */
+  /** Rounds -1, -2 and so on follow round 0 for as long as a contender needs to warm up, by the times above. They aren't counted either. */
   readonly untilWarm?: boolean
 }
 

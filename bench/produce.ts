@@ -21,6 +21,9 @@ const LOADS: Readonly<Record<string, readonly [number, number]>> = {
 export const produce: Benchmark = async (options) => {
   const { directory, seconds, amount, starters, only = '' } = options
   const loads = Object.entries(LOADS).filter(([name]) => name.startsWith(only))
+  if (loads.length === 0) {
+    throw new Error(`--only takes the beginning of one of ${Object.keys(LOADS).join('; ')}`)
+  }
   const running: Contender[] = []
   try {
     for (const [index, start] of [...starters, startBareServer, startCheckingServer].entries()) {

@@ -21,7 +21,7 @@ export type ProducePartitionAnswer = Mutable<
 
 const NO_RECORD_ERRORS: readonly never[] = []
 
-type TopicRequest = ProduceRequest['topicData'][number]
+export type TopicRequest = ProduceRequest['topicData'][number]
 
 const partitionAnswer = ({
   index,

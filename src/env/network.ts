@@ -109,3 +109,6 @@ export interface Network {
    */
   connect(host: string, port: number, signal?: AbortSignal, tls?: TlsClient): Promise<NetworkSocket>
 }
+
+/** As much as a socket reads at once, unless its listener has more room. */
+export const RECEIVED_BYTES = 128 * 1024

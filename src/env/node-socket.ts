@@ -2,12 +2,15 @@ import { writeSync, writevSync } from 'node:fs'
 import net from 'node:net'
 import { skip } from './buffers.js'
 import { nextTick } from './machine-time.js'
-import type { NetworkAddress, NetworkSocket, SocketListener } from './network.js'
+import {
+  type NetworkAddress,
+  type NetworkSocket,
+  RECEIVED_BYTES,
+  type SocketListener,
+} from './network.js'
 import { together } from './together.js'
 
 const MAPPED_IPV4 = '::ffff:'
-/** As much as is read at once. */
-const RECEIVED_BYTES = 128 * 1024
 
 /** So much is written without Node's stream. From its high-water mark on, only the stream tells when it has drained. */
 const MAX_DIRECT_BYTES = 16 * 1024 - 1

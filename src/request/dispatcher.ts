@@ -129,18 +129,8 @@ export class RequestDispatcher {
         context,
         context.throttleTimeMs === 0 ? answer : withThrottleTime(handler, context, answer),
       )
-    // Without quotas, an answer isn't needed before it is encoded, and one promise does for both.
-    const refuse = (error: unknown): Reply => finish(this.#refuse(handler, context, request, error))
-    let answer: Answer<unknown> | Promise<Answer<unknown>>
-    try {
-      answer =
-        this.#quotas?.areSet === true
-          ? this.#ask(handler, context, request, frame.length)
-          : handler.handle(context, request)
-    } catch (error) {
-      return refuse(error)
-    }
-    return answer instanceof Promise ? answer.then(finish, refuse) : finish(answer)
+    const answer = this.#ask(handler, context, request, frame.length)
+    return answer instanceof Promise ? answer.then(finish) : finish(answer)
   }
 
   #intercept(chain: InterceptorChain, exchange: Exchange): Reply | Promise<Reply> {

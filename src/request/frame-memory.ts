@@ -1,4 +1,5 @@
 import { IdleMemory } from '../env/idle-memory.js'
+import { RECEIVED_BYTES } from '../env/network.js'
 
 /** Set in the build for tests, where whoever looks at memory that was given back is to be found out. */
 declare const SAMSA_POISONS: boolean | undefined
@@ -6,8 +7,6 @@ const POISON = 0xdb
 
 /** Smaller frames are left to the garbage collector, to which they are no burden. */
 export const MIN_POOLED_BYTES = 4 * 1024
-/** As much as a socket reads at once. */
-const ROOM_BYTES = 128 * 1024
 /** A connection keeps its room while it is silent. */
 const MAX_ROOMS = 64
 
@@ -41,7 +40,7 @@ export class FrameMemory {
   takeRoom(): Buffer | undefined {
     if (this.#rooms === MAX_ROOMS) return undefined
     this.#rooms++
-    return this.take(ROOM_BYTES)
+    return this.take(RECEIVED_BYTES)
   }
 
   /** Nothing is read to this room any more. It is used again when its frames have been given back, too. */

@@ -36,7 +36,11 @@ import type { DynamicBrokerConfig } from '../dynamic-broker-config.js'
 import { isInternalTopic } from '../internal-topic.js'
 import type { Partition } from '../partition.js'
 import { PARTITIONS_A_TURN, PartitionTurns } from '../partition-turns.js'
-import { PendingProduce, type ProducePartitionAnswer } from '../pending-produce.js'
+import {
+  PendingProduce,
+  type ProducePartitionAnswer,
+  type TopicRequest,
+} from '../pending-produce.js'
 import {
   produceOperation,
   type VerifiedPartitions,
@@ -73,8 +77,6 @@ export interface ProduceServices {
 /** Logged of what isn't meant for clients. */
 const UNEXPECTED = 'an append has failed unexpectedly'
 const NOT_VERIFIED: VerifiedPartitions = new Map()
-
-type TopicRequest = ProduceRequest['topicData'][number]
 
 /** Appends record batches to partitions (Kafka's `KafkaApis.handleProduceRequest`). */
 export const produce = (services: ProduceServices): Handler => {
