@@ -2,6 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { runCommand } from '../../src/cli/commands/run.js'
+import { Samsa, samsa } from '../command/samsa.js'
+import { freePorts } from '../support/ports.js'
 import { temporaryDirectory } from '../support/teardown.js'
 import { until } from '../support/until.js'
 import { NodeProcesses } from './node-processes.js'
@@ -26,4 +28,43 @@ t.test('a cluster forgets a node that its configuration names as a voter', async
     await until(async () => (await brokers()) === 2, 'both brokers')
   }
   t.ok(await run('topics', 'create', 'orders'), 'two voters decide alone')
+})
+
+t.test('who removes a node that would join again is told so', async (t) => {
+  const directory = temporaryDirectory(t)
+  const ports = await freePorts(4)
+  const [client, controller] = [0, 2].map((at) => (id: number) => `127.0.0.1:${ports[at + id - 1]}`)
+  const config = (id: number, joins: boolean) => {
+    const lines = [
+      'process.roles=broker,controller',
+      `node.id=${id}`,
+      `controller.quorum.bootstrap.servers=${controller!(1)}`,
+      `controller.quorum.auto.join.enable=${joins}`,
+      'controller.listener.names=CONTROLLER',
+      `listeners=PLAINTEXT://${client!(id)},CONTROLLER://${controller!(id)}`,
+      `log.dirs=${id}`,
+    ]
+    writeFileSync(join(directory, `${id}.properties`), lines.join('\n'))
+    return ['--config', `${id}.properties`, '--cluster-id', 'c2Ftc2EtdGVzdC1jbHVzdA']
+  }
+  const start = async (id: number, joins: boolean) => {
+    const node = new Samsa(t, directory, ['start', ...config(id, joins)])
+    await node.ready(60_000)
+    return node
+  }
+  const joined = (node: Samsa, times: number) =>
+    until(() => node.logged.filter(({ msg }) => /has joined/.test(`${msg}`)).length >= times)
+  const remove = () => runCommand('brokers', ['remove', '2'], { SAMSA_BOOTSTRAP: client!(1) })
+  await samsa(t, directory, 'format', '--standalone', ...config(1, false))
+  await start(1, false)
+  const eager = await start(2, true)
+  await joined(eager, 1)
+  t.match((await remove())[1], /^it runs with controller\.quorum\.auto\.join\.enable=true/)
+  await joined(eager, 2)
+
+  await eager.kill('SIGKILL')
+  const quiet = await start(2, false)
+  t.strictSame(await remove(), ['the cluster has forgotten 2'])
+  await quiet.kill('SIGKILL')
+  t.ok(await runCommand('topics', ['create', 'orders'], { SAMSA_BOOTSTRAP: client!(1) }))
 })

@@ -72,18 +72,17 @@ t.test(
     for (const snippet of under('Take samsa out')) await machines.follow(SAMSA, snippet)
     await goOn('there is only Apache Kafka')
 
-    const [laptop, join, remove] = under('Back to samsa')
+    const [laptop, join, remove, removeLast] = under('Back to samsa')
     await machines.follow(LAPTOP, laptop!)
     await machines.follow(LAPTOP, join!)
     const statusThere = status!.code.replace('node1', 'node5')
     await machines.untilSaid(LAPTOP, statusThere, votersAre(...APACHE_KAFKA, LAPTOP))
     await goOn('samsa has the data')
-    for (const node of APACHE_KAFKA) {
-      const commands = remove!.code.replace(`remove ${LAST}`, `remove ${node}`).split('\n')
-      // As the page says, all but the last are stopped first.
-      const inOrder = node === LAST ? commands : commands.reverse()
-      await machines.run(node, inOrder.join('\n'))
+    for (const node of APACHE_KAFKA.filter((each) => each !== LAST)) {
+      await machines.run(node, remove!.code.replace('remove 2', `remove ${node}`))
     }
+    await machines.follow(LAST, removeLast!)
+    t.match(await machines.run(LAPTOP, statusThere), /^CurrentVoters: +\[\{"id": 5,[^{]*$/m)
     await goOn('there is only samsa')
 
     const committed = async (topic: string): Promise<number[]> => {

@@ -1,9 +1,19 @@
 import { type Emptying, emptyBrokers } from '../../client/emptying.js'
-import { removeBroker } from '../../client/removal.js'
+import { removeBroker, type Standing } from '../../client/removal.js'
 import { systemClock } from '../../env/clock.js'
 import { UsageError } from '../arguments.js'
 import type { CommandCall, CommandForm } from './command.js'
 import { table } from './table.js'
+
+const ADVICE: Readonly<Record<Standing, readonly string[]>> = {
+  gone: [],
+  configured: [
+    'it still counts as a voter: take it out of controller.quorum.voters on the other nodes, and restart them one by one',
+  ],
+  rejoining: [
+    'it runs with controller.quorum.auto.join.enable=true and makes itself a voter again, which the quorum may then need: start it without that, and remove it once more',
+  ],
+}
 
 export const brokerListCommands: readonly CommandForm[] = [
   {
@@ -73,11 +83,10 @@ export const brokerListCommands: readonly CommandForm[] = [
       const [text] = call.args
       if (!/^\d+$/.test(text!)) throw new UsageError(`${text} isn't the id of a broker`)
       const nodeId = Number(text)
-      const isVoter = await removeBroker((await call.kafka()).brokers, nodeId)
-      const advice = `it still counts as a voter: take it out of controller.quorum.voters on the other nodes, and restart them one by one`
+      const standing = await removeBroker((await call.kafka()).brokers, nodeId)
       return {
         json: { removed: nodeId },
-        lines: [`the cluster has forgotten ${nodeId}`, ...(isVoter ? [advice] : [])],
+        lines: [`the cluster has forgotten ${nodeId}`, ...ADVICE[standing]],
       }
     },
   },

@@ -110,7 +110,15 @@ t.test('who waits for a broker that is away is told so', async (t) => {
 t.test('a broker that the configurations name as a voter is forgotten as a broker', async (t) => {
   const { broker } = await startKafka(t)
   const environment = { SAMSA_BOOTSTRAP: broker.bootstrapServers }
+  const faults = (['REQUEST_TIMED_OUT', 'NOT_LEADER_OR_FOLLOWER'] as const).map((error) =>
+    broker.faults.add({ kind: 'error', api: 'DescribeQuorum', error, times: 1 }),
+  )
   t.strictSame(await runCommand('brokers', ['remove', '1', '--json'], environment), [
     '{"removed":1}',
   ])
+  t.strictSame(
+    faults.map(({ hits }) => hits),
+    [1, 1],
+    'also while the quorum changes',
+  )
 })
