@@ -51,6 +51,9 @@ export const startCheckingServer = async (directory: string): Promise<BareServer
 })
 /** The same for fetching, with logs that can be produced to. */
 export const startBareLog = (directory: string) => startBare('bare-log.js', directory)
+/** The same for groups that read a topic of so many partitions. */
+export const startBareGroups = (directory: string, partitions: number) =>
+  startBare('bare-groups.js', directory, [], [String(partitions)])
 
 /** A server that only answers Metadata, timed as brokers are. */
 export async function startBareListener(): Promise<Contender> {

@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { isBare, startBareGroups } from './bare-servers.js'
 import type { Benchmark, BenchmarkOptions } from './benchmark.js'
 import type { Contender } from './brokers.js'
 import { inTurns } from './in-turns.js'
@@ -10,6 +11,8 @@ import type { Figures } from './report.js'
 
 const GROUPS = 1000
 const MEMBERS = 3
+/** Two members or three have as many each. */
+const PARTITIONS = MEMBERS * (MEMBERS - 1)
 
 /** What the protocols wait for isn't work: no broker waits before it has a group rebalance. */
 const PROPERTIES = {
@@ -27,12 +30,12 @@ type Part = (broker: Contender, round: number, options: BenchmarkOptions) => Pro
 const groupsOf =
   (protocol: 'classic' | 'consumer' | 'streams'): Part =>
   async (broker, round, { seconds, amount }) => {
+    if (isBare(broker) && protocol === 'streams') return {}
     const topic = `groups-${protocol}-${round}`
-    // Two members or three have as many partitions each.
-    await createTopic(broker.port, topic, MEMBERS * (MEMBERS - 1))
+    if (!isBare(broker)) await createTopic(broker.port, topic, PARTITIONS)
     const numbers = [broker.pid, amount(GROUPS, 5), MEMBERS, seconds]
     const costs = await load<GroupCosts>(broker.port, protocol, topic, ...numbers)
-    await deleteTopic(broker.port, topic)
+    if (!isBare(broker)) await deleteTopic(broker.port, topic)
     const figures: Record<string, number> = {}
     for (const [key, what] of [
       ['start', 'all come'],
@@ -51,7 +54,7 @@ const largeGroupOf =
   (protocol: keyof typeof LARGE): Part =>
   async (broker, round, { seconds, amount }) => {
     const figures: Record<string, number> = {}
-    for (const size of LARGE[protocol]) {
+    for (const size of isBare(broker) ? [] : LARGE[protocol]) {
       const members = amount(size, 10)
       const topic = `large-${protocol}-${size}-${round}`
       await createTopic(broker.port, topic, 2 * members)
@@ -87,6 +90,7 @@ export const groups: Benchmark = async (options) => {
     for (const [index, start] of starters.entries()) {
       running.push(await start(join(directory, String(index)), PROPERTIES))
     }
+    running.push(await startBareGroups(join(directory, 'bare'), PARTITIONS))
     await inTurns(running, { ...options, untilWarm: true }, async (broker, round) => {
       const figures: Record<string, number> = {}
       for (const part of chosen) Object.assign(figures, await part!(broker, round, options))
