@@ -12,7 +12,7 @@ export class Turns {
   /** Undefined between two turns. */
   #beganMs: number | undefined
   #arrivals = 0
-  readonly #waiting: (() => void)[] = []
+  #waiting: (() => void)[] = []
 
   constructor(private readonly clock: Pick<Clock, 'now'>) {}
 
@@ -47,6 +47,8 @@ export class Turns {
   readonly #next = (): void => {
     this.#beganMs = undefined
     this.#arrivals = 0
-    while (this.#waiting.length > 0 && !this.isOver) this.#waiting.shift()!()
+    let served = 0
+    while (served < this.#waiting.length && !this.isOver) this.#waiting[served++]!()
+    if (served > 0) this.#waiting = this.#waiting.slice(served)
   }
 }

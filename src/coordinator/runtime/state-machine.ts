@@ -88,6 +88,13 @@ export interface CoordinatorTimers {
    * cancelled while its operation waited for its turn doesn't run.
    */
   set(id: TimerId, clock: Clock, delayMs: number, operation: Operation<void>): void
+  /**
+   * Has a timer go off only when this delay is over, with the operation that it has. That makes nothing for
+   * the garbage collector to keep, which counts for sessions: each heartbeat begins one anew.
+   *
+   * @returns false if it has to be {@link set} for that
+   */
+  postpone(id: TimerId, clock: Clock, delayMs: number): boolean
   cancel(id: TimerId): void
   has(id: TimerId): boolean
 }

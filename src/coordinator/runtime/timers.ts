@@ -15,6 +15,19 @@ interface Entry extends TimerId {
   timer: Timer | undefined
 }
 
+/**
+ * Sessions are begun anew with each heartbeat, and hardly ever end: the clock's timer stays as it is.
+ *
+ * @returns false if that one is over, of another clock, or would go off too late
+ */
+function putOff(entry: Entry, clock: Clock, delayMs: number): boolean {
+  const dueMs = clock.now() + delayMs
+  if (entry.timer === undefined || entry.clock !== clock || dueMs < entry.armedMs) return false
+  entry.delayMs = delayMs
+  entry.dueMs = dueMs
+  return true
+}
+
 /** The timers of one partition. */
 export class PartitionTimers implements CoordinatorTimers {
   /** By key and member: one text of both would have to be made and hashed for each heartbeat. */
@@ -27,15 +40,12 @@ export class PartitionTimers implements CoordinatorTimers {
   }
 
   set(id: TimerId, clock: Clock, delayMs: number, operation: Operation<void>): void {
-    const dueMs = clock.now() + delayMs
     const known = this.#find(id)
-    // Sessions are begun anew with each heartbeat, and hardly ever end.
-    if (known?.timer !== undefined && known.clock === clock && known.armedMs <= dueMs) {
-      known.delayMs = delayMs
-      known.dueMs = dueMs
+    if (known !== undefined && putOff(known, clock, delayMs)) {
       known.operation = operation
       return
     }
+    const dueMs = clock.now() + delayMs
     const { kind, name, key, memberId } = id
     const entry = {
       kind,
@@ -53,6 +63,11 @@ export class PartitionTimers implements CoordinatorTimers {
     this.#add(entry)
     if (known !== undefined) this.#remove(known)
     this.#arm(entry, delayMs)
+  }
+
+  postpone(id: TimerId, clock: Clock, delayMs: number): boolean {
+    const entry = this.#find(id)
+    return entry !== undefined && putOff(entry, clock, delayMs)
   }
 
   cancel(id: TimerId): void {

@@ -1,8 +1,9 @@
 import { NO_TARGET } from '../modern/assignor.js'
 import { type Counts, count } from '../modern/counts.js'
-import { type EpochAssignment, UNASSIGNED_EPOCH } from '../modern/current-assignment.js'
+import { UNASSIGNED_EPOCH } from '../modern/current-assignment.js'
 import { SubscribingGroup } from '../modern/subscribing-group.js'
 import { type ConsumerGroupMember, isReconciledTo, newMember } from './consumer-group-member.js'
+import { PartitionEpochs } from './partition-epochs.js'
 
 /** Kafka's `ConsumerGroupState`, as it is named to clients. */
 export type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable'
@@ -17,8 +18,7 @@ export class ConsumerGroup extends SubscribingGroup<ConsumerGroupMember> {
   readonly classicProtocols: Counts = new Map()
   /** Members with the classic protocol. */
   classicMemberCount = 0
-  /** By topic id and partition, the epoch of the member that has the partition. */
-  readonly #partitionEpochs = new Map<string, Map<number, number>>()
+  readonly #partitionEpochs = new PartitionEpochs()
 
   get state(): ConsumerGroupState {
     if (this.isEmpty) return 'Empty'
@@ -35,7 +35,7 @@ export class ConsumerGroup extends SubscribingGroup<ConsumerGroupMember> {
 
   /** Epoch of the member that has the partition, {@link UNASSIGNED_EPOCH} when none has. */
   partitionEpoch(topicId: string, partition: number): number {
-    return this.#partitionEpochs.get(topicId)?.get(partition) ?? UNASSIGNED_EPOCH
+    return this.#partitionEpochs.of(topicId, partition)
   }
 
   /** Whether a partition that the member is to have is another's at present. */
@@ -52,12 +52,10 @@ export class ConsumerGroup extends SubscribingGroup<ConsumerGroupMember> {
 
   protected override count(member: ConsumerGroupMember, by: 1 | -1): void {
     super.count(member, by)
-    const { serverAssignorName, memberEpoch, classicMemberMetadata } = member
+    const { serverAssignorName, classicMemberMetadata } = member
     if (serverAssignorName !== null) count(this.serverAssignors, serverAssignorName, by)
-    for (const assignment of [member.assignedPartitions, member.partitionsPendingRevocation]) {
-      if (by === 1) this.#own(assignment, memberEpoch)
-      else this.#release(assignment, memberEpoch)
-    }
+    if (by === 1) this.#partitionEpochs.own(member)
+    else this.#partitionEpochs.release(member)
     if (classicMemberMetadata === null) return
     this.classicMemberCount += by
     for (const { name } of classicMemberMetadata.supportedProtocols) {
@@ -65,28 +63,14 @@ export class ConsumerGroup extends SubscribingGroup<ConsumerGroupMember> {
     }
   }
 
-  #own(assignment: EpochAssignment, epoch: number): void {
-    for (const [topicId, partitions] of assignment) {
-      let epochs = this.#partitionEpochs.get(topicId)
-      if (epochs === undefined) {
-        epochs = new Map()
-        this.#partitionEpochs.set(topicId, epochs)
-      }
-      for (const partition of partitions.keys()) {
-        epochs.set(partition, Math.max(epoch, epochs.get(partition) ?? epoch))
-      }
-    }
-  }
-
-  /** What another member has taken over meanwhile stays that one's. */
-  #release(assignment: EpochAssignment, epoch: number): void {
-    for (const [topicId, partitions] of assignment) {
-      const epochs = this.#partitionEpochs.get(topicId)
-      if (epochs === undefined) continue
-      for (const partition of partitions.keys()) {
-        if (epochs.get(partition) === epoch) epochs.delete(partition)
-      }
-      if (epochs.size === 0) this.#partitionEpochs.delete(topicId)
-    }
+  protected override recount(before: ConsumerGroupMember, after: ConsumerGroupMember): void {
+    // Most records of a member say only what it has.
+    const subscribesAsBefore =
+      before.subscribedTopicNames === after.subscribedTopicNames &&
+      before.subscribedTopicRegex === after.subscribedTopicRegex &&
+      before.serverAssignorName === after.serverAssignorName &&
+      before.classicMemberMetadata === after.classicMemberMetadata
+    if (subscribesAsBefore) this.#partitionEpochs.replace(before, after)
+    else super.recount(before, after)
   }
 }

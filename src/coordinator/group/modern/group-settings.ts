@@ -48,7 +48,8 @@ export class GroupSettings {
 
   /** The broker may have been given other limits since the group's was set. */
   protected effective(groupId: string, name: string, { value, min, max }: Setting): number {
-    const text = this.metadata.groupConfigs(groupId).get(`${this.kind}.${name}`)
+    const configs = this.metadata.groupConfigs(groupId)
+    const text = configs.size === 0 ? undefined : configs.get(`${this.kind}.${name}`)
     return text === undefined ? value : Math.min(max, Math.max(min, Number(text)))
   }
 }

@@ -50,7 +50,10 @@ export class MemberTimers {
   /** Begins a member's session, or begins it anew. */
   beginSession(groupId: string, memberId: string, delayMs: number): void {
     const clock = this.services.clocks.logical
-    this.set({ name: 'session', groupId, memberId, clock, delayMs, why: 'its session is over' })
+    const name = 'session'
+    const id = this.#idOf({ name, groupId, memberId })
+    if (this.services.context.timers.postpone(id, clock, delayMs)) return
+    this.set({ name, groupId, memberId, clock, delayMs, why: 'its session is over' })
   }
 
   has(timer: MemberTimer): boolean {

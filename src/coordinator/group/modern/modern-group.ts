@@ -146,11 +146,11 @@ export abstract class ModernGroup<Member extends ModernMember = ModernMember, Ta
 
   putMember(member: Member): void {
     const before = this.#members.get(member.memberId)
-    if (before !== undefined) this.count(before, -1)
     if (before === undefined || this.size === this.#mostMembers) this.#order = undefined
     this.#mostMembers = Math.max(this.#mostMembers, this.size + 1)
     this.#members.set(member.memberId, member)
-    this.count(member, 1)
+    if (before === undefined) this.count(member, 1)
+    else this.recount(before, member)
     if (member.instanceId !== null) this.#staticMembers.set(member.instanceId, member.memberId)
   }
 
@@ -184,4 +184,10 @@ export abstract class ModernGroup<Member extends ModernMember = ModernMember, Ta
 
   /** Counts in, or out, what a member adds to the group; kinds of groups differ in what they keep of it. */
   protected abstract count(member: Member, by: 1 | -1): void
+
+  /** Counts a member in as it is now, and out as it was. */
+  protected recount(before: Member, after: Member): void {
+    this.count(before, -1)
+    this.count(after, 1)
+  }
 }

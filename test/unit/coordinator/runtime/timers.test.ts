@@ -141,3 +141,29 @@ test('a timer that is set anew goes off when the last says, and can begin again 
     t.strictSame([ends, clock.pendingTimers], [round + 1, 0])
   }
 })
+
+test('a timer that is postponed goes off later, with the operation that it had', async (t) => {
+  const { clock, ended, timers, begin } = timersOf()
+  begin(10_000)
+  clock.advance(4000)
+  t.equal(timers.postpone(SESSION, clock, 10_000), true)
+  clock.advance(9999)
+  t.strictSame(ended, [])
+  clock.advance(1)
+  t.strictSame(ended, [14_000])
+})
+
+test('a timer is not postponed to an earlier time, to another clock, or when it is over', async (t) => {
+  const { clock, ended, timers, begin } = timersOf()
+  t.equal(timers.postpone(SESSION, clock, 10_000), false)
+  begin(10_000)
+  t.equal(timers.postpone(SESSION, clock, 9999), false)
+  t.equal(timers.postpone(SESSION, new ManualClock(), 20_000), false)
+  clock.advance(10_000)
+  t.strictSame(ended, [10_000])
+
+  const waiting = new PartitionTimers(() => {})
+  waiting.set(SESSION, clock, 1, () => NOTHING)
+  clock.advance(1)
+  t.equal(waiting.postpone(SESSION, clock, 10_000), false, 'its operation waits for its turn')
+})

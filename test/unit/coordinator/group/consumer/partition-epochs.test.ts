@@ -1,0 +1,59 @@
+import { test } from 'tap'
+import { PartitionEpochs } from '../../../../../src/coordinator/group/consumer/partition-epochs.js'
+import { atEpoch } from '../../../../../src/coordinator/group/modern/current-assignment.js'
+import { seededRandom } from '../../../../../src/env/random.js'
+
+const TOPICS = ['a', 'b']
+const PARTITIONS = [0, 1, 2, 3]
+
+const partitionsOf = (byTopic: Record<string, number[]>) =>
+  atEpoch(new Map(Object.entries(byTopic).map(([id, each]) => [id, new Set(each)])), 0)
+
+const member = (memberEpoch: number, assigned: Record<string, number[]>, pending = {}) => ({
+  memberEpoch,
+  assignedPartitions: partitionsOf(assigned),
+  partitionsPendingRevocation: partitionsOf(pending),
+})
+
+const table = (epochs: PartitionEpochs) =>
+  TOPICS.map((id) => PARTITIONS.map((partition) => epochs.of(id, partition)))
+
+test('a partition has the epoch of its member until that has given it back', async (t) => {
+  const epochs = new PartitionEpochs()
+  const whole = member(2, { a: [0, 1] })
+  const revoking = member(2, { a: [0] }, { a: [1] })
+  epochs.own(whole)
+  epochs.replace(whole, revoking)
+  t.strictSame(table(epochs)[0], [2, 2, -1, -1])
+  epochs.replace(revoking, member(3, { a: [0, 2] }))
+  t.strictSame(table(epochs)[0], [3, -1, 3, -1])
+})
+
+test('what a later member has taken over stays its own when the earlier one goes', async (t) => {
+  const epochs = new PartitionEpochs()
+  const earlier = member(2, { a: [0, 1] })
+  epochs.own(earlier)
+  epochs.own(member(5, { a: [1] }))
+  epochs.release(earlier)
+  t.strictSame(table(epochs)[0], [-1, 5, -1, -1])
+})
+
+test('to replace a member is to release it and own anew, even where members overlap', async (t) => {
+  const random = seededRandom(848)
+  const some = () =>
+    Object.fromEntries(TOPICS.map((id) => [id, PARTITIONS.filter(() => random.int(3) === 0)]))
+  const members = [member(0, {}), member(0, {}), member(0, {})]
+  const [replaced, released] = [new PartitionEpochs(), new PartitionEpochs()]
+  const tables: [unknown[], unknown[]] = [[], []]
+  for (let step = 0; step < 500; step++) {
+    const index = random.int(members.length)
+    const after = member(random.int(6) - 2, some(), some())
+    replaced.replace(members[index]!, after)
+    released.release(members[index]!)
+    released.own(after)
+    members[index] = after
+    tables[0].push(table(replaced))
+    tables[1].push(table(released))
+  }
+  t.strictSame(tables[0], tables[1])
+})
