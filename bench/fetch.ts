@@ -14,8 +14,6 @@ const TOPIC = 'fetched'
 const WIDE_TOPIC = 'wide'
 const WIDE_PARTITIONS = 50
 const WIDE_PARTITION_BYTES = 2 * 1024 * 1024
-/** Java compiles for so long. */
-const WARM_UP_SECONDS = 10
 
 /** How much is written to be fetched. */
 export const fetchedBytes = ({ amount }: BenchmarkOptions): number =>
@@ -87,13 +85,8 @@ export const fetching: Benchmark = async (options) => {
         ])
       records.set(broker, await load(broker.port, 'fill', TOPIC, fetchedBytes(options), Date.now()))
     }
-    await inTurns(running, options, (broker, round) =>
-      measure(
-        broker,
-        records.get(broker)!,
-        round,
-        round === 0 ? amount(WARM_UP_SECONDS, 0) : seconds,
-      ),
+    await inTurns(running, { ...options, untilWarm: true }, (broker, round) =>
+      measure(broker, records.get(broker)!, round, seconds),
     )
   } finally {
     for (const broker of running) await broker.stop()
