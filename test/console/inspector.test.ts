@@ -75,7 +75,8 @@ t.test('rows wait while the mouse is on them, and a filter is used in a pause', 
     .first()
     .waitFor()
   const row = table.getByRole('row').nth(9)
-  await row.hover()
+  // If the row has just moved, Playwright would scroll to it, and who scrolls doesn't follow any more.
+  await row.hover({ scroll: 'none' })
   const before = await row.getAttribute('aria-rowindex')
   await listTopics(broker, 'late', 40)
   await page.getByText(/^\d+ new rows when the mouse has left$/).waitFor()
