@@ -5,6 +5,8 @@
  */
 
 const TWO_32 = 2 ** 32
+/** Buffer's methods for bigints make another one for each shift and mask; these make none. */
+const HALVES = new DataView(new ArrayBuffer(8))
 
 export function readInt8(buffer: Buffer, at: number): number {
   const byte = buffer[at]
@@ -28,6 +30,12 @@ export function readInt64(buffer: Buffer, at: number): number {
   return Math.max(value, Number.MIN_SAFE_INTEGER)
 }
 
+export function readBigInt64(buffer: Buffer, at: number): bigint {
+  HALVES.setInt32(0, readInt32(buffer, at))
+  HALVES.setInt32(4, readInt32(buffer, at + 4))
+  return HALVES.getBigInt64(0)
+}
+
 export function writeInt32(buffer: Buffer, at: number, value: number): void {
   if ((value | 0) !== value || at < 0 || at + 4 > buffer.length) {
     buffer.writeInt32BE(value, at)
@@ -43,4 +51,11 @@ export function writeInt32(buffer: Buffer, at: number, value: number): void {
 export function writeInt64(buffer: Buffer, at: number, value: number): void {
   writeInt32(buffer, at, Math.floor(value / TWO_32))
   writeInt32(buffer, at + 4, value | 0)
+}
+
+/** @param value of 64 bits, with its sign */
+export function writeBigInt64(buffer: Buffer, at: number, value: bigint): void {
+  HALVES.setBigInt64(0, value)
+  writeInt32(buffer, at, HALVES.getInt32(0))
+  writeInt32(buffer, at + 4, HALVES.getInt32(4))
 }

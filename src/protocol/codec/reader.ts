@@ -1,3 +1,4 @@
+import { readBigInt64 } from '../big-endian.js'
 import { type UnknownTag, ZERO_UUID } from './field.js'
 
 /** Bytes that aren't the message they should be. */
@@ -92,7 +93,7 @@ export class Reader {
   }
 
   bigint(field: string): bigint {
-    return this.buffer.readBigInt64BE(this.take(8, field))
+    return readBigInt64(this.buffer, this.take(8, field))
   }
 
   float64(field: string): number {

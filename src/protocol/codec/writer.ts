@@ -1,4 +1,4 @@
-import { writeInt32 } from '../big-endian.js'
+import { writeBigInt64, writeInt32 } from '../big-endian.js'
 import { putUuid } from './uuid.js'
 
 /** A value that can't be put into the bytes it is for: a mistake of the caller. */
@@ -96,7 +96,8 @@ export class Writer {
       failValue(value, 'a bigint of 64 bits', field)
     }
     this.room(8)
-    this.position = this.buffer.writeBigInt64BE(value, this.position)
+    writeBigInt64(this.buffer, this.position, value)
+    this.position += 8
   }
 
   float64(value: number, field: string): void {

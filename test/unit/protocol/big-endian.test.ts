@@ -1,9 +1,11 @@
 import t from 'tap'
 import {
+  readBigInt64,
   readInt8,
   readInt16,
   readInt32,
   readInt64,
+  writeBigInt64,
   writeInt32,
   writeInt64,
 } from '../../../src/protocol/big-endian.js'
@@ -30,6 +32,16 @@ t.test('an int64 is written as Buffer writes it, and read back', async (t) => {
   t.equal(readInt64(Buffer.from('8000000000000000', 'hex'), 0), -max)
 })
 
+t.test('so is one that no number holds', async (t) => {
+  const sizes = [0n, 1n, 2n ** 31n, 2n ** 32n - 1n, 2n ** 32n, 2n ** 53n + 1n, 2n ** 63n - 1n]
+  for (const value of sizes.flatMap((size) => [size, -size - 1n])) {
+    const bytes = Buffer.alloc(9)
+    writeBigInt64(bytes, 1, value)
+    t.equal(bytes.readBigInt64BE(1), value)
+    t.equal(readBigInt64(bytes, 1), value)
+  }
+})
+
 t.test('what does not fit is refused', async (t) => {
   const bytes = Buffer.alloc(8)
   for (const [read, size] of [
@@ -41,6 +53,8 @@ t.test('what does not fit is refused', async (t) => {
     t.equal(read(bytes, 8 - size), 0)
     for (const at of [-1, 9 - size]) t.throws(() => read(bytes, at), { name: 'RangeError' })
   }
+  t.throws(() => readBigInt64(bytes, 1), { name: 'RangeError' })
+  t.throws(() => writeBigInt64(bytes, 1, 0n), { name: 'RangeError' })
   t.throws(() => writeInt32(bytes, 5, 0), { name: 'RangeError' })
   t.throws(() => writeInt32(bytes, 0, 2 ** 31), { name: 'RangeError' })
 })
