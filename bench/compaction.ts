@@ -71,10 +71,9 @@ async function measure(
 export const compaction: Benchmark = (options) => {
   const bytes = options.amount(BYTES, 20e6)
   return brokersInTurns(
-    options,
+    { ...options, untilWarm: true },
     // A part of it is enough to warm both up.
-    (broker, round, directory) =>
-      measure(broker, directory, round, round === 0 ? bytes / 4 : bytes),
+    (broker, round, directory) => measure(broker, directory, round, round <= 0 ? bytes / 4 : bytes),
     {
       'log.segment.bytes': String(bytes / SEGMENTS),
       // Neither is to wait before it looks at what there is to clean.

@@ -9,8 +9,6 @@ import { topicsOf } from './load/spread-load.js'
 import { measured } from './traffic.js'
 import { warmUpMemory } from './warm-up-memory.js'
 
-/** Java's compiler needs some time. */
-const WARM_UP_SECONDS = 12
 /** Batches of 10 MB, and a little more for what is around them. */
 const PROPERTIES = { 'message.max.bytes': '11000000' }
 
@@ -85,7 +83,9 @@ export const scale: Benchmark = async (options) => {
     }
     const warmUp = { name: 'warm up', partitions: 10, connections: 10, records: 1 }
     for (const broker of running) await createTopics(broker, warmUp)
-    await Promise.all(running.map((each) => produce(each, warmUp, amount(WARM_UP_SECONDS, 0.1))))
+    await inTurns(running, { ...options, rounds: 0, untilWarm: true }, async (broker) => ({
+      [warmUp.name]: await produce(broker, warmUp, seconds),
+    }))
     for (const size of sizes) {
       const isMuch = size.records > 1
       if (!isMuch) for (const broker of running) await createTopics(broker, size)
