@@ -12,27 +12,29 @@ interface Warming {
   readonly untilWarm?: boolean
 }
 
-/**
- * Puts contenders to the same work in turns. The first round, 0, warms up and isn't counted; who only
- * wants to know whether it works does without.
- */
-export async function inTurns<Each extends { readonly name: string }>(
+/** Has one contender after the other do round 0, which isn't counted. Who only wants to know whether it works does without. */
+export async function warmUp<Each extends { readonly name: string }>(
   contenders: readonly Each[],
-  {
-    rounds,
-    report,
-    amount,
-    untilWarm,
-  }: Pick<BenchmarkOptions, 'rounds' | 'report' | 'amount'> & Warming,
-  measure: (contender: Each, round: number) => Promise<Figures>,
+  { amount, untilWarm }: Pick<BenchmarkOptions, 'amount'> & Warming,
+  work: (contender: Each, round: number) => Promise<unknown>,
 ): Promise<void> {
   for (const contender of contenders.slice(0, amount(contenders.length, 0))) {
     const warmAt =
       Date.now() + (contender.name === APACHE_KAFKA ? JAVA_WARM_UP_MS : NODE_WARM_UP_MS)
     let round = 0
-    do await measure(contender, round--)
+    do await work(contender, round--)
     while (untilWarm && Date.now() < warmAt)
   }
+}
+
+/** Puts contenders to the same work in turns, after they {@link warmUp} with it. */
+export async function inTurns<Each extends { readonly name: string }>(
+  contenders: readonly Each[],
+  options: Pick<BenchmarkOptions, 'rounds' | 'report' | 'amount'> & Warming,
+  measure: (contender: Each, round: number) => Promise<Figures>,
+): Promise<void> {
+  const { rounds, report } = options
+  await warmUp(contenders, options, measure)
   for (let round = 1; round <= rounds; round++) {
     for (const contender of contenders) report.add(contender.name, await measure(contender, round))
   }

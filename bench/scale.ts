@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import type { Benchmark, BenchmarkOptions } from './benchmark.js'
 import type { Contender } from './brokers.js'
-import { inTurns } from './in-turns.js'
+import { inTurns, warmUp } from './in-turns.js'
 import { load } from './load/load.js'
 import type { Throughput } from './load/loads.js'
 import { createTopic, deleteTopic } from './load/requests.js'
@@ -81,11 +81,9 @@ export const scale: Benchmark = async (options) => {
     for (const [index, start] of starters.entries()) {
       running.push(await start(join(directory, String(index)), PROPERTIES))
     }
-    const warmUp = { name: 'warm up', partitions: 10, connections: 10, records: 1 }
-    for (const broker of running) await createTopics(broker, warmUp)
-    await inTurns(running, { ...options, rounds: 0, untilWarm: true }, async (broker) => ({
-      [warmUp.name]: await produce(broker, warmUp, seconds),
-    }))
+    const small = { name: 'warm up', partitions: 10, connections: 10, records: 1 }
+    for (const broker of running) await createTopics(broker, small)
+    await warmUp(running, { amount, untilWarm: true }, (broker) => produce(broker, small, seconds))
     for (const size of sizes) {
       const isMuch = size.records > 1
       if (!isMuch) for (const broker of running) await createTopics(broker, size)

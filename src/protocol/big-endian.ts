@@ -5,7 +5,7 @@
  */
 
 const TWO_32 = 2 ** 32
-/** Buffer's methods for bigints make another one for each shift and mask; these make none. */
+/** Turns a bigint into two int32 and back. Buffer's methods make a new bigint for each shift and mask. */
 const HALVES = new DataView(new ArrayBuffer(8))
 
 export function readInt8(buffer: Buffer, at: number): number {
