@@ -69,7 +69,17 @@ export class ClusterParts implements Instrumented {
     this.view = new ClusterView({
       reachable: () => this.#reachable(),
       decidedOffset: () =>
-        Math.max(...this.#controllers.map(({ metadata }) => metadata.provenance.offset)),
+        Math.max(
+          ...this.#controllers
+            .filter(({ nodeId }) => !this.isolated.has(nodeId))
+            .map(({ metadata }) => metadata.provenance.offset),
+        ),
+      knownOffset: () =>
+        Math.min(
+          ...this.nodes
+            .filter(({ nodeId }) => this.isReachable(nodeId))
+            .map(({ running }) => running.services.metadata.provenance.offset),
+        ),
       clock: systemClocks.pacing,
     })
   }
@@ -107,6 +117,7 @@ export class ClusterParts implements Instrumented {
       this.#controllers = await Promise.all(ids.map((id) => this.#startController(id)))
     }
     await Promise.all(this.nodes.filter((each) => !each.isRunning).map((each) => each.start()))
+    await this.view.informed()
   }
 
   async stop(): Promise<void> {

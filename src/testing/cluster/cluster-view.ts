@@ -21,8 +21,10 @@ const INFORMING_POLL_MS = 1
 export interface ClusterViewOptions {
   /** Brokers that run and can reach the others, one at least. */
   readonly reachable: () => readonly RunningServer[]
-  /** Up to where the controllers have decided. */
+  /** Up to where the controllers have decided that aren't cut off. */
   readonly decidedOffset: () => number
+  /** Up to where all brokers know it that can hear of it; infinite when none can. */
+  readonly knownOffset: () => number
   /** The pacing one. */
   readonly clock: Clock
 }
@@ -72,13 +74,10 @@ export class ClusterView implements Running {
   }
 
   async informed(): Promise<void> {
-    const { reachable, decidedOffset, clock } = this.options
+    const { decidedOffset, knownOffset, clock } = this.options
     const offset = decidedOffset()
     const deadlineMs = clock.now() + INFORMING_PATIENCE_MS
-    const isBehind = ({ services }: RunningServer) => services.metadata.provenance.offset < offset
-    while (reachable().some(isBehind) && clock.now() < deadlineMs) {
-      await pause(clock, INFORMING_POLL_MS)
-    }
+    while (knownOffset() < offset && clock.now() < deadlineMs) await pause(clock, INFORMING_POLL_MS)
   }
 
   get #first(): RunningServer {

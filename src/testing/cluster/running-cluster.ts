@@ -19,11 +19,11 @@ export interface ClusterBroker {
   /** `host:port` */
   readonly address: string
   readonly state: 'running' | 'paused' | 'stopped'
-  /** Hands over what it leads, and ends; what it has stored is kept. */
+  /** Hands over what it leads, and ends; what it has stored is kept. Resolves when the others know. */
   stop(): Promise<void>
   /** Ends without a word, as a process that is killed. */
   kill(): Promise<void>
-  /** Begins anew on the same port, with its data; resolves when clients can use it. */
+  /** Begins anew on the same port, with its data; resolves when the others name it to clients. */
   start(): Promise<void>
   /** It neither hears nor says anything, as after SIGSTOP: the others take it for dead after a while. */
   pause(): void

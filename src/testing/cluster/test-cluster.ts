@@ -119,6 +119,7 @@ export class TestCluster extends BrokersUnderTest implements RunningCluster {
       const found = isThere && behind.length === 0 ? true : undefined
       return { found, saw: behind, told: isThere ? behind.join('; ') : 'there is no such topic' }
     })
+    await this.parts.view.informed()
   }
 
   #requireNode(nodeId: number): void {
@@ -137,14 +138,14 @@ export class TestCluster extends BrokersUnderTest implements RunningCluster {
     }
   }
 
-  waitForLeader(
+  async waitForLeader(
     topic: string,
     partition = 0,
     options: WaitOptions & { readonly not?: number } = {},
   ): Promise<ClusterBroker> {
     const { not } = options
     const what = `a leader of ${topic}-${partition}${not === undefined ? '' : ` that is not ${not}`}`
-    return this.waiting.until(what, options, async () => {
+    const broker = await this.waiting.until(what, options, async () => {
       const leader = this.leaderOf(topic, partition)
       const found = leader?.nodeId === not ? undefined : leader
       return {
@@ -153,6 +154,9 @@ export class TestCluster extends BrokersUnderTest implements RunningCluster {
         told: leader === undefined ? 'none' : `${leader.nodeId}`,
       }
     })
+    // The broker that was asked may have heard of it before the leader itself.
+    await this.parts.view.informed()
+    return broker
   }
 }
 
@@ -178,6 +182,7 @@ class NodeOfCluster implements ClusterBroker {
   async stop(): Promise<void> {
     this.resume()
     await this.node.stop()
+    await this.parts.view.informed()
   }
 
   async kill(): Promise<void> {
@@ -187,6 +192,7 @@ class NodeOfCluster implements ClusterBroker {
 
   async start(): Promise<void> {
     if (!this.node.isRunning) await this.node.start()
+    await this.parts.view.informed()
   }
 
   pause(): void {

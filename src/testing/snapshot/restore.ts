@@ -9,6 +9,9 @@ import type { ServerFaults } from '../server-faults.js'
 import { resourceConfigs } from './resource-configs.js'
 import type { BrokerSnapshot, PartitionSnapshot, ShareGroupSnapshot } from './snapshot.js'
 
+/** Replicas follow in a few milliseconds, or too few of them are there. */
+const REPLICATION_PATIENCE_MS = 5000
+
 /** What a restoration finds there, and asks for by name. */
 export interface RestorationScope {
   topics(): readonly string[]
@@ -51,6 +54,11 @@ export class Restoration {
     for (const { name, partitions } of snapshot.topics) {
       for (const partition of partitions) await this.#append(name, partition)
     }
+    await Promise.all(
+      snapshot.topics.flatMap(({ name, partitions }) =>
+        partitions.map((partition) => this.#commit(name, partition)),
+      ),
+    )
     for (const { groupId, offsets } of snapshot.groups) {
       const commits = offsets.map(({ topic, partition, offset, metadata }) => {
         return { topic, partition, offset: BigInt(offset), metadata: metadata ?? '' }
@@ -111,7 +119,7 @@ export class Restoration {
 
   /** The records have the offsets and times that they had; the epoch is that of the new leader. */
   async #append(topic: string, snapshot: PartitionSnapshot): Promise<void> {
-    const { logStartOffset, endOffset, slices } = snapshot
+    const { endOffset, slices } = snapshot
     const partition = this.running.partition(topic, snapshot.partition)
     const { log } = partition
     if (slices.length === 0 && endOffset > 0) {
@@ -125,7 +133,22 @@ export class Restoration {
       }
       await completed((done) => partition.appendNumbered(batches, done))
     }
-    if (logStartOffset > log.logStartOffset) log.advanceLogStartOffset(logStartOffset)
+  }
+
+  /** Waits until consumers can read what was appended; the log's start can't move into it before. */
+  async #commit(topic: string, snapshot: PartitionSnapshot): Promise<void> {
+    const partition = this.running.partition(topic, snapshot.partition)
+    const { log } = partition
+    const { replicas } = this.running.each.find(({ logs }) => {
+      return logs.log(topic, snapshot.partition) === log
+    })!
+    // A cluster that a test has left broken is reset all the same.
+    await new Promise((resolve) => {
+      replicas.whenCommitted(partition, log.logEndOffset, REPLICATION_PATIENCE_MS, resolve)
+    })
+    if (snapshot.logStartOffset > log.logStartOffset) {
+      log.advanceLogStartOffset(snapshot.logStartOffset)
+    }
   }
 }
 

@@ -1,7 +1,9 @@
 import kafkajs from 'kafkajs'
 import t, { type Test } from 'tap'
 import { type RunningCluster, startCluster } from '../../../src/index.js'
+import { WireClient } from '../../oracle/wire-client.js'
 import '../../support/kafkajs-stops.js'
+import { FixtureClient, metadataBody } from './broker-fixture.js'
 
 const { Kafka } = kafkajs
 const TOPIC = 'orders'
@@ -39,6 +41,28 @@ t.test('a broker that stops hands over at once, and catches up when it is back',
   t.equal(leader.state, 'running')
   await cluster.waitForInSync()
   t.strictSame(await valuesOf(cluster, 2), ['a', 'b'])
+})
+
+t.test('all know of a stop, a start or a new leader, however late they hear', async (t) => {
+  const cluster = await clusterFor(t)
+  const leader = cluster.leaderOf(TOPIC)!
+  const [early, late] = cluster.brokers.filter((each) => each !== leader)
+  cluster.degrade({ from: 3000, to: late!.nodeId, delayMs: 100 })
+  const wire = WireClient.to(late!.address)
+  t.teardown(() => wire.close())
+  const told = () => new FixtureClient(wire, 'test').ask('Metadata', 9, metadataBody([TOPIC]))
+  await early!.stop()
+  t.equal((await told()).brokers.length, 2)
+  await early!.start()
+  t.equal((await told()).brokers.length, 3)
+  await cluster.waitForInSync()
+  t.equal((await told()).topics[0].partitions[0].isrNodes.length, 3)
+  await leader.kill()
+  const { nodeId } = await cluster.waitForLeader(TOPIC)
+  t.equal((await told()).topics[0].partitions[0].leaderId, nodeId)
+  cluster.heal()
+  const stopped = cluster.brokers.map((each) => each.stop())
+  await t.resolves(Promise.all(stopped), 'nobody is left to know')
 })
 
 t.test('a broker that is killed, or stopped in its tracks, is replaced', async (t) => {
@@ -128,6 +152,22 @@ t.test('a cluster is seeded, reset, remembered and gone back to as one broker', 
   t.strictSame(cluster.topics(), ['letters', TOPIC])
   await cluster.reset()
   await cluster.waitForInSync()
+})
+
+t.test('what a cluster goes back to can be read at once, from where it began', async (t) => {
+  const cluster = await clusterFor(t)
+  await cluster.seed({ topics: { [TOPIC]: { records: [{ value: 'a' }, { value: 'b' }] } } })
+  cluster.degrade({ delayMs: 20 })
+  await cluster.reset()
+  t.match(cluster.topic(TOPIC).partitions(), [{ logStartOffset: 0, highWatermark: 2 }])
+  const admin = new Kafka(cluster.clients.kafkajs()).admin()
+  await admin.connect()
+  t.teardown(() => admin.disconnect())
+  // kafkajs deletes only of topics that it has looked at.
+  await admin.fetchTopicOffsets(TOPIC)
+  await admin.deleteTopicRecords({ topic: TOPIC, partitions: [{ partition: 0, offset: '1' }] })
+  await cluster.restore(await cluster.snapshot())
+  t.match(cluster.topic(TOPIC).partitions(), [{ logStartOffset: 1, highWatermark: 2 }])
 })
 
 t.test('each line of the log says which node it is about', async (t) => {

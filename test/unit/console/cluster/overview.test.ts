@@ -1,7 +1,6 @@
 import t from 'tap'
 import { brokerSettings, clusterOverview } from '../../../../src/console/cluster/overview.js'
 import { quorumView } from '../../../../src/console/cluster/quorum.js'
-import { until } from '../../../support/until.js'
 import { startKafkaCluster } from '../../client/kafka-fixture.js'
 
 t.test('who leads, who is in sync and who is away', async (t) => {
@@ -31,8 +30,8 @@ t.test('who leads, who is in sync and who is away', async (t) => {
   )
 
   await cluster.brokers[2]!.stop()
-  await until(async () => (await clusterOverview(brokers)).underReplicated === 2)
-  const { partitions } = await clusterOverview(brokers)
+  const { partitions, underReplicated } = await clusterOverview(brokers)
+  t.equal(underReplicated, 2)
   t.match(partitions, [{ offline: [2], inSync: { length: 2 } }, { offline: [2] }])
   await t.rejects(brokerSettings(brokers, 2), { message: 'broker 2 does not answer' })
 })
