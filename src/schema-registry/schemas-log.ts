@@ -70,6 +70,9 @@ const isPassingError = passing(
   ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
 )
 const isPassing: ErrorTest = (error) => error instanceof NetworkError || isPassingError(error)
+/** For who begins by looking whether the topic is there: its leader may hear of a new one a little later. */
+const isPassingOrNew: ErrorTest = (error) =>
+  isPassing(error) || has([ErrorCode.UNKNOWN_TOPIC_OR_PARTITION], error)
 
 /** The log as somebody has seen it who decides on a write. */
 export interface KnownLog {
@@ -128,7 +131,7 @@ export class SchemasLog {
   }
 
   async #find(): Promise<void> {
-    const { sequence, end } = await this.#whileChanging(() => this.#askLeader())
+    const { sequence, end } = await this.#whileChanging(() => this.#askLeader(), isPassingOrNew)
     const deadlineMs = this.#clock.now() + PATIENCE_MS
     while (this.#position < end && this.#clock.now() < deadlineMs) {
       await pause(this.#clock, BACKOFF_MS)
@@ -184,10 +187,10 @@ export class SchemasLog {
    * and where the log ended then or later.
    */
   async #askLeader(): Promise<{ readonly sequence: number; readonly end: number }> {
+    const found = await this.#partition.find()
+    if (found === undefined) return { sequence: 0, end: 0 }
     const last = await this.#partition.lastSequence(PRODUCER_ID)
     const sequence = last === undefined ? 0 : incrementSequence(last, 1)
-    const found = await this.#partition.find()
-    if (found === undefined) return { sequence, end: 0 }
     return { sequence, end: await this.#partition.endOffset(found.leaderEpoch) }
   }
 
@@ -220,13 +223,11 @@ export class SchemasLog {
     } catch (error) {
       if (!has([ErrorCode.TOPIC_ALREADY_EXISTS], error)) throw error
     }
-    const isPassingHere: ErrorTest = (error) =>
-      isPassing(error) || has([ErrorCode.UNKNOWN_TOPIC_OR_PARTITION], error)
     return this.#whileChanging(async () => {
       const found = await this.#partition.find()
       if (found !== undefined) return found.topicId
       throw new KafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
-    }, isPassingHere)
+    }, isPassingOrNew)
   }
 
   async #readNext(): Promise<void> {
@@ -235,7 +236,7 @@ export class SchemasLog {
     this.#nextReading = undefined
     const patienceMs = this.#isLeaderless ? SHORT_PATIENCE_MS : PATIENCE_MS
     try {
-      await this.#whileChanging(() => this.#read(), isPassing, patienceMs)
+      await this.#whileChanging(() => this.#read(), isPassingOrNew, patienceMs)
       this.#isLeaderless = false
     } catch (error) {
       this.#isLeaderless = isPassing(error)

@@ -2,6 +2,9 @@ import t from 'tap'
 import { systemClocks } from '../../../src/env/clock.js'
 import { silentLogger } from '../../../src/env/logger.js'
 import { Admin } from '../../../src/observe/admin.js'
+import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
+import { FetchRequest } from '../../../src/protocol/schema/fetch.js'
+import { ProduceRequest } from '../../../src/protocol/schema/produce.js'
 import { SchemasLog } from '../../../src/schema-registry/schemas-log.js'
 import { modeRecord } from '../../../src/schema-registry/state/records.js'
 import { registerAtOnce } from '../../schema-registry/many-writers.js'
@@ -33,6 +36,25 @@ t.test('a topic that was emptied or made anew begins again', async (t) => {
   t.strictSame(await another.subjects(), [])
   t.match(await registry.register('orders', { schema: fields('e') }), { id: 1, version: 1 })
   t.match(await another.schemaById(1), { schema: fields('e') })
+})
+
+t.test('the first schema is registered, however late the leader hears of the topic', async (t) => {
+  for (let unaware = 1; unaware <= 6; unaware++) {
+    const { parts } = await startRegistry(t)
+    const { running } = parts
+    let asked = 0
+    const ask: typeof running.client.ask = async (request, ...rest) => {
+      if (asked++ >= unaware) return running.client.ask(request, ...rest)
+      const isById = [FetchRequest, ProduceRequest].some((each) => Object.is(each, request))
+      throw new KafkaError(
+        isById ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+      )
+    }
+    const registry = registryOn(() =>
+      Object.create(running, { leader: { value: () => ({ ask }) } }),
+    )
+    t.match(await registry.register('orders', { schema: fields('a') }), { id: 1, version: 1 })
+  }
 })
 
 t.test('what was decided long ago is decided anew, in case the leader has forgotten', async (t) => {
