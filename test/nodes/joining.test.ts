@@ -42,6 +42,11 @@ t.test('two nodes join one that was alone, and go on without it', async (t) => {
   }
   const hasJoined = async () => (await quorumOf(brokerPorts[0]!)).currentVoters.length === 3
   await until(hasJoined, 'three voters')
+  // The leader counts them before they have read that they are.
+  const endsOf = async () =>
+    (await quorumOf(brokerPorts[0]!)).currentVoters.map(({ logEndOffset }) => logEndOffset)
+  const joinedBy = Math.max(...(await endsOf()))
+  await until(async () => Math.min(...(await endsOf())) >= joinedBy, 'all to know who votes')
   t.equal((await quorumOf(brokerPorts[0]!)).leaderId, 1)
 
   await nodes[0]!.kill('SIGKILL')

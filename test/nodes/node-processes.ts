@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { Samsa } from '../command/samsa.js'
+import { ApiKey } from '../../src/protocol/api-keys.js'
+import { ask, Samsa } from '../command/samsa.js'
 import { freePort } from '../support/ports.js'
 import type { Teardown } from '../support/teardown.js'
 import { until } from '../support/until.js'
@@ -96,8 +97,19 @@ export class NodeProcesses {
     await samsa.ready(READY_TIMEOUT_MS)
   }
 
+  /** Brokers that anybody may ask know of each other then. */
   async startAll(): Promise<void> {
     await Promise.all(NODES.map((id) => this.start(id)))
+    for (const [id, port] of this.ports) {
+      const properties = this.properties.get(id)!
+      const isSecured = 'listener.security.protocol.map' in properties
+      if (properties['process.roles'] === 'controller' || isSecured) continue
+      const named = async () => (await ask(port, ApiKey.Metadata, 1, { topics: [] })).brokers as []
+      await until(
+        async () => (await named()).length >= NODES.length,
+        `node ${id} to know the others`,
+      )
+    }
   }
 
   async kill(id: number, signal: NodeJS.Signals = 'SIGKILL'): Promise<number | null> {
