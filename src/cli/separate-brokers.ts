@@ -1,7 +1,10 @@
+import { RemoteBrokers } from '../client/remote-brokers.js'
 import { absolutePath } from '../env/absolute-path.js'
+import { pause, systemClock } from '../env/clock.js'
 import { MemoryDisk } from '../env/disk-memory.js'
 import { NodeDisk } from '../env/disk-node.js'
 import { type Logger, withFields } from '../env/logger.js'
+import { systemNetwork } from '../env/network-node.js'
 import { type OwnProcess, startOwnProcess } from '../env/own-process.js'
 import { randomUuid, systemRandom } from '../env/random.js'
 import { singleNodeProperties } from '../metadata/config/defaults.js'
@@ -16,11 +19,14 @@ import {
 } from '../testing/cluster/cluster-settings.js'
 import type { StartArguments } from './arguments.js'
 import { BACKGROUND_VARIABLE } from './background/background-broker.js'
+import { bootstrapAddresses } from './commands/bootstrap.js'
 import { NODE_VARIABLE } from './log.js'
 import { startPlainController } from './plain-controller.js'
 import type { Started } from './welcome.js'
 
 const READY = /^samsa is ready at (\S+),/
+const ACQUAINTANCE_PATIENCE_MS = 5000
+const ACQUAINTANCE_POLL_MS = 5
 /** They all end with this process: copies on several of them would only cost time. */
 const ONE_REPLICA = Object.fromEntries([
   ['default.replication.factor', '1'],
@@ -72,8 +78,28 @@ export async function startSeparateBrokers(
       onFailure()
     })
   }
+  await Promise.all(addresses.map((address) => untilAcquainted(address!, brokers)))
   const directories = options.args.memory ? undefined : [options.directory]
   return { addresses: addresses.join(), directories, isForClients: true, close }
+}
+
+/** Each is ready by itself, and would name only those to a client that it has heard of. */
+async function untilAcquainted(address: string, brokers: number): Promise<void> {
+  const clock = systemClock
+  const options = { network: systemNetwork, clock, random: systemRandom, clientId: 'samsa' }
+  const deadlineMs = clock.now() + ACQUAINTANCE_PATIENCE_MS
+  let asked: RemoteBrokers | undefined
+  try {
+    asked = await RemoteBrokers.connect(bootstrapAddresses(address), options)
+    while (asked.addresses.length < brokers && clock.now() < deadlineMs) {
+      await pause(clock, ACQUAINTANCE_POLL_MS)
+      await asked.topics([])
+    }
+  } catch {
+    // Settings of the user's may keep strangers out; one that has ended is told of elsewhere.
+  } finally {
+    asked?.close()
+  }
 }
 
 function startController(options: SeparateBrokersOptions): Promise<ControllerServer> {

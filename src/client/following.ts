@@ -3,7 +3,7 @@ import { requireKnown } from '../observe/inspect/metadata.js'
 import { type Pause, readRecords, recordView, type Visit } from '../observe/inspect/records.js'
 import type { RecordQuery, RecordView } from '../observe/views.js'
 import { END, offsetIn, offsetsOf, type Position } from './position.js'
-import { noPartition, type RemoteBrokers } from './remote-brokers.js'
+import type { RemoteBrokers } from './remote-brokers.js'
 
 const POLL_MS = 100
 
@@ -28,17 +28,14 @@ export interface Reading extends Pick<RecordQuery, 'partition' | 'isolation'> {
  */
 export async function read(brokers: RemoteBrokers, clock: Clock, reading: Reading): Promise<void> {
   const { topic, partition, isolation = 'read_committed', from, follows, onRecord } = reading
-  const first = await brokers.topics([topic])
-  first.forEach(requireKnown)
-  const isThere = first[0]!.partitions.some(({ partitionIndex }) => partitionIndex === partition)
-  if (partition !== undefined && !isThere) throw noPartition(topic, partition)
+  const first = await brokers.topicWithLeaders(topic, partition)
   const ends = follows ? undefined : await offsetsOf(brokers, [topic], END)
   const starts = await offsetsOf(brokers, [topic], from)
   const next = new Map<number, number>()
   let isOver = false
   do {
     const [found] =
-      next.size === 0 ? first : await brokers.whileChanging(() => brokers.topics([topic]))
+      next.size === 0 ? [first] : await brokers.whileChanging(() => brokers.topics([topic]))
     requireKnown(found!)
     const indexes = found!.partitions.map(({ partitionIndex }) => partitionIndex)
     for (const index of indexes.sort((a, b) => a - b)) {

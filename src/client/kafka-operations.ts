@@ -99,12 +99,9 @@ export class KafkaOperations implements Operations {
   }
 
   async records(name: string, query: RecordQuery) {
-    const { partition } = query
     const partitions = async () => {
-      const views = (await partitionViews(this.brokers, [name])).get(name)!
-      const isThere = partition === undefined || views.some((view) => view.partition === partition)
-      if (isThere) return views
-      throw noPartition(name, partition)
+      await this.brokers.topicWithLeaders(name, query.partition)
+      return (await partitionViews(this.brokers, [name])).get(name)!
     }
     const topic = new TopicRecords({ name, partitions }, () => this.brokers, this.clock)
     const found = await topic.all({ ...query, max: query.max ?? DEFAULT_MAX_RECORDS })

@@ -259,6 +259,26 @@ export class RemoteBrokers implements Brokers {
   }
 
   /**
+   * A topic, once somebody leads a partition of it, or each: one without a leader would seem empty.
+   *
+   * @throws KafkaError LEADER_NOT_AVAILABLE when nobody has for a while; UNKNOWN_TOPIC_OR_PARTITION
+   */
+  topicWithLeaders(name: string, partition?: number): Promise<TopicMetadata> {
+    return this.whileChanging(async () => {
+      const [topic] = await this.topics([name])
+      requireKnown(topic!)
+      const wanted = topic!.partitions.filter(
+        ({ partitionIndex }) => partition === undefined || partitionIndex === partition,
+      )
+      if (partition !== undefined && wanted.length === 0) throw noPartition(name, partition)
+      const unled = wanted.find(({ leaderId }) => leaderId < 0)
+      if (unled === undefined) return topic!
+      const message = `${partitionKey(name, unled.partitionIndex)} has no leader at present`
+      throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, message)
+    })
+  }
+
+  /**
    * Tries again for a while what fails because a broker is being replaced, or a change isn't known
    * everywhere yet.
    *

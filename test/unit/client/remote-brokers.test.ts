@@ -1,7 +1,9 @@
 import { type AddressInfo, createServer } from 'node:net'
 import t from 'tap'
 import { AskedBrokers } from '../../../src/cli/commands/asked.js'
+import { runCommand } from '../../../src/cli/commands/run.js'
 import { freePort } from '../../support/ports.js'
+import { until } from '../../support/until.js'
 import { restartUnderWay, startKafka, startKafkaCluster } from './kafka-fixture.js'
 
 t.test('who is responsible is looked for again when another has taken over', async (t) => {
@@ -25,6 +27,24 @@ t.test('who produces waits for a broker that is being restarted', async (t) => {
   await produced
   t.match(await broker.topic('orders').records(), [{ value: 'before' }, { value: 'after' }])
 })
+
+t.test(
+  'who reads waits for a partition to have a leader, and does not take it for empty',
+  async (t) => {
+    const seed = { topics: { orders: { records: [{ key: 'k', value: 'there' }] } } }
+    const { broker } = await startKafka(t, { seed })
+    const environment = { SAMSA_BOOTSTRAP: broker.bootstrapServers }
+    for (const options of [[], ['--key', 'k']]) {
+      const fenced = await broker.faults.fenceBroker()
+      broker.journal.clear()
+      const shown = runCommand('records', ['orders', ...options], environment)
+      const isAskedAgain = () => broker.journal.entries({ api: 'Metadata' }).length > 5
+      await Promise.race([shown, until(isAskedAgain)])
+      await fenced.stop()
+      t.match(await shown, /there/)
+    }
+  },
+)
 
 t.test('a broker that advertises an address nobody reaches is told of', async (t) => {
   const { broker, kafka } = await startKafka(t, { seed: { topics: { orders: {} } } })
