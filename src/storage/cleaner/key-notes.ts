@@ -36,7 +36,7 @@ export const noteKeys: Job<KeysToNote, KeysNoted> = {
       const first = baseOffset(batches, at)
       if (!map.reaches(lastOffset(batches, at))) {
         // There may be a large gap before it, which is behind us then.
-        return { size: map.size, isFull: true, latestOffset: first - 1 }
+        return { size: map.flush(), isFull: true, latestOffset: first - 1 }
       }
       if (counts[index++] !== 0) {
         const records = new RecordCursor(batches, at)
@@ -47,13 +47,13 @@ export const noteKeys: Job<KeysToNote, KeysNoted> = {
             map.outdate(offset)
             continue
           }
-          if (map.size >= maxSize) return { size: map.size, isFull: true, latestOffset }
+          if (map.holds(maxSize)) return { size: map.flush(), isFull: true, latestOffset }
           map.put(records.bytes, offset, records.keyStart, records.keyEnd)
           latestOffset = offset
         }
       }
       latestOffset = lastOffset(batches, at)
     }
-    return { size: map.size, isFull: false, latestOffset }
+    return { size: map.flush(), isFull: false, latestOffset }
   },
 }

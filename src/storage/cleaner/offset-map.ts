@@ -7,6 +7,8 @@ const HASH_WORDS = 4
 const LAST_WITHIN = HASH_WORDS * 4 - 4
 /** So many records can have been written for each key that there is room for. */
 const RECORDS_PER_SLOT = 16
+/** So many keys go into the table together. */
+const QUEUE_SLOTS = 64
 const TWO_32 = 2 ** 32
 
 /** What a key takes: a hash and an offset, and a bit for each of its records. */
@@ -30,6 +32,10 @@ export class OffsetMap {
   readonly #words: Int32Array
   readonly #outdated: Uint8Array
   readonly #hash = new KeyHash()
+  /** What was put and isn't in the table yet: slots as they will be. */
+  readonly #queue = new Int32Array(QUEUE_SLOTS * SLOT_WORDS)
+  #queued = 0
+  #size: number
 
   /**
    * @param table of {@link offsetTable}
@@ -39,12 +45,13 @@ export class OffsetMap {
   constructor(
     table: Uint8Array,
     private readonly firstOffset: number,
-    public size = 0,
+    size = 0,
   ) {
     this.slots = table.length / BYTES_PER_KEY
     const { buffer, byteOffset } = table
     this.#words = new Int32Array(buffer, byteOffset, this.slots * SLOT_WORDS)
     this.#outdated = table.subarray(this.#words.byteLength)
+    this.#size = size
   }
 
   /** Whether there is room for what is known of an offset. */
@@ -52,28 +59,54 @@ export class OffsetMap {
     return offset - this.firstOffset < this.#outdated.length * 8
   }
 
+  /** Whether it has so many keys, or more. */
+  holds(keys: number): boolean {
+    return this.#size + this.#queued >= keys && this.flush() >= keys
+  }
+
   /**
-   * Notes the record at an offset that it {@link reaches}, after all those before it.
+   * Notes the record at an offset that it {@link reaches}, after all those before it. It can be looked up after
+   * {@link flush}.
    *
    * @param key the bytes from `start` to `end`
-   * @throws RangeError when the key is new and the map is full
+   * @throws RangeError as {@link flush}
    */
   put(key: Uint8Array, offset: number, start = 0, end = key.length): void {
-    const at = this.#find(key, start, end)
-    if (at === -1) throw new RangeError(`the offset map is full with ${this.size} keys`)
+    this.#hash.take(key, start, end)
+    const queue = this.#queue
+    const at = this.#queued++ * SLOT_WORDS
+    for (let i = 0; i < HASH_WORDS; i++) queue[at + i] = this.#hash.words[i]!
+    queue[at + HASH_WORDS] = offset
+    queue[at + HASH_WORDS + 1] = offset / TWO_32
+    if (this.#queued === QUEUE_SLOTS) this.flush()
+  }
+
+  /**
+   * Brings what was put into the table.
+   *
+   * @returns how many keys it has
+   * @throws RangeError when a key is new and the map is full
+   */
+  flush(): number {
+    const queue = this.#queue
     const words = this.#words
-    if (this.#isEmpty(at)) {
-      words.set(this.#hash.words, at)
-      this.size++
-    } else this.outdate(this.#offsetAt(at))
-    words[at + HASH_WORDS] = offset
-    words[at + HASH_WORDS + 1] = offset / TWO_32
+    const end = this.#queued * SLOT_WORDS
+    this.#queued = 0
+    this.#prefetch(end)
+    for (let from = 0; from < end; from += SLOT_WORDS) {
+      const at = this.#find(queue, from)
+      if (at === -1) throw new RangeError(`the offset map is full with ${this.#size} keys`)
+      if (this.#isEmpty(at)) this.#size++
+      else this.outdate(this.#offsetAt(at))
+      for (let i = 0; i < SLOT_WORDS; i++) words[at + i] = queue[from + i]!
+    }
+    return this.#size
   }
 
   /** Says of a record that nobody needs it. */
   outdate(offset: number): void {
     const bit = offset - this.firstOffset
-    this.#outdated[Math.floor(bit / 8)]! |= 1 << (bit % 8)
+    this.#outdated[Math.floor(bit / 8)]! |= 1 << (bit & 7)
   }
 
   /**
@@ -84,14 +117,30 @@ export class OffsetMap {
    */
   isOutdated(key: Uint8Array, offset: number, start = 0, end = key.length): boolean {
     const bit = offset - this.firstOffset
-    if (bit >= 0) return (this.#outdated[Math.floor(bit / 8)]! & (1 << (bit % 8))) !== 0
+    if (bit >= 0) return (this.#outdated[Math.floor(bit / 8)]! & (1 << (bit & 7))) !== 0
     return start === -1 || this.get(key, start, end) !== -1
   }
 
   /** The key's last offset, -1 if it isn't in here. */
   get(key: Uint8Array, start = 0, end = key.length): number {
-    const at = this.#find(key, start, end)
+    this.#hash.take(key, start, end)
+    const at = this.#find(this.#hash.words, 0)
     return at === -1 || this.#isEmpty(at) ? -1 : this.#offsetAt(at)
+  }
+
+  /**
+   * Reads where each of the queued keys is looked for first. The table is larger than the processor's caches, and
+   * reads that don't depend on each other wait for the memory at the same time.
+   */
+  #prefetch(end: number): void {
+    const queue = this.#queue
+    let seen = 0
+    for (let from = 0; from < end; from += SLOT_WORDS) {
+      const at = (integerAt(queue, from, 0) % this.slots) * SLOT_WORDS
+      seen |= this.#words[at]! | this.#words[at + SLOT_WORDS - 1]!
+    }
+    // V8 leaves out reads whose result goes nowhere.
+    this.#hash.words[0] = seen
   }
 
   #offsetAt(at: number): number {
@@ -99,30 +148,28 @@ export class OffsetMap {
     return words[at + HASH_WORDS + 1]! * TWO_32 + (words[at + HASH_WORDS]! >>> 0)
   }
 
-  /** Where the key is, or the empty slot where it would go; -1 if all others are taken. */
-  #find(key: Uint8Array, start: number, end: number): number {
-    this.#hash.take(key, start, end)
-    const hash = this.#hash.words
+  /** Where the hash at `from` is, or the empty slot where it would go; -1 if all others are taken. */
+  #find(hashes: Int32Array, from: number): number {
     // First by the integers within the hash, then one slot after the other.
     let slot = 0
     for (let within = 0; within <= LAST_WITHIN; within++) {
-      slot = integerAt(hash, within) % this.slots
-      if (this.#isPlaceOf(hash, slot * SLOT_WORDS)) return slot * SLOT_WORDS
+      slot = integerAt(hashes, from, within) % this.slots
+      if (this.#isPlaceOf(hashes, from, slot * SLOT_WORDS)) return slot * SLOT_WORDS
     }
     for (let left = this.slots; left > 0; left--) {
       slot = slot + 1 === this.slots ? 0 : slot + 1
-      if (this.#isPlaceOf(hash, slot * SLOT_WORDS)) return slot * SLOT_WORDS
+      if (this.#isPlaceOf(hashes, from, slot * SLOT_WORDS)) return slot * SLOT_WORDS
     }
     return -1
   }
 
-  #isPlaceOf(hash: Int32Array, at: number): boolean {
+  #isPlaceOf(hashes: Int32Array, from: number, at: number): boolean {
     const words = this.#words
     const isThere =
-      words[at] === hash[0] &&
-      words[at + 1] === hash[1] &&
-      words[at + 2] === hash[2] &&
-      words[at + 3] === hash[3]
+      words[at] === hashes[from] &&
+      words[at + 1] === hashes[from + 1] &&
+      words[at + 2] === hashes[from + 2] &&
+      words[at + 3] === hashes[from + 3]
     return isThere || this.#isEmpty(at)
   }
 
@@ -133,10 +180,11 @@ export class OffsetMap {
   }
 }
 
-/** 31 bits from a byte of the hash on. */
-function integerAt(hash: Int32Array, byte: number): number {
-  const word = hash[byte >> 2]!
+/** 31 bits from a byte on of the hash at `from`. */
+function integerAt(hashes: Int32Array, from: number, byte: number): number {
+  const at = from + (byte >> 2)
   const shift = (byte & 3) * 8
-  const integer = shift === 0 ? word : (word >>> shift) | (hash[(byte >> 2) + 1]! << (32 - shift))
+  const word = hashes[at]!
+  const integer = shift === 0 ? word : (word >>> shift) | (hashes[at + 1]! << (32 - shift))
   return integer & 0x7fffffff
 }
