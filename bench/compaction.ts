@@ -32,11 +32,15 @@ export async function untilCompacted(directory: string, topic: string): Promise<
   }
 }
 
+const percentile = (sorted: readonly number[], share: number): number =>
+  sorted[Math.floor(sorted.length * share)]!
+
 async function measure(
   broker: Contender,
   directory: string,
   round: number,
   bytes: number,
+  quietSeconds: number,
 ): Promise<Figures> {
   const { port, pid } = broker
   const [topic, other] = [`compacted-${round}`, `beside-${round}`]
@@ -56,13 +60,17 @@ async function measure(
   const seconds = (performance.now() - startedMs) / 1000
   const cpu = cpuSeconds(pid) - cpuBefore
   const latencies = await producer.stop()
+  const undisturbed = await SteadyProducer.start(port, other)
+  await new Promise((resolve) => setTimeout(resolve, quietSeconds * 1000))
+  const floor = await undisturbed.stop()
   await deleteTopic(port, topic)
   await deleteTopic(port, other)
   return {
     'until it is compacted, s': seconds,
     'until it is compacted, s CPU': cpu,
-    'producers meanwhile, p50 ms': latencies[Math.floor(latencies.length * 0.5)]!,
-    'producers meanwhile, p99 ms': latencies[Math.floor(latencies.length * 0.99)]!,
+    'producers meanwhile, p50 ms': percentile(latencies, 0.5),
+    'producers meanwhile, p99 ms': percentile(latencies, 0.99),
+    'producers afterwards, p99 ms': percentile(floor, 0.99),
     'MB resident': resident / 1e6,
   }
 }
@@ -73,7 +81,8 @@ export const compaction: Benchmark = (options) => {
   return brokersInTurns(
     { ...options, untilWarm: true },
     // A part of it is enough to warm both up.
-    (broker, round, directory) => measure(broker, directory, round, round <= 0 ? bytes / 4 : bytes),
+    (broker, round, directory) =>
+      measure(broker, directory, round, round <= 0 ? bytes / 4 : bytes, options.seconds),
     {
       'log.segment.bytes': String(bytes / SEGMENTS),
       // Neither is to wait before it looks at what there is to clean.

@@ -43,7 +43,8 @@ function print({ title, details }) {
   if (!details) return
   const { stack, source, at, diff, ...rest } = details
   if (diff) console.log(diff)
-  if (source) console.log(source)
+  // Near the end of a file, its source map would be quoted, too.
+  if (source) console.log(source.replace(/^\/\/# sourceMappingURL=.*$/m, ''))
   for (const [key, value] of Object.entries(rest)) {
     const text = typeof value === 'string' ? value : JSON.stringify(value)
     console.log(`  ${key}: ${text?.slice(0, 4000)}`)
