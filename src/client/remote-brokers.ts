@@ -259,7 +259,7 @@ export class RemoteBrokers implements Brokers {
   }
 
   /**
-   * A topic, once somebody leads a partition of it, or each: one without a leader would seem empty.
+   * A topic, once that partition has a leader, or all of them have: without one, a partition would seem empty.
    *
    * @throws KafkaError LEADER_NOT_AVAILABLE when nobody has for a while; UNKNOWN_TOPIC_OR_PARTITION
    */

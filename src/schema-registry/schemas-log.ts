@@ -70,7 +70,7 @@ const isPassingError = passing(
   ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
 )
 const isPassing: ErrorTest = (error) => error instanceof NetworkError || isPassingError(error)
-/** For who begins by looking whether the topic is there: its leader may hear of a new one a little later. */
+/** For attempts that first look whether the topic is there: its leader may hear of a new one a little later. */
 const isPassingOrNew: ErrorTest = (error) =>
   isPassing(error) || has([ErrorCode.UNKNOWN_TOPIC_OR_PARTITION], error)
 

@@ -77,7 +77,7 @@ export class ClusterParts implements Instrumented {
       knownOffset: () =>
         Math.min(
           ...this.nodes
-            .filter(({ nodeId }) => this.isReachable(nodeId))
+            .filter(({ nodeId, failure }) => this.isReachable(nodeId) && failure === undefined)
             .map(({ running }) => running.services.metadata.provenance.offset),
         ),
       clock: systemClocks.pacing,
