@@ -176,14 +176,9 @@ export class RemoteBrokers implements Brokers {
   }
 
   leader(topic: string, partition: number): RequestClient {
-    const key = partitionKey(topic, partition)
-    return this.#responsibleFor(key, async () => {
-      const [found] = await this.topics([topic])
-      requireKnown(found!)
-      const known = found!.partitions.find(({ partitionIndex }) => partitionIndex === partition)
-      if (known === undefined) throw noPartition(topic, partition)
-      if (known.leaderId < 0) throw failure(ErrorCode.LEADER_NOT_AVAILABLE, key)
-      return known.leaderId
+    return this.#responsibleFor(partitionKey(topic, partition), async () => {
+      const { partitions } = await this.#ledTopic(topic, partition)
+      return partitions.find(({ partitionIndex }) => partitionIndex === partition)!.leaderId
     })
   }
 
@@ -264,18 +259,20 @@ export class RemoteBrokers implements Brokers {
    * @throws KafkaError LEADER_NOT_AVAILABLE when nobody has for a while; UNKNOWN_TOPIC_OR_PARTITION
    */
   topicWithLeaders(name: string, partition?: number): Promise<TopicMetadata> {
-    return this.whileChanging(async () => {
-      const [topic] = await this.topics([name])
-      requireKnown(topic!)
-      const wanted = topic!.partitions.filter(
-        ({ partitionIndex }) => partition === undefined || partitionIndex === partition,
-      )
-      if (partition !== undefined && wanted.length === 0) throw noPartition(name, partition)
-      const unled = wanted.find(({ leaderId }) => leaderId < 0)
-      if (unled === undefined) return topic!
-      const message = `${partitionKey(name, unled.partitionIndex)} has no leader at present`
-      throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, message)
-    })
+    return this.whileChanging(() => this.#ledTopic(name, partition))
+  }
+
+  async #ledTopic(name: string, partition?: number): Promise<TopicMetadata> {
+    const [topic] = await this.topics([name])
+    requireKnown(topic!)
+    const wanted = topic!.partitions.filter(
+      ({ partitionIndex }) => partition === undefined || partitionIndex === partition,
+    )
+    if (partition !== undefined && wanted.length === 0) throw noPartition(name, partition)
+    const unled = wanted.find(({ leaderId }) => leaderId < 0)
+    if (unled === undefined) return topic!
+    const message = `${partitionKey(name, unled.partitionIndex)} has no leader at present`
+    throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, message)
   }
 
   /**
