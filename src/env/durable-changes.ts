@@ -15,6 +15,10 @@ const FEW_BYTES = 64 * 1024
 const sync = promisify<number, void>((descriptor, done) => fs.fsync(descriptor, done))
 const openLater = promisify(fs.open)
 const writeLater = promisify(fs.writeFile)
+const renameLater = promisify<string, string, void>((from, to, done) => fs.rename(from, to, done))
+
+const lostError = (path: string): DiskError =>
+  new DiskError('ENOENT', `the directory of ${path} was renamed or removed`)
 
 interface Replacement {
   readonly content: Buffer
@@ -104,7 +108,7 @@ export class DurableChanges {
   async #replaceAll(path: string): Promise<void> {
     const replacements = this.#replacing.get(path)!
     for (let next = replacements[0]; next !== undefined; next = replacements[0]) {
-      const error = await this.#replaceUnlessLost(path, next)
+      const error = await this.#replace(path, next)
       replacements.shift()
       if (error === null) this.flushDirectory(dirname(path), next.done)
       else next.done(error)
@@ -112,31 +116,28 @@ export class DurableChanges {
     this.#replacing.delete(path)
   }
 
-  async #replaceUnlessLost(path: string, replacement: Replacement): Promise<DiskError | null> {
-    if (!replacement.isLost) {
-      const error = await this.#replace(path, replacement.content)
-      if (!replacement.isLost) return error
-      if (error === null) await fs.promises.rm(path, { force: true }).catch(() => {})
+  async #replace(path: string, replacement: Replacement): Promise<DiskError | null> {
+    const aside = `${path}.tmp`
+    if (replacement.isLost) return lostError(path)
+    const error = await this.#write(aside, replacement.content)
+    if (replacement.isLost) {
+      // It may have been made in a directory that has taken the name.
+      await fs.promises.rm(aside, { force: true }).catch(() => {})
+      return lostError(path)
     }
-    return new DiskError('ENOENT', `the directory of ${path} was renamed or removed`)
+    // While much is written, the kernel may take a tenth of a second to rename.
+    const failure = error ?? (await renameLater(aside, path).then(() => null, diskError))
+    return replacement.isLost ? lostError(path) : failure
   }
 
-  async #replace(path: string, content: Buffer): Promise<DiskError | null> {
-    const aside = `${path}.tmp`
-    const error = await this.#withFile(aside, 'w', async (file) => {
+  #write(path: string, content: Buffer): Promise<DiskError | null> {
+    return this.#withFile(path, 'w', async (file) => {
       // An empty file has nothing to lose but its name, which is synced with the directory.
       if (content.length === 0) return
       if (content.length > FEW_BYTES) await writeLater(file, content)
       else fs.writeFileSync(file, content)
       await sync(file)
     })
-    if (error !== null) return error
-    try {
-      fs.renameSync(aside, path)
-      return null
-    } catch (cause) {
-      return diskError(cause)
-    }
   }
 
   async #withFile(

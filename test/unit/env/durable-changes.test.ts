@@ -32,3 +32,47 @@ t.test('one of them that cannot be made fails alone', async (t) => {
     names.map((name) => (name === 'no/such' ? 'ENOENT' : undefined)),
   )
 })
+
+t.test('a thread gives the file its name', async (t) => {
+  const path = `${temporaryDirectory(t)}/file`
+  const renamed = t.capture(fs, 'renameSync', fs.renameSync)
+  t.equal(await replace(new NodeDisk(), path), null)
+  t.strictSame(renamed.args(), [])
+  t.equal(fs.readFileSync(path, 'utf8'), path)
+})
+
+for (const [step, when] of [
+  ['openSync', 'before'],
+  ['fsync', 'before'],
+  ['rename', 'before'],
+  ['rename', 'after'],
+] as const) {
+  t.test(`a directory that takes the name ${when} ${step} keeps its own file`, async (t) => {
+    const root = temporaryDirectory(t)
+    const disk = new NodeDisk()
+    for (const name of ['current', 'future']) disk.makeDirectory(`${root}/${name}`)
+    disk.writeFile(`${root}/future/file`, Buffer.from('its own'))
+    let isSwapped = false
+    const swap = () => {
+      if (isSwapped) return
+      isSwapped = true
+      disk.rename(`${root}/current`, `${root}/former`)
+      disk.rename(`${root}/future`, `${root}/current`)
+    }
+    const original = fs[step] as (...args: unknown[]) => unknown
+    t.capture(fs, step, (...args: unknown[]) => {
+      if (when === 'before') {
+        swap()
+        return original(...args)
+      }
+      const done = args.pop() as (error: unknown) => void
+      return original(...args, (error: unknown) => {
+        swap()
+        done(error)
+      })
+    })
+    t.equal((await replace(disk, `${root}/current/file`))?.code, 'ENOENT')
+    t.strictSame(fs.readdirSync(`${root}/current`), ['file'])
+    t.equal(fs.readFileSync(`${root}/current/file`, 'utf8'), 'its own')
+  })
+}
