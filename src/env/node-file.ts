@@ -187,7 +187,7 @@ export class NodeFile implements DiskFile, Evictable {
       done(error as DiskError, 0)
       return
     }
-    this.pageCache.note(monotonicMs() - startedAt)
+    this.pageCache.note(startedAt, monotonicMs())
     done(null, bytesRead)
   }
 
@@ -270,10 +270,15 @@ export class NodeFile implements DiskFile, Evictable {
         return
       }
       this.#reads--
-      if (error === null) this.pageCache.used(this.#number, position + count - total, total)
+      if (error === null) this.#noteRead(position + count - total, total)
       done(error === null ? null : diskError(error), error === null ? total : 0)
       this.#closeIfIdle()
     })
+  }
+
+  #noteRead(position: number, length: number): void {
+    if (position + length < this.length) this.pageCache.usedPartly(this.#number, position, length)
+    else this.pageCache.used(this.#number, position, length)
   }
 
   #closeIfIdle(): void {

@@ -1,5 +1,8 @@
+import fs from 'node:fs'
 import t from 'tap'
+import { NodeDisk } from '../../../src/env/disk-node.js'
 import { PageCache } from '../../../src/env/page-cache.js'
+import { temporaryDirectory } from '../../support/teardown.js'
 
 const MB = 1024 * 1024
 
@@ -37,17 +40,33 @@ t.test('a large read is not for the event loop, wherever its bytes are', async (
   t.notOk(cache.holds(file, 0, 3 * MB))
 })
 
-t.test('two reads in a row that took long show that nothing is known', async (t) => {
+t.test('two reads within a second that took long show that nothing is known', async (t) => {
   const cache = new PageCache(4 * MB)
   const file = cache.addFile()
   cache.used(file, 0, 2 * MB)
-  cache.note(0.5)
-  t.ok(cache.holds(file, MB, 1))
-  cache.note(20)
-  cache.note(0.5)
-  cache.note(20)
+  cache.note(0, 20)
+  cache.note(30, 30.5)
+  cache.note(2000, 2020)
   t.ok(cache.holds(file, MB, 1), 'one may have lost its processor')
-  cache.note(20)
-  t.notOk(cache.holds(file, 0, 1))
+  cache.note(2030, 2030.5)
+  cache.note(2100, 2120)
+  t.notOk(cache.holds(file, 0, 1), 'although one between them was quick')
   t.notOk(cache.holds(file, MB, 1))
+})
+
+t.test('threads read a file of which nothing is known, the first time only', async (t) => {
+  const path = `${temporaryDirectory(t)}/file`
+  const [size, piece] = [2.5 * MB, MB / 4]
+  fs.writeFileSync(path, Buffer.alloc(size))
+  const file = new NodeDisk().open(path)
+  t.teardown(() => file.close())
+  const buffer = Buffer.alloc(piece)
+  const read = (position: number) =>
+    new Promise((resolve) => file.read(buffer, 0, piece, position, false, resolve))
+  const atOnce = t.capture(fs, 'readSync', fs.readSync)
+  for (let position = 0; position < size; position += piece) await read(position)
+  t.equal(atOnce.args().length, 0)
+  await read(piece)
+  await read(size - piece)
+  t.equal(atOnce.args().length, 2)
 })
