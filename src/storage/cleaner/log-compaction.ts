@@ -51,7 +51,7 @@ export class LogCompaction {
   /** Of an `OffsetMap`, which the jobs have. */
   readonly #table: Uint8Array
   readonly #maxKeys: number
-  /** Large, since the thread and the event loop wait for each other with each chunk. */
+  /** Small: on few cores, the event loop may have to wait for the core until the thread is done with one. */
   readonly #chunkBytes: number
   readonly #truncations: number
   /** The segments that are being read. */
@@ -65,7 +65,7 @@ export class LogCompaction {
     private readonly pace: CleanerPace,
   ) {
     this.#truncations = log.truncations
-    this.#chunkBytes = 2 * config.ioBufferBytes
+    this.#chunkBytes = config.ioBufferBytes / 4
     const { firstDirtyOffset, firstUncleanableOffset } = range
     const { dedupeBufferBytes, dedupeBufferLoadFactor } = config
     // There can't be more keys than records: most cleanings need but a part of what they may take.
