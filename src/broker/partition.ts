@@ -1,3 +1,4 @@
+import { completed } from '../env/completed.js'
 import type { Executor } from '../env/executor.js'
 import type { PartitionImage } from '../metadata/topic.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
@@ -301,9 +302,7 @@ export class Partition {
   async cutLog(cut: (log: Log, done: LogCallback) => void): Promise<void> {
     this.#cuts++
     try {
-      await new Promise<void>((resolve, reject) => {
-        cut(this.log, (error) => (error === null ? resolve() : reject(error)))
-      })
+      await completed((done) => cut(this.log, done))
     } finally {
       this.#cuts--
       this.#takeRole()

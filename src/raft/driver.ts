@@ -1,4 +1,5 @@
 import type { Clocks } from '../env/clock.js'
+import { completed } from '../env/completed.js'
 import type { Logger } from '../env/logger.js'
 import type { NetworkAddress } from '../env/network.js'
 import type { Random } from '../env/random.js'
@@ -327,9 +328,7 @@ export class RaftDriver implements RaftClient {
       this.#event((nowMs) => this.#core.shutdown(nowMs))
     })
     this.stop()
-    await new Promise<void>((resolve, reject) => {
-      this.#options.storage.log.close((error) => (error ? reject(error) : resolve()))
-    })
+    await completed((done) => this.#options.storage.log.close(done))
   }
 
   /** Ends at once, as a crash would, but for what is being written. */

@@ -1,11 +1,9 @@
+import { completed } from '../env/completed.js'
 import type { OffsetAndEpoch } from './client.js'
 import type { EntryBatch } from './core/messages.js'
 import { entryBatches, readControlState } from './records.js'
-import type { Done, RaftLog, SnapshotStore } from './storage.js'
+import type { RaftLog, SnapshotStore } from './storage.js'
 import { VoterHistory } from './voter-history.js'
-
-const completed = (operation: (done: Done) => void): Promise<void> =>
-  new Promise((resolve, reject) => operation((error) => (error ? reject(error) : resolve())))
 
 /** Log that is read at once, bytes. */
 const SCAN_BYTES = 1024 * 1024

@@ -1,3 +1,4 @@
+import { completed } from '../env/completed.js'
 import type { Disk, DiskError, DiskLock } from '../env/disk.js'
 import { CleanShutdownFile } from './clean-shutdown.js'
 import {
@@ -77,16 +78,9 @@ export class DataDirectory implements LogDirectory {
   /** Writes all checkpoints, after what is under way of them. */
   async checkpointAll(): Promise<void> {
     for (const file of [this.recoveryPoints, this.logStarts, this.highWatermarks]) file.invalidate()
-    const writes: ((done: (error: DiskError | null) => void) => void)[] = [
-      (done) => this.checkpointLogs(done),
-      (done) => this.checkpointHighWatermarks(done),
-      (done) => this.checkpointCleaned(done),
-    ]
-    for (const write of writes) {
-      await new Promise<void>((resolve, reject) => {
-        write((error) => (error === null ? resolve() : reject(error)))
-      })
-    }
+    await completed((done) => this.checkpointLogs(done))
+    await completed((done) => this.checkpointHighWatermarks(done))
+    await completed((done) => this.checkpointCleaned(done))
   }
 
   release(): void {

@@ -1,3 +1,4 @@
+import { completed } from '../env/completed.js'
 import { type ErrorCode, KafkaError } from '../protocol/errors.js'
 import { canBeReplaced, swapSegments } from './cleaner/segment-swap.js'
 import { LEADER_EPOCH_FILE } from './file-names.js'
@@ -379,9 +380,7 @@ export class PartitionLog implements Log, AvailabilityOwner {
   async #closeFiles(): Promise<void> {
     if (this.files.segments.count === 0) return
     const files = unwrittenFiles(this.files, this)
-    await new Promise<void>((resolve, reject) => {
-      this.#writer.finish(files, (error) => (error === null ? resolve() : reject(error)))
-    })
+    await completed((done) => this.#writer.finish(files, done))
     this.availability.takeOffline(new Error('the log is closed'))
   }
 

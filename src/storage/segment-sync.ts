@@ -1,3 +1,4 @@
+import { completed } from '../env/completed.js'
 import type { DiskCallback } from '../env/disk.js'
 import type { LogSegment } from './segment.js'
 
@@ -18,7 +19,5 @@ export function syncSegment(segment: LogSegment, done: DiskCallback): void {
  */
 export function syncIfCut(segment: LogSegment): Promise<void> {
   if (segment.syncedSize >= 0) return Promise.resolve()
-  return new Promise((resolve, reject) => {
-    syncSegment(segment, (error) => (error === null ? resolve() : reject(error)))
-  })
+  return completed((done) => syncSegment(segment, done))
 }

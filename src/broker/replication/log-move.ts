@@ -1,5 +1,6 @@
 import type { Clock } from '../../env/clock.js'
-import type { Log, LogCallback } from '../../storage/log.js'
+import { completed } from '../../env/completed.js'
+import type { Log } from '../../storage/log.js'
 import type { Partition } from '../partition.js'
 import { beginningFor, truncateToLeader } from './following.js'
 import type { MoveLimits } from './log-moves.js'
@@ -92,9 +93,9 @@ export class LogMove {
       if (slice.records.length === 0 || this.#isCancelled) return false
       const beginning = beginningFor(copy, slice.records)
       if (beginning !== undefined) {
-        await ended((done) => copy.truncateFullyAndStartAt(beginning, done))
+        await completed((done) => copy.truncateFullyAndStartAt(beginning, done))
       }
-      await ended((done) => copy.appendAsFollower(slice.records, done))
+      await completed((done) => copy.appendAsFollower(slice.records, done))
       limits.quota?.record(slice.records.length)
     } finally {
       slice.release()
@@ -109,7 +110,7 @@ export class LogMove {
     const { logStartOffset } = log
     const isEmpty = copy.nextOffset === copy.logStartOffset
     if (copy.nextOffset < logStartOffset || (isEmpty && copy.nextOffset > logStartOffset)) {
-      await ended((done) => copy.truncateFullyAndStartAt(logStartOffset, done))
+      await completed((done) => copy.truncateFullyAndStartAt(logStartOffset, done))
       return true
     }
     if (isEmpty) return false
@@ -119,20 +120,20 @@ export class LogMove {
     const { leaderEpoch, endOffset } = known.endOffset < 0 ? all : known
     const isShared = leaderEpoch === epoch || epoch === NO_EPOCH
     if (isShared && copy.nextOffset <= endOffset) return false
-    await ended((done) => truncateToLeader(copy, leaderEpoch, endOffset, done))
+    await completed((done) => truncateToLeader(copy, leaderEpoch, endOffset, done))
     return true
   }
 
   async #takePlace(): Promise<boolean> {
     const { partition, copy, options } = this
     // What survives a crash in the log has to in the copy; most of it is written before anybody waits.
-    await ended((done) => copy.flush(done))
+    await completed((done) => copy.flush(done))
     const resume = partition.pause.begin()
     try {
       const untilMs = options.clock.now() + MAX_PAUSE_MS
       while (!this.#isCancelled && options.clock.now() < untilMs) {
         if (await this.#copyMore()) continue
-        await ended((done) => copy.flush(done))
+        await completed((done) => copy.flush(done))
         const { log } = partition
         if (log.isQuiet && copy.isQuiet && copy.nextOffset === log.nextOffset) {
           partition.moveTo(options.promote())
@@ -155,10 +156,4 @@ export class LogMove {
       }
     })
   }
-}
-
-function ended(begin: (done: LogCallback) => void): Promise<void> {
-  return new Promise((resolve, reject) => {
-    begin((error) => (error === null ? resolve() : reject(error)))
-  })
 }

@@ -1,4 +1,4 @@
-import type { DiskCallback } from '../../env/disk.js'
+import { completed } from '../../env/completed.js'
 import { batchesOf } from '../../protocol/records/batch.js'
 import { CLEANED_SUFFIX } from '../file-names.js'
 import type { LogContext } from '../log-context.js'
@@ -30,7 +30,7 @@ export class CleanedSegment {
     const { segment } = this
     const position = segment.size
     for (const at of batchesOf(batches)) segment.append(batches, at, this.log.config)
-    await ended((done) => segment.file.write([batches], position, done))
+    await completed((done) => segment.file.write([batches], position, done))
     segment.setSize(segment.size)
     return batches.length
   }
@@ -38,10 +38,10 @@ export class CleanedSegment {
   /** Brings it to where it survives a crash. Rejects with a DiskError. */
   async finish(madeOf: readonly LogSegment[]): Promise<void> {
     const { segment, context } = this
-    await ended((done) => segment.file.sync(done))
+    await completed((done) => segment.file.sync(done))
     segment.syncedSize = segment.size
     for (const { path, content } of segment.takeIndexFiles() ?? []) {
-      await ended((done) => context.disk.replaceFile(path, content, done))
+      await completed((done) => context.disk.replaceFile(path, content, done))
     }
     segment.indexes.seal()
     // Retention goes by this where no record has a timestamp.
@@ -51,13 +51,4 @@ export class CleanedSegment {
   discard(): void {
     this.segment.removeFiles()
   }
-}
-
-function ended(begin: (done: DiskCallback) => void): Promise<void> {
-  return new Promise((resolve, reject) => {
-    begin((error) => {
-      if (error === null) resolve()
-      else reject(error)
-    })
-  })
 }

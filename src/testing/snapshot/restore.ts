@@ -1,5 +1,6 @@
 import { RecordState } from '../../broker/share/run-list.js'
 import { NO_EPOCH } from '../../coordinator/share/persister.js'
+import { completed } from '../../env/completed.js'
 import type { Admin } from '../../observe/admin.js'
 import { describeGroup } from '../../observe/inspect/groups.js'
 import type { Running } from '../../observe/running-server.js'
@@ -150,10 +151,4 @@ export class Restoration {
       log.advanceLogStartOffset(snapshot.logStartOffset)
     }
   }
-}
-
-function completed(begin: (done: (error: Error | null) => void) => void): Promise<void> {
-  return new Promise((resolve, reject) => {
-    begin((error) => (error === null ? resolve() : reject(error)))
-  })
 }
