@@ -108,12 +108,11 @@ class PartFile implements SnapshotFile {
         // Whoever fetches a snapshot in pieces must find the same bytes to the end.
         if (this.disk.stat(this.path)) this.disk.remove(this.#partPath)
         else this.disk.rename(this.#partPath, this.path)
-        this.disk.syncDirectory(this.directory)
       } catch (cause) {
         done(cause as Error)
         return
       }
-      done(null)
+      this.disk.flushDirectory(this.directory, done)
     })
   }
 

@@ -54,6 +54,7 @@ export class PartitionLog implements Log, AvailabilityOwner {
   readonly #reader: LogReader
   readonly #writer: LogWriter
   #isClosed = false
+  #isSwapping = false
   /** Ends with the last work that needs the log for itself. */
   #exclusive: Promise<void> = Promise.resolve()
 
@@ -78,7 +79,11 @@ export class PartitionLog implements Log, AvailabilityOwner {
 
   /** Nothing is on its way to its files, and anything may be. */
   get isQuiet(): boolean {
-    return this.availability.isWritable && this.#writer.isIdle
+    return this.#mayLoseSegments && this.#writer.isIdle
+  }
+
+  get #mayLoseSegments(): boolean {
+    return this.availability.isWritable && !this.#isSwapping
   }
 
   get offline(): boolean {
@@ -240,7 +245,7 @@ export class PartitionLog implements Log, AvailabilityOwner {
   }
 
   deleteOldSegments(): number {
-    if (!this.availability.isWritable || this.files.segments.count === 0) return 0
+    if (!this.#mayLoseSegments || this.files.segments.count === 0) return 0
     return this.availability.attempt(() => {
       const { segments } = this.files
       const reasons = deletableSegments(segments, this, this.#context.clock.now())
@@ -257,16 +262,16 @@ export class PartitionLog implements Log, AvailabilityOwner {
 
   /**
    * Puts a cleaned segment, which is complete and safe, in the place of those that it was made of.
+   * Appends and reads go on meanwhile; truncation and closing wait.
    *
-   * @returns false when the log is closed or has changed meanwhile
-   * @throws KafkaError KAFKA_STORAGE_ERROR
+   * @returns false when the log is closed or has changed since
+   * @throws KafkaError KAFKA_STORAGE_ERROR, or the code of {@link abandon}
    */
-  replaceSegments(old: readonly LogSegment[], cleaned: LogSegment): boolean {
-    if (!this.availability.isWritable || !canBeReplaced(this.files, old)) return false
-    this.availability.attempt(() => {
-      swapSegments(this.#context.disk, this.directory, this.files, old, cleaned)
-    })
-    this.#removeLater(old)
+  async replaceSegments(old: readonly LogSegment[], cleaned: LogSegment): Promise<boolean> {
+    if (!this.#mayLoseSegments || !canBeReplaced(this.files, old)) return false
+    const swapped = this.#swap(old, cleaned)
+    this.#exclusive = swapped.catch(() => {})
+    await swapped
     return true
   }
 
@@ -355,10 +360,28 @@ export class PartitionLog implements Log, AvailabilityOwner {
       .then(() => ended(null), ended)
   }
 
+  async #swap(old: readonly LogSegment[], cleaned: LogSegment): Promise<void> {
+    this.#isSwapping = true
+    try {
+      for (const _step of swapSegments(this.files, old, cleaned)) {
+        await completed((done) => this.#context.disk.flushDirectory(this.directory, done))
+        // After a deletion, the directory of that name may be another log's.
+        this.availability.needOnline()
+      }
+    } catch (error) {
+      throw this.availability.fail(error as Error)
+    } finally {
+      this.#isSwapping = false
+    }
+    // Otherwise the next start removes them.
+    if (!this.#isClosed) this.#removeLater(old)
+  }
+
   async #cutAt(offset: number): Promise<void> {
     const { disk, clock } = this.#context
     await runInSlices(disk, truncateLog(this.files, offset, this.logStartOffset, clock.now()))
-    disk.syncDirectory(this.directory)
+    await completed((done) => disk.flushDirectory(this.directory, done))
+    this.availability.needOnline()
     await syncIfCut(this.files.segments.active!)
     this.#endAt(offset)
   }

@@ -86,6 +86,7 @@ export class LogCompaction {
         throw new Error('log.cleaner.dedupe.buffer.size leaves no room for a single key')
       }
       const result = await this.#cleanTo(latestOffset)
+      this.#needUnchanged()
       this.log.cleanedTo = latestOffset + 1
       return result
     } catch (error) {
@@ -153,10 +154,12 @@ export class LogCompaction {
         throw error
       }
       // Once that has begun, nothing may be removed any more, whatever happens.
-      if (!log.replaceSegments(group, target.segment)) {
+      if (!(await log.replaceSegments(group, target.segment))) {
         target.discard()
         throw new CleaningAborted()
       }
+      this.#reading = []
+      this.#needUnchanged()
       bytesAfter += target.segment.size
     }
     return { bytesBefore: segments.reduce((sum, { size }) => sum + size, 0), bytesAfter }
@@ -200,6 +203,10 @@ export class LogCompaction {
 
   async #afterBytes(bytes: number): Promise<void> {
     await this.pace.afterBytes(bytes)
+    this.#needUnchanged()
+  }
+
+  #needUnchanged(): void {
     if (!this.#isUnchanged()) throw new CleaningAborted()
   }
 

@@ -1,4 +1,3 @@
-import type { Disk } from '../../env/disk.js'
 import { SWAP_SUFFIX } from '../file-names.js'
 import type { LogFiles } from '../log-files.js'
 import type { LogSegment } from '../segment.js'
@@ -15,22 +14,23 @@ export function canBeReplaced({ segments }: LogFiles, old: readonly LogSegment[]
  * The step after which a crash can't undo it is that all of its files are called `.swap`: from there
  * on the next start finishes the swap, before it the start throws the cleaned files away.
  *
+ * Yields wherever the directory has to be synced before the next step. The log can be read and
+ * appended to then, but nothing may be taken out of it.
+ *
  * @throws DiskError; then only the next start can tell what is what
  */
-export function swapSegments(
-  disk: Disk,
-  directory: string,
+export function* swapSegments(
   { segments, snapshots }: LogFiles,
   old: readonly LogSegment[],
   cleaned: LogSegment,
-): void {
+): Generator<void, void> {
   cleaned.changeSuffix(SWAP_SUFFIX)
-  disk.syncDirectory(directory)
+  yield
   for (const segment of old) segment.markDeleted()
-  // Beside what takes their place they would be a log with the same offsets twice.
-  disk.syncDirectory(directory)
   segments.replace(old, cleaned)
+  // Beside what takes their place they would be a log with the same offsets twice.
+  yield
   cleaned.changeSuffix('')
-  disk.syncDirectory(directory)
+  yield
   for (const { baseOffset } of old.slice(1)) snapshots.remove(baseOffset)
 }

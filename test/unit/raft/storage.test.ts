@@ -1,6 +1,7 @@
 import t from 'tap'
 import { systemClock } from '../../../src/env/clock.js'
 import { VirtualClock } from '../../../src/env/clock-virtual.js'
+import { completed } from '../../../src/env/completed.js'
 import type { Disk } from '../../../src/env/disk.js'
 import { MemoryDisk } from '../../../src/env/disk-memory.js'
 import { SimulatedDisk } from '../../../src/env/disk-simulated.js'
@@ -28,9 +29,6 @@ function memoryDisk(): MemoryDisk {
   disk.makeDirectory(DIRECTORY)
   return disk
 }
-
-const completed = (operation: (done: (error: Error | null) => void) => void): Promise<void> =>
-  new Promise((resolve, reject) => operation((error) => (error ? reject(error) : resolve())))
 
 const membership = (kraftVersion: number, voters: readonly number[]) => ({
   kraftVersion,
@@ -164,6 +162,27 @@ t.test(
     t.equal(again.read(id, 2, 2).toString(), 'cd')
   },
 )
+
+t.test('a snapshot that is complete survives a crash, and nobody waits for the disk', async (t) => {
+  for (let seed = 1; seed <= 20; seed++) {
+    const clock = new VirtualClock(0)
+    const machine = new SimulatedDisk(seededRandom(seed))
+    const disk = machine.mount(clock)
+    disk.makeDirectory('/d')
+    disk.syncDirectory('/')
+    disk.syncDirectory = () => t.fail('synced on the event loop')
+    const id = { offset: 7, epoch: 2 }
+    const file = new SnapshotFiles(disk, '/d').create(id)
+    file.append(Buffer.from('abc'))
+    let isFrozen = false
+    file.freeze((error) => {
+      isFrozen = error === null
+    })
+    while (!isFrozen) t.ok(clock.runNext())
+    machine.crash()
+    t.equal(new SnapshotFiles(machine.mount(clock), '/d').size(id), 3)
+  }
+})
 
 t.test('whoever is second to write the same snapshot leaves the first as it is', async (t) => {
   const files = new SnapshotFiles(memoryDisk(), DIRECTORY)

@@ -31,6 +31,7 @@ const DISK_CHANGES = [
   'rename',
   'remove',
   'syncDirectory',
+  'flushDirectory',
 ]
 const id = { topic: 'pets', partition: 0 }
 const compacted = logConfig({
@@ -44,7 +45,7 @@ const compacted = logConfig({
 const config = { ...compacted, segmentBytes: 250 }
 
 /** These say by a callback how they ended; of a process that has ended none is called. */
-const CALL_BACK = ['write', 'sync', 'replaceFile']
+const CALL_BACK = ['write', 'sync', 'replaceFile', 'flushDirectory']
 
 /** Calls `mayChange` before anything is changed. */
 function watched<T extends object>(

@@ -1,0 +1,208 @@
+import t from 'tap'
+import { completed } from '../../../../src/env/completed.js'
+import { type DiskCallback, DiskError } from '../../../../src/env/disk.js'
+import { MemoryDisk } from '../../../../src/env/disk-memory.js'
+import { DEFAULT_CLEANER_CONFIG } from '../../../../src/storage/cleaner/cleaner-config.js'
+import type { Log } from '../../../../src/storage/log.js'
+import type { PartitionLog } from '../../../../src/storage/partition-log.js'
+import {
+  append,
+  logConfig,
+  ManualClock,
+  MEGABYTE,
+  managerOptions,
+  manualClocks,
+  namesIn,
+  startManager,
+  TOPIC_ID,
+} from '../storage-fixture.js'
+import { BACKOFF_MS, clean, copyOf, keyed, nextTurn, readCommitted } from './cleaner-fixture.js'
+
+const DIRECTORY = '/data/pets-0'
+const config = logConfig({
+  compact: true,
+  delete: false,
+  minCleanableDirtyRatio: 0,
+  fileDeleteDelayMs: 10,
+})
+
+/** Takes as long as the test likes for one sync of the log's directory. */
+class SlowDisk extends MemoryDisk {
+  syncsOnTheLoop = 0
+  #syncsLeft = 0
+  #hold: ((done: DiskCallback) => void) | undefined
+
+  /** Resolves when the sync of that number is asked for, with what ends it. */
+  holdSync(number: number): Promise<DiskCallback> {
+    this.#syncsLeft = number
+    return new Promise((resolve) => {
+      this.#hold = resolve
+    })
+  }
+
+  override syncDirectory(): void {
+    this.syncsOnTheLoop++
+  }
+
+  override flushDirectory(path: string, done: DiskCallback): void {
+    if (path === DIRECTORY && --this.#syncsLeft === 0) this.#hold!(done)
+    else done(null)
+  }
+}
+
+async function open(disk: MemoryDisk) {
+  const clock = new ManualClock()
+  const manager = await startManager(
+    managerOptions({
+      disk,
+      clocks: manualClocks(clock),
+      defaultConfig: config,
+      cleanerConfig: () => ({ ...DEFAULT_CLEANER_CONFIG, backoffMs: BACKOFF_MS }),
+    }),
+  )
+  const pets = (): PartitionLog => {
+    const id = { topic: 'pets', partition: 0 }
+    const log = manager.getOrCreateLog(id, { topicId: TOPIC_ID, config }) as PartitionLog
+    log.updateHighWatermark(log.logEndOffset)
+    return log
+  }
+  return { clock, manager, pets }
+}
+
+/** Appends a record, in a segment that ends with it. */
+async function put(log: Log, key: string, value: string): Promise<void> {
+  await append(log, keyed([[key, value]]))
+  log.roll()
+  log.updateHighWatermark(log.logEndOffset)
+}
+
+async function pairs(log: Log): Promise<string[]> {
+  return (await readCommitted(log, MEGABYTE)).map(({ key, value }) => `${key}=${value}`)
+}
+
+/** What a start makes of the files as they are. */
+async function pairsAfterStart(disk: MemoryDisk): Promise<string[]> {
+  const { manager, pets } = await open(copyOf(disk))
+  const found = await pairs(pets())
+  await manager.close()
+  return found
+}
+
+async function turns(): Promise<void> {
+  for (let i = 0; i < 10; i++) await nextTurn()
+}
+
+/** A log whose three segments are being replaced by one, as far as the sync of that number. */
+async function swapping(sync: number) {
+  const disk = new SlowDisk(64 * MEGABYTE)
+  const { clock, manager, pets } = await open(disk)
+  const log = pets()
+  await put(log, 'a', '1')
+  await put(log, 'b', '1')
+  await put(log, 'a', '2')
+  await turns()
+  disk.syncsOnTheLoop = 0
+  const held = disk.holdSync(sync)
+  clock.advance(BACKOFF_MS)
+  return { disk, clock, manager, pets, log, endSync: await held }
+}
+
+for (const sync of [1, 2, 3]) {
+  t.test(`while the directory is synced for step ${sync} of a swap`, async (t) => {
+    await t.test('the log is read, appended to and rolled', async (t) => {
+      const { disk, clock, manager, log, endSync } = await swapping(sync)
+      await put(log, 'c', '1')
+      t.strictSame(await pairs(log), [...(sync === 1 ? ['a=1'] : []), 'b=1', 'a=2', 'c=1'])
+      t.strictSame(await pairsAfterStart(disk), ['b=1', 'a=2', 'c=1'])
+      endSync(null)
+      await clean(log, clock)
+      clock.advance(config.fileDeleteDelayMs)
+      t.strictSame(await pairs(log), ['b=1', 'a=2', 'c=1'])
+      t.notMatch(namesIn(disk, DIRECTORY).join(), /cleaned|swap|deleted/)
+      t.equal(disk.syncsOnTheLoop, 0)
+      await manager.close()
+    })
+
+    await t.test('a truncation waits', async (t) => {
+      const { disk, manager, log, endSync } = await swapping(sync)
+      const truncated = completed((done) => log.truncateTo(2, done))
+      await turns()
+      t.equal(log.logEndOffset, 3)
+      endSync(null)
+      await truncated
+      await turns()
+      t.strictSame(await pairs(log), ['b=1'])
+      t.strictSame(await pairsAfterStart(disk), ['b=1'])
+      t.ok((log.cleanedTo ?? 0) <= 2, 'what is written next is not taken for clean')
+      t.equal(disk.syncsOnTheLoop, 0)
+      await manager.close()
+    })
+
+    await t.test('emptying the log waits', async (t) => {
+      const { disk, manager, log, endSync } = await swapping(sync)
+      const emptied = completed((done) => log.truncateFullyAndStartAt(1, done))
+      endSync(null)
+      await emptied
+      await turns()
+      t.ok((log.cleanedTo ?? 0) <= 1, 'what is written next is not taken for clean')
+      await put(log, 'c', '1')
+      t.strictSame(await pairsAfterStart(disk), ['c=1'])
+      await manager.close()
+    })
+
+    await t.test('retention and a move to another directory wait', async (t) => {
+      const { manager, log, endSync } = await swapping(sync)
+      log.config = { ...config, delete: true, retentionBytes: 0 }
+      t.equal(log.deleteOldSegments(), 0)
+      t.equal(log.isQuiet, false)
+      endSync(null)
+      await turns()
+      t.equal(log.logStartOffset, 3)
+      t.equal(log.isQuiet, true)
+      await manager.close()
+    })
+
+    await t.test('closing waits', async (t) => {
+      const { disk, manager, log, endSync } = await swapping(sync)
+      const closed = completed((done) => log.close(done))
+      await turns()
+      t.equal(log.offline, false)
+      endSync(null)
+      await closed
+      await manager.close()
+      t.notMatch(namesIn(disk, DIRECTORY).join(), /cleaned|swap/)
+      t.strictSame(await pairsAfterStart(disk), ['b=1', 'a=2'])
+    })
+
+    for (const error of [null, new DiskError('ENOENT', 'the directory is gone')]) {
+      await t.test(
+        `a new topic of the name stays whole: ${error?.code ?? 'no error'}`,
+        async (t) => {
+          const { disk, clock, manager, pets, endSync } = await swapping(sync)
+          manager.deleteLog('pets', 0)
+          const next = pets()
+          next.config = { ...config, compact: false }
+          await put(next, 'c', '1')
+          await put(next, 'd', '1')
+          await turns()
+          const names = namesIn(disk, DIRECTORY)
+          endSync(error)
+          await turns()
+          clock.advance(config.fileDeleteDelayMs)
+          t.strictSame(namesIn(disk, DIRECTORY), names)
+          t.strictSame(await pairs(next), ['c=1', 'd=1'])
+          await manager.close()
+        },
+      )
+    }
+
+    await t.test('a disk that fails takes the log offline, and loses nothing', async (t) => {
+      const { disk, manager, log, endSync } = await swapping(sync)
+      endSync(new DiskError('EIO', 'the disk has failed'))
+      await turns()
+      t.equal(log.offline, true)
+      t.strictSame(await pairsAfterStart(disk), ['b=1', 'a=2'])
+      await manager.close()
+    })
+  })
+}
