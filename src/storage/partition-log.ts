@@ -1,6 +1,5 @@
 import { completed } from '../env/completed.js'
 import { type ErrorCode, KafkaError } from '../protocol/errors.js'
-import { canBeReplaced, swapSegments } from './cleaner/segment-swap.js'
 import { LEADER_EPOCH_FILE } from './file-names.js'
 import type {
   AppendCallback,
@@ -21,11 +20,11 @@ import type { LogConfig } from './log-config.js'
 import type { LogContext, PartitionLogOptions } from './log-context.js'
 import type { LoadedLog } from './log-files.js'
 import { LogOffsets } from './log-offsets.js'
+import { LogPruner } from './log-pruner.js'
 import { LogReader } from './log-reader.js'
 import { LogTimers } from './log-timers.js'
 import { truncateLog, truncateLogFully, unwrittenFiles } from './log-truncation.js'
 import { LogWriter } from './log-writer.js'
-import { deletableSegments, logDeletions, removeFirstSegments } from './retention.js'
 import type { LogSegment } from './segment.js'
 import { syncIfCut } from './segment-sync.js'
 import { runInSlices } from './slices.js'
@@ -33,8 +32,8 @@ import type { AbortedTxn } from './transaction-index.js'
 import type { VerificationGuard } from './transaction-verification.js'
 
 /**
- * The {@link Log} of a partition, in files of a disk: reads, writes and offsets have parts of their
- * own; here is what takes something out of the log.
+ * The {@link Log} of a partition, in files of a disk: reads, writes, offsets and pruning have parts
+ * of their own; here is what needs the log for itself, as a truncation does.
  */
 export class PartitionLog implements Log, AvailabilityOwner {
   readonly topic: string
@@ -47,14 +46,15 @@ export class PartitionLog implements Log, AvailabilityOwner {
   cleanedTo: number | undefined
   /** How often something was cut off the log's end. */
   truncations = 0
+  /** It has been asked to close. */
+  isClosed = false
   readonly offsets: LogOffsets
   readonly availability: LogAvailability
   readonly timers: LogTimers
   readonly #context: LogContext
   readonly #reader: LogReader
   readonly #writer: LogWriter
-  #isClosed = false
-  #isSwapping = false
+  readonly #pruner: LogPruner
   /** Ends with the last work that needs the log for itself. */
   #exclusive: Promise<void> = Promise.resolve()
 
@@ -75,15 +75,12 @@ export class PartitionLog implements Log, AvailabilityOwner {
     this.timers = new LogTimers(this.#context.clock, this.availability)
     this.#reader = new LogReader(this.#context, this)
     this.#writer = new LogWriter(this.#context, this)
+    this.#pruner = new LogPruner(this.#context, this, this.#writer)
   }
 
   /** Nothing is on its way to its files, and anything may be. */
   get isQuiet(): boolean {
-    return this.#mayLoseSegments && this.#writer.isIdle
-  }
-
-  get #mayLoseSegments(): boolean {
-    return this.availability.isWritable && !this.#isSwapping
+    return this.#pruner.isFree && this.#writer.isIdle
   }
 
   get offline(): boolean {
@@ -245,19 +242,7 @@ export class PartitionLog implements Log, AvailabilityOwner {
   }
 
   deleteOldSegments(): number {
-    if (!this.#mayLoseSegments || this.files.segments.count === 0) return 0
-    return this.availability.attempt(() => {
-      const { segments } = this.files
-      const reasons = deletableSegments(segments, this, this.#context.clock.now())
-      const count = reasons.length
-      if (count === 0) return 0
-      logDeletions(this.#context.logger, this, reasons)
-      if (count === segments.count) this.#writer.roll()
-      // First of all, so that nobody is sent to what is gone.
-      this.offsets.advanceStart(segments.at(count)!.baseOffset)
-      this.#removeLater(removeFirstSegments(this.files, count))
-      return count
-    })
+    return this.#pruner.deleteOldSegments()
   }
 
   /**
@@ -268,19 +253,19 @@ export class PartitionLog implements Log, AvailabilityOwner {
    * @throws KafkaError KAFKA_STORAGE_ERROR, or the code of {@link abandon}
    */
   async replaceSegments(old: readonly LogSegment[], cleaned: LogSegment): Promise<boolean> {
-    if (!this.#mayLoseSegments || !canBeReplaced(this.files, old)) return false
-    const swapped = this.#swap(old, cleaned)
+    if (!this.#pruner.maySwap(old)) return false
+    const swapped = this.#pruner.swap(old, cleaned)
     this.#exclusive = swapped.catch(() => {})
     await swapped
     return true
   }
 
   close(done: LogCallback): void {
-    if (this.#isClosed) {
+    if (this.isClosed) {
       done(null)
       return
     }
-    this.#isClosed = true
+    this.isClosed = true
     this.availability.hold()
     this.timers.cancelAll()
     this.#exclusively(() => this.#closeFiles(), done)
@@ -360,23 +345,6 @@ export class PartitionLog implements Log, AvailabilityOwner {
       .then(() => ended(null), ended)
   }
 
-  async #swap(old: readonly LogSegment[], cleaned: LogSegment): Promise<void> {
-    this.#isSwapping = true
-    try {
-      for (const _step of swapSegments(this.files, old, cleaned)) {
-        await completed((done) => this.#context.disk.flushDirectory(this.directory, done))
-        // After a deletion, the directory of that name may be another log's.
-        this.availability.needOnline()
-      }
-    } catch (error) {
-      throw this.availability.fail(error as Error)
-    } finally {
-      this.#isSwapping = false
-    }
-    // Otherwise the next start removes them.
-    if (!this.#isClosed) this.#removeLater(old)
-  }
-
   async #cutAt(offset: number): Promise<void> {
     const { disk, clock } = this.#context
     await runInSlices(disk, truncateLog(this.files, offset, this.logStartOffset, clock.now()))
@@ -405,16 +373,5 @@ export class PartitionLog implements Log, AvailabilityOwner {
     const files = unwrittenFiles(this.files, this)
     await completed((done) => this.#writer.finish(files, done))
     this.availability.takeOffline(new Error('the log is closed'))
-  }
-
-  /** Whoever reads at them may finish first. */
-  #removeLater(segments: readonly LogSegment[]): void {
-    const { disk } = this.#context
-    this.timers.after(this.config.fileDeleteDelayMs, () => {
-      const discard = (path: string): void => {
-        disk.discard(path, (error) => error && this.availability.fail(error))
-      }
-      for (const segment of segments) segment.removeFiles(discard)
-    })
   }
 }
