@@ -4,6 +4,21 @@ import { nextTurn } from '../storage/slices.js'
 /** So many partitions of a request are gone through in a turn of the event loop: each may have to be opened. */
 export const PARTITIONS_A_TURN = 128
 
+/** Handles a request at once, unless it has more partitions than a turn has: to decode them was enough for this one. */
+export function afterDecoding<T>(
+  disk: Disk,
+  topics: readonly { readonly partitions: readonly unknown[] }[],
+  handle: () => T | Promise<T>,
+): T | Promise<T> {
+  let count = 0
+  for (const { partitions } of topics) count += partitions.length
+  if (count <= PARTITIONS_A_TURN) return handle()
+  // The turn in which a request was read ends before any socket is read again.
+  return nextTurn(disk)
+    .then(() => nextTurn(disk))
+    .then(handle)
+}
+
 /** Goes through the partitions of one request, topic by topic, so that others have their turns in between. */
 export class PartitionTurns {
   #count = 0

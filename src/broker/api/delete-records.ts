@@ -10,7 +10,7 @@ import { type Handler, handler, type RequestContext } from '../../request/handle
 import { asKafkaError } from '../../request/unexpected-error.js'
 import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
 import { isInternalTopic } from '../internal-topic.js'
-import { PartitionTurns } from '../partition-turns.js'
+import { afterDecoding, PartitionTurns } from '../partition-turns.js'
 import type { ReplicaManager } from '../replica-manager.js'
 
 /** `lowWatermark` of a partition of which nothing was deleted. */
@@ -29,17 +29,8 @@ type PartitionAnswer = Answer['topics'][number]['partitions'][number]
 /** Deletes records before an offset (KIP-107, Kafka's `KafkaApis.handleDeleteRecordsRequest`). */
 export const deleteRecords = (services: DeleteRecordsServices): Handler =>
   handler(DeleteRecordsRequest, DeleteRecordsResponse, {
-    handle: async (context, { topics, timeoutMs }) => {
-      const turns = new PartitionTurns(services.disk)
-      const deleted: Promise<Answer['topics'][number]>[] = []
-      for (const { name, partitions } of topics) {
-        const answers = await turns.map(partitions, ({ partitionIndex, offset }) =>
-          deleteBefore(services, context, name, partitionIndex, offset, timeoutMs),
-        )
-        deleted.push(Promise.all(answers).then((partitions) => ({ name, partitions })))
-      }
-      return { topics: await Promise.all(deleted) }
-    },
+    handle: (context, request) =>
+      afterDecoding(services.disk, request.topics, () => deleteAll(services, context, request)),
     refuse: ({ topics }, { code }) => ({
       topics: topics.map(({ name, partitions }) => ({
         name,
@@ -47,6 +38,22 @@ export const deleteRecords = (services: DeleteRecordsServices): Handler =>
       })),
     }),
   })
+
+async function deleteAll(
+  services: DeleteRecordsServices,
+  context: RequestContext,
+  { topics, timeoutMs }: DeleteRecordsRequest,
+): Promise<Answer> {
+  const turns = new PartitionTurns(services.disk)
+  const deleted: Promise<Answer['topics'][number]>[] = []
+  for (const { name, partitions } of topics) {
+    const answers = await turns.map(partitions, ({ partitionIndex, offset }) =>
+      deleteBefore(services, context, name, partitionIndex, offset, timeoutMs),
+    )
+    deleted.push(Promise.all(answers).then((partitions) => ({ name, partitions })))
+  }
+  return { topics: await Promise.all(deleted) }
+}
 
 function failed(partitionIndex: number, errorCode: ErrorCode): PartitionAnswer {
   return { partitionIndex, lowWatermark: NO_LOW_WATERMARK, errorCode }

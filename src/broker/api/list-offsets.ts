@@ -9,7 +9,7 @@ import { asKafkaError } from '../../request/unexpected-error.js'
 import { AclOperation, type Authorizer, ResourceType } from '../../security/authorizer.js'
 import { findSegmentOffsets } from '../legacy-offset-lookup.js'
 import { type FoundOffset, findOffset, OffsetLookup } from '../offset-lookup.js'
-import { PartitionTurns } from '../partition-turns.js'
+import { afterDecoding, PartitionTurns } from '../partition-turns.js'
 import type { ReplicaManager } from '../replica-manager.js'
 
 const CONSUMER_REPLICA_ID = -1
@@ -41,7 +41,10 @@ type TimesNamed = ReadonlyMap<string, ReadonlyMap<number, number>>
 /** Finds offsets by time (Kafka's `KafkaApis.handleListOffsetRequest`). */
 export const listOffsets = (services: ListOffsetsServices): Handler =>
   handler(ListOffsetsRequest, ListOffsetsResponse, {
-    handle: (context, request) => new ListOffsets(services, context, request).run(),
+    handle: (context, request) =>
+      afterDecoding(services.disk, request.topics, () =>
+        new ListOffsets(services, context, request).run(),
+      ),
     refuse: ({ topics }, { code }) => ({
       topics: topics.map(({ name, partitions }) => ({
         name,

@@ -12,7 +12,7 @@ import {
   CLUSTER_NAME,
   ResourceType,
 } from '../../security/authorizer.js'
-import { PartitionTurns } from '../partition-turns.js'
+import { afterDecoding, PartitionTurns } from '../partition-turns.js'
 import type { ReplicaManager } from '../replica-manager.js'
 
 export interface OffsetForLeaderEpochServices {
@@ -28,23 +28,8 @@ type PartitionRequest = OffsetForLeaderEpochRequest['topics'][number]['partition
 /** Says where epochs ended (KIP-320, Kafka's `KafkaApis.handleOffsetForLeaderEpochRequest`). */
 export const offsetForLeaderEpoch = (services: OffsetForLeaderEpochServices): Handler =>
   handler(OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse, {
-    handle: async (context, { topics }) => {
-      const turns = new PartitionTurns(services.disk)
-      const answers: Answer['topics'][number][] = []
-      const refused: Answer['topics'][number][] = []
-      for (const { topic, partitions } of topics) {
-        if (mayDescribe(services.authorizer, context, topic)) {
-          const ends = await turns.map(partitions, (each) => endOf(services.replicas, topic, each))
-          answers.push({ topic, partitions: ends })
-        } else {
-          refused.push({
-            topic,
-            partitions: fail(partitions, ErrorCode.TOPIC_AUTHORIZATION_FAILED),
-          })
-        }
-      }
-      return { topics: [...answers, ...refused] }
-    },
+    handle: (context, request) =>
+      afterDecoding(services.disk, request.topics, () => endsOf(services, context, request)),
     refuse: ({ topics }, { code }) => ({
       topics: topics.map(({ topic, partitions }) => ({
         topic,
@@ -52,6 +37,28 @@ export const offsetForLeaderEpoch = (services: OffsetForLeaderEpochServices): Ha
       })),
     }),
   })
+
+async function endsOf(
+  services: OffsetForLeaderEpochServices,
+  context: RequestContext,
+  { topics }: OffsetForLeaderEpochRequest,
+): Promise<Answer> {
+  const turns = new PartitionTurns(services.disk)
+  const answers: Answer['topics'][number][] = []
+  const refused: Answer['topics'][number][] = []
+  for (const { topic, partitions } of topics) {
+    if (mayDescribe(services.authorizer, context, topic)) {
+      const ends = await turns.map(partitions, (each) => endOf(services.replicas, topic, each))
+      answers.push({ topic, partitions: ends })
+    } else {
+      refused.push({
+        topic,
+        partitions: fail(partitions, ErrorCode.TOPIC_AUTHORIZATION_FAILED),
+      })
+    }
+  }
+  return { topics: [...answers, ...refused] }
+}
 
 function fail(partitions: readonly PartitionRequest[], errorCode: ErrorCode): PartitionAnswer[] {
   return partitions.map(({ partition }) => ({

@@ -314,7 +314,11 @@ t.test(
     const topicId = plane.createTopic('pets', 1000)
     const wanted = Array.from({ length: 1000 }, (_, partition) => ({ topicId, partition }))
     const asked = ask(wanted, { maxWaitMs: 60_000 })
-    t.ok([...plane.logs.logs()].length < 1000, 'not all are opened at once')
+    const opened = (): number => [...plane.logs.logs()].length
+    await new Promise(setImmediate)
+    t.equal(opened(), 0, 'the turn that has decoded the request does no more')
+    await new Promise(setImmediate)
+    t.ok(opened() > 0 && opened() < 1000, 'not all are opened at once')
     await plane.append('pets', batchOf('a'), 0)
     const found = summary(await asked)
     t.equal(found.length, 1000)
