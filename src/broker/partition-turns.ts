@@ -4,7 +4,10 @@ import { nextTurn } from '../storage/slices.js'
 /** So many partitions of a request are gone through in a turn of the event loop: each may have to be opened. */
 export const PARTITIONS_A_TURN = 128
 
-/** Handles a request at once, unless it has more partitions than a turn has: to decode them was enough for this one. */
+/**
+ * Handles a request at once if it has up to {@link PARTITIONS_A_TURN} partitions. A larger one took long
+ * to decode, so other sockets are read first.
+ */
 export function afterDecoding<T>(
   disk: Disk,
   topics: readonly { readonly partitions: readonly unknown[] }[],
@@ -13,7 +16,7 @@ export function afterDecoding<T>(
   let count = 0
   for (const { partitions } of topics) count += partitions.length
   if (count <= PARTITIONS_A_TURN) return handle()
-  // The turn in which a request was read ends before any socket is read again.
+  // Twice: the first wait only ends the turn that read the request, and no socket is read in between.
   return nextTurn(disk)
     .then(() => nextTurn(disk))
     .then(handle)

@@ -229,7 +229,7 @@ t.test('nor do other requests open all of their many partitions at once', async 
     await plane.append('pets', batchOf(['a', 'b']), 999)
     const asked = plane.ask(api(plane), version, { topics: [topic], timeoutMs: 1000 })
     await new Promise(setImmediate)
-    // Plain numbers take no time to decode.
+    // DescribeProducers has no turn for decoding alone: its partitions are plain numbers.
     const most = api === describeProducers ? 999 : 1
     t.ok([...plane.logs.logs()].length <= most, api.name)
     await new Promise(setImmediate)
