@@ -422,6 +422,13 @@ export const parts = [
     timeoutSeconds: 600,
   },
   { name: 'voters', files: ['oracle/voters'], tools: apacheKafka, soak: true, timeoutSeconds: 900 },
+  {
+    name: 'deposed-coordinator',
+    files: ['oracle/deposed-coordinator'],
+    tools: apacheKafka,
+    soak: true,
+    timeoutSeconds: 600,
+  },
   { name: 'replication', files: ['oracle/replication'], tools: apacheKafka, timeoutSeconds: 600 },
   {
     name: 'mixed-sasl',

@@ -46,6 +46,11 @@ export class Transactions {
   readonly #transactionalId: string
   readonly #coordinator: Coordinator
   #producer: ProducerState | undefined
+  /**
+   * The producer id that a node has said it doesn't know. One that has been deposed may say so
+   * (`oracle/deposed-coordinator`), but the real coordinator has to give the same id again.
+   */
+  #deniedId: number | undefined
 
   constructor(
     private readonly client: Client,
@@ -64,6 +69,10 @@ export class Transactions {
   /** Ends what an earlier producer of this name has left open. */
   async ready(): Promise<ProducerState> {
     this.#producer ??= await this.client.until(() => this.#identify())
+    if (this.#deniedId !== undefined && this.#deniedId !== this.#producer.producerId) {
+      throw new Error(`${this.client.name}: the coordinator has lost producer ${this.#deniedId}`)
+    }
+    this.#deniedId = undefined
     return this.#producer
   }
 
@@ -90,6 +99,10 @@ export class Transactions {
       const errorCode = await attempt()
       if (errorCode === ErrorCode.NONE) return true
       this.client.tell(`${what}: ${errorCode === undefined ? 'no answer' : errorName(errorCode)}`)
+      if (errorCode === ErrorCode.INVALID_PRODUCER_ID_MAPPING) {
+        this.#deniedId = this.#producer?.producerId
+        return false
+      }
       if (errorCode !== undefined && OVER.has(errorCode)) return false
       if (errorCode !== undefined && !isRetriable(errorCode)) {
         throw new Error(`${this.client.name}, ${what}: ${errorName(errorCode)}`)

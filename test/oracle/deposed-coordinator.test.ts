@@ -1,0 +1,125 @@
+import { join } from 'node:path'
+import t from 'tap'
+import { ApiKey } from '../../src/protocol/api-keys.js'
+import { ErrorCode, errorName } from '../../src/protocol/errors.js'
+import { ask } from '../command/samsa.js'
+import { KeyType } from '../simulation/cluster/coordinator.js'
+import { Cluster } from '../soak/chaos/cluster.js'
+import { nodeName } from '../soak/chaos/network.js'
+import { Timeline } from '../soak/chaos/timeline.js'
+import { installApacheKafka, missingForApacheKafka } from '../support/apache-kafka/apache-kafka.js'
+import { temporaryDirectory } from '../support/teardown.js'
+import { until } from '../support/until.js'
+import type { Body } from './conversation.js'
+import {
+  initBody,
+  type Producer,
+  produceBody,
+  producerOf,
+  type Topic,
+  transactionalBatch,
+} from './transaction-requests.js'
+
+const missing = missingForApacheKafka()
+const CONTROLLER = 1
+const WITHIN_MS = 120_000
+
+/** Asks the nodes of a cluster as a transactional producer does. */
+class Asker {
+  constructor(private readonly cluster: Cluster) {}
+
+  /** Asks until there is an answer that `isWanted`. */
+  ask(
+    nodeId: number,
+    [apiKey, version]: readonly [number, number],
+    body: object,
+    isWanted: (answer: Body) => boolean = () => true,
+  ): Promise<Body> {
+    const attempt = async () => {
+      const { port } = this.cluster.brokerAddress(nodeId)
+      const answer = await ask(port, apiKey, version, body).catch(() => undefined)
+      return answer !== undefined && isWanted(answer) ? answer : undefined
+    }
+    return until(attempt, `node ${nodeId} to answer API ${apiKey}`, WITHIN_MS)
+  }
+
+  /** Who coordinates an id, once that is another node than `not`. */
+  async coordinator(key: string, not?: number): Promise<number> {
+    const body = { key, keyType: KeyType.TRANSACTION }
+    const isFound = (answer: Body) => isWell(answer) && answer.nodeId !== not
+    return (await this.ask(CONTROLLER, [ApiKey.FindCoordinator, 3], body, isFound)).nodeId
+  }
+
+  async producer(nodeId: number, id: string): Promise<Producer> {
+    return producerOf(id, await this.ask(nodeId, [ApiKey.InitProducerId, 5], initBody(id), isWell))
+  }
+
+  /** A topic that this node alone has. */
+  async topicOn(nodeId: number): Promise<Topic> {
+    const name = 'orders'
+    const assignments = [{ partitionIndex: 0, brokerIds: [nodeId] }]
+    const topics = [{ name, numPartitions: -1, replicationFactor: -1, assignments, configs: [] }]
+    await this.ask(CONTROLLER, [ApiKey.CreateTopics, 7], { topics, timeoutMs: WITHIN_MS })
+    const body = { topics: [{ name }], allowAutoTopicCreation: false }
+    const isLed = ({ topics }: Body) => topics[0].partitions[0]?.leaderId === nodeId
+    return (await this.ask(nodeId, [ApiKey.Metadata, 12], body, isLed)).topics[0]
+  }
+
+  /** @returns the errors of a write and of a commit */
+  async transact(nodeId: number, topic: Topic, producer: Producer): Promise<string[]> {
+    const { transactionalId } = producer
+    const body = produceBody(12, topic, transactionalBatch(producer, 0), { transactionalId })
+    const { responses } = await this.ask(nodeId, [ApiKey.Produce, 12], body)
+    const end = await this.ask(nodeId, [ApiKey.EndTxn, 5], { ...producer, committed: true })
+    return [responses[0].partitionResponses[0], end].map(({ errorCode }) => errorName(errorCode))
+  }
+}
+
+const isWell = ({ errorCode }: Body): boolean => errorCode === ErrorCode.NONE
+
+for (const name of ['samsa', 'Apache Kafka']) {
+  const isApacheKafka = name !== 'samsa'
+  t.test(
+    `${name}: a coordinator that hasn't heard of its successor goes by the producers it knew`,
+    { skip: isApacheKafka && missing && `needs ${missing}` },
+    async (t) => {
+      if (isApacheKafka) installApacheKafka()
+      const directory = temporaryDirectory(t)
+      const cluster = new Cluster({
+        seed: 1,
+        roles: ['broker,controller', 'broker', 'broker'],
+        directory,
+        timeline: new Timeline(join(directory, 'timeline.txt')),
+        isApacheKafka,
+        onFailure: (error) => t.error(error),
+      })
+      t.teardown(() => cluster.close())
+      await cluster.start()
+      const asker = new Asker(cluster)
+      await asker.ask(
+        CONTROLLER,
+        [ApiKey.Metadata, 12],
+        { topics: [] },
+        ({ brokers }) => brokers.length === cluster.nodes.length,
+      )
+      // Each pair is in one of the two partitions, which have different leaders.
+      const [known, unknown] =
+        (await asker.coordinator('a')) === CONTROLLER
+          ? (['b', 'd'] as const)
+          : (['a', 'c'] as const)
+      const deposed = await asker.coordinator(known)
+      const topic = await asker.topicOn(deposed)
+      await asker.producer(deposed, known)
+
+      cluster.network.cut(nodeName(deposed), nodeName(CONTROLLER))
+      const successor = await asker.coordinator(known, deposed)
+      const errorsOf = async (id: string) =>
+        asker.transact(deposed, topic, await asker.producer(successor, id))
+      t.strictSame(await errorsOf(unknown), [
+        'INVALID_PRODUCER_ID_MAPPING',
+        'INVALID_PRODUCER_ID_MAPPING',
+      ])
+      t.strictSame(await errorsOf(known), ['INVALID_PRODUCER_EPOCH', 'PRODUCER_FENCED'])
+    },
+  )
+}
