@@ -423,6 +423,13 @@ export const parts = [
   },
   { name: 'voters', files: ['oracle/voters'], tools: apacheKafka, soak: true, timeoutSeconds: 900 },
   {
+    name: 'quorum-observer',
+    files: ['oracle/quorum-observer'],
+    tools: apacheKafka,
+    soak: true,
+    timeoutSeconds: 300,
+  },
+  {
     name: 'deposed-coordinator',
     files: ['oracle/deposed-coordinator'],
     tools: apacheKafka,

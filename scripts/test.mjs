@@ -89,6 +89,12 @@ async function runPart(part) {
   }
 }
 
+const inParts = new Set(parts.flatMap(filesOf))
+for (const file of names.length > 0 ? [] : files.filter((file) => !inParts.has(file))) {
+  console.log(`not ok ${file} never runs: it is in no part of scripts/parts.mjs`)
+  failed++
+}
+
 // Most parts wait for much of their time, and for their tools, so that two keep the processor busy.
 const waiting = chosen()
 async function work() {
