@@ -31,9 +31,6 @@ export type NewRecord = {
   }
 }[RecordType]
 
-/** Most records are shorter, bytes. */
-const USUAL_BYTES = 128
-
 /** There is only one so far: frame version, record type and version, each as unsigned varint. */
 const FRAME_VERSION = 1
 
@@ -55,7 +52,7 @@ const typesByKey: ReadonlyMap<number, RecordType> = new Map(
 /** The value of a log record, framed as Kafka's `MetadataRecordSerde` does. */
 export function encodeRecord(record: NewRecord): Buffer {
   const schema = schemasByType[record.type]
-  const writer = new Writer(USUAL_BYTES)
+  const writer = new Writer()
   writer.uvarint(FRAME_VERSION)
   writer.uvarint(schema.key)
   writer.uvarint(record.version)

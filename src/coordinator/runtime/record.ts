@@ -31,21 +31,17 @@ export interface RecordBytes {
 /** Keys have one version; their type stands where other messages have theirs. */
 const KEY_VERSION = 0
 
-/** Most records have less. */
-const USUAL_RECORD_BYTES = 256
-
 /** The bytes of records, as Kafka's `CoordinatorRecordSerde` writes them. */
 export function encodeCoordinatorRecords(
   types: CoordinatorRecordTypes,
   records: readonly CoordinatorRecord[],
 ): RecordBytes[] {
-  const writer = new Writer(USUAL_RECORD_BYTES * records.length)
   return records.map(({ type, key, version, value }) => {
     const schemas = types.get(type)
     if (schemas === undefined) throw new RangeError(`no coordinator record has type ${type}`)
     return {
-      key: encode(writer, schemas.key, type, KEY_VERSION, key),
-      value: value === null ? null : encode(writer, schemas.value, version, version, value),
+      key: encode(schemas.key, type, KEY_VERSION, key),
+      value: value === null ? null : encode(schemas.value, version, version, value),
     }
   })
 }
@@ -78,14 +74,9 @@ export function decodeCoordinatorRecord(
   return { type, key: decodedKey, version, value: decoded }
 }
 
-function encode(
-  writer: Writer,
-  schema: AnyMessage,
-  prefix: number,
-  version: number,
-  message: unknown,
-): Buffer {
+function encode(schema: AnyMessage, prefix: number, version: number, message: unknown): Buffer {
+  const writer = new Writer()
   writer.int16(prefix, 'version')
   codecOf(schema, version).write(writer, message)
-  return writer.take()
+  return writer.chunks()[0]!
 }

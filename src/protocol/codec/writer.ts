@@ -13,6 +13,12 @@ const MAX_STRING_BYTES = 0x7fff
 const TWO_32 = 2 ** 32
 /** Record bytes shorter than this are copied: that costs less than a buffer more in the `writev`. */
 const COPY_RECORDS_BELOW = 512
+/** Small messages share memory of this size, each behind the one before. */
+export const SLAB_BYTES = 8 * 1024
+const USED_UP = Buffer.alloc(0)
+
+/** What the last writer has left of its slab. The next one takes it, and has it alone until it is done. */
+const spare: { slab: Buffer | undefined; from: number } = { slab: undefined, from: 0 }
 
 /**
  * Writes Kafka's primitive types. Record bytes are kept as chunks of their own, everything else goes
@@ -27,12 +33,13 @@ export class Writer {
   private done: Buffer[] = []
   private doneBytes = 0
 
-  /** @param sizeHint how many bytes to make room for at first */
-  constructor(sizeHint = 256) {
-    this.buffer = Buffer.allocUnsafe(sizeHint)
+  constructor() {
+    this.buffer = spare.slab ?? Buffer.allocUnsafe(SLAB_BYTES)
+    if (spare.slab !== undefined) this.position = this.start = spare.from
+    spare.slab = undefined
   }
 
-  /** Bytes written so far, without those that {@link take} gave. */
+  /** Bytes written so far. */
   get length(): number {
     return this.doneBytes + this.position - this.start
   }
@@ -40,19 +47,13 @@ export class Writer {
   /** What was written, in order. The writer is used up by it. */
   chunks(): Buffer[] {
     this.cut()
+    if (this.buffer.length === SLAB_BYTES) {
+      spare.slab = this.buffer
+      spare.from = this.position
+    }
+    this.buffer = USED_UP
+    this.position = this.start = 0
     return this.done
-  }
-
-  /**
-   * What was written since it was last taken.
-   *
-   * @throws EncodeError if record bytes were written, which are chunks of their own
-   */
-  take(): Buffer {
-    if (this.done.length > 0) throw new EncodeError('Record bytes are to be had by chunks() only')
-    const taken = this.buffer.subarray(this.start, this.position)
-    this.start = this.position
-    return taken
   }
 
   bool(value: boolean, field: string): void {
@@ -116,6 +117,11 @@ export class Writer {
 
   uvarint(value: number): void {
     this.room(5)
+    this.putUvarint(value)
+  }
+
+  /** Where there is room: making more would move what was written, while the caller counts on its place. */
+  private putUvarint(value: number): void {
     let rest = value
     while (rest > 0x7f || rest < 0) {
       this.buffer[this.position++] = (rest & 0x7f) | 0x80
@@ -242,7 +248,7 @@ export class Writer {
     this.buffer.copyWithin(begin + extra, begin, this.position)
     const end = this.position + extra
     this.position = begin - 1
-    this.uvarint(size)
+    this.putUvarint(size)
     this.position = end
   }
 
@@ -275,7 +281,7 @@ export class Writer {
     const textAt = at
     const b = this.buffer
     let i = 0
-    if (value.length < 32) {
+    if (value.length < 64) {
       for (; i < value.length; i++) {
         const code = value.charCodeAt(i)
         if (code >= 0x80) break
@@ -307,7 +313,7 @@ export class Writer {
     const moved = begin + needed - textAt
     if (moved !== 0) b.copyWithin(textAt + moved, textAt, end)
     this.position = begin
-    this.uvarint(length + 1)
+    this.putUvarint(length + 1)
     this.position = end + moved
   }
 
@@ -343,7 +349,7 @@ export class Writer {
 
   private grow(length: number): void {
     const used = this.position - this.start
-    const next = Buffer.allocUnsafe(Math.max(used + length, 2 * this.buffer.length))
+    const next = Buffer.allocUnsafe(Math.max(used + length, 2 * used, SLAB_BYTES))
     this.buffer.copy(next, 0, this.start, this.position)
     this.buffer = next
     this.start = 0

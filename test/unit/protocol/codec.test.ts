@@ -374,7 +374,7 @@ t.test('a version that a message does not have is a RangeError', async (t) => {
 })
 
 t.test('a writer keeps what it wrote when it grows', async (t) => {
-  const writer = new Writer(1)
+  const writer = new Writer()
   const expected: Buffer[] = []
   for (let i = 0; i < 300; i++) {
     const chunk = Buffer.alloc(i * 3, i)

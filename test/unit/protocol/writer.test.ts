@@ -1,16 +1,75 @@
 import t from 'tap'
-import { EncodeError, Writer } from '../../../src/protocol/codec/writer.js'
+import { SLAB_BYTES, Writer } from '../../../src/protocol/codec/writer.js'
 
-t.test('what is taken is what was written since, also when the writer has grown', async (t) => {
-  const writer = new Writer(2)
-  writer.int16(1, 'first')
-  const first = writer.take()
-  writer.int32(2, 'second')
-  t.strictSame([first.toString('hex'), writer.take().toString('hex')], ['0001', '00000002'])
+const hex = (chunks: Buffer[]) => Buffer.concat(chunks).toString('hex')
+
+t.test('messages that share memory stay as they were written, wherever it ends', async (t) => {
+  const texts = Array.from({ length: 3000 }, (_, index) => `${index}é`.repeat(1 + (index % 47)))
+  const varint = (value: number) => (value < 128 ? [value] : [(value & 127) | 128, value >> 7])
+  const written = texts.map((text) => {
+    const writer = new Writer()
+    writer.beginFrame()
+    const mark = writer.beginTag(7)
+    writer.compactString(text, 'text')
+    writer.endTag(mark)
+    return writer.frame()
+  })
+  const expected = texts.map((text) => {
+    const field = [...varint(Buffer.byteLength(text) + 1), ...Buffer.from(text)]
+    const frame = Buffer.from([0, 0, 0, 0, 7, ...varint(field.length), ...field])
+    frame.writeInt32BE(frame.length - 4)
+    return frame
+  })
+  t.ok(Buffer.concat(written.flat()).equals(Buffer.concat(expected)))
 })
 
-t.test('nothing can be taken once there are record bytes, which would be missing', async (t) => {
-  const writer = new Writer()
-  writer.records(Buffer.alloc(1024), 'records')
-  t.throws(() => writer.take(), EncodeError)
+t.test('writers that are at work together, or used up, keep out of each other', async (t) => {
+  const [first, second] = [new Writer(), new Writer()]
+  first.int16(1, 'field')
+  second.int16(2, 'field')
+  const ofSecond = hex(second.chunks())
+  const third = new Writer()
+  third.int16(3, 'field')
+  second.int16(9, 'field')
+  second.chunks()
+  new Writer().int16(9, 'field')
+  first.int16(1, 'field')
+  t.strictSame([hex(first.chunks()), ofSecond, hex(third.chunks())], ['00010001', '0002', '0003'])
+})
+
+t.test('each type is written the same however little room is left', async (t) => {
+  const texts = ['', 'a', '€', 'é'.repeat(64), 'a'.repeat(127)]
+  const writes: ((writer: Writer) => void)[] = [
+    ...texts.map((text) => (writer: Writer) => writer.compactString(text, 'field')),
+    ...texts.map((text) => (writer: Writer) => writer.string(text, 'field')),
+    ...[0, 127, 128].map((length) => (writer: Writer) => {
+      const mark = writer.beginTag(1)
+      writer.raw(Buffer.alloc(length, 'ab'))
+      writer.endTag(mark)
+    }),
+    (writer) => writer.int64(2 ** 40 + 1, 'field'),
+    (writer) => writer.bigint(-2n, 'field'),
+    (writer) => writer.float64(0.1, 'field'),
+    (writer) => writer.uuid('abcdefghijklmnopqrstuA', 'field'),
+    (writer) => writer.uvarint(-1),
+    (writer) => writer.compactBytes(Buffer.from('abc'), 'field'),
+    (writer) => writer.compactRecords(Buffer.alloc(600, 'abc'), 'field'),
+  ]
+  const withRoom = (room: number, write: (writer: Writer) => void) => {
+    // This one takes what others have left, so that the next has new memory.
+    new Writer().byte(0)
+    const before = new Writer()
+    before.raw(Buffer.alloc(SLAB_BYTES - room))
+    before.chunks()
+    const writer = new Writer()
+    write(writer)
+    writer.byte(0x7e)
+    return hex(writer.chunks())
+  }
+  const rooms = Array.from({ length: 400 }, (_, room) => room)
+  for (const [index, write] of writes.entries()) {
+    const expected = withRoom(SLAB_BYTES, write)
+    const wrong = rooms.filter((room) => withRoom(room, write) !== expected)
+    t.strictSame(wrong, [], `value ${index}`)
+  }
 })
