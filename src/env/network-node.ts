@@ -2,6 +2,7 @@ import net from 'node:net'
 import type { ConnectionOptions } from 'node:tls'
 import { HandshakeTurns } from './handshake-turns.js'
 import { type Network, NetworkError, type NetworkListener, type NetworkSocket } from './network.js'
+import { takeHandles } from './node-handle.js'
 import { listen, networkError } from './node-listen.js'
 import { NodeSocket } from './node-socket.js'
 import { maxOpenSockets } from './open-file-limit.js'
@@ -14,13 +15,12 @@ const FEW_SOCKETS = 32
 export const systemNetwork: Network = {
   async listen(host, port, onConnection, tls) {
     const socketOf = tls === undefined ? plainSocket : await secureSockets(tls)
-    // What comes is read once it is known where to.
-    const pauseOnConnect = tls === undefined
-    const ways = { noDelay: true, allowHalfOpen: true, pauseOnConnect }
+    const ways = { noDelay: true, allowHalfOpen: true }
     const server = net.createServer(ways, (socket) => {
       onConnection(socketOf(socket))
     })
     await listen(server, { host, port })
+    if (tls === undefined) takeHandles(server, (handle) => onConnection(new NodeSocket(handle)))
     return listenerOf(server)
   },
 

@@ -34,7 +34,7 @@ export interface SocketListener {
   onInsecure?(error: NetworkError): void
   /**
    * Says where the next bytes are best written to, undefined if it doesn't matter. A listener that has this
-   * gets bytes only for as long as {@link onData} runs, unless they are there.
+   * gets bytes only for as long as {@link onData} runs, unless they are there. The first bytes may be anywhere.
    */
   room?(): Buffer | undefined
   /** Bytes have arrived. They belong to the listener, if it has no {@link room}: nobody writes into them again. */

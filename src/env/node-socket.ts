@@ -8,6 +8,7 @@ import {
   RECEIVED_BYTES,
   type SocketListener,
 } from './network.js'
+import { type Handle, handleOf, socketOf } from './node-handle.js'
 import { together } from './together.js'
 
 const MAPPED_IPV4 = '::ffff:'
@@ -18,23 +19,6 @@ const MAX_DIRECT_BYTES = 16 * 1024 - 1
 /** An IPv4 peer of a port that is open for both versions, as the peer itself would say it. */
 const plain = (address = ''): string =>
   address.startsWith(MAPPED_IPV4) ? address.slice(MAPPED_IPV4.length) : address
-
-/** What Node knows of the writes to a socket. */
-interface WriteProgress {
-  /** Of the writes that were begun. */
-  readonly bytesWritten: number
-  /** Of them, what the system hasn't taken. */
-  readonly writeQueueSize: number
-}
-
-/** What a socket has of the connection itself. */
-interface Handle extends WriteProgress {
-  readonly useUserBuffer?: unknown
-  /** Negative on Windows. */
-  readonly fd?: number
-}
-
-const handleOf = (socket: net.Socket) => socket as unknown as { _handle: Handle | null }
 
 /** Where sockets read to that leave it to us, one after the other. */
 let received: Buffer | undefined
@@ -55,39 +39,14 @@ export function addressesOf(socket: net.Socket): Pick<NetworkSocket, 'remote' | 
 /** How much of what was written to a TCP socket the system has taken. */
 export function bytesTaken(socket: net.Socket): number {
   // Where Node's own timeout of sockets looks, too: nothing public tells how far a write has come.
-  const handle = handleOf(socket)._handle
+  const handle = handleOf(socket)
   return handle === null ? 0 : handle.bytesWritten - handle.writeQueueSize
 }
 
 /** Where what is written goes on the wire as it is; undefined with TLS, and where Node doesn't say. */
 function descriptorOf(socket: net.Socket): number | undefined {
-  const fd = handleOf(socket)._handle?.fd ?? -1
+  const fd = handleOf(socket)?.fd ?? -1
   return fd < 0 || 'encrypted' in socket ? undefined : fd
-}
-
-/**
- * The same connection, from which nothing was read yet, read to where its listener says. Node can do that,
- * but offers it only to those who connect.
- */
-function readTo(listener: SocketListener, accepted: net.Socket): net.Socket {
-  const handle = handleOf(accepted)._handle
-  if (typeof handle?.useUserBuffer !== 'function') return accepted
-  handleOf(accepted)._handle = null
-  const options = {
-    handle,
-    allowHalfOpen: true,
-    onread: {
-      buffer: () => listener.room!() ?? sharedRoom(),
-      callback: (length: number, buffer: Uint8Array) => {
-        listener.onData((buffer as Buffer).subarray(0, length))
-        return true
-      },
-    },
-  }
-  const socket = new net.Socket(options)
-  // Its server counts the first one.
-  socket.once('close', () => accepted.destroy())
-  return socket
 }
 
 /** Tells of all that comes on a socket from now on. */
@@ -125,13 +84,19 @@ interface Gathered {
 export class NodeSocket implements NetworkSocket {
   readonly remote: NetworkAddress
   readonly local: NetworkAddress
+  private readonly socket: net.Socket
+  #listener: SocketListener | undefined
   /** Not kept empty in between: it would grow old, and the garbage collector keeps what old objects have had. */
   #gathered: Gathered | undefined
   /** Undefined where the socket can only be written as a stream. */
   readonly #fd: number | undefined
   #directBytes = 0
+  /** Few connections ever need the stream, and with many of them, each look at it misses the processor's caches. */
+  #isStreamUsed = false
 
-  constructor(private socket: net.Socket) {
+  constructor(connection: net.Socket | Handle) {
+    const socket = connection instanceof net.Socket ? connection : this.#socketOf(connection)
+    this.socket = socket
     const { remote, local } = addressesOf(socket)
     this.remote = remote
     this.local = local
@@ -141,8 +106,20 @@ export class NodeSocket implements NetworkSocket {
     socket.on('error', ignore)
   }
 
+  #socketOf(handle: Handle): net.Socket {
+    return socketOf(handle, {
+      buffer: () => this.#listener?.room?.() ?? sharedRoom(),
+      callback: (length, buffer) => {
+        const listener = this.#listener!
+        const bytes = (buffer as Buffer).subarray(0, length)
+        listener.onData(listener.room === undefined ? Buffer.from(bytes) : bytes)
+        return true
+      },
+    })
+  }
+
   get queuedBytes(): number {
-    return (this.#gathered?.bytes ?? 0) + this.socket.writableLength
+    return (this.#gathered?.bytes ?? 0) + (this.#isStreamUsed ? this.socket.writableLength : 0)
   }
 
   get sentBytes(): number {
@@ -150,10 +127,7 @@ export class NodeSocket implements NetworkSocket {
   }
 
   start(listener: SocketListener): void {
-    if (listener.room !== undefined) {
-      this.socket = readTo(listener, this.socket)
-      this.socket.on('error', ignore)
-    }
+    this.#listener = listener
     this.socket.on('drain', () => listener.onDrain())
     tell(this.socket, listener)
     this.socket.resume()
@@ -164,7 +138,7 @@ export class NodeSocket implements NetworkSocket {
   }
 
   resume(): void {
-    this.socket.resume()
+    if (this.#listener !== undefined) this.socket.resume()
   }
 
   write(buffers: readonly Buffer[], done?: () => void): void {
@@ -197,7 +171,8 @@ export class NodeSocket implements NetworkSocket {
     const { socket } = this
     if (this.#fd === undefined || bytes === 0 || bytes > MAX_DIRECT_BYTES) return 0
     // The descriptor of a socket that is closed may be another file's by now.
-    if (!socket.writable || socket.writableLength > 0) return 0
+    if (handleOf(socket) === null) return 0
+    if (this.#isStreamUsed && (!socket.writable || socket.writableLength > 0)) return 0
     try {
       const taken =
         buffers.length === 1 ? writeSync(this.#fd, buffers[0]!) : writevSync(this.#fd, buffers)
@@ -211,6 +186,7 @@ export class NodeSocket implements NetworkSocket {
   #writeToStream(buffers: readonly Buffer[], whenTaken: readonly (() => void)[]): void {
     const { socket } = this
     const last = buffers.length - 1
+    this.#isStreamUsed = true
     socket.cork()
     for (let i = 0; i < last; i++) socket.write(buffers[i]!)
     socket.write(buffers[last]!, () => callAll(whenTaken))
@@ -219,6 +195,7 @@ export class NodeSocket implements NetworkSocket {
 
   end(): void {
     this.#flush()
+    this.#isStreamUsed = true
     // Where the peer has ended and the system has everything, nothing is left to wait for.
     if (this.socket.readableEnded && this.socket.writableLength === 0) this.socket.destroy()
     else this.socket.end()

@@ -1,4 +1,4 @@
-import net, { connect, type Server } from 'node:net'
+import { connect } from 'node:net'
 import t from 'tap'
 import { VirtualClock } from '../../../src/env/clock-virtual.js'
 import { NetworkError, type NetworkSocket } from '../../../src/env/network.js'
@@ -302,53 +302,66 @@ t.test('in memory, processes end and connections break', async (t) => {
   await connect()
 })
 
-t.test('who says where to read to finds it there', async (t) => {
+t.test('who says where to read to finds it there, after the first read', async (t) => {
   const room = Buffer.alloc(1000)
   const came: Buffer[] = []
   const listener = await systemNetwork.listen('127.0.0.1', 0, (socket) => {
     socket.start({
-      room: () => (came.length === 0 ? room : undefined),
-      onData: (bytes) => came.push(came.length === 0 ? bytes : Buffer.from(bytes)),
+      room: () => (came.length === 1 ? room : undefined),
+      onData: (bytes) => came.push(came.length === 1 ? bytes : Buffer.from(bytes)),
       onDrain: () => {},
       onEnd: () => socket.end(),
       onClose: () => {},
     })
   })
   const client = connect(listener.address.port, '127.0.0.1')
-  client.end(Buffer.alloc(3000, 'abc'))
+  client.write('abc')
+  await until(() => came.length === 1, 'the first read')
+  client.end(Buffer.alloc(2997, 'abc'))
   const ended = new Promise((resolve) => client.once('close', resolve))
   client.resume()
   await ended
-  t.equal(came[0]!.buffer, room.buffer)
-  t.equal(came[0]!.length, room.length)
+  t.equal(came[1]!.buffer, room.buffer)
+  t.equal(came[1]!.length, room.length)
   t.ok(Buffer.concat(came).equals(Buffer.alloc(3000, 'abc')))
   await listener.close()
 })
 
-t.test('Node counts the connections of a port, whoever reads them and how', async (t) => {
-  const { createServer } = net
-  let server: Server | undefined
-  net.createServer = ((...options: []) => {
-    server = createServer(...options)
-    return server
-  }) as typeof createServer
-  t.teardown(() => Object.assign(net, { createServer }))
-  let accepted = 0
-  const listener = await systemNetwork.listen('127.0.0.1', 0, (socket) => {
-    const room = accepted++ % 2 === 0 ? { room: () => undefined } : {}
-    const ignored = () => {}
-    socket.start({ ...room, onData: ignored, onDrain: ignored, onEnd: ignored, onClose: ignored })
-    if (accepted % 3 === 0) socket.destroy()
-  })
-  const count = () =>
-    new Promise<number>((resolve) => server!.getConnections((_, open) => resolve(open)))
-  const clients = Array.from({ length: 60 }, () => connect(listener.address.port, '127.0.0.1'))
-  for (const client of clients) client.on('error', () => {}).resume()
-  await until(() => accepted === 60, 'all of them')
-  t.equal(await count(), 40)
-  const closed = new Promise((resolve) => server!.once('close', resolve))
-  await listener.close()
-  for (const client of clients) client.resetAndDestroy()
-  await closed
-  t.equal(await count(), 0)
+t.test('who says nothing of where to read to may keep what comes', async (t) => {
+  const { client, received } = await pair(t)
+  client.write('first')
+  await until(() => received().length === 5, 'the first read')
+  client.write('other')
+  await until(() => received().length === 10, 'the second read')
+  t.equal(received().toString(), 'firstother')
 })
+
+t.test(
+  'connections outlive their port, and each is closed, whoever reads it and how',
+  async (t) => {
+    let [accepted, heard, closed] = [0, 0, 0]
+    const listener = await systemNetwork.listen('127.0.0.1', 0, (socket) => {
+      socket.start({
+        ...(accepted++ % 2 === 0 && { room: () => undefined }),
+        onData: () => heard++,
+        onDrain: () => {},
+        onEnd: () => {},
+        onClose: () => closed++,
+      })
+      if (accepted % 3 === 0) socket.destroy()
+    })
+    const clients = Array.from({ length: 60 }, () => connect(listener.address.port, '127.0.0.1'))
+    for (const client of clients) client.on('error', () => {}).resume()
+    await until(
+      () => clients.filter((each) => each.destroyed).length === 20,
+      'a third to be closed',
+    )
+    await listener.close()
+    const open = clients.filter((each) => !each.destroyed)
+    for (const client of open) client.write('a')
+    await until(() => heard === 40, 'the others to be heard')
+    t.equal(closed, 20)
+    for (const client of open) client.resetAndDestroy()
+    await until(() => closed === 60, 'all to be closed')
+  },
+)
