@@ -1,5 +1,6 @@
 import type { Clock } from './clock.js'
 import { setImmediate } from './machine-time.js'
+import { Queue } from './queue.js'
 
 /** So long may many small tasks hold the event loop; then everything else gets its turn on it, ms. */
 export const TURN_MS = 3
@@ -12,7 +13,7 @@ export class Turns {
   /** Undefined between two turns. */
   #beganMs: number | undefined
   #arrivals = 0
-  #waiting: (() => void)[] = []
+  readonly #waiting = new Queue<() => void>()
 
   constructor(private readonly clock: Pick<Clock, 'now'>) {}
 
@@ -47,8 +48,6 @@ export class Turns {
   readonly #next = (): void => {
     this.#beganMs = undefined
     this.#arrivals = 0
-    let served = 0
-    while (served < this.#waiting.length && !this.isOver) this.#waiting[served++]!()
-    if (served > 0) this.#waiting = this.#waiting.slice(served)
+    while (this.#waiting.size > 0 && !this.isOver) this.#waiting.shift()!()
   }
 }

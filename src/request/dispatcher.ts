@@ -123,14 +123,24 @@ export class RequestDispatcher {
         frame,
       })
     }
-    const finish = (answer: Answer<unknown>): Reply =>
-      this.#encode(
-        handler,
-        context,
-        context.throttleTimeMs === 0 ? answer : withThrottleTime(handler, context, answer),
-      )
-    const answer = this.#ask(handler, context, request, frame.length)
-    return answer instanceof Promise ? answer.then(finish) : finish(answer)
+    let answer: Answer<unknown> | Promise<Answer<unknown>>
+    try {
+      answer = this.#quotas?.areSet
+        ? this.#ask(handler, context, request, frame.length)
+        : handler.handle(context, request)
+    } catch (error) {
+      answer = this.#refuse(handler, context, request, error)
+    }
+    if (!(answer instanceof Promise)) return this.#reply(handler, context, answer)
+    return answer.then(
+      (settled) => this.#reply(handler, context, settled),
+      (error) => this.#reply(handler, context, this.#refuse(handler, context, request, error)),
+    )
+  }
+
+  #reply(handler: Handler, context: RequestContext, answer: Answer<unknown>): Reply {
+    const told = context.throttleTimeMs === 0 ? answer : withThrottleTime(handler, context, answer)
+    return this.#encode(handler, context, told)
   }
 
   #intercept(chain: InterceptorChain, exchange: Exchange): Reply | Promise<Reply> {

@@ -1,5 +1,6 @@
 import type { Timer } from '../env/clock.js'
 import type { NetworkError, NetworkSocket, SocketListener } from '../env/network.js'
+import { Queue } from '../env/queue.js'
 import type { Reply, RequestDispatcher } from '../request/dispatcher.js'
 import { FrameError, FrameReader } from '../request/frame-reader.js'
 import type { Peer } from '../request/handler.js'
@@ -30,11 +31,10 @@ export class Connection implements SocketListener, LargeRequestReader {
   readonly #frames: FrameReader
   /** Undefined where nobody has to log in. */
   readonly #login: SaslLogin | undefined
-  /** Complete frames; those before `#next` were begun. */
-  #queued: Buffer[] = []
-  #next = 0
+  /** Complete frames that weren't begun. */
+  readonly #queued = new Queue<Buffer>()
   #queuedBytes = 0
-  readonly #inFlight: InFlight[] = []
+  readonly #inFlight = new Queue<InFlight>()
   /** The frame that comes in is one for {@link LargeRequests}. */
   #isLarge = false
   /** There is no memory for it yet. */
@@ -105,7 +105,7 @@ export class Connection implements SocketListener, LargeRequestReader {
       this.owner.refused(this, error.message, error.bytes)
       this.#isEnding = true
     }
-    if (!this.#isWaiting && this.#hasQueued() && this.owner.turns.arrive()) this.#waitForTurn()
+    if (!this.#isWaiting && this.#queued.size > 0 && this.owner.turns.arrive()) this.#waitForTurn()
     this.advance()
   }
 
@@ -165,17 +165,15 @@ export class Connection implements SocketListener, LargeRequestReader {
   advance(): void {
     if (this.#isAdvancing) return
     this.#isAdvancing = true
-    while (!this.#isWaiting && this.#hasQueued() && this.#mayBegin(this.#queued[this.#next]!)) {
+    while (!this.#isWaiting && this.#queued.size > 0 && this.#mayBegin(this.#queued.first!)) {
       if (this.owner.turns.isOver) {
         this.#waitForTurn()
         break
       }
-      const frame = this.#queued[this.#next++]!
+      const frame = this.#queued.shift()!
       this.#unqueued(frame)
       this.#begin(frame)
     }
-    if (this.#next > 0) this.#queued = this.#queued.slice(this.#next)
-    this.#next = 0
     this.#isAdvancing = false
     this.#setPaused(
       this.#queuedBytes > this.owner.limits.maxQueuedBytes ||
@@ -212,9 +210,7 @@ export class Connection implements SocketListener, LargeRequestReader {
 
   readonly #onFrame = (frame: Buffer): void => {
     this.owner.frameListener?.requested(this.peer, frame)
-    // An array that has waited is old, and the garbage collector keeps what old objects have had.
-    if (this.#queued.length === 0) this.#queued = [frame]
-    else this.#queued.push(frame)
+    this.#queued.push(frame)
     this.#queuedBytes += frame.length
     if (frame.length <= this.owner.limits.maxQueuedBytes) return
     const { largeRequests } = this.owner
@@ -229,17 +225,11 @@ export class Connection implements SocketListener, LargeRequestReader {
   }
 
   #forgetQueued(): void {
-    for (const frame of this.#queued.slice(this.#next)) {
+    while (this.#queued.size > 0) {
+      const frame = this.#queued.shift()!
       this.#unqueued(frame)
       this.owner.memory.give(frame)
     }
-    this.#queued = []
-    this.#next = 0
-  }
-
-  // No getter: in Node 20, each use of a private one is a call into V8's runtime.
-  #hasQueued(): boolean {
-    return this.#next < this.#queued.length
   }
 
   #enterIfLarge(): void {
@@ -263,9 +253,9 @@ export class Connection implements SocketListener, LargeRequestReader {
     const { limits } = this.owner
     if (this.#throttle !== undefined || this.owner.isHolding()) return false
     if (!this.#isClosed && this.socket.queuedBytes > limits.maxUnsentBytes) return false
-    const last = this.#inFlight.at(-1)
+    const last = this.#inFlight.last
     if (last === undefined) return true
-    if (!last.overlaps || this.#inFlight.length >= limits.maxInFlight) return false
+    if (!last.overlaps || this.#inFlight.size >= limits.maxInFlight) return false
     return this.#dispatcher().overlaps(frame)
   }
 
@@ -297,7 +287,7 @@ export class Connection implements SocketListener, LargeRequestReader {
     request.reply = reply
     if (reply.isDoneWithBytes) this.owner.memory.give(frame)
     this.owner.inFlightBytesChanged(-request.bytes)
-    while (this.#inFlight.length > 0 && this.#inFlight[0]!.reply !== undefined) {
+    while (this.#inFlight.first?.reply !== undefined) {
       this.#send(this.#inFlight.shift()!.reply!)
     }
     this.#endIfDone()
@@ -337,12 +327,12 @@ export class Connection implements SocketListener, LargeRequestReader {
   }
 
   #endIfDone(): void {
-    if (!this.#isEnding || this.#hasQueued()) return
+    if (!this.#isEnding || this.#queued.size > 0) return
     if (this.#isClosed) {
       this.owner.closed(this)
       return
     }
-    if (this.#linger !== undefined || (!this.#isDropping && this.#inFlight.length > 0)) return
+    if (this.#linger !== undefined || (!this.#isDropping && this.#inFlight.size > 0)) return
     this.#lingerOn()
     // Closing with something unread resets the connection, and with that a client that writes just
     // then drops answers that it hasn't looked at: a producer would send appended batches again.

@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '../env/clock.js'
+import { Queue } from '../env/queue.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
 
 /** Called once: when everything before the offset is committed, or with why that won't be known. */
@@ -23,7 +24,7 @@ export interface CommitTimeout {
  * `DeferredEventQueue`).
  */
 export class CommitQueue {
-  readonly #waiting = new Set<Waiting>()
+  readonly #waiting = new Queue<Waiting>()
   /** For the first of them, or for one before that has its answer: most have that at once, and share it. */
   #timer: Timer | undefined
 
@@ -45,23 +46,22 @@ export class CommitQueue {
   /** @param offset at least as large as any before */
   add(offset: number, done: CommitCallback): void {
     const { timeout } = this
-    this.#waiting.add({ offset, done, dueMs: timeout ? timeout.clock.now() + timeout.ms : 0 })
+    this.#waiting.push({ offset, done, dueMs: timeout ? timeout.clock.now() + timeout.ms : 0 })
     if (timeout && this.#timer === undefined) this.#arm(timeout, timeout.ms)
   }
 
   /** Everything before `offset` is committed. */
   advance(offset: number): void {
-    for (const waiting of this.#waiting) {
-      if (waiting.offset > offset) return
-      this.#answer(waiting, null)
-    }
+    const waiting = this.#waiting
+    while (waiting.size > 0 && waiting.first!.offset <= offset) waiting.shift()!.done(null)
   }
 
   /** Nobody will know here what becomes of what they wait for. */
   fail(error: KafkaError): void {
     this.#timer?.cancel()
     this.#timer = undefined
-    for (const waiting of [...this.#waiting]) this.#answer(waiting, error)
+    const failed = Array.from({ length: this.#waiting.size }, () => this.#waiting.shift()!)
+    for (const { done } of failed) done(error)
   }
 
   #arm(timeout: CommitTimeout, delayMs: number): void {
@@ -70,17 +70,11 @@ export class CommitQueue {
     this.#timer = timeout.clock.after(delayMs, () => {
       this.#timer = undefined
       const nowMs = timeout.clock.now()
-      for (const waiting of this.#waiting) {
-        if (waiting.dueMs > nowMs) {
-          this.#arm(timeout, waiting.dueMs - nowMs)
-          return
-        }
-        this.#answer(waiting, new KafkaError(ErrorCode.REQUEST_TIMED_OUT))
+      const waiting = this.#waiting
+      while (waiting.size > 0 && waiting.first!.dueMs <= nowMs) {
+        waiting.shift()!.done(new KafkaError(ErrorCode.REQUEST_TIMED_OUT))
       }
+      if (waiting.size > 0) this.#arm(timeout, waiting.first!.dueMs - nowMs)
     })
-  }
-
-  #answer(waiting: Waiting, error: KafkaError | null): void {
-    if (this.#waiting.delete(waiting)) waiting.done(error)
   }
 }

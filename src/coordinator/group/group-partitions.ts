@@ -145,16 +145,14 @@ export class GroupPartitions {
   }
 
   /** Runs an operation on a group; what goes wrong is answered by `refuse`. */
-  async run<R>(
+  run<R>(
     groupId: string,
     operation: (machine: GroupStateMachine) => Outcome<R>,
     refuse: (error: KafkaError) => R,
   ): Promise<R> {
-    try {
-      return await this.#runtime.run(this.partitionFor(groupId), operation)
-    } catch (error) {
-      return refuse(this.responseError(error))
-    }
+    return this.#runtime
+      .run(this.partitionFor(groupId), operation)
+      .catch((error: unknown) => refuse(this.responseError(error)))
   }
 
   /** Runs an operation on a group whose records are part of a transaction (KIP-98). */

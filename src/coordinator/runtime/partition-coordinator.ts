@@ -1,5 +1,6 @@
 import type { Clocks } from '../../env/clock.js'
 import type { Logger } from '../../env/logger.js'
+import { Queue } from '../../env/queue.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import {
   buildBatch,
@@ -81,7 +82,7 @@ export class PartitionCoordinator<S extends StateMachine> {
   readonly #timers: PartitionTimers
   readonly #commits: CommitQueue
   /** Operations that another one has set off: they run after it. */
-  readonly #next: (() => void)[] = []
+  readonly #next = new Queue<() => void>()
   #isAtWork = false
   readonly #replay: LogReplay
   readonly #unwatch: () => void
@@ -149,7 +150,7 @@ export class PartitionCoordinator<S extends StateMachine> {
 
   #work(): void {
     this.#isAtWork = true
-    while (this.#next.length > 0) this.#next.shift()!()
+    while (this.#next.size > 0) this.#next.shift()!()
     this.#isAtWork = false
   }
 
