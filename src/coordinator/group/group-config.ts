@@ -91,9 +91,10 @@ export function groupCoordinatorConfig(current: () => BrokerConfig): GroupCoordi
 
 function modernGroupConfig(kind: ModernGroupKind, current: () => BrokerConfig): ModernGroupConfig {
   const config = current()
+  const assignmentInterval = `group.${kind}.assignment.interval.ms` as const
   return {
     get assignmentIntervalMs() {
-      return current().get(`group.${kind}.assignment.interval.ms`)
+      return current().get(assignmentInterval)
     },
     minAssignmentIntervalMs: config.get(`group.${kind}.min.assignment.interval.ms`),
     maxAssignmentIntervalMs: config.get(`group.${kind}.max.assignment.interval.ms`),

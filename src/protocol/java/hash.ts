@@ -51,7 +51,7 @@ export function bucketsOfGrownConcurrentMap(entries: number): number {
 
 /** How many buckets a Java `HashMap` has that was made with that capacity: powers of two only. */
 export function bucketsOfCapacity(capacity: number): number {
-  return 2 ** Math.ceil(Math.log2(capacity))
+  return 1 << (32 - Math.clz32(Math.max(capacity, 1) - 1))
 }
 
 /**
@@ -134,8 +134,8 @@ export function inTimelineOrder<Key>(
   most: number,
 ): Key[] {
   let bits = 1
-  while (most * TIMELINE_LOAD_FACTOR > 2 ** bits) bits++
+  while (most * TIMELINE_LOAD_FACTOR > 1 << bits) bits++
   // Of those that share a slot, the last comes first.
-  const places = 2 ** bits
+  const places = 1 << bits
   return byPlace([...keys].reverse(), places, (key) => fibonacciHash(hashOf(key)) >>> (32 - bits))
 }

@@ -39,6 +39,7 @@ export function preferredAssignorAfter(
   before: ConsumerGroupMember,
   after: ConsumerGroupMember,
 ): string | undefined {
+  if (group.serverAssignors.size === 0) return after.serverAssignorName ?? undefined
   const votes = new Map(group.serverAssignors)
   if (before.serverAssignorName !== null) count(votes, before.serverAssignorName, -1)
   const known = inOrder(group).filter((name) => votes.has(name))

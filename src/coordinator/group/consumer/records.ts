@@ -170,9 +170,9 @@ export function groupTombstones(
 function topicPartitions(
   assignment: EpochAssignment,
 ): ConsumerGroupCurrentMemberAssignmentValue['assignedPartitions'] {
-  return [...assignment].map(([topicId, partitions]) => ({
-    topicId,
-    partitions: [...partitions.keys()],
-    assignmentEpochs: [...partitions.values()],
-  }))
+  const topics = []
+  for (const [topicId, epochs] of assignment) {
+    topics.push({ topicId, partitions: [...epochs.keys()], assignmentEpochs: [...epochs.values()] })
+  }
+  return topics
 }

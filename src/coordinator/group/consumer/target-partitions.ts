@@ -74,7 +74,7 @@ export class TargetPartitions {
     }
     this.#changed = copy
     this.#topicIds = [...copy.keys()]
-    this.#buckets = bucketsOfGrownMap(copy.size, bucketsOfCapacity(Math.max(copy.size, 1)))
+    this.#buckets = bucketsOfGrownMap(copy.size, bucketsOfCapacity(copy.size))
     return copy
   }
 }

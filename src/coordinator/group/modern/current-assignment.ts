@@ -192,9 +192,9 @@ export function differences(
   let hasUnreleased = false
   for (const [id, wanted] of target) {
     const owned = current.get(id)
-    for (const [partition, epoch] of owned ?? []) {
+    owned?.forEach((epoch, partition) => {
       put(wanted.has(partition) ? kept : toRevoke, id, partition, epoch)
-    }
+    })
     const free: number[] = []
     for (const partition of wanted) {
       if (owned?.has(partition)) continue
