@@ -47,7 +47,8 @@ export class Writer {
   /** What was written, in order. The writer is used up by it. */
   chunks(): Buffer[] {
     this.cut()
-    if (this.buffer.length === SLAB_BYTES) {
+    // A full one may be one message's alone, and be moved to another thread with it.
+    if (this.buffer.length === SLAB_BYTES && this.position < SLAB_BYTES) {
       spare.slab = this.buffer
       spare.from = this.position
     }
