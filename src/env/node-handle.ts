@@ -36,7 +36,7 @@ export function takeHandles(server: net.Server, onHandle: (handle: Handle) => vo
 }
 
 /** A paused socket that reads to where `onread` says. Node offers that only to those who connect. */
-export function socketOf(handle: Handle, onread: net.OnReadOpts): net.Socket {
+export function pausedSocket(handle: Handle, onread: net.OnReadOpts): net.Socket {
   const options = {
     handle,
     onread,

@@ -8,7 +8,7 @@ import {
   RECEIVED_BYTES,
   type SocketListener,
 } from './network.js'
-import { type Handle, handleOf, socketOf } from './node-handle.js'
+import { type Handle, handleOf, pausedSocket } from './node-handle.js'
 import { together } from './together.js'
 
 const MAPPED_IPV4 = '::ffff:'
@@ -107,7 +107,7 @@ export class NodeSocket implements NetworkSocket {
   }
 
   #socketOf(handle: Handle): net.Socket {
-    return socketOf(handle, {
+    return pausedSocket(handle, {
       buffer: () => this.#listener?.room?.() ?? sharedRoom(),
       callback: (length, buffer) => {
         const listener = this.#listener!

@@ -57,8 +57,7 @@ export function encodeRecord(record: NewRecord): Buffer {
   writer.uvarint(schema.key)
   writer.uvarint(record.version)
   codecOf(schema, record.version).write(writer, record.data)
-  const chunks = writer.chunks()
-  return chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks)
+  return writer.toBuffer()
 }
 
 /**

@@ -123,6 +123,7 @@ export class RequestDispatcher {
         frame,
       })
     }
+    // Not by `#handle`, whose promise only quotas and interceptors need: they are to see refusals, too.
     let answer: Answer<unknown> | Promise<Answer<unknown>>
     try {
       answer = this.#quotas?.areSet

@@ -78,5 +78,5 @@ function encode(schema: AnyMessage, prefix: number, version: number, message: un
   const writer = new Writer()
   writer.int16(prefix, 'version')
   codecOf(schema, version).write(writer, message)
-  return writer.chunks()[0]!
+  return writer.toBuffer()
 }

@@ -90,8 +90,9 @@ export function encode<V, I>(message: Message<V, I>, version: number, input: I):
 
 /** The same in one buffer. */
 export function encodeToBuffer<V, I>(message: Message<V, I>, version: number, input: I): Buffer {
-  const chunks = encode(message, version, input)
-  return chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks)
+  const writer = new Writer()
+  writeMessage(writer, message, version, input)
+  return writer.toBuffer()
 }
 
 /** Appends a message to what `writer` has already. */

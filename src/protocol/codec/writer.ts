@@ -57,6 +57,12 @@ export class Writer {
     return this.done
   }
 
+  /** The same in one buffer. */
+  toBuffer(): Buffer {
+    const chunks = this.chunks()
+    return chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks)
+  }
+
   bool(value: boolean, field: string): void {
     if (typeof value !== 'boolean') failValue(value, 'a boolean', field)
     this.byte(value ? 1 : 0)
