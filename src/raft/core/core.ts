@@ -154,9 +154,7 @@ export class RaftCore {
 
   /** No response will come. */
   requestFailed(to: number, correlationId: number, nowMs: number): void {
-    this.#at(nowMs, (r) => {
-      if (r.requests.complete(to, correlationId)) r.requests.backOff(to, r.nowMs)
-    })
+    this.#at(nowMs, (r) => r.requests.fail(to, correlationId, r.nowMs))
   }
 
   /** That append, and with it every earlier one, is durable. */

@@ -221,6 +221,9 @@ export function pollFollower(r: Replica, state: Follower): void {
 }
 
 function fetchRequest(r: Replica): FetchRequest {
+  const { fetchMaxWaitMs, fetchTimeoutMs, requestTimeoutMs } = r.config
+  // A leader with nothing to say has to answer before it is taken for gone.
+  const inTimeMs = Math.ceil(Math.min(fetchTimeoutMs, requestTimeoutMs) / 2)
   return {
     type: 'Fetch',
     epoch: r.epoch,
@@ -228,7 +231,7 @@ function fetchRequest(r: Replica): FetchRequest {
     replicaDirectoryId: r.key.directoryId,
     fetchOffset: r.log.endOffset,
     lastFetchedEpoch: r.log.lastEpoch,
-    maxWaitMs: r.config.fetchMaxWaitMs,
+    maxWaitMs: Math.min(fetchMaxWaitMs, inTimeMs),
     maxBytes: r.config.fetchMaxBytes,
     highWatermark: r.highWatermark ?? -1,
   }

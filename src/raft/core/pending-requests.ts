@@ -5,6 +5,8 @@ interface Peer {
     | { readonly correlationId: number; readonly request: RaftRequest; readonly deadlineMs: number }
     | undefined
   backoffUntilMs: number
+  /** See {@link PendingRequests.isSilent}. */
+  silentUntilMs: number
 }
 
 /** At most one request is under way to a peer (Kafka's `RequestManager`). */
@@ -19,7 +21,7 @@ export class PendingRequests {
   #peer(id: number): Peer {
     let peer = this.#peers.get(id)
     if (!peer) {
-      peer = { inFlight: undefined, backoffUntilMs: 0 }
+      peer = { inFlight: undefined, backoffUntilMs: 0, silentUntilMs: 0 }
       this.#peers.set(id, peer)
     }
     return peer
@@ -38,19 +40,17 @@ export class PendingRequests {
 
   /** It left a request without an answer, and may go on doing so. */
   isSilent(id: number, nowMs: number): boolean {
-    const { inFlight } = this.#peer(id)
-    return inFlight !== undefined && nowMs < inFlight.deadlineMs + this.config.requestTimeoutMs
+    return nowMs < this.#peer(id).silentUntilMs
   }
 
   /** @returns the request's correlation id, undefined when it may not be sent now */
   begin(id: number, request: RaftRequest, nowMs: number): number | undefined {
     if (nowMs < this.readyAt(id)) return undefined
     const correlationId = ++this.#lastCorrelationId
-    this.#peer(id).inFlight = {
-      correlationId,
-      request,
-      deadlineMs: nowMs + this.config.requestTimeoutMs,
-    }
+    const { requestTimeoutMs } = this.config
+    const peer = this.#peer(id)
+    peer.inFlight = { correlationId, request, deadlineMs: nowMs + requestTimeoutMs }
+    peer.silentUntilMs = peer.inFlight.deadlineMs + requestTimeoutMs
     return correlationId
   }
 
@@ -60,7 +60,18 @@ export class PendingRequests {
     if (peer.inFlight?.correlationId !== correlationId) return undefined
     const { request } = peer.inFlight
     peer.inFlight = undefined
+    peer.silentUntilMs = 0
     return request
+  }
+
+  /** No answer will come to that request. */
+  fail(id: number, correlationId: number, nowMs: number): void {
+    const peer = this.#peer(id)
+    if (peer.inFlight?.correlationId !== correlationId) return
+    // To ask again who refuses at once loses no time.
+    if (peer.inFlight.deadlineMs - nowMs > this.config.requestTimeoutMs / 2) peer.silentUntilMs = 0
+    peer.inFlight = undefined
+    this.backOff(id, nowMs)
   }
 
   backOff(id: number, nowMs: number): void {
@@ -72,8 +83,11 @@ export class PendingRequests {
     this.#peer(id).backoffUntilMs = 0
   }
 
-  /** Forgets what is under way; what was answered badly before still backs off. */
-  reset(): void {
-    for (const peer of this.#peers.values()) peer.inFlight = undefined
+  /** Forgets what is under way; who answered badly still backs off, and who was silent still is. */
+  reset(nowMs: number): void {
+    for (const [id, peer] of this.#peers) {
+      if (this.isUnderWay(id, nowMs)) peer.silentUntilMs = 0
+      peer.inFlight = undefined
+    }
   }
 }

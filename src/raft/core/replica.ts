@@ -191,7 +191,7 @@ export class Replica {
     const previous = this.#state
     const previousLeader = this.leaderId
     this.#state = next
-    this.requests.reset()
+    this.requests.reset(this.nowMs)
     this.#persist()
     if (previous.name === 'leader') {
       for (const { token } of previous.parked) {

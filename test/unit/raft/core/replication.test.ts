@@ -355,6 +355,48 @@ t.test('a leader that was away is found again by who knows of no such voter', as
   t.ok(Array.from({ length: 50 }, isAskedAgain).includes(true))
 })
 
+t.test('a leader with nothing to say is asked to answer before any timeout', async (t) => {
+  const cases = [
+    [{}, 500],
+    [{ fetchTimeoutMs: 500 }, 250],
+    [{ requestTimeoutMs: 200 }, 100],
+  ] as const
+  for (const [config, maxWaitMs] of cases) {
+    t.match(new TestReplica({ config }).followAndFetch(2, 1), { request: { maxWaitMs } })
+  }
+})
+
+t.test('who looks for the next leader', async (t) => {
+  const { requestTimeoutMs, retryBackoffMs } = defaultRaftConfig
+  /** Whom it asks in a second, while all tell it of an election in that epoch. */
+  const askedBy = (observer: TestReplica, epoch: number) => {
+    const refusal = fetched({ error: ErrorCode.NOT_LEADER_OR_FOLLOWER, leaderId: -1, epoch })
+    const asked = new Set<number>()
+    for (let ms = 0; ms < 1000; ms += retryBackoffMs) {
+      observer.pass(retryBackoffMs)
+      for (const { to, correlationId } of observer.sent()) {
+        asked.add(to)
+        observer.core.handleResponse(to, correlationId, refusal, observer.nowMs)
+      }
+    }
+    return [...asked].sort()
+  }
+  const failedAfter = (ms: number) => {
+    const observer = new TestReplica({ id: 4 })
+    const { to, correlationId } = observer.followAndFetch(2, 1)
+    observer.pass(ms)
+    observer.core.requestFailed(to, correlationId, observer.nowMs)
+    return observer
+  }
+
+  t.strictSame(askedBy(failedAfter(requestTimeoutMs), 1), [1, 3], 'leaves out one that was silent')
+  const observer = failedAfter(requestTimeoutMs)
+  t.strictSame(askedBy(observer, 2), [1, 3], 'in another epoch, too')
+  askedBy(observer, 2)
+  t.strictSame(askedBy(observer, 2), [1, 2, 3], 'but not for ever')
+  t.strictSame(askedBy(failedAfter(0), 2), [1, 2, 3], 'nor one that refused at once')
+})
+
 t.test('who has nothing yet is given the snapshot, though the log goes back as far', async (t) => {
   const replica = leader({ voters: [1, 2, 3] })
   const ask = fetchRequest({ replicaId: 3, fetchOffset: 0, lastFetchedEpoch: 0, highWatermark: 9 })
