@@ -45,10 +45,10 @@ function partOf(name) {
 
 /** What to run: parts, the quick ones as one. */
 function chosen() {
-  if (flags.soak) return parts.filter((part) => part.soak)
   if (names.length > 0) {
     return names.map((name) => parts.find((part) => part.name === name) ?? partOf(name))
   }
+  if (flags.soak) return parts.filter((part) => part.soak)
   if (flags.all) return parts.filter((part) => !part.soak && !part.quick)
   const chosenFiles = [...new Set(parts.filter((part) => part.quick).flatMap(filesOf))]
   return [{ name: 'quick', chosenFiles, nodeFlags: FRUGAL }]
