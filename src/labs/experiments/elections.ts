@@ -34,8 +34,8 @@ export const elections: Lab = {
   cluster: {
     brokers: 1,
     controllers: CONTROLLERS.length,
-    // As Kafka has it: so long a controller waits for the leader before it asks for votes.
-    config: { 'controller.quorum.fetch.timeout.ms': '2000' },
+    // As Kafka has them: a controller waits for the leader far less long than for a broker.
+    config: { 'controller.quorum.fetch.timeout.ms': '2000', 'broker.session.timeout.ms': '9000' },
   },
   steps: (stage) => {
     const { cluster } = stage
