@@ -145,6 +145,8 @@ export class Workload {
       topics: [{ ...topic, assignments: [], configs: [] }],
     })
     const { errorCode } = answer?.topics[0] ?? { errorCode: ErrorCode.REQUEST_TIMED_OUT }
+    // The first broker may answer before two others have registered.
+    if (errorCode === ErrorCode.INVALID_REPLICATION_FACTOR) return undefined
     const isThere = errorCode === ErrorCode.TOPIC_ALREADY_EXISTS
     return isThere || succeeded(errorCode, 'CreateTopics') ? true : undefined
   }
