@@ -13,6 +13,7 @@ import {
   isAcknowledged,
   leaderCount,
   listEndOffsets,
+  offsetAt,
   produceToAll,
 } from './load/requests.js'
 import { type LongestTurn, longestTurnOf } from './longest-turn.js'
@@ -23,11 +24,15 @@ const SEGMENT_BYTES = 10e6
 const SETTINGS = {
   'log.segment.bytes': String(SEGMENT_BYTES),
   'log.segment.delete.delay.ms': '1000',
+  'log.retention.check.interval.ms': '1000',
   'log.cleaner.backoff.ms': '100',
   'group.consumer.assignment.interval.ms': '0',
   'metadata.log.max.record.bytes.between.snapshots': '500000',
 }
 const AFTERWARDS_MS = 1500
+const EARLIEST_TIMESTAMP = -2n
+
+const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 
 function tell(report: Report, name: string, { heldMs, ownMs }: LongestTurn): void {
   report.add('samsa', { [`${name}: longest, ms`]: heldMs, [`${name}: own work, ms`]: ownMs })
@@ -104,8 +109,40 @@ async function deletion(steps: Steps, { amount }: BenchmarkOptions): Promise<voi
   await load(port, 'fill', 'deleted', amount(500e6, 1e6), Date.now())
   await steps.run(`a topic with ${partitions} partitions is deleted`, async () => {
     await deleteTopic(port, 'deleted')
-    await new Promise((resolve) => setTimeout(resolve, AFTERWARDS_MS))
+    await pause(AFTERWARDS_MS)
   })
+}
+
+async function manySegments(steps: Steps, { amount, directory }: BenchmarkOptions): Promise<void> {
+  const segments = amount(1000, 10)
+  const works: Readonly<Record<string, (port: number, topic: string) => Promise<void>>> = {
+    'are searched by timestamp': async (port, topic) => {
+      await offsetAt(port, topic, BigInt(Date.now()))
+    },
+    expire: async (port, topic) => {
+      await configureTopic(port, topic, 'retention.ms', '1')
+      while ((await offsetAt(port, topic, EARLIEST_TIMESTAMP)) < segments) await pause(100)
+    },
+    'are compacted': async (port, topic) => {
+      await configureTopic(port, topic, 'cleanup.policy', 'compact')
+      await untilCompacted(directory, topic)
+    },
+    'go with their topic': deleteTopic,
+  }
+  const topicOf = (name: string): string => name.replaceAll(' ', '-')
+  for (const topic of Object.keys(works).map(topicOf)) {
+    await createTopic(steps.broker.port, topic, 1, 1, undefined, { 'segment.ms': '1' })
+    await load(steps.broker.port, 'fill-segments', topic, segments)
+  }
+  // Then their indexes have to be read, too.
+  await steps.stop()
+  await steps.start(`start with ${Object.keys(works).length * segments} segments`)
+  for (const [name, work] of Object.entries(works)) {
+    await steps.run(`${segments} segments ${name}`, async (port) => {
+      await work(port, topicOf(name))
+      await pause(amount(2 * AFTERWARDS_MS, 0))
+    })
+  }
 }
 
 async function manyPartitions(steps: Steps, { amount }: BenchmarkOptions): Promise<void> {
@@ -156,7 +193,7 @@ async function floor(_: Steps, { amount, directory, report }: BenchmarkOptions):
   try {
     await longestTurnOf(bare.process)
     while (connections.length < clients) connections.push(await Connection.open(bare.port))
-    await new Promise((resolve) => setTimeout(resolve, amount(AFTERWARDS_MS, 0)))
+    await pause(amount(AFTERWARDS_MS, 0))
     tell(report, `a ${bare.name} takes ${clients} connections`, await longestTurnOf(bare.process))
   } finally {
     for (const connection of connections) connection.close()
@@ -168,6 +205,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   recompression,
   compaction,
   deletion,
+  segments: manySegments,
   partitions: manyPartitions,
   group: largeGroup,
   floor,

@@ -2,8 +2,8 @@
 // [--earlier DIST]: samsa and Apache Kafka 4.3.1 side by side, and another build of samsa with them where
 // its dist folder is named. NAME is one of those below, traffic if left out. PART is for groups: classic,
 // consumer, streams, large-consumer or large-streams; for loop: recompression, compaction, deletion,
-// partitions, group or floor; for codecs: what producers compress with, such as zstd; and for produce: how the
-// names of its loads begin, such as "16 KB".
+// segments, partitions, group or floor; for codecs: what producers compress with, such as zstd; and for produce:
+// how the names of its loads begin, such as "16 KB".
 //
 // npm run bench -- --smoke [NAME]: whether the benchmark works, or each of them, with samsa alone and as
 // little load as possible.

@@ -101,6 +101,16 @@ export async function fillKeyed(
   return batches * KEYED_RECORDS_PER_BATCH
 }
 
+/** Writes so many batches to partition 0, each a second younger than the last: with a short `segment.ms`, a segment each. */
+export async function fillSegments(port: number, topic: string, count: number): Promise<number> {
+  const firstMs = Date.now() - count * 1000
+  await sendAll(port, count, (index) => {
+    const records = [{ key: Buffer.from(`key-${index % 10}`), value: Buffer.alloc(RECORD_BYTES) }]
+    return batchFrame(topic, 0, buildBatch({ records, timestamp: firstMs + index * 1000 }))
+  })
+  return count
+}
+
 /** Writes a batch to each partition. */
 export async function writeEach(port: number, topic: string, partitions: number): Promise<number> {
   await sendAll(port, partitions, (index) => produceFrame(topic, index, 1, RECORD_BYTES))

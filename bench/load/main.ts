@@ -5,7 +5,7 @@ import { followLoad } from './follow-load.js'
 import { groupLoad, largeGroupLoad } from './group-load.js'
 import { catchUpLoad, fetchLoad, latencyLoad, produceLoad, replicatedLoad } from './loads.js'
 import { logins } from './logins.js'
-import { fill, fillEach, fillKeyed, scan, writeEach } from './logs.js'
+import { fill, fillEach, fillKeyed, fillSegments, scan, writeEach } from './logs.js'
 import { shareLoad } from './share-load.js'
 import { spreadLoad } from './spread-load.js'
 import { transactionLoad } from './transaction-load.js'
@@ -21,6 +21,7 @@ const loads = {
   follow: followLoad,
   'fill-each': fillEach,
   'fill-keyed': fillKeyed,
+  'fill-segments': fillSegments,
   'large-consumer': largeGroupLoad.bind(undefined, 'consumer'),
   'large-streams': largeGroupLoad.bind(undefined, 'streams'),
   latency: latencyLoad,
