@@ -1,5 +1,6 @@
 import fs from 'node:fs'
 import { dirname } from 'node:path'
+import { Discards, REMOVAL } from './discards.js'
 import type {
   Disk,
   DiskCallback,
@@ -34,15 +35,13 @@ function makeDirectories(path: string): void {
   }
 }
 
-/** What is still being written into a directory that goes (see `DurableChanges`) may come in between. */
-const REMOVAL = { recursive: true, force: true, maxRetries: 20, retryDelay: 1 }
-
 /** The machine's file system. */
 export class NodeDisk implements Disk {
   readonly #pace = new WritePace()
   readonly #openFiles: OpenFiles
   readonly #pageCache = new PageCache()
   readonly #durable: DurableChanges
+  readonly #discards: Discards
 
   /**
    * @param maxOpenFiles beyond so many, files that aren't in use are closed until they are again; as
@@ -51,6 +50,7 @@ export class NodeDisk implements Disk {
   constructor(maxOpenFiles?: number) {
     this.#openFiles = new OpenFiles(maxOpenFiles)
     this.#durable = new DurableChanges(this.#openFiles)
+    this.#discards = new Discards(this.#openFiles)
   }
 
   open(path: string, options: { readonly create?: boolean } = {}): DiskFile {
@@ -123,7 +123,7 @@ export class NodeDisk implements Disk {
   discard(path: string, done: DiskCallback): void {
     this.#openFiles.pinAt(path)
     this.#durable.directoryLost(path)
-    this.#openFiles.attemptLater(() => fs.promises.rm(path, REMOVAL)).then(() => done(null), done)
+    this.#discards.add(path, done)
   }
 
   syncDirectory(path: string): void {

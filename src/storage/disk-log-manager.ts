@@ -224,13 +224,14 @@ class DiskLogManager implements LogManager {
       DEFAULT_PRODUCER_EXPIRATION_CHECK_INTERVAL_MS
     const { logical, pacing } = clocks
     this.#every(logical, retentionCheckIntervalMs ?? DEFAULT_RETENTION_CHECK_INTERVAL_MS, () =>
-      this.#visitLogs((log) => {
-        // The cleaner sees to the others, as it must not be working on them meanwhile.
-        if (!log.config.compact) log.deleteOldSegments()
-      }),
+      // The cleaner sees to those that are compacted, as it must not be working on them meanwhile.
+      this.#visitLogs((log) => (log.config.compact ? [] : log.deleteOldSegmentsInSlices())),
     )
     this.#every(logical, producerExpirationCheckIntervalMs, () =>
-      this.#visitLogs((log) => log.removeExpiredProducers()),
+      this.#visitLogs((log) => {
+        log.removeExpiredProducers()
+        return []
+      }),
     )
     this.#every(pacing, checkpointIntervalMs ?? DEFAULT_CHECKPOINT_INTERVAL_MS, () =>
       this.#checkpoint((directory, done) => directory.checkpointLogs(done)),
@@ -300,13 +301,13 @@ class DiskLogManager implements LogManager {
     this.#options.onDirectoryOffline?.(directory, cause)
   }
 
-  /** Calls `task` with each log that has files, in turns. */
-  #visitLogs(task: (log: PartitionLog) => unknown): Promise<void> {
+  /** Calls `task` with each log that has files, in turns. It returns the slices of what is left to do. */
+  #visitLogs(task: (log: PartitionLog) => Iterable<void>): Promise<void> {
     const visit = function* (logs: readonly PartitionLog[]): Slices<void> {
       for (const log of logs) {
         if (log.segmentCount === 0 || log.offline) continue
         try {
-          task(log)
+          yield* task(log)
         } catch (error) {
           // A failed disk has taken the directory offline.
           if (!(error instanceof KafkaError)) throw error

@@ -3,15 +3,19 @@ import { canBeReplaced, swapSegments } from './cleaner/segment-swap.js'
 import type { LogAvailability } from './log-availability.js'
 import type { LogContext } from './log-context.js'
 import type { LogOffsets } from './log-offsets.js'
+import { isTurnOver, SEGMENTS_A_TURN } from './log-segments.js'
 import type { LogTimers } from './log-timers.js'
 import type { LogWriter } from './log-writer.js'
 import {
+  type Deletion,
   deletableSegments,
-  logDeletions,
+  isExpired,
+  logDeletion,
   type RetainedLog,
   removeFirstSegments,
 } from './retention.js'
 import type { LogSegment } from './segment.js'
+import { nextTurn, runInSlices, type Slices } from './slices.js'
 
 /** What the pruner asks of its log. */
 export interface PrunedLog extends RetainedLog {
@@ -36,22 +40,51 @@ export class LogPruner {
     return this.log.availability.isWritable && !this.#isSwapping
   }
 
-  /** See `Log.deleteOldSegments`. */
-  deleteOldSegments(): number {
+  /**
+   * See `Log.deleteOldSegments`. The log's start moves in one step, and the segments before it go a few in each
+   * slice. Where something else needs the log meanwhile, the rest is left for the next time.
+   */
+  *deleteOldSegments(): Slices<number> {
+    const { availability, config, files } = this.log
+    const nowMs = this.context.clock.now()
+    yield* files.segments.readAgesWhile((segment) => {
+      return this.isFree && availability.attempt(() => isExpired(segment, config, nowMs))
+    })
+    if (!this.isFree) return 0
+    const deletions = availability.attempt(() => this.#moveStart())
+    let count = 0
+    while (count < deletions.length) {
+      if (deletions.length > SEGMENTS_A_TURN) yield
+      const some = deletions.slice(count, count + SEGMENTS_A_TURN)
+      if (!this.isFree || !this.#areBeforeStart(some)) break
+      availability.attempt(() => this.#removeFirst(some))
+      count += some.length
+    }
+    return count
+  }
+
+  /** Comes first of all, so that nobody is sent to what is gone. @returns what is before the start then */
+  #moveStart(): Deletion[] {
     const { context, log } = this
     const { segments } = log.files
-    if (!this.isFree || segments.count === 0) return 0
-    return log.availability.attempt(() => {
-      const reasons = deletableSegments(segments, log, context.clock.now())
-      const count = reasons.length
-      if (count === 0) return 0
-      logDeletions(context.logger, log, reasons)
-      if (count === segments.count) this.writer.roll()
-      // First of all, so that nobody is sent to what is gone.
-      log.offsets.advanceStart(segments.at(count)!.baseOffset)
-      this.#removeLater(removeFirstSegments(log.files, count))
-      return count
-    })
+    const deletions = deletableSegments(segments, log, context.clock.now())
+    if (deletions.length === 0) return deletions
+    if (deletions.length === segments.count) this.writer.roll()
+    log.offsets.advanceStart(segments.at(deletions.length)!.baseOffset)
+    return deletions
+  }
+
+  /** Whether they still are the first segments, and all before the start: a truncation may have moved that back. */
+  #areBeforeStart(deletions: readonly Deletion[]): boolean {
+    const { files, logStartOffset } = this.log
+    const next = files.segments.at(deletions.length)
+    if (next === undefined || next.baseOffset > logStartOffset) return false
+    return deletions.every(({ segment }, i) => segment === files.segments.at(i))
+  }
+
+  #removeFirst(deletions: readonly Deletion[]): void {
+    for (const deletion of deletions) logDeletion(this.context.logger, this.log, deletion)
+    this.#removeLater(removeFirstSegments(this.log.files, deletions.length))
   }
 
   maySwap(old: readonly LogSegment[]): boolean {
@@ -67,12 +100,15 @@ export class LogPruner {
     const { context, log } = this
     this.#isSwapping = true
     try {
-      for (const _step of swapSegments(log.files, old, cleaned)) {
-        await completed((done) => context.disk.flushDirectory(log.directory, done))
+      for (const wait of swapSegments(log.files, old, cleaned)) {
+        if (wait === 'turn') await nextTurn(context.disk)
+        else await completed((done) => context.disk.flushDirectory(log.directory, done))
         // After a deletion, the directory of that name may be another log's.
         log.availability.needOnline()
       }
     } catch (error) {
+      // Those that are out of the log aren't closed with it.
+      for (const segment of old) segment.close()
       throw log.availability.fail(error as Error)
     } finally {
       this.#isSwapping = false
@@ -85,10 +121,22 @@ export class LogPruner {
   #removeLater(segments: readonly LogSegment[]): void {
     const { availability, config, timers } = this.log
     timers.after(config.fileDeleteDelayMs, () => {
-      const discard = (path: string): void => {
-        this.context.disk.discard(path, (error) => error && availability.fail(error))
-      }
-      for (const segment of segments) segment.removeFiles(discard)
+      runInSlices(this.context.disk, this.#discard(segments)).catch((error: Error) => {
+        availability.fail(error)
+      })
     })
+  }
+
+  *#discard(segments: readonly LogSegment[]): Slices<void> {
+    const { availability } = this.log
+    const discard = (path: string): void => {
+      this.context.disk.discard(path, (error) => error && availability.fail(error))
+    }
+    for (const [count, segment] of segments.entries()) {
+      if (isTurnOver(count)) yield
+      // The files go with their directory then, or with the next start.
+      if (availability.failure !== undefined) return
+      segment.removeFiles(discard)
+    }
   }
 }

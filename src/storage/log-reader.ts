@@ -8,7 +8,9 @@ import type { LogContext } from './log-context.js'
 import type { LogFiles } from './log-files.js'
 import type { LogOffsets } from './log-offsets.js'
 import type { LogSegments } from './log-segments.js'
+import type { LogSegment } from './segment.js'
 import { EMPTY_SLICE, readSegment } from './segment-reader.js'
+import { runInSlices } from './slices.js'
 import { storageError } from './storage-error.js'
 import { findByTimestamp, findMaxTimestamp } from './timestamp-lookup.js'
 import type { AbortedTxn } from './transaction-index.js'
@@ -86,13 +88,26 @@ export class LogReader {
 
   offsetForTimestamp(timestamp: number): Promise<TimestampAndOffset | undefined> {
     const { offsets } = this.log
-    return this.#search(() =>
-      findByTimestamp(this.context, this.#segments, timestamp, offsets.start),
-    )
+    return this.#search(async () => {
+      await this.#readAgesBefore(timestamp)
+      return findByTimestamp(this.context, this.#segments, timestamp, offsets.start)
+    })
   }
 
   offsetForMaxTimestamp(): Promise<TimestampAndOffset | undefined> {
-    return this.#search(() => findMaxTimestamp(this.context, this.#segments))
+    return this.#search(async () => {
+      await this.#readAgesBefore(Number.POSITIVE_INFINITY)
+      return findMaxTimestamp(this.context, this.#segments)
+    })
+  }
+
+  async #readAgesBefore(timestamp: number): Promise<void> {
+    const { availability } = this.log
+    const isBefore = (segment: LogSegment): boolean => {
+      return availability.failure === undefined && segment.largestTimestamp < timestamp
+    }
+    await runInSlices(this.context.disk, this.#segments.readAgesWhile(isBefore))
+    availability.needOnline()
   }
 
   /** Begins again where segments went under it: others have taken their place by then. */

@@ -1,4 +1,11 @@
 import type { LogSegment } from './segment.js'
+import type { Slices } from './slices.js'
+
+/** The files of so many segments are read or renamed in a turn of the event loop: each may take half a millisecond. */
+export const SEGMENTS_A_TURN = 4
+
+/** Whether others are to have their turn before the segment that so many have come before. */
+export const isTurnOver = (count: number): boolean => count > 0 && count % SEGMENTS_A_TURN === 0
 
 /** A log's segments by base offset. */
 export class LogSegments {
@@ -67,6 +74,23 @@ export class LogSegments {
 
   at(index: number): LogSegment | undefined {
     return this.#segments[index]
+  }
+
+  has(segment: LogSegment): boolean {
+    return this.#segments[this.indexOf(segment.baseOffset)] === segment
+  }
+
+  /**
+   * Asks about one after the other while the answer is yes, and yields after every few whose largest timestamp had
+   * to be looked up in the files, as after a start. Who then goes through them at once reads next to nothing.
+   */
+  *readAgesWhile(goesOn: (segment: LogSegment) => boolean): Slices<void> {
+    let reads = 0
+    for (const segment of this.#segments) {
+      const wasKnown = segment.isMaxKnown
+      if (!goesOn(segment)) return
+      if (!wasKnown && isTurnOver(++reads)) yield
+    }
   }
 
   /** Puts one in the place of several that follow one another. */

@@ -27,7 +27,7 @@ import { truncateLog, truncateLogFully, unwrittenFiles } from './log-truncation.
 import { LogWriter } from './log-writer.js'
 import type { LogSegment } from './segment.js'
 import { syncIfCut } from './segment-sync.js'
-import { runInSlices } from './slices.js'
+import { runAtOnce, runInSlices, type Slices } from './slices.js'
 import type { AbortedTxn } from './transaction-index.js'
 import type { VerificationGuard } from './transaction-verification.js'
 
@@ -242,6 +242,11 @@ export class PartitionLog implements Log, AvailabilityOwner {
   }
 
   deleteOldSegments(): number {
+    return runAtOnce(this.deleteOldSegmentsInSlices())
+  }
+
+  /** The same for where they may be many. */
+  deleteOldSegmentsInSlices(): Slices<number> {
     return this.#pruner.deleteOldSegments()
   }
 

@@ -1,11 +1,11 @@
 import type { Disk } from '../env/disk.js'
-import { fileName, offsetOfFile, SNAPSHOT_SUFFIX } from './file-names.js'
+import { DELETED_SUFFIX, fileName, offsetOfFile, SNAPSHOT_SUFFIX } from './file-names.js'
 import type { ProducerState } from './producer-state.js'
 
 /** The `.snapshot` files of a log's directory. */
 export class ProducerSnapshots {
   /** In ascending order. */
-  #offsets: number[]
+  readonly #offsets: number[]
 
   constructor(
     private readonly disk: Disk,
@@ -38,9 +38,16 @@ export class ProducerSnapshots {
   }
 
   remove(offset: number): void {
-    if (!this.#offsets.includes(offset)) return
-    this.#offsets = this.#offsets.filter((other) => other !== offset)
-    this.disk.remove(this.path(offset))
+    if (this.#forget(offset)) this.disk.remove(this.path(offset))
+  }
+
+  /** The same, but only the name goes at once: to delete a file may mean to wait for the disk. */
+  discard(offset: number): void {
+    const path = this.path(offset)
+    if (!this.#forget(offset) || this.disk.stat(path) === undefined) return
+    this.disk.rename(path, path + DELETED_SUFFIX)
+    // The next start removes what is left.
+    this.disk.discard(path + DELETED_SUFFIX, () => {})
   }
 
   /** Removes those after `offset`. */
@@ -74,5 +81,12 @@ export class ProducerSnapshots {
       this.remove(offset)
     }
     state.clear(logStart)
+  }
+
+  /** @returns whether there was one */
+  #forget(offset: number): boolean {
+    const index = this.#offsets.indexOf(offset)
+    if (index !== -1) this.#offsets.splice(index, 1)
+    return index !== -1
   }
 }

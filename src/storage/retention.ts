@@ -21,10 +21,20 @@ export interface RetainedLog extends RetentionBounds {
 /** Why a segment may be deleted: everything in it is before the log's start, or it is too much or too old. */
 export type DeletionReason = 'log start' | 'retention.bytes' | 'retention.ms'
 
+/** A segment that is to go. */
+export interface Deletion {
+  readonly segment: LogSegment
+  readonly reason: DeletionReason
+  /** Of the log, without it and those before it. */
+  readonly bytesLeft: number
+  /** As it was when this was decided. */
+  readonly logStartOffset: number
+}
+
 type Rule = (segment: LogSegment, next: LogSegment | undefined) => boolean
 
 /**
- * Why each of the first segments may be deleted, as many as may be: those before log start, and where
+ * The first segments that may be deleted, as many as may be: those before log start, and where
  * `cleanup.policy` has `delete` those that are more than `retention.bytes` or too old. None at or after
  * the high watermark, and so none that is being written to; an empty active segment stays.
  */
@@ -32,7 +42,7 @@ export function deletableSegments(
   segments: LogSegments,
   bounds: RetentionBounds,
   nowMs: number,
-): DeletionReason[] {
+): Deletion[] {
   const { config, logStartOffset } = bounds
   const rules: [DeletionReason, Rule][] = [
     ['log start', (_, next) => next !== undefined && next.baseOffset <= logStartOffset],
@@ -48,49 +58,54 @@ export function deletableSegments(
       },
     ])
   }
-  if (config.delete && config.retentionMs >= 0) {
-    rules.push(['retention.ms', (segment) => nowMs - segment.largestTimestamp > config.retentionMs])
-  }
+  rules.push(['retention.ms', (segment) => isExpired(segment, config, nowMs)])
   const reasons: DeletionReason[] = []
   for (const [reason, rule] of rules) {
     const count = countFirst(segments, bounds, rule)
     while (reasons.length < count) reasons.push(reason)
   }
-  return reasons
+  let bytesLeft = segments.size
+  return reasons.map((reason, i) => {
+    const segment = segments.at(i)!
+    bytesLeft -= segment.visibleSize
+    return { segment, reason, bytesLeft, logStartOffset }
+  })
 }
 
-/** Says which of the first segments are going, and why. */
-export function logDeletions(
+/**
+ * Whether the segment is older than `retention.ms` allows. After a start, its files are read for that.
+ *
+ * @throws DiskError
+ */
+export function isExpired(segment: LogSegment, config: LogConfig, nowMs: number): boolean {
+  if (!config.delete || config.retentionMs < 0) return false
+  return nowMs - segment.largestTimestamp > config.retentionMs
+}
+
+/** Says which segment is going, and why. */
+export function logDeletion(
   logger: Logger,
-  log: RetainedLog,
-  reasons: readonly DeletionReason[],
+  { config, directory }: RetainedLog,
+  { segment, reason, bytesLeft, logStartOffset }: Deletion,
 ): void {
-  const { config, directory, logStartOffset } = log
-  const { segments } = log.files
-  let bytesLeft = segments.size
-  for (const [i, reason] of reasons.entries()) {
-    const segment = segments.at(i)!
-    const { baseOffset, visibleSize: bytes } = segment
-    const fields = { directory, baseOffset, bytes }
-    bytesLeft -= bytes
-    if (reason === 'log start') {
-      logger.info({ ...fields, logStartOffset }, 'a segment is deleted: the log starts after it')
-    } else if (reason === 'retention.bytes') {
-      const { retentionBytes } = config
-      logger.info(
-        { ...fields, bytesLeft, retentionBytes },
-        'a segment is deleted: the log is larger than retention.bytes',
-      )
-    } else {
-      const { retentionMs } = config
-      const youngest = new Date(segment.largestTimestamp).toISOString()
-      logger.info(
-        { ...fields, youngest, retentionMs },
-        segment.max.timestamp >= 0
-          ? 'a segment is deleted: by its timestamp, its youngest record is older than retention.ms'
-          : 'a segment is deleted: it was last written to longer ago than retention.ms',
-      )
-    }
+  const fields = { directory, baseOffset: segment.baseOffset, bytes: segment.visibleSize }
+  if (reason === 'log start') {
+    logger.info({ ...fields, logStartOffset }, 'a segment is deleted: the log starts after it')
+  } else if (reason === 'retention.bytes') {
+    const { retentionBytes } = config
+    logger.info(
+      { ...fields, bytesLeft, retentionBytes },
+      'a segment is deleted: the log is larger than retention.bytes',
+    )
+  } else {
+    const { retentionMs } = config
+    const youngest = new Date(segment.largestTimestamp).toISOString()
+    logger.info(
+      { ...fields, youngest, retentionMs },
+      segment.max.timestamp >= 0
+        ? 'a segment is deleted: by its timestamp, its youngest record is older than retention.ms'
+        : 'a segment is deleted: it was last written to longer ago than retention.ms',
+    )
   }
 }
 
@@ -106,7 +121,7 @@ export function removeFirstSegments(
   const removed = segments.removeFirst(count)
   for (const segment of removed) {
     segment.markDeleted()
-    snapshots.remove(segment.baseOffset)
+    snapshots.discard(segment.baseOffset)
   }
   return removed
 }

@@ -155,7 +155,10 @@ export class SegmentIndexes implements IndexHolder {
 
   #hasSoundTxns(): boolean {
     const bytes = this.disk.readFile(this.files.path(TXN_INDEX_SUFFIX))
-    return bytes === undefined || TransactionIndex.load(this.baseOffset, bytes) !== undefined
+    if (bytes !== undefined) return TransactionIndex.load(this.baseOffset, bytes) !== undefined
+    // Compaction and read_committed fetches ask all segments at once.
+    this.#txns ??= new TransactionIndex()
+    return true
   }
 
   #load(): void {

@@ -108,6 +108,11 @@ export class LogSegment {
     return this.#max
   }
 
+  /** {@link max} needn't be looked up in the files. */
+  get isMaxKnown(): boolean {
+    return this.#max !== undefined
+  }
+
   /** As {@link max}, of what has been written. */
   get visibleMax(): TimestampOffset {
     return this.#visibleMax ?? this.max

@@ -25,7 +25,7 @@ export function outlooksOf(log: PartitionLog, nowMs: number): readonly Outlook[]
   const going = deletableSegments(segments, log, nowMs)
   const compaction = config.compact ? compactionOf(log, nowMs) : undefined
   return segments.all.map((segment, i) => {
-    const reason = going[i]
+    const reason = going[i]?.reason
     if (reason !== undefined) {
       return { fate: 'deleted', reason: `with the next check: ${DELETIONS[reason]}` }
     }

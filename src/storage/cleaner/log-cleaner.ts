@@ -3,6 +3,7 @@ import { DiskError } from '../../env/disk.js'
 import { ExecutorFullError } from '../../env/executor.js'
 import type { LogContext } from '../log-context.js'
 import type { PartitionLog } from '../partition-log.js'
+import { runInSlices, type Slices } from '../slices.js'
 import type { CleanerConfig } from './cleaner-config.js'
 import { CleanerPace, CleaningAborted } from './cleaner-pace.js'
 import { LogCompaction } from './log-compaction.js'
@@ -75,8 +76,18 @@ export class LogCleaner {
       if (this.#pace.isStopped) return
       if (!isDone) aborted.add(next!.log)
       // Between any two: there may always be another one to clean.
-      for (const log of this.#compactedLogs()) this.#attempt(log, () => log.deleteOldSegments())
-    } while (next !== undefined)
+      await runInSlices(this.context.disk, this.#deleteOldSegments())
+    } while (next !== undefined && !this.#pace.isStopped)
+  }
+
+  *#deleteOldSegments(): Slices<void> {
+    for (const log of this.#compactedLogs()) {
+      try {
+        if ((yield* log.deleteOldSegmentsInSlices()) > 0) yield
+      } catch (error) {
+        this.#failed(log, error)
+      }
+    }
   }
 
   *#compactedLogs(): Generator<PartitionLog> {

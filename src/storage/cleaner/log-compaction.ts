@@ -142,7 +142,9 @@ export class LogCompaction {
       },
     }
     let bytesAfter = 0
-    for (const group of groupSegments(segments, config, firstUncleanableOffset)) {
+    this.#reading = segments
+    const pause = (): Promise<void> => this.#afterBytes(0)
+    for (const group of await groupSegments(segments, config, firstUncleanableOffset, pause)) {
       this.#reading = group
       target = new CleanedSegment(this.context, log, group[0]!.baseOffset)
       try {
@@ -168,7 +170,7 @@ export class LogCompaction {
   async #cleanSegment(segment: LogSegment, target: CleanedSegment, course: Course): Promise<void> {
     const { segments } = this.log.files
     const { transactions, rules } = course
-    const index = segments.all.indexOf(segment)
+    const index = segments.indexOf(segment.baseOffset)
     const upToOffset = segments.at(index + 1)?.baseOffset ?? segment.readNextOffset()
     transactions.add(collectAbortedTxns(segments, index, segment.baseOffset, upToOffset))
     for await (const batches of chunksOf(segment, 0, this.#chunkBytes)) {
@@ -213,9 +215,10 @@ export class LogCompaction {
   /** Retention, truncation or the topic's deletion may have changed what is being read. */
   #isUnchanged(): boolean {
     const { log } = this
-    const { all } = log.files.segments
     if (log.offline || log.truncations !== this.#truncations) return false
-    return this.#reading.every((segment) => all.includes(segment))
+    // Retention takes segments from the front.
+    const [first] = this.#reading
+    return first === undefined || log.files.segments.has(first)
   }
 }
 

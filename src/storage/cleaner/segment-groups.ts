@@ -1,4 +1,5 @@
 import type { LogConfig } from '../log-config.js'
+import { isTurnOver } from '../log-segments.js'
 import type { LogSegment } from '../segment.js'
 
 /** Between the first and the last offset of a segment there are at most so many. */
@@ -9,17 +10,20 @@ const MAX_OFFSET_RANGE = 0x7fffffff
  * `groupSegmentsBySize`): together they would fit into a segment as they are.
  *
  * @param endOffset the last segment ends before this
+ * @param pause is waited for after every few, whose indexes may have to be read
  */
-export function groupSegments(
+export async function groupSegments(
   segments: readonly LogSegment[],
   config: LogConfig,
   endOffset: number,
-): LogSegment[][] {
+  pause: () => Promise<void>,
+): Promise<LogSegment[][]> {
   const groups: LogSegment[][] = []
   let bytes = 0
   let offsetIndexBytes = 0
   let timeIndexBytes = 0
   for (const [i, segment] of segments.entries()) {
+    if (isTurnOver(i)) await pause()
     const group = groups.at(-1)
     const nextOffset = segments[i + 1]?.baseOffset ?? endOffset
     const offsets = segment.offsetIndex.toBuffer().length

@@ -1,5 +1,6 @@
 import { SWAP_SUFFIX } from '../file-names.js'
 import type { LogFiles } from '../log-files.js'
+import { isTurnOver } from '../log-segments.js'
 import type { LogSegment } from '../segment.js'
 
 /** Whether these are the log's own, one after the other, and sealed. */
@@ -14,8 +15,8 @@ export function canBeReplaced({ segments }: LogFiles, old: readonly LogSegment[]
  * The step after which a crash can't undo it is that all of its files are called `.swap`: from there
  * on the next start finishes the swap, before it the start throws the cleaned files away.
  *
- * Yields wherever the directory has to be synced before the next step. The log can be read and
- * appended to then, but nothing may be taken out of it.
+ * Yields what has to come before the next step: a sync of the directory, or the turn of others. The log
+ * can be read and appended to then, but nothing may be taken out of it.
  *
  * @throws DiskError; then only the next start can tell what is what
  */
@@ -23,14 +24,20 @@ export function* swapSegments(
   { segments, snapshots }: LogFiles,
   old: readonly LogSegment[],
   cleaned: LogSegment,
-): Generator<void, void> {
+): Generator<'sync' | 'turn', void> {
   cleaned.changeSuffix(SWAP_SUFFIX)
-  yield
-  for (const segment of old) segment.markDeleted()
+  yield 'sync'
   segments.replace(old, cleaned)
+  for (const [count, segment] of old.entries()) {
+    if (isTurnOver(count)) yield 'turn'
+    segment.markDeleted()
+  }
   // Beside what takes their place they would be a log with the same offsets twice.
-  yield
+  yield 'sync'
   cleaned.changeSuffix('')
-  yield
-  for (const { baseOffset } of old.slice(1)) snapshots.remove(baseOffset)
+  yield 'sync'
+  for (const [count, { baseOffset }] of old.slice(1).entries()) {
+    if (isTurnOver(count)) yield 'turn'
+    snapshots.discard(baseOffset)
+  }
 }

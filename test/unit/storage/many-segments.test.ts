@@ -1,0 +1,246 @@
+import t from 'tap'
+import { completed } from '../../../src/env/completed.js'
+import { MemoryDisk } from '../../../src/env/disk-memory.js'
+import { DEFAULT_CLEANER_CONFIG } from '../../../src/storage/cleaner/cleaner-config.js'
+import type { LogConfig } from '../../../src/storage/log-config.js'
+import { SEGMENTS_A_TURN } from '../../../src/storage/log-segments.js'
+import type { PartitionLog } from '../../../src/storage/partition-log.js'
+import { runAtOnce } from '../../../src/storage/slices.js'
+import { copyOf, keyed, nextTurn, readCommitted } from './cleaner/cleaner-fixture.js'
+import {
+  append,
+  logConfig,
+  ManualClock,
+  MEGABYTE,
+  managerOptions,
+  manualClocks,
+  namesIn,
+  START_MS,
+  startManager,
+  TOPIC_ID,
+  valuesOf,
+} from './storage-fixture.js'
+
+const DIRECTORY = '/data/pets-0'
+const SEGMENTS = 10 * SEGMENTS_A_TURN
+const FIRST_MS = START_MS - 1000
+const CHECK_MS = 1000
+const DELAY_MS = 10
+const EXPIRING = { retentionMs: 100 }
+const COMPACTED = { compact: true, delete: false, minCleanableDirtyRatio: 0 }
+
+/** Notes whose files are read, renamed or deleted. */
+class WatchedDisk extends MemoryDisk {
+  readonly baseOffsets = new Set<string>()
+
+  override readFile(path: string) {
+    this.#note(path)
+    return super.readFile(path)
+  }
+
+  override rename(from: string, to: string): void {
+    this.#note(from)
+    super.rename(from, to)
+  }
+
+  override remove(path: string): void {
+    this.#note(path)
+    super.remove(path)
+  }
+
+  #note(path: string): void {
+    const baseOffset = /\d{20}/.exec(path)?.[0]
+    if (baseOffset !== undefined) this.baseOffsets.add(baseOffset)
+  }
+}
+
+async function open(disk: MemoryDisk, changes: Partial<LogConfig> = {}) {
+  const clock = new ManualClock()
+  const config = logConfig({ fileDeleteDelayMs: DELAY_MS, ...changes })
+  const manager = await startManager(
+    managerOptions({
+      disk,
+      clocks: manualClocks(clock),
+      defaultConfig: config,
+      retentionCheckIntervalMs: CHECK_MS,
+      cleanerConfig: () => ({ ...DEFAULT_CLEANER_CONFIG, backoffMs: CHECK_MS }),
+    }),
+  )
+  const pets = (): PartitionLog => {
+    const id = { topic: 'pets', partition: 0 }
+    const log = manager.getOrCreateLog(id, { topicId: TOPIC_ID, config }) as PartitionLog
+    log.updateHighWatermark(log.logEndOffset)
+    return log
+  }
+  return { clock, manager, pets, log: pets() }
+}
+
+/** Just after a start, with a record of the same key in each segment but the last. */
+async function withManySegments(changes: Partial<LogConfig> = {}) {
+  const disk = new WatchedDisk(64 * MEGABYTE)
+  const before = await open(disk)
+  for (let i = 0; i < SEGMENTS; i++) {
+    await append(before.log, keyed([['a', `${i}`]], { timestamp: FIRST_MS + i }))
+    before.log.roll()
+  }
+  await before.manager.close()
+  const opened = await open(disk, changes)
+  disk.baseOffsets.clear()
+  return { disk, ...opened }
+}
+
+/** Lets turns pass until it is done. @returns of how many segments the files were used in one of them, at most */
+async function mostInATurn(disk: WatchedDisk, isDone: () => boolean): Promise<number> {
+  let most = 0
+  for (let turn = 0; turn < 100 * SEGMENTS; turn++) {
+    most = Math.max(most, disk.baseOffsets.size)
+    disk.baseOffsets.clear()
+    if (isDone()) return most
+    await nextTurn()
+  }
+  throw new Error("it doesn't come to an end")
+}
+
+/** The end of one step and the beginning of the next may share a turn. */
+const FEW = 3 * SEGMENTS_A_TURN
+const count = (disk: MemoryDisk, pattern: RegExp) =>
+  namesIn(disk, DIRECTORY).filter((name) => pattern.test(name)).length
+
+for (const [policy, changes] of Object.entries({
+  delete: EXPIRING,
+  'compact,delete': { ...EXPIRING, compact: true, minCleanableDirtyRatio: 1 },
+})) {
+  t.test(`with ${policy}, segments expire a few in a turn, but the start moves once`, async (t) => {
+    const { disk, clock, manager, log } = await withManySegments(changes)
+    const starts = new Set<number>()
+    clock.advance(CHECK_MS)
+    const renamed = await mostInATurn(disk, () => {
+      starts.add(log.logStartOffset)
+      return log.segmentCount === 1
+    })
+    t.ok(renamed <= FEW, `${renamed} in a turn`)
+    t.strictSame([...starts], [0, SEGMENTS])
+    clock.advance(DELAY_MS)
+    t.equal(count(disk, /deleted/), 0)
+    t.equal(count(disk, /\.log$/), 1)
+    t.equal(count(disk, /snapshot/), 1)
+    await manager.close()
+  })
+}
+
+t.test('while many segments expire', async (t) => {
+  async function begun() {
+    const opened = await withManySegments(EXPIRING)
+    const { log } = opened
+    log.config = { ...log.config, retentionMs: -1 }
+    log.advanceLogStartOffset(SEGMENTS - 1)
+    const slices = log.deleteOldSegmentsInSlices()
+    slices.next()
+    slices.next()
+    return { ...opened, slices }
+  }
+
+  await t.test('the log is read and appended to', async (t) => {
+    const { manager, log, slices } = await begun()
+    await append(log, keyed([['a', 'new']]))
+    t.strictSame(await valuesOf(log), [`${SEGMENTS - 1}`, 'new'])
+    t.equal(runAtOnce(slices), SEGMENTS - 1)
+    t.strictSame(await valuesOf(log), [`${SEGMENTS - 1}`, 'new'])
+    await manager.close()
+  })
+
+  await t.test('what a truncation has brought back into the log stays', async (t) => {
+    const { manager, log, slices } = await begun()
+    await completed((done) => log.truncateTo(SEGMENTS_A_TURN + 1, done))
+    for (let i = 0; i < SEGMENTS_A_TURN; i++) {
+      await append(log, keyed([['a', 'new']]))
+      log.roll()
+    }
+    t.equal(runAtOnce(slices), SEGMENTS_A_TURN)
+    t.strictSame(await valuesOf(log), Array(SEGMENTS_A_TURN).fill('new'))
+    await manager.close()
+  })
+
+  await t.test('a stop leaves the rest to the next start', async (t) => {
+    const { disk, manager, slices } = await begun()
+    await manager.close()
+    t.equal(runAtOnce(slices), SEGMENTS_A_TURN)
+    const next = await open(disk)
+    t.equal(next.log.logStartOffset, SEGMENTS - 1)
+    t.equal(next.log.deleteOldSegments(), SEGMENTS - 1 - SEGMENTS_A_TURN)
+    await next.manager.close()
+  })
+})
+
+t.test('they are compacted a few in a turn, and a crash in any turn loses nothing', async (t) => {
+  const { disk, clock, manager, log } = await withManySegments(COMPACTED)
+  const copies: MemoryDisk[] = []
+  const reads: Promise<string | null | undefined>[] = []
+  const lastOf = async (log: PartitionLog) => (await readCommitted(log, MEGABYTE)).at(-1)?.value
+  clock.advance(CHECK_MS)
+  const swapped = await mostInATurn(disk, () => {
+    if (log.segmentCount === 2) {
+      copies.push(copyOf(disk))
+      reads.push(lastOf(log))
+      disk.baseOffsets.clear()
+    }
+    return log.cleanedTo !== undefined
+  })
+  t.ok(swapped <= FEW, `${swapped} in a turn`)
+  clock.advance(DELAY_MS)
+  const deleted = await mostInATurn(disk, () => count(disk, /deleted/) === 0)
+  t.ok(deleted <= FEW, `${deleted} deleted in a turn`)
+  t.strictSame(new Set(await Promise.all(reads)), new Set([`${SEGMENTS - 1}`]))
+  for (const copy of copies) {
+    const next = await open(copy)
+    t.strictSame(await valuesOf(next.log), [`${SEGMENTS - 1}`])
+    await next.manager.close()
+  }
+  await manager.close()
+})
+
+for (const [name, changes] of Object.entries({ expire: EXPIRING, 'are compacted': COMPACTED })) {
+  t.test(`a new topic of the name stays whole while those of the old one ${name}`, async (t) => {
+    const { disk, clock, manager, pets } = await withManySegments(changes)
+    clock.advance(CHECK_MS)
+    await mostInATurn(disk, () => count(disk, /deleted/) > 0)
+    manager.deleteLog('pets', 0)
+    const next = pets()
+    const written = Array.from({ length: SEGMENTS }, (_, i) => {
+      const appended = append(next, keyed([['a', `${i}`]]))
+      next.roll()
+      return appended
+    })
+    await Promise.all(written)
+    for (let turn = 0; turn < SEGMENTS; turn++) await nextTurn()
+    t.equal(count(disk, /\.log$/), SEGMENTS + 1)
+    await manager.close()
+  })
+}
+
+for (const [name, search] of Object.entries({
+  'a timestamp': (log: PartitionLog) => log.offsetForTimestamp(FIRST_MS + SEGMENTS - 1),
+  'the largest timestamp': (log: PartitionLog) => log.offsetForMaxTimestamp(),
+})) {
+  t.test(`they are searched for ${name} a few in a turn`, async (t) => {
+    const { disk, manager, log } = await withManySegments()
+    let offset: number | undefined
+    void search(log).then((found) => {
+      offset = found?.offset ?? -1
+    })
+    const read = await mostInATurn(disk, () => offset !== undefined)
+    t.ok(read <= FEW, `${read} in a turn`)
+    t.equal(offset, SEGMENTS - 1)
+    await manager.close()
+  })
+}
+
+t.test(
+  'after a start, no file is read to see that they have no aborted transactions',
+  async (t) => {
+    const { disk, manager, log } = await withManySegments()
+    t.strictSame(log.abortedTransactions(0, MEGABYTE), [])
+    t.equal(disk.baseOffsets.size, 0)
+    await manager.close()
+  },
+)
