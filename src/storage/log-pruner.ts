@@ -52,13 +52,14 @@ export class LogPruner {
     })
     if (!this.isFree) return 0
     const deletions = availability.attempt(() => this.#moveStart())
+    if (deletions.length > SEGMENTS_A_TURN) yield
     let count = 0
     while (count < deletions.length) {
-      if (deletions.length > SEGMENTS_A_TURN) yield
       const some = deletions.slice(count, count + SEGMENTS_A_TURN)
       if (!this.isFree || !this.#areBeforeStart(some)) break
       availability.attempt(() => this.#removeFirst(some))
       count += some.length
+      yield
     }
     return count
   }

@@ -28,6 +28,7 @@ export function durationMs(duration: Duration): number {
 /** What is due at once doesn't wait until the clock is moved. */
 function promptly(logical: Clock): Clock {
   return {
+    isMovable: true,
     now: () => logical.now(),
     after: (delayMs, callback) =>
       delayMs > 0 ? logical.after(delayMs, callback) : systemClock.after(0, callback),

@@ -83,7 +83,7 @@ export class LogCleaner {
   *#deleteOldSegments(): Slices<void> {
     for (const log of this.#compactedLogs()) {
       try {
-        if ((yield* log.deleteOldSegmentsInSlices()) > 0) yield
+        yield* log.deleteOldSegmentsInSlices()
       } catch (error) {
         this.#failed(log, error)
       }

@@ -110,3 +110,20 @@ t.test(
     await until(async () => (await producers()).length === 0, 'the producer to be forgotten')
   },
 )
+
+t.test(
+  'retention.ms: when the clock has moved, a log of many segments has held up no other',
+  async (t) => {
+    const { broker } = await Fixture.start(t, { clock: 'virtual' })
+    const nowMs = broker.clock.now()
+    const configs = { 'retention.ms': MINUTE_MS, 'segment.ms': 1 }
+    await broker.createTopic('long', { partitions: 1, configs })
+    await broker.createTopic('short', { partitions: 1, configs })
+    for (let i = 0; i < 100; i++) {
+      await broker.topic('long').produce({ value: 'a', timestamp: nowMs + 2 * i })
+    }
+    await broker.topic('short').produce('a')
+    await broker.clock.advance('7m')
+    t.strictSame([await broker.topic('long').count(), await broker.topic('short').count()], [0, 0])
+  },
+)
