@@ -1,5 +1,6 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 import { startProbedBareServer } from './bare-servers.js'
 import type { Benchmark, BenchmarkOptions } from './benchmark.js'
 import { untilCompacted } from './compaction.js'
@@ -31,8 +32,6 @@ const SETTINGS = {
 }
 const AFTERWARDS_MS = 1500
 const EARLIEST_TIMESTAMP = -2n
-
-const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 
 function tell(report: Report, name: string, { heldMs, ownMs }: LongestTurn): void {
   report.add('samsa', { [`${name}: longest, ms`]: heldMs, [`${name}: own work, ms`]: ownMs })

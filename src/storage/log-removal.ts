@@ -16,7 +16,7 @@ export interface LogRemovalOptions {
 
 /** Of a deleted topic, so many logs are taken away in one turn of the event loop. */
 const LOGS_PER_TURN = 8
-/** Directories whose files are being deleted at a time; others wait. */
+/** Directories that the disk is asked to delete at a time. Others wait here, so that a stop leaves them to the next start. */
 const MAX_DISCARDS = 4
 
 interface Removal {

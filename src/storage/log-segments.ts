@@ -4,7 +4,7 @@ import type { Slices } from './slices.js'
 /** The files of so many segments are read or renamed in a turn of the event loop: each may take half a millisecond. */
 export const SEGMENTS_A_TURN = 4
 
-/** Whether others are to have their turn before the segment that so many have come before. */
+/** Whether others are to have their turn, after so many segments. */
 export const isTurnOver = (count: number): boolean => count > 0 && count % SEGMENTS_A_TURN === 0
 
 /** A log's segments by base offset. */
