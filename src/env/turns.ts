@@ -12,6 +12,8 @@ export const FEW_ARRIVALS = 16
 export class Turns {
   /** Undefined between two turns. */
   #beganMs: number | undefined
+  /** Some still wait since an earlier turn: this one is theirs. */
+  #isBehind = false
   #arrivals = 0
   readonly #waiting = new Queue<() => void>()
 
@@ -19,6 +21,7 @@ export class Turns {
 
   /** Whether who has something to do is to {@link wait} with it. */
   get isOver(): boolean {
+    if (this.#isBehind) return true
     if (this.#beganMs !== undefined) return this.clock.now() - this.#beganMs >= TURN_MS
     this.#begin()
     return false
@@ -42,12 +45,17 @@ export class Turns {
 
   #begin(): void {
     this.#beganMs = this.clock.now()
-    setImmediate(this.#next)
+    setImmediate(this.#end)
   }
 
-  readonly #next = (): void => {
-    this.#beganMs = undefined
-    this.#arrivals = 0
+  /** Who waits gets what the reads have left of the turn. */
+  readonly #end = (): void => {
+    if (this.#isBehind) this.#beganMs = this.clock.now()
+    this.#isBehind = false
     while (this.#waiting.size > 0 && !this.isOver) this.#waiting.shift()!()
+    this.#arrivals = 0
+    this.#isBehind = this.#waiting.size > 0
+    if (this.#isBehind) setImmediate(this.#end)
+    else this.#beganMs = undefined
   }
 }

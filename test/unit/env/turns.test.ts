@@ -21,7 +21,8 @@ function start() {
 t.test('many tasks hold the event loop for a few milliseconds at a time', async (t) => {
   const { ran, add } = start()
   for (let i = 0; i < 3 * TURN_MS; i++) add(`${i}`)
-  for (const turns of [1, 2, 3]) {
+  // What the reads have taken of the first turn isn't there again at its end.
+  for (const turns of [1, 1, 2, 3]) {
     t.equal(ran.length, turns * TURN_MS)
     await setImmediate()
   }
