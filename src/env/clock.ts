@@ -8,11 +8,15 @@ export interface Timer {
 
 /** A source of time in milliseconds since the Unix epoch, and of timers that follow it. */
 export interface Clock {
-  /** A user's test moves it, and looks at once for what was due meanwhile. */
-  readonly isMovable?: boolean
   now(): number
   /** Calls `callback` once, not before `delayMs` have passed on this clock. */
   after(delayMs: number, callback: () => void): Timer
+  /**
+   * Of a clock that a user's test moves, and then looks for what was due: it isn't moved on until the work has ended.
+   *
+   * @param work needs nothing but turns of the event loop
+   */
+  waitFor?(work: Promise<unknown>): void
 }
 
 /**

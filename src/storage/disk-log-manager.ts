@@ -26,11 +26,12 @@ import type {
   TopicPartition,
 } from './log-manager.js'
 import { LogRemoval } from './log-removal.js'
+import { type Upkeep, visitLogs } from './log-upkeep.js'
 import { type OpenedDirectories, openDirectories } from './open-directories.js'
 import { openPartitionLog } from './open-partition-log.js'
 import { PartitionLog } from './partition-log.js'
 import type { ProducerStateConfig } from './producer-state.js'
-import { runInSlices, type Slices } from './slices.js'
+import type { Slices } from './slices.js'
 
 const DEFAULT_PRODUCER_STATE: ProducerStateConfig = {
   expirationMs: 24 * 60 * 60 * 1000,
@@ -224,15 +225,9 @@ class DiskLogManager implements LogManager {
       DEFAULT_PRODUCER_EXPIRATION_CHECK_INTERVAL_MS
     const { logical, pacing } = clocks
     this.#every(logical, retentionCheckIntervalMs ?? DEFAULT_RETENTION_CHECK_INTERVAL_MS, () =>
-      // The cleaner sees to those that are compacted, as it must not be working on them meanwhile.
-      this.#visitLogs((log) => (log.config.compact ? [] : log.deleteOldSegmentsInSlices())),
+      this.#visitLogs(deleteOldSegments),
     )
-    this.#every(logical, producerExpirationCheckIntervalMs, () =>
-      this.#visitLogs((log) => {
-        log.removeExpiredProducers()
-        return []
-      }),
-    )
+    this.#every(logical, producerExpirationCheckIntervalMs, () => this.#visitLogs(expireProducers))
     this.#every(pacing, checkpointIntervalMs ?? DEFAULT_CHECKPOINT_INTERVAL_MS, () =>
       this.#checkpoint((directory, done) => directory.checkpointLogs(done)),
     )
@@ -301,21 +296,12 @@ class DiskLogManager implements LogManager {
     this.#options.onDirectoryOffline?.(directory, cause)
   }
 
-  /** Calls `task` with each log that has files, in turns. It returns the slices of what is left to do. */
-  #visitLogs(task: (log: PartitionLog) => Iterable<void>): Promise<void> {
-    const visit = function* (logs: readonly PartitionLog[]): Slices<void> {
-      for (const log of logs) {
-        if (log.segmentCount === 0 || log.offline) continue
-        try {
-          yield* task(log)
-        } catch (error) {
-          // A failed disk has taken the directory offline.
-          if (!(error instanceof KafkaError)) throw error
-        }
-        yield
-      }
+  #visitLogs(run: Upkeep['run']): Promise<void> {
+    const onError = (_: PartitionLog, error: unknown): void => {
+      // A failed disk has taken the directory offline.
+      if (!(error instanceof KafkaError)) throw error
     }
-    return runInSlices(this.#context.disk, visit([...this.#logs.values()]))
+    return visitLogs(this.#context, [...this.#logs.values()], { run, onError })
   }
 
   #checkpoint(
@@ -380,6 +366,17 @@ class DiskLogManager implements LogManager {
       this.#takeOffline(directory, error as Error)
     }
   }
+}
+
+function* deleteOldSegments(log: PartitionLog): Slices<void> {
+  // The cleaner sees to those that are compacted, as it must not be working on them meanwhile.
+  if (!log.config.compact) yield* log.deleteOldSegmentsInSlices()
+}
+
+function* expireProducers(log: PartitionLog): Slices<void> {
+  const hadProducers = log.files.producers.size > 0
+  log.removeExpiredProducers()
+  if (hadProducers) yield
 }
 
 /** The epoch that all directories agree on, for only together do they prove a clean stop. */

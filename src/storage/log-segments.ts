@@ -81,15 +81,16 @@ export class LogSegments {
   }
 
   /**
-   * Asks about one after the other while the answer is yes, and yields after every few whose largest timestamp had
-   * to be looked up in the files, as after a start. Who then goes through them at once reads next to nothing.
+   * Asks about one after the other while the answer is yes. Yields after the first whose largest timestamp had to be
+   * looked up in the files, as after a start, and then after every few. Who then goes through them at once reads next to nothing.
    */
   *readAgesWhile(goesOn: (segment: LogSegment) => boolean): Slices<void> {
     let reads = 0
     for (const segment of this.#segments) {
       const wasKnown = segment.isMaxKnown
-      if (!goesOn(segment)) return
-      if (!wasKnown && isTurnOver(++reads)) yield
+      const isLast = !goesOn(segment)
+      if (segment.isMaxKnown !== wasKnown && reads++ % SEGMENTS_A_TURN === 0) yield
+      if (isLast) return
     }
   }
 
@@ -101,6 +102,11 @@ export class LogSegments {
   /** Takes out the first `count`. */
   removeFirst(count: number): LogSegment[] {
     return this.#segments.splice(0, count)
+  }
+
+  /** Takes out the last `count`, which is one or more. */
+  removeLast(count: number): LogSegment[] {
+    return this.#segments.splice(-count)
   }
 
   /** Takes out those that begin at `offset` or later. */

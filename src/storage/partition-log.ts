@@ -224,16 +224,13 @@ export class PartitionLog implements Log, AvailabilityOwner {
     this.#truncate(done, async () => {
       // An epoch that this node led and wrote nothing in may be unknown to the leader.
       if (offset >= this.logEndOffset) this.files.epochs.truncateFromEnd(offset)
-      else if (offset < this.firstSegmentOffset) this.#startAnewAt(offset)
+      else if (offset < this.firstSegmentOffset) await this.#startAnewAt(offset)
       else await this.#cutAt(offset)
     })
   }
 
   truncateFullyAndStartAt(offset: number, done: LogCallback): void {
-    this.#truncate(done, () => {
-      this.#startAnewAt(offset)
-      return Promise.resolve()
-    })
+    this.#truncate(done, () => this.#startAnewAt(offset))
   }
 
   advanceLogStartOffset(offset: number): boolean {
@@ -246,10 +243,8 @@ export class PartitionLog implements Log, AvailabilityOwner {
   }
 
   /** The same for where they may be many. */
-  *deleteOldSegmentsInSlices(): Slices<number> {
-    // Such a clock would pass on during the slices, and the other logs' turn come after the test has looked.
-    if (this.#context.clock.isMovable) return this.deleteOldSegments()
-    return yield* this.#pruner.deleteOldSegments()
+  deleteOldSegmentsInSlices(): Slices<number> {
+    return this.#pruner.deleteOldSegments()
   }
 
   /**
@@ -354,15 +349,19 @@ export class PartitionLog implements Log, AvailabilityOwner {
 
   async #cutAt(offset: number): Promise<void> {
     const { disk, clock } = this.#context
-    await runInSlices(disk, truncateLog(this.files, offset, this.logStartOffset, clock.now()))
+    await runInSlices(disk, truncateLog(this, offset, clock.now()))
     await completed((done) => disk.flushDirectory(this.directory, done))
     this.availability.needOnline()
     await syncIfCut(this.files.segments.active!)
     this.#endAt(offset)
   }
 
-  #startAnewAt(offset: number): void {
-    truncateLogFully(this.files, offset)
+  #startAnewAt(offset: number): Promise<void> {
+    return runInSlices(this.#context.disk, this.#replaceAll(offset))
+  }
+
+  *#replaceAll(offset: number): Slices<void> {
+    yield* truncateLogFully(this, offset)
     this.offsets.start = offset
     this.#endAt(offset)
     this.#writer.flusher.recoveryPoint = offset

@@ -28,7 +28,6 @@ export function durationMs(duration: Duration): number {
 /** What is due at once doesn't wait until the clock is moved. */
 function promptly(logical: Clock): Clock {
   return {
-    isMovable: true,
     now: () => logical.now(),
     after: (delayMs, callback) =>
       delayMs > 0 ? logical.after(delayMs, callback) : systemClock.after(0, callback),
@@ -66,7 +65,16 @@ export function realClocks(): MovableClocks {
  */
 export function virtualClocks(turnEnd: (task: () => void) => void): MovableClocks {
   const logical = new VirtualClock(systemClock.now())
-  const turn = (): Promise<void> => new Promise((resolve) => turnEnd(resolve))
+  const underWay = new Set<Promise<unknown>>()
+  const waitFor = (work: Promise<unknown>): void => {
+    const ended = (): boolean => underWay.delete(work)
+    underWay.add(work)
+    work.then(ended, ended)
+  }
+  const settled = async (): Promise<void> => {
+    do await new Promise<void>((resolve) => turnEnd(resolve))
+    while (underWay.size > 0)
+  }
   let moving: Promise<void> = Promise.resolve()
   const advance = async (ms: number): Promise<void> => {
     const untilMs = logical.now() + ms
@@ -75,13 +83,13 @@ export function virtualClocks(turnEnd: (task: () => void) => void): MovableClock
       if (nextDueMs === undefined || nextDueMs > untilMs) break
       logical.runNext()
       // What it has set off may set timers that are due before the next.
-      await turn()
+      await settled()
     }
     logical.advanceTo(untilMs)
-    await turn()
+    await settled()
   }
   return {
-    clocks: { logical: promptly(logical), pacing: systemClock },
+    clocks: { logical: { ...promptly(logical), waitFor }, pacing: systemClock },
     clock: {
       isVirtual: true,
       now: () => logical.now(),

@@ -2,8 +2,8 @@ import type { Clocks, Timer } from '../../env/clock.js'
 import { DiskError } from '../../env/disk.js'
 import { ExecutorFullError } from '../../env/executor.js'
 import type { LogContext } from '../log-context.js'
+import { visitLogs } from '../log-upkeep.js'
 import type { PartitionLog } from '../partition-log.js'
-import { runInSlices, type Slices } from '../slices.js'
 import type { CleanerConfig } from './cleaner-config.js'
 import { CleanerPace, CleaningAborted } from './cleaner-pace.js'
 import { LogCompaction } from './log-compaction.js'
@@ -76,18 +76,15 @@ export class LogCleaner {
       if (this.#pace.isStopped) return
       if (!isDone) aborted.add(next!.log)
       // Between any two: there may always be another one to clean.
-      await runInSlices(this.context.disk, this.#deleteOldSegments())
+      await this.#deleteOldSegments()
     } while (next !== undefined && !this.#pace.isStopped)
   }
 
-  *#deleteOldSegments(): Slices<void> {
-    for (const log of this.#compactedLogs()) {
-      try {
-        yield* log.deleteOldSegmentsInSlices()
-      } catch (error) {
-        this.#failed(log, error)
-      }
-    }
+  #deleteOldSegments(): Promise<void> {
+    return visitLogs(this.context, [...this.#compactedLogs()], {
+      run: (log) => log.deleteOldSegmentsInSlices(),
+      onError: (log, error) => this.#failed(log, error),
+    })
   }
 
   *#compactedLogs(): Generator<PartitionLog> {

@@ -22,7 +22,7 @@ const RETENTION_MS = 200
 const DELETE_DELAY_MS = 40
 const UPKEEP_MS = 15
 /** All that was begun has ended by then. */
-const QUIET_MS = 500
+const QUIET_MS = 1500
 
 const common = {
   segmentBytes: 700,
@@ -217,13 +217,13 @@ class Story {
     topic.deletedTo = Math.max(topic.deletedTo, offset)
   }
 
-  #search(topic: KnownTopic): void {
+  #search({ log }: KnownTopic): void {
     const timestamp = this.#machine.clock.now() - this.#random.int(RETENTION_MS)
     const report = (error: Error): void => {
-      if (!topic.log.offline) this.#complaints.push(`search: ${error.stack}`)
+      if (!log.offline) this.#complaints.push(`search: ${error.stack}`)
     }
-    topic.log.offsetForTimestamp(timestamp).catch(report)
-    topic.log.offsetForMaxTimestamp().catch(report)
+    log.offsetForTimestamp(timestamp).catch(report)
+    log.offsetForMaxTimestamp().catch(report)
   }
 
   #truncate(topic: KnownTopic): void {

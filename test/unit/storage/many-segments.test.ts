@@ -89,6 +89,16 @@ async function withManySegments(changes: Partial<LogConfig> = {}) {
   return { disk, ...opened }
 }
 
+/** Gives a new log as many segments, all in this turn. */
+function fill(log: PartitionLog) {
+  const written = Array.from({ length: SEGMENTS }, (_, i) => {
+    const appended = append(log, keyed([['a', `${i}`]]))
+    log.roll()
+    return appended
+  })
+  return Promise.all(written)
+}
+
 /** Lets turns pass until it is done. @returns of how many segments the files were used in one of them, at most */
 async function mostInATurn(disk: WatchedDisk, isDone: () => boolean): Promise<number> {
   let most = 0
@@ -205,16 +215,67 @@ for (const [name, changes] of Object.entries({ expire: EXPIRING, 'are compacted'
     clock.advance(CHECK_MS)
     await mostInATurn(disk, () => count(disk, /deleted/) > 0)
     manager.deleteLog('pets', 0)
-    const next = pets()
-    const written = Array.from({ length: SEGMENTS }, (_, i) => {
-      const appended = append(next, keyed([['a', `${i}`]]))
-      next.roll()
-      return appended
-    })
-    await Promise.all(written)
+    await fill(pets())
     for (let turn = 0; turn < SEGMENTS; turn++) await nextTurn()
     t.equal(count(disk, /\.log$/), SEGMENTS + 1)
     await manager.close()
+  })
+}
+
+for (const [name, { cut, left }] of Object.entries({
+  'cut after the second': {
+    cut: (log: PartitionLog) => completed((done) => log.truncateTo(2, done)),
+    left: ['0', '1'],
+  },
+  'begun anew': {
+    cut: (log: PartitionLog) => completed((done) => log.truncateFullyAndStartAt(1000, done)),
+    left: [],
+  },
+})) {
+  t.test(`when the log is ${name}`, async (t) => {
+    await t.test('they go a few in a turn, and a crash leaves a shorter log', async (t) => {
+      const { disk, manager, log } = await withManySegments()
+      const copies: MemoryDisk[] = []
+      let isDone = false
+      void cut(log).then(() => (isDone = true))
+      const removed = await mostInATurn(disk, () => {
+        copies.push(copyOf(disk))
+        disk.baseOffsets.clear()
+        return isDone
+      })
+      t.ok(removed <= FEW, `${removed} in a turn`)
+      await append(log, keyed([['a', 'new']]))
+      t.strictSame(await valuesOf(log), [...left, 'new'])
+      for (const copy of copies) {
+        const next = await open(copy)
+        const values = await valuesOf(next.log)
+        t.ok(values.length >= left.length && values.every((value, at) => value === `${at}`))
+        await next.manager.close()
+      }
+      await manager.close()
+    })
+
+    await t.test('a compaction that begins meanwhile gives up', async (t) => {
+      const { clock, manager, log } = await withManySegments(COMPACTED)
+      const done = cut(log)
+      await nextTurn()
+      clock.advance(CHECK_MS)
+      await done
+      await manager.close()
+      t.notOk(manager.directories[0]!.offline)
+      t.equal(log.cleanedTo, undefined)
+    })
+
+    await t.test('a new topic of the name stays whole', async (t) => {
+      const { disk, manager, log, pets } = await withManySegments()
+      const refused = t.rejects(cut(log))
+      await nextTurn()
+      manager.deleteLog('pets', 0)
+      await Promise.all([refused, fill(pets())])
+      t.equal(count(disk, /\.log$/), SEGMENTS + 1)
+      t.notOk(manager.directories[0]!.offline)
+      await manager.close()
+    })
   })
 }
 

@@ -1,6 +1,7 @@
 import t from 'tap'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { buildBatch } from '../../../src/protocol/records/index.js'
+import { LOGS_A_TURN } from '../../../src/storage/log-upkeep.js'
 import { until } from '../../support/until.js'
 import { type Body, Fixture } from './broker-fixture.js'
 
@@ -127,3 +128,23 @@ t.test(
     t.strictSame([await broker.topic('long').count(), await broker.topic('short').count()], [0, 0])
   },
 )
+
+for (const policy of ['delete', 'compact,delete']) {
+  t.test(
+    `retention.ms: with ${policy}, all partitions are done when the clock has moved`,
+    async (t) => {
+      const { broker } = await Fixture.start(t, { clock: 'virtual' })
+      const partitions = 2 * LOGS_A_TURN
+      const configs = { 'retention.ms': 4.9 * MINUTE_MS, 'cleanup.policy': policy }
+      await broker.createTopic('wide', { partitions, configs })
+      const topic = broker.topic('wide')
+      for (let partition = 0; partition < partitions; partition++) {
+        await topic.produce({ key: 'a', value: 'a', partition, timestamp: broker.clock.now() })
+      }
+      await broker.clock.advance('4m')
+      t.equal(await topic.count(), partitions)
+      await broker.clock.advance('1m')
+      t.equal(await topic.count(), 0)
+    },
+  )
+}
