@@ -85,6 +85,15 @@ export class AppendQueue {
     this.context.atTurnEnd(this.#onTurnEnd)
   }
 
+  /** Nothing is written until it resolves. For a queue that is idle. */
+  writeAfter(work: Promise<unknown>): void {
+    this.#isWriting = true
+    void work.then(() => {
+      this.#isWriting = false
+      this.#writeAll()
+    })
+  }
+
   /** Somebody reads the log. */
   noteRead(): void {
     this.#followedWrites = FOLLOWED_WRITES

@@ -29,6 +29,11 @@ export class DataDirectory implements LogDirectory {
   readonly highWatermarks: OffsetCheckpoint
   /** Of logs that were ever compacted. */
   readonly cleanedOffsets: OffsetCheckpoint
+  /** Of {@link checkpointAll}. */
+  #underWay: Promise<void> = Promise.resolve()
+  #next: Promise<void> | undefined
+  /** Logs that are gone, and that the checkpoints may still have. */
+  #removals = 0
 
   constructor(
     disk: Disk,
@@ -43,6 +48,17 @@ export class DataDirectory implements LogDirectory {
     this.logStarts = new OffsetCheckpoint(disk, `${path}/${LOG_START_FILE}`)
     this.highWatermarks = new OffsetCheckpoint(disk, `${path}/${HIGH_WATERMARK_FILE}`)
     this.cleanedOffsets = new OffsetCheckpoint(disk, `${path}/${CLEANER_OFFSET_FILE}`)
+  }
+
+  /** Whether a start after a crash might take the offsets of a log that is gone for those of a new one of its name. */
+  get hasStaleCheckpoints(): boolean {
+    return this.#removals > 0
+  }
+
+  /** The log is none of this directory's any more. {@link checkpointAll} is to follow. */
+  remove(log: PartitionLog): void {
+    this.logs.delete(log)
+    if (log.segmentCount > 0) this.#removals++
   }
 
   /** Brings the files of recovery points and log starts up to date. */
@@ -75,12 +91,23 @@ export class DataDirectory implements LogDirectory {
     else this.cleanedOffsets.write(entries, done)
   }
 
-  /** Writes all checkpoints, after what is under way of them. */
-  async checkpointAll(): Promise<void> {
+  /** Writes all checkpoints, after what is under way of them. All who ask meanwhile share the next time. */
+  checkpointAll(): Promise<void> {
+    this.#next ??= this.#underWay.then(() => {
+      this.#next = undefined
+      return this.#writeAll()
+    })
+    this.#underWay = this.#next.catch(() => {})
+    return this.#next
+  }
+
+  async #writeAll(): Promise<void> {
+    const removals = this.#removals
     for (const file of [this.recoveryPoints, this.logStarts, this.highWatermarks]) file.invalidate()
     await completed((done) => this.checkpointLogs(done))
     await completed((done) => this.checkpointHighWatermarks(done))
     await completed((done) => this.checkpointCleaned(done))
+    this.#removals -= removals
   }
 
   release(): void {

@@ -57,6 +57,7 @@ export async function loadDirectory(directory: DataDirectory, options: LoadOptio
   const startedMs = nowMs()
   let saidMs = startedMs
   let done = 0
+  const endOffsets = new Map<string, number>()
   for (const { name, topic, partition, isFuture } of found) {
     if (isCancelled()) return
     const key = logDirectoryName(topic, partition)
@@ -71,8 +72,10 @@ export async function loadDirectory(directory: DataDirectory, options: LoadOptio
     }
     const log = await openPartitionLog(context, origin, `${path}/${name}`)
     log.updateHighWatermark(highWatermarks.get(key) ?? 0)
-    log.cleanedTo = cleanedOffsets.get(key)
+    const cleanedTo = cleanedOffsets.get(key)
+    if (cleanedTo !== undefined && cleanedTo <= log.logEndOffset) log.cleanedTo = cleanedTo
     options.onLoaded(directory, log, isFuture)
+    endOffsets.set(key, log.logEndOffset)
     done++
     if (nowMs() - saidMs >= PROGRESS_INTERVAL_MS) {
       saidMs = nowMs()
@@ -81,11 +84,20 @@ export async function loadDirectory(directory: DataDirectory, options: LoadOptio
     await nextTurn(context.disk)
   }
   directory.isLoaded = true
+  // Otherwise the next start would believe them of what is written there from now on.
+  const all = [recoveryPoints, logStarts, highWatermarks, cleanedOffsets]
+  if (all.some((offsets) => isAhead(offsets, endOffsets))) await directory.checkpointAll()
   if (done === 0) return
   logger.info(
     { directory: path, logs: done, hadCleanShutdown, tookMs: nowMs() - startedMs },
     'opened the logs',
   )
+}
+
+/** Whether a checkpoint has an offset after the end of its log, or of a log that is gone. */
+function isAhead(offsets: Offsets, endOffsets: Offsets): boolean {
+  for (const [key, offset] of offsets) if (offset > (endOffsets.get(key) ?? 0)) return true
+  return false
 }
 
 /** Removes deleted logs. @returns the directories of partitions */

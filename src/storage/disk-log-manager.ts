@@ -88,6 +88,10 @@ class DiskLogManager implements LogManager {
       buffers: new BufferPool(),
       indexes: new IndexCache(),
       producerStateConfig: options.producerStateConfig ?? (() => DEFAULT_PRODUCER_STATE),
+      checkpoint: async (log) => {
+        const home = this.directoryOf(log) as DataDirectory
+        if (home.isLoaded && !home.otherLogs.has(log as PartitionLog)) await home.checkpointAll()
+      },
       onFailure: (path, error) => {
         const failed = this.#held.find((directory) => directory.path === path)
         if (failed !== undefined) this.#takeOffline(failed, error)
@@ -278,10 +282,12 @@ class DiskLogManager implements LogManager {
     const context = this.#context
     const directory = `${home.path}/${name}`
     this.#removal.makeWay(directory)
-    return new PartitionLog(
+    const log = new PartitionLog(
       { context, logDirectory: home.path, directory, topic, partition, topicId, config },
       emptyLog(context, directory),
     )
+    if (home.hasStaleCheckpoints) log.writeAfter(context.checkpoint(log))
+    return log
   }
 
   #takeOffline(directory: DataDirectory, cause: Error): void {

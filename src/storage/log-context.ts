@@ -5,6 +5,7 @@ import type { Logger } from '../env/logger.js'
 import type { Random } from '../env/random.js'
 import type { BufferPool } from './buffer-pool.js'
 import type { IndexCache } from './index-cache.js'
+import type { Log } from './log.js'
 import type { LogConfig } from './log-config.js'
 import type { ProducerStateConfig } from './producer-state.js'
 
@@ -21,6 +22,8 @@ export interface LogContext {
   readonly buffers: BufferPool
   readonly indexes: IndexCache
   readonly producerStateConfig: () => ProducerStateConfig
+  /** Brings the checkpoints that have the log's offsets up to date. Rejects with a DiskError. */
+  readonly checkpoint: (log: Log) => Promise<void>
   /** The disk has failed under a log of this directory (one of `log.dirs`). */
   readonly onFailure: (logDirectory: string, error: Error) => void
 }

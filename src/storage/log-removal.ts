@@ -1,4 +1,3 @@
-import type { DiskError } from '../env/disk.js'
 import { ErrorCode } from '../protocol/errors.js'
 import type { DataDirectory } from './data-directory.js'
 import { deletedDirectoryName, uniqueId } from './file-names.js'
@@ -55,7 +54,7 @@ export class LogRemoval {
     directory: DataDirectory,
     code: ErrorCode = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   ): void {
-    directory.logs.delete(log)
+    directory.remove(log)
     this.#waiting.set(log.directory, { log, directory, code })
     this.#running ??= runInSlices(this.options.context.disk, this.#takeAll())
   }
@@ -130,13 +129,8 @@ export class LogRemoval {
     }
   }
 
-  // A new log of the same name must not begin where the deleted one was.
   #checkpoint(directory: DataDirectory): void {
     if (!directory.isLoaded || directory.offline || this.options.isClosed()) return
-    const done = (error: DiskError | null): void => {
-      if (error !== null) this.options.takeOffline(directory, error)
-    }
-    directory.checkpointLogs(done)
-    directory.checkpointHighWatermarks(done)
+    directory.checkpointAll().catch((error: Error) => this.options.takeOffline(directory, error))
   }
 }

@@ -221,7 +221,7 @@ export class PartitionLog implements Log, AvailabilityOwner {
   }
 
   truncateTo(offset: number, done: LogCallback): void {
-    this.#truncate(done, async () => {
+    this.#truncate(offset, done, async () => {
       // An epoch that this node led and wrote nothing in may be unknown to the leader.
       if (offset >= this.logEndOffset) this.files.epochs.truncateFromEnd(offset)
       else if (offset < this.firstSegmentOffset) await this.#startAnewAt(offset)
@@ -230,7 +230,7 @@ export class PartitionLog implements Log, AvailabilityOwner {
   }
 
   truncateFullyAndStartAt(offset: number, done: LogCallback): void {
-    this.#truncate(done, () => this.#startAnewAt(offset))
+    this.#truncate(0, done, () => this.#startAnewAt(offset))
   }
 
   advanceLogStartOffset(offset: number): boolean {
@@ -271,6 +271,11 @@ export class PartitionLog implements Log, AvailabilityOwner {
     this.availability.hold()
     this.timers.cancelAll()
     this.#exclusively(() => this.#closeFiles(), done)
+  }
+
+  /** Of a new log: appends wait until that is done, and it goes offline if that fails. */
+  writeAfter(work: Promise<void>): void {
+    this.#writer.queue.writeAfter(work.catch((error: Error) => this.availability.fail(error)))
   }
 
   /** Says which topic's the log is, where its files didn't. */
@@ -319,10 +324,18 @@ export class PartitionLog implements Log, AvailabilityOwner {
     this.#context.onFailure(this.logDirectory, cause)
   }
 
-  #truncate(done: LogCallback, work: () => Promise<void>): void {
-    const cut = (): Promise<void> => {
+  /** A start after a crash believes the checkpoints, so they must have nothing of what goes from `offset` on. */
+  #truncate(offset: number, done: LogCallback, work: () => Promise<void>): void {
+    const cut = async (): Promise<void> => {
+      const { logEndOffset } = this
+      if (offset < this.recoveryPoint) {
+        this.#writer.flusher.endAt(offset)
+        await this.#context.checkpoint(this)
+        this.availability.needOnline()
+      }
       this.truncations++
-      return work()
+      await work()
+      if (this.logEndOffset < logEndOffset) await this.#context.checkpoint(this)
     }
     this.#exclusively(cut, done)
   }
@@ -356,8 +369,10 @@ export class PartitionLog implements Log, AvailabilityOwner {
     this.#endAt(offset)
   }
 
-  #startAnewAt(offset: number): Promise<void> {
-    return runInSlices(this.#context.disk, this.#replaceAll(offset))
+  async #startAnewAt(offset: number): Promise<void> {
+    const { disk } = this.#context
+    await runInSlices(disk, this.#replaceAll(offset))
+    await completed((done) => disk.flushDirectory(this.directory, done))
   }
 
   *#replaceAll(offset: number): Slices<void> {

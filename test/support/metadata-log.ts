@@ -36,6 +36,7 @@ export function openMetadataLog(options: MetadataLogOptions): Log {
     indexes: new IndexCache(),
     executor: inlineExecutor,
     producerStateConfig: () => ({ expirationMs: 24 * 3600 * 1000, verifiesTransactions: true }),
+    checkpoint: () => Promise.resolve(),
     onFailure: () => {},
   }
   const config = metadataLogConfig({ segmentBytes, segmentMs: 7 * 24 * 3600 * 1000 })

@@ -30,8 +30,8 @@ export class KnownTopic {
   deletedTo = 0
   /** Everything before it survives a crash. */
   safeTo = 0
-  /** Where it ended when the process began. */
-  openedAt = 0
+  /** Where it ended whenever a process began. */
+  readonly openedAt = new Set<number>()
   /** Truncations under way, and all there ever were. */
   cuts = 0
   cutsBegun = 0
@@ -39,6 +39,13 @@ export class KnownTopic {
     readonly name: string,
     readonly config: LogConfig,
   ) {}
+
+  /** As {@link safeTo}, but a cut may have made what compaction has taken the end of the log. */
+  get lowestSafeEnd(): number {
+    let end = this.safeTo
+    while (this.config.compact && this.records.get(end - 1)?.isStale) end--
+    return end
+  }
 
   open(manager: LogManager): void {
     const topicId = `${this.name}-${this.#generation}`.padEnd(22, 'A')

@@ -14,7 +14,7 @@ import { type Known, KnownTopic, recordsOf } from './known-topic.js'
 import { SimulatedMachine } from './simulated-machine.js'
 import { logConfig, namesIn } from './storage-fixture.js'
 
-const SEEDS = 10
+const SEEDS = 20
 const LIVES = 3
 const STEPS = 150
 const KEYS = 5
@@ -94,6 +94,8 @@ class Story {
     this.#isDiskFailing = true
     for (let i = 0; i < STEPS / 3; i++) await this.#step()
     await this.#machine.finish(this.#manager.close())
+    // A log that was deleted isn't waited for.
+    await this.#machine.wait(this.#slowestMs * 4)
     if (this.#unanswered > 0) throw new Error(`${this.#unanswered} appends were never answered`)
     this.#isDiskFailing = false
     this.#machine.diskBehaviour = behaviour
@@ -112,8 +114,8 @@ class Story {
     for (const topic of this.#topics) {
       topic.open(manager)
       const { logEndOffset } = topic.log
-      topic.openedAt = logEndOffset
-      if (logEndOffset < topic.safeTo) {
+      topic.openedAt.add(logEndOffset)
+      if (logEndOffset < topic.lowestSafeEnd) {
         throw new Error(`${topic.name} ends at ${logEndOffset}, but was safe to ${topic.safeTo}`)
       }
       topic.forgetFrom(logEndOffset)
@@ -285,7 +287,7 @@ class Story {
     }
     const read = async (): Promise<void> => {
       const slice = await log.read(logStartOffset, 1, highWatermark, true)
-      if (slice.records.length === 0 && !log.config.compact) fail('there is nothing')
+      if (slice.records.length === 0 && !topic.config.compact) fail('there is nothing')
       slice.release()
     }
     read().catch(fail)
@@ -332,7 +334,7 @@ class Story {
         if (/\.(deleted|cleaned|swap|tmp)$/.test(file)) return true
         const offset = offsetOfFile(file)
         // A clean stop leaves a snapshot of the end, wherever that is.
-        return offset !== undefined && !logs.has(offset) && offset !== topic?.openedAt
+        return offset !== undefined && !logs.has(offset) && !topic?.openedAt.has(offset)
       })
       if (left.length > 0 || name.endsWith('-delete')) {
         throw new Error(`after ${QUIET_MS} ms there is still ${name} with ${left.join()}`)

@@ -1,0 +1,106 @@
+import t, { type Test } from 'tap'
+import { completed } from '../../../src/env/completed.js'
+import type { Disk } from '../../../src/env/disk.js'
+import { seededRandom } from '../../../src/env/random.js'
+import {
+  CLEANER_OFFSET_FILE,
+  HIGH_WATERMARK_FILE,
+  LOG_START_FILE,
+  RECOVERY_POINT_FILE,
+} from '../../../src/storage/file-names.js'
+import { OffsetCheckpoint } from '../../../src/storage/offset-checkpoint.js'
+import type { PartitionLog } from '../../../src/storage/partition-log.js'
+import { keyed } from './cleaner/cleaner-fixture.js'
+import { recordsOf } from './known-topic.js'
+import { SimulatedMachine } from './simulated-machine.js'
+import { append, logConfig, TOPIC_ID } from './storage-fixture.js'
+
+const SEEDS = 20
+const SEGMENTS = 6
+const CHECKPOINTS = [RECOVERY_POINT_FILE, HIGH_WATERMARK_FILE, LOG_START_FILE, CLEANER_OFFSET_FILE]
+
+async function boot(machine: SimulatedMachine) {
+  const { manager, disk } = await machine.boot({})
+  const pets = () =>
+    manager.getOrCreateLog(
+      { topic: 'pets', partition: 0 },
+      { topicId: TOPIC_ID, config: logConfig({}) },
+    ) as PartitionLog
+  return { machine, manager, disk, pets, log: pets() }
+}
+
+/** A node that was stopped and started, with an old record in each segment of its log. */
+async function restarted(seed: number, prepare = (_: PartitionLog) => {}) {
+  const { machine, manager, log } = await boot(new SimulatedMachine(seededRandom(seed)))
+  for (let i = 0; i < SEGMENTS; i++) {
+    await machine.finish(append(log, keyed([['a', 'old']])))
+    log.roll()
+  }
+  log.updateHighWatermark(SEGMENTS)
+  prepare(log)
+  await machine.finish(manager.close())
+  return boot(machine)
+}
+
+/** The records that the next process finds, as `offset value`. */
+async function afterCrash(machine: SimulatedMachine): Promise<string[]> {
+  machine.crash()
+  const { log } = await boot(machine)
+  log.updateHighWatermark(log.logEndOffset)
+  return [...(await machine.finish(recordsOf(log)))].map(([at, { value }]) => `${at} ${value}`)
+}
+
+const checkpointed = (disk: Disk): number[] =>
+  CHECKPOINTS.map((file) => new OffsetCheckpoint(disk, `/data/${file}`).read().get('pets-0') ?? 0)
+
+function everythingAtTheEnd(log: PartitionLog): void {
+  log.cleanedTo = SEGMENTS
+  log.advanceLogStartOffset(SEGMENTS)
+}
+
+function withSeeds(name: string, run: (t: Test, seed: number) => Promise<void>): void {
+  t.test(name, async (t) => {
+    for (let seed = 1; seed <= SEEDS; seed++) await run(t, seed)
+  })
+}
+
+t.test('when a log has been cut, no checkpoint is after its end', async (t) => {
+  const { machine, disk, log } = await restarted(1, everythingAtTheEnd)
+  t.strictSame(checkpointed(disk), Array(4).fill(SEGMENTS))
+  await machine.finish(completed((done) => log.truncateTo(2, done)))
+  t.strictSame(checkpointed(disk), Array(4).fill(2))
+})
+
+t.test('nor when a start has found less than they have', async (t) => {
+  const { machine, disk } = await restarted(1, (log) => {
+    log.cleanedTo = SEGMENTS
+  })
+  for (const { name } of disk.list('/data/pets-0')!) {
+    if (Number.parseInt(name, 10) >= 2) disk.remove(`/data/pets-0/${name}`)
+  }
+  disk.syncDirectory('/data/pets-0')
+  t.strictSame(checkpointed((await boot(machine)).disk), [2, 2, 0, 0])
+})
+
+withSeeds('a crash while a log is cut leaves no gap in it', async (t, seed) => {
+  const { machine, log } = await restarted(seed)
+  log.truncateTo(2, () => {})
+  while (log.segmentCount > SEGMENTS) await machine.next()
+  const found = await afterCrash(machine)
+  t.ok(found.length >= 2 && found.every((record, at) => record === `${at} old`), `${found}`)
+})
+
+withSeeds('what a log had before it began anew stays away after a crash', async (t, seed) => {
+  const { machine, log } = await restarted(seed, (log) => log.advanceLogStartOffset(1))
+  await machine.finish(completed((done) => log.truncateFullyAndStartAt(SEGMENTS + 1, done)))
+  t.strictSame(await afterCrash(machine), [])
+})
+
+withSeeds('a new log gets no offsets of a deleted one of its name', async (t, seed) => {
+  const { machine, manager, pets } = await restarted(seed, everythingAtTheEnd)
+  manager.deleteLog('pets', 0)
+  const log = pets()
+  await machine.finish(append(log, keyed([['a', 'new']])))
+  await machine.finish(completed((done) => log.flush(done)))
+  t.strictSame(await afterCrash(machine), ['0 new'])
+})
