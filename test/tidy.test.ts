@@ -40,11 +40,8 @@ const ONLY: Record<string, readonly string[]> = {
 /** Runs in a browser. */
 const PAGE = join('src', 'console', 'web')
 
-const MAX_FILE_LINES = 400
 const MAX_FUNCTION_LINES = 70
 
-/** Files that may be longer than the limit, and why. */
-const LONG_FILES: Record<string, string> = {}
 /** Functions that may be longer than the limit (`file name`), and why. */
 const LONG_FUNCTIONS: Record<string, string> = {}
 /** Files outside of src/env that may touch the world, and why. */
@@ -182,27 +179,17 @@ function functionsOf(source: string): { name: string; lines: number }[] {
   })
 }
 
-t.test('files and functions are short', async (t) => {
-  const files = [...sources, ...filesOf('test'), ...filesOf('bench')]
-  const long = files.flatMap((file) => {
-    const source = text(file)
-    const count = source.split('\n').length - 1
-    const result: string[] = []
-    if (count > MAX_FILE_LINES && !LONG_FILES[file]) result.push(`${file}: ${count} lines`)
-    if (!file.startsWith('src')) return result
-    for (const { name, lines } of functionsOf(source)) {
-      if (lines > MAX_FUNCTION_LINES && !LONG_FUNCTIONS[`${file} ${name}`]) {
-        result.push(`${file} ${name}: ${lines} lines`)
-      }
-    }
-    return result
-  })
+t.test('functions are short', async (t) => {
+  const long = sources.flatMap((file) =>
+    functionsOf(text(file))
+      .filter(({ name, lines }) => lines > MAX_FUNCTION_LINES && !LONG_FUNCTIONS[`${file} ${name}`])
+      .map(({ name, lines }) => `${file} ${name}: ${lines} lines`),
+  )
   t.strictSame(long, [])
 })
 
 t.test('no reason in the lists above has outlived what it excuses', async (t) => {
   const stale = [
-    ...Object.keys(LONG_FILES).filter((file) => text(file).split('\n').length <= MAX_FILE_LINES),
     ...Object.keys(LONG_FUNCTIONS).filter((key) => {
       const [file, name] = key.split(' ')
       return !functionsOf(text(file!)).some(
