@@ -21,6 +21,7 @@ const NEVER_EMPTY = [
   'as-version',
   'user',
   'users',
+  'tls-host',
 ] as const
 
 /** Those that ask a broker something. */
@@ -81,6 +82,8 @@ export interface StartArguments {
   readonly dataDir: string | undefined
   readonly memory: boolean
   readonly tls: boolean
+  /** Additional host names and IP addresses for the generated certificate. */
+  readonly tlsHosts: readonly string[]
   /** `name:password`, or a name alone. */
   readonly users: readonly string[]
   /** Path of a properties file with their passwords by their names. */
@@ -157,6 +160,8 @@ export function parseArguments(args: readonly string[]): Command {
   if (values.memory && values['data-dir'] !== undefined) {
     throw new UsageError('--memory and --data-dir exclude each other')
   }
+  if (values['tls-host'] !== undefined && !values.tls)
+    throw new UsageError('--tls-host requires --tls')
   return {
     name: 'start',
     port: portOf('--port', values.port),
@@ -167,6 +172,7 @@ export function parseArguments(args: readonly string[]): Command {
     dataDir: values['data-dir'],
     memory: values.memory === true,
     tls: values.tls === true,
+    tlsHosts: (values['tls-host'] ?? []).map(tlsHostOf),
     users: values.user ?? [],
     usersFile: values.users,
     configFile,
@@ -206,6 +212,7 @@ function parse(args: readonly string[]) {
         'data-dir': { type: 'string' },
         memory: { type: 'boolean' },
         tls: { type: 'boolean' },
+        'tls-host': { type: 'string', multiple: true },
         user: { type: 'string', multiple: true },
         users: { type: 'string' },
         config: { type: 'string' },
@@ -261,6 +268,12 @@ function portOf(option: string, text: string | undefined): number | undefined {
   const port = Number(text)
   if (/^\d+$/.test(text) && port <= MAX_PORT) return port
   throw new UsageError(`${option} ${text}: a port is a number from 0 to ${MAX_PORT}`)
+}
+
+function tlsHostOf(text: string): string {
+  const isNameOrIpv4 = /^(\*\.)?[\w.-]+$/.test(text)
+  if (isNameOrIpv4 || URL.canParse(`http://[${text}]`)) return text
+  throw new UsageError(`--tls-host ${text}: expected one host name or IP address, without a port`)
 }
 
 function consolePortOf(values: ReturnType<typeof parse>['values']): number | false | undefined {

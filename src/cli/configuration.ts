@@ -44,6 +44,11 @@ const WITHOUT_ROLES =
   'it has no process.roles, as files for Kafka with ZooKeeper, which ended with Apache Kafka 4. Add ' +
   'process.roles=broker,controller; what else a single node needs need not be written'
 
+export interface StartConfiguration extends NodeConfiguration {
+  /** Names of the controller listeners that `--tls` and `--user` secure with generated credentials. */
+  readonly securedControllerListeners: readonly string[]
+}
+
 /**
  * The configuration to start with: what is set one by one goes over the environment, where that is asked
  * for, this over the file, and the file over the profile. The rest is that of a single node.
@@ -57,7 +62,7 @@ export function configurationOf(
   disk: Disk,
   files: Disk,
   environment: Environment,
-): NodeConfiguration {
+): StartConfiguration {
   const { configFile, container, memory, port = DEFAULT_PORT } = args
   const forKafka = new Map([
     ...(configFile === undefined ? [] : fileProperties(args, configFile, files)),
@@ -89,6 +94,9 @@ export function configurationOf(
     given.set('listeners', KAFKA_LISTENERS)
     setPort(given, args.port)
   }
+  const securedControllerListeners = isSecured(args)
+    ? secureControllerListeners(given, protocol)
+    : []
   if (args.dockerPort !== undefined) addDockerListener(given, port, args.dockerPort, protocol)
   const absolute = memory ? absoluteMemoryPath : absolutePath
   const directories = (directoriesIn(given) ?? [ownDirectory(args, forKafka)]).map(absolute)
@@ -105,6 +113,7 @@ export function configurationOf(
     properties: nodeProperties(given, options),
     directories,
     opensControllerListeners,
+    securedControllerListeners,
     firstUsers: args.addedUsers.map((text) => addedUser(text, systemRandom)),
   }
 }
@@ -151,6 +160,27 @@ function addListeners(
     listeners.push(`${controllers}://${addressText({ host, port: controllerPort })}`)
   }
   given.set('listeners', listeners.join(','))
+}
+
+/**
+ * Assigns the clients' security protocol to the controller listeners that have none configured.
+ *
+ * @returns the names of those listeners
+ */
+function secureControllerListeners(
+  given: Map<string, string>,
+  protocol: string,
+): readonly string[] {
+  if (!hasControllerListener(given)) return []
+  const configured = entriesOf(given.get(PROTOCOLS)).map(listenerName)
+  const names = entriesOf(given.get(CONTROLLERS))
+    .map(listenerName)
+    .filter((name) => !configured.includes(name))
+  const others = entriesOf(
+    given.get(PROTOCOLS) ?? new Map(singleNodeProperties).get(PROTOCOLS),
+  ).filter((entry) => !names.includes(listenerName(entry)))
+  given.set(PROTOCOLS, [...names.map((name) => `${name}:${protocol}`), ...others].join(','))
+  return names
 }
 
 /** Another listener, on every interface, by the name that containers know this machine by. */

@@ -14,7 +14,8 @@ Usage: samsa [start] [options] [FILE]
   --port N           listen on this port (${DEFAULT_PORT}; 0 lets the system choose one)
   --host NAME        listen at this name or address of the machine, where others reach it (${DEFAULT_HOST})
   --controller-port N
-                     let other nodes join the cluster, at this port
+                     open this port for other nodes to join the cluster; with --tls or --user, they
+                     must authenticate with the generated join.properties
   --brokers N        run so many brokers as one cluster, on this port and the next ones
   --processes        with --brokers: have each be a process of its own, to use more cores
   --data-dir DIR     keep the data there (./samsa-data); made and formatted if it isn't there
@@ -24,6 +25,7 @@ Usage: samsa [start] [options] [FILE]
                      image does
   --cluster-id ID    format a new data directory for this cluster
   --tls              have clients come by TLS, with a certificate that is made for it
+  --tls-host NAME    add a host name or IP address to the generated certificate (repeatable)
   --user NAME[:PASSWORD]
                      let only users in who log in; may be given several times. Without a password, one
                      is made, so that nobody sees it in the list of processes

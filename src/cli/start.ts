@@ -9,7 +9,6 @@ import type { Endpoint } from '../metadata/cluster.js'
 import {
   DEFAULT_MEMORY_BYTES,
   entriesOf,
-  listenerName,
   type NodeConfiguration,
 } from '../server/node-properties.js'
 import type { NodeSetting } from '../testing/broker-parts.js'
@@ -26,6 +25,7 @@ import { DEFAULT_PORT } from './default-address.js'
 import { createLogger, NODE_VARIABLE } from './log.js'
 import { tellConsole } from './own-console.js'
 import { startPlainBroker } from './plain-broker.js'
+import type { SecuredStartOptions } from './security/start-secured.js'
 import { end, Signals } from './signals.js'
 import { isPrintedForPeople, isWatched, outliveReaders, print } from './terminal.js'
 import { type Started, welcome } from './welcome.js'
@@ -112,13 +112,8 @@ async function startNode(
   const directories = args.memory ? undefined : configuration.directories
   const clusterId = args.clusterId ?? (args.container ? clusterIdIn(process.env) : undefined)
   const seeds = seedsOf(args)
-  const advertised = configuration.properties.get('advertised.listeners')
-  return secured(args, directories?.[0], hostsIn(advertised), async (security) => {
-    const listeners = entriesOf(configuration.properties.get('listeners')).map(listenerName)
-    const properties = new Map([
-      ...(security?.settingsOf(listeners) ?? []),
-      ...configuration.properties,
-    ])
+  const place = { directory: directories?.[0], configuration, logger }
+  return secured(args, place, async (security, properties = configuration.properties) => {
     const isForOthers = args.container && args.controlPort === undefined
     // Containers that come to the broker look for schemas, too.
     const isRegistryForOthers = args.container || args.dockerPort !== undefined
@@ -154,23 +149,15 @@ async function startNode(
   })
 }
 
-/** `kafka.test` of `SSL://kafka.test:9092` */
-const hostsIn = (listeners: string | undefined): readonly string[] =>
-  entriesOf(listeners).flatMap((each) => /:\/\/\[?([^\]]+)\]?:\d+$/.exec(each)?.[1] ?? [])
-
-/**
- * @param directory where the broker's data is; undefined in memory
- * @param hosts by which clients are told to come, beside those of this machine
- */
+/** Calls `run` with the credentials and complete node properties for `--tls` and `--user`, if given. */
 async function secured(
   args: StartArguments,
-  directory: string | undefined,
-  hosts: readonly string[],
-  run: (security?: BrokerSecurity) => Promise<Running>,
+  options: SecuredStartOptions,
+  run: (security?: BrokerSecurity, properties?: ReadonlyMap<string, string>) => Promise<Running>,
 ): Promise<Running> {
   if (!isSecured(args)) return run()
   const { startSecured } = await import('./security/start-secured.js')
-  return startSecured(args, directory, hosts, run)
+  return startSecured(args, options, run)
 }
 
 interface RunningNode {
@@ -205,7 +192,8 @@ async function startBrokers(
     ...portsOf(args),
   }
   const { clusterId, faults } = args
-  return secured(args, memory ? undefined : absolutePath(dataDir), [], async (security) => {
+  const directory = memory ? undefined : absolutePath(dataDir)
+  return secured(args, { directory, configuration: undefined, logger }, async (security) => {
     const cluster = await TestCluster.start(options, { clusterId, faults, security })
     return {
       addresses: cluster.bootstrapServers,

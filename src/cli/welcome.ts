@@ -16,6 +16,8 @@ export interface Started {
   readonly schemaRegistryUrl?: string | undefined
   /** By which clients are let in; the first are those that samsa's own commands take. */
   readonly logins?: readonly LoginFiles[] | undefined
+  /** Path of the security settings for joining nodes. */
+  readonly joinFile?: string | undefined
 }
 
 /**
@@ -29,7 +31,7 @@ export function welcome(
   forPeople: 'in front' | 'in the background' | undefined,
 ): readonly string[] {
   const { addresses, isForClients, schemaRegistryUrl, controlUrl, consoleUrl } = started
-  const { logins = [] } = started
+  const { logins = [], joinFile } = started
   const lines = [`samsa is ready at ${addresses}, its data ${placeOf(started)}`]
   if (schemaRegistryUrl !== undefined) {
     lines.push(`its schema registry is at ${schemaRegistryUrl}`)
@@ -40,6 +42,8 @@ export function welcome(
     const who = user === null ? 'clients come in' : `${word(user)} logs in`
     lines.push(`${who} with ${shortened(properties)}`)
   }
+  if (joinFile !== undefined)
+    lines.push(`joining nodes need the settings in ${shortened(joinFile)}`)
   if (forPeople === undefined) return lines
   // Who has it from npm need not have it on the path.
   const samsa = environment.npm_command === undefined ? 'samsa' : 'npx samsa'

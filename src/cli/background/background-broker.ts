@@ -19,6 +19,8 @@ export interface BackgroundState {
   readonly schemaRegistryUrl: string | null
   /** Files by which clients get in; null for a broker that is open to everybody. */
   readonly logins: readonly LoginFiles[] | null
+  /** Path of the security settings for joining nodes. */
+  readonly joinFile?: string | undefined
   /** Milliseconds since the Unix epoch. */
   readonly startedMs: number
 }

@@ -29,6 +29,7 @@ export async function inBackground(environment: Environment): Promise<OwnRecord 
         controlUrl,
         schemaRegistryUrl,
         logins,
+        joinFile: started.joinFile,
         startedMs: systemClock.now(),
       })
     },

@@ -9,6 +9,7 @@ import {
   type StartSecurity,
 } from './start-security.js'
 
+const JOIN_FILE = 'join.properties'
 const TRUSTSTORE_FILE = 'truststore.p12'
 /** It guards nothing, but Java's programs want one. */
 export const TRUSTSTORE_PASSWORD = 'changeit'
@@ -25,17 +26,15 @@ export interface LoginFiles {
 }
 
 /**
- * Writes what clients need to be let in, for each user. Only this machine's user can read it.
+ * Writes the generated passwords, the certificate authority and the settings for joining nodes, readable
+ * only by their owner.
  *
- * @param bootstrap `host:port`, several with commas between them
- * @param directory absolute
+ * @returns the path of the settings for joining nodes, if there are any
  */
-export async function writeLoginFiles(
-  { security, madePasswords }: StartSecurity,
-  bootstrap: string,
+export async function writeCredentials(
+  { security: { tls }, madePasswords, node }: StartSecurity,
   directory: string,
-): Promise<readonly LoginFiles[]> {
-  const { tls, users } = security
+): Promise<string | undefined> {
   const write = (name: string, content: string | Buffer): void =>
     writePrivateFile(`${directory}/${name}`, content)
   if (madePasswords.size > 0) write(PASSWORDS_FILE, propertiesText(madePasswords))
@@ -46,6 +45,25 @@ export async function writeLoginFiles(
     write(AUTHORITY_FILE, certificate)
     write(TRUSTSTORE_FILE, truststore(certificate, TRUSTSTORE_PASSWORD))
   }
+  if (node?.joining === undefined) return undefined
+  // The leading line break makes it safe to append this to a file that does not end with one.
+  const header = '\n# Append to the server.properties of each joining node. Contains secrets.\n'
+  write(JOIN_FILE, header + propertiesText(node.joining))
+  return `${directory}/${JOIN_FILE}`
+}
+
+/**
+ * Writes what clients need to be let in, for each user. Only this machine's user can read it.
+ *
+ * @param bootstrap `host:port`, several with commas between them
+ * @param directory absolute
+ */
+export function writeLoginFiles(
+  { security }: StartSecurity,
+  bootstrap: string,
+  directory: string,
+): readonly LoginFiles[] {
+  const { users } = security
   return (users?.names() ?? [null]).map((user, index) => {
     // The first one's are found without looking for a name.
     const suffix = index === 0 ? '' : `-${encodeURIComponent(user!)}`

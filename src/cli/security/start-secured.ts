@@ -1,33 +1,40 @@
 import { parseAddress } from '../../env/address-text.js'
 import { systemClock } from '../../env/clock.js'
 import { NodeDisk } from '../../env/disk-node.js'
+import type { Logger } from '../../env/logger.js'
+import { META_PROPERTIES_FILE } from '../../storage/file-names.js'
 import type { BrokerSecurity } from '../../testing/security/broker-security.js'
 import type { StartArguments } from '../arguments.js'
 import type { Running } from '../start.js'
-import { writeLoginFiles } from './login-files.js'
+import { writeCredentials, writeLoginFiles } from './login-files.js'
+import { checkControllerListeners } from './node-settings.js'
 import { holdLogin, type OwnLogin } from './own-login.js'
-import { startSecurity } from './start-security.js'
+import { type SecurityPlace, startSecurity } from './start-security.js'
+
+export interface SecuredStartOptions extends Omit<SecurityPlace, 'files'> {
+  readonly logger: Logger
+}
 
 /**
  * Starts brokers that clients have to log in to, or to come to by TLS. Writes what clients need for that,
  * and has samsa's own commands find it.
  *
- * @param directory where the brokers' data is; undefined in memory
- * @param hosts that the certificate is for, beside those of this machine
  * @throws Error with a message for the user
  */
 export async function startSecured(
   args: StartArguments,
-  directory: string | undefined,
-  hosts: readonly string[],
-  run: (security: BrokerSecurity) => Promise<Running>,
+  { directory, configuration, logger }: SecuredStartOptions,
+  run: (security: BrokerSecurity, properties: ReadonlyMap<string, string>) => Promise<Running>,
 ): Promise<Running> {
-  const made = await startSecurity(
-    args,
-    { files: new NodeDisk(), directory, hosts },
-    systemClock.now(),
-  )
-  const running = await run(made.security)
+  const files = new NodeDisk()
+  const made = await startSecurity(args, { files, directory, configuration }, systemClock.now())
+  const properties = new Map([...(made.node?.own ?? []), ...(configuration?.properties ?? [])])
+  if (configuration) checkControllerListeners(args, { ...configuration, properties }, logger)
+  // An existing node may need other voters to finish starting, and they need these credentials first.
+  if (made.node?.joining && directory && files.stat(`${directory}/${META_PROPERTIES_FILE}`)) {
+    await writeCredentials(made, directory)
+  }
+  const running = await run(made.security, properties)
   const own: OwnLogin[] = []
   const close = async (): Promise<void> => {
     for (const login of own) login.forget()
@@ -42,9 +49,11 @@ export async function startSecured(
         if (directory === undefined) throw error
       }
     }
-    const logins = await writeLoginFiles(made, running.addresses, directory ?? own[0]!.directory)
+    const target = directory ?? own[0]!.directory
+    const joinFile = await writeCredentials(made, target)
+    const logins = writeLoginFiles(made, running.addresses, target)
     for (const login of own) login.tell(logins[0]!.properties)
-    return { ...running, logins, close }
+    return { ...running, logins, joinFile, close }
   } catch (error) {
     await close()
     throw error

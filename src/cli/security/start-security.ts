@@ -4,8 +4,11 @@ import { systemRandom } from '../../env/random.js'
 import { textOf } from '../../env/text.js'
 import { parseProperties } from '../../protocol/java/properties.js'
 import type { Authority } from '../../security/authority/authority.js'
+import { entriesOf } from '../../server/node-properties.js'
 import { BrokerSecurity } from '../../testing/security/broker-security.js'
 import { hasUsers, type StartArguments, UsageError } from '../arguments.js'
+import type { StartConfiguration } from '../configuration.js'
+import { type NodeSettings, nodeSettings } from './node-settings.js'
 
 /** Made once, and kept beside the data. */
 export const AUTHORITY_FILE = 'ca.pem'
@@ -19,14 +22,16 @@ export interface StartSecurity {
   readonly security: BrokerSecurity
   /** Of users who came without one, by their names. */
   readonly madePasswords: ReadonlyMap<string, string>
+  /** Undefined for `--brokers`, whose nodes communicate in memory. */
+  readonly node: NodeSettings | undefined
 }
 
 export interface SecurityPlace {
   readonly files: Disk
   /** Where earlier starts have left what they made; undefined for a broker that keeps nothing. */
   readonly directory: string | undefined
-  /** That the certificate is for, beside those of this machine. */
-  readonly hosts: readonly string[]
+  /** Undefined for `--brokers`. */
+  readonly configuration: StartConfiguration | undefined
 }
 
 /**
@@ -38,7 +43,7 @@ export interface SecurityPlace {
  */
 export async function startSecurity(
   args: StartArguments,
-  { files, directory, hosts }: SecurityPlace,
+  { files, directory, configuration }: SecurityPlace,
   nowMs: number,
 ): Promise<StartSecurity> {
   const { tls, usersFile } = args
@@ -58,9 +63,24 @@ export async function startSecurity(
   if (hasUsers(args) && Object.keys(users).length === 0) {
     throw new Error(`--users ${usersFile}: it names nobody who could log in`)
   }
+  const hosts = certificateHosts(args, configuration)
   const options = { tls: tls && { hosts }, ...(hasUsers(args) && { users }) }
   const authority = tls ? await authorityOf(kept, nowMs) : undefined
-  return { security: await BrokerSecurity.create(options, authority), madePasswords }
+  const security = await BrokerSecurity.create(options, authority)
+  const node = configuration && nodeSettings(configuration, security, passwordOf)
+  return { security, madePasswords, node }
+}
+
+/** Lists the hosts that the certificate needs in addition to this machine's own names. */
+function certificateHosts(
+  { tlsHosts }: StartArguments,
+  configuration?: StartConfiguration,
+): readonly string[] {
+  const ofListeners = ['advertised.listeners', 'listeners']
+    .flatMap((name) => entriesOf(configuration?.properties.get(name)))
+    .flatMap((listener) => /:\/\/\[?([^\]]+)\]?:\d+$/.exec(listener)?.[1] ?? [])
+    .filter((host) => !['localhost', '0.0.0.0', '::'].includes(host))
+  return [...new Set([...ofListeners, ...tlsHosts])]
 }
 
 const newPassword = (): string => systemRandom.bytes(PASSWORD_BYTES).toString('base64url')

@@ -1,5 +1,6 @@
 import { brokerConfigs } from './broker-configs.js'
 import { Config } from './config.js'
+import type { Listener } from './listeners.js'
 
 /** The settings of a broker as they are for one of its listeners. */
 export type ListenerConfig = Config<typeof brokerConfigs>
@@ -28,4 +29,15 @@ export function listenerConfig(
   override(ofListener)
   if (mechanism !== undefined) override(`${ofListener}${mechanism.toLowerCase()}.`)
   return new Config(brokerConfigs, settings)
+}
+
+/** Returns whether a listener rejects anonymous clients, through SASL or mutual TLS. */
+export function requiresAuthentication(
+  config: ListenerConfig,
+  { name, securityProtocol }: Listener,
+): boolean {
+  if (securityProtocol.startsWith('SASL_')) return true
+  return (
+    securityProtocol === 'SSL' && listenerConfig(config, name).get('ssl.client.auth') === 'required'
+  )
 }
