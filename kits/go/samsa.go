@@ -50,6 +50,9 @@ type Broker struct {
 	BootstrapServers string
 	// ControlURL is where the HTTP API is, which describes itself at /openapi.json.
 	ControlURL string
+	// ControlToken is sent to the HTTP API. It comes from the option "--control-token" or from
+	// SAMSA_CONTROL_TOKEN, and is empty if neither is set.
+	ControlToken string
 	// SchemaRegistryURL is where the schema registry is, if the options have "--schema-registry=0".
 	SchemaRegistryURL string
 	// CAFile has the certificate that clients have to trust, as PEM, if the options have "--tls".
@@ -76,7 +79,7 @@ func Start(t testing.TB, options ...string) *Broker {
 	}
 	t.Cleanup(func() { stop(command) })
 
-	broker := &Broker{Timeout: 10 * time.Second, t: t}
+	broker := &Broker{ControlToken: controlToken(options), Timeout: 10 * time.Second, t: t}
 	lines := bufio.NewScanner(output)
 	if slices.ContainsFunc(options, func(option string) bool { return strings.HasPrefix(option, registry) }) {
 		broker.SchemaRegistryURL = find(t, lines, registryURL)
@@ -89,6 +92,19 @@ func Start(t testing.TB, options ...string) *Broker {
 	broker.Call("GET", "/health", nil, &health)
 	broker.BootstrapServers = health.BootstrapServers
 	return broker
+}
+
+// controlToken returns the token that samsa start requires with these options.
+func controlToken(options []string) string {
+	token := os.Getenv("SAMSA_CONTROL_TOKEN")
+	for i, option := range options {
+		if value, found := strings.CutPrefix(option, "--control-token="); found {
+			token = value
+		} else if option == "--control-token" && i+1 < len(options) {
+			token = options[i+1]
+		}
+	}
+	return token
 }
 
 func find(t testing.TB, lines *bufio.Scanner, pattern *regexp.Regexp) string {
@@ -187,6 +203,9 @@ func (b *Broker) call(method, path string, body, answer any) error {
 	}
 	if body != nil {
 		request.Header.Set("Content-Type", "application/json")
+	}
+	if b.ControlToken != "" {
+		request.Header.Set("Authorization", "Bearer "+b.ControlToken)
 	}
 	response, err := client.Do(request)
 	if err != nil {

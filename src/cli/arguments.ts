@@ -1,9 +1,11 @@
 import { MAX_PORT } from '../env/address-text.js'
+import { CONTROL_TOKEN_VARIABLE, checkControlToken } from '../testing/control/control-token.js'
 import { checkFaultSpec } from '../testing/faults/check-spec.js'
 import type { FaultSpec } from '../testing/faults/fault-spec.js'
 import { parseFault } from '../testing/faults/fault-text.js'
 import { PROFILE_NAMES, type ProfileName } from '../testing/profiles.js'
 import { DEFAULT_PORT, DEFAULT_REGISTRY_PORT } from './default-address.js'
+import type { Environment } from './environment.js'
 import { hintAt, parseOptions } from './options.js'
 
 /** From the least to the most that is said. */
@@ -105,6 +107,7 @@ export interface StartArguments {
   readonly profile: ProfileName
   /** Undefined: there is to be no control API. */
   readonly controlPort: number | undefined
+  readonly controlToken: string | undefined
   /** Undefined: one that is free; false: there is to be no console. */
   readonly consolePort: number | false | undefined
   /** Undefined: there is to be no schema registry. */
@@ -160,8 +163,7 @@ export function parseArguments(args: readonly string[]): Command {
   if (values.memory && values['data-dir'] !== undefined) {
     throw new UsageError('--memory and --data-dir exclude each other')
   }
-  if (values['tls-host'] !== undefined && !values.tls)
-    throw new UsageError('--tls-host requires --tls')
+  requireBaseOptions(values)
   return {
     name: 'start',
     port: portOf('--port', values.port),
@@ -189,6 +191,7 @@ export function parseArguments(args: readonly string[]): Command {
     exitWithParent: values['exit-with-parent'] === true,
     profile: oneOf('profile', values.profile ?? 'kafka', PROFILE_NAMES),
     controlPort: portOf('--control-port', values['control-port']),
+    controlToken: values['control-token'],
     consolePort: consolePortOf(values),
     schemaRegistryPort: portOf(REGISTRY, values['schema-registry']),
     clock: oneOf('clock', values.clock ?? 'system', CLOCKS),
@@ -225,6 +228,7 @@ function parse(args: readonly string[]) {
         background: { type: 'boolean' },
         'exit-with-parent': { type: 'boolean' },
         'control-port': { type: 'string' },
+        'control-token': { type: 'string' },
         'console-port': { type: 'string' },
         'no-console': { type: 'boolean' },
         'schema-registry': { type: 'string' },
@@ -268,6 +272,37 @@ function portOf(option: string, text: string | undefined): number | undefined {
   const port = Number(text)
   if (/^\d+$/.test(text) && port <= MAX_PORT) return port
   throw new UsageError(`${option} ${text}: a port is a number from 0 to ${MAX_PORT}`)
+}
+
+/** Rejects options that have no effect without another option. */
+function requireBaseOptions(values: ReturnType<typeof parse>['values']): void {
+  for (const [option, base] of [
+    ['tls-host', 'tls'],
+    ['control-token', 'control-port'],
+  ] as const) {
+    if (values[option] !== undefined && values[base] === undefined) {
+      throw new UsageError(`--${option} requires --${base}`)
+    }
+  }
+}
+
+/**
+ * Returns the control API token from the command line, or else from the environment.
+ *
+ * @throws UsageError for a malformed token
+ */
+export function controlTokenOf(
+  option: string | undefined,
+  environment: Environment,
+): string | undefined {
+  const token = option ?? (environment[CONTROL_TOKEN_VARIABLE] || undefined)
+  if (token === undefined) return undefined
+  try {
+    checkControlToken(token, option === undefined ? CONTROL_TOKEN_VARIABLE : '--control-token')
+    return token
+  } catch (error) {
+    throw new UsageError((error as Error).message)
+  }
 }
 
 function tlsHostOf(text: string): string {

@@ -51,6 +51,9 @@ For tests:
 
   --control-port N   open the HTTP control API on this port of localhost (0: one that is free), which
                      the commands below use
+  --control-token TOKEN
+                     require this token for the control API, which bypasses users and ACLs (default:
+                     SAMSA_CONTROL_TOKEN, which keeps it out of the process list)
   --profile NAME     kafka (the default): configured as Kafka ships it; test: so that
                      nobody waits for what only matters in production
   --seed FILE        begin with what this says: YAML, JSON, JSONL or CSV; may be given several times;

@@ -44,3 +44,14 @@ export function consoleAt(
   if (!LOCAL_HOSTS.includes(host)) return undefined
   return new NodeDisk().readFile(`${directoryOf(port, environment)}/${FILE}`)?.toString()
 }
+
+/** Returns a console's URL with its token, if one of this user's brokers has recorded one. */
+export function withConsoleToken(url: string, environment: Environment): string {
+  const disk = new NodeDisk()
+  const parent = backgroundDirectory(environment)
+  const prefix = `${url.replace('//localhost:', '//127.0.0.1:')}?`
+  const recorded = (disk.list(parent) ?? []).map(({ name }) =>
+    disk.readFile(`${parent}/${name}/${FILE}`)?.toString(),
+  )
+  return recorded.find((each) => each?.startsWith(prefix)) ?? url
+}

@@ -17,7 +17,7 @@ import type { BrokerOptions } from '../testing/running-broker.js'
 import type { BrokerSecurity } from '../testing/security/broker-security.js'
 import type { Seed } from '../testing/seed/seed.js'
 import { seedOfTopicList } from '../testing/seed/seed-file.js'
-import { isSecured, type StartArguments } from './arguments.js'
+import { controlTokenOf, isSecured, type StartArguments } from './arguments.js'
 import { inBackground } from './background/own-record.js'
 import { configurationOf } from './configuration.js'
 import { clusterIdIn, registryPortIn, startedLines } from './container.js'
@@ -228,10 +228,17 @@ async function startTestBroker(
   return TestBroker.start(options, { ...node, faults })
 }
 
-const portsOf = ({ controlPort, consolePort, schemaRegistryPort }: StartArguments) => ({
+const portsOf = ({
+  controlPort,
+  controlToken,
+  consolePort,
+  schemaRegistryPort,
+}: StartArguments) => ({
   consolePort,
   ...(schemaRegistryPort === undefined ? {} : { schemaRegistry: { port: schemaRegistryPort } }),
-  ...(controlPort === undefined ? {} : { controlPort }),
+  ...(controlPort === undefined
+    ? {}
+    : { controlPort, controlToken: controlTokenOf(controlToken, process.env) }),
 })
 
 /** Whether the node is to be one without a broker. */

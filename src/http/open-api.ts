@@ -4,6 +4,7 @@ import { anything, object, type Schema, text } from './schema.js'
 
 const STATUS_TEXTS = {
   400: 'The request can not be understood',
+  401: 'The token is missing or wrong',
   403: 'The request comes by another name, or from a page of another site',
   404: 'There is no such thing',
   405: 'The path is for other methods',
@@ -50,7 +51,16 @@ export function openApi<C>(
     openapi: '3.1.0',
     info,
     paths,
+    // The empty requirement makes the token optional.
+    security: [{}, { token: [] }],
     components: {
+      securitySchemes: {
+        token: {
+          type: 'http',
+          scheme: 'bearer',
+          description: 'Required if the broker was started with a token.',
+        },
+      },
       schemas: { Failure },
       responses: Object.fromEntries(
         Object.entries(STATUS_TEXTS).map(([status, description]) => [

@@ -330,11 +330,11 @@ export abstract class BrokersUnderTest implements RunningBrokers {
    * @throws Error with a message for the user
    */
   protected async openControl(
-    { controlPort, consolePort }: BrokerOptions,
+    { controlPort, controlToken, consolePort }: BrokerOptions,
     isForOthers = false,
   ): Promise<void> {
     this.#server = await openControlServer({
-      ...{ controlPort, consolePort, isForOthers },
+      ...{ controlPort, controlToken, consolePort, isForOthers },
       config: this.#parts.running.services.config.current,
       handler: () => this.controlHandler(consolePort !== false),
       logger: this.#parts.instruments.logger,

@@ -1,6 +1,7 @@
 import { MAX_PORT } from '../env/address-text.js'
 import { DEFAULT_BROKERS } from './cluster/cluster-settings.js'
 import type { ClusterOptions, Isolation, LinkOptions } from './cluster/running-cluster.js'
+import { checkControlToken } from './control/control-token.js'
 import type { BrokerOptions } from './running-broker.js'
 import { checkSecurity } from './security/security-options.js'
 
@@ -16,6 +17,7 @@ const COMMON = {
   seed: true,
   config: true,
   controlPort: true,
+  controlToken: true,
   consolePort: true,
   schemaRegistry: true,
   logger: true,
@@ -76,6 +78,10 @@ function check(options: BrokerOptions | ClusterOptions, whose: string, names: ob
   }
   checkNames(options, names)
   checkSecurity(options)
+  if (options.controlToken !== undefined) {
+    checkControlToken(options.controlToken, 'controlToken')
+    if (options.controlPort === undefined) throw new TypeError('controlToken requires controlPort')
+  }
   const { clock, memoryBytes = 1, schemaRegistry } = options
   if (!CLOCKS.includes(clock)) {
     throw new TypeError(`clock ${clock}: it has to be one of system, virtual`)

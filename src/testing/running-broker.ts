@@ -83,6 +83,11 @@ export interface BrokerOptions extends SecurityOptions {
    */
   readonly controlPort?: number
   /**
+   * Token that the control API requires, as `Authorization: Bearer TOKEN`. Without one, every local user
+   * can use the API, which bypasses `users` and `acls`. Requires {@link controlPort}.
+   */
+  readonly controlToken?: string | undefined
+  /**
    * Where the console is ({@link RunningBroker.consoleUrl}): on a port of the loopback addresses that the
    * system chooses by default; false: nowhere. With a {@link controlPort}, it is there.
    */

@@ -4,7 +4,7 @@ import re
 import shutil
 import subprocess
 import sysconfig
-from typing import Any, Dict, List, Mapping, Optional, Union
+from typing import Any, Dict, List, Mapping, Optional, Sequence, Union
 from urllib.error import HTTPError
 from urllib.parse import quote, urlencode
 from urllib.request import ProxyHandler, Request, build_opener
@@ -13,6 +13,7 @@ from urllib.request import ProxyHandler, Request, build_opener
 __tracebackhide__ = True
 
 STOPPING_SECONDS = 10
+TOKEN_VARIABLE = "SAMSA_CONTROL_TOKEN"
 # The broker is on this machine, whatever proxy leads to others.
 _opener = build_opener(ProxyHandler({}))
 
@@ -43,6 +44,7 @@ class Samsa:
         tls: bool = False,
         users: Optional[Mapping[str, str]] = None,
         schema_registry: bool = False,
+        control_token: Optional[str] = None,
     ):
         """
         :param options: more of the command ``samsa start``, such as ``"--brokers", "3"``
@@ -53,6 +55,7 @@ class Samsa:
         :param tls: has clients come by TLS, with a certificate that is made for this broker
         :param users: who can log in, with their passwords: ``{"alice": "secret"}``
         :param schema_registry: has a schema registry beside it, at :attr:`schema_registry_url`
+        :param control_token: token that the HTTP API requires (default: ``SAMSA_CONTROL_TOKEN``)
         """
         arguments = ["--memory", "--port", "0", "--control-port", "0", "--profile", "test"]
         arguments += ["--exit-with-parent", "--log-level", "warn", "--clock", clock, *options]
@@ -67,8 +70,14 @@ class Samsa:
             arguments.append("--tls")
         if schema_registry:
             arguments.append("--schema-registry=0")
+        if control_token == "":
+            raise ValueError("control_token must not be empty")
+        #: The token that is sent to the HTTP API; None if it requires none.
+        self.control_token = _token_in(options) or control_token or os.environ.get(TOKEN_VARIABLE) or None
+        # The environment keeps the token out of the process list.
+        environment = {**os.environ, TOKEN_VARIABLE: self.control_token or ""}
         self._process = subprocess.Popen(
-            [_command(), "start", *arguments], stdout=subprocess.PIPE, text=True
+            [_command(), "start", *arguments], stdout=subprocess.PIPE, text=True, env=environment
         )
         try:
             #: None without ``schema_registry``.
@@ -239,6 +248,8 @@ class Samsa:
         """Any request of the HTTP API, which describes itself at ``/openapi.json``."""
         data = None if body is None else json.dumps(body).encode()
         headers = {} if body is None else {"Content-Type": "application/json"}
+        if self.control_token is not None:
+            headers["Authorization"] = f"Bearer {self.control_token}"
         request = Request(self.control_url + path, data, headers, method=method)
         try:
             with _opener.open(request) as answer:
@@ -272,6 +283,16 @@ class Fault:
 
     def __exit__(self, *_: object) -> None:
         self.stop()
+
+
+def _token_in(options: Sequence[str]) -> Optional[str]:
+    """Returns the value of the last ``--control-token`` option."""
+    token = None
+    for option, following in zip(options, [*options[1:], None]):
+        name, equals, value = str(option).partition("=")
+        if name == "--control-token":
+            token = value if equals else following
+    return token
 
 
 def _command() -> str:

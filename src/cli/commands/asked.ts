@@ -6,6 +6,7 @@ import { RemoteBrokers, UnreachableError } from '../../client/remote-brokers.js'
 import { systemClock } from '../../env/clock.js'
 import { systemNetwork } from '../../env/network-node.js'
 import { systemRandom } from '../../env/random.js'
+import { controlTokenOf, UsageError } from '../arguments.js'
 import { ControlClient, controlUrl, isControlSaid } from '../control/client.js'
 import { ControlOperations } from '../control/operations.js'
 import { DEFAULT_ADDRESS } from '../default-address.js'
@@ -21,13 +22,16 @@ export class AskedBrokers implements Asked {
 
   constructor(
     private readonly option: (
-      name: 'bootstrap' | 'command-config' | 'control',
+      name: 'bootstrap' | 'command-config' | 'control' | 'control-token',
     ) => string | undefined,
     readonly environment: Environment,
   ) {}
 
   get api(): ControlClient {
-    return new ControlClient(controlUrl(this.option('control'), this.environment))
+    return new ControlClient(
+      controlUrl(this.option('control'), this.environment),
+      controlTokenOf(this.option('control-token'), this.environment),
+    )
   }
 
   operations(): Promise<Operations> {
@@ -56,7 +60,13 @@ export class AskedBrokers implements Asked {
 
   get #isControlled(): boolean {
     const isKafkaSaid = this.option('bootstrap') !== undefined
-    return !isKafkaSaid && isControlSaid(this.option('control'), this.environment)
+    const isControlled = !isKafkaSaid && isControlSaid(this.option('control'), this.environment)
+    if (!isControlled && this.option('control-token') !== undefined) {
+      throw new UsageError(
+        '--control-token requires --control or SAMSA_CONTROL_URL, and cannot be used with --bootstrap',
+      )
+    }
+    return isControlled
   }
 
   async #connect(): Promise<KafkaOperations> {

@@ -2,7 +2,7 @@ import { CONSOLE_PATH } from '../../console/server/console-path.js'
 import { openInBrowser } from '../../env/browser.js'
 import { controlUrl, isControlSaid } from '../control/client.js'
 import { DEFAULT_ADDRESS } from '../default-address.js'
-import { consoleAt } from '../own-console.js'
+import { consoleAt, withConsoleToken } from '../own-console.js'
 import { bootstrapAddresses, bootstrapText } from './bootstrap.js'
 import type { CommandCall, CommandForm } from './command.js'
 
@@ -41,7 +41,7 @@ async function consoleOf({ value, environment }: CommandCall): Promise<string> {
   const [bootstrap, control] = [value('bootstrap'), value('control')]
   if (bootstrap === undefined && isControlSaid(control, environment)) {
     const url = `${controlUrl(control, environment)}${CONSOLE_PATH}/`
-    if (await answers(url)) return url
+    if (await answers(url)) return withConsoleToken(url, environment)
     throw new Error(`no console answers at ${url}`)
   }
   const text = bootstrapText(bootstrap, environment)

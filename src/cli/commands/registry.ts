@@ -52,6 +52,10 @@ const CONTROL_OPTIONS: Options = {
     value: 'URL|PORT',
     help: 'where samsa start --control-port has opened the control API; SAMSA_CONTROL_URL by default',
   },
+  'control-token': {
+    value: 'TOKEN',
+    help: 'send this token to the control API (default: SAMSA_CONTROL_TOKEN)',
+  },
   ...OWN_OPTIONS,
 }
 

@@ -25,7 +25,10 @@ export class ControlFailure extends Error {
 
 /** Asks the control API of a broker. */
 export class ControlClient {
-  constructor(readonly url: string) {}
+  constructor(
+    readonly url: string,
+    private readonly token?: string,
+  ) {}
 
   get(path: string, query: Readonly<Record<string, unknown>> = {}): Promise<Answer> {
     return this.#ask('GET', `${path}${queryText(query)}`)
@@ -57,7 +60,10 @@ export class ControlClient {
   async #ask(method: string, path: string, body?: unknown, mediaType = 'application/json') {
     const response = await this.#fetch(path, {
       method,
-      headers: { 'content-type': mediaType },
+      headers: {
+        'content-type': mediaType,
+        ...(this.token === undefined ? {} : { authorization: `Bearer ${this.token}` }),
+      },
       ...(body === undefined ? {} : { body: body instanceof Buffer ? body : JSON.stringify(body) }),
     })
     const text = await response.text()

@@ -16,6 +16,13 @@ const HELP =
   'This broker is not open to everybody, and neither is its console. Open the address that samsa has ' +
   'printed when it started: it ends with a token. Or run: samsa console'
 
+/** A second bearer token, for the API that shares the console's port. */
+export interface ApiToken {
+  readonly token: string
+  /** Response to unauthenticated requests outside the console's path. */
+  readonly refusal: HttpResponse
+}
+
 /**
  * Lets only those in who have a token. People bring it in the address of the page, and browsers keep it
  * in a cookie from then on, so that it leaves the address bar; programs say `Authorization: Bearer TOKEN`.
@@ -26,11 +33,13 @@ export class TokenGuard implements HttpHandler {
     private readonly inside: HttpHandler,
     private readonly token: string,
     private readonly isFree: (path: string) => boolean,
+    private readonly api?: ApiToken,
   ) {}
 
   admit(head: HttpHead): HttpResponse | undefined {
     const [path = '', query = ''] = head.target.split('?', 2)
     if (this.isFree(path) || this.#isKnown(head)) return this.inside.admit(head)
+    if (this.api !== undefined && !`${path}/`.startsWith(PAGE)) return this.api.refusal
     const brought = path === PAGE ? new URLSearchParams(query).get('token') : null
     return brought !== null && isSameSecret(brought, this.token)
       ? this.#letIn(head)
@@ -52,6 +61,7 @@ export class TokenGuard implements HttpHandler {
     const cookies = cookie.split(/[;,] */).map((each) => each.split('=', 2))
     const kept = cookies.find(([key]) => key === name)?.[1]
     const [, said = ''] = /^Bearer (\S+)$/i.exec(authorization) ?? []
+    if (this.api !== undefined && isSameSecret(said, this.api.token)) return true
     return isSameSecret(kept ?? said, this.token)
   }
 

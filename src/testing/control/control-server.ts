@@ -1,15 +1,38 @@
 import { CONSOLE_PATH } from '../../console/server/console-path.js'
-import type { HttpHandler, HttpLimits, HttpListener } from '../../env/http.js'
+import type { HttpHandler, HttpLimits, HttpListener, HttpResponse } from '../../env/http.js'
 import { systemHttp } from '../../env/http-node.js'
 import type { Logger } from '../../env/logger.js'
 import { NetworkError } from '../../env/network.js'
 import { systemRandom } from '../../env/random.js'
 import type { BrokerConfig } from '../../metadata/config/broker-config.js'
+import { requiresAuthentication } from '../../metadata/config/listener-config.js'
+import { API_HEADER, API_VERSION } from './api-header.js'
+import { CONTROL_TOKEN_VARIABLE } from './control-token.js'
 
 /** One that can be told in advance, since containers have to say which they open. */
 const PORT_FOR_OTHERS = 9080
 /** Nobody guesses so many. */
 const TOKEN_BYTES = 24
+const UNPROTECTED =
+  'The control API has no token, so any local user can bypass authentication and ACLs. ' +
+  `Set ${CONTROL_TOKEN_VARIABLE} or --control-token (controlToken in startBroker and startCluster)`
+const UNAUTHORIZED: HttpResponse = {
+  status: 401,
+  headers: {
+    [API_HEADER]: API_VERSION,
+    'cache-control': 'no-store',
+    'content-type': 'application/json',
+    'www-authenticate': 'Bearer',
+  },
+  body: JSON.stringify({
+    error: {
+      code: 'UNAUTHORIZED',
+      message:
+        `The control API token is missing or wrong. Set ${CONTROL_TOKEN_VARIABLE} or --control-token, ` +
+        'or send the header Authorization: Bearer TOKEN',
+    },
+  }),
+}
 
 export const LIMITS: HttpLimits = {
   maxBodyBytes: 16 * 1024 * 1024,
@@ -22,6 +45,8 @@ export const LIMITS: HttpLimits = {
 export interface ControlServerOptions {
   /** Of the control API, which programs use; 0 lets the system choose. Undefined: there is only a console. */
   readonly controlPort: number | undefined
+  /** Bearer token that the control API requires; none by default. */
+  readonly controlToken?: string | undefined
   /** Of the console, where there is no control port; one that is free by default. false: there is no console. */
   readonly consolePort: number | false | undefined
   /** For all interfaces, as in a container, where the loopback addresses reach nobody. */
@@ -45,7 +70,8 @@ export interface ControlServer {
 
 /**
  * Opens a port for the control API and the console on the loopback addresses. Where brokers aren't open to
- * everybody, or others can come, the console takes a token; a control API that was asked for doesn't.
+ * everybody, or others can come, the console takes a token; a requested control API requires one only
+ * with `controlToken`. That also protects the console, which can do the same things.
  *
  * @returns undefined when there is to be neither
  * @throws Error with a message for the user
@@ -53,9 +79,12 @@ export interface ControlServer {
 export async function openControlServer(
   options: ControlServerOptions,
 ): Promise<ControlServer | undefined> {
-  const { controlPort, consolePort, isForOthers = false, config } = options
+  const { controlPort, controlToken, consolePort, isForOthers = false, config, logger } = options
   if (controlPort === undefined && consolePort === false) return undefined
-  const needsToken = isForOthers || !isOpen(config)
+  if (controlPort !== undefined && controlToken === undefined && hasAccessControl(config)) {
+    logger.warn({ config: 'controlToken' }, UNPROTECTED)
+  }
+  const needsToken = controlToken !== undefined || isForOthers || !isOpen(config)
   const token = needsToken ? systemRandom.bytes(TOKEN_BYTES).toString('base64url') : undefined
   const handler = () => guarded(options, token)
   const said = controlPort ?? (consolePort || undefined)
@@ -96,8 +125,12 @@ const isOpen = (config: BrokerConfig): boolean =>
   config.get('authorizer.class.name') === '' &&
   config.brokerListeners.every(({ securityProtocol }) => securityProtocol === 'PLAINTEXT')
 
+const hasAccessControl = (config: BrokerConfig): boolean =>
+  config.get('authorizer.class.name') !== '' ||
+  config.brokerListeners.some((listener) => requiresAuthentication(config, listener))
+
 async function guarded(
-  { handler, controlPort, logger }: ControlServerOptions,
+  { handler, controlPort, controlToken, logger }: ControlServerOptions,
   token: string | undefined,
 ): Promise<HttpHandler> {
   try {
@@ -105,6 +138,12 @@ async function guarded(
     if (token === undefined) return inside
     const { TokenGuard } = await import('../../console/server/token-guard.js')
     const isOfConsole = (path: string) => `${path}/`.startsWith(`${CONSOLE_PATH}/`)
+    if (controlToken !== undefined) {
+      return new TokenGuard(inside, token, () => false, {
+        token: controlToken,
+        refusal: UNAUTHORIZED,
+      })
+    }
     return new TokenGuard(inside, token, (path) => controlPort !== undefined && !isOfConsole(path))
   } catch (error) {
     logger.error({ err: error }, 'the control API and the console cannot be served')

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 public final class Samsa
     implements BeforeAllCallback, BeforeEachCallback, AfterAllCallback, AutoCloseable {
   private static final Pattern CONTROL_URL = Pattern.compile("control API is at (\\S+)");
+  private static final String CONTROL_TOKEN = "--control-token";
   private static final String REGISTRY = "--schema-registry";
   private static final Pattern REGISTRY_URL = Pattern.compile("schema registry is at (\\S+)");
   /** How a broker with {@code --tls} or {@code --user} names the file by which clients get in. */
@@ -134,6 +135,17 @@ public final class Samsa
     bootstrapServers = (String) call("GET", "/health", null).get("bootstrapServers");
     for (String seed : seeds) call("POST", "/seed", seed);
     return this;
+  }
+
+  /** Returns the token that the HTTP API requires, or an empty string if it requires none. */
+  private String controlToken() {
+    String token = System.getenv().getOrDefault("SAMSA_CONTROL_TOKEN", "");
+    for (int i = 0; i < options.size(); i++) {
+      String option = options.get(i);
+      if (option.startsWith(CONTROL_TOKEN + "=")) token = option.split("=", 2)[1];
+      else if (option.equals(CONTROL_TOKEN) && i + 1 < options.size()) token = options.get(i + 1);
+    }
+    return token;
   }
 
   private static String read(BufferedReader output, Pattern pattern) throws IOException {
@@ -328,6 +340,8 @@ public final class Samsa
    */
   public Map<String, Object> call(String method, String path, String json) {
     var request = HttpRequest.newBuilder(URI.create(url + path));
+    String token = controlToken();
+    if (!token.isEmpty()) request.header("Authorization", "Bearer " + token);
     if (json == null) request.method(method, BodyPublishers.noBody());
     else {
       request.header("Content-Type", "application/json");
