@@ -50,7 +50,9 @@ runs:
       run: |
         samsa="$RUNNER_TEMP/samsa/node_modules/.bin/samsa"
         log="$RUNNER_TEMP/samsa.log"
-        : > "$log"
+        # The log can contain the console token.
+        rm -f "$log"
+        (umask 077 && : > "$log")
         # Several arguments are meant to be several.
         # shellcheck disable=SC2086
         nohup "$samsa" start --memory --port "$PORT" --control-port "$CONTROL_PORT" \

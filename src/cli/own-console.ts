@@ -2,7 +2,7 @@ import { parseAddress } from '../env/address-text.js'
 import { NodeDisk } from '../env/disk-node.js'
 import type { NetworkAddress } from '../env/network.js'
 import { writePrivateFile } from '../env/private-file.js'
-import { backgroundDirectory } from './background/background-broker.js'
+import { backgroundDirectory, createStateDirectory } from './background/background-broker.js'
 import type { Environment } from './environment.js'
 
 const LOCAL_HOSTS: readonly string[] = ['localhost', '127.0.0.1', '::1']
@@ -25,7 +25,7 @@ export function tellConsole(addresses: string, url: string, environment: Environ
     .map(({ port }) => directoryOf(port, environment))
   try {
     for (const directory of directories) {
-      disk.makeDirectory(directory)
+      createStateDirectory(disk, directory)
       writePrivateFile(`${directory}/${FILE}`, url)
     }
   } catch {

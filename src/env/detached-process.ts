@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process'
 import fs from 'node:fs'
+import { OWNER_ONLY } from './private-file.js'
 
 /** A process that lives on without this one. */
 export interface DetachedProcess {
@@ -14,7 +15,7 @@ export interface DetachedProcess {
  * Starts this program once more, so that it lives on without this process and its terminal.
  *
  * @param args its command line, without the program
- * @param outputFile where what it prints and logs goes
+ * @param outputFile where what it prints and logs goes; created readable only by its owner
  * @param environment beside that of this process
  */
 export function startDetached(
@@ -22,7 +23,7 @@ export function startDetached(
   outputFile: string,
   environment: Readonly<Record<string, string>>,
 ): DetachedProcess {
-  const output = fs.openSync(outputFile, 'a')
+  const output = fs.openSync(outputFile, 'a', OWNER_ONLY)
   const child = spawn(process.execPath, [...ownArguments(), ...args], {
     detached: true,
     stdio: ['ignore', output, output],

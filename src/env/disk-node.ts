@@ -17,6 +17,7 @@ import { setImmediate } from './machine-time.js'
 import { NodeFile, WritePace } from './node-file.js'
 import { OpenFiles } from './open-files.js'
 import { PageCache } from './page-cache.js'
+import { restrictToOwner, writePrivateFile } from './private-file.js'
 
 function isAbsent(error: unknown): boolean {
   const code = (error as NodeJS.ErrnoException).code
@@ -82,6 +83,12 @@ export class NodeDisk implements Disk {
       fs.renameSync(aside, path)
     })
     this.syncDirectory(dirname(path))
+  }
+
+  makePrivate(path: string, options: { readonly create?: boolean } = {}): void {
+    this.#openFiles.attempt(() =>
+      options.create ? writePrivateFile(path, '') : restrictToOwner(path),
+    )
   }
 
   list(path: string): DiskEntry[] | undefined {

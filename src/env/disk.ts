@@ -112,6 +112,11 @@ export interface Disk {
   replaceFile(path: string, content: Buffer, done: DiskCallback): void
   /** The same at once, waiting for the disk; for start and stop, when none of that path is under way. */
   replaceFileSync(path: string, content: Buffer): void
+  /**
+   * Makes a file or directory accessible only to its owner, if it exists. With `create`, replaces it with
+   * an empty file that others never had access to. Not implemented by disks without permissions.
+   */
+  makePrivate?(path: string, options?: { readonly create?: boolean }): void
   /** What the directory holds in no particular order, undefined where there is none. */
   list(path: string): DiskEntry[] | undefined
   /** Undefined where there is nothing of that path. */

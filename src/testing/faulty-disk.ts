@@ -61,6 +61,10 @@ export class FaultyDisk implements Disk {
     this.disk.replaceFileSync(path, content)
   }
 
+  makePrivate(path: string, options?: { readonly create?: boolean }): void {
+    this.disk.makePrivate?.(path, options)
+  }
+
   list(path: string): DiskEntry[] | undefined {
     return this.disk.list(path)
   }

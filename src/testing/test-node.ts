@@ -13,6 +13,7 @@ import { AdvertisedAddress } from './advertised-address.js'
 import type { MovableClocks } from './broker-clock.js'
 import type { FaultyDisk } from './faulty-disk.js'
 import type { BrokerSecurity } from './security/broker-security.js'
+import { protectUndoFiles } from './snapshot/undo-files.js'
 
 /** Both addresses that it may stand for are opened. */
 const LOCALHOST = 'localhost'
@@ -126,6 +127,9 @@ export class TestNode {
         options.onFailure(error)
       },
     })
+    for (const { path, offline } of server.services.logs.directories) {
+      if (!offline) protectUndoFiles(options.disk, path, logger)
+    }
     // What a port on every interface is reached by, its connections don't tell: it may be forwarded.
     if (options.followsLoopback) {
       this.address.followsConnections =

@@ -1,3 +1,4 @@
+import { dirname } from 'node:path'
 import { absolutePath } from '../../env/absolute-path.js'
 import { type Disk, DiskError, type DiskLock } from '../../env/disk.js'
 import type { Environment } from '../environment.js'
@@ -30,6 +31,21 @@ export function backgroundDirectory(environment: Environment): string {
   const { XDG_STATE_HOME, LOCALAPPDATA, HOME, TMPDIR } = environment
   const home = HOME === undefined || HOME === '' ? undefined : `${HOME}/.local/state`
   return absolutePath(`${XDG_STATE_HOME || LOCALAPPDATA || home || TMPDIR || '/tmp'}/samsa`)
+}
+
+/**
+ * Creates a directory in {@link backgroundDirectory} and restricts both to their owner. That also protects
+ * the console tokens in logs that earlier releases left readable.
+ */
+export function createStateDirectory(disk: Disk, directory: string): void {
+  disk.makeDirectory(directory)
+  for (const path of [directory, dirname(directory)]) {
+    try {
+      disk.makePrivate?.(path)
+    } catch {
+      // The directory may be shared or have no permissions. New files with secrets are private themselves.
+    }
+  }
 }
 
 /**

@@ -8,6 +8,7 @@ import {
   BackgroundBroker,
   type BackgroundState,
   backgroundDirectory,
+  createStateDirectory,
 } from './background-broker.js'
 
 const POLL_MS = 10
@@ -24,7 +25,7 @@ export async function launch(
 ): Promise<BackgroundState> {
   const disk = new NodeDisk()
   const directory = `${backgroundDirectory(environment)}/${randomUuid(systemRandom)}`
-  disk.makeDirectory(directory)
+  createStateDirectory(disk, directory)
   const broker = new BackgroundBroker(disk, directory)
   const child = startDetached(args, broker.logFile, { [BACKGROUND_VARIABLE]: directory })
   for (;;) {

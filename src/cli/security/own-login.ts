@@ -1,6 +1,10 @@
 import { NodeDisk } from '../../env/disk-node.js'
 import type { NetworkAddress } from '../../env/network.js'
-import { BackgroundBroker, backgroundDirectory } from '../background/background-broker.js'
+import {
+  BackgroundBroker,
+  backgroundDirectory,
+  createStateDirectory,
+} from '../background/background-broker.js'
 import type { Environment } from '../environment.js'
 
 const LOCAL_HOSTS: readonly string[] = ['localhost', '127.0.0.1', '::1']
@@ -24,7 +28,7 @@ function holderAt(port: number, environment: Environment): BackgroundBroker {
 export async function holdLogin(port: number, environment: Environment): Promise<OwnLogin> {
   const holder = holderAt(port, environment)
   const { directory, disk } = holder
-  disk.makeDirectory(directory)
+  createStateDirectory(disk, directory)
   const lock = await holder.hold()
   return {
     directory,

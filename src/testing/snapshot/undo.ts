@@ -1,11 +1,10 @@
 import { deserialize, serialize } from 'node:v8'
+import { completed } from '../../env/completed.js'
 import type { Disk } from '../../env/disk.js'
 import type { Running } from '../../observe/running-server.js'
 import { type BrokerSnapshot, requireSnapshot } from './snapshot.js'
+import { NEXT_UNDO_FILE, TEMPORARY_UNDO_FILE, UNDO_FILE } from './undo-files.js'
 
-/** Beside the logs, where Apache Kafka takes no notice of it. */
-const FILE = 'samsa-undo'
-const ASIDE = `${FILE}.next`
 /** Of records; and a disk has other things to hold. */
 const MAX_UNDO_BYTES = 256 * 1024 * 1024
 const MAX_PART_OF_DISK = 1 / 8
@@ -50,7 +49,7 @@ export class Undo {
 
   /** @throws UndoError */
   read(): BrokerSnapshot {
-    const content = this.#disk.readFile(this.#path(FILE))
+    const content = this.#disk.readFile(this.#path(UNDO_FILE))
     if (content === undefined) {
       const message = 'there is nothing to undo: nothing was taken away, or it is back already'
       throw new UndoError('NOTHING_TO_UNDO', message)
@@ -58,29 +57,32 @@ export class Undo {
     try {
       return requireSnapshot(deserialize(content) as BrokerSnapshot)
     } catch (cause) {
-      const message = `there is nothing to undo: ${this.#path(FILE)} is damaged`
+      const message = `there is nothing to undo: ${this.#path(UNDO_FILE)} is damaged`
       throw new UndoError('NOTHING_TO_UNDO', message, { cause })
     }
   }
 
   /** Writes what there is aside, until it is {@link settle}d. @throws UndoError when the disk won't */
-  prepare(snapshot: BrokerSnapshot): Promise<void> {
-    return new Promise((resolve, reject) => {
-      this.#disk.replaceFile(this.#path(ASIDE), serialize(snapshot), (cause) => {
-        if (cause === null) resolve()
-        else reject(new UndoError('TOO_MUCH_TO_KEEP', `${TOO_MUCH} (${cause.message})`, { cause }))
+  async prepare(snapshot: BrokerSnapshot): Promise<void> {
+    const content = serialize(snapshot)
+    try {
+      this.#disk.makePrivate?.(this.#path(TEMPORARY_UNDO_FILE), { create: true })
+      await completed((done) => this.#disk.replaceFile(this.#path(NEXT_UNDO_FILE), content, done))
+    } catch (cause) {
+      throw new UndoError('TOO_MUCH_TO_KEEP', `${TOO_MUCH} (${(cause as Error).message})`, {
+        cause,
       })
-    })
+    }
   }
 
   /** What was written aside is to be brought back next. */
   settle(): void {
-    this.#disk.rename(this.#path(ASIDE), this.#path(FILE))
+    this.#disk.rename(this.#path(NEXT_UNDO_FILE), this.#path(UNDO_FILE))
   }
 
   /** There is nothing to be brought back. */
   forget(): void {
-    this.#disk.remove(this.#path(FILE))
+    this.#disk.remove(this.#path(UNDO_FILE))
   }
 
   #path(file: string): string {
