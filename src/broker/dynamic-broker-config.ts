@@ -5,6 +5,7 @@ import { brokerConfigs } from '../metadata/config/broker-configs.js'
 import { brokerQuotaConfigs } from '../metadata/config/broker-quota-configs.js'
 import type { ConfigTable } from '../metadata/config/config-def.js'
 import { ConfigException } from '../metadata/config/config-exception.js'
+import { resolveConfigVariables } from '../metadata/config/config-providers.js'
 import { formatValue, parseKey } from '../metadata/config/parse.js'
 import { ConfigResourceType } from '../metadata/config/resource.js'
 import { withoutListenerPrefix } from '../metadata/config/synonyms.js'
@@ -23,6 +24,7 @@ export class DynamicBrokerConfig {
   #current: BrokerConfig
   #ofBroker = NONE
   #ofAllBrokers = NONE
+  readonly #warn = (config: string, message: string): void => this.logger.warn({ config }, message)
 
   /**
    * Throw a ConfigException for what only a part of the node can tell: that a key store can't be read,
@@ -38,7 +40,7 @@ export class DynamicBrokerConfig {
     properties: ReadonlyMap<string, string>,
     private readonly logger: Logger,
   ) {
-    this.#current = new BrokerConfig(properties)
+    this.#current = new BrokerConfig(resolveConfigVariables(properties, { warn: this.#warn }))
     this.properties = this.#current.originals
   }
 
@@ -99,7 +101,12 @@ export class DynamicBrokerConfig {
   }
 
   #with(...settings: readonly ReadonlyMap<string, string>[]): BrokerConfig {
-    return new BrokerConfig(new Map([this.properties, ...settings].flatMap((each) => [...each])))
+    // Only static providers count: a client that could define one could read any file of this user.
+    const dynamic = resolveConfigVariables(new Map(settings.flatMap((each) => [...each])), {
+      definitions: this.properties,
+      warn: this.#warn,
+    })
+    return new BrokerConfig(new Map([...this.properties, ...dynamic]))
   }
 }
 

@@ -4,6 +4,7 @@ import type { Disk } from '../env/disk.js'
 import { systemRandom } from '../env/random.js'
 import { textOrLatin1 } from '../env/text.js'
 import { ALL_DIRECTORIES } from '../metadata/config/broker-config-rules.js'
+import { resolveConfigVariables } from '../metadata/config/config-providers.js'
 import { singleNodeProperties } from '../metadata/config/defaults.js'
 import { parseProperties } from '../protocol/java/properties.js'
 import { addedUser } from '../security/sasl/scram/added-user.js'
@@ -65,17 +66,18 @@ export function configurationOf(
 ): StartConfiguration {
   const { configFile, container, memory, port = DEFAULT_PORT } = args
   const forKafka = new Map([
-    ...(configFile === undefined ? [] : fileProperties(args, configFile, files)),
+    ...(configFile === undefined ? [] : fileProperties(args, configFile, files, environment)),
     ...(container ? containerProperties(environment) : []),
     ...javaProperties(environment),
     ...(container ? containerSecrets(environment, files) : []),
   ])
-  const given = new Map([
+  const unresolved = new Map([
     ...(container ? CONTAINER_DEFAULTS : []),
     ...profileProperties(args.profile),
     ...forKafka,
     ...args.settings,
   ])
+  const given = resolveConfigVariables(unresolved, { environment })
   const protocol = protocolOf(args.tls, hasUsers(args))
   if (isSecured(args)) requireProtocol(given, protocol)
   if (configFile !== undefined && !given.has('process.roles')) {
@@ -208,12 +210,24 @@ function ownDirectory(args: StartArguments, forKafka: ReadonlyMap<string, string
   return args.dataDir ?? (forKafka.has('process.roles') ? KAFKA_DATA_DIR : DEFAULT_DATA_DIR)
 }
 
-function fileProperties(args: StartArguments, file: string, files: Disk): Map<string, string> {
+function fileProperties(
+  args: StartArguments,
+  file: string,
+  files: Disk,
+  environment: Environment,
+): Map<string, string> {
   const properties = propertiesIn(file, files)
   if (args.memory || args.dataDir !== undefined) {
     for (const name of OF_DIRECTORIES) properties.delete(name)
   }
-  if (args.port !== undefined && properties.has('listeners')) setPort(properties, args.port)
+  if (args.port !== undefined && properties.has('listeners')) {
+    // The port to replace may be inside a variable.
+    const definitions = new Map([...properties, ...args.settings])
+    const listeners = [...properties].filter(([name]) => /^(advertised\.)?listeners$/.test(name))
+    const resolved = resolveConfigVariables(new Map(listeners), { definitions, environment })
+    for (const [name, value] of resolved) properties.set(name, value)
+    setPort(properties, args.port)
+  }
   return properties
 }
 

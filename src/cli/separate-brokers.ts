@@ -55,6 +55,7 @@ export async function startSeparateBrokers(
   options: SeparateBrokersOptions,
 ): Promise<Started & { close(): Promise<void> }> {
   const { brokers, logger, onFailure } = options
+  settingsOf(options, 0).reportOverridden(logger)
   const controller = await startController(options)
   const processes = idsFrom(0, brokers).map((id) => startBroker(options, controller, id))
   let isClosing = false

@@ -6,3 +6,9 @@ import fs from 'node:fs'
  * @throws NodeJS.ErrnoException
  */
 export const readNamedFile = (path: string): Buffer => fs.readFileSync(path)
+
+/** Returns the type of a path that a setting names, following links; undefined if it does not exist. */
+export function namedPathType(path: string): 'file' | 'other' | undefined {
+  if (!fs.existsSync(path)) return undefined
+  return fs.statSync(path).isFile() ? 'file' : 'other'
+}

@@ -185,7 +185,7 @@ export class BrokerServer {
     // The connections are to end before what answers them, and what waits there must not hold them.
     shared.endings.add(async () => {
       // Others take over what this broker leads while it still says who does; alone, it answers to the end.
-      if (services.metadata.brokers.size > 1) await this.lifecycle.shutdown(CONTROLLED_SHUTDOWN_MS)
+      if (services.metadata.brokers.size > 1) await this.#leaveCluster()
       const closed = server.close(DRAIN_MS)
       services.replicas.close()
       services.transactions.close()
@@ -195,6 +195,13 @@ export class BrokerServer {
       services.groups.partitions.close()
       await closed
     })
+  }
+
+  /** Stops heartbeats. Without a controlled shutdown, leadership moves only when the session expires. */
+  async #leaveCluster(): Promise<void> {
+    if (this.#shared.startConfig.get('controlled.shutdown.enable')) {
+      await this.lifecycle.shutdown(CONTROLLED_SHUTDOWN_MS)
+    } else this.lifecycle.close()
   }
 
   async #startBroker(log: ClusterLog): Promise<BrokerServices> {
@@ -228,7 +235,7 @@ export class BrokerServer {
       controller,
       producerIds,
     })
-    endings.add(() => lifecycle.shutdown(CONTROLLED_SHUTDOWN_MS))
+    endings.add(() => this.#leaveCluster())
     await shared.failure.unless(lifecycle.unfence())
     shared.isStarted = true
     join(controller)

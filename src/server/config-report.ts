@@ -1,9 +1,12 @@
 import type { Logger } from '../env/logger.js'
 import type { BrokerConfig } from '../metadata/config/broker-config.js'
 import { type BrokerConfigName, brokerConfigs } from '../metadata/config/broker-configs.js'
-import { formatValue } from '../metadata/config/parse.js'
+import { isProviderSetting } from '../metadata/config/config-providers.js'
+import { formatValue, parseKey } from '../metadata/config/parse.js'
+import { withoutListenerPrefix } from '../metadata/config/synonyms.js'
 import { unknownNamesText } from '../metadata/config/unknown-names.js'
 import { isScram } from '../security/sasl/scram/mechanism.js'
+import { KNOWN_CLASSES } from './supported-config.js'
 
 /** The configurations that something in here acts on; the others are taken, and told to clients. */
 export const HEEDED_CONFIGS: ReadonlySet<string> = new Set<BrokerConfigName>([
@@ -23,9 +26,11 @@ export const HEEDED_CONFIGS: ReadonlySet<string> = new Set<BrokerConfigName>([
   'compression.lz4.level',
   'compression.type',
   'compression.zstd.level',
+  'config.providers',
   'connection.failed.authentication.delay.ms',
   'connections.max.idle.ms',
   'connections.max.reauth.ms',
+  'controlled.shutdown.enable',
   'controller.listener.names',
   'controller.quorum.auto.join.enable',
   'controller.quorum.bootstrap.servers',
@@ -258,6 +263,13 @@ const REPLICATION_FACTORS: readonly BrokerConfigName[] = [
 ]
 
 const CONTROLLER_MECHANISM = 'sasl.mechanism.controller.protocol'
+/** Settings that a `listener.name.NAME.` prefix can override. */
+const PER_LISTENER =
+  /^(ssl\.|sasl\.|(max\.connections|max\.connection\.creation\.rate|connections\.max\.reauth\.ms)$)/
+/** Settings that a `listener.name.NAME.MECHANISM.` prefix can override. */
+const PER_MECHANISM = /^(sasl\.|connections\.max\.reauth\.ms$)/
+const CALLBACK_HANDLER = /^sasl\.(server|login)\.callback\.handler\.class$/
+const JAVA_CLASS = /\.class(\.name)?$/
 
 /** Says what of the configuration will have no effect, or not the one that it seems to. */
 export function reportConfig(config: BrokerConfig, logger: Logger): void {
@@ -265,10 +277,7 @@ export function reportConfig(config: BrokerConfig, logger: Logger): void {
   if (unknown.length > 0) {
     logger.warn({ configs: unknown }, unknownNamesText(unknown))
   }
-  const unheeded = [...config.originals.keys()].filter((name) => isSetInVain(config, name))
-  if (unheeded.length > 0) {
-    logger.warn({ configs: unheeded }, `samsa does not act on: ${unheeded.join(', ')}`)
-  }
+  reportIneffective(config.originals, logger)
   if (needsScramToElect(config)) {
     logger.warn(
       { config: CONTROLLER_MECHANISM },
@@ -298,8 +307,63 @@ function needsScramToElect(config: BrokerConfig): boolean {
 
 const isSingle = (config: BrokerConfig): boolean => config.hasRole('broker') && config.isOnlyVoter
 
-function isSetInVain(config: BrokerConfig, name: string): boolean {
-  if (HEEDED_CONFIGS.has(name) || !Object.hasOwn(brokerConfigs, name)) return false
-  const key = brokerConfigs[name as BrokerConfigName]
-  return config.text(name) !== formatValue(key.defaultValue ?? null, key.type)
+/** Warns about dynamic settings that have changed and have no effect. */
+export function reportDynamicConfig(
+  previous: BrokerConfig,
+  current: BrokerConfig,
+  logger: Logger,
+): void {
+  const changed = new Map(
+    [...current.originals].filter(([name, value]) => previous.originals.get(name) !== value),
+  )
+  reportIneffective(changed, logger)
+  const configs = [...changed.keys()].filter(isProviderSetting)
+  if (configs.length === 0) return
+  logger.warn(
+    { configs },
+    `Config providers must be defined in the static configuration; ignoring: ${configs.join(', ')}`,
+  )
+}
+
+function reportIneffective(settings: ReadonlyMap<string, string>, logger: Logger): void {
+  const names = [...settings].flatMap(([name, value]) => (isIneffective(name, value) ? name : []))
+  const report = (configs: readonly string[], message: string): void => {
+    if (configs.length > 0) logger.warn({ configs }, `${message}: ${configs.join(', ')}`)
+  }
+  report(
+    names.filter((name) => !JAVA_CLASS.test(name)),
+    'samsa does not act on',
+  )
+  report(
+    names.filter((name) => JAVA_CLASS.test(name)),
+    'samsa cannot load Java classes, so these settings are not enforced',
+  )
+}
+
+const isBrokerConfig = (name: string): name is BrokerConfigName =>
+  Object.hasOwn(brokerConfigs, name)
+
+function isIneffective(name: string, value: string): boolean {
+  const ofListener = withoutListenerPrefix(name)
+  const hasMechanism = ofListener !== undefined && !isBrokerConfig(ofListener)
+  const base = hasMechanism ? ofListener.slice(ofListener.indexOf('.') + 1) : (ofListener ?? name)
+  if (!isBrokerConfig(base)) return false
+  const supportedClasses = KNOWN_CLASSES[base]
+  if (supportedClasses !== undefined) return !supportedClasses.includes(value.trim())
+  if (CALLBACK_HANDLER.test(base)) return !hasMechanism
+  if (!HEEDED_CONFIGS.has(base)) return !isDefault(base, value)
+  return ofListener !== undefined && !(hasMechanism ? PER_MECHANISM : PER_LISTENER).test(base)
+}
+
+function isDefault(name: BrokerConfigName, value: string): boolean {
+  const key = brokerConfigs[name]
+  try {
+    return (
+      formatValue(parseKey(name, key, value), key.type) ===
+      formatValue(key.defaultValue ?? null, key.type)
+    )
+  } catch {
+    // Values with a listener prefix are validated only if that listener is used.
+    return false
+  }
 }

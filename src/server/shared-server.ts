@@ -36,6 +36,7 @@ import { openLogManager } from '../storage/disk-log-manager.js'
 import { META_PROPERTIES_FILE } from '../storage/file-names.js'
 import type { LogConfig } from '../storage/log-config.js'
 import type { LogDirectory, LogManager } from '../storage/log-manager.js'
+import { reportDynamicConfig } from './config-report.js'
 import { limitsBy } from './connection-limits.js'
 import { Endings } from './endings.js'
 import { LeaderWatch } from './leader-watch.js'
@@ -354,7 +355,9 @@ export class SharedServer {
       type === ConfigResourceType.BROKER ? name : [],
     )
     if (names.length === 0) return
+    const previous = this.config.current
     this.config.update(image)
+    reportDynamicConfig(previous, this.config.current, this.options.logger)
     if (names.includes(String(this.nodeId))) this.security.update()
   }
 }

@@ -8,13 +8,13 @@ import { authorizerSettings } from '../security/acl/authorizer-settings.js'
 
 const SECURITY = 'org.apache.kafka.common.security'
 /** Classes that can be named, of which Kafka's own do what samsa does. */
-const KNOWN_CLASSES = {
+export const KNOWN_CLASSES: Readonly<Record<string, readonly string[]>> = {
   'principal.builder.class': [`${SECURITY}.authenticator.DefaultKafkaPrincipalBuilder`],
   'ssl.engine.factory.class': [
     `${SECURITY}.ssl.DefaultSslEngineFactory`,
     `${SECURITY}.ssl.CommonNameLoggingSslEngineFactory`,
   ],
-} as const
+}
 
 /**
  * Refuses what Kafka can be configured to be and this version can't.
@@ -43,7 +43,7 @@ export function requireSupported(config: BrokerConfig): void {
   }
   for (const name of ['principal.builder.class', 'ssl.engine.factory.class'] as const) {
     const value = config.get(name)
-    const known: readonly string[] = KNOWN_CLASSES[name]
+    const known = KNOWN_CLASSES[name]!
     if (value === null || known.includes(value)) continue
     throw new ConfigException(`${name} names ${value}, but Java classes can't be loaded`)
   }

@@ -2,9 +2,8 @@ import { absolutePath } from '../env/absolute-path.js'
 import type { Disk } from '../env/disk.js'
 import { MemoryDisk } from '../env/disk-memory.js'
 import { NodeDisk } from '../env/disk-node.js'
-import { warnProcess } from '../env/logger.js'
 import { systemNetwork } from '../env/network-node.js'
-import { unknownNames, unknownNamesText } from '../metadata/config/unknown-names.js'
+import { resolveConfigVariables } from '../metadata/config/config-providers.js'
 import type { RunningServer } from '../observe/running-server.js'
 import {
   DEFAULT_MEMORY_BYTES,
@@ -125,9 +124,9 @@ function configurationOf(
   disk: Disk,
 ): NodeConfiguration {
   const { config = {}, port = 0, profile = 'test', directory } = options
-  const unknown = unknownNames(Object.keys(config))
-  if (unknown.length > 0 && options.logger === undefined) warnProcess(unknownNamesText(unknown))
-  const given = new Map([...profileProperties(profile), ...settings, ...configTexts(config)])
+  const given = resolveConfigVariables(
+    new Map([...profileProperties(profile), ...settings, ...configTexts(config)]),
+  )
   const own = directory === undefined ? MEMORY_DIRECTORY : absolutePath(directory)
   const directories = directoriesIn(given) ?? [own]
   return {

@@ -1,5 +1,7 @@
-import { type Logger, silentLogger } from '../env/logger.js'
+import { type Logger, silentLogger, warnProcess } from '../env/logger.js'
 
+/** Beyond this number of distinct warnings, earlier ones may be repeated. */
+const MAX_REMEMBERED_WARNINGS = 1000
 const LEVELS = ['debug', 'info', 'warn', 'error'] as const
 type Level = (typeof LEVELS)[number]
 
@@ -16,6 +18,22 @@ export function loggerOf(given: Logger | undefined): Logger {
   const missing = LEVELS.find((level) => typeof given?.[level] !== 'function')
   if (missing !== undefined) throw new TypeError(`logger: it has no function ${missing}`)
   return isWinston(given) ? ofWinston(given) : given
+}
+
+/**
+ * Adds the default logger to options that have none. It is silent except for configuration warnings, which
+ * have a `config` or `configs` field. Each becomes one process warning, however many nodes log it.
+ */
+export function withDefaultLogger<T extends { readonly logger?: Logger }>(options: T): T {
+  if (options.logger !== undefined) return options
+  const reported = new Set<string>()
+  const warn: Logger['warn'] = (fields, message) => {
+    if (!('config' in fields || 'configs' in fields) || reported.has(message)) return
+    if (reported.size === MAX_REMEMBERED_WARNINGS) reported.clear()
+    reported.add(message)
+    warnProcess(message)
+  }
+  return { ...options, logger: { ...silentLogger, warn } }
 }
 
 function isWinston(given: object): given is WinstonLogger {

@@ -97,7 +97,7 @@ export interface BrokerOptions extends SecurityOptions {
    * addresses that the system chooses, or on this one. There is none by default.
    */
   readonly schemaRegistry?: boolean | { readonly port?: number }
-  /** What the broker has to say; it is silent without. One of pino or winston will do, or `console`. */
+  /** A pino or winston logger, or `console`. Without one, only configuration warnings are printed. */
   readonly logger?: Logger
   /** The broker can't go on, because its disks have failed: it should be closed. */
   readonly onFailure?: (error: Error) => void

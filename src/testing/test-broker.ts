@@ -5,6 +5,7 @@ import { BrokerParts, type NodeSetting } from './broker-parts.js'
 import { BrokersUnderTest, seedsOf } from './brokers-under-test.js'
 import { checkOptions } from './check-options.js'
 import type { ControlContext } from './control/context.js'
+import { withDefaultLogger } from './given-logger.js'
 import type { BrokerOptions, RunningBroker } from './running-broker.js'
 import { BrokerSecurity } from './security/broker-security.js'
 import { loadSeed } from './seed/load-seed.js'
@@ -27,8 +28,9 @@ export class TestBroker extends BrokersUnderTest implements RunningBroker {
    *   directory that belongs to another broker
    * @param setting the node as the command runs it
    */
-  static async start(options: BrokerOptions = {}, setting?: NodeSetting): Promise<TestBroker> {
-    checkOptions(options)
+  static async start(given: BrokerOptions = {}, setting?: NodeSetting): Promise<TestBroker> {
+    checkOptions(given)
+    const options = withDefaultLogger(given)
     const seeds = await Promise.all(seedsOf(options).map(loadSeed))
     const security = setting?.security ?? (await BrokerSecurity.create(options))
     const parts = BrokerParts.create(options, setting, security)

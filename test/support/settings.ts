@@ -183,7 +183,7 @@ export function settings(): string {
     '',
     '## Without effect',
     '',
-    'samsa accepts these settings and shows them to clients, but does nothing with them. If you set one, the log says so at\nthe start.',
+    'samsa accepts these settings and shows them to clients, but does nothing with them. If you set one, with or without a\nlistener prefix, samsa logs a warning. Without a `logger`, `startBroker()` and `startCluster()` emit it as a process warning\nof type `SamsaWarning`. samsa cannot load Java classes, so policies and validators are **not enforced**.',
     '',
     ...withoutEffect(),
   ].join('\n')}\n`
@@ -202,6 +202,8 @@ this table overrides those above it:
 | the command line | \`samsa start --set num.partitions=3\` |
 
 In a test, they are \`startBroker({ config: { 'num.partitions': '3' } })\`.
+
+Values can come from files and environment variables through [config providers](config-providers.md).
 
 A node that is alone works out what it needs: the listener of the controller, the voters, and replication factors of 1.
 [Clusters](clusters.md) tells what several nodes have to be told. samsa warns of names that don't exist, and suggests the

@@ -2,9 +2,11 @@ import { absolutePath } from '../../env/absolute-path.js'
 import { readNamedFile } from '../../env/named-file.js'
 import type { NetworkAddress } from '../../env/network.js'
 import { textOrLatin1 } from '../../env/text.js'
+import { resolveConfigVariables } from '../../metadata/config/config-providers.js'
 import { parseProperties } from '../../protocol/java/properties.js'
 import type { Environment } from '../environment.js'
 import { loginAt } from '../security/own-login.js'
+import { complain } from '../terminal.js'
 
 /** Settings of clients by Kafka's names, as its tools take them. */
 export type ClientProperties = ReadonlyMap<string, string>
@@ -12,7 +14,9 @@ export type ClientProperties = ReadonlyMap<string, string>
 /** @throws Error with a message for the user, which has nothing of the file's content */
 export function configIn(file: string): ClientProperties {
   try {
-    return parseProperties(textOrLatin1(readNamedFile(absolutePath(file))))
+    const properties = parseProperties(textOrLatin1(readNamedFile(absolutePath(file))))
+    if (!properties.has('config.providers')) return properties
+    return resolveConfigVariables(properties, { warn: (_, message) => complain(message) })
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException
     const reason = code === 'ENOENT' ? 'there is no such file' : message

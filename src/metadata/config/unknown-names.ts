@@ -1,5 +1,6 @@
 import { authorizerConfigs } from './authorizer-configs.js'
 import { brokerConfigs } from './broker-configs.js'
+import { isProviderSetting } from './config-providers.js'
 import { nearestName } from './nearest-name.js'
 import { samsaConfigs } from './samsa-configs.js'
 import { type TopicConfigName, topicConfigSynonyms, withoutListenerPrefix } from './synonyms.js'
@@ -8,7 +9,10 @@ const TABLES: readonly object[] = [brokerConfigs, authorizerConfigs, samsaConfig
 
 /** Those that no configuration of a node has. */
 export const unknownNames = (names: readonly string[]): string[] =>
-  names.filter((name) => !isKnown(name) && !isKnownOfListener(withoutListenerPrefix(name)))
+  names.filter(
+    (name) =>
+      !isKnown(name) && !isProviderSetting(name) && !isKnownOfListener(withoutListenerPrefix(name)),
+  )
 
 const isKnown = (name: string): boolean => TABLES.some((table) => Object.hasOwn(table, name))
 

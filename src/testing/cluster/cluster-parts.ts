@@ -59,6 +59,7 @@ export class ClusterParts implements Instrumented {
     this.#settings = new ClusterSettings({
       ...{ brokers, controllers, profile, port, racks, config, security },
     })
+    this.#settings.reportOverridden(loggerOf(options.logger))
     for (const id of idsFrom(FIRST_CONTROLLER, controllers)) {
       this.#controllerDisks.set(id, this.#newDisk())
     }

@@ -1,3 +1,4 @@
+import type { Logger } from '../../env/logger.js'
 import { configTexts } from '../config-texts.js'
 import { type ProfileName, profileProperties } from '../profiles.js'
 import type { BrokerSecurity } from '../security/broker-security.js'
@@ -91,6 +92,19 @@ export class ClusterSettings {
         `${security.protocol}:${security.protocol},${INNER_LISTENER}:PLAINTEXT,${CONTROLLER_LISTENER}:PLAINTEXT`,
       ],
     ])
+  }
+
+  /** Warns about the user's settings that the cluster replaces with its own values. */
+  reportOverridden(logger: Logger): void {
+    const effective = this.broker(0, '')
+    const configs = [...configTexts(this.options.config)]
+      .filter(([name, value]) => name === 'log.dir' || effective.get(name) !== value)
+      .map(([name]) => name)
+    if (configs.length === 0) return
+    logger.warn(
+      { configs },
+      `Ignoring settings that the cluster assigns to each node: ${configs.join(', ')}`,
+    )
   }
 
   /** @param logDir where its data is */

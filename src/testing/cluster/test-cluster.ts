@@ -5,6 +5,7 @@ import { checkClusterOptions, checkIsolation, checkLink } from '../check-options
 import type { ControlContext } from '../control/context.js'
 import type { WaitOptions } from '../expectations.js'
 import type { FaultSpec } from '../faults/fault-spec.js'
+import { withDefaultLogger } from '../given-logger.js'
 import { BrokerSecurity } from '../security/broker-security.js'
 import { loadSeed } from '../seed/load-seed.js'
 import type { TestNode } from '../test-node.js'
@@ -37,8 +38,9 @@ export class TestCluster extends BrokersUnderTest implements RunningCluster {
    *
    * @throws Error with a message for the user
    */
-  static async start(options: ClusterOptions = {}, setting?: ClusterSetting): Promise<TestCluster> {
-    checkClusterOptions(options)
+  static async start(given: ClusterOptions = {}, setting?: ClusterSetting): Promise<TestCluster> {
+    checkClusterOptions(given)
+    const options = withDefaultLogger(given)
     const seeds = await Promise.all(seedsOf(options).map(loadSeed))
     const security = setting?.security ?? (await BrokerSecurity.create(options))
     const parts = new ClusterParts(options, security, setting?.clusterId)

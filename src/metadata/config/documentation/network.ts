@@ -10,7 +10,8 @@ export const networkDocumentation: Readonly<Record<keyof typeof networkConfigs, 
     'Seconds of a sample for quotas of moves between directories.',
   'background.threads': 'Threads for various work in the background.',
   'client.quota.callback.class': 'Java class that decides on the quotas of clients.',
-  'config.providers': 'Where values come from that configurations refer to by name.',
+  'config.providers':
+    'Names of the providers that resolve variables in other settings. Only the value at startup is used.',
   'connection.failed.authentication.delay.ms':
     'Milliseconds after which a connection is closed whose authentication has failed.',
   'connections.max.idle.ms': 'Milliseconds without a request after which a connection is closed.',
