@@ -171,3 +171,17 @@ func TestWaitingInVainFailsTheTest(t *testing.T) {
 		t.Fatal(message)
 	}
 }
+
+func TestSendsTheControlToken(t *testing.T) {
+	t.Setenv("SAMSA_CONTROL_TOKEN", "from-environment")
+	for _, options := range [][]string{nil, {"--control-token", "secret"}, {"--control-token=c2VjcmV0=="}} {
+		broker := samsa.Start(t, options...)
+		broker.Topics("orders")
+		response, err := http.Get(broker.ControlURL + "/topics")
+		if err != nil {
+			t.Fatal(err)
+		}
+		response.Body.Close()
+		expect(t, response.StatusCode, http.StatusUnauthorized)
+	}
+}

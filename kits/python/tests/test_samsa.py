@@ -1,6 +1,7 @@
 import socket
 import ssl
 import struct
+from urllib.error import HTTPError
 from urllib.request import urlopen
 
 import pytest
@@ -122,3 +123,22 @@ def test_a_broker_that_can_not_start_says_so():
 def test_a_schema_registry_stands_beside_it():
     with Samsa(schema_registry=True) as samsa, urlopen(f"{samsa.schema_registry_url}/subjects") as answer:
         assert answer.read() == b"[]"
+
+
+@pytest.mark.parametrize(
+    "options, token, expected",
+    [
+        ([], None, "from-environment"),
+        ([], "secret", "secret"),
+        (["--control-token", "secret"], None, "secret"),
+        (["--control-token=c2VjcmV0=="], None, "c2VjcmV0=="),
+    ],
+)
+def test_sends_the_control_token(monkeypatch, options, token, expected):
+    monkeypatch.setenv("SAMSA_CONTROL_TOKEN", "from-environment")
+    with Samsa(*options, control_token=token) as samsa:
+        assert samsa.control_token == expected
+        samsa.reset()
+        with pytest.raises(HTTPError, match="401") as refused:
+            urlopen(f"{samsa.control_url}/topics")
+        refused.value.close()

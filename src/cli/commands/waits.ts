@@ -30,7 +30,8 @@ export const waitCommands: readonly CommandForm[] = [
         try {
           return shownHealth(await call.api.get('/health'))
         } catch (error) {
-          if (!(error instanceof ControlFailure) || systemClock.now() >= deadlineMs) throw error
+          const isRetriable = error instanceof ControlFailure && error.code !== 'UNAUTHORIZED'
+          if (!isRetriable || systemClock.now() >= deadlineMs) throw error
         }
         await pause(systemClock, READY_POLL_MS)
       }

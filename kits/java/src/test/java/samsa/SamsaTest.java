@@ -157,6 +157,16 @@ class SamsaTest {
   }
 
   @Test
+  void sendsTheControlToken() {
+    String[][] forms = {{"--control-token", "secret"}, {"--control-token=c2VjcmV0=="}};
+    for (String[] options : forms) {
+      try (var secured = new Samsa(options).start()) {
+        assertTrue(secured.call("GET", "/health", null).containsKey("bootstrapServers"));
+      }
+    }
+  }
+
+  @Test
   void aBrokerOfItsOwn() {
     try (var cluster = new Samsa("--brokers", "2").topics("orders").start()) {
       assertEquals(2, cluster.bootstrapServers().split(",").length);
