@@ -103,6 +103,11 @@ export class Partition {
     return this.isLeader && this.#image.replicas.length === 1
   }
 
+  /** Whether the metadata log lists this node in the ISR. */
+  get isInIsr(): boolean {
+    return this.#image.isr.includes(this.#options.nodeId)
+  }
+
   get leaderEpoch(): number {
     return this.#image.leaderEpoch
   }

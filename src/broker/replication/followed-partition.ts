@@ -76,6 +76,10 @@ export class FollowedPartition {
     // What was fetched in an earlier epoch may have been on its way to the log.
     if (asked.fetchOffset !== partition.log.nextOffset) return false
     const records = answer.records && acceptable(answer.records, this.leaderEpoch)
+    if (this.#hasUnverifiableTail(logStartOffset, records)) {
+      await this.#restartAt(logStartOffset)
+      return false
+    }
     if (records?.length) await this.#append(records)
     this.#lag = Math.max(0, highWatermark - partition.log.nextOffset)
     if (!this.isCurrent) return false
@@ -88,6 +92,19 @@ export class FollowedPartition {
     const own = this.partition.log.logEndOffset
     if (endOffset < own) await this.partition.cutLog((log, done) => log.truncateTo(endOffset, done))
     else if (startOffset > own) await this.#restartAt(startOffset)
+  }
+
+  /**
+   * Returns whether the log ends at the leader's log start offset with records that may have diverged.
+   * The leader has deleted their epoch, so it cannot report a divergence. Such records could overlap the
+   * leader's first batch, or open a transaction that never ends.
+   */
+  #hasUnverifiableTail(leaderStartOffset: number, records: Buffer | null): boolean {
+    const { highWatermark, logEndOffset, latestEpoch } = this.partition.log
+    if (leaderStartOffset < logEndOffset || highWatermark === logEndOffset) return false
+    // An in-sync replica has not diverged below the leader's high watermark, and keeps its producer state.
+    if (this.partition.isInIsr) return false
+    return latestEpoch !== (records?.length ? partitionLeaderEpoch(records, 0) : this.leaderEpoch)
   }
 
   async #append(records: Buffer): Promise<void> {

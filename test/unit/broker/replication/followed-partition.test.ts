@@ -60,6 +60,42 @@ t.test('an answer to what was asked before the log moved on is not taken', async
   t.strictSame(await broker.values, ['a'])
 })
 
+/** Gives a follower two uncommitted records of epoch 0, and a leader of epoch 1 whose log starts after them. */
+async function followerAtLeaderStart(t: Teardown, isr: number[]) {
+  const { cluster, broker } = await followerFor(t)
+  await cluster.world.run(broker.partition.appendFetched(batchAt(0, 0, 'old-0', 'old-1')))
+  cluster.elect(1, isr)
+  cluster.tell(broker)
+  const followed = new FollowedPartition(broker.partition)
+  const take = (...batches: Buffer[]) =>
+    cluster.world.run(
+      followed.take(followed.position, { ...answerOf(...batches), logStartOffset: 2 }),
+    )
+  return { log: broker.partition.log, take }
+}
+
+t.test(
+  "a diverged tail that ends at the leader's log start offset does not block replication",
+  async (t) => {
+    const { log, take } = await followerAtLeaderStart(t, [1])
+    const overlapping = batchAt(1, 1, 'deleted', 'retained')
+    await take(overlapping)
+    await take(overlapping)
+    t.strictSame([log.logStartOffset, log.logEndOffset, log.size], [2, 3, overlapping.length])
+  },
+)
+
+t.test(
+  'only a follower outside the ISR discards a tail that the leader cannot verify',
+  async (t) => {
+    for (const isr of [[1], [1, 2]]) {
+      const { log, take } = await followerAtLeaderStart(t, isr)
+      await take()
+      t.equal(log.size > 0, isr.includes(2))
+    }
+  },
+)
+
 t.test('who is elected while the log is being cut leads when that is done', async (t) => {
   const { cluster, broker, followed, take } = await followerFor(t)
   await take(followed.position, batchAt(0, 0, 'a'), batchAt(1, 0, 'b'))
