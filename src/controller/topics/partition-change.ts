@@ -51,7 +51,7 @@ export function partitionChange(target: PartitionTarget): NewRecord | undefined 
   const { partition, elrEnabled } = target
   const assignment = completeReassignment({ ...(target.assignment ?? partition), isr: target.isr })
   let { isr } = assignment
-  let elr = targetElr(target, isr)
+  let elr = targetElr(target, assignment)
   const data: Change = { topicId: target.topicId, partitionId: target.partitionId }
 
   const { leader, unclean } = elect(target, { ...assignment, elr })
@@ -107,13 +107,17 @@ function setAssignment(data: Change, target: PartitionTarget, assignment: Assign
   if (!same(addingReplicas, partition.addingReplicas)) data.addingReplicas = addingReplicas
 }
 
-/** Who left the ISR in good order while it is smaller than it should be. */
-function targetElr(target: PartitionTarget, isr: readonly number[]): readonly number[] {
+/**
+ * Returns the replicas that left the ISR cleanly while it is below its minimum size.
+ * Unlike Kafka, it drops a replica that is added again after a reassignment removed it: that log is empty.
+ */
+function targetElr(target: PartitionTarget, { isr, replicas }: Assignment): readonly number[] {
   const { partition, minIsr, uncleanShutdown = [] } = target
   if (!target.elrEnabled) return partition.elr
   if (isr.length >= minIsr) return []
   const candidates = [...new Set([...partition.elr, ...partition.isr])]
   return candidates
+    .filter((replica) => partition.replicas.includes(replica) || !replicas.includes(replica))
     .filter((replica) => !isr.includes(replica) && !uncleanShutdown.includes(replica))
     .sort((a, b) => a - b)
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { partitionChange } from '../../../src/controller/topics/partition-change.js'
+import { partitionAfter, partitionChange } from '../../../src/controller/topics/partition-change.js'
 import { METADATA_VERSION } from '../../../src/metadata/features.js'
 import { recordVersions } from '../../../src/metadata/record-versions.js'
 import type { PartitionImage } from '../../../src/metadata/topic.js'
@@ -86,4 +86,29 @@ t.test('a reassignment ends when all who are to stay are in sync', async (t) => 
   t.match(after, { replicas: [2, 3], isr: [2, 3], leader: 2 })
   t.strictSame([after.removingReplicas, after.addingReplicas], [[], []])
   t.equal(after.directories.length, 2)
+})
+
+t.test('a removed replica is no longer an eligible leader when it is added again', async (t) => {
+  const { directories, ...image } = moving().partition('orders')
+  const settled = {
+    replicas: [2, 3],
+    directories: directories.slice(0, 2),
+    removingReplicas: [],
+    addingReplicas: [],
+  }
+  const partition = { ...image, ...settled, leader: 3, isr: [3], elr: [1, 2] }
+  const change = partitionChange({
+    topicId: TOPIC_ID,
+    partitionId: 0,
+    partition,
+    assignment: { ...settled, replicas: [2, 3, 1], directories, addingReplicas: [1] },
+    isr: [3],
+    isAcceptableLeader: () => true,
+    uncleanElection: false,
+    elrEnabled: true,
+    minIsr: 2,
+    epochOnIsrShrink: false,
+    version: 2,
+  })
+  t.strictSame(partitionAfter(partition, change!).elr, [2])
 })
