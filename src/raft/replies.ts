@@ -1,4 +1,4 @@
-import { ErrorCode } from '../protocol/errors.js'
+import { ErrorCode, KafkaError } from '../protocol/errors.js'
 import type { Effect, RequestToken } from './core/effects.js'
 import type { FetchSnapshotResponse, RaftResponse } from './core/messages.js'
 import { entryBatches } from './records.js'
@@ -48,8 +48,14 @@ export class Replies {
       this.send(token, response)
       return
     }
+    const failed = (error: unknown): void => {
+      // A snapshot or a truncation can also remove the entries during the read.
+      const isRemoved = error instanceof KafkaError && error.code === ErrorCode.OFFSET_OUT_OF_RANGE
+      if (isRemoved) this.send(token, response)
+      else this.replica.fail(error)
+    }
     const bytes = this.log.read(fromOffset, maxBytes, upToOffset)
-    if (bytes instanceof Promise) bytes.then(answer, (error) => this.replica.fail(error))
+    if (bytes instanceof Promise) bytes.then(answer, failed)
     else answer(bytes)
   }
 

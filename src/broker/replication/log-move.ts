@@ -1,6 +1,6 @@
 import type { Clock } from '../../env/clock.js'
 import { completed } from '../../env/completed.js'
-import type { Log } from '../../storage/log.js'
+import type { Log, LogSlice } from '../../storage/log.js'
 import type { Partition } from '../partition.js'
 import { beginningFor, truncateToLeader } from './following.js'
 import type { MoveLimits } from './log-moves.js'
@@ -88,7 +88,14 @@ export class LogMove {
     const { log } = this.partition
     const { logEndOffset } = log
     if (copy.nextOffset >= logEndOffset) return false
-    const slice = await log.read(copy.nextOffset, limits.copyBytes, logEndOffset, true)
+    let slice: LogSlice
+    try {
+      slice = await log.read(copy.nextOffset, limits.copyBytes, logEndOffset, true)
+    } catch (error) {
+      // Retention removed the records during the read. The next round restarts the copy after them.
+      if (copy.nextOffset < log.logStartOffset) return true
+      throw error
+    }
     try {
       if (slice.records.length === 0 || this.#isCancelled) return false
       const beginning = beginningFor(copy, slice.records)

@@ -1,4 +1,5 @@
 import t from 'tap'
+import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
 import type { FetchResponse, RaftResponse } from '../../../src/raft/core/messages.js'
 import { buildDataBatch } from '../../../src/raft/records.js'
 import { Replies } from '../../../src/raft/replies.js'
@@ -9,8 +10,12 @@ import { fetched } from './core/replica-fixture.js'
 const entry = buildDataBatch([Buffer.from('a')], { baseOffset: 5, epoch: 1, timestampMs: 0 })
 
 /** Answers a fetch from a log that holds the offsets 5 to 9, whose replica is in epoch 1 by then. */
-async function answer(fromOffset: number, promised: Partial<FetchResponse> = {}) {
-  const log = { startOffset: 5, endOffset: 10, read: async () => entry } as unknown as RaftLog
+async function answer(
+  fromOffset: number,
+  promised: Partial<FetchResponse> = {},
+  read = async () => entry,
+) {
+  const log = { startOffset: 5, endOffset: 10, read } as unknown as RaftLog
   const fail = (error: unknown) => {
     throw error
   }
@@ -30,6 +35,11 @@ t.test('a fetch is answered with entries', async (t) => {
 t.test('what has made way for a snapshot, or was cut off, is not sent', async (t) => {
   t.strictSame((await answer(4)).batches, [])
   t.strictSame((await answer(11)).batches, [])
+})
+
+t.test('entries that a snapshot replaces during the read do not fail the replica', async (t) => {
+  const read = () => Promise.reject(new KafkaError(ErrorCode.OFFSET_OUT_OF_RANGE))
+  t.strictSame((await answer(5, {}, read)).batches, [])
 })
 
 t.test('what was read for an epoch that is over is not sent', async (t) => {

@@ -118,6 +118,21 @@ t.test('a partition moves to another directory with all that it has', async (t) 
   t.notOk(namesIn(disk, '/b').some((name) => name.endsWith('-future')))
 })
 
+t.test('a move continues when records are deleted while it reads them', async (t) => {
+  const { plane, move, arrives } = await rigFor(t)
+  plane.createTopic('pets')
+  for (const value of ['x', 'y', 'z']) await plane.append('pets', batchOf(value))
+  const { log } = plane.partition('pets')
+  const read = log.read.bind(log)
+  log.read = async (...range) => {
+    log.advanceLogStartOffset(2)
+    return read(...range)
+  }
+  await move('/b')
+  await arrives('/b')
+  t.strictSame(await valuesOf(plane.partition('pets').log), ['z'])
+})
+
 t.test('producers notice nothing of a move', async (t) => {
   const { plane, move, arrives } = await rigFor(t)
   plane.createTopic('pets')
