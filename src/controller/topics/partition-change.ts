@@ -137,9 +137,12 @@ function elect(
   const clean = replicas.find(isValid)
   if (clean !== undefined) return { leader: clean, unclean: false }
   const [lastKnown, ...others] = partition.lastKnownElr
-  const nobodyEligible = target.elrEnabled && isr.length === 0 && elr.length === 0
+  // Unlike Kafka, this does not wait for an ELR member that a reassignment removed: it can never lead.
+  const hasElr = elr.some((replica) => replicas.includes(replica))
+  const nobodyEligible = target.elrEnabled && isr.length === 0 && !hasElr
   if (nobodyEligible && lastKnown !== undefined && others.length === 0) {
-    if (isAcceptableLeader(lastKnown)) return { leader: lastKnown, unclean: true }
+    if (replicas.includes(lastKnown) && isAcceptableLeader(lastKnown))
+      return { leader: lastKnown, unclean: true }
   }
   const mayBeUnclean = target.uncleanElection && !preferredElection
   const any = mayBeUnclean ? replicas.find(isAcceptableLeader) : undefined

@@ -112,3 +112,24 @@ t.test('a removed replica is no longer an eligible leader when it is added again
   })
   t.strictSame(partitionAfter(partition, change!).elr, [2])
 })
+
+t.test(
+  'a removed replica in the ELR does not block the election of the last known leader',
+  async (t) => {
+    const settled = { ...moving().partition('orders'), removingReplicas: [], addingReplicas: [] }
+    const partition = { ...settled, leader: -1, isr: [], elr: [4], lastKnownElr: [3] }
+    const change = partitionChange({
+      topicId: TOPIC_ID,
+      partitionId: 0,
+      partition,
+      isr: [],
+      isAcceptableLeader: () => true,
+      uncleanElection: false,
+      elrEnabled: true,
+      minIsr: 2,
+      epochOnIsrShrink: false,
+      version: 2,
+    })
+    t.equal(partitionAfter(partition, change!).leader, 3)
+  },
+)
