@@ -34,6 +34,8 @@ export interface LeadershipOptions extends LeaderReplicasOptions {
 export class Leadership implements IsrOwner {
   readonly topicId: string
   readonly partition: number
+  /** The leader epoch in which this node became the leader. */
+  readonly firstEpoch: number
   readonly #led: Partition
   readonly #options: LeadershipOptions
   readonly #replicas: LeaderReplicas
@@ -43,6 +45,7 @@ export class Leadership implements IsrOwner {
   constructor(led: Partition, options: LeadershipOptions) {
     this.topicId = led.topicId
     this.partition = led.partition
+    this.firstEpoch = led.leaderEpoch
     this.#led = led
     this.#options = options
     this.#replicas = new LeaderReplicas(options)

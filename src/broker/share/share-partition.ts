@@ -26,7 +26,7 @@ export interface SharePartitionOptions {
   readonly groupId: string
   readonly topicId: string
   readonly partition: number
-  /** Of the partition's leader, which this is. */
+  /** The leader epoch at load time. Writes keep it, so that any later leader fences them. */
   readonly leaderEpoch: number
   readonly persister: Pick<SharePersister, 'read' | 'write'>
   /** Locks follow it. */

@@ -159,11 +159,14 @@ export class SharePartitions {
     }
   }
 
-  /** What an earlier leader epoch has left may be out of date. */
+  /**
+   * Returns the cached share partition, or evicts it if this broker has lost leadership since loading
+   * it. A new leader epoch alone, as after a reassignment, keeps the acquired records.
+   */
   #current(groupId: string, id: TopicIdPartition, replica: Partition): SharePartition | undefined {
     const known = this.#groups.get(groupId)?.get(keyOf(id))
     if (known === undefined) return undefined
-    if (replica.isLeader && known.leaderEpoch === replica.leaderEpoch) return known
+    if (replica.isLeader && known.leaderEpoch >= replica.leadership.firstEpoch) return known
     this.#forget(groupId, id, known)
     return undefined
   }
