@@ -545,6 +545,7 @@ export const parts = [
     timeoutSeconds: 5400,
     jobs: 2,
   },
+  { name: 'soak-kills', files: ['soak/kills'], soak: true, timeoutSeconds: 1800 },
   { name: 'soak-clusters', files: ['soak/clusters'], soak: true, timeoutSeconds: 5400 },
 ]
 

@@ -47,6 +47,8 @@ export class Cluster implements Surroundings {
       readonly directory: string
       readonly timeline: Timeline
       readonly isApacheKafka: boolean
+      /** Additional settings for every node. */
+      readonly properties?: Node['properties']
       /** A node has ended by itself. */
       readonly onFailure: (error: Error) => void
     },
@@ -113,6 +115,7 @@ export class Cluster implements Surroundings {
         ...SAFE_AND_QUICK,
         // On a busy machine the others may take long to start.
         'initial.broker.registration.timeout.ms': 600_000,
+        ...this.options.properties,
       }
     }
     await Promise.all(this.nodes.map((node) => node.start()))
@@ -138,6 +141,10 @@ export class Node {
     private readonly isApacheKafka: boolean,
     private readonly onFailure: (error: Error) => void,
   ) {}
+
+  get dataDirectory(): string {
+    return join(this.directory, 'data')
+  }
 
   get isRunning(): boolean {
     return this.#process !== undefined
@@ -176,7 +183,7 @@ export class Node {
   #startSamsa(): ChildProcess {
     const { directory } = this
     mkdirSync(directory, { recursive: true })
-    const all = { ...this.properties, 'log.dirs': join(directory, 'data') }
+    const all = { ...this.properties, 'log.dirs': this.dataDirectory }
     const lines = Object.entries(all).map(([name, value]) => `${name}=${value}\n`)
     writeFileSync(join(directory, 'server.properties'), lines.join(''))
     const log = openSync(join(directory, 'server.log'), 'a')

@@ -29,7 +29,7 @@ export class Network {
 
   /** Opens a port that leads to a node's own. @returns it */
   async open(to: string, port: number): Promise<number> {
-    const server = createServer((near) => {
+    const server = createServer({ noDelay: true }, (near) => {
       near.on('error', () => {})
       near.once('data', (request) => {
         const connection = new Connection(near, request, port, callerOf(request), to)
