@@ -3,7 +3,7 @@ import type { Logger } from '../env/logger.js'
 import { ZERO_UUID } from '../protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
 import { asKafkaError } from '../request/unexpected-error.js'
-import type { Log, LogSlice } from '../storage/log.js'
+import type { CommittedSlice, Log, LogSlice } from '../storage/log.js'
 import { nextTurn } from '../storage/slices.js'
 import type { FetchReservation } from './fetch-memory.js'
 import {
@@ -243,13 +243,16 @@ export class FetchReader {
       throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, 'nothing has a negative size')
     }
     const minOneBatch = this.#data.bytes === 0 && this.limits.isHard !== true
-    const slice = log.read(fetchOffset, maxBytes, endOffset, minOneBatch)
-    const note = (read: LogSlice): LogSlice => {
+    const slice =
+      this.limits.isolation === 'lastStable'
+        ? log.readCommitted(fetchOffset, maxBytes, endOffset, minOneBatch)
+        : log.read(fetchOffset, maxBytes, endOffset, minOneBatch)
+    const note = (read: LogSlice | CommittedSlice): LogSlice => {
       const { firstEntryIncomplete, records } = read
       const readableBytes = firstEntryIncomplete ? request.maxBytes : records.length
       this.#data.positions.push({ partition, request, answer, readableBytes, view })
-      if (this.limits.isolation === 'lastStable' && records.length > 0) {
-        answer.abortedTransactions = log.abortedTransactions(fetchOffset, records.length)
+      if (records.length > 0 && 'abortedTransactions' in read) {
+        answer.abortedTransactions = read.abortedTransactions
       }
       return read
     }

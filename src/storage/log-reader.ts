@@ -1,31 +1,36 @@
 import { DiskError } from '../env/disk.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
 import { abortedTxnsOfSlice } from './aborted-transactions.js'
-import type { BufferPool } from './buffer-pool.js'
-import type { LogSlice, TimestampAndOffset } from './log.js'
+import type { CommittedSlice, LogSlice, TimestampAndOffset } from './log.js'
 import type { LogAvailability } from './log-availability.js'
 import type { LogContext } from './log-context.js'
 import type { LogFiles } from './log-files.js'
 import type { LogOffsets } from './log-offsets.js'
 import type { LogSegments } from './log-segments.js'
 import type { LogSegment } from './segment.js'
-import { EMPTY_SLICE, readSegment } from './segment-reader.js'
+import { readSegment } from './segment-reader.js'
 import { runInSlices } from './slices.js'
 import { storageError } from './storage-error.js'
 import { findByTimestamp, findMaxTimestamp } from './timestamp-lookup.js'
-import type { AbortedTxn } from './transaction-index.js'
 
 /** How often a search begins, at most. */
 const MAX_SEARCHES = 3
 
-/** What to read out of a log. */
-interface LogRead {
+export interface LogRead {
   readonly offset: number
   readonly maxBytes: number
-  /** Nothing from this offset on. */
-  readonly upToOffset: number
+  /** Exclusive upper bound. The reader lowers it if the log is truncated during the read. */
+  upToOffset: number
   readonly minOneBatch: boolean
-  readonly logEndOffset: number
+  /** Whether the result is a {@link CommittedSlice}. */
+  readonly isCommitted: boolean
+}
+
+const EMPTY_SLICE: CommittedSlice = {
+  records: Buffer.alloc(0),
+  firstEntryIncomplete: false,
+  abortedTransactions: [],
+  release: () => {},
 }
 
 /** What the reader asks of its log. */
@@ -34,11 +39,13 @@ export interface ReadableLog {
   readonly files: LogFiles
   readonly offsets: LogOffsets
   readonly availability: LogAvailability
+  readonly truncations: number
 }
 
 /** Reads a log, and finds records in it. What each method does is said in `Log`. */
 export class LogReader {
   readonly #segments: LogSegments
+  readonly #inFlight = new Set<LogRead>()
 
   constructor(
     private readonly context: LogContext,
@@ -47,13 +54,9 @@ export class LogReader {
     this.#segments = log.files.segments
   }
 
-  read(
-    offset: number,
-    maxBytes: number,
-    upToOffset: number,
-    minOneBatch: boolean,
-  ): LogSlice | Promise<LogSlice> {
+  read(read: LogRead): LogSlice | Promise<LogSlice> {
     const { availability, offsets } = this.log
+    const { offset } = read
     availability.needOnline()
     if (offset < offsets.start || offset > offsets.end) {
       throw new KafkaError(
@@ -61,21 +64,72 @@ export class LogReader {
         `offset ${offset} is not within ${offsets.start} to ${offsets.end}`,
       )
     }
-    if (offset >= upToOffset || offset >= offsets.end) return EMPTY_SLICE
-    const read = { offset, maxBytes, upToOffset, minOneBatch, logEndOffset: offsets.end }
+    read.upToOffset = Math.min(read.upToOffset, read.isCommitted ? offsets.lastStable : offsets.end)
+    if (offset >= read.upToOffset) return EMPTY_SLICE
+    const index = Math.max(0, this.#segments.indexOf(offset))
+    return availability.attempt(() => this.#readFrom(index, read))
+  }
+
+  /** Keeps reads in flight from returning the records that will replace the truncated ones. */
+  onTruncated(endOffset: number): void {
+    for (const read of this.#inFlight) read.upToOffset = Math.min(read.upToOffset, endOffset)
+  }
+
+  /** Reads from the segment at `first`, or from a later one if compaction removed its last records. */
+  #readFrom(first: number, read: LogRead): LogSlice | Promise<LogSlice> {
+    const { offset, maxBytes, upToOffset, minOneBatch } = read
+    for (let index = first; ; index++) {
+      const segment = this.#segments.at(index)
+      if (segment === undefined || segment.baseOffset >= upToOffset) return EMPTY_SLICE
+      const next = this.#segments.at(index + 1)
+      const endsHere = upToOffset < (next?.baseOffset ?? this.log.offsets.end)
+      const slice = readSegment(this.context.buffers, {
+        segment,
+        offset,
+        maxBytes,
+        endPosition: endsHere ? segment.positionOf(upToOffset) : segment.visibleSize,
+        minOneBatch,
+        isOld: next !== undefined,
+      })
+      if (slice instanceof Promise) return this.#awaitSegment(segment, slice, read)
+      if (slice !== undefined) return this.#complete(slice, read)
+    }
+  }
+
+  /** Waits for an asynchronous read, and retries it if its segment changed in the meantime. */
+  async #awaitSegment(
+    segment: LogSegment,
+    pending: Promise<LogSlice | undefined>,
+    read: LogRead,
+  ): Promise<LogSlice> {
+    const { availability, truncations } = this.log
+    this.#inFlight.add(read)
+    const [result] = await Promise.allSettled([pending])
+    this.#inFlight.delete(read)
+    const isStale =
+      availability.failure !== undefined ||
+      this.log.truncations !== truncations ||
+      !this.#segments.has(segment)
+    if (isStale) {
+      if (result.status === 'fulfilled') result.value?.release()
+      return read.offset < read.upToOffset ? this.read(read) : EMPTY_SLICE
+    }
+    if (result.status === 'rejected') throw availability.fail(result.reason as Error)
     return availability.attempt(() => {
-      const slice = readLog(this.context.buffers, this.#segments, read)
-      if (!(slice instanceof Promise)) return slice
-      return slice.catch((error: Error) => Promise.reject(availability.fail(error)))
+      if (result.value !== undefined) return this.#complete(result.value, read)
+      return this.#readFrom(this.#segments.indexOf(segment.baseOffset) + 1, read)
     })
   }
 
-  abortedTransactions(offset: number, bytes: number): AbortedTxn[] {
-    const { availability, offsets } = this.log
-    availability.needOnline()
-    return availability.attempt(() => {
-      return abortedTxnsOfSlice(this.#segments, offset, bytes, offsets.end)
-    })
+  /** Adds the aborted transactions. The slice's segment must still be part of the log. */
+  #complete(slice: LogSlice, { offset, isCommitted }: LogRead): LogSlice | CommittedSlice {
+    if (!isCommitted) return slice
+    const { records, firstEntryIncomplete } = slice
+    const abortedTransactions =
+      records.length === 0
+        ? []
+        : abortedTxnsOfSlice(this.#segments, offset, records.length, this.log.offsets.end)
+    return { records, firstEntryIncomplete, abortedTransactions, release: () => slice.release() }
   }
 
   bytesBetween(offset: number, upToOffset: number): number {
@@ -122,37 +176,4 @@ export class LogReader {
       return this.#search(begin, attempts - 1)
     }
   }
-}
-
-/**
- * Reads from the segment that `offset` is in, or from a later one if it has nothing there: compaction
- * may have taken what the segment had at its end.
- *
- * @throws DiskError, or rejects with it
- */
-function readLog(
-  pool: BufferPool,
-  segments: LogSegments,
-  read: LogRead,
-  index = segments.indexOf(read.offset),
-): LogSlice | Promise<LogSlice> {
-  const { offset, maxBytes, upToOffset, minOneBatch } = read
-  const segment = segments.at(index)
-  if (segment === undefined || segment.baseOffset >= upToOffset) return EMPTY_SLICE
-  const next = segments.at(index + 1)
-  const endsHere = upToOffset < (next?.baseOffset ?? read.logEndOffset)
-  const slice = readSegment(pool, {
-    segment,
-    offset,
-    maxBytes,
-    endPosition: endsHere ? segment.positionOf(upToOffset) : segment.visibleSize,
-    minOneBatch,
-    isOld: next !== undefined,
-  })
-  if (!(slice instanceof Promise)) return slice ?? readLog(pool, segments, read, index + 1)
-  return slice.then((found) => {
-    if (found !== undefined || next === undefined) return found ?? EMPTY_SLICE
-    // The next one may have another place by now, or be part of one that begins earlier.
-    return readLog(pool, segments, read, Math.max(0, segments.indexOf(next.baseOffset)))
-  })
 }

@@ -70,6 +70,12 @@ export interface LogSlice {
   release(): void
 }
 
+/** A slice for a `read_committed` consumer (KIP-98). */
+export interface CommittedSlice extends LogSlice {
+  /** Every aborted transaction with records in the slice, and possibly some that start after it. */
+  readonly abortedTransactions: AbortedTxn[]
+}
+
 /** The end of an epoch (KIP-320); both -1 when nothing is known of it. */
 export interface EpochEndOffset {
   readonly leaderEpoch: number
@@ -166,7 +172,9 @@ export interface Log {
   appendAsFollower(batches: Buffer, done: AppendCallback): LogAppendInfo
 
   /**
-   * Reads from the batch that holds `offset`, or the next one after a gap.
+   * Reads from the batch that holds `offset`, or the next one after a gap. A read that overlaps
+   * retention, compaction or truncation is retried on the changed log. It never returns records that
+   * were appended after the call.
    *
    * @param maxBytes so many at most, but for a larger first batch with `minOneBatch`
    * @param upToOffset nothing from this offset on: log end, high watermark or last stable offset
@@ -182,12 +190,15 @@ export interface Log {
   ): LogSlice | Promise<LogSlice>
 
   /**
-   * The aborted transactions that a slice of `bytes` which was read at `offset` may have records of,
-   * and perhaps some that begin shortly after it (for `read_committed`, KIP-98).
-   *
-   * @throws KafkaError KAFKA_STORAGE_ERROR
+   * Like {@link read}, but stops at the last stable offset. The records and their aborted transactions
+   * come from the same state of the log.
    */
-  abortedTransactions(offset: number, bytes: number): AbortedTxn[]
+  readCommitted(
+    offset: number,
+    maxBytes: number,
+    upToOffset: number,
+    minOneBatch: boolean,
+  ): CommittedSlice | Promise<CommittedSlice>
 
   /**
    * Bytes of the batches from the one that holds `offset` to the one that holds `upToOffset`, without

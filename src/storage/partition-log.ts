@@ -4,6 +4,7 @@ import { LEADER_EPOCH_FILE } from './file-names.js'
 import type {
   AppendCallback,
   AppendOrigin,
+  CommittedSlice,
   EpochEndOffset,
   Log,
   LogAppendInfo,
@@ -28,7 +29,6 @@ import { LogWriter } from './log-writer.js'
 import type { LogSegment } from './segment.js'
 import { syncIfCut } from './segment-sync.js'
 import { runAtOnce, runInSlices, type Slices } from './slices.js'
-import type { AbortedTxn } from './transaction-index.js'
 import type { VerificationGuard } from './transaction-verification.js'
 
 /**
@@ -160,11 +160,18 @@ export class PartitionLog implements Log, AvailabilityOwner {
     minOneBatch: boolean,
   ): LogSlice | Promise<LogSlice> {
     this.#writer.queue.noteRead()
-    return this.#reader.read(offset, maxBytes, upToOffset, minOneBatch)
+    return this.#reader.read({ offset, maxBytes, upToOffset, minOneBatch, isCommitted: false })
   }
 
-  abortedTransactions(offset: number, bytes: number): AbortedTxn[] {
-    return this.#reader.abortedTransactions(offset, bytes)
+  readCommitted(
+    offset: number,
+    maxBytes: number,
+    upToOffset: number,
+    minOneBatch: boolean,
+  ): CommittedSlice | Promise<CommittedSlice> {
+    this.#writer.queue.noteRead()
+    const read = { offset, maxBytes, upToOffset, minOneBatch, isCommitted: true }
+    return this.#reader.read(read) as CommittedSlice | Promise<CommittedSlice>
   }
 
   bytesBetween(offset: number, upToOffset: number): number {
@@ -334,6 +341,7 @@ export class PartitionLog implements Log, AvailabilityOwner {
         this.availability.needOnline()
       }
       this.truncations++
+      this.#reader.onTruncated(offset)
       await work()
       if (this.logEndOffset < logEndOffset) await this.#context.checkpoint(this)
     }

@@ -13,14 +13,6 @@ const HOT_TAIL_BYTES = 64 * 1024 * 1024
 /** Copying as much out of the page cache holds the event loop up for less than a millisecond. */
 const MAX_SYNC_READ_BYTES = 2 * 1024 * 1024
 
-const EMPTY = Buffer.alloc(0)
-/** What there is to read at the end of a log. */
-export const EMPTY_SLICE: LogSlice = {
-  records: EMPTY,
-  firstEntryIncomplete: false,
-  release: () => {},
-}
-
 /** What to read out of one segment. */
 export interface SegmentRead {
   readonly segment: LogSegment
@@ -81,8 +73,8 @@ function readFrom(
   gap: number,
   sliceBytes: number,
 ): LogSlice | undefined | Promise<LogSlice | undefined> {
-  // It went while it was read. The client asks again, and gets what has taken its place.
-  if (read.segment.isDeleted) return EMPTY_SLICE
+  // The caller retries on the segment that replaced this one.
+  if (read.segment.isDeleted) return undefined
   const wanted = Math.min(read.endPosition - from, gap + Math.max(sliceBytes, HEADER_SIZE))
   if (wanted < HEADER_SIZE) return undefined
   const buffer = pool.take(wanted)
@@ -95,8 +87,8 @@ function readFrom(
   let isDone = false
   let settle: (() => void) | undefined
   read.segment.file.read(buffer, 0, wanted, from, isHot, (error, length) => {
-    failure = error
-    if (error === null) {
+    failure = error ?? (length < wanted ? shortRead(read.segment, from + length) : null)
+    if (failure === null) {
       try {
         result = slice(pool, read, from, buffer, length, sliceBytes)
       } catch (corruption) {
@@ -158,4 +150,11 @@ function slice(
 function corrupt(pool: BufferPool, buffer: Buffer, size: number): KafkaError {
   pool.give(buffer)
   return new KafkaError(ErrorCode.CORRUPT_MESSAGE, `a batch of ${size} bytes in the log's file`)
+}
+
+function shortRead({ baseOffset, visibleSize }: LogSegment, position: number): KafkaError {
+  return new KafkaError(
+    ErrorCode.CORRUPT_MESSAGE,
+    `Segment ${baseOffset} should have ${visibleSize} bytes, but has no data at position ${position}`,
+  )
 }

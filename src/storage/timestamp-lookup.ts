@@ -1,4 +1,4 @@
-import type { Disk } from '../env/disk.js'
+import { type Disk, DiskError } from '../env/disk.js'
 import type { Executor } from '../env/executor.js'
 import {
   batchSize,
@@ -68,7 +68,10 @@ async function findFrom(
       return false
     })
     position = await runInSlices(disk, scan)
-    if (batch === undefined) return undefined
+    if (batch === undefined) {
+      if (!segment.isDeleted || position >= segment.visibleSize) return undefined
+      throw new DiskError('ENOENT', `Segment ${segment.baseOffset} was deleted during the search`)
+    }
     const { offset, timestamp: time } = await searchBatch(executor, {
       batch,
       timestamp,

@@ -12,7 +12,7 @@ import {
 import { ControlRecordType, controlRecordType } from '../../src/protocol/records/control-records.js'
 import type { Log } from '../../src/storage/log.js'
 import { copiedRecords } from '../unit/storage/cleaner/cleaner-fixture.js'
-import { MEGABYTE } from '../unit/storage/storage-fixture.js'
+import { abortedTransactionsOf, MEGABYTE } from '../unit/storage/storage-fixture.js'
 import type { Machine } from './machine.js'
 
 /** A batch of a log, as its bytes have it. */
@@ -114,7 +114,7 @@ function checkProducers(log: Log, batches: readonly SeenBatch[]): void {
   )
   const listed = new Set<string>()
   for (const { baseOffset } of batches) {
-    for (const { producerId, firstOffset } of log.abortedTransactions(baseOffset, 1)) {
+    for (const { producerId, firstOffset } of abortedTransactionsOf(log, baseOffset, 1)) {
       listed.add(`${producerId} ${firstOffset}`)
     }
   }

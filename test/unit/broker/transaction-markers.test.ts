@@ -4,7 +4,7 @@ import { writeTxnMarkers } from '../../../src/broker/api/write-txn-markers.js'
 import { TransactionMarkers } from '../../../src/broker/transaction-markers.js'
 import type { TransactionEnd } from '../../../src/coordinator/runtime/transaction.js'
 import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
-import { batchOf } from '../storage/storage-fixture.js'
+import { abortedTransactionsOf, batchOf } from '../storage/storage-fixture.js'
 import { type Body, DataPlane } from './data-plane-fixture.js'
 
 const VERSION = 2
@@ -66,8 +66,10 @@ t.test('a marker ends a transaction in each of its partitions', async (t) => {
   t.strictSame([first.lastStableOffset, second.lastStableOffset], [2, 0])
   t.strictSame(codesOf(await write({ pets: [1] }, { transactionResult: false })), [0])
   t.equal(second.lastStableOffset, 2)
-  t.strictSame(first.abortedTransactions(0, 1000), [])
-  t.match(second.abortedTransactions(0, 1000), [{ producerId: 5, firstOffset: 0, lastOffset: 1 }])
+  t.strictSame(abortedTransactionsOf(first, 0, 1000), [])
+  t.match(abortedTransactionsOf(second, 0, 1000), [
+    { producerId: 5, firstOffset: 0, lastOffset: 1 },
+  ])
 })
 
 t.test('each partition has an error of its own', async (t) => {

@@ -8,6 +8,7 @@ import type { PartitionLog } from '../../../src/storage/partition-log.js'
 import { runAtOnce } from '../../../src/storage/slices.js'
 import { copyOf, keyed, nextTurn, readCommitted } from './cleaner/cleaner-fixture.js'
 import {
+  abortedTransactionsOf,
   append,
   logConfig,
   ManualClock,
@@ -300,7 +301,7 @@ t.test(
   'after a start, no file is read to see that they have no aborted transactions',
   async (t) => {
     const { disk, manager, log } = await withManySegments()
-    t.strictSame(log.abortedTransactions(0, MEGABYTE), [])
+    t.strictSame(abortedTransactionsOf(log, 0, MEGABYTE), [])
     t.equal(disk.baseOffsets.size, 0)
     await manager.close()
   },

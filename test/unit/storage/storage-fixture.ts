@@ -14,6 +14,7 @@ import {
 } from '../../../src/protocol/records/batch.js'
 import { buildBatch } from '../../../src/protocol/records/builder.js'
 import { recordsOf } from '../../../src/protocol/records/record.js'
+import { abortedTxnsOfSlice } from '../../../src/storage/aborted-transactions.js'
 import { openLogManager } from '../../../src/storage/disk-log-manager.js'
 import {
   type AppendCallback,
@@ -23,6 +24,7 @@ import {
 } from '../../../src/storage/log.js'
 import { DEFAULT_LOG_CONFIG, type LogConfig } from '../../../src/storage/log-config.js'
 import type { LogManager, LogManagerOptions } from '../../../src/storage/log-manager.js'
+import type { PartitionLog } from '../../../src/storage/partition-log.js'
 import type { VerificationGuard } from '../../../src/storage/transaction-verification.js'
 
 export const TOPIC_ID = 'cG9zc2libHktYS10b3BpYw'
@@ -156,6 +158,11 @@ export async function valuesOf(log: Log, from = log.logStartOffset): Promise<str
     slice.release()
   }
   return values
+}
+
+/** Looks up the aborted transactions for a slice of `bytes` at `offset`, without reading it. */
+export function abortedTransactionsOf(log: Log, offset: number, bytes: number) {
+  return abortedTxnsOfSlice((log as PartitionLog).files.segments, offset, bytes, log.logEndOffset)
 }
 
 /** The error that `work` throws or rejects with. */

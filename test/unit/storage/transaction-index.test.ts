@@ -6,6 +6,7 @@ import type { LogManager } from '../../../src/storage/log-manager.js'
 import { TransactionIndex } from '../../../src/storage/transaction-index.js'
 import { copyOf, endTxn, keyed } from './cleaner/cleaner-fixture.js'
 import {
+  abortedTransactionsOf,
   append,
   logConfig,
   MEGABYTE,
@@ -86,12 +87,12 @@ t.test('a fetch hears of the aborted transactions that its records may belong to
   const { log, manager } = await open(new MemoryDisk(64 * MEGABYTE))
   await fill(log)
   t.ok(log.segmentCount >= 4)
-  t.strictSame(log.abortedTransactions(0, MEGABYTE)[0], ONE)
-  t.strictSame(log.abortedTransactions(4, MEGABYTE)[0], ONE)
-  t.strictSame(log.abortedTransactions(5, MEGABYTE)[0], THREE, 'one that ended before is no use')
-  t.strictSame(log.abortedTransactions(8, MEGABYTE), [FOUR])
-  t.strictSame(log.abortedTransactions(9, MEGABYTE), [])
-  t.strictSame(log.abortedTransactions(log.logEndOffset, 0), [])
+  t.strictSame(abortedTransactionsOf(log, 0, MEGABYTE)[0], ONE)
+  t.strictSame(abortedTransactionsOf(log, 4, MEGABYTE)[0], ONE)
+  t.strictSame(abortedTransactionsOf(log, 5, MEGABYTE)[0], THREE, 'one that ended before is no use')
+  t.strictSame(abortedTransactionsOf(log, 8, MEGABYTE), [FOUR])
+  t.strictSame(abortedTransactionsOf(log, 9, MEGABYTE), [])
+  t.strictSame(abortedTransactionsOf(log, log.logEndOffset, 0), [])
   await manager.close()
 })
 
@@ -114,8 +115,8 @@ t.test(
     )
     await endTxn(log, 'ABORT', 1)
     t.equal(log.segmentCount, 1)
-    t.strictSame(log.abortedTransactions(0, length - 1), [])
-    t.match(log.abortedTransactions(0, length), [{ producerId: 1, firstOffset: 2 }])
+    t.strictSame(abortedTransactionsOf(log, 0, length - 1), [])
+    t.match(abortedTransactionsOf(log, 0, length), [{ producerId: 1, firstOffset: 2 }])
     await manager.close()
   },
 )
@@ -124,12 +125,12 @@ t.test('a segment with aborted transactions has an index file, and only such a o
   const disk = new MemoryDisk(64 * MEGABYTE)
   const first = await open(disk)
   await fill(first.log)
-  const found = first.log.abortedTransactions(0, MEGABYTE)
+  const found = abortedTransactionsOf(first.log, 0, MEGABYTE)
   await first.manager.close()
   const indexes = namesIn(disk, LOG).filter((name) => name.endsWith('.txnindex'))
   t.ok(indexes.length >= 1 && indexes.length < first.log.segmentCount, indexes.join())
   const second = await open(disk)
-  t.strictSame(second.log.abortedTransactions(0, MEGABYTE), found, 'read after a clean stop')
+  t.strictSame(abortedTransactionsOf(second.log, 0, MEGABYTE), found, 'read after a clean stop')
   second.log.updateHighWatermark(12)
   second.log.advanceLogStartOffset(12)
   second.log.deleteOldSegments()
@@ -145,7 +146,7 @@ t.test('after a crash the index is built anew, whatever its file was', async (t)
   const disk = new MemoryDisk(64 * MEGABYTE)
   const { log, manager } = await open(disk)
   await fill(log)
-  const expected = log.abortedTransactions(0, MEGABYTE)
+  const expected = abortedTransactionsOf(log, 0, MEGABYTE)
   const torn = copyOf(disk)
   await manager.close()
   const files = (of: MemoryDisk) =>
@@ -157,7 +158,7 @@ t.test('after a crash the index is built anew, whatever its file was', async (t)
     if (name.endsWith('.txnindex')) torn.writeFile(`${LOG}/${name}`, Buffer.from('damaged'))
   }
   const again = await open(torn)
-  t.strictSame(again.log.abortedTransactions(0, MEGABYTE), expected)
+  t.strictSame(abortedTransactionsOf(again.log, 0, MEGABYTE), expected)
   t.equal(again.log.lastStableOffset, again.log.highWatermark)
   await again.manager.close()
   t.strictSame(files(torn), wanted)
@@ -169,10 +170,10 @@ t.test('truncation takes the aborted transactions whose marker it takes', async 
   await new Promise<void>((resolve, reject) => {
     log.truncateTo(6, (error) => (error === null ? resolve() : reject(error)))
   })
-  t.strictSame(log.abortedTransactions(0, MEGABYTE), [ONE])
+  t.strictSame(abortedTransactionsOf(log, 0, MEGABYTE), [ONE])
   log.updateHighWatermark(6)
   t.equal(log.lastStableOffset, 2, 'the third producer has its transaction open again')
   await endTxn(log, 'ABORT', 3)
-  t.strictSame(log.abortedTransactions(5, MEGABYTE), [THREE])
+  t.strictSame(abortedTransactionsOf(log, 5, MEGABYTE), [THREE])
   await manager.close()
 })

@@ -120,10 +120,10 @@ export async function readCommitted(log: Log, maxBytes: number): Promise<Seen[]>
   const end = log.lastStableOffset
   const aborting = new Set<number>()
   for (let offset = log.logStartOffset; offset < end; ) {
-    const slice = await log.read(offset, maxBytes, end, true)
+    const slice = await log.readCommitted(offset, maxBytes, end, true)
     const { records } = slice
     if (records.length === 0) break
-    const aborted = log.abortedTransactions(offset, records.length)
+    const aborted = slice.abortedTransactions
     aborted.sort((a, b) => a.firstOffset - b.firstOffset)
     for (const at of batchesOf(records)) {
       const last = lastOffset(records, at)
