@@ -546,6 +546,7 @@ export const parts = [
     jobs: 2,
   },
   { name: 'soak-kills', files: ['soak/kills'], soak: true, timeoutSeconds: 1800 },
+  { name: 'soak-storage', files: ['soak/storage'], soak: true, timeoutSeconds: 5400 },
   { name: 'soak-clusters', files: ['soak/clusters'], soak: true, timeoutSeconds: 5400 },
 ]
 

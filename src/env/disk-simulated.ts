@@ -68,7 +68,7 @@ class SimulatedProcessDisk implements Disk {
   constructor(
     private readonly names: Namespace,
     private readonly clock: Clock,
-    private readonly random: Random,
+    readonly random: Random,
     private readonly machine: { readonly behaviour: DiskBehaviour },
   ) {}
 
@@ -270,9 +270,14 @@ class OpenFile implements DiskFile {
     likelyCached: boolean,
     done: DiskReadCallback,
   ): void {
-    const bytesRead = this.readSync(buffer, offset, length, position)
-    if (likelyCached) done(null, bytesRead)
-    else this.disk.complete(this.file, (error) => done(error, error === null ? bytesRead : 0))
+    const read = (): number => this.readSync(buffer, offset, length, position)
+    if (likelyCached) {
+      done(null, read())
+      return
+    }
+    // An asynchronous read sees the file as it is either at its start or at its end.
+    const early = this.disk.random.int(2) === 0 ? read() : undefined
+    this.disk.complete(this.file, (error) => done(error, error === null ? (early ?? read()) : 0))
   }
 
   readSync(buffer: Buffer, offset: number, length: number, position: number): number {

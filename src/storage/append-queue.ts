@@ -42,7 +42,7 @@ export interface AppendQueueOwner {
   /** Syncs the segment, which has been written up to that offset, and those before it. */
   syncWritten(segment: LogSegment, endOffset: number, done: DiskCallback): void
   /** A write has failed. @returns what the appends in flight and those waiting are told */
-  failed(error: DiskError): KafkaError
+  failed(error: Error): KafkaError
 }
 
 /**
@@ -57,6 +57,7 @@ export class AppendQueue {
   #followedWrites = 0
   #inFlight: PendingAppend[] = []
   #isWriting = false
+  #pauses = 0
   #isScheduled = false
   #isLooping = false
   #failure: KafkaError | undefined
@@ -68,12 +69,16 @@ export class AppendQueue {
   ) {}
 
   get isIdle(): boolean {
-    return !this.#isWriting && this.#pending.length === 0 && this.#inFlight.length === 0
+    return this.#canWrite && this.#pending.length === 0
+  }
+
+  get #canWrite(): boolean {
+    return !this.#isWriting && this.#pauses === 0
   }
 
   submit(append: PendingAppend): void {
     this.#pending.push(append)
-    if (this.#isWriting) return
+    if (!this.#canWrite) return
     const fullBytes = this.#followedWrites > 0 ? FULL_FOLLOWED_GROUP_BYTES : FULL_GROUP_BYTES
     const hadFewBytes = this.#pendingBytes < fullBytes
     this.#pendingBytes += append.bytes?.length ?? 0
@@ -85,13 +90,13 @@ export class AppendQueue {
     this.context.atTurnEnd(this.#onTurnEnd)
   }
 
-  /** Nothing is written until it resolves. For a queue that is idle. */
-  writeAfter(work: Promise<unknown>): void {
-    this.#isWriting = true
-    void work.then(() => {
-      this.#isWriting = false
+  /** Holds back writes until the returned function is called. */
+  pause(): () => void {
+    this.#pauses++
+    return () => {
+      this.#pauses--
       this.#writeAll()
-    })
+    }
   }
 
   /** Somebody reads the log. */
@@ -120,7 +125,7 @@ export class AppendQueue {
   #writeAll(): void {
     if (this.#isLooping) return
     this.#isLooping = true
-    while (!this.#isWriting && this.#pending.length > 0) this.#writeGroup()
+    while (this.#canWrite && this.#pending.length > 0) this.#writeGroup()
     this.#isLooping = false
     while (this.isIdle && this.#whenIdle.length > 0) this.#whenIdle.shift()!()
   }
@@ -138,12 +143,13 @@ export class AppendQueue {
     const buffers: Buffer[] = []
     for (const { bytes } of group) if (bytes !== undefined) buffers.push(bytes)
     if (this.#failure !== undefined || buffers.length === 0) this.#complete(null)
-    else segment.file.write(buffers, segment.visibleSize, this.#onWritten)
+    else segment.write(buffers, this.#onWritten)
   }
 
   readonly #onWritten = (error: DiskError | null): void => {
     const last = this.#inFlight[this.#inFlight.length - 1]!
-    if (error === null && this.owner.mustSync(last.endOffset)) {
+    // The log may have been deleted during the write.
+    if (error === null && this.#failure === undefined && this.owner.mustSync(last.endOffset)) {
       this.owner.syncWritten(last.segment, last.endOffset, this.#complete)
     } else this.#complete(error)
   }
@@ -163,6 +169,10 @@ export class AppendQueue {
     for (const { segment, bytes } of group) {
       if (bytes !== undefined) segment.written(bytes)
     }
-    this.owner.written(group[group.length - 1]!.endOffset)
+    try {
+      this.owner.written(group[group.length - 1]!.endOffset)
+    } catch (error) {
+      this.#failure ??= this.owner.failed(error as Error)
+    }
   }
 }

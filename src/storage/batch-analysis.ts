@@ -1,13 +1,11 @@
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
 import {
   baseOffset,
-  batchSize,
   lastOffset,
   lastOffsetDelta,
   maxTimestamp,
   NO_TIMESTAMP,
   nextBatch,
-  partitionLeaderEpoch,
   setBaseOffset,
   setPartitionLeaderEpoch,
 } from '../protocol/records/batch.js'
@@ -81,22 +79,6 @@ export function analyzeReplicated(batches: Buffer, endOffset: number): BatchAnal
     lastOffset: last,
     maxTimestamp: youngest,
     bytes: at,
-  }
-}
-
-/** Calls `visit` with the epoch and first offset of each batch whose epoch differs from the last. */
-export function forEachEpoch(
-  batches: Buffer,
-  latestEpoch: number,
-  visit: (epoch: number, firstOffset: number) => void,
-): void {
-  let latest = latestEpoch
-  for (let at = 0; at < batches.length; at += batchSize(batches, at)) {
-    const epoch = partitionLeaderEpoch(batches, at)
-    if (epoch > latest) {
-      visit(epoch, baseOffset(batches, at))
-      latest = epoch
-    }
   }
 }
 

@@ -50,16 +50,18 @@ export async function loadDirectory(directory: DataDirectory, options: LoadOptio
   if (hadCleanShutdown) directory.cleanShutdown.remove()
   const entries = (disk.list(path) ?? []).filter(({ isDirectory }) => isDirectory)
   const found = await sweep(directory, entries, context)
-  const recoveryPoints = readOffsets(directory.recoveryPoints, context)
-  const logStarts = readOffsets(directory.logStarts, context)
-  const highWatermarks = readOffsets(directory.highWatermarks, context)
-  const cleanedOffsets = readOffsets(directory.cleanedOffsets, context)
+  const { files } = directory.checkpoints
+  const recoveryPoints = readOffsets(files.recoveryPoint, context)
+  const logStarts = readOffsets(files.logStartOffset, context)
+  const highWatermarks = readOffsets(files.highWatermark, context)
+  const cleanedOffsets = readOffsets(files.cleanedTo, context)
   const startedMs = nowMs()
   let saidMs = startedMs
   let done = 0
+  const flushes: Promise<void>[] = []
   const endOffsets = new Map<string, number>()
   for (const { name, topic, partition, isFuture } of found) {
-    if (isCancelled()) return
+    if (isCancelled()) break
     const key = logDirectoryName(topic, partition)
     const origin: LogOrigin = {
       directory,
@@ -75,6 +77,8 @@ export async function loadDirectory(directory: DataDirectory, options: LoadOptio
     const cleanedTo = cleanedOffsets.get(key)
     if (cleanedTo !== undefined && cleanedTo <= log.logEndOffset) log.cleanedTo = cleanedTo
     options.onLoaded(directory, log, isFuture)
+    // A failed flush takes the directory offline.
+    if (log.files.isRecovered) flushes.push(new Promise((resolve) => log.flush(() => resolve())))
     endOffsets.set(key, log.logEndOffset)
     done++
     if (nowMs() - saidMs >= PROGRESS_INTERVAL_MS) {
@@ -83,10 +87,12 @@ export async function loadDirectory(directory: DataDirectory, options: LoadOptio
     }
     await nextTurn(context.disk)
   }
+  await Promise.all(flushes)
+  if (done < found.length || directory.offline) return
   directory.isLoaded = true
   // Otherwise the next start would believe them of what is written there from now on.
   const all = [recoveryPoints, logStarts, highWatermarks, cleanedOffsets]
-  if (all.some((offsets) => isAhead(offsets, endOffsets))) await directory.checkpointAll()
+  if (all.some((offsets) => isAhead(offsets, endOffsets))) await directory.checkpoints.write()
   if (done === 0) return
   logger.info(
     { directory: path, logs: done, hadCleanShutdown, tookMs: nowMs() - startedMs },

@@ -1,10 +1,12 @@
-import type { Timer } from '../env/clock.js'
+import type { Clock, Timer } from '../env/clock.js'
+import { completed } from '../env/completed.js'
 import { DiskError } from '../env/disk.js'
 import { inlineExecutor } from '../env/executor.js'
 import { together } from '../env/together.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
 import { METADATA_TOPIC, METADATA_TOPIC_ID } from '../protocol/metadata-topic.js'
 import { BufferPool } from './buffer-pool.js'
+import type { CheckpointKind } from './checkpoints.js'
 import { UNKNOWN_BROKER_EPOCH } from './clean-shutdown.js'
 import { DEFAULT_CLEANER_CONFIG } from './cleaner/cleaner-config.js'
 import { LogCleaner } from './cleaner/log-cleaner.js'
@@ -15,10 +17,9 @@ import { FutureLogs } from './future-logs.js'
 import { IndexCache } from './index-cache.js'
 import type { Log } from './log.js'
 import type { LogConfig } from './log-config.js'
-import type { LogContext } from './log-context.js'
+import type { LogContext, LogLocation } from './log-context.js'
 import { emptyLog } from './log-files.js'
 import type {
-  LogDirectory,
   LogManager,
   LogManagerOptions,
   NewLogOptions,
@@ -40,8 +41,8 @@ const DEFAULT_PRODUCER_STATE: ProducerStateConfig = {
 const DEFAULT_PRODUCER_EXPIRATION_CHECK_INTERVAL_MS = 10 * 60 * 1000
 const DEFAULT_RETENTION_CHECK_INTERVAL_MS = 5 * 60 * 1000
 const DEFAULT_CHECKPOINT_INTERVAL_MS = 60 * 1000
-/** `replica.high.watermark.checkpoint.interval.ms` */
-const HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS = 5000
+const DEFAULT_HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS = 5000
+const DEFAULT_INITIAL_TASK_DELAY_MS = 30 * 1000
 /** So many logs are being closed at a time: each may have several files open meanwhile. */
 const MAX_LOGS_CLOSING = 64
 
@@ -89,9 +90,9 @@ class DiskLogManager implements LogManager {
       indexes: new IndexCache(),
       producerStateConfig: options.producerStateConfig ?? (() => DEFAULT_PRODUCER_STATE),
       checkpoint: async (log) => {
-        const home = this.directoryOf(log) as DataDirectory
-        if (home.isLoaded && !home.otherLogs.has(log as PartitionLog)) await home.checkpointAll()
+        if (log.topic !== METADATA_TOPIC) await this.#checkpoint([this.directoryOf(log)])
       },
+      isCheckpointed: (log) => this.directoryOf(log).checkpoints.has(log),
       onFailure: (path, error) => {
         const failed = this.#held.find((directory) => directory.path === path)
         if (failed !== undefined) this.#takeOffline(failed, error)
@@ -101,6 +102,7 @@ class DiskLogManager implements LogManager {
       context: this.#context,
       isClosed: () => this.#closed !== undefined,
       takeOffline: (directory, cause) => this.#takeOffline(directory, cause),
+      onRemoved: () => void this.#checkpoint(directories),
       after: (delayMs, task) => this.#after(this.#context.clock, delayMs, task),
     })
     this.futures = new FutureLogs({
@@ -111,7 +113,7 @@ class DiskLogManager implements LogManager {
         return this.#newLog(home, id, topicId, config, name)
       },
       remove: (log, code) => {
-        this.#removal.removeSafely(log, this.directoryOf(log) as DataDirectory, code)
+        this.#removal.removeSafely(log, this.directoryOf(log), code)
       },
       put: (log) => this.#logs.set(logDirectoryName(log.topic, log.partition), log),
     })
@@ -140,8 +142,8 @@ class DiskLogManager implements LogManager {
     return log
   }
 
-  directoryOf(log: Log): LogDirectory {
-    const { logDirectory } = log as PartitionLog
+  directoryOf(log: Log | LogLocation): DataDirectory {
+    const { logDirectory } = log as LogLocation
     return this.#held.find(({ path }) => path === logDirectory)!
   }
 
@@ -154,7 +156,7 @@ class DiskLogManager implements LogManager {
     const log = this.#logs.get(name)
     if (log === undefined) return
     this.#logs.delete(name)
-    this.#removal.remove(log, this.directoryOf(log) as DataDirectory)
+    this.#removal.remove(log, this.directoryOf(log))
   }
 
   async openLog(id: TopicPartition, config: LogConfig): Promise<Log> {
@@ -182,6 +184,7 @@ class DiskLogManager implements LogManager {
           path,
         )
     home.otherLogs.add(log)
+    if (log.files.isRecovered) await completed((done) => log.flush(done))
     return log
   }
 
@@ -223,29 +226,32 @@ class DiskLogManager implements LogManager {
 
   #beginUpkeep(): void {
     if (this.#closed !== undefined) return
-    const { retentionCheckIntervalMs, checkpointIntervalMs, clocks } = this.#options
-    const producerExpirationCheckIntervalMs =
-      this.#options.producerExpirationCheckIntervalMs ??
-      DEFAULT_PRODUCER_EXPIRATION_CHECK_INTERVAL_MS
+    const {
+      clocks,
+      initialTaskDelayMs,
+      retentionCheckIntervalMs: retentionMs = DEFAULT_RETENTION_CHECK_INTERVAL_MS,
+      producerExpirationCheckIntervalMs: expiryMs = DEFAULT_PRODUCER_EXPIRATION_CHECK_INTERVAL_MS,
+      recoveryPointCheckpointIntervalMs: recoveryPointMs = DEFAULT_CHECKPOINT_INTERVAL_MS,
+      logStartCheckpointIntervalMs: logStartMs = DEFAULT_CHECKPOINT_INTERVAL_MS,
+      highWatermarkCheckpointIntervalMs:
+        watermarkMs = DEFAULT_HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS,
+    } = this.#options
     const { logical, pacing } = clocks
-    this.#every(logical, retentionCheckIntervalMs ?? DEFAULT_RETENTION_CHECK_INTERVAL_MS, () =>
+    const delayFor = (intervalMs: number): number =>
+      initialTaskDelayMs ?? Math.min(DEFAULT_INITIAL_TASK_DELAY_MS, intervalMs)
+    const checkpoint = (kind: CheckpointKind) => () => this.#checkpoint(this.directories, [kind])
+    this.#schedule(logical, delayFor(retentionMs), retentionMs, () =>
       this.#visitLogs(deleteOldSegments),
     )
-    this.#every(logical, producerExpirationCheckIntervalMs, () => this.#visitLogs(expireProducers))
-    this.#every(pacing, checkpointIntervalMs ?? DEFAULT_CHECKPOINT_INTERVAL_MS, () =>
-      this.#checkpoint((directory, done) => directory.checkpointLogs(done)),
-    )
-    this.#every(pacing, HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS, () =>
-      this.#checkpoint((directory, done) => directory.checkpointHighWatermarks(done)),
-    )
+    this.#schedule(logical, expiryMs, expiryMs, () => this.#visitLogs(expireProducers))
+    this.#schedule(pacing, delayFor(recoveryPointMs), recoveryPointMs, checkpoint('recoveryPoint'))
+    this.#schedule(pacing, delayFor(logStartMs), logStartMs, checkpoint('logStartOffset'))
+    this.#schedule(pacing, watermarkMs, watermarkMs, checkpoint('highWatermark'))
     const cleanerConfig = this.#options.cleanerConfig ?? (() => DEFAULT_CLEANER_CONFIG)
     if (!cleanerConfig().enabled) return
     this.#cleaner = new LogCleaner(this.#context, clocks, cleanerConfig, {
       logs: () => this.#logs.values(),
-      checkpointCleaned: (log) => {
-        const directory = this.directoryOf(log) as DataDirectory
-        if (!directory.offline) directory.checkpointCleaned(this.#reporting(directory))
-      },
+      checkpointCleaned: (log) => void this.#checkpoint([this.directoryOf(log)], ['cleanedTo']),
     })
     this.#cleaner.start()
   }
@@ -282,12 +288,10 @@ class DiskLogManager implements LogManager {
     const context = this.#context
     const directory = `${home.path}/${name}`
     this.#removal.makeWay(directory)
-    const log = new PartitionLog(
+    return new PartitionLog(
       { context, logDirectory: home.path, directory, topic, partition, topicId, config },
       emptyLog(context, directory),
     )
-    if (home.hasStaleCheckpoints) log.writeAfter(context.checkpoint(log))
-    return log
   }
 
   #takeOffline(directory: DataDirectory, cause: Error): void {
@@ -310,21 +314,22 @@ class DiskLogManager implements LogManager {
     return visitLogs(this.#context, [...this.#logs.values()], { run, onError })
   }
 
-  #checkpoint(
-    write: (directory: DataDirectory, done: (error: DiskError | null) => void) => void,
-  ): void {
-    for (const directory of this.directories) {
-      if (!directory.offline && directory.isLoaded) write(directory, this.#reporting(directory))
-    }
+  /** Writes checkpoints, by default all kinds. A failure takes the directory offline. */
+  async #checkpoint(
+    directories: readonly DataDirectory[],
+    kinds?: readonly CheckpointKind[],
+  ): Promise<void> {
+    const writes = directories
+      .filter(({ offline, isLoaded }) => isLoaded && !offline)
+      .map((directory) =>
+        directory.checkpoints
+          .write(kinds)
+          .catch((error: Error) => this.#takeOffline(directory, error)),
+      )
+    await Promise.all(writes)
   }
 
-  #reporting(directory: DataDirectory): (error: DiskError | null) => void {
-    return (error) => {
-      if (error !== null) this.#takeOffline(directory, error)
-    }
-  }
-
-  #after(clock: LogContext['clock'], delayMs: number, task: () => void): void {
+  #after(clock: Clock, delayMs: number, task: () => void): void {
     const timer = clock.after(delayMs, () => {
       this.#timers.delete(timer)
       task()
@@ -332,11 +337,12 @@ class DiskLogManager implements LogManager {
     this.#timers.add(timer)
   }
 
-  /** Calls `task` again and again, an interval after it has ended. */
-  #every(clock: LogContext['clock'], intervalMs: number, task: () => void | Promise<void>): void {
-    this.#after(clock, intervalMs, () => {
-      void Promise.resolve(task()).then(() => {
-        if (this.#closed === undefined) this.#every(clock, intervalMs, task)
+  /** Runs `task` after `delayMs`, then `intervalMs` after each run. As in Kafka, 0 runs it only once. */
+  #schedule(clock: Clock, delayMs: number, intervalMs: number, task: () => Promise<void>): void {
+    this.#after(clock, delayMs, () => {
+      void task().then(() => {
+        if (this.#closed !== undefined || intervalMs <= 0) return
+        this.#schedule(clock, intervalMs, intervalMs, task)
       })
     })
   }
@@ -366,7 +372,7 @@ class DiskLogManager implements LogManager {
     await Promise.all(Array.from({ length: MAX_LOGS_CLOSING }, closeNext))
     if (directory.offline || !directory.isLoaded) return
     try {
-      await directory.checkpointAll()
+      await directory.checkpoints.write()
       directory.cleanShutdown.write(brokerEpoch)
     } catch (error) {
       this.#takeOffline(directory, error as Error)

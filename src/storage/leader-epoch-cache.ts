@@ -18,6 +18,7 @@ const UNDEFINED: EpochEndOffset = { leaderEpoch: UNDEFINED_EPOCH, endOffset: -1 
 export class LeaderEpochCache {
   #entries: EpochEntry[] = []
   #dirty = false
+  #isOffline = false
   #writing = false
   #error: DiskError | null = null
   readonly #waiting: DiskCallback[] = []
@@ -27,10 +28,13 @@ export class LeaderEpochCache {
     public path: string,
   ) {}
 
-  /** Reads the file; one that isn't there or makes no sense leaves the cache empty. */
-  load(): void {
-    const text = this.disk.readFile(this.path)?.toString('utf8')
-    this.#entries = text === undefined ? [] : (parse(text) ?? [])
+  /** Reads the file, if there is one. Returns false, and leaves the cache empty, if it is malformed. */
+  load(): boolean {
+    const text = this.disk.readFile(this.path)?.toString('utf8') ?? ''
+    const entries = text === '' ? [] : parse(text)
+    this.#entries = entries ?? []
+    this.#dirty = entries === undefined
+    return entries !== undefined
   }
 
   get latestEpoch(): number | undefined {
@@ -43,11 +47,20 @@ export class LeaderEpochCache {
 
   /** Notes that `epoch` begins at `startOffset`; entries that contradict it are removed. */
   assign(epoch: number, startOffset: number): void {
+    if (epoch < 0) return
+    if (epoch !== this.latestEpoch) this.#removeLastWhile((entry) => entry.epoch > epoch)
     const last = this.#entries.at(-1)
     if (last !== undefined && last.epoch === epoch && startOffset >= last.startOffset) return
     this.#removeLastWhile((entry) => entry.epoch >= epoch || entry.startOffset >= startOffset)
     this.#entries.push({ epoch, startOffset })
     this.#dirty = true
+  }
+
+  /** Adds or corrects the epoch of a batch that recovery found. All later batches must follow. */
+  recover(epoch: number, baseOffset: number, lastOffset: number): void {
+    // Batches before the first entry are before the log start offset.
+    if (lastOffset < (this.#entries[0]?.startOffset ?? 0)) return
+    if (this.epochForOffset(lastOffset) !== epoch) this.assign(epoch, baseOffset)
   }
 
   /** Where the epoch, or the largest one before it, ended. */
@@ -61,12 +74,7 @@ export class LeaderEpochCache {
   }
 
   epochForOffset(offset: number): number | undefined {
-    let epoch: number | undefined
-    for (const entry of this.#entries) {
-      if (entry.startOffset > offset) break
-      epoch = entry.epoch
-    }
-    return epoch
+    return this.#entries.findLast((entry) => entry.startOffset <= offset)?.epoch
   }
 
   /** Removes the epochs that begin at `endOffset` or later. */
@@ -98,10 +106,15 @@ export class LeaderEpochCache {
     this.#write()
   }
 
+  /** Stops writing the file: the path may soon belong to a recreated topic. */
+  takeOffline(): void {
+    this.#isOffline = true
+  }
+
   // One replacement at a time, with what is newest then; those who came later wait for another.
   #write(): void {
     if (this.#writing) return
-    if (!this.#dirty) {
+    if (!this.#dirty || this.#isOffline) {
       for (const done of this.#waiting.splice(0)) done(this.#error)
       return
     }

@@ -5,9 +5,14 @@ import type { Logger } from '../env/logger.js'
 import type { Random } from '../env/random.js'
 import type { BufferPool } from './buffer-pool.js'
 import type { IndexCache } from './index-cache.js'
-import type { Log } from './log.js'
 import type { LogConfig } from './log-config.js'
+import type { TopicPartition } from './log-manager.js'
 import type { ProducerStateConfig } from './producer-state.js'
+
+export interface LogLocation extends TopicPartition {
+  /** The entry of `log.dirs` that contains the log. */
+  readonly logDirectory: string
+}
 
 /** What the logs of a node share. */
 export interface LogContext {
@@ -22,8 +27,10 @@ export interface LogContext {
   readonly buffers: BufferPool
   readonly indexes: IndexCache
   readonly producerStateConfig: () => ProducerStateConfig
-  /** Brings the checkpoints that have the log's offsets up to date. Rejects with a DiskError. */
-  readonly checkpoint: (log: Log) => Promise<void>
+  /** Updates the checkpoints of the log's directory. A failure takes the log offline. */
+  readonly checkpoint: (log: LogLocation) => Promise<void>
+  /** Returns whether the checkpoints list the partition. For a new log, they describe a deleted one. */
+  readonly isCheckpointed: (log: LogLocation) => boolean
   /** The disk has failed under a log of this directory (one of `log.dirs`). */
   readonly onFailure: (logDirectory: string, error: Error) => void
 }

@@ -4,6 +4,7 @@ import type { LogContext } from './log-context.js'
 import { LogSegments } from './log-segments.js'
 import { ProducerSnapshots } from './producer-snapshots.js'
 import { ProducerState } from './producer-state.js'
+import type { RollMarker } from './roll-marker.js'
 
 /** What a log consists of. */
 export interface LogFiles {
@@ -18,6 +19,13 @@ export interface LoadedLog extends LogFiles {
   readonly logStartOffset: number
   readonly logEndOffset: number
   readonly recoveryPoint: number
+  /**
+   * Whether recovery ran. The log must then be flushed before its first append: what a killed process
+   * wrote, truncated or renamed may exist only in the page cache.
+   */
+  readonly isRecovered: boolean
+  /** The markers found at load time, to be removed once the log has been flushed. */
+  readonly rollMarkers: readonly RollMarker[]
 }
 
 /** What a log with no files begins with: nothing at offset 0. */
@@ -30,5 +38,7 @@ export function emptyLog(context: LogContext, directory: string): LoadedLog {
     logStartOffset: 0,
     logEndOffset: 0,
     recoveryPoint: 0,
+    isRecovered: false,
+    rollMarkers: [],
   }
 }

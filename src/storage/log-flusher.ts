@@ -3,9 +3,7 @@ import { parentOf } from './file-names.js'
 import type { LeaderEpochCache } from './leader-epoch-cache.js'
 import type { LoadedLog } from './log-files.js'
 import type { LogSegments } from './log-segments.js'
-import type { ProducerSnapshots } from './producer-snapshots.js'
 import type { LogSegment } from './segment.js'
-import { syncSegment } from './segment-sync.js'
 
 /** Calls `done` when all the steps have called back, with the first error among them. */
 function inParallel(steps: readonly ((done: DiskCallback) => void)[], done: DiskCallback): void {
@@ -62,25 +60,25 @@ export class LogFlusher {
   readonly #entries: DirectoryEntries
   /** Of the one that it is in. */
   readonly #parentEntries: DirectoryEntries
-  #underWay = 0
-  /** How often something was cut off the log's end. */
-  #cuts = 0
+  #inFlight = 0
   readonly #whenIdle: (() => void)[] = []
 
   readonly #segments: LogSegments
   readonly #epochs: LeaderEpochCache
-  readonly #snapshots: ProducerSnapshots
 
   constructor(
     private readonly disk: Disk,
-    { segments, epochs, snapshots, recoveryPoint }: LoadedLog,
+    { segments, epochs, recoveryPoint, isRecovered }: LoadedLog,
   ) {
     this.#segments = segments
-    this.#snapshots = snapshots
     this.#epochs = epochs
     this.recoveryPoint = recoveryPoint
     this.#entries = new DirectoryEntries(disk)
     this.#parentEntries = new DirectoryEntries(disk)
+    if (isRecovered) {
+      this.#entries.changed()
+      this.#parentEntries.changed()
+    }
   }
 
   directoryChanged(): void {
@@ -89,7 +87,6 @@ export class LogFlusher {
 
   /** What was from this offset on is gone. */
   endAt(offset: number): void {
-    this.#cuts++
     this.recoveryPoint = Math.min(this.recoveryPoint, offset)
     this.#entries.changed()
   }
@@ -98,13 +95,8 @@ export class LogFlusher {
     this.#parentEntries.changed()
   }
 
-  /** Syncs what has been written before `endOffset`; the recovery point moves there. */
-  flush(directory: string, endOffset: number, done: DiskCallback): void {
-    this.finish(directory, endOffset, [], done)
-  }
-
-  /** The same with files that the log has in memory only: the next start is to read no segment. */
-  finish(
+  /** Syncs the batches before `endOffset`, writes `files`, and then advances the recovery point. */
+  flush(
     directory: string,
     endOffset: number,
     files: readonly FileContent[],
@@ -114,7 +106,9 @@ export class LogFlusher {
       done(null)
       return
     }
-    const dirty = this.#segments.all.filter((segment) => segment.syncedSize < segment.visibleSize)
+    const dirty = this.#segments.all.filter(({ baseOffset, syncedSize, visibleSize }) => {
+      return syncedSize < (baseOffset < endOffset ? visibleSize : 0)
+    })
     this.#syncUpTo(endOffset, directory, dirty, files, done)
   }
 
@@ -126,68 +120,14 @@ export class LogFlusher {
     this.#syncUpTo(endOffset, directory, dirty, [], done)
   }
 
-  /**
-   * Finishes a segment that another one follows: index files, its producer snapshot, and the sync of
-   * everything before `endOffset`, where the next one begins.
-   */
-  seal(
-    directory: string,
-    segment: LogSegment,
-    endOffset: number,
-    snapshot: FileContent,
-    done: DiskCallback,
-  ): void {
-    const indexes = segment.takeIndexFiles() ?? []
-    const dirty = this.#segments.all.filter((other) => {
-      return other.baseOffset < endOffset && other.syncedSize < other.visibleSize
-    })
-    const ended = this.#begin(done)
-    this.#sync(directory, dirty, [...indexes, snapshot], (error) => {
-      if (error !== null) {
-        ended(error)
-        return
-      }
-      this.recoveryPoint = Math.max(this.recoveryPoint, endOffset)
-      // Retention may have taken the segment meanwhile, or the next one, with what files there were then.
-      const isWanted = this.#snapshots.has(endOffset)
-      if (!segment.isDeleted) segment.indexes.seal()
-      ended(
-        this.#removeAll([...(segment.isDeleted ? indexes : []), ...(isWanted ? [] : [snapshot])]),
-      )
-    })
-  }
-
-  #removeAll(files: readonly { readonly path: string }[]): DiskError | null {
-    try {
-      for (const { path } of files) this.disk.remove(path)
-      return null
-    } catch (error) {
-      return error as DiskError
-    }
-  }
-
-  /** Replaces a file of the log's directory, safely. */
-  replaceFile(path: string, content: Buffer, done: DiskCallback): void {
-    this.disk.replaceFile(path, content, this.#begin(done))
-  }
-
   get isIdle(): boolean {
-    return this.#underWay === 0
+    return this.#inFlight === 0
   }
 
   /** Calls `task` when no file is being written or synced any more. */
   whenIdle(task: () => void): void {
-    if (this.#underWay === 0) task()
+    if (this.#inFlight === 0) task()
     else this.#whenIdle.push(task)
-  }
-
-  #begin(done: DiskCallback): DiskCallback {
-    this.#underWay++
-    return (error) => {
-      this.#underWay--
-      done(error)
-      if (this.#underWay === 0) for (const task of this.#whenIdle.splice(0)) task()
-    }
   }
 
   #syncUpTo(
@@ -197,12 +137,12 @@ export class LogFlusher {
     files: readonly FileContent[],
     done: DiskCallback,
   ): void {
-    const ended = this.#begin(done)
-    const cuts = this.#cuts
+    this.#inFlight++
     this.#sync(directory, dirty, files, (error) => {
-      const isSafe = error === null && cuts === this.#cuts
-      if (isSafe) this.recoveryPoint = Math.max(this.recoveryPoint, endOffset)
-      ended(error)
+      if (error === null) this.recoveryPoint = Math.max(this.recoveryPoint, endOffset)
+      this.#inFlight--
+      done(error)
+      if (this.#inFlight === 0) for (const task of this.#whenIdle.splice(0)) task()
     })
   }
 
@@ -222,7 +162,7 @@ export class LogFlusher {
             (stepDone: DiskCallback) =>
               this.disk.replaceFile(path, content, stepDone),
         ),
-        ...segments.map((segment) => (stepDone: DiskCallback) => syncSegment(segment, stepDone)),
+        ...segments.map((segment) => (stepDone: DiskCallback) => segment.sync(stepDone)),
       ],
       done,
     )

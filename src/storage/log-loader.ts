@@ -1,5 +1,5 @@
 import type { DiskEntry } from '../env/disk.js'
-import { lastOffset } from '../protocol/records/batch.js'
+import { baseOffset, lastOffset, partitionLeaderEpoch } from '../protocol/records/batch.js'
 import { scanBatches } from './batch-scan.js'
 import {
   CLEANED_SUFFIX,
@@ -22,6 +22,7 @@ import type { LoadedLog } from './log-files.js'
 import { LogSegments } from './log-segments.js'
 import { ProducerSnapshots } from './producer-snapshots.js'
 import { ProducerState } from './producer-state.js'
+import { parseRollMarker, type RollMarker } from './roll-marker.js'
 import { LogSegment } from './segment.js'
 import { recoverSegment } from './segment-recovery.js'
 import type { Slices } from './slices.js'
@@ -55,6 +56,7 @@ class LogLoader {
   readonly #epochs: LeaderEpochCache
   readonly #producers: ProducerState
   readonly #snapshots: ProducerSnapshots
+  readonly #rollMarkers: RollMarker[] = []
   #logEndOffset = 0
   /** Recovery has brought the producers to the log's end. */
   #hasProducers = false
@@ -69,7 +71,6 @@ class LogLoader {
       this.#segments.push(LogSegment.open(context, directory, base, size))
     }
     this.#epochs = new LeaderEpochCache(context.disk, `${directory}/${LEADER_EPOCH_FILE}`)
-    this.#epochs.load()
     this.#producers = new ProducerState(context.producerStateConfig)
     this.#snapshots = new ProducerSnapshots(context.disk, directory, names)
   }
@@ -77,7 +78,9 @@ class LogLoader {
   *load(): Slices<LoadedLog> {
     const { context, directory, hadCleanShutdown } = this.options
     const first = this.#firstToRecover()
-    yield* this.#rebuildIndexes(first)
+    const hadSnapshots = this.#snapshots.latest !== undefined
+    const hasRebuilt = yield* this.#rebuildIndexes(first)
+    yield* this.#loadEpochs(first, hasRebuilt)
     yield* this.#recoverFrom(first)
     this.#dropIfBeforeLogStart()
     const { logStartOffset: checkpointed } = this.options
@@ -91,12 +94,16 @@ class LogLoader {
     this.#epochs.truncateFromStart(logStartOffset)
     this.#snapshots.removeAfter(this.#logEndOffset)
     this.#removeStraySnapshots()
-    if (!this.#hasProducers) yield* this.#loadProducers(logStartOffset)
+    // Like Kafka, assume that a log that was closed cleanly without a snapshot has no producers.
+    if (hadCleanShutdown && !hadSnapshots) this.#producers.clear(this.#logEndOffset)
+    else if (!this.#hasProducers) yield* this.#loadProducers(logStartOffset)
     return {
       segments: this.#segments,
       epochs: this.#epochs,
       producers: this.#producers,
       snapshots: this.#snapshots,
+      isRecovered: !hadCleanShutdown || hasRebuilt,
+      rollMarkers: this.#rollMarkers,
       logStartOffset,
       logEndOffset: this.#logEndOffset,
       recoveryPoint: hadCleanShutdown
@@ -114,7 +121,9 @@ class LogLoader {
         (name.endsWith(DELETED_SUFFIX) && !name.endsWith(RAFT_SNAPSHOT_DELETED_SUFFIX)) ||
         name.endsWith(CLEANED_SUFFIX) ||
         name.endsWith(TEMPORARY_SUFFIX)
-      if (isLeftover) context.disk.remove(`${directory}/${name}`)
+      const marker = this.options.hadCleanShutdown ? undefined : parseRollMarker(name)
+      if (marker !== undefined) this.#rollMarkers.push(marker)
+      else if (isLeftover) context.disk.remove(`${directory}/${name}`)
       else names.push(name)
     }
     return this.#removeOrphans(finishSwaps(this.options, names))
@@ -151,14 +160,39 @@ class LogLoader {
   #firstToRecover(): number {
     const { hadCleanShutdown, recoveryPoint } = this.options
     if (hadCleanShutdown) return this.#segments.count
-    return Math.max(0, this.#segments.indexOf(recoveryPoint))
+    // A flush can move the recovery point past a rolled segment before its indexes are written.
+    const from = Math.min(recoveryPoint, ...this.#rollMarkers.map((marker) => marker.baseOffset))
+    return Math.max(0, this.#segments.indexOf(from))
+  }
+
+  /**
+   * Loads the leader epochs. If their file is malformed, or was lost together with indexes, rebuilds
+   * them from the first `count` segments; recovery adds the rest.
+   */
+  *#loadEpochs(count: number, hasLostIndexes: boolean): Slices<void> {
+    const epochs = this.#epochs
+    if (!epochs.load()) {
+      this.options.context.logger.warn(
+        { file: epochs.path },
+        'Rebuilding malformed leader epoch checkpoint',
+      )
+    } else if (epochs.latestEpoch !== undefined || !hasLostIndexes) return
+    for (const { file, size } of this.#segments.all.slice(0, count)) {
+      yield* scanBatches(file, 0, size, (bytes, at) => {
+        epochs.assign(partitionLeaderEpoch(bytes, at), baseOffset(bytes, at))
+        return true
+      })
+    }
   }
 
   /**
    * Reads the segments through, each by itself, whose indexes are missing or damaged, of so many that
    * were safe. One that has a damaged batch ends before it; those that follow stay (as in Kafka).
+   *
+   * @returns whether any index was rebuilt
    */
-  *#rebuildIndexes(count: number): Slices<void> {
+  *#rebuildIndexes(count: number): Slices<boolean> {
+    let hasRebuilt = false
     const { context, directory, logStartOffset, hadCleanShutdown } = this.options
     const producers = new ProducerState(context.producerStateConfig)
     for (const segment of this.#segments.all.slice(0, count)) {
@@ -166,6 +200,7 @@ class LogLoader {
       // After a clean stop they are believed, as Kafka does: to read them all would take its time.
       const { indexes, baseOffset } = segment
       if (hadCleanShutdown ? indexes.areThere : indexes.areSound()) continue
+      hasRebuilt = true
       if (producers.endOffset !== baseOffset) {
         this.#snapshots.loadInto(producers, logStartOffset, baseOffset, context.clock.now())
         yield* replayProducers(producers, this.#segments, baseOffset)
@@ -177,6 +212,7 @@ class LogLoader {
         'a batch is damaged: the rest of its segment is lost, what follows is kept',
       )
     }
+    return hasRebuilt
   }
 
   *#recoverFrom(first: number): Slices<void> {
@@ -189,37 +225,35 @@ class LogLoader {
     yield* this.#loadProducersBefore(this.#segments.at(first)!)
     for (let i = first; i <= last; i++) {
       const segment = this.#segments.at(i)!
-      const isAfterGap = i > first && this.#isAfterGap(segment)
-      const lost = isAfterGap ? segment.size : yield* this.#recover(segment, this.#producers)
-      if (lost === 0 && !isAfterGap) continue
+      const lost = yield* this.#recover(segment, this.#producers, this.#epochs)
+      // The previous process may have been killed between a write or truncation and its sync.
+      segment.syncedSize = -1
+      if (lost === 0 && !this.#isIncomplete(segment)) continue
       context.logger.warn(
         { directory, segment: segment.baseOffset, bytes: lost, logEndOffset: this.#logEndOffset },
-        isAfterGap
-          ? 'the log was cut where the end of a segment is missing'
-          : 'the log was cut before a batch that is not whole',
+        `Truncated log at an incomplete ${lost > 0 ? 'batch' : 'segment'}`,
       )
-      const cutFrom = isAfterGap ? segment.baseOffset : segment.baseOffset + 1
-      this.#removeSegmentsFrom(cutFrom)
+      this.#removeSegmentsFrom(segment.baseOffset + 1)
       return
     }
   }
 
-  /**
-   * Whether a crash took the end of the segment before this one, as of two files that weren't synced
-   * it may: what follows the gap was never safe either. (Kafka lets the gap be.) Compaction leaves
-   * such gaps, too, and they have to stay.
-   */
-  #isAfterGap({ baseOffset }: LogSegment): boolean {
-    const { config, recoveryPoint } = this.options
-    return !config.compact && baseOffset > recoveryPoint && baseOffset > this.#logEndOffset
+  /** Returns whether a {@link RollMarker} proves that a crash lost the end of the segment. */
+  #isIncomplete({ baseOffset, size }: LogSegment): boolean {
+    return this.#rollMarkers.some(
+      (marker) => marker.baseOffset === baseOffset && marker.size > size,
+    )
   }
 
-  /** @returns how many bytes were cut off */
-  *#recover(segment: LogSegment, producers: ProducerState): Slices<number> {
-    const { config, recoveryPoint } = this.options
+  /** @returns the number of bytes truncated */
+  *#recover(
+    segment: LogSegment,
+    producers: ProducerState,
+    epochs?: LeaderEpochCache,
+  ): Slices<number> {
+    const { config } = this.options
     const length = segment.size
-    const next = yield* recoverSegment(segment, { config, producers, epochs: this.#epochs })
-    if (segment.size === length && next <= recoveryPoint) segment.syncedSize = length
+    const next = yield* recoverSegment(segment, { config, producers, epochs })
     if (segment !== this.#segments.active) segment.writeIndexes()
     this.#logEndOffset = next
     return length - segment.size
@@ -237,7 +271,7 @@ class LogLoader {
   /** They must not come back after the next crash, when the log has gone on without them. */
   #removeSegmentsFrom(offset: number): void {
     const { context, directory } = this.options
-    for (const segment of this.#segments.removeFrom(offset)) segment.removeFiles()
+    for (const segment of this.#segments.removeFrom(offset).reverse()) segment.removeFiles()
     context.disk.syncDirectory(directory)
   }
 
@@ -255,13 +289,8 @@ class LogLoader {
   }
 
   *#loadProducers(logStartOffset: number): Slices<void> {
-    const { context, hadCleanShutdown } = this.options
+    const { context } = this.options
     const end = this.#logEndOffset
-    // Kafka, too, takes it that a log cleanly closed without any snapshot has no producers.
-    if (hadCleanShutdown && this.#snapshots.latest === undefined) {
-      this.#producers.clear(end)
-      return
-    }
     this.#snapshots.loadInto(this.#producers, logStartOffset, end, context.clock.now())
     yield* replayProducers(this.#producers, this.#segments, end)
   }
@@ -296,14 +325,13 @@ function finishSwaps(options: LogLoadOptions, names: readonly string[]): string[
   if (swaps.length === 0) return [...names]
   const { context, directory } = options
   const { disk } = context
-  const ranges = swaps
-    .filter((name) => name.endsWith(LOG_SUFFIX + SWAP_SUFFIX))
-    .map((name) => {
-      const base = offsetOfFile(name)!
-      const aside = `${directory}/${fileName(base, LOG_SUFFIX)}`
-      const next = nextOffsetOf(context, `${aside}${SWAP_SUFFIX}`, base)
-      return { base, end: Math.max(next, base + 1) }
-    })
+  const logSwaps = swaps.filter((name) => name.endsWith(LOG_SUFFIX + SWAP_SUFFIX))
+  const ranges = logSwaps.map((name) => {
+    const base = offsetOfFile(name)!
+    const aside = `${directory}/${fileName(base, LOG_SUFFIX)}`
+    const next = nextOffsetOf(context, `${aside}${SWAP_SUFFIX}`, base)
+    return { base, end: Math.max(next, base + 1) }
+  })
   const from = Math.min(...ranges.map(({ base }) => base))
   const to = Math.max(...ranges.map(({ end }) => end))
   const kept = names.filter((name) => {
@@ -315,7 +343,8 @@ function finishSwaps(options: LogLoadOptions, names: readonly string[]): string[
   })
   // As in the swap itself: first they are gone, then there is what takes their place.
   disk.syncDirectory(directory)
-  for (const name of swaps) {
+  // Rename batches first: after a crash, a remaining `.log.swap` would delete its own renamed indexes.
+  for (const name of new Set([...logSwaps, ...swaps])) {
     const finalName = name.slice(0, -SWAP_SUFFIX.length)
     disk.rename(`${directory}/${name}`, `${directory}/${finalName}`)
     kept.push(finalName)

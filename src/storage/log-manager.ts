@@ -53,8 +53,14 @@ export interface LogManagerOptions {
   readonly cleanerConfig?: () => CleanerConfig
   /** Whether the directory of that path is to get no new logs while there is another; asked again and again. */
   readonly isCordoned?: (path: string) => boolean
-  /** `log.flush.offset.checkpoint.interval.ms` and the one of log starts and high watermarks. */
-  readonly checkpointIntervalMs?: number
+  /** `log.flush.offset.checkpoint.interval.ms` */
+  readonly recoveryPointCheckpointIntervalMs?: number
+  /** `log.flush.start.offset.checkpoint.interval.ms` */
+  readonly logStartCheckpointIntervalMs?: number
+  /** `replica.high.watermark.checkpoint.interval.ms` */
+  readonly highWatermarkCheckpointIntervalMs?: number
+  /** `log.initial.task.delay.ms`. If omitted, 30 s or the task's interval, whichever is shorter. */
+  readonly initialTaskDelayMs?: number | undefined
   /** Called once for each directory that fails. */
   readonly onDirectoryOffline?: (directory: LogDirectory, cause: Error) => void
 }

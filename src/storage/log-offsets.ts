@@ -1,3 +1,4 @@
+import { invariant } from '../env/invariant.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
 import type { LoadedLog, LogFiles } from './log-files.js'
 
@@ -5,14 +6,14 @@ import type { LoadedLog, LogFiles } from './log-files.js'
 export class LogOffsets {
   start: number
   end: number
-  highWatermark: number
+  highWatermark = 0
   readonly #files: LogFiles
 
   constructor(loaded: LoadedLog) {
     this.start = loaded.logStartOffset
     this.end = loaded.logEndOffset
-    this.highWatermark = loaded.logStartOffset
     this.#files = loaded
+    this.#setHighWatermark(this.start)
   }
 
   get lastStable(): number {
@@ -26,8 +27,7 @@ export class LogOffsets {
   updateHighWatermark(offset: number): boolean {
     const highWatermark = Math.min(Math.max(offset, this.start), this.end)
     if (highWatermark === this.highWatermark) return false
-    this.highWatermark = highWatermark
-    this.#files.producers.onHighWatermarkUpdated(highWatermark)
+    this.#setHighWatermark(highWatermark)
     return true
   }
 
@@ -45,10 +45,17 @@ export class LogOffsets {
     return true
   }
 
-  /** What was from this offset on is gone. */
+  /** Applies a truncation, after the producer state has been rebuilt. */
   endAt(offset: number): void {
     this.start = Math.min(this.start, offset)
     this.end = offset
-    this.updateHighWatermark(Math.min(this.highWatermark, offset))
+    // Even if the value stays: the rebuilt state counts every replayed transaction as unreplicated.
+    this.#setHighWatermark(Math.min(Math.max(this.highWatermark, this.start), offset))
+  }
+
+  #setHighWatermark(offset: number): void {
+    invariant(this.start <= offset && offset <= this.end, 'the high watermark is within the log')
+    this.highWatermark = offset
+    this.#files.producers.onHighWatermarkUpdated(offset)
   }
 }

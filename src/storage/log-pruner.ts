@@ -1,4 +1,5 @@
 import { completed } from '../env/completed.js'
+import { invariant } from '../env/invariant.js'
 import { canBeReplaced, swapSegments } from './cleaner/segment-swap.js'
 import type { LogAvailability } from './log-availability.js'
 import type { LogContext } from './log-context.js'
@@ -101,6 +102,10 @@ export class LogPruner {
     const { context, log } = this
     this.#isSwapping = true
     try {
+      invariant(
+        old.every(({ isSealed }) => isSealed) && cleaned.isSealed,
+        'compaction swaps only durable segments',
+      )
       for (const wait of swapSegments(log.files, old, cleaned)) {
         if (wait === 'turn') await nextTurn(context.disk)
         else await completed((done) => context.disk.flushDirectory(log.directory, done))
@@ -109,7 +114,7 @@ export class LogPruner {
       }
     } catch (error) {
       // Those that are out of the log aren't closed with it.
-      for (const segment of old) segment.close()
+      for (const segment of old) segment.takeOffline()
       throw log.availability.fail(error as Error)
     } finally {
       this.#isSwapping = false

@@ -9,6 +9,8 @@ export interface LogRemovalOptions {
   readonly context: LogContext
   readonly isClosed: () => boolean
   readonly takeOffline: (directory: DataDirectory, cause: Error) => void
+  /** Called after a series of removals, so that the checkpoints drop the removed logs. */
+  readonly onRemoved: () => void
   /** Calls `task` later, unless the logs are closed before. */
   readonly after: (delayMs: number, task: () => void) => void
 }
@@ -39,7 +41,6 @@ export class LogRemoval {
   #running: Promise<void> | undefined
   readonly #toDiscard: Discard[] = []
   #discards = 0
-  readonly #toCheckpoint = new Set<DataDirectory>()
 
   constructor(private readonly options: LogRemovalOptions) {}
 
@@ -54,7 +55,7 @@ export class LogRemoval {
     directory: DataDirectory,
     code: ErrorCode = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   ): void {
-    directory.remove(log)
+    directory.logs.delete(log)
     this.#waiting.set(log.directory, { log, directory, code })
     this.#running ??= runInSlices(this.options.context.disk, this.#takeAll())
   }
@@ -85,8 +86,7 @@ export class LogRemoval {
       yield
     }
     this.#running = undefined
-    for (const directory of this.#toCheckpoint) this.#checkpoint(directory)
-    this.#toCheckpoint.clear()
+    if (!this.options.isClosed()) this.options.onRemoved()
   }
 
   #take({ log, directory, code }: Removal): void {
@@ -97,7 +97,6 @@ export class LogRemoval {
     const name = deletedDirectoryName(log.topic, log.partition, uniqueId(random))
     const path = `${directory.path}/${name}`
     this.#attempt(directory, () => disk.rename(log.directory, path))
-    this.#toCheckpoint.add(directory)
     const discard = (): void => this.#discard({ path, directory })
     const { fileDeleteDelayMs } = log.config
     if (fileDeleteDelayMs > 0) this.options.after(fileDeleteDelayMs, discard)
@@ -127,10 +126,5 @@ export class LogRemoval {
     } catch (error) {
       this.options.takeOffline(directory, error as Error)
     }
-  }
-
-  #checkpoint(directory: DataDirectory): void {
-    if (!directory.isLoaded || directory.offline || this.options.isClosed()) return
-    directory.checkpointAll().catch((error: Error) => this.options.takeOffline(directory, error))
   }
 }

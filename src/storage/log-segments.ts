@@ -104,11 +104,6 @@ export class LogSegments {
     return this.#segments.splice(0, count)
   }
 
-  /** Takes out the last `count`, which is one or more. */
-  removeLast(count: number): LogSegment[] {
-    return this.#segments.splice(-count)
-  }
-
   /** Takes out those that begin at `offset` or later. */
   removeFrom(offset: number): LogSegment[] {
     const first = this.#segments.findIndex((segment) => segment.baseOffset >= offset)

@@ -1,78 +1,135 @@
+import { completed } from '../env/completed.js'
 import type { LogAvailability } from './log-availability.js'
+import type { LogContext, LogLocation } from './log-context.js'
 import type { LogFiles } from './log-files.js'
-import type { FileContent } from './log-flusher.js'
 import { replayProducers } from './log-loader.js'
-import { SEGMENTS_A_TURN } from './log-segments.js'
-import type { Slices } from './slices.js'
+import type { LogOffsets } from './log-offsets.js'
+import type { LogReader } from './log-reader.js'
+import type { LogWriter } from './log-writer.js'
+import { ProducerState } from './producer-state.js'
+import type { LogSegment } from './segment.js'
+import { nextTurn, runInSlices } from './slices.js'
 
-/** What a truncation asks of its log. */
-export interface TruncatedLog {
+export interface TruncatedLog extends LogLocation {
+  readonly directory: string
   readonly files: LogFiles
+  readonly offsets: LogOffsets
   readonly availability: LogAvailability
-  readonly logStartOffset: number
+  cleanedTo: number | undefined
   truncations: number
 }
 
 /**
- * Takes segments off the end, a few in each slice, until only a few are left after the one of `offset`, or after
- * the first. A crash in between leaves a shorter log.
+ * Truncates a log while no append, flush, retention or segment swap runs. Reads continue, so the state
+ * in memory changes in one step. The files change in an order that leaves a prefix of the old log
+ * after a crash at any point:
+ *
+ * 1. The recovery point is lowered, so that recovery rebuilds the affected indexes.
+ * 2. Segments are deleted, newest first.
+ * 3. The last remaining segment and the leader epochs are truncated.
+ * 4. The other checkpoints are lowered.
+ *
+ * Methods reject with a DiskError, or with a KafkaError if the log goes offline.
  */
-function* shorten(log: TruncatedLog, offset: number): Slices<void> {
-  const { segments, snapshots } = log.files
-  const kept = Math.max(0, segments.indexOf(offset)) + 1
-  while (segments.count - kept > SEGMENTS_A_TURN) {
-    for (const segment of segments.removeLast(SEGMENTS_A_TURN).reverse()) {
+export class LogTruncation {
+  constructor(
+    private readonly context: LogContext,
+    private readonly log: TruncatedLog,
+    private readonly reader: LogReader,
+    private readonly writer: LogWriter,
+  ) {}
+
+  /** See `Log.truncateTo`. */
+  async truncateTo(offset: number): Promise<void> {
+    const { files, offsets } = this.log
+    const { segments, epochs, producers } = files
+    if (offset >= offsets.end) {
+      // The leader may not know an epoch in which this replica led but wrote no records.
+      epochs.truncateFromEnd(offsets.end)
+      if (segments.count > 0) await completed((done) => epochs.flush(done))
+      return
+    }
+    if (offset < segments.first!.baseOffset) return this.truncateFullyAndStartAt(offset)
+    await this.#lowerRecoveryPoint(offset)
+    producers.replaceWith(await this.#producersAt(offset))
+    epochs.truncateFromEnd(offset)
+    await this.#truncateSegments(offset, offset)
+    await this.#await(this.context.checkpoint(this.log))
+  }
+
+  /** See `Log.truncateFullyAndStartAt`. */
+  async truncateFullyAndStartAt(offset: number): Promise<void> {
+    const { files, offsets } = this.log
+    const { segments, epochs, producers, snapshots } = files
+    if (segments.count === 0) {
+      this.writer.roller.beginAt(0)
+      await this.#await(this.writer.idle())
+    }
+    await this.#lowerRecoveryPoint(0)
+    producers.clear(offset)
+    epochs.clear()
+    offsets.start = offset
+    await this.#truncateSegments(segments.first!.baseOffset, offset)
+    snapshots.removeAll()
+    this.writer.roller.rollAt(offset)
+    await this.#await(completed((done) => this.writer.flush(done)))
+    await this.#await(this.context.checkpoint(this.log))
+  }
+
+  async #lowerRecoveryPoint(offset: number): Promise<void> {
+    if (offset >= this.writer.flusher.recoveryPoint) return
+    this.writer.flusher.endAt(offset)
+    await this.#await(this.context.checkpoint(this.log))
+  }
+
+  /** Rebuilds the producer state in a copy, so that readers keep a correct last stable offset. */
+  async #producersAt(offset: number): Promise<ProducerState> {
+    const { clock, disk, producerStateConfig } = this.context
+    const { files, offsets } = this.log
+    const producers = new ProducerState(producerStateConfig)
+    files.snapshots.loadInto(producers, Math.min(offsets.start, offset), offset, clock.now())
+    await this.#await(runInSlices(disk, replayProducers(producers, files.segments, offset)))
+    return producers
+  }
+
+  /** Removes the batches from `offset` on and sets the log end offset: first in memory, then on disk. */
+  #truncateSegments(offset: number, endOffset: number): Promise<void> {
+    const { log } = this
+    const removed = log.files.segments.removeFrom(offset + 1)
+    for (const segment of removed) segment.takeOffline()
+    const active = log.files.segments.active!
+    active.indexes.activate()
+    active.truncateTo(offset)
+    log.truncations++
+    log.offsets.endAt(endOffset)
+    if (log.cleanedTo !== undefined) log.cleanedTo = Math.min(log.cleanedTo, endOffset)
+    this.writer.endAt(endOffset)
+    this.reader.onTruncated(Math.min(offset, endOffset))
+    return this.#truncateFiles(offset, removed)
+  }
+
+  async #truncateFiles(offset: number, removed: LogSegment[]): Promise<void> {
+    const { disk } = this.context
+    const { segments, epochs, snapshots } = this.log.files
+    const flushDirectory = (): Promise<void> =>
+      this.#await(completed((done) => disk.flushDirectory(this.log.directory, done)))
+    for (const segment of removed.reverse()) {
       segment.removeFiles()
       snapshots.remove(segment.baseOffset)
+      // A file system may reorder deletions, which would leave a gap after a power loss.
+      await flushDirectory()
+      await this.#await(nextTurn(disk))
     }
-    yield
-    // After a deletion, the directory of that name may be another log's.
-    log.availability.needOnline()
-    // For a compaction that has begun meanwhile.
-    log.truncations++
+    snapshots.removeAfter(offset)
+    await flushDirectory()
+    segments.active!.truncateFile()
+    await this.#await(completed((done) => segments.active!.sync(done)))
+    await this.#await(completed((done) => epochs.flush(done)))
   }
-}
 
-/**
- * Removes everything from `offset` on, which lies within the log. Producer state is rebuilt from the
- * newest snapshot before it.
- *
- * @throws DiskError; KafkaError when the log goes offline meanwhile
- */
-export function* truncateLog(log: TruncatedLog, offset: number, nowMs: number): Slices<void> {
-  const { segments, epochs, producers, snapshots } = log.files
-  yield* shorten(log, offset)
-  for (const segment of segments.removeFrom(offset + 1)) segment.removeFiles()
-  const active = segments.active!
-  active.indexes.activate()
-  active.truncateTo(offset)
-  epochs.truncateFromEnd(offset)
-  snapshots.removeAfter(offset)
-  snapshots.loadInto(producers, Math.min(log.logStartOffset, offset), offset, nowMs)
-  yield* replayProducers(producers, segments, offset)
-}
-
-/** What a log that is to be closed has only in memory: its indexes and producers. */
-export function unwrittenFiles(
-  { segments, producers, snapshots }: LogFiles,
-  log: { readonly logStartOffset: number; readonly logEndOffset: number },
-): FileContent[] {
-  const endOffset = log.logEndOffset
-  const indexes = segments.all.flatMap((segment) => segment.takeIndexFiles() ?? [])
-  producers.endOffset = endOffset
-  if (snapshots.latest === endOffset || endOffset <= log.logStartOffset) return indexes
-  // A log that was closed without any snapshot has no producers, to Kafka as well.
-  if (snapshots.latest === undefined && producers.size === 0) return indexes
-  snapshots.add(endOffset)
-  return [...indexes, { path: snapshots.path(endOffset), content: producers.snapshot() }]
-}
-
-/** Removes everything; what comes next is at `offset`. @throws as {@link truncateLog} */
-export function* truncateLogFully(log: TruncatedLog, offset: number): Slices<void> {
-  const { files } = log
-  yield* shorten(log, -1)
-  for (const segment of files.segments.removeFrom(0)) segment.removeFiles()
-  files.epochs.clear()
-  files.snapshots.removeAll()
-  files.producers.clear(offset)
+  /** Waits for `work`, and stops if the log was deleted: its paths may belong to a recreated topic. */
+  async #await(work: Promise<void>): Promise<void> {
+    await work
+    this.log.availability.needOnline()
+  }
 }

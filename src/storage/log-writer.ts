@@ -1,13 +1,15 @@
-import type { DiskCallback, DiskError } from '../env/disk.js'
+import type { DiskCallback } from '../env/disk.js'
+import { invariant } from '../env/invariant.js'
 import type { KafkaError } from '../protocol/errors.js'
-import { batchSize, hasProducerId, lastOffset } from '../protocol/records/batch.js'
-import { AppendQueue, type AppendQueueOwner } from './append-queue.js'
 import {
-  analyzeReplicated,
-  assignOffsets,
-  type BatchAnalysis,
-  forEachEpoch,
-} from './batch-analysis.js'
+  baseOffset,
+  batchSize,
+  hasProducerId,
+  lastOffset,
+  partitionLeaderEpoch,
+} from '../protocol/records/batch.js'
+import { AppendQueue, type AppendQueueOwner } from './append-queue.js'
+import { analyzeReplicated, assignOffsets, type BatchAnalysis } from './batch-analysis.js'
 import type {
   AppendCallback,
   AppendOrigin,
@@ -17,7 +19,7 @@ import type {
 } from './log.js'
 import type { LogAvailability } from './log-availability.js'
 import type { LogConfig } from './log-config.js'
-import type { LogContext } from './log-context.js'
+import type { LogContext, LogLocation } from './log-context.js'
 import type { LoadedLog } from './log-files.js'
 import { type FileContent, LogFlusher } from './log-flusher.js'
 import type { LogOffsets } from './log-offsets.js'
@@ -27,7 +29,7 @@ import type { LogSegment } from './segment.js'
 import { SegmentRoller } from './segment-roller.js'
 
 /** What the writer asks of its log. */
-export interface WrittenLog {
+export interface WrittenLog extends LogLocation {
   readonly directory: string
   readonly topicId: string | undefined
   readonly config: LogConfig
@@ -35,6 +37,7 @@ export interface WrittenLog {
   readonly offsets: LogOffsets
   readonly availability: LogAvailability
   readonly timers: LogTimers
+  flush(done: LogCallback): void
 }
 
 /** Gives batches their place in a log, writes them to its segments, and brings these to safety. */
@@ -52,8 +55,8 @@ export class LogWriter implements AppendQueueOwner {
   ) {
     this.nextOffset = log.offsets.end
     this.flusher = new LogFlusher(context.disk, log.files)
-    this.roller = new SegmentRoller(context, log, this.flusher)
     this.queue = new AppendQueue(context, this)
+    this.roller = new SegmentRoller(context, log, this.flusher, this.queue)
   }
 
   /** See `Log.append`. */
@@ -65,26 +68,20 @@ export class LogWriter implements AppendQueueOwner {
     context?: TransactionContext,
   ): LogAppendInfo {
     const { config, files } = this.log
-    const { epochs, producers } = files
+    const { producers } = files
     const analysis = assignOffsets(batches, this.nextOffset, leaderEpoch, config.maxMessageBytes)
     for (let at = 0; at < batches.length; at += batchSize(batches, at)) {
       if (!hasProducerId(batches, at)) continue
       const duplicate = producers.check(batches, at, origin, context)
       if (duplicate !== undefined) return this.#appendDuplicate(duplicate, done)
     }
-    if (leaderEpoch > (epochs.latestEpoch ?? -1)) epochs.assign(leaderEpoch, analysis.firstOffset)
     return this.#submit(batches, analysis, done)
   }
 
   /** See `Log.appendAsFollower`. */
   appendAsFollower(batches: Buffer, done: AppendCallback): LogAppendInfo {
-    const { epochs } = this.log.files
     const analysis = analyzeReplicated(batches, this.nextOffset)
-    const whole = batches.subarray(0, analysis.bytes)
-    forEachEpoch(whole, epochs.latestEpoch ?? -1, (epoch, firstOffset) => {
-      epochs.assign(epoch, firstOffset)
-    })
-    return this.#submit(whole, analysis, done)
+    return this.#submit(batches.subarray(0, analysis.bytes), analysis, done)
   }
 
   /** Begins a new segment where the next batch goes. */
@@ -92,23 +89,17 @@ export class LogWriter implements AppendQueueOwner {
     this.roller.rollAt(this.nextOffset)
   }
 
-  /** See `Log.flush`. */
-  flush(done: LogCallback): void {
+  /** See `Log.flush`. Also writes `files`. */
+  flush(done: LogCallback, files: readonly FileContent[] = []): void {
     const { availability, directory, offsets } = this.log
     if (availability.failure !== undefined) {
       done(availability.failure)
       return
     }
-    this.flusher.flush(directory, offsets.end, (error) => {
-      done(error === null ? null : availability.fail(error))
-    })
-  }
-
-  /** Brings all of the log to safety, and these files with it; nothing is in flight. */
-  finish(files: readonly FileContent[], done: LogCallback): void {
-    const { availability, directory, offsets } = this.log
-    this.flusher.finish(directory, offsets.end, files, (error) => {
-      done(error === null ? null : availability.fail(error))
+    this.flusher.flush(directory, offsets.end, files, (error) => {
+      if (error === null) this.roller.removeRecoveredMarkers()
+      else availability.fail(error)
+      done(availability.failure ?? null)
     })
   }
 
@@ -135,6 +126,7 @@ export class LogWriter implements AppendQueueOwner {
 
   written(endOffset: number): void {
     const { config, offsets } = this.log
+    invariant(offsets.end <= endOffset && endOffset <= this.nextOffset, 'writes complete in order')
     offsets.end = endOffset
     this.roller.sealWritten()
     if (config.flushMs !== Number.MAX_SAFE_INTEGER) this.#scheduleFlush()
@@ -148,16 +140,17 @@ export class LogWriter implements AppendQueueOwner {
     this.flusher.flushWith(segment, this.log.directory, endOffset, done)
   }
 
-  failed(error: DiskError): KafkaError {
+  failed(error: Error): KafkaError {
     return this.log.availability.fail(error)
   }
 
   #submit(batches: Buffer, analysis: BatchAnalysis, done: AppendCallback): LogAppendInfo {
     const { config, files } = this.log
-    const { producers } = files
+    const { epochs, producers } = files
     const segment = this.roller.segmentFor(analysis, this.nextOffset)
     for (let at = 0; at < batches.length; ) {
       segment.append(batches, at, config)
+      epochs.assign(partitionLeaderEpoch(batches, at), baseOffset(batches, at))
       if (hasProducerId(batches, at)) {
         const completed = producers.add(batches, at)
         const aborted = completed && producers.completeTxn(completed)
@@ -196,7 +189,7 @@ export class LogWriter implements AppendQueueOwner {
     this.#isFlushScheduled = true
     this.log.timers.after(this.log.config.flushMs, () => {
       this.#isFlushScheduled = false
-      this.flush(() => {})
+      this.log.flush(() => {})
     })
   }
 }

@@ -1,4 +1,5 @@
-import type { Disk, DiskCallback } from '../env/disk.js'
+import { completed } from '../env/completed.js'
+import type { Disk } from '../env/disk.js'
 import { logDirectoryName } from './file-names.js'
 
 const FORMAT_VERSION = 0
@@ -15,17 +16,23 @@ export interface CheckpointEntry {
  * count, then topic, partition and offset in a line for each.
  */
 export class OffsetCheckpoint {
-  /** What the file holds or will hold once the writes under way have ended. */
-  #content: string | undefined
+  /** The file's content as last read or written; empty if there is no file. */
+  #content = ''
+  /** The partitions that the file may list, including those of a write in flight. */
+  #partitions = new Set<string>()
 
   constructor(
     private readonly disk: Disk,
     readonly path: string,
   ) {}
 
-  /** Whether the file has any, as far as it was read or written. */
-  get hasEntries(): boolean {
-    return this.#content !== undefined && this.#content !== format([]) && this.#content !== ''
+  get isEmpty(): boolean {
+    return this.#content === ''
+  }
+
+  /** Returns whether a restart could find an offset for the partition in this file. */
+  has(topic: string, partition: number): boolean {
+    return this.#partitions.has(logDirectoryName(topic, partition))
   }
 
   /**
@@ -36,26 +43,24 @@ export class OffsetCheckpoint {
   read(): Map<string, number> {
     const text = this.disk.readFile(this.path)?.toString('utf8') ?? ''
     this.#content = text
-    return parse(text, this.path)
+    const offsets = parse(text, this.path)
+    this.#partitions = new Set(offsets.keys())
+    return offsets
   }
 
-  /** Replaces the file, unless it holds just this. */
-  write(entries: readonly CheckpointEntry[], done: DiskCallback): void {
+  /**
+   * Replaces the file if its content changes. Only one write may be in flight.
+   *
+   * @throws DiskError
+   */
+  async write(entries: readonly CheckpointEntry[]): Promise<void> {
     const content = format(entries)
-    if (content === this.#content) {
-      done(null)
-      return
-    }
+    if (content === this.#content) return
+    const partitions = entries.map(({ topic, partition }) => logDirectoryName(topic, partition))
+    for (const name of partitions) this.#partitions.add(name)
+    await completed((done) => this.disk.replaceFile(this.path, Buffer.from(content), done))
     this.#content = content
-    this.disk.replaceFile(this.path, Buffer.from(content), (error) => {
-      if (error !== null) this.#content = undefined
-      done(error)
-    })
-  }
-
-  /** Makes the next {@link write} write in any case, and so end after all that came before it. */
-  invalidate(): void {
-    this.#content = undefined
+    this.#partitions = new Set(partitions)
   }
 }
 

@@ -1,11 +1,11 @@
+import type { Disk } from '../env/disk.js'
 import type { DataDirectory } from './data-directory.js'
-import { PARTITION_METADATA_FILE } from './file-names.js'
+import { LOG_SUFFIX, PARTITION_METADATA_FILE } from './file-names.js'
 import type { LogConfig } from './log-config.js'
 import type { LogContext } from './log-context.js'
 import { loadLog } from './log-loader.js'
 import { PartitionLog } from './partition-log.js'
 import { decodePartitionMetadata } from './partition-metadata.js'
-import { syncIfCut } from './segment-sync.js'
 import { runInSlices } from './slices.js'
 
 /** What is known of a log besides its files. */
@@ -33,12 +33,15 @@ export async function openPartitionLog(
 ): Promise<PartitionLog> {
   const { topic, partition, config } = origin
   const metadata = context.disk.readFile(`${path}/${PARTITION_METADATA_FILE}`)
-  const { logStartOffset, recoveryPoint, hadCleanShutdown } = origin
+  const { recoveryPoint, hadCleanShutdown } = origin
+  // If a crash interrupted the log's creation, the checkpoint belongs to a deleted topic of this name.
+  const isUnfinished =
+    metadata === undefined && !hadCleanShutdown && !hasBatches(context.disk, path)
+  const logStartOffset = isUnfinished ? 0 : origin.logStartOffset
   const loaded = await runInSlices(
     context.disk,
     loadLog({ context, directory: path, config, logStartOffset, recoveryPoint, hadCleanShutdown }),
   )
-  for (const segment of loaded.segments.all) await syncIfCut(segment)
   const topicId = metadata && decodePartitionMetadata(metadata)
   const log = new PartitionLog(
     {
@@ -54,4 +57,10 @@ export async function openPartitionLog(
   )
   if (topicId === undefined && origin.topicId !== undefined) log.assignTopicId(origin.topicId)
   return log
+}
+
+function hasBatches(disk: Disk, path: string): boolean {
+  return (disk.list(path) ?? []).some(({ name }) => {
+    return name.endsWith(LOG_SUFFIX) && disk.stat(`${path}/${name}`)?.size !== 0
+  })
 }

@@ -19,16 +19,16 @@ import type {
 import { type AvailabilityOwner, LogAvailability } from './log-availability.js'
 import type { LogConfig } from './log-config.js'
 import type { LogContext, PartitionLogOptions } from './log-context.js'
-import type { LoadedLog } from './log-files.js'
+import type { LoadedLog, LogFiles } from './log-files.js'
+import type { FileContent } from './log-flusher.js'
 import { LogOffsets } from './log-offsets.js'
 import { LogPruner } from './log-pruner.js'
 import { LogReader } from './log-reader.js'
 import { LogTimers } from './log-timers.js'
-import { truncateLog, truncateLogFully, unwrittenFiles } from './log-truncation.js'
+import { LogTruncation } from './log-truncation.js'
 import { LogWriter } from './log-writer.js'
 import type { LogSegment } from './segment.js'
-import { syncIfCut } from './segment-sync.js'
-import { runAtOnce, runInSlices, type Slices } from './slices.js'
+import { runAtOnce, type Slices } from './slices.js'
 import type { VerificationGuard } from './transaction-verification.js'
 
 /**
@@ -55,6 +55,7 @@ export class PartitionLog implements Log, AvailabilityOwner {
   readonly #reader: LogReader
   readonly #writer: LogWriter
   readonly #pruner: LogPruner
+  #pendingTruncations = 0
   /** Ends with the last work that needs the log for itself. */
   #exclusive: Promise<void> = Promise.resolve()
 
@@ -121,11 +122,6 @@ export class PartitionLog implements Log, AvailabilityOwner {
 
   get segmentCount(): number {
     return this.files.segments.count
-  }
-
-  /** Base offset of the first segment; that of the log where it has none. */
-  get firstSegmentOffset(): number {
-    return this.files.segments.first?.baseOffset ?? this.logStartOffset
   }
 
   segmentStarts(): SegmentStart[] {
@@ -219,25 +215,23 @@ export class PartitionLog implements Log, AvailabilityOwner {
   }
 
   flush(done: LogCallback): void {
-    this.#writer.flush(done)
+    // A flush during a truncation would move the recovery point past the truncated offsets.
+    if (this.#pendingTruncations > 0) void this.#exclusive.then(() => this.flush(done))
+    else this.#writer.flush(done)
   }
 
   roll(): void {
     this.availability.needWritable()
-    if ((this.files.segments.active?.size ?? 0) > 0) this.#writer.roll()
+    if ((this.files.segments.active?.size ?? 0) === 0) return
+    this.availability.attempt(() => this.#writer.roll())
   }
 
   truncateTo(offset: number, done: LogCallback): void {
-    this.#truncate(offset, done, async () => {
-      // An epoch that this node led and wrote nothing in may be unknown to the leader.
-      if (offset >= this.logEndOffset) this.files.epochs.truncateFromEnd(offset)
-      else if (offset < this.firstSegmentOffset) await this.#startAnewAt(offset)
-      else await this.#cutAt(offset)
-    })
+    this.#truncate((truncation) => truncation.truncateTo(offset), done)
   }
 
   truncateFullyAndStartAt(offset: number, done: LogCallback): void {
-    this.#truncate(0, done, () => this.#startAnewAt(offset))
+    this.#truncate((truncation) => truncation.truncateFullyAndStartAt(offset), done)
   }
 
   advanceLogStartOffset(offset: number): boolean {
@@ -280,16 +274,11 @@ export class PartitionLog implements Log, AvailabilityOwner {
     this.#exclusively(() => this.#closeFiles(), done)
   }
 
-  /** Of a new log: appends wait until that is done, and it goes offline if that fails. */
-  writeAfter(work: Promise<void>): void {
-    this.#writer.queue.writeAfter(work.catch((error: Error) => this.availability.fail(error)))
-  }
-
   /** Says which topic's the log is, where its files didn't. */
   assignTopicId(topicId: string): void {
     this.topicId = topicId
     if (this.files.segments.count === 0 || this.offline) return
-    this.#writer.roller.writeMetadata(topicId)
+    this.#writer.roller.writeMetadata()
   }
 
   /** Takes over what is known of the log that it is a copy of, but isn't in the files. */
@@ -323,7 +312,8 @@ export class PartitionLog implements Log, AvailabilityOwner {
 
   wentOffline(failure: KafkaError): void {
     this.timers.cancelAll()
-    for (const segment of this.files.segments.all) segment.close()
+    for (const segment of this.files.segments.all) segment.takeOffline()
+    this.files.epochs.takeOffline()
     this.#writer.queue.fail(failure)
   }
 
@@ -331,21 +321,15 @@ export class PartitionLog implements Log, AvailabilityOwner {
     this.#context.onFailure(this.logDirectory, cause)
   }
 
-  /** A start after a crash believes the checkpoints, so they must have nothing of what goes from `offset` on. */
-  #truncate(offset: number, done: LogCallback, work: () => Promise<void>): void {
-    const cut = async (): Promise<void> => {
-      const { logEndOffset } = this
-      if (offset < this.recoveryPoint) {
-        this.#writer.flusher.endAt(offset)
-        await this.#context.checkpoint(this)
-        this.availability.needOnline()
-      }
-      this.truncations++
-      this.#reader.onTruncated(offset)
-      await work()
-      if (this.logEndOffset < logEndOffset) await this.#context.checkpoint(this)
-    }
-    this.#exclusively(cut, done)
+  #truncate(work: (truncation: LogTruncation) => Promise<void>, done: LogCallback): void {
+    this.#pendingTruncations++
+    this.#exclusively(
+      () => work(new LogTruncation(this.#context, this, this.#reader, this.#writer)),
+      (error) => {
+        this.#pendingTruncations--
+        done(error)
+      },
+    )
   }
 
   /**
@@ -368,39 +352,25 @@ export class PartitionLog implements Log, AvailabilityOwner {
       .then(() => ended(null), ended)
   }
 
-  async #cutAt(offset: number): Promise<void> {
-    const { disk, clock } = this.#context
-    await runInSlices(disk, truncateLog(this, offset, clock.now()))
-    await completed((done) => disk.flushDirectory(this.directory, done))
-    this.availability.needOnline()
-    await syncIfCut(this.files.segments.active!)
-    this.#endAt(offset)
-  }
-
-  async #startAnewAt(offset: number): Promise<void> {
-    const { disk } = this.#context
-    await runInSlices(disk, this.#replaceAll(offset))
-    await completed((done) => disk.flushDirectory(this.directory, done))
-  }
-
-  *#replaceAll(offset: number): Slices<void> {
-    yield* truncateLogFully(this, offset)
-    this.offsets.start = offset
-    this.#endAt(offset)
-    this.#writer.flusher.recoveryPoint = offset
-    this.#writer.roller.beginAt(offset)
-  }
-
-  #endAt(offset: number): void {
-    this.offsets.endAt(offset)
-    this.#writer.endAt(offset)
-    if (this.cleanedTo !== undefined) this.cleanedTo = Math.min(this.cleanedTo, offset)
-  }
-
   async #closeFiles(): Promise<void> {
     if (this.files.segments.count === 0) return
     const files = unwrittenFiles(this.files, this)
-    await completed((done) => this.#writer.finish(files, done))
+    await completed((done) => this.#writer.flush(done, files))
     this.availability.takeOffline(new Error('the log is closed'))
   }
+}
+
+/** Returns the indexes and the producer snapshot that a log must write when it closes. */
+function unwrittenFiles(
+  { segments, producers, snapshots }: LogFiles,
+  log: { readonly logStartOffset: number; readonly logEndOffset: number },
+): FileContent[] {
+  const endOffset = log.logEndOffset
+  const indexes = segments.all.flatMap((segment) => segment.takeIndexFiles() ?? [])
+  producers.endOffset = endOffset
+  if (snapshots.latest === endOffset || endOffset <= log.logStartOffset) return indexes
+  // A log that was closed without any snapshot has no producers, to Kafka as well.
+  if (snapshots.latest === undefined && producers.size === 0) return indexes
+  snapshots.add(endOffset)
+  return [...indexes, { path: snapshots.path(endOffset), content: producers.snapshot() }]
 }

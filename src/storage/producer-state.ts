@@ -58,9 +58,9 @@ export interface LastRecord {
 export class ProducerState {
   /** The state holds all batches before this offset. */
   endOffset = 0
-  readonly #producers = new Map<number, ProducerEntry>()
+  #producers = new Map<number, ProducerEntry>()
   /** First offset of each open transaction, in the order they began, to its producer. */
-  readonly #ongoing = new Map<number, number>()
+  #ongoing = new Map<number, number>()
   /** Transactions whose marker the high watermark hasn't passed. */
   #unreplicated: CompletedTxn[] = []
 
@@ -190,6 +190,14 @@ export class ProducerState {
     this.#ongoing.clear()
     this.#unreplicated = []
     this.endOffset = endOffset
+  }
+
+  /** Takes over the state of `rebuilt`, which must not be used afterwards. */
+  replaceWith(rebuilt: ProducerState): void {
+    this.#producers = rebuilt.#producers
+    this.#ongoing = rebuilt.#ongoing
+    this.#unreplicated = rebuilt.#unreplicated
+    this.endOffset = rebuilt.endOffset
   }
 
   /** What the snapshot file of {@link endOffset} holds. */

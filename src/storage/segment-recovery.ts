@@ -24,8 +24,8 @@ export interface RecoveredState {
   readonly config: LogConfig
   /** As they were before the segment; afterwards as they are at its end. */
   readonly producers: ProducerState
-  /** Learns of the epochs that it doesn't know. */
-  readonly epochs: LeaderEpochCache
+  /** Updated from the batches. Undefined unless all later segments are recovered too. */
+  readonly epochs: LeaderEpochCache | undefined
 }
 
 /**
@@ -51,17 +51,12 @@ export function* recoverSegment(
     const completed = producers.add(bytes, at)
     const aborted = completed && producers.completeTxn(completed)
     if (aborted !== undefined) segment.addAbortedTxn(aborted)
-    const epoch = partitionLeaderEpoch(bytes, at)
-    if (epoch > (epochs.latestEpoch ?? -1)) epochs.assign(epoch, baseOffset(bytes, at))
+    epochs?.recover(partitionLeaderEpoch(bytes, at), baseOffset(bytes, at), last)
     next = last + 1
     return true
   })
   segment.setSize(end)
-  if (end < length) {
-    file.truncate(end)
-    // Even if nothing is left that has to be synced, what was cut off must not come back.
-    segment.syncedSize = -1
-  }
+  if (end < length) segment.truncateFile()
   return next
 }
 

@@ -1,21 +1,25 @@
 import type { DiskCallback } from '../env/disk.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
+import type { AppendQueue } from './append-queue.js'
 import type { BatchAnalysis } from './batch-analysis.js'
 import { PARTITION_METADATA_FILE } from './file-names.js'
 import type { LogAvailability } from './log-availability.js'
 import { type LogConfig, maxSegmentMs } from './log-config.js'
-import type { LogContext } from './log-context.js'
-import type { LogFiles } from './log-files.js'
+import type { LogContext, LogLocation } from './log-context.js'
+import type { LoadedLog } from './log-files.js'
 import type { LogFlusher } from './log-flusher.js'
+import type { LogOffsets } from './log-offsets.js'
 import { encodePartitionMetadata } from './partition-metadata.js'
+import { type RollMarker, rollMarkerPath } from './roll-marker.js'
 import { LogSegment } from './segment.js'
 
 /** What the roller asks of its log. */
-export interface RolledLog {
+export interface RolledLog extends LogLocation {
   readonly directory: string
   readonly topicId: string | undefined
   readonly config: LogConfig
-  readonly files: LogFiles
+  readonly files: LoadedLog
+  readonly offsets: LogOffsets
   readonly availability: LogAvailability
 }
 
@@ -29,13 +33,16 @@ interface UnsealedSegment {
 /** Begins a log's segments, and finishes those that another one follows. */
 export class SegmentRoller {
   readonly #unsealed: UnsealedSegment[] = []
+  readonly #recoveredMarkers: RollMarker[]
   #jitterMs: number
 
   constructor(
     private readonly context: LogContext,
     private readonly log: RolledLog,
     private readonly flusher: LogFlusher,
+    private readonly queue: AppendQueue,
   ) {
+    this.#recoveredMarkers = [...log.files.rollMarkers]
     this.#jitterMs = this.#drawJitter()
   }
 
@@ -61,11 +68,12 @@ export class SegmentRoller {
 
   /** Adds the first segment, and makes the log's directory if need be. */
   beginAt(baseOffset: number): LogSegment {
-    const { directory, topicId } = this.log
+    const { directory } = this.log
     if (this.context.disk.stat(directory) === undefined) {
       this.context.disk.makeDirectory(directory)
       this.flusher.directoryMade()
-      if (topicId !== undefined) this.writeMetadata(topicId)
+      this.writeMetadata()
+      this.log.availability.needOnline()
     }
     return this.#addSegment(baseOffset)
   }
@@ -88,6 +96,9 @@ export class SegmentRoller {
       segment.removeFiles()
       return this.#addSegment(baseOffset)
     }
+    this.context.disk.writeFile(rollMarkerPath(this.log.directory, segment), Buffer.alloc(0))
+    // A power loss must not keep the next segment's file without this one's, or without the marker.
+    this.context.disk.syncDirectory(this.log.directory)
     producers.endOffset = baseOffset
     this.#unsealed.push({ segment, endOffset: baseOffset, snapshot: producers.snapshot() })
     snapshots.add(baseOffset)
@@ -103,23 +114,67 @@ export class SegmentRoller {
       const head = this.#unsealed[0]
       if (head === undefined || head.segment.visibleSize < head.segment.size) return
       this.#unsealed.shift()
-      const snapshot = {
-        path: this.log.files.snapshots.path(head.endOffset),
-        content: head.snapshot,
-      }
-      const { directory } = this.log
-      this.flusher.seal(directory, head.segment, head.endOffset, snapshot, this.#ended)
+      this.#seal(head)
     }
   }
 
-  /** Ties the log's directory to its topic. */
-  writeMetadata(topicId: string): void {
-    const path = `${this.log.directory}/${PARTITION_METADATA_FILE}`
-    this.flusher.replaceFile(path, encodePartitionMetadata(topicId), this.#ended)
+  /** Makes a rolled segment durable, with its indexes and the producer snapshot at its end. */
+  #seal({ segment, endOffset, snapshot: content }: UnsealedSegment): void {
+    const { availability, directory, files } = this.log
+    const indexes = segment.takeIndexFiles() ?? []
+    const snapshot = { path: files.snapshots.path(endOffset), content }
+    // On a follower, the next segment may start after a gap that the log has not reached yet.
+    const writtenOffset = Math.min(endOffset, this.log.offsets.end)
+    this.flusher.flush(directory, writtenOffset, [...indexes, snapshot], (error) => {
+      if (error !== null) availability.fail(error)
+      if (availability.failure !== undefined) return
+      const obsolete = [rollMarkerPath(directory, segment)]
+      // Retention may have deleted this segment, or the next, before the files were written.
+      if (segment.isDeleted) obsolete.push(...indexes.map(({ path }) => path))
+      else segment.indexes.seal()
+      if (!files.snapshots.has(endOffset)) obsolete.push(snapshot.path)
+      this.#remove(obsolete)
+    })
   }
 
-  readonly #ended: DiskCallback = (error) => {
-    if (error !== null) this.log.availability.fail(error)
+  /** Removes the roll markers of the previous process. The log must have been flushed. */
+  removeRecoveredMarkers(): void {
+    const markers = this.#recoveredMarkers.splice(0)
+    this.#remove(markers.map((marker) => rollMarkerPath(this.log.directory, marker)))
+  }
+
+  #remove(paths: readonly string[]): void {
+    const { availability } = this.log
+    // After a deletion, the paths may belong to a recreated topic.
+    if (availability.failure !== undefined) return
+    try {
+      for (const path of paths) this.context.disk.remove(path)
+    } catch (error) {
+      availability.fail(error as Error)
+    }
+  }
+
+  /**
+   * Writes `partition.metadata`, after replacing any checkpoints of a deleted topic with this name.
+   * Appends wait for both, so recovery never mixes the records or offsets of two topics.
+   */
+  writeMetadata(): void {
+    const { context, log } = this
+    const { availability, topicId } = log
+    if (topicId === undefined) return
+    const resume = this.queue.pause()
+    const done: DiskCallback = (error) => {
+      if (error !== null) availability.fail(error)
+      resume()
+    }
+    const write = (): void => {
+      const path = `${log.directory}/${PARTITION_METADATA_FILE}`
+      if (availability.failure !== undefined) resume()
+      else context.disk.replaceFile(path, encodePartitionMetadata(topicId), done)
+    }
+    const isNew = log.files.segments.count === 0
+    if (isNew && context.isCheckpointed(log)) void context.checkpoint(log).then(write)
+    else write()
   }
 
   #drawJitter(): number {

@@ -1,4 +1,5 @@
-import type { DiskFile } from '../env/disk.js'
+import { type DiskCallback, DiskError, type DiskFile } from '../env/disk.js'
+import { invariant } from '../env/invariant.js'
 import {
   baseOffset,
   batchSize,
@@ -31,6 +32,7 @@ export class LogSegment {
   readonly indexes: SegmentIndexes
   readonly #files: SegmentFiles
   #file: DiskFile | undefined
+  #isOffline = false
   #bytesSinceLastIndexEntry = 0
   /** Undefined until it has been looked up in the files. */
   #max: TimestampOffset | undefined
@@ -84,7 +86,9 @@ export class LogSegment {
     return new LogSegment(context, directory, baseOffset, size)
   }
 
+  /** @throws DiskError */
   get file(): DiskFile {
+    if (this.#isOffline) throw new DiskError('EBADF', `${this.#files.path(LOG_SUFFIX)} is closed`)
     this.#file ??= this.context.disk.open(this.#files.path(LOG_SUFFIX))
     return this.#file
   }
@@ -178,6 +182,20 @@ export class LogSegment {
     this.size += size
   }
 
+  /** Writes appended batches after the visible ones. */
+  write(buffers: readonly Buffer[], done: DiskCallback): void {
+    this.#fileOrFail(done)?.write(buffers, this.visibleSize, done)
+  }
+
+  /** Makes the visible batches durable. */
+  sync(done: DiskCallback): void {
+    const size = this.visibleSize
+    this.#fileOrFail(done)?.sync((error) => {
+      if (error === null) this.syncedSize = Math.max(this.syncedSize, size)
+      done(error)
+    })
+  }
+
   /** Notes the next of the batches that were appended as written. */
   written(bytes: Buffer): void {
     this.visibleSize += bytes.length
@@ -258,17 +276,22 @@ export class LogSegment {
     this.size = 0
   }
 
-  /** Removes the batches that end at `offset` or later; nothing may be in flight. */
+  /** Hides the batches that end at `offset` or later. {@link truncateFile} then deletes them. */
   truncateTo(offset: number): void {
+    invariant(this.size === this.visibleSize, 'no write is in flight during a truncation')
     const position = this.positionOf(offset)
     this.indexes.truncateTo(offset)
     this.setSize(position)
-    this.file.truncate(position)
-    // Even nothing has to be synced, or what was cut off may come back behind what follows.
-    this.syncedSize = -1
     this.#max = undefined
     if (position === 0) this.#firstTimestamp = undefined
     this.#bytesSinceLastIndexEntry = 0
+  }
+
+  /** Truncates the file to the segment's size. */
+  truncateFile(): void {
+    this.file.truncate(this.size)
+    // Even an empty file needs a sync, or a power loss could bring the truncated batches back.
+    this.syncedSize = -1
   }
 
   /** Says how much of the file is the log's; nothing is in flight. */
@@ -296,6 +319,12 @@ export class LogSegment {
     this.indexes.release()
   }
 
+  /** Closes the segment for good: its path may soon belong to a recreated topic. */
+  takeOffline(): void {
+    this.close()
+    this.#isOffline = true
+  }
+
   /** The log's directory has another name from now on. */
   moveTo(directory: string): void {
     this.#file?.close()
@@ -318,6 +347,16 @@ export class LogSegment {
   removeFiles(remove = (path: string) => this.context.disk.remove(path)): void {
     this.close()
     this.#files.remove(remove)
+  }
+
+  /** Opens the file, reporting a failure to `done`: I/O callbacks have no caller that could catch it. */
+  #fileOrFail(done: DiskCallback): DiskFile | undefined {
+    try {
+      return this.file
+    } catch (error) {
+      done(error as DiskError)
+      return undefined
+    }
   }
 
   #ageFor(timestamp: number): number {

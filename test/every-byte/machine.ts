@@ -43,7 +43,8 @@ export class Machine {
       directories,
       random: seededRandom(1),
       defaultConfig,
-      checkpointIntervalMs: UPKEEP_MS,
+      recoveryPointCheckpointIntervalMs: UPKEEP_MS,
+      logStartCheckpointIntervalMs: UPKEEP_MS,
       cleanerConfig: () => ({ ...DEFAULT_CLEANER_CONFIG, backoffMs: UPKEEP_MS }),
     })
     const manager = await this.finish(openLogManager(options))

@@ -37,6 +37,7 @@ export function openMetadataLog(options: MetadataLogOptions): Log {
     executor: inlineExecutor,
     producerStateConfig: () => ({ expirationMs: 24 * 3600 * 1000, verifiesTransactions: true }),
     checkpoint: () => Promise.resolve(),
+    isCheckpointed: () => false,
     onFailure: () => {},
   }
   const config = metadataLogConfig({ segmentBytes, segmentMs: 7 * 24 * 3600 * 1000 })

@@ -212,10 +212,10 @@ export class LogCompaction {
     if (!this.#isUnchanged()) throw new CleaningAborted()
   }
 
-  /** Retention, truncation or the topic's deletion may have changed what is being read. */
+  /** Retention, truncation, topic deletion and a change of `cleanup.policy` abort the cleaning. */
   #isUnchanged(): boolean {
     const { log } = this
-    if (log.offline || log.truncations !== this.#truncations) return false
+    if (log.offline || !log.config.compact || log.truncations !== this.#truncations) return false
     // Retention takes segments from the front.
     const [first] = this.#reading
     return first === undefined || log.files.segments.has(first)

@@ -197,6 +197,7 @@ t.test('a failed disk', async (t) => {
         await append(manager.log('pets', 1)!, batchOf(['y']))
         manager.log('pets', 1)!.updateHighWatermark(2)
         clock.advance(5000)
+        await new Promise((resolve) => setImmediate(resolve))
         t.ok(manager.log('pets', 1)!.offline)
       }
       t.equal(offline.length, 1, broken)
@@ -249,8 +250,10 @@ t.test('checkpoints are written while the broker runs', async (t) => {
   log.advanceLogStartOffset(1)
   const read = (name: string) => disk.readFile(`/data/${name}-offset-checkpoint`)?.toString()
   clock.advance(5000)
+  await new Promise((resolve) => setImmediate(resolve))
   t.equal(read('replication'), '0\n1\npets 0 7\n')
   clock.advance(55_000)
+  await new Promise((resolve) => setImmediate(resolve))
   t.equal(read('recovery-point'), `0\n1\npets 0 ${log.recoveryPoint}\n`)
   t.ok(log.recoveryPoint > 0 && log.recoveryPoint < 12)
   t.equal(read('log-start'), '0\n1\npets 0 1\n')

@@ -295,7 +295,7 @@ t.test('a checkpoint of offsets', async (t) => {
     { topic: 'a-1', partition: 2, offset: 3 },
     { topic: 'b', partition: 0, offset: 2 ** 40 },
   ]
-  await new Promise((resolve) => file.write(entries, resolve))
+  await file.write(entries)
   t.equal(disk.readFile('/checkpoint')!.toString(), `0\n2\na-1 2 3\nb 0 ${2 ** 40}\n`)
   t.strictSame(
     [...file.read()],
@@ -305,10 +305,12 @@ t.test('a checkpoint of offsets', async (t) => {
     ],
   )
   disk.remove('/checkpoint')
-  await new Promise((resolve) => file.write(entries, resolve))
+  await file.write(entries)
   t.equal(disk.stat('/checkpoint'), undefined, 'is not written again when nothing has changed')
-  file.invalidate()
-  await new Promise((resolve) => file.write(entries, resolve))
+  const writing = file.write(entries.slice(1))
+  t.ok(file.has('a-1', 2), 'lists a removed partition until the write completes')
+  await writing
+  t.notOk(file.has('a-1', 2))
   t.ok(disk.stat('/checkpoint'))
   for (const text of ['1\n0\n', '0\n2\na 0 1\n', '0\n1\na 0 x\n']) {
     disk.writeFile('/checkpoint', Buffer.from(text))

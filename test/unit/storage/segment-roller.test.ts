@@ -162,7 +162,10 @@ t.test('segments that end only to be deleted leave nothing behind', async (t) =>
   const log = manager.getOrCreateLog({ topic: 'pets', partition: 0 }, { topicId: TOPIC_ID, config })
   clock.advance(2000)
   for (const end of [1, 2]) {
-    await append(log, batchOf(['old'], { timestamp: START_MS }))
+    const appended = append(log, batchOf(['old'], { timestamp: START_MS }))
+    // The first append waits for partition.metadata.
+    if (end === 1) disk.replaceAll()
+    await appended
     log.updateHighWatermark(end)
     t.equal(log.deleteOldSegments(), 1)
   }

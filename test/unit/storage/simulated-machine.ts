@@ -15,7 +15,11 @@ export class SimulatedMachine {
   readonly #disk: SimulatedDisk
   #process: ProcessClock | undefined
 
-  constructor(readonly random: Random) {
+  /** @param afterEvent called after each timer, once its promise callbacks have run */
+  constructor(
+    readonly random: Random,
+    private readonly afterEvent = () => {},
+  ) {
     this.#disk = new SimulatedDisk(random)
   }
 
@@ -23,7 +27,14 @@ export class SimulatedMachine {
     this.#disk.behaviour = behaviour
   }
 
-  async boot(
+  async boot(options: Partial<LogManagerOptions>) {
+    const process = await this.open(options)
+    await this.finish(process.manager.start())
+    return process
+  }
+
+  /** Starts a process without loading its logs. */
+  async open(
     options: Partial<LogManagerOptions>,
   ): Promise<{ readonly manager: LogManager; readonly disk: Disk }> {
     const clock = new ProcessClock(this.clock)
@@ -34,10 +45,16 @@ export class SimulatedMachine {
     const manager = await this.finish(
       openLogManager(managerOptions({ disk, clocks, random, ...options })),
     )
-    await this.finish(manager.start())
     return { manager, disk }
   }
 
+  /** Kills the process. The page cache survives. */
+  kill(): void {
+    this.#process?.kill()
+    this.#disk.kill()
+  }
+
+  /** Cuts the power. */
   crash(): void {
     this.#process?.kill()
     this.#disk.crash()
@@ -47,6 +64,7 @@ export class SimulatedMachine {
   async next(): Promise<void> {
     this.clock.runNext()
     await new Promise((resolve) => setImmediate(resolve))
+    this.afterEvent()
   }
 
   async wait(ms: number): Promise<void> {

@@ -10,10 +10,9 @@ import {
 } from '../../../src/storage/file-names.js'
 import { OffsetCheckpoint } from '../../../src/storage/offset-checkpoint.js'
 import type { PartitionLog } from '../../../src/storage/partition-log.js'
-import { keyed } from './cleaner/cleaner-fixture.js'
-import { recordsOf } from './known-topic.js'
+import { keyed, readCommitted } from './cleaner/cleaner-fixture.js'
 import { SimulatedMachine } from './simulated-machine.js'
-import { append, logConfig, TOPIC_ID } from './storage-fixture.js'
+import { append, logConfig, MEGABYTE, TOPIC_ID } from './storage-fixture.js'
 
 const SEEDS = 20
 const SEGMENTS = 6
@@ -47,7 +46,8 @@ async function afterCrash(machine: SimulatedMachine): Promise<string[]> {
   machine.crash()
   const { log } = await boot(machine)
   log.updateHighWatermark(log.logEndOffset)
-  return [...(await machine.finish(recordsOf(log)))].map(([at, { value }]) => `${at} ${value}`)
+  const records = await machine.finish(readCommitted(log, MEGABYTE))
+  return records.map(({ offset, value }) => `${offset} ${value}`)
 }
 
 const checkpointed = (disk: Disk): number[] =>

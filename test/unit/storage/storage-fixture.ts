@@ -188,14 +188,16 @@ export interface OpenedLog {
   readonly clock: ManualClock
 }
 
-/** A log without files yet, of a manager of its own. */
+/** A log without files yet, of a manager of its own whose first retention check is after 5 minutes. */
 export async function openMemoryLog(
   changes: Partial<LogConfig> = {},
   logger: Logger = silentLogger,
 ): Promise<OpenedLog> {
   const clock = new ManualClock()
   const disk = new MemoryDisk(64 * MEGABYTE, () => clock.now())
-  const manager = await startManager(managerOptions({ disk, clocks: manualClocks(clock), logger }))
+  const manager = await startManager(
+    managerOptions({ disk, clocks: manualClocks(clock), logger, initialTaskDelayMs: 5 * 60_000 }),
+  )
   const log = manager.getOrCreateLog(
     { topic: 'pets', partition: 0 },
     { topicId: TOPIC_ID, config: logConfig(changes) },

@@ -1,0 +1,30 @@
+import t from 'tap'
+import { simulateStorage } from './simulation.js'
+
+const EXPECTED_EVENTS = [
+  'aborted records read',
+  'crash during recovery',
+  'delete records',
+  'delete topic',
+  'disk failure',
+  'kill',
+  'power loss',
+  'read overtaken by retention',
+  'records compacted',
+  'retention',
+  'truncate fully',
+  'truncated',
+  'Truncated log at an incomplete batch',
+  'Truncated log at an incomplete segment',
+  'unflushed records lost',
+]
+
+t.test('logs match their model under random operations and crashes', async (t) => {
+  const { failures, events } = await simulateStorage(1, 60)
+  t.strictSame(failures, [])
+  t.strictSame(
+    EXPECTED_EVENTS.filter((event) => !events.has(event)),
+    [],
+    'the seeds cover every kind of event',
+  )
+})
