@@ -46,6 +46,8 @@ class Directory {
 /** Names of files and directories, as processes see them and as a crash would leave them. */
 export class Namespace {
   readonly #root = new Directory()
+  /** The last path looked up, already split. Simulations poll one file after every event. */
+  #last = { path: '', names: [''] }
 
   file(path: string): SimulatedFile | undefined {
     const node = this.#node(path)
@@ -122,7 +124,8 @@ export class Namespace {
 
   #node(path: string): Node | undefined {
     let node: Node | undefined = this.#root
-    for (const name of path.split('/')) {
+    if (path !== this.#last.path) this.#last = { path, names: path.split('/') }
+    for (const name of this.#last.names) {
       if (name === '') continue
       node = node instanceof Directory ? node.entries.get(name) : undefined
     }

@@ -78,6 +78,8 @@ export interface ServerOptions extends NodeConfiguration {
   readonly passwordOf?: ((user: string) => string | undefined) | undefined
   /** Asked for each connection by TLS: what is shown to it instead of the configured certificate. */
   readonly shownInstead?: (() => SecureContext | undefined) | undefined
+  /** Receives the log manager before it loads any log, so that a simulation can observe recovery. */
+  readonly onLogManager?: (logs: LogManager) => void
   /** The node can't go on once it has started: its metadata log has failed, or all its disks. It is to be closed. */
   readonly onFault: (error: Error) => void
 }
@@ -267,6 +269,7 @@ export class SharedServer {
     })
     this.endings.add(() => logs.close(this.lifecycle?.brokerEpoch))
     this.#logs = logs
+    this.options.onLogManager?.(logs)
     return logs
   }
 

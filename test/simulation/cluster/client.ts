@@ -108,18 +108,30 @@ export class Client {
     return this.#topics.get(name) ?? this.until(() => this.#findTopic(name))
   }
 
+  /** Looks a topic up once. Returns undefined if it does not exist or a partition has no leader. */
+  async tryTopic(name: string): Promise<Topic | undefined> {
+    return this.#topics.get(name) ?? this.#findTopic(name)
+  }
+
   /** Somebody else may lead by now. */
   forget(topic: string): void {
     this.#topics.delete(topic)
   }
 
   async #findTopic(name: string): Promise<Topic | undefined> {
-    const answer = await this.askAny(MetadataRequest, MetadataResponse, { topics: [{ name }] })
+    const answer = await this.askAny(MetadataRequest, MetadataResponse, {
+      topics: [{ name }],
+      allowAutoTopicCreation: false,
+    })
     const found = answer?.topics[0]
     if (found === undefined || found.errorCode !== ErrorCode.NONE) return undefined
     const leaders = new Map(found.partitions.map((each) => [each.partitionIndex, each.leaderId]))
     if ([...leaders.values()].some((leader) => leader < 0)) return undefined
-    if (found.partitions.some((each) => !this.#isNews(`${name}-${each.partitionIndex}`, each))) {
+    if (
+      found.partitions.some(
+        (each) => !this.#isNews(`${found.topicId}-${each.partitionIndex}`, each),
+      )
+    ) {
       return undefined
     }
     const topic = { id: found.topicId, leaders }

@@ -1,5 +1,6 @@
 import { appendFileSync, writeFileSync } from 'node:fs'
 import t from 'tap'
+import { addCounts, newCounters } from './counters.js'
 import { simulateCluster } from './simulation.js'
 
 /** Those that `npm test` has time for; far from those of the soak test. */
@@ -17,14 +18,16 @@ if (chosen) {
 
 t.test('clusters keep their promises through everything', async (t) => {
   const stories: string[][] = []
-  // The last one is the first once more.
+  const totals: Record<string, number> = {}
+  // The first seed runs twice, to check determinism.
   for (const seed of [...SEEDS, SEEDS[0]!]) {
     const story: string[] = []
-    const { troubles } = await simulateCluster(seed, (line) => story.push(line))
-    // Where nothing happens nothing is shown; that it does isn't left to chance.
-    const counts = [troubles['power failure'], troubles.kill, ...Object.values(troubles)]
-    t.notOk(counts.includes(0) || counts.includes(undefined), 'nodes end, and more goes wrong')
+    const { troubles, counters } = await simulateCluster(seed, (line) => story.push(line))
+    addCounts(totals, { ...troubles, ...counters })
     stories.push(story)
+  }
+  for (const name of [...Object.keys(newCounters()), 'kill', 'power failure']) {
+    t.ok(totals[name], `the sample includes: ${name}`)
   }
   t.strictSame(stories.at(-1), stories[0], 'the same seed is the same story')
 })

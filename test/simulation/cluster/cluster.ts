@@ -2,6 +2,7 @@ import type { Clock } from '../../../src/env/clock.js'
 import type { Network, NetworkAddress } from '../../../src/env/network.js'
 import { type Random, seededRandom } from '../../../src/env/random.js'
 import { VirtualWorld } from '../../support/virtual-world.js'
+import { hold } from '../broken-invariant.js'
 import type { Surroundings } from './client.js'
 import { Machine, machineName, type Roles } from './machine.js'
 
@@ -84,6 +85,9 @@ export class SimulatedCluster implements Surroundings {
     })
     this.world.onEvent = () => {
       if (++this.events > EVENTS_MAX) throw new Error(`more than ${EVENTS_MAX} events`)
+      for (const { name, failure } of this.machines) {
+        hold('no node fails', failure === undefined, () => `${name}: ${failure}`)
+      }
       options.check?.()
     }
   }

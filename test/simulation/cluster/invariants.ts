@@ -8,8 +8,14 @@ import { ControllerServer } from '../../../src/server/controller-server.js'
 import type { Log } from '../../../src/storage/log.js'
 import { hold } from '../broken-invariant.js'
 import { CommittedLog } from './committed-log.js'
+import type { Counters } from './counters.js'
 import { Elections } from './elections.js'
 import { DATA_DIRECTORY, type Machine, type NodeProcess } from './machine.js'
+import { BrokerChecker } from './model/broker-checker.js'
+import { checkConfig } from './model/check-config.js'
+import type { Histories } from './model/histories.js'
+import type { PartitionHistory } from './model/partition-history.js'
+import type { TopicPartition } from './operator.js'
 import { ReplicaReader } from './replica-reader.js'
 
 const METADATA = '__cluster_metadata-0'
@@ -22,33 +28,54 @@ interface Replicas {
 
 interface Replica {
   readonly partition: Partition
-  readonly reader: ReplicaReader
   /** The last epoch in which it was seen to lead. */
   ledEpoch: number
   /** Who was in sync when it was last seen to lead. */
   inSync: readonly Machine[]
 }
 
+interface KnownPartition {
+  readonly topic: TopicImage
+  readonly index: number
+  readonly image: PartitionImage
+  readonly history: PartitionHistory
+}
+
 /** What was ever seen of a cluster, and whether it fits together. */
 export class Invariants {
-  readonly #logs = new Map<string, CommittedLog>()
+  readonly #metadataLog = new CommittedLog(METADATA, () => {}, true)
+  readonly #brokers: ReadonlyMap<number, BrokerChecker>
   /** Hears who has voted for another leader of the metadata quorum. */
   onVote = (_nodeId: number, _candidateId: number): void => {}
+  /** Called when a follower has removed records from the end of a log. */
+  onTruncation = (_machine: Machine): void => {}
   readonly #elections = new Elections((...vote) => this.onVote(...vote))
   readonly #replicas = new WeakMap<NodeProcess, Replicas>()
   /** By partition and epoch. */
   readonly #leaders = new Map<string, number>()
-  readonly #latestEpochs = new Map<string, number>()
-  /** Has ended without warning, and isn't in sync yet. */
-  #damaged: Machine | undefined
+  readonly #latestEpochs = new Map<PartitionHistory, number>()
   #metadataOffset = -1
-  #topics: readonly TopicImage[] = []
+  /** From the newest metadata that any node has had. */
+  #partitions: readonly KnownPartition[] = []
 
   constructor(
     private readonly machines: readonly Machine[],
-    /** Is given each batch that is committed anywhere, once. */
-    private readonly onCommitted: (partition: string, batch: Buffer) => void,
-  ) {}
+    private readonly histories: Histories,
+    counters: Counters,
+    trace: (line: string) => void,
+  ) {
+    this.#brokers = new Map(
+      machines.map((machine) => {
+        const context = { counters, trace, onTruncation: () => this.onTruncation(machine) }
+        return [machine.id, new BrokerChecker(machine, histories, context)]
+      }),
+    )
+  }
+
+  imageOf({ topic, partition }: TopicPartition): PartitionImage | undefined {
+    return this.#partitions.find((each) => each.topic.name === topic && each.index === partition)
+      ?.image
+  }
 
   get leaderEpochs(): number {
     return this.#leaders.size
@@ -56,6 +83,7 @@ export class Invariants {
 
   /** To be called after every event. */
   check(): void {
+    for (const broker of this.#brokers.values()) broker.check()
     for (const machine of this.machines) this.#checkNode(machine)
   }
 
@@ -64,43 +92,26 @@ export class Invariants {
     const isMoving = this.#partitions.some(
       ({ image }) => image.addingReplicas.length + image.removingReplicas.length > 0,
     )
-    return !isMoving && this.machines.every((machine) => this.#isWholeOn(machine))
+    return !isMoving && this.machines.every((machine) => this.isInSync(machine))
   }
 
-  /**
-   * Whether a machine may end without warning: with two in sync, Kafka promises to stand the loss of what
-   * one of them hadn't synced, until that one is in sync again. What controllers decide is synced first.
-   */
-  mayEnd(machine: Machine): boolean {
-    if (!machine.hasBroker) return true
-    const damaged = this.#damaged
-    if (damaged?.isUp && this.#isWholeOn(damaged)) this.#damaged = undefined
-    return this.#damaged === undefined || this.#damaged === machine
-  }
-
-  /** The machine ends without warning. */
-  ends(machine: Machine): void {
-    if (machine.hasBroker) this.#damaged = machine
-  }
-
-  #isWholeOn({ id, process }: Machine): boolean {
-    const ends = process && this.#endsOn(process)
-    const isWhole = (name: string): boolean =>
-      (ends?.get(name) ?? 0) === (this.#logs.get(name)?.endOffset ?? 0)
-    return (
-      isWhole(METADATA) &&
-      this.#partitions.every(
-        ({ name, image }) =>
-          !image.replicas.includes(id) || (image.isr.includes(id) && isWhole(name)),
-      )
+  get hasOpenTransactions(): boolean {
+    return this.#partitions.some(
+      ({ history }) => history.lastStableOffset(history.endOffset) < history.endOffset,
     )
   }
 
-  /** By partition: up to where its replica there has been seen to be committed. */
-  #endsOn(process: NodeProcess): ReadonlyMap<string, number> {
-    const { metadata, byLog } = this.#replicasOf(process)
-    const readers = [metadata, ...[...byLog.values()].map(({ reader }) => reader)]
-    return new Map(readers.map(({ name, nextOffset }) => [name, nextOffset]))
+  /** Returns whether a node has all committed metadata and records, and is in all of its ISRs. */
+  isInSync({ id, process }: Machine): boolean {
+    if (process === undefined) return false
+    return (
+      this.#replicasOf(process).metadata.nextOffset === this.#metadataLog.endOffset &&
+      this.#partitions.every(({ topic, index, image, history }) => {
+        if (!image.replicas.includes(id)) return true
+        const log = process.logs?.log(topic.name, index)
+        return image.isr.includes(id) && log?.highWatermark === history.endOffset
+      })
+    )
   }
 
   /** To be called when nothing happens any more: every node has come to the same metadata. */
@@ -119,21 +130,33 @@ export class Invariants {
   }
 
   describe(): string {
-    const replicas = this.machines.map(({ name, process }) => {
-      const ends = process ? [...this.#endsOn(process)].map((end) => end.join(' ')) : ['down']
-      return `${name}: ${ends.join(', ')}`
+    const lines = this.#partitions.map(({ topic, index, image, history }) => {
+      const replicas = image.replicas.map((id) => {
+        const log = this.machines[id - 1]!.process?.logs?.log(topic.name, index)
+        const offsets = log && [
+          log.logStartOffset,
+          log.lastStableOffset,
+          log.highWatermark,
+          log.logEndOffset,
+        ]
+        return `${id}: ${offsets?.join('/') ?? 'down'}`
+      })
+      return `${history.name}: leader ${image.leader}, ISR ${image.isr}, start/LSO/HW/end ${replicas.join(', ')}`
     })
-    const partitions = this.#partitions.map(
-      ({ name, image }) => `${name} is led by ${image.leader}, in sync ${image.isr.join()}`,
-    )
-    return [...replicas, ...partitions].join('; ')
+    return lines.join('\n')
   }
 
-  /** As the newest metadata says that any node ever had. */
-  get #partitions(): { readonly name: string; readonly image: PartitionImage }[] {
-    return this.#topics.flatMap((topic) =>
-      [...topic.partitions].map(([index, image]) => ({ name: `${topic.name}-${index}`, image })),
+  #updatePartitions(topics: Iterable<TopicImage>): void {
+    this.#partitions = [...topics].flatMap((topic) =>
+      [...topic.partitions].map(([index, image]) => {
+        return { topic, index, image, history: this.histories.of(topic.name, topic.id, index) }
+      }),
     )
+    for (const { image, history } of this.#partitions) {
+      for (const [id, broker] of this.#brokers) {
+        if (!image.replicas.includes(id)) broker.release(history)
+      }
+    }
   }
 
   #checkNode({ id, process }: Machine): void {
@@ -144,24 +167,27 @@ export class Invariants {
     const replicas = this.#replicasOf(process)
     const { metadata } = replicas
     const { provenance, topicsByName } = imageOf(server)
-    if (metadata.nextOffset <= provenance.offset) this.#read(id, metadata, provenance.offset + 1)
+    const hasNewMetadata = metadata.nextOffset <= provenance.offset
+    if (hasNewMetadata) {
+      for (const batch of metadata.readTo(provenance.offset + 1)) this.#metadataLog.add(batch, id)
+    }
     if (provenance.offset > this.#metadataOffset) {
       this.#metadataOffset = provenance.offset
-      this.#topics = [...topicsByName.values()]
+      this.#updatePartitions(topicsByName.values())
     }
     if (server instanceof ControllerServer) return
     const { services } = server
     for (const log of services.logs.logs()) {
+      // `BrokerChecker` accepts an offline log only during a clean shutdown.
       if (log.offline) continue
+      if (hasNewMetadata) checkConfig(log, services.metadata, id)
       let replica = replicas.byLog.get(log)
       if (replica === undefined) {
         const partition = services.replicas.partition(log.topic, log.partition)
-        const reader = new ReplicaReader(process.disk, log.directory, partition.name)
-        replica = { partition, reader, ledEpoch: -1, inSync: [] }
+        replica = { partition, ledEpoch: -1, inSync: [] }
         replicas.byLog.set(log, replica)
       }
-      const { partition, reader } = replica
-      if (reader.nextOffset < log.highWatermark) this.#read(id, reader, log.highWatermark)
+      const { partition } = replica
       if (partition.isLeader && partition.leaderEpoch !== replica.ledEpoch) {
         replica.ledEpoch = partition.leaderEpoch
         this.#leads(id, partition)
@@ -177,11 +203,15 @@ export class Invariants {
 
   #checkInSync(leaderId: number, replica: Replica): void {
     const { partition, inSync: before } = replica
+    const { leadership } = partition
+    if (this.machines.every((each) => leadership.isInSync(each.id) === before.includes(each)))
+      return
     const inSync = this.#inSyncWith(partition)
     replica.inSync = inSync
     const { name, log } = partition
-    const topic = this.#topics.find((each) => each.name === log.topic)
-    const known = topic?.partitions.get(log.partition)
+    const known = this.#partitions.find(
+      ({ topic, index }) => topic.id === log.topicId && index === log.partition,
+    )?.image
     for (const machine of inSync) {
       const server = machine.process?.server
       // Who has ended since may have lost something; the leader doesn't know yet that it isn't in sync.
@@ -210,23 +240,8 @@ export class Invariants {
     return replicas
   }
 
-  #read(nodeId: number, reader: ReplicaReader, highWatermark: number): void {
-    const log = this.#logOf(reader.name)
-    for (const batch of reader.readTo(highWatermark)) log.add(batch, nodeId)
-  }
-
-  #logOf(name: string): CommittedLog {
-    let log = this.#logs.get(name)
-    if (log === undefined) {
-      const onCommitted = (batch: Buffer): void => this.onCommitted(name, batch)
-      log = new CommittedLog(name, onCommitted, name === METADATA)
-      this.#logs.set(name, log)
-    }
-    return log
-  }
-
-  #leads(nodeId: number, { name, leaderEpoch, log }: Partition): void {
-    const key = `${name} ${leaderEpoch}`
+  #leads(nodeId: number, { name, topic, topicId, leaderEpoch, log }: Partition): void {
+    const key = `${topicId} ${name} ${leaderEpoch}`
     const known = this.#leaders.get(key)
     if (known === nodeId) return
     hold(
@@ -235,9 +250,10 @@ export class Invariants {
       () => `${known} and ${nodeId} lead ${name} in epoch ${leaderEpoch}`,
     )
     this.#leaders.set(key, nodeId)
-    if (leaderEpoch < (this.#latestEpochs.get(name) ?? -1)) return
-    this.#latestEpochs.set(name, leaderEpoch)
-    const committed = this.#logs.get(name)?.endOffset ?? 0
+    const history = this.histories.of(topic, topicId, log.partition)
+    if (leaderEpoch < (this.#latestEpochs.get(history) ?? -1)) return
+    this.#latestEpochs.set(history, leaderEpoch)
+    const committed = history.endOffset
     hold(
       'who leads has all that is committed',
       log.logEndOffset >= committed,

@@ -3,14 +3,23 @@ import type { Disk } from '../../../src/env/disk.js'
 import { SimulatedDisk } from '../../../src/env/disk-simulated.js'
 import { inlineExecutor } from '../../../src/env/executor.js'
 import type { Logger } from '../../../src/env/logger.js'
+import { NetworkError } from '../../../src/env/network.js'
 import type { MemoryNetwork } from '../../../src/env/network-memory.js'
 import { type Random, seededRandom } from '../../../src/env/random.js'
+import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
 import { BrokerServer } from '../../../src/server/broker-server.js'
 import { ControllerServer } from '../../../src/server/controller-server.js'
+import type { LogManager, TopicPartition } from '../../../src/storage/log-manager.js'
+import { slowDownReads } from './slow-reads.js'
 
 export const CLUSTER_ID = 'c2Ftc2EtdGVzdC1jbHVzdA'
 export const DATA_DIRECTORY = '/data'
-const RESTART_AFTER_MS = 1_000
+const DAMAGE: ReadonlySet<number> = new Set([
+  ErrorCode.CORRUPT_MESSAGE,
+  ErrorCode.INVALID_RECORD,
+  ErrorCode.KAFKA_STORAGE_ERROR,
+  ErrorCode.UNKNOWN_SERVER_ERROR,
+])
 
 export const machineName = (nodeId: number): string => `node-${nodeId}`
 
@@ -36,7 +45,10 @@ export interface NodeProcess {
   readonly disk: Disk
   /** As soon as it has started; a controller alone has no broker. */
   server: BrokerServer | ControllerServer | undefined
+  /** Available before `server`, while the logs are recovered. */
+  logs?: LogManager
   isClosing: boolean
+  hasLostPower?: boolean
 }
 
 /** A computer with its disk, on which a node runs until it is killed, or the power fails. */
@@ -44,6 +56,10 @@ export class Machine {
   readonly id: number
   readonly name: string
   readonly disk: SimulatedDisk
+  /** The first fatal or logged error. No disk errors are injected, so each one is a bug. */
+  failure: string | undefined
+  /** Maximum additional delay of an uncached read, in ms. */
+  slowestReadMs = 0
   #process: NodeProcess | undefined
 
   constructor(private readonly options: MachineOptions) {
@@ -74,6 +90,7 @@ export class Machine {
     const { clock: time, skew, network, properties, tell } = this.options
     const clock = new ProcessClock(time, skew)
     const disk = this.disk.mount(clock)
+    slowDownReads(disk, clock, () => this.options.random.fraction() * this.slowestReadMs)
     const process: NodeProcess = { clock, disk, server: undefined, isClosing: false }
     this.#process = process
     tell('starts')
@@ -86,9 +103,12 @@ export class Machine {
       clocks: { logical: clock, pacing: clock },
       random: this.#newRandom(),
       executor: inlineExecutor,
-      logger: loggerOf(tell),
+      logger: loggerOf(tell, (line) => this.#failed(process, line)),
       hostName: this.name,
       clusterId: CLUSTER_ID,
+      onLogManager: (logs) => {
+        process.logs = logs
+      },
       onFault: (error) => this.#failed(process, error),
     }).then(
       (server) => {
@@ -97,6 +117,11 @@ export class Machine {
       },
       (error) => this.#failed(process, error),
     )
+  }
+
+  /** Starts a flush of one log, as `flush.ms` would. */
+  flush({ topic, partition }: TopicPartition): void {
+    if (this.isUp) this.#process?.logs?.log(topic, partition)?.flush(() => {})
   }
 
   /** The process ends at once; what it has written is left. */
@@ -111,6 +136,7 @@ export class Machine {
   crash(): void {
     if (this.#process === undefined) return
     this.options.tell('loses power')
+    this.#process.hasLostPower = true
     this.#end()
     this.disk.crash()
   }
@@ -134,24 +160,27 @@ export class Machine {
     this.options.network.kill(this.name)
   }
 
-  /** Whoever watches over the node starts it again. */
   #failed(process: NodeProcess, error: unknown): void {
-    if (this.#process !== process || process.isClosing) return
-    this.options.tell(`fails: ${error instanceof Error ? error.stack : error}`)
-    this.options.clock.after(0, () => {
-      if (this.#process === process) this.kill()
-    })
-    this.options.clock.after(RESTART_AFTER_MS, () => this.start())
+    if (this.#process !== process) return
+    this.failure ??= error instanceof Error ? error.stack : `${error}`
   }
 }
 
-function loggerOf(tell: (text: string) => void): Logger {
+/** Returns whether the cause of a warning cannot result from an injected fault. */
+function isUnexpected(error: unknown): boolean {
+  if (error instanceof KafkaError) return DAMAGE.has(error.code)
+  return error !== undefined && !(error instanceof NetworkError)
+}
+
+function loggerOf(tell: (text: string) => void, onError: (line: string) => void): Logger {
   const write =
     (level: string) =>
     (fields: Record<string, unknown>, message: string): void => {
       const { err, ...others } = fields
       const reason = err instanceof Error ? ` ${err}` : ''
-      tell(`${level}: ${message} ${JSON.stringify(others)}${reason}`)
+      const line = `${level}: ${message} ${JSON.stringify(others)}${reason}`
+      tell(line)
+      if (level === 'error' || isUnexpected(err)) onError(line)
     }
   return { debug: () => {}, info: write('info'), warn: write('warn'), error: write('error') }
 }

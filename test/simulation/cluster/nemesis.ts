@@ -1,7 +1,11 @@
 import type { Random } from '../../../src/env/random.js'
+import { LONG_LIVED_TOPIC } from './churn/churn-client.js'
 import type { SimulatedCluster } from './cluster.js'
+import type { Crash, CrashBudget } from './crash-budget.js'
+import { failBack } from './failback.js'
 import type { Invariants } from './invariants.js'
 import type { Machine } from './machine.js'
+import { ORDERS } from './workload.js'
 
 /** How long it is between two of a kind, mean ms; a run has one of these. NEVER: it does without. */
 const NEVER = Number.POSITIVE_INFINITY
@@ -14,9 +18,25 @@ const PACES = {
   disconnection: [300, 2_000, NEVER],
   weather: [2_000],
   'slow disk': [1_500, NEVER],
+  'slow reads': [1_000, 1_000, NEVER],
+  failback: [500, 2_000, NEVER],
 }
 export type Trouble = keyof typeof PACES
 const TROUBLES = Object.keys(PACES) as Trouble[]
+
+/** The faults that often leave the cluster without a controller, and therefore idle. */
+const OUTAGES: ReadonlySet<Trouble> = new Set([
+  'power failure',
+  'kill',
+  'restart',
+  'rolling restart',
+  'partition',
+  'weather',
+])
+/** Half of the runs have outages this many times less often, so that their logs change more. */
+const MILD_FACTOR = 4
+/** Maximum time in ms from a truncation to the crash that it triggers. */
+const AFTER_TRUNCATION_MS = 200
 
 /** What can't happen now is tried again soon. */
 const AGAIN_MS = 100
@@ -37,21 +57,25 @@ export class Nemesis {
   readonly troubles = new Map<Trouble, number>()
   readonly #random: Random
   readonly #actions: Readonly<Record<Trouble, () => boolean>> = {
-    'power failure': () => this.#end((machine) => machine.crash()),
-    kill: () => this.#end((machine) => machine.kill()),
+    'power failure': () => this.#end('power failure'),
+    kill: () => this.#end('kill'),
     restart: () => this.#restart(this.#pick(this.cluster.machines)),
     'rolling restart': () => this.#restartAll(),
     partition: () => this.#partition(),
     disconnection: () => this.#disconnect(),
     weather: () => this.#changeWeather(),
     'slow disk': () => this.#changeDisk(),
+    'slow reads': () => this.#changeReads(),
+    failback: () => this.#failBack(),
   }
   #isRolling = false
+  #failback: Promise<void> | undefined
   #hasEnded = false
 
   constructor(
     private readonly cluster: SimulatedCluster,
     private readonly invariants: Invariants,
+    private readonly budget: CrashBudget,
     /** Names of the machines that clients are on. */
     private readonly clients: readonly string[],
   ) {
@@ -66,17 +90,18 @@ export class Nemesis {
         this.#ambush(voter!, candidate!.name),
       )
     }
+    this.invariants.onTruncation = (machine) => this.#crashSoon(machine)
+    const factor = this.#pick([1, MILD_FACTOR])
     for (const trouble of TROUBLES) {
-      const meanMs = this.#pick(PACES[trouble])
+      const meanMs = this.#pick(PACES[trouble]) * (OUTAGES.has(trouble) ? factor : 1)
       if (meanMs === NEVER) continue
       this.troubles.set(trouble, 0)
-      // The first one comes for certain.
       this.#after(this.#random.fraction() * meanMs, trouble, meanMs)
     }
   }
 
   /** Mends everything, and starts what is down. */
-  end(): void {
+  async end(): Promise<void> {
     this.#hasEnded = true
     const { machines, world } = this.cluster
     this.cluster.tell('the trouble is over')
@@ -84,8 +109,10 @@ export class Nemesis {
     world.network.heal()
     for (const machine of machines) {
       machine.disk.behaviour = CALM_DISK
+      machine.slowestReadMs = 0
       machine.start()
     }
+    await this.#failback
   }
 
   #after(delayMs: number, trouble: Trouble, meanMs: number): void {
@@ -109,24 +136,46 @@ export class Nemesis {
   }
 
   /** Without warning, where that may not lose anything. @returns whether it has come to that */
-  #end(end: (machine: Machine) => void): boolean {
-    const candidates = this.cluster.machines.filter(
-      (machine) => machine.process !== undefined && this.invariants.mayEnd(machine),
+  #end(crash: Crash, among = this.cluster.machines): boolean {
+    const candidates = among.filter(
+      (machine) => machine.process !== undefined && this.budget.allows(machine, crash),
     )
     if (candidates.length === 0) return false
     const machine = this.#pick(candidates)
-    this.invariants.ends(machine)
-    end(machine)
+    this.budget.crash(machine, crash)
     this.#startLater(machine)
+    return true
+  }
+
+  /** Crashes a broker, half of the time, before a later flush can hide what a truncation left on disk. */
+  #crashSoon(machine: Machine): void {
+    if (this.#random.int(2) === 0) return
+    this.cluster.clock.after(this.#random.fraction() * AFTER_TRUNCATION_MS, () => {
+      if (!this.#hasEnded) this.#end(this.#pick<Crash>(['kill', 'power failure']), [machine])
+    })
+  }
+
+  #failBack(): boolean {
+    const partition = { topic: this.#pick([LONG_LIVED_TOPIC, ORDERS]), partition: 0 }
+    const image = this.invariants.imageOf(partition)!
+    if (this.#failback !== undefined || image.isr.length < 2) return false
+    const follower = this.#pick(image.isr.filter((id) => id !== image.leader))
+    this.#failback = failBack(this.cluster, partition, image, follower).then(() => {
+      this.#failback = undefined
+    })
     return true
   }
 
   /** It mustn't forget whom it has just voted for. */
   #ambush(voter: Machine, candidate: string): void {
-    if (this.#hasEnded || voter.process === undefined || !this.invariants.mayEnd(voter)) return
+    if (
+      this.#hasEnded ||
+      voter.process === undefined ||
+      !this.budget.allows(voter, 'power failure')
+    )
+      return
     const { machines, world } = this.cluster
-    this.invariants.ends(voter)
-    voter.crash()
+    this.budget.crash(voter, 'power failure')
     world.clock.after(AMBUSH_DOWN_MS, () => voter.start())
     for (const { name } of machines) {
       if (name !== candidate && name !== voter.name) world.network.cut(candidate, name)
@@ -202,6 +251,13 @@ export class Nemesis {
     this.cluster.tell(`what is sent takes up to ${slowestMs} ms, and ${loss} of it is lost`)
     this.cluster.world.network.latencyMs = () =>
       this.#random.fraction() * slowestMs + (this.#random.fraction() < loss ? RETRANSMISSION_MS : 0)
+    return true
+  }
+
+  #changeReads(): boolean {
+    const slowestMs = this.#pick([0, 200, 800])
+    for (const machine of this.cluster.machines) machine.slowestReadMs = slowestMs
+    this.cluster.tell(`uncached reads take up to ${slowestMs} ms`)
     return true
   }
 

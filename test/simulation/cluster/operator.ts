@@ -42,6 +42,12 @@ export class Operator {
     for (const each of this.partitions) await client.until(() => this.#settle(each))
   }
 
+  /** Reorders the replicas and elects the first one. */
+  async moveLeader(partition: TopicPartition, replicas: readonly number[]): Promise<void> {
+    await this.#place(partition, replicas)
+    await this.#electPreferred()
+  }
+
   async #reassign(): Promise<void> {
     const { client, brokerIds, partitions } = this
     const rest = [...brokerIds]

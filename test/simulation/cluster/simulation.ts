@@ -1,22 +1,21 @@
 import { BrokenInvariant, hold } from '../broken-invariant.js'
-import { SimulatedCluster, SNAPSHOTS } from './cluster.js'
+import { ChurnWorkload } from './churn/churn-workload.js'
+import { SimulatedCluster } from './cluster.js'
+import { type Counters, newCounters } from './counters.js'
+import { CrashBudget } from './crash-budget.js'
 import { Invariants } from './invariants.js'
-import type { Roles } from './machine.js'
+import { Histories } from './model/histories.js'
 import { Nemesis, type Trouble } from './nemesis.js'
+import { scenarioOf } from './scenario.js'
 import { Workload } from './workload.js'
 
+/** Virtual time in ms before the first fault, in which the logs fill. */
+const WARM_UP_MS = 1_000
 /** How long things go wrong, and how long a cluster may take to be well again, ms of virtual time. */
 const TROUBLE_MS = 10_000
 const RECOVERY_MS = 60_000
 /** So much of its story is told of a run that fails. */
 const TOLD_LINES = 40
-
-const COMBINED = 'broker,controller'
-const KINDS: readonly (readonly Roles[])[] = [
-  [COMBINED, COMBINED, COMBINED],
-  [COMBINED, COMBINED, COMBINED, 'broker', 'broker'],
-  ['controller', 'controller', 'controller', 'broker', 'broker', 'broker'],
-]
 
 /** What a run came to. */
 export interface Outcome {
@@ -28,6 +27,7 @@ export interface Outcome {
   readonly leaderEpochs: number
   /** How often each kind of trouble has come. */
   readonly troubles: Readonly<Partial<Record<Trouble, number>>>
+  readonly counters: Readonly<Counters>
 }
 
 /** One cluster with its clients in virtual time; everything that happens follows from the seed. */
@@ -35,6 +35,8 @@ class Simulation {
   readonly #cluster: SimulatedCluster
   readonly #invariants: Invariants
   readonly #workload: Workload
+  readonly #churn: ChurnWorkload
+  readonly #counters = newCounters()
   readonly #nemesis: Nemesis
   #error: unknown
 
@@ -42,31 +44,44 @@ class Simulation {
     private readonly seed: number,
     write: (line: string) => void,
   ) {
-    const roles = KINDS[seed % KINDS.length]!
-    const settings = seed % 2 === 0 ? SNAPSHOTS : {}
+    const { roles, settings, flushesEveryAppend } = scenarioOf(seed)
     const check = (): void => this.#check()
     this.#cluster = new SimulatedCluster({ seed, roles, settings, write, check })
     this.#workload = new Workload(this.#cluster, {
       partitions: 2,
-      pauseMs: 100,
+      pauseMs: 250,
       recordsMax: 50,
     })
-    this.#invariants = new Invariants(this.#cluster.machines, (partition, batch) =>
+    const histories = new Histories((partition, batch) =>
       this.#workload.committed(partition, batch),
     )
-    this.#nemesis = new Nemesis(this.#cluster, this.#invariants, this.#workload.names)
+    this.#churn = new ChurnWorkload(this.#cluster, histories, this.#counters, flushesEveryAppend)
+    this.#invariants = new Invariants(this.#cluster.machines, histories, this.#counters, (line) =>
+      this.#cluster.tell(line),
+    )
+    const budget = new CrashBudget(
+      (machine) => this.#invariants.isInSync(machine),
+      flushesEveryAppend,
+    )
+    this.#nemesis = new Nemesis(this.#cluster, this.#invariants, budget, this.#workload.names)
+  }
+
+  /** Fails the run after the current event. */
+  readonly fail = (error: unknown): void => {
+    this.#error ??= error
   }
 
   async run(): Promise<Outcome> {
     const { world } = this.#cluster
     await this.#cluster.start()
     await world.run(this.#workload.createTopics())
-    this.#workload.start((error) => {
-      this.#error ??= error
-    })
+    await world.run(this.#churn.createTopics())
+    this.#workload.start(this.fail)
+    this.#churn.start(this.fail)
+    await world.pass(WARM_UP_MS)
     this.#nemesis.begin()
     await world.pass(TROUBLE_MS)
-    this.#nemesis.end()
+    await world.run(this.#nemesis.end())
     await this.#recovers()
     return {
       seed: this.seed,
@@ -75,6 +90,7 @@ class Simulation {
       progress: Object.fromEntries(this.#workload.progress),
       leaderEpochs: this.#invariants.leaderEpochs,
       troubles: Object.fromEntries(this.#nemesis.troubles),
+      counters: this.#counters,
     }
   }
 
@@ -89,13 +105,14 @@ class Simulation {
     const workload = this.#workload
     const before = workload.acknowledged
     const { world } = this.#cluster
-    await world.run(workload.stopOperating())
+    await world.run(Promise.all([workload.stopOperating(), this.#churn.stop()]))
     await this.#comesTo('every producer goes on', () =>
       [...workload.acknowledged].every(([name, count]) => count > before.get(name)!),
     )
     await world.run(workload.stopProducing())
     await this.#comesTo('all is moved', () => workload.isAllMoved)
     await world.run(workload.stopMoving())
+    await this.#comesTo('every transaction ends', () => !this.#invariants.hasOpenTransactions)
     await this.#comesTo('replicas are whole', () => this.#invariants.isWhole)
     this.#invariants.checkMetadata()
   }
@@ -125,13 +142,18 @@ export async function simulateCluster(
     story.push(line)
     write?.(line)
   }
+  const simulation = new Simulation(seed, tell)
+  // An unhandled rejection would end a real broker's process.
+  process.on('unhandledRejection', simulation.fail)
   try {
-    return await new Simulation(seed, tell).run()
+    return await simulation.run()
   } catch (error) {
     const replay = `CLUSTER_SEED=${seed} CLUSTER_TRACE=trace.txt node scripts/test.mjs simulation/cluster`
     const { message, stack } = error as Error
     const reason = error instanceof BrokenInvariant ? message : stack
     const last = story.slice(-TOLD_LINES).join('\n')
     throw new Error(`seed ${seed}: ${reason}\n${last}\nall of it: ${replay}`, { cause: error })
+  } finally {
+    process.off('unhandledRejection', simulation.fail)
   }
 }

@@ -10,7 +10,7 @@ import { Operator, type TopicPartition } from './operator.js'
 import { Producer } from './producer.js'
 import { SURE, Written } from './written.js'
 
-const ORDERS = 'orders'
+export const ORDERS = 'orders'
 export const INVOICES = 'invoices'
 const PRODUCERS = [`${SURE}-1`, `${SURE}-2`, 'once-1']
 const MOVERS = ['mover-1', 'mover-2']

@@ -1,0 +1,72 @@
+import { isDeepStrictEqual } from 'node:util'
+import { buildBatch } from '../../../../src/protocol/records/index.js'
+import { ProduceRequest, ProduceResponse } from '../../../../src/protocol/schema/produce.js'
+import { hold } from '../../broken-invariant.js'
+import { recordsIn } from '../model/batch.js'
+import type { ChurnClient, Target } from './churn-client.js'
+
+const HOT_KEYS = 4
+
+export interface TransactionalWrite {
+  readonly producerId: number
+  readonly producerEpoch: number
+  readonly baseSequence: number
+}
+
+/** Writes updates of a few hot keys, tombstones, and unique keys that compaction must retain. */
+export class KeyedProducer {
+  #sent = 0
+
+  constructor(private readonly client: ChurnClient) {}
+
+  /** Sends one non-transactional batch to a random topic, without retries. */
+  async produce(acks: 1 | -1): Promise<void> {
+    const target = await this.client.pickTarget()
+    if (target !== undefined) await this.send(target, this.newBatch(), acks)
+  }
+
+  newBatch(transaction?: TransactionalWrite): Buffer {
+    const { random, name } = this.client
+    const records = Array.from({ length: 1 + random.int(3) }, () => {
+      const id = `${name} ${this.#sent++}`
+      return {
+        key: Buffer.from(random.int(10) === 0 ? id : `key-${random.int(HOT_KEYS)}`),
+        value: random.int(10) === 0 ? null : Buffer.from(id),
+      }
+    })
+    const transactional = transaction !== undefined
+    return buildBatch({ records, timestamp: this.client.now(), transactional, ...transaction })
+  }
+
+  /** Sends a batch once. Returns its base offset if it was acknowledged. */
+  async send(
+    { topic, topicId, leader, history }: Target,
+    records: Buffer,
+    acks: 1 | -1,
+    transaction?: { readonly id: string; readonly expectedErrors: () => number[] },
+  ): Promise<number | undefined> {
+    const { client } = this
+    const response = await client.ask(leader, ProduceRequest, ProduceResponse, {
+      transactionalId: transaction?.id ?? null,
+      acks,
+      timeoutMs: client.timeoutMs / 2,
+      topicData: [{ name: topic, topicId, partitionData: [{ index: 0, records }] }],
+    })
+    const { errorCode, baseOffset = -1 } = response?.responses[0]?.partitionResponses[0] ?? {}
+    const request = `Produce ${topic} at ${baseOffset} on ${leader}`
+    if (!client.succeeded(request, errorCode, transaction?.expectedErrors())) {
+      client.forget(topic)
+      return undefined
+    }
+    if (acks === 1) return baseOffset
+    for (const record of recordsIn(records)) {
+      const offset = baseOffset + record.offset
+      hold(
+        'acknowledged records are committed',
+        isDeepStrictEqual(history.entries[offset]?.record, { ...record, offset }),
+        () => `${history.name} does not have the record of ${client.name} at offset ${offset}`,
+      )
+    }
+    return baseOffset
+  }
+}

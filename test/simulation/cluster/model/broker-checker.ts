@@ -1,0 +1,75 @@
+import type { Log } from '../../../../src/storage/log.js'
+import type { PartitionLog } from '../../../../src/storage/partition-log.js'
+import { hold } from '../../broken-invariant.js'
+import type { Machine, NodeProcess } from '../machine.js'
+import type { Histories } from './histories.js'
+import type { PartitionHistory } from './partition-history.js'
+import { ReplicaChecker, type ReplicaContext } from './replica-checker.js'
+
+interface Survivor {
+  committedEnd: number
+  readonly flushedEnd: number
+}
+
+/** Checks every replica on one machine, and tracks the records that must survive its restarts. */
+export class BrokerChecker {
+  #process: NodeProcess | undefined
+  readonly #replicas = new Map<Log, ReplicaChecker>()
+  /** The replicas that are on disk and have not been loaded again yet. */
+  readonly #survivors = new Map<PartitionHistory, Survivor>()
+
+  constructor(
+    private readonly machine: Machine,
+    private readonly histories: Histories,
+    private readonly context: Omit<ReplicaContext, 'clock'>,
+  ) {}
+
+  /** Checks the changes since the last event. */
+  check(): void {
+    const { process, name } = this.machine
+    if (process !== this.#process) this.#processEnded()
+    this.#process = process
+    if (process?.logs === undefined) return
+    for (const log of process.logs.logs() as Iterable<PartitionLog>) {
+      hold('no log goes offline', !log.offline || log.isClosed, () => `${log.directory} on ${name}`)
+      const replica = this.#replicas.get(log) ?? this.#open(log, process)
+      replica?.check()
+    }
+  }
+
+  /** Allows a replica to lose its records, because it is no longer assigned to this broker. */
+  release(history: PartitionHistory): void {
+    this.#survivors.delete(history)
+  }
+
+  #open(log: PartitionLog, { clock }: NodeProcess): ReplicaChecker | undefined {
+    // Without `partition.metadata`, a log has no topic id until the broker assigns it to a partition.
+    if (log.topicId === undefined) return undefined
+    const history = this.histories.of(log.topic, log.topicId, log.partition)
+    const survivingEnd = this.#survivors.get(history)?.committedEnd ?? 0
+    if (this.#survivors.delete(history)) this.context.counters['reloaded replicas']++
+    const name = `${history.name} on ${this.machine.name}`
+    const context = { ...this.context, clock }
+    const replica = new ReplicaChecker(log, history, name, context, survivingEnd)
+    this.#replicas.set(log, replica)
+    // One metadata fetch can shrink the ISR, which commits records, and then delete the replica.
+    const abandon = log.abandon.bind(log)
+    log.abandon = (code) => {
+      replica.check()
+      abandon(code)
+    }
+    return replica
+  }
+
+  #processEnded(): void {
+    for (const log of this.#process?.logs?.logs() ?? []) {
+      const replica = this.#replicas.get(log)
+      if (replica === undefined) continue
+      const { history, committedEnd, flushedEnd } = replica
+      this.#survivors.set(history, { committedEnd, flushedEnd })
+    }
+    this.#replicas.clear()
+    if (!this.#process?.hasLostPower) return
+    for (const survivor of this.#survivors.values()) survivor.committedEnd = survivor.flushedEnd
+  }
+}

@@ -1,0 +1,39 @@
+import { baseOffset, isControl, producerId } from '../../../../src/protocol/records/index.js'
+import type { PartitionLog } from '../../../../src/storage/partition-log.js'
+import { hold } from '../../broken-invariant.js'
+import { readBatches } from './batch.js'
+import type { PartitionHistory } from './partition-history.js'
+
+/**
+ * Checks that the last stable offset is the start of the first transaction without a marker below the
+ * high watermark. As in Kafka, it may be higher in three cases only:
+ *
+ * - The replica does not have the batches that it passes, due to retention or compaction.
+ * - The marker was in the log when producer state was rebuilt. Snapshots omit completed transactions.
+ * - The marker was below the high watermark before a new leader lowered that on this follower.
+ *
+ * @param settledEnd the last two cases apply to the markers below this offset
+ */
+export function checkLastStableOffset(
+  history: PartitionHistory,
+  log: PartitionLog,
+  settledEnd: number,
+  source: string,
+): void {
+  const { lastStableOffset: actual, highWatermark, logStartOffset } = log
+  const expected = Math.max(history.lastStableOffset(highWatermark), logStartOffset)
+  if (actual === expected) return
+  const markers = readBatches(log, highWatermark, settledEnd).filter((batch) => isControl(batch, 0))
+  const isDecided = (batch: Buffer): boolean => {
+    const transaction = history.entries[baseOffset(batch, 0)]?.transaction
+    if (transaction === undefined || transaction.markerOffset < highWatermark) return true
+    return markers.some((marker) => producerId(marker, 0) === producerId(batch, 0))
+  }
+  hold(
+    'the last stable offset is correct',
+    actual > expected &&
+      actual <= highWatermark &&
+      readBatches(log, expected, actual).every(isDecided),
+    () => `${source} reports ${actual} instead of ${expected} at high watermark ${highWatermark}`,
+  )
+}

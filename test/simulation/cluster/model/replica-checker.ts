@@ -1,0 +1,151 @@
+import type { Clock } from '../../../../src/env/clock.js'
+import {
+  baseOffset,
+  lastOffset,
+  partitionLeaderEpoch,
+} from '../../../../src/protocol/records/index.js'
+import type { PartitionLog } from '../../../../src/storage/partition-log.js'
+import { hold } from '../../broken-invariant.js'
+import type { Counters } from '../counters.js'
+import { describeBatch, readBatches } from './batch.js'
+import { checkLastStableOffset } from './check-last-stable-offset.js'
+import { checkRecords } from './check-records.js'
+import { checkRetention } from './check-retention.js'
+import type { PartitionHistory } from './partition-history.js'
+
+export interface ReplicaContext {
+  /** The broker's clock. */
+  readonly clock: Clock
+  readonly counters: Counters
+  readonly trace: (line: string) => void
+  readonly onTruncation: () => void
+}
+
+/** Compares one open log with the history of its partition, and extends that history. */
+export class ReplicaChecker {
+  /** The replica has held the committed records below this offset, and must not lose them. */
+  committedEnd: number
+  /** The part of {@link committedEnd} that must survive a power failure. */
+  flushedEnd = 0
+  #checkedEnd = 0
+  /** The log end offset at the last load or truncation. */
+  #rebuiltAt = 0
+  #previous: LogState | undefined
+
+  /** @param survivingEnd the committed offset that the previous process left on this disk */
+  constructor(
+    readonly log: PartitionLog,
+    readonly history: PartitionHistory,
+    private readonly name: string,
+    private readonly context: ReplicaContext,
+    survivingEnd: number,
+  ) {
+    this.committedEnd = survivingEnd
+  }
+
+  /** Checks the changes since the last event. */
+  check(): void {
+    const { log, history } = this
+    // A truncation spans several events. Consumers check the reads that overlap with it.
+    if (!log.availability.isWritable) return
+    const previous = this.#previous
+    if (previous !== undefined && isUnchanged(log, previous)) return
+    this.#previous = stateOf(log)
+    const isRebuilt = log.truncations !== previous?.truncations
+    if (isRebuilt) this.#rebuiltAt = log.logEndOffset
+    if (isRebuilt || log.size < previous.size || log.cleanedTo !== previous.cleanedTo) {
+      this.#checkedEnd = 0
+    }
+    this.context.trace(`${this.name}: ${describeLog(log)}`)
+    if (previous !== undefined) this.#count(previous)
+    this.#checkStart()
+    this.#checkEnd()
+    this.#checkRecords()
+    checkLastStableOffset(history, log, Math.max(this.#rebuiltAt, this.committedEnd), this.name)
+    if (log.config.compact) {
+      history.compactableEnd = Math.max(history.compactableEnd, log.lastStableOffset)
+    }
+  }
+
+  #checkStart(): void {
+    const { log, history } = this
+    if (log.logStartOffset <= history.deletableEnd) return
+    const isRequested =
+      history.requestedStarts.has(log.logStartOffset) && log.logStartOffset <= history.endOffset
+    if (!isRequested) checkRetention(history, log, this.context.clock.now(), this.name)
+    history.deletableEnd = log.logStartOffset
+    this.context.counters[isRequested ? 'record deletions' : 'retention deletions']++
+  }
+
+  #checkEnd(): void {
+    const { log, history } = this
+    const from = Math.max(log.logEndOffset, history.deletableEnd)
+    const source = `${this.name}, which ends at ${log.logEndOffset},`
+    checkRecords(history, [], { from, to: this.committedEnd }, source)
+    this.committedEnd = Math.min(Math.max(this.committedEnd, log.highWatermark), log.logEndOffset)
+    this.flushedEnd = Math.min(this.committedEnd, log.recoveryPoint)
+  }
+
+  #checkRecords(): void {
+    const { log, history, committedEnd: to } = this
+    const from = Math.max(this.#checkedEnd, log.logStartOffset)
+    if (from >= to) return
+    const batches = readBatches(log, from, to)
+    for (const batch of batches) {
+      if (baseOffset(batch, 0) >= history.endOffset) history.append(Buffer.from(batch))
+    }
+    checkRecords(history, batches, { from, to }, this.name)
+    for (const batch of batches) {
+      const epoch = log.epochForOffset(lastOffset(batch, 0))
+      // As in Kafka, a crash can restore an older log start offset, but not the epochs before the newer one.
+      if (epoch === undefined && lastOffset(batch, 0) < history.deletableEnd) continue
+      hold(
+        'the leader epoch cache matches the log',
+        epoch === partitionLeaderEpoch(batch, 0),
+        () => {
+          return `${this.name} reports epoch ${epoch} for ${describeBatch(batch)}`
+        },
+      )
+    }
+    this.#checkedEnd = to
+  }
+
+  #count(previous: LogState): void {
+    const { log } = this
+    const { counters } = this.context
+    if (log.logEndOffset < previous.logEndOffset) {
+      counters.truncations++
+      this.context.onTruncation()
+    }
+    if (log.recoveryPoint > previous.recoveryPoint) counters.flushes++
+    if ((log.cleanedTo ?? 0) > (previous.cleanedTo ?? 0)) counters.compactions++
+  }
+}
+
+const describeLog = (log: PartitionLog): string =>
+  `start ${log.logStartOffset}, LSO ${log.lastStableOffset}, HW ${log.highWatermark}, ` +
+  `end ${log.logEndOffset}, flushed ${log.recoveryPoint}, epoch ${log.latestEpoch}, ` +
+  `segments ${log.files.segments.all.map((segment) => segment.baseOffset)}`
+
+type LogState = ReturnType<typeof stateOf>
+
+const stateOf = (log: PartitionLog) => ({
+  logStartOffset: log.logStartOffset,
+  logEndOffset: log.logEndOffset,
+  highWatermark: log.highWatermark,
+  recoveryPoint: log.recoveryPoint,
+  truncations: log.truncations,
+  cleanedTo: log.cleanedTo,
+  config: log.config,
+  size: log.size,
+})
+
+const isUnchanged = (log: PartitionLog, state: LogState): boolean =>
+  log.logStartOffset === state.logStartOffset &&
+  log.logEndOffset === state.logEndOffset &&
+  log.highWatermark === state.highWatermark &&
+  log.recoveryPoint === state.recoveryPoint &&
+  log.truncations === state.truncations &&
+  log.cleanedTo === state.cleanedTo &&
+  log.config === state.config &&
+  log.size === state.size
