@@ -5,6 +5,7 @@ import { SHARE_STATE_TOPIC } from '../coordinator/share/share-state-topic.js'
 import { TRANSACTION_STATE_TOPIC } from '../coordinator/transaction/transaction-topic.js'
 import type { Logger } from '../env/logger.js'
 import type { BrokerConfig } from '../metadata/config/broker-config.js'
+import { isCaseCollision } from '../metadata/topic-name.js'
 import { ErrorCode, errorName, KafkaError } from '../protocol/errors.js'
 import type { CreateTopicsRequest, CreateTopicsResponse } from '../protocol/schema/create-topics.js'
 import type { RequestContext } from '../request/handler.js'
@@ -23,7 +24,7 @@ export interface AutoTopicCreationServices extends ForwardingServices {
 /** Creates topics that somebody asks for without creating them (Kafka's `AutoTopicCreationManager`). */
 export class AutoTopicCreation {
   /** By name. What is under way for one request, others wait for. */
-  readonly #inFlight = new Map<string, Promise<void>>()
+  readonly #inFlight = new Map<string, Promise<string[]>>()
 
   constructor(private readonly services: AutoTopicCreationServices) {}
 
@@ -32,8 +33,13 @@ export class AutoTopicCreation {
    * that could be created can be used. Why others couldn't is logged.
    *
    * @param isOwn the broker needs them itself, whatever the client may do
+   * @returns the names that were rejected because they differ from another only in case
    */
-  async create(names: readonly string[], context: RequestContext, isOwn = false): Promise<void> {
+  async create(
+    names: readonly string[],
+    context: RequestContext,
+    isOwn = false,
+  ): Promise<string[]> {
     const others = names.flatMap((name) => this.#inFlight.get(name) ?? [])
     const own = names.filter((name) => !this.#inFlight.has(name))
     if (own.length > 0) {
@@ -43,22 +49,29 @@ export class AutoTopicCreation {
       for (const name of own) this.#inFlight.set(name, creation)
       others.push(creation)
     }
-    await Promise.all(others)
+    return (await Promise.all(new Set(others))).flat()
   }
 
-  async #create(names: readonly string[], context: RequestContext, isOwn: boolean): Promise<void> {
+  async #create(
+    names: readonly string[],
+    context: RequestContext,
+    isOwn: boolean,
+  ): Promise<string[]> {
     const { config, logger } = this.services
     const topics = names.map((name) => creatableTopic(name, config.current))
     // Whoever asks for a topic doesn't pause for its creation.
     const asker = { ...(isOwn ? OWN_REQUEST : context), peer: context.peer }
     try {
-      logFailures(await createTopics(this.services, topics, asker), logger)
+      const results = await createTopics(this.services, topics, asker)
+      logFailures(results, logger)
+      return results.filter((each) => isCaseCollision(each.errorMessage)).map(({ name }) => name)
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
       logger.warn(
         { topics: names, reason: error.message },
         'topics cannot be created automatically',
       )
+      return []
     }
   }
 }

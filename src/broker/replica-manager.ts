@@ -69,6 +69,8 @@ export class ReplicaManager implements MetadataPublisher {
   readonly #replication: ReplicationOptions
   readonly #partitions = new Map<string, Map<number, Partition>>()
   readonly #settings = new Map<string, TopicSettings>()
+  /** Topic names in creation order, by lowercase name. Empty unless a log directory ignores case. */
+  readonly #caseVariants = new Map<string, string[]>()
   readonly #onProgress = (partition: Partition): void => {
     this.purgatory.checkAndComplete(partition)
   }
@@ -188,6 +190,9 @@ export class ReplicaManager implements MetadataPublisher {
     for (const topic of delta.deletedTopics) this.#deleteTopic(topic)
     if (isFirst) this.#openFoundLogs(image)
     for (const change of delta.partitions) this.#changePartition(change)
+    for (const { name, partitions } of delta.deletedTopics) {
+      for (const partition of partitions.keys()) this.#openCaseVariants(name, partition)
+    }
   }
 
   /** From now on, replicas that fall behind leave the ISR (Kafka's `isr-expiration`). */
@@ -304,6 +309,7 @@ export class ReplicaManager implements MetadataPublisher {
     }
     this.#partitions.delete(name)
     this.#settings.delete(name)
+    this.#removeCaseVariant(name)
   }
 
   /** The partition has no replica here any more. */
@@ -320,14 +326,18 @@ export class ReplicaManager implements MetadataPublisher {
   }
 
   #changePartition({ topicName, topicId, partition, after }: PartitionChange): void {
-    const opened = this.#partitions.get(topicName)?.get(partition)
     if (after === undefined) return
     if (!after.replicas.includes(this.#options.nodeId)) {
       this.#remove(topicName, partition)
+      this.#openCaseVariants(topicName, partition)
       return
     }
+    this.#addCaseVariant(topicName)
+    const opened = this.#partitions.get(topicName)?.get(partition)
+    const hasVariants = this.#openCaseVariants(topicName, partition)
     // One that others have too has something to do before anybody asks for it.
-    if (opened === undefined && after.replicas.length > 1) this.#tryOpen(topicName, partition)
+    if (opened === undefined && after.replicas.length > 1 && !hasVariants)
+      this.#tryOpen(topicName, partition)
     if (opened?.topicId !== topicId) return
     opened.update(after)
     this.#replication.fetchers?.update(opened)
@@ -335,11 +345,43 @@ export class ReplicaManager implements MetadataPublisher {
     this.purgatory.checkAndComplete(opened)
   }
 
+  #addCaseVariant(topic: string): void {
+    if (!this.logs.directories.some(({ isCaseInsensitive }) => isCaseInsensitive)) return
+    const key = topic.toLowerCase()
+    const names = this.#caseVariants.get(key) ?? []
+    if (!names.includes(topic)) this.#caseVariants.set(key, [...names, topic])
+  }
+
+  #removeCaseVariant(topic: string): void {
+    const key = topic.toLowerCase()
+    const names = this.#caseVariants.get(key)?.filter((name) => name !== topic) ?? []
+    if (names.length > 0) this.#caseVariants.set(key, names)
+    else this.#caseVariants.delete(key)
+  }
+
+  /**
+   * Opens the local replicas whose directory names differ from this partition's at most in case,
+   * oldest topic first. The oldest thus gets the directory even if no client has used it yet, and the
+   * next one takes over when it is removed.
+   *
+   * @returns false, without opening anything, if no other topic has such a name
+   */
+  #openCaseVariants(topic: string, partition: number): boolean {
+    const names = this.#caseVariants.get(topic.toLowerCase())
+    if (!names?.some((name) => name !== topic)) return false
+    for (const name of names) {
+      const isLocal = this.exists(name, partition) && !this.isElsewhere(name, partition)
+      if (isLocal && !this.#partitions.get(name)?.has(partition)) this.#tryOpen(name, partition)
+    }
+    return true
+  }
+
   #tryOpen(topic: string, partition: number): Partition | undefined {
     try {
       return this.#open(topic, partition)
     } catch (error) {
-      const reason = error instanceof KafkaError ? errorName(error.code) : String(error)
+      const reason =
+        error instanceof KafkaError ? `${errorName(error.code)}: ${error.message}` : String(error)
       this.#options.logger.warn({ topic, partition, reason }, 'a replica cannot be opened')
       return undefined
     }

@@ -30,6 +30,8 @@ export interface DecisionContext {
   readonly quorum: QuorumInquiry
   /** Left out for a client without a quota. */
   readonly mutations?: Mutations | undefined
+  /** True if topic names that differ only in case would share a directory on this node. */
+  readonly hasCaseInsensitiveStorage?: boolean | undefined
   readonly random: Random
   readonly nowMs: number
   /** Where the first record of the decision will be in the log. */

@@ -64,6 +64,8 @@ export interface QuorumControllerOptions {
   readonly random: Random
   /** How much clients may create and delete. */
   readonly mutations?: MutationQuota
+  /** Rejects new topics whose names differ from another topic's only in case. */
+  readonly hasCaseInsensitiveStorage?: boolean
   readonly logger: Logger
   /** What `bootstrap.checkpoint` holds, for an empty log. */
   readonly bootstrap?: readonly NewRecord[]
@@ -131,8 +133,14 @@ export class QuorumController implements ControllerChannel, MetadataPublisher {
     const decide = decisions[api as DecidedApi] as unknown as Decides<A>
     const mutations = mutationsOf(this.#options.mutations, client, api, version)
     const { principal, clientId } = client
+    const { hasCaseInsensitiveStorage } = this.#options
     const decideNow = () =>
-      decide({ ...active.context(this.#now()), mutations }, request, version, principal)
+      decide(
+        { ...active.context(this.#now()), mutations, hasCaseInsensitiveStorage },
+        request,
+        version,
+        principal,
+      )
     let decision = decideNow()
     let records: WrittenRecord[] | undefined
     // A quota counts each decision.

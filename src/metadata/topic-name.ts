@@ -29,3 +29,19 @@ export function requireTopicName(name: string): void {
 export function collisionKey(name: string): string {
   return name.replaceAll('.', '_')
 }
+
+const CASE_COLLISION_REASON =
+  'The names differ only in case, and the data directory is on a case-insensitive file system. ' +
+  'Choose another name.'
+
+export function caseCollisionError(name: string, other: string): KafkaError {
+  return new KafkaError(
+    ErrorCode.INVALID_TOPIC_EXCEPTION,
+    `Topic '${name}' collides with topic '${other}'. ${CASE_COLLISION_REASON}`,
+  )
+}
+
+/** Recognizes a {@link caseCollisionError} in a response; other collisions have the same error code. */
+export function isCaseCollision(errorMessage: string | null): boolean {
+  return errorMessage?.endsWith(CASE_COLLISION_REASON) ?? false
+}

@@ -97,7 +97,7 @@ export class ControllerRole {
 
 function startController(
   shared: SharedServer,
-  { quorum, loader }: ClusterLog,
+  { logs, quorum, loader }: ClusterLog,
   replicas: Quorum,
 ): QuorumController {
   const { clocks, random, logger } = shared.options
@@ -107,6 +107,7 @@ function startController(
     loader,
     config: shared.startConfig,
     mutations: shared.quotas.mutations,
+    hasCaseInsensitiveStorage: logs.directories.some(({ isCaseInsensitive }) => isCaseInsensitive),
     clock: clocks.pacing,
     random,
     logger,

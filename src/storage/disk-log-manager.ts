@@ -112,6 +112,7 @@ class DiskLogManager implements LogManager {
         const name = futureDirectoryName(id.topic, id.partition, uniqueId(options.random))
         return this.#newLog(home, id, topicId, config, name)
       },
+      preparePath: (log) => this.#preparePath(this.directoryOf(log), log),
       remove: (log, code) => {
         this.#removal.removeSafely(log, this.directoryOf(log), code)
       },
@@ -221,7 +222,7 @@ class DiskLogManager implements LogManager {
     }
     if (isFuture) this.futures.add(log)
     else this.#logs.set(name, log)
-    directory.logs.add(log)
+    directory.add(log)
   }
 
   #beginUpkeep(): void {
@@ -261,7 +262,9 @@ class DiskLogManager implements LogManager {
     const open = online.filter(({ path }) => !this.#options.isCordoned?.(path))
     const named = this.directories.find((directory) => directory.directoryId === directoryId)
     // Who has to take it though all are cordoned has been named by hand.
-    const fewest = (open.length > 0 ? open : online).reduce<DataDirectory | undefined>(
+    const allowed = open.length > 0 ? open : online
+    const free = allowed.filter((directory) => directory.findCollision(id) === undefined)
+    const fewest = (free.length > 0 ? free : allowed).reduce<DataDirectory | undefined>(
       (best, other) => (best === undefined || other.logs.size < best.logs.size ? other : best),
       undefined,
     )
@@ -274,7 +277,7 @@ class DiskLogManager implements LogManager {
     }
     const log = this.#newLog(home, id, topicId, config)
     this.#logs.set(logDirectoryName(id.topic, id.partition), log)
-    home.logs.add(log)
+    home.add(log)
     return log
   }
 
@@ -287,11 +290,29 @@ class DiskLogManager implements LogManager {
   ): PartitionLog {
     const context = this.#context
     const directory = `${home.path}/${name}`
-    this.#removal.makeWay(directory)
+    this.#preparePath(home, { topic, partition })
     return new PartitionLog(
       { context, logDirectory: home.path, directory, topic, partition, topicId, config },
       emptyLog(context, directory),
     )
+  }
+
+  /**
+   * Frees the partition's path in a log directory, by renaming a deleted log that still has it.
+   *
+   * @throws KafkaError KAFKA_STORAGE_ERROR if a live log of another topic has that path
+   */
+  #preparePath(home: DataDirectory, id: TopicPartition): void {
+    const name = logDirectoryName(id.topic, id.partition)
+    const other = home.findCollision(id)
+    if (other !== undefined) {
+      throw new KafkaError(
+        ErrorCode.KAFKA_STORAGE_ERROR,
+        `Cannot store ${name} in ${home.path}: it collides with topic '${other.topic}' on this ` +
+          'case-insensitive file system. Reassign one of the replicas or delete one of the topics.',
+      )
+    }
+    this.#removal.makeWay(`${home.path}/${name}`)
   }
 
   #takeOffline(directory: DataDirectory, cause: Error): void {

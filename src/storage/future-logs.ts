@@ -11,6 +11,8 @@ export interface FutureLogsOwner {
   /** The partition's log. */
   readonly log: (topic: string, partition: number) => PartitionLog | undefined
   readonly make: (home: DataDirectory, id: TopicPartition, options: NewLogOptions) => PartitionLog
+  /** Frees the log's final path. Throws KAFKA_STORAGE_ERROR if another topic uses it. */
+  readonly preparePath: (log: PartitionLog) => void
   /** Deletes it, of which whoever is at it is told by that code. */
   readonly remove: (log: PartitionLog, code?: ErrorCode) => void
   /** It is the partition's log from now on. */
@@ -54,7 +56,7 @@ export class FutureLogs {
     const home = directory as DataDirectory
     const log = this.owner.make(home, id, options)
     this.add(log)
-    home.logs.add(log)
+    home.add(log)
     return log
   }
 
@@ -68,6 +70,7 @@ export class FutureLogs {
    * flight in either, and nothing in one that the other lacks.
    */
   promote(topic: string, partition: number): Log {
+    this.owner.preparePath(this.#logs.get(logDirectoryName(topic, partition))!)
     const log = this.#take(topic, partition)!
     const current = this.owner.log(topic, partition)
     if (current !== undefined) {

@@ -23,6 +23,8 @@ export interface LogDirectory {
   readonly directoryId: string
   /** Its disk has failed: all its logs are offline. */
   readonly offline: boolean
+  /** True if its file system ignores the case of names, the default on macOS and Windows. */
+  readonly isCaseInsensitive: boolean
 }
 
 export interface LogManagerOptions {
@@ -97,7 +99,7 @@ export interface LogManager {
    * The log; a new one costs nothing until its first append, which makes its directory.
    *
    * @throws KafkaError INCONSISTENT_TOPIC_ID for another topic's log; KAFKA_STORAGE_ERROR when there
-   *   is no directory for a new one
+   *   is no directory for a new one, or its name collides on a case-insensitive file system
    */
   getOrCreateLog(id: TopicPartition, options: NewLogOptions): Log
   /** Those of replicas on their way to another directory, which {@link log} doesn't give. */

@@ -36,7 +36,7 @@ interface Discard {
  * `file.delete.delay.ms`. After a crash in between, the node finds logs of a topic that is gone.
  */
 export class LogRemoval {
-  /** Those that still have their names, by the paths of their directories. */
+  /** Logs that are not renamed yet, by lowercase path, because the file system may ignore case. */
   readonly #waiting = new Map<string, Removal>()
   #running: Promise<void> | undefined
   readonly #toDiscard: Discard[] = []
@@ -55,8 +55,10 @@ export class LogRemoval {
     directory: DataDirectory,
     code: ErrorCode = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   ): void {
-    directory.logs.delete(log)
-    this.#waiting.set(log.directory, { log, directory, code })
+    directory.remove(log)
+    // On a case-sensitive file system, another log may be waiting under the same key.
+    this.makeWay(log.directory)
+    this.#waiting.set(log.directory.toLowerCase(), { log, directory, code })
     this.#running ??= runInSlices(this.options.context.disk, this.#takeAll())
   }
 
@@ -69,9 +71,10 @@ export class LogRemoval {
 
   /** Another log is to have this path: one that is there and deleted is taken away now. */
   makeWay(path: string): void {
-    const removal = this.#waiting.get(path)
+    const key = path.toLowerCase()
+    const removal = this.#waiting.get(key)
     if (removal === undefined) return
-    this.#waiting.delete(path)
+    this.#waiting.delete(key)
     this.#take(removal)
   }
 

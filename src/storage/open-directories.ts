@@ -153,7 +153,10 @@ function format(
       disk.replaceFileSync(`${path}/${META_PROPERTIES_FILE}`, content)
     }
     const hadCleanShutdown = new CleanShutdownFile(disk, path).exists
-    return new DataDirectory(disk, path, directoryId, hadCleanShutdown, lock)
+    // Probing with an existing file leaves nothing behind.
+    const isCaseInsensitive =
+      disk.stat(`${path}/${META_PROPERTIES_FILE.toUpperCase()}`) !== undefined
+    return new DataDirectory(disk, path, directoryId, hadCleanShutdown, lock, isCaseInsensitive)
   } catch (error) {
     refuseIfNeeded(options, path, error)
     lock.release()

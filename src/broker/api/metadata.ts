@@ -91,7 +91,8 @@ class MetadataQuery {
         else described.push(name)
       }
     }
-    const answer = () => this.#answer([...refused, ...this.#describe(described)])
+    const answer = (collisions: readonly string[] = []) =>
+      this.#answer([...refused, ...this.#describe(described, collisions)])
     // A topic can be used when the answer that it was made for goes out.
     return created.length === 0 ? answer() : creation.create(created, this.context).then(answer)
   }
@@ -159,7 +160,8 @@ class MetadataQuery {
     return authorizer.isAllowed(this.context, operation, ResourceType.TOPIC, topic, !this.#all)
   }
 
-  #describe(names: readonly string[]): TopicMetadata[] {
+  /** @param collisions names that cannot be auto-created, so clients should not retry them */
+  #describe(names: readonly string[], collisions: readonly string[]): TopicMetadata[] {
     const { apiVersion, listener } = this.context
     const view = new TopicView(this.#image, listener, {
       errorUnavailableEndpoints: apiVersion === 0,
@@ -169,7 +171,12 @@ class MetadataQuery {
       const topic = this.#image.topicsByName.get(name)
       const described = topic
         ? view.metadataOf(topic)
-        : failed(isTopicName(name) ? UNKNOWN_TOPIC_OR_PARTITION : INVALID_TOPIC_EXCEPTION, name)
+        : failed(
+            isTopicName(name) && !collisions.includes(name)
+              ? UNKNOWN_TOPIC_OR_PARTITION
+              : INVALID_TOPIC_EXCEPTION,
+            name,
+          )
       if (!this.request.includeTopicAuthorizedOperations) return described
       return { ...described, topicAuthorizedOperations: this.#operationsOn(name) }
     })

@@ -4,7 +4,7 @@ import { partitionRecord } from '../../metadata/partition-record.js'
 import type { NewRecord } from '../../metadata/record.js'
 import { recordVersions } from '../../metadata/record-versions.js'
 import type { PartitionImage } from '../../metadata/topic.js'
-import { collisionKey, requireTopicName } from '../../metadata/topic-name.js'
+import { caseCollisionError, collisionKey, requireTopicName } from '../../metadata/topic-name.js'
 import { ZERO_UUID } from '../../protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { METADATA_TOPIC } from '../../protocol/metadata-topic.js'
@@ -20,7 +20,13 @@ import { requireBounded } from '../decision.js'
 import { newPartition, requireAssignable } from './new-partition.js'
 import { placeReplicas } from './replica-placement.js'
 
-/** The log of the metadata itself. */
+/** Internal topics are created on demand, so their names are reserved even while they do not exist. */
+const RESERVED_NAMES = [
+  METADATA_TOPIC,
+  '__consumer_offsets',
+  '__transaction_state',
+  '__share_group_state',
+]
 
 /** Most partitions that one request may create, as Kafka's `ReplicationControlManager` has it. */
 export const MAX_PARTITIONS_PER_BATCH = 10_000
@@ -33,6 +39,8 @@ interface Progress {
   readonly records: NewRecord[]
   /** Of topics that are there, by {@link collisionKey}; those of one request may collide. */
   readonly names: ReadonlyMap<string, string>
+  /** Existing, reserved and just created names, by lowercase name. Only for case-insensitive storage. */
+  readonly lowercaseNames: Map<string, string> | undefined
 }
 
 /** Creates topics, each on its own terms (Kafka's `ReplicationControlManager.createTopics`). */
@@ -43,7 +51,11 @@ export function createTopics(
   const repeated = duplicates(request.topics, ({ name }) => name)
   const asked = request.topics.filter(({ name }) => !repeated.has(name))
   const allowed = asked.filter(({ name }) => name !== METADATA_TOPIC)
-  const progress = { records: [], names: namesThatCollide(context) }
+  const progress = {
+    records: [],
+    names: namesThatCollide(context),
+    lowercaseNames: indexByLowercaseName(context),
+  }
   const topics: TopicResponse[] = answersTo(context, allowed, progress)
   for (const name of repeated) {
     topics.push(refused(name, apiError(ErrorCode.INVALID_REQUEST, 'Duplicate topic name.')))
@@ -108,14 +120,22 @@ function namesThatCollide({ image }: DecisionContext): Map<string, string> {
   return new Map(names.map((name) => [collisionKey(name), name]))
 }
 
+function indexByLowercaseName(context: DecisionContext): Map<string, string> | undefined {
+  if (!context.hasCaseInsensitiveStorage) return undefined
+  const names = [...RESERVED_NAMES, ...context.image.topicsByName.keys()]
+  return new Map(names.map((name) => [name.toLowerCase(), name]))
+}
+
 function createOne(
   context: DecisionContext,
   topic: TopicRequest,
-  { records, names }: Progress,
+  { records, names, lowercaseNames }: Progress,
 ): TopicResponse {
   const { name } = topic
   try {
     requireFreeName(context, name, names)
+    const owner = lowercaseNames?.get(name.toLowerCase()) ?? name
+    if (owner !== name) throw caseCollisionError(name, owner)
     const changes = changesOf(topic)
     const resource = { resourceType: ConfigResourceType.TOPIC, resourceName: name }
     const problem =
@@ -130,6 +150,7 @@ function createOne(
       ...configRecords(context, resource, changes),
       ...partitions.map((partition, id) => partitionRecord(topicId, id, partition, versions)),
     )
+    lowercaseNames?.set(name.toLowerCase(), name)
     return created(context, name, topicId, partitions, changes)
   } catch (error) {
     return refused(name, toApiError(error))
