@@ -46,7 +46,7 @@ export class LogTruncation {
     if (offset >= offsets.end) {
       // The leader may not know an epoch in which this replica led but wrote no records.
       epochs.truncateFromEnd(offsets.end)
-      if (segments.count > 0) await completed((done) => epochs.flush(done))
+      if (segments.count > 0) await this.#await(completed((done) => epochs.flush(done)))
       return
     }
     if (offset < segments.first!.baseOffset) return this.truncateFullyAndStartAt(offset)

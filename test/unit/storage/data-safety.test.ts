@@ -1,0 +1,139 @@
+import t from 'tap'
+import { completed } from '../../../src/env/completed.js'
+import { seededRandom } from '../../../src/env/random.js'
+import { ErrorCode } from '../../../src/protocol/errors.js'
+import { DEFAULT_CLEANER_CONFIG } from '../../../src/storage/cleaner/cleaner-config.js'
+import type { LogConfig } from '../../../src/storage/log-config.js'
+import type { LogManagerOptions } from '../../../src/storage/log-manager.js'
+import type { PartitionLog } from '../../../src/storage/partition-log.js'
+import { endTxn, keyed } from './cleaner/cleaner-fixture.js'
+import { SimulatedMachine } from './simulated-machine.js'
+import { append, errorOf, logConfig, MEGABYTE, TOPIC_ID, valuesOf } from './storage-fixture.js'
+
+const EPOCH_FILE = '/data/pets-0/leader-epoch-checkpoint'
+const TRANSACTIONAL = { producerId: 1, producerEpoch: 0, baseSequence: 0, transactional: true }
+
+async function start(
+  changes: Partial<LogConfig> = {},
+  options: Partial<LogManagerOptions> = {},
+  machine = new SimulatedMachine(seededRandom(1)),
+) {
+  const cleanerConfig = () => ({ ...DEFAULT_CLEANER_CONFIG, backoffMs: 10 })
+  const { manager, disk } = await machine.boot({ cleanerConfig, ...options })
+  const created = { topicId: TOPIC_ID, config: logConfig(changes) }
+  const log = manager.getOrCreateLog({ topic: 'pets', partition: 0 }, created) as PartitionLog
+  return {
+    machine,
+    manager,
+    disk,
+    log,
+    put: (key: string, epoch = 0) => machine.finish(append(log, keyed([[key, key]]), epoch)),
+    truncate: (offset: number) => machine.finish(completed((done) => log.truncateTo(offset, done))),
+  }
+}
+
+async function killAndRestart(machine: SimulatedMachine): Promise<PartitionLog> {
+  machine.kill()
+  return (await start({}, {}, machine)).log
+}
+
+t.test('recovery keeps the gaps of a log that is no longer compacted', async (t) => {
+  const { machine, log, put } = await start({
+    compact: true,
+    segmentBytes: 150,
+    minCleanableDirtyRatio: 0,
+  })
+  for (const key of 'abbbbbc') await put(key)
+  log.updateHighWatermark(7)
+  await machine.wait(500)
+  const recovered = await killAndRestart(machine)
+  t.match(recovered, { logEndOffset: 7, config: { compact: false } })
+  t.strictSame(await machine.finish(valuesOf(recovered)), ['a', 'b', 'c'])
+})
+
+t.test('a truncation removes its epochs from leader-epoch-checkpoint', async (t) => {
+  const { machine, disk, log, put, truncate } = await start()
+  await put('a', 0)
+  await put('c', 2)
+  await machine.finish(completed((done) => log.flush(done)))
+  await truncate(1)
+  t.equal(String(disk.readFile(EPOCH_FILE)), '0\n1\n0 0\n')
+})
+
+for (const [kind, content] of [
+  ['stale', '0\n2\n0 0\n2 1\n'],
+  ['malformed', '0\n7\n'],
+] as const) {
+  t.test(`startup corrects a ${kind} leader-epoch-checkpoint`, async (t) => {
+    const { machine, manager, disk, put } = await start()
+    for (const epoch of [0, 0, 3]) await put('a', epoch)
+    if (kind === 'malformed') await machine.finish(manager.close())
+    disk.replaceFileSync(EPOCH_FILE, Buffer.from(content))
+    const recovered = await killAndRestart(machine)
+    t.strictSame(recovered.endOffsetForEpoch(2), { leaderEpoch: 0, endOffset: 2 })
+  })
+}
+
+t.test('a truncation to the high watermark keeps the last stable offset', async (t) => {
+  const { machine, log, put, truncate } = await start()
+  await machine.finish(append(log, keyed([['a', 'a']], TRANSACTIONAL)))
+  await machine.finish(endTxn(log, 'COMMIT', 1))
+  log.updateHighWatermark(2)
+  await put('b')
+  await truncate(2)
+  t.equal(log.lastStableOffset, 2)
+})
+
+t.test('a committed read fails if retention deletes its aborted transaction', async (t) => {
+  const { machine, log } = await start({ retentionBytes: 0 })
+  await machine.finish(append(log, keyed([['a', 'a']], TRANSACTIONAL)))
+  await machine.finish(endTxn(log, 'ABORT', 1))
+  log.roll()
+  log.updateHighWatermark(2)
+  const read = errorOf(() => log.readCommitted(0, MEGABYTE, 2, true))
+  t.equal(log.deleteOldSegments(), 1)
+  t.equal((await machine.finish(read)).code, ErrorCode.OFFSET_OUT_OF_RANGE)
+})
+
+t.test('deleting a topic during a flushed write fails only that write', async (t) => {
+  const { machine, manager, disk, log, put } = await start({ flushMessages: 1 })
+  await put('a')
+  const failure = errorOf(() => append(log, keyed([['b', 'b']])))
+  while (disk.stat('/data/pets-0/00000000000000000000.log')!.size === log.size) await machine.next()
+  manager.deleteLog('pets', 0)
+  t.equal((await machine.finish(failure)).code, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+  t.notOk(manager.directories[0]!.offline)
+})
+
+t.test('a read of a file that has become shorter fails instead of looping', async (t) => {
+  const { machine, log, put } = await start()
+  for (const key of 'ab') await put(key)
+  log.roll()
+  log.files.segments.first!.file.truncate(log.size / 2)
+  const failure = await machine.finish(errorOf(() => log.read(0, MEGABYTE, 2, true)))
+  t.equal(failure.code, ErrorCode.CORRUPT_MESSAGE)
+})
+
+t.test('each background task follows the initial delay and its own interval', async (t) => {
+  const { machine, disk, log, put } = await start(
+    { retentionMs: 0 },
+    {
+      initialTaskDelayMs: 300,
+      logStartCheckpointIntervalMs: 400,
+      highWatermarkCheckpointIntervalMs: 100,
+    },
+  )
+  const checkpoint = (name: string) => disk.readFile(`/data/${name}-offset-checkpoint`)?.toString()
+  await put('a')
+  log.updateHighWatermark(1)
+  await machine.wait(200)
+  t.equal(checkpoint('replication'), '0\n1\npets 0 1\n')
+  t.strictSame([log.logStartOffset, checkpoint('log-start')], [0, undefined])
+  await machine.wait(200)
+  t.equal(log.logStartOffset, 1)
+  await put('b')
+  log.updateHighWatermark(2)
+  log.advanceLogStartOffset(2)
+  await machine.wait(400)
+  t.equal(checkpoint('log-start'), '0\n1\npets 0 2\n')
+})
