@@ -8,6 +8,7 @@ import {
   NO_ANSWER,
   type RequestContext,
 } from '../request/handler.js'
+import { MemoryFullError } from '../storage/memory-quota.js'
 import { RecordValidationError } from '../storage/record-validation-error.js'
 import { type CurrentLeaders, UNKNOWN_LEADER } from './current-leader.js'
 import { VerificationError } from './produce-verification.js'
@@ -96,7 +97,9 @@ export class PendingProduce {
       answer.errorMessage = error.message
     }
     // Kafka has no such bound, and so nothing that clients could know it by.
-    if (error instanceof TooLargeError) answer.errorMessage = error.message
+    if (error instanceof TooLargeError || error instanceof MemoryFullError) {
+      answer.errorMessage = error.message
+    }
     if (error instanceof VerificationError && error.message !== errorName(error.code)) {
       answer.errorMessage = error.message
     }

@@ -1,7 +1,7 @@
 import { RemoteBrokers } from '../client/remote-brokers.js'
 import { absolutePath } from '../env/absolute-path.js'
 import { pause, systemClock } from '../env/clock.js'
-import { MemoryDisk } from '../env/disk-memory.js'
+import { MemoryStore } from '../env/disk-memory.js'
 import { NodeDisk } from '../env/disk-node.js'
 import { type Logger, withFields } from '../env/logger.js'
 import { systemNetwork } from '../env/network-node.js'
@@ -106,7 +106,7 @@ async function untilAcquainted(address: string, brokers: number): Promise<void> 
 function startController(options: SeparateBrokersOptions): Promise<ControllerServer> {
   const { args, logger, onFailure } = options
   const directory = directoryOf(options, FIRST_CONTROLLER)
-  const disk = args.memory ? new MemoryDisk(DEFAULT_MEMORY_BYTES) : new NodeDisk()
+  const disk = args.memory ? new MemoryStore(DEFAULT_MEMORY_BYTES) : new NodeDisk()
   const isNew = disk.stat(`${directory}/${META_PROPERTIES_FILE}`) === undefined
   return startPlainController({
     properties: settingsOf(options, 0).controller(FIRST_CONTROLLER, directory),

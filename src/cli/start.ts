@@ -1,7 +1,7 @@
 import { absolutePath } from '../env/absolute-path.js'
 import { addressText } from '../env/address-text.js'
 import { systemClock } from '../env/clock.js'
-import { MemoryDisk } from '../env/disk-memory.js'
+import { MemoryStore } from '../env/disk-memory.js'
 import { NodeDisk } from '../env/disk-node.js'
 import { type Logger, withFields } from '../env/logger.js'
 import { parentEnded } from '../env/processes.js'
@@ -107,7 +107,7 @@ async function startNode(
   onFailure: () => void,
 ): Promise<Running> {
   const files = new NodeDisk()
-  const disk = args.memory ? new MemoryDisk(DEFAULT_MEMORY_BYTES) : files
+  const disk = args.memory ? new MemoryStore(DEFAULT_MEMORY_BYTES) : files
   const configuration = configurationOf(args, disk, files, process.env)
   const directories = args.memory ? undefined : configuration.directories
   const clusterId = args.clusterId ?? (args.container ? clusterIdIn(process.env) : undefined)

@@ -269,6 +269,11 @@ export class MemoryDisk implements Disk {
   }
 
   remove(path: string): void {
+    if (!this.#directories.has(path)) {
+      this.#files.get(path)?.free()
+      this.#files.delete(path)
+      return
+    }
     for (const file of [...this.#files.keys()].filter((file) => isWithin(file, path))) {
       this.#files.get(file)!.free()
       this.#files.delete(file)
@@ -300,6 +305,23 @@ export class MemoryDisk implements Disk {
     if (!this.#directories.has(parentOf(path))) {
       throw new DiskError('ENOENT', `no such directory: ${parentOf(path)}`)
     }
+  }
+}
+
+/**
+ * The storage of a broker without a data directory. A failed write would stop the broker, so writes
+ * always succeed; the log manager rejects producers when {@link space} reports no usable bytes.
+ */
+export class MemoryStore extends MemoryDisk {
+  readonly isMemoryStore = true
+
+  constructor(private readonly totalBytes: number) {
+    super(Number.POSITIVE_INFINITY)
+  }
+
+  override space(): DiskSpace {
+    const { totalBytes, usedBytes } = this
+    return { totalBytes, usableBytes: Math.max(0, totalBytes - usedBytes) }
   }
 }
 

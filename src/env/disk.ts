@@ -97,6 +97,8 @@ export interface DiskLock {
  * {@link DiskError}, except that asking for what isn't there is no error where the result says so.
  */
 export interface Disk {
+  /** True for a `MemoryStore`, whose size limit the caller must enforce. */
+  readonly isMemoryStore?: boolean
   /** Opens a file for reading and writing; with `create` an absent one is made, empty. */
   open(path: string, options?: { readonly create?: boolean }): DiskFile
   /** The whole content, undefined where there is no such file. */

@@ -28,6 +28,7 @@ import type {
 } from './log-manager.js'
 import { LogRemoval } from './log-removal.js'
 import { type Upkeep, visitLogs } from './log-upkeep.js'
+import { MemoryQuota } from './memory-quota.js'
 import { type OpenedDirectories, openDirectories } from './open-directories.js'
 import { openPartitionLog } from './open-partition-log.js'
 import { PartitionLog } from './partition-log.js'
@@ -87,6 +88,9 @@ class DiskLogManager implements LogManager {
       executor: options.executor ?? inlineExecutor,
       logger: options.logger,
       buffers: new BufferPool(),
+      memoryQuota: options.disk.isMemoryStore
+        ? new MemoryQuota(options.disk, options.logger, () => this.logs())
+        : undefined,
       indexes: new IndexCache(),
       producerStateConfig: options.producerStateConfig ?? (() => DEFAULT_PRODUCER_STATE),
       checkpoint: async (log) => {

@@ -7,6 +7,7 @@ import type { BufferPool } from './buffer-pool.js'
 import type { IndexCache } from './index-cache.js'
 import type { LogConfig } from './log-config.js'
 import type { TopicPartition } from './log-manager.js'
+import type { MemoryQuota } from './memory-quota.js'
 import type { ProducerStateConfig } from './producer-state.js'
 
 export interface LogLocation extends TopicPartition {
@@ -25,6 +26,8 @@ export interface LogContext {
   readonly executor: Executor
   readonly logger: Logger
   readonly buffers: BufferPool
+  /** Undefined unless the disk is a memory store. */
+  readonly memoryQuota?: MemoryQuota | undefined
   readonly indexes: IndexCache
   readonly producerStateConfig: () => ProducerStateConfig
   /** Updates the checkpoints of the log's directory. A failure takes the log offline. */

@@ -126,11 +126,14 @@ export class LogPruner {
   /** Whoever reads at them may finish first. */
   #removeLater(segments: readonly LogSegment[]): void {
     const { availability, config, timers } = this.log
-    timers.after(config.fileDeleteDelayMs, () => {
+    const discard = (): void => {
       runInSlices(this.context.disk, this.#discard(segments)).catch((error: Error) => {
         availability.fail(error)
       })
-    })
+    }
+    // Reads from memory are synchronous, so a delay would only hold the space.
+    if (this.context.disk.isMemoryStore) discard()
+    else timers.after(config.fileDeleteDelayMs, discard)
   }
 
   *#discard(segments: readonly LogSegment[]): Slices<void> {

@@ -102,7 +102,7 @@ export class LogRemoval {
     this.#attempt(directory, () => disk.rename(log.directory, path))
     const discard = (): void => this.#discard({ path, directory })
     const { fileDeleteDelayMs } = log.config
-    if (fileDeleteDelayMs > 0) this.options.after(fileDeleteDelayMs, discard)
+    if (fileDeleteDelayMs > 0 && !disk.isMemoryStore) this.options.after(fileDeleteDelayMs, discard)
     else discard()
   }
 

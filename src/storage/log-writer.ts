@@ -10,12 +10,12 @@ import {
 } from '../protocol/records/batch.js'
 import { AppendQueue, type AppendQueueOwner } from './append-queue.js'
 import { analyzeReplicated, assignOffsets, type BatchAnalysis } from './batch-analysis.js'
-import type {
-  AppendCallback,
+import {
+  type AppendCallback,
   AppendOrigin,
-  LogAppendInfo,
-  LogCallback,
-  TransactionContext,
+  type LogAppendInfo,
+  type LogCallback,
+  type TransactionContext,
 } from './log.js'
 import type { LogAvailability } from './log-availability.js'
 import type { LogConfig } from './log-config.js'
@@ -50,7 +50,7 @@ export class LogWriter implements AppendQueueOwner {
   #isFlushScheduled = false
 
   constructor(
-    context: LogContext,
+    private readonly context: LogContext,
     private readonly log: WrittenLog,
   ) {
     this.nextOffset = log.offsets.end
@@ -75,6 +75,7 @@ export class LogWriter implements AppendQueueOwner {
       const duplicate = producers.check(batches, at, origin, context)
       if (duplicate !== undefined) return this.#appendDuplicate(duplicate, done)
     }
+    if (origin === AppendOrigin.CLIENT) this.context.memoryQuota?.requireSpace()
     return this.#submit(batches, analysis, done)
   }
 

@@ -1,6 +1,6 @@
 import { absolutePath } from '../env/absolute-path.js'
 import type { Disk } from '../env/disk.js'
-import { MemoryDisk } from '../env/disk-memory.js'
+import { MemoryStore } from '../env/disk-memory.js'
 import { NodeDisk } from '../env/disk-node.js'
 import { systemNetwork } from '../env/network-node.js'
 import { resolveConfigVariables } from '../metadata/config/config-providers.js'
@@ -50,7 +50,7 @@ function newNode(
   setting?: NodeSetting,
 ): TestNode {
   const { directory, memoryBytes = DEFAULT_MEMORY_BYTES, clock, asVersion, logger } = options
-  const own = (): Disk => (directory === undefined ? new MemoryDisk(memoryBytes) : new NodeDisk())
+  const own = (): Disk => (directory === undefined ? new MemoryStore(memoryBytes) : new NodeDisk())
   const disk = new FaultyDisk(setting?.disk ?? own())
   const configuration = setting ?? configurationOf(options, security, disk)
   return new TestNode({

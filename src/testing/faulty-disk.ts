@@ -20,6 +20,10 @@ export class FaultyDisk implements Disk {
 
   constructor(private readonly disk: Disk) {}
 
+  get isMemoryStore(): boolean {
+    return this.disk.isMemoryStore === true
+  }
+
   /** @returns what ends it */
   add(fault: DiskFault): () => void {
     this.#faults.add(fault)

@@ -68,7 +68,7 @@ export interface BrokerOptions extends SecurityOptions {
   readonly journal?: JournalOptions
   /** Where its data is kept, and found again by the next broker there; otherwise in memory. */
   readonly directory?: string
-  /** What it may take up in memory, where there is no directory: bytes, 1 GiB by default. */
+  /** Size in bytes at which a broker without a `directory` rejects produce requests (default: 1 GiB). */
   readonly memoryBytes?: number
   /**
    * What it begins with, or the path of a file of that: YAML, JSON, JSONL or CSV; or several. Topics

@@ -1,7 +1,7 @@
 import { absolutePath } from '../../env/absolute-path.js'
 import { systemClocks } from '../../env/clock.js'
 import type { Disk } from '../../env/disk.js'
-import { MemoryDisk } from '../../env/disk-memory.js'
+import { MemoryStore } from '../../env/disk-memory.js'
 import { NodeDisk } from '../../env/disk-node.js'
 import { withFields } from '../../env/logger.js'
 import { randomUuid, systemRandom } from '../../env/random.js'
@@ -134,7 +134,7 @@ export class ClusterParts implements Instrumented {
 
   #newDisk(): Disk {
     const { directory, memoryBytes = DEFAULT_MEMORY_BYTES } = this.#options
-    return directory === undefined ? new MemoryDisk(memoryBytes) : new NodeDisk()
+    return directory === undefined ? new MemoryStore(memoryBytes) : new NodeDisk()
   }
 
   #directoryOf(nodeId: number): string {

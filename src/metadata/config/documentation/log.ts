@@ -25,7 +25,8 @@ export const logDocumentation: Readonly<Partial<Record<keyof typeof logConfigs, 
   'log.flush.scheduler.interval.ms': 'Milliseconds between two searches for logs to be flushed.',
   'log.flush.start.offset.checkpoint.interval.ms':
     'Milliseconds between two notes of where logs start.',
-  'log.initial.task.delay.ms': 'Milliseconds from the start to the first work in the background.',
+  'log.initial.task.delay.ms':
+    'Milliseconds from startup to the first retention check and log checkpoint. If unset, a shorter task interval applies instead.',
   'log.retention.check.interval.ms':
     'Milliseconds between two searches for segments to be deleted.',
   'log.retention.hours':

@@ -1,0 +1,48 @@
+import kafkajs from 'kafkajs'
+import t, { type Test } from 'tap'
+import { startBroker } from '../../../src/index.js'
+
+const MEBIBYTE = 1024 * 1024
+
+async function start(t: Test) {
+  const broker = await startBroker({ memoryBytes: 8 * MEBIBYTE })
+  const kafka = new kafkajs.Kafka({
+    brokers: [broker.bootstrapServers],
+    logLevel: kafkajs.logLevel.NOTHING,
+  })
+  const [admin, producer] = [kafka.admin(), kafka.producer({ retry: { retries: 0 } })]
+  t.teardown(async () => {
+    await Promise.all([admin.disconnect(), producer.disconnect()])
+    await broker.close()
+  })
+  await Promise.all([admin.connect(), producer.connect()])
+  const produce = async (topic: string, count: number) => {
+    const messages = [{ value: Buffer.alloc(500_000) }]
+    for (let i = 0; i < count; i++) await producer.send({ topic, messages })
+  }
+  return { broker, admin, produce }
+}
+
+t.test('a full memory store applies retention and keeps accepting records', async (t) => {
+  const { admin, produce } = await start(t)
+  const configEntries = ['retention.bytes', 'segment.bytes'].map((name) => ({
+    name,
+    value: `${MEBIBYTE}`,
+  }))
+  await admin.createTopics({ topics: [{ topic: 'bounded', configEntries }] })
+  await produce('bounded', 60)
+  t.equal((await admin.fetchTopicOffsets('bounded'))[0]!.high, '60')
+})
+
+t.test('without retention, it rejects writes and serves reads until space is freed', async (t) => {
+  const { broker, admin, produce } = await start(t)
+  await admin.createTopics({ topics: [{ topic: 'full' }] })
+  await t.rejects(produce('full', 60), /Disk error/)
+  t.equal(await broker.topic('full').count(), 17)
+  await t.rejects(
+    broker.seed({ topics: { other: { records: [{ value: 'x' }] } } }),
+    /in-memory store is full/,
+  )
+  await admin.deleteTopicRecords({ topic: 'full', partitions: [{ partition: 0, offset: '-1' }] })
+  await t.resolves(produce('full', 1))
+})
