@@ -95,7 +95,8 @@ export class AppendQueue {
     this.#pauses++
     return () => {
       this.#pauses--
-      this.#writeAll()
+      // The caller may be in the middle of an append.
+      this.context.atTurnEnd(() => this.#writeAll())
     }
   }
 

@@ -242,15 +242,18 @@ class DiskLogManager implements LogManager {
         watermarkMs = DEFAULT_HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS,
     } = this.#options
     const { logical, pacing } = clocks
-    const delayFor = (intervalMs: number): number =>
-      initialTaskDelayMs ?? Math.min(DEFAULT_INITIAL_TASK_DELAY_MS, intervalMs)
+    const scheduleDelayed = (clock: Clock, intervalMs: number, task: () => Promise<void>): void => {
+      this.#schedule(clock, initialTaskDelayMs ?? intervalMs, intervalMs, task)
+      // The default delay only adds a run: tests with a virtual clock rely on whole intervals.
+      if (initialTaskDelayMs === undefined && intervalMs > DEFAULT_INITIAL_TASK_DELAY_MS) {
+        this.#schedule(clock, DEFAULT_INITIAL_TASK_DELAY_MS, 0, task)
+      }
+    }
     const checkpoint = (kind: CheckpointKind) => () => this.#checkpoint(this.directories, [kind])
-    this.#schedule(logical, delayFor(retentionMs), retentionMs, () =>
-      this.#visitLogs(deleteOldSegments),
-    )
+    scheduleDelayed(logical, retentionMs, () => this.#visitLogs(deleteOldSegments))
+    scheduleDelayed(pacing, recoveryPointMs, checkpoint('recoveryPoint'))
+    scheduleDelayed(pacing, logStartMs, checkpoint('logStartOffset'))
     this.#schedule(logical, expiryMs, expiryMs, () => this.#visitLogs(expireProducers))
-    this.#schedule(pacing, delayFor(recoveryPointMs), recoveryPointMs, checkpoint('recoveryPoint'))
-    this.#schedule(pacing, delayFor(logStartMs), logStartMs, checkpoint('logStartOffset'))
     this.#schedule(pacing, watermarkMs, watermarkMs, checkpoint('highWatermark'))
     const cleanerConfig = this.#options.cleanerConfig ?? (() => DEFAULT_CLEANER_CONFIG)
     if (!cleanerConfig().enabled) return

@@ -228,7 +228,7 @@ class LogLoader {
       const lost = yield* this.#recover(segment, this.#producers, this.#epochs)
       // The previous process may have been killed between a write or truncation and its sync.
       segment.syncedSize = -1
-      if (lost === 0 && !this.#isIncomplete(segment)) continue
+      if (lost === 0 && !this.#isIncomplete(segment) && !this.#isUnfinishedRoll(i + 1)) continue
       context.logger.warn(
         { directory, segment: segment.baseOffset, bytes: lost, logEndOffset: this.#logEndOffset },
         `Truncated log at an incomplete ${lost > 0 ? 'batch' : 'segment'}`,
@@ -243,6 +243,16 @@ class LogLoader {
     return this.#rollMarkers.some(
       (marker) => marker.baseOffset === baseOffset && marker.size > size,
     )
+  }
+
+  /**
+   * Returns whether only empty, unflushed segments follow a gap. Their files can reach the disk before
+   * the roll marker does. Removing them discards no batch.
+   */
+  #isUnfinishedRoll(index: number): boolean {
+    const baseOffset = this.#segments.at(index)?.baseOffset ?? 0
+    if (baseOffset <= Math.max(this.#logEndOffset, this.options.recoveryPoint)) return false
+    return this.#segments.all.slice(index).every(({ size }) => size === 0)
   }
 
   /** @returns the number of bytes truncated */

@@ -96,9 +96,7 @@ export class SegmentRoller {
       segment.removeFiles()
       return this.#addSegment(baseOffset)
     }
-    this.context.disk.writeFile(rollMarkerPath(this.log.directory, segment), Buffer.alloc(0))
-    // A power loss must not keep the next segment's file without this one's, or without the marker.
-    this.context.disk.syncDirectory(this.log.directory)
+    this.#writeRollMarker(segment)
     producers.endOffset = baseOffset
     this.#unsealed.push({ segment, endOffset: baseOffset, snapshot: producers.snapshot() })
     snapshots.add(baseOffset)
@@ -106,6 +104,22 @@ export class SegmentRoller {
     const next = this.#addSegment(baseOffset)
     this.sealWritten()
     return next
+  }
+
+  /** Writes wait for the marker: a power loss must not keep later batches without it. */
+  #writeRollMarker(segment: LogSegment): void {
+    const { disk } = this.context
+    disk.writeFile(rollMarkerPath(this.log.directory, segment), Buffer.alloc(0))
+    disk.flushDirectory(this.log.directory, this.#pauseWrites())
+  }
+
+  /** Holds back writes until the returned callback is called. An error takes the log offline. */
+  #pauseWrites(): DiskCallback {
+    const resume = this.queue.pause()
+    return (error) => {
+      if (error !== null) this.log.availability.fail(error)
+      resume()
+    }
   }
 
   /** Finishes the segments whose last write has completed. */
@@ -162,14 +176,10 @@ export class SegmentRoller {
     const { context, log } = this
     const { availability, topicId } = log
     if (topicId === undefined) return
-    const resume = this.queue.pause()
-    const done: DiskCallback = (error) => {
-      if (error !== null) availability.fail(error)
-      resume()
-    }
+    const done = this.#pauseWrites()
     const write = (): void => {
       const path = `${log.directory}/${PARTITION_METADATA_FILE}`
-      if (availability.failure !== undefined) resume()
+      if (availability.failure !== undefined) done(null)
       else context.disk.replaceFile(path, encodePartitionMetadata(topicId), done)
     }
     const isNew = log.files.segments.count === 0

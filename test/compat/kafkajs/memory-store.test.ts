@@ -43,6 +43,7 @@ t.test('without retention, it rejects writes and serves reads until space is fre
     broker.seed({ topics: { other: { records: [{ value: 'x' }] } } }),
     /in-memory store is full/,
   )
+  t.equal((await admin.fetchTopicOffsets('full'))[0]!.high, '17')
   await admin.deleteTopicRecords({ topic: 'full', partitions: [{ partition: 0, offset: '-1' }] })
   await t.resolves(produce('full', 1))
 })

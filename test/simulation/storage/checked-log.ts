@@ -43,6 +43,8 @@ export const pick = <T>(random: Random, values: readonly T[]): T =>
 /** One topic's log across restarts. Applies each operation to log and model, and compares them. */
 export class CheckedLog {
   log!: PartitionLog
+  /** The log end offset at each startup. */
+  readonly openedAt = new Set<number>()
   readonly #model = new LogModel()
   #disk!: Disk
   #epoch = 0
@@ -76,6 +78,7 @@ export class CheckedLog {
     const model = this.#model
     const { logStartOffset: start, logEndOffset: end } = this.log
     const { from = Infinity, restartAt = 0 } = this.#truncation ?? {}
+    this.openedAt.add(end)
     this.#note('open', `${start} to ${end}`)
     assert.ok(start <= Math.max(model.startOffset, restartAt), `the log start rose to ${start}`)
     assert.ok(end <= Math.max(model.nextOffset, restartAt), `the log end rose to ${end}`)

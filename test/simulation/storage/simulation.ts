@@ -228,11 +228,13 @@ class StorageSimulation implements World {
       const orphans = names.filter(
         (name) => /^\d{20}/.test(name) && !segments.has(offsetOfFile(name)),
       )
-      // As in Kafka, the snapshot of the last clean shutdown stays until the next start.
-      const snapshot = orphans.find((name) => name.endsWith('.snapshot'))
+      // As in Kafka, startup keeps one snapshot at the log's end even if no segment starts there.
+      const log = this.#logs.find(({ topic }) => directory === `${topic}-0`)
+      const snapshot = orphans.find(
+        (name) => name.endsWith('.snapshot') && log?.openedAt.has(offsetOfFile(name)!),
+      )
       const temporary = names.filter((name) => /\.(deleted|cleaned|swap|tmp)$/.test(name))
-      const isExpected = (name: string) => name === snapshot && this.events.has('shut down')
-      return [...temporary, ...orphans.filter((name) => !isExpected(name))]
+      return [...temporary, ...orphans.filter((name) => name !== snapshot)]
     })
   }
 
