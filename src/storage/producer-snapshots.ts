@@ -1,5 +1,6 @@
 import type { Disk } from '../env/disk.js'
 import { DELETED_SUFFIX, fileName, offsetOfFile, SNAPSHOT_SUFFIX } from './file-names.js'
+import { decodeProducerSnapshot } from './producer-snapshot.js'
 import type { ProducerState } from './producer-state.js'
 
 /** The `.snapshot` files of a log's directory. */
@@ -48,6 +49,15 @@ export class ProducerSnapshots {
     this.disk.rename(path, path + DELETED_SUFFIX)
     // The next start removes what is left.
     this.disk.discard(path + DELETED_SUFFIX, () => {})
+  }
+
+  /** Discards the snapshots at matching offsets that list an open transaction. */
+  discardWithOpenTransactions(matches: (offset: number) => boolean): void {
+    for (const offset of this.#offsets.filter(matches)) {
+      const bytes = this.disk.readFile(this.path(offset))
+      const entries = bytes && decodeProducerSnapshot(bytes)
+      if (entries?.some((entry) => entry.currentTxnFirstOffset >= 0)) this.discard(offset)
+    }
   }
 
   /** Removes those after `offset`. */

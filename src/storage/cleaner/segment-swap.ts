@@ -25,6 +25,12 @@ export function* swapSegments(
   old: readonly LogSegment[],
   cleaned: LogSegment,
 ): Generator<'sync' | 'turn', void> {
+  const merged = new Set(old.slice(1).map(({ baseOffset }) => baseOffset))
+  const endOffset = segments.at(segments.indexOf(cleaned.baseOffset) + old.length)!.baseOffset
+  // Compaction removes markers, so a replay from such a snapshot would never end its transaction.
+  snapshots.discardWithOpenTransactions((offset) => {
+    return offset >= cleaned.baseOffset && offset < endOffset && !merged.has(offset)
+  })
   cleaned.changeSuffix(SWAP_SUFFIX)
   yield 'sync'
   segments.replace(old, cleaned)
@@ -36,7 +42,7 @@ export function* swapSegments(
   yield 'sync'
   cleaned.changeSuffix('')
   yield 'sync'
-  for (const [count, { baseOffset }] of old.slice(1).entries()) {
+  for (const [count, baseOffset] of [...merged].entries()) {
     if (isTurnOver(count)) yield 'turn'
     snapshots.discard(baseOffset)
   }

@@ -149,6 +149,7 @@ export class CheckedLog {
     const model = this.#model
     assert.equal(log.nextOffset, model.nextOffset, 'the next offset')
     const done: AppendCallback = this.#callback(() => {
+      if (duplicate) return
       model.writtenOffset = lastOffset + 1
       if (config === this.config && config.flushMessages === 1) model.durableOffset = lastOffset + 1
     })
@@ -157,14 +158,16 @@ export class CheckedLog {
     setBaseOffset(batch, 0, log.nextOffset + pick(random, [0, 0, 3]))
     setPartitionLeaderEpoch(batch, 0, this.#epoch)
     const origin = marker ? AppendOrigin.COORDINATOR : AppendOrigin.CLIENT
-    const { firstOffset, lastOffset } = asFollower
+    const { firstOffset, lastOffset, duplicate } = asFollower
       ? log.appendAsFollower(batch, done)
       : log.append(batch, this.#epoch, origin, done, { guard: verify(log, batch) })
     this.#note(
       marker ?? 'append',
       `${firstOffset}-${lastOffset} epoch ${this.#epoch} producer ${producerId}`,
     )
-    model.append(batch, timestamp, producerId, marker)
+    // A producer whose state the log has dropped restarts at sequence 0, so it can repeat a sequence.
+    if (duplicate) model.checkDuplicate(batch, producerId, firstOffset)
+    else model.append(batch, timestamp, producerId, marker)
   }
 
   becomeLeader(): void {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import {
   baseOffset,
+  baseSequence,
   batchesOf,
   isChecksumValid,
   lastOffset,
@@ -22,6 +23,7 @@ export interface ModelBatch {
   readonly baseOffset: number
   readonly lastOffset: number
   readonly epoch: number
+  readonly sequence: number
   readonly timestamp: number
   readonly transaction: ModelTransaction | undefined
   readonly marker: 'COMMIT' | 'ABORT' | undefined
@@ -68,6 +70,7 @@ export class LogModel {
       baseOffset: first,
       lastOffset: lastOffset(bytes, 0),
       epoch: partitionLeaderEpoch(bytes, 0),
+      sequence: baseSequence(bytes, 0),
       timestamp,
       transaction: producerId === undefined ? undefined : this.openTransaction(producerId),
       marker,
@@ -80,6 +83,15 @@ export class LogModel {
     this.batches.push(batch)
     this.records.push(...batch.records)
     this.nextOffset = batch.lastOffset + 1
+  }
+
+  /** Checks that a batch reported as a duplicate repeats the sequence of the one at `offset`. */
+  checkDuplicate(bytes: Buffer, producerId: number | undefined, offset: number): void {
+    const original = this.batches.find((batch) => batch.baseOffset === offset)
+    assert.deepEqual(
+      [original?.transaction?.producerId, original?.sequence, original?.records.length],
+      [producerId, baseSequence(bytes, 0), [...recordsOf(bytes, 0)].length],
+    )
   }
 
   /** Applies a completed truncation or recovery. */

@@ -28,3 +28,9 @@ t.test('logs match their model under random operations and crashes', async (t) =
     'the seeds cover every kind of event',
   )
 })
+
+t.test('a transaction stays complete after compaction has removed its marker', async (t) => {
+  for (const seed of [200_693, 200_801, 201_839]) {
+    t.strictSame((await simulateStorage(seed, seed)).failures, [])
+  }
+})
