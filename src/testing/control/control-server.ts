@@ -69,9 +69,9 @@ export interface ControlServer {
 }
 
 /**
- * Opens a port for the control API and the console on the loopback addresses. Where brokers aren't open to
- * everybody, or others can come, the console takes a token; a requested control API requires one only
- * with `controlToken`. That also protects the console, which can do the same things.
+ * Opens a port for the control API and the console on the loopback addresses. The console requires a
+ * token if the brokers restrict access or other hosts can connect. An explicitly enabled control API
+ * requires one only with `controlToken`, which also protects the console.
  *
  * @returns undefined when there is to be neither
  * @throws Error with a message for the user
