@@ -1,31 +1,47 @@
-import { createInterface } from 'node:readline'
+import { inputBytes } from './terminal.js'
 
-/** Maximum number of buffered lines, not counting the rest of the current input chunk. */
-const MAX_WAITING_LINES = 1000
+const LINE_FEED = 0x0a
+const CARRIAGE_RETURN = 0x0d
+/** The default `socket.request.max.bytes`, which no record can exceed. */
+export const MAX_LINE_BYTES = 100 * 1024 * 1024
 
-/** Yields lines from stdin in batches: all that arrived since the previous batch. */
-export async function* inputLines(): AsyncGenerator<readonly string[]> {
-  const input = createInterface({ input: process.stdin, crlfDelay: Number.POSITIVE_INFINITY })
-  const waiting: string[] = []
-  let isClosed = false
-  let wake = (): void => {}
-  input.on('line', (line) => {
-    waiting.push(line)
-    if (waiting.length >= MAX_WAITING_LINES) input.pause()
-    wake()
-  })
-  input.on('close', () => {
-    isClosed = true
-    wake()
-  })
-  while (!isClosed || waiting.length > 0) {
-    if (waiting.length === 0) {
-      await new Promise<void>((resolve) => {
-        wake = resolve
-      })
-      continue
-    }
-    yield waiting.splice(0)
-    if (!isClosed) input.resume()
+/**
+ * Yields the lines of the input as bytes, in one batch per chunk. As in Java, a line ends at LF, CR or
+ * CRLF. `node:readline` is unsuitable for data: it replaces invalid UTF-8, and Node 24's also splits at
+ * U+2028 and U+2029.
+ *
+ * @throws RangeError if a line is longer than {@link MAX_LINE_BYTES}
+ */
+export async function* inputLines(
+  input: AsyncIterable<Buffer> = inputBytes(),
+): AsyncGenerator<readonly Buffer[]> {
+  let unfinished: Buffer[] = []
+  let unfinishedBytes = 0
+  let lineNumber = 1
+  let previous: number | undefined
+  const append = (part: Buffer): void => {
+    unfinished.push(part)
+    unfinishedBytes += part.length
+    if (unfinishedBytes <= MAX_LINE_BYTES) return
+    throw new RangeError(`input line ${lineNumber} is longer than ${MAX_LINE_BYTES} bytes`)
   }
+  for await (const chunk of input) {
+    const lines: Buffer[] = []
+    let start = 0
+    for (let at = 0; at < chunk.length; previous = chunk[at++]) {
+      const byte = chunk[at]
+      if (byte !== LINE_FEED && byte !== CARRIAGE_RETURN) continue
+      if (byte === CARRIAGE_RETURN || previous !== CARRIAGE_RETURN) {
+        append(chunk.subarray(start, at))
+        lines.push(unfinished.length === 1 ? unfinished[0]! : Buffer.concat(unfinished))
+        unfinished = []
+        unfinishedBytes = 0
+        lineNumber++
+      }
+      start = at + 1
+    }
+    if (lines.length > 0) yield lines
+    if (start < chunk.length) append(chunk.subarray(start))
+  }
+  if (unfinishedBytes > 0) yield [Buffer.concat(unfinished)]
 }

@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer'
 import { systemClock } from '../../env/time/clock.js'
 import { FIRST } from '../../observe/admin/position.js'
 import { readTopic } from '../../observe/inspect/read-topic.js'
@@ -85,7 +86,7 @@ export const recordCommands: readonly CommandForm[] = [
       for await (const batch of values.length > 0 ? [values] : inputLines()) {
         await operations.produce(
           topic!,
-          batch.map((value) => ({ value, ...common })),
+          batch.map((value) => ({ value: exactValue(value), ...common })),
         )
         produced += batch.length
       }
@@ -93,6 +94,13 @@ export const recordCommands: readonly CommandForm[] = [
     },
   },
 ]
+
+/** Returns a value in a form that also survives the JSON of the control API. */
+function exactValue(value: string | Buffer): string | { readonly base64: string } {
+  return typeof value === 'string' || isUtf8(value)
+    ? value.toString()
+    : { base64: value.toString('base64') }
+}
 
 async function queryRecords(call: CommandContext): Promise<CommandOutput> {
   const query = Object.entries(recordQuery(call)).filter(([, value]) => value !== undefined)

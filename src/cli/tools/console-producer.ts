@@ -29,7 +29,7 @@ export const consoleProducerTool: Tool = {
     for await (const lines of inputLines()) {
       await client.produce(
         topic,
-        lines.map((line) => (hasKeys ? keyed(line, separator) : { value: line })),
+        lines.map(String).map((line) => (hasKeys ? keyed(line, separator) : { value: line })),
       )
     }
   },
