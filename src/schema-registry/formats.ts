@@ -89,13 +89,17 @@ export class Formats {
     return (await this.run(dataJob, work)).texts
   }
 
-  /** @param values JSON texts, in the form that {@link decode} returns */
+  /**
+   * @param values JSON texts, in the form that {@link decode} returns
+   * @param message the name of a Protobuf message (default: the first message)
+   */
   encode(
     type: SchemaType,
     source: SchemaSource,
     values: readonly string[],
+    message?: string,
   ): Promise<EncodedValues> {
-    return this.run(valueJob, { type, source, values })
+    return this.run(valueJob, { type, source, values, message })
   }
 
   /**

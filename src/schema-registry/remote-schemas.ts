@@ -38,6 +38,10 @@ export class RemoteSchemas {
     return this.#schema(`/schemas/guids/${guid}`)
   }
 
+  version(subject: string, version: number | 'latest'): Promise<SubjectSchema> {
+    return this.#schema(`/subjects/${encodeURIComponent(subject)}/versions/${version}`)
+  }
+
   /** Resolves the references, dependencies first. */
   async source({ schema, references }: SchemaContent): Promise<SchemaSource> {
     const found = new Map<string, string>()

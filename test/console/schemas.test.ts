@@ -1,6 +1,7 @@
 import t from 'tap'
 import { startBroker } from '../../src/index.js'
 import { avro } from '../../src/schema-registry/avro/index.js'
+import { parseJson } from '../../src/util/json.js'
 import { closeBrowser, openPage } from './browser.js'
 import { enter, tabTo } from './keys.js'
 
@@ -39,7 +40,7 @@ async function start() {
     },
   })
   const source = { schema: JSON.stringify(ORDER), references: [] }
-  const order = framed(1, avro.encode(source, { id: 'a1', total: 12.5 }))
+  const order = framed(1, avro.encode(source, parseJson('{"id": "a1", "total": 12.5}')))
   await broker.topic('orders').produce({ value: order }, { value: framed(99, 'unknown') })
   await broker.topic('customers').produce({ value: framed(3, '\u0000\n\u0003Ada') })
   await broker.topic('events').produce({ value: framed(4, '{"at": 5}') })

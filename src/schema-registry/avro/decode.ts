@@ -1,3 +1,4 @@
+import { toReadable } from './logical-values.js'
 import { type PlainValue, plainDouble, plainInteger } from './plain.js'
 import type { ArraySchema, MapSchema, RecordSchema, Schema } from './schema.js'
 
@@ -42,9 +43,10 @@ class Decoder {
       case 'double':
         return plainDouble(this.#take(8).readDoubleLE())
       case 'bytes':
-        return this.#take(this.#length()).toString('latin1')
-      case 'fixed':
-        return this.#take(schema.size).toString('latin1')
+      case 'fixed': {
+        const bytes = this.#take(schema.type === 'fixed' ? schema.size : this.#length())
+        return toReadable(schema, bytes) ?? bytes.toString('latin1')
+      }
       case 'string':
         return this.#take(this.#length()).toString('utf8')
       case 'enum':

@@ -1,3 +1,4 @@
+import type { Json } from '../../util/json.js'
 import { AmbiguousField, compareSchemas, type Mismatch } from './compare.js'
 import { decodeValue } from './decode.js'
 import { encodeValue } from './encode.js'
@@ -45,7 +46,7 @@ export const avro = {
   },
 
   /** @param value in the form that `decode` returns; see `encodeValue` */
-  encode(source: Source, value: PlainValue): Buffer {
+  encode(source: Source, value: Json): Buffer {
     return encodeValue(parseOnce(source), value)
   },
 }

@@ -1,4 +1,5 @@
 import type { Job } from '../../env/threads/executor.js'
+import { type Json, JsonError, parseJson } from '../../util/json.js'
 import type { SchemaSource } from '../format.js'
 import type { SchemaType } from '../model.js'
 
@@ -8,6 +9,8 @@ export interface ValueWork {
   readonly source: SchemaSource
   /** JSON texts, in the form that decoding produces. */
   readonly values: readonly string[]
+  /** The name of a Protobuf message (default: the first message). */
+  readonly message?: string | undefined
 }
 
 export interface EncodedValues {
@@ -20,40 +23,46 @@ export interface EncodedValues {
 }
 
 /** @returns the payload that follows the schema id */
-type Encode = (source: SchemaSource, json: string) => Uint8Array
+type Encode = (value: Json, text: string) => Uint8Array
 
-/** The message indexes that select the first message of a Protobuf schema. */
-const FIRST_MESSAGE = Buffer.of(0)
+/** The limit on numbers is Jackson's, which Confluent's Java clients use. */
+const JSON_OPTIONS = { rejectDuplicateKeys: true, maxNumberLength: 1000 }
 
 /** Each encoder is loaded on first use. */
-const ENCODERS: Readonly<Record<SchemaType, () => Promise<Encode>>> = {
-  AVRO: async () => {
+const ENCODERS: Readonly<Record<SchemaType, (work: ValueWork) => Promise<Encode>>> = {
+  AVRO: async ({ source }) => {
     const { avro } = await import('../avro/index.js')
-    return (source, json) => avro.encode(source, JSON.parse(json))
+    return (value) => avro.encode(source, value)
   },
-  JSON: async () => (_, json) => Buffer.from(json),
-  PROTOBUF: async () => {
+  JSON: async ({ source }) => {
+    const validator = (await import('../json/index.js')).json.validator(source)
+    return (value, text) => {
+      validator.validate(value)
+      return Buffer.from(text)
+    }
+  },
+  PROTOBUF: async ({ source, message }) => {
     const { protobuf } = await import('../protobuf/index.js')
-    return (source, json) =>
-      Buffer.concat([FIRST_MESSAGE, protobuf.encode(source, JSON.parse(json))])
+    return protobuf.encoder(source, message)
   },
 }
 
 export const valueJob: Job<ValueWork, EncodedValues> = {
   name: 'schema-values',
-  run: async ({ type, source, values }) => {
-    const encode = await ENCODERS[type]()
+  run: async (work) => {
     const written: Uint8Array[] = []
     const ends: number[] = []
-    const done = () => ({ data: Buffer.concat(written), ends })
-    for (const json of values) {
-      try {
-        const { length } = written[written.push(encode(source, json)) - 1]!
-        ends.push((ends.at(-1) ?? 0) + length)
-      } catch (error) {
-        return { ...done(), problem: (error as Error).message }
+    try {
+      const encode = await ENCODERS[work.type](work)
+      for (const text of work.values) {
+        const payload = encode(parseJson(text, JSON_OPTIONS), text)
+        written.push(payload)
+        ends.push((ends.at(-1) ?? 0) + payload.length)
       }
+    } catch (error) {
+      const prefix = error instanceof JsonError ? 'invalid JSON: ' : ''
+      return { data: Buffer.concat(written), ends, problem: prefix + (error as Error).message }
     }
-    return done()
+    return { data: Buffer.concat(written), ends }
   },
 }

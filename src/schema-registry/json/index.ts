@@ -2,6 +2,7 @@ import { printJson } from '../../util/json.js'
 import { SchemaComparison } from './compare.js'
 import { Documents, type SchemaSource } from './documents.js'
 import { describe, type Incompatibility } from './incompatibility.js'
+import { Validator } from './validate.js'
 
 /** The comparison budget. Only nested unions come near it, and they could otherwise run indefinitely. */
 const MIN_STEPS = 100_000
@@ -27,6 +28,8 @@ export const json = {
     const problems = comparison.compare(new Documents(reader).main, [new Documents(writer).main])
     return problems.map(describe)
   },
+
+  validator: (source: SchemaSource): Validator => new Validator(new Documents(source).main),
 
   /** JSON Schema has no other formats. */
   present(_source: SchemaSource, _format: string): string | undefined {

@@ -1,9 +1,11 @@
-import { type JsonValue, toBinary } from '@bufbuild/protobuf'
+import { toBinary } from '@bufbuild/protobuf'
 import { FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt'
+import type { Json } from '../../util/json.js'
 import { compareFiles, type Difference } from './compare.js'
+import { encodeRecord, findMessage } from './encode.js'
 import { load, type Source } from './load.js'
 import { printFile } from './print/index.js'
-import { decodeRecord, encodeRecord } from './records.js'
+import { decodeRecord } from './records.js'
 import { sortFile, withoutExtensions } from './sort.js'
 
 /** The Protobuf `SchemaFormat`, plus record encoding and decoding. */
@@ -38,6 +40,14 @@ export const protobuf = {
   decode: (source: Source, indexes: readonly number[], bytes: Uint8Array): unknown =>
     decodeRecord(load(source), indexes, bytes),
 
-  /** @param value the first message, in the form that `decode` returns; see `encodeRecord` */
-  encode: (source: Source, value: JsonValue): Uint8Array => encodeRecord(load(source), value),
+  /**
+   * Returns a function that encodes values in the form that `decode` returns; see `encodeRecord`.
+   *
+   * @throws TypeError if the schema has no such message
+   */
+  encoder(source: Source, messageName?: string): (value: Json) => Buffer {
+    const { file, registry } = load(source)
+    const message = findMessage(file, messageName)
+    return (value) => encodeRecord(message, registry, value)
+  },
 }

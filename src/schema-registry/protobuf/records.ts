@@ -3,10 +3,7 @@ import {
   type DescFile,
   type DescMessage,
   fromBinary,
-  fromJson,
-  type JsonValue,
   type Registry,
-  toBinary,
   toJson,
 } from '@bufbuild/protobuf'
 import { type ReflectMessage, reflect, type ScalarValue } from '@bufbuild/protobuf/reflect'
@@ -110,16 +107,4 @@ function scalar(value: ScalarValue): string | number | boolean {
     return Number.isSafeInteger(Number(value)) ? Number(value) : String(value)
   }
   return typeof value === 'number' && !Number.isFinite(value) ? String(value) : value
-}
-
-/**
- * Encodes a record as the first message of the schema.
- *
- * @param value may use schema or ProtoJSON field names
- * @throws Error that names the field, if the value does not match the message
- */
-export function encodeRecord({ file, registry }: Schema, value: JsonValue): Uint8Array {
-  const [message] = file.messages
-  if (message === undefined) throw new Error('the schema has no message')
-  return toBinary(message, fromJson(message, value, { registry }))
 }

@@ -2,6 +2,7 @@ import t from 'tap'
 import { runCommand } from '../../../src/cli/commands/run.js'
 import { startBroker } from '../../../src/index.js'
 import { avro } from '../../../src/schema-registry/avro/index.js'
+import { parseJson } from '../../../src/util/json.js'
 
 const SCHEMA = JSON.stringify({
   type: 'record',
@@ -18,7 +19,7 @@ t.test('records are decoded with their schemas from any registry', async (t) => 
   const url = broker.schemaRegistry!.url
   const answer = await fetch(`${url}/subjects/orders-value/versions/1`)
   const { guid } = (await answer.json()) as { guid: string }
-  const order = avro.encode({ schema: SCHEMA, references: [] }, { total: 7 })
+  const order = avro.encode({ schema: SCHEMA, references: [] }, parseJson('{"total": 7}'))
   const named = Buffer.from(`01${guid.replaceAll('-', '')}`, 'hex')
   await broker
     .topic('orders')

@@ -1,6 +1,8 @@
 import t from 'tap'
 import { avro } from '../../../../src/schema-registry/avro/index.js'
+import { parseJson } from '../../../../src/util/json.js'
 
+const jsonOf = (value: unknown) => parseJson(JSON.stringify(value))
 const sourceOf = (schema: unknown) => ({ schema: JSON.stringify(schema), references: [] })
 const record = (...fields: object[]) => sourceOf({ type: 'record', name: 'Row', fields })
 
@@ -28,8 +30,75 @@ const VALUES: [schema: unknown, value: never | unknown, hex: string][] = [
 t.test('values are read and written', async (t) => {
   for (const [schema, value, hex] of VALUES) {
     const source = sourceOf(schema)
-    t.equal(avro.encode(source, value as never).toString('hex'), hex, hex)
+    t.equal(avro.encode(source, jsonOf(value)).toString('hex'), hex, hex)
     t.strictSame(avro.decode(source, Buffer.from(hex, 'hex')), value, hex)
+  }
+})
+
+const logical = (type: string, logicalType: string) => ({ type, logicalType })
+const DECIMAL = { ...logical('bytes', 'decimal'), precision: 22, scale: 2 }
+const FIXED_DECIMAL = { ...DECIMAL, type: 'fixed', name: 'D', size: 4, precision: 9 }
+const DATE = logical('int', 'date')
+const UUID = '123e4567-e89b-12d3-a456-426614174000'
+
+t.test('numbers are exact, and logical types accept their readable form', async (t) => {
+  const cases: [schema: unknown, json: string, decoded: unknown, hex?: string][] = [
+    ['long', '9223372036854775807', '9223372036854775807'],
+    ['int', '1.0e2', 100],
+    [['double', 'long'], '9007199254740993', '9007199254740993'],
+    [DECIMAL, '"12.50"', '12.50', '0404e2'],
+    [DECIMAL, '12.5', '12.50', '0404e2'],
+    [DECIMAL, '"1.28"', '1.28', '040080'],
+    [DECIMAL, '"-1.28"', '-1.28', '0280'],
+    [DECIMAL, '"-.05"', '-0.05'],
+    [DECIMAL, '"0"', '0.00', '0200'],
+    [DECIMAL, '12345678901234567890.12', '12345678901234567890.12'],
+    [DECIMAL, '"\\u0004â"', '12.50', '0404e2'],
+    [FIXED_DECIMAL, '"-12.5"', '-12.50', 'fffffb1e'],
+    [['null', DECIMAL], '"12.50"', '12.50', '020404e2'],
+    [[DECIMAL, 'double'], '12.5', 12.5],
+    [DATE, '"2026-01-15"', 20468],
+    [DATE, '"1969-12-31T00:00:00.000Z"', -1],
+    [[DATE, 'string'], '"2026-01-15"', '2026-01-15'],
+    [logical('int', 'time-millis'), '"00:01:02.5"', 62_500],
+    [logical('long', 'time-micros'), '"00:00:00.000001"', 1],
+    [logical('long', 'timestamp-millis'), '"2026-01-15T11:00:00+01:00"', 1768471200000],
+    [logical('long', 'timestamp-micros'), '"2026-01-15T10:00:00.000001Z"', 1768471200000001],
+    [logical('long', 'timestamp-nanos'), '"2026-01-15T10:00:00Z"', '1768471200000000000'],
+    [logical('long', 'timestamp-nanos'), '"1768471200000000001"', '1768471200000000001'],
+    [logical('long', 'local-timestamp-millis'), '"2026-01-15T10:00"', 1768471200000],
+    [logical('string', 'uuid'), `"${UUID}"`, UUID],
+    [{ ...logical('fixed', 'uuid'), name: 'U', size: 16 }, `"${UUID}"`, UUID],
+  ]
+  for (const [schema, json, decoded, hex] of cases) {
+    const bytes = avro.encode(sourceOf(schema), parseJson(json))
+    t.strictSame(avro.decode(sourceOf(schema), bytes), decoded, json)
+    if (hex !== undefined) t.equal(bytes.toString('hex'), hex, json)
+  }
+  const withDefault = record({ name: 'd', type: DECIMAL, default: '12' })
+  t.equal(avro.encode(withDefault, new Map()).toString('hex'), '043132', 'a default is bytes')
+})
+
+t.test('a value that its type would change is rejected', async (t) => {
+  const cases: [schema: unknown, json: string, message: RegExp][] = [
+    ['long', '9223372036854775808', /type long/],
+    ['int', '1.00000000000000000001', /type int/],
+    ['double', '1e400', /type double/],
+    ['double', '9007199254740993', /type double/],
+    ['float', '1e39', /type float/],
+    ['string', '"\\ud800"', /type string/],
+    [DECIMAL, '"12.505"', /type decimal \(at \/\): it has more than 2 decimal places/],
+    [['null', FIXED_DECIMAL], '"12345678"', /exceeds the precision of 9 digits/],
+    [DECIMAL, '1e999999999', /exceeds the precision/],
+    [DATE, '"2026-02-30"', /expected a valid ISO 8601 value such as 2026-01-15/],
+    [DATE, '"2026-01-15T10:00:00Z"', /more precise than the type/],
+    [logical('long', 'timestamp-millis'), '"2026-01-15T10:00:00.0001Z"', /more precise/],
+    [logical('long', 'timestamp-nanos'), '"2300-01-01"', /out of range/],
+    [logical('long', 'local-timestamp-micros'), '"2026-01-15T10:00Z"', /without a time zone/],
+    [logical('string', 'uuid'), '"order-1"', /not a UUID/],
+  ]
+  for (const [schema, json, message] of cases) {
+    t.throws(() => avro.encode(sourceOf(schema), parseJson(json)), { message }, json)
   }
 })
 
@@ -43,7 +112,7 @@ t.test('fields have defaults, and a union branch can be named', async (t) => {
     { name: 'at', type: ['string', 'bytes'] },
     { name: 'n', type: 'int', default: 7 },
   )
-  const bytes = avro.encode(row, { at: { bytes: 'x' } })
+  const bytes = avro.encode(row, jsonOf({ at: { bytes: 'x' } }))
   t.equal(bytes.toString('hex'), '0202780e')
   t.strictSame(avro.decode(row, bytes), { at: 'x', n: 7 })
 })
@@ -51,12 +120,12 @@ t.test('fields have defaults, and a union branch can be named', async (t) => {
 t.test('a value that violates the schema is rejected with its path', async (t) => {
   const row = record({ name: 'ids', type: { type: 'array', items: ['null', 'int'] } })
   const misfits: [unknown, string][] = [
-    [{ ids: [1, 2.5] }, '2.5 does not match the type union (at /ids/1)'],
+    [{ ids: [1, 2.5] }, '2.5 does not match the type int (at /ids/1)'],
     [{}, 'nothing does not match the type array (at /ids)'],
     [{ ids: [], id: 1 }, 'Row has no field id (at /)'],
   ]
   for (const [value, message] of misfits) {
-    t.throws(() => avro.encode(row, value as never), new Error(message))
+    t.throws(() => avro.encode(row, jsonOf(value)), new Error(message))
   }
 })
 

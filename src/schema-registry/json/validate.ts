@@ -1,0 +1,230 @@
+import {
+  isArray,
+  isObject,
+  type Json,
+  JsonNumber,
+  type JsonObject,
+  printJson,
+} from '../../util/json.js'
+import { compareDecimals, decimal, isMultipleOf } from './decimal.js'
+import { Pattern } from './pattern.js'
+import type { Schema } from './schema.js'
+import { canonical, typeNames, typeOfValue } from './types.js'
+
+/** Limits for one value. Nested alternatives take exponential time, and references can form a loop. */
+const MAX_STEPS = 2_000_000
+const MAX_DEPTH = 1000
+const MAX_SHOWN = 100
+
+interface Violation {
+  readonly value: Json
+  readonly path: string
+  /** The predicate of a sentence about the value: `must be at least 1`. */
+  readonly rule: string
+}
+
+/** A value under validation. */
+interface Instance<Value extends Json = Json> {
+  readonly value: Value
+  readonly path: string
+  /** The properties or indexes that a subschema accepted, for the `unevaluated` keywords. */
+  readonly evaluated: Set<string | number>
+}
+
+/**
+ * Validates data against a JSON Schema. Unlike ajv, it compares numbers exactly and generates no code
+ * from the schema. `format` is only an annotation, as the specification says.
+ */
+export class Validator {
+  readonly #patterns = new Map<string, Pattern>()
+  #steps = 0
+  #depth = 0
+
+  constructor(private readonly root: Schema) {}
+
+  /** @throws Error with the path and the violated rule */
+  validate(value: Json): void {
+    this.#steps = 0
+    this.#depth = 0
+    const found = this.#child(this.root, value, '')
+    if (found === undefined) return
+    const shown = printJson(found.value).slice(0, MAX_SHOWN)
+    throw new Error(`${shown} ${found.rule} (at ${found.path || '/'})`)
+  }
+
+  #child(schema: Schema, value: Json, path: string): Violation | undefined {
+    return this.#apply(schema, { value, path, evaluated: new Set() })
+  }
+
+  /** Applies a schema. If the value matches, adds its evaluated members to `outer`. */
+  #apply(schema: Schema, outer: Instance): Violation | undefined {
+    if (++this.#steps > MAX_STEPS) throw new Error(`validation takes more than ${MAX_STEPS} steps`)
+    if (++this.#depth > MAX_DEPTH) {
+      throw new Error(`validation nests more than ${MAX_DEPTH} schemas deep`)
+    }
+    const { value, path } = outer
+    const instance = { value, path, evaluated: new Set<string | number>() }
+    const rule = this.#ownRule(schema, value)
+    const found =
+      (rule === undefined ? undefined : { value, path, rule }) ??
+      this.#combined(schema, instance) ??
+      (isObject(value) ? this.#properties(schema, { ...instance, value }) : undefined) ??
+      (isArray(value) ? this.#items(schema, { ...instance, value }) : undefined)
+    if (found === undefined) for (const member of instance.evaluated) outer.evaluated.add(member)
+    this.#depth--
+    return found
+  }
+
+  /** Returns the first violated keyword that has no subschema. */
+  #ownRule(schema: Schema, value: Json): string | undefined {
+    if (schema.isNever) return 'is not allowed'
+    const { types, values } = schema
+    if ((types & typeOfValue(value)) === 0) return `must have the type ${typeNames(types)}`
+    if (values !== undefined && !values.has(canonical(value))) {
+      return `must be one of ${printJson([...values.values()]).slice(0, MAX_SHOWN)}`
+    }
+    if (value instanceof JsonNumber) return numberRule(schema, value)
+    if (isArray(value)) return arrayRule(schema, value)
+    if (isObject(value)) return objectRule(schema, value)
+    if (typeof value !== 'string') return undefined
+    const pattern = schema.get('pattern')
+    if (typeof pattern === 'string' && !this.#matches(pattern, value)) {
+      return `must match the pattern ${pattern}`
+    }
+    return countRule(schema, 'Length', [...value].length, 'characters')
+  }
+
+  #combined(schema: Schema, instance: Instance): Violation | undefined {
+    const { value, path } = instance
+    const accepts = (part: Schema): boolean => this.#apply(part, instance) === undefined
+    const condition = schema.draft >= 7 ? schema.part('if') : undefined
+    const branch = condition && schema.part(accepts(condition) ? 'then' : 'else')
+    const dependents = ['dependencies', 'dependentSchemas'].flatMap((keyword) =>
+      [...schema.table(keyword)].filter(([name]) => isObject(value) && value.has(name)),
+    )
+    const required = [...schema.references, ...schema.list('allOf'), ...(branch ? [branch] : [])]
+    for (const part of [...required, ...dependents.map(([, each]) => each)]) {
+      const found = this.#apply(part, instance)
+      if (found !== undefined) return found
+    }
+    for (const keyword of ['anyOf', 'oneOf']) {
+      const parts = schema.list(keyword)
+      const count = parts.filter(accepts).length
+      if (parts.length === 0 || count === 1 || (count > 1 && keyword === 'anyOf')) continue
+      return { value, path, rule: `matches ${count || 'none'} of the schemas in ${keyword}` }
+    }
+    const negated = schema.part('not')
+    if (negated === undefined || this.#child(negated, value, path)) return undefined
+    return { value, path, rule: 'must not match the schema in "not"' }
+  }
+
+  #properties(schema: Schema, instance: Instance<JsonObject>): Violation | undefined {
+    const { value, path, evaluated } = instance
+    const names = schema.part('propertyNames')
+    const unevaluated = schema.draft >= 2019 ? schema.part('unevaluatedProperties') : undefined
+    for (const [name, item] of value) {
+      const named = schema.table('properties').get(name)
+      const parts = named === undefined ? [] : [named]
+      for (const [pattern, part] of schema.table('patternProperties')) {
+        if (this.#matches(pattern, name)) parts.push(part)
+      }
+      const other =
+        schema.part('additionalProperties') ?? (evaluated.has(name) ? undefined : unevaluated)
+      if (parts.length === 0 && other !== undefined) parts.push(other)
+      for (const part of parts) {
+        if (part.isNever) return { value, path, rule: `must not have the property ${name}` }
+        const found = this.#child(part, item, `${path}/${name}`)
+        if (found !== undefined) return found
+        evaluated.add(name)
+      }
+      const found = names && this.#child(names, name, `${path}/${name}`)
+      if (found !== undefined) return found
+    }
+    return undefined
+  }
+
+  #items(schema: Schema, instance: Instance<readonly Json[]>): Violation | undefined {
+    const { value, path, evaluated } = instance
+    const contains = schema.draft >= 6 ? schema.part('contains') : undefined
+    if (contains !== undefined) {
+      const matching = [...value.keys()].filter((i) => !this.#child(contains, value[i]!, path))
+      const rule = countRule(schema, 'Contains', matching.length, 'items that match "contains"', 1)
+      if (rule !== undefined) return { value, path, rule }
+      if (schema.draft === 2020) for (const i of matching) evaluated.add(i)
+    }
+    const { firstItems, otherItems } = schema
+    const unevaluated = schema.draft >= 2019 ? schema.part('unevaluatedItems') : undefined
+    for (const [i, item] of value.entries()) {
+      const part = firstItems[i] ?? otherItems ?? (evaluated.has(i) ? undefined : unevaluated)
+      if (part === undefined) continue
+      const found = this.#child(part, item, `${path}/${i}`)
+      if (found !== undefined) return found
+      evaluated.add(i)
+    }
+    return undefined
+  }
+
+  /** Prefers the linear-time matcher. The job's timeout limits the backtracking one. */
+  #matches(source: string, text: string): boolean {
+    const pattern = this.#patterns.get(source) ?? new Pattern(source)
+    this.#patterns.set(source, pattern)
+    return pattern.matches(text) ?? backtrackingPattern(source).test(text)
+  }
+}
+
+function backtrackingPattern(source: string): RegExp {
+  try {
+    return new RegExp(source, 'u')
+  } catch {
+    // Unicode mode rejects needless escapes, such as `\-`.
+    return new RegExp(source)
+  }
+}
+
+function numberRule(schema: Schema, { text }: JsonNumber): string | undefined {
+  const number = decimal(text)
+  for (const side of ['minimum', 'maximum'] as const) {
+    const bound = schema.bound(side)
+    if (bound === undefined) continue
+    const order = compareDecimals(number, bound.value) * (side === 'minimum' ? 1 : -1)
+    if (order > 0 || (order === 0 && !bound.isExclusive)) continue
+    const exclusive = schema.get(side === 'minimum' ? 'exclusiveMinimum' : 'exclusiveMaximum')
+    const limit = bound.isExclusive && exclusive !== true ? exclusive : schema.get(side)
+    return `violates the ${bound.isExclusive ? 'exclusive ' : ''}${side} of ${printJson(limit!)}`
+  }
+  const factor = schema.number('multipleOf')
+  if (factor === undefined || isMultipleOf(number, factor)) return undefined
+  return `must be a multiple of ${printJson(schema.get('multipleOf')!)}`
+}
+
+function arrayRule(schema: Schema, items: readonly Json[]): string | undefined {
+  if (schema.get('uniqueItems') === true && new Set(items.map(canonical)).size < items.length) {
+    return 'must not have duplicate items'
+  }
+  return countRule(schema, 'Items', items.length, 'items')
+}
+
+function objectRule(schema: Schema, object: JsonObject): string | undefined {
+  const dependent = ['dependencies', 'dependentRequired'].flatMap((keyword) =>
+    [...schema.nameTable(keyword)].flatMap(([name, names]) => (object.has(name) ? names : [])),
+  )
+  const missing = [...schema.names('required'), ...dependent].find((name) => !object.has(name))
+  if (missing !== undefined) return `must have the property ${missing}`
+  return countRule(schema, 'Properties', object.size, 'properties')
+}
+
+/** Checks a pair of keywords such as `minItems` and `maxItems`. */
+function countRule(
+  schema: Schema,
+  suffix: string,
+  count: number,
+  unit: string,
+  defaultMin = 0,
+): string | undefined {
+  const [min = defaultMin, max = Infinity] = ['min', 'max'].map((side) => {
+    const limit = schema.get(side + suffix)
+    return limit instanceof JsonNumber ? Number(limit.text) : undefined
+  })
+  if (count < min) return `must have at least ${min} ${unit}`
+  return count > max ? `must have at most ${max} ${unit}` : undefined
+}
