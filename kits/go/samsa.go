@@ -70,6 +70,11 @@ func Start(t testing.TB, options ...string) *Broker {
 	defaults := []string{"start", "--memory", "--port", "0", "--control-port", "0", "--profile", "test"}
 	command := exec.Command("samsa", append(append(defaults, "--exit-with-parent", "--log-level", "warn"), options...)...)
 	command.Stderr = os.Stderr
+	command.Env = append(os.Environ(), "SAMSA_STOP_ON_EOF=1")
+	input, err := command.StdinPipe()
+	if err != nil {
+		t.Fatalf("cannot start samsa: %v", err)
+	}
 	output, err := command.StdoutPipe()
 	if err == nil {
 		err = command.Start()
@@ -77,7 +82,7 @@ func Start(t testing.TB, options ...string) *Broker {
 	if err != nil {
 		t.Fatalf("cannot start samsa: %v", err)
 	}
-	t.Cleanup(func() { stop(command) })
+	t.Cleanup(func() { stop(command, input) })
 
 	broker := &Broker{ControlToken: controlToken(options), Timeout: 10 * time.Second, t: t}
 	lines := bufio.NewScanner(output)
@@ -118,12 +123,12 @@ func find(t testing.TB, lines *bufio.Scanner, pattern *regexp.Regexp) string {
 	return ""
 }
 
-func stop(command *exec.Cmd) {
+func stop(command *exec.Cmd, input io.Closer) {
 	killTimer := time.AfterFunc(stopTimeout, func() { _ = command.Process.Kill() })
 	defer killTimer.Stop()
-	// Windows does not support the interrupt signal.
+	// Windows does not support the interrupt signal. The broker also shuts down when its stdin is closed.
 	if command.Process.Signal(os.Interrupt) != nil {
-		_ = command.Process.Kill()
+		_ = input.Close()
 	}
 	_ = command.Wait()
 }

@@ -1,10 +1,11 @@
 import type { Logger } from '../env/logger.js'
 import { memoryInUse } from '../env/net/host.js'
+import { HAS_SIGNALS } from '../env/process/processes.js'
 import { systemClock } from '../env/time/clock.js'
 import { isOnTerminal } from './terminal.js'
 
-/** Shell convention: 128 plus the signal number. */
-const EXIT_CODES = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const
+/** Shell convention: 128 plus the signal number. SIGBREAK is Ctrl-Break on Windows. */
+const EXIT_CODES = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143, SIGBREAK: 149 } as const
 type Signal = keyof typeof EXIT_CODES
 /**
  * Signals within this interval count as one. Ctrl-C reaches the whole process group, and npm forwards it
@@ -52,7 +53,7 @@ export class Signals {
  * raised again with its default action instead.
  */
 export function exitProcess(exitCode: number): never {
-  if (exitCode === EXIT_CODES.SIGHUP) {
+  if (exitCode === EXIT_CODES.SIGHUP && HAS_SIGNALS) {
     process.removeAllListeners('SIGHUP')
     process.kill(process.pid, 'SIGHUP')
   }

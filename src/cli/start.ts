@@ -4,7 +4,7 @@ import { MemoryStore } from '../env/disk/memory-disk.js'
 import { NodeDisk } from '../env/disk/node-disk.js'
 import { type Logger, withFields } from '../env/logger.js'
 import { addressText } from '../env/net/address-text.js'
-import { parentEnded } from '../env/process/processes.js'
+import { parentEnded, STOP_ON_EOF_VARIABLE, stdinClosed } from '../env/process/processes.js'
 import { systemClock } from '../env/time/clock.js'
 import type { Endpoint } from '../metadata/cluster.js'
 import { DEFAULT_MEMORY_BYTES, entriesOf, type NodeConfiguration } from '../node/node-properties.js'
@@ -53,12 +53,10 @@ export async function start(given: StartArguments, onStarted: () => void): Promi
     fail = resolve
   })
   const signals = new Signals(logger)
-  const orphaned = args.exitWithParent
-    ? parentEnded(systemClock).then(() => {
-        if (!signals.isReady) exitProcess(0)
-        return 0
-      })
-    : failed
+  const orphaned = ownerEnded(args).then(() => {
+    if (!signals.isReady) exitProcess(0)
+    return 0
+  })
   const onFailure = (): void => {
     // With the control API, a test can restart the broker, for example after a disk-full fault.
     if (args.controlPort === undefined) fail(FAILED)
@@ -78,12 +76,22 @@ export async function start(given: StartArguments, onStarted: () => void): Promi
       ? publishConsoleUrl(started.addresses, started.consoleUrl, process.env)
       : undefined
   background?.publish(started)
-  const exitCode = await Promise.race([signals.stopped, failed, orphaned])
+  const requested = background?.stopRequested().then(() => 0) ?? failed
+  const exitCode = await Promise.race([signals.stopped, failed, orphaned, requested])
   unpublish?.()
   await started.close()
   logger.info({}, 'stopped')
-  background?.remove()
+  // After a failure, `samsa logs` must still show the cause.
+  if (exitCode !== FAILED) background?.remove()
   return exitCode
+}
+
+/** Resolves when the parent process exits or closes stdin, if the broker is configured to stop then. */
+function ownerEnded({ exitWithParent }: StartArguments): Promise<void> {
+  return Promise.race([
+    ...(exitWithParent ? [parentEnded(systemClock)] : []),
+    ...(process.env[STOP_ON_EOF_VARIABLE] === '1' ? [stdinClosed()] : []),
+  ])
 }
 
 /** Takes the schema registry's port from the container environment unless the command line sets it. */

@@ -76,9 +76,9 @@ class Samsa:
         #: The token that is sent to the HTTP API; None if it requires none.
         self.control_token = _token_in(options) or control_token or os.environ.get(TOKEN_VARIABLE) or None
         # The environment keeps the token out of the process list.
-        environment = {**os.environ, TOKEN_VARIABLE: self.control_token or ""}
+        environment = {**os.environ, TOKEN_VARIABLE: self.control_token or "", "SAMSA_STOP_ON_EOF": "1"}
         self._process = subprocess.Popen(
-            [_command(), "start", *arguments], stdout=subprocess.PIPE, text=True, env=environment
+            [_command(), "start", *arguments], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=environment
         )
         try:
             #: None without ``schema_registry``.
@@ -106,7 +106,10 @@ class Samsa:
         raise SamsaError(f"samsa exited with code {self._process.wait()} during startup; see stderr for the cause")
 
     def close(self) -> None:
-        self._process.terminate()
+        # On Windows, terminate() kills the broker. It also shuts down when its stdin is closed.
+        if os.name != "nt":
+            self._process.terminate()
+        self._process.stdin.close()
         try:
             self._process.wait(STOP_TIMEOUT_SECONDS)
         except subprocess.TimeoutExpired:

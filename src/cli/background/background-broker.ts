@@ -1,16 +1,18 @@
-import { dirname } from 'node:path'
-import { absolutePath } from '../../env/disk/absolute-path.js'
 import { type Disk, DiskError, type DiskLock } from '../../env/disk/disk.js'
 import { NodeDisk } from '../../env/disk/node-disk.js'
-import { systemClock } from '../../env/time/clock.js'
+import { HAS_SIGNALS, terminate } from '../../env/process/processes.js'
+import { pause, systemClock } from '../../env/time/clock.js'
 import type { Environment } from '../environment.js'
 import type { LoginFiles } from '../security/login-files.js'
+import { listStateDirectories } from '../state-directory.js'
 import type { Started } from '../welcome.js'
 
 /** Holds the state directory of a process that runs as a background broker. */
 export const BACKGROUND_VARIABLE = 'SAMSA_BACKGROUND'
 const STATE_FILE = 'state.json'
 const LOG_FILE = 'log'
+const STOP_FILE = 'stop'
+const STOP_POLL_MS = 200
 
 /** The state that a background broker publishes once it is ready. */
 export interface BackgroundState {
@@ -25,30 +27,10 @@ export interface BackgroundState {
   readonly logins: readonly LoginFiles[] | null
   /** Path of the security settings for joining nodes. */
   readonly joinFile?: string | undefined
+  /** The broker shuts down when this file is created. Set on Windows, which has no SIGTERM. */
+  readonly stopFile?: string | undefined
   /** Milliseconds since the Unix epoch. */
   readonly startedMs: number
-}
-
-/** Returns the directory that tracks this user's local brokers. */
-export function backgroundDirectory(environment: Environment): string {
-  const { XDG_STATE_HOME, LOCALAPPDATA, HOME, TMPDIR } = environment
-  const home = HOME === undefined || HOME === '' ? undefined : `${HOME}/.local/state`
-  return absolutePath(`${XDG_STATE_HOME || LOCALAPPDATA || home || TMPDIR || '/tmp'}/samsa`)
-}
-
-/**
- * Creates a directory in {@link backgroundDirectory} and restricts both to their owner. That also protects
- * the console tokens in logs that earlier releases left readable.
- */
-export function createStateDirectory(disk: Disk, directory: string): void {
-  disk.makeDirectory(directory)
-  for (const path of [directory, dirname(directory)]) {
-    try {
-      disk.makePrivate?.(path)
-    } catch {
-      // The directory may be shared or have no permissions. New files with secrets are private themselves.
-    }
-  }
 }
 
 /**
@@ -65,9 +47,8 @@ export class BackgroundBroker {
 
   /** Lists this user's background brokers, oldest first, including crashed ones. */
   static all(disk: Disk, environment: Environment): readonly BackgroundBroker[] {
-    const parent = backgroundDirectory(environment)
-    return (disk.list(parent) ?? [])
-      .map(({ name }) => new BackgroundBroker(disk, `${parent}/${name}`))
+    return listStateDirectories(disk, environment)
+      .map((directory) => new BackgroundBroker(disk, directory))
       .filter(({ state }) => state !== undefined)
       .sort((a, b) => a.state!.startedMs - b.state!.startedMs)
   }
@@ -106,6 +87,13 @@ export class BackgroundBroker {
     this.disk.replaceFileSync(`${this.directory}/${STATE_FILE}`, Buffer.from(JSON.stringify(state)))
   }
 
+  /** Starts a clean shutdown of the running broker. */
+  requestStop(): void {
+    const { pid, stopFile } = this.state!
+    if (stopFile === undefined) terminate(pid)
+    else this.disk.writeFile(stopFile, Buffer.alloc(0))
+  }
+
   remove(): void {
     this.disk.remove(this.directory)
   }
@@ -115,6 +103,8 @@ export class BackgroundBroker {
 export interface BackgroundHandle {
   /** Publishes the state once the broker is ready. */
   publish(started: Started): void
+  /** Resolves when `samsa stop` has created the stop file. */
+  stopRequested(): Promise<void>
   /** Removes the directory after a clean shutdown. */
   remove(): void
 }
@@ -127,6 +117,7 @@ export async function openBackgroundHandle(
   if (directory === undefined) return undefined
   const broker = new BackgroundBroker(new NodeDisk(), directory)
   const lock = await broker.lock()
+  const stopFile = HAS_SIGNALS ? undefined : `${directory}/${STOP_FILE}`
   return {
     publish: (started) => {
       const { directories = null, controlUrl = null, logins = null } = started
@@ -139,10 +130,17 @@ export async function openBackgroundHandle(
         schemaRegistryUrl,
         logins,
         joinFile: started.joinFile,
+        stopFile,
         startedMs: systemClock.now(),
       })
     },
+    stopRequested: async () => {
+      if (stopFile === undefined) return new Promise(() => {})
+      while (broker.disk.stat(stopFile) === undefined) await pause(systemClock, STOP_POLL_MS)
+    },
     remove: () => {
+      // Windows cannot remove the directory while the log is open, so `samsa stop` does it.
+      if (stopFile !== undefined) return
       lock.release()
       broker.remove()
     },

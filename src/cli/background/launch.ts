@@ -3,13 +3,8 @@ import { startDetached } from '../../env/process/child-processes.js'
 import { randomUuid, systemRandom } from '../../env/random.js'
 import { pause, systemClock } from '../../env/time/clock.js'
 import type { Environment } from '../environment.js'
-import {
-  BACKGROUND_VARIABLE,
-  BackgroundBroker,
-  type BackgroundState,
-  backgroundDirectory,
-  createStateDirectory,
-} from './background-broker.js'
+import { createStateDirectory } from '../state-directory.js'
+import { BACKGROUND_VARIABLE, BackgroundBroker, type BackgroundState } from './background-broker.js'
 
 const POLL_MS = 10
 
@@ -24,8 +19,7 @@ export async function launch(
   environment: Environment,
 ): Promise<BackgroundState> {
   const disk = new NodeDisk()
-  const directory = `${backgroundDirectory(environment)}/${randomUuid(systemRandom)}`
-  createStateDirectory(disk, directory)
+  const directory = createStateDirectory(disk, randomUuid(systemRandom), environment)
   const broker = new BackgroundBroker(disk, directory)
   const child = startDetached(args, broker.logFile, { [BACKGROUND_VARIABLE]: directory })
   for (;;) {

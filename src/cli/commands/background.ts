@@ -1,7 +1,9 @@
 import { NodeDisk } from '../../env/disk/node-disk.js'
-import { isAlive, terminate } from '../../env/process/processes.js'
+import { parseAddress } from '../../env/net/address-text.js'
+import { isAlive } from '../../env/process/processes.js'
 import { pause, systemClock } from '../../env/time/clock.js'
 import { BackgroundBroker } from '../background/background-broker.js'
+import { removeStaleLogin } from '../security/login-discovery.js'
 import { UsageError } from '../usage.js'
 import type { CommandContext, CommandForm } from './command.js'
 import { cell, table, timeText } from './table.js'
@@ -40,17 +42,20 @@ export const backgroundCommands: readonly CommandForm[] = [
     args: ['[PORT]'],
     help: 'Stop a background broker',
     run: async (call) => {
-      const broker = selectBroker(call)
+      const broker = await selectBroker(call)
       const { pid, addresses } = broker.state!
       const deadlineMs = systemClock.now() + STOP_TIMEOUT_MS
       const isRunning = await broker.isRunning()
-      if (isRunning) terminate(pid)
+      if (isRunning) broker.requestStop()
       while ((await broker.isRunning()) || (isRunning && isAlive(pid))) {
         if (systemClock.now() > deadlineMs)
           throw new Error(`process ${pid} did not exit within ${STOP_TIMEOUT_MS} ms`)
         await pause(systemClock, POLL_MS)
       }
       broker.remove()
+      for (const { port } of addresses.split(',').map(parseAddress)) {
+        await removeStaleLogin(port, call.environment)
+      }
       const text = isRunning
         ? `stopped ${cell(addresses)}`
         : `${cell(addresses)} had already exited`
@@ -63,7 +68,7 @@ export const backgroundCommands: readonly CommandForm[] = [
     help: 'Print the log of a background broker',
     options: { follow: { help: 'Print new lines until the broker exits or Ctrl-C is pressed' } },
     run: async (call) => {
-      const broker = selectBroker(call)
+      const broker = await selectBroker(call)
       const log = new LogReader(broker.logFile, call.print)
       log.read()
       while (call.has('follow') && (await broker.isRunning())) {
@@ -75,14 +80,24 @@ export const backgroundCommands: readonly CommandForm[] = [
   },
 ]
 
-/** @throws UsageError if several brokers match */
-function selectBroker({ args: [port], environment }: CommandContext): BackgroundBroker {
+/**
+ * Prefers a running broker to those that have exited.
+ *
+ * @throws UsageError if several brokers match
+ */
+async function selectBroker({
+  args: [port],
+  environment,
+}: CommandContext): Promise<BackgroundBroker> {
   const all = BackgroundBroker.all(new NodeDisk(), environment)
   const addressesOf = (each: BackgroundBroker) => each.state!.addresses.split(',')
   const matching = all.filter(
     (each) => port === undefined || addressesOf(each).some((text) => text.endsWith(`:${port}`)),
   )
   if (matching.length === 1) return matching[0]!
+  const running: BackgroundBroker[] = []
+  for (const each of matching) if (await each.isRunning()) running.push(each)
+  if (running.length === 1) return running[0]!
   const known = all.map((each) => addressesOf(each)[0]).join(', ')
   if (all.length === 0) throw new Error('no broker is running in the background')
   if (matching.length === 0)

@@ -1,4 +1,5 @@
 import { absolutePath } from '../../env/disk/absolute-path.js'
+import { namedPathType } from '../../env/disk/host-files.js'
 import { NodeDisk } from '../../env/disk/node-disk.js'
 import { parseAddress } from '../../env/net/address-text.js'
 import type { NetworkAddress } from '../../env/net/network.js'
@@ -52,6 +53,8 @@ function readAliases(environment: Environment): ReadonlyMap<string, string> {
   const folder = XDG_CONFIG_HOME || (home && `${home}/.config`)
   if (!folder) return new Map()
   const file = absolutePath(`${folder}/${FILE}`)
+  // The home directory may be inaccessible.
+  if (namedPathType(file) === undefined) return new Map()
   const text = new NodeDisk().readFile(file)?.toString('utf8')
   try {
     return parseProperties(text ?? '')

@@ -1,11 +1,8 @@
 import { NodeDisk } from '../../env/disk/node-disk.js'
 import type { NetworkAddress } from '../../env/net/network.js'
-import {
-  BackgroundBroker,
-  backgroundDirectory,
-  createStateDirectory,
-} from '../background/background-broker.js'
+import { BackgroundBroker } from '../background/background-broker.js'
 import type { Environment } from '../environment.js'
+import { createStateDirectory, findStateDirectories } from '../state-directory.js'
 
 const LOCAL_HOSTS: readonly string[] = ['localhost', '127.0.0.1', '::1']
 /** Contains the path of the client properties file. */
@@ -20,18 +17,22 @@ export interface PublishedLogin {
   remove(): void
 }
 
-/** Returns the lockable state directory for a local port. */
-function stateDirectoryAt(port: number, environment: Environment): BackgroundBroker {
-  return new BackgroundBroker(new NodeDisk(), `${backgroundDirectory(environment)}/at-${port}`)
+const nameOf = (port: number): string => `at-${port}`
+
+/** Returns the lockable state directories for a local port. */
+function recordsAt(port: number, environment: Environment): readonly BackgroundBroker[] {
+  const disk = new NodeDisk()
+  const directories = findStateDirectories(disk, nameOf(port), environment)
+  return directories.map((directory) => new BackgroundBroker(disk, directory))
 }
 
 export async function openLoginRecord(
   port: number,
   environment: Environment,
 ): Promise<PublishedLogin> {
-  const state = stateDirectoryAt(port, environment)
-  const { directory, disk } = state
-  createStateDirectory(disk, directory)
+  const disk = new NodeDisk()
+  const directory = createStateDirectory(disk, nameOf(port), environment)
+  const state = new BackgroundBroker(disk, directory)
   const lock = await state.lock()
   return {
     directory,
@@ -49,7 +50,14 @@ export async function findLoginFile(
   environment: Environment,
 ): Promise<string | undefined> {
   if (!LOCAL_HOSTS.includes(host)) return undefined
-  const state = stateDirectoryAt(port, environment)
-  const path = state.disk.readFile(`${state.directory}/${PATH_FILE}`)?.toString()
-  return path !== undefined && (await state.isRunning()) ? path : undefined
+  for (const state of recordsAt(port, environment)) {
+    const path = state.disk.readFile(`${state.directory}/${PATH_FILE}`)?.toString()
+    if (path !== undefined && (await state.isRunning())) return path
+  }
+  return undefined
+}
+
+/** Removes the secrets that a killed broker left behind, unless another broker now uses its port. */
+export async function removeStaleLogin(port: number, environment: Environment): Promise<void> {
+  for (const state of recordsAt(port, environment)) if (!(await state.isRunning())) state.remove()
 }

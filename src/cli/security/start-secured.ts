@@ -48,8 +48,11 @@ export async function startSecured(
   const running = await run(credentials.security, properties)
   const published: PublishedLogin[] = []
   const close = async (): Promise<void> => {
-    for (const login of published) login.remove()
-    await running.close()
+    try {
+      for (const login of published) login.remove()
+    } finally {
+      await running.close()
+    }
   }
   try {
     for (const address of running.addresses.split(',')) {

@@ -42,3 +42,29 @@ export function restrictToOwner(path: string): void {
   const mode = fs.statSync(path, { throwIfNoEntry: false })?.mode ?? 0
   if ((mode & GROUP_AND_OTHER_BITS) !== 0) fs.chmodSync(path, mode & OWNER_BITS)
 }
+
+/** Returns whether the path is a directory, not a link, that only this user can access. */
+export function isPrivateDirectory(path: string): boolean {
+  try {
+    const stat = fs.lstatSync(path)
+    const user = process.getuid?.()
+    // Windows has no user IDs. Its temporary directory belongs to one user.
+    if (user === undefined) return stat.isDirectory()
+    return stat.isDirectory() && stat.uid === user && (stat.mode & GROUP_AND_OTHER_BITS) === 0
+  } catch {
+    return false
+  }
+}
+
+/** Creates a directory that only this user can access, or verifies an existing one. */
+export function createPrivateDirectory(path: string): void {
+  try {
+    fs.mkdirSync(path, { mode: OWNER_BITS })
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
+  }
+  if (!isPrivateDirectory(path)) throw new Error(`${path} is not a private directory of this user`)
+}
+
+/** @throws NodeJS.ErrnoException */
+export const requireWritable = (path: string): void => fs.accessSync(path, fs.constants.W_OK)

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import fs from 'node:fs'
 import { createInterface } from 'node:readline'
 import { OWNER_ONLY } from '../disk/host-files.js'
-import { PARENT_VARIABLE } from './processes.js'
+import { HAS_SIGNALS, PARENT_VARIABLE, STOP_ON_EOF_VARIABLE } from './processes.js'
 
 /** A child process that outlives this one. */
 export interface DetachedProcess {
@@ -29,7 +29,7 @@ export function startDetached(
   const child = spawn(process.execPath, [...programArguments(), ...args], {
     detached: true,
     stdio: ['ignore', output, output],
-    env: { ...process.env, ...environment },
+    env: { ...process.env, ...environment, [STOP_ON_EOF_VARIABLE]: undefined },
     windowsHide: true,
   })
   fs.closeSync(output)
@@ -60,7 +60,7 @@ export interface OwnProcess {
   readonly firstLine: Promise<string | undefined>
   /** Resolves with the exit code, or with null after a signal. */
   readonly ended: Promise<number | null>
-  /** Sends SIGTERM. */
+  /** Starts a clean shutdown. */
   terminate(): void
 }
 
@@ -76,8 +76,13 @@ export function startOwnProcess(
 ): OwnProcess {
   const child = spawn(process.execPath, [...programArguments(), ...args], {
     detached: true,
-    stdio: ['ignore', 'pipe', 'inherit'],
-    env: { ...process.env, ...environment, [PARENT_VARIABLE]: `${process.pid}` },
+    stdio: ['pipe', 'pipe', 'inherit'],
+    env: {
+      ...process.env,
+      ...environment,
+      [PARENT_VARIABLE]: `${process.pid}`,
+      [STOP_ON_EOF_VARIABLE]: '1',
+    },
     windowsHide: true,
   })
   const ended = new Promise<number | null>((resolve) => {
@@ -89,7 +94,11 @@ export function startOwnProcess(
     lines.once('line', resolve)
     lines.once('close', () => resolve(undefined))
   })
-  return { firstLine, ended, terminate: () => void child.kill('SIGTERM') }
+  const terminate = (): void => {
+    if (HAS_SIGNALS) child.kill('SIGTERM')
+    else child.stdin.destroy()
+  }
+  return { firstLine, ended, terminate }
 }
 
 /**

@@ -1,4 +1,5 @@
 import fs from 'node:fs'
+import { createRequire } from 'node:module'
 
 /** The limit to assume when it cannot be determined. No supported system allows fewer. */
 const UNKNOWN_LIMIT = 256
@@ -15,11 +16,12 @@ let limit: number | undefined
  */
 function openFileLimit(): number {
   limit ??=
-    process.platform === 'win32' ? Number.POSITIVE_INFINITY : (limitFromProc() ?? limitFromReport())
+    process.platform === 'win32'
+      ? Number.POSITIVE_INFINITY
+      : (limitFromProc() ?? limitFromShell() ?? UNKNOWN_LIMIT)
   return limit
 }
 
-/** Reads the limit from /proc, which is about 20 times faster than Node's diagnostic report. */
 function limitFromProc(): number | undefined {
   try {
     const text = fs.readFileSync('/proc/self/limits', 'latin1')
@@ -29,14 +31,21 @@ function limitFromProc(): number | undefined {
   }
 }
 
-function limitFromReport(): number {
-  const report = process.report?.getReport() as
-    | { readonly userLimits?: { readonly open_files?: { readonly soft?: string | number } } }
-    | undefined
-  return parseLimit(report?.userLimits?.open_files?.soft) ?? UNKNOWN_LIMIT
+/** Node's diagnostic report has the limit too, but it blocks on reverse DNS lookups of all sockets. */
+export function limitFromShell(): number | undefined {
+  try {
+    // Loaded on first use, to keep startup fast.
+    const { execFileSync } = createRequire(process.execPath)(
+      'node:child_process',
+    ) as typeof import('node:child_process')
+    const options = { env: {}, stdio: 'pipe', encoding: 'latin1' } as const
+    return parseLimit(execFileSync('/bin/sh', ['-c', 'ulimit -n'], options).trim())
+  } catch {
+    return undefined
+  }
 }
 
-function parseLimit(soft: string | number | undefined): number | undefined {
+function parseLimit(soft: string | undefined): number | undefined {
   if (soft === 'unlimited') return Number.POSITIVE_INFINITY
   const files = Number(soft)
   return Number.isInteger(files) && files > 0 ? files : undefined

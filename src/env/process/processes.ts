@@ -5,6 +5,21 @@ const PARENT_POLL_MS = 250
 /** Holds the parent's process ID, because the parent may exit before the child reads `process.ppid`. */
 export const PARENT_VARIABLE = 'SAMSA_PARENT'
 
+/** If set to 1, the broker shuts down when its stdin is closed. */
+export const STOP_ON_EOF_VARIABLE = 'SAMSA_STOP_ON_EOF'
+/** Whether a process can handle a signal from another one. On Windows, every signal kills it. */
+export const HAS_SIGNALS: boolean = process.platform !== 'win32'
+
+/** Resolves when stdin is closed. Discards the input. */
+export function stdinClosed(): Promise<void> {
+  return new Promise((resolve) => {
+    process.stdin
+      .once('end', resolve)
+      .on('error', () => resolve())
+      .resume()
+  })
+}
+
 /** Sends SIGTERM, ignoring a process that has already exited. */
 export function terminate(pid: number): void {
   try {

@@ -15,15 +15,34 @@ final class Executable {
   private static final String NAME =
       System.getProperty("os.name").startsWith("Windows") ? "samsa.exe" : "samsa";
   private static final Duration CACHE_RETENTION = Duration.ofDays(30);
+  private static final String RESOURCE = "/samsa/bin/" + NAME;
+
+  private static Path temporary;
 
   private Executable() {}
 
   /** Returns the path of the bundled executable or, if the jar has none, a name to look up on the PATH. */
   static String find() {
-    try (InputStream content = Executable.class.getResourceAsStream("/samsa/bin/" + NAME)) {
-      if (content == null) return "samsa";
+    if (Executable.class.getResource(RESOURCE) == null) return "samsa";
+    try (InputStream content = Executable.class.getResourceAsStream(RESOURCE)) {
       Path cache = Path.of(System.getProperty("user.home"), ".cache", "samsa");
       return unpacked(content, checksum(), cache).toString();
+    } catch (IOException e) {
+      // The home directory may be missing or read-only.
+      return unpackedTemporarily().toString();
+    }
+  }
+
+  /** Unpacks the executable into a private directory, which is deleted when the JVM exits. */
+  private static synchronized Path unpackedTemporarily() {
+    if (temporary != null) return temporary;
+    try (InputStream content = Executable.class.getResourceAsStream(RESOURCE)) {
+      Path file = Files.createTempDirectory("samsa").resolve(NAME);
+      file.getParent().toFile().deleteOnExit();
+      file.toFile().deleteOnExit();
+      unpack(content, file);
+      temporary = file;
+      return file;
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot unpack the samsa executable", e);
     }

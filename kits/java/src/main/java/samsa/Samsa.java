@@ -113,10 +113,9 @@ public final class Samsa
     command.addAll(List.of("--log-level", "warn", "--exit-with-parent"));
     command.addAll(options);
     try {
-      process =
-          new ProcessBuilder(command)
-              .redirectError(ProcessBuilder.Redirect.INHERIT)
-              .start();
+      var builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+      builder.environment().put("SAMSA_STOP_ON_EOF", "1");
+      process = builder.start();
       BufferedReader output = process.inputReader();
       boolean hasRegistry = options.stream().anyMatch(option -> option.startsWith(REGISTRY));
       schemaRegistryUrl = hasRegistry ? read(output, REGISTRY_URL) : null;
@@ -158,9 +157,13 @@ public final class Samsa
 
   @Override
   public void close() {
-    process.destroy();
     try {
+      // On Windows, destroy() kills the broker. It also shuts down when its stdin is closed.
+      if (process.supportsNormalTermination()) process.destroy();
+      else process.getOutputStream().close();
       if (!process.waitFor(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) process.destroyForcibly();
+    } catch (IOException e) {
+      process.destroyForcibly();
     } catch (InterruptedException e) {
       process.destroyForcibly();
       Thread.currentThread().interrupt();
