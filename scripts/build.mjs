@@ -73,7 +73,39 @@ function buildTypes() {
   rmSync(emitted, { recursive: true })
 }
 
-const library = { ...common, entryPoints: ['src/index.ts'], sourcemap: true, sourcesContent: false }
+/** Globals that Jest's jsdom environment removes or replaces. The library takes them from Node's global object. */
+const NODE_GLOBALS = [
+  ...[
+    'Uint8Array',
+    'ArrayBuffer',
+    'SharedArrayBuffer',
+    'TextDecoder',
+    'TextEncoder',
+    'structuredClone',
+  ],
+  ...[
+    'URL',
+    'URLSearchParams',
+    'AbortController',
+    'AbortSignal',
+    'fetch',
+    'Headers',
+    'crypto',
+    'CryptoKey',
+  ],
+]
+
+const library = {
+  ...common,
+  entryPoints: ['src/index.ts'],
+  sourcemap: true,
+  sourcesContent: false,
+  inject: ['src/env/process/node-global.ts'],
+  define: {
+    ...common.define,
+    ...Object.fromEntries(NODE_GLOBALS.map((name) => [name, `globalThis.${name}`])),
+  },
+}
 
 rmSync(dist, { recursive: true, force: true })
 const results = await Promise.all([

@@ -23,6 +23,7 @@ const registryNodeHome =
   process.env.SAMSA_TEST_REGISTRY_NODE ?? join(cache, 'samsa-test-registry-node')
 const confluentJavaHome =
   process.env.SAMSA_TEST_CONFLUENT_JAVA ?? join(cache, 'confluent-java-client-8.3.1')
+const runtimesHome = process.env.SAMSA_TEST_RUNTIMES ?? join(cache, 'samsa-test-runtimes')
 const confluentNode = join(confluentNodeHome, 'node_modules/@confluentinc/kafka-javascript')
 
 /** Environment variables that locate and configure the tools for the tests. */
@@ -38,6 +39,7 @@ export const toolEnvironment = {
   SAMSA_TEST_CONFLUENT_JAVA: confluentJavaHome,
   SAMSA_TEST_CONNECT: connectHome,
   SAMSA_TEST_AVRO: avroHome,
+  SAMSA_TEST_RUNTIMES: runtimesHome,
   SAMSA_TEST_CONTAINERS: containersHome,
   SAMSA_TEST_CHROMIUM: process.env.SAMSA_TEST_CHROMIUM ?? '/usr/bin/chromium',
   MAVEN_OPTS: `-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${process.env.MAVEN_OPTS ?? ''}`,
@@ -195,6 +197,18 @@ const tools = {
     'test/compat/schema-registry/java/pom.xml',
     confluentJavaHome,
   ),
+  'Bun, Deno, Yarn, Jest and Vitest': {
+    present: () => succeeds(`cmp test/runtimes/tools/package-lock.json '${runtimesHome}/done'`),
+    install: [
+      `mkdir -p '${runtimesHome}'`,
+      `cp test/runtimes/tools/package*.json '${runtimesHome}'`,
+      `npm ci --prefix '${runtimesHome}' --ignore-scripts --no-audit --no-fund`,
+      // These scripts move the binary for this platform into place.
+      `cd '${runtimesHome}/node_modules/bun' && node install.js`,
+      `cd '${runtimesHome}/node_modules/deno' && node install.cjs`,
+      `cp test/runtimes/tools/package-lock.json '${runtimesHome}/done'`,
+    ],
+  },
   '@platformatic/kafka': {
     present: () => existsSync(join(platformatic, 'node_modules/@platformatic/kafka')),
     install: [`npm ci --prefix ${platformatic} --no-audit --no-fund`],
@@ -323,6 +337,12 @@ export const parts = [
     files: ['compat/share'],
     tools: ['jdk', 'maven', 'kafka'],
     timeoutSeconds: 600,
+  },
+  {
+    name: 'runtimes',
+    files: ['runtimes'],
+    tools: ['Bun, Deno, Yarn, Jest and Vitest'],
+    timeoutSeconds: 900,
   },
   { name: 'labs-whole', files: ['labs/labs'] },
   { name: 'go', files: ['compat/go'], tools: ['go'], timeoutSeconds: 600 },
@@ -505,7 +525,6 @@ export const parts = [
     files: ['examples/schema-registry-node-test'],
     timeoutSeconds: 600,
   },
-  { name: 'example-bundled', files: ['examples/bundled'], timeoutSeconds: 600 },
   { name: 'example-kafkajs-jest', files: ['examples/kafkajs-jest'], timeoutSeconds: 600 },
 
   // The soak suite.

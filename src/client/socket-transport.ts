@@ -7,6 +7,7 @@ import { ApiKey } from '../protocol/api-keys.js'
 import { decodeRequestHeader, encodeRequestFrame } from '../protocol/codec/headers.js'
 import { DecodeError, decode, type Message } from '../protocol/codec/index.js'
 import { ProduceRequest } from '../protocol/schema/produce.js'
+import { isRangeError } from '../util/realms.js'
 import type { ClientSecurity } from './authentication.js'
 import { CLOSED_WITHOUT_RESPONSE, describeConnectionError } from './connection-errors.js'
 import type { NodeClient } from './node-client.js'
@@ -192,7 +193,7 @@ function expectsResponse(frame: Buffer): boolean {
     return decode(ProduceRequest, header.requestApiVersion, frame, bodyOffset).value.acks !== 0
   } catch (error) {
     // Malformed requests are sent anyway, to show how the broker reacts.
-    if (error instanceof DecodeError || error instanceof RangeError) return true
+    if (error instanceof DecodeError || isRangeError(error)) return true
     throw error
   }
 }

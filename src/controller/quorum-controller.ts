@@ -11,6 +11,7 @@ import { ErrorCode, KafkaError } from '../protocol/errors.js'
 import { type LeaderAndEpoch, NO_LEADER, NotLeaderError, type RaftClient } from '../raft/client.js'
 import type { MutationQuota } from '../security/quota/mutation-quota.js'
 import { CommitQueue } from '../storage/log/commit-queue.js'
+import { isError } from '../util/realms.js'
 import {
   ActiveController,
   activationRecords,
@@ -318,7 +319,7 @@ export class QuorumController implements ControllerChannel, MetadataPublisher {
   }
 
   #fault(error: unknown): void {
-    const cause = error instanceof Error ? error : new Error(String(error))
+    const cause = isError(error) ? error : new Error(String(error))
     this.#options.logger.error({ err: cause }, 'fatal error in the controller')
     this.#resign('The controller failed.')
     this.#options.onFault(cause)

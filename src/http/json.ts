@@ -1,3 +1,5 @@
+import { isBytes } from '../util/realms.js'
+
 /** Converts a protocol message to JSON values: bytes become Base64, and integers beyond 2^53 strings. */
 export function toJsonValue(value: unknown): unknown {
   if (typeof value === 'bigint') {
@@ -5,7 +7,7 @@ export function toJsonValue(value: unknown): unknown {
     return Number.isSafeInteger(number) ? number : String(value)
   }
   if (typeof value !== 'object' || value === null) return value
-  if (value instanceof Uint8Array) {
+  if (isBytes(value)) {
     return { base64: Buffer.from(value.buffer, value.byteOffset, value.length).toString('base64') }
   }
   if (Array.isArray(value)) return value.map(toJsonValue)

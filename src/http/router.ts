@@ -7,6 +7,7 @@ import type {
   HttpResponse,
 } from '../env/net/http.js'
 import { ErrorCode, errorName, KafkaError } from '../protocol/errors.js'
+import { isBytes } from '../util/realms.js'
 import { textOf } from '../util/text.js'
 import { type Admission, requireLocal } from './admission.js'
 import { rejectUnsafeIntegers } from './exact-numbers.js'
@@ -208,8 +209,7 @@ function bodyText(bytes: Buffer): string {
 
 function successResponse<C>({ responseSchema }: Route<C>, value: unknown): HttpResponse {
   if ('mediaType' in responseSchema) {
-    if (!(value instanceof Uint8Array))
-      return response(200, responseSchema.mediaType, String(value))
+    if (!isBytes(value)) return response(200, responseSchema.mediaType, String(value))
     const headers = { ...COMMON_HEADERS, 'content-type': responseSchema.mediaType }
     return { status: 200, headers, body: Buffer.from(value.buffer, value.byteOffset, value.length) }
   }

@@ -1,5 +1,6 @@
 import type { Logger } from '../env/logger.js'
 import type { CommittedBatch, LeaderAndEpoch, RaftListener, Snapshot } from '../raft/client.js'
+import { isError } from '../util/realms.js'
 import type { MetadataDelta } from './delta.js'
 import type { MetadataImage } from './image.js'
 import { imageDifference } from './image-difference.js'
@@ -143,7 +144,7 @@ export class MetadataLoader implements RaftListener {
       replay()
     } catch (error) {
       this.#failed = true
-      const fault = error instanceof Error ? error : new Error(String(error))
+      const fault = isError(error) ? error : new Error(String(error))
       this.options.logger.error({ err: fault }, `Cannot replay ${what} of the metadata log`)
       this.options.onFault(fault)
     }

@@ -8,6 +8,7 @@ import {
 } from '../protocol/codec/headers.js'
 import { DecodeError, decode, includes, type Versions } from '../protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
+import { isRangeError } from '../util/realms.js'
 import {
   CLOSE_CONNECTION,
   type Handler,
@@ -284,7 +285,7 @@ export class RequestDispatcher {
 
   #closeFor(error: unknown, peer: Peer): Reply {
     const { connectionId } = peer
-    if (error instanceof DecodeError || error instanceof RangeError) {
+    if (error instanceof DecodeError || isRangeError(error)) {
       return { ...CLOSE, reason: error.message }
     }
     this.#logger.error(

@@ -2,6 +2,7 @@ import { isSecretConfig } from '../broker/config/config-description.js'
 import { HIDDEN } from '../metadata/config/parse.js'
 import type { WireType } from '../protocol/codec/field.js'
 import type { AnyMessage, Fields } from '../protocol/codec/index.js'
+import { isBytes } from '../util/realms.js'
 
 /** Longer byte fields are truncated. */
 export const MAX_FIELD_BYTES = 1024
@@ -85,7 +86,7 @@ function sanitizerOf(type: WireType): Sanitizer {
 
 /** Records in a response may consist of several buffers. */
 function copyBytes(value: Uint8Array | readonly Uint8Array[]): Buffer {
-  if (value instanceof Uint8Array) return Buffer.from(value.subarray(0, MAX_FIELD_BYTES))
+  if (isBytes(value)) return Buffer.from(value.subarray(0, MAX_FIELD_BYTES))
   const pieces: Uint8Array[] = []
   let left = MAX_FIELD_BYTES
   for (const piece of value) {

@@ -4,6 +4,7 @@ import type { Random } from '../env/random.js'
 import type { Clock, Clocks, Timer } from '../env/time/clock.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
 import { completed } from '../util/completed.js'
+import { isError } from '../util/realms.js'
 import type {
   LeaderAndEpoch,
   OffsetAndEpoch,
@@ -389,7 +390,7 @@ export class RaftDriver implements RaftClient {
   #fault(error: unknown): void {
     if (this.#stopped) return
     this.stop()
-    const cause = error instanceof Error ? error : new Error(String(error))
+    const cause = isError(error) ? error : new Error(String(error))
     this.#options.logger.error({ err: cause }, 'fatal error in the metadata log')
     this.#options.onFault(cause)
   }

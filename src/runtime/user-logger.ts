@@ -1,4 +1,5 @@
 import { type Logger, silentLogger, warnProcess } from '../env/logger.js'
+import { isError } from '../util/realms.js'
 
 /** Beyond this number of distinct warnings, earlier ones may be repeated. */
 const MAX_REMEMBERED_WARNINGS = 1000
@@ -43,7 +44,7 @@ function ofWinston(winston: WinstonLogger): Logger {
   const write =
     (level: Level): Logger[Level] =>
     ({ err, ...fields }, message) => {
-      const failure = err instanceof Error ? { message: err.message, stack: err.stack } : {}
+      const failure = isError(err) ? { message: err.message, stack: err.stack } : {}
       winston[level](message, { ...fields, ...failure })
     }
   return {

@@ -1,5 +1,6 @@
 import { dirname } from 'node:path'
 import { maxOpenFiles } from '../process/open-file-limit.js'
+import { setTimeout } from '../time/machine-time.js'
 import { diskError } from './disk.js'
 
 /** Number of files that may be open before the process limit is looked up. */

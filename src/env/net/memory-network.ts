@@ -1,4 +1,5 @@
 import type { Clock } from '../time/clock.js'
+import { queueMicrotask } from '../time/machine-time.js'
 import {
   type Network,
   type NetworkAddress,

@@ -1,6 +1,7 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { type AddressInfo, createServer, type Socket, type Server as TcpServer } from 'node:net'
 import type { TLSSocket } from 'node:tls'
+import { RUNTIME } from '../process/runtime.js'
 import { yieldToEventLoop } from '../time/scheduler.js'
 import type {
   HttpClient,
@@ -77,12 +78,15 @@ class AddressServer {
     })
   }
 
-  /** Whether the HTTP server owns the port. With TLS, connections are passed to it one by one instead. */
+  /**
+   * Whether the HTTP server owns the port. With TLS, and in Bun, which would open a second port, connections are
+   * passed to it one by one instead.
+   */
   get hasPort(): boolean {
-    return this.secure === undefined
+    return this.secure === undefined && RUNTIME !== 'Bun'
   }
 
-  /** Takes over a listening port, unless TLS is enabled. */
+  /** Takes over a listening port, if {@link hasPort} is set. */
   listen(port: TcpServer): Promise<void> {
     if (!this.hasPort) return Promise.resolve()
     return new Promise((resolve) => {
@@ -239,6 +243,8 @@ function send(response: ServerResponse, { status, headers, body }: HttpResponse)
 class LazyPort {
   readonly #port = createServer({ pauseOnConnect: true }, (socket) => this.#accept(socket))
   readonly #waiting: Socket[] = []
+  /** An HTTP server that does not own the port does not track its connections. */
+  readonly #accepted = new Set<Socket>()
   #opening: Promise<AddressServer | undefined> | undefined
   #server: AddressServer | undefined
 
@@ -261,11 +267,14 @@ class LazyPort {
       if (server?.hasPort) resolve()
       else this.#port.close(() => resolve())
     })
+    for (const socket of this.#accepted) socket.destroy()
     await Promise.all([server?.close(), closed])
   }
 
   #accept(socket: Socket): void {
     socket.on('error', () => {})
+    this.#accepted.add(socket)
+    socket.once('close', () => this.#accepted.delete(socket))
     if (this.#server !== undefined) {
       this.#server.serve(socket)
       return

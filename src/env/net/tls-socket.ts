@@ -1,5 +1,6 @@
 import type net from 'node:net'
 import { TLSSocket } from 'node:tls'
+import { RUNTIME } from '../process/runtime.js'
 import type { Scheduler } from '../time/scheduler.js'
 import {
   type NetworkAddress,
@@ -38,7 +39,7 @@ const UNVERIFIABLE: NodeJS.ErrnoException = Object.assign(
 
 /** The undocumented part of a `TLSSocket` that holds OpenSSL's verification result. */
 interface VerifiedSocket {
-  readonly _handle?: { verifyError?(): NodeJS.ErrnoException | null } | null
+  readonly _handle?: { verifyError?(): NodeJS.ErrnoException | string | null } | null
 }
 
 /**
@@ -56,9 +57,19 @@ function clientCertificateError(
   if (secure.getPeerX509Certificate() === undefined) {
     return clientAuth === 'required' ? MISSING_CERTIFICATE : undefined
   }
+  const result = verificationResult(secure)
+  if (result === null) return undefined
+  if (!result) return UNVERIFIABLE
+  return typeof result === 'string' ? Object.assign(new Error(result), { code: result }) : result
+}
+
+/** Returns null if the certificate is trusted, otherwise the error or its code, or undefined if it is unknown. */
+function verificationResult(secure: TLSSocket): NodeJS.ErrnoException | string | null | undefined {
+  // Bun sets these on every socket.
+  if (RUNTIME === 'Bun') return secure.authorized ? null : (secure.authorizationError ?? undefined)
   const handle = (secure as VerifiedSocket)._handle
-  const error = typeof handle?.verifyError === 'function' ? handle.verifyError() : undefined
-  return error === null ? undefined : error || UNVERIFIABLE
+  const result = typeof handle?.verifyError === 'function' ? handle.verifyError() : undefined
+  return RUNTIME === 'Deno' && result === '' ? null : result
 }
 
 /** Returns a function that starts TLS on an unread HTTP connection, and destroys it if the client is rejected. */

@@ -1,3 +1,5 @@
+import { isBytes } from '../../util/realms.js'
+
 /** A message to a worker thread. */
 export interface JobRequest {
   readonly name: string
@@ -31,7 +33,7 @@ export interface PackedMessage<T> {
 export function pack<T extends object>(value: T, copy: boolean): PackedMessage<T> {
   const transfer: ArrayBuffer[] = []
   const fields = Object.entries(value).map(([name, field]) => {
-    if (!(field instanceof Uint8Array) || isShared(field)) return [name, field]
+    if (!isBytes(field) || isShared(field)) return [name, field]
     const isWhole = field.byteLength === field.buffer.byteLength
     const bytes = copy || !isWhole ? new Uint8Array(field) : field
     transfer.push(bytes.buffer as ArrayBuffer)

@@ -1,14 +1,33 @@
 import { performance } from 'node:perf_hooks'
 import timers from 'node:timers'
+import { runInNewContext } from 'node:vm'
 
 /*
  * The system time and timers, captured at load time. Fake timers in test runners replace them on
  * the global object and in these modules, but an in-process broker must keep running in real time.
  */
-export const { setTimeout, clearTimeout, setInterval, clearInterval, setImmediate } = timers
-export const { nextTick } = process
 
-const { now: dateNow } = Date
+/**
+ * Returns a timer function, or its original if fake timers are already installed. Jest, Vitest and Sinon all use
+ * `@sinonjs/fake-timers`, which stores the original of a fake `f` in `f.clock._f`.
+ */
+function real<Owner, Name extends keyof Owner & string>(owner: Owner, name: Name): Owner[Name] {
+  const current = owner[name] as Owner[Name] & { clock?: Record<string, Owner[Name]> }
+  return current.clock?.[`_${name}`] ?? current
+}
+
+export const setTimeout = real(timers, 'setTimeout')
+export const clearTimeout = real(timers, 'clearTimeout')
+export const setInterval = real(timers, 'setInterval')
+export const clearInterval = real(timers, 'clearInterval')
+export const setImmediate = real(timers, 'setImmediate')
+export const nextTick = real(process, 'nextTick')
+export const queueMicrotask = real(globalThis, 'queueMicrotask')
+
+/** A new context has the real `Date`, whichever library has replaced this one. */
+const dateNow: () => number = String(Date.now).includes('[native code]')
+  ? Date.now
+  : runInNewContext('Date.now')
 /** Milliseconds since the Unix epoch. */
 export const wallClockMs = (): number => dateNow()
 

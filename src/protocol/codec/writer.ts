@@ -1,3 +1,4 @@
+import { isBytes } from '../../util/realms.js'
 import { writeBigInt64, writeInt32 } from '../big-endian.js'
 import { putUuid } from './uuid.js'
 
@@ -142,7 +143,7 @@ export class Writer {
   }
 
   bytes(value: Uint8Array, field: string): void {
-    if (!(value instanceof Uint8Array)) failValue(value, 'bytes', field)
+    if (!isBytes(value)) failValue(value, 'bytes', field)
     this.put32(value.length)
     this.raw(value)
   }
@@ -153,7 +154,7 @@ export class Writer {
   }
 
   compactBytes(value: Uint8Array, field: string): void {
-    if (!(value instanceof Uint8Array)) failValue(value, 'bytes', field)
+    if (!isBytes(value)) failValue(value, 'bytes', field)
     this.uvarint(value.length + 1)
     this.raw(value)
   }

@@ -10,6 +10,7 @@ import type { BrokerServer } from '../../node/broker-server.js'
 import { AclOperation, ResourceType } from '../../security/authorizer.js'
 import { authenticateHttp } from '../../security/sasl/http-authentication.js'
 import type { SaslServer } from '../../security/sasl/sasl-server.js'
+import { isError } from '../../util/realms.js'
 import { RegistryError } from '../registry-error.js'
 import type { RegistryRoute } from './registry-route.js'
 
@@ -85,7 +86,7 @@ export class RegistryAccess {
       return await authenticateHttp(sasl, authorization, this.random)
     } catch (error) {
       const { message, cause } = sasl.explain(error, 'HTTP')
-      const reason = cause instanceof Error ? cause.message : message
+      const reason = isError(cause) ? cause.message : message
       sasl.failed({ clientAddress: address, ...LISTENER }, 'HTTP', reason)
       const { clock, failureDelayMs } = sasl.options
       await pause(clock, failureDelayMs)

@@ -8,6 +8,7 @@ import {
 } from '@bufbuild/protobuf'
 import { type ReflectMessage, reflect, type ScalarValue } from '@bufbuild/protobuf/reflect'
 import { type Any, FeatureSet_FieldPresence as Presence } from '@bufbuild/protobuf/wkt'
+import { isBytes } from '../../util/realms.js'
 import type { Schema } from './load.js'
 
 /** Far above the default maximum record size of a broker. */
@@ -102,7 +103,7 @@ const isObject = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
 function scalar(value: ScalarValue): string | number | boolean {
-  if (value instanceof Uint8Array) return Buffer.from(value).toString('base64')
+  if (isBytes(value)) return Buffer.from(value).toString('base64')
   if (typeof value === 'bigint') {
     return Number.isSafeInteger(Number(value)) ? Number(value) : String(value)
   }

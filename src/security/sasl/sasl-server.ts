@@ -14,6 +14,7 @@ import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { bucketsOfCopiedSet, inHashOrder, javaHashCode } from '../../protocol/java/hash.js'
 import type { SaslAuthenticateResponse } from '../../protocol/schema/sasl-authenticate.js'
 import type { SaslHandshakeResponse } from '../../protocol/schema/sasl-handshake.js'
+import { isError } from '../../util/realms.js'
 import { printable } from '../printable.js'
 import {
   type Authenticated,
@@ -323,7 +324,7 @@ export class SaslAuthenticator implements PeerLogin {
   #reportFailure(error: unknown): string | undefined {
     const { mechanism } = this.#attempt!
     const { disclosure, message, cause } = this.server.explain(error, mechanism)
-    this.#fail(mechanism, cause instanceof Error ? cause.message : message)
+    this.#fail(mechanism, isError(cause) ? cause.message : message)
     if (disclosure === 'message') return message
     if (disclosure === 'nothing') return undefined
     const what = this.#mechanism === undefined ? 'authentication' : 're-authentication'

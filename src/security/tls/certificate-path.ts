@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto'
 import { rootCertificates } from '../../env/net/tls.js'
-import { SERVER_AUTH } from '../x509/certificate.js'
+import { extendedKeyUsageOf, SERVER_AUTH } from '../x509/certificate.js'
 import { subjectName } from './distinguished-name.js'
 
 /**
@@ -14,9 +14,8 @@ export function trustProblem(
   nowMs: number,
 ): string | undefined {
   const path = chain.map((each) => new X509Certificate(each))
-  const [own] = path
   const name = subjectName(chain[0]!)
-  if (own!.keyUsage?.includes(SERVER_AUTH) === false) {
+  if (extendedKeyUsageOf(chain[0]!)?.includes(SERVER_AUTH) === false) {
     return `the certificate of ${name} is not valid for server authentication`
   }
   const anchors = (trusted ?? rootCertificates).map((each) => new X509Certificate(each))

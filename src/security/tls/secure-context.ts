@@ -6,6 +6,7 @@ import {
   type SecureContextOptions,
   type SecureVersion,
 } from '../../env/net/tls.js'
+import { RUNTIME } from '../../env/process/runtime.js'
 import { ConfigException } from '../../metadata/config/config-exception.js'
 import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../../protocol/java/hash.js'
 import type { ConfiguredStores, TlsSettings } from './configured-stores.js'
@@ -16,6 +17,8 @@ const VERSIONS = ['TLSv1.2', 'TLSv1.3'] as const satisfies SecureVersion[]
 const OLD_VERSIONS = ['SSLv2Hello', 'SSLv3', 'TLSv1', 'TLSv1.1']
 /** By default, OpenSSL rejects signatures and keys that Java accepts, such as those of old CAs. */
 const JAVA_SECURITY_LEVEL = '@SECLEVEL=0'
+/** Bun uses BoringSSL, which has neither security levels nor DHE cipher suites, and rejects their options. */
+const HAS_OPENSSL = RUNTIME !== 'Bun'
 /** Sessions resume only in the context that created them, which has the same client authentication mode. */
 const SESSION_CONTEXT = 'samsa'
 const KEY_MISMATCH = 'ERR_OSSL_X509_KEY_VALUES_MISMATCH'
@@ -39,7 +42,7 @@ export function secureContext(
     cert: entries.map(({ chain }) => chain.map(certificatePem).join('')),
     ...trustOptions(stores.trustStore, trusts),
     ...protocolOptions(settings, isClient),
-    dhparam: 'auto',
+    ...(HAS_OPENSSL && { dhparam: 'auto' }),
     honorCipherOrder: true,
     sessionIdContext: SESSION_CONTEXT,
     secureOptions: constants.SSL_OP_NO_RENEGOTIATION,
@@ -93,6 +96,7 @@ function protocolOptions(settings: TlsSettings, isClient: boolean): SecureContex
   }
   const versions = VERSIONS.filter((version) => enabled.length === 0 || enabled.includes(version))
   const suites = opensslNames(settings.get('ssl.cipher.suites'))
+  requireSelectable(suites)
   const usable = versions.filter(
     (version) =>
       suites.length === 0 ||
@@ -112,8 +116,17 @@ function protocolOptions(settings: TlsSettings, isClient: boolean): SecureContex
     minVersion: usable[0]!,
     // Java applies `ssl.protocol` to clients only.
     maxVersion: isClient && settings.get('ssl.protocol') === 'TLSv1.2' ? 'TLSv1.2' : usable.at(-1)!,
-    ciphers: [...names, JAVA_SECURITY_LEVEL].join(':'),
+    ciphers: [...names, ...(HAS_OPENSSL ? [JAVA_SECURITY_LEVEL] : [])].join(':'),
   }
+}
+
+/** Deno ignores every selection of cipher suites, and Bun ignores one for TLS 1.3. */
+function requireSelectable(suites: readonly string[]): void {
+  const ignored = { Node: [], Bun: suites.filter(isTls13Suite), Deno: suites }[RUNTIME]
+  if (ignored.length === 0) return
+  throw new ConfigException(
+    `${RUNTIME} cannot restrict TLS to the cipher suite ${ignored[0]}; unset ssl.cipher.suites or use Node`,
+  )
 }
 
 const pemOf = (key: KeyObject): string => key.export({ type: 'pkcs8', format: 'pem' }).toString()

@@ -9,6 +9,7 @@ import {
   itemsOf,
   octets,
   oid,
+  oidOf,
   sequence,
   set,
   tagged,
@@ -40,6 +41,7 @@ const UNIVERSAL = 0
 /** Positions in the TBSCertificate, not counting the version. */
 const ISSUER_AT = 2
 const SUBJECT_AT = 4
+const EXTENSIONS_TAG = 3
 
 const EXTENSION = {
   subjectKeyId: '2.5.29.14',
@@ -105,6 +107,20 @@ export const subjectOf = (certificate: Buffer): DerValue => signedOf(certificate
 
 export const issuerOf = (certificate: Buffer): DerValue => signedOf(certificate)[ISSUER_AT]!
 
+/**
+ * Returns the OIDs in a certificate's extendedKeyUsage extension, or undefined if it has none. Runtimes
+ * disagree on which extension `X509Certificate.keyUsage` describes.
+ */
+export function extendedKeyUsageOf(certificate: Buffer): string[] | undefined {
+  const extensions = signedOf(certificate).find(
+    ({ tagClass, type }) => tagClass !== UNIVERSAL && type === EXTENSIONS_TAG,
+  )
+  const found = (extensions ? itemsOf(itemsOf(extensions)[0]!) : [])
+    .map(itemsOf)
+    .find(([id]) => oidOf(id!) === EXTENSION.extendedKeyUsage)
+  return found && itemsOf(decode(Buffer.from(found.at(-1)!.value as string, 'latin1'))).map(oidOf)
+}
+
 /** Returns the signed fields after the version. Version 1 certificates (`openssl x509 -req`) omit that field. */
 function signedOf(certificate: Buffer): readonly DerValue[] {
   const [signed] = itemsOf(decode(certificate))
@@ -126,7 +142,7 @@ export function signCertificate(content: CertificateContent, key: KeyObject): Bu
     sequence(time(content.validFromMs), time(content.validUntilMs)),
     content.subject,
     decode(content.publicKey),
-    tagged(3, [sequence(...content.extensions)]),
+    tagged(EXTENSIONS_TAG, [sequence(...content.extensions)]),
   )
   return encode(sequence(signed, algorithm, bits(sign('sha256', encode(signed), key))))
 }

@@ -60,3 +60,6 @@ export const decode = (bytes: Buffer): DerValue => asn1.fromDer(bytes.toString('
 /** Returns the elements of a sequence or set. */
 export const itemsOf = ({ value }: DerValue): readonly DerValue[] =>
   Array.isArray(value) ? value : []
+
+/** Returns an object identifier in dotted form. */
+export const oidOf = ({ value }: DerValue): string => asn1.derToOid(value as string)

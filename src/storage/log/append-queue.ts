@@ -1,4 +1,5 @@
 import type { DiskCallback, DiskError } from '../../env/disk/disk.js'
+import { queueMicrotask } from '../../env/time/machine-time.js'
 import type { KafkaError } from '../../protocol/errors.js'
 import type { LogSegment } from '../segment/segment.js'
 import type { AppendCallback, LogAppendInfo } from './log.js'

@@ -3,6 +3,7 @@ import { anyObject, integer, nullable, type Of, object, text } from '../../http/
 import { apiNamed } from '../../protocol/apis.js'
 import { encodeRequestFrame } from '../../protocol/codec/headers.js'
 import { EncodeError } from '../../protocol/codec/index.js'
+import { isRangeError } from '../../util/realms.js'
 import { messageFromJson } from './message-json.js'
 
 /** The client id used when the request specifies none. */
@@ -42,7 +43,7 @@ export function frameOf(input: Of<typeof requestInput>): Buffer {
     const message = messageFromJson(request.fields, body)
     return Buffer.concat(encodeRequestFrame(request, version, header, message)).subarray(SIZE_BYTES)
   } catch (error) {
-    if (error instanceof EncodeError || error instanceof RangeError) {
+    if (error instanceof EncodeError || isRangeError(error)) {
       throw badRequest(error.message, error)
     }
     throw error

@@ -4,6 +4,7 @@ import { apis } from '../../protocol/apis.js'
 import { decodeRequestHeader } from '../../protocol/codec/headers.js'
 import { DecodeError, decode } from '../../protocol/codec/index.js'
 import type { ErrorName } from '../../protocol/errors.js'
+import { isRangeError } from '../../util/realms.js'
 import { type Explanation, explainRequest, explainResponse } from '../explain/explain.js'
 import type { Background } from '../explain/story/sentence.js'
 import { describeExchange, type ExchangeDescription } from '../explain/story/story.js'
@@ -118,7 +119,7 @@ function bodyOf({ api, version, request: { bytes } }: Exchange): unknown {
     const { bodyOffset } = decodeRequestHeader(bytes)
     return toJsonValue(decode(apis.get(ApiKey[api])!.request, version!, bytes, bodyOffset).value)
   } catch (error) {
-    if (error instanceof DecodeError || error instanceof RangeError) return undefined
+    if (error instanceof DecodeError || isRangeError(error)) return undefined
     throw error
   }
 }
