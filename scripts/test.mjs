@@ -1,4 +1,4 @@
-// node scripts/test.mjs [--all | --soak] [--coverage] [--jobs N] [PART | PATH | FRAGMENT]...
+// node scripts/test.mjs [--all | --soak] [--coverage] [--no-compile] [--jobs N] [PART | PATH | FRAGMENT]...
 // Runs the quick parts of scripts/parts.mjs by default, the other CI parts with --all and the soak
 // suite with --soak. The last line is `N passed, N failed`, followed by `, N skipped` if any were.
 import { existsSync, readFileSync, rmSync } from 'node:fs'
@@ -29,6 +29,7 @@ const { values: flags, positionals: names } = parseArgs({
     all: { type: 'boolean' },
     soak: { type: 'boolean' },
     coverage: { type: 'boolean' },
+    'no-compile': { type: 'boolean' },
     jobs: { type: 'string' },
   },
   allowPositionals: true,
@@ -123,9 +124,11 @@ if (!Number.isInteger(concurrentParts) || concurrentParts < 1) {
   usageError(`--jobs must be a positive integer, not "${flags.jobs}".`)
 }
 const queue = selectParts()
-await compile({
-  withCommand: queue.some(({ paths }) => paths.some((file) => !isAmong(IN_PROCESS, file))),
-})
+if (!flags['no-compile']) {
+  await compile({
+    withCommand: queue.some(({ paths }) => paths.some((file) => !isAmong(IN_PROCESS, file))),
+  })
+}
 buildTap()
 if (flags.coverage) rmSync(COVERAGE, { recursive: true, force: true })
 

@@ -15,3 +15,9 @@ process.env.NODE_OPTIONS &&= process.env.NODE_OPTIONS.replace(/\S*processinfo\S*
 // tests do. load-files.mjs reports these errors instead.
 asyncHooks.createHook = () => ({ enable() {}, disable() {} })
 Module.syncBuiltinESMExports()
+
+// Wine 8 fails to connect a socket whose TCP keep-alive delay is set, as kafkajs and fetch do.
+if (process.env.WINEHOMEDIR)
+  require('node:net').Socket.prototype.setKeepAlive = function () {
+    return this
+  }
