@@ -2,6 +2,7 @@ import { brokerOf, controllerOf, mergeBroker } from './broker-record.js'
 import { ChangeTracker } from './change-tracker.js'
 import type { BrokerRegistration, ControllerRegistration } from './cluster.js'
 import { ConfigResourceType } from './config/resource.js'
+import { REMOVED_TOPIC_CONFIGS } from './config/stored-configs.js'
 import type { MetadataDelta } from './delta.js'
 import { unsupportedLevel } from './features.js'
 import type { MetadataImage, MetadataProvenance } from './image.js'
@@ -233,6 +234,7 @@ export class MetadataState implements MetadataImage {
 
   #setConfig(data: RecordData<'ConfigRecord'>): void {
     const type = data.resourceType as ConfigResourceType
+    if (type === ConfigResourceType.TOPIC && REMOVED_TOPIC_CONFIGS.has(data.name)) return
     const resources = this.#configs.get(type) ?? new Map()
     const settings = new Map(resources.get(data.resourceName))
     if (data.value === null) settings.delete(data.name)

@@ -7,6 +7,7 @@ import { ConfigException } from '../../metadata/config/config-exception.js'
 import { resolveConfigVariables } from '../../metadata/config/config-providers.js'
 import { formatValue, parseKey } from '../../metadata/config/parse.js'
 import { ConfigResourceType } from '../../metadata/config/resource.js'
+import { withValidSegmentBytes } from '../../metadata/config/stored-configs.js'
 import { withoutListenerPrefix } from '../../metadata/config/synonyms.js'
 import { TopicConfig } from '../../metadata/config/topic-config.js'
 import { isPerBroker, isReadOnly, needsListenerPrefix } from '../../metadata/config/update-mode.js'
@@ -64,7 +65,7 @@ export class DynamicBrokerConfig {
 
   /** Applies a topic's overrides to the broker's defaults. */
   topicConfig(overrides: ReadonlyMap<string, string>): TopicConfig {
-    return new TopicConfig(this.#current, overrides)
+    return new TopicConfig(this.#current, withValidSegmentBytes(overrides))
   }
 
   /**
@@ -72,8 +73,10 @@ export class DynamicBrokerConfig {
    * stays unchanged.
    */
   update(image: MetadataImage): void {
-    this.#ofAllBrokers = image.configs(ConfigResourceType.BROKER, '')
-    this.#ofBroker = image.configs(ConfigResourceType.BROKER, String(this.#current.nodeId))
+    this.#ofAllBrokers = withValidSegmentBytes(image.configs(ConfigResourceType.BROKER, ''))
+    this.#ofBroker = withValidSegmentBytes(
+      image.configs(ConfigResourceType.BROKER, String(this.#current.nodeId)),
+    )
     try {
       this.#current = this.#with(this.#ofAllBrokers, this.#ofBroker)
     } catch (error) {

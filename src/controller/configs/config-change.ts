@@ -1,4 +1,5 @@
 import { ConfigResourceType } from '../../metadata/config/resource.js'
+import { withValidSegmentBytes } from '../../metadata/config/stored-configs.js'
 import { isElrEnabled } from '../../metadata/features.js'
 import type { NewRecord } from '../../metadata/record.js'
 import { recordVersions } from '../../metadata/record-versions.js'
@@ -33,7 +34,7 @@ export function validateChanges(
   isNew = false,
 ): ApiError {
   const { image, config } = context
-  const settings = new Map(currentConfigs(context, resource))
+  const settings = new Map(withValidSegmentBytes(currentConfigs(context, resource)))
   for (const [name, value] of changes) {
     if (value === null) settings.delete(name)
     else settings.set(name, value)

@@ -1,4 +1,5 @@
 import { bool, double, int, internal, LONG_MAX, list, long, string } from './config-def.js'
+import { MIN_SEGMENT_BYTES } from './stored-configs.js'
 import {
   atLeast,
   between,
@@ -11,7 +12,7 @@ import {
 
 /** Topic settings in the order of Kafka's `LogConfig`, which determines the order in DescribeConfigs. */
 export const topicConfigs = {
-  'segment.bytes': int(1_073_741_824, 'MEDIUM', atLeast(1_048_576)),
+  'segment.bytes': int(1_073_741_824, 'MEDIUM', atLeast(MIN_SEGMENT_BYTES)),
   'segment.ms': long(604_800_000, 'MEDIUM', atLeast(1)),
   'segment.jitter.ms': long(0, 'MEDIUM', atLeast(0)),
   'segment.index.bytes': int(10_485_760, 'MEDIUM', atLeast(4)),

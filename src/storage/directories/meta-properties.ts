@@ -11,6 +11,7 @@ export interface MetaProperties {
 }
 
 const VERSION = 1
+const ZOOKEEPER_VERSION = '0'
 
 /**
  * Encodes a `meta.properties` file.
@@ -47,6 +48,13 @@ export function decodeMetaProperties(content: Buffer, path: string): MetaPropert
   const field = (name: string) => properties.get(name)?.trim()
   const version = field('version')
   if (version === undefined) throw new Error(`${path} has no version`)
+  if (version === ZOOKEEPER_VERSION) {
+    throw new Error(
+      `${path} has version 0: it was written by a broker in ZooKeeper mode, whose topic metadata is in ` +
+        'ZooKeeper. The directory is unchanged. Start with an empty directory or volume, or first migrate ' +
+        'the cluster to KRaft with Apache Kafka 3.9',
+    )
+  }
   if (Number(version) !== VERSION) {
     throw new Error(`${path} has version ${version}; only version ${VERSION} is supported`)
   }

@@ -15,8 +15,12 @@ import {
   type MetaProperties,
 } from './meta-properties.js'
 
-/** Entries that an unformatted directory may contain: locks, and those of a new file system. */
+/** Entries that an unformatted directory may contain: locks, and those of a new file system or a checkout. */
 const UNFORMATTED_FILES: readonly string[] = [
+  '.DS_Store',
+  '.gitignore',
+  '.gitkeep',
+  '.keep',
   '.lock',
   '.samsa.sock',
   'lost+found',
@@ -87,16 +91,23 @@ async function find(options: LogManagerOptions, path: string): Promise<FoundDire
   let lock: DiskLock | undefined
   try {
     makeDirectory(disk, path)
+    // Locking creates files, so an unsupported directory is rejected first.
+    readProperties(disk, path)
     lock = await disk.lock(path)
-    const content = disk.readFile(`${path}/${META_PROPERTIES_FILE}`)
-    if (content === undefined) requireEmpty(disk, path)
-    const properties = content && decodeMetaProperties(content, `${path}/${META_PROPERTIES_FILE}`)
+    const properties = readProperties(disk, path)
+    if (properties === undefined) requireEmpty(disk, path)
     return { path, lock, properties }
   } catch (error) {
     lock?.release()
     rethrowIfFatal(options, path, error)
     return undefined
   }
+}
+
+function readProperties(disk: Disk, directory: string): MetaProperties | undefined {
+  const path = `${directory}/${META_PROPERTIES_FILE}`
+  const content = disk.readFile(path)
+  return content && decodeMetaProperties(content, path)
 }
 
 /** Creates a directory durably. */

@@ -221,3 +221,26 @@ t.test('min.insync.replicas and eligible leader replicas (KIP-966)', async (t) =
   const ofTopic = alter(cluster, TOPIC, 'orders', [SET, name, '2'])
   t.strictSame(ofTopic.records[1]!.data, { topicName: 'orders' })
 })
+
+t.test('a topic with configs that only Kafka 3 accepts can be altered', async (t) => {
+  const cluster = setUp()
+  const stored = {
+    'message.format.version': '2.8',
+    'message.downconversion.enable': 'false',
+    'message.timestamp.difference.max.ms': '1000',
+    'segment.bytes': '1000',
+  }
+  cluster.apply(
+    Object.entries(stored).map(([name, value]) => ({
+      type: 'ConfigRecord',
+      version: 0,
+      data: { resourceType: TOPIC, resourceName: 'orders', name, value },
+    })),
+  )
+  const set = (name: string, value: string) => alter(cluster, TOPIC, 'orders', [SET, name, value])
+  t.equal(set('retention.ms', '1').errorCode, ErrorCode.NONE)
+  t.strictSame(cluster.topicConfigs('orders'), { 'retention.ms': '1', 'segment.bytes': '1000' })
+  for (const [name, value] of Object.entries(stored)) {
+    t.equal(set(name, value).errorCode, ErrorCode.INVALID_CONFIG, name)
+  }
+})

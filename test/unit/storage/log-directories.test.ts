@@ -72,9 +72,20 @@ t.test('a foreign directory is rejected and left unchanged', async (t) => {
   t.strictSame(namesIn(disk, '/data'), ['thesis.tex'])
   disk.remove('/data/thesis.tex')
   disk.makeDirectory('/data/lost+found')
+  disk.writeFile('/data/.gitkeep', Buffer.alloc(0))
   disk.writeFile('/data/meta.properties.tmp', Buffer.from('half'))
   await (await startManager(options)).close()
   t.ok(disk.stat('/data/meta.properties'))
+})
+
+t.test('a directory of a broker in ZooKeeper mode is rejected before it is locked', async (t) => {
+  const { disk, options } = optionsWith({ directories: ['/data'] })
+  disk.makeDirectory('/data')
+  disk.writeFile('/data/meta.properties', Buffer.from('version=0\nbroker.id=1\ncluster.id=x\n'))
+  disk.lock = () => Promise.reject(new Error('locked'))
+  const { message } = await errorOf(() => openLogManager(options))
+  t.match(message, /ZooKeeper mode.*Start with an empty directory/)
+  t.strictSame(namesIn(disk, '/data'), ['meta.properties'])
 })
 
 t.test('meta.properties is validated, and no lock remains after a rejection', async (t) => {
