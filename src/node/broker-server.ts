@@ -37,7 +37,11 @@ import { NodeReplication } from './node-replication.js'
 import { type ClusterLog, DRAIN_MS, type ServerOptions, SharedServer } from './shared-server.js'
 import { requireSupported } from './supported-config.js'
 
-const CONTROLLED_SHUTDOWN_MS = 10_000
+/**
+ * Long enough for a controller election. The last node of a cluster finds no controller, and must still exit well
+ * within the 10 s after which Docker kills it.
+ */
+const CONTROLLED_SHUTDOWN_MS = 4000
 
 /**
  * A node with the broker role, and optionally the controller role. Each component starts after its dependencies and

@@ -50,7 +50,7 @@ import { dynamicLimits } from './server-limits.js'
 
 const NO_SETTINGS: ReadonlyMap<string, string> = new Map()
 /** Time that in-flight requests get to complete during shutdown, in ms. */
-export const DRAIN_MS = 5000
+export const DRAIN_MS = 2000
 /** Timeout of a request to the active controller, in ms. */
 const CONTROLLER_TIMEOUT_MS = 5000
 
