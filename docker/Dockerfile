@@ -1,4 +1,4 @@
-# A drop-in replacement for the apache/kafka and confluentinc/cp-kafka images: it provides their start scripts
+# A drop-in replacement for the Apache, Confluent, Bitnami and wurstmeister images: it provides their start scripts
 # and tools, and takes its configuration from the same KAFKA_* variables.
 #
 #     npm run release -- image
@@ -20,17 +20,24 @@ RUN cd /opt/kafka/bin \
       ln -s samsa-tool "kafka-$name.sh"; \
     done \
  && for tool in *.sh; do ln -s "/opt/kafka/bin/$tool" "/usr/bin/${tool%.sh}"; done \
- && mkdir /opt/bitnami && ln -s /opt/kafka /opt/bitnami/kafka
-ENV PATH=$PATH:/opt/kafka/bin
+ && ln -s /opt/kafka /opt/bitnami/kafka
+RUN cd /usr/local/bin \
+ && ln -s cub dub && ln -s cub ub && ln -s netstat ss \
+ && for path in /entrypoint.sh /opt/bitnami/scripts/kafka/entrypoint.sh; do ln -s "$PWD/samsa-entrypoint" "$path"; done \
+ && for path in /run.sh /usr/bin/start-kafka.sh; do ln -s /opt/bitnami/scripts/kafka/run.sh "$path"; done
+ENV PATH=$PATH:/opt/kafka/bin KAFKA_HOME=/opt/kafka
 # Scripts written for confluentinc/cp-kafka expect /bin/sh to be bash.
 RUN ln -sf bash /bin/sh
 # Tools such as Testcontainers rewrite the start scripts and write zookeeper.properties to the working
-# directory.
+# directory. A new volume inherits the owner of its mount point, and Bitnami's user 1001 is in group 0.
 RUN ln -s ../lib/node_modules/samsa/dist/cli.cjs /usr/local/bin/samsa \
  && mkdir -p /etc/kafka/secrets /mnt/shared/config /var/lib/samsa/data /var/lib/kafka/data /bitnami/kafka/data \
+      /opt/kafka/config/certs /opt/kafka/data /opt/kafka/logs /kafka/kafka-logs /tmp/kafka-logs /tmp/kraft-combined-logs \
  && touch /zookeeper.properties \
  && ln -s /etc/confluent/docker /etc/kafka/docker \
- && chown -R node:node /etc/confluent /etc/kafka /mnt/shared/config /var/lib/samsa /var/lib/kafka /bitnami /zookeeper.properties
+ && set -- /etc/confluent /etc/kafka /mnt/shared/config /var/lib/samsa /var/lib/kafka /bitnami /zookeeper.properties \
+      /opt/kafka/config /opt/kafka/data /opt/kafka/logs /kafka /tmp/kafka-logs /tmp/kraft-combined-logs \
+ && chown -R node:root "$@" && chmod -R g+w "$@"
 
 USER node
 # Run once to populate Node's compile cache, which every container then reuses.

@@ -22,13 +22,15 @@ import { parseScramArgument } from '../security/sasl/scram/scram-argument.js'
 import { textOrLatin1 } from '../util/text.js'
 import { hasUsers, isSecured, type StartArguments } from './arguments.js'
 import {
+  applyImageConventions,
   CONTAINER_DEFAULTS,
   containerProperties,
-  containerSecrets,
-  onAllInterfaces,
+  jaasFileIn,
 } from './container.js'
 import { DEFAULT_HOST, DEFAULT_PORT } from './default-address.js'
 import type { Environment } from './environment.js'
+import { isForBitnami } from './image/bitnami.js'
+import { onAllInterfaces } from './image/listeners.js'
 import { UsageError } from './usage.js'
 
 const DEFAULT_DATA_DIR = 'samsa-data'
@@ -42,7 +44,6 @@ const DIRECTORY_SETTINGS = ['log.dirs', 'log.dir', METADATA_DIRECTORY, CORDONED]
 const PROTOCOLS = 'listener.security.protocol.map'
 const CONTROLLERS = 'controller.listener.names'
 const CONTROLLER = 'CONTROLLER'
-const JAAS_FILE = /-Djava\.security\.auth\.login\.config==?(\S+)/
 /** The listener for local containers, and their name for the host machine. */
 const DOCKER = 'DOCKER'
 const DOCKER_HOST = 'host.docker.internal'
@@ -53,6 +54,8 @@ const MISSING_ROLES =
 export interface StartConfiguration extends NodeConfiguration {
   /** Names of the controller listeners that `--tls` and `--user` secure with generated credentials. */
   readonly securedControllerListeners: readonly string[]
+  /** Messages about converted settings, for the log. */
+  readonly warnings: readonly string[]
 }
 
 /**
@@ -74,8 +77,12 @@ export function buildConfiguration(
     ...(configFile === undefined ? [] : fileProperties(args, configFile, files, environment)),
     ...(container ? containerProperties(environment) : []),
     ...javaProperties(environment),
-    ...(container ? containerSecrets(environment, files) : []),
   ])
+  const needsRoles =
+    configFile !== undefined && !(container && kafkaSettings.has('zookeeper.connect'))
+  const { users = [], warnings = [] } = container
+    ? applyImageConventions(kafkaSettings, environment, files)
+    : {}
   const unresolved = new Map([
     ...(container ? CONTAINER_DEFAULTS : []),
     ...profileProperties(args.profile),
@@ -85,17 +92,17 @@ export function buildConfiguration(
   const given = resolveConfigVariables(unresolved, { environment })
   const protocol = protocolOf(args.tls, hasUsers(args))
   if (isSecured(args)) requireProtocol(given, protocol)
-  if (configFile !== undefined && !given.has('process.roles')) {
+  if (needsRoles && !given.has('process.roles')) {
     throw new Error(`--config ${configFile}: ${MISSING_ROLES}`)
   }
   if (args.host !== undefined || args.controllerPort !== undefined) {
     addListeners(given, args, protocol)
   }
   if (container && !given.has('listeners')) {
-    given.set('listeners', onAllInterfaces(`${protocol}://${DEFAULT_HOST}:${port}`))
-    if (!given.has('advertised.listeners')) {
-      given.set('advertised.listeners', `${protocol}://${DEFAULT_HOST}:${port}`)
-    }
+    // Bitnami's image advertises the container's host name.
+    const listener = `${protocol}://${isForBitnami(environment) ? '' : DEFAULT_HOST}:${port}`
+    given.set('listeners', onAllInterfaces(listener))
+    if (!given.has('advertised.listeners')) given.set('advertised.listeners', listener)
   }
   if (args.port !== undefined && !given.has('listeners') && !isAlone(given)) {
     given.set('listeners', KAFKA_LISTENERS)
@@ -109,13 +116,7 @@ export function buildConfiguration(
   const directories = (directoriesIn(given) ?? [defaultDirectory(args, kafkaSettings)]).map(
     absolute,
   )
-  const metadataDirectory = given.get(METADATA_DIRECTORY)
-  if (metadataDirectory !== undefined) given.set(METADATA_DIRECTORY, absolute(metadataDirectory))
-  const cordoned = entriesOf(given.get(CORDONED))
-  if (cordoned.length > 0) {
-    const paths = cordoned.map((each) => (each === ALL_DIRECTORIES ? each : absolute(each)))
-    given.set(CORDONED, paths.join(','))
-  }
+  resolveOtherDirectories(given, absolute)
   const options = { disk, directories, host: DEFAULT_HOST, port, protocol }
   const opensControllerListeners = hasControllerListener(given)
   return {
@@ -123,13 +124,30 @@ export function buildConfiguration(
     directories,
     opensControllerListeners,
     securedControllerListeners,
-    initialUsers: args.scramUsers.map((text) => parseScramArgument(text, systemRandom)),
+    warnings,
+    initialUsers: [
+      ...users,
+      ...args.scramUsers.map((text) => parseScramArgument(text, systemRandom)),
+    ],
+  }
+}
+
+function resolveOtherDirectories(
+  given: Map<string, string>,
+  absolute: (path: string) => string,
+): void {
+  const metadataDirectory = given.get(METADATA_DIRECTORY)
+  if (metadataDirectory !== undefined) given.set(METADATA_DIRECTORY, absolute(metadataDirectory))
+  const cordoned = entriesOf(given.get(CORDONED))
+  if (cordoned.length > 0) {
+    const paths = cordoned.map((each) => (each === ALL_DIRECTORIES ? each : absolute(each)))
+    given.set(CORDONED, paths.join(','))
   }
 }
 
 /** Reads the path of the JAAS file, which Kafka gets from a Java system property. */
-function javaProperties({ KAFKA_OPTS = '' }: Environment): [string, string][] {
-  const path = JAAS_FILE.exec(KAFKA_OPTS)?.[1]
+function javaProperties({ KAFKA_OPTS }: Environment): [string, string][] {
+  const path = jaasFileIn(KAFKA_OPTS)
   return path === undefined ? [] : [['java.security.auth.login.config', path]]
 }
 

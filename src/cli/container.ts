@@ -1,38 +1,43 @@
 import type { Disk } from '../env/disk/disk.js'
 import { MAX_PORT } from '../env/net/address-text.js'
+import type { NewRecord } from '../metadata/record.js'
+import { isAlone, type NodeConfiguration } from '../node/node-properties.js'
 import { parseProperties } from '../protocol/java/properties.js'
+import { META_PROPERTIES_FILE } from '../storage/file-names.js'
+import { LOG_LEVELS, type LogLevel } from './arguments.js'
 import { DEFAULT_PORT, DEFAULT_REGISTRY_PORT } from './default-address.js'
 import type { Environment } from './environment.js'
+import {
+  addBitnamiDefaults,
+  addBitnamiTls,
+  BITNAMI_PREFIX,
+  isBitnamiVariable,
+  isForBitnami,
+  withFileVariables,
+} from './image/bitnami.js'
+import { addBitnamiSasl, writeBitnamiClientFiles } from './image/bitnami-sasl.js'
+import { upgradeSettings } from './image/kafka-3.js'
+import { onAllInterfaces, setDefault } from './image/listeners.js'
+import { addSecrets, SECRET_VARIABLES } from './image/secrets.js'
 
 const PREFIX = 'KAFKA_'
-const BITNAMI_PREFIX = 'KAFKA_CFG_'
 const ALL_INTERFACES = '0.0.0.0'
 
-/** The directory in which the Apache Kafka and Confluent images look for secrets. */
-const SECRETS_DIRECTORY = '/etc/kafka/secrets'
+/** The cluster ID of the Apache Kafka image. */
+const DEFAULT_CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw'
+const JAAS_SETTING = 'java.security.auth.login.config'
+/** Variables whose Java options reach the broker, in order of precedence. */
+const JAVA_OPTIONS = ['EXTRA_ARGS', 'KAFKA_JMX_OPTS', 'KAFKA_HEAP_OPTS', 'JAVA_TOOL_OPTIONS']
 
-/** Variables that name a secret file, with the setting that receives its path. */
-const SECRET_PATHS: Readonly<Record<string, string>> = {
-  KAFKA_SSL_KEYSTORE_FILENAME: 'ssl.keystore.location',
-  KAFKA_SSL_TRUSTSTORE_FILENAME: 'ssl.truststore.location',
-}
-/** Variables that name a secret file, with the setting that receives its content. */
-const SECRET_CONTENTS: Readonly<Record<string, string>> = {
-  KAFKA_SSL_KEYSTORE_CREDENTIALS: 'ssl.keystore.password',
-  KAFKA_SSL_KEY_CREDENTIALS: 'ssl.key.password',
-  KAFKA_SSL_TRUSTSTORE_CREDENTIALS: 'ssl.truststore.password',
-}
-
-const SECRET_VARIABLES: readonly string[] = [
-  ...Object.keys(SECRET_PATHS),
-  ...Object.keys(SECRET_CONTENTS),
-]
-
-/** Variables of the Apache Kafka image that are not broker settings. */
+/** Variables of the other images that are not broker settings. */
 const NON_SETTINGS: ReadonlySet<string> = new Set([
+  'KAFKA_CFG_CLUSTER_ID',
+  'KAFKA_CLUSTER_ID',
   'KAFKA_CREATE_TOPICS',
+  'KAFKA_CREATE_TOPICS_SEPARATOR',
   'KAFKA_GC_LOG_OPTS',
   'KAFKA_HEAP_OPTS',
+  'KAFKA_HOME',
   'KAFKA_JMX_HOSTNAME',
   'KAFKA_JMX_OPTS',
   'KAFKA_JMX_PORT',
@@ -43,7 +48,7 @@ const NON_SETTINGS: ReadonlySet<string> = new Set([
   'KAFKA_OPTS',
   'KAFKA_TOOLS_LOG4J_LOGLEVEL',
   'KAFKA_VERSION',
-  ...SECRET_VARIABLES,
+  ...Object.keys(SECRET_VARIABLES),
 ])
 
 /** Extra defaults for containers, because the image being replaced may predate Apache Kafka 4. */
@@ -60,20 +65,26 @@ export const CONTAINER_DEFAULTS: ReadonlyMap<string, string> = new Map([
  */
 export function containerProperties(environment: Environment): Map<string, string> {
   const settings = Object.entries(environment).filter(([variable, value]) => {
-    return variable.startsWith(PREFIX) && !NON_SETTINGS.has(variable) && value !== undefined
+    const isSetting = !NON_SETTINGS.has(variable) && !isBitnamiVariable(variable)
+    return variable.startsWith(PREFIX) && isSetting && value !== undefined
   })
-  const toLine = (prefix: string) => (setting: (typeof settings)[number]) =>
-    `${configurationName(setting[0].slice(prefix.length))}=${setting[1]}`
+  const toLine =
+    (prefix: string, toName: (variable: string) => string) =>
+    (setting: (typeof settings)[number]) =>
+      `${toName(setting[0].slice(prefix.length))}=${setting[1]}`
   const isBitnami = ([variable]: (typeof settings)[number]) => variable.startsWith(BITNAMI_PREFIX)
   const lines = [
-    ...settings.filter(isBitnami).map(toLine(BITNAMI_PREFIX)),
-    ...settings.filter((setting) => !isBitnami(setting)).map(toLine(PREFIX)),
+    ...settings.filter(isBitnami).map(toLine(BITNAMI_PREFIX, bitnamiConfigurationName)),
+    ...settings.filter((setting) => !isBitnami(setting)).map(toLine(PREFIX, configurationName)),
   ]
   // The image writes them to a properties file, so backslashes are escapes.
   const properties = parseProperties(lines.join('\n'))
+  for (const name of ['listeners', 'advertised.listeners']) {
+    if (properties.get(name) === '') properties.delete(name)
+  }
   addLegacyListeners(properties)
   const advertised = properties.get('advertised.listeners')
-  if (advertised !== undefined && (properties.get('listeners') ?? '') === '') {
+  if (advertised !== undefined && !properties.has('listeners')) {
     properties.set('listeners', onAllInterfaces(advertised))
   }
   return properties
@@ -104,9 +115,29 @@ export function startedLines(nodeId = '1'): readonly string[] {
   ]
 }
 
-/** Returns the cluster ID for formatting a new directory. Empty variables count as unset. */
+/** Returns the cluster ID that the variables specify. Empty variables count as unset. */
 export function containerClusterId(environment: Environment): string | undefined {
-  return environment.CLUSTER_ID || environment.KAFKA_KRAFT_CLUSTER_ID || undefined
+  const { CLUSTER_ID, KAFKA_KRAFT_CLUSTER_ID, KAFKA_CLUSTER_ID, KAFKA_CFG_CLUSTER_ID } = environment
+  return (
+    CLUSTER_ID || KAFKA_KRAFT_CLUSTER_ID || KAFKA_CLUSTER_ID || KAFKA_CFG_CLUSTER_ID || undefined
+  )
+}
+
+/**
+ * Returns the cluster ID to start with; undefined selects the stored or a random one. Only `CLUSTER_ID` must
+ * match an existing directory. Nodes that may form a cluster share a default.
+ */
+export function selectClusterId(
+  environment: Environment,
+  { properties, directories = [], opensControllerListeners }: NodeConfiguration,
+  disk: Disk,
+): string | undefined {
+  const paths = [...directories, properties.get('metadata.log.dir') ?? []].flat()
+  if (paths.some((path) => disk.stat(`${path}/${META_PROPERTIES_FILE}`))) {
+    return environment.CLUSTER_ID || undefined
+  }
+  const canBeJoined = opensControllerListeners || !isAlone(properties)
+  return containerClusterId(environment) ?? (canBeJoined ? DEFAULT_CLUSTER_ID : undefined)
 }
 
 /**
@@ -125,32 +156,60 @@ export function containerRegistryPort(environment: Environment): number | undefi
   )
 }
 
-/** Replaces the host of each listener with 0.0.0.0. */
-export function onAllInterfaces(listeners: string): string {
-  return listeners.replace(/:\/\/[^,]*:(?=\d+)/g, `://${ALL_INTERFACES}:`)
-}
-
 function configurationName(variable: string): string {
   return variable.toLowerCase().replaceAll('_', '.').replaceAll('...', '-').replaceAll('..', '_')
 }
 
+/** Bitnami's names use a single underscore also inside listener and mechanism names. */
+function bitnamiConfigurationName(variable: string): string {
+  return configurationName(variable)
+    .replace(/^(listener\.name\.sasl)\.(ssl|plaintext)\./, '$1_$2.')
+    .replace(/\.scram\.sha\.(256|512)\./, '.scram-sha-$1.')
+}
+
+export interface ImageConventions {
+  /** SCRAM credentials for a new cluster. */
+  readonly users: readonly NewRecord[]
+  readonly warnings: readonly string[]
+}
+
 /**
- * Converts the secret variables to settings, like the `configure` script of the Apache Kafka image.
+ * Changes the settings as the start scripts of the other images would.
  *
- * @throws Error naming the variable if its file is missing
+ * @throws Error with a user-facing message
  */
-export function containerSecrets(environment: Environment, files: Disk): Map<string, string> {
-  const settings = new Map<string, string>()
-  for (const variable of SECRET_VARIABLES) {
-    const name = environment[variable]
-    if (!name) continue
-    const path = `${SECRETS_DIRECTORY}/${name}`
-    if (files.stat(path) === undefined) throw new Error(`${variable}: file ${path} does not exist`)
-    const location = SECRET_PATHS[variable]
-    if (location !== undefined) settings.set(location, path)
-    // Strip trailing newlines, as the shell's `$(cat file)` does.
-    else
-      settings.set(SECRET_CONTENTS[variable]!, files.readFile(path)!.toString().replace(/\n+$/, ''))
+export function applyImageConventions(
+  settings: Map<string, string>,
+  given: Environment,
+  files: Disk,
+): ImageConventions {
+  const warnings: string[] = []
+  const warn = (message: string): void => void warnings.push(message)
+  const environment = withFileVariables(given, files)
+  for (const name of JAVA_OPTIONS) setDefault(settings, JAAS_SETTING, jaasFileIn(environment[name]))
+  addSecrets(settings, environment, files)
+  const isBitnami = isForBitnami(environment)
+  if (isBitnami) addBitnamiDefaults(settings, environment)
+  upgradeSettings(settings, warn)
+  if (!isBitnami) return { users: [], warnings }
+  addBitnamiTls(settings, environment, files)
+  const users = addBitnamiSasl(settings, environment, files, warn)
+  try {
+    writeBitnamiClientFiles(settings, environment, files)
+  } catch (error) {
+    warn(`Failed to write the client configuration files: ${(error as Error).message}`)
   }
-  return settings
+  return { users, warnings }
+}
+
+/** Returns the path of the JAAS file that a list of Java options names. */
+export function jaasFileIn(options = ''): string | undefined {
+  return /-Djava\.security\.auth\.login\.config==?["']?([^\s"']+)/.exec(options)?.[1]
+}
+
+/** Returns the level that `KAFKA_LOG4J_ROOT_LOGLEVEL` selects. */
+export function containerLogLevel(environment: Environment): LogLevel | undefined {
+  const name = environment.KAFKA_LOG4J_ROOT_LOGLEVEL?.trim().toLowerCase()
+  if (name === 'off') return 'silent'
+  return name === 'fatal' ? 'error' : LOG_LEVELS.find((level) => level === name)
 }

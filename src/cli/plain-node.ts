@@ -9,7 +9,7 @@ import type { Endpoint } from '../metadata/cluster.js'
 import { ControllerServer } from '../node/controller-server.js'
 import type { NodeConfiguration } from '../node/node-properties.js'
 import { openExecutor } from '../node/open-executor.js'
-import { Admin } from '../observe/admin/admin.js'
+import { Admin, type TopicToCreate } from '../observe/admin/admin.js'
 import { brokerClocks } from '../runtime/broker-clock.js'
 import { openControlServer } from '../runtime/control/control-server.js'
 import { FaultyDisk } from '../runtime/faulty-disk.js'
@@ -22,12 +22,15 @@ import type { TestBroker } from '../runtime/test-broker.js'
 import { TestNode } from '../runtime/test-node.js'
 import type { RegistryServer } from '../schema-registry/http/registry-server.js'
 import { LazyRegistry } from '../schema-registry/lazy-registry.js'
+import { StartupTopics, seedOfTopics } from './image/startup-topics.js'
 
 export interface PlainBrokerOptions extends NodeConfiguration {
   readonly disk: Disk
   /** Cluster ID for a new directory; undefined generates one. */
   readonly clusterId: string | undefined
   readonly security?: BrokerSecurity | undefined
+  /** Topics to create before the seeds are applied, unless they exist. */
+  readonly topics?: readonly TopicToCreate[]
   /** Seeds, or paths of seed files. */
   readonly seeds: readonly (Seed | string)[]
   /** Undefined picks a free port; false disables the console. */
@@ -78,21 +81,21 @@ export async function startPlainBroker(options: PlainBrokerOptions): Promise<Pla
   let schemaRegistry: RegistryServer | undefined
   const attachTestFeatures = async (): Promise<TestBroker> => {
     const { TestBroker } = await import('../runtime/test-broker.js')
-    broker = TestBroker.adopt(node, { profile, logger }, security, seeds, schemaRegistry)
+    const all = [seedOfTopics(options.topics ?? []), ...seeds]
+    broker = TestBroker.adopt(node, { profile, logger }, security, all, schemaRegistry)
     return broker
   }
+  const topics = new StartupTopics(new Admin(() => node.usable), systemClocks.pacing, logger)
   const close = async () => {
+    topics.close()
     await schemaRegistry?.close()
     await (broker?.close() ?? node.stop())
   }
   await node.start()
   try {
     const { running } = node
-    const registry = new LazyRegistry({
-      brokers: () => node.usable,
-      clocks: clocks.clocks,
-      logger,
-    })
+    const registry = new LazyRegistry({ brokers: () => node.usable, clocks: clocks.clocks, logger })
+    await topics.create(options.topics ?? [])
     await applySeeds(node, seeds, registry)
     schemaRegistry = await openRegistry(options, node, registry)
     const server = await openControlServer({
@@ -144,7 +147,7 @@ async function openRegistry(
  * @throws Error with a user-facing message
  */
 export function startPlainController(
-  options: Omit<PlainBrokerOptions, 'seeds' | 'profile' | 'consolePort' | 'isForOthers'>,
+  options: Omit<PlainBrokerOptions, 'topics' | 'seeds' | 'profile' | 'consolePort' | 'isForOthers'>,
 ): Promise<ControllerServer> {
   const { logger, onFailure } = options
   return ControllerServer.start({

@@ -13,13 +13,19 @@ import type { ClusterOptions } from '../runtime/cluster/running-cluster.js'
 import type { BrokerOptions } from '../runtime/running-broker.js'
 import type { BrokerSecurity } from '../runtime/security/broker-security.js'
 import type { Seed } from '../runtime/seed/seed.js'
-import { seedOfTopicList } from '../runtime/seed/seed-file.js'
 import { isSecured, resolveControlToken, type StartArguments } from './arguments.js'
 import { openBackgroundHandle } from './background/background-broker.js'
 import { buildConfiguration } from './configuration.js'
 import { publishConsoleUrl } from './console-discovery.js'
-import { containerClusterId, containerRegistryPort, startedLines } from './container.js'
+import {
+  containerLogLevel,
+  containerRegistryPort,
+  selectClusterId,
+  startedLines,
+} from './container.js'
 import { DEFAULT_PORT } from './default-address.js'
+import { withFileVariables } from './image/bitnami.js'
+import { parseStartupTopics, seedOfTopics } from './image/startup-topics.js'
 import { createLogger, NODE_VARIABLE } from './log.js'
 import { startPlainBroker, startPlainController } from './plain-node.js'
 import type { SecuredStartOptions } from './security/start-secured.js'
@@ -41,7 +47,7 @@ const DEFAULT_CLUSTER_DIR = 'samsa-cluster'
  */
 export async function start(given: StartArguments, onStarted: () => void): Promise<number> {
   ignoreClosedOutput()
-  const args = given.container ? withRegistry(given) : given
+  const args = given.container ? withContainerOptions(given) : given
   const background = await openBackgroundHandle(process.env)
   const level = args.logLevel ?? (isStderrTerminal() ? 'warn' : 'info')
   const format = background !== undefined ? 'text' : isStderrTerminal() ? 'coloured' : 'json'
@@ -94,10 +100,10 @@ function ownerEnded({ exitWithParent }: StartArguments): Promise<void> {
   ])
 }
 
-/** Takes the schema registry's port from the container environment unless the command line sets it. */
-function withRegistry(args: StartArguments): StartArguments {
+/** Takes options from the container environment unless the command line sets them. */
+function withContainerOptions(args: StartArguments): StartArguments {
   const { schemaRegistryPort = containerRegistryPort(process.env) } = args
-  return { ...args, schemaRegistryPort }
+  return { ...args, schemaRegistryPort, logLevel: args.logLevel ?? containerLogLevel(process.env) }
 }
 
 async function startNode(
@@ -109,8 +115,14 @@ async function startNode(
   const disk = args.memory ? new MemoryStore(DEFAULT_MEMORY_BYTES) : files
   const configuration = buildConfiguration(args, disk, files, process.env)
   const directories = args.memory ? undefined : configuration.directories
-  const clusterId = args.clusterId ?? (args.container ? containerClusterId(process.env) : undefined)
-  const seeds = collectSeeds(args)
+  const clusterId =
+    args.clusterId ??
+    (args.container
+      ? selectClusterId(withFileVariables(process.env, files), configuration, disk)
+      : undefined)
+  const { seeds } = args
+  const topics = args.container ? parseStartupTopics(process.env) : []
+  for (const warning of configuration.warnings) logger.warn({}, warning)
   const place = { directory: directories?.[0], configuration, logger }
   return withSecurity(args, place, async (security, properties = configuration.properties) => {
     const isForOthers = args.container && args.controlPort === undefined
@@ -133,7 +145,7 @@ async function startNode(
     } else {
       const { profile, consolePort, schemaRegistryPort } = args
       running = await startPlainBroker({
-        ...{ ...node, seeds, profile, consolePort, schemaRegistryPort, logger, onFailure },
+        ...{ ...node, topics, seeds, profile, consolePort, schemaRegistryPort, logger, onFailure },
       })
     }
     return {
@@ -186,7 +198,7 @@ async function startBrokers(
     profile: args.profile,
     clock: args.clock,
     config: Object.fromEntries(args.settings),
-    seed: collectSeeds(args),
+    seed: args.seeds,
     logger,
     ...(memory ? {} : { directory: dataDir }),
     ...httpOptions(args),
@@ -260,6 +272,11 @@ function isPlain(args: StartArguments): boolean {
 
 /** Returns the topics of `KAFKA_CREATE_TOPICS`, followed by the seed files. */
 function collectSeeds({ container, seeds }: StartArguments): readonly (Seed | string)[] {
-  const topics = container ? process.env.KAFKA_CREATE_TOPICS : undefined
-  return [...(topics === undefined ? [] : [seedOfTopicList(topics)]), ...seeds]
+  const topics = container ? parseStartupTopics(process.env) : []
+  const replicated = topics.find(({ replicationFactor = 1 }) => replicationFactor > 1)
+  if (replicated === undefined)
+    return topics.length === 0 ? seeds : [seedOfTopics(topics), ...seeds]
+  throw new Error(
+    `KAFKA_CREATE_TOPICS: topic ${replicated.name} must have one replica if --control-port, --fault, --clock or --as-version is used`,
+  )
 }

@@ -184,27 +184,6 @@ export function topicIn(path: string): string {
   return path.replace(/^.*[/\\]/, '').replace(/\.[^.]*$/, '')
 }
 
-/**
- * Parses `KAFKA_CREATE_TOPICS` as Kafka images define it: a comma-separated list of
- * `name:partitions:replicas[:cleanup.policy]`.
- * @throws TypeError
- */
-export function seedOfTopicList(text: string): Seed {
-  const topics: Record<string, TopicSeed> = {}
-  for (const entry of text.split(/[,\n]/)) {
-    if (entry.trim() === '') continue
-    const [name, partitions = '1', replicas = '1', policy, ...rest] = entry.trim().split(':')
-    if (!/^[1-9]\d*$/.test(partitions) || replicas !== '1' || rest.length > 0) {
-      throw new TypeError(`${entry.trim()}: expected name:partitions:1[:cleanup.policy]`)
-    }
-    topics[name!] = {
-      partitions: Number(partitions),
-      ...(policy === undefined ? {} : { configs: { 'cleanup.policy': policy } }),
-    }
-  }
-  return { topics }
-}
-
 /** Validates a seed, or reads one from a path. @throws TypeError if it is invalid */
 export async function loadSeed(seed: Seed | string): Promise<Seed> {
   return typeof seed === 'string' ? readSeedFile(seed, readText) : checkSeed(seed)

@@ -1,9 +1,9 @@
 import type { BrokerConfig } from '../../metadata/config/broker-config.js'
 import { ConfigException } from '../../metadata/config/config-exception.js'
 
-const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
+export const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 /** ZooKeeper-based authorizers, which Apache Kafka 4.0 removed. */
-const WITH_ZOOKEEPER: readonly string[] = [
+export const ZOOKEEPER_AUTHORIZERS: readonly string[] = [
   'kafka.security.authorizer.AclAuthorizer',
   'kafka.security.auth.SimpleAclAuthorizer',
 ]
@@ -41,7 +41,7 @@ export function authorizerSettings(config: BrokerConfig): AuthorizerSettings | u
 }
 
 function unsupportedMessage(name: string): string {
-  const reason = WITH_ZOOKEEPER.includes(name)
+  const reason = ZOOKEEPER_AUTHORIZERS.includes(name)
     ? 'it requires ZooKeeper and was removed in Apache Kafka 4.0'
     : 'samsa cannot load Java classes'
   return `Unsupported authorizer.class.name ${name}: ${reason}. Use ${STANDARD_AUTHORIZER}`

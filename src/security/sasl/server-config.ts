@@ -6,6 +6,7 @@ import type { Clocks } from '../../env/time/clock.js'
 import type { BrokerConfig } from '../../metadata/config/broker-config.js'
 import { ConfigException } from '../../metadata/config/config-exception.js'
 import { listenerConfig } from '../../metadata/config/listener-config.js'
+import { textOrLatin1 } from '../../util/text.js'
 import { clientLogin } from './client-login.js'
 import type { CredentialSource } from './credentials.js'
 import type { MechanismServer } from './exchange.js'
@@ -159,8 +160,9 @@ export function serverModules(
         : modulesIn(jaasFile, scope)
       : [named(setting, () => parseJaasConfig(text))]
   if (modules === undefined) {
+    const file = jaasFile === null ? '' : ` ${jaasFile}`
     throw new ConfigException(
-      `Could not find a '${SECTION}' or '${scope}.${SECTION}' entry in the JAAS configuration: ` +
+      `Could not find a '${SECTION}' or '${scope}.${SECTION}' entry in the JAAS configuration${file}: ` +
         `${setting} is not set (servers ignore ${JAAS_CONFIG} without this prefix)`,
     )
   }
@@ -178,7 +180,7 @@ export function serverModules(
 /** Returns the listener's own section, or else the shared one. */
 function modulesIn(path: string, scope: string): readonly LoginModule[] | undefined {
   return named(path, () => {
-    const file = parseJaasFile(readNamedFile(path).toString())
+    const file = parseJaasFile(textOrLatin1(readNamedFile(path)))
     return file.get(`${scope}.${SECTION}`) ?? file.get(SECTION)
   })
 }

@@ -10,7 +10,6 @@ import {
   readSeedFile,
   type SeedFormat,
   seedFormatOf,
-  seedOfTopicList,
 } from '../../../src/runtime/seed/seed-file.js'
 import { textOf } from '../../../src/util/text.js'
 import { temporaryDirectory } from '../../support/teardown.js'
@@ -199,20 +198,6 @@ t.test('rejects ambiguous spreadsheet content', async (t) => {
   for (const [text, message] of wrong) {
     await t.rejects(parseSeed(text, 'csv', 'x.csv'), { message }, text)
   }
-})
-
-t.test('parses KAFKA_CREATE_TOPICS', (t) => {
-  t.strictSame(seedOfTopicList('a:3:1, b:1:1:compact\nc'), {
-    topics: {
-      a: { partitions: 3 },
-      b: { partitions: 1, configs: { 'cleanup.policy': 'compact' } },
-      c: { partitions: 1 },
-    },
-  })
-  for (const wrong of ['a:0:1', 'a:1:3', 'a:x', 'a:1:1:compact:more']) {
-    t.throws(() => seedOfTopicList(wrong), { name: 'TypeError' }, wrong)
-  }
-  t.end()
 })
 
 t.test('a broker starts with its seed and accepts another later', async (t) => {

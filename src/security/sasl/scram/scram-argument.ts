@@ -32,10 +32,32 @@ export function parseScramArgument(text: string, random: Random): NewRecord {
   if (password === '') throw new Error("The 'password' for add-scram must not be empty")
   const iterations = iterationsOf(mechanism, settings.get('iterations'))
   const salt = given ?? Buffer.from(randomText(random))
-  const { storedKey, serverKey } =
+  const credential =
     password === undefined
       ? credentialOf(mechanism, salted!, { salt, iterations })
       : scramCredential(mechanism, password, { salt, iterations })
+  return recordOf(mechanism, name, credential)
+}
+
+/** Creates the bootstrap record of a user, with a random salt and the default iteration count. */
+export function scramRecord(
+  mechanism: ScramMechanismName,
+  name: string,
+  password: string,
+  random: Random,
+): NewRecord {
+  const salting = {
+    salt: Buffer.from(randomText(random)),
+    iterations: ScramMechanism[mechanism].minIterations,
+  }
+  return recordOf(mechanism, name, scramCredential(mechanism, password, salting))
+}
+
+function recordOf(
+  mechanism: ScramMechanismName,
+  name: string,
+  { salt, storedKey, serverKey, iterations }: ReturnType<typeof scramCredential>,
+): NewRecord {
   const { type } = ScramMechanism[mechanism]
   return {
     type: 'UserScramCredentialRecord',

@@ -97,3 +97,14 @@ t.test('OAUTHBEARER cannot share a JAAS section with other modules', async (t) =
   t.throws(() => nodeLogin(configOf(both), 'OUTSIDE', 'OAUTHBEARER', environment), isRefused)
   t.doesNotThrow(() => serverOf({ ...settings, 'sasl.enabled.mechanisms': 'PLAIN' }))
 })
+
+t.test('a JAAS file may start with a byte order mark, and errors name it', async (t) => {
+  const file = join(temporaryDirectory(t), 'jaas.conf')
+  const config = configOf({ 'java.security.auth.login.config': file })
+  for (const encoding of ['utf8', 'utf16le'] as const) {
+    writeFileSync(file, `\ufeffKafkaServer { ${MODULE} required user_a="b"; };`, encoding)
+    t.equal(serverModules(config, 'OUTSIDE', 'PLAIN')[0]!.options.get('user_a'), 'b', encoding)
+  }
+  writeFileSync(file, `Other { ${MODULE} required; };`)
+  t.throws(() => serverModules(config, 'OUTSIDE', 'PLAIN'), { message: file })
+})

@@ -1,0 +1,3 @@
+#!/bin/bash
+# Starts the broker under the names that Bitnami's and wurstmeister's images use: [--override KEY=VALUE]...
+exec /etc/confluent/docker/launch "${@/#--override/--set}"
