@@ -17,6 +17,7 @@ export function checkArrays(
     ...checkUnique(reader, written),
     ...checkFirstItems(reader, written, comparison),
     ...checkOtherItems(reader, written, comparison),
+    ...checkUnusedAdditionalItems(reader, written, comparison),
     ...checkContains(reader, written, comparison),
   ]
 }
@@ -93,6 +94,23 @@ function checkOtherItems(
   if (otherItems.isNever) return problem('ADDITIONAL_ITEMS_REMOVED', path)
   if (schemas.length > 0) return under(path, found)
   return problem(firstItems.length > 0 ? 'ADDITIONAL_ITEMS_NARROWED' : 'SCHEMA_ADDED', path)
+}
+
+/** `additionalItems` has no effect without a tuple, but Confluent rejects narrowing it anyway. */
+function checkUnusedAdditionalItems(
+  reader: Schema,
+  written: WriterConstraints,
+  comparison: Comparison,
+): readonly Problem[] {
+  const schema = reader.part('additionalItems')
+  if (!schema || reader.draft > 7 || reader.otherItemsKeyword === 'additionalItems') return NONE
+  if (schema.isNever && reader.otherItems) return NONE
+  const before = written.parts.flatMap((part) => part.part('additionalItems') ?? [])
+  const found = comparison.compare(schema, before)
+  if (found.length === 0) return NONE
+  const path = '/additionalItems'
+  if (schema.isNever) return problem('ADDITIONAL_ITEMS_REMOVED', path)
+  return before.length > 0 ? under(path, found) : problem('ADDITIONAL_ITEMS_NARROWED', path)
 }
 
 /** Checks `contains` with `minContains` and `maxContains`. */

@@ -114,7 +114,7 @@ function checkNot(
     const before = part.part('not')
     return before && comparison.exact.compare(before, [excluded]).length === 0
   })
-  return wasExcluded ? NONE : problem('NOT_TYPE_NARROWED', '/not')
+  return wasExcluded ? NONE : problem('NOT_TYPE_EXTENDED', '/not')
 }
 
 function checkCondition(

@@ -6,15 +6,15 @@ import { NONE, type Problem } from './incompatibility.js'
 import { checkObjects } from './objects.js'
 import { checkNumbers, checkStrings, checkTypes, checkValues } from './scalars.js'
 import type { Schema } from './schema.js'
-import { targetOf, UNIONS, WriterConstraints } from './writer-constraints.js'
+import { flatten, targetOf, UNIONS, WriterConstraints } from './writer-constraints.js'
 
 /** Maximum chain of nested comparisons, chosen to fit the stack. */
 const MAX_DEPTH = 300
-/** Maximum number of simultaneously applicable unions that are split into their branches. */
+/** Maximum number of independent unions that are split together. Nested unions are always split. */
 const MAX_SPLITS = 2
 
 const HARD = [
-  ...['contains', 'if', 'not', 'oneOf', 'patternProperties'],
+  ...['anyOf', 'contains', 'if', 'not', 'oneOf', 'patternProperties'],
   ...['unevaluatedItems', 'unevaluatedProperties'],
 ]
 
@@ -34,8 +34,8 @@ export class SchemaComparison implements Comparison {
 
   /**
    * @param maxSteps the work budget; most keywords take two or three steps
-   * @param isExact disables two leniencies that Confluent documents: defaults of required properties,
-   *   and overlapping `oneOf` branches
+   * @param isExact disables Confluent's leniencies: defaults of required properties, overlapping
+   *   `oneOf` branches, and Kafka Connect's bytes
    */
   constructor(
     maxSteps: number,
@@ -116,17 +116,34 @@ export class SchemaComparison implements Comparison {
     if (this.#isUnchanged(reader, written)) return NONE
     const problems = this.#checkKeywords(reader, written)
     if (problems.length === 0 || taken.length >= MAX_SPLITS) return problems
-    // The data matches at least one branch, so it is accepted if every branch is.
-    for (const part of written.parts) {
-      for (const kind of UNIONS) {
+    return this.#acceptsBranches(reader, written.parts, writers, taken) ? NONE : problems
+  }
+
+  /**
+   * Returns whether one of the parts has a union whose branches are all accepted. The data matches at
+   * least one of them.
+   */
+  #acceptsBranches(
+    reader: Schema,
+    parts: readonly Schema[],
+    writers: readonly Schema[],
+    taken: readonly object[],
+  ): boolean {
+    if (taken.length > MAX_DEPTH) return false
+    return parts.some((part) =>
+      UNIONS.some((kind) => {
         const union = part.get(kind) as object | undefined
-        if (!union || taken.includes(union)) continue
-        const isAllowed = (branch: Schema) =>
-          this.compare(reader, [...new Set([...writers, branch])], [...taken, union]).length === 0
-        if (part.list(kind).every(isAllowed)) return NONE
-      }
-    }
-    return problems
+        if (!union || taken.includes(union)) return false
+        const split = [...taken, union]
+        return part.list(kind).every((branch) => {
+          const known = [...new Set([...writers, branch])]
+          if (this.compare(reader, known, split).length === 0) return true
+          // Below the limit, `compare` has already split the branch.
+          if (split.length < MAX_SPLITS) return false
+          return this.#acceptsBranches(reader, flatten([branch]), known, split)
+        })
+      }),
+    )
   }
 
   /** Some keywords are too hard to compare, but they rarely change between versions. */
@@ -138,7 +155,13 @@ export class SchemaComparison implements Comparison {
   #checkKeywords(reader: Schema, written: WriterConstraints): readonly Problem[] {
     const types = checkTypes(reader, written)
     // If no type matches, the other checks would only repeat that.
-    if (types[0]?.type === 'TYPE_CHANGED') return types
+    if (types[0]?.type === 'TYPE_CHANGED') {
+      // Kafka Connect has changed the JSON type of decimals, and Confluent allows that.
+      const isConnectBytes = (schema: Schema) => schema.get('connect.type') === 'bytes'
+      const isAllowed =
+        !this.isExact && isConnectBytes(reader) && written.parts.some(isConnectBytes)
+      return isAllowed ? NONE : types
+    }
     return [
       ...types,
       ...checkValues(reader, written),

@@ -25,10 +25,10 @@ function checkRequired(reader: Schema, written: WriterConstraints): readonly Pro
       const known = new Set(before)
       if (names.every((other) => other === name || known.has(other) || required.has(other)))
         return NONE
-      return problem(
-        before.length > 0 ? 'DEPENDENCY_ARRAY_EXTENDED' : 'DEPENDENCY_ARRAY_ADDED',
-        `/${keyword}/${escapeName(name)}`,
-      )
+      const path = `/${keyword}/${escapeName(name)}`
+      if (before.length === 0) return problem('DEPENDENCY_ARRAY_ADDED', path)
+      const isExtended = new Set([...names, ...before]).size === new Set(names).size
+      return problem(isExtended ? 'DEPENDENCY_ARRAY_EXTENDED' : 'DEPENDENCY_ARRAY_CHANGED', path)
     }),
   )
 }

@@ -1,5 +1,5 @@
 import { isWithin, type Side } from './bound.js'
-import { compareDecimals, decimal, isMultipleOf } from './decimal.js'
+import { decimal, isMultipleOf } from './decimal.js'
 import { NONE, type Problem, type ProblemType, problem } from './incompatibility.js'
 import { Pattern } from './pattern.js'
 import type { Schema } from './schema.js'
@@ -12,9 +12,13 @@ export function checkTypes(reader: Schema, written: WriterConstraints): readonly
   return problem(shared === 0 ? 'TYPE_CHANGED' : 'TYPE_NARROWED')
 }
 
-export function checkValues({ values }: Schema, written: WriterConstraints): readonly Problem[] {
+export function checkValues(reader: Schema, written: WriterConstraints): readonly Problem[] {
+  const { values } = reader
   if (!values || written.values?.every((value) => values.has(canonical(value)))) return NONE
-  return problem('ENUM_ARRAY_NARROWED', '/enum')
+  const before = written.values && new Set(written.values.map(canonical))
+  const isSubset = !before || [...values.keys()].every((value) => before.has(value))
+  const path = reader.get('enum') === undefined ? '/const' : '/enum'
+  return problem(isSubset ? 'ENUM_ARRAY_NARROWED' : 'ENUM_ARRAY_CHANGED', path)
 }
 
 /** A limiting keyword, with the problem types for adding and tightening it. */
@@ -99,13 +103,13 @@ export function checkNumbers(reader: Schema, written: WriterConstraints): readon
 
 const BOUNDS = {
   minimum: {
-    added: ['MINIMUM_ADDED', 'MINIMUM_EXCLUSIVE_ADDED'],
-    tightened: ['MINIMUM_INCREASED', 'MINIMUM_EXCLUSIVE_INCREASED'],
+    added: ['MINIMUM_ADDED', 'EXCLUSIVE_MINIMUM_ADDED'],
+    tightened: ['MINIMUM_INCREASED', 'EXCLUSIVE_MINIMUM_INCREASED'],
     exclusive: 'exclusiveMinimum',
   },
   maximum: {
-    added: ['MAXIMUM_ADDED', 'MAXIMUM_EXCLUSIVE_ADDED'],
-    tightened: ['MAXIMUM_DECREASED', 'MAXIMUM_EXCLUSIVE_DECREASED'],
+    added: ['MAXIMUM_ADDED', 'EXCLUSIVE_MAXIMUM_ADDED'],
+    tightened: ['MAXIMUM_DECREASED', 'EXCLUSIVE_MAXIMUM_DECREASED'],
     exclusive: 'exclusiveMaximum',
   },
 } as const
@@ -128,7 +132,7 @@ function checkMultiple(reader: Schema, written: WriterConstraints): readonly Pro
   if (!step || written.numbers?.every((value) => isMultipleOf(value, step))) return NONE
   const steps = written.parts.flatMap((part) => part.number('multipleOf') ?? [])
   if (steps.some((before) => isMultipleOf(before, step))) return NONE
-  if (steps.length === 0) return problem('MULTIPLE_ADDED', '/multipleOf')
-  const isGreater = steps.every((before) => compareDecimals(step, before) > 0)
-  return problem(isGreater ? 'MULTIPLE_EXPANDED' : 'MULTIPLE_CHANGED', '/multipleOf')
+  if (steps.length === 0) return problem('MULTIPLE_OF_ADDED', '/multipleOf')
+  const isMultiple = steps.every((before) => isMultipleOf(step, before))
+  return problem(isMultiple ? 'MULTIPLE_OF_EXPANDED' : 'MULTIPLE_OF_CHANGED', '/multipleOf')
 }

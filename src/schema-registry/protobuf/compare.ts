@@ -1,9 +1,14 @@
 import type { DescField, DescFile, DescMessage } from '@bufbuild/protobuf'
-import { FeatureSet_FieldPresence as Presence } from '@bufbuild/protobuf/wkt'
+import {
+  FeatureSet_FieldPresence as Presence,
+  FieldDescriptorProto_Type as Type,
+} from '@bufbuild/protobuf/wkt'
 import { scalarKind } from './kinds.js'
 
 /** `{reader}` and `{writer}` are replaced with "new" and "old", depending on the direction. */
 const DESCRIPTIONS = {
+  PACKAGE_CHANGED:
+    "The package at path '*' in the {reader} schema differs from the package in the {writer} schema",
   MESSAGE_REMOVED:
     "The {reader} schema is missing a field of type MESSAGE at path '*' in the {writer} schema",
   FIELD_KIND_CHANGED:
@@ -56,6 +61,8 @@ class Comparison {
   }
 
   run(): Difference[] {
+    if (this.#reader.proto.package !== this.#writer.proto.package)
+      this.#add('PACKAGE_CHANGED', '#/')
     this.#messages(this.#reader.messages, this.#writer.messages, '#')
     for (const pair of this.#waiting) this.#pair(pair)
     return this.#found
@@ -96,12 +103,15 @@ class Comparison {
     }
     for (const [number, field] of read) {
       const other = written.get(number)
-      if (isRequired(field) && !(other && isRequired(other))) {
+      if (isRequired(field) && (!other || other.oneof)) {
         this.#add('REQUIRED_FIELD_ADDED', `${path}/${number}`)
       }
     }
     this.#oneofs(reader, writer, written, path)
-    this.#messages(reader.nestedMessages, writer.nestedMessages, path)
+    // A group's type is added and removed with its field.
+    const groups = new Set(writer.fields.map((field) => isGroup(field) && field.message))
+    const declared = writer.nestedMessages.filter((message) => !groups.has(message))
+    this.#messages(reader.nestedMessages, declared, path)
   }
 
   #oneofs(
@@ -114,12 +124,11 @@ class Comparison {
     for (const oneof of reader.oneofs) {
       const place = `${path}/${oneof.name}`
       const existing = writers.get(oneof.name)
-      const moved = oneof.fields.filter(({ number }) => {
-        const before = written.get(number)
-        return before !== undefined && before.oneof === undefined
-      })
-      if (moved.length > 1) this.#add('MULTIPLE_FIELDS_MOVED_TO_ONEOF', place)
-      else if (existing && moved.length > 0) this.#add('FIELD_MOVED_TO_EXISTING_ONEOF', place)
+      // Members are matched by number, so renaming the oneof does not hide a move.
+      const before = oneof.fields.flatMap(({ number }) => written.get(number) ?? [])
+      const moved = before.filter((field) => field.oneof === undefined).length
+      if (moved > 1) this.#add('MULTIPLE_FIELDS_MOVED_TO_ONEOF', place)
+      else if (moved === 1 && before.length > 1) this.#add('FIELD_MOVED_TO_EXISTING_ONEOF', place)
       const numbers = new Set(oneof.fields.map(({ number }) => number))
       for (const { number } of existing?.fields ?? []) {
         if (!numbers.has(number)) this.#add('ONEOF_FIELD_REMOVED', `${place}/${number}`)
@@ -137,7 +146,9 @@ class Comparison {
       this.#add('FIELD_KIND_CHANGED', path)
     } else if (this.#value(reader, writer, path)) {
       const isPackable = !['text', undefined].includes(scalarKind(reader))
-      const labelChanged = (reader.fieldKind === 'list') !== (writer.fieldKind === 'list')
+      const [readLabel, writtenLabel] = [labelOf(reader), labelOf(writer)]
+      // Like Confluent, compare only labels that both schemas spell out.
+      const labelChanged = readLabel && writtenLabel && readLabel !== writtenLabel
       if (isPackable && labelChanged) this.#add('FIELD_NUMERIC_LABEL_CHANGED', path)
     }
   }
@@ -153,7 +164,7 @@ class Comparison {
       if (readKind === writtenKind) return true
       this.#add('FIELD_SCALAR_KIND_CHANGED', path)
     } else if (reader.message && writer.message && isDelimited(reader) === isDelimited(writer)) {
-      if (this.#nameOf(reader.message) === this.#nameOf(writer.message)) {
+      if (localName(reader.message) === localName(writer.message)) {
         this.#later({ reader: reader.message, writer: writer.message, path })
         return true
       }
@@ -161,14 +172,21 @@ class Comparison {
     } else this.#add('FIELD_KIND_CHANGED', path)
     return false
   }
-
-  /** Strips the file's own package, which is allowed to change. */
-  #nameOf({ typeName, file }: DescMessage): string {
-    const isOwn = file === this.#reader || file === this.#writer
-    const scope = isOwn ? file.proto.package : ''
-    return scope === '' ? typeName : typeName.slice(scope.length + 1)
-  }
 }
+
+/** Strips the package, so that a type can move to or between imported files. */
+const localName = ({ typeName, file }: DescMessage): string =>
+  file.proto.package === '' ? typeName : typeName.slice(file.proto.package.length + 1)
+
+/** Returns the label that the source text has. */
+function labelOf(field: DescField): 'optional' | 'required' | 'repeated' | undefined {
+  if (field.fieldKind === 'list') return 'repeated'
+  if (isRequired(field)) return 'required'
+  const isProto2 = ['', 'proto2'].includes(field.parent.file.proto.syntax)
+  return field.proto.proto3Optional || (isProto2 && !field.oneof) ? 'optional' : undefined
+}
+
+const isGroup = ({ proto }: DescField): boolean => proto.type === Type.GROUP
 
 const isRequired = ({ presence }: DescField): boolean => presence === Presence.LEGACY_REQUIRED
 

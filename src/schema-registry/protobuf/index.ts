@@ -7,6 +7,7 @@ import { load, type Source } from './load.js'
 import { printFile } from './print/index.js'
 import { decodeRecord } from './records.js'
 import { sortFile, withoutExtensions } from './sort.js'
+import { newSourceDetails } from './source-details.js'
 
 /** The Protobuf `SchemaFormat`, plus record encoding and decoding. */
 export const protobuf = {
@@ -25,8 +26,11 @@ export const protobuf = {
 
   present(source: Source, format: string): string | undefined {
     if (format !== 'serialized' && format !== 'ignore_extensions') return undefined
-    const { file, registry } = load(source)
-    if (format === 'ignore_extensions') return printFile(withoutExtensions(file.proto), registry)
+    const { file, registry, details } = load(source)
+    if (format === 'ignore_extensions') {
+      const kept = { ...newSourceDetails(), indexedEntries: details.indexedEntries }
+      return printFile(withoutExtensions(file.proto), registry, kept)
+    }
     return Buffer.from(toBinary(FileDescriptorProtoSchema, file.proto)).toString('base64')
   },
 

@@ -2,6 +2,7 @@ import { create, createFileRegistry, type DescFile, type FileRegistry } from '@b
 import { type FileDescriptorProto, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt'
 import { builtIn } from './built-in.js'
 import { link } from './link.js'
+import { mapEntries } from './map-entries.js'
 import { interpretOptions } from './options.js'
 import { isBase64, type Parsed, parse } from './parse.js'
 import { printFile } from './print/index.js'
@@ -65,6 +66,9 @@ class Files {
   /** In dependency order. */
   readonly #files = new Map<string, FileDescriptorProto>()
   readonly #parsed: (Parsed & { readonly visible: ReadonlySet<string> })[] = []
+  /** The entry types that `map<>` fields generate, by full name. */
+  readonly #generatedEntries = new Set<string>()
+  readonly #descriptors = new Set<FileDescriptorProto>()
   readonly #symbols = new Symbols()
   /** The chain of imports currently being loaded. */
   readonly #path: string[] = []
@@ -84,6 +88,9 @@ class Files {
     this.#symbols.addFile(file)
     const visible = this.#visibleTo(file)
     link(file, this.#symbols, visible, this.details)
+    if (isBase64(schema)) this.#descriptors.add(file)
+    // Options are not applied yet, so this finds no declared entry types.
+    else for (const { typeName } of mapEntries(file)) this.#generatedEntries.add(typeName)
     for (const dependency of file.optionDependency) visible.add(dependency)
     this.#files.set(name, file)
     this.#parsed.push({ ...parsed, visible })
@@ -95,10 +102,24 @@ class Files {
    */
   described(): FileRegistry {
     interpretOptions(this.#parsed, this.#symbols, this.details, () => this.#registry())
+    for (const { file } of this.#parsed) this.#addDeclaredEntries(file)
     const registry = this.#registry()
     const files = this.#parsed.map(({ file }) => registry.getFile(file.name)!)
     validate(files, registry)
     return registry
+  }
+
+  /** Confluent's Java client declares entry types in text too, with `option map_entry = true`. */
+  #addDeclaredEntries(file: FileDescriptorProto): void {
+    for (const { typeName, isWellFormed, precedesMessage } of mapEntries(file)) {
+      if (this.#generatedEntries.has(typeName)) continue
+      if (isWellFormed && precedesMessage) this.details.indexedEntries.add(typeName)
+      if (!isWellFormed && !this.#descriptors.has(file)) {
+        throw new SyntaxError(
+          `message ${typeName.slice(1)} sets map_entry but is not the entry type of a map field: use map<KEY, VALUE>`,
+        )
+      }
+    }
   }
 
   #registry(): FileRegistry {

@@ -15,8 +15,8 @@ import type { SourceDetails } from './source-details.js'
 import type { Symbols } from './symbols.js'
 import type { UninterpretedOption } from './text/options.js'
 
-/** Option fields that only compilers set. */
-const NOT_WRITTEN = new Set(['uninterpreted_option', 'map_entry'])
+/** The option field that only compilers set. */
+const NOT_WRITTEN = 'uninterpreted_option'
 
 interface Linked extends Parsed {
   /** The files whose definitions can be used. */
@@ -108,7 +108,7 @@ function keysOf(
       extension?.extendee.typeName === message?.typeName
         ? extension
         : message?.fields.find((candidate) => !isExtension && candidate.name === text)
-    if (field === undefined || NOT_WRITTEN.has(text)) {
+    if (field === undefined || text === NOT_WRITTEN) {
       throw error(`unknown option ${isExtension ? `(${text})` : text}`, at)
     }
     keys.push(found ? `[${found.fullName}]` : text)

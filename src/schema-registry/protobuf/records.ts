@@ -1,15 +1,9 @@
-import {
-  type DescField,
-  type DescFile,
-  type DescMessage,
-  fromBinary,
-  type Registry,
-  toJson,
-} from '@bufbuild/protobuf'
+import { type DescField, fromBinary, type Registry, toJson } from '@bufbuild/protobuf'
 import { type ReflectMessage, reflect, type ScalarValue } from '@bufbuild/protobuf/reflect'
 import { type Any, FeatureSet_FieldPresence as Presence } from '@bufbuild/protobuf/wkt'
 import { isBytes } from '../../util/realms.js'
 import type { Schema } from './load.js'
+import { messageAt } from './message-indexes.js'
 
 /** Far above the default maximum record size of a broker. */
 const BYTES_MAX = 8 * 2 ** 20
@@ -28,21 +22,13 @@ const SIMPLE = /^google\.protobuf\.(Timestamp|Duration|FieldMask|Struct|ListValu
  * @throws Error if the bytes are malformed or exceed a limit
  */
 export function decodeRecord(
-  { file, registry }: Schema,
+  schema: Schema,
   indexes: readonly number[],
   bytes: Uint8Array,
 ): unknown {
   if (bytes.length > BYTES_MAX) throw new Error(`the record has more than ${BYTES_MAX} bytes`)
-  const message = messageAt(file, indexes)
-  return new RecordDecoder(registry).message(reflect(message, fromBinary(message, bytes)))
-}
-
-function messageAt(file: DescFile, indexes: readonly number[]): DescMessage {
-  const [first = 0, ...inner] = indexes
-  let message = file.messages[first]
-  for (const index of inner) message = message?.nestedMessages[index]
-  if (message) return message
-  throw new Error(`the schema has no message at [${[first, ...inner].join(', ')}]`)
+  const message = messageAt(schema, indexes)
+  return new RecordDecoder(schema.registry).message(reflect(message, fromBinary(message, bytes)))
 }
 
 class RecordDecoder {

@@ -22,3 +22,6 @@ export const SCALARS: ReadonlyMap<string, Type> = new Map([
 export const SCALAR_NAMES: ReadonlyMap<Type, string> = new Map(
   [...SCALARS].map(([name, type]) => [type, name]),
 )
+
+/** The types that map keys can have. */
+export const KEY_TYPES = /^(u?int(32|64)|s(int|fixed)(32|64)|fixed(32|64)|bool|string)$/

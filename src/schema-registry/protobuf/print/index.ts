@@ -44,7 +44,7 @@ class Printer {
     this.#registry = registry
     this.#details = details
     this.#isEdition = file.syntax === 'editions'
-    this.#inline = inlineTypes(file)
+    this.#inline = inlineTypes(file, details.indexedEntries)
     this.#inlined = new Set(this.#inline.values())
   }
 
@@ -223,7 +223,10 @@ const visibilityOf = ({ visibility }: DescriptorProto | EnumDescriptorProto): st
 }
 
 /** Returns the types that are printed inline in their field, by full name: map entries and groups. */
-function inlineTypes(file: FileDescriptorProto): ReadonlyMap<string, DescriptorProto> {
+function inlineTypes(
+  file: FileDescriptorProto,
+  indexedEntries: ReadonlySet<string>,
+): ReadonlyMap<string, DescriptorProto> {
   const types = new Map<string, DescriptorProto>()
   const groups = new Set<string>()
   const addGroups = (fields: readonly FieldDescriptorProto[]): void => {
@@ -239,7 +242,8 @@ function inlineTypes(file: FileDescriptorProto): ReadonlyMap<string, DescriptorP
   for (const message of file.messageType) add(message, file.package)
   addGroups(file.extension)
   for (const [name, { options }] of types) {
-    if (!options?.mapEntry && !groups.has(name)) types.delete(name)
+    const isMap = options?.mapEntry && !indexedEntries.has(name)
+    if (!isMap && !groups.has(name)) types.delete(name)
   }
   return types
 }

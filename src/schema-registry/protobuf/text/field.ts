@@ -9,14 +9,13 @@ import {
   FieldDescriptorProto_Type as Type,
 } from '@bufbuild/protobuf/wkt'
 import { entryName, jsonNameOf } from '../names.js'
-import { SCALARS } from '../scalars.js'
+import { KEY_TYPES, SCALARS } from '../scalars.js'
 import { defaultValue } from './default-value.js'
 import { integerLiteral, stringLiteral } from './literals.js'
 import { bracketedOptions, typeName } from './options.js'
 import type { ParserState } from './parser-state.js'
 
 const NUMBERS = [0n, 2n ** 31n - 1n] as const
-const KEY_TYPES = /^(u?int(32|64)|s(int|fixed)(32|64)|fixed(32|64)|bool|string)$/
 
 /**
  * Parses a field from its type to the semicolon.

@@ -8,6 +8,15 @@ const closed = { additionalProperties: false }
 const onlyText = { additionalProperties: text }
 const draft2020 = { $schema: 'https://json-schema.org/draft/2020-12/schema', type: 'array' }
 const tuple = (...items: object[]) => ({ type: 'array', items })
+/** Puts a schema into five levels of `anyOf`. */
+const nested = (leaf: object): object =>
+  [
+    { type: 'object', required: ['id'] },
+    { const: 'none' },
+    tuple(text),
+    { type: 'null' },
+    { const: true },
+  ].reduce<object>((inner, branch) => ({ anyOf: [branch, inner] }), leaf)
 
 /**
  * What changes, and how an old schema becomes a new one. `backward` is why the new one can't read data of the old
@@ -88,38 +97,38 @@ const RULES: Record<string, Rule> = {
   'a smaller exclusiveMinimum': {
     old: { ...integer, exclusiveMinimum: 2 },
     new: { ...integer, exclusiveMinimum: 1 },
-    forward: ['MINIMUM_EXCLUSIVE_INCREASED #/exclusiveMinimum'],
+    forward: ['EXCLUSIVE_MINIMUM_INCREASED #/exclusiveMinimum'],
   },
   'no exclusiveMinimum any more': {
     old: { ...integer, exclusiveMinimum: 2 },
     new: integer,
-    forward: ['MINIMUM_EXCLUSIVE_ADDED #/exclusiveMinimum'],
+    forward: ['EXCLUSIVE_MINIMUM_ADDED #/exclusiveMinimum'],
   },
   'a greater exclusiveMaximum': {
     old: { ...integer, exclusiveMaximum: 2 },
     new: { ...integer, exclusiveMaximum: 3 },
-    forward: ['MAXIMUM_EXCLUSIVE_DECREASED #/exclusiveMaximum'],
+    forward: ['EXCLUSIVE_MAXIMUM_DECREASED #/exclusiveMaximum'],
   },
   'no exclusiveMaximum any more': {
     old: { ...integer, exclusiveMaximum: 2 },
     new: integer,
-    forward: ['MAXIMUM_EXCLUSIVE_ADDED #/exclusiveMaximum'],
+    forward: ['EXCLUSIVE_MAXIMUM_ADDED #/exclusiveMaximum'],
   },
   'a multipleOf that the old one is a multiple of': {
     old: { ...integer, multipleOf: 4 },
     new: { ...integer, multipleOf: 2 },
-    forward: ['MULTIPLE_EXPANDED #/multipleOf'],
+    forward: ['MULTIPLE_OF_EXPANDED #/multipleOf'],
   },
   'a multipleOf that has nothing to do with the old one': {
     old: { ...integer, multipleOf: 0.3 },
     new: { ...integer, multipleOf: 0.2 },
-    backward: ['MULTIPLE_CHANGED #/multipleOf'],
-    forward: ['MULTIPLE_EXPANDED #/multipleOf'],
+    backward: ['MULTIPLE_OF_CHANGED #/multipleOf'],
+    forward: ['MULTIPLE_OF_CHANGED #/multipleOf'],
   },
   'no multipleOf any more': {
     old: { ...integer, multipleOf: 4 },
     new: integer,
-    forward: ['MULTIPLE_ADDED #/multipleOf'],
+    forward: ['MULTIPLE_OF_ADDED #/multipleOf'],
   },
   'fields in another order': {
     old: object({ a: text, b: text }),
@@ -328,10 +337,40 @@ const RULES: Record<string, Rule> = {
     new: { allOf: [{ minLength: 1 }] },
     forward: ['PRODUCT_TYPE_EXTENDED #/allOf'],
   },
+  'a deeply nested union gets a description': {
+    old: nested(integer),
+    new: { ...nested(integer), description: 'Version 2' },
+  },
+  'a deeply nested branch is widened': {
+    old: nested(integer),
+    new: nested({ type: 'number' }),
+    forward: ['COMBINED_TYPE_SUBSCHEMAS_CHANGED #/anyOf'],
+  },
+  'a const changes': {
+    old: { const: 1 },
+    new: { const: 2 },
+    backward: ['ENUM_ARRAY_CHANGED #/const'],
+    forward: ['ENUM_ARRAY_CHANGED #/const'],
+  },
+  'a dependency is replaced': {
+    old: { dependencies: { a: ['b'] } },
+    new: { dependencies: { a: ['c'] } },
+    backward: ['DEPENDENCY_ARRAY_CHANGED #/dependencies/a'],
+    forward: ['DEPENDENCY_ARRAY_CHANGED #/dependencies/a'],
+  },
+  'additionalItems is narrowed without a tuple': {
+    old: { additionalItems: true },
+    new: { additionalItems: false },
+    backward: ['ADDITIONAL_ITEMS_REMOVED #/additionalItems'],
+  },
+  'the bytes of Kafka Connect change their type': {
+    old: { ...text, 'connect.type': 'bytes' },
+    new: { type: 'number', 'connect.type': 'bytes' },
+  },
   'less is excluded': {
     old: { not: { type: ['string', 'null'] } },
     new: { not: text },
-    forward: ['NOT_TYPE_NARROWED #/not'],
+    forward: ['NOT_TYPE_EXTENDED #/not'],
   },
   'items that contains leaves over may be anything': {
     old: { ...draft2020, contains: integer, unevaluatedItems: text },

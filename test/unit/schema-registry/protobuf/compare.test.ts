@@ -38,7 +38,11 @@ const RULES: readonly [what: string, old: string, next: string, back: string[], 
       [],
       [],
     ],
-    ['another package', 'message A { A a = 1; }', 'package p; message A { A a = 1; }', [], []],
+    ...both(
+      'another package',
+      ['message A { A a = 1; }', 'package p; message A { A a = 1; }'],
+      ['PACKAGE_CHANGED #/'],
+    ),
     [
       'integers of other sizes',
       'message A { int32 a = 1; bool b = 2; sint32 c = 3; fixed32 d = 4; fixed64 e = 5; }',
@@ -94,9 +98,44 @@ const RULES: readonly [what: string, old: string, next: string, back: string[], 
     ),
     ...both(
       'several numbers for one',
-      ['message A { int32 a = 1; }', 'message A { repeated int32 a = 1; }'],
+      ['message A { optional int32 a = 1; }', 'message A { repeated int32 a = 1; }'],
       ['FIELD_NUMERIC_LABEL_CHANGED #/A/1'],
     ),
+    ...both(
+      'a label for a number that had none',
+      ['message A { int32 a = 1; }', 'message A { repeated int32 a = 1; }'],
+      [],
+    ),
+    ...both(
+      'a required string for an optional one',
+      [
+        'syntax = "proto2"; message A { optional string a = 1; }',
+        'syntax = "proto2"; message A { required string a = 1; }',
+      ],
+      [],
+    ),
+    ...both(
+      'an added group',
+      [
+        'syntax = "proto2"; message A {}',
+        'syntax = "proto2"; message A { optional group G = 1 {} }',
+      ],
+      [],
+    ),
+    [
+      'a required field for a oneof member',
+      'syntax = "proto2"; message A { oneof o { int32 a = 1; } }',
+      'syntax = "proto2"; message A { required int32 a = 1; }',
+      ['REQUIRED_FIELD_ADDED #/A/1'],
+      [],
+    ],
+    [
+      'a field moved into a renamed oneof',
+      'message A { oneof o { int32 a = 1; } int32 b = 2; }',
+      'message A { oneof p { int32 a = 1; int32 b = 2; } }',
+      ['FIELD_MOVED_TO_EXISTING_ONEOF #/A/p'],
+      [],
+    ],
     [
       'several texts and messages for one',
       'message A { string a = 1; A b = 2; }',
@@ -115,8 +154,8 @@ const RULES: readonly [what: string, old: string, next: string, back: string[], 
       'required instead of optional',
       'syntax = "proto2"; message A { optional int32 a = 1; }',
       'syntax = "proto2"; message A { required int32 a = 1; }',
-      ['REQUIRED_FIELD_ADDED #/A/1'],
-      [],
+      ['FIELD_NUMERIC_LABEL_CHANGED #/A/1'],
+      ['FIELD_NUMERIC_LABEL_CHANGED #/A/1'],
     ],
     [
       'a field more in a oneof',
@@ -185,6 +224,14 @@ t.test('a type that is imported is compared too', async (t) => {
   t.strictSame(compare(source(schema, withB('string')), source(schema, withB('int32'))), [
     'FIELD_SCALAR_KIND_CHANGED #/A/3/4',
   ])
+})
+
+t.test('an imported type can move to another package', async (t) => {
+  const from = (name: string) =>
+    source(`import "b.proto"; message A { ${name}.B b = 1; }`, [
+      { name: 'b.proto', schema: `syntax = "proto3"; package ${name}; message B {}` },
+    ])
+  t.strictSame(compare(from('v2'), from('v1')), [])
 })
 
 t.test('messages that contain each other are compared once', async (t) => {

@@ -34,6 +34,32 @@ t.test('message indexes select nested messages, skipping map entries', async (t)
   t.throws(() => decode([0, 5], ''), /no message at \[0, 5\]/)
 })
 
+t.test('message indexes count the map entry types that a schema declares', async (t) => {
+  const of = (schema: string) => ({ schema, references: [] })
+  const text = of(`syntax = "proto3"; package shop;
+    message Order {
+      map<string, string> labels = 1;
+      message Line { string sku = 1; }
+      message Note { string text = 1; }
+    }`)
+  const stored = of(protobuf.print(of(protobuf.present(text, 'serialized')!)))
+  t.match(stored.schema, /message LabelsEntry {\s+option map_entry = true;/)
+  t.equal(protobuf.print(stored), stored.schema, 'as the Java client sends it')
+  const bytes = Buffer.from('0a0161', 'hex')
+  for (const schema of [stored, of(protobuf.present(stored, 'ignore_extensions')!)]) {
+    t.strictSame(protobuf.decode(schema, [0, 1], bytes), { sku: 'a' })
+    t.strictSame(protobuf.decode(schema, [0, 2], bytes), { text: 'a' })
+    t.throws(() => protobuf.decode(schema, [0, 0], bytes), /no message at \[0, 0\]/)
+  }
+  const labels = Buffer.from('0a060a016b120176', 'hex')
+  t.strictSame(protobuf.decode(stored, [0], labels), { labels: { k: 'v' } })
+  t.strictSame(protobuf.decode(text, [0, 0], bytes), { sku: 'a' })
+  t.equal(protobuf.normalise(stored), protobuf.normalise(text))
+  t.strictSame([protobuf.compare(stored, text), protobuf.compare(text, stored)], [[], []])
+  const invalid = of(stored.schema.replace('string key', 'double key'))
+  t.throws(() => protobuf.print(invalid), /LabelsEntry sets map_entry but is not the entry type/)
+})
+
 t.test('an Any is unpacked if the schema defines its type', async (t) => {
   const any = (url: string) => {
     const text = Buffer.from(url)

@@ -61,9 +61,13 @@ export function tryForms(seed: number): readonly string[] {
   const source = sourceOf(textOf(model))
   const printed = protobuf.print(source)
   const normal = protobuf.normalise(source)
+  const descriptor = protobuf.print(sourceOf(protobuf.present(source, 'serialized')!))
   const others = {
     printed: protobuf.print(sourceOf(printed)) !== printed,
-    descriptor: protobuf.print(sourceOf(protobuf.present(source, 'serialized')!)) !== printed,
+    // A descriptor keeps the map entry types that affect message indexes, until it is normalized.
+    descriptor: descriptor.includes('map_entry')
+      ? protobuf.normalise(sourceOf(descriptor)) !== normal
+      : descriptor !== printed,
     normalised: protobuf.normalise(sourceOf(normal)) !== normal,
   }
   return Object.entries(others).flatMap(([form, isOther]) => (isOther ? [form] : []))

@@ -1,0 +1,29 @@
+import type { DescMessage } from '@bufbuild/protobuf'
+import type { Schema } from './load.js'
+
+/**
+ * Returns the message that a record's indexes select.
+ *
+ * @param indexes its index in the file, then in each enclosing message. Empty selects the first message
+ * @throws Error if there is none
+ */
+export function messageAt(schema: Schema, indexes: readonly number[]): DescMessage {
+  const [first = 0, ...inner] = indexes
+  let message = schema.file.messages[first]
+  for (const index of inner) message = message && indexedTypes(schema, message)[index]
+  if (message) return message
+  throw new Error(`the schema has no message at [${[first, ...inner].join(', ')}]`)
+}
+
+/** Returns the nested messages by index, with undefined in the positions of map entry types. */
+function indexedTypes(
+  { details, registry }: Schema,
+  { proto, typeName }: DescMessage,
+): readonly (DescMessage | undefined)[] {
+  return proto.nestedType
+    .filter(
+      ({ name, options }) =>
+        !options?.mapEntry || details.indexedEntries.has(`.${typeName}.${name}`),
+    )
+    .map(({ name }) => registry.getMessage(`${typeName}.${name}`))
+}
