@@ -5,7 +5,8 @@ import type { FrameView } from '../../wire/capture/views.js'
 import { decodeBytes } from '../../wire/decode/decode.js'
 import { parseResponseTo } from '../../wire/decode/frames.js'
 import type { Section } from '../../wire/decode/section.js'
-import { bytesOfText, TextBytesError } from '../../wire/decode/text-bytes.js'
+import { bytesOfText } from '../../wire/decode/text-bytes.js'
+import { TextBytesError } from '../../wire/decode/text-bytes-error.js'
 import type { ConsoleContext } from '../context.js'
 
 /** Maximum number of frames or batches decoded from pasted text. */

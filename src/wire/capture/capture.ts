@@ -48,6 +48,8 @@ export interface CaptureOptions {
   /** Returns fractional ms since the Unix epoch. */
   readonly nowMs: () => number
   readonly limits?: Partial<CaptureLimits>
+  /** Receives each new exchange. An exchange that the callback retains is completed even after eviction. */
+  readonly onExchange?: ((exchange: Exchange) => void) | undefined
 }
 
 /**
@@ -66,9 +68,11 @@ export class Capture {
   readonly #exchangesLeft: TokenBucket
   readonly #samplesLeft: TokenBucket
   readonly #bytesLeft: TokenBucket
+  readonly #onExchange: CaptureOptions['onExchange']
   #lastNumber = 0
 
-  constructor({ clock, nowMs, limits }: CaptureOptions) {
+  constructor({ clock, nowMs, limits, onExchange }: CaptureOptions) {
+    this.#onExchange = onExchange
     this.nowMs = nowMs
     this.#limits = { ...DEFAULT_LIMITS, ...limits }
     this.#ring = new ExchangeRing(this.#limits.maxExchanges, this.#limits.maxBytes)
@@ -142,6 +146,7 @@ export class Capture {
       if (exchange.protocol !== undefined)
         redactRequest(request.bytes, exchange.protocol, exchange.version!)
       this.#ring.add(exchange)
+      this.#onExchange?.(exchange)
       exchange.revision = this.#changes.add()
     } else {
       this.onlyCounted++
@@ -160,8 +165,9 @@ export class Capture {
     for (const exchange of settled) {
       if (exchange !== answered) this.#end(exchange, 'silent')
     }
-    // The exchange may have been evicted in the meantime.
-    if (answered === undefined || !this.#ring.has(answered)) return
+    if (answered === undefined) return
+    const isEvicted = !this.#ring.has(answered)
+    if (isEvicted && this.#onExchange === undefined) return
     const nowMs = this.nowMs()
     const response = this.#copy(frame, SIZE_BYTES, nowMs, length)
     const { content, protocol, version } = answered
@@ -169,7 +175,7 @@ export class Capture {
     if (protocol !== undefined) redactResponse(response.bytes, protocol, version!)
     answered.durationMs = nowMs - answered.atMs
     answered.response = response
-    this.#ring.addBytes(response.bytes.length)
+    if (!isEvicted) this.#ring.addBytes(response.bytes.length)
     this.#end(answered, 'answered')
   }
 
@@ -187,6 +193,7 @@ export class Capture {
         this.nowMs(),
       )
       this.#ring.add(exchange)
+      this.#onExchange?.(exchange)
     }
     exchange.refusal = reason
     this.#end(exchange, 'closed')

@@ -28,7 +28,14 @@ export class OpenedFiles {
       throw error
     }
     opened.end()
-    const { capture, notes } = opened
+    const { capture } = opened
+    const notes = [...opened.notes]
+    const evicted = (capture.exchanges[0]?.number ?? 1) - 1
+    if (evicted > 0) {
+      notes.push(
+        `The first ${evicted} exchanges are not shown. Use samsa decode to read all of them.`,
+      )
+    }
     this.#captures.set(++this.#last, capture)
     if (this.#captures.size > MAX_FILES) {
       this.#captures.delete(this.#captures.keys().next().value!)

@@ -9,6 +9,11 @@ import type { ChunkReader } from './chunk-reader.js'
 import type { Section } from './section.js'
 
 const CHUNK_BYTES = 1024 * 1024
+/** The same limit as for frames outside a capture. */
+const MAX_FRAME_BYTES = 256 * 1024 * 1024
+/** Beyond these limits, the oldest requests are reported without waiting for their responses. */
+const MAX_WAITING = 100_000
+const MAX_WAITING_BYTES = 256 * 1024 * 1024
 /** Magic numbers: pcap in both byte orders with µs or ns timestamps, and pcapng. */
 const MAGIC_NUMBERS = ['a1b2c3d4', 'd4c3b2a1', 'a1b23c4d', '4d3cb2a1', '0a0d0d0a']
 
@@ -25,15 +30,19 @@ export async function* captureSections(
   isWanted: (exchange: Exchange) => boolean,
   options: ContextOptions,
 ): AsyncGenerator<Section> {
-  const file = new CaptureFile()
   const reporter = new ExchangeReporter(options)
+  const file = new CaptureFile({
+    maxFrameBytes: MAX_FRAME_BYTES,
+    onExchange: (exchange) => reporter.add(exchange),
+  })
   for (let isEnd = false; !isEnd; ) {
     const chunk = await reader.take(CHUNK_BYTES)
     isEnd = chunk.length === 0
     if (isEnd) file.end()
     else file.push(chunk)
-    for (const exchange of reporter.unreported(file.capture.exchanges, isEnd)) {
-      if (isWanted(exchange)) yield* reporter.sections(exchange, file.capture.exchanges)
+    const recent = file.capture.exchanges
+    for (const exchange of reporter.take(isEnd)) {
+      if (isWanted(exchange)) yield* reporter.sections(exchange, recent)
     }
   }
   for (const note of file.notes) {
@@ -45,20 +54,28 @@ export async function* captureSections(
 class ExchangeReporter {
   readonly #topicNames = new Map<string, string>()
   readonly #sessions = new FetchSessions()
-  #reported = new Set<number>()
+  #unreported: Exchange[] = []
 
   constructor(private readonly options: ContextOptions) {}
 
-  /** Returns unreported exchanges that are complete or, at the end of the file, all that remain. */
-  unreported(exchanges: readonly Exchange[], isEnd: boolean): Exchange[] {
-    const found = exchanges.filter(
-      ({ number, outcome }) => !this.#reported.has(number) && (isEnd || outcome !== 'waiting'),
-    )
-    const known = new Set(exchanges.map(({ number }) => number))
-    this.#reported = new Set(
-      [...this.#reported, ...found.map(({ number }) => number)].filter((each) => known.has(each)),
-    )
-    return found
+  add(exchange: Exchange): void {
+    this.#unreported.push(exchange)
+  }
+
+  /** Removes and returns the complete exchanges or, at the end of the file, all that remain. */
+  take(isEnd: boolean): readonly Exchange[] {
+    const ready: Exchange[] = []
+    const waiting: Exchange[] = []
+    let bytes = 0
+    for (const exchange of this.#unreported.reverse()) {
+      const hasCapacity = waiting.length < MAX_WAITING && bytes < MAX_WAITING_BYTES
+      if (exchange.outcome === 'waiting' && !isEnd && hasCapacity) {
+        waiting.push(exchange)
+        bytes += exchange.request.bytes.length
+      } else ready.push(exchange)
+    }
+    this.#unreported = waiting.reverse()
+    return ready.reverse()
   }
 
   *sections(exchange: Exchange, all: readonly Exchange[]): Generator<Section> {

@@ -16,6 +16,7 @@ import type { RequestVersion } from './guess.js'
 import { logSections } from './log-file.js'
 import type { Section } from './section.js'
 import { bytesOfText } from './text-bytes.js'
+import { TextBytesError } from './text-bytes-error.js'
 
 export interface DecodeOptions extends ContextOptions {
   /** Decodes the input as responses to this API version. If undefined, it is a request or is guessed. */
@@ -55,6 +56,11 @@ export async function* decodeStream(
     return
   }
   const whole = await reader.take(MAX_WHOLE_BYTES)
+  if ((await reader.peek(1)).length > 0) {
+    throw new TextBytesError(
+      'the input is larger than 256 MB, the limit for frames and text. Split it, or use a packet capture',
+    )
+  }
   yield* decodeBytes(isText(beginning) ? bytesOfText(textOrLatin1(whole)) : whole, options)
 }
 

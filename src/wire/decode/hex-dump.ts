@@ -8,15 +8,12 @@ interface Row {
 
 /** An offset, recognized by a following colon, a wide gap or its length. */
 const ROW = /^([0-9a-f]{4,16})(?::\s*|\s{2,}|(?<=^[0-9a-f]{6,8})(?:\s|$))(.*)$/i
-/** The default output of hexdump: little-endian 16-bit words. */
-const WORDS = /^(?:[0-9a-f]{4}\s*)*$/i
-const WORDS_OFFSET_DIGITS = 7
 const MAX_ROW_BYTES = 32
 /** Maximum number of bytes that a `*` line can expand to. */
-const MAX_BYTES = 64 * 1024 * 1024
+export const MAX_DUMP_BYTES = 64 * 1024 * 1024
 
 /**
- * Parses a dump from xxd, hexdump, `od -t x1` or Wireshark. Each line has an offset, the bytes and optionally
+ * Parses a dump from xxd, `hexdump -C` or Wireshark. Each line has an offset, the bytes and optionally
  * an ASCII column. Returns undefined for other text.
  */
 export function bytesOfDump(text: string): Buffer | undefined {
@@ -38,18 +35,14 @@ export function bytesOfDump(text: string): Buffer | undefined {
 /** @param radix the radix of the offsets; od prints them in octal */
 function ofRows(rows: readonly Row[], radix: number): Buffer | undefined {
   const starts = rows.map(({ offset }) => Number.parseInt(offset, radix))
-  const areWords = rows.every(
-    ({ offset, text }) => offset.length === WORDS_OFFSET_DIGITS && WORDS.test(text),
-  )
   const pieces: Buffer[] = []
   for (const [index, { text, isRepeated }] of rows.entries()) {
     const next = starts[index + 1]
     const length = next === undefined ? undefined : next - starts[index]!
-    if (length !== undefined && !(length > 0 && length <= MAX_BYTES)) return undefined
+    if (length !== undefined && !(length > 0 && length <= MAX_DUMP_BYTES)) return undefined
     const bytes = bytesOfRow(text, isRepeated ? undefined : length)
     if (bytes === undefined || (isRepeated && bytes.length === 0)) return undefined
-    const piece = areWords ? Buffer.from(bytes).swap16() : bytes
-    pieces.push(isRepeated ? Buffer.alloc(length ?? 0, piece) : piece.subarray(0, length))
+    pieces.push(isRepeated ? Buffer.alloc(length ?? 0, bytes) : bytes.subarray(0, length))
   }
   return Buffer.concat(pieces)
 }
@@ -62,9 +55,8 @@ function ofRows(rows: readonly Row[], radix: number): Buffer | undefined {
 function bytesOfRow(text: string, length: number | undefined): Buffer | undefined {
   const digits = /^(?:[0-9a-f]{2}\s{0,2})*/i.exec(text)![0]
   const bytes = Buffer.from(digits.replace(/\s/g, ''), 'hex')
-  // hexdump pads its last word with a zero when the byte count is odd.
   if (length !== undefined) {
-    return bytes.length < length ? undefined : bytes.subarray(0, length + (length % 2))
+    return bytes.length < length ? undefined : bytes.subarray(0, length)
   }
   for (let count = Math.min(bytes.length, MAX_ROW_BYTES); count > 0; count--) {
     const pairs = new RegExp(`^(?:\\s*[0-9a-f]{2}){${count}}`, 'i').exec(text)![0]

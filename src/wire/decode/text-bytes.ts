@@ -1,12 +1,6 @@
 import { bytesOfDump } from './hex-dump.js'
-
-/** The text is in no supported byte notation. The message is shown to the user. */
-export class TextBytesError extends Error {
-  constructor(message: string) {
-    super(message)
-    this.name = 'TextBytesError'
-  }
-}
+import { bytesOfOd } from './od-dump.js'
+import { TextBytesError } from './text-bytes-error.js'
 
 const HEX_DIGITS = /^[0-9a-f]*$/i
 const BASE64 = /^[\w+/-]+={0,2}$/
@@ -26,6 +20,7 @@ export function bytesOfText(text: string): Buffer {
   return (
     ofPython(trimmed) ??
     ofNumbers(trimmed) ??
+    bytesOfOd(trimmed) ??
     bytesOfDump(trimmed) ??
     ofHex(trimmed) ??
     ofBase64(trimmed) ??

@@ -1,5 +1,5 @@
 import { systemClock } from '../../../env/time/clock.js'
-import { Capture, DEFAULT_LIMITS } from '../capture.js'
+import { Capture, type CaptureOptions, DEFAULT_LIMITS } from '../capture.js'
 import { KafkaConnection } from './kafka-connection.js'
 import { type Packet, PacketReader } from './packets.js'
 import { type Segment, segmentOf } from './segment.js'
@@ -10,20 +10,30 @@ export { CaptureFileError } from './packets.js'
 const MAX_CONNECTIONS = 1000
 const ANY_RATE = Number.MAX_SAFE_INTEGER
 
+export interface CaptureFileOptions extends Pick<CaptureOptions, 'onExchange'> {
+  /** Longer requests and responses are truncated to this size. */
+  readonly maxFrameBytes?: number
+}
+
 /** Extracts Kafka traffic from a pcap or pcapng file. */
 export class CaptureFile {
   readonly capture: Capture
   readonly #reader = new PacketReader((packet) => this.#add(packet))
   readonly #connections = new Map<string, KafkaConnection>()
+  readonly #maxFrameBytes: number
   #nowMs = 0
   #lastNumber = 0
   #packets = 0
   #kafka = 0
   #tls = 0
 
-  constructor() {
-    const limits = { maxExchangesPerSecond: ANY_RATE, maxBytesPerSecond: ANY_RATE }
-    this.capture = new Capture({ clock: systemClock, nowMs: () => this.#nowMs, limits })
+  constructor({
+    maxFrameBytes = DEFAULT_LIMITS.maxFrameBytes,
+    onExchange,
+  }: CaptureFileOptions = {}) {
+    this.#maxFrameBytes = maxFrameBytes
+    const limits = { maxFrameBytes, maxExchangesPerSecond: ANY_RATE, maxBytesPerSecond: ANY_RATE }
+    this.capture = new Capture({ clock: systemClock, nowMs: () => this.#nowMs, limits, onExchange })
   }
 
   /** Parses the next chunk of the file. @throws CaptureFileError */
@@ -67,7 +77,7 @@ export class CaptureFile {
       known = new KafkaConnection({
         number: ++this.#lastNumber,
         listener: this.capture.listener(),
-        maxFrameBytes: DEFAULT_LIMITS.maxFrameBytes,
+        maxFrameBytes: this.#maxFrameBytes,
         at: (ms) => {
           this.#nowMs = ms
         },

@@ -5,7 +5,7 @@ import { seededRandom } from '../../../../src/env/random.js'
 import { encodeRequestFrame, encodeResponseFrame } from '../../../../src/protocol/codec/headers.js'
 import { buildBatch } from '../../../../src/protocol/records/index.js'
 import { HeartbeatRequest, HeartbeatResponse } from '../../../../src/protocol/schema/heartbeat.js'
-import { MetadataResponse } from '../../../../src/protocol/schema/metadata.js'
+import { MetadataRequest, MetadataResponse } from '../../../../src/protocol/schema/metadata.js'
 import { type DecodeOptions, decodeStream } from '../../../../src/wire/decode/decode.js'
 import { fileKind } from '../../../../src/wire/decode/files.js'
 import { parseResponseTo } from '../../../../src/wire/decode/frames.js'
@@ -78,6 +78,53 @@ t.test('decodes a response with a specified or guessed API', async (t) => {
   const [guessed] = await decoded(metadata)
   t.match(guessed, { title: /^Metadata response v1\d$/, notes: [/^guessed.*--response-to/] })
   for (const wrong of ['Heartbeat:99', 'Nothing:1', '']) t.equal(parseResponseTo(wrong), undefined)
+})
+
+/** Builds a pcap file of one connection from the bytes that each side sends. */
+function pcapOf(...turns: readonly (readonly ['client' | 'broker', Buffer])[]): Buffer {
+  const pieces: Buffer[] = [Buffer.from('a1b2c3d40002000400000000000000000000ffff00000065', 'hex')]
+  const sent = { client: 0, broker: 0 }
+  for (const [from, bytes] of turns) {
+    for (let at = 0; at < bytes.length; at += 60_000) {
+      const payload = bytes.subarray(at, at + 60_000)
+      // The packet header, then IPv4 at 16 and TCP at 36.
+      const head = Buffer.alloc(56)
+      for (const offset of [8, 12]) head.writeUInt32BE(40 + payload.length, offset)
+      head.write('4500000000000000400600007f0000017f000001', 16, 'hex')
+      head.writeUInt16BE(40 + payload.length, 18)
+      head.writeUInt16BE(50_000, from === 'client' ? 36 : 38)
+      head.writeUInt16BE(9092, from === 'client' ? 38 : 36)
+      head.writeUInt32BE(sent[from], 40)
+      head.writeUInt16BE(0x5018, 48)
+      sent[from] += payload.length
+      pieces.push(head, payload)
+    }
+  }
+  return Buffer.concat(pieces)
+}
+
+t.test('decodes large frames in a packet capture completely', async (t) => {
+  const names = Array.from({ length: 1500 }, (_, i) => `topic-${i}`.padEnd(200, '_'))
+  const request = encodeRequestFrame(MetadataRequest, 1, header, {
+    topics: names.map((name) => ({ name })),
+  })
+  const topics = names.map((name) => ({ errorCode: 0, name, partitions: [] }))
+  const response = encodeResponseFrame(MetadataResponse, 1, 7, { brokers: [], topics })
+  const file = pcapOf(['client', Buffer.concat(request)], ['broker', Buffer.concat(response)])
+  const sections = await decoded(file, undefined, { maxAnnotations: 100_000 }, file.length)
+  t.strictSame(
+    sections.map(({ parts }) => parts.findLast(({ path }) => path.endsWith('.name'))?.value),
+    [names.at(-1), names.at(-1)],
+  )
+})
+
+t.test('a packet capture keeps a request while many later ones arrive', async (t) => {
+  const other = Buffer.concat(encodeRequestFrame(MetadataRequest, 1, header, { topics: [] }))
+  const file = pcapOf(['client', heartbeat], ['client', Buffer.alloc(25_000 * other.length, other)])
+  const isWanted = ({ api }: { readonly api: string | undefined }) => api === 'Heartbeat'
+  t.strictSame(titles(await decoded(file, undefined, { isWanted }, file.length)), [
+    '1: Heartbeat request v4',
+  ])
 })
 
 t.test('decodes every broker file completely', async (t) => {

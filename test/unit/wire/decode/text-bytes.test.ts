@@ -89,3 +89,43 @@ t.test('explains why invalid text cannot be parsed', async (t) => {
   t.match(said('<Buffer 00 00 00 29 ... 41 more bytes>'), /41 more bytes were omitted/)
   t.match(said('what is this?'), /"what is this\?" is not hexadecimal, base64 or a hex dump/)
 })
+
+t.test('parses the word formats and offset radixes of od', async (t) => {
+  for (const [radix, size, width] of [
+    [8, 1, 3],
+    [8, 2, 6],
+    [8, 4, 11],
+    [16, 2, 4],
+    [16, 4, 8],
+    [16, 8, 16],
+  ] as const) {
+    const words = (part: Buffer) =>
+      Array.from({ length: Math.ceil(part.length / size) }, (_, i) => {
+        const word = Buffer.alloc(8)
+        part.copy(word, 0, i * size, (i + 1) * size)
+        return word.readBigUInt64LE().toString(radix).padStart(width, '0')
+      }).join(' ')
+    for (const [digits, offsets] of [
+      [7, 8],
+      [7, 10],
+      [6, 16],
+    ] as const) {
+      const end = bytes.length.toString(offsets).padStart(digits, '0')
+      const text = `${dump(digits, offsets, (part, offset) => `${offset} ${words(part)}`)}\n${end}\n`
+      t.equal(bytesOfText(text).toString('hex'), hex, text)
+    }
+  }
+  t.equal(bytesOfText(`0000000${' 00'.repeat(16)}\n*\n0000040 01\n0000041`).length, 33)
+})
+
+t.test('rejects od formats that it cannot read instead of misreading them', async (t) => {
+  for (const text of [
+    '0000000   0   0   0  28   0  12\n0000006',
+    '0000000     0  7168  3072\n0000006',
+    '0000000  \\0  \\0  \\0 034   m   e\n0000006',
+    ' 000000 016000 006000 002000 000000 003400 001000 062555\n 003400 071157',
+    '0000000 000000 016000\n0000040',
+  ]) {
+    t.throws(() => bytesOfText(text), /od -t x1/, text)
+  }
+})
