@@ -5,9 +5,12 @@ import "net/url"
 // Lag returns the total consumer lag of a group, in records.
 func (b *Broker) Lag(group string) int64 {
 	b.t.Helper()
-	var offsets struct{ Lag int64 }
+	var offsets struct{ Lag *int64 }
 	b.Call("GET", "/groups/"+url.PathEscape(group)+"/offsets", nil, &offsets)
-	return offsets.Lag
+	if offsets.Lag == nil {
+		b.t.Fatalf("samsa: the lag of group %s is unknown: a partition has no leader", group)
+	}
+	return *offsets.Lag
 }
 
 // WaitForGroup waits until a group has the given number of members.

@@ -52,8 +52,15 @@ export interface RecordQuery {
 
 export interface PartitionView {
   readonly partition: number
+  /** The leader's node id; -1 if there is none. */
   readonly leader: number
   readonly leaderEpoch: number
+  /** The node ids of all replicas. */
+  readonly replicas: readonly number[]
+  /** The node ids of the in-sync replicas. */
+  readonly isr: readonly number[]
+  /** False if no leader can report the offsets, which are then meaningless. */
+  readonly isAvailable: boolean
   readonly logStartOffset: number
   readonly highWatermark: number
   readonly lastStableOffset: number
@@ -127,7 +134,7 @@ export interface GroupView {
    * Returns the total lag in one topic, or in all topics that the group consumes. 0 means that
    * nothing is left to read, including in partitions without a committed offset and in open
    * transactions. A remainder of only compacted offsets, aborted records and transaction markers
-   * does not count.
+   * does not count, and neither does a partition without a leader.
    */
   lag(topic?: string): Promise<number>
 }
@@ -181,4 +188,16 @@ export interface GroupProgress {
   readonly offsets: readonly GroupOffsetView[]
   /** See {@link GroupView.lag}. */
   readonly lag: number
+}
+
+/** A group's position for display. A lag is null if it is unknown because a partition has no leader. */
+export interface GroupReport {
+  readonly offsets: readonly (CommittedOffset & { readonly lag: number | null })[]
+  /** The assigned partitions without a committed offset, sorted by topic and partition. */
+  readonly uncommitted: readonly {
+    readonly topic: string
+    readonly partition: number
+    readonly lag: number | null
+  }[]
+  readonly lag: number | null
 }

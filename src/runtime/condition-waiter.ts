@@ -8,6 +8,7 @@ import type {
   GroupDescription,
   GroupMemberView,
   GroupOffsetView,
+  GroupReport,
   RecordQuery,
   RecordView,
   ShareGroupView,
@@ -146,12 +147,12 @@ export class ConditionWaiter {
     const group = this.#options.group(groupId)
     const what = `group ${groupId} to process ${topic ?? 'all its topics'}`
     await this.until(what, options, async () => {
-      const { offsets, lag } = await group.progress(topic)
+      const { offsets, lag } = await group.report(topic)
       const committed = listed(offsets, formatOffset) || 'nothing committed'
       return {
         found: lag === 0 || undefined,
         saw: offsets,
-        summary: `a lag of ${lag}: ${committed}`,
+        summary: `${lag === null ? 'a partition without a leader' : `a lag of ${lag}`}: ${committed}`,
       }
     })
   }
@@ -386,7 +387,7 @@ function formatDelivery(record: ShareRecordView): string {
   return `${formatRecord(record)} ${record.state}, delivered ${counted(record.deliveryCount, 'time')}`
 }
 
-function formatOffset({ topic, partition, offset, lag }: GroupOffsetView): string {
+function formatOffset({ topic, partition, offset, lag }: GroupReport['offsets'][number]): string {
   return `${topic}-${partition} at ${offset}, lag ${lag}`
 }
 

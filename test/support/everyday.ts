@@ -96,7 +96,7 @@ export async function everyday(t: Test, bootstrap: string): Promise<void> {
   t.match(await told('configs', 'broker', '1', '--all'), /\nnum\.partitions +1 +DEFAULT_CONFIG\n/)
   t.match(
     await told('topics', 'alter', 'orders', '--partitions', '3', '--unset', 'retention.ms'),
-    /\n +2 +1 +0 +0 +0 +0 +0$/,
+    /\n +2 +1 +0 +0 +0 +0 +0 +1 +1$/,
   )
   await t.rejects(told('topics', 'alter', 'orders', '--partitions', '1'), { code: 37 })
 

@@ -1,5 +1,6 @@
 import { systemClock } from '../../env/time/clock.js'
 import { type DrainOptions, drainBrokers } from '../../observe/admin/drain-broker.js'
+import { registeredBrokers } from '../../observe/admin/registered-brokers.js'
 import { removeBroker, type VoterStatus } from '../../observe/admin/remove-node.js'
 import { UsageError } from '../usage.js'
 import type { CommandContext, CommandForm } from './command.js'
@@ -22,8 +23,8 @@ export const brokerCommands: readonly CommandForm[] = [
     run: async (call) => {
       const { brokers } = await call.kafka()
       const partitions = (await brokers.topics()).flatMap((topic) => topic.partitions)
-      const described = brokers.addresses.map(async (broker) => {
-        const { nodeId, host, port, rack } = broker
+      const described = (await registeredBrokers(brokers)).map(async (broker) => {
+        const { nodeId, host, port, rack, isFenced } = broker
         return {
           nodeId,
           host,
@@ -32,7 +33,8 @@ export const brokerCommands: readonly CommandForm[] = [
           leaders: partitions.filter(({ leaderId }) => leaderId === nodeId).length,
           replicas: partitions.filter(({ replicaNodes }) => replicaNodes.includes(nodeId)).length,
           inSync: partitions.filter(({ isrNodes }) => isrNodes.includes(nodeId)).length,
-          obstacle: (await brokers.probe(broker)) ?? null,
+          isFenced,
+          obstacle: isFenced ? 'down (fenced)' : ((await brokers.probe(broker)) ?? null),
         }
       })
       const json = { brokers: await Promise.all(described) }

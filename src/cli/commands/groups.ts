@@ -1,10 +1,11 @@
 import { requireKnown } from '../../client/metadata.js'
 import { type Offsets, offsetKey } from '../../observe/admin/partitions.js'
 import { offsetsOf } from '../../observe/admin/position.js'
+import { byTopicPartition } from '../../observe/inspect/offsets.js'
 import type { ApiResponse } from '../control/client.js'
 import { isUnsignedInteger, parseKeyValue, UsageError } from '../usage.js'
 import type { CommandForm } from './command.js'
-import { cell, partitionsText, table } from './table.js'
+import { cell, partitionsText, table, tableWithNotes } from './table.js'
 import { parsePosition } from './values.js'
 
 export const groupCommands: readonly CommandForm[] = [
@@ -121,7 +122,16 @@ export function groupOutput(json: ApiResponse) {
 const tasksText = (tasks: readonly string[] = []): string => tasks.join(' ') || '-'
 
 function offsetsOutput(json: ApiResponse) {
-  const lines = table(['TOPIC', 'PARTITION', 'OFFSET', 'LAG'], json.offsets.map(offsetRow))
+  // The control API of an earlier release does not report uncommitted partitions.
+  const places = [...json.offsets, ...(json.uncommitted ?? [])].sort(byTopicPartition)
+  const notes = places.map(({ offset, lag }) =>
+    offset !== undefined && lag === null ? 'unavailable' : '',
+  )
+  const lines = tableWithNotes(
+    ['TOPIC', 'PARTITION', 'OFFSET', 'LAG'],
+    places.map(offsetRow),
+    notes,
+  )
   return { json, lines }
 }
 

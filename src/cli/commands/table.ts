@@ -12,7 +12,9 @@ export function table(
     texts.reduce((width, row) => Math.max(width, row[i]?.length ?? 0), name.length),
   )
   const isNumber = names.map(
-    (_, i) => rows.length > 0 && rows.every((r) => typeof r[i] === 'number'),
+    (_, i) =>
+      rows.some((r) => typeof r[i] === 'number') &&
+      rows.every((r) => typeof (r[i] ?? 0) === 'number'),
   )
   const padded = (text: string, i: number): string => {
     if (isNumber[i]) return text.padStart(widths[i]!)
@@ -21,6 +23,19 @@ export function table(
   }
   const line = (cells: readonly string[]): string => cells.map(padded).join(GAP).trimEnd()
   return [line(names), ...texts.map(line)]
+}
+
+/** Formats a table with a NOTE column, which is left out if all notes are empty. */
+export function tableWithNotes(
+  names: readonly string[],
+  rows: readonly (readonly unknown[])[],
+  notes: readonly string[],
+): readonly string[] {
+  if (notes.every((note) => note === '')) return table(names, rows)
+  return table(
+    [...names, 'NOTE'],
+    rows.map((row, i) => [...row, notes[i]]),
+  )
 }
 
 /** Formats a value on one line, with control characters escaped. */

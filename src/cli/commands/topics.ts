@@ -2,7 +2,7 @@ import type { ApiResponse } from '../control/client.js'
 import type { OptionSyntax } from '../parser.js'
 import { parseKeyValue } from '../usage.js'
 import type { CommandForm } from './command.js'
-import { cell, table } from './table.js'
+import { cell, tableWithNotes } from './table.js'
 
 /** Limits of the protocol's int32 and int16 fields. */
 const MAX_PARTITIONS = 2 ** 31 - 1
@@ -21,13 +21,17 @@ export const topicCommands: readonly CommandForm[] = [
     run: async (call) => {
       const json = await (await call.operations()).topics()
       const rows = json.topics.map((t) => [t.name, t.partitionCount, t.messageCount])
-      return { json, lines: table(['TOPIC', 'PARTITIONS', 'MESSAGES'], rows) }
+      const names = ['TOPIC', 'PARTITIONS', 'MESSAGES']
+      const notes = json.topics.map(({ unavailablePartitions: count }) =>
+        count ? `incomplete: ${count} ${count === 1 ? 'partition' : 'partitions'} unavailable` : '',
+      )
+      return { json, lines: tableWithNotes(names, rows, notes) }
     },
   },
   {
     words: 'topics describe',
     args: ['TOPIC'],
-    help: 'Show the partitions and configs of a topic',
+    help: 'Show the partitions, replicas and configs of a topic',
     run: async (call) => topicOutput(await (await call.operations()).topic(call.args[0]!)),
   },
   {
@@ -85,14 +89,29 @@ export const topicCommands: readonly CommandForm[] = [
 function topicOutput(json: ApiResponse) {
   const rows = json.partitions.map((each: ApiResponse) => [
     each.partition,
-    each.leader,
+    each.leader < 0 ? 'none' : each.leader,
     each.leaderEpoch,
     each.logStartOffset,
     each.lastStableOffset,
     each.highWatermark,
     each.logEndOffset,
+    each.replicas?.join(),
+    each.isr?.join() || null,
   ])
-  const names = ['PARTITION', 'LEADER', 'EPOCH', 'START', 'STABLE', 'HIGH-WATERMARK', 'END']
+  const notes = json.partitions.map((each: ApiResponse) =>
+    each.isAvailable === false ? 'unavailable' : '',
+  )
+  const names = [
+    'PARTITION',
+    'LEADER',
+    'EPOCH',
+    'START',
+    'STABLE',
+    'HIGH-WATERMARK',
+    'END',
+    'REPLICAS',
+    'ISR',
+  ]
   const configs = Object.entries(json.configs).map(([name, value]) => `${name}=${cell(value)}`)
-  return { json, lines: [...table(names, rows), ...configs] }
+  return { json, lines: [...tableWithNotes(names, rows, notes), ...configs] }
 }

@@ -26,6 +26,8 @@ export interface TopicOverview {
   readonly messages: number
   /** Size of one replica. */
   readonly bytes: number
+  /** Number of partitions without a leader, which `messages` does not count. */
+  readonly unavailable: number
 }
 
 export interface PartitionDetail {
@@ -35,6 +37,8 @@ export interface PartitionDetail {
   readonly leaderEpoch: number
   readonly replicas: readonly number[]
   readonly inSync: readonly number[]
+  /** False if no leader reported the offsets, which are then 0. */
+  readonly isAvailable: boolean
   readonly start: number
   /** The last stable offset. */
   readonly stable: number
@@ -123,6 +127,7 @@ async function detailsOf(
           leaderEpoch: each.leaderEpoch,
           replicas: each.replicaNodes,
           inSync: each.isrNodes,
+          isAvailable: known !== undefined,
           start: known?.logStartOffset ?? 0,
           stable: known?.lastStableOffset ?? 0,
           end: known?.highWatermark ?? 0,
@@ -136,6 +141,7 @@ async function detailsOf(
       replicas: Math.max(0, ...partitions.map((each) => each.replicas.length)),
       messages: partitions.reduce((sum, { start, end }) => sum + end - start, 0),
       bytes: partitions.reduce((sum, { bytes }) => sum + bytes, 0),
+      unavailable: partitions.filter(({ isAvailable }) => !isAvailable).length,
       partitions,
     }
   })

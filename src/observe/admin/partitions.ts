@@ -31,7 +31,7 @@ export type Offsets = ReadonlyMap<string, number>
 export const offsetKey = (topic: string, partition: number): string => `${partition}/${topic}`
 
 /**
- * Returns the offsets of each partition, by topic. Leaderless partitions report 0.
+ * Returns the offsets of each partition, by topic. Leaderless partitions are marked as unavailable.
  *
  * @throws KafkaError
  */
@@ -51,12 +51,16 @@ export function partitionViews(
     ])
     return new Map(
       topics.map(({ name, partitions }) => {
-        const views = partitions.map(({ partitionIndex, leaderId, leaderEpoch }) => {
+        const views = partitions.map((partition) => {
+          const { partitionIndex, leaderId, leaderEpoch, replicaNodes, isrNodes } = partition
           const at = (offsets: Offsets) => offsets.get(offsetKey(name!, partitionIndex)) ?? 0
           return {
             partition: partitionIndex,
             leader: leaderId,
             leaderEpoch,
+            replicas: replicaNodes,
+            isr: isrNodes,
+            isAvailable: leaderId !== NO_LEADER,
             logStartOffset: at(starts),
             highWatermark: at(highs),
             lastStableOffset: at(stables),

@@ -5,11 +5,13 @@ import type {
   GroupMemberView,
   GroupOffsetView,
   GroupProgress,
+  GroupReport,
   GroupView,
   PartitionView,
 } from '../views.js'
 import { committedOffsets, describeGroup } from './groups.js'
 import { lagAt } from './lag.js'
+import { byTopicPartition, PartitionMap, type TopicPartition } from './offsets.js'
 import { waitForMarkers } from './transactions.js'
 
 export type PartitionsByTopic = ReadonlyMap<string, readonly PartitionView[]>
@@ -40,6 +42,12 @@ interface PartitionPosition {
   readonly offset: number
 }
 
+interface Measurement extends GroupProgress {
+  /** The lag in the partitions without a committed offset, where it is known. */
+  readonly others: readonly (TopicPartition & { readonly lag: number })[]
+  readonly partitions: PartitionsByTopic
+}
+
 /** Combines a group's coordinator state with the offsets of the topics it consumes. */
 export class InspectedGroup implements GroupView {
   constructor(
@@ -62,29 +70,57 @@ export class InspectedGroup implements GroupView {
   }
 
   async lag(topic?: string): Promise<number> {
-    return (await this.progress(topic)).lag
+    return (await this.#measure(await this.describe(), topic)).lag
   }
 
   /** @param topic all of the group's topics by default */
-  async progress(topic?: string): Promise<GroupProgress> {
+  async report(topic?: string): Promise<GroupReport> {
     const group = await this.describe()
-    if (group.type === 'share') return this.context.shareProgress(group, topic)
+    const { offsets, others, partitions, lag } = await this.#measure(group, topic)
+    const lags = new PartitionMap<number | null>()
+    for (const each of [...offsets, ...others]) lags.set(each.topic, each.partition, each.lag)
+    const unavailable = [...partitions].flatMap(([name, views]) =>
+      views.flatMap(({ partition, isAvailable }) => (isAvailable ? [] : { name, partition })),
+    )
+    for (const { name, partition } of unavailable) lags.set(name, partition, null)
+    const withLag = <P extends TopicPartition>(place: P) => {
+      return { ...place, lag: lags.get(place.topic, place.partition) ?? null }
+    }
+    const committed = new Set(offsets.map(keyOf))
+    const uncommitted = assignedPartitions(group, topic).filter(
+      (each) => !committed.has(keyOf(each)),
+    )
+    return {
+      offsets: offsets.map(withLag),
+      uncommitted: uncommitted.map(withLag),
+      lag: unavailable.length === 0 ? lag : null,
+    }
+  }
+
+  async #measure(group: GroupDescription, topic: string | undefined): Promise<Measurement> {
+    if (group.type === 'share') {
+      const progress = await this.context.shareProgress(group, topic)
+      const places = [...progress.offsets, ...assignedPartitions(group, topic)]
+      const topics = [...new Set(places.map((each) => each.topic))]
+      return { ...progress, others: [], partitions: await this.context.partitions(topics) }
+    }
     const all = await this.#committed()
     const committed = all.filter((each) => topic === undefined || each.topic === topic)
     const partitions = await this.#partitionsOf(
       topic === undefined ? this.#topicsOf(group, committed) : [topic],
     )
-    const isCommitted = new Set(committed.map((each) => `${each.topic}/${each.partition}`))
-    const others = [...partitions].flatMap(([name, views]) =>
+    const isCommitted = new Set(committed.map(keyOf))
+    const starts = [...partitions].flatMap(([name, views]) =>
       views
-        .filter(({ partition }) => !isCommitted.has(`${name}/${partition}`))
+        .filter(({ partition }) => !isCommitted.has(keyOf({ topic: name, partition })))
         .map(({ partition }) => {
           return { topic: name, partition, offset: this.#start(group, name, partition) }
         }),
     )
     const offsets = await this.#withLag(committed, partitions)
-    const places = [...offsets, ...(await this.#withLag(others, partitions))]
-    return { offsets, lag: places.reduce((sum, { lag }) => sum + lag, 0) }
+    const others = await this.#withLag(starts, partitions)
+    const lag = [...offsets, ...others].reduce((sum, each) => sum + each.lag, 0)
+    return { offsets, others, partitions, lag }
   }
 
   #committed() {
@@ -144,4 +180,18 @@ export class InspectedGroup implements GroupView {
       }),
     )
   }
+}
+
+const keyOf = ({ topic, partition }: TopicPartition): string => `${topic}/${partition}`
+
+/** Returns the partitions that members own, sorted. Share group members can own the same partition. */
+function assignedPartitions(
+  { members }: GroupDescription,
+  only?: string,
+): readonly TopicPartition[] {
+  const places = members
+    .flatMap(({ assignment }) => assignment)
+    .filter(({ topic }) => topic === (only ?? topic))
+    .flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition })))
+  return [...new Map(places.map((place) => [keyOf(place), place])).values()].sort(byTopicPartition)
 }

@@ -22,13 +22,17 @@ export class InspectedTopic implements TopicView {
 
   partitions(): readonly PartitionView[] {
     const known = [...(this.#metadata?.partitions ?? [])].sort(([a], [b]) => a - b)
-    return known.map(([partition, { leader, leaderEpoch }]) => {
+    const local = new Set(this.running().each.map(({ nodeId }) => nodeId))
+    return known.map(([partition, { leader, leaderEpoch, replicas, isr }]) => {
       // An unused partition has no log yet.
       const log = this.running().log(this.name, partition)
       return {
         partition,
         leader,
         leaderEpoch,
+        replicas: [...replicas],
+        isr: [...isr],
+        isAvailable: leader >= 0 && (log !== undefined || local.has(leader)),
         logStartOffset: log?.logStartOffset ?? 0,
         highWatermark: log?.highWatermark ?? 0,
         lastStableOffset: log?.lastStableOffset ?? 0,

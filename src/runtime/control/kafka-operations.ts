@@ -12,7 +12,7 @@ import { InspectedGroup } from '../../observe/inspect/inspected-group.js'
 import { shareProgress } from '../../observe/inspect/share-groups.js'
 import { TopicRecords } from '../../observe/inspect/topic-records.js'
 import { transactionViews } from '../../observe/inspect/transactions.js'
-import type { GroupDescription, PartitionView, RecordQuery } from '../../observe/views.js'
+import type { GroupDescription, RecordQuery } from '../../observe/views.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { IdempotentProducer } from '../../records/idempotent-producer.js'
 import { produceRecords } from '../../records/produce-records.js'
@@ -20,7 +20,7 @@ import type { RecordSeed } from '../../records/record-seed.js'
 import { configTexts } from '../config-texts.js'
 import type { GroupSeed } from '../seed/seed.js'
 import { commitsOf } from '../seed/seed.js'
-import { DEFAULT_MAX_RECORDS, recordModel } from './models.js'
+import { DEFAULT_MAX_RECORDS, partitionModel, recordModel, topicSummary } from './models.js'
 import type { Operations, TopicToCreate } from './operations.js'
 
 /** Maximum time to wait for a topic to be auto-created. */
@@ -49,9 +49,7 @@ export class KafkaOperations implements Operations {
     const views = [...(await partitionViews(this.brokers))]
     const topics = views
       .filter(([name]) => !isInternalTopic(name))
-      .map(([name, partitions]) => {
-        return { name, partitionCount: partitions.length, messageCount: messagesIn(partitions) }
-      })
+      .map(([name, partitions]) => topicSummary(name, partitions))
     return { topics: topics.sort(byName) }
   }
 
@@ -64,7 +62,7 @@ export class KafkaOperations implements Operations {
     return {
       name,
       configs: Object.fromEntries(own.map((each) => [each.name, each.value])),
-      partitions,
+      partitions: partitions.map(partitionModel),
     }
   }
 
@@ -174,10 +172,10 @@ export class KafkaOperations implements Operations {
       startOffset: () => undefined,
       shareProgress: (group, of) => shareProgress(this.brokers, group.groupId, of),
     })
-    const progress = await group.progress(topic)
+    const report = await group.report(topic)
     // A group without offsets may not exist; `group` then throws.
-    if (progress.offsets.length === 0) await this.group(groupId)
-    return progress
+    if (report.offsets.length === 0) await this.group(groupId)
+    return report
   }
 
   async commitOffsets(groupId: string, offsets: GroupSeed['offsets']) {
@@ -232,8 +230,4 @@ function requireEmpty({ groupId, members }: GroupDescription): void {
   const ids = members.map(({ clientId }) => clientId).join(', ')
   const message = `Group ${groupId} has active members. Stop them first: ${ids}`
   throw new KafkaError(ErrorCode.NON_EMPTY_GROUP, message)
-}
-
-function messagesIn(partitions: readonly PartitionView[]): number {
-  return partitions.reduce((sum, each) => sum + each.highWatermark - each.logStartOffset, 0)
 }

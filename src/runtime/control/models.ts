@@ -15,7 +15,7 @@ import {
   type Schema,
   text,
 } from '../../http/schema.js'
-import type { GroupState, RecordView, ShareRecordView } from '../../observe/views.js'
+import type { GroupState, PartitionView, RecordView, ShareRecordView } from '../../observe/views.js'
 import { COMPATIBILITY_LEVELS } from '../../schema-registry/model.js'
 import { faultKinds } from '../faults/check-spec.js'
 import type { FaultSpec } from '../faults/fault-spec.js'
@@ -32,23 +32,61 @@ export const Health = object({
   profile: oneOf(['test', 'kafka']),
 })
 
+const partitionOffset = nullable(integer('Null if the partition is unavailable.'))
 const Partition = object({
   partition: integer(),
   leader: integer('Node id of the leader; -1 if there is none.'),
   leaderEpoch: integer(),
-  logStartOffset: integer(),
-  highWatermark: integer(),
-  lastStableOffset: integer(),
-  logEndOffset: integer(),
+  replicas: list(integer('Node id of a replica.')),
+  isr: list(integer('Node id of an in-sync replica.')),
+  isAvailable: flag('False if no leader can report the offsets.'),
+  logStartOffset: partitionOffset,
+  highWatermark: partitionOffset,
+  lastStableOffset: partitionOffset,
+  logEndOffset: partitionOffset,
 })
 
-export const TopicName = object({
-  name: text(),
-  partitionCount: integer(),
-  messageCount: integer(
-    'The high watermark minus the log start offset, summed over all partitions.',
-  ),
-})
+export function partitionModel(view: PartitionView): Of<typeof Partition> {
+  if (view.isAvailable) return view
+  return {
+    ...view,
+    logStartOffset: null,
+    highWatermark: null,
+    lastStableOffset: null,
+    logEndOffset: null,
+  }
+}
+
+export const TopicName = object(
+  {
+    name: text(),
+    partitionCount: integer(),
+    messageCount: integer(
+      'The high watermark minus the log start offset, summed over the available partitions.',
+    ),
+  },
+  {
+    unavailablePartitions: integer('Number of partitions that are not counted, if there are any.'),
+  },
+)
+
+export function topicSummary(
+  name: string,
+  partitions: readonly PartitionView[],
+): Of<typeof TopicName> {
+  const available = partitions.filter(({ isAvailable }) => isAvailable)
+  const unavailablePartitions = partitions.length - available.length
+  return {
+    name,
+    partitionCount: partitions.length,
+    messageCount: available.reduce(
+      (sum, each) => sum + each.highWatermark - each.logStartOffset,
+      0,
+    ),
+    ...(unavailablePartitions > 0 && { unavailablePartitions }),
+  }
+}
+
 export const Topics = object({ topics: list(TopicName) })
 
 export const Topic = object({
@@ -168,16 +206,23 @@ export const Group = object({
 })
 export const Groups = object({ groups: list(Group) })
 
-export const CommittedOffset = object({
-  topic: text(),
-  partition: integer(),
-  offset: integer(),
-  metadata: nullable(text()),
-  lag: integer('The high watermark minus the offset, or 0 if no readable records remain.'),
-})
+const LAG = 'The high watermark minus the offset, or 0 if no readable records remain.'
+const placeFields = { topic: text(), partition: integer() }
+const commitFields = { ...placeFields, offset: integer(), metadata: nullable(text()) }
+const lagIfKnown = nullable(integer(`${LAG} Null if it is unknown, as without a leader.`))
+
+export const CommittedOffset = object({ ...commitFields, lag: integer(LAG) })
 export const CommittedOffsets = object({
-  offsets: list(CommittedOffset),
-  lag: integer('Total lag of the group, including partitions without a committed offset.'),
+  offsets: list(object({ ...commitFields, lag: lagIfKnown })),
+  uncommitted: list(
+    object({ ...placeFields, lag: lagIfKnown }),
+    'The assigned partitions without a committed offset.',
+  ),
+  lag: nullable(
+    integer(
+      'Total lag of the group, including partitions without a committed offset. Null if a partition has no leader.',
+    ),
+  ),
 })
 const OffsetsByTopic = mapOf(
   either(integer(undefined, 0), mapOf(integer(undefined, 0))),

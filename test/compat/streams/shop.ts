@@ -69,7 +69,7 @@ export class Shop {
   /** Whether a transaction of the application has written something that isn't committed. */
   async isInTheMiddle(): Promise<boolean> {
     const { partitions } = await this.kafka.topic(`${this.name}-counts`)
-    return partitions.some((each) => each.lastStableOffset < each.highWatermark)
+    return partitions.some((each) => each.lastStableOffset! < each.highWatermark!)
   }
 
   /** Nothing comes in any more. Waits until as much as has to has come out. */

@@ -67,6 +67,7 @@ function Head({ group, reload }: { group: DiagnosedGroup; reload: () => void }) 
   const [isResetting, setResetting] = useState(false)
   const { groupId, state, members, type, partitions, atMs } = group
   const lags = partitions.flatMap(({ lag }) => lag ?? [])
+  const isUnavailable = partitions.some(({ committed, lag }) => committed !== null && lag === null)
   const remove = async () => {
     await request('DELETE', pathOf(groupId), undefined)
     navigate(linkTo(['groups']))
@@ -87,8 +88,11 @@ function Head({ group, reload }: { group: DiagnosedGroup; reload: () => void }) 
           {formatCount(members.length, 'member')}, {type} protocol
         </small>
       </div>
-      {lags.length === 0 ? (
-        <p>The lag is unknown because the group has no committed offsets.</p>
+      {lags.length === 0 || isUnavailable ? (
+        <p>
+          The lag is unknown because{' '}
+          {isUnavailable ? 'a partition has no leader' : 'the group has no committed offsets'}.
+        </p>
       ) : (
         <LagChart lag={lags.reduce((sum, lag) => sum + lag, 0)} atMs={atMs} />
       )}

@@ -27,15 +27,20 @@ const columnsOf = (topic: string): readonly Column<Partition>[] => [
     title: 'Start offset',
     width: 'minmax(11ch, 1fr)',
     align: 'right',
-    cell: (p) => formatNumber(p.start),
+    cell: (p) => (p.isAvailable ? formatNumber(p.start) : '–'),
   },
   {
     title: 'End offset',
-    width: 'minmax(11ch, 1fr)',
+    width: 'minmax(14ch, 1fr)',
     align: 'right',
-    cell: (p) => formatNumber(p.end),
+    cell: (p) => (p.isAvailable ? formatNumber(p.end) : <Tag tone="bad">unavailable</Tag>),
   },
-  { title: 'Size', width: 'minmax(9ch, 1fr)', align: 'right', cell: (p) => formatBytes(p.bytes) },
+  {
+    title: 'Size',
+    width: 'minmax(9ch, 1fr)',
+    align: 'right',
+    cell: (p) => (p.isAvailable ? formatBytes(p.bytes) : '–'),
+  },
   {
     title: 'Leader',
     width: 'minmax(8ch, 1fr)',
@@ -47,8 +52,12 @@ const columnsOf = (topic: string): readonly Column<Partition>[] => [
     title: 'ISR',
     width: 'minmax(10ch, 1fr)',
     from: 700,
-    cell: ({ inSync, replicas }) =>
-      inSync.length < replicas.length ? <Tag tone="warn">{inSync.join(', ')}</Tag> : 'all',
+    cell: ({ inSync, replicas, isAvailable }) =>
+      inSync.length < replicas.length || !isAvailable ? (
+        <Tag tone="warn">{inSync.join(', ') || 'none'}</Tag>
+      ) : (
+        'all'
+      ),
   },
   {
     title: 'Transactions',

@@ -3,7 +3,7 @@ import type { topicsOverview } from '../../topics/topic-views.js'
 import { get, useQuery } from '../api.js'
 import { EmptyState, ErrorAlert, Tag } from '../components/display.js'
 import { SearchField } from '../components/form.js'
-import { formatBytes, formatNumber } from '../components/format.js'
+import { formatBytes, formatCount, formatNumber } from '../components/format.js'
 import { type Column, Table } from '../components/table.js'
 import { linkTo, navigate } from '../location.js'
 import { CreateTopic } from './create-topic.js'
@@ -17,9 +17,12 @@ const columns: readonly Column<Topic>[] = [
   {
     title: 'Topic',
     width: 'minmax(16ch, 3fr)',
-    cell: ({ name, isInternal }) => (
+    cell: ({ name, isInternal, unavailable }) => (
       <>
-        <a href={linkTo(['topics', name])}>{name}</a> {isInternal && <Tag>internal</Tag>}
+        <a href={linkTo(['topics', name])}>{name}</a> {isInternal && <Tag>internal</Tag>}{' '}
+        {unavailable > 0 && (
+          <Tag tone="bad">{formatCount(unavailable, 'partition')} unavailable</Tag>
+        )}
       </>
     ),
   },
@@ -27,7 +30,7 @@ const columns: readonly Column<Topic>[] = [
     title: 'Messages',
     width: 'minmax(9ch, 1fr)',
     align: 'right',
-    cell: (t) => formatNumber(t.messages),
+    cell: (t) => `${t.unavailable > 0 ? '≥ ' : ''}${formatNumber(t.messages)}`,
   },
   { title: 'Size', width: 'minmax(9ch, 1fr)', align: 'right', cell: (t) => formatBytes(t.bytes) },
   { title: 'Partitions', width: 'minmax(9ch, 1fr)', align: 'right', cell: (t) => t.partitions },

@@ -43,6 +43,7 @@ export function TopicView({ topic, tab, place, kafka }: TopicViewProps) {
           <small>
             {formatCount(detail.messages, 'message')} · {formatBytes(detail.bytes)} ·{' '}
             {formatCount(detail.partitions.length, 'partition')}
+            {detail.unavailable > 0 && ` (${detail.unavailable} unavailable and not counted)`}
           </small>
         )}
       </header>

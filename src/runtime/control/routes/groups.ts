@@ -54,7 +54,7 @@ export const groupRoutes = (): readonly Route<ControlContext>[] => [
     query: { topic: text('Only this topic.') },
     responseSchema: CommittedOffsets,
     handle: ({ context, params, query }) =>
-      context.broker.group(params.groupId!).progress(query.topic),
+      context.broker.group(params.groupId!).report(query.topic),
   }),
   route({
     method: 'PUT',
@@ -66,7 +66,7 @@ export const groupRoutes = (): readonly Route<ControlContext>[] => [
     handle: async ({ context, params, body }) => {
       const group = context.broker.group(params.groupId!)
       await withBadRequestErrors(() => group.commit(body.offsets))
-      return group.progress()
+      return group.report()
     },
   }),
   route({

@@ -37,7 +37,7 @@ export const shareGroupRoutes = (): readonly Route<ControlContext>[] => [
     handle: async ({ context, params, body }) => {
       const group = context.broker.shareGroup(params.groupId!)
       await withBadRequestErrors(() => group.setOffsets(body.offsets))
-      return group.progress()
+      return group.report()
     },
   }),
   route({

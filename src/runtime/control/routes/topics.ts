@@ -13,10 +13,12 @@ import {
   NewRecords,
   NewTopic,
   Produced,
+  partitionModel,
   Records,
   recordModel,
   Topic,
   Topics,
+  topicSummary,
 } from '../models.js'
 
 /** Maximum number of records per partition in one response. */
@@ -44,12 +46,7 @@ export const topicRoutes = (): readonly Route<ControlContext>[] => [
     summary: 'List non-internal topics',
     responseSchema: Topics,
     handle: ({ context: { broker } }) => ({
-      topics: broker.topics().map((name) => {
-        const partitions = broker.topic(name).partitions()
-        let messageCount = 0
-        for (const each of partitions) messageCount += each.highWatermark - each.logStartOffset
-        return { name, partitionCount: partitions.length, messageCount }
-      }),
+      topics: broker.topics().map((name) => topicSummary(name, broker.topic(name).partitions())),
     }),
   }),
   route({
@@ -123,5 +120,5 @@ function topicOf(context: ControlContext, name: string) {
   const topic = existing(context, name)
   const { metadata } = context.running().services
   const configs = Object.fromEntries(metadata.configs(ConfigResourceType.TOPIC, name))
-  return { name, configs, partitions: topic.partitions() }
+  return { name, configs, partitions: topic.partitions().map(partitionModel) }
 }

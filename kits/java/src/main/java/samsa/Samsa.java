@@ -231,7 +231,11 @@ public final class Samsa
 
   /** Returns the total consumer lag of a group, in records. */
   public long lag(String groupId) {
-    return (Long) call("GET", "/groups/" + name(groupId) + "/offsets", null).get("lag");
+    Long lag = (Long) call("GET", "/groups/" + name(groupId) + "/offsets", null).get("lag");
+    if (lag == null) {
+      throw new IllegalStateException("The lag of group " + groupId + " is unknown: a partition has no leader");
+    }
+    return lag;
   }
 
   /** Returns the records of a share group, each with its state and delivery count. */
