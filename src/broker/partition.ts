@@ -15,6 +15,7 @@ import type {
 } from '../storage/producer/transaction-verification.js'
 import { type PreparedBatch, prepareBatch } from '../storage/validation/batch-preparation.js'
 import { completed } from '../util/completed.js'
+import { ChangeWatchers } from './change-watchers.js'
 import type { TopicSettings } from './config/topic-settings.js'
 import { Leadership, type LeadershipOptions } from './replication/leadership.js'
 
@@ -52,6 +53,7 @@ export class Partition {
   readonly name: string
   log: Log
   readonly bytes = new LogBytes()
+  readonly changes = new ChangeWatchers()
   /** Blocks produce and follower appends while a future log replaces the current one. */
   readonly pause = new Pause()
   #image: PartitionImage
@@ -74,6 +76,7 @@ export class Partition {
     this.#image = options.image
     this.#settings = options.settings
     this.log.config = options.settings.log
+    this.log.onChange = this.changes.notify
     this.#applyRole()
   }
 
@@ -81,6 +84,8 @@ export class Partition {
   moveTo(log: Log): void {
     this.log = log
     log.config = this.#settings.log
+    log.onChange = this.changes.notify
+    this.changes.notify()
     if (this.isLeader) log.assignEpochStartOffset(this.leaderEpoch, log.nextOffset)
   }
 
@@ -378,6 +383,7 @@ export class Partition {
 
   /** Rechecks the delayed requests that wait for this partition. */
   notifyProgress(): void {
+    this.changes.notify()
     this.#options.onProgress(this)
   }
 
@@ -390,6 +396,7 @@ export class Partition {
   }
 
   #applyRole(): void {
+    this.changes.notify()
     const isElected = this.leader === this.#options.nodeId
     if (!isElected) this.#leaderCallback = undefined
     if (!isElected || this.#truncations > 0) {

@@ -17,7 +17,7 @@ const NOTHING_TO_CANCEL = (): void => {}
 
 interface Waiting<Key> {
   readonly operation: DelayedOperation<Key>
-  readonly keys: readonly Key[]
+  readonly keys: Key[]
   timer: Timer | undefined
 }
 
@@ -27,7 +27,7 @@ interface Waiting<Key> {
  */
 export class Purgatory<Key> {
   readonly #watchers = new Map<Key, Set<Waiting<Key>>>()
-  readonly #waiting = new Set<Waiting<Key>>()
+  readonly #waiting = new Map<DelayedOperation<Key>, Waiting<Key>>()
   #isClosed = false
 
   constructor(private readonly clock: Clock) {}
@@ -51,15 +51,21 @@ export class Purgatory<Key> {
       operation.onExpiration()
       return NOTHING_TO_CANCEL
     }
-    const waiting: Waiting<Key> = { operation, keys, timer: undefined }
-    this.#waiting.add(waiting)
-    for (const key of keys) {
-      const watchers = this.#watchers.get(key)
-      if (watchers === undefined) this.#watchers.set(key, new Set([waiting]))
-      else watchers.add(waiting)
-    }
+    const waiting: Waiting<Key> = { operation, keys: [], timer: undefined }
+    this.#waiting.set(operation, waiting)
+    for (const key of keys) this.watch(operation, key)
     waiting.timer = this.clock.after(delayMs, () => this.#expire(waiting))
     return () => this.#remove(waiting)
+  }
+
+  /** Adds a key to an operation. Has no effect unless the operation is waiting. */
+  watch(operation: DelayedOperation<Key>, key: Key): void {
+    const waiting = this.#waiting.get(operation)
+    if (waiting === undefined) return
+    waiting.keys.push(key)
+    const watchers = this.#watchers.get(key)
+    if (watchers === undefined) this.#watchers.set(key, new Set([waiting]))
+    else watchers.add(waiting)
   }
 
   /** Tries to complete the operations that watch `key`. */
@@ -67,14 +73,16 @@ export class Purgatory<Key> {
     const watchers = this.#watchers.get(key)
     if (watchers === undefined) return
     for (const waiting of watchers) {
-      if (this.#waiting.has(waiting) && waiting.operation.tryComplete(key)) this.#remove(waiting)
+      const { operation } = waiting
+      if (this.#waiting.get(operation) === waiting && operation.tryComplete(key))
+        this.#remove(waiting)
     }
   }
 
   /** Expires all current and future operations immediately. */
   close(): void {
     this.#isClosed = true
-    for (const waiting of this.#waiting) this.#expire(waiting)
+    for (const waiting of this.#waiting.values()) this.#expire(waiting)
   }
 
   #expire(waiting: Waiting<Key>): void {
@@ -84,7 +92,7 @@ export class Purgatory<Key> {
 
   #remove(waiting: Waiting<Key>): void {
     waiting.timer?.cancel()
-    this.#waiting.delete(waiting)
+    if (this.#waiting.get(waiting.operation) === waiting) this.#waiting.delete(waiting.operation)
     for (const key of waiting.keys) {
       const watchers = this.#watchers.get(key)
       watchers?.delete(waiting)

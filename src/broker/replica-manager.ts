@@ -327,7 +327,7 @@ export class ReplicaManager implements MetadataPublisher {
     if (opened === undefined) return
     this.moves.remove(opened)
     this.#replication.fetchers?.remove(opened)
-    this.purgatory.checkAndComplete(opened)
+    opened.notifyProgress()
   }
 
   #changePartition({ topicName, topicId, partition, after }: PartitionChange): void {
@@ -347,7 +347,7 @@ export class ReplicaManager implements MetadataPublisher {
     opened.update(after)
     this.#replication.fetchers?.update(opened)
     this.moves.update(opened)
-    this.purgatory.checkAndComplete(opened)
+    opened.notifyProgress()
   }
 
   #addCaseVariant(topic: string): void {

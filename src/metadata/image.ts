@@ -34,6 +34,8 @@ export interface SecurityImage {
 export interface MetadataImage {
   readonly clusterId: string
   readonly provenance: MetadataProvenance
+  /** A token that is replaced whenever the content changes. Unlike the provenance, it ignores no-op records. */
+  readonly revision: symbol
   /** Finalized feature levels, including `metadata.version`. Features at level 0 are omitted. */
   readonly features: ReadonlyMap<string, number>
   readonly brokers: ReadonlyMap<number, BrokerRegistration>

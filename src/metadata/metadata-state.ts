@@ -35,6 +35,7 @@ export class MetadataState implements MetadataImage {
   provenance = EMPTY_PROVENANCE
   readonly security: SecurityState
 
+  #revision = Symbol()
   readonly #configs = new Map<ConfigResourceType, Map<string, ReadonlyMap<string, string>>>()
   readonly #changes = new ChangeTracker()
   /** Topic objects created since the last delta. They are unpublished, so they can be modified in place. */
@@ -54,6 +55,10 @@ export class MetadataState implements MetadataImage {
     for (const [type, resources] of from.#configs) this.#configs.set(type, new Map(resources))
     this.nextProducerId = from.nextProducerId
     this.provenance = from.provenance
+  }
+
+  get revision(): symbol {
+    return this.#revision
   }
 
   configs(type: ConfigResourceType, name: string): ReadonlyMap<string, string> {
@@ -85,6 +90,7 @@ export class MetadataState implements MetadataImage {
    * @throws UnsupportedMetadataError if the record requires an unsupported feature level
    */
   replay(record: MetadataRecord): void {
+    if (record.type !== 'NoOpRecord') this.#revision = Symbol()
     if (this.security.replay(record)) {
       if (record.type === 'ClientQuotaRecord') this.#changes.quotaChanged()
       return

@@ -36,6 +36,7 @@ import {
 } from '../fetch/fetch-partition.js'
 import { type FetchedData, FetchReader } from '../fetch/fetch-reader.js'
 import { type FetchSessionCache, NO_SESSION_ID } from '../fetch/fetch-session-cache.js'
+import type { ReadConditions } from '../fetch/idle-partitions.js'
 import type { FetchIsolation } from '../partition.js'
 import type { ReplicaManager } from '../replica-manager.js'
 import { LeaderThrottle } from '../replication/leader-throttle.js'
@@ -131,7 +132,19 @@ class Fetch {
     )
     const { fetchSessions, metadata } = services
     const { apiVersion } = requestContext
-    this.#context = fetchContext(fetchSessions, metadata, request, apiVersion, id >= 0)
+    this.#context = fetchContext(fetchSessions, metadata, request, apiVersion, id >= 0, () =>
+      this.#conditions(),
+    )
+  }
+
+  /** Returns undefined if injected faults or the choice of a read replica can change the result at any time. */
+  #conditions(): ReadConditions | undefined {
+    const { refusePartition, principal, clientAddress } = this.requestContext
+    if (refusePartition !== undefined || this.#nearest() !== undefined) return undefined
+    const { id, brokerEpoch } = this.#follower ?? {}
+    const options = `${id} ${brokerEpoch} ${this.request.isolationLevel} ${this.#onlyLeader()}`
+    const reader = `${options} ${clientAddress} ${principal}`
+    return { metadata: this.services.metadata.revision, reader, followerId: id }
   }
 
   run(): HandlerResponse<FetchResponseData> | Promise<HandlerResponse<FetchResponseData>> {
@@ -143,11 +156,11 @@ class Fetch {
         this.#refused.push({ request: partition, response })
       }
     }
-    if (this.#readable.length === 0) return this.#respond(undefined)
+    if (this.#readable.length === 0 && !this.#context.skipped) return this.#respond(undefined)
     if (!ISOLATION_LEVELS.includes(this.request.isolationLevel)) {
       throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, 'Unknown isolation level')
     }
-    const data = this.#read(this.#follower)
+    const data = this.#read(this.#readable, this.#follower)
     return data instanceof Promise
       ? data.then((read) => this.#respondOrWait(read))
       : this.#respondOrWait(data)
@@ -197,12 +210,15 @@ class Fetch {
   }
 
   /** @param follower the follower whose progress to record */
-  #read(follower?: Follower): FetchedData | Promise<FetchedData> {
+  #read(
+    partitions: readonly FetchPartition[],
+    follower?: Follower,
+  ): FetchedData | Promise<FetchedData> {
     let bytes = 0
-    for (const { maxBytes } of this.#readable) bytes += Math.max(0, maxBytes)
+    for (const { maxBytes } of partitions) bytes += Math.max(0, maxBytes)
     const reservation = this.services.memory.reserve(Math.min(this.#maxBytes, bytes))
     const limit = reservation.isPartial ? reservation.maxBytes : this.#maxBytes
-    return new FetchReader(this.services, this.#readable, {
+    return new FetchReader(this.services, partitions, {
       maxBytes: limit,
       reservation,
       isolation: this.#isolation(),
@@ -233,9 +249,14 @@ class Fetch {
     const { endListeners } = this.requestContext.peer
     return new Promise((resolve, reject) => {
       const stopListening = (): boolean => endListeners.delete(onEnd)
-      const operation = new DelayedFetch({
+      const { purgatory } = replicas
+      const changed = this.#context.skipped?.watch((position) => {
+        operation.add(position)
+        purgatory.watch(operation, position.partition)
+      })
+      const operation: DelayedFetch = new DelayedFetch({
         replicas,
-        positions,
+        positions: changed ? [...positions, ...changed] : positions,
         minBytes: this.#minBytes(),
         isolation: this.#isolation(),
         onlyLeader: this.#onlyLeader(),
@@ -253,14 +274,14 @@ class Fetch {
         this.#readAndRespond().then(resolve, reject)
       }
       endListeners.add(onEnd)
-      const { purgatory } = replicas
       const { maxWaitMs } = this.request
       const stopWaiting = purgatory.tryCompleteElseWatch(operation, operation.partitions, maxWaitMs)
     })
   }
 
   async #readAndRespond(): Promise<HandlerResponse<FetchResponseData>> {
-    return this.#respond(await this.#read())
+    const partitions = this.#context.skipped?.mergedWith(this.#readable) ?? this.#readable
+    return this.#respond(await this.#read(partitions))
   }
 
   #respond(
@@ -294,7 +315,10 @@ class Fetch {
       const { errorCode, sessionId } = this.#context.finishEmpty()
       return { errorCode, sessionId, responses: [], nodeEndpoints }
     }
-    const { errorCode, sessionId, partitions } = this.#context.finish(fetched)
+    const { errorCode, sessionId, partitions } = this.#context.finish(
+      fetched,
+      data?.positions ?? [],
+    )
     const response: FetchResponseData = {
       errorCode,
       sessionId,

@@ -16,6 +16,10 @@ export class LiveMetadata implements MetadataImage {
     return this.latest().provenance
   }
 
+  get revision() {
+    return this.latest().revision
+  }
+
   get features() {
     return this.latest().features
   }

@@ -17,18 +17,28 @@ export interface DelayedFetchOptions {
   readonly onComplete: () => void
 }
 
+interface WatchedPosition {
+  readonly position: ReadPosition
+  bytes: number
+}
+
 /** A fetch that waits for more data (Kafka's `DelayedFetch`). It holds no records. */
 export class DelayedFetch implements DelayedOperation<Partition> {
-  /** Readable bytes at each position. */
-  readonly #readable: number[]
+  /** The position in each partition, with the bytes that were readable at the last check. */
+  readonly #watched = new Map<Partition, WatchedPosition>()
   #bytes = 0
 
   constructor(private readonly options: DelayedFetchOptions) {
-    this.#readable = options.positions.map(() => 0)
+    for (const position of options.positions) this.add(position)
+  }
+
+  /** Adds a partition, which counts from its next change. */
+  add(position: ReadPosition): void {
+    this.#watched.set(position.partition, { position, bytes: 0 })
   }
 
   get partitions(): Partition[] {
-    return this.options.positions.map(({ partition }) => partition)
+    return [...this.#watched.keys()]
   }
 
   tryComplete(changed?: Partition): boolean {
@@ -43,16 +53,13 @@ export class DelayedFetch implements DelayedOperation<Partition> {
 
   /** Checks only the changed partition, because a follower can wait for thousands. */
   #isSatisfied(changed: Partition | undefined): boolean {
-    const { positions, minBytes } = this.options
-    for (let index = 0; index < positions.length; index++) {
-      const position = positions[index]!
-      if (changed !== undefined && position.partition !== changed) continue
-      const readable = this.#readableBytes(position)
+    for (const watched of changed ? [this.#watched.get(changed)!] : this.#watched.values()) {
+      const readable = this.#readableBytes(watched.position)
       if (readable === undefined) return true
-      this.#bytes += readable - this.#readable[index]!
-      this.#readable[index] = readable
+      this.#bytes += readable - watched.bytes
+      watched.bytes = readable
     }
-    return this.#bytes >= minBytes
+    return this.#bytes >= this.options.minBytes
   }
 
   /** Returns undefined if the read would fail, which completes the fetch immediately. */

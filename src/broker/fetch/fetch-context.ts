@@ -3,6 +3,7 @@ import { ZERO_UUID } from '../../protocol/codec/index.js'
 import { ErrorCode } from '../../protocol/errors.js'
 import type { FetchRequest } from '../../protocol/schema/fetch.js'
 import type { FetchedPartition, FetchPartition } from './fetch-partition.js'
+import type { ReadPosition } from './fetch-reader.js'
 import {
   type FetchSession,
   FINAL_EPOCH,
@@ -12,6 +13,7 @@ import {
   SessionPartition,
 } from './fetch-session.js'
 import { type FetchSessionCache, NO_SESSION_ID } from './fetch-session-cache.js'
+import type { ReadConditions } from './idle-partitions.js'
 
 /** First version that identifies topics by id (KIP-516). */
 const VERSION_WITH_TOPIC_IDS = 13
@@ -25,14 +27,39 @@ export interface FetchOutcome {
 
 /** The session handling for one Fetch request, which may have no session (Kafka's `FetchContext`). */
 export interface FetchContext {
-  /** The partitions to read, in order. */
+  /** The partitions to read, in order. Idle partitions are omitted. */
   readonly partitions: Iterable<FetchPartition>
+  /** Defined if the request also covers idle partitions. */
+  readonly skipped?: SkippedPartitions | undefined
   /** Returns the partitions that {@link finish} would include, without updating the session. */
   preview(fetched: readonly FetchedPartition[]): readonly FetchedPartition[]
   /** Selects the partitions for the response and updates the session. */
-  finish(fetched: readonly FetchedPartition[]): FetchOutcome
+  finish(fetched: readonly FetchedPartition[], positions: readonly ReadPosition[]): FetchOutcome
   /** Returns an empty response, leaving all partitions to be fetched again. */
   finishEmpty(): FetchOutcome
+}
+
+/** The idle partitions of one request, which it reads only if they change while it is in progress. */
+export class SkippedPartitions {
+  readonly #changed: ReadPosition[] = []
+  #listener: ((position: ReadPosition) => void) | undefined
+
+  readonly activate = (position: ReadPosition): void => {
+    this.#changed.push(position)
+    this.#listener?.(position)
+  }
+
+  /** Returns the partitions that have changed so far, and passes later ones to `listener`. */
+  watch(listener: (position: ReadPosition) => void): readonly ReadPosition[] {
+    this.#listener = listener
+    return this.#changed
+  }
+
+  /** Merges the partitions that have changed into `others`, in the session's read order. */
+  mergedWith(others: readonly FetchPartition[]): FetchPartition[] {
+    const all = [...others, ...this.#changed.map(({ request }) => request)] as SessionPartition[]
+    return all.sort((one, other) => one.order - other.order)
+  }
 }
 
 const EMPTY_OUTCOME: FetchOutcome = {
@@ -79,6 +106,7 @@ class FullFetch extends SessionlessFetch {
 }
 
 class IncrementalFetch implements FetchContext {
+  readonly skipped: SkippedPartitions | undefined
   readonly #expectedEpoch: number
 
   constructor(
@@ -86,6 +114,8 @@ class IncrementalFetch implements FetchContext {
     readonly partitions: Iterable<FetchPartition>,
   ) {
     this.#expectedEpoch = session.epoch
+    this.skipped = session.idle.size > 0 ? new SkippedPartitions() : undefined
+    session.idle.onActivated = this.skipped?.activate
   }
 
   preview(fetched: readonly FetchedPartition[]): readonly FetchedPartition[] {
@@ -94,8 +124,12 @@ class IncrementalFetch implements FetchContext {
     )
   }
 
-  finish(fetched: readonly FetchedPartition[]): FetchOutcome {
-    return this.#outcome(() => this.session.select(fetched))
+  finish(fetched: readonly FetchedPartition[], positions: readonly ReadPosition[]): FetchOutcome {
+    return this.#outcome(() => {
+      const { idle } = this.session
+      for (const each of positions) idle.afterRead(each.request as SessionPartition, each)
+      return this.session.select(fetched)
+    })
   }
 
   finishEmpty(): FetchOutcome {
@@ -105,6 +139,7 @@ class IncrementalFetch implements FetchContext {
   #outcome(select: () => readonly FetchedPartition[]): FetchOutcome {
     const { id: sessionId, epoch } = this.session
     if (epoch === this.#expectedEpoch) {
+      this.session.idle.onActivated = undefined
       return { errorCode: ErrorCode.NONE, sessionId, partitions: select() }
     }
     // Another request in this session arrived while this one was waiting.
@@ -130,13 +165,18 @@ class FailedFetch implements FetchContext {
   }
 }
 
-/** Looks up or starts the request's session (Kafka's `FetchManager.newContext`). */
+/**
+ * Looks up or starts the request's session (Kafka's `FetchManager.newContext`).
+ *
+ * @param conditions returns undefined if the request must read even the idle partitions
+ */
 export function fetchContext(
   cache: FetchSessionCache,
   metadata: MetadataImage,
   request: FetchRequest,
   version: number,
   isFollower: boolean,
+  conditions: () => ReadConditions | undefined,
 ): FetchContext {
   const { sessionId, sessionEpoch } = request
   const usesTopicIds = version >= VERSION_WITH_TOPIC_IDS
@@ -154,6 +194,7 @@ export function fetchContext(
     return new FailedFetch(ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR)
   }
   const requested = requestedPartitions(request, metadata, usesTopicIds)
+  session.idle.begin(conditions())
   return continueSession(cache, session, requested, forgottenKeys(request, usesTopicIds), metadata)
 }
 
@@ -171,10 +212,11 @@ function continueSession(
     return new SessionlessFetch(requested.values())
   }
   session.epoch = nextEpoch(session.epoch)
-  for (const partition of session.partitions) {
+  const active = session.idle.active()
+  for (const partition of active) {
     partition.topic ??= metadata.topicsById.get(partition.topicId)?.name
   }
-  return new IncrementalFetch(session, [...session.partitions])
+  return new IncrementalFetch(session, active)
 }
 
 function keyOf({ topic, topicId, partition }: FetchPartition): string {

@@ -59,6 +59,8 @@ export interface ReadPosition {
   readonly readableBytes: number
   /** The visible part of the log at that time. */
   readonly view: LogView
+  /** The partition's change count at that time. */
+  readonly changeCount: number
 }
 
 /** The data read for one fetch. It holds pooled buffers until {@link release}. */
@@ -255,6 +257,7 @@ export class FetchReader {
     response: FetchPartitionResponse,
   ): LogSlice | Promise<LogSlice> {
     const view = viewOf(partition, this.limits.isolation)
+    const changeCount = partition.changes.count
     const isThrottled = this.limits.throttle?.shouldThrottle(partition)
     const endOffset = isThrottled ? request.fetchOffset : view.endOffset
     const maxBytes = Math.min(request.maxBytes, this.#bytesLeft)
@@ -270,7 +273,7 @@ export class FetchReader {
     const recordPosition = (read: LogSlice | CommittedSlice): LogSlice => {
       const { firstEntryIncomplete, records } = read
       const readableBytes = firstEntryIncomplete ? request.maxBytes : records.length
-      this.#data.positions.push({ partition, request, response, readableBytes, view })
+      this.#data.positions.push({ partition, request, response, readableBytes, view, changeCount })
       if (records.length > 0 && 'abortedTransactions' in read) {
         response.abortedTransactions = read.abortedTransactions
       }

@@ -62,8 +62,8 @@ export class FetchSessionCache {
   remove(id: number): void {
     const session = this.#sessions.get(id)
     if (session === undefined) return
-    this.#sessions.delete(id)
-    this.#partitions -= session.size
+    this.#take(session)
+    session.close()
   }
 
   /**
@@ -72,9 +72,12 @@ export class FetchSessionCache {
    * @returns false if the session no longer fits and was removed
    */
   use(session: FetchSession, change: () => void): boolean {
-    this.remove(session.id)
+    this.#take(session)
     change()
-    if (this.#partitions + session.size > this.#maxPartitions) return false
+    if (this.#partitions + session.size > this.#maxPartitions) {
+      session.close()
+      return false
+    }
     session.lastUsedMs = this.#options.clock.now()
     this.#add(session)
     return true
@@ -105,6 +108,11 @@ export class FetchSessionCache {
   #add(session: FetchSession): void {
     this.#sessions.set(session.id, session)
     this.#partitions += session.size
+  }
+
+  #take(session: FetchSession): void {
+    this.#sessions.delete(session.id)
+    this.#partitions -= session.size
   }
 
   /** Evicts a session with lower priority than the new one. */

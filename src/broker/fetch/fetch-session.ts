@@ -5,6 +5,7 @@ import {
   type FetchPartitionResponse,
   isRedirected,
 } from './fetch-partition.js'
+import { IdlePartitions } from './idle-partitions.js'
 
 const UNKNOWN_OFFSET = -1
 const MAX_EPOCH = 0x7fffffff
@@ -37,6 +38,8 @@ export class SessionPartition implements FetchPartition {
   maxBytes: number
   currentLeaderEpoch: number
   lastFetchedEpoch: number
+  /** Position in the session's read order. */
+  order = 0
   #highWatermark: number
   #logStartOffset: number
 
@@ -89,8 +92,10 @@ export class FetchSession {
   epoch = nextEpoch(INITIAL_EPOCH)
   /** Time of last use on the pacing clock. */
   lastUsedMs: number
+  readonly idle = new IdlePartitions<SessionPartition>(() => this.lastUsedMs)
   /** Keyed by {@link partitionKey}, in read order. */
   readonly #partitions = new Map<string, SessionPartition>()
+  #nextOrder = 0
 
   constructor(
     readonly id: number,
@@ -100,7 +105,7 @@ export class FetchSession {
     readonly isFollower = false,
   ) {
     this.lastUsedMs = createdMs
-    for (const partition of partitions) this.#partitions.set(partition.key, partition)
+    for (const partition of partitions) this.#append(partition)
   }
 
   get size(): number {
@@ -115,10 +120,17 @@ export class FetchSession {
   update(requested: ReadonlyMap<string, FetchPartition>, forgotten: Iterable<string>): void {
     for (const [key, request] of requested) {
       const known = this.#partitions.get(key)
-      if (known === undefined) this.#partitions.set(key, new SessionPartition(key, request))
-      else known.update(request)
+      if (known === undefined) this.#append(new SessionPartition(key, request))
+      else {
+        this.idle.activate(known)
+        known.update(request)
+      }
     }
-    for (const key of forgotten) this.#partitions.delete(key)
+    for (const key of forgotten) {
+      const known = this.#partitions.get(key)
+      if (known !== undefined) this.idle.delete(known)
+      this.#partitions.delete(key)
+    }
   }
 
   /**
@@ -131,9 +143,20 @@ export class FetchSession {
       const mustRespond = partition.mustRespond(response)
       partition.recordResponse(response)
       if (response.records.length > 0 && this.#partitions.delete(partition.key)) {
-        this.#partitions.set(partition.key, partition)
+        this.#append(partition)
       }
       return mustRespond
     })
+  }
+
+  /** Stops watching the idle partitions. */
+  close(): void {
+    this.idle.begin(undefined)
+  }
+
+  #append(partition: SessionPartition): void {
+    partition.order = this.#nextOrder++
+    this.#partitions.set(partition.key, partition)
+    this.idle.activate(partition)
   }
 }

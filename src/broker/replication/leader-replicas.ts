@@ -135,6 +135,20 @@ export class LeaderReplicas {
     if (before !== undefined) this.#followers.set(followerId, afterFetch(before, fetch))
   }
 
+  /** Returns whether the follower is in the ISR and has fetched from `endOffset`. */
+  isInSyncAt(followerId: number, endOffset: number): boolean {
+    return (
+      this.#followers.get(followerId)?.endOffset === endOffset && this.#isr.includes(followerId)
+    )
+  }
+
+  /** Records that a follower was still at the log end offset when it fetched at `fetchMs`. */
+  caughtUpAt(followerId: number, fetchMs: number): void {
+    const before = this.#followers.get(followerId)
+    if (before === undefined || fetchMs <= before.lastFetchMs) return
+    this.#followers.set(followerId, { ...before, lastFetchMs: fetchMs, lastCaughtUpMs: fetchMs })
+  }
+
   /**
    * Returns the offset up to which the log may be committed (Kafka's `maybeIncrementLeaderHW`).
    * Waits for a replica that is about to join the ISR, which might otherwise never reach the high

@@ -20,6 +20,12 @@ export interface Follower {
   readonly brokerEpoch: number
 }
 
+/** A follower whose fetches of a partition are skipped, because they would only update its lag timer. */
+export interface IdleFollower {
+  /** Updates the lag timer to the last skipped fetch. Must be called as soon as the partition changes. */
+  caughtUpAt(fetchMs: number): void
+}
+
 export interface LeadershipOptions extends LeaderReplicasOptions {
   /** The pacing clock, because follower lag is measured in real time. */
   readonly clock: Clock
@@ -147,6 +153,15 @@ export class Leadership implements IsrOwner {
       this.#replica.commit()
       if (this.lowWatermark > lowWatermark) this.#replica.notifyProgress()
     }
+  }
+
+  /** Returns undefined unless the follower is in sync, has all records, and all are committed. */
+  idle(followerId: number): IdleFollower | undefined {
+    const { highWatermark, logEndOffset } = this.#replica.log
+    if (highWatermark < logEndOffset || !this.#replicas.isInSyncAt(followerId, logEndOffset)) {
+      return undefined
+    }
+    return { caughtUpAt: (fetchMs) => this.#replicas.caughtUpAt(followerId, fetchMs) }
   }
 
   /** Removes lagging followers from the ISR. */

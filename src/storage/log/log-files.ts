@@ -73,7 +73,10 @@ export class LogOffsets {
   highWatermark = 0
   readonly #files: LogFiles
 
-  constructor(loaded: LoadedLog) {
+  constructor(
+    loaded: LoadedLog,
+    private readonly onStartAdvanced: () => void,
+  ) {
     this.start = loaded.logStartOffset
     this.end = loaded.logEndOffset
     this.#files = loaded
@@ -106,6 +109,7 @@ export class LogOffsets {
     if (offset <= this.start) return false
     this.start = offset
     this.#files.epochs.truncateFromStart(offset)
+    this.onStartAdvanced()
     return true
   }
 

@@ -138,6 +138,8 @@ export interface Log {
   readonly directory: string
   config: LogConfig
   readonly offline: boolean
+  /** Called when the log start offset advances or the log goes offline, which its owner may not have caused. */
+  onChange: (() => void) | undefined
 
   readonly logStartOffset: number
   /** The offset after the last written record. */

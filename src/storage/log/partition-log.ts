@@ -40,6 +40,7 @@ export class PartitionLog implements Log, AvailabilityOwner {
   readonly logDirectory: string
   directory: string
   config: LogConfig
+  onChange: (() => void) | undefined
   /** The cleaner's checkpoint: records before it have been compacted. Undefined before the first compaction. */
   cleanedTo: number | undefined
   /** Number of truncations so far. */
@@ -69,7 +70,7 @@ export class PartitionLog implements Log, AvailabilityOwner {
     this.directory = options.directory
     this.config = options.config
     this.#context = options.context
-    this.offsets = new LogOffsets(files)
+    this.offsets = new LogOffsets(files, () => this.onChange?.())
     this.availability = new LogAvailability(this)
     this.timers = new LogTimers(this.#context.clock, this.availability)
     this.#reader = new LogReader(this.#context, this)
@@ -312,6 +313,7 @@ export class PartitionLog implements Log, AvailabilityOwner {
     for (const segment of this.files.segments.all) segment.takeOffline()
     this.files.epochs.takeOffline()
     this.#writer.queue.fail(failure)
+    this.onChange?.()
   }
 
   diskFailed(cause: Error): void {
