@@ -4,6 +4,7 @@
 // NAME is one of the benchmarks below (default: traffic). PART depends on the benchmark:
 // - groups: classic, consumer, streams, large-consumer or large-streams
 // - loop: recompression, compaction, deletion, segments, partitions, group or floor
+// - idle: replication or consumer
 // - codecs: the producer's codec, such as zstd
 // - produce: a prefix of the load's name, such as "16 KB"
 //
@@ -20,6 +21,7 @@ import {
 } from '../test/support/apache-kafka/apache-kafka.js'
 import type { Benchmark } from './benchmark.js'
 import { startersOf, tunedKafka } from './brokers.js'
+import { realClients } from './clients.js'
 import { cluster } from './cluster.js'
 import { clusterStarters } from './clusters.js'
 import { codecs } from './codecs.js'
@@ -29,6 +31,7 @@ import { cores } from './cores.js'
 import { embedding } from './embedding.js'
 import { fetching } from './fetch.js'
 import { groups } from './groups.js'
+import { idlePartitions } from './idle-partitions.js'
 import { largeLog } from './large-log.js'
 import { loop } from './loop.js'
 import { manyPartitions } from './many-partitions.js'
@@ -56,6 +59,8 @@ const comparedWithKafka: Benchmarks = {
   small,
   transactions,
   fetch: fetching,
+  idle: idlePartitions,
+  clients: realClients,
   partitions: manyPartitions,
   scale,
   log: largeLog,

@@ -4,9 +4,11 @@ import { metadataRequests, singleRecords } from './closed-loop.js'
 import { compressedLoad } from './compressed-load.js'
 import { followLoad } from './follow-load.js'
 import { groupLoad, largeGroupLoad } from './group-load.js'
+import { kafkajsConsume, kafkajsProduce } from './kafkajs-load.js'
 import { catchUpLoad, fetchLoad, latencyLoad, produceLoad, replicatedLoad } from './loads.js'
 import { logins } from './logins.js'
 import { fill, fillEach, fillKeyed, fillSegments, scan, writeEach } from './logs.js'
+import { sessionLoad } from './session-load.js'
 import { shareLoad } from './share-load.js'
 import { spreadLoad } from './spread-load.js'
 import { transactionLoad } from './transaction-load.js'
@@ -23,6 +25,8 @@ const loads = {
   'fill-each': fillEach,
   'fill-keyed': fillKeyed,
   'fill-segments': fillSegments,
+  'kafkajs-consume': kafkajsConsume,
+  'kafkajs-produce': kafkajsProduce,
   'large-consumer': largeGroupLoad.bind(undefined, 'consumer'),
   'large-streams': largeGroupLoad.bind(undefined, 'streams'),
   latency: latencyLoad,
@@ -31,6 +35,7 @@ const loads = {
   produce: produceLoad,
   replicated: replicatedLoad,
   scan,
+  session: sessionLoad,
   share: shareLoad,
   single: singleRecords,
   spread: spreadLoad,

@@ -24,7 +24,7 @@ import { RawConnection } from './raw-connection.js'
 
 export const METADATA_VERSION = 12
 export const PRODUCE_VERSION = 11
-const FETCH_VERSION = 12
+export const FETCH_VERSION = 12
 
 export function requestFrame<V, I>(message: Message<V, I>, version: number, body: I): Buffer {
   const header = { correlationId: 1, clientId: 'bench' }
