@@ -3,7 +3,7 @@ import { type FetchIsolation, viewOf } from '../partition.js'
 import type { DelayedOperation } from '../purgatory.js'
 import type { ReplicaManager } from '../replica-manager.js'
 import type { LeaderThrottle } from '../replication/leader-throttle.js'
-import type { ReadPosition } from './fetch-reader.js'
+import type { ReadPosition } from './read-position.js'
 
 export interface DelayedFetchOptions {
   readonly replicas: ReplicaManager

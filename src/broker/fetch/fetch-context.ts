@@ -3,7 +3,6 @@ import { ZERO_UUID } from '../../protocol/codec/index.js'
 import { ErrorCode } from '../../protocol/errors.js'
 import type { FetchRequest } from '../../protocol/schema/fetch.js'
 import type { FetchedPartition, FetchPartition } from './fetch-partition.js'
-import type { ReadPosition } from './fetch-reader.js'
 import {
   type FetchSession,
   FINAL_EPOCH,
@@ -14,6 +13,7 @@ import {
 } from './fetch-session.js'
 import { type FetchSessionCache, NO_SESSION_ID } from './fetch-session-cache.js'
 import type { ReadConditions } from './idle-partitions.js'
+import type { ReadPosition } from './read-position.js'
 
 /** First version that identifies topics by id (KIP-516). */
 const VERSION_WITH_TOPIC_IDS = 13

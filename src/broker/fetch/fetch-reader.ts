@@ -7,7 +7,6 @@ import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type { CommittedSlice, Log, LogSlice } from '../../storage/log/log.js'
 import {
   type FetchIsolation,
-  type LogView,
   NO_LEADER_EPOCH,
   PARTITIONS_PER_SLICE,
   type Partition,
@@ -26,6 +25,7 @@ import {
   failedPartition,
   isRedirected,
 } from './fetch-partition.js'
+import type { ReadPosition } from './read-position.js'
 
 /** Bytes read before yielding to the event loop. */
 const MAX_BYTES_PER_SLICE = 8 * 1024 * 1024
@@ -48,19 +48,6 @@ export interface FetchLimits {
    * learns that it must raise its fetch size.
    */
   readonly isHardLimit?: boolean
-}
-
-/** A partition's state at the time of a read, from which a delayed fetch measures new data. */
-export interface ReadPosition {
-  readonly partition: Partition
-  readonly request: FetchPartition
-  readonly response: FetchPartitionResponse
-  /** Bytes that were available for the response. */
-  readonly readableBytes: number
-  /** The visible part of the log at that time. */
-  readonly view: LogView
-  /** The partition's change count at that time. */
-  readonly changeCount: number
 }
 
 /** The data read for one fetch. It holds pooled buffers until {@link release}. */

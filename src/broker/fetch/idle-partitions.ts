@@ -1,4 +1,4 @@
-import type { ReadPosition } from './fetch-reader.js'
+import type { ReadPosition } from './read-position.js'
 
 /** Everything apart from the partition itself that determines the result of a read. */
 export interface ReadConditions {
