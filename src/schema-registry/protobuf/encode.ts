@@ -11,6 +11,8 @@ import {
 import { parseDateTime } from '../../util/iso-8601.js'
 import { isArray, isObject, type Json, JsonNumber } from '../../util/json.js'
 import { exactInteger, nearestFloat } from '../decoding/numbers.js'
+import type { Schema } from './load.js'
+import { indexesOf } from './message-indexes.js'
 
 const WRAPPER = /^google\.protobuf\.\w+(?<!List)Value$/
 const DYNAMIC = /^google\.protobuf\.(Struct|ListValue|Value)$/
@@ -26,10 +28,11 @@ type ValueType = DescMessage | ScalarType | undefined
  * @param value may use schema or ProtoJSON field names
  * @throws Error that names the field, if the value does not match the message
  */
-export function encodeRecord(message: DescMessage, registry: Registry, value: Json): Buffer {
+export function encodeRecord(schema: Schema, message: DescMessage, value: Json): Buffer {
+  const { registry } = schema
   const json = protoJson(value, message, '', registry)
   const bytes = toBinary(message, fromJson(message, json, { registry }))
-  const indexes = indexesOf(message)
+  const indexes = indexesOf(schema, message)
   // A single zero abbreviates the first message.
   const prefix = indexes.join() === '0' ? [0] : [indexes.length, ...indexes].flatMap(zigZagVarint)
   return Buffer.concat([Buffer.from(prefix), bytes])
@@ -52,12 +55,6 @@ export function findMessage(file: DescFile, name: string | undefined): DescMessa
   if (found !== undefined) return found
   const known = all.map(({ typeName }) => typeName).join(', ')
   throw new TypeError(`the schema has no message ${name}; its messages are ${known}`)
-}
-
-function indexesOf(message: DescMessage): number[] {
-  const { parent, file } = message
-  if (parent === undefined) return [file.messages.indexOf(message)]
-  return [...indexesOf(parent), parent.nestedMessages.indexOf(message)]
 }
 
 function zigZagVarint(value: number): number[] {

@@ -50,8 +50,8 @@ export const protobuf = {
    * @throws TypeError if the schema has no such message
    */
   encoder(source: Source, messageName?: string): (value: Json) => Buffer {
-    const { file, registry } = load(source)
-    const message = findMessage(file, messageName)
-    return (value) => encodeRecord(message, registry, value)
+    const schema = load(source)
+    const message = findMessage(schema.file, messageName)
+    return (value) => encodeRecord(schema, message, value)
   },
 }

@@ -15,6 +15,13 @@ export function messageAt(schema: Schema, indexes: readonly number[]): DescMessa
   throw new Error(`the schema has no message at [${[first, ...inner].join(', ')}]`)
 }
 
+/** Returns the indexes that select a message of the schema. */
+export function indexesOf(schema: Schema, message: DescMessage): readonly number[] {
+  const { parent, file } = message
+  if (parent === undefined) return [file.messages.indexOf(message)]
+  return [...indexesOf(schema, parent), indexedTypes(schema, parent).indexOf(message)]
+}
+
 /** Returns the nested messages by index, with undefined in the positions of map entry types. */
 function indexedTypes(
   { details, registry }: Schema,

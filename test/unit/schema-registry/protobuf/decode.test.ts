@@ -54,6 +54,15 @@ t.test('message indexes count the map entry types that a schema declares', async
   const labels = Buffer.from('0a060a016b120176', 'hex')
   t.strictSame(protobuf.decode(stored, [0], labels), { labels: { k: 'v' } })
   t.strictSame(protobuf.decode(text, [0, 0], bytes), { sku: 'a' })
+  const encoded = [stored, text].map((schema) =>
+    protobuf
+      .encoder(
+        schema,
+        'Order.Note',
+      )(new Map([['text', 'a']]))
+      .toString('hex'),
+  )
+  t.strictSame(encoded, ['0400040a0161', '0400020a0161'], 'writes the indexes [0, 2] and [0, 1]')
   t.equal(protobuf.normalise(stored), protobuf.normalise(text))
   t.strictSame([protobuf.compare(stored, text), protobuf.compare(text, stored)], [[], []])
   const invalid = of(stored.schema.replace('string key', 'double key'))
