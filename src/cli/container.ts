@@ -17,7 +17,7 @@ import {
 } from './image/bitnami.js'
 import { addBitnamiSasl, writeBitnamiClientFiles } from './image/bitnami-sasl.js'
 import { upgradeSettings } from './image/kafka-3.js'
-import { onAllInterfaces, setDefault } from './image/listeners.js'
+import { listenerProtocols, onAllInterfaces, setDefault } from './image/listeners.js'
 import { addSecrets, SECRET_VARIABLES } from './image/secrets.js'
 
 const PREFIX = 'KAFKA_'
@@ -28,6 +28,10 @@ const DEFAULT_CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw'
 const JAAS_SETTING = 'java.security.auth.login.config'
 /** Variables whose Java options reach the broker, in order of precedence. */
 const JAVA_OPTIONS = ['EXTRA_ARGS', 'KAFKA_JMX_OPTS', 'KAFKA_HEAP_OPTS', 'JAVA_TOOL_OPTIONS']
+
+const DENIES_ALL_CLIENTS =
+  'An authorizer is configured, but all listeners are PLAINTEXT, so every client is User:ANONYMOUS and is denied ' +
+  'unless an ACL allows it. Add a SASL listener, or set KAFKA_ALLOW_EVERYONE_IF_NO_ACL_FOUND=true'
 
 /** Variables of the other images that are not broker settings. */
 const NON_SETTINGS: ReadonlySet<string> = new Set([
@@ -191,6 +195,7 @@ export function applyImageConventions(
   const isBitnami = isForBitnami(environment)
   if (isBitnami) addBitnamiDefaults(settings, environment)
   upgradeSettings(settings, warn)
+  if (deniesAllClients(settings)) warn(DENIES_ALL_CLIENTS)
   if (!isBitnami) return { users: [], warnings }
   addBitnamiTls(settings, environment, files)
   const users = addBitnamiSasl(settings, environment, files, warn)
@@ -200,6 +205,16 @@ export function applyImageConventions(
     warn(`Failed to write the client configuration files: ${(error as Error).message}`)
   }
   return { users, warnings }
+}
+
+function deniesAllClients(settings: Map<string, string>): boolean {
+  return (
+    Boolean(settings.get('authorizer.class.name')) &&
+    settings.get('allow.everyone.if.no.acl.found')?.trim().toLowerCase() !== 'true' &&
+    !settings.get('super.users')?.includes('User:ANONYMOUS') &&
+    settings.has('listeners') &&
+    [...listenerProtocols(settings).values()].every((each) => !/SSL|SASL/.test(each))
+  )
 }
 
 /** Returns the path of the JAAS file that a list of Java options names. */

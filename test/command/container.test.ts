@@ -60,14 +60,35 @@ t.test("in a broker's container, --zookeeper refers to that broker", async (t) =
   const script = `replace_zookeeper_option -b --list --zookeeper zk:2181; echo "\${arguments[@]}"`
   const replaced = async (env: Readonly<Record<string, string>>) =>
     (await sourced('zookeeper-option.sh', script, env)).stdout.trim()
-  const broker = { KAFKA_ZOOKEEPER_CONNECT: 'zk:2181' }
-  t.equal(await replaced({}), '--list --zookeeper zk:2181')
+  const broker = { KAFKA_ZOOKEEPER_CONNECT: 'zk:2181', KAFKA_ADVERTISED_HOST_NAME: 'kafka' }
+  t.match(await sourced('zookeeper-option.sh', script, { KAFKA_ZOOKEEPER_CONNECT: 'ignored' }), {
+    code: 1,
+    stderr: /Replace --zookeeper with -b/,
+  })
   t.equal(await replaced(broker), '--list -b localhost:9092')
   const listeners = {
     KAFKA_ADVERTISED_LISTENERS: 'OUT://host:1,IN://kafka:2',
     KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'OUT:SASL_PLAINTEXT, IN:PLAINTEXT',
   }
   t.equal(await replaced({ ...broker, ...listeners }), '--list -b localhost:2')
+})
+
+t.test('SCRAM users for ZooKeeper are converted to --add-scram values', async (t) => {
+  const converted = (configs: string) =>
+    sourced(
+      'zookeeper-option.sh',
+      `scram_users --zookeeper zk --alter --add-config '${configs}' --entity-name=a`,
+      {},
+    )
+  t.match(
+    await converted('SCRAM-SHA-256=[iterations=8192,password=b],SCRAM-SHA-512=[password=c]'),
+    {
+      code: 0,
+      stdout:
+        'SCRAM-SHA-256=[name=a,iterations=8192,password=b]\nSCRAM-SHA-512=[name=a,password=c]\n',
+    },
+  )
+  t.equal((await converted('SCRAM-SHA-256=[password=b],producer_byte_rate=1')).code, 1)
 })
 
 t.test('variables are computed by commands', async (t) => {

@@ -37,11 +37,25 @@ export function upgradeSettings(settings: Settings, warn: (message: string) => v
     settings.set('log.segment.bytes', String(MIN_SEGMENT_BYTES))
     warn(`Raised log.segment.bytes=${segmentBytes} to its minimum of ${MIN_SEGMENT_BYTES}`)
   }
+  requireInterBrokerListener(settings)
   const voters = settings.get(VOTERS)
   if (voters) {
     settings.set(VOTERS, voters.replaceAll('@:', '@localhost:'))
     if (!settings.has(ROLES) && (usesZooKeeper || !isAlone(settings))) joinQuorum(settings)
   } else if (usesZooKeeper && isAlone(settings)) warn(ALONE)
+}
+
+/** Names the variable to change, because Kafka's own message mentions only `inter.broker.listener.name`. */
+function requireInterBrokerListener(settings: Settings): void {
+  const protocol = settings.get('security.inter.broker.protocol')
+  const advertised = entriesOf(settings.get('advertised.listeners')).map(listenerName)
+  const isBroker = settings.get(ROLES)?.includes('broker') ?? true
+  if (!isBroker || !protocol || advertised.length === 0) return
+  if (advertised.includes(listenerName(protocol))) return
+  throw new Error(
+    `security.inter.broker.protocol=${protocol} is not the name of an advertised listener: replace it ` +
+      `with inter.broker.listener.name (KAFKA_INTER_BROKER_LISTENER_NAME), set to one of ${advertised.join(', ')}`,
+  )
 }
 
 /** Derives the roles and the controller listener of a broker from the list of voters. */

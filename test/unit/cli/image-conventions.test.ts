@@ -74,6 +74,23 @@ t.test('a list of voters is enough to join brokers of ZooKeeper mode', async (t)
   )
 })
 
+t.test('an authorizer that denies every client is reported', async (t) => {
+  const closed = {
+    KAFKA_LISTENERS: 'PLAINTEXT://:9092',
+    KAFKA_AUTHORIZER_CLASS_NAME: 'kafka.security.auth.SimpleAclAuthorizer',
+  }
+  t.match(container(closed).warnings, [/every client is User:ANONYMOUS/])
+  t.strictSame(container({ ...closed, KAFKA_SUPER_USERS: 'User:ANONYMOUS' }).warnings, [])
+})
+
+t.test('an inter-broker protocol without a listener is reported by its name', async (t) => {
+  const environment = {
+    KAFKA_ADVERTISED_LISTENERS: 'SASL_SSL://kafka:9092',
+    KAFKA_SECURITY_INTER_BROKER_PROTOCOL: 'SSL',
+  }
+  t.throws(() => container(environment), /protocol=SSL is not .* set to one of SASL_SSL$/)
+})
+
 t.test('only CLUSTER_ID must match an existing volume', async (t) => {
   const volume = { '/data/meta.properties': 'version=1\nnode.id=1\ncluster.id=old' }
   t.equal(container({}).clusterId, undefined)

@@ -1,4 +1,4 @@
-# Health checks for Kafka before 3.0 find the broker through ZooKeeper. In the broker's own container, its
+# Scripts for Kafka before 3.0 find the broker through ZooKeeper. In the broker's own container, its
 # variables give the address instead.
 
 # Prints the address of the first PLAINTEXT listener.
@@ -20,18 +20,54 @@ local_broker() {
   done
 }
 
+# Init containers often set KAFKA_ZOOKEEPER_CONNECT to a dummy value, but have no listeners.
+is_broker_container() {
+  [[ ${KAFKA_ZOOKEEPER_CONNECT-}${KAFKA_CFG_ZOOKEEPER_CONNECT-} ]] &&
+    [[ "${!KAFKA_@} ${!HOSTNAME_@} ${!ALLOW_@}" =~ LISTENER|ADVERTISED|HOSTNAME_COMMAND ]]
+}
+
+is_broker_running() { grep -qsxz -e '--containe[r]' /proc/[0-9]*/cmdline; }
+
 # replace_zookeeper_option OPTION ARGUMENT... sets `arguments`, with OPTION and the broker in place of ZooKeeper.
 replace_zookeeper_option() {
   local option=$1 broker=
   shift
-  if [[ ${KAFKA_ZOOKEEPER_CONNECT:-${KAFKA_CFG_ZOOKEEPER_CONNECT:-}} ]]; then broker=$(local_broker); fi
   arguments=()
   while (($# > 0)); do
-    case ${broker:+$1} in
-      --zookeeper | -z) arguments+=("$option" "$broker") && shift ;;
-      --zookeeper=*) arguments+=("$option" "$broker") ;;
+    case $1 in
+      --zookeeper | -z | --zookeeper=*)
+        if is_broker_container; then broker=$(local_broker); fi
+        if [[ -z $broker ]]; then
+          echo "${0##*/}: samsa does not use ZooKeeper. Replace $1 with $option and the broker's address." \
+            "To create the first SCRAM user, give the broker the command" \
+            "--add-scram 'SCRAM-SHA-256=[name=USER,password=PASSWORD]'" >&2
+          exit 1
+        fi
+        arguments+=("$option" "$broker")
+        [[ $1 == *=* ]] || shift
+        ;;
       *) arguments+=("$1") ;;
     esac
     shift || break
   done
+}
+
+# scram_users ARGUMENT... converts the arguments of `kafka-configs --zookeeper` to one --add-scram value per
+# line. It fails unless they only add SCRAM credentials.
+scram_users() {
+  local argument previous= user= configs= has_zookeeper= users=
+  for argument in "$@"; do
+    case $argument in --zookeeper | --zookeeper=*) has_zookeeper=1 ;; esac
+    case $argument in --*=*) previous=${argument%%=*} argument=${argument#*=} ;; esac
+    case $previous in
+      --entity-name | --user) user=$argument ;;
+      --add-config) configs=$argument ;;
+    esac
+    previous=$argument
+  done
+  while [[ $configs =~ ^(SCRAM-SHA-[0-9]+)=\[([^]]*)\],?(.*)$ ]]; do
+    users+="${BASH_REMATCH[1]}=[name=$user,${BASH_REMATCH[2]}]"$'\n'
+    configs=${BASH_REMATCH[3]}
+  done
+  [[ $has_zookeeper && $user && $users && -z $configs ]] && printf %s "$users"
 }
