@@ -8,6 +8,7 @@ import {
   print,
   printError,
   printStderr,
+  writeStdout,
 } from './terminal.js'
 import { UsageError } from './usage.js'
 import { welcome } from './welcome.js'
@@ -29,12 +30,17 @@ async function run(args: readonly string[], onStarted: () => void): Promise<numb
   if (invocation.kind !== 'start') exitOnClosedStdout()
   let lines: readonly string[] = []
   let exitCode = 0
+  const notices: string[] = []
   if (invocation.kind === 'help') lines = invocation.lines
   else if (invocation.kind === 'version') lines = [SAMSA_VERSION]
   else if (invocation.kind === 'start') lines = await startInBackground(args)
   else if (invocation.kind === 'client') {
     const { runClientCommand } = await import('./commands/run.js')
-    lines = await runClientCommand(invocation, process.env, print)
+    // Notices come after the output, where the user sees them, unless the output never ends.
+    const notify = invocation.parsed.has('follow')
+      ? printError
+      : (text: string) => notices.push(text)
+    lines = await runClientCommand(invocation, process.env, print, { write: writeStdout, notify })
   } else if (invocation.kind === 'completion') {
     const { completion } = await import('./commands/completion.js')
     lines = await completion(invocation.args, process.env)
@@ -45,6 +51,7 @@ async function run(args: readonly string[], onStarted: () => void): Promise<numb
   }
   for (const line of lines) print(line)
   await flushStdout()
+  for (const notice of notices) printError(notice)
   return exitCode
 }
 

@@ -25,6 +25,7 @@ const SUMMARIES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'Work with any Kafka cluster:': {
     topics: 'List, describe, create, alter and delete topics',
     records: 'Consume and produce records',
+    schemas: 'List, register, check and delete schemas',
     groups: 'Inspect groups and manage their offsets',
     configs: 'Show and change topic, broker and group configs',
     brokers: 'List, drain and remove brokers',

@@ -1,3 +1,5 @@
+import { unicodeEscape } from '../util/bidi.js'
+
 export const inputBytes = (): AsyncIterable<Buffer> => process.stdin
 
 /** Prints a line to stdout. */
@@ -5,23 +7,32 @@ export function print(line: string): void {
   process.stdout.write(`${line}\n`)
 }
 
-/** Resolves when stdout has been flushed. */
-export function flushStdout(): Promise<void> {
+/** Writes to stdout, and resolves when it has been flushed. */
+export function writeStdout(data: string | Uint8Array): Promise<void> {
   return new Promise((resolve) => {
-    process.stdout.write('', () => resolve())
+    process.stdout.write(data, () => resolve())
   })
 }
+
+/** Resolves when stdout has been flushed. */
+export const flushStdout = (): Promise<void> => writeStdout('')
 
 /** Exits when stdout is closed, for example by `| head`. */
 export function exitOnClosedStdout(): void {
   process.stdout.on('error', () => process.exit(0))
 }
 
-/** Escapes control characters, which a terminal would interpret. */
+/** Characters that a terminal interprets, or that reorder the text or break its line. */
+const CONTROL = /[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu
+
 export const escapeControls = (text: string): string =>
-  text.replace(/\p{Cc}/gu, (character) => {
-    return `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`
+  text.replace(CONTROL, (character) => {
+    const code = character.charCodeAt(0)
+    return code > 0xff ? unicodeEscape(character) : `\\x${code.toString(16).padStart(2, '0')}`
   })
+
+/** Like {@link escapeControls}, but one line of JSON keeps its meaning. */
+export const escapeJson = (json: string): string => json.replace(CONTROL, unicodeEscape)
 
 /** Keeps the process running when stdout or stderr is closed. */
 export function ignoreClosedOutput(): void {

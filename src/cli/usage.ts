@@ -15,6 +15,15 @@ export class UsageError extends Error {
   }
 }
 
+/** Runs `parse`, and converts a TypeError into a UsageError about the option. */
+export function withUsageErrors<T>(option: string, parse: () => T): T {
+  try {
+    return parse()
+  } catch (error) {
+    throw error instanceof TypeError ? new UsageError(`${option}: ${error.message}`) : error
+  }
+}
+
 /** Tests for an unsigned decimal integer that a `number` holds exactly. */
 export const isUnsignedInteger = (text: string): boolean =>
   /^\d+$/.test(text) && Number.isSafeInteger(Number(text))

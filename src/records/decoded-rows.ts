@@ -4,6 +4,7 @@ import { type EncodedData, encodedData } from '../schema-registry/decoding/frami
 import type { SchemaRegistry } from '../schema-registry/registry.js'
 import { RegistryError } from '../schema-registry/registry-error.js'
 import { type MessageRow, messageRow, type StoredRecord } from './message-row.js'
+import type { DecodedParts, RecordData } from './record-filter.js'
 
 const PARTS = ['key', 'value'] as const
 
@@ -52,6 +53,22 @@ export async function decodedRows(
   }))
 }
 
+/** Returns the decoded key and value of each record, for a filter. */
+export async function decodedParts(
+  context: DecodingContext,
+  topic: string,
+  records: readonly RecordData[],
+): Promise<readonly DecodedParts[]> {
+  const [keys, values] = await Promise.all(
+    PARTS.map((part) => {
+      const data = records.map((record) => encodedData(record, part))
+      return decoded(context, `${topic}-${part}`, data)
+    }),
+  )
+  const jsonOf = (data: DecodedData | undefined) => (data && 'json' in data ? data.json : undefined)
+  return records.map((_, i) => ({ key: jsonOf(keys![i]), value: jsonOf(values![i]) }))
+}
+
 async function decoded(
   { schemas, logger }: DecodingContext,
   subject: string,
@@ -70,5 +87,6 @@ async function decoded(
 
 function truncated(data: DecodedData | undefined, maxLength: number) {
   if (data === undefined || 'problem' in data) return data && { decoded: data }
-  return { decoded: { ...data, json: data.json.slice(0, maxLength) } }
+  if (data.json.length <= maxLength) return { decoded: data }
+  return { decoded: { ...data, json: data.json.slice(0, maxLength) }, isDecodedTruncated: true }
 }

@@ -11,6 +11,7 @@ export interface DisplayBytes {
   readonly length: number
   /** The value decoded with the schema it references. */
   readonly decoded?: DecodedData
+  readonly isDecodedTruncated?: boolean
 }
 
 /** Control characters that indicate binary data. */

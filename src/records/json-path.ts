@@ -1,3 +1,5 @@
+import { isArray, isObject, type Json } from '../util/json.js'
+
 /** One path step: a field name, an array index or a wildcard. */
 type Step = string | number | typeof EACH
 const EACH = Symbol('each')
@@ -10,9 +12,9 @@ const STEP = /\.?([\p{L}\p{N}_$@-]+)|\[(\d+)\]|\[?\.?\*\]?|\[(?:'([^']*)'|"([^"]
  *
  * @throws TypeError if the path is invalid
  */
-export function jsonPath(text: string): (value: unknown) => readonly unknown[] {
+export function jsonPath(text: string): (value: Json) => readonly Json[] {
   const steps = stepsOf(text)
-  return (value) => steps.reduce<readonly unknown[]>(enter, [value])
+  return (value) => steps.reduce<readonly Json[]>(enter, [value])
 }
 
 function stepsOf(text: string): readonly Step[] {
@@ -32,10 +34,11 @@ function stepsOf(text: string): readonly Step[] {
   return steps
 }
 
-function enter(values: readonly unknown[], step: Step): readonly unknown[] {
+function enter(values: readonly Json[], step: Step): readonly Json[] {
   return values.flatMap((value) => {
-    if (typeof value !== 'object' || value === null) return []
-    if (step === EACH) return Object.values(value)
-    return Object.hasOwn(value, step) ? [(value as Record<string, unknown>)[step]] : []
+    if (!isArray(value) && !isObject(value)) return []
+    if (step === EACH) return [...value.values()]
+    const found = isArray(value) ? value[Number(step)] : value.get(String(step))
+    return found === undefined ? [] : [found]
   })
 }

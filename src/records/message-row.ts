@@ -44,9 +44,7 @@ export interface MessageRow {
   readonly control?: string
 }
 
-const MAX_HEADER_LENGTH = 1024
-
-/** @param maxLength maximum number of key and value bytes to display */
+/** @param maxLength maximum number of bytes to display of the key, the value and each header */
 export function messageRow(stored: StoredRecord, maxLength: number): MessageRow {
   const { partition, batch, at, record, transaction } = stored
   const id = producerId(batch, at)
@@ -59,7 +57,7 @@ export function messageRow(stored: StoredRecord, maxLength: number): MessageRow 
     key: displayBytes(record.key, maxLength),
     value: displayBytes(record.value, maxLength),
     headers: record.headers.map(({ key, value }) => {
-      return { name: key, value: displayBytes(value, Math.min(maxLength, MAX_HEADER_LENGTH)) }
+      return { name: key, value: displayBytes(value, maxLength) }
     }),
     leaderEpoch: partitionLeaderEpoch(batch, at),
     compression: nameIn(CompressionType, compressionType(batch, at)).toLowerCase(),

@@ -1,5 +1,6 @@
 import type { SchemaSource } from './format.js'
-import type { SchemaContent, SchemaReference, SubjectSchema } from './model.js'
+import type { SchemaContent, SchemaReference, SchemaRequest, SubjectSchema } from './model.js'
+import type { CompatibilityVerdict } from './registry.js'
 import { RegistryError } from './registry-error.js'
 
 const MEDIA_TYPE = 'application/vnd.schemaregistry.v1+json'
@@ -13,7 +14,10 @@ interface ErrorBody {
   readonly message?: string
 }
 
-/** Reads schemas from a registry over HTTP, as Confluent clients do. */
+type Query = Readonly<Record<string, string | boolean>>
+type Version = number | 'latest'
+
+/** A client of a registry's HTTP API, with the same methods as `SchemaRegistry`. */
 export class RemoteSchemas {
   readonly #url: string
   readonly #headers: Readonly<Record<string, string>>
@@ -38,8 +42,47 @@ export class RemoteSchemas {
     return this.#schema(`/schemas/guids/${guid}`)
   }
 
-  version(subject: string, version: number | 'latest'): Promise<SubjectSchema> {
-    return this.#schema(`/subjects/${encodeURIComponent(subject)}/versions/${version}`)
+  subjects(query: Query): Promise<readonly string[]> {
+    return this.#request('GET', `/subjects${queryText(query)}`)
+  }
+
+  versions(subject: string, query: Query): Promise<readonly number[]> {
+    return this.#request('GET', `${versionsPath(subject)}${queryText(query)}`)
+  }
+
+  version(subject: string, version: Version, query: Query = {}): Promise<SubjectSchema> {
+    return this.#schema(`${versionsPath(subject, version)}${queryText(query)}`)
+  }
+
+  async register(subject: string, schema: SchemaRequest, query: Query): Promise<SubjectSchema> {
+    const path = `${versionsPath(subject)}${queryText(query)}`
+    const registered = await this.#request<SubjectSchema>('POST', path, schema)
+    if (registered.version !== undefined) return registered
+    // Before version 8, Confluent Schema Registry returns only the id.
+    return this.#request('POST', `${subjectPath(subject)}${queryText(query)}`, schema)
+  }
+
+  async compatibility(
+    subject: string,
+    version: Version | undefined,
+    schema: SchemaRequest,
+    query: Query,
+  ): Promise<CompatibilityVerdict> {
+    const path = `/compatibility${versionsPath(subject, version)}${queryText({ ...query, verbose: true })}`
+    const verdict = await this.#request<{ is_compatible: boolean; messages?: string[] }>(
+      'POST',
+      path,
+      schema,
+    )
+    return { isCompatible: verdict.is_compatible, messages: verdict.messages ?? [] }
+  }
+
+  deleteVersion(subject: string, version: Version, query: Query): Promise<number> {
+    return this.#request('DELETE', `${versionsPath(subject, version)}${queryText(query)}`)
+  }
+
+  deleteSubject(subject: string, query: Query): Promise<readonly number[]> {
+    return this.#request('DELETE', `${subjectPath(subject)}${queryText(query)}`)
   }
 
   /** Resolves the references, dependencies first. */
@@ -52,18 +95,25 @@ export class RemoteSchemas {
   async #collect(references: readonly SchemaReference[], found: Map<string, string>) {
     for (const { name, subject, version } of references) {
       if (found.has(name) || found.size >= MAX_REFERENCES) continue
-      const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}?deleted=true`
-      const schema = await this.#schema(path)
+      const schema = await this.version(subject, version, { deleted: true })
       await this.#collect(schema.references, found)
       found.set(name, schema.schema)
     }
   }
 
-  /** @throws RegistryError with the registry's error, or with status 503 if it is unreachable */
   async #schema(path: string): Promise<SubjectSchema> {
+    return { ...BY_DEFAULT, ...(await this.#request<SubjectSchema>('GET', path)) }
+  }
+
+  /** @throws RegistryError with the registry's error, or with status 503 if it is unreachable */
+  async #request<T>(method: string, path: string, body?: object): Promise<T> {
     let response: Response
     try {
-      response = await fetch(`${this.#url}${path}`, { headers: this.#headers })
+      response = await fetch(`${this.#url}${path}`, {
+        method,
+        headers: { ...this.#headers, ...(body && { 'content-type': MEDIA_TYPE }) },
+        ...(body && { body: JSON.stringify(body) }),
+      })
     } catch (error) {
       const { cause = error } = error as Error
       const reason = (cause as NodeJS.ErrnoException).code ?? (cause as Error).message
@@ -74,9 +124,23 @@ export class RemoteSchemas {
         { cause },
       )
     }
-    const result = (await response.json().catch(() => ({}))) as SubjectSchema & ErrorBody
-    if (response.ok) return { ...BY_DEFAULT, ...result }
-    const { error_code: code = response.status, message = `status ${response.status}` } = result
+    const result: unknown = await response.json().catch(() => undefined)
+    if (response.ok && result != null) return result as T
+    if (response.ok) throw new RegistryError(502, 502, `${this.#url} is not a schema registry`)
+    const { error_code: code = response.status, message = `status ${response.status}` } = (result ??
+      {}) as ErrorBody
     throw new RegistryError(response.status, code, `${this.#url} responded: ${message}`)
   }
+}
+
+const subjectPath = (subject: string): string => `/subjects/${encodeURIComponent(subject)}`
+
+const versionsPath = (subject: string, version?: Version): string =>
+  `${subjectPath(subject)}/versions${version === undefined ? '' : `/${version}`}`
+
+/** Omits flags that are false. */
+function queryText(query: Query): string {
+  const given = Object.entries(query).filter(([, value]) => value !== false)
+  const pairs = given.map(([name, value]) => `${name}=${encodeURIComponent(value)}`)
+  return pairs.length === 0 ? '' : `?${pairs.join('&')}`
 }

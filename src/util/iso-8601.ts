@@ -55,6 +55,12 @@ export function startOfDayMs(year: number, month: number, day: number): number |
   return date.getUTCMonth() === month - 1 && date.getUTCDate() === day ? date.getTime() : undefined
 }
 
+/** Tests whether text starts with a date such as `2026-02-30`, which `Date.parse` accepts. */
+export function hasImpossibleDay(text: string): boolean {
+  const [, year, month, day] = /^(\d{4})-(\d\d?)-(\d\d?)/.exec(text) ?? []
+  return year !== undefined && startOfDayMs(Number(year), Number(month), Number(day)) === undefined
+}
+
 function offsetNanos(zone: string): bigint {
   const digits = zone.slice(1).replace(':', '')
   const minutes = Number(digits.slice(0, 2)) * 60 + Number(digits.slice(2))

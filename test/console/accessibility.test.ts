@@ -16,6 +16,7 @@ const pages = {
   'inspector/new?api=Fetch': 'Send Fetch',
   topics: 'orders',
   'topics/orders': 'beetle',
+  'topics/orders/groups': 'billers',
   schemas: 'orders-value',
   'schemas/orders-value?version=2&since=1': 'Compatibility',
   groups: 'billers',

@@ -36,6 +36,20 @@ export async function openPage(t: Test, controlUrl: string, path = ''): Promise<
   return page
 }
 
+/** Saves screenshots at several widths, if `SAMSA_TEST_SCREENSHOTS` names a directory. */
+export async function screenshot(
+  page: Page,
+  name: string,
+  widths = [360, SIZE.width],
+): Promise<void> {
+  const directory = process.env.SAMSA_TEST_SCREENSHOTS
+  if (directory === undefined) return
+  for (const width of widths) {
+    await page.setViewportSize({ ...SIZE, width })
+    await page.screenshot({ path: `${directory}/${name}-${width}.png` })
+  }
+}
+
 /** Call once, after all tests in a file. */
 export async function closeBrowser(): Promise<void> {
   await (await browser)?.close()

@@ -14,8 +14,16 @@ export interface Connections {
   kafka(): Promise<KafkaOperations>
 }
 
+/** Output other than lines on stdout. */
+export interface Streams {
+  /** Writes to stdout without a line break, and resolves when it has been flushed. */
+  readonly write: (data: string | Uint8Array) => Promise<void>
+  /** Reports on stderr that the output is incomplete or degraded. */
+  readonly notify: (message: string) => void
+}
+
 /** The parsed arguments and I/O of one command invocation. */
-export interface CommandContext extends Connections, ParsedArguments {
+export interface CommandContext extends Connections, ParsedArguments, Streams {
   /** @throws UsageError unless the value is an integer from 0 to `max` */
   integer(name: string, max?: number): number | undefined
   readonly environment: Environment
@@ -26,6 +34,8 @@ export interface CommandContext extends Connections, ParsedArguments {
 export interface CommandOutput {
   /** Output for `--json`; undefined if everything has been printed already. */
   readonly json: unknown
+  /** Replaces `json` with JSON that is already serialized. */
+  readonly jsonText?: string
   /** Human-readable output. */
   readonly lines: readonly string[]
 }

@@ -27,6 +27,7 @@ const VALUE_SOURCES: Readonly<
 > = {
   TOPIC: ['topics', 'topics', 'name'],
   GROUP: ['groups', 'groups', 'groupId'],
+  SUBJECT: ['schemas', 'subjects', 'subject'],
   LAB: ['lab', 'labs', 'name'],
   BROKER: ['brokers', 'brokers', 'nodeId'],
   'TRANSACTIONAL-ID': ['transactions', 'transactions', 'transactionalId'],

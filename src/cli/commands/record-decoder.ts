@@ -1,91 +1,134 @@
-import { silentLogger } from '../../env/logger.js'
-import { systemClocks } from '../../env/time/clock.js'
+import { dirname, extname, join } from 'node:path'
+import { namedPathType } from '../../env/disk/host-files.js'
+import { type LocalSchema, localAvro, localProtobuf } from '../../records/local-schema.js'
+import type { DecodedParts, RecordData } from '../../records/record-filter.js'
+import type { RecordModel } from '../../runtime/control/models.js'
+import type { DecodedText } from '../../schema-registry/decoding/data-job.js'
 import { decodedData } from '../../schema-registry/decoding/decoder.js'
-import { type EncodedData, encodedData } from '../../schema-registry/decoding/framing.js'
-import { SchemaRegistry } from '../../schema-registry/registry.js'
+import { encodedData } from '../../schema-registry/decoding/framing.js'
 import { RegistryError } from '../../schema-registry/registry-error.js'
-import { RemoteSchemas } from '../../schema-registry/remote-schemas.js'
-import type { ApiResponse } from '../control/client.js'
+import { UsageError } from '../usage.js'
 import type { CommandContext } from './command.js'
+import { openSchemaStore, readSchemaFile, type SchemaStore } from './schema-store.js'
 
 const PARTS = ['key', 'value'] as const
+type Part = (typeof PARTS)[number]
+/** A JSON string, or whitespace outside of one. */
+const STRING_OR_SPACE = /("[^"\\]*(?:\\.[^"\\]*)*")|\s+/g
 
-/** Decodes keys and values that reference a schema. */
+export interface DecodedRecord {
+  readonly model: RecordModel
+  readonly data: RecordData
+  /** JSON on one line, with every digit of its numbers. */
+  readonly decoded: DecodedParts
+}
+
+/** Decodes keys and values with local schema files, or with the registered schemas that they reference. */
 export class RecordDecoder {
-  readonly #url: string | undefined
-  readonly #topicRegistry: SchemaRegistry
-  readonly #schemas: SchemaRegistry | RemoteSchemas
+  #store: Promise<SchemaStore> | undefined
+  #hasFailed = false
 
   private constructor(
-    call: CommandContext,
-    { brokers }: Awaited<ReturnType<CommandContext['kafka']>>,
-  ) {
-    this.#url = call.value('schema-registry')
-    this.#topicRegistry = new SchemaRegistry({
-      brokers: () => brokers,
-      clocks: systemClocks,
-      logger: silentLogger,
-    })
-    this.#schemas = this.#url === undefined ? this.#topicRegistry : new RemoteSchemas(this.#url)
-  }
+    private readonly call: CommandContext,
+    private readonly local: Readonly<Record<Part, LocalSchema | undefined>>,
+  ) {}
 
+  /** @throws Error if a schema file is invalid */
   static async open(call: CommandContext): Promise<RecordDecoder> {
-    return new RecordDecoder(call, await call.kafka())
+    const hasProto = PARTS.some((part) => isProto(call.value(`${part}-schema`)))
+    if (call.has('proto-path') && !hasProto) {
+      throw new UsageError('--proto-path requires a .proto file in --value-schema or --key-schema')
+    }
+    const local = { key: await localSchema(call, 'key'), value: await localSchema(call, 'value') }
+    return new RecordDecoder(call, local)
   }
 
   /**
-   * Adds `decodedKey` and `decodedValue` to JSON records. Makes no request unless a record references a
-   * schema.
+   * Makes no request unless a record references a schema.
    *
    * @throws RegistryError if an explicitly specified registry fails
    */
-  async decoded(topic: string, records: readonly ApiResponse[]): Promise<readonly ApiResponse[]> {
-    const encoded = PARTS.map((part) => records.map((record) => encodedPart(record, part)))
-    if (encoded.flat().every((each) => each === undefined)) return records
-    const { formats } = this.#topicRegistry
+  async decode(models: readonly RecordModel[]): Promise<readonly DecodedRecord[]> {
+    const records = models.map(recordData)
+    const texts = async (part: Part): Promise<readonly (string | undefined)[]> => {
+      if (this.call.has('raw')) return []
+      const results = await (this.local[part]?.decode(records, part) ?? this.#lookUp(records, part))
+      return results.map((result, i) => result && this.#jsonOf(result, part, models[i]!))
+    }
+    const [keys, values] = [await texts('key'), await texts('value')]
+    return models.map((model, i) => {
+      return { model, data: records[i]!, decoded: { key: keys[i], value: values[i] } }
+    })
+  }
+
+  async close(): Promise<void> {
+    await (await this.#store?.catch(() => undefined))?.formats.close()
+  }
+
+  async #lookUp(
+    records: readonly RecordData[],
+    part: Part,
+  ): Promise<readonly (DecodedText | undefined)[]> {
+    const encoded = records.map((record) => encodedData(record, part))
+    if (encoded.every((each) => each === undefined)) return []
+    this.#store ??= openSchemaStore(this.call)
+    const { schemas, formats } = await this.#store
     try {
-      const [keys, values] = await Promise.all(
-        PARTS.map((part, i) =>
-          decodedData(this.#schemas, formats, `${topic}-${part}`, encoded[i]!),
-        ),
-      )
-      return records.map((record, i) => ({
-        ...record,
-        ...decodedField('decodedKey', keys![i]),
-        ...decodedField('decodedValue', values![i]),
-      }))
+      return await decodedData(schemas, formats, `${this.call.args[0]}-${part}`, encoded)
     } catch (error) {
       // Without --schema-registry, decoding is best effort.
-      if (this.#url === undefined && error instanceof RegistryError) return records
-      throw error
+      if (this.call.has('schema-registry') || !(error instanceof RegistryError)) throw error
+      return encoded.map((each) => each && { problem: error.message })
     }
   }
 
-  close(): Promise<void> {
-    return this.#topicRegistry.close()
+  /** Reports only the first failure, because the other records usually fail in the same way. */
+  #jsonOf(result: DecodedText, part: Part, { partition, offset }: RecordModel): string | undefined {
+    if ('json' in result) return result.json.replace(STRING_OR_SPACE, '$1')
+    if (this.#hasFailed) return undefined
+    this.#hasFailed = true
+    this.call.notify(
+      `cannot decode the ${part} at partition ${partition}, offset ${offset}: ${result.problem}; such records are shown and filtered as raw bytes`,
+    )
+    return undefined
   }
 }
 
-function decodedField(name: string, data: object | undefined) {
-  return data && 'json' in data ? { [name]: JSON.parse(String(data.json)) } : {}
+const isProto = (file: string | undefined): boolean =>
+  extname(file ?? '').toLowerCase() === '.proto'
+
+async function localSchema(call: CommandContext, part: Part): Promise<LocalSchema | undefined> {
+  const [file, message] = [call.value(`${part}-schema`), call.value(`${part}-message`)]
+  if (message !== undefined && !isProto(file)) {
+    throw new UsageError(`--${part}-message requires a .proto file in --${part}-schema`)
+  }
+  if (file === undefined) return undefined
+  const schema = readSchemaFile(file)
+  const readImport = (name: string): string | undefined => {
+    const paths = [...call.values('proto-path'), dirname(file), '.'].map((each) => join(each, name))
+    const found = paths.find((path) => namedPathType(path) === 'file')
+    return found && readSchemaFile(found)
+  }
+  try {
+    return await (isProto(file) ? localProtobuf(schema, readImport, message) : localAvro(schema))
+  } catch (error) {
+    const reason = (error as Error).message.replace(
+      /no reference matches the import (".*")/,
+      'cannot find the import $1; specify its directory with --proto-path',
+    )
+    throw new Error(`${file}: ${reason}`, { cause: error })
+  }
 }
 
-function encodedPart(record: ApiResponse, part: 'key' | 'value'): EncodedData | undefined {
-  const headers = record.headers.map((each: ApiResponse) => ({
-    key: each.name,
-    value: toBytes(each.value, each.valueBase64),
-  }))
-  return encodedData(
-    {
-      key: toBytes(record.key, record.keyBase64),
-      value: toBytes(record.value, record.valueBase64),
-      headers,
-    },
-    part,
-  )
-}
+const recordData = (record: RecordModel): RecordData => ({
+  key: toBytes(record.key, record.keyBase64),
+  value: toBytes(record.value, record.valueBase64),
+  headers: record.headers.map(({ name, value, valueBase64 }) => {
+    return { key: name, value: toBytes(value, valueBase64) }
+  }),
+})
 
-const toBytes = (text: string | null, base64: string | undefined): Buffer | null => {
+function toBytes(text: string | null, base64: string | undefined): Buffer | null {
   if (base64 !== undefined) return Buffer.from(base64, 'base64')
   return text === null ? null : Buffer.from(text)
 }

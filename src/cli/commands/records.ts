@@ -1,21 +1,5 @@
-import { isUtf8 } from 'node:buffer'
-import { systemClock } from '../../env/time/clock.js'
-import { FIRST } from '../../observe/admin/position.js'
-import { readTopic } from '../../observe/inspect/read-topic.js'
-import { DEFAULT_MAX_RECORDS, recordModel } from '../../runtime/control/models.js'
-import type { ApiResponse } from '../control/client.js'
-import { inputLines } from '../input-lines.js'
-import type { Options } from '../parser.js'
-import { isStdinTerminal, printStderr } from '../terminal.js'
-import { parseKeyValue, UsageError } from '../usage.js'
-import type { CommandContext, CommandForm, CommandOutput } from './command.js'
-import type { RecordDecoder } from './record-decoder.js'
-import { cell, table, timeText } from './table.js'
-import { parsePosition } from './values.js'
-
-const COLUMNS = ['PARTITION', 'OFFSET', 'TIME', 'KEY', 'VALUE'] as const
-/** Fixed column widths for `--follow`, which cannot measure later rows. */
-const WIDTHS = [9, 8, 24, 12, 0]
+import type { OptionSyntax, Options } from '../parser.js'
+import type { CommandContext, CommandForm } from './command.js'
 
 /** Options that select records. */
 export const recordOptions: Options = {
@@ -29,7 +13,32 @@ export const recordQuery = (call: CommandContext) => ({
   partition: call.integer('partition'),
   from: call.integer('from'),
   max: call.integer('max'),
-  isolation: isolationLevel(call),
+  isolation: call.has('uncommitted') ? 'read_uncommitted' : undefined,
+})
+
+export const registryOption: OptionSyntax = {
+  value: 'URL',
+  help: 'Use this schema registry (default: the _schemas topic)',
+}
+
+const schemaFileOptions = (part: string): Options => ({
+  [`${part}-schema`]: { value: 'FILE', help: `Decode ${part}s with this .avsc or .proto file` },
+  [`${part}-message`]: {
+    value: 'NAME',
+    help: `Protobuf message of the ${part}s (default: the first)`,
+  },
+})
+
+const subjectOptions = (part: string): Options => ({
+  [`${part}-subject`]: {
+    value: 'SUBJECT',
+    help: `Serialize the ${part} from JSON with this subject's schema`,
+  },
+  [`${part}-version`]: { value: 'N', help: `Version of the ${part}'s schema (default: latest)` },
+  [`${part}-message`]: {
+    value: 'NAME',
+    help: `Protobuf message of the ${part} (default: the first)`,
+  },
 })
 
 export const recordCommands: readonly CommandForm[] = [
@@ -41,21 +50,50 @@ export const recordCommands: readonly CommandForm[] = [
       ...recordOptions,
       from: {
         value: 'PLACE',
-        help: 'Start at earliest, latest, an offset, a date, or a duration ago such as 1h',
+        help: "Start at earliest, latest, an offset, a date, or a relative time such as '1h ago'",
       },
-      key: { value: 'TEXT', help: 'Show only records with this key' },
+      max: {
+        value: 'N',
+        help: 'Maximum records per partition, or in total when filtering, following, formatting or starting at a time (default: 1000; unlimited with --follow or --format)',
+      },
+      all: { help: 'Show all records, without a limit' },
+      last: { value: 'N', help: 'Show only the newest N matching records' },
       follow: { help: 'Print new records until Ctrl-C, or until --max in total' },
-      'schema-registry': {
-        value: 'URL',
-        help: 'Look up schemas in this registry (default: the _schemas topic)',
+      key: { value: 'TEXT', help: 'Show only records with this key' },
+      search: {
+        value: 'TEXT',
+        help: 'Show only records with this text in the key, the value or a header',
+        multiple: true,
+      },
+      filter: {
+        value: 'CONDITION',
+        help: 'Test a field of the value with = != < <= > >= or ~ (regular expression), as in total>100',
+        multiple: true,
+      },
+      'key-filter': { value: 'CONDITION', help: 'Test a field of the key', multiple: true },
+      format: {
+        value: 'FORMAT',
+        short: 'f',
+        help: 'Print as kcat -f does: %s value, %k key, %h headers, %t topic, %p partition, %o offset, %T timestamp, %S %K %R lengths',
+      },
+      raw: { help: 'Do not decode keys and values with schemas' },
+      'schema-registry': registryOption,
+      ...schemaFileOptions('value'),
+      ...schemaFileOptions('key'),
+      'proto-path': {
+        value: 'DIR',
+        help: 'Search this directory for Protobuf imports',
+        multiple: true,
       },
     },
-    run: (call) => {
-      const [from, key] = [call.value('from'), call.value('key')]
-      const isPlain = from === undefined || /^\d+$/.test(from)
-      if (!isPlain || key !== undefined || call.has('follow')) return readRecords(call)
-      return queryRecords(call)
-    },
+    examples: [
+      ["samsa records orders --last 10 --filter 'total>100'", 'Show the ten newest large orders'],
+      [
+        "samsa records orders --from '1h ago' -f '%k\\t%s\\n'",
+        'Print the keys and values of the last hour',
+      ],
+    ],
+    run: async (call) => (await import('./record-reader.js')).showRecords(call),
   },
   {
     words: 'records produce',
@@ -65,126 +103,10 @@ export const recordCommands: readonly CommandForm[] = [
       key: { value: 'TEXT', help: 'Set the key' },
       header: { value: 'NAME=TEXT', help: 'Add a header', multiple: true },
       partition: { value: 'N', help: 'Produce to this partition' },
+      ...subjectOptions('value'),
+      ...subjectOptions('key'),
+      'schema-registry': registryOption,
     },
-    run: async (call) => {
-      const [topic, ...values] = call.args
-      const pairs = call.values('header').map((text) => parseKeyValue('--header', text))
-      const headers = Object.fromEntries(pairs)
-      if (Object.keys(headers).length < pairs.length) {
-        throw new UsageError('--header: duplicate header names are not supported')
-      }
-      const [key, partition] = [call.value('key'), call.integer('partition')]
-      const common = {
-        headers,
-        ...(key === undefined ? {} : { key }),
-        ...(partition === undefined ? {} : { partition }),
-      }
-      const operations = await call.operations()
-      if (values.length === 0 && isStdinTerminal())
-        printStderr('Enter one record per line. Press Ctrl-D to finish.')
-      let produced = 0
-      for await (const batch of values.length > 0 ? [values] : inputLines()) {
-        await operations.produce(
-          topic!,
-          batch.map((value) => ({ value: exactValue(value), ...common })),
-        )
-        produced += batch.length
-      }
-      return { json: { produced }, lines: [`produced ${produced} to ${cell(topic)}`] }
-    },
+    run: async (call) => (await import('./record-producer.js')).produceInput(call),
   },
 ]
-
-/** Returns a value in a form that also survives the JSON of the control API. */
-function exactValue(value: string | Buffer): string | { readonly base64: string } {
-  return typeof value === 'string' || isUtf8(value)
-    ? value.toString()
-    : { base64: value.toString('base64') }
-}
-
-async function queryRecords(call: CommandContext): Promise<CommandOutput> {
-  const query = Object.entries(recordQuery(call)).filter(([, value]) => value !== undefined)
-  const operations = await call.operations()
-  const { records } = await operations.records(call.args[0]!, Object.fromEntries(query))
-  return withDecoder(call, async (decoded) => recordsOutput({ records: await decoded(records) }))
-}
-
-type Decode = (records: readonly ApiResponse[]) => Promise<readonly ApiResponse[]>
-
-/** Calls `run` with a function that decodes records, and opens the decoder on first use. */
-async function withDecoder<T>(
-  call: CommandContext,
-  run: (decoded: Decode) => Promise<T>,
-): Promise<T> {
-  let decoder: RecordDecoder | undefined
-  try {
-    return await run(async (records) => {
-      if (!records.some(mayReferenceSchema)) return records
-      decoder ??= await (await import('./record-decoder.js')).RecordDecoder.open(call)
-      return decoder.decoded(call.args[0]!, records)
-    })
-  } finally {
-    await decoder?.close()
-  }
-}
-
-/** A cheap check that avoids loading the decoder for most records. */
-const mayReferenceSchema = ({ key, value, headers }: ApiResponse): boolean =>
-  key?.startsWith('\0') ||
-  value?.startsWith('\0') ||
-  headers.some(({ name }: ApiResponse) => name.endsWith('_schema_id'))
-
-const readRecords = (call: CommandContext): Promise<CommandOutput> =>
-  withDecoder(call, (decoded) => readDecoded(call, decoded))
-
-/** Reads over the Kafka protocol. With `--follow`, prints records as they arrive. */
-async function readDecoded(call: CommandContext, decoded: Decode): Promise<CommandOutput> {
-  const [from, key, partition] = [call.value('from'), call.value('key'), call.integer('partition')]
-  const follows = call.has('follow')
-  const isJson = call.has('json')
-  const max = call.integer('max') ?? (follows ? Number.POSITIVE_INFINITY : DEFAULT_MAX_RECORDS)
-  const position = from === undefined ? FIRST : parsePosition('from', from)
-  const kafka = await call.kafka()
-  const records: ApiResponse[] = []
-  let count = 0
-  const print = async (): Promise<void> => {
-    for (const each of await decoded(records.splice(0))) {
-      call.print(isJson ? JSON.stringify(each) : fixedWidthLine(recordRow(each)))
-    }
-  }
-  if (follows && !isJson) call.print(fixedWidthLine(COLUMNS))
-  await readTopic(kafka.brokers, systemClock, {
-    topic: call.args[0]!,
-    ...(partition === undefined ? {} : { partition }),
-    isolation: isolationLevel(call) ?? 'read_committed',
-    from: position,
-    follows,
-    onRecord: (record) => {
-      if (key !== undefined && record.key !== key) return true
-      records.push(recordModel(record))
-      return ++count < max
-    },
-    ...(follows && { onPause: print }),
-  })
-  if (!follows) return recordsOutput({ records: await decoded(records) })
-  await print()
-  return { json: undefined, lines: [] }
-}
-
-export function recordsOutput(json: ApiResponse) {
-  return { json, lines: table(COLUMNS, json.records.map(recordRow)) }
-}
-
-const isolationLevel = (call: CommandContext) =>
-  !call.has('uncommitted') ? undefined : 'read_uncommitted'
-
-const recordRow = (record: ApiResponse): readonly unknown[] => [
-  record.partition,
-  record.offset,
-  timeText(record.timestampMs),
-  record.decodedKey === undefined ? record.key : JSON.stringify(record.decodedKey),
-  record.decodedValue === undefined ? record.value : JSON.stringify(record.decodedValue),
-]
-
-const fixedWidthLine = (row: readonly unknown[]): string =>
-  row.map((value, i) => cell(value).padEnd(WIDTHS[i]!)).join('  ')

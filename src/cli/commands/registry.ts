@@ -14,6 +14,7 @@ import { groupCommands } from './groups.js'
 import { journalCommands } from './journal.js'
 import { labCommands } from './lab.js'
 import { recordCommands } from './records.js'
+import { schemaCommands } from './schemas.js'
 import { shareGroupCommands } from './share-groups.js'
 import { topicCommands } from './topics.js'
 import { transactionCommands } from './transactions.js'
@@ -24,6 +25,7 @@ import { decodeCommands, tapCommands } from './wire.js'
 const KAFKA_COMMANDS: readonly CommandForm[] = [
   ...topicCommands,
   ...recordCommands,
+  ...schemaCommands,
   ...groupCommands,
   ...shareGroupCommands,
   ...configCommands,

@@ -1,6 +1,8 @@
 import type { Environment } from '../environment.js'
 import { type ClientInvocation, parseCommandLine } from '../program.js'
+import { escapeJson } from '../terminal.js'
 import { isUnsignedInteger, UsageError } from '../usage.js'
+import type { Streams } from './command.js'
 import { LazyConnections } from './connections.js'
 
 /**
@@ -13,10 +15,11 @@ export async function runCommand(
   args: readonly string[],
   environment: Environment,
   print: (line: string) => void = () => {},
+  streams?: Streams,
 ): Promise<readonly string[]> {
   const invocation = await parseCommandLine([name, ...args])
   if (invocation.kind === 'help') return invocation.lines
-  if (invocation.kind === 'client') return runClientCommand(invocation, environment, print)
+  if (invocation.kind === 'client') return runClientCommand(invocation, environment, print, streams)
   throw new Error(`samsa ${name} is not a client command`)
 }
 
@@ -29,13 +32,16 @@ export async function runClientCommand(
   { form, parsed }: ClientInvocation,
   environment: Environment,
   print: (line: string) => void,
+  streams: Streams = { write: async () => {}, notify: () => {} },
 ): Promise<readonly string[]> {
   const brokers = new LazyConnections(parsed.value, environment)
   const integer = (option: string, max?: number) => parseInteger(option, parsed.value(option), max)
   try {
-    const { json, lines } = await form.run(Object.assign(brokers, parsed, { integer, print }))
+    const call = Object.assign(brokers, parsed, streams, { integer, print })
+    const { json, lines, jsonText } = await form.run(call)
     if (!parsed.has('json')) return lines
-    return json === undefined ? [] : [JSON.stringify(json)]
+    const text: string | undefined = jsonText ?? JSON.stringify(json)
+    return text === undefined ? [] : [escapeJson(text)]
   } catch (error) {
     throw error instanceof UsageError ? error.forCommand(form.words) : error
   } finally {

@@ -1,4 +1,5 @@
 import { escapeControls } from '../terminal.js'
+import { padEnd, textWidth } from '../text-width.js'
 
 const GAP = '  '
 
@@ -9,7 +10,7 @@ export function table(
 ): readonly string[] {
   const texts = rows.map((row) => row.map(cell))
   const widths = names.map((name, i) =>
-    texts.reduce((width, row) => Math.max(width, row[i]?.length ?? 0), name.length),
+    texts.reduce((width, row) => Math.max(width, textWidth(row[i] ?? '')), name.length),
   )
   const isNumber = names.map(
     (_, i) =>
@@ -19,7 +20,7 @@ export function table(
   const padded = (text: string, i: number): string => {
     if (isNumber[i]) return text.padStart(widths[i]!)
     // Do not pad the last column: one long value would widen thousands of rows.
-    return i === names.length - 1 ? text : text.padEnd(widths[i]!)
+    return i === names.length - 1 ? text : padEnd(text, widths[i]!)
   }
   const line = (cells: readonly string[]): string => cells.map(padded).join(GAP).trimEnd()
   return [line(names), ...texts.map(line)]

@@ -2,25 +2,32 @@ import { systemClock } from '../../env/time/clock.js'
 import { END, FIRST, type Position } from '../../observe/admin/position.js'
 import { durationMs } from '../../runtime/broker-clock.js'
 import type { Duration } from '../../runtime/running-broker.js'
+import { parseAge } from '../../util/age.js'
+import { hasImpossibleDay } from '../../util/iso-8601.js'
 import { isUnsignedInteger, UsageError } from '../usage.js'
 
-const NAMED: Readonly<Record<string, Position>> = { earliest: FIRST, latest: END }
+const NAMED: ReadonlyMap<string, Position> = new Map(
+  Object.entries({ earliest: FIRST, latest: END }),
+)
 /** The start of an ISO 8601 date. */
 const DATE = /^\d{4}-/
 
 /**
- * Parses an offset, `earliest`, `latest`, a duration ago (`1h`) or an ISO 8601 date.
+ * Parses an offset, `earliest`, `latest`, a relative time (`1h ago`) or an ISO 8601 date.
  *
  * @throws UsageError
  */
 export function parsePosition(option: string, text: string): Position {
-  const named = NAMED[text]
+  const named = NAMED.get(text)
   if (named !== undefined) return named
   if (isUnsignedInteger(text)) return { offset: Number(text) }
-  const date = DATE.test(text) ? Date.parse(text) : Number.NaN
-  if (!Number.isNaN(date)) return { timestampMs: BigInt(date) }
-  const expected = 'an offset, earliest, latest, a duration such as 90s or 1h, or an ISO 8601 date'
-  const agoMs = parseDuration(text, () => `--${option} ${text}: expected ${expected}`)
+  const date = DATE.test(text) && !hasImpossibleDay(text) ? Date.parse(text) : Number.NaN
+  // Negative timestamps have special meanings in ListOffsets.
+  if (!Number.isNaN(date)) return { timestampMs: BigInt(Math.max(0, date)) }
+  const expected =
+    "an offset, earliest, latest, a relative time such as 90s or '1h ago', or an ISO 8601 date"
+  const agoMs = parseAge(text)
+  if (agoMs === undefined) throw new UsageError(`--${option} ${text}: expected ${expected}`)
   return { timestampMs: BigInt(Math.max(0, systemClock.now() - agoMs)) }
 }
 

@@ -2,6 +2,7 @@ import { HIDDEN } from '../../metadata/config/parse.js'
 import type { Section } from '../../wire/decode/section.js'
 import type { Part } from '../../wire/explain/explain.js'
 import { escapeControls } from '../terminal.js'
+import { padEnd, textWidth } from '../text-width.js'
 
 /** Number of leading bytes to show for long values. */
 const MAX_BYTES = 8
@@ -26,8 +27,11 @@ export function* sectionLines({ title, notes, offset, bytes, parts }: Section): 
   for (const note of notes) yield `  ${escapeControls(note)}`
   const widths = { field: 0, value: 0 }
   for (const { part, depth } of flattenParts(parts, bytes, offset, 0)) {
-    widths.field = Math.min(MAX_FIELD_WIDTH, Math.max(widths.field, fieldText(part, depth).length))
-    widths.value = Math.min(MAX_VALUE_WIDTH, Math.max(widths.value, valueText(part).length))
+    widths.field = Math.min(
+      MAX_FIELD_WIDTH,
+      Math.max(widths.field, textWidth(fieldText(part, depth))),
+    )
+    widths.value = Math.min(MAX_VALUE_WIDTH, Math.max(widths.value, textWidth(valueText(part))))
   }
   const offsetWidth = Math.max(4, String(offset + bytes.length).length)
   for (const row of flattenParts(parts, bytes, offset, 0)) {
@@ -35,8 +39,8 @@ export function* sectionLines({ title, notes, offset, bytes, parts }: Section): 
     const columns = [
       String((base ?? 0) + part.offset).padStart(offsetWidth),
       hexText(row).padEnd(BYTES_WIDTH),
-      fieldText(part, depth).padEnd(widths.field),
-      valueText(part).padEnd(widths.value),
+      padEnd(fieldText(part, depth), widths.field),
+      padEnd(valueText(part), widths.value),
       escapeControls(part.note === undefined || isShownAsValue(part) ? '' : part.note),
     ]
     yield columns.join(INDENT).trimEnd()

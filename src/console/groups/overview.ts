@@ -1,4 +1,5 @@
 import type { Brokers } from '../../client/brokers.js'
+import { yieldToEventLoop } from '../../env/time/scheduler.js'
 import {
   type GroupDetail,
   groupDetails,
@@ -12,6 +13,8 @@ import { ListGroupsRequest, ListGroupsResponse } from '../../protocol/schema/lis
 const LIST_VERSION = 5
 /** Maximum number of groups whose members and lag are fetched for one request. */
 export const MAX_DESCRIBED_GROUPS = 200
+/** Maximum number of groups that are examined to find the consumers of a topic. */
+const MAX_EXAMINED_GROUPS = 2000
 
 export interface GroupSummary {
   readonly groupId: string
@@ -71,6 +74,44 @@ export async function groupsOverview(
     }
   })
   return { groups, total: listed.length }
+}
+
+/** A group's progress in one topic. */
+export interface TopicGroup extends Pick<GroupSummary, 'groupId' | 'type' | 'state'> {
+  /** Number of members that are assigned a partition of the topic. */
+  readonly members: number
+  /** Null if no partition has a known lag. */
+  readonly lag: number | null
+}
+
+export interface TopicGroups {
+  readonly groups: readonly TopicGroup[]
+  /** Number of groups that were not examined because the cluster has too many. */
+  readonly skipped: number
+}
+
+/** Lists the groups that subscribe to a topic or have committed offsets for it. */
+export async function groupsOfTopic(brokers: Brokers, topic: string): Promise<TopicGroups> {
+  const listed = (await listGroups(brokers)).filter(({ type }) => DESCRIBED.has(type))
+  const examined = listed.slice(0, MAX_EXAMINED_GROUPS)
+  const groups: TopicGroup[] = []
+  for (let start = 0; start < examined.length; start += MAX_DESCRIBED_GROUPS) {
+    const some = examined.slice(start, start + MAX_DESCRIBED_GROUPS)
+    const details = await groupDetails(
+      brokers,
+      some.map(({ groupId }) => groupId),
+    )
+    for (const [i, { groupId, type, state }] of some.entries()) {
+      const partitions = details[i]!.partitions.filter((each) => each.topic === topic)
+      if (partitions.length === 0) continue
+      const members = details[i]!.members.filter(({ assignment }) =>
+        assignment.some((each) => each.topic === topic && each.partitions.length > 0),
+      )
+      groups.push({ groupId, type, state, members: members.length, lag: totalLag(partitions) })
+    }
+    await yieldToEventLoop()
+  }
+  return { groups, skipped: listed.length - examined.length }
 }
 
 function totalLag(partitions: readonly ReadPartition[]): number | null {

@@ -1,7 +1,13 @@
-import { HttpError } from '../../http/http-error.js'
+import { HttpError, withBadRequestErrors } from '../../http/http-error.js'
 import { type Route, route } from '../../http/route.js'
-import { integer, text } from '../../http/schema.js'
-import type { SubjectSchema } from '../../schema-registry/model.js'
+import { flag, integer, type Of, object, oneOf, text } from '../../http/schema.js'
+import { schemaSerializer } from '../../records/schema-serializer.js'
+import { parseReference, requireNoOtherWriter } from '../../schema-registry/administration.js'
+import {
+  SCHEMA_TYPES,
+  type SchemaRequest,
+  type SubjectSchema,
+} from '../../schema-registry/model.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { RegistryError } from '../../schema-registry/registry-error.js'
 import type { ConsoleContext } from '../context.js'
@@ -15,7 +21,18 @@ export interface SchemaDetail extends SubjectSchema {
   readonly comparison?: SchemaComparison
 }
 
+const NewSchema = object({
+  schemaType: oneOf(SCHEMA_TYPES),
+  schema: text(),
+  references: text('One NAME=SUBJECT:VERSION per line.'),
+})
+
 export const schemasRoutes = (): readonly Route<ConsoleContext>[] => [
+  ...viewRoutes(),
+  ...changeRoutes(),
+]
+
+const viewRoutes = (): readonly Route<ConsoleContext>[] => [
   route({
     method: 'GET',
     path: '/schemas',
@@ -44,6 +61,63 @@ export const schemasRoutes = (): readonly Route<ConsoleContext>[] => [
       }),
   }),
 ]
+
+const changeRoutes = (): readonly Route<ConsoleContext>[] => [
+  route({
+    method: 'POST',
+    path: '/schemas/{subject}/register',
+    body: NewSchema,
+    handle: ({ context, params, body }) =>
+      withRegistry(context, async (registry) => {
+        await requireNoOtherWriter(context.brokers())
+        const { id, version } = await registry.register(params.subject!, await requestOf(body))
+        return { id, version }
+      }),
+  }),
+  route({
+    method: 'POST',
+    path: '/schemas/{subject}/check',
+    body: NewSchema,
+    handle: ({ context, params, body }) =>
+      withRegistry(context, async (registry) =>
+        registry.compatibility(params.subject!, undefined, await requestOf(body)),
+      ),
+  }),
+  // Deletes one version, or the whole subject.
+  route({
+    method: 'POST',
+    path: '/schemas/{subject}/delete',
+    body: object({ permanent: flag() }, { version: integer(undefined, 1) }),
+    handle: ({ context, params, body: { version, permanent } }) =>
+      withRegistry(context, async (registry) => {
+        await requireNoOtherWriter(context.brokers())
+        if (version === undefined) await registry.deleteSubject(params.subject!, { permanent })
+        else await registry.deleteVersion(params.subject!, version, { permanent })
+        return {}
+      }),
+  }),
+  // Converts JSON to the bytes that a Confluent serializer would produce.
+  route({
+    method: 'POST',
+    path: '/schemas/{subject}/serialize',
+    body: object({ json: text() }, { version: integer(undefined, 1), message: text() }),
+    handle: ({ context, params, body: { json, ...choice } }) =>
+      withRegistry(context, (registry) =>
+        withBadRequestErrors(async () => {
+          const target = { subject: params.subject!, ...choice }
+          const serializer = await schemaSerializer(registry, registry.formats, target)
+          const [bytes] = await serializer.serialize([json])
+          return { base64: bytes!.toString('base64') }
+        }),
+      ),
+  }),
+]
+
+const requestOf = ({ references, ...schema }: Of<typeof NewSchema>): Promise<SchemaRequest> =>
+  withBadRequestErrors(() => {
+    const lines = references.split('\n').filter((line) => line.trim() !== '')
+    return { ...schema, references: lines.map(parseReference) }
+  })
 
 /** @throws HttpError converted from a RegistryError */
 async function withRegistry<T>(

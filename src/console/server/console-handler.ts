@@ -5,6 +5,7 @@ import { type Route, withPrefix } from '../../http/route.js'
 import { Router } from '../../http/router.js'
 import { CONSOLE_PATH } from '../../runtime/control/endpoint.js'
 import { aboutRoutes } from '../about.js'
+import { aclRoutes } from '../acls.js'
 import { captureRoutes } from '../capture/routes.js'
 import { clientsRoutes } from '../clients/routes.js'
 import { clusterRoutes } from '../cluster/routes.js'
@@ -46,6 +47,7 @@ const consoleRoutes = (): readonly Route<ConsoleContext>[] => [
   ...transactionsRoutes(),
   ...topicsRoutes(),
   ...schemasRoutes(),
+  ...aclRoutes(),
   ...logFilesRoutes(),
   ...clusterRoutes(),
   ...captureRoutes(),

@@ -2,8 +2,8 @@ import type { Brokers } from '../../client/brokers.js'
 import type { Clock } from '../../env/time/clock.js'
 import { isControl } from '../../protocol/records/index.js'
 import type { MessageRow, StoredRecord } from '../../records/message-row.js'
-import type { RecordFilter } from '../../records/record-filter.js'
-import type { PartitionReader } from './partition-reader.js'
+import type { DecodedParts, RecordData, RecordFilter } from '../../records/record-filter.js'
+import type { PartitionReader, ReadPart } from './partition-reader.js'
 import { type Offsets, offsetsOf, type Position, readable } from './positions.js'
 
 export interface PageQuery {
@@ -16,6 +16,10 @@ export interface PageQuery {
   /** Maximum number of records. */
   readonly max: number
   readonly filter?: RecordFilter | undefined
+  /** Decodes keys and values for the filter. */
+  readonly decode?: (records: readonly RecordData[]) => Promise<readonly DecodedParts[]>
+  /** Hides the records before these offsets. */
+  readonly floor?: Offsets | undefined
   /** Whether to include transaction markers. */
   readonly withControl?: boolean | undefined
 }
@@ -55,6 +59,11 @@ const MAX_CONCURRENT_READS = 8
 /** Maximum offsets and bytes per step when reading backwards. */
 const MAX_STEP = 50_000
 const MAX_STEP_BYTES = 4 * 1024 * 1024
+/** Maximum records and bytes that are decoded and filtered together. */
+const MAX_CHUNK_RECORDS = 1000
+const MAX_CHUNK_BYTES = 1024 * 1024
+/** Page size when counting records backwards. */
+const COUNTING_ROWS = 1000
 
 /**
  * Reads a page of messages. Stops when the page is full, the partitions end, or the budget runs out.
@@ -70,7 +79,7 @@ export async function messagePage<R extends Row>(
   rowOf: (stored: StoredRecord) => R,
   budget = PAGE_BUDGET,
 ): Promise<MessagePage<R>> {
-  const found = await readable(brokers, query.topic, query.partitions)
+  const found = await readable(brokers, query.topic, query.partitions, query.floor)
   const from = await offsetsOf(brokers, found, query.at)
   const { readers } = found
   const share = Math.ceil(budget.bytes / readers.length)
@@ -107,6 +116,33 @@ export async function messagePage<R extends Row>(
     starts: Object.fromEntries(readers.map(({ partition, bounds }) => [partition, bounds.start])),
     ends: Object.fromEntries(readers.map(({ partition, bounds }) => [partition, bounds.end])),
     looked: { records: sum((part) => part.records), bytes: sum((part) => part.bytes) },
+  }
+}
+
+/**
+ * Returns the offsets at which the last `count` records of the partitions start.
+ *
+ * @throws KafkaError
+ */
+export async function startOfLast(
+  brokers: Brokers,
+  clock: Clock,
+  source: Pick<PageQuery, 'topic' | 'partitions'>,
+  count: number,
+): Promise<Offsets> {
+  const rowOf = ({ record }: StoredRecord): Row => ({
+    offset: record.offset,
+    timestampMs: record.timestamp,
+  })
+  let at: Position = { edge: 'newest' }
+  for (let left = count; ; ) {
+    const max = Math.min(left, COUNTING_ROWS)
+    const query: PageQuery = { ...source, at, direction: 'before', max }
+    const { rows, before, starts } = await messagePage(brokers, clock, query, rowOf)
+    left -= rows.length
+    const isAtStart = Object.entries(starts).every(([each, start]) => before[+each]! <= start)
+    if (left <= 0 || isAtStart) return before
+    at = { offsets: before }
   }
 }
 
@@ -149,9 +185,8 @@ class PartitionScan<R extends Row> {
   async readForward(share: number): Promise<this> {
     const { max } = this
     const { end } = this.reader.bounds
-    const { reached, bytes } = await this.reader.read(this.from, end, share, (stored) => {
-      this.records++
-      if (this.#isWanted(stored)) this.rows.push(this.#candidate(stored))
+    const { reached, bytes } = await this.#scan(this.from, end, share, (stored) => {
+      if (stored !== undefined) this.rows.push(this.#candidate(stored))
       return this.rows.length < max && !this.isOver(0)
     })
     this.#reached = reached
@@ -168,9 +203,8 @@ class PartitionScan<R extends Row> {
       const from = Math.max(start, this.#reached - step)
       const rows: Candidate<R>[] = []
       const maxBytes = step === 1 ? Number.POSITIVE_INFINITY : Math.min(share, MAX_STEP_BYTES)
-      const part = await this.reader.read(from, this.#reached, maxBytes, (stored) => {
-        this.records++
-        if (!this.#isWanted(stored)) return true
+      const part = await this.#scan(from, this.#reached, maxBytes, (stored) => {
+        if (stored === undefined) return true
         rows.push(this.#candidate(stored))
         if (rows.length > max - this.rows.length) rows.shift()
         return true
@@ -195,6 +229,43 @@ class PartitionScan<R extends Row> {
     this.#left = this.query.direction === 'after' ? rows[0] : rows.at(-1)
   }
 
+  /**
+   * Reads a range like {@link PartitionReader.read}. With a filter, records are decoded in chunks first.
+   *
+   * @param visit receives undefined for a record that is not wanted
+   */
+  async #scan(
+    from: number,
+    to: number,
+    maxBytes: number,
+    visit: (wanted: StoredRecord | undefined) => boolean,
+  ): Promise<ReadPart> {
+    const { filter, decode } = this.query
+    const offer = (stored: StoredRecord, decoded?: DecodedParts): boolean => {
+      this.records++
+      return visit(this.#isWanted(stored, decoded) ? stored : undefined)
+    }
+    if (filter === undefined || decode === undefined) {
+      return this.reader.read(from, to, maxBytes, offer)
+    }
+    const chunk: StoredRecord[] = []
+    let chunkBytes = 0
+    let last: StoredRecord | undefined
+    const flush = async (): Promise<boolean> => {
+      const records = chunk.splice(0)
+      chunkBytes = 0
+      const decoded = await decode(records.map(({ record }) => record))
+      last ??= records.find((stored, i) => !offer(stored, decoded[i]))
+      return last === undefined
+    }
+    const part = await this.reader.read(from, to, maxBytes, (stored) => {
+      chunkBytes += (stored.record.key?.length ?? 0) + (stored.record.value?.length ?? 0)
+      return (chunk.push(stored) < MAX_CHUNK_RECORDS && chunkBytes < MAX_CHUNK_BYTES) || flush()
+    })
+    await flush()
+    return last === undefined ? part : { ...part, reached: last.record.offset + 1 }
+  }
+
   #candidate(stored: StoredRecord): Candidate<R> {
     const { offset, timestamp: timestampMs } = stored.record
     if (this.query.filter === undefined) {
@@ -205,10 +276,10 @@ class PartitionScan<R extends Row> {
     return { offset, timestampMs, row: () => row }
   }
 
-  #isWanted({ batch, at, record }: StoredRecord): boolean {
+  #isWanted({ batch, at, record }: StoredRecord, decoded?: DecodedParts): boolean {
     const { withControl = false, filter } = this.query
     if (isControl(batch, at)) return withControl && filter === undefined
-    return filter === undefined || filter(record)
+    return filter === undefined || filter(record, decoded)
   }
 }
 

@@ -65,7 +65,7 @@ export class PartitionReader {
     from: number,
     to: number,
     maxBytes: number,
-    visit: (stored: StoredRecord) => boolean,
+    visit: (stored: StoredRecord) => boolean | Promise<boolean>,
   ): Promise<ReadPart> {
     let reached = from
     let bytes = 0
@@ -75,7 +75,8 @@ export class PartitionReader {
         if (record.offset < from) continue
         if (record.offset >= to) return { reached: to, bytes }
         const { partition } = this
-        if (visit({ partition, batch, at, record, transaction })) continue
+        const continues = visit({ partition, batch, at, record, transaction })
+        if (continues === true || (await continues)) continue
         return { reached: record.offset + 1, bytes }
       }
       reached = lastOffset(batch, at) + 1

@@ -23,17 +23,22 @@ export interface Readable {
   readonly readers: readonly PartitionReader[]
 }
 
-/** @throws KafkaError if none of the partitions is available */
+/**
+ * @param floor hides the records before these offsets
+ * @throws KafkaError if none of the partitions is available
+ */
 export async function readable(
   brokers: Brokers,
   topic: string,
   partitions: readonly number[],
+  floor: Offsets = {},
 ): Promise<Readable> {
   const bounds = await partitionOffsets(brokers, new Map([[topic, partitions]]))
   const readers = partitions.flatMap((partition) => {
     const found = bounds.get(topic, partition)
     if (found === undefined) return []
-    const { logStartOffset: start, lastStableOffset: stable, highWatermark: end } = found
+    const { logStartOffset, lastStableOffset: stable, highWatermark: end } = found
+    const start = Math.min(Math.max(logStartOffset, floor[partition] ?? 0), end)
     const leader = brokers.leader(topic, partition)
     return [new PartitionReader(leader, topic, partition, { start, stable, end })]
   })

@@ -1,4 +1,3 @@
-import type { Brokers } from '../../client/brokers.js'
 import { partitionsOf } from '../../client/metadata.js'
 import { type Clock, pause, systemClock } from '../../env/time/clock.js'
 import { withBadRequestErrors } from '../../http/http-error.js'
@@ -18,24 +17,28 @@ import {
   text,
 } from '../../http/schema.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { decodedRows, encodedRow } from '../../records/decoded-rows.js'
+import { decodedParts, decodedRows, encodedRow } from '../../records/decoded-rows.js'
 import { jsonLine, parseJsonLines } from '../../records/json-lines.js'
 import type { StoredRecord } from '../../records/message-row.js'
 import { produceRecords } from '../../records/produce-records.js'
 import { OPERATORS, PLACES, recordFilter } from '../../records/record-filter.js'
 import { checkRecord, type RecordSeed } from '../../records/record-seed.js'
 import type { ConsoleContext } from '../context.js'
+import { groupsOfTopic } from '../groups/overview.js'
 import {
   MAX_PREVIEW_BYTES,
   type MessagePage,
   messagePage,
   type PageQuery,
   type Row,
+  startOfLast,
 } from './message-page.js'
 import { readable } from './positions.js'
 import { topicDetail, topicsOverview } from './topic-views.js'
 
 const MAX_ROWS = 1000
+/** Maximum for "last N messages". */
+const MAX_LAST = 10_000
 const MAX_WAIT_MS = 20_000
 /** Poll interval while waiting for new records. */
 const POLL_MS = 100
@@ -59,6 +62,8 @@ const Position = either(
 const Selection = {
   /** Defaults to all partitions. */
   partitions: list(integer(undefined, 0)),
+  /** Hides the records before these offsets. */
+  floor: Offsets,
   conditions: list(
     object({ place: oneOf(PLACES), operator: oneOf(OPERATORS) }, { name: text(), text: text() }),
   ),
@@ -84,6 +89,11 @@ const viewRoutes = (): readonly Route<ConsoleContext>[] => [
     method: 'GET',
     path: '/topics/{topic}',
     handle: ({ context, params }) => topicDetail(context.brokers(), params.topic!),
+  }),
+  route({
+    method: 'GET',
+    path: '/topics/{topic}/groups',
+    handle: ({ context, params }) => groupsOfTopic(context.brokers(), params.topic!),
   }),
 ]
 
@@ -159,12 +169,23 @@ const messageRoutes = (): readonly Route<ConsoleContext>[] => [
         isAbandoned = true
       })
       const brokers = context.brokers()
-      const query = await queryOf(brokers, params.topic!, body)
+      const query = await queryOf(context, params.topic!, body)
       const rowOf = (stored: StoredRecord) => encodedRow(stored, MAX_PREVIEW_BYTES)
       const read = () => messagePage(brokers, systemClock, query, rowOf)
       const page = await pollForRecords(systemClock, read, body.waitMs ?? 0, () => isAbandoned)
       const rows = await decodedRows(context, query.topic, page.rows, MAX_PREVIEW_BYTES)
       return { ...page, rows }
+    },
+  }),
+  // Returns the offsets at which the last messages start.
+  route({
+    method: 'POST',
+    path: '/topics/{topic}/last',
+    body: object({ count: integer(undefined, 1, MAX_LAST) }, { partitions: Selection.partitions }),
+    handle: async ({ context, params, body }) => {
+      const [brokers, topic] = [context.brokers(), params.topic!]
+      const partitions = body.partitions ?? (await partitionsOf(brokers, topic))
+      return startOfLast(brokers, systemClock, { topic, partitions }, body.count)
     },
   }),
   // Returns one message with a prefix of its key and value.
@@ -219,7 +240,7 @@ const recordRoutes = (): readonly Route<ConsoleContext>[] => [
     handle: async ({ context, params, body }) => {
       const brokers = context.brokers()
       const withBadRequestErrors = { ...body, direction: 'after', max: MAX_EXPORTED } as const
-      const query = await queryOf(brokers, params.topic!, withBadRequestErrors)
+      const query = await queryOf(context, params.topic!, withBadRequestErrors)
       const lineOf = (stored: StoredRecord) => ({
         offset: stored.record.offset,
         timestampMs: stored.record.timestamp,
@@ -249,7 +270,7 @@ async function produced(context: ConsoleContext, name: string, records: readonly
 
 /** @throws HttpError, KafkaError */
 async function queryOf(
-  brokers: Brokers,
+  context: ConsoleContext,
   topic: string,
   body: Omit<PageRequest, 'waitMs'>,
 ): Promise<PageQuery> {
@@ -259,7 +280,8 @@ async function queryOf(
     topic,
     max,
     withControl,
-    partitions: partitions ?? (await partitionsOf(brokers, topic)),
+    partitions: partitions ?? (await partitionsOf(context.brokers(), topic)),
+    decode: (records) => decodedParts(context, topic, records),
     filter:
       conditions.length === 0
         ? undefined

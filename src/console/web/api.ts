@@ -17,7 +17,9 @@ export class ApiError extends Error {
 
 /** Converts any thrown value to an `ApiError`. */
 export const toApiError = (error: unknown): ApiError =>
-  error instanceof ApiError ? error : new ApiError('FAILED', String(error))
+  error instanceof ApiError
+    ? error
+    : new ApiError('FAILED', error instanceof Error ? error.message : String(error))
 
 type Query = Readonly<Record<string, string | number | boolean | undefined>>
 

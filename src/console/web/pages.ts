@@ -1,5 +1,6 @@
 import type { ComponentType } from 'preact'
 import type { Capability } from '../about.js'
+import { AclsPage } from './acls/page.js'
 import { ClientsPage } from './clients/page.js'
 import { ClusterPage } from './cluster/page.js'
 import { FaultsPage } from './faults/page.js'
@@ -29,6 +30,7 @@ export const pages: readonly Page[] = [
   { name: 'schemas', title: 'Schemas', component: SchemasPage },
   { name: 'groups', title: 'Groups', component: GroupsPage },
   { name: 'transactions', title: 'Transactions', component: TransactionsPage },
+  { name: 'acls', title: 'ACLs', component: AclsPage },
   { name: 'cluster', title: 'Cluster', component: ClusterPage },
   { name: 'log-files', title: 'Log files', component: LogFilesPage, needs: 'logFiles' },
   { name: 'faults', title: 'Faults and time', component: FaultsPage, needs: 'controls' },

@@ -10,6 +10,8 @@ const POLL_MS = 100
 export interface ReadTopicOptions extends Pick<RecordQuery, 'partition' | 'isolation'> {
   readonly topic: string
   readonly from: Position
+  /** Start offsets by partition, which override `from`. */
+  readonly resumeAt?: ReadonlyMap<number, number>
   /** Whether to keep waiting for new records. */
   readonly follows: boolean
   /** Called for each record, in offset order per partition. Return false to stop. */
@@ -34,7 +36,7 @@ export async function readTopic(
   const first = await brokers.topicWithLeaders(topic, partition)
   const ends = follows ? undefined : await offsetsOf(brokers, [topic], END)
   const starts = await offsetsOf(brokers, [topic], from)
-  const next = new Map<number, number>()
+  const next = new Map<number, number>(options.resumeAt)
   let isStopped = false
   do {
     const [found] =

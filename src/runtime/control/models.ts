@@ -397,6 +397,8 @@ export const ResetResult = object({
 
 /** Default limit on the records returned per partition. */
 export const DEFAULT_MAX_RECORDS = 1000
+/** Maximum number of records per partition in one response. */
+export const MAX_RECORDS = 10_000
 
 /** Converts a record to its JSON form. */
 export function recordModel(record: RecordView): RecordModel {

@@ -13,28 +13,34 @@ export interface DataWork {
   readonly ends: readonly number[]
 }
 
-/** A decoded value as JSON, or the reason why decoding failed. */
-export type DecodedText = { readonly json: string } | { readonly problem: string }
+interface DecodedJson {
+  readonly json: string
+  /** The full name of a Protobuf message, unless it is the first one in its schema. */
+  readonly message?: string
+}
 
-/** @returns JSON */
-type Decode = (source: SchemaSource, data: Buffer) => string
+/** A decoded value as JSON, or the reason why decoding failed. */
+export type DecodedText = DecodedJson | { readonly problem: string }
+
+type Decode = (source: SchemaSource, data: Buffer) => DecodedJson
 
 /** Each decoder is loaded on first use. */
 const DECODERS: Readonly<Record<SchemaType, () => Promise<Decode>>> = {
   AVRO: async () => {
     const { avro } = await import('../avro/index.js')
-    return (source, data) => JSON.stringify(avro.decode(source, data))
+    return (source, data) => ({ json: JSON.stringify(avro.decode(source, data)) })
   },
   JSON: async () => (_, data) => {
     const json = data.toString()
     JSON.parse(json)
-    return json
+    return { json }
   },
   PROTOBUF: async () => {
     const { protobuf } = await import('../protobuf/index.js')
     return (source, data) => {
       const [path, end] = messagePath(data)
-      return JSON.stringify(protobuf.decode(source, path, data.subarray(end)))
+      const json = JSON.stringify(protobuf.decode(source, path, data.subarray(end)))
+      return path.join() === '0' ? { json } : { json, message: protobuf.messageName(source, path) }
     }
   },
 }
@@ -46,7 +52,7 @@ export const dataJob: Job<DataWork, { readonly texts: readonly DecodedText[] }> 
     return {
       texts: ends.map((end, i) => {
         try {
-          return { json: decode(source, data.subarray(ends[i - 1] ?? 0, end)) }
+          return decode(source, data.subarray(ends[i - 1] ?? 0, end))
         } catch (error) {
           return { problem: (error as Error).message }
         }

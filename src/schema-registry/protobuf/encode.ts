@@ -32,10 +32,15 @@ export function encodeRecord(schema: Schema, message: DescMessage, value: Json):
   const { registry } = schema
   const json = protoJson(value, message, '', registry)
   const bytes = toBinary(message, fromJson(message, json, { registry }))
+  return Buffer.concat([indexPrefix(schema, message), bytes])
+}
+
+/** Returns the serialized indexes that select a message. */
+export function indexPrefix(schema: Schema, message: DescMessage): Buffer {
   const indexes = indexesOf(schema, message)
   // A single zero abbreviates the first message.
   const prefix = indexes.join() === '0' ? [0] : [indexes.length, ...indexes].flatMap(zigZagVarint)
-  return Buffer.concat([Buffer.from(prefix), bytes])
+  return Buffer.from(prefix)
 }
 
 /**

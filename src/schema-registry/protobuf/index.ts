@@ -2,8 +2,10 @@ import { toBinary } from '@bufbuild/protobuf'
 import { FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt'
 import type { Json } from '../../util/json.js'
 import { compareFiles, type Difference } from './compare.js'
-import { encodeRecord, findMessage } from './encode.js'
+import { encodeRecord, findMessage, indexPrefix } from './encode.js'
 import { load, type Source } from './load.js'
+import { messageAt } from './message-indexes.js'
+import { parse } from './parse.js'
 import { printFile } from './print/index.js'
 import { decodeRecord } from './records.js'
 import { sortFile, withoutExtensions } from './sort.js'
@@ -53,5 +55,19 @@ export const protobuf = {
     const schema = load(source)
     const message = findMessage(schema.file, messageName)
     return (value) => encodeRecord(schema, message, value)
+  },
+
+  /** Returns the serialized indexes of a message. @throws TypeError if there is no such message */
+  messageIndexes: (source: Source, name?: string): Buffer =>
+    indexPrefix(load(source), findMessage(load(source).file, name)),
+
+  /** Returns the full name of the message that the indexes select. */
+  messageName: (source: Source, indexes: readonly number[]): string =>
+    messageAt(load(source), indexes).typeName,
+
+  /** Returns the paths that a schema imports. @throws SyntaxError */
+  imports(schema: string): readonly string[] {
+    const { dependency, optionDependency } = parse(schema).file
+    return [...dependency, ...optionDependency]
   },
 }

@@ -1,6 +1,7 @@
 import t from 'tap'
 import { jsonPath } from '../../../src/records/json-path.js'
-import { type Condition, recordFilter } from '../../../src/records/record-filter.js'
+import { type Condition, parseCondition, recordFilter } from '../../../src/records/record-filter.js'
+import { parseJson, printJson } from '../../../src/util/json.js'
 
 const ORDER = {
   id: 7,
@@ -12,7 +13,8 @@ const ORDER = {
 }
 
 t.test('a path selects fields, single elements and all elements', async (t) => {
-  const at = (path: string) => jsonPath(path)(ORDER)
+  const at = (path: string) =>
+    jsonPath(path)(parseJson(JSON.stringify(ORDER))).map((each) => JSON.parse(printJson(each)))
   t.strictSame(at('customer.name'), ['Zoë'])
   t.strictSame(at('$.items[1].sku'), ['B-2'])
   t.strictSame(at('items[*].sku'), ['A-1', 'B-2'])
@@ -68,4 +70,30 @@ t.test('all conditions have to hold', async (t) => {
 
 t.test('an invalid regular expression is reported', async (t) => {
   t.throws(() => recordFilter([{ place: 'key', operator: 'matches', text: '(' }]), TypeError)
+})
+
+t.test('expressions compare fields exactly', async (t) => {
+  const value = Buffer.from(
+    '{"id":9007199254740993,"sum":"12.50","x":0.10000000000000000001,"a=b":{"c":"d e"},"n":null}',
+  )
+  const holds = (expression: string) => matches(parseCondition('json', expression), value)
+  const all = ['id>9007199254740992', 'id <= 9007199254740993', 'sum=12.5', 'sum>=1.25e1', 'x>.1']
+  for (const each of [...all, "['a=b'].c == 'd e'", "['a=b'].c~^d", 'n', 'n=null', 'none!=1']) {
+    t.ok(holds(each), each)
+  }
+  for (const each of ['id<9007199254740993', 'x=0.1', 'none', 'n>=0', 'sum='])
+    t.notOk(holds(each), each)
+  for (const each of ['', '=1', 'a!1', 'a b=1', 'a~(']) t.throws(() => holds(each), TypeError, each)
+})
+
+t.test('conditions use the decoded key and value', async (t) => {
+  const encoded = { key: Buffer.of(0, 1), value: Buffer.from('\0say "hi"'), headers: [] }
+  const decoded = { key: '"k7"', value: '{"total":4711,"note":"say \\"hi\\""}' }
+  const holds = (condition: Condition) => recordFilter([condition])(encoded, decoded)
+  t.ok(holds({ place: 'any', operator: 'contains', text: '4711' }))
+  t.ok(holds({ place: 'value', operator: 'contains', text: 'say "hi"' }))
+  t.ok(holds({ place: 'key', operator: 'is', text: 'k7' }))
+  t.notOk(holds({ place: 'key', operator: 'less than', text: 'a' }), 'not the raw bytes')
+  t.ok(holds(parseCondition('json', 'total>4710')))
+  t.ok(holds(parseCondition('key json', '$=k7')))
 })

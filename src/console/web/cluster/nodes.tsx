@@ -6,32 +6,64 @@ import { formatDuration, formatNumber } from '../components/format.js'
 import { type Column, FitToRows, Table } from '../components/table.js'
 
 const brokerColumns: readonly Column<BrokerView>[] = [
-  { title: 'Broker', width: '8ch', align: 'right', cell: ({ nodeId }) => nodeId },
-  { title: 'Advertised address', width: 'minmax(16ch, 2fr)', cell: ({ address }) => address },
+  {
+    title: 'Broker',
+    sortBy: (row) => row.nodeId,
+    width: '8ch',
+    align: 'right',
+    cell: ({ nodeId }) => nodeId,
+  },
+  {
+    title: 'Advertised address',
+    sortBy: (row) => row.address,
+    width: 'minmax(16ch, 2fr)',
+    cell: ({ address }) => address,
+  },
   {
     title: 'State',
+    sortBy: (row) => Number(row.isFenced),
     width: '12ch',
     cell: ({ isFenced }) => (
       <Tag tone={isFenced ? 'bad' : 'good'}>{isFenced ? 'fenced' : 'running'}</Tag>
     ),
   },
-  { title: 'Leaders', width: '10ch', align: 'right', cell: ({ leads }) => formatNumber(leads) },
+  {
+    title: 'Leaders',
+    sortBy: (row) => row.leads,
+    width: '10ch',
+    align: 'right',
+    cell: ({ leads }) => formatNumber(leads),
+  },
   {
     title: 'Replicas',
+    sortBy: (row) => row.replicas,
     width: '10ch',
     align: 'right',
     cell: ({ replicas }) => formatNumber(replicas),
   },
-  { title: 'Rack', width: 'minmax(8ch, 1fr)', from: 560, cell: ({ rack }) => rack ?? '–' },
+  {
+    title: 'Rack',
+    sortBy: (row) => row.rack,
+    width: 'minmax(8ch, 1fr)',
+    from: 560,
+    cell: ({ rack }) => rack ?? '–',
+  },
 ]
 
 /** Directory ID of a statically configured voter. */
 const NO_DIRECTORY = 'AAAAAAAAAAAAAAAAAAAAAA'
 
 const replicaColumns = (nowMs: number): readonly Column<QuorumReplica>[] => [
-  { title: 'Node', width: '8ch', align: 'right', cell: ({ nodeId }) => nodeId },
+  {
+    title: 'Node',
+    sortBy: (row) => row.nodeId,
+    width: '8ch',
+    align: 'right',
+    cell: ({ nodeId }) => nodeId,
+  },
   {
     title: 'Role',
+    sortBy: (row) => row.role,
     width: '12ch',
     cell: ({ role }) => <Tag tone={role === 'leader' ? 'accent' : 'plain'}>{role}</Tag>,
   },
@@ -43,11 +75,18 @@ const replicaColumns = (nowMs: number): readonly Column<QuorumReplica>[] => [
   },
   {
     title: 'Log end offset',
+    sortBy: (row) => row.logEndOffset,
     width: '16ch',
     align: 'right',
     cell: (each) => formatNumber(each.logEndOffset),
   },
-  { title: 'Lag', width: '9ch', align: 'right', cell: ({ lag }) => formatNumber(lag) },
+  {
+    title: 'Lag',
+    sortBy: (row) => row.lag,
+    width: '9ch',
+    align: 'right',
+    cell: ({ lag }) => formatNumber(lag),
+  },
   {
     title: 'Last caught up',
     width: 'minmax(14ch, 1fr)',

@@ -9,6 +9,7 @@ import { linkTo } from '../location.js'
 const columns: readonly Column<PartitionState>[] = [
   {
     title: 'Partition',
+    sortBy: (row) => `${row.topic}-${row.partition}`,
     width: 'minmax(16ch, 2fr)',
     cell: ({ topic, partition }) => (
       <a href={linkTo(['topics', topic], { partition })}>{`${topic}-${partition}`}</a>
@@ -16,6 +17,7 @@ const columns: readonly Column<PartitionState>[] = [
   },
   {
     title: 'Leader',
+    sortBy: (row) => row.leader,
     width: '9ch',
     align: 'right',
     cell: ({ leader }) => (leader < 0 ? 'none' : leader),
@@ -23,6 +25,7 @@ const columns: readonly Column<PartitionState>[] = [
   { title: 'Replicas', width: 'minmax(14ch, 2fr)', cell: (each) => <Replicas of={each} /> },
   {
     title: 'Leader epoch',
+    sortBy: (row) => row.leaderEpoch,
     width: '14ch',
     align: 'right',
     from: 560,

@@ -16,17 +16,20 @@ const SOURCES: Readonly<Record<string, string>> = {
 const columns: readonly Column<Setting>[] = [
   {
     title: 'Name',
+    sortBy: (row) => row.name,
     width: 'minmax(20ch, 2fr)',
     cell: ({ name }) => <code title={name}>{name}</code>,
   },
   {
     title: 'Value',
+    sortBy: (row) => row.value,
     width: 'minmax(12ch, 2fr)',
     cell: ({ value, isSecret }) =>
       isSecret ? <Tag>sensitive</Tag> : <code title={value ?? undefined}>{value ?? '–'}</code>,
   },
   {
     title: 'Source',
+    sortBy: (row) => row.source,
     width: 'minmax(12ch, 1fr)',
     from: 560,
     cell: ({ source }) => SOURCES[source] ?? source,

@@ -1,6 +1,7 @@
 import type { ComponentChildren, CSSProperties, TargetedKeyboardEvent } from 'preact'
-import { useId } from 'preact/hooks'
+import { useId, useState } from 'preact/hooks'
 import { Scroller } from './scroller.js'
+import { nextSort, type Sort, type SortKey, sortedIndexes } from './sorting.js'
 
 export const ROW_HEIGHT = 24
 
@@ -12,6 +13,8 @@ export interface Column<R> {
   readonly align?: 'right'
   /** Minimum table width in pixels at which the column is shown. */
   readonly from?: number
+  /** Makes the column sortable. All rows of the table must be loaded. */
+  readonly sortBy?: (row: R) => SortKey
 }
 
 interface TableProps<R> {
@@ -40,9 +43,60 @@ interface TableProps<R> {
   readonly shift?: number
 }
 
-/** A virtualized table that fills the available height. */
+/** A virtualized table that fills the available height. Indexes in the props refer to the unsorted rows. */
 export function Table<R>(props: TableProps<R>) {
-  const { label, columns, count, selected = -1, onSelect, onOpen } = props
+  const { columns, count, rowAt, selected = -1, onSelect, onOpen } = props
+  const [sort, setSort] = useState<Sort>()
+  const heading = (column: Column<R>) => (
+    <Heading key={column.title} column={column} sort={sort} onSort={setSort} />
+  )
+  const sortBy = columns.find(({ title }) => title === sort?.title)?.sortBy
+  if (sort === undefined || sortBy === undefined) return <Grid {...props} heading={heading} />
+  const keys = Array.from({ length: count }, (_, index) => sortBy(rowAt(index)!))
+  const order = sortedIndexes(keys, sort.direction)
+  return (
+    <Grid
+      {...props}
+      heading={heading}
+      rowAt={(index) => rowAt(order[index]!)}
+      selected={order.indexOf(selected)}
+      {...(onSelect && { onSelect: (index: number) => onSelect(order[index]!) })}
+      {...(onOpen && { onOpen: (index: number) => onOpen(order[index]!) })}
+    />
+  )
+}
+
+interface HeadingProps<R> {
+  readonly column: Column<R>
+  readonly sort: Sort | undefined
+  readonly onSort: (sort: Sort | undefined) => void
+}
+
+function Heading<R>({ column: { title, align, sortBy }, sort, onSort }: HeadingProps<R>) {
+  const direction = sort?.title === title ? sort.direction : undefined
+  return (
+    <div role="columnheader" class={align} aria-sort={direction}>
+      {sortBy === undefined ? (
+        title
+      ) : (
+        <button
+          type="button"
+          title={`Sort by ${title}`}
+          onClick={() => onSort(nextSort(sort, title))}
+          // In the grid, Enter opens the selected row.
+          onKeyDown={(event) => event.key === 'Enter' && event.stopPropagation()}
+        >
+          {title}
+        </button>
+      )}
+    </div>
+  )
+}
+
+function Grid<R>(
+  props: TableProps<R> & { readonly heading: (column: Column<R>) => ComponentChildren },
+) {
+  const { label, columns, count, selected = -1, onSelect, onOpen, heading } = props
   const id = useId()
   const shown = (width: number) => columns.filter(({ from = 0 }) => width === 0 || width >= from)
   const template = (width: number) => ({
@@ -60,11 +114,7 @@ export function Table<R>(props: TableProps<R>) {
   }
   const head = (width: number) => (
     <div role="row" class="head" style={template(width)}>
-      {shown(width).map(({ title, align }) => (
-        <div role="columnheader" key={title} class={align}>
-          {title}
-        </div>
-      ))}
+      {shown(width).map(heading)}
     </div>
   )
   const line = (index: number, width: number) => (
@@ -159,7 +209,10 @@ export function rowAfterKey(
 
 /** Sizes a table to its rows, and lets it shrink when space is short. */
 export const FitToRows = ({ rows, children }: { rows: number; children: ComponentChildren }) => (
-  <div class="fitted" style={{ flexBasis: `${(rows + 1) * ROW_HEIGHT + 2}px` }}>
+  <div
+    class="fitted"
+    style={{ flexBasis: `calc(${(rows + 1) * ROW_HEIGHT + 2}px + var(--scrollbar, 0px))` }}
+  >
     {children}
   </div>
 )

@@ -13,6 +13,7 @@ const POLL_MS = 2000
 const columns: readonly Column<GroupSummary>[] = [
   {
     title: 'Group',
+    sortBy: (row) => row.groupId,
     width: 'minmax(12ch, 1fr)',
     cell: ({ groupId, type }) => (
       <>
@@ -21,21 +22,30 @@ const columns: readonly Column<GroupSummary>[] = [
       </>
     ),
   },
-  { title: 'State', width: '20ch', from: 700, cell: ({ state }) => <GroupState state={state} /> },
+  {
+    title: 'State',
+    sortBy: (row) => row.state,
+    width: '20ch',
+    from: 700,
+    cell: ({ state }) => <GroupState state={state} />,
+  },
   {
     title: 'Members',
+    sortBy: (row) => row.members,
     width: '10ch',
     align: 'right',
     cell: ({ members }) => (members === undefined ? '' : formatNumber(members)),
   },
   {
     title: 'Lag',
+    sortBy: (row) => row.lag,
     width: '10ch',
     align: 'right',
     cell: ({ lag }) => (lag == null ? '–' : formatNumber(lag)),
   },
   {
     title: 'Topics',
+    sortBy: (row) => row.topics?.join(),
     width: 'minmax(10ch, 1fr)',
     from: 900,
     cell: ({ topics = [] }) => topics.join(', '),
@@ -90,6 +100,9 @@ export function GroupList() {
         onSelect={setSelected}
         onOpen={open}
       />
+      {groups.some(({ members }) => members === undefined) && (
+        <small>Members and lag are not shown for every group. Filter the list to see more.</small>
+      )}
     </>
   )
 }

@@ -18,21 +18,24 @@ export function PartitionTable({ group }: { group: GroupDetail }) {
   const columns: readonly Column<ReadPartition>[] = [
     {
       title: 'Partition',
+      sortBy: (row) => `${row.topic}-${row.partition}`,
       width: 'minmax(14ch, 2fr)',
       cell: ({ topic, partition }) => (
         <a href={linkTo(['topics', topic], { partition })}>{`${topic}-${partition}`}</a>
       ),
     },
-    { title: 'Consumer', width: 'minmax(10ch, 2fr)', cell: readers },
+    { title: 'Consumer', sortBy: readers, width: 'minmax(10ch, 2fr)', cell: readers },
     {
       // A share group tracks each record. Its start offset is the first record that is not finished.
       title: group.type === 'share' ? 'Start offset' : 'Committed offset',
+      sortBy: (row) => row.committed,
       width: '18ch',
       align: 'right',
       cell: ({ committed }) => (committed === null ? NONE : formatNumber(committed)),
     },
     {
       title: 'High watermark',
+      sortBy: (row) => row.highWatermark,
       width: '16ch',
       align: 'right',
       from: 560,
@@ -41,6 +44,7 @@ export function PartitionTable({ group }: { group: GroupDetail }) {
     },
     {
       title: 'Lag',
+      sortBy: (row) => row.lag,
       width: '9ch',
       align: 'right',
       cell: ({ lag }) => (lag === null ? NONE : formatNumber(lag)),

@@ -38,6 +38,7 @@ export function ShareRecords({ group: { groupId, members } }: { group: GroupDeta
   const columns: readonly Column<ShareRecordRow>[] = [
     {
       title: 'Record',
+      sortBy: (row) => `${row.topic}-${row.partition} ${row.offset}`,
       width: 'minmax(14ch, 2fr)',
       cell: ({ topic, partition, offset }) => (
         <a href={linkTo(['topics', topic, 'messages'], { partition, offset })}>
@@ -45,8 +46,19 @@ export function ShareRecords({ group: { groupId, members } }: { group: GroupDeta
         </a>
       ),
     },
-    { title: 'State', width: '15ch', cell: ({ state }) => <Tag tone={TONES[state]}>{state}</Tag> },
-    { title: 'Delivery count', width: '16ch', align: 'right', cell: (each) => each.deliveryCount },
+    {
+      title: 'State',
+      sortBy: (row) => row.state,
+      width: '15ch',
+      cell: ({ state }) => <Tag tone={TONES[state]}>{state}</Tag>,
+    },
+    {
+      title: 'Delivery count',
+      sortBy: (row) => row.deliveryCount,
+      width: '16ch',
+      align: 'right',
+      cell: (each) => each.deliveryCount,
+    },
     {
       title: 'Acquired by',
       width: 'minmax(10ch, 1fr)',

@@ -10,8 +10,19 @@ import { type Column, Table } from '../components/table.js'
 import { FrameView } from '../inspector/frame.js'
 
 const columns: readonly Column<FileView>[] = [
-  { title: 'File', width: 'minmax(24ch, 2fr)', cell: ({ name }) => name },
-  { title: 'Size', width: '10ch', align: 'right', cell: ({ bytes }) => formatBytes(bytes) },
+  {
+    title: 'File',
+    sortBy: (row) => row.name,
+    width: 'minmax(24ch, 2fr)',
+    cell: ({ name }) => name,
+  },
+  {
+    title: 'Size',
+    sortBy: (row) => row.bytes,
+    width: '10ch',
+    align: 'right',
+    cell: ({ bytes }) => formatBytes(bytes),
+  },
   {
     title: 'Description',
     width: 'minmax(0, 3fr)',

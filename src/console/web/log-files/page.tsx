@@ -52,20 +52,42 @@ interface Line extends LogView {
 const columnsOf = (hasSeveral: boolean): readonly Column<Line>[] => [
   {
     title: 'Partition',
+    sortBy: (row) => row.name,
     width: 'minmax(20ch, 3fr)',
     cell: ({ name, nodeId }) => <a href={linkTo(['log-files', name], { node: nodeId })}>{name}</a>,
   },
   {
     title: 'Size',
-    width: 'minmax(9ch, 1fr)',
+    sortBy: (row) => row.bytes,
+    width: 'minmax(11ch, 1fr)',
     align: 'right',
     cell: ({ bytes }) => (bytes === undefined ? <Tag>not open</Tag> : formatBytes(bytes)),
   },
-  { title: 'Segments', width: 'minmax(9ch, 1fr)', align: 'right', cell: (log) => log.segments },
+  {
+    title: 'Segments',
+    sortBy: (row) => row.segments,
+    width: 'minmax(11ch, 1fr)',
+    align: 'right',
+    cell: (log) => log.segments,
+  },
   ...(hasSeveral
-    ? [{ title: 'Broker', width: '8ch', align: 'right', cell: (log: Line) => log.nodeId } as const]
+    ? [
+        {
+          title: 'Broker',
+          sortBy: (row: Line) => row.nodeId,
+          width: '8ch',
+          align: 'right',
+          cell: (log: Line) => log.nodeId,
+        } as const,
+      ]
     : []),
-  { title: 'Log directory', width: 'minmax(16ch, 4fr)', from: 640, cell: ({ path }) => path },
+  {
+    title: 'Log directory',
+    sortBy: (row) => row.path,
+    width: 'minmax(16ch, 4fr)',
+    from: 640,
+    cell: ({ path }) => path,
+  },
 ]
 
 function Directories({ directories }: { directories: readonly DirectoryView[] }) {

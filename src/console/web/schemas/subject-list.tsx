@@ -6,12 +6,14 @@ import { SearchField } from '../components/form.js'
 import { formatNumber, formatTimestamp } from '../components/format.js'
 import { type Column, Table } from '../components/table.js'
 import { linkTo, navigate } from '../location.js'
+import { RegisterButton } from './register.js'
 
 const POLL_MS = 3000
 
 const columns: readonly Column<SubjectOverview>[] = [
   {
     title: 'Subject',
+    sortBy: (row) => row.subject,
     width: 'minmax(16ch, 3fr)',
     cell: ({ subject, deleted }) => (
       <>
@@ -19,11 +21,29 @@ const columns: readonly Column<SubjectOverview>[] = [
       </>
     ),
   },
-  { title: 'Type', width: '11ch', cell: ({ latest }) => latest.schemaType },
-  { title: 'Versions', width: '9ch', align: 'right', cell: ({ versions }) => versions },
-  { title: 'Latest ID', width: '10ch', align: 'right', cell: ({ latest }) => latest.id },
+  {
+    title: 'Type',
+    sortBy: (row) => row.latest.schemaType,
+    width: '11ch',
+    cell: ({ latest }) => latest.schemaType,
+  },
+  {
+    title: 'Versions',
+    sortBy: (row) => row.versions,
+    width: '9ch',
+    align: 'right',
+    cell: ({ versions }) => versions,
+  },
+  {
+    title: 'Latest ID',
+    sortBy: (row) => row.latest.id,
+    width: '10ch',
+    align: 'right',
+    cell: ({ latest }) => latest.id,
+  },
   {
     title: 'Compatibility',
+    sortBy: (row) => row.compatibility,
     width: 'minmax(20ch, 1fr)',
     from: 640,
     cell: ({ compatibility, isDefault }) =>
@@ -31,6 +51,7 @@ const columns: readonly Column<SubjectOverview>[] = [
   },
   {
     title: 'Last updated',
+    sortBy: (row) => row.latest.timestamp,
     width: '23ch',
     from: 860,
     cell: ({ latest }) => formatTimestamp(latest.timestamp),
@@ -58,6 +79,7 @@ export function SubjectList() {
           value={search}
           onValue={setSearch}
         />
+        <RegisterButton action="New schema" />
       </div>
       {error && <ErrorAlert error={error} />}
       {total === 0 ? (
@@ -76,7 +98,8 @@ export function SubjectList() {
       )}
       {total > subjects.length && (
         <small>
-          Showing the first {subjects.length} of {formatNumber(total)}. Search to find others.
+          Showing the first {subjects.length} of {formatNumber(total)} by name. Search to find
+          others.
         </small>
       )}
     </>
@@ -90,5 +113,6 @@ const NoSchemas = () => (
       Start one with <code>samsa start --schema-registry</code>. This page shows the contents of the{' '}
       <code>_schemas</code> topic, whichever registry writes it.
     </p>
+    <RegisterButton action="New schema" />
   </EmptyState>
 )

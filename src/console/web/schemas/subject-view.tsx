@@ -1,3 +1,4 @@
+import type { ComponentChildren } from 'preact'
 import type { SubjectDetail } from '../../schemas/overview.js'
 import type { SchemaDetail } from '../../schemas/routes.js'
 import { get, useQuery } from '../api.js'
@@ -9,6 +10,8 @@ import { Split } from '../components/split.js'
 import { type Column, Table } from '../components/table.js'
 import { type ConsoleLocation, linkTo, navigate } from '../location.js'
 import { Changes, CompatibilityResult } from './comparison.js'
+import { DeleteButton } from './delete.js'
+import { RegisterButton } from './register.js'
 
 const POLL_MS = 3000
 const NONE = 'none'
@@ -18,6 +21,7 @@ type Version = SubjectDetail['versions'][number]
 const columns: readonly Column<Version>[] = [
   {
     title: 'Version',
+    sortBy: (row) => row.version,
     width: 'minmax(9ch, 1fr)',
     cell: ({ version, deleted }) => (
       <>
@@ -25,9 +29,10 @@ const columns: readonly Column<Version>[] = [
       </>
     ),
   },
-  { title: 'ID', width: '8ch', align: 'right', cell: ({ id }) => id },
+  { title: 'ID', sortBy: (row) => row.id, width: '8ch', align: 'right', cell: ({ id }) => id },
   {
     title: 'Registered',
+    sortBy: (row) => row.timestamp,
     width: '23ch',
     from: 360,
     cell: (each) => formatTimestamp(each.timestamp),
@@ -37,7 +42,7 @@ const columns: readonly Column<Version>[] = [
 /** Shows the versions of a subject and the selected schema, optionally as a diff. */
 export function SubjectView({ subject, place }: { subject: string; place: ConsoleLocation }) {
   const path = `api/schemas/${encodeURIComponent(subject)}`
-  const { value, error } = useQuery(
+  const { value, error, reload } = useQuery(
     (signal) => get<SubjectDetail>(path, { signal }),
     [path],
     POLL_MS,
@@ -48,6 +53,8 @@ export function SubjectView({ subject, place }: { subject: string; place: Consol
   const since = versions.find(({ version }) => `${version}` === place.query.since)
   const show = (version: number, other?: number) =>
     navigate(linkTo(['schemas', subject], { version, since: other }), { replace: true })
+  const isDeleted = versions.every(({ deleted }) => deleted)
+  const leave = () => navigate(linkTo(['schemas']))
   return (
     <>
       <header class="tools">
@@ -57,6 +64,13 @@ export function SubjectView({ subject, place }: { subject: string; place: Consol
           {compatibility}
           {isDefault && ' by default'} · {mode}
         </small>
+        <span class="gap" />
+        <RegisterButton
+          action="New version"
+          base={() => get<SchemaDetail>(`${path}/${shown.version}`)}
+          onRegistered={reload}
+        />
+        <DeleteButton subject={subject} permanent={isDeleted} onDeleted={leave} />
       </header>
       {error && <ErrorAlert error={error} />}
       <Split label="Versions and schema" first={30}>
@@ -74,7 +88,14 @@ export function SubjectView({ subject, place }: { subject: string; place: Consol
           since={since === shown ? undefined : since?.version}
           others={versions.filter((each) => each !== shown).map(({ version }) => version)}
           onSince={(version) => show(shown.version, version)}
-        />
+        >
+          <DeleteButton
+            subject={subject}
+            version={shown.version}
+            permanent={shown.deleted}
+            onDeleted={shown.deleted && versions.length === 1 ? leave : reload}
+          />
+        </Schema>
       </Split>
     </>
   )
@@ -85,9 +106,11 @@ interface SchemaProps {
   readonly since: number | undefined
   readonly others: readonly number[]
   readonly onSince: (version: number | undefined) => void
+  /** Additional buttons. */
+  readonly children: ComponentChildren
 }
 
-function Schema({ path, since, others, onSince }: SchemaProps) {
+function Schema({ path, since, others, onSince, children }: SchemaProps) {
   const { value: schema, error } = useQuery(
     (signal) => get<SchemaDetail>(path, { query: { since }, signal }),
     [path, since],
@@ -108,6 +131,7 @@ function Schema({ path, since, others, onSince }: SchemaProps) {
           />
         )}
         <CopyButton text={() => text} />
+        {children}
       </div>
       {error && <ErrorAlert error={error} />}
       <PropertyList of={propertiesOf(schema)} />

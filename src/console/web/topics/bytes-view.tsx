@@ -61,6 +61,12 @@ export function BytesView({ title, of: shown, onSave }: BytesViewProps) {
           {decoded ? <Schema of={decoded} /> : schemaIn(shown, bytes)}
         </small>
       </div>
+      {form === 'json' && shown.isDecodedTruncated && (
+        <small>
+          Only the start of the decoded {title.toLowerCase()} is shown. <code>samsa records</code>{' '}
+          prints all of it.
+        </small>
+      )}
       {form === 'json' && <JsonView text={json!} />}
       {form === 'text' && <pre class="plain">{plain()}</pre>}
       {form === 'bytes' && <HexView label={`Bytes of the ${title.toLowerCase()}`} bytes={bytes} />}

@@ -13,10 +13,21 @@ const SOURCES: Readonly<Record<string, string>> = {
 }
 
 const columns: readonly Column<TopicConfig>[] = [
-  { title: 'Name', width: 'minmax(22ch, 2fr)', cell: ({ name }) => <code>{name}</code> },
-  { title: 'Value', width: 'minmax(12ch, 1fr)', cell: ({ value }) => <code>{value || '–'}</code> },
+  {
+    title: 'Name',
+    sortBy: (row) => row.name,
+    width: 'minmax(22ch, 2fr)',
+    cell: ({ name }) => <code>{name}</code>,
+  },
+  {
+    title: 'Value',
+    sortBy: (row) => row.value,
+    width: 'minmax(12ch, 1fr)',
+    cell: ({ value }) => <code>{value || '–'}</code>,
+  },
   {
     title: 'Source',
+    sortBy: (row) => row.source,
     width: 'minmax(12ch, 1fr)',
     cell: ({ source }) => (
       <Tag tone={isOwn(source) ? 'accent' : 'plain'}>{SOURCES[source] ?? 'broker'}</Tag>

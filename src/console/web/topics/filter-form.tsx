@@ -8,6 +8,7 @@ const PLACES = [
   ['key', 'Key'],
   ['value', 'Value'],
   ['json', 'JSON field'],
+  ['key json', 'Key field'],
   ['header', 'Header'],
 ] as const satisfies readonly (readonly [Condition['place'], string])[]
 
@@ -16,7 +17,9 @@ const OPERATORS = [
   'is',
   'is not',
   ['less than', '<'],
+  ['at most', '≤'],
   ['greater than', '>'],
+  ['at least', '≥'],
   ['matches', 'matches RE2'],
   'exists',
 ] as const satisfies readonly (Condition['operator'] | readonly [Condition['operator'], string])[]
@@ -56,11 +59,11 @@ export function FilterForm({ conditions, onChange, children }: FilterFormProps) 
             onValue={(place) => change(i, { place })}
             options={PLACES}
           />
-          {(place === 'json' || place === 'header') && (
+          {(isField(place) || place === 'header') && (
             <TextField
-              label={place === 'json' ? 'Path' : 'Name'}
+              label={isField(place) ? 'Path' : 'Name'}
               hideLabel
-              placeholder={place === 'json' ? 'items[0].sku' : 'name'}
+              placeholder={isField(place) ? 'items[0].sku' : 'name'}
               value={name}
               onValue={(name) => change(i, { name })}
             />
@@ -104,7 +107,9 @@ export function FilterForm({ conditions, onChange, children }: FilterFormProps) 
   )
 }
 
+const isField = (place: Condition['place']): boolean => place === 'json' || place === 'key json'
+
 function isComplete({ place, name = '', operator, text = '' }: Condition): boolean {
-  if (place === 'json' && name === '') return false
-  return operator === 'exists' ? place === 'json' || place === 'header' : text !== ''
+  if (isField(place) && name === '') return false
+  return operator === 'exists' ? isField(place) || place === 'header' : text !== ''
 }

@@ -62,7 +62,7 @@ const columnsOf = (isSinglePartition: boolean): readonly Column<MessageRow>[] =>
   },
   {
     title: 'Key',
-    width: 'minmax(14ch, 1fr)',
+    width: 'minmax(min(14ch, 18vw), 1fr)',
     cell: ({ key, control }) => !control && <Preview of={key} />,
   },
   {

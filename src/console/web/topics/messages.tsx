@@ -3,7 +3,7 @@ import type { MessageRow } from '../../../records/message-row.js'
 import type { Condition } from '../../../records/record-filter.js'
 import type { TopicDetail } from '../../topics/topic-views.js'
 import { EmptyState, ErrorAlert } from '../components/display.js'
-import { Checkbox, Select } from '../components/form.js'
+import { Checkbox, Select, TextField } from '../components/form.js'
 import { Split } from '../components/split.js'
 import type { ConsoleLocation } from '../location.js'
 import { FilterForm } from './filter-form.js'
@@ -13,7 +13,7 @@ import { NEWEST, PositionBar } from './position-bar.js'
 import { type Draft, Produce } from './produce.js'
 import { SearchStatus } from './search-status.js'
 import { Transfer } from './transfer.js'
-import { type Start, useMessages } from './use-messages.js'
+import { type Start, useFloor, useMessages } from './use-messages.js'
 
 const ALL = 'all'
 type Chosen = Pick<MessageRow, 'partition' | 'offset'>
@@ -31,14 +31,12 @@ export function Messages({ topic, detail, place, kafka }: MessagesProps) {
   const [withControl, setControl] = useState(false)
   const { start, isLive, setLive, selected, setSelected, goTo } = usePosition(place.query.offset)
   const [draft, setDraft] = useState<Draft>()
-  const selection = {
-    topic,
-    partition: partition === ALL ? undefined : Number(partition),
-    conditions,
-    withControl,
-  }
+  const [last, setLast] = useState('')
+  const only = partition === ALL ? undefined : Number(partition)
+  const floor = useFloor(topic, only, last)
+  const selection = { topic, partition: only, conditions, withControl, floor: floor.value }
   const messages = useMessages(selection, start, isLive, () => goTo(NEWEST))
-  const { run, error } = messages
+  const { run, error = floor.error } = messages
   return (
     <>
       <div class="tools">
@@ -50,6 +48,7 @@ export function Messages({ topic, detail, place, kafka }: MessagesProps) {
           onLive={(isWanted) => (isWanted ? goTo(NEWEST) : setLive(false))}
           onGo={goTo}
         />
+        <LastField value={last} onValue={setLast} />
         <span class="gap" />
         <Transfer {...{ selection, detail }} onImported={() => goTo(NEWEST)} />
         <button type="button" class="main" onClick={() => setDraft({})}>
@@ -84,7 +83,7 @@ export function Messages({ topic, detail, place, kafka }: MessagesProps) {
         <Produce
           {...{ topic, draft }}
           partitions={detail.partitions.length}
-          isJson={run?.rowAt(run.count - 1)?.value.kind === 'json'}
+          latest={run?.rowAt(run.count - 1)}
           onClose={() => setDraft(undefined)}
           onProduced={(at) => {
             setDraft(undefined)
@@ -95,6 +94,18 @@ export function Messages({ topic, detail, place, kafka }: MessagesProps) {
     </>
   )
 }
+
+const LastField = (props: { value: string; onValue: (value: string) => void }) => (
+  <div class="last">
+    <TextField
+      label="Show only the last N messages"
+      hideLabel
+      type="number"
+      placeholder="Last N"
+      {...props}
+    />
+  </div>
+)
 
 interface MessageSplitProps extends MessageTableProps {
   readonly kafka: string

@@ -18,6 +18,7 @@ type Partition = TopicDetail['partitions'][number]
 const columnsOf = (topic: string): readonly Column<Partition>[] => [
   {
     title: 'Partition',
+    sortBy: (row) => row.partition,
     width: '10ch',
     cell: ({ partition }) => (
       <a href={linkTo(['topics', topic, 'messages'], { partition })}>{partition}</a>
@@ -25,24 +26,28 @@ const columnsOf = (topic: string): readonly Column<Partition>[] => [
   },
   {
     title: 'Start offset',
+    sortBy: (row) => (row.isAvailable ? row.start : null),
     width: 'minmax(11ch, 1fr)',
     align: 'right',
     cell: (p) => (p.isAvailable ? formatNumber(p.start) : '–'),
   },
   {
     title: 'End offset',
+    sortBy: (row) => (row.isAvailable ? row.end : null),
     width: 'minmax(14ch, 1fr)',
     align: 'right',
     cell: (p) => (p.isAvailable ? formatNumber(p.end) : <Tag tone="bad">unavailable</Tag>),
   },
   {
     title: 'Size',
-    width: 'minmax(9ch, 1fr)',
+    sortBy: (row) => row.bytes,
+    width: 'minmax(11ch, 1fr)',
     align: 'right',
     cell: (p) => (p.isAvailable ? formatBytes(p.bytes) : '–'),
   },
   {
     title: 'Leader',
+    sortBy: (row) => row.leader,
     width: 'minmax(8ch, 1fr)',
     align: 'right',
     cell: ({ leader }) => (leader < 0 ? <Tag tone="bad">none</Tag> : leader),

@@ -1,9 +1,12 @@
 import { useState } from 'preact/hooks'
 import type { DisplayBytes } from '../../../records/display-bytes.js'
+import type { MessageRow } from '../../../records/message-row.js'
 import type { ProducedBatch } from '../../../records/produce-records.js'
-import { post } from '../api.js'
+import type { SubjectsOverview } from '../../schemas/overview.js'
+import { get, post, useQuery } from '../api.js'
 import { Dialog } from '../components/dialog.js'
 import { Form, Select, TextField } from '../components/form.js'
+import { needsSerializing, type Typed, TypedField, toPayload, typedOf } from './typed-field.js'
 import { pathOf } from './use-messages.js'
 
 /** Initial contents of the produce form. */
@@ -14,13 +17,6 @@ export interface Draft {
   readonly headers?: readonly { readonly name: string; readonly value: DisplayBytes }[]
 }
 
-const FORMS = [
-  ['text', 'Text'],
-  ['json', 'JSON'],
-  ['bytes', 'Base64'],
-  ['none', 'null'],
-] as const
-type Typed = Pick<DisplayBytes, 'kind' | 'text'>
 interface Header {
   readonly name: string
   readonly value: Typed
@@ -30,27 +26,31 @@ interface ProduceProps {
   readonly topic: string
   readonly partitions: number
   readonly draft: Draft
-  /** Whether the topic's existing messages are JSON. */
-  readonly isJson: boolean
+  /** The topic's newest message, which suggests the format of the value. */
+  readonly latest: MessageRow | undefined
   readonly onClose: () => void
   readonly onProduced: (at: { readonly partition: number; readonly offset: number }) => void
 }
 
-export function Produce({ topic, partitions, draft, isJson, onClose, onProduced }: ProduceProps) {
-  const [partition, setPartition] = useState('')
-  const [key, setKey] = useState<Typed>(draft.key ?? { kind: 'none', text: '' })
-  const [value, setValue] = useState<Typed>(
-    draft.value ?? { kind: isJson ? 'json' : 'text', text: '' },
-  )
+export function Produce({ topic, partitions, draft, latest, onClose, onProduced }: ProduceProps) {
+  const [partition, setPartition] = useState(String(draft.partition ?? ''))
+  const subjects = useSubjects()
+  const [key, setKey] = useState<Typed>(draft.key ? typedOf(draft.key) : { kind: 'none', text: '' })
+  const [edited, setValue] = useState(draft.value && typedOf(draft.value))
+  const value = edited ?? emptyValue(topic, subjects, latest)
   const [headers, setHeaders] = useState<readonly Header[]>(draft.headers ?? [])
   const send = async () => {
+    // Serialized data starts with its schema ID, but deserializers prefer the ID in a header.
+    const stale = Object.entries({ key, value }).flatMap(([part, typed]) =>
+      needsSerializing(typed) ? [`__${part}_schema_id`] : [],
+    )
+    const sent = headers
+      .filter(({ name }) => !stale.includes(name))
+      .map(async ({ name, value }) => ({ name, value: await toPayload(`header ${name}`, value) }))
     const record = {
-      key: toPayload('key', key),
-      value: toPayload('value', value),
-      headers: headers.map((each) => ({
-        name: each.name,
-        value: toPayload(`header ${each.name}`, each.value),
-      })),
+      headers: await Promise.all(sent),
+      key: await toPayload('key', key),
+      value: await toPayload('value', value),
       ...(partition === '' ? {} : { partition: Number(partition) }),
     }
     const response = await post<{ produced: readonly ProducedBatch[] }>(
@@ -78,12 +78,40 @@ export function Produce({ topic, partitions, draft, isJson, onClose, onProduced 
             ]}
           />
         )}
-        <TypedField label="Key" typed={key} lines={2} onTyped={setKey} />
-        <TypedField label="Value" typed={value} lines={12} onTyped={setValue} />
+        <TypedField
+          label="Key"
+          typed={key}
+          lines={2}
+          subjects={{ names: subjects, usual: `${topic}-key` }}
+          onTyped={setKey}
+        />
+        <TypedField
+          label="Value"
+          typed={value}
+          lines={12}
+          subjects={{ names: subjects, usual: `${topic}-value` }}
+          onTyped={setValue}
+        />
         <HeaderFields headers={headers} onChange={setHeaders} />
       </Form>
     </Dialog>
   )
+}
+
+/** Returns the names of the subjects that are not deleted. */
+function useSubjects(): readonly string[] {
+  const { value } = useQuery((signal) => get<SubjectsOverview>('api/schemas', { signal }), [])
+  return (value?.subjects ?? []).flatMap(({ subject, deleted }) => (deleted ? [] : [subject]))
+}
+
+/** Selects the format that the topic's messages or subject suggest. */
+function emptyValue(topic: string, subjects: readonly string[], latest?: MessageRow): Typed {
+  const usual = subjects.find((each) => each === `${topic}-value`)
+  const subject = latest
+    ? latest.value.decoded && (usual ?? latest.value.decoded.schema.subject)
+    : usual
+  if (subject !== undefined) return { kind: 'schema', text: '', subject }
+  return { kind: latest?.value.kind === 'json' ? 'json' : 'text', text: '' }
 }
 
 interface HeaderFieldsProps {
@@ -127,45 +155,4 @@ function HeaderFields({ headers, onChange }: HeaderFieldsProps) {
       </button>
     </>
   )
-}
-
-interface TypedFieldProps {
-  readonly label: string
-  readonly typed: Typed
-  readonly lines?: number
-  readonly onTyped: (typed: Typed) => void
-}
-
-/** A text input with a format selector. */
-const TypedField = ({ label, typed, lines = 1, onTyped }: TypedFieldProps) => (
-  <div class="typed">
-    <TextField
-      label={label}
-      lines={lines}
-      value={typed.kind === 'none' ? '' : typed.text}
-      placeholder={typed.kind === 'none' ? 'null' : ''}
-      onValue={(text) => onTyped({ kind: typed.kind === 'none' ? 'text' : typed.kind, text })}
-    />
-    <Select
-      label={`${label} format`}
-      hideLabel
-      value={typed.kind}
-      onValue={(kind) => onTyped({ ...typed, kind })}
-      options={FORMS}
-    />
-  </div>
-)
-
-/** Converts form input to the server's format. @throws TypeError */
-function toPayload(what: string, { kind, text }: Typed): string | null | { base64: string } {
-  if (kind === 'none') return null
-  if (kind === 'bytes') return { base64: text }
-  if (kind === 'json') {
-    try {
-      JSON.parse(text)
-    } catch (error) {
-      throw new TypeError(`The ${what} is not valid JSON: ${(error as Error).message}`)
-    }
-  }
-  return text
 }

@@ -16,6 +16,7 @@ const POLL_MS = 3000
 const columns: readonly Column<Topic>[] = [
   {
     title: 'Topic',
+    sortBy: (row) => row.name,
     width: 'minmax(16ch, 3fr)',
     cell: ({ name, isInternal, unavailable }) => (
       <>
@@ -28,15 +29,29 @@ const columns: readonly Column<Topic>[] = [
   },
   {
     title: 'Messages',
-    width: 'minmax(9ch, 1fr)',
+    sortBy: (row) => row.messages,
+    width: 'minmax(11ch, 1fr)',
     align: 'right',
     cell: (t) => `${t.unavailable > 0 ? '≥ ' : ''}${formatNumber(t.messages)}`,
   },
-  { title: 'Size', width: 'minmax(9ch, 1fr)', align: 'right', cell: (t) => formatBytes(t.bytes) },
-  { title: 'Partitions', width: 'minmax(9ch, 1fr)', align: 'right', cell: (t) => t.partitions },
+  {
+    title: 'Size',
+    sortBy: (row) => row.bytes,
+    width: 'minmax(11ch, 1fr)',
+    align: 'right',
+    cell: (t) => formatBytes(t.bytes),
+  },
+  {
+    title: 'Partitions',
+    sortBy: (row) => row.partitions,
+    width: 'minmax(11ch, 1fr)',
+    align: 'right',
+    cell: (t) => t.partitions,
+  },
   {
     title: 'Replicas',
-    width: 'minmax(9ch, 1fr)',
+    sortBy: (row) => row.replicas,
+    width: 'minmax(11ch, 1fr)',
     align: 'right',
     from: 560,
     cell: (t) => t.replicas,
@@ -88,7 +103,8 @@ export function TopicList() {
       )}
       {value && value.total > topics.length && (
         <small>
-          Showing the first {topics.length} of {formatNumber(value.total)}. Search to find others.
+          Showing the first {topics.length} of {formatNumber(value.total)} by name. Search to find
+          others.
         </small>
       )}
       {isCreating && <CreateTopic onClose={() => setCreating(false)} />}

@@ -5,6 +5,7 @@ import { formatBytes, formatCount } from '../components/format.js'
 import { Tabs } from '../components/tabs.js'
 import { type ConsoleLocation, linkTo, navigate } from '../location.js'
 import { Configs } from './configs.js'
+import { TopicGroupList } from './groups.js'
 import { Messages } from './messages.js'
 import { Partitions } from './partitions.js'
 
@@ -12,6 +13,7 @@ const POLL_MS = 3000
 const TABS = [
   ['messages', 'Messages'],
   ['partitions', 'Partitions'],
+  ['groups', 'Consumer groups'],
   ['configuration', 'Configuration'],
 ] as const
 
@@ -57,6 +59,7 @@ export function TopicView({ topic, tab, place, kafka }: TopicViewProps) {
         >
           {selected === 'messages' && <Messages {...{ topic, detail, place, kafka }} />}
           {selected === 'partitions' && <Partitions {...{ detail, reload }} />}
+          {selected === 'groups' && <TopicGroupList topic={topic} />}
           {selected === 'configuration' && <Configs {...{ detail, reload }} />}
         </Tabs>
       )}

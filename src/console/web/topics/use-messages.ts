@@ -1,8 +1,8 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Condition } from '../../../records/record-filter.js'
 import type { MessagePage } from '../../topics/message-page.js'
-import type { Position } from '../../topics/positions.js'
-import { type ApiError, post, toApiError, useFeed } from '../api.js'
+import type { Offsets, Position } from '../../topics/positions.js'
+import { type ApiError, post, toApiError, useFeed, useQuery } from '../api.js'
 import { type Direction, MessageWindow } from './message-window.js'
 
 /** The topic, partitions and filter to read. */
@@ -12,6 +12,8 @@ export interface Selection {
   readonly partition: number | undefined
   readonly conditions: readonly Condition[]
   readonly withControl: boolean
+  /** Hides the messages before these offsets. */
+  readonly floor: Offsets | undefined
 }
 
 /** Start position. A new object identity reloads the table. */
@@ -36,13 +38,30 @@ const LIVE_WAIT_MS = 10_000
 const ENOUGH_ROWS = 50
 const SEARCH_MS = 20_000
 
-export const bodyOf = ({ partition, conditions, withControl }: Selection) => ({
+export const bodyOf = ({ partition, conditions, withControl, floor }: Selection) => ({
   conditions,
+  floor,
   ...(partition === undefined ? {} : { partitions: [partition] }),
   ...(withControl ? { withControl } : {}),
 })
 
 export const pathOf = (topic: string): string => `api/topics/${encodeURIComponent(topic)}`
+
+/** Finds the offsets at which the last `count` messages start. An empty count selects all messages. */
+export function useFloor(topic: string, partition: number | undefined, count: string) {
+  return useQuery(
+    async (signal) => {
+      if (count === '') return undefined
+      const partitions = partition === undefined ? undefined : [partition]
+      return post<Offsets>(
+        `${pathOf(topic)}/last`,
+        { count: Number(count), partitions },
+        { signal },
+      )
+    },
+    [topic, partition, count],
+  )
+}
 
 /**
  * Loads messages for a virtual table.
@@ -61,8 +80,8 @@ export function useMessages(
   const [, setRevision] = useState(0)
   const [isSearching, setSearching] = useState(false)
   const searching = useRef<MessageWindow | undefined>(undefined)
-  const { topic, partition, conditions, withControl } = selection
-  const deps = [topic, partition, conditions, withControl, start]
+  const { topic, partition, conditions, withControl, floor } = selection
+  const deps = [topic, partition, conditions, withControl, floor, start]
 
   const fetchPage = (body: object, signal?: AbortSignal) =>
     post<MessagePage>(`${pathOf(topic)}/messages`, { ...bodyOf(selection), ...body }, { signal })

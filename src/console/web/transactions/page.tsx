@@ -164,17 +164,26 @@ const OPEN: ReadonlySet<string> = new Set(['Ongoing', 'PrepareCommit', 'PrepareA
 const transactionColumns = (nowMs: number, reload: () => void): readonly Column<Transaction>[] => [
   {
     title: 'Transactional ID',
+    sortBy: (row) => row.transactionalId,
     width: 'minmax(14ch, 2fr)',
     cell: ({ transactionalId }) => transactionalId,
   },
   {
     title: 'State',
+    sortBy: (row) => row.state,
     width: '17ch',
     cell: ({ state }) => <Tag tone={TONES[state] ?? 'plain'}>{state}</Tag>,
   },
-  { title: 'Producer ID', width: '13ch', align: 'right', cell: ({ producerId }) => producerId },
+  {
+    title: 'Producer ID',
+    sortBy: (row) => row.producerId,
+    width: '13ch',
+    align: 'right',
+    cell: ({ producerId }) => producerId,
+  },
   {
     title: 'Epoch',
+    sortBy: (row) => row.producerEpoch,
     width: '7ch',
     align: 'right',
     from: 700,
@@ -182,6 +191,7 @@ const transactionColumns = (nowMs: number, reload: () => void): readonly Column<
   },
   {
     title: 'Open for',
+    sortBy: (row) => (OPEN.has(row.state) && row.startedMs > 0 ? -row.startedMs : undefined),
     width: '10ch',
     align: 'right',
     cell: ({ state, startedMs }) =>
@@ -217,12 +227,20 @@ function Fence({ transactionalId, reload }: { transactionalId: string; reload: (
 const producerColumns = (nowMs: number): readonly Column<ActiveProducer>[] => [
   {
     title: 'Partition',
+    sortBy: (row) => `${row.topic}-${row.partition}`,
     width: 'minmax(14ch, 2fr)',
     cell: ({ topic, partition }) => `${topic}-${partition}`,
   },
-  { title: 'Producer ID', width: '13ch', align: 'right', cell: ({ producerId }) => producerId },
+  {
+    title: 'Producer ID',
+    sortBy: (row) => row.producerId,
+    width: '13ch',
+    align: 'right',
+    cell: ({ producerId }) => producerId,
+  },
   {
     title: 'Epoch',
+    sortBy: (row) => row.producerEpoch,
     width: '7ch',
     align: 'right',
     from: 700,
@@ -230,12 +248,14 @@ const producerColumns = (nowMs: number): readonly Column<ActiveProducer>[] => [
   },
   {
     title: 'Last sequence',
+    sortBy: (row) => row.lastSequence,
     width: '14ch',
     align: 'right',
     cell: ({ lastSequence }) => formatNumber(lastSequence),
   },
   {
     title: 'Last write',
+    sortBy: (row) => -row.lastTimestampMs,
     width: '13ch',
     align: 'right',
     from: 560,

@@ -10,6 +10,7 @@ import type { ControlContext } from '../context.js'
 import {
   DEFAULT_MAX_RECORDS,
   Done,
+  MAX_RECORDS,
   NewRecords,
   NewTopic,
   Produced,
@@ -20,9 +21,6 @@ import {
   Topics,
   topicSummary,
 } from '../models.js'
-
-/** Maximum number of records per partition in one response. */
-const MAX_RECORDS = 10_000
 
 export const recordQuery = {
   partition: integer('Only this partition.', 0),

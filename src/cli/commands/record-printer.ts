@@ -1,0 +1,120 @@
+import { compileFormat } from '../../records/format-string.js'
+import type { DecodedParts } from '../../records/record-filter.js'
+import type { RecordModel } from '../../runtime/control/models.js'
+import { escapeControls, escapeJson, isStdoutTerminal } from '../terminal.js'
+import { padEnd } from '../text-width.js'
+import { withUsageErrors } from '../usage.js'
+import type { CommandContext, CommandOutput } from './command.js'
+import type { DecodedRecord } from './record-decoder.js'
+import { cell, table, timeText } from './table.js'
+
+const COLUMNS = ['PARTITION', 'OFFSET', 'TIME', 'KEY', 'VALUE'] as const
+/** Fixed column widths for streamed output, which cannot measure later rows. */
+const WIDTHS = [9, 8, 24, 12, 0]
+const NOTHING: CommandOutput = { json: undefined, lines: [] }
+
+export interface RecordPrinter {
+  /** Resolves when the output can take more records. */
+  add(records: readonly DecodedRecord[]): Promise<void>
+  finish(isTruncated: boolean): Promise<CommandOutput>
+}
+
+/** Selects the output. Records are printed as they arrive if their number has no limit. @throws UsageError */
+export function recordPrinter(call: CommandContext): RecordPrinter {
+  const format = call.value('format')
+  if (format !== undefined) return formatPrinter(call, format)
+  if (call.has('all') && call.has('json')) return jsonArrayPrinter(call)
+  return call.has('all') || call.has('follow') ? linePrinter(call) : tablePrinter(call)
+}
+
+function tablePrinter(call: CommandContext): RecordPrinter {
+  const all: DecodedRecord[] = []
+  return {
+    add: async (records) => {
+      for (const record of records) all.push(record)
+    },
+    finish: async (isTruncated) => {
+      if (!call.has('json')) return { json: undefined, lines: table(COLUMNS, all.map(rowOf)) }
+      const more = isTruncated ? ',"truncated":true' : ''
+      return { ...NOTHING, jsonText: `{"records":[${all.map(jsonOf).join()}]${more}}` }
+    },
+  }
+}
+
+function linePrinter(call: CommandContext): RecordPrinter {
+  const line = (row: readonly unknown[]): string =>
+    row.map((value, i) => padEnd(cell(value), WIDTHS[i]!)).join('  ')
+  const isJson = call.has('json')
+  let needsHeader = !isJson
+  return {
+    add: (records) => {
+      if (needsHeader) call.print(line(COLUMNS))
+      needsHeader = false
+      for (const each of records) call.print(isJson ? escapeJson(jsonOf(each)) : line(rowOf(each)))
+      return call.write('')
+    },
+    finish: async () => NOTHING,
+  }
+}
+
+/** Writes the same document as {@link tablePrinter}, without holding the records in memory. */
+function jsonArrayPrinter(call: CommandContext): RecordPrinter {
+  const start = '{"records":['
+  let count = 0
+  return {
+    add: (records) => {
+      const items = records.map((each) => `${count++ === 0 ? start : ','}${jsonOf(each)}`)
+      return call.write(escapeJson(items.join('')))
+    },
+    finish: async () => {
+      await call.write(`${count === 0 ? start : ''}]}\n`)
+      return NOTHING
+    },
+  }
+}
+
+function formatPrinter(call: CommandContext, format: string): RecordPrinter {
+  // A pipe or file gets the exact bytes. A terminal would interpret control characters.
+  const escaped = (bytes: Buffer): Buffer =>
+    Buffer.from(bytes.toString().replace(/[^\n\t]+/g, escapeControls))
+  const render = withUsageErrors('--format', () =>
+    compileFormat(format, isStdoutTerminal() ? escaped : undefined),
+  )
+  const bytesOf = ({ model, data, decoded: { key, value } }: DecodedRecord): Buffer =>
+    render({
+      ...model,
+      key: key === undefined ? data.key : Buffer.from(key),
+      value: value === undefined ? data.value : Buffer.from(value),
+      headers: data.headers,
+    })
+  return {
+    add: (records) => call.write(Buffer.concat(records.map(bytesOf))),
+    finish: async () => NOTHING,
+  }
+}
+
+/** Inserts the decoded JSON as text, because parsing it would round long numbers. */
+function jsonOf({ model, decoded: { key, value } }: DecodedRecord): string {
+  const field = (name: string, json: string | undefined): string =>
+    json === undefined ? '' : `,"${name}":${json}`
+  return `${JSON.stringify(model).slice(0, -1)}${field('decodedKey', key)}${field('decodedValue', value)}}`
+}
+
+const rowOf = ({ model, decoded }: { model: RecordModel; decoded?: DecodedParts }): unknown[] => [
+  model.partition,
+  model.offset,
+  timeText(model.timestampMs),
+  decoded?.key ?? model.key,
+  decoded?.value ?? model.value,
+]
+
+/** Formats records without decoding them. */
+export function recordsOutput(json: { readonly records: readonly RecordModel[] }): CommandOutput {
+  return {
+    json,
+    lines: table(
+      COLUMNS,
+      json.records.map((model) => rowOf({ model })),
+    ),
+  }
+}

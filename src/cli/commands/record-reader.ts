@@ -1,0 +1,254 @@
+// Reads the records that `samsa records` shows.
+import type { ClusterClient } from '../../client/cluster-client.js'
+import { systemClock } from '../../env/time/clock.js'
+import { FIRST, offsetIn, offsetsOf, type Position } from '../../observe/admin/position.js'
+import { partitionOffsets } from '../../observe/inspect/offsets.js'
+import { readTopic } from '../../observe/inspect/read-topic.js'
+import { readRecords, recordView, type Visit } from '../../observe/inspect/records.js'
+import type { RecordQuery } from '../../observe/views.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import {
+  type Condition,
+  parseCondition,
+  recordFilter,
+  unquoted,
+} from '../../records/record-filter.js'
+import {
+  DEFAULT_MAX_RECORDS,
+  MAX_RECORDS,
+  type RecordModel,
+  recordModel,
+} from '../../runtime/control/models.js'
+import { UsageError, withUsageErrors } from '../usage.js'
+import type { CommandContext, CommandOutput } from './command.js'
+import { type DecodedRecord, RecordDecoder } from './record-decoder.js'
+import { type RecordPrinter, recordPrinter } from './record-printer.js'
+import { parsePosition } from './values.js'
+
+/** Maximum number of records that are decoded together. */
+const CHUNK_RECORDS = 2000
+/** Maximum number of offsets per step when reading backwards. */
+const MAX_STEP = 50_000
+/** `--last` holds its records in memory. */
+const MAX_LAST = 1_000_000
+
+/** Options that exclude each other. */
+const CONFLICTS: Readonly<Record<string, readonly string[]>> = {
+  all: ['max', 'last', 'follow'],
+  format: ['json'],
+  raw: ['value-schema', 'key-schema', 'schema-registry'],
+}
+/** With these options, `--max` is the total instead of a limit per partition. */
+const SCAN_OPTIONS = ['key', 'search', 'filter', 'key-filter', 'follow', 'last', 'all', 'format']
+
+type Filter = (record: DecodedRecord) => boolean
+
+interface Reading {
+  readonly topic: string
+  readonly query: Pick<RecordQuery, 'partition' | 'isolation'>
+  readonly from: Position
+  /** Decodes and filters records. */
+  readonly select: (models: readonly RecordModel[]) => AsyncIterable<readonly DecodedRecord[]>
+  readonly printer: RecordPrinter
+}
+
+/** @throws UsageError, KafkaError, ControlApiError */
+export async function showRecords(call: CommandContext): Promise<CommandOutput> {
+  checkOptions(call)
+  const [from, partition, filter] = [call.value('from'), call.integer('partition'), filterOf(call)]
+  const position = from === undefined ? FIRST : parsePosition('from', from)
+  const printer = recordPrinter(call)
+  const decoder = await RecordDecoder.open(call)
+  const reading: Reading = {
+    topic: call.args[0]!,
+    query: {
+      ...(partition === undefined ? {} : { partition }),
+      ...(call.has('uncommitted') ? { isolation: 'read_uncommitted' } : {}),
+    },
+    from: position,
+    async *select(models) {
+      for (let start = 0; start < models.length; start += CHUNK_RECORDS) {
+        yield (await decoder.decode(models.slice(start, start + CHUNK_RECORDS))).filter(filter)
+      }
+    },
+    printer,
+  }
+  const isScan = SCAN_OPTIONS.some((name) => call.has(name)) || !/^\d+$/.test(from ?? '0')
+  try {
+    return await printer.finish(await (isScan ? scan : queryPartitions)(call, reading))
+  } finally {
+    await decoder.close()
+  }
+}
+
+function checkOptions(call: CommandContext): void {
+  for (const [name, others] of Object.entries(CONFLICTS)) {
+    const other = call.has(name) && others.find((each) => call.has(each))
+    if (other) throw new UsageError(`--${name} cannot be used with --${other}`)
+  }
+  if (call.has('last') && call.has('max') && !call.has('follow')) {
+    throw new UsageError('--last cannot be used with --max, except with --follow')
+  }
+}
+
+function filterOf(call: CommandContext): Filter {
+  const fields = (option: string, place: 'json' | 'key json') =>
+    call
+      .values(option)
+      .map((text) =>
+        withUsageErrors(`--${option} ${text}`, () => recordFilter([parseCondition(place, text)])),
+      )
+  const searches = call
+    .values('search')
+    .map((text): Condition => ({ place: 'any', operator: 'contains', text }))
+  const filters = [
+    recordFilter(searches),
+    ...fields('filter', 'json'),
+    ...fields('key-filter', 'key json'),
+  ]
+  const key = call.value('key')
+  return ({ model, data, decoded }) =>
+    (key === undefined ||
+      key === model.key ||
+      (decoded.key !== undefined && key === unquoted(decoded.key))) &&
+    filters.every((filter) => filter(data, decoded))
+}
+
+/** Prints the first records of each partition. @returns whether records were left out */
+async function queryPartitions(call: CommandContext, reading: Reading): Promise<boolean> {
+  const { topic, select, printer } = reading
+  const max = call.integer('max') ?? DEFAULT_MAX_RECORDS
+  const query = { ...reading.query, from: call.integer('from') ?? 0 }
+  const operations = await (max > MAX_RECORDS ? call.kafka() : call.operations())
+  const { records } = await operations.records(topic, { ...query, max })
+  for await (const chunk of select(records)) await printer.add(chunk)
+  // Records are sorted by partition, so these are the last records of the partitions that hit the limit.
+  const lasts = records.filter((each, i) => records[i + 1 - max]?.partition === each.partition)
+  for (const { partition, offset } of lasts) {
+    const next = await operations.records(topic, { ...query, partition, from: offset + 1, max: 1 })
+    if (next.records.length === 0) continue
+    call.notify(`the output stops at ${max} records per partition; ${HOW_TO_CONTINUE}`)
+    return true
+  }
+  return false
+}
+
+const HOW_TO_CONTINUE =
+  'use --all for all records, --max N for another limit, or --last N for the newest'
+
+/** Ends a read from its callback. */
+const STOP = Symbol('stop')
+
+/** Prints the selected records, up to a total. @returns whether records were left out */
+async function scan(call: CommandContext, reading: Reading): Promise<boolean> {
+  const { topic, query, from, select, printer } = reading
+  const [follows, last] = [call.has('follow'), call.integer('last', MAX_LAST)]
+  const isUnlimited = ['follow', 'last', 'all', 'format'].some((name) => call.has(name))
+  const max = call.integer('max') ?? (isUnlimited ? Number.POSITIVE_INFINITY : DEFAULT_MAX_RECORDS)
+  const { brokers } = await call.kafka()
+  let count = 0
+  let isTruncated = false
+  const print = async (records: readonly DecodedRecord[]): Promise<void> => {
+    await printer.add(records.slice(0, max - count))
+    count += records.length
+    isTruncated = count > max
+    if (isTruncated || (follows && count === max)) throw STOP
+  }
+  const pending: RecordModel[] = []
+  const flush = async (): Promise<void> => {
+    for await (const chunk of select(pending.splice(0))) await print(chunk)
+  }
+  try {
+    await brokers.topicWithLeaders(topic, query.partition)
+    const tail = last === undefined ? undefined : await lastRecords(brokers, reading, last)
+    await print(tail?.records ?? [])
+    if (tail !== undefined && !follows) return false
+    await readTopic(brokers, systemClock, {
+      ...{ topic, ...query, from, follows },
+      ...(tail && { resumeAt: tail.ends }),
+      onRecord: (record) => {
+        // Looking for one more match could scan the whole topic, so any unread record counts.
+        isTruncated = count === max
+        return !isTruncated && pending.push(recordModel(record)) > 0
+      },
+      onPause: flush,
+    })
+    await flush()
+  } catch (error) {
+    if (error !== STOP) throw error
+  }
+  if (follows || !isTruncated) return false
+  call.notify(`the output stops at ${max} records, before the end of the topic; ${HOW_TO_CONTINUE}`)
+  return true
+}
+
+/** Returns the newest selected records in timestamp order, and the offset at which each partition ended. */
+async function lastRecords(brokers: ClusterClient, reading: Reading, count: number) {
+  const { topic, query, from } = reading
+  const { partitions } = await brokers.topicWithLeaders(topic, query.partition)
+  const indexes = partitions
+    .map(({ partitionIndex }) => partitionIndex)
+    .filter((index) => index === (query.partition ?? index))
+    .sort((a, b) => a - b)
+  const starts = await offsetsOf(brokers, [topic], from)
+  const bounds = await partitionOffsets(brokers, new Map([[topic, indexes]]))
+  const ends = new Map<number, number>()
+  let records: readonly DecodedRecord[] = []
+  for (const partition of indexes) {
+    const found = bounds.get(topic, partition)
+    if (found === undefined) {
+      throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, `${topic}-${partition} has no leader`)
+    }
+    const end =
+      query.isolation === 'read_uncommitted' ? found.highWatermark : found.lastStableOffset
+    ends.set(partition, end)
+    const range = { partition, start: offsetIn(starts, topic, partition), end }
+    records = mergeNewest(records, await readBackward(brokers, reading, range, count), count)
+  }
+  return { records, ends }
+}
+
+/** Reads growing ranges from the end, because filters, compaction and transactions leave gaps. */
+async function readBackward(
+  brokers: ClusterClient,
+  { topic, query, select }: Reading,
+  { partition, start, end }: Readonly<Record<'partition' | 'start' | 'end', number>>,
+  count: number,
+): Promise<readonly DecodedRecord[]> {
+  let newest: readonly DecodedRecord[] = []
+  let [endOffset, step] = [end, Math.min(count, MAX_STEP)]
+  while (newest.length < count && endOffset > start) {
+    const logStartOffset = Math.max(start, endOffset - step)
+    const pending: RecordModel[] = []
+    let found: readonly DecodedRecord[] = []
+    const visit: Visit = (...at) =>
+      pending.push(recordModel(recordView(topic, partition, ...at))) > 0
+    const flush = async (): Promise<void> => {
+      for await (const chunk of select(pending.splice(0))) {
+        found = found.concat(chunk).slice(newest.length - count)
+      }
+    }
+    const range = { ...query, topic, partition, logStartOffset, endOffset }
+    await readRecords(brokers.leader(topic, partition), range, visit, flush)
+    await flush()
+    newest = found.concat(newest)
+    endOffset = logStartOffset
+    step = Math.min(4 * step, MAX_STEP)
+  }
+  return newest
+}
+
+/** Merges the ends of two lists by timestamp, and keeps the order within each. */
+function mergeNewest(
+  a: readonly DecodedRecord[],
+  b: readonly DecodedRecord[],
+  count: number,
+): readonly DecodedRecord[] {
+  const merged: DecodedRecord[] = []
+  let [i, j] = [a.length - 1, b.length - 1]
+  while (merged.length < count && (i >= 0 || j >= 0)) {
+    const takesA = j < 0 || (i >= 0 && a[i]!.model.timestampMs > b[j]!.model.timestampMs)
+    merged.push(takesA ? a[i--]! : b[j--]!)
+  }
+  return merged.reverse()
+}

@@ -1,0 +1,75 @@
+import { useState } from 'preact/hooks'
+import type { AclList, AclRow } from '../../acls.js'
+import { get, useQuery } from '../api.js'
+import { EmptyState, ErrorAlert, Tag } from '../components/display.js'
+import { SearchField } from '../components/form.js'
+import { type Column, Table } from '../components/table.js'
+
+const POLL_MS = 3000
+
+const textColumn = (title: string, field: keyof AclRow, width: string): Column<AclRow> => ({
+  title,
+  width,
+  cell: (acl) => <span title={acl[field]}>{acl[field]}</span>,
+  sortBy: (acl) => acl[field],
+})
+
+const columns: readonly Column<AclRow>[] = [
+  textColumn('Principal', 'principal', 'minmax(16ch, 2fr)'),
+  {
+    ...textColumn('Permission', 'permission', '11ch'),
+    cell: ({ permission }) => <Tag tone={permission === 'DENY' ? 'bad' : 'good'}>{permission}</Tag>,
+  },
+  textColumn('Operation', 'operation', 'minmax(18ch, 1fr)'),
+  textColumn('Resource type', 'resourceType', 'minmax(18ch, 1fr)'),
+  textColumn('Resource name', 'resourceName', 'minmax(16ch, 2fr)'),
+  textColumn('Pattern', 'patternType', '11ch'),
+  textColumn('Host', 'host', 'minmax(14ch, 1fr)'),
+]
+
+export function AclsPage() {
+  const [filter, setFilter] = useState('')
+  const { value, error } = useQuery((signal) => get<AclList>('api/acls', { signal }), [], POLL_MS)
+  if (value === undefined) return error ? <ErrorAlert error={error} /> : null
+  if (value.acls.length === 0) return <NoAcls isEnabled={value.isEnabled} />
+  const terms = filter.toLowerCase().split(' ')
+  const shown = value.acls.filter((acl) => {
+    const text = Object.values(acl).join(' ').toLowerCase()
+    return terms.every((term) => text.includes(term))
+  })
+  return (
+    <>
+      <div class="tools">
+        <h1>ACLs</h1>
+        <SearchField
+          label="Filter by principal, resource or operation"
+          value={filter}
+          onValue={setFilter}
+        />
+      </div>
+      {error && <ErrorAlert error={error} />}
+      {shown.length === 0 ? (
+        <EmptyState title={`No ACLs match "${filter}"`} />
+      ) : (
+        <Table label="ACLs" columns={columns} count={shown.length} rowAt={(at) => shown[at]} />
+      )}
+    </>
+  )
+}
+
+const NoAcls = ({ isEnabled }: { isEnabled: boolean }) =>
+  isEnabled ? (
+    <EmptyState title="No ACLs yet">
+      <p>
+        Only super users have access, unless <code>allow.everyone.if.no.acl.found</code> is true.
+        Add ACLs with <code>samsa tool kafka-acls</code>.
+      </p>
+    </EmptyState>
+  ) : (
+    <EmptyState title="Authorization is disabled">
+      <p>
+        The broker has no authorizer, so it allows every operation. To use ACLs, set{' '}
+        <code>authorizer.class.name</code>.
+      </p>
+    </EmptyState>
+  )

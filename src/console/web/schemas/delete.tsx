@@ -1,0 +1,28 @@
+import { post } from '../api.js'
+import { ConfirmButton } from '../components/confirm-button.js'
+
+interface DeleteButtonProps {
+  readonly subject: string
+  /** Undefined selects all versions. */
+  readonly version?: number
+  /** Hard-deletes versions that are already soft-deleted. */
+  readonly permanent: boolean
+  readonly onDeleted: () => void
+}
+
+export function DeleteButton({ subject, version, permanent, onDeleted }: DeleteButtonProps) {
+  const action = version === undefined ? 'Delete subject' : 'Delete version'
+  const target =
+    version === undefined ? `All versions of ${subject}` : `Version ${version} of ${subject}`
+  const remove = async () => {
+    await post(`api/schemas/${encodeURIComponent(subject)}/delete`, { version, permanent })
+    onDeleted()
+  }
+  return (
+    <ConfirmButton action={permanent ? `${action} permanently` : action} onConfirm={remove}>
+      {permanent
+        ? `${target} will be deleted permanently. Records that use a deleted schema can no longer be decoded, unless another subject has that schema.`
+        : `${target} will be soft-deleted. Existing records remain readable.`}
+    </ConfirmButton>
+  )
+}

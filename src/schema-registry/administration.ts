@@ -1,0 +1,47 @@
+// Helpers for the tools that change schemas: the command and the console.
+import type { Brokers } from '../client/brokers.js'
+import { broadcast } from '../observe/inspect/offsets.js'
+import { ListGroupsRequest, ListGroupsResponse } from '../protocol/schema/list-groups.js'
+import type { SchemaReference } from './model.js'
+import { registryError } from './registry-error.js'
+
+/** The first version that reports the state of a group. */
+const LIST_GROUPS_VERSION = 4
+/** The protocol type of the group in which Confluent Schema Registry elects its leader. */
+const ELECTION_PROTOCOL = 'sr'
+const INACTIVE_STATES = ['Empty', 'Dead']
+
+/**
+ * Checks that `_schemas` can be written directly. The leader of Confluent Schema Registry assumes that it is
+ * the only writer, and could assign the same id to another schema.
+ *
+ * @throws RegistryError if such a registry is running
+ */
+export async function requireNoOtherWriter({ clients }: Brokers): Promise<void> {
+  const request = { statesFilter: [], typesFilter: [] }
+  const responses = await broadcast(clients, (client) =>
+    client.send(ListGroupsRequest, ListGroupsResponse, LIST_GROUPS_VERSION, request),
+  )
+  const election = responses
+    .flatMap(({ groups }) => groups)
+    .find(
+      (each) =>
+        each.protocolType === ELECTION_PROTOCOL && !INACTIVE_STATES.includes(each.groupState),
+    )
+  if (election === undefined) return
+  throw registryError(
+    'OPERATION_NOT_PERMITTED',
+    `Another schema registry (group ${election.groupId}) writes the _schemas topic. Change schemas through its API, for example with samsa schemas --schema-registry URL`,
+  )
+}
+
+/**
+ * Parses `NAME=SUBJECT:VERSION`.
+ *
+ * @throws TypeError
+ */
+export function parseReference(text: string): SchemaReference {
+  const [, name, subject, version] = /^([^=]+)=(.+):([1-9]\d{0,8})$/.exec(text.trim()) ?? []
+  if (name !== undefined) return { name, subject: subject!, version: Number(version) }
+  throw new TypeError(`Invalid reference ${text.trim()}: expected NAME=SUBJECT:VERSION`)
+}
