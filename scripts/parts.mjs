@@ -15,6 +15,7 @@ const protocHome = process.env.SAMSA_TEST_PROTOC_VENV ?? join(cache, 'samsa-test
 const connectHome = process.env.SAMSA_TEST_CONNECT ?? join(cache, 'kafka-connect-4.3.1')
 const avroHome = process.env.SAMSA_TEST_AVRO ?? join(cache, 'apache-avro-1.12.1')
 const containersHome = process.env.SAMSA_TEST_CONTAINERS ?? join(cache, 'samsa-containers')
+const wineHome = process.env.SAMSA_TEST_WINE ?? join(cache, 'samsa-test-wine')
 const platformatic = 'test/compat/platformatic'
 const confluentNodeHome = process.env.SAMSA_TEST_CONFLUENT_NODE ?? join(cache, 'samsa-test-node')
 const registryPythonHome =
@@ -41,6 +42,7 @@ export const toolEnvironment = {
   SAMSA_TEST_AVRO: avroHome,
   SAMSA_TEST_RUNTIMES: runtimesHome,
   SAMSA_TEST_CONTAINERS: containersHome,
+  SAMSA_TEST_WINE: wineHome,
   SAMSA_TEST_CHROMIUM: process.env.SAMSA_TEST_CHROMIUM ?? '/usr/bin/chromium',
   MAVEN_OPTS: `-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${process.env.MAVEN_OPTS ?? ''}`,
 }
@@ -73,6 +75,17 @@ const tools = {
       `${sudo}apt-get update -q`,
       `${sudo}DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends tshark`,
     ],
+  },
+  wine: {
+    present: () => succeeds('command -v wine'),
+    install: [
+      `${sudo}apt-get update -q`,
+      `${sudo}DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends wine wine64`,
+    ],
+  },
+  'windows node': {
+    present: () => existsSync(join(wineHome, 'done')),
+    install: [`sh scripts/test/install-windows-node.sh '${wineHome}'`],
   },
   chromium: {
     present: () => existsSync(toolEnvironment.SAMSA_TEST_CHROMIUM),
@@ -344,6 +357,7 @@ export const parts = [
     tools: ['Bun, Deno, Yarn, Jest and Vitest'],
     timeoutSeconds: 900,
   },
+  { name: 'wine', files: ['wine'], tools: ['wine', 'windows node'], timeoutSeconds: 600 },
   { name: 'labs-whole', files: ['labs/labs'] },
   { name: 'go', files: ['compat/go'], tools: ['go'], timeoutSeconds: 600 },
   {

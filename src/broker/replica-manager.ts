@@ -485,7 +485,10 @@ function openReplicaLog(
     )
   }
   // The broker stopped just before the future log replaced the current one.
-  if (isNew && futures.log(topic.name, partition)) futures.promote(topic.name, partition)
+  if (isNew && futures.log(topic.name, partition) && !futures.promote(topic.name, partition)) {
+    const message = `A deleted log of ${topic.name}-${partition} is still in use`
+    throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, message)
+  }
   const preferred = moves.takePreferred(topic.name, partition)?.directoryId
   const directoryId = preferred ?? (isLocal ? assigned : undefined)
   const log = logs.getOrCreateLog(

@@ -8,6 +8,7 @@ import {
   type DiskReadCallback,
   type DiskSpace,
   type DiskStat,
+  type RenameOptions,
 } from '../env/disk/disk.js'
 import type { DiskOperation } from './faults/fault-spec.js'
 
@@ -86,9 +87,9 @@ export class FaultyDisk implements Disk {
     this.disk.makeDirectory(path)
   }
 
-  rename(from: string, to: string): void {
+  rename(from: string, to: string, options?: RenameOptions): void {
     this.#check('write', to)
-    this.disk.rename(from, to)
+    this.disk.rename(from, to, options)
   }
 
   remove(path: string): void {

@@ -32,7 +32,7 @@ export interface LogMoveOptions {
   /** Returns whether the controller has recorded the new directory. */
   readonly isExpected: () => boolean
   /** Replaces the partition's log with the copy. */
-  readonly promote: () => Log
+  readonly promote: () => Log | undefined
 }
 
 /**
@@ -156,8 +156,10 @@ export class LogMove {
         if (await this.#copyMore()) continue
         await completed((done) => copy.flush(done))
         const { log } = partition
-        if (log.isQuiet && copy.isQuiet && copy.nextOffset === log.nextOffset) {
-          partition.moveTo(options.promote())
+        const isReady = log.isQuiet && copy.isQuiet && copy.nextOffset === log.nextOffset
+        const promoted = isReady ? options.promote() : undefined
+        if (promoted !== undefined) {
+          partition.moveTo(promoted)
           return true
         }
         await this.#sleep(PAUSED_CHECK_MS)

@@ -11,6 +11,11 @@ const MAX_SOCKET_PATH_BYTES = 100
 /** `O_EXLOCK` on macOS, and libuv's `UV_FS_O_EXLOCK` (no sharing) on Windows. */
 const EXCLUSIVE_LOCK = { darwin: 0x20, win32: 0x10000000 } as const
 
+export interface DirectoryLock extends DiskLock {
+  /** The descriptor of the lock file, on platforms that lock by opening it. */
+  readonly descriptor?: number
+}
+
 /**
  * Locks a directory. The operating system releases the lock if the process dies.
  *
@@ -20,7 +25,7 @@ const EXCLUSIVE_LOCK = { darwin: 0x20, win32: 0x10000000 } as const
  *
  * On macOS and Windows the lock is an exclusive open of Kafka's lock file, so each excludes the other.
  */
-export async function lockDirectory(path: string): Promise<DiskLock> {
+export async function lockDirectory(path: string): Promise<DirectoryLock> {
   if (process.platform === 'darwin' || process.platform === 'win32') {
     return lockByFile(path, EXCLUSIVE_LOCK[process.platform])
   }
@@ -42,14 +47,14 @@ export async function lockDirectory(path: string): Promise<DiskLock> {
   }
 }
 
-function lockByFile(path: string, exclusive: number): DiskLock {
+function lockByFile(path: string, exclusive: number): DirectoryLock {
   const { O_RDWR, O_CREAT, O_NONBLOCK } = fs.constants
   try {
     const fd = fs.openSync(
       join(path, KAFKA_LOCK_FILE),
       O_RDWR | O_CREAT | (O_NONBLOCK ?? 0) | exclusive,
     )
-    return { release: () => fs.closeSync(fd) }
+    return { descriptor: fd, release: () => fs.closeSync(fd) }
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code
     if (code === 'EAGAIN' || code === 'EBUSY') {

@@ -83,10 +83,20 @@ export interface DiskLock {
   release(): void
 }
 
+export interface RenameOptions {
+  /**
+   * Fail immediately with EBUSY, and change nothing, if an open file prevents the rename. A directory with
+   * operations in flight needs this, because they cannot complete while the call waits.
+   */
+  readonly failIfInUse?: boolean
+}
+
 /**
  * A file system with absolute, `/`-separated paths. Methods without a callback are synchronous, and are meant
  * for startup, segment rolls and small files. All methods throw {@link DiskError}, except that those that
  * return undefined for a missing path do not throw for it.
+ *
+ * If another process prevents an operation by holding a file open, the operation is retried for a limited time.
  */
 export interface Disk {
   /** True for a `MemoryStore`, whose size limit the caller must enforce. */
@@ -121,13 +131,19 @@ export interface Disk {
   space(path: string): DiskSpace
   /** Creates a directory and its missing parents. */
   makeDirectory(path: string): void
-  /** Renames a file or directory, replacing `to` if it exists. */
-  rename(from: string, to: string): void
+  /**
+   * Renames a file or directory, replacing `to` if it exists. On Windows, the replacement is not atomic if
+   * `to` is open, and the open files of a renamed directory become unusable.
+   */
+  rename(from: string, to: string, options?: RenameOptions): void
   /** Deletes a file or directory recursively, if it exists. */
   remove(path: string): void
   /** Deletes an unused file or directory asynchronously. Deleting a large file would block the event loop. */
   discard(path: string, done: DiskCallback): void
-  /** Makes creations, renames and deletions in the directory durable. */
+  /**
+   * Makes creations, renames and deletions in the directory durable. On Windows, the directory must be locked
+   * or inside a locked one.
+   */
   syncDirectory(path: string): void
   /** Syncs a directory asynchronously. Concurrent callers may share one sync. */
   flushDirectory(path: string, done: DiskCallback): void

@@ -1,8 +1,10 @@
 import fs from 'node:fs'
 import { dirname } from 'node:path'
 import { promisify } from 'node:util'
-import { type DiskCallback, DiskError, diskError } from './disk.js'
+import { wallClockMs } from '../time/machine-time.js'
+import { attempt, type DiskCallback, DiskError, diskError } from './disk.js'
 import type { OpenFiles } from './open-files.js'
+import { IS_WINDOWS, retryWhileInUseAsync } from './sharing-retry.js'
 
 /** Maximum number of changes in flight. Each holds a file descriptor. */
 const MAX_IN_FLIGHT = 16
@@ -19,6 +21,12 @@ const renameAsync = promisify<string, string, void>((from, to, done) => fs.renam
 const lostError = (path: string): DiskError =>
   new DiskError('ENOENT', `the directory of ${path} was renamed or removed`)
 
+/** Changes a file's metadata, so that its next sync writes the journal. */
+function touch(descriptor: number): void {
+  const seconds = wallClockMs() / 1000
+  fs.futimesSync(descriptor, seconds, seconds)
+}
+
 interface Replacement {
   readonly content: Buffer
   readonly done: DiskCallback
@@ -29,6 +37,9 @@ interface Replacement {
 /**
  * Replaces files and syncs directories without blocking the event loop on the disk. Small operations that
  * only touch the page cache run synchronously.
+ *
+ * On Windows, a directory cannot be synced. NTFS records all metadata changes of a volume in one sequential
+ * journal, so changing and syncing the lock file makes the earlier changes durable too.
  */
 export class DurableChanges {
   /** Queued replacements. */
@@ -40,8 +51,35 @@ export class DurableChanges {
   readonly #replacing = new Map<string, Replacement[]>()
   /** For each directory with a queued or running sync, the callbacks that wait for the next sync. */
   readonly #toSync = new Map<string, DiskCallback[]>()
+  /** On Windows, the descriptor of each locked directory's lock file. */
+  readonly #lockFiles = new Map<string, number>()
 
   constructor(private readonly openFiles: OpenFiles) {}
+
+  /** @returns a function that must be called before the descriptor is closed */
+  addLockFile(directory: string, descriptor: number): () => void {
+    this.#lockFiles.set(directory, descriptor)
+    return () => this.#lockFiles.delete(directory)
+  }
+
+  /** See `Disk.syncDirectory`. */
+  syncDirectory(path: string): void {
+    if (IS_WINDOWS) {
+      const descriptor = this.#lockFiles.get(this.#lockedParentOf(path))
+      if (descriptor === undefined) return
+      attempt(() => touch(descriptor))
+      attempt(() => fs.fsyncSync(descriptor))
+      return
+    }
+    const descriptor = this.openFiles.attempt(() => fs.openSync(path, 'r'))
+    attempt(() => {
+      try {
+        fs.fsyncSync(descriptor)
+      } finally {
+        fs.closeSync(descriptor)
+      }
+    })
+  }
 
   /** See `Disk.replaceFile`. */
   replaceFile(path: string, content: Buffer, done: DiskCallback): void {
@@ -65,12 +103,8 @@ export class DurableChanges {
   }
 
   /** See `Disk.flushDirectory`. */
-  flushDirectory(path: string, done: DiskCallback): void {
-    // Windows cannot sync a directory. Its file system journals the entries.
-    if (process.platform === 'win32') {
-      done(null)
-      return
-    }
+  flushDirectory(directory: string, done: DiskCallback): void {
+    const path = IS_WINDOWS ? this.#lockedParentOf(directory) : directory
     const sharing = this.#toSync.get(path)
     if (sharing !== undefined) {
       sharing.push(done)
@@ -98,10 +132,25 @@ export class DurableChanges {
     while (waiting.length > 0) {
       // Later changes need another sync.
       const callbacks = waiting.splice(0)
-      const error = await this.#withFile(path, 'r', sync)
+      const error = await (IS_WINDOWS
+        ? this.#syncLockFile(path).then(() => null, diskError)
+        : this.#withFile(path, 'r', sync))
       for (const callback of callbacks) callback(error)
     }
     this.#toSync.delete(path)
+  }
+
+  /** Returns the locked directory that contains `path`, or else `path`. */
+  #lockedParentOf(path: string): string {
+    if (this.#lockFiles.has(path)) return path
+    return [...this.#lockFiles.keys()].findLast((locked) => path.startsWith(`${locked}/`)) ?? path
+  }
+
+  async #syncLockFile(directory: string): Promise<void> {
+    const descriptor = this.#lockFiles.get(directory)
+    if (descriptor === undefined) return
+    touch(descriptor)
+    await sync(descriptor)
   }
 
   async #replaceAll(path: string): Promise<void> {
@@ -125,7 +174,10 @@ export class DurableChanges {
       return lostError(path)
     }
     // Under heavy write load, a rename can take 100 ms.
-    const failure = error ?? (await renameAsync(temporary, path).then(() => null, diskError))
+    const rename = async (): Promise<void> => {
+      if (!replacement.isLost) await renameAsync(temporary, path)
+    }
+    const failure = error ?? (await retryWhileInUseAsync(rename).then(() => null, diskError))
     return replacement.isLost ? lostError(path) : failure
   }
 

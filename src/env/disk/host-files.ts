@@ -1,4 +1,5 @@
 import fs from 'node:fs'
+import { retryWhileInUse } from './sharing-retry.js'
 
 /**
  * Reads a file that a setting refers to. It is on the real file system even if the node stores its data in
@@ -34,7 +35,7 @@ export function writePrivateFile(path: string, text: string | Buffer): void {
   // A leftover file might be readable by other users.
   if (fs.lstatSync(temporary, { throwIfNoEntry: false }) !== undefined) fs.unlinkSync(temporary)
   fs.writeFileSync(temporary, text, { mode: OWNER_ONLY, flag: 'wx' })
-  fs.renameSync(temporary, path)
+  retryWhileInUse(() => fs.renameSync(temporary, path))
 }
 
 /** Removes the permissions of group and others from a file or directory, if it exists. */

@@ -10,14 +10,17 @@ import type {
   DiskLock,
   DiskSpace,
   DiskStat,
+  RenameOptions,
 } from './disk.js'
-import { attempt } from './disk.js'
+import { attempt, diskError } from './disk.js'
 import { lockDirectory } from './disk-lock.js'
 import { DurableChanges } from './durable-changes.js'
+import { FileSharing } from './file-sharing.js'
 import { restrictToOwner, writePrivateFile } from './host-files.js'
 import { NodeFile, WritePace } from './node-file.js'
 import { OpenFiles } from './open-files.js'
 import { PageCache } from './page-cache.js'
+import { IS_WINDOWS, systemRetryHost } from './sharing-retry.js'
 
 function isAbsent(error: unknown): boolean {
   const code = (error as NodeJS.ErrnoException).code
@@ -43,6 +46,7 @@ export class NodeDisk implements Disk {
   readonly #pageCache = new PageCache()
   readonly #durable: DurableChanges
   readonly #deleter: AsyncFileDeleter
+  readonly #sharing: FileSharing
 
   /**
    * @param maxOpenFiles number of open files above which idle ones are closed until their next use (default:
@@ -52,6 +56,11 @@ export class NodeDisk implements Disk {
     this.#openFiles = new OpenFiles(maxOpenFiles)
     this.#durable = new DurableChanges(this.#openFiles)
     this.#deleter = new AsyncFileDeleter(this.#openFiles)
+    this.#sharing = new FileSharing(this.#openFiles, {
+      ...systemRetryHost,
+      rename: (from, to) => fs.renameSync(from, to),
+      discard: (path) => this.#deleter.add(path, () => {}),
+    })
   }
 
   open(path: string, options: { readonly create?: boolean } = {}): DiskFile {
@@ -71,8 +80,8 @@ export class NodeDisk implements Disk {
   }
 
   replaceFileSync(path: string, content: Buffer): void {
+    const temporary = `${path}.tmp`
     this.#openFiles.attempt(() => {
-      const temporary = `${path}.tmp`
       const fd = fs.openSync(temporary, 'w')
       try {
         fs.writeFileSync(fd, content)
@@ -80,8 +89,8 @@ export class NodeDisk implements Disk {
       } finally {
         fs.closeSync(fd)
       }
-      fs.renameSync(temporary, path)
     })
+    this.#openFiles.attempt(() => fs.renameSync(temporary, path))
     this.syncDirectory(dirname(path))
   }
 
@@ -100,7 +109,7 @@ export class NodeDisk implements Disk {
   }
 
   stat(path: string): DiskStat | undefined {
-    const stat = attempt(() => fs.statSync(path, { throwIfNoEntry: false }))
+    const stat = this.#openFiles.attempt(() => fs.statSync(path, { throwIfNoEntry: false }))
     if (stat === undefined) return undefined
     const isDirectory = stat.isDirectory()
     return { isDirectory, size: isDirectory ? 0 : stat.size, modifiedMs: stat.mtimeMs }
@@ -115,43 +124,48 @@ export class NodeDisk implements Disk {
     attempt(() => makeDirectories(path))
   }
 
-  rename(from: string, to: string): void {
-    for (const path of [from, to]) this.#openFiles.pinAt(path)
+  rename(from: string, to: string, options?: RenameOptions): void {
+    attempt(() => this.#sharing.rename(from, to, options))
     this.#durable.directoryLost(from)
-    attempt(() => fs.renameSync(from, to))
   }
 
   remove(path: string): void {
-    this.#openFiles.pinAt(path)
     this.#durable.directoryLost(path)
+    if (attempt(() => this.#sharing.deferDeletion(path))) return
     this.#openFiles.attempt(() => fs.rmSync(path, RM_OPTIONS))
   }
 
   discard(path: string, done: DiskCallback): void {
-    this.#openFiles.pinAt(path)
     this.#durable.directoryLost(path)
-    this.#deleter.add(path, done)
+    let isDeferred: boolean
+    try {
+      isDeferred = this.#sharing.deferDeletion(path)
+    } catch (error) {
+      done(diskError(error))
+      return
+    }
+    if (isDeferred) done(null)
+    else this.#deleter.add(path, done)
   }
 
   syncDirectory(path: string): void {
-    // Windows cannot sync a directory. Its file system journals the entries.
-    if (process.platform === 'win32') return
-    this.#openFiles.attempt(() => {
-      const fd = fs.openSync(path, 'r')
-      try {
-        fs.fsyncSync(fd)
-      } finally {
-        fs.closeSync(fd)
-      }
-    })
+    this.#durable.syncDirectory(path)
   }
 
   flushDirectory(path: string, done: DiskCallback): void {
     this.#durable.flushDirectory(path, done)
   }
 
-  lock(path: string): Promise<DiskLock> {
-    return lockDirectory(path)
+  async lock(path: string): Promise<DiskLock> {
+    const lock = await lockDirectory(path)
+    if (!IS_WINDOWS) return lock
+    const unregister = this.#durable.addLockFile(path, lock.descriptor!)
+    return {
+      release: () => {
+        unregister()
+        lock.release()
+      },
+    }
   }
 
   atTurnEnd(task: () => void): void {

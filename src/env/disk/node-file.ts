@@ -93,10 +93,19 @@ export class NodeFile implements DiskFile, Evictable {
 
   closeDescriptor(): void {
     if (this.#fd === undefined) return
-    this.openFiles.remove(this)
     const fd = this.#fd
     this.#fd = undefined
-    fs.closeSync(fd)
+    try {
+      fs.closeSync(fd)
+    } finally {
+      this.openFiles.remove(this)
+    }
+  }
+
+  release(): void {
+    if (this.#queue.length > 0 || this.#reads > 0) return
+    if (this.#isMoved) this.#isClosing = true
+    this.closeDescriptor()
   }
 
   write(buffers: readonly Buffer[], position: number, done: DiskCallback): void {

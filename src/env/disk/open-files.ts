@@ -2,6 +2,7 @@ import { dirname } from 'node:path'
 import { maxOpenFiles } from '../process/open-file-limit.js'
 import { setTimeout } from '../time/machine-time.js'
 import { diskError } from './disk.js'
+import { retryWhileInUse, retryWhileInUseAsync } from './sharing-retry.js'
 
 /** Number of files that may be open before the process limit is looked up. */
 const MIN_OPEN_FILES = 64
@@ -26,6 +27,8 @@ export interface Evictable {
   readonly isPinned: boolean
   pin(): void
   closeDescriptor(): void
+  /** Closes the descriptor unless an operation is in flight. A pinned file stays closed. */
+  release(): void
 }
 
 /**
@@ -38,6 +41,10 @@ export class OpenFiles {
   readonly #byDirectory = new Map<string, Set<Evictable>>()
   /** Files with an operation in flight. */
   readonly #busy = new Set<Evictable>()
+  /** The current paths of files that were renamed while open. */
+  readonly #renamed = new Map<Evictable, string>()
+  /** Tasks that run when the last descriptor of a path is closed. */
+  readonly #closeTasks = new Map<string, () => void>()
 
   /** @param maxOpen maximum number of open files (default: derived from the process limit) */
   constructor(private readonly maxOpen?: number) {}
@@ -59,6 +66,12 @@ export class OpenFiles {
     const siblings = this.#byDirectory.get(directory)
     siblings?.delete(file)
     if (siblings?.size === 0) this.#byDirectory.delete(directory)
+    const path = this.#pathOf(file)
+    this.#renamed.delete(file)
+    const task = this.#closeTasks.get(path)
+    if (task === undefined || this.isOpen(path)) return
+    this.#closeTasks.delete(path)
+    task()
   }
 
   /** Whether over half of the descriptor limit is busy. Further operations then run synchronously. */
@@ -76,24 +89,43 @@ export class OpenFiles {
     this.#shrink(0)
   }
 
-  /** Pins a file, or the files of a directory, before a rename or deletion makes reopening impossible. */
+  /** Pins a file, or the files of a directory, because a rename or deletion makes reopening impossible. */
   pinAt(path: string): void {
     for (const file of this.#byDirectory.get(path) ?? []) file.pin()
-    for (const file of this.#byDirectory.get(dirname(path)) ?? []) {
-      if (file.path === path) file.pin()
-    }
+    for (const file of this.#filesAt(path)) file.pin()
+  }
+
+  /** Records the rename of a file or directory. */
+  renamed(from: string, to: string): void {
+    for (const path of [from, to]) this.pinAt(path)
+    for (const file of this.#filesAt(from)) this.#renamed.set(file, to)
+  }
+
+  /** Returns whether a file is open. Follows renames within a directory. */
+  isOpen(path: string): boolean {
+    return this.#filesAt(path).length > 0
+  }
+
+  /** Runs `task` when an open file has been closed. */
+  whenClosed(path: string, task: () => void): void {
+    this.#closeTasks.set(path, task)
+  }
+
+  /** Closes the idle descriptors in a directory. */
+  releaseIn(directory: string): void {
+    for (const file of this.#byDirectory.get(directory) ?? []) file.release()
   }
 
   /**
    * Runs an operation that needs a descriptor. If none is available, for example because sockets use them,
-   * closes idle files and retries.
+   * closes idle files and retries. Also retries while another process holds the file.
    *
    * @throws DiskError
    */
   attempt<T>(operation: () => T): T {
     for (;;) {
       try {
-        return operation()
+        return retryWhileInUse(operation)
       } catch (error) {
         if (!this.#evictsAfter(error)) throw diskError(error)
       }
@@ -107,13 +139,22 @@ export class OpenFiles {
   async attemptAsync<T>(operation: () => Promise<T>): Promise<T> {
     for (let retries = 0; ; ) {
       try {
-        return await operation()
+        return await retryWhileInUseAsync(operation)
       } catch (error) {
         if (this.#evictsAfter(error)) continue
         if (!isOutOfDescriptors(error) || ++retries > MAX_RETRIES) throw diskError(error)
         await new Promise<void>((resolve) => setTimeout(resolve, RETRY_MS))
       }
     }
+  }
+
+  #pathOf(file: Evictable): string {
+    return this.#renamed.get(file) ?? file.path
+  }
+
+  #filesAt(path: string): readonly Evictable[] {
+    const siblings = this.#byDirectory.get(dirname(path)) ?? []
+    return [...siblings].filter((file) => this.#pathOf(file) === path)
   }
 
   #evictsAfter(error: unknown): boolean {

@@ -8,12 +8,35 @@ import {
   type DiskReadCallback,
   type DiskSpace,
   type DiskStat,
+  type RenameOptions,
 } from '../disk/disk.js'
+import { FileSharing, type SharingHost } from '../disk/file-sharing.js'
+import { type Evictable, OpenFiles } from '../disk/open-files.js'
+import { retryWhileInUse } from '../disk/sharing-retry.js'
 import type { Random } from '../random.js'
 import type { Clock } from '../time/clock.js'
 import { randomCrashModel } from './crash-model.js'
 import { SimulatedFile } from './simulated-file.js'
 import { Namespace, parentOf } from './simulated-namespace.js'
+import { type ShareMode, WindowsRules } from './windows-rules.js'
+
+/**
+ * The file system that a disk simulates.
+ *
+ * - `linux`: case-sensitive. A change of a directory is durable once that directory is synced.
+ * - `macos`: APFS in its default format, which preserves but ignores case. libuv syncs with F_FULLFSYNC, which
+ *   waits for the drive to flush its cache.
+ * - `windows`: NTFS, which also ignores case, with {@link WindowsRules} and a virus scanner. Directories cannot
+ *   be synced: their changes become durable in journal order, or when a lock file is synced.
+ */
+export type DiskPlatform = 'linux' | 'macos' | 'windows'
+
+/** Maximum additional duration in ms of a sync on macOS. */
+const FULL_SYNC_MS = 20
+/** The virus scanner opens one in this many files that are created, closed or renamed. */
+const SCAN_ONE_IN = 20
+const MAX_SCAN_MS = 100
+const SHARE_MODES: readonly ShareMode[] = ['all', 'read-write', 'none']
 
 /** The latency and failure rate of a simulated disk. */
 export interface DiskBehaviour {
@@ -27,11 +50,22 @@ const HEALTHY: DiskBehaviour = { slowestMs: 2, failure: 0 }
 
 /** A simulated disk. Synced data and directory entries survive a crash; unsynced changes may survive in part. */
 export class SimulatedDisk {
-  readonly #names = new Namespace()
+  readonly #names: Namespace
   #process: SimulatedProcessDisk | undefined
   behaviour: DiskBehaviour = HEALTHY
 
-  constructor(private readonly random: Random) {}
+  constructor(
+    private readonly random: Random,
+    readonly platform: DiskPlatform = 'linux',
+  ) {
+    const options = { ignoresCase: platform !== 'linux', hasJournal: platform === 'windows' }
+    this.#names = new Namespace(options)
+  }
+
+  /** Opens a file in another process. Only Windows restricts the mounted disk's access then. */
+  holdOpen(path: string, shares: ShareMode, durationMs: number): void {
+    this.#process!.rules?.scan(this.#names.file(path)!, shares, durationMs)
+  }
 
   /** Returns the disk for a new process. If the previous process is still running, the machine crashes first. */
   mount(clock: Clock): Disk {
@@ -61,13 +95,34 @@ class SimulatedProcessDisk implements Disk {
   /** File replacements in flight. */
   readonly #replacing = new Map<() => void, string>()
   #locked = new Set<string>()
+  /** Time spent in blocking retries. It passes for other processes, but the clock cannot advance. */
+  #blockedMs = 0
+  readonly #host: SharingHost
+  readonly #sharing: FileSharing
+  readonly openFiles: OpenFiles = new OpenFiles(Number.POSITIVE_INFINITY)
+  /** Undefined on other platforms than Windows. */
+  readonly rules: WindowsRules | undefined
 
   constructor(
     private readonly names: Namespace,
     private readonly clock: Clock,
     readonly random: Random,
-    private readonly machine: { readonly behaviour: DiskBehaviour },
-  ) {}
+    private readonly machine: SimulatedDisk,
+  ) {
+    const isWindows = machine.platform === 'windows'
+    const nowMs = (): number => clock.now() + this.#blockedMs
+    this.rules = isWindows ? new WindowsRules(nowMs) : undefined
+    this.#host = {
+      isWindows,
+      nowMs,
+      sleep: (ms) => {
+        this.#blockedMs += ms
+      },
+      rename: (from, to) => this.#renameOnce(from, to),
+      discard: (path) => this.#retry(() => this.#removeOnce(path)),
+    }
+    this.#sharing = new FileSharing(this.openFiles, this.#host)
+  }
 
   /** @param random decides whether each replacement in flight survives */
   end(random: Random): void {
@@ -77,9 +132,11 @@ class SimulatedProcessDisk implements Disk {
   }
 
   /** Calls `done` after a random delay, and after the earlier operations with the same key. */
-  complete(key: SimulatedFile | string, done: (error: DiskError | null) => void): void {
-    const { slowestMs, failure } = this.machine.behaviour
-    const delayMs = this.random.fraction() * slowestMs
+  complete(key: SimulatedFile | string, done: DiskCallback, isSync = false): void {
+    const { behaviour, platform } = this.machine
+    const { slowestMs, failure } = behaviour
+    const flushMs = isSync && platform === 'macos' ? FULL_SYNC_MS : 0
+    const delayMs = this.random.fraction() * (slowestMs + flushMs)
     const now = this.clock.now()
     const at = Math.max(this.#busyUntilMs.get(key) ?? now, now + delayMs)
     this.#busyUntilMs.set(key, at)
@@ -92,22 +149,35 @@ class SimulatedProcessDisk implements Disk {
 
   open(path: string, options: { readonly create?: boolean } = {}): DiskFile {
     this.#requireProcess()
-    let file = this.names.file(path)
-    if (file === undefined) {
-      if (options.create !== true) throw new DiskError('ENOENT', `no such file: ${path}`)
-      file = this.#create(path)
-    }
-    return new OpenFile(path, file, this)
+    return new OpenFile(path, this.lookUp(path, options.create === true), this)
+  }
+
+  /** Finds or creates a file in order to open it. */
+  lookUp(path: string, create: boolean): SimulatedFile {
+    const file = this.#access(path)
+    if (file !== undefined) return file
+    if (!create) throw new DiskError('ENOENT', `no such file: ${path}`)
+    return this.#create(path)
+  }
+
+  /** Lets the virus scanner open the file, with a small probability. */
+  mayScan(file: SimulatedFile): void {
+    const { rules, random } = this
+    if (rules === undefined || random.int(SCAN_ONE_IN) !== 0) return
+    rules.scan(file, SHARE_MODES[random.int(SHARE_MODES.length)]!, 1 + random.int(MAX_SCAN_MS))
   }
 
   readFile(path: string): Buffer | undefined {
-    const file = this.names.file(path)
+    const file = this.#access(path)
     return file === undefined ? undefined : Buffer.from(file.view())
   }
 
   writeFile(path: string, content: Buffer): void {
     this.#requireProcess()
-    this.#create(path).write(content, 0)
+    this.#access(path)
+    const file = this.#create(path)
+    file.write(content, 0)
+    this.mayScan(file)
   }
 
   replaceFile(path: string, content: Buffer, done: DiskCallback): void {
@@ -115,7 +185,7 @@ class SimulatedProcessDisk implements Disk {
     const copy = Buffer.from(content)
     const replace = (): void => this.#replaceNow(path, copy)
     this.#replacing.set(replace, path)
-    this.complete(path, (error) => {
+    const replaced: DiskCallback = (error) => {
       const isLost = !this.#replacing.delete(replace)
       if (error === null && (isLost || !this.names.isDirectory(parentOf(path)))) {
         done(new DiskError('ENOENT', `no such directory: ${parentOf(path)}`))
@@ -123,7 +193,8 @@ class SimulatedProcessDisk implements Disk {
       }
       if (error === null) replace()
       done(error)
-    })
+    }
+    this.complete(path, replaced, true)
   }
 
   replaceFileSync(path: string, content: Buffer): void {
@@ -136,8 +207,10 @@ class SimulatedProcessDisk implements Disk {
     file.write(content, 0)
     file.synced(file.syncMark())
     file.modifiedMs = this.clock.now()
+    this.#retry(() => this.rules?.checkReplace(path, this.names.file(path)))
     this.names.link(path, file)
-    this.names.syncDirectory(parentOf(path))
+    this.#syncDirectoryNow(parentOf(path))
+    this.mayScan(file)
   }
 
   list(path: string): DiskEntry[] | undefined {
@@ -145,6 +218,7 @@ class SimulatedProcessDisk implements Disk {
   }
 
   stat(path: string): DiskStat | undefined {
+    if (this.rules) this.#retry(() => this.rules!.checkName(path))
     if (this.names.isDirectory(path)) return { isDirectory: true, size: 0, modifiedMs: 0 }
     const file = this.names.file(path)
     if (file === undefined) return undefined
@@ -160,10 +234,10 @@ class SimulatedProcessDisk implements Disk {
     this.names.makeDirectory(path)
   }
 
-  rename(from: string, to: string): void {
+  rename(from: string, to: string, options?: RenameOptions): void {
     this.#requireProcess()
+    this.#sharing.rename(from, to, options)
     this.#directoryLost(from)
-    if (!this.names.rename(from, to)) throw new DiskError('ENOENT', `no such file: ${from}`)
   }
 
   discard(path: string, done: DiskCallback): void {
@@ -174,20 +248,21 @@ class SimulatedProcessDisk implements Disk {
   remove(path: string): void {
     this.#requireProcess()
     this.#directoryLost(path)
-    this.names.remove(path)
+    if (!this.#sharing.deferDeletion(path)) this.#retry(() => this.#removeOnce(path))
   }
 
   syncDirectory(path: string): void {
     this.#requireProcess()
-    this.names.syncDirectory(path)
+    this.#syncDirectoryNow(path)
   }
 
   flushDirectory(path: string, done: DiskCallback): void {
     this.#requireProcess()
-    this.complete(path, (error) => {
-      if (error === null) this.names.syncDirectory(path)
+    const synced: DiskCallback = (error) => {
+      if (error === null) this.#syncDirectoryNow(path)
       done(error)
-    })
+    }
+    this.complete(path, synced, true)
   }
 
   lock(path: string): Promise<DiskLock> {
@@ -206,6 +281,52 @@ class SimulatedProcessDisk implements Disk {
 
   now(): number {
     return this.clock.now()
+  }
+
+  #retry(operation: () => void): void {
+    retryWhileInUse(operation, this.#host)
+  }
+
+  /** Waits until the path can be opened, and returns its file. */
+  #access(path: string): SimulatedFile | undefined {
+    const file = this.names.file(path)
+    if (this.rules) this.#retry(() => this.rules!.checkOpen(path, file))
+    return file
+  }
+
+  #renameOnce(from: string, to: string): void {
+    const { names, rules } = this
+    const file = names.file(from)
+    if (file !== undefined) {
+      rules?.checkDelete(from, file)
+      rules?.checkReplace(to, names.file(to))
+    } else if (rules !== undefined) {
+      rules.checkDirectory(from, names.filesIn(from))
+      // A replacement has its temporary file open. MoveFileEx never replaces a directory.
+      const isReplacing = [...this.#replacing.values()].some((path) => path.startsWith(`${from}/`))
+      if (isReplacing || names.isDirectory(to))
+        throw new DiskError('EPERM', `cannot rename ${from}`)
+    }
+    if (!names.rename(from, to)) throw new DiskError('ENOENT', `no such file: ${from}`)
+    if (file !== undefined) this.mayScan(file)
+  }
+
+  #removeOnce(path: string): void {
+    const { names, rules } = this
+    const file = names.file(path)
+    if (file === undefined) rules?.checkDirectory(path, names.filesIn(path))
+    else {
+      rules?.checkDelete(path, file)
+      rules?.deleted(path, file)
+    }
+    names.remove(path)
+  }
+
+  #syncDirectoryNow(path: string): void {
+    if (this.rules === undefined) this.names.syncDirectory(path)
+    else if ([...this.#locked].some((locked) => `${path}/`.startsWith(`${locked}/`))) {
+      this.names.syncJournal()
+    }
   }
 
   /** Cancels the replacements in a renamed or removed directory. Another directory may take its name. */
@@ -230,33 +351,46 @@ class SimulatedProcessDisk implements Disk {
   }
 }
 
-class OpenFile implements DiskFile {
+/** An open file. Its handle is tracked only on Windows, where it restricts other operations. */
+class OpenFile implements DiskFile, Evictable {
+  wasUsed = true
+  isPinned = false
+  #hasHandle = false
+  #isClosing = false
+  #inFlight = 0
+  #file: SimulatedFile
+
   constructor(
     readonly path: string,
-    private readonly file: SimulatedFile,
+    file: SimulatedFile,
     private readonly disk: SimulatedProcessDisk,
-  ) {}
+  ) {
+    this.#file = file
+    this.#openHandle()
+  }
 
   get length(): number {
-    return this.file.length
+    return this.#file.length
   }
 
   write(buffers: readonly Buffer[], position: number, done: DiskCallback): void {
+    if (!this.#isUsable(done)) return
     let at = position
     for (const buffer of buffers) {
-      this.file.write(buffer, at)
+      this.#file.write(buffer, at)
       at += buffer.length
     }
-    this.file.modifiedMs = this.disk.now()
-    this.disk.complete(this.file, done)
+    this.#file.modifiedMs = this.disk.now()
+    this.#complete(done)
   }
 
   sync(done: DiskCallback): void {
-    const mark = this.file.syncMark()
-    this.disk.complete(this.file, (error) => {
-      if (error === null) this.file.synced(mark)
+    if (!this.#isUsable(done)) return
+    const mark = this.#file.syncMark()
+    this.#complete((error) => {
+      if (error === null) this.#file.synced(mark)
       done(error)
-    })
+    }, true)
   }
 
   read(
@@ -267,6 +401,7 @@ class OpenFile implements DiskFile {
     likelyCached: boolean,
     done: DiskReadCallback,
   ): void {
+    if (!this.#isUsable((error) => done(error, 0))) return
     const read = (): number => this.readSync(buffer, offset, length, position)
     if (likelyCached) {
       done(null, read())
@@ -274,18 +409,78 @@ class OpenFile implements DiskFile {
     }
     // An asynchronous read sees the file as it is either at its start or at its end.
     const early = this.disk.random.int(2) === 0 ? read() : undefined
-    this.disk.complete(this.file, (error) => done(error, error === null ? (early ?? read()) : 0))
+    this.#complete((error) => done(error, error === null ? (early ?? read()) : 0))
   }
 
   readSync(buffer: Buffer, offset: number, length: number, position: number): number {
-    const end = Math.min(this.file.length, position + length)
-    return position >= end ? 0 : this.file.view().copy(buffer, offset, position, end)
+    this.#reopen()
+    const end = Math.min(this.#file.length, position + length)
+    return position >= end ? 0 : this.#file.view().copy(buffer, offset, position, end)
   }
 
   truncate(length: number): void {
-    this.file.truncate(length)
-    this.file.modifiedMs = this.disk.now()
+    this.#reopen()
+    this.#file.truncate(length)
+    this.#file.modifiedMs = this.disk.now()
   }
 
-  close(): void {}
+  close(): void {
+    this.#isClosing = true
+    this.release()
+  }
+
+  pin(): void {
+    this.isPinned = true
+  }
+
+  release(): void {
+    if (this.#inFlight > 0) return
+    if (this.isPinned) this.#isClosing = true
+    this.closeDescriptor()
+  }
+
+  closeDescriptor(): void {
+    if (!this.#hasHandle) return
+    this.#hasHandle = false
+    this.disk.rules!.closed(this.#file)
+    this.disk.openFiles.remove(this)
+    // The scanner ignores a file that was only closed in order to rename its directory.
+    if (this.#isClosing) this.disk.mayScan(this.#file)
+  }
+
+  #openHandle(): void {
+    const { rules, openFiles } = this.disk
+    if (rules === undefined) return
+    this.#hasHandle = true
+    rules.opened(this.#file)
+    openFiles.add(this)
+  }
+
+  /** Reopens a released file by its path, as a real one does. */
+  #reopen(): void {
+    if (this.#hasHandle || this.disk.rules === undefined) return
+    if (this.#isClosing) throw new DiskError('EBADF', `${this.path} is closed`)
+    this.#file = this.disk.lookUp(this.path, false)
+    this.#openHandle()
+  }
+
+  #isUsable(done: DiskCallback): boolean {
+    try {
+      this.#reopen()
+      return true
+    } catch (error) {
+      done(error as DiskError)
+      return false
+    }
+  }
+
+  #complete(done: DiskCallback, isSync = false): void {
+    this.#inFlight++
+    const completed: DiskCallback = (error) => {
+      done(error)
+      this.#inFlight--
+      if (this.#isClosing) this.release()
+    }
+    this.disk.complete(this.#file, completed, isSync)
+  }
 }

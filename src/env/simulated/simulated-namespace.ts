@@ -2,7 +2,8 @@ import type { CrashModel } from './crash-model.js'
 import { SimulatedFile } from './simulated-file.js'
 
 type Node = SimulatedFile | Directory
-type Entries = Map<string, Node>
+/** Entries by name, or by lowercase name on a case-insensitive file system. */
+type Entries = Map<string, { readonly name: string; readonly node: Node }>
 type Change = (entries: Entries) => void
 
 export function parentOf(path: string): string {
@@ -25,9 +26,9 @@ class Directory {
     this.#unsynced.push(apply)
   }
 
-  sync(): void {
-    for (const apply of this.#unsynced) apply(this.#durable)
-    this.#unsynced = []
+  /** Makes the oldest unsynced changes durable. */
+  sync(count = this.#unsynced.length): void {
+    for (const apply of this.#unsynced.splice(0, count)) apply(this.#durable)
   }
 
   /** Keeps a prefix of the unsynced changes, or any subset if the model does not preserve order. */
@@ -38,8 +39,14 @@ class Directory {
     }
     this.#unsynced = []
     this.entries = new Map(this.#durable)
-    for (const node of this.entries.values()) node.crash(model)
+    for (const { node } of this.entries.values()) node.crash(model)
   }
+}
+
+export interface NamespaceOptions {
+  readonly ignoresCase?: boolean
+  /** Whether the changes of all directories become durable in one order, through `syncJournal`. */
+  readonly hasJournal?: boolean
 }
 
 /** The visible and durable names of files and directories. */
@@ -47,6 +54,10 @@ export class Namespace {
   readonly #root = new Directory()
   /** The last path looked up, already split. Simulations poll one file after every event. */
   #last = { path: '', names: [''] }
+  /** The directory of each unsynced change, in order. */
+  readonly #journal: Directory[] = []
+
+  constructor(private readonly options: NamespaceOptions = {}) {}
 
   file(path: string): SimulatedFile | undefined {
     const node = this.#node(path)
@@ -60,24 +71,29 @@ export class Namespace {
   list(path: string): { name: string; isDirectory: boolean }[] | undefined {
     const directory = this.#node(path)
     if (!(directory instanceof Directory)) return undefined
-    return [...directory.entries].map(([name, node]) => ({
+    return [...directory.entries.values()].map(({ name, node }) => ({
       name,
       isDirectory: node instanceof Directory,
     }))
   }
 
+  /** Returns the files in a directory and its subdirectories. */
+  filesIn(path: string): SimulatedFile[] {
+    return (this.list(path) ?? []).flatMap(
+      ({ name }) => this.file(`${path}/${name}`) ?? this.filesIn(`${path}/${name}`),
+    )
+  }
+
   /** Links a file into an existing directory. */
   link(path: string, file: SimulatedFile): void {
-    const name = nameOf(path)
-    this.#directory(parentOf(path))?.change((entries) => entries.set(name, file))
+    const directory = this.#directory(parentOf(path))
+    if (directory !== undefined) this.#set(directory, nameOf(path), file)
   }
 
   makeDirectory(path: string): void {
     if (this.isDirectory(path)) return
     this.makeDirectory(parentOf(path))
-    const name = nameOf(path)
-    const directory = new Directory()
-    this.#directory(parentOf(path))!.change((entries) => entries.set(name, directory))
+    this.#set(this.#directory(parentOf(path))!, nameOf(path), new Directory())
   }
 
   /** Returns false if the source or the target directory does not exist. */
@@ -86,34 +102,58 @@ export class Namespace {
     const source = this.#directory(parentOf(from))
     const target = this.#directory(parentOf(to))
     if (node === undefined || source === undefined || target === undefined) return false
-    const [oldName, newName] = [nameOf(from), nameOf(to)]
+    const [oldKey, name] = [this.#key(nameOf(from)), nameOf(to)]
     if (source !== target) {
-      source.change((entries) => entries.delete(oldName))
-      target.change((entries) => entries.set(newName, node))
+      this.#change(source, (entries) => entries.delete(oldKey))
+      this.#set(target, name, node)
       return true
     }
-    source.change((entries) => {
-      const moved = entries.get(oldName)
+    this.#change(source, (entries) => {
+      const moved = entries.get(oldKey)
       if (moved === undefined) return
-      entries.delete(oldName)
-      entries.set(newName, moved)
+      entries.delete(oldKey)
+      entries.set(this.#key(name), { name, node: moved.node })
     })
     return true
   }
 
   remove(path: string): void {
     if (this.#node(path) === undefined) return
-    const name = nameOf(path)
-    this.#directory(parentOf(path))!.change((entries) => entries.delete(name))
+    const key = this.#key(nameOf(path))
+    this.#change(this.#directory(parentOf(path))!, (entries) => entries.delete(key))
   }
 
   syncDirectory(path: string): void {
     this.#directory(path)?.sync()
   }
 
+  /** Makes the oldest changes in the journal durable, by default all. */
+  syncJournal(count: number = this.#journal.length): void {
+    for (const directory of this.#journal.splice(0, count)) directory.sync(1)
+  }
+
   /** Applies a crash. The content of a lost directory is lost with it. */
   crash(model: CrashModel): void {
-    this.#root.crash(model)
+    if (this.options.hasJournal !== true) {
+      this.#root.crash(model)
+      return
+    }
+    while (this.#journal.length > 0 && model.entry()) this.syncJournal(1)
+    this.#journal.length = 0
+    this.#root.crash({ ...model, entry: () => false })
+  }
+
+  #key(name: string): string {
+    return this.options.ignoresCase ? name.toLowerCase() : name
+  }
+
+  #set(directory: Directory, name: string, node: Node): void {
+    this.#change(directory, (entries) => entries.set(this.#key(name), { name, node }))
+  }
+
+  #change(directory: Directory, apply: Change): void {
+    directory.change(apply)
+    if (this.options.hasJournal) this.#journal.push(directory)
   }
 
   #directory(path: string): Directory | undefined {
@@ -123,10 +163,10 @@ export class Namespace {
 
   #node(path: string): Node | undefined {
     let node: Node | undefined = this.#root
-    if (path !== this.#last.path) this.#last = { path, names: path.split('/') }
+    if (path !== this.#last.path) this.#last = { path, names: this.#key(path).split('/') }
     for (const name of this.#last.names) {
       if (name === '') continue
-      node = node instanceof Directory ? node.entries.get(name) : undefined
+      node = node instanceof Directory ? node.entries.get(name)?.node : undefined
     }
     return node
   }

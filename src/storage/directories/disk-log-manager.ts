@@ -99,6 +99,7 @@ class DiskLogManager implements LogManager {
     }
     this.#removal = new LogRemoval({
       context: this.#context,
+      clock: options.clocks.pacing,
       isClosed: () => this.#closed !== undefined,
       takeOffline: (directory, cause) => this.#takeOffline(directory, cause),
       onRemoved: () => void this.#checkpoint(directories),
@@ -112,9 +113,7 @@ class DiskLogManager implements LogManager {
         return this.#newLog(home, id, topicId, config, name)
       },
       preparePath: (log) => this.#preparePath(this.directoryOf(log), log),
-      remove: (log, code) => {
-        this.#removal.removeDurably(log, this.directoryOf(log), code)
-      },
+      removal: this.#removal,
       put: (log) => this.#logs.set(logDirectoryName(log.topic, log.partition), log),
     })
   }
@@ -292,9 +291,10 @@ class DiskLogManager implements LogManager {
     config: LogConfig,
     name = logDirectoryName(topic, partition),
   ): PartitionLog {
-    const context = this.#context
     const directory = `${home.path}/${name}`
     this.#preparePath(home, { topic, partition })
+    const disk = this.#removal.diskFor(home, { topic, partition }, directory)
+    const context = disk === this.#context.disk ? this.#context : { ...this.#context, disk }
     return new PartitionLog(
       { context, logDirectory: home.path, directory, topic, partition, topicId, config },
       emptyLog(context, directory),
@@ -376,7 +376,7 @@ class DiskLogManager implements LogManager {
     // A startup in progress ends early and reports its own error.
     await this.#started?.catch(() => {})
     await this.#cleaner?.stop()
-    await this.#removal.ended
+    await this.#removal.ended()
     for (const timer of this.#timers) timer.cancel()
     this.#timers.clear()
     for (const directory of this.directories) await this.#closeDirectory(directory, brokerEpoch)

@@ -3,6 +3,7 @@ import { logDirectoryName } from '../file-names.js'
 import type { Log, LogDirectory, NewLogOptions, TopicPartition } from '../log/log.js'
 import type { PartitionLog } from '../log/partition-log.js'
 import type { DataDirectory } from './data-directory.js'
+import type { LogRemoval } from './log-removal.js'
 
 /** The log manager operations that {@link FutureLogs} needs. */
 export interface FutureLogsOwner {
@@ -12,8 +13,7 @@ export interface FutureLogsOwner {
   readonly make: (home: DataDirectory, id: TopicPartition, options: NewLogOptions) => PartitionLog
   /** Frees the log's final path. Throws KAFKA_STORAGE_ERROR if another topic uses it. */
   readonly preparePath: (log: PartitionLog) => void
-  /** Deletes a log. Operations in flight fail with `code`. */
-  readonly remove: (log: PartitionLog, code?: ErrorCode) => void
+  readonly removal: LogRemoval
   /** Installs a log as the partition's current log. */
   readonly put: (log: PartitionLog) => void
 }
@@ -61,25 +61,39 @@ export class FutureLogs {
 
   delete(topic: string, partition: number): void {
     const log = this.#take(topic, partition)
-    if (log !== undefined) this.owner.remove(log)
+    if (log !== undefined) this.owner.removal.removeDurably(log, this.#directoryOf(log))
   }
 
   /**
    * Replaces the partition's current log, if any, with its future log. Both must be idle, and the future log
    * must have caught up.
+   *
+   * @returns undefined if an open file prevents a rename, which the caller can retry
    */
-  promote(topic: string, partition: number): Log {
-    this.owner.preparePath(this.#logs.get(logDirectoryName(topic, partition))!)
-    const log = this.#take(topic, partition)!
+  promote(topic: string, partition: number): Log | undefined {
+    const { removal } = this.owner
+    const name = logDirectoryName(topic, partition)
+    const log = this.#logs.get(name)!
+    const home = this.#directoryOf(log)
+    const path = `${home.path}/${name}`
+    this.owner.preparePath(log)
+    if ([log.directory, path].some((each) => removal.isBlocked(home, log, each))) return undefined
     const current = this.owner.log(topic, partition)
     if (current !== undefined) {
-      log.succeed(current)
+      const code = ErrorCode.NOT_LEADER_OR_FOLLOWER
+      log.availability.requireWritable()
+      if (!removal.removeUnlessInUse(current, this.#directoryOf(current), code)) return undefined
       // After a crash from here on, only the future log is found, which shows that it is complete.
-      this.owner.remove(current, ErrorCode.NOT_LEADER_OR_FOLLOWER)
+      log.succeed(current)
     }
-    log.moveTo(`${log.logDirectory}/${logDirectoryName(topic, partition)}`)
+    this.#logs.delete(name)
+    log.moveTo(path)
     this.owner.put(log)
     return log
+  }
+
+  #directoryOf({ logDirectory }: PartitionLog): DataDirectory {
+    return this.owner.directories.find(({ path }) => path === logDirectory)!
   }
 
   #take(topic: string, partition: number): PartitionLog | undefined {

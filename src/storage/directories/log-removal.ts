@@ -1,12 +1,19 @@
+import { type Disk, DiskError } from '../../env/disk/disk.js'
+import { backoffMs, SHARING_TIMEOUT_MS } from '../../env/disk/sharing-retry.js'
+import { type Clock, pause } from '../../env/time/clock.js'
 import { runInSlices, type Slices } from '../../env/time/scheduler.js'
 import { ErrorCode } from '../../protocol/errors.js'
-import { deletedDirectoryName, uniqueId } from '../file-names.js'
+import { deletedDirectoryName, logDirectoryName, uniqueId } from '../file-names.js'
+import type { TopicPartition } from '../log/log.js'
 import type { LogContext } from '../log/log-context.js'
 import type { PartitionLog } from '../log/partition-log.js'
 import type { DataDirectory } from './data-directory.js'
+import { DeferredDisk } from './deferred-disk.js'
 
 export interface LogRemovalOptions {
   readonly context: LogContext
+  /** The pacing clock. */
+  readonly clock: Clock
   readonly isClosed: () => boolean
   readonly takeOffline: (directory: DataDirectory, cause: Error) => void
   /** Called after a series of removals, so that the checkpoints drop the removed logs. */
@@ -29,6 +36,24 @@ interface Removal {
   readonly code: ErrorCode
 }
 
+/** A deleted log whose directory cannot be renamed yet, because a file in it is open. */
+interface BlockedRemoval {
+  /** Resolves when the rename has succeeded or timed out. */
+  readonly ended: Promise<void>
+  /** The new log that waits for the rename, if any. */
+  successor?: { readonly disk: DeferredDisk; readonly directory: DataDirectory } | undefined
+}
+
+/**
+ * Identifies the logs that must not be on disk at the same time: those with the same path, and the future logs
+ * of a partition.
+ */
+function conflictKey(directory: DataDirectory, id: TopicPartition, path: string): string {
+  const name = logDirectoryName(id.topic, id.partition)
+  if (path !== `${directory.path}/${name}`) return name
+  return directory.isCaseInsensitive ? path.toLowerCase() : path
+}
+
 interface Discard {
   readonly path: string
   readonly directory: DataDirectory
@@ -37,10 +62,15 @@ interface Discard {
 /**
  * Deletes logs. Their directories are renamed in the background and deleted after `file.delete.delay.ms`.
  * After a crash before the rename, the node finds logs of a deleted topic.
+ *
+ * On Windows, a rename must wait until the operations in flight have completed and other processes have closed
+ * the log's files. A new log with the same name accepts appends in the meantime, but does not write them.
  */
 export class LogRemoval {
   /** Logs that are not renamed yet, by lowercase path, because the file system may ignore case. */
   readonly #waiting = new Map<string, Removal>()
+  /** By {@link conflictKey}. */
+  readonly #blocked = new Map<string, BlockedRemoval>()
   #running: Promise<void> | undefined
   readonly #toDiscard: Discard[] = []
   #discards = 0
@@ -48,8 +78,9 @@ export class LogRemoval {
   constructor(private readonly options: LogRemovalOptions) {}
 
   /** Resolves when all pending renames are done. */
-  get ended(): Promise<void> {
-    return this.#running ?? Promise.resolve()
+  async ended(): Promise<void> {
+    await this.#running
+    for (const { ended } of this.#blocked.values()) await ended
   }
 
   /** @param code the error for operations in flight on the log */
@@ -65,11 +96,40 @@ export class LogRemoval {
     this.#running ??= runInSlices(this.options.context.disk, this.#takeAll())
   }
 
-  /** Removes a log synchronously and durably. */
-  removeDurably(log: PartitionLog, directory: DataDirectory, code?: ErrorCode): void {
-    this.remove(log, directory, code)
+  /** Removes a log durably, and synchronously unless it is in use. */
+  removeDurably(log: PartitionLog, directory: DataDirectory): void {
+    this.remove(log, directory)
     this.freePath(log.directory)
     this.#attempt(directory, () => this.options.context.disk.syncDirectory(directory.path))
+  }
+
+  /**
+   * Removes a log synchronously and durably.
+   *
+   * @returns false, and leaves the log unchanged, if it is in use
+   */
+  removeUnlessInUse(log: PartitionLog, directory: DataDirectory, code: ErrorCode): boolean {
+    if (this.isBlocked(directory, log, log.directory)) return false
+    if (hasFiles(log, directory) && this.#rename(log, directory) !== undefined) return false
+    log.abandon(code)
+    this.remove(log, directory, code)
+    this.#attempt(directory, () => this.options.context.disk.syncDirectory(directory.path))
+    return true
+  }
+
+  /** Returns whether a log at this path must wait for the rename of a deleted one. */
+  isBlocked(directory: DataDirectory, id: TopicPartition, path: string): boolean {
+    return this.#blocked.has(conflictKey(directory, id, path))
+  }
+
+  /** Returns the disk for a new log at this path. Call {@link freePath} first. */
+  diskFor(directory: DataDirectory, id: TopicPartition, path: string): Disk {
+    const { context, takeOffline } = this.options
+    const blocked = this.#blocked.get(conflictKey(directory, id, path))
+    if (blocked === undefined) return context.disk
+    const disk = new DeferredDisk(context.disk, (error) => takeOffline(directory, error))
+    blocked.successor = { disk, directory }
+    return disk
   }
 
   /** Frees a path for a new log, by renaming a deleted log that still occupies it. */
@@ -96,17 +156,57 @@ export class LogRemoval {
   }
 
   #take({ log, directory, code }: Removal): void {
-    const { disk, random } = this.options.context
-    const hasFiles = log.segmentCount > 0 && !log.offline && !directory.offline
+    const needsRename = hasFiles(log, directory)
     log.abandon(code)
-    if (!hasFiles) return
+    const key = conflictKey(directory, log, log.directory)
+    const blocked = this.#blocked.get(key)
+    if (blocked !== undefined) {
+      // This log is the successor, and has never reached the disk.
+      blocked.successor?.disk.cancel()
+      blocked.successor = undefined
+    } else if (needsRename && this.#rename(log, directory) !== undefined) {
+      this.#blocked.set(key, { ended: this.#renameLater(key, log, directory) })
+    }
+  }
+
+  async #renameLater(key: string, log: PartitionLog, directory: DataDirectory): Promise<void> {
+    const { clock, context, takeOffline } = this.options
+    const startMs = clock.now()
+    while (true) {
+      await pause(clock, backoffMs(clock.now() - startMs))
+      const inUse = directory.offline ? undefined : this.#rename(log, directory)
+      if (inUse === undefined) break
+      if (clock.now() - startMs >= SHARING_TIMEOUT_MS) takeOffline(directory, inUse)
+    }
+    if (!directory.offline)
+      this.#attempt(directory, () => context.disk.syncDirectory(directory.path))
+    const { successor } = this.#blocked.get(key)!
+    this.#blocked.delete(key)
+    if (successor?.directory.offline) successor.disk.cancel()
+    else successor?.disk.resume()
+  }
+
+  /**
+   * Renames the log's directory and schedules its deletion. A disk failure takes the log directory offline.
+   *
+   * @returns the error if an open file prevents the rename
+   */
+  #rename(log: PartitionLog, directory: DataDirectory): DiskError | undefined {
+    const { disk, random } = this.options.context
     const name = deletedDirectoryName(log.topic, log.partition, uniqueId(random))
     const path = `${directory.path}/${name}`
-    this.#attempt(directory, () => disk.rename(log.directory, path))
+    try {
+      disk.rename(log.directory, path, { failIfInUse: true })
+    } catch (error) {
+      if (error instanceof DiskError && error.code === 'EBUSY') return error
+      this.options.takeOffline(directory, error as Error)
+      return undefined
+    }
     const discard = (): void => this.#discard({ path, directory })
     const { fileDeleteDelayMs } = log.config
     if (fileDeleteDelayMs > 0 && !disk.isMemoryStore) this.options.after(fileDeleteDelayMs, discard)
     else discard()
+    return undefined
   }
 
   #discard(next: Discard): void {
@@ -133,4 +233,8 @@ export class LogRemoval {
       this.options.takeOffline(directory, error as Error)
     }
   }
+}
+
+function hasFiles(log: PartitionLog, directory: DataDirectory): boolean {
+  return log.segmentCount > 0 && !log.offline && !directory.offline
 }

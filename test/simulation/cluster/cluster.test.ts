@@ -1,6 +1,7 @@
 import { appendFileSync, writeFileSync } from 'node:fs'
 import t from 'tap'
 import { addCounts, newCounters } from './counters.js'
+import { scenarioOf } from './scenario.js'
 import { simulateCluster } from './simulation.js'
 
 /** The seeds that `npm test` runs. They do not overlap with those of the soak test. */
@@ -15,6 +16,16 @@ if (chosen) {
     t.comment(JSON.stringify(await simulateCluster(Number(chosen), write)))
   })
 }
+
+t.test('clusters keep their invariants on the file systems of Windows and macOS', async (t) => {
+  for (const [seed, platform] of [
+    [1_000_008, 'windows'],
+    [1_000_009, 'macos'],
+  ] as const) {
+    t.equal(scenarioOf(seed).platform, platform)
+    await t.resolves(simulateCluster(seed))
+  }
+})
 
 t.test('clusters keep their invariants under all faults', async (t) => {
   const stories: string[][] = []

@@ -1,5 +1,6 @@
 import type { Network, NetworkAddress } from '../../../src/env/net/network.js'
 import { type Random, seededRandom } from '../../../src/env/random.js'
+import type { DiskPlatform } from '../../../src/env/simulated/simulated-disk.js'
 import type { Clock } from '../../../src/env/time/clock.js'
 import { VirtualWorld } from '../../support/virtual-world.js'
 import { assertInvariant } from '../broken-invariant.js'
@@ -51,6 +52,8 @@ export interface ClusterOptions {
   readonly seed: number
   /** The roles of each node, starting with node 1. */
   readonly roles: readonly Roles[]
+  /** The file system of all machines (default: linux). */
+  readonly platform?: DiskPlatform
   /** Additional settings for all nodes. */
   readonly settings?: Readonly<Record<string, number>>
   /** Receives the trace, one line at a time. */
@@ -75,6 +78,7 @@ export class SimulatedCluster implements ClientEnvironment {
       return new Machine({
         id,
         roles,
+        platform: options.platform,
         clock: this.world.clock,
         network: this.world.network,
         random: this.fork(),

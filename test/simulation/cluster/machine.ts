@@ -3,7 +3,7 @@ import type { Logger } from '../../../src/env/logger.js'
 import type { MemoryNetwork } from '../../../src/env/net/memory-network.js'
 import { NetworkError } from '../../../src/env/net/network.js'
 import { type Random, seededRandom } from '../../../src/env/random.js'
-import { SimulatedDisk } from '../../../src/env/simulated/simulated-disk.js'
+import { type DiskPlatform, SimulatedDisk } from '../../../src/env/simulated/simulated-disk.js'
 import { inlineExecutor } from '../../../src/env/threads/executor.js'
 import { ProcessClock, type Skew, type VirtualClock } from '../../../src/env/time/virtual-clock.js'
 import { BrokerServer } from '../../../src/node/broker-server.js'
@@ -33,6 +33,7 @@ export interface MachineOptions {
   readonly network: MemoryNetwork
   readonly random: Random
   readonly skew: Skew
+  readonly platform?: DiskPlatform | undefined
   readonly roles: Roles
   /** The complete configuration of the node. */
   readonly properties: ReadonlyMap<string, string>
@@ -66,7 +67,7 @@ export class Machine {
   constructor(private readonly options: MachineOptions) {
     this.id = options.id
     this.name = machineName(options.id)
-    this.disk = new SimulatedDisk(this.#newRandom())
+    this.disk = new SimulatedDisk(this.#newRandom(), options.platform)
   }
 
   #newRandom(): Random {

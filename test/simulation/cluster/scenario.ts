@@ -1,4 +1,5 @@
 import { seededRandom } from '../../../src/env/random.js'
+import type { DiskPlatform } from '../../../src/env/simulated/simulated-disk.js'
 import { SNAPSHOTS } from './cluster.js'
 import type { Roles } from './machine.js'
 
@@ -9,9 +10,20 @@ const TOPOLOGIES: readonly (readonly Roles[])[] = [
   ['controller', 'controller', 'controller', 'broker', 'broker', 'broker'],
 ]
 
+const PLATFORMS: readonly DiskPlatform[] = [
+  'linux',
+  'linux',
+  'windows',
+  'macos',
+  'linux',
+  'windows',
+  'linux',
+]
+
 /** The topology and the broker settings of a run. */
 export interface Scenario {
   readonly roles: readonly Roles[]
+  readonly platform: DiskPlatform
   readonly settings: Readonly<Record<string, number>>
   /** Every topic has `flush.messages=1`. */
   readonly flushesEveryAppend: boolean
@@ -35,5 +47,6 @@ export function scenarioOf(seed: number): Scenario {
     'log.roll.ms': pick(2_000, 600_000, 600_000),
     'transaction.abort.timed.out.transaction.cleanup.interval.ms': 1_000,
   }
-  return { roles: TOPOLOGIES[seed % TOPOLOGIES.length]!, settings, flushesEveryAppend }
+  const platform = PLATFORMS[seed % PLATFORMS.length]!
+  return { roles: TOPOLOGIES[seed % TOPOLOGIES.length]!, platform, settings, flushesEveryAppend }
 }

@@ -44,9 +44,9 @@ class Simulation {
     private readonly seed: number,
     write: (line: string) => void,
   ) {
-    const { roles, settings, flushesEveryAppend } = scenarioOf(seed)
+    const { roles, platform, settings, flushesEveryAppend } = scenarioOf(seed)
     const check = (): void => this.#check()
-    this.#cluster = new SimulatedCluster({ seed, roles, settings, write, check })
+    this.#cluster = new SimulatedCluster({ seed, roles, platform, settings, write, check })
     this.#workload = new Workload(this.#cluster, {
       partitions: 2,
       pauseMs: 250,

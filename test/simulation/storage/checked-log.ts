@@ -246,7 +246,8 @@ export class CheckedLog {
       this.#followAnyLeader()
       // Apache Kafka trusts this file when it opens the directory after a crash.
       const stored = new LeaderEpochCache(this.#disk, this.log.files.epochs.path)
-      stored.load()
+      // A log without segments has no directory. The path may still belong to a deleted topic.
+      if (this.log.segmentCount > 0) stored.load()
       assert.ok(
         stored.entries.every(({ startOffset }) => startOffset < from),
         'a truncated epoch is still checkpointed',

@@ -3,6 +3,7 @@ import { setImmediate } from 'node:timers/promises'
 import type { Disk } from '../../../src/env/disk/disk.js'
 import { silentLogger } from '../../../src/env/logger.js'
 import { type Random, randomUuid, seededRandom } from '../../../src/env/random.js'
+import type { DiskPlatform } from '../../../src/env/simulated/simulated-disk.js'
 import { DEFAULT_CLEANER_CONFIG } from '../../../src/storage/cleaner/cleaner-config.js'
 import type { LogManager, LogManagerOptions } from '../../../src/storage/directories/log-manager.js'
 import { offsetOfFile } from '../../../src/storage/file-names.js'
@@ -51,9 +52,12 @@ class StorageSimulation implements World {
   #isDiskFailing = false
   #failure: unknown
 
-  constructor(seed: number) {
+  constructor(
+    seed: number,
+    private readonly platform: DiskPlatform,
+  ) {
     this.random = seededRandom(seed)
-    this.#machine = new SimulatedMachine(this.random, () => this.#check())
+    this.#machine = new SimulatedMachine(this.random, () => this.#check(), platform)
     this.#slowestMs = 1 + this.random.int(8)
     this.#logs = TOPICS.map((topic) => this.#newLog(topic))
   }
@@ -96,6 +100,10 @@ class StorageSimulation implements World {
     const { manager, disk } = await this.#machine.boot(this.#options())
     this.#manager = manager
     this.#disk = disk
+    // A crash can undo the deletion of a topic whose successor is spelled differently.
+    for (const { topic } of [...manager.logs()]) {
+      if (!this.#logs.some((log) => log.topic === topic)) manager.deleteLog(topic, 0)
+    }
     for (const log of this.#logs) log.open(manager, disk)
     this.#isRunning = true
   }
@@ -161,7 +169,8 @@ class StorageSimulation implements World {
 
   #recreate(old: CheckedLog): void {
     old.delete(this.#manager)
-    const log = this.#newLog(old.topic)
+    const spellings = [old.topic.toLowerCase(), old.topic.toUpperCase()]
+    const log = this.#newLog(this.platform === 'linux' ? old.topic : pick(this.random, spellings))
     this.#logs[this.#logs.indexOf(old)] = log
     log.open(this.#manager, this.#disk)
   }
@@ -260,11 +269,11 @@ class StorageSimulation implements World {
  * Runs the seeds from `from` to `to`, and returns the failures and the kinds of event that occurred.
  * Set `SIMULATION_TRACE=1` to print every operation.
  */
-export async function simulateStorage(from: number, to: number) {
+export async function simulateStorage(from: number, to: number, platform: DiskPlatform = 'linux') {
   const failures: string[] = []
   const events = new Set<string>()
   for (let seed = from; seed <= to; seed++) {
-    const simulation = new StorageSimulation(seed)
+    const simulation = new StorageSimulation(seed, platform)
     await simulation.run().catch((error: Error) => failures.push(`seed ${seed}: ${error.stack}`))
     for (const event of simulation.events) events.add(event)
   }

@@ -29,6 +29,18 @@ t.test('logs match their model under random operations and crashes', async (t) =
   )
 })
 
+for (const platform of ['windows', 'macos'] as const) {
+  t.test(`logs match their model on the file system of ${platform}`, async (t) => {
+    const { failures, events } = await simulateStorage(1, 15, platform)
+    t.strictSame(failures, [])
+    const expected = ['delete topic', 'power loss', 'records compacted', 'retention', 'truncated']
+    t.strictSame(
+      expected.filter((event) => !events.has(event)),
+      [],
+    )
+  })
+}
+
 t.test('a transaction stays complete after compaction has removed its marker', async (t) => {
   for (const seed of [200_693, 200_801, 201_839]) {
     t.strictSame((await simulateStorage(seed, seed)).failures, [])

@@ -1,6 +1,10 @@
 import type { Disk } from '../../../src/env/disk/disk.js'
 import type { Random } from '../../../src/env/random.js'
-import { type DiskBehaviour, SimulatedDisk } from '../../../src/env/simulated/simulated-disk.js'
+import {
+  type DiskBehaviour,
+  type DiskPlatform,
+  SimulatedDisk,
+} from '../../../src/env/simulated/simulated-disk.js'
 import { ProcessClock, VirtualClock } from '../../../src/env/time/virtual-clock.js'
 import { openLogManager } from '../../../src/storage/directories/disk-log-manager.js'
 import type { LogManager, LogManagerOptions } from '../../../src/storage/directories/log-manager.js'
@@ -12,19 +16,20 @@ const MAX_STEPS = 100_000
 /** Runs successive broker processes in virtual time, on a disk that loses unsynced data. */
 export class SimulatedMachine {
   readonly clock = new VirtualClock(START_MS)
-  readonly #disk: SimulatedDisk
+  readonly disk: SimulatedDisk
   #process: ProcessClock | undefined
 
   /** @param afterEvent called after each timer, once its promise callbacks have run */
   constructor(
     readonly random: Random,
     private readonly afterEvent = () => {},
+    platform: DiskPlatform = 'linux',
   ) {
-    this.#disk = new SimulatedDisk(random)
+    this.disk = new SimulatedDisk(random, platform)
   }
 
   set diskBehaviour(behaviour: DiskBehaviour) {
-    this.#disk.behaviour = behaviour
+    this.disk.behaviour = behaviour
   }
 
   async boot(options: Partial<LogManagerOptions>) {
@@ -39,7 +44,7 @@ export class SimulatedMachine {
   ): Promise<{ readonly manager: LogManager; readonly disk: Disk }> {
     const clock = new ProcessClock(this.clock)
     this.#process = clock
-    const disk = this.#disk.mount(clock)
+    const disk = this.disk.mount(clock)
     const clocks = { logical: clock, pacing: clock }
     const { random } = this
     const manager = await this.finish(
@@ -51,13 +56,13 @@ export class SimulatedMachine {
   /** Kills the process. The page cache survives. */
   kill(): void {
     this.#process?.kill()
-    this.#disk.kill()
+    this.disk.kill()
   }
 
   /** Cuts the power. */
   crash(): void {
     this.#process?.kill()
-    this.#disk.crash()
+    this.disk.crash()
   }
 
   /** Runs the next timer and its promise callbacks. */

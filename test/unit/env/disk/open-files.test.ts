@@ -10,6 +10,7 @@ t.test('idle files are closed when the process runs out of descriptors', async (
       wasUsed: true,
       isPinned,
       pin: () => {},
+      release: () => {},
       closeDescriptor: () => {
         files.remove(file)
         closed.push(number)
@@ -38,7 +39,14 @@ t.test('files are pinned when they or their directory are renamed', async (t) =>
   const pinned: string[] = []
   for (const path of ['/a/1', '/a/2', '/ab/1', '/a/closed']) {
     const pin = () => pinned.push(path)
-    const file = { path, wasUsed: true, isPinned: false, pin, closeDescriptor: () => {} }
+    const file = {
+      path,
+      wasUsed: true,
+      isPinned: false,
+      pin,
+      release: () => {},
+      closeDescriptor: () => {},
+    }
     files.add(file)
     if (path === '/a/closed') files.remove(file)
   }
