@@ -114,6 +114,18 @@ export class LeaderEpochCache {
     this.#write()
   }
 
+  /** Makes the next flush replace the file, because its content may not be durable. */
+  markUnsynced(): void {
+    if (this.#entries.length > 0) this.#dirty = true
+  }
+
+  /** Returns the file if it is out of date, and leaves it to the caller to write. */
+  takeFile(): readonly { readonly path: string; readonly content: Buffer }[] {
+    if (!this.#dirty || this.#writing) return []
+    this.#dirty = false
+    return [{ path: this.path, content: Buffer.from(format(this.#entries)) }]
+  }
+
   /** Stops writing the file: the path may soon belong to a recreated topic. */
   takeOffline(): void {
     this.#isOffline = true

@@ -26,6 +26,7 @@ import type { LogConfig } from './log-config.js'
 import type { LogContext } from './log-context.js'
 import type { LoadedLog } from './log-files.js'
 import { LogSegments } from './log-segments.js'
+import { deriveFromBatches } from './small-log.js'
 
 export interface LogLoadOptions {
   readonly context: LogContext
@@ -89,6 +90,8 @@ class LogLoader {
       this.#logEndOffset = checkpointed
     }
     this.#segments.active!.indexes.activate()
+    if (hadCleanShutdown) deriveFromBatches(this.#segments.active!, this.#epochs)
+    else this.#epochs.markUnsynced()
     const logStartOffset = Math.max(checkpointed, this.#segments.first!.baseOffset)
     this.#epochs.truncateFromEnd(this.#logEndOffset)
     this.#epochs.truncateFromStart(logStartOffset)

@@ -28,6 +28,7 @@ import { LogPruner } from './log-pruner.js'
 import { LogReader } from './log-reader.js'
 import { LogTruncation } from './log-truncation.js'
 import { LogWriter } from './log-writer.js'
+import { writeDerivedFiles } from './small-log.js'
 
 /**
  * The disk-based {@link Log}. It delegates reading, writing and pruning, and serializes the operations that
@@ -353,7 +354,8 @@ export class PartitionLog implements Log, AvailabilityOwner {
 
   async #closeFiles(): Promise<void> {
     if (this.files.segments.count === 0) return
-    const files = unwrittenFiles(this.files, this)
+    const unwritten = unwrittenFiles(this.files, this)
+    const files = writeDerivedFiles(this.#context.disk, this.files, unwritten)
     await completed((done) => this.#writer.flush(done, files))
     this.availability.takeOffline(new Error('the log is closed'))
   }

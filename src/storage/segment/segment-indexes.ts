@@ -109,8 +109,13 @@ export class SegmentIndexes implements IndexHolder {
     this.#isChanged = true
   }
 
-  /** Records an append, even one that adds no index entry. */
-  onAppend(): void {
+  /** Ignores the time index file of an active segment. An empty index is slow but correct. */
+  distrustTimeIndex(): void {
+    this.#times = new TimeIndex(this.baseOffset)
+  }
+
+  /** Marks the files as out of date, for example after an append that adds no index entry. */
+  markChanged(): void {
     this.#isChanged = true
   }
 

@@ -89,6 +89,8 @@ export class SegmentRoller {
       return this.#addSegment(baseOffset)
     }
     this.#writeRollMarker(segment)
+    // The last shutdown may have written the indexes without syncing them.
+    segment.indexes.markChanged()
     producers.endOffset = baseOffset
     this.#unsealed.push({ segment, endOffset: baseOffset, snapshot: producers.snapshot() })
     snapshots.add(baseOffset)

@@ -174,7 +174,7 @@ export class LogSegment {
     }
     const size = batchSize(bytes, at)
     this.#bytesSinceLastIndexEntry += size
-    this.indexes.onAppend()
+    this.indexes.markChanged()
     this.size += size
   }
 

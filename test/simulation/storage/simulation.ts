@@ -50,6 +50,7 @@ class StorageSimulation implements World {
   #disk!: Disk
   #isRunning = false
   #isDiskFailing = false
+  #hasShutDown = false
   #failure: unknown
 
   constructor(
@@ -111,7 +112,9 @@ class StorageSimulation implements World {
   #options(): Partial<LogManagerOptions> {
     const interval = () => pick(this.random, [MAINTENANCE_MS, 200, 60_000])
     const report = (fields: Record<string, unknown>, message: string): void => {
-      if (message.startsWith('Truncated log') && !this.#isRunning) this.note(message)
+      // A shutdown does not sync the leader epochs of a small log, so a power loss can tear them.
+      const isTorn = this.#hasShutDown && message.startsWith('Rebuilding malformed leader epoch')
+      if ((isTorn || message.startsWith('Truncated log')) && !this.#isRunning) this.note(message)
       else if (!this.#isDiskFailing || !String(fields.reason).includes('simulated disk failed')) {
         this.#fail(fields.err ?? new Error(`${message}: ${JSON.stringify(fields)}`))
       }
@@ -202,6 +205,7 @@ class StorageSimulation implements World {
 
   async #shutDown(): Promise<void> {
     this.note('shut down')
+    this.#hasShutDown = true
     await this.#machine.finish(this.#manager.close())
     await this.#waitUntilEmpty(() => this.#pendingOperations())
     if (!this.#manager.directories[0]!.offline) for (const log of this.#logs) log.onCleanShutdown()
