@@ -27,7 +27,7 @@ async function run(args: readonly string[], onStarted: () => void): Promise<numb
     const { start } = await import('./start.js')
     return start(invocation.args, onStarted)
   }
-  if (invocation.kind !== 'start') exitOnClosedStdout()
+  exitOnClosedStdout()
   let lines: readonly string[] = []
   let exitCode = 0
   const notices: string[] = []
