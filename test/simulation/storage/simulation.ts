@@ -121,7 +121,8 @@ class StorageSimulation implements World {
     }
     return {
       logger: { ...silentLogger, warn: report, error: report },
-      configOf: (topic) => this.#logs.find((log) => log.topic === topic)?.config,
+      configOf: (topic) =>
+        this.#logs.find((log) => log.topic.toLowerCase() === topic.toLowerCase())?.config,
       retentionCheckIntervalMs: MAINTENANCE_MS,
       recoveryPointCheckpointIntervalMs: interval(),
       logStartCheckpointIntervalMs: interval(),
