@@ -2,13 +2,14 @@
 import { spawnSync } from 'node:child_process'
 import { chmodSync, cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 import { buildCommand } from './command.mjs'
 import { writeNotices } from './notices.mjs'
 import { bundlePage } from './page.mjs'
 import { bundleWorkers } from './worker.mjs'
 
-const root = resolve(import.meta.dirname ?? dirname(new URL(import.meta.url).pathname), '..')
+const root = resolve(dirname(fileURLToPath(import.meta.url)), '..')
 const dist = join(root, 'dist')
 const { dependencies = {}, version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 

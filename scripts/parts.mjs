@@ -27,6 +27,12 @@ const confluentJavaHome =
 const runtimesHome = process.env.SAMSA_TEST_RUNTIMES ?? join(cache, 'samsa-test-runtimes')
 const confluentNode = join(confluentNodeHome, 'node_modules/@confluentinc/kafka-javascript')
 
+const chromium =
+  {
+    darwin: '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
+    win32: 'C:/Program Files/Google/Chrome/Application/chrome.exe',
+  }[process.platform] ?? '/usr/bin/chromium'
+
 /** Environment variables that locate and configure the tools for the tests. */
 export const toolEnvironment = {
   KAFKA_HOME: kafkaHome,
@@ -43,7 +49,7 @@ export const toolEnvironment = {
   SAMSA_TEST_RUNTIMES: runtimesHome,
   SAMSA_TEST_CONTAINERS: containersHome,
   SAMSA_TEST_WINE: wineHome,
-  SAMSA_TEST_CHROMIUM: process.env.SAMSA_TEST_CHROMIUM ?? '/usr/bin/chromium',
+  SAMSA_TEST_CHROMIUM: process.env.SAMSA_TEST_CHROMIUM ?? chromium,
   MAVEN_OPTS: `-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${process.env.MAVEN_OPTS ?? ''}`,
 }
 
@@ -626,7 +632,8 @@ function isPresent(name) {
 async function installTools(part, mayInstall) {
   for (const name of part.tools ?? []) {
     if (isPresent(name)) continue
-    if (!mayInstall) return name
+    const needsApt = tools[name].install.some((command) => command.startsWith(`${sudo}apt-get`))
+    if (!mayInstall || (needsApt && !succeeds('command -v apt-get'))) return name
     for (const command of tools[name].install) {
       console.log(`# ${name}: ${command}`)
       if ((await install(command)) !== 0) return name

@@ -1,11 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import { dirname, join, normalize, relative, resolve } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { dirname, join, normalize } from 'node:path/posix'
 import t from 'tap'
 
 // The sources, also when this file runs compiled from build/test.
-const here = dirname(fileURLToPath(import.meta.url))
-const root = resolve(here, here.includes(`${join('build', 'test')}`) ? '../..' : '..')
+const root = new URL(import.meta.url.includes('/build/test/') ? '../..' : '..', import.meta.url)
 
 /** A folder of src may import only itself and the folders listed before it. */
 const FOLDERS = [
@@ -56,13 +54,13 @@ const WORLDLY: Record<string, string> = {
 }
 
 const filesOf = (folder: string): string[] =>
-  readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
+  readdirSync(new URL(folder, root), { withFileTypes: true }).flatMap((entry) => {
     const path = join(folder, entry.name)
     if (entry.isDirectory()) return entry.name === 'node_modules' ? [] : filesOf(path)
     return /\.tsx?$/.test(path) ? [path] : []
   })
 
-const text = (file: string) => readFileSync(join(root, file), 'utf8')
+const text = (file: string) => readFileSync(new URL(file, root), 'utf8')
 const sources = filesOf('src')
 const code = new Map(sources.map((file) => [file, text(file)]))
 
@@ -92,7 +90,7 @@ function importsOf(file: string): Import[] {
 }
 
 const imports = sources.flatMap(importsOf)
-const folderOf = (file: string) => relative('src', file).split(/[\\/]/)[0]!
+const folderOf = (file: string) => file.split('/')[1]!
 
 t.test('a folder imports only from earlier layers', async (t) => {
   const wrong = imports.filter(({ from, to }) => {
@@ -144,6 +142,17 @@ t.test('only src/env accesses the system', async (t) => {
     const module = modules.exec(code.get(file)!)
     if (module) uses.push(`node:${module[1]}`)
     return uses.map((use) => `${file}: ${use}`)
+  })
+  t.strictSame(wrong, [])
+})
+
+t.test('timers come from machine-time.ts, which bypasses fake timers', async (t) => {
+  const call = /(?<![.\w])(?:(?:set|clear)(?:Timeout|Interval|Immediate)|queueMicrotask)(?=\()/g
+  const wrong = sources.flatMap((file) => {
+    if (file.startsWith(PAGE)) return []
+    const imported = /import \{([^}]*)\} from '[^']*machine-time\.js'/.exec(code.get(file)!)?.[1]
+    const called = bare(code.get(file)!).match(call) ?? []
+    return called.filter((name) => !imported?.includes(name)).map((name) => `${file}: ${name}`)
   })
   t.strictSame(wrong, [])
 })

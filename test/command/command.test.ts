@@ -8,10 +8,11 @@ import { encodeRecord } from '../../src/metadata/record.js'
 import { ApiKey } from '../../src/protocol/api-keys.js'
 import { formatMetadataDirectory } from '../../src/raft/format.js'
 import { LOOPBACK_ADDRESSES } from '../support/loopback.js'
+import { skipOnWindows } from '../support/platform.js'
 import { freePort } from '../support/ports.js'
 import { temporaryDirectory } from '../support/teardown.js'
 import { CommandLine } from './command-line.js'
-import { ask, Samsa, samsa } from './samsa.js'
+import { ask, EXIT_CODES, Samsa, samsa } from './samsa.js'
 
 t.jobs = 2
 
@@ -113,12 +114,12 @@ t.test(
   async (t) => {
     // In a directory whose path is a list to Kafka, and no single entry of a properties file.
     const directory = join(temporaryDirectory(t), 'Shop, new,, #1=\\ü')
-    mkdirSync(directory)
+    mkdirSync(directory, { recursive: true })
     const first = new Samsa(t, directory, ['--port', '0'])
     const { host, port } = await first.ready()
     t.equal(host, 'localhost')
     await createTopic(port, 'kept')
-    t.equal(await first.kill('SIGINT'), 130)
+    t.equal(await first.kill('SIGINT'), EXIT_CODES.SIGINT)
     t.match(
       first.stdout,
       /^samsa is ready at localhost:\d+, its data in samsa-data\nits console is at http:\S+\n$/,
@@ -133,13 +134,14 @@ t.test(
 
     const third = new Samsa(t, directory, ['start', '--port', '0', '--log-level', 'silent'])
     t.strictSame(await topicNames((await third.ready()).port), ['kept'], 'after kill -9 too')
-    t.equal(await third.kill('SIGTERM'), 143)
+    t.equal(await third.kill('SIGTERM'), EXIT_CODES.SIGTERM)
     t.equal(third.stderr, '')
   },
 )
 
 t.test(
   'the broker survives a closed terminal, as under nohup, and a closed output pipe',
+  skipOnWindows('Windows has no SIGHUP or SIGQUIT'),
   async (t) => {
     const directory = temporaryDirectory(t)
     const broker = new Samsa(t, directory, ['--port', '0'])
@@ -185,7 +187,7 @@ t.test('only one process can use a data directory at a time', async (t) => {
   await first.kill('SIGKILL')
   const third = new Samsa(t, directory, args)
   await third.ready()
-  t.equal(await third.kill('SIGTERM'), 143)
+  t.equal(await third.kill('SIGTERM'), EXIT_CODES.SIGTERM)
 })
 
 t.test('a port that is in use is reported', async (t) => {
@@ -268,7 +270,7 @@ t.test('a Kafka configuration file is read, and the command line overrides it', 
     `advertised.listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:${controllerPort}`,
     'controller.listener.names=CONTROLLER',
     'inter.broker.listener.name=PLAINTEXT',
-    `log.dirs=${join(directory, 'never')}`,
+    `log.dirs=${join(directory, 'never').replaceAll('\\', '/')}`,
     'num.network.threads=3',
     'num.io.threads=9',
     'num.partition=2',

@@ -53,9 +53,18 @@ t.test('a broker runs in the background', async (t) => {
   await until(async () => /exited/.test((await told('status')).stdout), 'the broker to be gone')
   t.match(await told('stop'), { exitCode: 0, stdout: /had already exited/ })
 
-  const typed = `'${process.execPath}' '${MAIN}' start --background --memory --port 0`
+  const words = [process.execPath, MAIN, 'start', '--background', '--memory', '--port', '0']
+  // util-linux's `script` takes a command line, and BSD's takes words.
+  const args =
+    process.platform === 'linux'
+      ? ['-qec', words.map((word) => `'${word}'`).join(' '), '/dev/null']
+      : ['-q', '/dev/null', ...words]
   const env = { ...process.env, ...environment }
-  const onTerminal = spawnSync('script', ['-qec', typed, '/dev/null'], { cwd: directory, env })
+  const onTerminal = spawnSync('script', args, {
+    cwd: directory,
+    env,
+    stdio: ['ignore', 'pipe', 'pipe'],
+  })
   t.match(`${onTerminal.stdout}`, /\nTry: +.*samsa records produce .*\nStop it: .*samsa stop/s)
   t.match(await told('stop'), { exitCode: 0 })
 })

@@ -2,11 +2,15 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { WireClient } from '../oracle/wire-client.js'
+import { isWindows } from '../support/platform.js'
 import type { Teardown } from '../support/teardown.js'
 import { until } from '../support/until.js'
 
 export const MAIN = fileURLToPath(new URL('../../command/cli.cjs', import.meta.url))
 const READY = /^samsa is ready at (\S+):(\d+),/m
+
+/** The exit codes after {@link Samsa.kill}. */
+export const EXIT_CODES = isWindows ? { SIGINT: 0, SIGTERM: 0 } : { SIGINT: 130, SIGTERM: 143 }
 
 /** The samsa command in a child process. */
 export class Samsa {
@@ -26,7 +30,7 @@ export class Samsa {
     environment: Readonly<Record<string, string>> = {},
     [command, ...before]: readonly string[] = [process.execPath],
   ) {
-    const env = { ...process.env, ...environment }
+    const env = { ...process.env, ...(isWindows && { SAMSA_STOP_ON_EOF: '1' }), ...environment }
     this.#process = spawn(command!, [...before, MAIN, ...args], { cwd: directory, env })
     this.#process.stdout!.on('data', (text) => {
       this.stdout += text
@@ -76,8 +80,10 @@ export class Samsa {
     return this.exitCode ?? null
   }
 
+  /** On Windows, where every signal kills, a clean shutdown is requested through stdin. */
   async kill(signal: NodeJS.Signals): Promise<number | null> {
-    this.#process.kill(signal)
+    if (isWindows && signal !== 'SIGKILL') this.#process.stdin!.destroy()
+    else this.#process.kill(signal)
     return this.ended()
   }
 }

@@ -1,5 +1,6 @@
 import { get, type IncomingMessage } from 'node:http'
 import t from 'tap'
+import { skipUnlessLinux } from '../support/platform.js'
 import { temporaryDirectory } from '../support/teardown.js'
 import { until } from '../support/until.js'
 import { Samsa, samsa } from './samsa.js'
@@ -22,16 +23,20 @@ t.test('a schema registry runs with the broker, also while the console is in use
   t.equal(await broker.kill('SIGTERM'), 143)
 })
 
-t.test('containers that reach the broker reach its schema registry', async (t) => {
-  const args = ['--memory', '--port', '0', '--docker-port', '0', '--schema-registry=0']
-  const broker = new Samsa(t, temporaryDirectory(t), args)
-  await broker.ready()
-  const everywhere = /^its schema registry is at http:\/\/localhost:(\d+)$/m
-  const port = await until(() => everywhere.exec(broker.stdout)?.[1], 'its schema registry')
-  const headers = { host: `host.docker.internal:${port}` }
-  const answer = await new Promise<IncomingMessage>((resolve, reject) => {
-    get({ host: '127.0.0.2', port, path: '/subjects', headers }, resolve).on('error', reject)
-  })
-  answer.resume()
-  t.equal(answer.statusCode, 200)
-})
+t.test(
+  'containers that reach the broker reach its schema registry',
+  skipUnlessLinux('127.0.0.2 stands for another interface, and macOS does not configure it'),
+  async (t) => {
+    const args = ['--memory', '--port', '0', '--docker-port', '0', '--schema-registry=0']
+    const broker = new Samsa(t, temporaryDirectory(t), args)
+    await broker.ready()
+    const everywhere = /^its schema registry is at http:\/\/localhost:(\d+)$/m
+    const port = await until(() => everywhere.exec(broker.stdout)?.[1], 'its schema registry')
+    const headers = { host: `host.docker.internal:${port}` }
+    const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+      get({ host: '127.0.0.2', port, path: '/subjects', headers }, resolve).on('error', reject)
+    })
+    answer.resume()
+    t.equal(answer.statusCode, 200)
+  },
+)

@@ -12,9 +12,16 @@ import {
 const MAX_RATIO = 1032
 const MAX_CHUNK_BYTES = 1024 * 1024
 const DEFAULT_LEVEL = -1
+/** The header's operating system (RFC 1952). It is fixed, so that a batch has the same bytes on every platform. */
+const OS_AT = 9
+const OS_UNIX = 3
 
 export const gzip: Codec = {
-  compress: (bytes, level = DEFAULT_LEVEL) => zlib.gzipSync(bytes, { level }),
+  compress(bytes, level = DEFAULT_LEVEL) {
+    const compressed = zlib.gzipSync(bytes, { level })
+    compressed[OS_AT] = OS_UNIX
+    return compressed
+  },
 
   decompress(bytes, maxBytes) {
     try {

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process'
 import t from 'tap'
 import { SNIPPETS } from '../../../../src/console/web/topics/snippets.js'
 import { displayBytes } from '../../../../src/records/display-bytes.js'
+import { skipOnWindows } from '../../../support/platform.js'
 
 const shown = (bytes: string | Buffer | null) =>
   displayBytes(typeof bytes === 'string' ? Buffer.from(bytes) : bytes, 1000)
@@ -15,23 +16,27 @@ const record = {
   headers: [{ name: 'trace', value: shown('é "1"') }],
 }
 
-t.test('the kcat snippet passes the exact bytes through the shell', async (t) => {
-  const run = (command: string, name = 'kcat') =>
-    execFileSync('bash', ['-c', `kcat() { printf '<%s>' "$@"; ${name}; }; ${command}`]).toString()
-  const options = '<-P><-b><h:1><-t><orders><-H><trace=é "1"><-D><\\x01\\x02\\x01>'
-  const command = SNIPPETS['kcat, send'](record, 'h:1')
-  t.equal(run(command, 'cat'), `${options}<-k><it's\na key>{"a": "$HOME \`x\`"}\n`)
-  const bytes = { ...record, headers: [], key: shown(null), value: shown(Buffer.of(0xff, 0x0a)) }
-  t.match(
-    SNIPPETS['kcat, send'](bytes, 'h:1'),
-    "base64 -d <<< '/wo=' | kcat -P -b h:1 -t orders -D",
-  )
-  const tombstone = { ...record, headers: [], value: shown(null) }
-  t.match(SNIPPETS['kcat, send'](tombstone, 'h:1'), / -K '\\x01' -Z$/)
-  const sent = `it's\na key\u0001`
-  t.equal(run(SNIPPETS['kcat, send'](tombstone, 'h:1'), 'cat').split('>').at(-1), sent)
-  t.match(SNIPPETS['kcat, read'](record, 'h:1'), 'kcat -C -b h:1 -t orders -p 2 -o 7 -c 1 -J')
-})
+t.test(
+  'the kcat snippet passes the exact bytes through the shell',
+  skipOnWindows('the snippet is for bash'),
+  async (t) => {
+    const run = (command: string, name = 'kcat') =>
+      execFileSync('bash', ['-c', `kcat() { printf '<%s>' "$@"; ${name}; }; ${command}`]).toString()
+    const options = '<-P><-b><h:1><-t><orders><-H><trace=é "1"><-D><\\x01\\x02\\x01>'
+    const command = SNIPPETS['kcat, send'](record, 'h:1')
+    t.equal(run(command, 'cat'), `${options}<-k><it's\na key>{"a": "$HOME \`x\`"}\n`)
+    const bytes = { ...record, headers: [], key: shown(null), value: shown(Buffer.of(0xff, 0x0a)) }
+    t.match(
+      SNIPPETS['kcat, send'](bytes, 'h:1'),
+      "base64 -d <<< '/wo=' | kcat -P -b h:1 -t orders -D",
+    )
+    const tombstone = { ...record, headers: [], value: shown(null) }
+    t.match(SNIPPETS['kcat, send'](tombstone, 'h:1'), / -K '\\x01' -Z$/)
+    const sent = `it's\na key\u0001`
+    t.equal(run(SNIPPETS['kcat, send'](tombstone, 'h:1'), 'cat').split('>').at(-1), sent)
+    t.match(SNIPPETS['kcat, read'](record, 'h:1'), 'kcat -C -b h:1 -t orders -p 2 -o 7 -c 1 -J')
+  },
+)
 
 t.test('quotes strings for each language', async (t) => {
   t.match(SNIPPETS.kafkajs(record, 'a:1,b:2'), 'brokers: ["a:1","b:2"]')

@@ -55,7 +55,9 @@ t.test('a path that is too long for a socket can be locked', async (t) => {
 t.test('another process holds the lock until it exits or is killed', async (t) => {
   const path = directoryFor(t)
   const holder = await holderOf(path)
-  await t.rejects(lockDirectory(path), { code: 'ELOCKED', message: new RegExp(`${holder.pid}`) })
+  // A file lock, which macOS and Windows use, does not identify its holder.
+  const message = process.platform === 'linux' ? `(process ${holder.pid})` : 'in use by another'
+  await t.rejects(lockDirectory(path), { code: 'ELOCKED', message })
   holder.kill('SIGKILL')
   await once(holder, 'exit')
   const lock = await lockDirectory(path)

@@ -41,9 +41,8 @@ t.test('applies ssl.principal.mapping.rules like Apache Kafka', async (t) => {
   }
 })
 
-t.test('formats a name with many spaces efficiently', async (t) => {
-  const name = `a${' '.repeat(60_000)}b `
-  const sinceMs = performance.now()
-  t.equal(distinguishedName(nameOf(name)), `CN=${name.slice(0, -1)}\\ `)
-  t.ok(performance.now() - sinceMs < 500)
+t.test('formats a name with many spaces in linear time', async (t) => {
+  // A quadratic search for trailing spaces would take hours, so the test would time out.
+  const name = `a${' '.repeat(4_000_000)}b `
+  t.ok(distinguishedName(nameOf(name)) === `CN=${name.slice(0, -1)}\\ `)
 })

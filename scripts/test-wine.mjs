@@ -1,0 +1,25 @@
+// node scripts/test-wine.mjs [ARGUMENTS of scripts/test.mjs]
+// Runs tests with Windows Node under Wine. They are compiled on Linux, because esbuild does not start under Wine 8.
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { openSync } from 'node:fs'
+import { join } from 'node:path'
+import { compile } from './compile.mjs'
+import { missingTool, toolEnvironment } from './parts.mjs'
+import { buildTap } from './test/run-tap.mjs'
+
+const OUTPUT = 'build/wine-output.txt'
+
+const missing = await missingTool({ tools: ['wine', 'windows node'] }, true)
+if (missing !== undefined) throw new Error(`Failed to install ${missing}`)
+await compile({ withCommand: true })
+buildTap()
+
+// Windows Node cannot write to a Unix pipe, so `tail` relays its output from a file.
+const output = openSync(OUTPUT, 'w')
+const windowsNode = ['wine', 'node.exe'].map((name) => join(toolEnvironment.SAMSA_TEST_WINE, name))
+const args = ['scripts/test.mjs', '--no-compile', ...process.argv.slice(2)]
+const tests = spawn('sh', [...windowsNode, ...args], { stdio: ['ignore', output, output] })
+spawn('tail', ['--lines=+1', '--follow', `--pid=${tests.pid}`, OUTPUT], { stdio: 'inherit' })
+const [code] = await once(tests, 'exit')
+process.exitCode = code ?? 1
