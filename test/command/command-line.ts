@@ -1,4 +1,5 @@
 import { type ChildProcess, fork } from 'node:child_process'
+import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import type { Teardown } from '../support/teardown.js'
 
@@ -23,7 +24,8 @@ export class CommandLine {
   constructor(t: Teardown, directory: string, environment: Readonly<Record<string, string>> = {}) {
     const env = { ...process.env, ...environment }
     this.#process = fork(REPEATER, { cwd: directory, env })
-    t.teardown(() => this.#process.kill('SIGKILL'))
+    // Windows cannot remove the working directory of a running process.
+    t.teardown(() => this.#process.kill('SIGKILL') && once(this.#process, 'exit'))
   }
 
   run(...args: string[]): Promise<CommandResult> {

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
@@ -9,7 +9,8 @@ export interface Teardown {
 
 /** Creates a directory that is removed when the test ends. */
 export function temporaryDirectory(t: Teardown): string {
-  const directory = mkdtempSync(join(tmpdir(), 'samsa-test-'))
-  t.teardown(() => rmSync(directory, { recursive: true, force: true }))
+  // On macOS, the temporary directory is behind a symbolic link, which `process.cwd()` resolves.
+  const directory = mkdtempSync(join(realpathSync(tmpdir()), 'samsa-test-'))
+  t.teardown(() => rmSync(directory, { recursive: true, force: true, maxRetries: 5 }))
   return directory
 }

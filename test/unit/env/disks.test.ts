@@ -6,6 +6,7 @@ import { NodeDisk } from '../../../src/env/disk/node-disk.js'
 import { seededRandom } from '../../../src/env/random.js'
 import { SimulatedDisk } from '../../../src/env/simulated/simulated-disk.js'
 import { VirtualClock } from '../../../src/env/time/virtual-clock.js'
+import { isWindows } from '../../support/platform.js'
 import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
 
 const MEGABYTE = 1024 * 1024
@@ -366,5 +367,6 @@ t.test('a file is synced before it replaces another', async (t) => {
     fs.fsync = fsync
   })
   await new Promise((resolve) => disk.replaceFile(`${path}/file`, Buffer.from('content'), resolve))
-  t.strictSame(steps, ['7 bytes', 'directory'])
+  // Windows cannot sync a directory.
+  t.strictSame(steps, isWindows ? ['7 bytes'] : ['7 bytes', 'directory'])
 })

@@ -8,6 +8,7 @@ import {
 } from '../../../../src/env/disk/async-file-deleter.js'
 import { OpenFiles } from '../../../../src/env/disk/open-files.js'
 import { completed } from '../../../../src/util/completed.js'
+import { skipOnWindows } from '../../../support/platform.js'
 import { temporaryDirectory } from '../../../support/teardown.js'
 
 function filesIn(directory: string, count: number): string[] {
@@ -53,20 +54,25 @@ t.test('deleting a link keeps its target', async (t) => {
   const root = temporaryDirectory(t)
   const [file] = filesIn(join(root, 'kept'), 1)
   filesIn(join(root, 'gone'), 1)
-  for (const link of ['link', 'gone/link']) fs.symlinkSync(join(root, 'kept'), join(root, link))
+  for (const link of ['link', 'gone/link'])
+    fs.symlinkSync(join(root, 'kept'), join(root, link), 'junction')
   await discardAll([join(root, 'link'), join(root, 'gone')])
   t.strictSame(fs.readdirSync(root), ['kept'])
   t.ok(fs.existsSync(file!))
 })
 
-t.test('a failed deletion is reported and blocks no others', async (t) => {
-  const root = temporaryDirectory(t)
-  const [file] = filesIn(join(root, 'logs'), 1)
-  const discards = new AsyncFileDeleter(new OpenFiles())
-  const impossible = Array(MAX_DELETIONS_IN_FLIGHT).fill(join(root, 'x'.repeat(300)))
-  const results = await Promise.allSettled(
-    [...impossible, file].map((path) => completed((done) => discards.add(path, done))),
-  )
-  t.match(results[0], { reason: { code: 'ENAMETOOLONG' } })
-  t.notOk(fs.existsSync(file!))
-})
+t.test(
+  'a failed deletion is reported and blocks no others',
+  skipOnWindows('Windows reports a name that is too long as a missing file'),
+  async (t) => {
+    const root = temporaryDirectory(t)
+    const [file] = filesIn(join(root, 'logs'), 1)
+    const discards = new AsyncFileDeleter(new OpenFiles())
+    const impossible = Array(MAX_DELETIONS_IN_FLIGHT).fill(join(root, 'x'.repeat(300)))
+    const results = await Promise.allSettled(
+      [...impossible, file].map((path) => completed((done) => discards.add(path, done))),
+    )
+    t.match(results[0], { reason: { code: 'ENAMETOOLONG' } })
+    t.notOk(fs.existsSync(file!))
+  },
+)
