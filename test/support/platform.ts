@@ -7,3 +7,6 @@ export const skipOnWindows = (reason: string) => ({ skip: isWindows && reason })
 export const skipUnlessLinux = (reason: string) => ({
   skip: process.platform !== 'linux' && reason,
 })
+
+/** Returns test options that skip a test under Wine, but not on Windows. */
+export const skipUnderWine = (reason: string) => ({ skip: 'WINEHOMEDIR' in process.env && reason })

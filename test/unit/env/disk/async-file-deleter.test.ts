@@ -8,7 +8,7 @@ import {
 } from '../../../../src/env/disk/async-file-deleter.js'
 import { OpenFiles } from '../../../../src/env/disk/open-files.js'
 import { completed } from '../../../../src/util/completed.js'
-import { skipOnWindows } from '../../../support/platform.js'
+import { skipOnWindows, skipUnderWine } from '../../../support/platform.js'
 import { temporaryDirectory } from '../../../support/teardown.js'
 
 function filesIn(directory: string, count: number): string[] {
@@ -50,16 +50,20 @@ t.test('deleting many files or a directory leaves threads for other work', async
   t.strictSame(fs.readdirSync(root, { recursive: true }), ['kept'])
 })
 
-t.test('deleting a link keeps its target', async (t) => {
-  const root = temporaryDirectory(t)
-  const [file] = filesIn(join(root, 'kept'), 1)
-  filesIn(join(root, 'gone'), 1)
-  for (const link of ['link', 'gone/link'])
-    fs.symlinkSync(join(root, 'kept'), join(root, link), 'junction')
-  await discardAll([join(root, 'link'), join(root, 'gone')])
-  t.strictSame(fs.readdirSync(root), ['kept'])
-  t.ok(fs.existsSync(file!))
-})
+t.test(
+  'deleting a link keeps its target',
+  skipUnderWine('Wine 8 cannot create links'),
+  async (t) => {
+    const root = temporaryDirectory(t)
+    const [file] = filesIn(join(root, 'kept'), 1)
+    filesIn(join(root, 'gone'), 1)
+    for (const link of ['link', 'gone/link'])
+      fs.symlinkSync(join(root, 'kept'), join(root, link), 'junction')
+    await discardAll([join(root, 'link'), join(root, 'gone')])
+    t.strictSame(fs.readdirSync(root), ['kept'])
+    t.ok(fs.existsSync(file!))
+  },
+)
 
 t.test(
   'a failed deletion is reported and blocks no others',

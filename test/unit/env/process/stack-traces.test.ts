@@ -5,6 +5,9 @@ import { Script } from 'node:vm'
 import { transformSync } from 'esbuild'
 import t, { type Test } from 'tap'
 import { mapStackTraces, SourceMapIndex } from '../../../../src/env/process/stack-traces.js'
+import { skipUnderWine } from '../../../support/platform.js'
+
+const USES_ESBUILD = skipUnderWine('esbuild does not start under Wine 8')
 
 const SOURCE = `interface Unused {}
 function fail(reason: string): Error {
@@ -28,27 +31,35 @@ function load(t: Test, readMap: (map: string) => string): (reason: string) => Er
   return new Script(code, { filename: 'bundle.js' }).runInThisContext()
 }
 
-t.test('the source map is read once, when the first stack is formatted', async (t) => {
-  let reads = 0
-  const fail = load(t, (map) => {
-    reads++
-    return map
-  })
-  const errors = [fail('first'), fail('second')]
-  const readsBefore = reads
-  const stacks = errors.map(({ stack }) => stack)
-  t.equal(readsBefore, 0)
-  t.match(stacks[0], /^RangeError: first\n {4}at fail \(source\.ts:3:10\)\n {4}at /)
-  t.match(stacks[1], /^RangeError: second\n {4}at fail \(source\.ts:3:10\)/)
-  t.equal(reads, 1)
-})
+t.test(
+  'the source map is read once, when the first stack is formatted',
+  USES_ESBUILD,
+  async (t) => {
+    let reads = 0
+    const fail = load(t, (map) => {
+      reads++
+      return map
+    })
+    const errors = [fail('first'), fail('second')]
+    const readsBefore = reads
+    const stacks = errors.map(({ stack }) => stack)
+    t.equal(readsBefore, 0)
+    t.match(stacks[0], /^RangeError: first\n {4}at fail \(source\.ts:3:10\)\n {4}at /)
+    t.match(stacks[1], /^RangeError: second\n {4}at fail \(source\.ts:3:10\)/)
+    t.equal(reads, 1)
+  },
+)
 
-t.test('frames keep their bundle positions when the source map is unreadable', async (t) => {
-  const fail = load(t, () => '{')
-  t.match(fail('lost').stack, /^RangeError: lost\n {4}at fail \(bundle\.js:1:\d+\)/)
-})
+t.test(
+  'frames keep their bundle positions when the source map is unreadable',
+  USES_ESBUILD,
+  async (t) => {
+    const fail = load(t, () => '{')
+    t.match(fail('lost').stack, /^RangeError: lost\n {4}at fail \(bundle\.js:1:\d+\)/)
+  },
+)
 
-t.test("positions agree with Node's source map decoder", async (t) => {
+t.test("positions agree with Node's source map decoder", USES_ESBUILD, async (t) => {
   const { code, map } = transformSync(readFileSync(fileURLToPath(import.meta.url), 'utf8'), {
     loader: 'ts',
     sourcefile: 'source.ts',
