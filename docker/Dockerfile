@@ -16,7 +16,7 @@ COPY docker/image /
 # Tools are named NAME.sh in apache/kafka and NAME in confluentinc/cp-kafka.
 RUN cd /opt/kafka/bin \
  && for name in acls topics broker-api-versions configs consumer-groups console-producer console-consumer \
-      features metadata-quorum; do \
+      features metadata-quorum cluster get-offsets run-class; do \
       ln -s samsa-tool "kafka-$name.sh"; \
     done \
  && for tool in *.sh; do ln -s "/opt/kafka/bin/$tool" "/usr/bin/${tool%.sh}"; done \

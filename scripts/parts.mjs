@@ -491,6 +491,12 @@ export const parts = [
     tools: ['jdk', ...apacheKafka],
     timeoutSeconds: 600,
   },
+  {
+    name: 'bundled-tools',
+    files: ['oracle/tools'],
+    tools: ['jdk', ...apacheKafka],
+    timeoutSeconds: 600,
+  },
   { name: 'schemas-kafka', files: ['oracle/schemas'], tools: apacheKafka, timeoutSeconds: 300 },
   { name: 'kit-python', files: ['release/python'], tools: ['python'], timeoutSeconds: 600 },
   { name: 'kit-java', files: ['release/java'], tools: ['jdk', 'mvn'], timeoutSeconds: 600 },

@@ -4,6 +4,7 @@ import { exitProcess } from './signals.js'
 import {
   exitOnClosedStdout,
   flushStdout,
+  ignoreClosedOutput,
   isStdoutTerminal,
   print,
   printError,
@@ -27,7 +28,9 @@ async function run(args: readonly string[], onStarted: () => void): Promise<numb
     const { start } = await import('./start.js')
     return start(invocation.args, onStarted)
   }
-  exitOnClosedStdout()
+  // A tool finishes its work, such as committing offsets, even if its output is closed.
+  if (invocation.kind === 'tool') ignoreClosedOutput()
+  else exitOnClosedStdout()
   let lines: readonly string[] = []
   let exitCode = 0
   const notices: string[] = []

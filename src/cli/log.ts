@@ -1,6 +1,6 @@
 import { inspect } from 'node:util'
 import pino from 'pino'
-import type { Logger } from '../env/logger.js'
+import { AdjustableLogger, type Log4jLevel, type Logger } from '../env/logger.js'
 import { writeToStderr } from '../env/process/stdio.js'
 import type { LogLevel } from './arguments.js'
 import { escapeControls } from './terminal.js'
@@ -26,18 +26,13 @@ export function createLogger(
 ): Logger {
   const logger =
     format === 'json'
-      ? pino({ level, base: null, serializers: { err: serializeError } }, { write })
+      ? pino({ level: 'debug', base: null, serializers: { err: serializeError } }, { write })
       : pino(
-          { level, base: null, nestedKey: 'fields', serializers: { err: inspectError } },
+          { level: 'debug', base: null, nestedKey: 'fields', serializers: { err: inspectError } },
           { write: (json) => write(textLine(JSON.parse(json), format === 'coloured')) },
         )
-  // Callers may detach the methods of a Logger, and pino's need `this`.
-  return {
-    debug: logger.debug.bind(logger),
-    info: logger.info.bind(logger),
-    warn: logger.warn.bind(logger),
-    error: logger.error.bind(logger),
-  }
+  const threshold = { level: level === 'silent' ? 'OFF' : (level.toUpperCase() as Log4jLevel) }
+  return new AdjustableLogger(logger, threshold)
 }
 
 /** pino's `type` is the constructor's name, which the bundler may change. */

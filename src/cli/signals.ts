@@ -48,6 +48,18 @@ export class Signals {
   }
 }
 
+/** Calls the listener on the first SIGINT or SIGTERM. A later one exits the process. */
+export function onStopSignal(listener: (exitCode: number) => void): void {
+  let stoppedMs: number | undefined
+  for (const name of ['SIGINT', 'SIGTERM'] as const) {
+    process.on(name, () => {
+      stoppedMs ??= systemClock.now()
+      if (systemClock.now() - stoppedMs > SAME_SIGNAL_MS) process.exit(EXIT_CODES[name])
+      listener(EXIT_CODES[name])
+    })
+  }
+}
+
 /**
  * Exits the process. If the terminal has closed, Node would fail to reset it and dump core, so SIGHUP is
  * raised again with its default action instead.

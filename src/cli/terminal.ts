@@ -17,6 +17,13 @@ export function writeStdout(data: string | Uint8Array): Promise<void> {
 /** Resolves when stdout has been flushed. */
 export const flushStdout = (): Promise<void> => writeStdout('')
 
+/** Like {@link writeStdout}, but resolves to false if stdout is closed. */
+export function tryWriteStdout(bytes: Buffer): Promise<boolean> {
+  return new Promise((resolve) => {
+    process.stdout.write(bytes, (error) => resolve(!error))
+  })
+}
+
 /** Exits when stdout is closed, for example by `| head`. */
 export function exitOnClosedStdout(): void {
   process.stdout.on('error', () => process.exit(0))

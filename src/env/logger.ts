@@ -21,18 +21,50 @@ export const silentLogger: Logger = {
   error: () => {},
 }
 
+/** Log4j's level names, from the most verbose. */
+export const LOG4J_LEVELS = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL', 'OFF'] as const
+export type Log4jLevel = (typeof LOG4J_LEVELS)[number]
+
+/** The level below which messages are discarded. Loggers that derive from each other share it. */
+export interface LogThreshold {
+  level: Log4jLevel
+}
+
+/** A logger whose level can change at run time (KIP-412). Its methods may be detached. */
+export class AdjustableLogger implements Logger {
+  readonly debug = this.#writer('debug', 'DEBUG')
+  readonly info = this.#writer('info', 'INFO')
+  readonly warn = this.#writer('warn', 'WARN')
+  readonly error = this.#writer('error', 'ERROR')
+
+  constructor(
+    private readonly target: Logger,
+    readonly threshold: LogThreshold,
+  ) {}
+
+  #writer(method: 'debug' | 'info' | 'warn' | 'error', level: Log4jLevel): Logger['debug'] {
+    const rank = LOG4J_LEVELS.indexOf(level)
+    return (fields, message) => {
+      if (rank >= LOG4J_LEVELS.indexOf(this.threshold.level)) this.target[method](fields, message)
+    }
+  }
+}
+
 /** Returns a logger that adds `fields` to every message, for example to tell the nodes of one process apart. */
 export function withFields(logger: Logger, fields: Readonly<Record<string, unknown>>): Logger {
   const write =
     (level: 'debug' | 'info' | 'warn' | 'error'): Write =>
     (others, message) =>
       logger[level]({ ...fields, ...others }, message)
-  return {
+  const derived = {
     debug: write('debug'),
     info: write('info'),
     warn: write('warn'),
     error: write('error'),
   }
+  return logger instanceof AdjustableLogger
+    ? new AdjustableLogger(derived, logger.threshold)
+    : derived
 }
 
 /** Emits a process warning, for callers that passed no logger. Node prints it to stderr by default. */

@@ -11,7 +11,7 @@ import { deleteAcls } from '../broker/api/delete-acls.js'
 import { type DeleteTopicsServices, deleteTopics } from '../broker/api/delete-topics.js'
 import { electLeaders } from '../broker/api/elect-leaders.js'
 import { expireDelegationToken } from '../broker/api/expire-delegation-token.js'
-import { requireLoggers } from '../broker/api/incremental-alter-configs.js'
+import { prepareLogLevels } from '../broker/api/incremental-alter-configs.js'
 import { listPartitionReassignments } from '../broker/api/list-partition-reassignments.js'
 import { removeRaftVoter } from '../broker/api/remove-raft-voter.js'
 import { renewDelegationToken } from '../broker/api/renew-delegation-token.js'
@@ -85,7 +85,8 @@ function alterConfigsHandler(
             AclOperation.CLUSTER_ACTION,
             UNAUTHORIZED_MESSAGE,
           )
-          requireLoggers(resource, config.current.nodeId)
+          const apply = prepareLogLevels(resource, config)
+          if (!body.validateOnly) apply()
           return true
         },
         (resources) => controller.request(api, context.apiVersion, { ...body, resources }, context),

@@ -1,4 +1,4 @@
-import { type Logger, silentLogger, warnProcess } from '../env/logger.js'
+import { AdjustableLogger, type Logger, silentLogger, warnProcess } from '../env/logger.js'
 import { isError } from '../util/realms.js'
 
 /** Beyond this number of distinct warnings, earlier ones may be repeated. */
@@ -17,7 +17,9 @@ export function loggerOf(given: Logger | undefined): Logger {
   if (given === undefined) return silentLogger
   const missing = LEVELS.find((level) => typeof given?.[level] !== 'function')
   if (missing !== undefined) throw new TypeError(`logger.${missing} must be a function`)
-  return isWinston(given) ? ofWinston(given) : given
+  if (given instanceof AdjustableLogger) return given
+  // The caller's logger receives every message, and applies its own level.
+  return new AdjustableLogger(isWinston(given) ? ofWinston(given) : given, { level: 'DEBUG' })
 }
 
 /**

@@ -1,4 +1,5 @@
 import { toApiError } from '../../controller/api-error.js'
+import { LOG4J_LEVELS } from '../../env/logger.js'
 import { ConfigResourceType } from '../../metadata/config/resource.js'
 import { type Handler, handler, type RequestContext } from '../../network/handler.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
@@ -34,7 +35,7 @@ export const incrementalAlterConfigs = (services: ConfigAlterationServices): Han
     handle: async (context, { resources, validateOnly }) => ({
       responses: await alterConfigsOf(
         resources,
-        (resource) => check(services, context, resource),
+        (resource) => check(services, context, resource, validateOnly),
         (remaining) => {
           const request = { resources: remaining, validateOnly }
           const { apiVersion } = context
@@ -55,40 +56,66 @@ function check(
   { config, authorizer }: ConfigAlterationServices,
   context: RequestContext,
   resource: Resource,
+  validateOnly: boolean,
 ): boolean {
   const { resourceType, resourceName, configs } = resource
   requireValues(resource, (index) => configs[index]!.configOperation !== Operation.DELETE)
   if (resourceType === ConfigResourceType.BROKER_LOGGER) {
-    requireLoggers(resource, config.current.nodeId)
-  } else if (resourceType === ConfigResourceType.BROKER) {
+    const apply = prepareLogLevels(resource, config)
+    requireAlterConfigs(authorizer, context, resource)
+    if (!validateOnly) apply()
+    return true
+  }
+  if (resourceType === ConfigResourceType.BROKER) {
     requireBrokerSettings(config, resourceName, () => applyChanges(config, resourceName, configs))
   } else {
     requireStoredType(resourceType)
   }
   requireAlterConfigs(authorizer, context, resource)
-  return resourceType === ConfigResourceType.BROKER_LOGGER
+  return false
 }
 
 function isUnknown(operation: number): boolean {
   return !Object.values<number>(Operation).includes(operation)
 }
 
+const SETTABLE_LEVELS = LOG4J_LEVELS.filter((level) => level !== 'OFF').sort()
+
 /**
- * Rejects every logger change, because there are no loggers with individual levels.
+ * Validates changes to a node's loggers, of which `root` is the only one (Kafka's `RuntimeLoggerManager`).
  *
- * @throws KafkaError if the resource has any change
+ * @returns a function that applies them
+ * @throws KafkaError
  */
-export function requireLoggers({ resourceName, configs }: Resource, nodeId: number): void {
+export function prepareLogLevels(
+  { resourceName, configs }: Resource,
+  { current: { nodeId }, rootLogger }: DynamicBrokerConfig,
+): () => void {
   const mismatchMessage = `Unexpected node id. Expected ${nodeId}, but received ${resourceName}`
   requireThisNode(resourceName, nodeId, mismatchMessage)
-  for (const { name, configOperation } of configs) {
-    if (configOperation === Operation.SET || configOperation === Operation.DELETE) {
+  const levels = configs.map(({ name, configOperation, value }) => {
+    if (isUnknown(configOperation)) throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR)
+    if (configOperation === Operation.APPEND || configOperation === Operation.SUBTRACT) {
+      const operation = configOperation === Operation.APPEND ? 'APPEND' : 'SUBTRACT'
+      const message = `${operation} operation is not allowed for the BROKER_LOGGER resource`
+      throw new KafkaError(ErrorCode.INVALID_REQUEST, message)
+    }
+    if (name !== 'root' || rootLogger === undefined) {
       throw new KafkaError(ErrorCode.INVALID_CONFIG, `Logger ${name} does not exist!`)
     }
-    if (isUnknown(configOperation)) throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR)
-    const operation = configOperation === Operation.APPEND ? 'APPEND' : 'SUBTRACT'
-    const message = `${operation} operation is not allowed for the BROKER_LOGGER resource`
-    throw new KafkaError(ErrorCode.INVALID_REQUEST, message)
+    if (configOperation === Operation.DELETE) {
+      const message = 'Removing the log level of the root logger is not allowed'
+      throw new KafkaError(ErrorCode.INVALID_REQUEST, message)
+    }
+    const level = SETTABLE_LEVELS.find((each) => each === value)
+    if (level !== undefined) return level
+    throw new KafkaError(
+      ErrorCode.INVALID_CONFIG,
+      `Cannot set the log level of root to ${value} as it is not a supported log level. Valid log levels are ${SETTABLE_LEVELS.join(', ')}`,
+    )
+  })
+  return () => {
+    for (const level of levels) rootLogger!.level = level
   }
 }
 

@@ -34,6 +34,7 @@ const Source = {
   DYNAMIC_DEFAULT_BROKER: 3,
   STATIC_BROKER: 4,
   DEFAULT: 5,
+  LOGGER: 6,
   CLIENT_METRICS: 7,
   GROUP: 8,
 } as const
@@ -189,7 +190,12 @@ export class ConfigDescription {
     const { nodeId } = this.config.current
     if (id === '') throw new KafkaError(ErrorCode.INVALID_REQUEST, 'Broker id must not be empty')
     requireThisBroker(id, nodeId, `${nodeId}`)
-    return []
+    const { rootLogger } = this.config
+    if (rootLogger === undefined) return []
+    const entry = entryOf('root', rootLogger.level, 'STRING', [], false)
+    return [
+      { ...entry, isDefault: false, configSource: Source.LOGGER, configType: UNKNOWN_TYPE_ID },
+    ]
   }
 
   /** Returns only the dynamic cluster-wide defaults. */

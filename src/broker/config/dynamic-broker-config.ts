@@ -1,4 +1,4 @@
-import type { Logger } from '../../env/logger.js'
+import { AdjustableLogger, type Logger, type LogThreshold } from '../../env/logger.js'
 import { BrokerConfig } from '../../metadata/config/broker-config.js'
 import { validateDynamicUpdate } from '../../metadata/config/broker-config-rules.js'
 import { brokerConfigs, brokerQuotaConfigs } from '../../metadata/config/broker-configs.js'
@@ -46,6 +46,11 @@ export class DynamicBrokerConfig {
 
   get current(): BrokerConfig {
     return this.#current
+  }
+
+  /** The level of the node's only logger. Undefined if the logger is not adjustable. */
+  get rootLogger(): LogThreshold | undefined {
+    return this.logger instanceof AdjustableLogger ? this.logger.threshold : undefined
   }
 
   /** Dynamic per-broker configs. */

@@ -11,6 +11,8 @@ import { UsageError } from '../usage.js'
 const BOOTSTRAP_VARIABLE = 'SAMSA_BOOTSTRAP'
 /** The alias that applies when no address is specified. */
 const DEFAULT_ALIAS = 'default'
+/** Kafka's clients ignore a prefix such as `PLAINTEXT://`. With an HTTP scheme, it is a mistake. */
+const LISTENER_NAME = /^(?!https?:)[\w.%-]+:\/\//
 const FILE = 'samsa/brokers.properties'
 /** The alias file's path as shown in messages. */
 export const ALIAS_FILE = `~/.config/${FILE}`
@@ -30,19 +32,23 @@ export function resolveBootstrap(given: string | undefined, environment: Environ
 
 /** @throws UsageError for an invalid address */
 export function bootstrapAddresses(text: string): readonly NetworkAddress[] {
-  return text.split(',').map((entry) => {
-    const given = entry.trim()
-    try {
-      return parseAddress(withDefaults(given))
-    } catch {
-      throw new UsageError(`${given} is neither host:port nor an alias in ${ALIAS_FILE}`)
-    }
-  })
+  return text
+    .replace(/(?<=[^,\s])[,\s]+$/, '')
+    .split(',')
+    .map((entry) => {
+      const given = entry.trim()
+      try {
+        return parseAddress(withDefaults(given.replace(LISTENER_NAME, '')))
+      } catch {
+        throw new UsageError(`${given} is neither host:port nor an alias in ${ALIAS_FILE}`)
+      }
+    })
 }
 
 /** Adds the default host or port if it is missing. */
 function withDefaults(given: string): string {
   if (/^\d+$/.test(given)) return `${DEFAULT_HOST}:${given}`
+  if (/^:\d+$/.test(given)) return `localhost${given}`
   return /:\d+$/.test(given) ? given : `${given}:${DEFAULT_PORT}`
 }
 

@@ -1,5 +1,6 @@
 import { ActiveController } from '../../client/active-controller.js'
 import { ClusterClient, UnreachableError } from '../../client/cluster-client.js'
+import type { SocketTransportOptions } from '../../client/socket-transport.js'
 import { systemNetwork } from '../../env/net/node-network.js'
 import { systemRandom } from '../../env/random.js'
 import { systemClock } from '../../env/time/clock.js'
@@ -14,7 +15,15 @@ import type { Environment } from '../environment.js'
 import { UsageError } from '../usage.js'
 import { ALIAS_FILE, bootstrapAddresses, resolveBootstrap } from './bootstrap.js'
 import type { Connections } from './command.js'
-import { localClientConfig, readClientConfig } from './command-config.js'
+import { type ClientProperties, localClientConfig, readClientConfig } from './command-config.js'
+
+interface ClientOverrides
+  extends Partial<
+    Pick<SocketTransportOptions, 'clientId' | 'reconnectBackoffMs' | 'reconnectBackoffMaxMs'>
+  > {
+  /** The security settings to use without `--command-config`. */
+  readonly properties?: ClientProperties
+}
 
 /** Connects on demand to the cluster that the options and the environment specify. */
 export class LazyConnections implements Connections {
@@ -26,6 +35,7 @@ export class LazyConnections implements Connections {
       name: 'bootstrap' | 'command-config' | 'control' | 'control-token',
     ) => string | undefined,
     readonly environment: Environment,
+    private readonly client: ClientOverrides = {},
   ) {}
 
   get api(): ControlClient {
@@ -85,13 +95,21 @@ export class LazyConnections implements Connections {
   /** Resolves the bootstrap addresses and security settings. */
   async #resolveTarget() {
     const config = this.option('command-config')
-    const properties = config === undefined ? undefined : readClientConfig(config)
+    const { properties: given, ...overrides } = this.client
+    const properties = config === undefined ? given : readClientConfig(config)
     const text = await this.#bootstrap(properties)
     const addresses = bootstrapAddresses(text)
     const [clock, random] = [systemClock, systemRandom]
     const login = properties ?? (await localClientConfig(addresses, this.environment))
     const security = login && (await clientSecurity(login, { clock, random }))
-    const options = { network: systemNetwork, clock, random, clientId: 'samsa', security }
+    const options = {
+      network: systemNetwork,
+      clock,
+      random,
+      clientId: 'samsa',
+      security,
+      ...overrides,
+    }
     return { text, addresses, options }
   }
 

@@ -1,7 +1,7 @@
 import { pause, systemClock } from '../../env/time/clock.js'
 import { ApiKey } from '../../protocol/api-keys.js'
 import { ApiVersionsRequest, ApiVersionsResponse } from '../../protocol/schema/api-versions.js'
-import { ToolError } from './options.js'
+import { CONNECTION_OPTIONS, ignored, single, ToolError } from './options.js'
 import type { Tool } from './tool.js'
 
 const VERSION = 4
@@ -9,7 +9,7 @@ const NAMES = new Map(Object.entries(ApiKey).map(([name, key]) => [key as number
 
 /** `kafka-broker-api-versions.sh` */
 export const apiVersionsTool: Tool = {
-  options: { 'bootstrap-server': true, 'command-config': true },
+  options: CONNECTION_OPTIONS,
   async run(call) {
     const { brokers } = await call.kafka(0)
     for (const { nodeId, host, port, rack } of brokers.addresses) {
@@ -36,7 +36,12 @@ const POLL_MS = 100
 
 /** `cub kafka-ready -b HOST:PORT BROKERS SECONDS`, from Confluent's images. */
 export const kafkaReadyTool: Tool = {
-  options: { b: true, 'bootstrap-server': true, c: true, config: true, s: true, security: true },
+  options: {
+    'bootstrap-server': single('HOST:PORT', 'Brokers to connect to', 'b', 'bootstrap_broker_list'),
+    'command-config': single('FILE', 'Client properties file', 'c', 'config'),
+    security: { ...ignored('PROTOCOL'), aliases: ['s'] },
+  },
+  hasArguments: true,
   async run({ options, kafka }) {
     const [minBrokers, seconds] = options.args.map(Number)
     if (!minBrokers || !seconds) {

@@ -7,7 +7,12 @@ import {
 } from '../../protocol/schema/describe-cluster.js'
 import { NO_DIRECTORY_ID } from '../../raft/voter-set.js'
 import { ToolError } from './options.js'
-import { addController, endpointText, removeController } from './quorum-changes.js'
+import {
+  addController,
+  endpointText,
+  removeController,
+  requireControllerFile,
+} from './quorum-changes.js'
 import type { Argument } from './syntax.js'
 import { connectionOptions } from './syntax.js'
 import type { Tool, ToolCall } from './tool.js'
@@ -63,6 +68,9 @@ export const metadataQuorumTool: Tool = {
         ],
       },
     },
+  },
+  validate(options) {
+    if (options.args[0] === 'add-controller') requireControllerFile(options)
   },
   async run(call) {
     const [command] = call.options.args

@@ -10,9 +10,8 @@ import {
   RemoveRaftVoterResponse,
 } from '../../protocol/schema/remove-raft-voter.js'
 import type { VoterEndpoint } from '../../raft/voter-set.js'
-import { readClientConfig } from '../commands/command-config.js'
 import { readMetaProperties } from '../storage/log-directories.js'
-import { ToolError } from './options.js'
+import { ToolError, type ToolOptions } from './options.js'
 import type { ToolCall } from './tool.js'
 
 /** Shorter than the request timeout, so that the response can report what timed out. */
@@ -22,9 +21,8 @@ const CONFIG_HINT = 'Is this a valid controller configuration file?'
 type Settings = ReadonlyMap<string, string>
 type Endpoint = AddRaftVoterRequest['listeners'][number]
 
-/** Runs `add-controller`. The configuration file provides both the new voter and the client settings. */
-export async function addController(call: ToolCall): Promise<void> {
-  const { options, print } = call
+/** @throws ToolError unless `--command-config` names an existing file */
+export function requireControllerFile(options: ToolOptions): void {
   const file = options.value('command-config')
   if (file === undefined) {
     throw new ToolError(
@@ -34,7 +32,11 @@ export async function addController(call: ToolCall): Promise<void> {
   if (new NodeDisk().stat(absolutePath(file)) === undefined) {
     throw new ToolError(`Properties file ${file} does not exists!`)
   }
-  const settings = readClientConfig(file)
+}
+
+/** Runs `add-controller`. The configuration file provides both the new voter and the client settings. */
+export async function addController(call: ToolCall): Promise<void> {
+  const { options, print, properties: settings } = call
   const voterId = readNodeId(settings)
   const voterDirectoryId = readDirectoryId(readMetadataDirectory(settings))
   const listeners = readListeners(settings)

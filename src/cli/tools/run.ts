@@ -1,55 +1,72 @@
-import { UnreachableError } from '../../client/cluster-client.js'
-import { pause, systemClock } from '../../env/time/clock.js'
-import { LazyConnections } from '../commands/connections.js'
+import { onStopSignal } from '../signals.js'
+import { inputBytes, isStdinTerminal, isStdoutTerminal, tryWriteStdout } from '../terminal.js'
 import { aclsTool } from './acls.js'
-import { configsTool } from './configs.js'
-import { consoleConsumerTool } from './console-consumer.js'
-import { consoleProducerTool } from './console-producer.js'
-import { consumerGroupsTool } from './consumer-groups.js'
+import { ADMIN_CLIENT, checkClientProperties, clientProperties } from './client-properties.js'
+import { clusterTool } from './cluster.js'
+import { configsTool } from './configs/configs.js'
+import { ToolConnections } from './connections.js'
+import { consoleConsumerTool } from './console/console-consumer.js'
+import { consoleProducerTool } from './console/console-producer.js'
 import { featuresTool } from './features.js'
+import { getOffsetsTool } from './get-offsets.js'
+import { consumerGroupsTool } from './groups/consumer-groups.js'
 import { apiVersionsTool, kafkaReadyTool } from './health-checks.js'
 import { metadataQuorumTool } from './metadata-quorum.js'
-import { parseToolOptions, ToolError, type ToolOptions } from './options.js'
+import { optionHelp, parseToolOptions, type ToolOptions } from './options.js'
 import { storageTool } from './storage.js'
-import { HelpRequested, parseSyntax, type Syntax } from './syntax.js'
-import type { Tool, ToolCall } from './tool.js'
+import { HelpRequested, KAFKA_VERSION, parseSyntax, type Syntax } from './syntax.js'
+import type { Tool, ToolCall, ToolProcess } from './tool.js'
 import { topicsTool } from './topics.js'
 
-const TOOLS: Readonly<Record<string, Tool>> = {
-  'kafka-acls': aclsTool,
-  'kafka-topics': topicsTool,
-  'kafka-broker-api-versions': apiVersionsTool,
-  'kafka-configs': configsTool,
-  'kafka-consumer-groups': consumerGroupsTool,
-  'kafka-console-producer': consoleProducerTool,
-  'kafka-console-consumer': consoleConsumerTool,
-  'kafka-features': featuresTool,
-  'kafka-metadata-quorum': metadataQuorumTool,
-  'kafka-storage': storageTool,
-  'kafka-ready': kafkaReadyTool,
+/** The tools, each with the simple name of Kafka's main class. */
+const TOOLS: ReadonlyMap<string, readonly [tool: Tool, mainClass?: string]> = new Map([
+  ['kafka-acls', [aclsTool, 'AclCommand']],
+  ['kafka-topics', [topicsTool, 'TopicCommand']],
+  ['kafka-broker-api-versions', [apiVersionsTool, 'BrokerApiVersionsCommand']],
+  ['kafka-cluster', [clusterTool, 'ClusterTool']],
+  ['kafka-configs', [configsTool, 'ConfigCommand']],
+  ['kafka-consumer-groups', [consumerGroupsTool, 'ConsumerGroupCommand']],
+  ['kafka-console-producer', [consoleProducerTool, 'ConsoleProducer']],
+  ['kafka-console-consumer', [consoleConsumerTool, 'ConsoleConsumer']],
+  ['kafka-features', [featuresTool, 'FeatureCommand']],
+  ['kafka-get-offsets', [getOffsetsTool, 'GetOffsetShell']],
+  ['kafka-metadata-quorum', [metadataQuorumTool, 'MetadataQuorumCommand']],
+  ['kafka-storage', [storageTool, 'StorageTool']],
+  ['kafka-ready', [kafkaReadyTool]],
+])
+const RUN_CLASS = 'kafka-run-class'
+/** The packages of the main classes, which have moved between releases. */
+const TOOL_PACKAGE = /^(kafka\.(admin|tools)|org\.apache\.kafka\.tools(\.[a-z]+)*)\./
+export const TOOL_NAMES: readonly string[] = [...TOOLS.keys(), RUN_CLASS]
+
+const THIS_PROCESS: Omit<ToolProcess, 'print' | 'printStderr'> = {
+  write: tryWriteStdout,
+  input: inputBytes,
+  isInteractive: () => isStdinTerminal() && isStdoutTerminal(),
+  onStopSignal,
+  environment: process.env,
 }
-export const TOOL_NAMES: readonly string[] = Object.keys(TOOLS)
-/** Options that name a client properties file. */
-const CONFIG_OPTIONS = ['command-config', 'producer.config', 'consumer.config', 'c']
-const BOOTSTRAP_OPTIONS = ['bootstrap-server', 'bootstrap-controller', 'broker-list', 'b']
-/** The default API timeout of Kafka's admin client. */
-const CONNECT_TIMEOUT_MS = 60_000
-const RETRY_MS = 100
-/** Delay before the tool reports that it is still retrying. */
-const RETRY_NOTICE_MS = 3000
 
 /**
  * Runs the built-in version of a Kafka tool, with the same output.
  *
- * @param name the tool's name without `.sh`
+ * @param name the tool's name, with or without `.sh`
  * @returns the exit code
  */
 export async function runTool(
   name: string,
   args: readonly string[],
-  { print, printStderr }: Pick<ToolCall, 'print' | 'printStderr'>,
+  streams: Pick<ToolProcess, 'print' | 'printStderr'> & Partial<ToolProcess>,
 ): Promise<number> {
-  const tool = Object.hasOwn(TOOLS, name) ? TOOLS[name] : undefined
+  if (name.endsWith('.sh')) return runTool(name.slice(0, -'.sh'.length), args, streams)
+  if (name === RUN_CLASS) {
+    const [mainClass = '', ...rest] = args
+    if (mainClass === '--version') return runTool('kafka-topics', args, streams)
+    const found = [...TOOLS].find(([, [, each]]) => each === mainClass.replace(TOOL_PACKAGE, ''))
+    return runTool(found?.[0] ?? mainClass, rest, streams)
+  }
+  const { print, printStderr } = streams
+  const [tool] = TOOLS.get(name) ?? []
   if (tool === undefined) {
     const isHelp = ['', 'help', '-h', '--help'].includes(name)
     const write = isHelp ? print : printStderr
@@ -59,22 +76,8 @@ export async function runTool(
     )
     return isHelp ? 0 : 1
   }
-  let connected: Promise<LazyConnections> | undefined
   try {
-    const options = hasCommands(tool.options)
-      ? parseSyntax(name, tool.options, args)
-      : parseToolOptions(tool.options, args)
-    const opened = (open: Open, timeoutMs = CONNECT_TIMEOUT_MS) => {
-      connected ??= connect(connectionSettings(options), open, timeoutMs, printStderr)
-      return connected
-    }
-    const kafka: ToolCall['kafka'] = async (timeoutMs) =>
-      (await opened((brokers) => brokers.kafka(), timeoutMs)).kafka()
-    const controller = async () => (await opened((brokers) => brokers.controller())).controller()
-    const client = async () =>
-      options.has('bootstrap-controller') ? controller() : (await kafka()).brokers.client
-    await tool.run({ options, print, printStderr, kafka, client })
-    return 0
+    return await parseAndRun(name, tool, args, { ...THIS_PROCESS, ...streams })
   } catch (error) {
     if (error instanceof HelpRequested) {
       for (const line of error.lines) print(line)
@@ -85,52 +88,58 @@ export async function runTool(
     const text = hasCommands(tool.options) ? message : `${name}: ${message}`
     if (text !== '') printStderr(text)
     return 1
-  } finally {
-    const brokers = await connected?.catch(() => undefined)
-    await brokers?.close()
   }
 }
 
 const hasCommands = (options: Tool['options']): options is Syntax => 'commands' in options
 
-/** Extracts the bootstrap address and the client properties file. @throws ToolError */
-function connectionSettings(options: ToolOptions): ReadonlyMap<string, string> {
-  const name = BOOTSTRAP_OPTIONS.find((each) => options.has(each))
-  if (name === undefined) throw new ToolError('--bootstrap-server must be specified')
-  const config = CONFIG_OPTIONS.find((each) => options.has(each))
-  return new Map([
-    ['bootstrap', options.required(name)],
-    ...(config === undefined ? [] : [['command-config', options.required(config)] as const]),
-  ])
+async function parseAndRun(
+  name: string,
+  tool: Tool,
+  args: readonly string[],
+  streams: ToolProcess,
+): Promise<number> {
+  const warn = (message: string): void => streams.printStderr(`${name}: warning: ${message}`)
+  if (hasCommands(tool.options)) {
+    return run(tool, parseSyntax(name, tool.options, args), { ...streams, warn })
+  }
+  const options = parseToolOptions(tool.options, args, warn)
+  if (args.length === 0 || options.has('help')) {
+    // Kafka's tools without subcommands print their help to stderr, and fail.
+    const lines = [`usage: ${name} OPTION...`, '', ...optionHelp(tool.options)]
+    for (const line of lines) streams.printStderr(line)
+    return 1
+  }
+  if (options.has('version')) throw new HelpRequested([KAFKA_VERSION])
+  if (options.args.length > 0 && !tool.hasArguments) {
+    // The words are not shown, because they may be parts of an unquoted password.
+    warn(`ignoring ${options.args.length} argument(s) that belong to no option`)
+  }
+  return run(tool, options, { ...streams, warn })
 }
 
-/** Opens the first connection. @throws UnreachableError */
-type Open = (brokers: LazyConnections) => Promise<unknown>
-
-/** Retries while the cluster is unreachable, because the tool may start before the broker. */
-async function connect(
-  given: ReadonlyMap<string, string>,
-  open: Open,
-  timeoutMs: number,
-  printStderr: (line: string) => void,
-): Promise<LazyConnections> {
-  const startMs = systemClock.now()
-  const deadlineMs = startMs + timeoutMs
-  let hasReported = false
-  for (;;) {
-    const brokers = new LazyConnections((name) => given.get(name), process.env)
-    try {
-      await open(brokers)
-      return brokers
-    } catch (error) {
-      if (!(error instanceof UnreachableError) || systemClock.now() >= deadlineMs) throw error
-      if (!hasReported && systemClock.now() - startMs >= RETRY_NOTICE_MS) {
-        hasReported = true
-        printStderr(
-          `${error.message}; retrying for ${Math.round((deadlineMs - systemClock.now()) / 1000)} s`,
-        )
-      }
-    }
-    await pause(systemClock, RETRY_MS)
+async function run(
+  tool: Tool,
+  options: ToolOptions,
+  streams: ToolProcess & Pick<ToolCall, 'warn'>,
+): Promise<number> {
+  const { clientKind = ADMIN_CLIENT } = tool
+  tool.validate?.(options)
+  const properties = clientProperties(options, streams.environment)
+  // add-controller takes a node's server.properties as its client properties.
+  const isServerFile = options.args[0] === 'add-controller'
+  checkClientProperties(properties, clientKind, isServerFile ? () => {} : streams.warn)
+  const call = { ...streams, options, properties }
+  const connections = new ToolConnections(call, clientKind.clientId)
+  const { kafka, separateKafka, client } = connections
+  let exitCode = 0
+  const setExitCode = (code: number): void => {
+    exitCode = code
+  }
+  try {
+    await tool.run({ ...call, setExitCode, kafka, separateKafka, client })
+    return exitCode
+  } finally {
+    await connections.close()
   }
 }

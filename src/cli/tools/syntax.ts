@@ -1,5 +1,4 @@
-import { wrapText } from '../terminal.js'
-import { ToolOptions } from './options.js'
+import { inColumns, ToolOptions } from './options.js'
 
 /** An option of an argparse-style tool. */
 export interface Argument {
@@ -35,7 +34,7 @@ export class ToolSyntaxError extends Error {
   override readonly name = 'ToolSyntaxError'
 }
 
-/** Thrown to print help instead of running the tool. */
+/** Thrown to print the help or the version instead of running the tool. */
 export class HelpRequested extends Error {
   override readonly name = 'HelpRequested'
   constructor(readonly lines: readonly string[]) {
@@ -44,7 +43,8 @@ export class HelpRequested extends Error {
 }
 
 const WIDTH = 75
-const HELP_WIDTH = 100
+/** The release whose tools these match. */
+export const KAFKA_VERSION = '4.3.1'
 const HELP: Argument = { names: ['--help', '-h'], isFlag: true, help: 'Show this help' }
 
 /**
@@ -80,6 +80,7 @@ class Parser {
   ) {}
 
   options(args: readonly string[]): ToolOptions {
+    if (args[0] === '--version') throw new HelpRequested([KAFKA_VERSION])
     const rest = [...args]
     for (let text = rest.shift(); text !== undefined; text = rest.shift()) {
       if (text.startsWith('-') && text.length > 1) this.#option(text, rest)
@@ -241,14 +242,6 @@ function help(tool: string, syntax: Syntax, command?: string): readonly string[]
     ...(command === undefined ? [...inColumns(verbs), ''] : [commands[command]!.help, '']),
     ...inColumns(rows),
   ]
-}
-
-function inColumns(rows: readonly (readonly [string, string])[]): readonly string[] {
-  const indent = Math.max(...rows.map(([left]) => left.length)) + 3
-  return rows.flatMap(([left, right]) => {
-    const [first = '', ...others] = wrapText(right, HELP_WIDTH - indent)
-    return [`${left.padEnd(indent)}${first}`, ...others.map((line) => ' '.repeat(indent) + line)]
-  })
 }
 
 /** Connection options that precede the subcommand of `kafka-features` and `kafka-metadata-quorum`. */

@@ -1,23 +1,58 @@
 import type { RequestClient } from '../../client/node-client.js'
 import type { KafkaOperations } from '../../runtime/control/kafka-operations.js'
-import type { ToolOptionKinds, ToolOptions } from './options.js'
+import type { Environment } from '../environment.js'
+import type { ClientKind } from './client-properties.js'
+import type { OptionTable, ToolOptions } from './options.js'
 import type { Syntax } from './syntax.js'
 
-export interface ToolCall {
-  readonly options: ToolOptions
+/** The standard streams, signals and environment variables of a tool. */
+export interface ToolProcess {
   readonly print: (line: string) => void
   /** Prints a diagnostic to stderr. */
   readonly printStderr: (line: string) => void
+  /** Writes to stdout. Resolves to false if stdout is closed. */
+  readonly write: (bytes: Buffer) => Promise<boolean>
+  readonly input: () => AsyncIterable<Buffer>
+  /** Whether both stdin and stdout are terminals. */
+  readonly isInteractive: () => boolean
+  /** Calls the listener on SIGINT or SIGTERM, instead of exiting. */
+  readonly onStopSignal: (listener: (exitCode: number) => void) => void
+  readonly environment: Environment
+}
+
+export interface ToolCall extends ToolProcess {
+  readonly options: ToolOptions
+  /** The client properties from `--command-config` and `--command-property`. */
+  readonly properties: ReadonlyMap<string, string>
+  /** Prints a warning to stderr. */
+  readonly warn: (message: string) => void
+  /** Sets the exit code for a run that does not throw (default: 0). */
+  readonly setExitCode: (exitCode: number) => void
   /** Connects to `--bootstrap-server`, retrying like Kafka's tools. @throws UnreachableError */
   readonly kafka: (timeoutMs?: number) => Promise<KafkaOperations>
+  /** Like `kafka`, but with connections of its own, for requests that block. */
+  readonly separateKafka: () => Promise<KafkaOperations>
   /** Connects to `--bootstrap-server` or `--bootstrap-controller`. @throws UnreachableError */
   readonly client: () => Promise<RequestClient>
 }
 
-/** The subset of a Kafka command-line tool that health checks and start scripts use. */
+/** A built-in version of a Kafka command-line tool. */
 export interface Tool {
   /** A flat list of options, or a grammar with subcommands. */
-  readonly options: ToolOptionKinds | Syntax
+  readonly options: OptionTable | Syntax
+  /** Whether a tool with a flat list of options also takes positional arguments. */
+  readonly hasArguments?: boolean
+  /** The client properties that apply (default: those of an admin client). */
+  readonly clientKind?: ClientKind
+  /** Checks the options before the client properties are read. @throws ToolError */
+  validate?(options: ToolOptions): void
   /** @throws ToolError, KafkaError, UnreachableError */
   run(call: ToolCall): Promise<void>
+}
+
+/** Warns about each of the options that is present. */
+export function warnUnused(call: ToolCall, names: readonly string[], context: string): void {
+  for (const name of names) {
+    if (call.options.has(name)) call.warn(`--${name} has no effect ${context}`)
+  }
 }

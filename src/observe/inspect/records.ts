@@ -120,7 +120,7 @@ export async function hasUnread(
 }
 
 /** Iterates over the records of a Fetch response, skipping control and aborted batches. */
-class FetchedRecords {
+export class FetchedRecords {
   /** The offset after the last batch visited. */
   nextOffset: number
 

@@ -179,7 +179,7 @@ async function loggers(t: Conversation): Promise<void> {
   await ask('an unknown logger, deleted', '1', [DELETE, 'no.such', null])
   await ask('a logger, appended to', '1', [APPEND, 'root', 'INFO'])
   await ask('a logger, subtracted from', '1', [SUBTRACT, 'root', 'INFO'])
-  await ask('the root logger', '1', [SET, 'root', 'INFO'], { deviation })
+  await ask('the root logger', '1', [SET, 'root', 'INFO'])
   await ask('no changes of loggers', '1')
   await ask('loggers of another broker', '9')
   await ask('loggers of no broker', '')

@@ -306,7 +306,7 @@ t.test('IncrementalAlterConfigs', async (t) => {
     }
   })
 
-  t.test('does not support loggers', async (t) => {
+  t.test('has no loggers unless the logger is adjustable', async (t) => {
     for (const [change, expected] of [
       [op(0, 'root', 'DEBUG'), [INVALID_CONFIG, 'Logger root does not exist!']],
       [

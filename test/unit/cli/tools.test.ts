@@ -23,6 +23,8 @@ async function ran(tool: string, ...args: string[]): Promise<Ran> {
   const code = await runTool(`kafka-${tool}`, args, {
     print: (line) => out!.push(line),
     printStderr: (line) => told!.push(line),
+    write: async (bytes) => out!.push(...bytes.toString().split('\n').slice(0, -1)) >= 0,
+    onStopSignal: () => {},
   })
   return { code, out: out!.join('\n'), told: told!.join('\n') }
 }
@@ -189,7 +191,9 @@ t.test('kafka-acls, and kafka-configs for users', async (t) => {
     code: 1,
     told: /^(?!.*hush).*must have the form/,
   })
-  t.match(await set('producer_byte_rate=1'), { code: 1, told: /is not supported by samsa/ })
+  t.match(await set('producer_byte_rate=1'), { code: 0 })
+  t.match(await userConfigs('--describe'), { out: "'carol' are producer_byte_rate=1.0" })
+  t.match(await userConfigs('--alter', '--delete-config', 'producer_byte_rate'), { code: 0 })
   t.match(await userConfigs('--alter', '--delete-config', 'SCRAM-SHA-512'), { code: 0 })
   t.match(await userConfigs('--describe'), { code: 0, out: '' })
 })

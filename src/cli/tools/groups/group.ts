@@ -1,0 +1,100 @@
+import type { ClusterClient } from '../../../client/cluster-client.js'
+import { ifSupported } from '../../../observe/inspect/if-supported.js'
+import { decodeAssignment } from '../../../protocol/consumer-protocol.js'
+import { ErrorCode, KafkaError, requireNone } from '../../../protocol/errors.js'
+import {
+  ConsumerGroupDescribeRequest,
+  ConsumerGroupDescribeResponse,
+} from '../../../protocol/schema/consumer-group-describe.js'
+import {
+  DescribeGroupsRequest,
+  DescribeGroupsResponse,
+} from '../../../protocol/schema/describe-groups.js'
+import { ToolError } from '../options.js'
+import type { TopicPartition } from '../partitions.js'
+
+const CONSUMER_DESCRIBE_VERSION = 1
+const DESCRIBE_VERSION = 6
+
+export interface Member {
+  readonly memberId: string
+  readonly instanceId: string | null
+  readonly clientId: string
+  readonly clientHost: string
+  readonly assignment: readonly TopicPartition[]
+  /** These exist only with the consumer protocol (KIP-848). */
+  readonly targetAssignment?: readonly TopicPartition[]
+  readonly memberEpoch?: number
+  /** 0 for a member that still uses the classic protocol, otherwise 1. */
+  readonly memberType?: number
+}
+
+export interface Group {
+  readonly groupId: string
+  readonly groupState: string
+  readonly assignorName: string
+  readonly members: readonly Member[]
+  readonly groupEpoch?: number
+  readonly assignmentEpoch?: number
+}
+
+/** A failure that Kafka's tool reports on stdout, with exit code 0. */
+export class GroupCommandError extends ToolError {}
+
+/** Describes a classic or consumer group. @throws KafkaError GROUP_ID_NOT_FOUND */
+export async function describeGroup(brokers: ClusterClient, groupId: string): Promise<Group> {
+  const coordinator = brokers.coordinator('group', groupId)
+  const response = await ifSupported(
+    coordinator.send(
+      ConsumerGroupDescribeRequest,
+      ConsumerGroupDescribeResponse,
+      CONSUMER_DESCRIBE_VERSION,
+      { groupIds: [groupId], includeAuthorizedOperations: false },
+    ),
+  )
+  const modern = response?.groups[0]
+  if (modern?.errorCode === ErrorCode.NONE) {
+    const partitionsOf = ({ topicPartitions }: (typeof modern.members)[number]['assignment']) =>
+      topicPartitions.flatMap(({ topicName: topic, partitions }) =>
+        partitions.map((partition) => ({ topic, partition })),
+      )
+    const members = modern.members.map((member) => ({
+      ...member,
+      assignment: partitionsOf(member.assignment),
+      targetAssignment: partitionsOf(member.targetAssignment),
+    }))
+    return { ...modern, members }
+  }
+  const request = { groups: [groupId] }
+  const { groups } = await coordinator.send(
+    DescribeGroupsRequest,
+    DescribeGroupsResponse,
+    DESCRIBE_VERSION,
+    request,
+  )
+  const { errorCode, errorMessage, groupState, protocolType, protocolData, members } = groups[0]!
+  requireNone(errorCode, errorMessage)
+  if (groupState === 'Dead') {
+    throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`)
+  }
+  if (protocolType !== '' && protocolType !== 'consumer') {
+    throw new GroupCommandError(`GroupId ${groupId} is not a consumer group (${protocolType}).`)
+  }
+  return {
+    groupId,
+    groupState,
+    assignorName: protocolData,
+    members: members.map(({ groupInstanceId, memberAssignment, ...member }) => ({
+      ...member,
+      instanceId: groupInstanceId,
+      assignment: classicAssignment(memberAssignment),
+    })),
+  }
+}
+
+function classicAssignment(bytes: Buffer): TopicPartition[] {
+  if (bytes.length === 0) return []
+  return decodeAssignment(bytes).assignedPartitions.flatMap(({ topic, partitions }) =>
+    partitions.map((partition) => ({ topic, partition })),
+  )
+}

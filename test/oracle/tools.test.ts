@@ -1,0 +1,211 @@
+import { spawn } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import t, { type Test } from 'tap'
+import { ClusterClient } from '../../src/client/cluster-client.js'
+import { parseAddress } from '../../src/env/net/address-text.js'
+import { systemNetwork } from '../../src/env/net/node-network.js'
+import { systemRandom } from '../../src/env/random.js'
+import { systemClock } from '../../src/env/time/clock.js'
+import { startBroker } from '../../src/index.js'
+import {
+  ConsumerGroupHeartbeatRequest,
+  ConsumerGroupHeartbeatResponse,
+} from '../../src/protocol/schema/consumer-group-heartbeat.js'
+import {
+  installApacheKafka,
+  java,
+  shortLivedJvmFlags,
+  type Tool,
+  tools,
+} from '../support/apache-kafka/apache-kafka.js'
+import { runOwnTool, type ToolRun } from '../support/own-tool.js'
+import { temporaryDirectory } from '../support/teardown.js'
+import { until } from '../support/until.js'
+import { BINARY_VALUES, CASES, FILES } from './tools/cases.js'
+
+// Runs the same command lines with Apache Kafka's tools and with samsa's, each against a broker of its
+// own, and compares stdout and the exit codes.
+
+installApacheKafka()
+const directory = temporaryDirectory(t)
+for (const [name, text] of Object.entries(FILES)) writeFileSync(join(directory, name), text)
+
+const jvm = spawn(
+  'java',
+  [...shortLivedJvmFlags(), ...java('test/oracle/tools/RunTools.java', 'error', '256m')],
+  {
+    stdio: ['pipe', 'pipe', 'inherit'],
+  },
+)
+t.teardown(() => void jvm.kill('SIGKILL'))
+const results = createInterface({ input: jvm.stdout })[Symbol.asyncIterator]()
+
+async function runKafkaTool(tool: string, args: readonly string[], stdin = ''): Promise<ToolRun> {
+  const fields = [
+    Buffer.from(stdin, 'latin1'),
+    ...[tools[tool as Tool], ...args].map((each) => Buffer.from(each)),
+  ]
+  jvm.stdin.write(`${fields.map((each) => each.toString('base64')).join()}\n`)
+  const [code, stdout, stderr] = String((await results.next()).value).split(',')
+  const text = (base64 = '') => Buffer.from(base64, 'base64').toString('latin1')
+  return { code: Number(code), stdout: text(stdout), stderr: text(stderr) }
+}
+
+const config = {
+  'group.initial.rebalance.delay.ms': '0',
+  'offsets.topic.num.partitions': '1',
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:ANONYMOUS',
+}
+const theirs = await startBroker({ profile: 'kafka', config })
+const ours = await startBroker({ profile: 'kafka', config })
+t.teardown(() => Promise.all([theirs.close(), ours.close()]))
+
+function comparable(tool: string, { code, stdout }: ToolRun) {
+  const text = stdout
+    // See "Differences from Kafka's tools" in docs/tools.md.
+    .replace(/^(Warning:|Option) --\S+ is deprecated.*\n/gm, '')
+    .replace(/(Error while executing ACL command: )[\s\S]*/, '$1')
+    .replace(/(TopicId|Cluster ID): \S{22}/g, '$1: ID')
+    .replace(/(?<=127\.0\.0\.1[: ])\d{4,5} ?/g, 'PORT')
+  if (tool !== 'acls') return { code, lines: text.split('\n') }
+  // Kafka's order of ACLs depends on the addresses of Java objects.
+  const blocks = text.split('\n\n').flatMap((block) => {
+    const lines = block.split('\n').map((line) => line.trim())
+    const heading = lines.find((line) => line.includes('`ResourcePattern'))
+    return lines.map((line) => (line.startsWith('(') ? `${heading} ${line}` : line))
+  })
+  return { code, lines: blocks.sort() }
+}
+
+async function compare(t: Test, command: string, stdin = '', ourBroker = ours): Promise<void> {
+  const [tool = '', ...words] = command
+    .split(' ')
+    .map((word) => (word in FILES ? join(directory, word) : word.replaceAll('·', ' ')))
+  const argsFor = ({ bootstrapServers }: typeof ours) => [
+    ...words,
+    '--bootstrap-server',
+    bootstrapServers,
+  ]
+  const [expected, actual] = await Promise.all([
+    runKafkaTool(tool, argsFor(theirs), stdin),
+    runOwnTool(tool, argsFor(ourBroker), { stdin }),
+  ])
+  t.strictSame(comparable(tool, actual), comparable(tool, expected), command, {
+    stderr: { kafka: expected.stderr.slice(0, 300), samsa: actual.stderr },
+  })
+}
+
+/** Kafka's consumer joins a random group when it is given none. */
+async function deleteRandomGroups(): Promise<void> {
+  const servers = ['--bootstrap-server', theirs.bootstrapServers]
+  const { stdout } = await runOwnTool('consumer-groups', [...servers, '--list'])
+  const groups = (stdout.match(/^console-consumer-\d+$/gm) ?? []).map((id) => `--group=${id}`)
+  await runOwnTool('consumer-groups', [...servers, '--delete', ...groups])
+}
+
+for (const [name, cases] of Object.entries(CASES)) {
+  t.test(`kafka-${name}`, async (t) => {
+    if (name === 'console-consumer') {
+      const records = BINARY_VALUES.map((hex, i) => ({
+        value: hex && Buffer.from(hex, 'hex'),
+        timestamp: 1000 + i,
+      }))
+      for (const broker of [theirs, ours]) await broker.topic('binary').produce(...records)
+    }
+    if (name === 'consumer-groups') await deleteRandomGroups()
+    for (const each of cases)
+      await (typeof each === 'string' ? compare(t, each) : compare(t, ...each))
+  })
+}
+
+t.test("samsa's consumer shares a group with Kafka's", async (t) => {
+  const args = [
+    '--bootstrap-server',
+    theirs.bootstrapServers,
+    '--topic',
+    'orders',
+    '--group',
+    'mixed',
+  ]
+  const fast = ['--command-property', 'heartbeat.interval.ms=100']
+  let stop = (_: number): void => {}
+  const own = runOwnTool('console-consumer', [...args, ...fast], {
+    onStopSignal: (listener) => {
+      stop = listener
+    },
+  })
+  const describe = async () =>
+    (
+      await runOwnTool('consumer-groups', [
+        args[0]!,
+        args[1]!,
+        '--describe',
+        '--group',
+        'mixed',
+        '--members',
+        '--verbose',
+      ])
+    ).stdout
+  await until(async () => (await describe()).includes('orders:0,1,2,3'))
+  for (const command of [
+    ...['', ' --members', ' --members --verbose', ' --state'].map(
+      (rest) => `--describe --group mixed${rest}`,
+    ),
+    ...['--delete --group mixed', '--delete-offsets --group mixed --topic orders'],
+    '--reset-offsets --group mixed --topic orders --to-earliest --execute',
+  ]) {
+    await compare(t, `consumer-groups ${command}`, '', theirs)
+  }
+  const kafka = runKafkaTool('console-consumer', [
+    ...args,
+    ...fast,
+    '--max-messages',
+    '2',
+    '--from-beginning',
+  ])
+  await until(async () =>
+    /orders:0,1 [\s\S]*orders:2,3|orders:2,3[\s\S]*orders:0,1 /.test(await describe()),
+  )
+  const { stdout } = await runOwnTool(
+    'console-producer',
+    args
+      .slice(0, 4)
+      .concat(
+        '--command-property',
+        'partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner',
+      ),
+    { stdin: 'w\nx\ny\nz\n' },
+  )
+  t.equal(stdout, '')
+  t.match(await kafka, { code: 0, stdout: /^.\n.\n$/ })
+  await until(async () => (await describe()).includes('orders:0,1,2,3'))
+  stop(130)
+  t.equal((await own).code, 130)
+})
+
+t.test('groups that use the consumer protocol', async (t) => {
+  const options = {
+    network: systemNetwork,
+    clock: systemClock,
+    random: systemRandom,
+    clientId: 'c',
+  }
+  const brokers = await ClusterClient.connect([parseAddress(theirs.bootstrapServers)], options)
+  t.teardown(() => brokers.close())
+  const member = { groupId: 'modern', memberId: 'm', memberEpoch: 0, instanceId: 'static' }
+  await brokers
+    .coordinator('group', 'modern')
+    .send(ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse, 1, {
+      ...member,
+      rebalanceTimeoutMs: 60_000,
+      subscribedTopicNames: ['orders', 'letters'],
+      topicPartitions: [],
+    })
+  for (const rest of ['--verbose', '--members --verbose', '--state --verbose']) {
+    await compare(t, `consumer-groups --describe --group modern ${rest}`, '', theirs)
+  }
+  await compare(t, 'consumer-groups --list --type', '', theirs)
+})
