@@ -27,7 +27,8 @@ export type {
 export type { ApiName } from './protocol/api-keys.js'
 export type { ErrorName } from './protocol/errors.js'
 export { KafkaError } from './protocol/errors.js'
-export type { RecordSeed, SeedValue } from './records/record-seed.js'
+export type { RecordSeed } from './records/record-seed.js'
+export type { SeedValue } from './records/seed-value.js'
 export type {
   ClusterBroker,
   ClusterOptions,

@@ -15,7 +15,7 @@ import { openControlServer } from '../runtime/control/control-server.js'
 import { FaultyDisk } from '../runtime/faulty-disk.js'
 import type { ProfileName } from '../runtime/profiles.js'
 import type { BrokerSecurity } from '../runtime/security/broker-security.js'
-import type { Seed } from '../runtime/seed/seed.js'
+import type { LoadedSeed, Seed } from '../runtime/seed/seed.js'
 import { loadSeed } from '../runtime/seed/seed-file.js'
 import { SeedLoader } from '../runtime/seed/seed-loader.js'
 import type { TestBroker } from '../runtime/test-broker.js'
@@ -119,12 +119,14 @@ export async function startPlainBroker(options: PlainBrokerOptions): Promise<Pla
   }
 }
 
-async function applySeeds(node: TestNode, seeds: readonly Seed[], registry: LazyRegistry) {
+async function applySeeds(node: TestNode, seeds: readonly LoadedSeed[], registry: LazyRegistry) {
   const { running, clocks } = node
   const { now: nowMs } = clocks.clocks.logical
   const admin = new Admin(() => running)
   try {
-    await new SeedLoader({ running, admin, nowMs, registry: () => registry.get() }).begin(seeds)
+    const loader = new SeedLoader({ running, admin, nowMs, registry: () => registry.get() })
+    for (const warning of await loader.begin(seeds))
+      running.services.logger.warn({ seed: true }, warning)
   } finally {
     await registry.close()
   }

@@ -26,6 +26,8 @@ const SUMMARIES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     topics: 'List, describe, create, alter and delete topics',
     records: 'Consume and produce records',
     schemas: 'List, register, check and delete schemas',
+    export: 'Write the records of a topic to a file',
+    import: 'Produce the records of a file',
     groups: 'Inspect groups and manage their offsets',
     configs: 'Show and change topic, broker and group configs',
     brokers: 'List, drain and remove brokers',

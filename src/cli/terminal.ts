@@ -51,9 +51,18 @@ export function printError(message: string): void {
   printStderr(`samsa: ${escapeControls(message.replace(/\s*\n\s*/g, ' '))}`)
 }
 
+/** Prints a one-line warning to stderr. */
+export function printWarning(message: string): void {
+  printError(`warning: ${message}`)
+}
+
 /** Prints a line to stderr. */
 export function printStderr(line: string): void {
   process.stderr.write(`${line}\n`)
+}
+
+export function writeStderr(text: string): void {
+  process.stderr.write(text)
 }
 
 export function isStdinTerminal(): boolean {

@@ -2,7 +2,7 @@
 const LONG_END = 2 ** 63
 
 /**
- * A reviver for JSON and YAML parsers that rejects 64-bit integers, which would be rounded silently.
+ * A reviver for `JSON.parse` that rejects 64-bit integers, which would be rounded silently.
  *
  * @throws TypeError
  */

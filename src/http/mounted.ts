@@ -20,6 +20,6 @@ export function mountHandlers(
   return {
     admit: (head) => handlerOf(head).admit(head),
     respond: (request) => handlerOf(request).respond(request),
-    refuse: (refusal) => rest.refuse(refusal),
+    refuse: (...refusal) => rest.refuse(...refusal),
   }
 }

@@ -35,6 +35,8 @@ export interface RouteOptions<C, Q extends QuerySchemas, B, A> {
   readonly query?: Q
   /** The schema of a JSON request body. */
   readonly body?: Schema<B>
+  /** Replaces `JSON.parse` for a body with users' values, which must stay exact. */
+  readonly parseJson?: (text: string) => unknown
   readonly textBody?: TextBody
   /** The schema of the JSON response (default: any JSON), or the media type of a text or binary one. */
   readonly responseSchema?: Schema<A> | { readonly mediaType: string }
@@ -51,6 +53,7 @@ export interface Route<C> {
   readonly summary?: string
   readonly query: Readonly<Record<string, JsonSchema>>
   readonly body: JsonSchema | undefined
+  readonly parseJson?: (text: string) => unknown
   readonly textBody: TextBody | undefined
   readonly responseSchema: JsonSchema | { readonly mediaType: string }
   readonly handle: (call: Call<C, Readonly<Record<string, unknown>>, unknown>) => unknown

@@ -93,8 +93,13 @@ export class Router<C> implements HttpHandler {
     }
   }
 
-  refuse(refusal: HttpRefusal): HttpResponse {
-    return this.#withCommonHeaders(errorResponse(REJECTIONS[refusal]))
+  refuse(refusal: HttpRefusal, maxBodyBytes?: number): HttpResponse {
+    const { status, code, message } = REJECTIONS[refusal]
+    const limit =
+      maxBodyBytes === undefined
+        ? ''
+        : `: the limit is ${maxBodyBytes / 2 ** 20} MiB (${maxBodyBytes} bytes)`
+    return this.#withCommonHeaders(errorResponse(new HttpError(status, code, message + limit)))
   }
 
   /** @throws HttpError 400, 404, 405 */
@@ -185,13 +190,13 @@ function parseQuery<C>(route: Route<C>, query: string): Readonly<Record<string, 
 }
 
 /** @throws HttpError 400 */
-function parseBody<C>({ body, textBody }: Route<C>, bytes: Buffer): unknown {
+function parseBody<C>({ body, textBody, parseJson }: Route<C>, bytes: Buffer): unknown {
   if (textBody !== undefined) return bodyText(bytes)
   if (body === undefined) return undefined
   const text = bodyText(bytes)
   let value: unknown
   try {
-    value = JSON.parse(text, rejectUnsafeIntegers)
+    value = parseJson ? parseJson(text) : JSON.parse(text, rejectUnsafeIntegers)
   } catch (error) {
     throw badRequest(`the body is not valid JSON: ${(error as Error).message}`, error)
   }

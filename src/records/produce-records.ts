@@ -1,9 +1,17 @@
 import type { Brokers } from '../client/brokers.js'
 import { partitionForKey } from '../client/partitioner.js'
 import { ErrorCode, errorName, KafkaError } from '../protocol/errors.js'
-import { type BatchInput, buildBatch, type RecordInput } from '../protocol/records/index.js'
+import {
+  type BatchInput,
+  buildBatch,
+  CompressionType,
+  HEADER_SIZE,
+  type LogRecord,
+} from '../protocol/records/index.js'
 import { ProduceRequest, ProduceResponse } from '../protocol/schema/produce.js'
-import { type RecordSeed, type SeedValue, timestampMs } from './record-seed.js'
+import type { RecordSeed } from './record-seed.js'
+import { bytesOf, wellFormed } from './seed-value.js'
+import { timestampMs } from './timestamp.js'
 
 /** The last version that identifies topics by name. */
 const PRODUCE_VERSION = 12
@@ -11,7 +19,10 @@ const PRODUCE_TIMEOUT_MS = 30_000
 const ALL_IN_SYNC = -1
 /** Batch limits, well below the default `max.message.bytes`. */
 const MAX_BATCH_RECORDS = 1000
-const MAX_BATCH_BYTES = 256 * 1024
+export const MAX_BATCH_BYTES = 256 * 1024
+/** Upper bounds on the lengths and deltas that the record format adds. */
+const RECORD_OVERHEAD = 36
+const HEADER_OVERHEAD = 10
 
 export interface ProducedBatch {
   readonly partition: number
@@ -22,44 +33,135 @@ export interface ProducedBatch {
 
 export type BatchIdentity = Pick<BatchInput, 'producerId' | 'producerEpoch' | 'baseSequence'>
 
+/** Called for each batch, in order within a partition. */
+export type Identify = (topic: string, partition: number, recordCount: number) => BatchIdentity
+
+/** The bytes of a record. */
+export type RecordContent = Pick<LogRecord, 'key' | 'value' | 'headers'>
+
+/** A record that is ready to be produced. */
+export interface PreparedRecord extends RecordContent {
+  readonly partition: number | undefined
+  /** Undefined stands for the time of writing. */
+  readonly timestamp: number | undefined
+  /** Whether the record is so large that it needs compression. */
+  readonly isCompressed?: boolean
+}
+
+export interface TargetTopic {
+  readonly name: string
+  /** The partition count. */
+  readonly partitions: number
+  /** The topic's `max.message.bytes`, if it is known. */
+  readonly maxBatchBytes?: number
+}
+
 /**
- * Produces records to their explicit partition, or else to the one that the Java client would
- * choose for their key. Records with neither are distributed round-robin.
+ * Converts all records, and then produces them with a {@link TopicWriter}.
  *
- * @param partitions the topic's partition count
- * @param nowMs supplies missing timestamps
- * @param identify called for each batch, in order within a partition; by default batches have no
- *   producer id
- * @throws KafkaError if a broker rejects a batch
+ * @throws TypeError for an invalid record, KafkaError if a broker rejects a batch
  */
 export async function produceRecords(
   brokers: Brokers,
-  { name, partitions }: { readonly name: string; readonly partitions: number },
+  topic: TargetTopic,
   records: readonly RecordSeed[],
   nowMs: () => number,
-  identify: (topic: string, partition: number, recordCount: number) => BatchIdentity = () => ({}),
+  identify?: Identify,
 ): Promise<readonly ProducedBatch[]> {
-  const byPartition = new Map<number, RecordInput[]>()
-  let next = 0
-  for (const seed of records) {
-    const record = recordOf(seed, nowMs())
-    const partition =
-      seed.partition ??
-      (record.key == null ? next++ % partitions : partitionForKey(record.key, partitions))
-    const partitionRecords = byPartition.get(partition)
-    if (partitionRecords === undefined) byPartition.set(partition, [record])
-    else partitionRecords.push(record)
+  const prepared = records.map((record, i) => prepareRecord(`records[${i}]`, record))
+  return new TopicWriter(brokers, topic, nowMs, identify).write(prepared)
+}
+
+/**
+ * Converts a record that has passed `checkRecord`.
+ *
+ * @param at the record's name in errors
+ * @throws TypeError if the conversion would change a value
+ */
+export function prepareRecord(at: string, seed: RecordSeed): PreparedRecord {
+  const { partition, timestamp, headers = [] } = seed
+  const list = isList(headers)
+    ? headers
+    : Object.entries(headers).map(([name, value]) => ({ name, value }))
+  return {
+    partition,
+    key: bytesOf(`${at}.key`, seed.key),
+    value: bytesOf(`${at}.value`, seed.value),
+    headers: list.map(({ name, value }) => ({
+      key: wellFormed(`${at}.headers`, name),
+      value: bytesOf(`${at}.headers.${name}`, value),
+    })),
+    timestamp: timestamp === undefined ? undefined : timestampMs(timestamp),
   }
-  const produced: ProducedBatch[] = []
-  for (const [partition, partitionRecords] of byPartition) {
-    for (const batch of batches(partitionRecords)) {
-      const identity = identify(name, partition, batch.length)
-      const bytes = buildBatch({ records: batch, ...identity })
-      const offset = await produceBatch(brokers, name, partition, bytes)
-      produced.push({ partition, offset, count: batch.length })
+}
+
+const isList = (value: object): value is readonly unknown[] => Array.isArray(value)
+
+/**
+ * Produces records to their explicit partition, or else to the one that the Java client would choose
+ * for their key. Records with neither are distributed round-robin.
+ */
+export class TopicWriter {
+  /** The number of acknowledged records. */
+  written = 0
+  #nextPartition = 0
+
+  constructor(
+    private readonly brokers: Brokers,
+    private readonly topic: TargetTopic,
+    /** Supplies missing timestamps. */
+    private readonly nowMs: () => number,
+    /** By default, batches have no producer id. */
+    private readonly identify: Identify = () => ({}),
+  ) {}
+
+  /** @throws KafkaError if a broker rejects a batch */
+  async write(records: readonly PreparedRecord[]): Promise<ProducedBatch[]> {
+    const { name, maxBatchBytes = MAX_BATCH_BYTES } = this.topic
+    const byPartition = new Map<number, PreparedRecord[]>()
+    for (const record of records) {
+      const partition = this.#partitionOf(record)
+      const partitionRecords = byPartition.get(partition)
+      if (partitionRecords === undefined) byPartition.set(partition, [record])
+      else partitionRecords.push(record)
     }
+    const timestamp = this.nowMs()
+    const produced: ProducedBatch[] = []
+    for (const [partition, partitionRecords] of byPartition) {
+      for (const batch of batches(partitionRecords, Math.min(maxBatchBytes, MAX_BATCH_BYTES))) {
+        const bytes = encodeBatch(batch, timestamp, this.identify(name, partition, batch.length))
+        const offset = await produceBatch(this.brokers, name, partition, bytes)
+        this.written += batch.length
+        produced.push({ partition, offset, count: batch.length })
+      }
+    }
+    return produced
   }
-  return produced
+
+  #partitionOf({ partition, key }: PreparedRecord): number {
+    const { partitions } = this.topic
+    if (partition !== undefined) return partition
+    return key === null ? this.#nextPartition++ % partitions : partitionForKey(key, partitions)
+  }
+}
+
+/** @param timestamp the default for the records */
+export function encodeBatch(
+  records: readonly PreparedRecord[],
+  timestamp: number,
+  identity: BatchIdentity = {},
+): Buffer {
+  const compression = records[0]!.isCompressed ? CompressionType.GZIP : CompressionType.NONE
+  return buildBatch({ records, timestamp, compression, ...identity })
+}
+
+/** Returns an upper bound on the bytes that a record adds to an uncompressed batch. */
+export function sizeBound({ key, value, headers }: RecordContent): number {
+  let size = RECORD_OVERHEAD + (key?.length ?? 0) + (value?.length ?? 0)
+  for (const each of headers) {
+    size += HEADER_OVERHEAD + Buffer.byteLength(each.key) + (each.value?.length ?? 0)
+  }
+  return size
 }
 
 async function produceBatch(
@@ -83,52 +185,18 @@ async function produceBatch(
   )
 }
 
-function recordOf(seed: RecordSeed, nowMs: number): RecordInput {
-  const { timestamp = nowMs, headers = {} } = seed
-  const pairs = isList(headers)
-    ? headers.map(({ name, value }) => [name, value] as const)
-    : Object.entries(headers)
-  return {
-    key: bytesOf(seed.key),
-    value: bytesOf(seed.value),
-    headers: pairs.map(([key, value]) => ({ key, value: bytesOf(value) })),
-    timestamp: timestampMs(timestamp),
-  }
-}
-
-const isList = (value: object): value is readonly unknown[] => Array.isArray(value)
-
-/** Whether a value is null or raw bytes, which need no serialization. */
-export const isBytes = (value: SeedValue | undefined): boolean =>
-  value === undefined || value === null || ArrayBuffer.isView(value) || isBase64(value)
-
-function bytesOf(value: SeedValue | undefined): Buffer | null {
-  if (value === undefined || value === null) return null
-  if (typeof value === 'string') return Buffer.from(value)
-  if (ArrayBuffer.isView(value)) {
-    return Buffer.from(value.buffer, value.byteOffset, value.byteLength)
-  }
-  if (isBase64(value)) return Buffer.from(value.base64, 'base64')
-  return Buffer.from(JSON.stringify(value))
-}
-
-function isBase64(value: object | string | number | boolean): value is { readonly base64: string } {
-  const keys = typeof value === 'object' ? Object.keys(value) : []
-  return keys.length === 1 && typeof (value as { base64?: unknown }).base64 === 'string'
-}
-
-function* batches(records: readonly RecordInput[]): Generator<readonly RecordInput[]> {
-  let batch: RecordInput[] = []
-  let bytes = 0
+function* batches(
+  records: readonly PreparedRecord[],
+  maxBytes: number,
+): Generator<readonly PreparedRecord[]> {
+  let batch: PreparedRecord[] = []
+  let bytes = HEADER_SIZE
   for (const record of records) {
-    const size = (record.key?.length ?? 0) + (record.value?.length ?? 0)
-    if (
-      batch.length === MAX_BATCH_RECORDS ||
-      (batch.length > 0 && bytes + size > MAX_BATCH_BYTES)
-    ) {
+    const size = record.isCompressed ? maxBytes : sizeBound(record)
+    if (batch.length === MAX_BATCH_RECORDS || (batch.length > 0 && bytes + size > maxBytes)) {
       yield batch
       batch = []
-      bytes = 0
+      bytes = HEADER_SIZE
     }
     batch.push(record)
     bytes += size

@@ -1,3 +1,6 @@
+import { kindOf, type SeedValue } from './seed-value.js'
+import { timestampMs } from './timestamp.js'
+
 /**
  * A record to produce. Keys and values other than strings, bytes and null are serialized as JSON.
  */
@@ -20,34 +23,18 @@ export interface HeaderSeed {
   readonly value: SeedValue
 }
 
-/** A string, bytes (`{ base64 }` in files) or a value to serialize as JSON. */
-export type SeedValue =
-  | null
-  | string
-  | number
-  | boolean
-  | object
-  | Uint8Array
-  | { readonly base64: string }
-
-/**
- * Matches dates that start with the year or name the month. `Date.parse` also accepts ambiguous
- * forms such as 1/2/2026 and 1.5.
- */
-const DATE = /^(\d{4}(?!\d)|[+-]\d{6}-|.*\b(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))/i
 const RECORD_FIELDS = ['partition', 'key', 'value', 'headers', 'timestamp']
 
 /** @throws TypeError */
 export function checkRecord(at: string, value: unknown, moreFields: readonly string[] = []): void {
-  const fields = [...RECORD_FIELDS, ...moreFields]
+  const fields = RECORD_FIELDS.concat(moreFields)
   const { partition, headers, timestamp } = objectAt(at, value, fields)
   if (partition !== undefined) requireInteger(`${at}.partition`, partition, 0)
   if (headers !== undefined) checkHeaders(`${at}.headers`, headers)
-  if (timestamp === undefined || Number.isSafeInteger(timestamp)) return
-  const isDate =
-    typeof timestamp === 'string' ? DATE.test(timestamp) : kindOf(timestamp) === '[object Date]'
-  if (isDate && !Number.isNaN(timestampMs(timestamp as string | Date))) return
-  throw new TypeError(`${at}.timestamp must be epoch milliseconds or an ISO 8601 date`)
+  if (timestamp === undefined || timestampMs(timestamp) !== undefined) return
+  const found =
+    typeof timestamp === 'string' ? `, but is ${JSON.stringify(timestamp.slice(0, 40))}` : ''
+  throw new TypeError(`${at}.timestamp must be epoch milliseconds or an ISO 8601 date${found}`)
 }
 
 function checkHeaders(at: string, headers: unknown): void {
@@ -59,13 +46,6 @@ function checkHeaders(at: string, headers: unknown): void {
     const { name } = objectAt(`${at}[${i}]`, header, ['name', 'value'])
     if (typeof name !== 'string') throw new TypeError(`${at}[${i}].name must be a string`)
   }
-}
-
-/** Avoids instanceof, because test runners that isolate modules create dates in other realms. */
-const kindOf = (value: unknown): string => Object.prototype.toString.call(value)
-
-export function timestampMs(timestamp: number | string | Date): number {
-  return typeof timestamp === 'string' ? Date.parse(timestamp) : Number(timestamp)
 }
 
 /**

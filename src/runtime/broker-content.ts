@@ -9,7 +9,7 @@ import type { SchemaRegistry } from '../schema-registry/registry.js'
 import type { FaultRegistry } from './faults/fault-registry.js'
 import type { RemovedMembers } from './removed-members.js'
 import type { RequestGate } from './request-gate.js'
-import type { Seed } from './seed/seed.js'
+import type { LoadedSeed } from './seed/seed.js'
 import { SeedLoader } from './seed/seed-loader.js'
 import type { ServerFaults } from './server-faults.js'
 import { capture, resourceConfigs } from './snapshot/capture.js'
@@ -37,6 +37,9 @@ export interface BrokerContentOptions {
   readonly registry: () => Promise<SchemaRegistry>
 }
 
+/** Returns warnings. */
+type ApplySeeds = (loader: SeedLoader) => Promise<readonly string[]>
+
 /** The content that a reset, restore or undo removed. */
 export interface RestoreResult {
   /** Names of the removed topics. */
@@ -54,7 +57,7 @@ export class BrokerContent {
   /** The state that `reset` restores: the state after the last seed. */
   #baseline: BrokerSnapshot
   /** Seeds that were applied before a baseline could be captured. The next reset applies them again. */
-  #before: readonly Seed[] = []
+  #before: readonly LoadedSeed[] = []
 
   constructor(private readonly options: BrokerContentOptions) {
     this.#admin = new Admin(options.running)
@@ -64,20 +67,21 @@ export class BrokerContent {
   }
 
   /** Applies the startup seeds (see {@link SeedLoader.begin}) and makes the result the reset baseline. */
-  async begin(seeds: readonly Seed[]): Promise<void> {
+  async begin(seeds: readonly LoadedSeed[]): Promise<void> {
     if (seeds.length > 0) await this.#seedExclusively((loader) => loader.begin(seeds))
   }
 
   /** Records the seeds that an already running broker started with. */
-  setStartupSeeds(seeds: readonly Seed[]): void {
+  setStartupSeeds(seeds: readonly LoadedSeed[]): void {
     this.#before = seeds
   }
 
   /**
    * Adds a seed to the existing data and makes the result the reset baseline.
+   * @returns warnings, which are also logged
    * @throws TypeError or KafkaError if the seed cannot be applied
    */
-  seed(seed: Seed): Promise<void> {
+  seed(seed: LoadedSeed): Promise<readonly string[]> {
     return this.#seedExclusively((loader) => loader.apply(seed))
   }
 
@@ -119,7 +123,7 @@ export class BrokerContent {
   }
 
   /** @param seeds applied after the snapshot is restored */
-  #replace(snapshot: BrokerSnapshot, seeds: readonly Seed[] = []): Promise<RestoreResult> {
+  #replace(snapshot: BrokerSnapshot, seeds: readonly LoadedSeed[] = []): Promise<RestoreResult> {
     return this.options.gate.closedDuring(async () => {
       const undo = this.isUndoEnabled ? await this.#keep() : 'unneeded'
       const replaced = await this.#restoreTo(snapshot)
@@ -181,14 +185,18 @@ export class BrokerContent {
     }
   }
 
-  #seedExclusively(seed: (loader: SeedLoader) => Promise<void>): Promise<void> {
+  #seedExclusively(seed: ApplySeeds): Promise<readonly string[]> {
     return this.options.gate.closedDuring(() => this.#seed(seed))
   }
 
-  async #seed(seed: (loader: SeedLoader) => Promise<void>): Promise<void> {
+  async #seed(seed: ApplySeeds): Promise<readonly string[]> {
     const { running, nowMs, registry } = this.options
-    await seed(new SeedLoader({ running: running(), admin: this.#admin, nowMs, registry }))
+    const warnings = await seed(
+      new SeedLoader({ running: running(), admin: this.#admin, nowMs, registry }),
+    )
+    for (const warning of warnings) running().services.logger.warn({ seed: true }, warning)
     this.#baseline = await this.#capture()
+    return warnings
   }
 
   async #capture(): Promise<BrokerSnapshot> {

@@ -33,7 +33,7 @@ import type { BrokerOptions, ManagedBrokers, TopicOptions } from './running-brok
 import { BrokerAcls } from './security/acls.js'
 import type { BrokerSecurity } from './security/broker-security.js'
 import type { ClientAccess, ClientIdentity } from './security/client-access.js'
-import { checkTopic, type Seed } from './seed/seed.js'
+import { checkTopic, type LoadedSeed, type Seed } from './seed/seed.js'
 import { loadSeed } from './seed/seed-file.js'
 import type { Instrumented } from './server-faults.js'
 import type { BrokerSnapshot } from './snapshot/snapshot.js'
@@ -247,7 +247,7 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
   }
 
   /** Applies the startup seeds, users and ACLs. */
-  protected async begin(seeds: readonly Seed[]): Promise<void> {
+  protected async begin(seeds: readonly LoadedSeed[]): Promise<void> {
     await this.content.begin(seeds)
     await this.#resetAccess()
   }
@@ -358,6 +358,7 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
       ...this.controls,
       broker: this,
       content: {
+        seed: (seed) => this.content.seed(seed),
         reset: () => this.#reset(),
         undo: () => this.content.undo(),
         restore: (snapshot) => this.content.restore(snapshot),

@@ -7,7 +7,7 @@ import { checkOptions } from './check-options.js'
 import type { ConsoleLoader, ControlContext } from './control/context.js'
 import type { BrokerOptions, ManagedBroker } from './running-broker.js'
 import { BrokerSecurity } from './security/broker-security.js'
-import type { Seed } from './seed/seed.js'
+import type { LoadedSeed } from './seed/seed.js'
 import { loadSeed } from './seed/seed-file.js'
 import type { TestNode } from './test-node.js'
 import { withDefaultLogger } from './user-logger.js'
@@ -61,7 +61,7 @@ export class TestBroker extends BrokersUnderTest implements ManagedBroker {
     node: TestNode,
     options: BrokerOptions,
     security: BrokerSecurity | undefined,
-    seeds: readonly Seed[],
+    seeds: readonly LoadedSeed[],
     registry: RegistryServer | undefined,
   ): TestBroker {
     const broker = new TestBroker(

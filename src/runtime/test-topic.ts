@@ -38,6 +38,8 @@ export class TestTopic extends InspectedTopic implements TestedTopic {
       )
     }
     const loader = new SeedLoader({ running: usable(), admin: new Admin(usable), nowMs })
-    await loader.apply({ topics: { [this.name]: { records: seeds } } })
+    // Unlike a seed, a producer does not get more partitions by naming them.
+    const created = this.exists() ? {} : { partitions: config.current.get('num.partitions') }
+    await loader.apply({ topics: { [this.name]: { ...created, records: seeds } } })
   }
 }

@@ -23,14 +23,15 @@ export function loggerOf(given: Logger | undefined): Logger {
 }
 
 /**
- * Adds the default logger to options that have none. It is silent except for configuration warnings, which
- * have a `config` or `configs` field. Each becomes one process warning, however many nodes log it.
+ * Adds the default logger to options that have none. It is silent except for warnings that have a
+ * `config`, `configs` or `seed` field. Each becomes one process warning, however many nodes log it.
  */
 export function withDefaultLogger<T extends { readonly logger?: Logger }>(options: T): T {
   if (options.logger !== undefined) return options
   const reported = new Set<string>()
   const warn: Logger['warn'] = (fields, message) => {
-    if (!('config' in fields || 'configs' in fields) || reported.has(message)) return
+    if (!['config', 'configs', 'seed'].some((name) => name in fields) || reported.has(message))
+      return
     if (reported.size === MAX_REMEMBERED_WARNINGS) reported.clear()
     reported.add(message)
     warnProcess(message)

@@ -2,6 +2,9 @@ const UTF_8 = 'utf-8'
 const UTF_16_LE = 'utf-16le'
 const UTF_16_BE = 'utf-16be'
 const LINE_FEED = 0x0a
+export const LINE_END = /\r\n|\r|\n/
+/** Enough for the Base64 of a record of the default `socket.request.max.bytes`. */
+export const MAX_LINE_LENGTH = 150_000_000
 
 /**
  * Decodes a file or request body as UTF-8 or UTF-16, which Windows editors and shells also write.
@@ -14,9 +17,70 @@ export function textOf(bytes: Uint8Array): string {
   const encoding = encodingOf(bytes)
   const text = tryDecode(bytes, encoding)
   if (text !== undefined) return text
-  if (encoding !== UTF_8) throw new TypeError('the text starts as UTF-16 but is not valid UTF-16')
-  throw new TypeError(
-    `line ${firstInvalidLine(bytes)} is not valid UTF-8 (it may be Windows-1252 or Latin-1): save the file as UTF-8`,
+  throw encodingError(encoding, bytes, 0)
+}
+
+/** Like {@link textOf}, but for a stream. The first chunk must have the first two bytes. */
+export async function* textChunks(
+  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+): AsyncGenerator<string> {
+  let decoder: InstanceType<typeof TextDecoder> | undefined
+  let lineFeeds = 0
+  let lastLine: Uint8Array = new Uint8Array()
+  const decode = (chunk: Uint8Array, stream: boolean): string => {
+    decoder ??= new TextDecoder(encodingOf(chunk), { fatal: true })
+    try {
+      return decoder.decode(chunk, { stream })
+    } catch {
+      throw encodingError(decoder.encoding, Uint8Array.from([...lastLine, ...chunk]), lineFeeds)
+    }
+  }
+  for await (const chunk of chunks) {
+    yield decode(chunk, true)
+    for (const byte of chunk) if (byte === LINE_FEED) lineFeeds++
+    lastLine = chunk.subarray(chunk.lastIndexOf(LINE_FEED) + 1)
+  }
+  yield decode(new Uint8Array(), false)
+}
+
+/** Consecutive complete lines of a text. */
+export interface LineChunk {
+  readonly lines: string
+  /** The 1-based number of the first line. */
+  readonly firstLine: number
+}
+
+/**
+ * Regroups a stream of text at line ends. LF, CRLF and CR each end a line.
+ *
+ * @throws TypeError if a line exceeds {@link MAX_LINE_LENGTH}
+ */
+export async function* lineChunks(
+  chunks: AsyncIterable<string> | Iterable<string>,
+): AsyncGenerator<LineChunk> {
+  let held = ''
+  let firstLine = 1
+  for await (const chunk of chunks) {
+    // A final CR may be the first half of a CRLF.
+    const end = Math.max(chunk.lastIndexOf('\n'), chunk.slice(0, -1).lastIndexOf('\r')) + 1
+    if (end > 0) {
+      const lines = held + chunk.slice(0, end)
+      held = ''
+      yield { lines, firstLine }
+      firstLine += lines.split(LINE_END).length - 1
+    }
+    held += chunk.slice(end)
+    if (held.length <= MAX_LINE_LENGTH) continue
+    throw new TypeError(`line ${firstLine} exceeds the limit of ${MAX_LINE_LENGTH} characters`)
+  }
+  if (held !== '') yield { lines: held, firstLine }
+}
+
+/** @param linesBefore the number of lines that precede the bytes */
+function encodingError(encoding: string, bytes: Uint8Array, linesBefore: number): TypeError {
+  if (encoding !== UTF_8) return new TypeError('the text starts as UTF-16 but is not valid UTF-16')
+  return new TypeError(
+    `line ${linesBefore + firstInvalidLine(bytes)} is not valid UTF-8 (it may be Windows-1252 or Latin-1): save the file as UTF-8`,
   )
 }
 

@@ -138,3 +138,25 @@ t.test('exports and imports messages, and changes a topic config', async (t) => 
   await page.getByRole('button', { name: 'Set' }).click()
   await page.getByRole('row', { name: /^retention.ms 60000 topic override/ }).waitFor()
 })
+
+t.test('an import checks the whole file first, and warns about expired records', async (t) => {
+  const broker = await start(t, { topics: { to: {} } })
+  const page = await openPage(t, broker.controlUrl!, 'topics/to')
+  const dialog = page.getByRole('dialog')
+  const send = async (...lines: object[]) => {
+    const buffer = Buffer.from(lines.map((line) => JSON.stringify(line)).join('\n'))
+    const file = { name: 'old.jsonl', mimeType: 'text/plain', buffer }
+    await dialog.locator('input[type=file]').setInputFiles(file)
+    await page.getByRole('button', { name: 'Produce all' }).click()
+  }
+  await page.getByRole('button', { name: 'Import' }).click()
+  // The invalid line is in the second request.
+  const large = { value: 'x'.repeat(600_000) }
+  await send(large, large, { partition: 2 })
+  await dialog.getByText(/old.jsonl: line 3: the record: to-2/).waitFor()
+  t.equal(await broker.topic('to').count(), 0)
+  await send({ value: 'old', timestamp: 1577836800000 })
+  await dialog.getByText(/already older than the retention.ms of topic to/).waitFor()
+  await page.getByRole('button', { name: 'Done' }).click()
+  await rowOf(page, 'old').waitFor()
+})

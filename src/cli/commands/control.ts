@@ -2,6 +2,7 @@ import { absolutePath } from '../../env/disk/absolute-path.js'
 import { NodeDisk } from '../../env/disk/node-disk.js'
 import { type SeedFormat, seedFormatOf, topicIn } from '../../runtime/seed/seed-file.js'
 import { type ApiResponse, ControlApiError, path } from '../control/client.js'
+import { printWarning } from '../terminal.js'
 import { UsageError } from '../usage.js'
 import type { CommandForm } from './command.js'
 import { cell, table, timeText } from './table.js'
@@ -12,9 +13,10 @@ const MEDIA_TYPES: Readonly<Record<SeedFormat, string>> = {
   yaml: 'application/yaml',
   jsonl: 'application/jsonl',
   csv: 'text/csv',
+  tsv: 'text/tab-separated-values',
 }
 /** Formats whose records may omit the topic, which then defaults to the file name. */
-const NAMED_BY_FILE: ReadonlySet<SeedFormat> = new Set(['jsonl', 'csv'])
+const NAMED_BY_FILE: ReadonlySet<SeedFormat> = new Set(['jsonl', 'csv', 'tsv'])
 const NO_ADDRESS = 'none'
 
 export const brokerControlCommands: readonly CommandForm[] = [
@@ -85,11 +87,17 @@ export const testDataCommands: readonly CommandForm[] = [
       },
     },
     run: async ({ api, args, value }) => {
-      let json: ApiResponse
-      for (const file of args) {
-        const { content, format, topic } = readSeedFile(file, value('topic'))
-        json = await withFileName(file, api.send('/seed', content, MEDIA_TYPES[format], { topic }))
+      const seeds = args.map((file) => ({ file, ...readSeedFile(file, value('topic')) }))
+      const warnings: string[] = []
+      for (const [i, { file, content, format, topic }] of seeds.entries()) {
+        const sending = api.send('/seed', content, MEDIA_TYPES[format], { topic })
+        const response = await withFileName(file, args.slice(0, i), sending)
+        for (const warning of response.warnings ?? []) {
+          warnings.push(`${file}: ${warning}`)
+          printWarning(warnings.at(-1)!)
+        }
       }
+      const json = { done: true, ...(warnings.length === 0 ? {} : { warnings }) }
       return { json, lines: args.map((file) => `seeded ${cell(file)}`) }
     },
   },
@@ -167,13 +175,19 @@ function snapshotsOutput(json: ApiResponse) {
   return { json, lines: table(['SNAPSHOT', 'TOPICS', 'GROUPS', 'BYTES'], rows) }
 }
 
-/** Prefixes control API errors with the file name. */
-async function withFileName<T>(file: string, sending: Promise<T>): Promise<T> {
+/** Prefixes control API errors with the file name, and lists the files that were loaded before. */
+async function withFileName<T>(
+  file: string,
+  loaded: readonly string[],
+  sending: Promise<T>,
+): Promise<T> {
   try {
     return await sending
   } catch (error) {
-    const isRejected = error instanceof ControlApiError && error.code !== undefined
-    throw isRejected ? new ControlApiError(`${file}: ${error.message}`, error.code) : error
+    if (!(error instanceof ControlApiError) || error.code === undefined) throw error
+    const hint = error.code === 'BODY_TOO_LARGE' ? '; use samsa start --seed or samsa import' : ''
+    const before = loaded.length === 0 ? '' : ` (already loaded: ${loaded.join(', ')})`
+    throw new ControlApiError(`${file}: ${error.message}${hint}${before}`, error.code)
   }
 }
 

@@ -18,6 +18,7 @@ import { schemaCommands } from './schemas.js'
 import { shareGroupCommands } from './share-groups.js'
 import { topicCommands } from './topics.js'
 import { transactionCommands } from './transactions.js'
+import { transferCommands } from './transfer.js'
 import { waitCommands } from './waits.js'
 import { decodeCommands, tapCommands } from './wire.js'
 
@@ -26,6 +27,7 @@ const KAFKA_COMMANDS: readonly CommandForm[] = [
   ...topicCommands,
   ...recordCommands,
   ...schemaCommands,
+  ...transferCommands,
   ...groupCommands,
   ...shareGroupCommands,
   ...configCommands,

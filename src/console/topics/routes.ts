@@ -18,13 +18,16 @@ import {
 } from '../../http/schema.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { decodedParts, decodedRows, encodedRow } from '../../records/decoded-rows.js'
-import { jsonLine, parseJsonLines } from '../../records/json-lines.js'
+import { parseWithRecords } from '../../records/exact-records.js'
+import { SchemaCollector } from '../../records/exported-schemas.js'
+import { exportedLine, exportText } from '../../records/json-lines.js'
 import type { StoredRecord } from '../../records/message-row.js'
 import { produceRecords } from '../../records/produce-records.js'
 import { OPERATORS, PLACES, recordFilter } from '../../records/record-filter.js'
 import { checkRecord, type RecordSeed } from '../../records/record-seed.js'
 import type { ConsoleContext } from '../context.js'
 import { groupsOfTopic } from '../groups/overview.js'
+import { importRoute } from './import-route.js'
 import {
   MAX_PREVIEW_BYTES,
   type MessagePage,
@@ -47,6 +50,8 @@ const DETAIL_BYTES = 256 * 1024
 /** Budget for one export response. The last record may exceed it. */
 const EXPORT_BUDGET = { bytes: 4 * 1024 * 1024, ms: 2000 }
 const MAX_EXPORTED = 10_000
+const UNCOMMITTED_WARNING =
+  'The file includes records of aborted or open transactions. To export only committed records, use samsa export'
 
 const Offsets = mapOf(integer(undefined, 0))
 const Position = either(
@@ -217,21 +222,14 @@ const recordRoutes = (): readonly Route<ConsoleContext>[] => [
     method: 'POST',
     path: '/topics/{topic}/records',
     body: object({ records: list(anyObject()) }),
+    parseJson: parseWithRecords,
     handle: ({ context, params, body: { records } }) =>
       withBadRequestErrors(() => {
         for (const [i, record] of records.entries()) checkRecord(`records[${i}]`, record)
         return produced(context, params.topic!, records as readonly RecordSeed[])
       }),
   }),
-  route({
-    method: 'POST',
-    path: '/topics/{topic}/import',
-    body: object({ lines: text(), firstLine: integer() }),
-    handle: ({ context, params, body: { lines, firstLine } }) =>
-      withBadRequestErrors(() =>
-        produced(context, params.topic!, parseJsonLines(lines, firstLine)),
-      ),
-  }),
+  importRoute(),
   // Returns as many records as fit in one response, as JSON Lines.
   route({
     method: 'POST',
@@ -239,22 +237,21 @@ const recordRoutes = (): readonly Route<ConsoleContext>[] => [
     body: object({ at: Position }, Selection),
     handle: async ({ context, params, body }) => {
       const brokers = context.brokers()
-      const withBadRequestErrors = { ...body, direction: 'after', max: MAX_EXPORTED } as const
-      const query = await queryOf(context, params.topic!, withBadRequestErrors)
+      const request = { ...body, direction: 'after', max: MAX_EXPORTED } as const
+      const query = await queryOf(context, params.topic!, request)
       const lineOf = (stored: StoredRecord) => ({
         offset: stored.record.offset,
         timestampMs: stored.record.timestamp,
-        line: `${jsonLine(stored)}\n`,
+        isUncommitted: stored.transaction === 'aborted' || stored.transaction === 'open',
+        ...exportedLine(stored),
       })
       const page = await messagePage(brokers, systemClock, query, lineOf, EXPORT_BUDGET)
       const { rows, after, ends, looked } = page
-      return {
-        lines: rows.map(({ line }) => line).join(''),
-        count: rows.length,
-        after,
-        ends,
-        looked,
-      }
+      const collector = new SchemaCollector(context.schemas, query.topic)
+      const lines = await exportText(rows, collector)
+      const { warnings } = collector
+      if (rows.some(({ isUncommitted }) => isUncommitted)) warnings.push(UNCOMMITTED_WARNING)
+      return { lines, count: rows.length, after, ends, looked, warnings }
     },
   }),
 ]

@@ -25,6 +25,21 @@ const CHUNK_BYTES = 1024 * 1024
 export const fileChunks = (path: string): AsyncIterable<Buffer> =>
   fs.createReadStream(path, { highWaterMark: CHUNK_BYTES })
 
+export interface FileWriter {
+  write(text: string): Promise<void>
+  close(): Promise<void>
+}
+
+/**
+ * Creates or truncates a file, for sequential writes.
+ *
+ * @throws NodeJS.ErrnoException
+ */
+export async function createNamedFile(path: string): Promise<FileWriter> {
+  const file = await fs.promises.open(path, 'w')
+  return { write: (text) => file.writeFile(text), close: () => file.close() }
+}
+
 export const OWNER_ONLY = 0o600
 const OWNER_BITS = 0o700
 const GROUP_AND_OTHER_BITS = 0o077

@@ -43,7 +43,7 @@ export interface HttpHandler {
   /** @returns undefined to close the connection without a response */
   respond(request: HttpRequest): Promise<HttpResponse | undefined>
   /** Builds the response to a request that is malformed or exceeds a limit. */
-  refuse(refusal: HttpRefusal): HttpResponse
+  refuse(refusal: HttpRefusal, maxBodyBytes?: number): HttpResponse
 }
 
 export type HttpRefusal = 'malformed' | 'headersTooLarge' | 'bodyTooLarge' | 'tooSlow' | 'tooMany'

@@ -131,7 +131,7 @@ class AddressServer {
       return
     }
     if (Number(head.headers['content-length'] ?? 0) > limits.maxBodyBytes) {
-      send(response, handler.refuse('bodyTooLarge'))
+      send(response, handler.refuse('bodyTooLarge', limits.maxBodyBytes))
       return
     }
     const onAbandoned = this.#track(request, response)
@@ -189,7 +189,7 @@ class AddressServer {
       if (bytes + piece.length > limits.maxBodyBytes) {
         isTooLarge = true
         pieces.length = 0
-        send(response, handler.refuse('bodyTooLarge'))
+        send(response, handler.refuse('bodyTooLarge', limits.maxBodyBytes))
         return
       }
       bytes += piece.length

@@ -10,6 +10,7 @@ import type { Recording } from '../../wire/capture/recording.js'
 import type { RestoreResult } from '../broker-content.js'
 import type { ManagedCluster } from '../cluster/running-cluster.js'
 import type { ManagedBrokers } from '../running-broker.js'
+import type { LoadedSeed } from '../seed/seed.js'
 import type { BrokerSnapshot } from '../snapshot/snapshot.js'
 import type { TestGroup, TestShareGroup } from '../test-groups.js'
 import type { TestNode } from '../test-node.js'
@@ -20,8 +21,9 @@ export interface ControlContext {
     group(groupId: string): TestGroup
     shareGroup(groupId: string): TestShareGroup
   }
-  /** Like the broker's methods, but they report what they removed. */
+  /** Like the broker's methods, but they report their warnings and what they removed. */
   readonly content: {
+    seed(seed: LoadedSeed): Promise<readonly string[]>
     reset(): Promise<RestoreResult>
     /** @throws UndoError */
     undo(): Promise<RestoreResult>

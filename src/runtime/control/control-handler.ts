@@ -6,6 +6,7 @@ import { type Route, route } from '../../http/route.js'
 import { Router } from '../../http/router.js'
 import { anyObject } from '../../http/schema.js'
 import { BrokerFailedError, NotRunningError } from '../../observe/running-server.js'
+import { RegistryError } from '../../schema-registry/registry-error.js'
 import { Mutex } from '../../util/mutex.js'
 import type { ConsoleFactory, ControlContext } from './context.js'
 import { API_HEADER, API_VERSION, CONSOLE_PATH } from './endpoint.js'
@@ -57,12 +58,16 @@ const after = (prepare: () => void, handler: HttpHandler): HttpHandler => ({
     return refusal
   },
   respond: (request) => handler.respond(request),
-  refuse: (refusal) => handler.refuse(refusal),
+  refuse: (...refusal) => handler.refuse(...refusal),
 })
 
 function failureOf(error: unknown): HttpError | undefined {
   if (error instanceof NotRunningError) return new HttpError(503, 'NOT_RUNNING', error.message)
   if (error instanceof BrokerFailedError) return new HttpError(503, 'BROKER_FAILED', error.message)
+  if (error instanceof RegistryError) {
+    const status = error.status >= 500 ? 503 : 400
+    return new HttpError(status, 'SCHEMA_REGISTRY_ERROR', error.message)
+  }
   return undefined
 }
 

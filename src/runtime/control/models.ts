@@ -160,7 +160,11 @@ export const NewRecord = object(
     partition: integer("Default: chosen by the key's hash, as in the Java client.", 0, MAX_INT32),
     key: RecordValue,
     value: RecordValue,
-    headers: anyObject('Values by name.'),
+    headers: either(
+      anyObject(),
+      list(object({ name: text(), value: RecordValue })),
+      'Values by name, or a list if a name repeats.',
+    ),
     timestamp: either(
       integer(),
       text(),
@@ -384,6 +388,11 @@ export const AdvertisedListeners = object({
 })
 
 export const Done = object({ done: flag() })
+
+export const Seeded = object(
+  { done: flag() },
+  { warnings: list(text(), 'For example, that records are already past the retention time.') },
+)
 
 export const ResetResult = object({
   done: flag(),

@@ -50,8 +50,8 @@ export class TokenGuard implements HttpHandler {
     return this.inside.respond(request)
   }
 
-  refuse(refusal: Parameters<HttpHandler['refuse']>[0]): HttpResponse {
-    return this.inside.refuse(refusal)
+  refuse(...refusal: Parameters<HttpHandler['refuse']>): HttpResponse {
+    return this.inside.refuse(...refusal)
   }
 
   #isKnown({ headers }: HttpHead): boolean {

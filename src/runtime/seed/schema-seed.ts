@@ -2,9 +2,12 @@ import { objectAt } from '../../records/record-seed.js'
 import {
   COMPATIBILITY_LEVELS,
   type CompatibilityLevel,
+  type SchemaContent,
   type SchemaReference,
   type SchemaType,
 } from '../../schema-registry/model.js'
+import type { SchemaRegistry } from '../../schema-registry/registry.js'
+import { RegistryError } from '../../schema-registry/registry-error.js'
 
 /** A schema version of a subject. */
 export interface SchemaSeed {
@@ -56,4 +59,32 @@ function checkSchema(at: string, value: unknown): void {
 function requireOneOf(at: string, value: unknown, values: readonly string[]): void {
   if (values.includes(value as string)) return
   throw new TypeError(`${at} must be one of ${values.join(', ')}`)
+}
+
+export const schemaContent = (seed: SchemaSeed): SchemaContent => ({
+  schemaType: seed.schemaType ?? 'AVRO',
+  schema: typeof seed.schema === 'string' ? seed.schema : JSON.stringify(seed.schema),
+  references: seed.references ?? [],
+})
+
+/** @throws RegistryError that names the subject */
+export async function registerSubjects(
+  registry: SchemaRegistry,
+  subjects: Readonly<Record<string, SubjectSeed>>,
+): Promise<void> {
+  for (const [subject, { compatibility, versions = [] }] of Object.entries(subjects)) {
+    if (compatibility !== undefined) {
+      await registry.updateConfig(subject, { compatibilityLevel: compatibility })
+    }
+    for (const [i, version] of versions.entries()) {
+      try {
+        await registry.register(subject, schemaContent(version))
+      } catch (error) {
+        if (!(error instanceof RegistryError)) throw error
+        const { status, errorCode, message } = error
+        const summary = `schemas.${subject}.versions[${i}]: ${message}`
+        throw new RegistryError(status, errorCode, summary, { cause: error })
+      }
+    }
+  }
 }

@@ -1,24 +1,29 @@
+import { ConfigException } from '../../metadata/config/config-exception.js'
 import { ConfigResourceType } from '../../metadata/config/resource.js'
 import type { Admin } from '../../observe/admin/admin.js'
 import { groupIds } from '../../observe/inspect/groups.js'
 import type { Running } from '../../observe/running-server.js'
 import type { OffsetToCommit } from '../../observe/views.js'
-import { produceRecords } from '../../records/produce-records.js'
-import type { RecordSeed } from '../../records/record-seed.js'
+import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
+import { prepareRecord } from '../../records/produce-records.js'
+import { type ImportTopic, RecordImport, type SourceRecord } from '../../records/record-import.js'
+import type { TopicConfigs } from '../../records/record-summary.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import { RegistryError } from '../../schema-registry/registry-error.js'
 import { configTexts } from '../config-texts.js'
-import type { SubjectSeed } from './schema-seed.js'
+import { registerSubjects } from './schema-seed.js'
 import {
   commitsOf,
   type GroupSeed,
+  type LoadedSeed,
   type Seed,
   type ShareGroupSeed,
   type TopicSeed,
-  withoutExisting,
 } from './seed.js'
+import type { SeedSerializer } from './seed-serializer.js'
 
 const ALL_CONTEXTS = ':*:'
+
+type Topics = readonly (readonly [name: string, seed: TopicSeed | null])[]
 
 export interface SeedLoaderOptions {
   readonly running: Running
@@ -33,50 +38,83 @@ export interface SeedLoaderOptions {
 export class SeedLoader {
   constructor(private readonly options: SeedLoaderOptions) {}
 
-  /** @throws KafkaError or RegistryError that names the rejected topic, group or subject */
-  async apply({ topics = {}, groups = {}, shareGroups = {}, schemas = {} }: Seed): Promise<void> {
-    const { running, nowMs } = this.options
-    await this.#createTopics(topics)
-    for (const [subject, seed] of Object.entries(schemas)) {
-      await registerSubject(await this.options.registry!(), subject, seed)
+  /**
+   * Checks all records of a seed, and then applies it.
+   * @param filled topics that get no records
+   * @returns warnings
+   * @throws TypeError, KafkaError or RegistryError that names the rejected record, topic, group or subject
+   */
+  async apply(seed: LoadedSeed, filled: ReadonlySet<string> = new Set()): Promise<string[]> {
+    const { locate = (message: string) => message } = seed
+    try {
+      return (await this.#apply(seed, filled)).map(locate)
+    } catch (error) {
+      if (error instanceof Error) error.message = locate(error.message)
+      throw error
     }
-    for (const [topic, seed] of Object.entries(topics)) {
-      if (seed?.records === undefined) continue
-      const { size } = running.services.metadata.topicsByName.get(topic)!.partitions
-      const records = await this.#written(topic, seed)
-      await produceRecords(running, { name: topic, partitions: size }, records, nowMs)
-    }
-    for (const [groupId, seed] of Object.entries(groups)) {
-      await this.options.admin.commitOffsets(groupId, this.#commits(seed))
-    }
-    for (const [groupId, seed] of Object.entries(shareGroups)) await this.#share(groupId, seed)
   }
 
   /**
-   * Applies the startup seeds. Existing data is left unchanged, so that a second start does not add the same
-   * records again.
+   * Applies the startup seeds. Existing groups and subjects are left unchanged, and so are the records of
+   * topics that have had records, so that a second start does not add the same records again.
+   * @returns warnings
    * @throws TypeError, KafkaError or RegistryError if a seed cannot be applied
    */
-  async begin(seeds: readonly Seed[]): Promise<void> {
-    if (seeds.length === 0) return
+  async begin(seeds: readonly LoadedSeed[]): Promise<string[]> {
+    if (seeds.length === 0) return []
     const { running } = this.options
     const { metadata } = running.services
     await running.waitForGroupsLoaded()
+    // Look these up first, so that data from one seed does not count as existing for the next.
     const groups = new Set(await groupIds(running))
     const subjects = new Set(await this.#subjects(seeds))
     const hasHadRecords = (topic: string): boolean =>
       [...(metadata.topicsByName.get(topic)?.partitions.keys() ?? [])].some(
         (partition) => (running.log(topic, partition)?.logEndOffset ?? 0) > 0,
       )
-    // Filter all seeds first, so that data from one seed does not count as existing for the next.
-    const absent = seeds.map((seed) =>
-      withoutExisting(seed, {
-        hasHadRecords,
-        hasGroup: (groupId) => groups.has(groupId),
-        hasSubject: (subject) => subjects.has(subject),
-      }),
-    )
-    for (const seed of absent) await this.apply(seed)
+    const names = seeds.flatMap(({ topics = {} }) => Object.keys(topics))
+    const filled = new Set(names.filter(hasHadRecords))
+    const warnings: string[] = []
+    for (const seed of seeds) {
+      const absent = {
+        ...seed,
+        groups: without(seed.groups, groups),
+        shareGroups: without(seed.shareGroups, groups),
+        schemas: without(seed.schemas, subjects),
+      }
+      warnings.push(...(await this.apply(absent, filled)))
+    }
+    return warnings
+  }
+
+  async #apply(seed: LoadedSeed, filled: ReadonlySet<string>): Promise<string[]> {
+    const { running, nowMs, registry } = this.options
+    const topics = Object.entries(seed.topics ?? {})
+    const unfilled = topics.filter(([name]) => !filled.has(name))
+    const serializer = await this.#serializer(seed, unfilled)
+    const records = seed.records ?? (await readRecords(unfilled, serializer))
+    const planned = new Map(topics.map(([name, each]) => [name, this.#plan(name, each, records)]))
+    const targets = new Map(unfilled.map(([name]) => [name, planned.get(name)!]))
+    const warnings = records.check(targets, nowMs())
+    if (topics.length > 0) this.#checkOffsets(seed, planned)
+
+    await this.#createTopics(topics, planned)
+    const { schemas = {} } = seed
+    if (Object.keys(schemas).length > 0) await registerSubjects(await registry!(), schemas)
+    await serializer?.assignIds()
+    if (targets.size > 0) warnings.push(...(await records.registerSchemas(registry!, running)))
+    await records.reportingProgress(async () => {
+      await records.write({ brokers: running, topics: targets, nowMs })
+      await this.#applyGroups(seed)
+    })
+    return warnings
+  }
+
+  async #applyGroups({ groups = {}, shareGroups = {} }: Seed): Promise<void> {
+    for (const [groupId, seed] of Object.entries(groups)) {
+      await this.options.admin.commitOffsets(groupId, this.#commits(seed))
+    }
+    for (const [groupId, seed] of Object.entries(shareGroups)) await this.#share(groupId, seed)
   }
 
   /** Returns the existing subjects. Loads the registry only if a seed has schemas. */
@@ -86,35 +124,73 @@ export class SeedLoader {
     return registry?.subjects({ subjectPrefix: ALL_CONTEXTS, deleted: true }) ?? []
   }
 
-  /** Serializes keys and values with the topic's schemas, if it has any. */
-  async #written(topic: string, seed: TopicSeed): Promise<readonly RecordSeed[]> {
-    const { records = [], keySchema, valueSchema } = seed
-    if (records.length === 0 || (keySchema ?? valueSchema) === undefined) return records
-    const { serializeRecords } = await import('./serialize-records.js')
-    return serializeRecords(await this.options.registry!(), topic, seed)
+  /** Loads the registry only if some records need a schema. */
+  async #serializer({ schemas = {} }: Seed, topics: Topics): Promise<SeedSerializer | undefined> {
+    if (!topics.some(([, topic]) => needsSchema(topic))) return undefined
+    const { SeedSerializer } = await import('./seed-serializer.js')
+    return new SeedSerializer(await this.options.registry!(), schemas)
   }
 
-  async #createTopics(topics: NonNullable<Seed['topics']>): Promise<void> {
+  /** Describes a topic as it will be when the records are written. @throws TypeError */
+  #plan(name: string, seed: TopicSeed | null, records: RecordImport): ImportTopic {
+    const { metadata, config } = this.options.running.services
+    const existing = metadata.topicsByName.get(name)?.partitions.size
+    const wanted = seed?.partitions
+    if (existing !== undefined && wanted !== undefined && wanted !== existing) {
+      throw new TypeError(
+        `Topic ${name} already has ${existing} partitions, but the seed specifies ${wanted}`,
+      )
+    }
+    const implied = () => records.summaries.get(name)?.impliedPartitions(name) ?? 1
+    const partitions =
+      existing ?? wanted ?? Math.max(implied(), config.current.get('num.partitions'))
+    return { partitions, configs: this.#configs(name, seed) }
+  }
+
+  #configs(topic: string, seed: TopicSeed | null): TopicConfigs {
+    const { metadata, config } = this.options.running.services
+    const own = [
+      ...metadata.configs(ConfigResourceType.TOPIC, topic),
+      ...configTexts(seed?.configs),
+    ]
+    try {
+      const effective = config.topicConfig(new Map(own))
+      return (name) => effective.text(name)
+    } catch (error) {
+      if (!(error instanceof ConfigException)) throw error
+      // The controller rejects the config before any record is written.
+      return () => undefined
+    }
+  }
+
+  /** @throws KafkaError if a group has an offset for a partition that will not exist */
+  #checkOffsets(seed: Seed, planned: ReadonlyMap<string, ImportTopic>): void {
+    const { topicsByName } = this.options.running.services.metadata
+    for (const [groupId, group] of Object.entries(seed.groups ?? {})) {
+      for (const { topic, partition } of commitsOf(group, () => [0])) {
+        const count = planned.get(topic)?.partitions ?? topicsByName.get(topic)?.partitions.size
+        if (partition < (count ?? 0)) continue
+        const code = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+        const what = `offset of group ${groupId} for ${topic}-${partition}`
+        throw new KafkaError(code, `${what}: ${errorName(code)}`)
+      }
+    }
+  }
+
+  async #createTopics(topics: Topics, planned: ReadonlyMap<string, ImportTopic>): Promise<void> {
     const { running, admin } = this.options
     const { metadata } = running.services
-    const absent = Object.entries(topics).filter(([name]) => !metadata.topicsByName.has(name))
-    const present = Object.entries(topics).filter(([name]) => metadata.topicsByName.has(name))
+    const absent = topics.filter(([name]) => !metadata.topicsByName.has(name))
+    const present = topics.filter(([name]) => metadata.topicsByName.has(name))
     await admin.createTopics(
       absent.map(([name, seed]) => ({
         name,
-        partitions: seed?.partitions,
+        partitions: planned.get(name)!.partitions,
         configs: configTexts(seed?.configs),
       })),
     )
-    for (const [name, seed] of present) {
-      const { size } = metadata.topicsByName.get(name)!.partitions
-      if (seed?.partitions !== undefined && seed.partitions !== size) {
-        throw new TypeError(
-          `Topic ${name} already has ${size} partitions, but the seed specifies ${seed.partitions}`,
-        )
-      }
+    for (const [name, seed] of present)
       await admin.setTopicConfigs(name, configTexts(seed?.configs))
-    }
   }
 
   async #share(groupId: string, { configs, offsets = {} }: ShareGroupSeed): Promise<void> {
@@ -131,26 +207,26 @@ export class SeedLoader {
   }
 }
 
-/** @throws RegistryError that names the subject */
-async function registerSubject(
-  registry: SchemaRegistry,
-  subject: string,
-  { compatibility, versions = [] }: SubjectSeed,
-): Promise<void> {
-  if (compatibility !== undefined) {
-    await registry.updateConfig(subject, { compatibilityLevel: compatibility })
+const needsSchema = (topic: TopicSeed | null): boolean =>
+  (topic?.keySchema ?? topic?.valueSchema) !== undefined && (topic?.records?.length ?? 0) > 0
+
+/** Converts the records that a seed lists in its topics. @throws TypeError or RegistryError */
+async function readRecords(topics: Topics, serializer?: SeedSerializer): Promise<RecordImport> {
+  const chunks: SourceRecord[][] = []
+  for (const [topic, seed] of topics) {
+    const records = needsSchema(seed) ? await serializer!.records(topic, seed!) : seed?.records
+    chunks.push(
+      (records ?? []).map((each, i) => {
+        const at = `topics.${topic}.records[${i}]`
+        return { at, topic, record: prepareRecord(at, each) }
+      }),
+    )
   }
-  for (const [i, { schema, ...rest }] of versions.entries()) {
-    try {
-      await registry.register(subject, { schema: textOf(schema), ...rest })
-    } catch (error) {
-      if (!(error instanceof RegistryError)) throw error
-      const { status, errorCode, message } = error
-      const summary = `schemas.${subject}.versions[${i}]: ${message}`
-      throw new RegistryError(status, errorCode, summary, { cause: error })
-    }
-  }
+  return RecordImport.read(() => chunks)
 }
 
-const textOf = (schema: string | object): string =>
-  typeof schema === 'string' ? schema : JSON.stringify(schema)
+const without = <T>(
+  named: Readonly<Record<string, T>> | undefined,
+  existing: ReadonlySet<string>,
+): Readonly<Record<string, T>> =>
+  Object.fromEntries(Object.entries(named ?? {}).filter(([name]) => !existing.has(name)))

@@ -1,4 +1,5 @@
 import type { OffsetToCommit } from '../../observe/views.js'
+import type { RecordImport } from '../../records/record-import.js'
 import {
   checkRecord,
   objectAt,
@@ -9,7 +10,7 @@ import { checkSubject, type SubjectSeed } from './schema-seed.js'
 
 /** A topic's configuration and records. */
 export interface TopicSeed {
-  /** Number of partitions (default: the broker's `num.partitions`). */
+  /** Number of partitions (default: the broker's `num.partitions`, or more if the records need more). */
   readonly partitions?: number
   readonly configs?: Readonly<Record<string, string | number | boolean>>
   readonly records?: readonly RecordSeed[]
@@ -48,6 +49,14 @@ export interface Seed {
   readonly schemas?: Readonly<Record<string, SubjectSeed>>
 }
 
+/** A validated seed. */
+export interface LoadedSeed extends Seed {
+  /** The records of a JSONL or CSV file, which are parsed again when they are written. */
+  readonly records?: RecordImport
+  /** Adds the file and the line to a message about the seed. */
+  readonly locate?: (message: string) => string
+}
+
 const TOPIC_FIELDS = ['partitions', 'configs', 'records', 'keySchema', 'valueSchema']
 
 /**
@@ -70,36 +79,6 @@ export function checkSeed(value: unknown): Seed {
   }
   return seed as Seed
 }
-
-/** The data that already exists in a directory. */
-export interface ExistingData {
-  hasHadRecords(topic: string): boolean
-  hasGroup(groupId: string): boolean
-  hasSubject(subject: string): boolean
-}
-
-/** Removes existing groups and subjects from a seed, and the records of topics that have had records. */
-export function withoutExisting(
-  { topics = {}, groups = {}, shareGroups = {}, schemas = {} }: Seed,
-  present: ExistingData,
-): Seed {
-  const kept = Object.entries(topics).map(([name, topic]) => [
-    name,
-    topic?.records !== undefined && present.hasHadRecords(name) ? { ...topic, records: [] } : topic,
-  ])
-  return {
-    topics: Object.fromEntries(kept),
-    groups: without(groups, present.hasGroup),
-    shareGroups: without(shareGroups, present.hasGroup),
-    schemas: without(schemas, present.hasSubject),
-  }
-}
-
-const without = <T>(
-  named: Readonly<Record<string, T>>,
-  exists: (name: string) => boolean,
-): Readonly<Record<string, T>> =>
-  Object.fromEntries(Object.entries(named).filter(([name]) => !exists(name)))
 
 /** @throws TypeError */
 export function checkTopic(at: string, value: unknown, fields = TOPIC_FIELDS): void {

@@ -40,6 +40,38 @@ export function framed(id: number, data: Buffer): Buffer {
   return Buffer.concat([head, data])
 }
 
+/** Replaces the schema id of {@link framed} data in place. */
+export function setSchemaId(data: Buffer, id: number): void {
+  data.writeInt32BE(id, 1)
+}
+
+/**
+ * Returns a copy of a record that references other schemas.
+ *
+ * @param replacements the new schemas by the old id or GUID
+ */
+export function withSchemaIds<R extends Pick<LogRecord, 'key' | 'value' | 'headers'>>(
+  record: R,
+  replacements: ReadonlyMap<number | string, { readonly id: number; readonly guid: string }>,
+): R {
+  const replaced = (bytes: Buffer | null): Buffer | null => {
+    const named = bytes && schemaIn(bytes)
+    const schema = named && replacements.get(named.schema)
+    if (!named || !schema) return bytes
+    if (typeof named.schema === 'number') return framed(schema.id, named.rest)
+    const guid = Buffer.from(schema.guid.replaceAll('-', ''), 'hex')
+    return Buffer.concat([Buffer.of(GUID_MAGIC), guid, named.rest])
+  }
+  const part = (name: 'key' | 'value'): Buffer | null => {
+    const hasHeader = record.headers.some(({ key, value }) => key === HEADERS[name] && value)
+    return hasHeader ? record[name] : replaced(record[name])
+  }
+  const headers = record.headers.map(({ key, value }) => {
+    return { key, value: key === HEADERS.key || key === HEADERS.value ? replaced(value) : value }
+  })
+  return { ...record, key: part('key'), value: part('value'), headers }
+}
+
 function schemaIn(bytes: Buffer) {
   if (bytes[0] === ID_MAGIC && bytes.length >= ID_END) {
     const schema = bytes.readInt32BE(1)

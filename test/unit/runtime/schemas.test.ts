@@ -1,3 +1,5 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import t from 'tap'
 import {
   type BrokerOptions,
@@ -6,7 +8,6 @@ import {
   startBroker,
 } from '../../../src/index.js'
 import { checkSeed } from '../../../src/runtime/seed/seed.js'
-import { parseSeed } from '../../../src/runtime/seed/seed-file.js'
 import type { Teardown } from '../../support/teardown.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 
@@ -54,8 +55,8 @@ const register = (broker: RunningBroker, subject: string, title: string) =>
 
 t.test('a seed registers schemas, and a second start leaves them unchanged', async (t) => {
   const directory = temporaryDirectory(t)
-  const seed = await parseSeed(YAML, 'yaml', 'seed.yaml')
-  t.strictSame(await parseSeed(JSON.stringify(seed), 'json', 'seed.json'), seed)
+  const seed = join(temporaryDirectory(t), 'seed.yaml')
+  writeFileSync(seed, YAML)
   const first = await start(t, { seed, directory })
   t.strictSame(await asked(first, '/subjects'), ['customer-value', 'orders-value'])
   t.match(await asked(first, '/subjects/orders-value/versions/2'), { id: 3, schemaType: 'JSON' })

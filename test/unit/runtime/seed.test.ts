@@ -1,18 +1,14 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import t from 'tap'
+import YAML from 'yaml'
 import { partitionForKey } from '../../../src/client/partitioner.js'
 import { startBroker } from '../../../src/index.js'
 import { checkSeed } from '../../../src/runtime/seed/seed.js'
-import {
-  parseSeed,
-  readSeedFile,
-  type SeedFormat,
-  seedFormatOf,
-} from '../../../src/runtime/seed/seed-file.js'
+import { parseSeed, type SeedFormat, seedFormatOf } from '../../../src/runtime/seed/seed-file.js'
 import { textOf } from '../../../src/util/text.js'
-import { temporaryDirectory } from '../../support/teardown.js'
+import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
 
 t.test('keys go to the partitions that the Java client would choose', (t) => {
   // KafkaProducer's own partitioner, asked for these.
@@ -31,54 +27,58 @@ t.test('keys go to the partitions that the Java client would choose', (t) => {
   t.end()
 })
 
+const broker = await startBroker()
+t.teardown(() => broker.close())
+const empty = await broker.snapshot()
+
+/** Seeds an empty broker with a file, and returns the records of `orders`. */
+async function seeded(t: Teardown, name: string, content: string | Uint8Array) {
+  const path = join(temporaryDirectory(t), name)
+  writeFileSync(path, content)
+  await broker.restore(empty)
+  await broker.seed(path)
+  return broker.topic('orders').records()
+}
+
 t.test('parses YAML and JSON seeds', async (t) => {
   const yaml = `
 topics:
   orders:
     partitions: 3
-    configs: { retention.ms: 60000 }
+    configs: { retention.ms: -1 }
     records:
-      - { key: a, value: { total: 12.5 }, headers: { trace: x } }
-      - { key: b, value: null, timestamp: 2026-01-01T00:00:00Z }
+      - { key: a, value: { total: 12.5 }, headers: { trace: x }, partition: 0 }
+      - { key: b, value: null, timestamp: 2026-01-01T00:00:00Z, partition: 0 }
   empty:
 groups:
   billing: { offsets: { orders: { 0: 1 } } }
 `
-  const seed = await parseSeed(yaml, 'yaml', 'seed.yaml')
-  t.strictSame(Object.keys(seed.topics!), ['orders', 'empty'])
-  t.strictSame(seed.topics!.orders!.records![0], {
-    key: 'a',
-    value: { total: 12.5 },
-    headers: { trace: 'x' },
-  })
-  t.strictSame(await parseSeed(JSON.stringify(seed), 'json', 'seed.json'), seed)
+  const files = { 'seed.yaml': yaml, 'seed.json': JSON.stringify(YAML.parse(yaml)) }
+  for (const [name, content] of Object.entries(files)) {
+    t.has(await seeded(t, name, content), [
+      { key: 'a', value: '{"total":12.5}', headers: [{ name: 'trace', value: 'x' }] },
+      { key: 'b', value: null, timestampMs: Date.UTC(2026, 0) },
+    ])
+    t.strictSame(broker.topics(), ['empty', 'orders'])
+    t.equal((await broker.group('billing').offsets())[0]!.offset, 1)
+  }
 })
 
 t.test('JSONL and CSV records default to the topic named after the file', async (t) => {
-  const lines = '{"key":"a","value":1}\n\n{"topic":"other","value":"x","partition":2}\n'
-  t.strictSame(await parseSeed(lines, 'jsonl', 'data/orders.jsonl'), {
-    topics: {
-      orders: { records: [{ key: 'a', value: 1 }] },
-      other: { records: [{ value: 'x', partition: 2 }] },
-    },
-  })
+  const lines = '{"key":"a","value":1}\n\n{"topic":"__proto__","value":"x","partition":2}\n'
+  t.has(await seeded(t, 'orders.jsonl', lines), [{ key: 'a', value: '1' }])
+  t.has(await broker.topic('__proto__').records(), [{ value: 'x', partition: 2 }])
   const rows = 'key,value,partition,timestamp,header.trace\na,"1,5",1,1700000000000,x\nb,,,,\n'
-  t.strictSame(await parseSeed(rows, 'csv', 'orders.csv'), {
-    topics: {
-      orders: {
-        records: [
-          {
-            key: 'a',
-            value: '1,5',
-            partition: 1,
-            timestamp: 1_700_000_000_000,
-            headers: { trace: 'x' },
-          },
-          { key: 'b', value: '' },
-        ],
-      },
+  t.has(await seeded(t, 'orders.csv', rows), [
+    { key: 'b', value: '', partition: 0 },
+    {
+      key: 'a',
+      value: '1,5',
+      partition: 1,
+      timestampMs: 1_700_000_000_000,
+      headers: [{ value: 'x' }],
     },
-  })
+  ])
 })
 
 t.test('seed errors include their location', async (t) => {
@@ -121,11 +121,10 @@ t.test('seed errors include their location', async (t) => {
 })
 
 t.test('reads files saved by editors, shells and spreadsheets', async (t) => {
-  const path = join(temporaryDirectory(t), 'orders.csv')
   const records = [
-    { key: 'Jürgen', value: 'a,b', partition: 0, headers: { Trace: 'x' } },
-    { key: 'b', value: '' },
-    { value: 'c;d' },
+    { key: 'Jürgen', value: 'a,b', headers: [{ name: 'Trace', value: 'x' }] },
+    { key: 'b', value: '', headers: [] },
+    { key: null, value: 'c;d', headers: [] },
   ]
   const rows = (delimiter: string) =>
     [
@@ -150,9 +149,12 @@ t.test('reads files saved by editors, shells and spreadsheets', async (t) => {
     ),
   }
   for (const [how, bytes] of Object.entries(saved)) {
-    writeFileSync(path, bytes)
-    const seed = await readSeedFile(path, (file) => textOf(readFileSync(file)))
-    t.strictSame(seed, { topics: { orders: { records } } }, how)
+    const stored = await seeded(t, 'orders.csv', bytes)
+    t.strictSame(
+      stored.map(({ key, value, headers }) => ({ key, value, headers })),
+      records,
+      how,
+    )
   }
   t.throws(() => textOf(Buffer.from('key\nJürgen', 'latin1')), {
     message: /^line 2 is not valid UTF-8/,
@@ -162,23 +164,7 @@ t.test('reads files saved by editors, shells and spreadsheets', async (t) => {
     message: /^the text starts as UTF-16/,
   })
   const yaml = 'topics:\r  a: {}\r'
-  t.strictSame(await parseSeed(yaml, 'yaml', 'x'), { topics: { a: {} } }, 'YAML, too')
-})
-
-t.test('rejects numbers that JavaScript cannot represent exactly', async (t) => {
-  const long = '{"id": 1234567890123456789}'
-  const kept = '{"id": "1234567890123456789", "n": [9007199254740991, 1e300, -0.5]}'
-  const files: [format: SeedFormat, of: (value: string) => string][] = [
-    ['json', (value) => `{"topics": {"a": {"records": [{"value": ${value}}]}}}`],
-    ['yaml', (value) => `topics:\n  a:\n    records:\n      - value: ${value}`],
-    ['jsonl', (value) => `{"value": ${value}}`],
-  ]
-  for (const [format, of] of files) {
-    const message = /a number near 1234567890123456800 would lose precision/
-    await t.rejects(parseSeed(of(long), format, 'a'), { message }, format)
-    const seed = await parseSeed(of(kept), format, 'a')
-    t.strictSame(seed.topics!.a!.records, [{ value: JSON.parse(kept) }], format)
-  }
+  t.strictSame((await parseSeed(yaml, 'yaml', 'x')).topics, { a: {} }, 'YAML, too')
 })
 
 t.test('rejects ambiguous spreadsheet content', async (t) => {

@@ -1,3 +1,5 @@
+import { type LineChunk, lineChunks, textChunks } from '../../../util/text.js'
+
 /** Starts a browser download. */
 export function saveFile(name: string, parts: readonly BlobPart[]): void {
   const url = URL.createObjectURL(new Blob([...parts]))
@@ -9,25 +11,15 @@ export function saveFile(name: string, parts: readonly BlobPart[]): void {
   setTimeout(() => URL.revokeObjectURL(url), 10_000)
 }
 
-/** Approximate chunk size in characters. */
-const CHUNK_LENGTH = 1_000_000
+/** Chunk size in bytes. */
+const CHUNK_BYTES = 1_000_000
 
-/** Reads a file in chunks of whole lines, each with its first line number. */
-export async function* linesOf(
-  file: Blob,
-): AsyncGenerator<{ readonly lines: string; readonly firstLine: number }> {
-  const reader = file.stream().pipeThrough(new TextDecoderStream()).getReader()
-  let held = ''
-  let firstLine = 1
-  for (;;) {
-    const { value, done } = await reader.read()
-    held += value ?? ''
-    if (!done && held.length < CHUNK_LENGTH) continue
-    const end = done ? held.length : held.lastIndexOf('\n') + 1
-    const lines = held.slice(0, end)
-    if (lines !== '') yield { lines, firstLine }
-    firstLine += lines.split('\n').length - 1
-    held = held.slice(end)
-    if (done) return
+/** Reads a file in chunks of whole lines. @throws TypeError if it is neither UTF-8 nor UTF-16 */
+export const linesOf = (file: Blob): AsyncIterable<LineChunk> =>
+  lineChunks(textChunks(bytesOf(file)))
+
+async function* bytesOf(file: Blob): AsyncGenerator<Uint8Array> {
+  for (let at = 0; at < file.size; at += CHUNK_BYTES) {
+    yield new Uint8Array(await file.slice(at, at + CHUNK_BYTES).arrayBuffer())
   }
 }

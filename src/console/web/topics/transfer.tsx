@@ -1,9 +1,10 @@
 import { useRef, useState } from 'preact/hooks'
-import type { ProducedBatch } from '../../../records/produce-records.js'
+import type { ImportResult } from '../../topics/import-route.js'
 import type { Offsets } from '../../topics/positions.js'
 import type { TopicDetail } from '../../topics/topic-views.js'
-import { post } from '../api.js'
+import { ApiError, post, toApiError } from '../api.js'
 import { Dialog } from '../components/dialog.js'
+import { Tag } from '../components/display.js'
 import { Form } from '../components/form.js'
 import { formatBytes, formatCount, formatNumber } from '../components/format.js'
 import { linesOf, saveFile } from './files.js'
@@ -49,6 +50,7 @@ interface Exported {
   readonly count: number
   readonly after: Offsets
   readonly ends: Offsets
+  readonly warnings: readonly string[]
 }
 
 function Export({
@@ -59,9 +61,11 @@ function Export({
   const { topic, partition, conditions } = selection
   const wanted = bodyOf({ ...selection, withControl: false })
   const [status, setStatus] = useState('')
+  const [warnings, setWarnings] = useState<readonly string[]>([])
   const isStopped = useRef(false)
   const save = async () => {
     const parts: Blob[] = []
+    const found = new Set<string>()
     let [count, bytes] = [0, 0]
     let at: object = { edge: 'oldest' }
     let isAtEnd = false
@@ -71,15 +75,16 @@ function Export({
       parts.push(part)
       bytes += part.size
       count += response.count
+      for (const warning of response.warnings) found.add(warning)
       at = { offsets: response.after }
       isAtEnd = Object.entries(response.ends).every(([each, end]) => response.after[+each]! >= end)
       setStatus(`${formatCount(count, 'message')}, ${formatBytes(bytes)}`)
     }
     if (isStopped.current) return
     saveFile(`${topic}.jsonl`, parts)
-    if (isAtEnd) onClose()
-    else
-      setStatus(`The export stopped after ${formatCount(count, 'message')} at the file size limit.`)
+    const limit = `The export stopped after ${formatCount(count, 'message')}, at the limit of ${formatBytes(MAX_FILE_BYTES)}. To get all messages, use samsa export`
+    setWarnings([...(isAtEnd ? [] : [limit]), ...found])
+    if (isAtEnd && found.size === 0) onClose()
   }
   const close = () => {
     isStopped.current = true
@@ -93,41 +98,90 @@ function Export({
           {conditions.length > 0
             ? `Exports the messages in ${from} that match the filter.`
             : `Exports all messages in ${from} (the topic has ${formatNumber(detail.messages)}).`}{' '}
-          Import, <code>samsa start --seed</code> and tests can read the file.
+          The file includes the schemas that the messages use. Import,{' '}
+          <code>samsa start --seed</code> and tests can read it.
         </div>
         {status && <div role="status">{status}</div>}
+        <Warnings warnings={warnings} />
       </Form>
     </Dialog>
   )
 }
 
+/** A large file can repeat a warning for each of its chunks. */
+const MAX_WARNINGS = 3
+
+const Warnings = ({ warnings }: { warnings: readonly string[] }) => (
+  <>
+    {warnings.slice(0, MAX_WARNINGS).map((warning) => (
+      <div key={warning} role="alert">
+        <Tag tone="warn">Warning</Tag> {warning}.
+      </div>
+    ))}
+  </>
+)
+
+/** Checks the whole file, and then produces its records. Returns warnings. @throws ApiError */
+async function importFile(
+  topic: string,
+  file: File,
+  onStatus: (status: string) => void,
+): Promise<readonly string[]> {
+  const send = (body: object) => post<ImportResult>(`${pathOf(topic)}/import`, body)
+  const warnings = new Set<string>()
+  let schemas: ImportResult['schemas'] = []
+  let [total, produced] = [0, 0]
+  try {
+    for await (const chunk of linesOf(file)) {
+      const result = await send({ ...chunk, schemas, dryRun: true })
+      schemas = result.schemas
+      total += result.count
+      onStatus(`${formatCount(total, 'message')} checked`)
+    }
+    for await (const chunk of linesOf(file)) {
+      const result = await send({ ...chunk, schemas })
+      for (const warning of result.warnings) warnings.add(warning)
+      produced += result.count
+      onStatus(`${formatNumber(produced)} of ${formatCount(total, 'message')} produced`)
+    }
+  } catch (error) {
+    const { code, message, status } = toApiError(error)
+    const before =
+      produced === 0 ? '' : ` (earlier requests produced the first ${produced} of ${total} records)`
+    onStatus('')
+    throw new ApiError(code, `${file.name}: ${message}${before}`, status)
+  }
+  return [...warnings]
+}
+
 function Import({ topic, onClose }: { topic: string; onClose: () => void }) {
   const [file, setFile] = useState<File>()
   const [status, setStatus] = useState('')
-  const importFile = async () => {
-    let count = 0
-    for await (const some of linesOf(file!)) {
-      const response = await post<{ produced: readonly ProducedBatch[] }>(
-        `${pathOf(topic)}/import`,
-        some,
-      )
-      count += response.produced.reduce((sum, each) => sum + each.count, 0)
-      setStatus(`${formatCount(count, 'message')} produced`)
-    }
-    onClose()
+  const [warnings, setWarnings] = useState<readonly string[]>([])
+  const produce = async () => {
+    const found = await importFile(topic, file!, setStatus)
+    if (found.length === 0) onClose()
+    else setWarnings(found)
   }
+  const isDone = warnings.length > 0
   return (
     <Dialog title={`Import to ${topic}`} onClose={onClose}>
-      <Form action="Produce all" disabled={!file} onSubmit={importFile}>
+      <Form
+        action={isDone ? 'Done' : 'Produce all'}
+        disabled={!file}
+        onSubmit={isDone ? onClose : produce}
+      >
         <label class="field">
-          <span>A JSON Lines file from Export or from samsa records --json</span>
+          <span>A JSON Lines file from Export, samsa export or samsa records --json --follow</span>
           <input
             type="file"
             accept=".jsonl,.ndjson,.json"
+            disabled={isDone}
             onChange={(event) => setFile(event.currentTarget.files?.[0])}
           />
         </label>
         {status && <div role="status">{status}</div>}
+        <Warnings warnings={warnings} />
       </Form>
     </Dialog>
   )

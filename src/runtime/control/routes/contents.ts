@@ -4,12 +4,12 @@ import { JSON_TYPE } from '../../../http/router.js'
 import { type JsonSchema, text } from '../../../http/schema.js'
 import type { Mutex } from '../../../util/mutex.js'
 import type { RestoreResult } from '../../broker-content.js'
-import type { Seed } from '../../seed/seed.js'
+import type { LoadedSeed } from '../../seed/seed.js'
 import { parseSeed, type SeedFormat } from '../../seed/seed-file.js'
 import type { BrokerSnapshot } from '../../snapshot/snapshot.js'
 import { UndoError } from '../../snapshot/undo.js'
 import type { ControlContext } from '../context.js'
-import { Done, ResetResult, SeedModel, SnapshotModel, Snapshots } from '../models.js'
+import { Done, ResetResult, Seeded, SeedModel, SnapshotModel, Snapshots } from '../models.js'
 
 const MEDIA_TYPES: Readonly<Record<string, SeedFormat>> = {
   [JSON_TYPE]: 'json',
@@ -19,12 +19,14 @@ const MEDIA_TYPES: Readonly<Record<string, SeedFormat>> = {
   'application/jsonl': 'jsonl',
   'application/x-ndjson': 'jsonl',
   'text/csv': 'csv',
+  'text/tab-separated-values': 'tsv',
 }
 const SCHEMAS: Readonly<Record<SeedFormat, JsonSchema>> = {
   json: SeedModel,
   yaml: SeedModel,
   jsonl: text(),
   csv: text(),
+  tsv: text(),
 }
 /** Limits on the number of stored snapshots and on the total size of their records. */
 const MAX_SNAPSHOTS = 100
@@ -51,12 +53,12 @@ const seedRoute = (changeLock: Mutex): Route<ControlContext> =>
       description:
         'A seed: topics and groups in JSON or YAML, or one record per line in JSONL or CSV.',
     },
-    responseSchema: Done,
-    handle: async ({ context: { broker }, query: { topic }, body, mediaType }) => {
+    responseSchema: Seeded,
+    handle: async ({ context: { content }, query: { topic }, body, mediaType }) => {
       const format = MEDIA_TYPES[mediaType]!
       const seed = await withBadRequestErrors(() => seedIn(String(body), format, topic))
-      await changeLock.run(() => withBadRequestErrors(() => broker.seed(seed)))
-      return { done: true }
+      const warnings = await changeLock.run(() => withBadRequestErrors(() => content.seed(seed)))
+      return { done: true, ...(warnings.length === 0 ? {} : { warnings }) }
     },
   })
 
@@ -182,7 +184,7 @@ const snapshotModel = (id: string, { topics, groups, shareGroups, bytes }: Broke
 })
 
 /** Parses seed content. The text is never interpreted as a path. */
-async function seedIn(content: string, format: SeedFormat, topic = ''): Promise<Seed> {
+async function seedIn(content: string, format: SeedFormat, topic = ''): Promise<LoadedSeed> {
   const seed = await parseSeed(content, format, 'the seed', topic)
   if (Object.hasOwn(seed.topics ?? {}, '')) {
     throw badRequest('Some records have no topic: specify a default with ?topic=NAME')

@@ -4,6 +4,7 @@ import { integer, oneOf } from '../../../http/schema.js'
 import { ConfigResourceType } from '../../../metadata/config/resource.js'
 import type { TopicView } from '../../../observe/views.js'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
+import { parseWithRecords } from '../../../records/exact-records.js'
 import type { RecordSeed } from '../../../records/record-seed.js'
 import { configTexts } from '../../config-texts.js'
 import type { ControlContext } from '../context.js'
@@ -98,6 +99,7 @@ export const topicRoutes = (): readonly Route<ControlContext>[] => [
     operationId: 'produce',
     summary: 'Produce records; a missing topic is auto-created, as for any producer',
     body: NewRecords,
+    parseJson: parseWithRecords,
     responseSchema: Produced,
     handle: async ({ context, params, body }) => {
       const records = body.records as readonly RecordSeed[]

@@ -4,8 +4,8 @@ import { topicDetail, topicsOverview } from '../../../../src/console/topics/topi
 import { systemClock } from '../../../../src/env/time/clock.js'
 import { Admin } from '../../../../src/observe/admin/admin.js'
 import { displayBytes } from '../../../../src/records/display-bytes.js'
-import { jsonLine, parseJsonLines } from '../../../../src/records/json-lines.js'
-import { produceRecords } from '../../../../src/records/produce-records.js'
+import { exportedLine, parseJsonLines } from '../../../../src/records/json-lines.js'
+import { produceRecords, TopicWriter } from '../../../../src/records/produce-records.js'
 import { startKafka, startKafkaCluster } from '../../client/kafka-fixture.js'
 
 t.test('describes and alters topics', async (t) => {
@@ -67,18 +67,20 @@ t.test('export and import preserve records byte for byte', async (t) => {
     const query = { topic, partitions: [0], max: 100, at: { offset: 0 }, direction: 'after' }
     const page = await messagePage(brokers, systemClock, query as never, (stored) => {
       const { offset, timestamp: timestampMs } = stored.record
-      return { offset, timestampMs, line: jsonLine(stored) }
+      return { offset, timestampMs, ...exportedLine(stored) }
     })
     return page.rows.map(({ line }) => line)
   }
   const exported = await lines('from')
   t.match(JSON.parse(exported[0]!), { key: 'a\nb', value: { id: 1, of: ['x'] } })
-  const parsed = parseJsonLines(exported.join('\r\n'))
-  const produced = await produceRecords(brokers, { name: 'to', partitions: 1 }, parsed, () => 0)
+  const parse = (lines: string, firstLine = 1) =>
+    parseJsonLines({ lines, firstLine }, () => 'to').map(({ record }) => record)
+  const writer = new TopicWriter(brokers, { name: 'to', partitions: 1 }, () => 0)
+  const produced = await writer.write(parse(exported.join('\r\n')))
   t.strictSame(produced, [{ partition: 0, offset: 0, count: 6 }])
   t.strictSame(await lines('to'), exported)
 
   const printed = JSON.stringify((await kafka.records('from', { max: 3 })).records[2])
-  t.match(parseJsonLines(printed), [{ key: { base64: '/w==' }, timestamp: 1002 }])
-  t.throws(() => parseJsonLines('{"value":1}\n{"valeu":1}', 7), { message: /^line 8: .*valeu/ })
+  t.has(parse(printed), [{ key: Buffer.of(0xff), timestamp: 1002 }])
+  t.throws(() => parse('{"value":1}\n{"valeu":1}', 7), { message: /^line 8: .*valeu/ })
 })

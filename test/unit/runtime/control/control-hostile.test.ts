@@ -95,7 +95,7 @@ t.test('rejects other charsets and content encodings instead of altering the tex
   await refused(415, '{}', { 'content-type': `${type};charset="UTF-16"` })
   await refused(415, '{}', { 'content-type': type, 'content-encoding': 'gzip' })
   await refused(400, latin, { 'content-type': type })
-  await refused(400, '{"records":[{"value":1234567890123456789}]}', { 'content-type': type })
+  await refused(400, '{"records":[{"timestamp":1234567890123456789}]}', { 'content-type': type })
   t.strictSame(control.broker.topics(), [])
   for (const charset of ['', '; charset=utf-8', ';charset="UTF-8"', '; charset=us-ascii']) {
     const headers = { 'content-type': `${type}${charset}`, 'content-encoding': 'identity' }
@@ -133,7 +133,7 @@ t.test('a seed body is never treated as a path', async (t) => {
     ['application/yaml', 'topics: !!js/function "() => 1"'],
     ['application/json', '{"topics":{"../x":null}}'],
     ['application/jsonl', '{"value":"no topic"}'],
-    ['application/jsonl', '{"topic":"__proto__","value":1}'],
+    ['application/jsonl', '{"topic":"x","__proto__":{"records":1}}'],
     ['application/jsonl', 'x', '?topic=..%2F..%2Fetc%2Fpasswd'],
     ['text/csv', 'value\n"unclosed', '?topic=x'],
     ['text/csv', 'value\nx', '?topic=%00'],

@@ -1,0 +1,94 @@
+import { LINE_END, MAX_LINE_LENGTH } from '../util/text.js'
+
+export interface Row {
+  /** The 1-based line on which the row starts. */
+  readonly line: number
+  readonly cells: readonly string[]
+}
+
+/**
+ * Splits CSV (RFC 4180) or TSV into rows, and trims unquoted cells. TSV has no quoting, but spreadsheets
+ * quote whole cells anyway, so there a quote is literal unless it encloses its cell.
+ */
+export class RowSplitter {
+  #text = ''
+  #at = 0
+  #line = 1
+  /** An incomplete row is parsed again when it has doubled in length, which keeps the cost linear. */
+  #retryLength = 0
+  readonly #unquoted: RegExp
+  readonly #blanks: RegExp
+
+  constructor(private readonly delimiter: string) {
+    const escaped = `\\u${delimiter.charCodeAt(0).toString(16).padStart(4, '0')}`
+    this.#unquoted = new RegExp(`[^${escaped}\\r\\n]*`, 'y')
+    this.#blanks = new RegExp(`[^\\S${escaped}\\r\\n]*`, 'y')
+  }
+
+  /** Returns the rows that a chunk of text completes. @throws TypeError with the line */
+  split(chunk: string, isLast: boolean): Row[] {
+    this.#text += chunk
+    if (!isLast && this.#text.length < this.#retryLength) return []
+    const rows: Row[] = []
+    let start = 0
+    for (this.#at = 0; start < this.#text.length; start = this.#at) {
+      const cells = this.#row(isLast)
+      if (cells === undefined) break
+      rows.push({ line: this.#line++, cells })
+      for (const cell of cells)
+        if (LINE_END.test(cell)) this.#line += cell.split(LINE_END).length - 1
+    }
+    this.#text = this.#text.slice(start)
+    if (this.#text.length > MAX_LINE_LENGTH) {
+      this.#fail(
+        `the row exceeds the limit of ${MAX_LINE_LENGTH} characters, or a quote is not closed`,
+      )
+    }
+    this.#retryLength = Math.min(2 * this.#text.length, MAX_LINE_LENGTH + 1)
+    return rows
+  }
+
+  /** Returns undefined if the row may continue in the next chunk. */
+  #row(isLast: boolean): string[] | undefined {
+    const text = this.#text
+    const cells: string[] = []
+    for (;;) {
+      const cell = this.#cell(isLast)
+      // One more character is needed to recognize CRLF.
+      if (cell === undefined || (!isLast && this.#at + 1 >= text.length)) return undefined
+      cells.push(cell)
+      const separator = text[this.#at++]
+      if (separator === '\r' && text[this.#at] === '\n') this.#at++
+      if (separator !== this.delimiter) return cells
+    }
+  }
+
+  #cell(isLast: boolean): string | undefined {
+    const text = this.#text
+    const isTsv = this.delimiter === '\t'
+    const start = this.#end(this.#blanks, this.#at)
+    if (text[start] === '"') {
+      let close = text.indexOf('"', start + 1)
+      while (close >= 0 && text[close + 1] === '"') close = text.indexOf('"', close + 2)
+      if (close < 0 && !isLast) return undefined
+      this.#at = this.#end(this.#blanks, close + 1)
+      const isEnclosed = close >= 0 && `\r\n${this.delimiter}`.includes(text.charAt(this.#at))
+      if (isEnclosed) return text.slice(start + 1, close).replaceAll('""', '"')
+      if (close < 0 && !isTsv) this.#fail('a quote is not closed')
+    }
+    this.#at = this.#end(this.#unquoted, start)
+    const cell = text.slice(start, this.#at).trimEnd()
+    if (isTsv || !cell.includes('"')) return cell
+    return this.#fail('a cell with a quote must be enclosed in quotes, with its own quotes doubled')
+  }
+
+  #end(pattern: RegExp, start: number): number {
+    pattern.lastIndex = start
+    pattern.test(this.#text)
+    return pattern.lastIndex
+  }
+
+  #fail(message: string): never {
+    throw new TypeError(`line ${this.#line}: ${message}`)
+  }
+}

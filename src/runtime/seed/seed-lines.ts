@@ -1,0 +1,38 @@
+import { type JsonNode, positionAt } from '../../util/json.js'
+
+/** A node of a JSON or YAML document, with its position. */
+export interface Outline {
+  line(): number
+  members(): Iterable<readonly [step: string | number, node: Outline | undefined]>
+}
+
+export function jsonOutline(node: JsonNode, text: string): Outline {
+  return {
+    line: () => positionAt(text, node.offset).line,
+    *members() {
+      if (node.kind === 'scalar') return
+      for (const [i, { name, node: member }] of node.members.entries()) {
+        yield [name === undefined ? i : JSON.parse(name), jsonOutline(member, text)]
+      }
+    },
+  }
+}
+
+/** Appends the line to a message that starts with a path, such as `topics.orders.records[1].value`. */
+export function withLine(message: string, root: Outline | undefined): string {
+  const found = root && deepest(root, `.${message}`, 0)
+  return found === undefined || found.end === 0 ? message : `${message} (line ${found.node.line()})`
+}
+
+/** Finds the node with the longest path at `start`. Names may contain dots, so several can match. */
+function deepest(node: Outline, path: string, start: number): { node: Outline; end: number } {
+  let best = { node, end: start }
+  for (const [step, member] of node.members()) {
+    const text = typeof step === 'number' ? `[${step}]` : `.${step}`
+    const end = start + text.length
+    if (!member || !path.startsWith(text, start) || !'.[: '.includes(path.charAt(end))) continue
+    const found = deepest(member, path, end)
+    if (found.end > best.end) best = found
+  }
+  return best
+}

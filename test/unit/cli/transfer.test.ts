@@ -1,0 +1,183 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import fc from 'fast-check'
+import { Kafka, logLevel } from 'kafkajs'
+import t, { type Test } from 'tap'
+import { runCommand } from '../../../src/cli/commands/run.js'
+import { Progress } from '../../../src/cli/progress.js'
+import { type RunningBroker, startBroker } from '../../../src/index.js'
+import { temporaryDirectory } from '../../support/teardown.js'
+
+const options = { controlPort: 0, schemaRegistry: true, config: { 'log.retention.ms': '-1' } }
+const [source, target] = await Promise.all([startBroker(options), startBroker(options)])
+t.teardown(() => Promise.all([source.close(), target.close()]))
+const empty = await source.snapshot()
+const file = join(temporaryDirectory(t), 'export.jsonl')
+
+async function samsa({ bootstrapServers }: RunningBroker, name: string, ...args: string[]) {
+  const [json] = await runCommand(name, [...args, '--json', '--bootstrap', bootstrapServers], {})
+  return JSON.parse(json!)
+}
+
+async function consoleApi({ controlUrl }: RunningBroker, path: string, body: object) {
+  const init = { method: 'POST', headers: { 'content-type': 'application/json' } }
+  const url = `${controlUrl}/console/api/topics/${path}`
+  return JSON.parse(await (await fetch(url, { ...init, body: JSON.stringify(body) })).text())
+}
+
+const contents = async (broker: RunningBroker, topic: string) =>
+  (await broker.topic(topic).records()).map(
+    ({ partition, keyBytes, valueBytes, headers, timestampMs }) => {
+      return { partition, keyBytes, valueBytes, headers, timestampMs }
+    },
+  )
+
+/** Defines a test that starts without data. */
+const test = (name: string, body: (t: Test) => Promise<void>) =>
+  t.test(name, async (t) => {
+    await Promise.all([source.restore(empty), target.restore(empty)])
+    await body(t)
+  })
+
+test('export followed by import or seed reproduces any records', async (t) => {
+  const tricky = fc.constantFrom(
+    ...['{"id":10000000000000000}', '[9007199254740993]', '[1.0,1e+21,-0]', '{"b":1,"2":2}'],
+    ...['{"a":1,"a":2}', '{"base64":"eA=="}', '{"base64":1}', '["\\ud800"]', '\ufeff{}'],
+    ...['a\u2028b\r\n', '{"__proto__":1}', 'null', '', '['.repeat(1500) + ']'.repeat(1500)],
+  )
+  const text = fc.oneof(tricky, fc.json({ maxDepth: 2 }), fc.string({ unit: 'binary' }))
+  const bytes = fc.option(fc.oneof(text, fc.uint8Array()))
+  const name = fc.oneof(fc.constantFrom('', '1', '2', 'b', '__proto__', 'base64'), fc.string())
+  const record = fc.record({
+    partition: fc.nat(2),
+    key: bytes,
+    value: bytes,
+    headers: fc.array(fc.record({ name, value: bytes }), { maxLength: 4 }),
+    timestamp: fc.oneof(fc.constant(-1), fc.integer({ min: 0, max: 1_700_000_000_000 })),
+  })
+  // Records are independent, so one large sample replaces many runs.
+  const records = fc.sample(record, { seed: 46, numRuns: 400 })
+  await source.seed({ topics: { t: { partitions: 3, records } } })
+  const expected = await contents(source, 't')
+
+  t.match(await samsa(source, 'export', 't', file), { exported: 400 })
+  t.match(await samsa(target, 'import', 'imported', file), { imported: 400 })
+  await target.seed(file)
+  await target.createTopic('console', { partitions: 3 })
+  const { lines } = await consoleApi(source, 't/export', { at: { edge: 'oldest' } })
+  await consoleApi(target, 'console/import', { lines, firstLine: 1 })
+  for (const topic of ['imported', 'export', 'console']) {
+    t.strictSame(await contents(target, topic), expected, topic)
+  }
+})
+
+test('exports of version 0.2 load unchanged', async (t) => {
+  const lines = [
+    '{"partition":1,"key":{"base64":"/w=="},"value":{"id":10000000000000000,"n":1e+21},"headers":{"1":"z","b":null},"timestamp":5}',
+    '{"partition":1,"value":null,"headers":[{"name":"a","value":["x"]},{"name":"a","value":""}],"timestamp":6}',
+  ]
+  writeFileSync(file, lines.join('\n'))
+  await samsa(target, 'import', 't', file)
+  t.has(await target.topic('t').records(), [
+    { keyBytes: Buffer.of(0xff), value: '{"id":10000000000000000,"n":1e+21}', timestampMs: 5 },
+    { partition: 1, value: null, headers: [{ value: '["x"]' }, { value: '' }] },
+  ])
+})
+
+test('a record that fits only when compressed loads back', async (t) => {
+  const value = 'x'.repeat(2_000_000)
+  writeFileSync(file, JSON.stringify({ value, compressed: true }))
+  await samsa(source, 'import', 't', file)
+  await samsa(source, 'export', 't', file)
+  await samsa(target, 'import', 't', file)
+  t.ok((await target.topic('t').records())[0]!.value === value)
+})
+
+test('an export carries its schemas', async (t) => {
+  const money = { type: 'record', name: 'Money', fields: [{ name: 'cents', type: 'long' }] }
+  const order = { type: 'record', name: 'Order', fields: [{ name: 'total', type: 'Money' }] }
+  const references = [{ name: 'Money', subject: 'money', version: 1 }]
+  const value = { total: { cents: 5 } }
+  await source.seed({
+    schemas: {
+      unused: { versions: [{ schema: '"int"' }] },
+      money: { versions: [{ schema: money }] },
+      't-value': { versions: [{ schema: order, references }] },
+    },
+    topics: { t: { valueSchema: 't-value', records: [{ value }, { value }] } },
+  })
+  await samsa(source, 'export', 't', file)
+  const lines = readFileSync(file, 'utf8')
+  t.equal(lines.split('"schemas"').length, 2, 'once')
+  t.equal((await consoleApi(source, 't/export', { at: { edge: 'oldest' } })).lines, lines)
+  const decoded = async () =>
+    (await samsa(target, 'records', 't')).records.map(
+      (each: { decodedValue: unknown }) => each.decodedValue,
+    )
+
+  t.strictSame(await samsa(target, 'import', 't', file), { imported: 2, warnings: [] })
+  t.strictSame(await contents(target, 't'), await contents(source, 't'), 'free ids are kept')
+  t.strictSame(await decoded(), [value, value])
+  await target.seed({
+    schemas: { 't-value': { versions: [{ schema: { ...order, doc: 'x' }, references }] } },
+  })
+
+  await target.restore(empty)
+  const taken = ['"int"', '"long"', '"string"'].map((schema) => ({ schema }))
+  await target.seed({
+    schemas: { other: { compatibility: 'NONE', versions: taken } },
+    topics: { t: {} },
+  })
+  const { warnings } = await consoleApi(target, 't/import', { lines, firstLine: 1 })
+  t.match(warnings, [/Schema 2 has id 4/, /Schema 3 has id 5/])
+  t.strictSame(await decoded(), [value, value], 'taken ids are replaced')
+})
+
+test('an export is written in chunks, and omits uncommitted records', async (t) => {
+  const records = Array.from({ length: 50 }, (_, i) => ({ value: String(i).padEnd(50_000) }))
+  await source.seed({ topics: { t: { records } } })
+  const kafka = new Kafka({ brokers: [source.bootstrapServers], logLevel: logLevel.NOTHING })
+  const producer = kafka.producer({ transactionalId: 'open', maxInFlightRequests: 1 })
+  await producer.connect()
+  t.teardown(() => producer.disconnect())
+  const transaction = await producer.transaction()
+  await transaction.send({ topic: 't', messages: [{ value: 'open' }] })
+  t.match(await samsa(source, 'export', 't', file), {
+    exported: 50,
+    warnings: [/t-0 stops at offset 50, where a transaction is open/],
+  })
+  await transaction.abort()
+  const lines = readFileSync(file, 'utf8').trimEnd().split('\n')
+  t.strictSame(
+    lines.map((line) => Number(JSON.parse(line).value)),
+    [...records.keys()],
+  )
+})
+
+test('an import checks everything first, and counts the records if writing fails', async (t) => {
+  await target.createTopic('t', { partitions: 2 })
+  writeFileSync(file, '{"partition":0}\n{"partition":2}')
+  await t.rejects(samsa(target, 'import', 't', file), { message: /export.jsonl: line 2: .* t-2/ })
+  const dryRun = { lines: '{"value":"a"}', firstLine: 1, dryRun: true }
+  t.match(await consoleApi(target, 't/import', dryRun), { count: 1 })
+  t.equal(await target.topic('t').count(), 0)
+
+  writeFileSync(file, '{"partition":0}\n{"partition":1}')
+  await target.faults.error('Produce', 'POLICY_VIOLATION', { topic: 't', partition: 1 }).ready
+  await t.rejects(samsa(target, 'import', 't', file), { message: /1 of 2 records were written/ })
+  await target.faults.clear()
+})
+
+test('progress appears only for long tasks', async (t) => {
+  const shown = (isTerminal: boolean): string => {
+    let [now, text] = [0, '']
+    const progress = new Progress({ now: () => now }, isTerminal, (more) => {
+      text += more
+    })
+    for (now of [999, 1000, 1100, 1200]) progress.update(`at ${now}`)
+    progress.clear()
+    return text
+  }
+  t.equal(shown(true), '\r\x1b[Kat 1000\r\x1b[Kat 1200\r\x1b[K')
+  t.equal(shown(false), 'at 1000\n')
+})
