@@ -6,7 +6,7 @@ import { NodeDisk } from '../../../src/env/disk/node-disk.js'
 import { seededRandom } from '../../../src/env/random.js'
 import { SimulatedDisk } from '../../../src/env/simulated/simulated-disk.js'
 import { VirtualClock } from '../../../src/env/time/virtual-clock.js'
-import { isWindows } from '../../support/platform.js'
+import { isWindows, skipOnWindows } from '../../support/platform.js'
 import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
 
 const MEGABYTE = 1024 * 1024
@@ -176,7 +176,8 @@ for (const [name, placeFor] of Object.entries(places)) {
       t.equal(error?.code, 'ENOENT')
     })
 
-    t.test('does not write a file into a new directory with the same name', async (t) => {
+    const inUse = skipOnWindows('Windows cannot remove a directory that contains an open file')
+    t.test('does not write a file into a new directory with the same name', inUse, async (t) => {
       disk.makeDirectory(path('taken'))
       const replace = (content: string) => (callback: (error: DiskError | null) => void) => {
         disk.replaceFile(path('taken/file'), Buffer.from(content), callback)
