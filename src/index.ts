@@ -53,7 +53,13 @@ export type {
   FaultSpec,
   FaultTriggers,
 } from './runtime/faults/fault-spec.js'
-export type { Fault, Faults, LockedRecords } from './runtime/faults/faults.js'
+export type {
+  EvictedMembers,
+  Fault,
+  Faults,
+  LockedRecords,
+  RedeliveredRecords,
+} from './runtime/faults/faults.js'
 export type { ProfileName } from './runtime/profiles.js'
 export type {
   BrokerClock,

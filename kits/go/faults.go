@@ -40,6 +40,12 @@ func (f *Fault) Wait() {
 	f.broker.wait("fault", Spec{"id": f.id}, nil)
 }
 
+// Resume lets the requests at a breakpoint proceed, without stopping the fault.
+func (f *Fault) Resume() {
+	f.broker.t.Helper()
+	f.broker.Call("POST", f.path()+"/resume", nil, nil)
+}
+
 // Stop deactivates the fault.
 func (f *Fault) Stop() {
 	f.broker.t.Helper()
@@ -54,6 +60,39 @@ func (f *Fault) path() string {
 func (b *Broker) FenceProducer(transactionalID string) {
 	b.t.Helper()
 	b.Call("POST", "/transactions/"+url.PathEscape(transactionalID)+"/fence", nil, nil)
+}
+
+// Rebalance starts a rebalance of a group and returns the number of members.
+func (b *Broker) Rebalance(groupID string) int {
+	b.t.Helper()
+	var result struct{ Members int }
+	b.Call("POST", "/groups/"+url.PathEscape(groupID)+"/rebalance", nil, &result)
+	return result.Members
+}
+
+// Evict removes members as a session timeout would, and returns their number.
+// The filters are "memberId" and "clientId"; nil selects all members.
+func (b *Broker) Evict(groupID string, members Spec) int {
+	b.t.Helper()
+	var result struct{ Members int }
+	b.Call("POST", "/groups/"+url.PathEscape(groupID)+"/evict", orEmpty(members), &result)
+	return result.Members
+}
+
+// Redeliver makes a group consume records again, and returns the number of partitions.
+// The filters are "topic", "partition" and "offset"; nil selects all records.
+func (b *Broker) Redeliver(groupID string, records Spec) int {
+	b.t.Helper()
+	var result struct{ Partitions int }
+	b.Call("POST", "/groups/"+url.PathEscape(groupID)+"/redeliver", orEmpty(records), &result)
+	return result.Partitions
+}
+
+func orEmpty(spec Spec) Spec {
+	if spec == nil {
+		return Spec{}
+	}
+	return spec
 }
 
 // AdvanceClock advances the virtual clock. It requires the options "--clock", "virtual".

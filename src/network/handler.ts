@@ -65,6 +65,18 @@ export interface FetchQuota {
   allows(bytes: number): boolean
 }
 
+/** An interceptor's control over a Fetch or ShareFetch request. */
+export interface FetchControl {
+  /** Called once, after `refusePartition` has seen all partitions and before any is read. */
+  checked(): void
+  /** Returns whether a partition must return no records. Called before each read. */
+  withholds(topic: string, partition: number): boolean
+  /** Whether the fetch must not wait for records. */
+  readonly mustRespond: boolean
+  /** Set by the handler while it waits. Called when `mustRespond` becomes true. */
+  onMustRespond: (() => void) | undefined
+}
+
 /** A request's header and connection state. */
 export interface RequestContext {
   readonly peer: Peer
@@ -89,6 +101,7 @@ export interface RequestContext {
   isDoneWithBytes?: boolean | undefined
   /** Set by an interceptor to fail partitions of a fetch. Returns the error code for a partition, if any. */
   refusePartition?: (topic: string | undefined, partition: number) => number | undefined
+  fetchControl?: FetchControl
   /** Undefined while no quota is configured. */
   fetchQuota?: FetchQuota
 }

@@ -1,4 +1,4 @@
-import type { HandlerResponse, Peer } from '../network/handler.js'
+import type { HandlerResponse, Peer, RequestContext } from '../network/handler.js'
 import type { Exchange, Proceed, RequestInterceptor } from '../network/interceptor.js'
 import { ApiKey } from '../protocol/api-keys.js'
 import { ZERO_UUID } from '../protocol/codec/index.js'
@@ -128,6 +128,8 @@ export class FetchWatch implements RequestInterceptor {
     } else if (apiKey === ApiKey.SyncGroup) {
       const { groupId, memberId } = request as SyncGroupRequest
       if (this.#connection(peer, clientId).member(groupId, memberId, now)) this.#lastJoin = now
+    } else if (apiKey === ApiKey.Heartbeat) {
+      this.#connection(peer, clientId).groups.add((request as { groupId: string }).groupId)
     } else if (
       apiKey === ApiKey.ConsumerGroupHeartbeat ||
       apiKey === ApiKey.StreamsGroupHeartbeat
@@ -138,6 +140,14 @@ export class FetchWatch implements RequestInterceptor {
       if (connection.member(groupId, memberId, now)) this.#lastJoin = now
     }
     return proceed()
+  }
+
+  /** Returns the groups that a connection is used for, or else those of all connections with its client id. */
+  groupsOf({ peer, clientId }: Pick<RequestContext, 'peer' | 'clientId'>): string[] {
+    const own = this.#connections.get(peer)?.groups
+    if (own !== undefined && own.size > 0) return [...own]
+    const related = [...this.#connections.values()].filter((each) => each.clientId === clientId)
+    return [...new Set(related.flatMap(({ groups }) => [...groups]))]
   }
 
   /** Whether a member has fetched from a partition since it joined. */

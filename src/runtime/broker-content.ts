@@ -90,6 +90,7 @@ export class BrokerContent {
     // Drop held requests: they refer to data that is about to be deleted, and their clients may be gone.
     this.options.faults.release()
     await this.options.faults.clear()
+    this.options.faults.warnOfUnfired()
     const replaced = await this.#replace(this.#baseline, this.#before)
     this.#before = []
     this.options.journal.clear()

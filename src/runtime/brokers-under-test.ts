@@ -303,6 +303,7 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
 
   async #close(): Promise<void> {
     const { recording, schemas } = this.#parts.instruments
+    this.faults.warnOfUnfired()
     recording.close()
     await Promise.all([this.#server, this.registry, schemas].map((each) => each?.close()))
     this.waiting.close()

@@ -11,6 +11,7 @@ import { Recording } from '../wire/capture/recording.js'
 import type { MovableClocks } from './broker-clock.js'
 import { describeRequests } from './condition-waiter.js'
 import { FaultRegistry } from './faults/fault-registry.js'
+import { GroupFaults } from './faults/group-faults.js'
 import { RemovedMembers } from './removed-members.js'
 import { RequestGate } from './request-gate.js'
 import type { BrokerOptions } from './running-broker.js'
@@ -56,9 +57,11 @@ export class Instruments implements NodeInstruments {
     })
     this.journal = new RequestJournal({ clock: pacing, ...journal })
     this.recording = new Recording(() => instrumented.nodes, pacing)
-    this.serverFaults = new ServerFaults(instrumented, pacing)
+    this.serverFaults = new ServerFaults(instrumented, pacing, this.fetchWatch, this.logger)
     this.faults = new FaultRegistry({
       brokers: this.serverFaults,
+      groups: new GroupFaults(() => instrumented.usable, this.gate),
+      logger: this.logger,
       clock: pacing,
       onFire: (context, { id }) => this.journal.recordFault(context, id),
       recentRequests: () => describeRequests(this.journal.entries().slice(-RECENT_REQUESTS)),

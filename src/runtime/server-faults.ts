@@ -1,8 +1,10 @@
 import type { TopicIdPartition } from '../broker/share/share-partitions.js'
 import { isRetriableTransactionError, retry } from '../client/retry.js'
+import type { Logger } from '../env/logger.js'
 import type { Clock } from '../env/time/clock.js'
 import type { MetadataImage } from '../metadata/image.js'
 import { Admin, type ProducerIdentity } from '../observe/admin/admin.js'
+import type { FetchWatch } from '../observe/fetch-watch.js'
 import type { Running, RunningServer } from '../observe/running-server.js'
 import { type NameSelector, pathMatcher } from '../util/name-matcher.js'
 import { concernsBroker, type FaultyBrokers } from './faults/fault-registry.js'
@@ -34,10 +36,20 @@ export class ServerFaults implements FaultyBrokers {
     return node?.running.services.metadata.topicsById.get(topicId)?.name
   }
 
+  readonly fetchingGroups: FaultyBrokers['fetchingGroups'] = (context) =>
+    this.fetchWatch.groupsOf(context)
+
+  readonly onSharedClientId: FaultyBrokers['onSharedClientId'] = (clientId, groups) => {
+    const message = `A fault with a group selector skips the Fetch requests of client id ${clientId}, because groups ${groups.join(', ')} share it. Give each group its own client id`
+    this.logger.warn({ selector: 'group', clientId }, message)
+  }
+
   /** @param clock the pacing clock */
   constructor(
     private readonly instrumented: Instrumented,
     private readonly clock: Clock,
+    private readonly fetchWatch: FetchWatch,
+    private readonly logger: Logger,
   ) {}
 
   async closePorts(broker: number | undefined): Promise<void> {

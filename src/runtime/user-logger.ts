@@ -3,6 +3,8 @@ import { isError } from '../util/realms.js'
 
 /** Beyond this number of distinct warnings, earlier ones may be repeated. */
 const MAX_REMEMBERED_WARNINGS = 1000
+/** Fields that mark a warning about something that the user specified. */
+const USER_MISTAKES = ['config', 'configs', 'fault', 'selector']
 const LEVELS = ['debug', 'info', 'warn', 'error'] as const
 type Level = (typeof LEVELS)[number]
 
@@ -23,15 +25,14 @@ export function loggerOf(given: Logger | undefined): Logger {
 }
 
 /**
- * Adds the default logger to options that have none. It is silent except for warnings that have a
- * `config`, `configs` or `seed` field. Each becomes one process warning, however many nodes log it.
+ * Adds the default logger to options that have none. It is silent except for warnings about the
+ * configuration, a seed or a fault. Each becomes one process warning, however many nodes log it.
  */
 export function withDefaultLogger<T extends { readonly logger?: Logger }>(options: T): T {
   if (options.logger !== undefined) return options
   const reported = new Set<string>()
   const warn: Logger['warn'] = (fields, message) => {
-    if (!['config', 'configs', 'seed'].some((name) => name in fields) || reported.has(message))
-      return
+    if (!USER_MISTAKES.some((name) => name in fields) || reported.has(message)) return
     if (reported.size === MAX_REMEMBERED_WARNINGS) reported.clear()
     reported.add(message)
     warnProcess(message)

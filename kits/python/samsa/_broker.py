@@ -208,6 +208,18 @@ class Samsa:
         """Fences a transactional producer, as a second producer with the same id would."""
         self.call("POST", f"/transactions/{_name(transactional_id)}/fence")
 
+    def rebalance(self, group_id: str) -> int:
+        """Starts a rebalance of a group. Returns the number of members."""
+        return self.call("POST", f"/groups/{_name(group_id)}/rebalance")["members"]
+
+    def evict(self, group_id: str, **members: Any) -> int:
+        """Removes members as a session timeout would, and returns their number. Filters: ``member_id``, ``client_id``."""
+        return self.call("POST", f"/groups/{_name(group_id)}/evict", _json_names(members))["members"]
+
+    def redeliver(self, group_id: str, **records: Any) -> int:
+        """Makes a group consume records again, and returns the number of partitions. Filters: ``topic``, ``partition``, ``offset``."""
+        return self.call("POST", f"/groups/{_name(group_id)}/redeliver", records)["partitions"]
+
     def expire_locks(self, group_id: str, **records: Any) -> int:
         """Expires a share group's acquisition locks. Filters: ``topic``, ``partition``, ``offset``."""
         return self.call("POST", f"/share-groups/{_name(group_id)}/expire-locks", records)["expired"]
@@ -283,6 +295,10 @@ class Fault:
     def wait(self, hits: int = 1, **more: Any) -> None:
         """Waits until the fault has fired ``hits`` times."""
         self._samsa._wait("fault", id=self._id, hits=hits, **more)
+
+    def resume(self) -> None:
+        """Lets the requests at a breakpoint proceed, without stopping the fault."""
+        self._samsa.call("POST", f"/faults/{self._id}/resume")
 
     def stop(self) -> None:
         self._samsa.call("DELETE", f"/faults/{self._id}")

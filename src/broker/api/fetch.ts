@@ -156,6 +156,7 @@ class Fetch {
         this.#refused.push({ request: partition, response })
       }
     }
+    this.requestContext.fetchControl?.checked()
     if (this.#readable.length === 0 && !this.#context.skipped) return this.#respond(undefined)
     if (!ISOLATION_LEVELS.includes(this.request.isolationLevel)) {
       throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, 'Unknown isolation level')
@@ -226,6 +227,7 @@ class Fetch {
       nearest: this.#nearest(),
       follower,
       throttle: this.#throttle,
+      control: this.requestContext.fetchControl,
       isHardLimit: this.requestContext.apiVersion < VERSION_WITH_MAX_BYTES,
     }).read()
   }
@@ -236,8 +238,9 @@ class Fetch {
     const { maxWaitMs } = this.request
     const { isPartial, maxBytes } = data.reservation
     const minBytes = isPartial ? Math.min(maxBytes, this.#minBytes()) : this.#minBytes()
-    const { hasEnded } = this.requestContext.peer
-    const isEnough = data.bytes >= minBytes || data.mustRespondNow || hasEnded
+    const { peer, fetchControl } = this.requestContext
+    const isOver = peer.hasEnded || fetchControl?.mustRespond
+    const isEnough = data.bytes >= minBytes || data.mustRespondNow || isOver
     if (maxWaitMs <= 0 || isEnough) return this.#respond(data)
     data.release()
     return this.#wait(data)
@@ -246,9 +249,13 @@ class Fetch {
   /** Waits for more data and then reads again. The first read has already been released. */
   #wait({ positions }: FetchedData): Promise<HandlerResponse<FetchResponseData>> {
     const { replicas } = this.services
-    const { endListeners } = this.requestContext.peer
+    const { peer, fetchControl } = this.requestContext
+    const { endListeners } = peer
     return new Promise((resolve, reject) => {
-      const stopListening = (): boolean => endListeners.delete(onEnd)
+      const stopListening = (): void => {
+        endListeners.delete(onEnd)
+        if (fetchControl) fetchControl.onMustRespond = undefined
+      }
       const { purgatory } = replicas
       const changed = this.#context.skipped?.watch((position) => {
         operation.add(position)
@@ -274,6 +281,7 @@ class Fetch {
         this.#readAndRespond().then(resolve, reject)
       }
       endListeners.add(onEnd)
+      if (fetchControl) fetchControl.onMustRespond = onEnd
       const { maxWaitMs } = this.request
       const stopWaiting = purgatory.tryCompleteElseWatch(operation, operation.partitions, maxWaitMs)
     })

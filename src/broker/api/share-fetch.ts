@@ -163,6 +163,7 @@ class ShareFetchCall {
         refused.push({ id: { ...id, topic: '' }, errorCode: error.code, ...empty })
       }
     }
+    context.fetchControl?.checked()
     if (partitions.length === 0) return { partitions: refused, release: () => {} }
     const maxBytes = Math.min(
       request.maxBytes,
@@ -175,7 +176,7 @@ class ShareFetchCall {
     const params = { ...member, partitions, isolation, maxWaitMs, maxRecords, batchSize, isExact }
     const minBytes = Math.min(request.minBytes, maxBytes)
     const resources = { ...services, clock: services.clocks.pacing }
-    const fetch = new ShareFetch(resources, { ...params, minBytes, maxBytes }, context.peer)
+    const fetch = new ShareFetch(resources, { ...params, minBytes, maxBytes }, context)
     const fetched = await fetch.run()
     return { ...fetched, partitions: [...fetched.partitions, ...refused] }
   }

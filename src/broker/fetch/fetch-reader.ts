@@ -1,6 +1,7 @@
 import type { Disk } from '../../env/disk/disk.js'
 import type { Logger } from '../../env/logger.js'
 import { yieldToEventLoop } from '../../env/time/scheduler.js'
+import type { FetchControl } from '../../network/handler.js'
 import { asKafkaError } from '../../network/unexpected-error.js'
 import { ZERO_UUID } from '../../protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
@@ -48,6 +49,8 @@ export interface FetchLimits {
    * learns that it must raise its fetch size.
    */
   readonly isHardLimit?: boolean
+  /** Selects partitions that return no records, for fault injection. */
+  readonly control?: Pick<FetchControl, 'withholds'> | undefined
 }
 
 /** The data read for one fetch. It holds pooled buffers until {@link release}. */
@@ -230,6 +233,9 @@ export class FetchReader {
       return { response, slice: undefined }
     }
     if (isolation === 'lastStable') response.abortedTransactions = []
+    if (this.limits.control?.withholds(partition.topic, partition.partition)) {
+      return { response, slice: undefined }
+    }
     const slice = this.#slice(partition, log, request, response)
     if (recordProgress === undefined) return { response, slice }
     if (slice instanceof Promise) void slice.then(recordProgress, () => {})

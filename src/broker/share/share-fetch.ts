@@ -1,5 +1,5 @@
 import type { Clock } from '../../env/time/clock.js'
-import type { Peer } from '../../network/handler.js'
+import type { RequestContext } from '../../network/handler.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type { FetchMemory } from '../fetch/fetch-memory.js'
 import type { FetchPartition } from '../fetch/fetch-partition.js'
@@ -68,7 +68,7 @@ export class ShareFetch implements DelayedOperation<Partition> {
   constructor(
     private readonly services: ShareFetchServices,
     private readonly params: ShareFetchParams,
-    private readonly peer: Peer,
+    private readonly context: Pick<RequestContext, 'peer' | 'fetchControl'>,
   ) {}
 
   async run(): Promise<ShareFetched> {
@@ -80,7 +80,8 @@ export class ShareFetch implements DelayedOperation<Partition> {
     for (let reads = 0; ; ) {
       await this.#wait(dueMs - clock.now())
       // Acquire nothing for a disconnected client: the records would stay locked.
-      if (this.peer.hasEnded) return { partitions: [], release: () => {} }
+      if (this.context.peer.hasEnded) return { partitions: [], release: () => {} }
+      this.#isExpired ||= this.context.fetchControl?.mustRespond === true
       // Another member may have acquired the records in the meantime.
       if (!this.#isExpired && !this.#isEnough()) continue
       const fetched = await this.#read()
@@ -115,7 +116,8 @@ export class ShareFetch implements DelayedOperation<Partition> {
 
   #wait(ms: number): Promise<void> {
     const { purgatory } = this.services.replicas
-    const { endListeners } = this.peer
+    const { peer, fetchControl } = this.context
+    const { endListeners } = peer
     return new Promise((resolve) => {
       let stopWaiting = (): void => {}
       const onEnd = (): void => {
@@ -124,9 +126,11 @@ export class ShareFetch implements DelayedOperation<Partition> {
       }
       this.#proceed = () => {
         endListeners.delete(onEnd)
+        if (fetchControl) fetchControl.onMustRespond = undefined
         resolve()
       }
       endListeners.add(onEnd)
+      if (fetchControl) fetchControl.onMustRespond = onEnd
       const keys = this.#opened.map(({ replica }) => replica)
       stopWaiting = purgatory.tryCompleteElseWatch(this, keys, Math.max(0, ms))
     })
@@ -134,7 +138,8 @@ export class ShareFetch implements DelayedOperation<Partition> {
 
   /** Returns whether `minBytes` are available or there is an error to report immediately. */
   #isEnough(): boolean {
-    if (this.#opened.length === 0 || this.peer.hasEnded) return true
+    const { peer, fetchControl } = this.context
+    if (this.#opened.length === 0 || peer.hasEnded || fetchControl?.mustRespond) return true
     try {
       return this.#hasEnough()
     } catch {
@@ -143,10 +148,17 @@ export class ShareFetch implements DelayedOperation<Partition> {
     }
   }
 
+  /** Returns the partitions that no injected fault withholds. */
+  #available(): readonly OpenPartition[] {
+    const { fetchControl } = this.context
+    if (fetchControl === undefined) return this.#opened
+    return this.#opened.filter(({ id }) => !fetchControl.withholds(id.topic, id.partition))
+  }
+
   #hasEnough(): boolean {
     const { isolation, minBytes } = this.params
     let bytes = 0
-    for (const { replica, share } of this.#opened) {
+    for (const { replica, share } of this.#available()) {
       if (share.failure !== undefined || !replica.isLeader) return true
       const { fetchOffset } = share
       const { endOffset } = viewOf(replica, isolation)
@@ -166,14 +178,14 @@ export class ShareFetch implements DelayedOperation<Partition> {
   async #read(): Promise<ShareFetched> {
     const readable: OpenPartition[] = []
     const partitions = [...this.#failed]
-    for (const opened of this.#opened) {
+    for (const opened of this.#available()) {
       const { failure, fetchOffset } = opened.share
       if (failure !== undefined) partitions.push(failed(opened.id, failure))
       else if (fetchOffset !== undefined) readable.push(opened)
     }
     if (readable.length === 0) return { partitions, release: () => {} }
     const data = await this.#readLogs(readable)
-    if (this.peer.hasEnded) {
+    if (this.context.peer.hasEnded) {
       data.release()
       return { partitions, release: () => {} }
     }

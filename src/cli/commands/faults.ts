@@ -33,6 +33,51 @@ export const faultCommands: readonly CommandForm[] = [
     run: async ({ api, args: [id] }) => faultOutput(await api.delete(path`/faults/${id!}`)),
   },
   {
+    words: 'faults resume',
+    args: ['ID'],
+    help: 'Let the requests at a breakpoint proceed, without stopping the fault',
+    run: async ({ api, args: [id] }) => faultOutput(await api.post(path`/faults/${id!}/resume`)),
+  },
+  {
+    words: 'faults rebalance',
+    args: ['GROUP'],
+    help: 'Start a rebalance of a group',
+    run: async ({ api, args: [group] }) => {
+      const json = await api.post(path`/groups/${group!}/rebalance`)
+      return { json, lines: [`started a rebalance of ${json.members} members`] }
+    },
+  },
+  {
+    words: 'faults evict',
+    args: ['GROUP'],
+    help: 'Remove members from a group, as a session timeout would',
+    options: {
+      member: { value: 'ID', help: 'Select only this member' },
+      'client-id': { value: 'ID', help: 'Select only members with this client id' },
+    },
+    run: async (call) => {
+      const members = { memberId: call.value('member'), clientId: call.value('client-id') }
+      const json = await call.api.post(path`/groups/${call.args[0]!}/evict`, members)
+      return { json, lines: [`evicted ${json.members} members`] }
+    },
+  },
+  {
+    words: 'faults redeliver',
+    args: ['GROUP'],
+    help: 'Make a running group consume records again',
+    options: {
+      topic: { value: 'TOPIC', help: 'Select only this topic' },
+      partition: { value: 'N', help: 'Select only this partition' },
+      offset: { value: 'OFFSET', help: 'Start at this offset (default: the log start offset)' },
+    },
+    run: async (call) => {
+      const [partition, offset] = [call.integer('partition'), call.integer('offset')]
+      const records = { topic: call.value('topic'), partition, offset }
+      const json = await call.api.post(path`/groups/${call.args[0]!}/redeliver`, records)
+      return { json, lines: [`rewound ${json.partitions} partitions`] }
+    },
+  },
+  {
     words: 'faults clear',
     help: 'Stop all faults',
     run: async ({ api }) => ({ json: await api.delete('/faults'), lines: ['stopped all faults'] }),

@@ -19,6 +19,7 @@ import { ClassicGroups } from './classic/classic-groups.js'
 import { ClassicProtocol } from './classic-protocol.js'
 import { ConsumerGroups } from './consumer/consumer-groups.js'
 import { consumerGroupReplay } from './consumer/replay.js'
+import { forceRebalance } from './forced-rebalance.js'
 import type { GroupMetadataChange } from './group-metadata.js'
 import { GroupQueries } from './group-queries.js'
 import { NO_EXPIRATION, tombstonesOf } from './group-records.js'
@@ -129,6 +130,11 @@ export class GroupStateMachine implements StateMachine {
     const group = this.queries.requireDeletable(groupId)
     const records = [...this.offsets.tombstonesOf(groupId), ...tombstonesOf(group)]
     return { records, response: undefined }
+  }
+
+  /** See {@link forceRebalance}. */
+  forceRebalance(groupId: string): Outcome<number> {
+    return forceRebalance(this.services, this.classic, groupId)
   }
 
   /** Returns the ids of the groups that have offsets. */

@@ -344,6 +344,9 @@ export const FaultSpecModel: Schema<FaultSpec> = {
     partition: integer(),
     group: text('An exact name or a /regular expression/.'),
     transactionalId: text('An exact name or a /regular expression/.'),
+    key: text('A record key, exact or as a /regular expression/.'),
+    value: text('A record value, exact or as a /regular expression/.'),
+    header: text('A record header as name or name=value, exact or as a /regular expression/.'),
     broker: integer('Node id.'),
     connection: text('A connection id, as shown in the journal.'),
     once: flag('Fire only on the first matching request.'),
@@ -358,6 +361,7 @@ export const FaultModel = object({
   spec: FaultSpecModel,
   calls: integer('Number of matching requests, whether or not the fault fired.'),
   hits: integer('Number of times that the fault has fired.'),
+  paused: integer('Number of requests that the fault is holding.'),
   isActive: flag('Whether the fault can still fire.'),
 })
 export const Faults = object({ faults: list(FaultModel) })

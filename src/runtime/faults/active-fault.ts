@@ -56,6 +56,16 @@ export class ActiveFault implements Fault {
     return !this.#isSpent
   }
 
+  get paused(): number {
+    return this.#holds.size
+  }
+
+  resume(): number {
+    const { paused } = this
+    this.release('elapsed')
+    return paused
+  }
+
   once(): Fault {
     return this.times(1)
   }
@@ -120,7 +130,7 @@ export class ActiveFault implements Fault {
         if (this.hits >= n) end(resolve)
       }
       const timer = this.options.clock.after(timeoutMs, () => {
-        const what = `Fault ${this.id} (${describe(this.#spec)})`
+        const what = `Fault ${this.id} (${describeFault(this.#spec)})`
         const far = `${this.hits} of ${n} times in ${timeoutMs} ms (matching requests: ${this.calls})`
         const requests = this.options.recentRequests()
         const message = `${what} fired ${far}; recent requests: ${requests}`
@@ -187,7 +197,8 @@ export class ActiveFault implements Fault {
   }
 }
 
-function describe(spec: FaultSpec): string {
+/** Formats a fault for a message. */
+export function describeFault(spec: FaultSpec): string {
   return Object.entries(spec)
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => (name === 'kind' ? String(value) : `${name}=${String(value)}`))

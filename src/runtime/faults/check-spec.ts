@@ -51,6 +51,8 @@ const SELECTORS: Readonly<Record<string, Rule>> = {
   broker: NUMBER,
   connection: TEXT,
 }
+const RECORD_SELECTORS: Readonly<Record<string, Rule>> = { key: NAME, value: NAME, header: NAME }
+const RECORD_APIS: readonly unknown[] = ['*', 'Produce', 'Fetch', 'ShareFetch']
 const TRIGGERS: Readonly<Record<string, Rule>> = {
   once: FLAG,
   times: COUNT,
@@ -86,6 +88,8 @@ const RULES: Readonly<Record<FaultKind, KindRules>> = {
   throttle: { required: { api: API, ms: MS }, selects: true, triggers: true },
   blackhole: { selects: true, triggers: true },
   corrupt: { selects: true, triggers: true },
+  hold: { selects: true, triggers: false },
+  breakpoint: { required: { api: API, when: MOMENT }, selects: true, triggers: true },
   capVersions: {
     required: { api: API, max: NUMBER },
     optional: { min: NUMBER },
@@ -108,6 +112,8 @@ const RULES: Readonly<Record<FaultKind, KindRules>> = {
   fenceBroker: { selects: false, triggers: false },
 }
 
+export const kindRules = (kind: FaultKind): Pick<KindRules, 'selects' | 'triggers'> => RULES[kind]
+
 export const faultKinds = Object.keys(RULES) as readonly FaultKind[]
 
 /**
@@ -127,6 +133,7 @@ export function checkFaultSpec(spec: FaultSpec): FaultSpec {
     ...rules.required,
     ...rules.optional,
     ...(rules.selects ? SELECTORS : {}),
+    ...(rules.selects && spec.kind !== 'hold' ? RECORD_SELECTORS : {}),
     ...(rules.triggers ? TRIGGERS : {}),
   }
   for (const name of Object.keys(rules.required ?? {})) {
@@ -144,7 +151,19 @@ export function checkFaultSpec(spec: FaultSpec): FaultSpec {
     )
   }
   if (httpApis(spec) !== undefined) checkHttpFault(spec)
+  checkRecordSelectors(spec)
   return asJson(spec)
+}
+
+/** @throws TypeError if the fault selects records in an API that has none */
+function checkRecordSelectors(spec: FaultSpec): void {
+  const selector = (['key', 'value', 'header'] as const).find((name) => spec[name] !== undefined)
+  const other =
+    'api' in spec ? [spec.api].flat().find((api) => !RECORD_APIS.includes(api)) : undefined
+  if (selector === undefined || other === undefined) return
+  throw new TypeError(
+    `Invalid ${spec.kind} fault: the ${selector} selector needs Produce, Fetch or ShareFetch, got ${other}`,
+  )
 }
 
 /** Converts regular expressions to `/pattern/` strings. */

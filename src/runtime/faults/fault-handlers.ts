@@ -2,23 +2,15 @@ import {
   CLOSE_CONNECTION,
   type HandlerResponse,
   NO_RESPONSE,
-  PooledResponse,
   releaseResponse,
 } from '../../network/handler.js'
 import type { Exchange, Proceed } from '../../network/interceptor.js'
-import { ApiKey } from '../../protocol/api-keys.js'
-import { errorName } from '../../protocol/errors.js'
-import { batchSize, MAGIC_V2, magic } from '../../protocol/records/index.js'
-import type { FetchResponse } from '../../protocol/schema/fetch.js'
+import { ErrorCode, errorName } from '../../protocol/errors.js'
 import type { ActiveFault, WaitEnd } from './active-fault.js'
 import { errorCodeOf } from './check-spec.js'
-import type { Struct } from './entities.js'
 import type { FaultAction, FaultKind } from './fault-spec.js'
 import { injectError } from './inject-error.js'
 import type { Match, RequestMatcher } from './request-matcher.js'
-
-/** APIs whose responses contain records. */
-export const FETCHES: ReadonlySet<number> = new Set([ApiKey.Fetch, ApiKey.ShareFetch])
 
 /** A fault and a request that it may fire on. */
 export interface Call {
@@ -30,6 +22,8 @@ export interface Call {
   readonly proceed: Proceed
   /** Counts a matching call. @returns whether the fault fires */
   readonly fire: () => boolean
+  /** Removes a member from its group, if it is in it. */
+  readonly removeMember: (groupId: string, memberId: string) => Promise<void>
 }
 
 type FaultHandler<K extends FaultKind> = (
@@ -38,30 +32,34 @@ type FaultHandler<K extends FaultKind> = (
 ) => HandlerResponse<unknown> | Promise<HandlerResponse<unknown>>
 
 async function error(call: Call, action: Extract<FaultAction, { kind: 'error' }>) {
-  const { exchange, matcher, match, proceed, fire } = call
+  const { exchange, matcher, match, proceed } = call
   const code = errorCodeOf(action.error)
-  if (matcher.usesFetchSession(exchange)) {
-    return failFetched(call, code)
-  }
   const { level } = matcher
   const injected = { code, message: action.message ?? errorName(code), level }
   const { when = 'before' } = action
-  return injectError({ exchange, matcher, match, proceed, fire, when, error: injected })
-}
-
-/** Incremental fetch requests omit most partitions of their session, so the handler checks each one. */
-function failFetched({ exchange, matcher, proceed, fire }: Call, code: number) {
-  let fires: boolean | undefined
-  const { context } = exchange
-  const before = context.refusePartition
-  context.refusePartition = (topic, partition) => {
-    const earlier = before?.(topic, partition)
-    if (earlier !== undefined) return earlier
-    if (!matcher.isPartition(topic, partition)) return undefined
-    fires ??= fire()
-    return fires ? code : undefined
+  let hasFired = false
+  const fire = (): boolean => {
+    hasFired = call.fire()
+    return hasFired
   }
-  return proceed()
+  const response = await injectError({
+    exchange,
+    matcher,
+    match,
+    proceed,
+    fire,
+    when,
+    error: injected,
+  })
+  const { groupId, memberId } = exchange.request as {
+    groupId?: string | null
+    memberId?: string | null
+  }
+  // The client rejoins under a new id, and the rebalance would wait for the old one's session to expire.
+  if (hasFired && code === ErrorCode.UNKNOWN_MEMBER_ID && groupId && memberId) {
+    await call.removeMember(groupId, memberId)
+  }
+  return response
 }
 
 async function delay(call: Call, { ms, when }: Extract<FaultAction, { kind: 'delay' }>) {
@@ -104,6 +102,15 @@ async function drop(call: Call, { when }: Extract<FaultAction, { kind: 'drop' }>
   return heldRequest(proceed, fault.wait(peer))
 }
 
+/** Unlike `drop`, fires only after the request has been applied if it pauses there. */
+async function breakpoint(call: Call, { when }: Extract<FaultAction, { kind: 'breakpoint' }>) {
+  const { fault, exchange, proceed } = call
+  const { peer } = exchange.context
+  if (when === 'before') return call.fire() ? heldRequest(proceed, fault.wait(peer)) : proceed()
+  const response = await proceed()
+  return call.fire() ? delayedResponse(response, fault.wait(peer)) : response
+}
+
 async function blackhole({ fault, exchange, proceed, fire }: Call) {
   if (!fire()) return proceed()
   return heldRequest(proceed, fault.wait(exchange.context.peer))
@@ -115,67 +122,24 @@ function throttle(call: Call, { ms }: Extract<FaultAction, { kind: 'throttle' }>
   return proceed()
 }
 
-async function corrupt({ exchange, matcher, proceed, fire }: Call) {
-  if (!FETCHES.has(exchange.context.apiKey)) return proceed()
-  let fires: boolean | undefined
-  return changed(await proceed(), (message) => {
-    const { responses } = message as unknown as FetchResponse
-    const corrupted = responses.map((topic) => ({
-      ...topic,
-      partitions: topic.partitions.map((partition) => {
-        const { records, partitionIndex } = partition
-        const name = topic.topic || matcher.broker.topicNames(topic.topicId)
-        if (isEmpty(records) || !matcher.isPartition(name, partitionIndex)) return partition
-        fires ??= fire()
-        return fires ? { ...partition, records: withBadCrc(records!) } : partition
-      }),
-    }))
-    return { ...message, responses: corrupted }
-  })
-}
-
-/** Records may arrive as a list of buffers. */
-function isEmpty(records: Buffer | readonly Buffer[] | null): boolean {
-  return records === null || records.length === 0
-}
-
-function changed(
-  response: HandlerResponse<unknown>,
-  change: (message: Struct) => Struct,
-): HandlerResponse<unknown> {
-  if (response === NO_RESPONSE || response === CLOSE_CONNECTION) return response
-  if (!(response instanceof PooledResponse)) return change(response as Struct)
-  return new PooledResponse(change(response.message as Struct), response.release)
-}
-
-/** The implementation of each fault kind that applies to requests. */
-export const faultHandlers: { readonly [K in FaultKind]?: FaultHandler<K> } = {
+const faultHandlers: { readonly [K in FaultKind]?: FaultHandler<K> } = {
   error,
   delay,
   disconnect,
   drop,
   blackhole,
   throttle,
-  corrupt,
+  breakpoint,
+}
+
+/** Applies a fault to a request. Kinds that only concern fetched records leave it alone. */
+export function applyFault(
+  call: Call,
+): HandlerResponse<unknown> | Promise<HandlerResponse<unknown>> {
+  const { spec } = call.fault
+  const apply = faultHandlers[spec.kind]
+  return apply === undefined ? call.proceed() : apply(call, spec as never)
 }
 
 /** Kinds that run outermost, so they also affect the responses of other faults. */
 export const AROUND: ReadonlySet<FaultKind> = new Set(['delay', 'throttle', 'corrupt'])
-
-/** Position of the CRC in a v2 batch, and in a v0 or v1 message. */
-const CRC_AT = 17
-const LEGACY_CRC_AT = 12
-/** Bytes needed to reach the magic byte and the CRC in every format. */
-const COMMON_BYTES = CRC_AT + 4
-
-/** Returns a copy of the batches with invalid CRCs. */
-export function withBadCrc(records: Buffer | readonly Buffer[]): Buffer {
-  const copy = Buffer.concat(Buffer.isBuffer(records) ? [records] : records)
-  let at = 0
-  while (copy.length - at >= COMMON_BYTES) {
-    const crcAt = at + (magic(copy, at) >= MAGIC_V2 ? CRC_AT : LEGACY_CRC_AT)
-    copy[crcAt] = copy[crcAt]! ^ 0xff
-    at += Math.max(COMMON_BYTES, batchSize(copy, at))
-  }
-  return copy
-}

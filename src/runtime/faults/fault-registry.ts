@@ -1,19 +1,15 @@
+import type { Logger } from '../../env/logger.js'
 import type { HttpRequest, HttpResponse } from '../../env/net/http.js'
 import type { Clock } from '../../env/time/clock.js'
-import {
-  type Handler,
-  type HandlerResponse,
-  type RequestContext,
-  releaseResponse,
-} from '../../network/handler.js'
+import type { Handler, HandlerResponse, RequestContext } from '../../network/handler.js'
 import type { Exchange, Proceed, RequestInterceptor } from '../../network/interceptor.js'
 import { ApiKey } from '../../protocol/api-keys.js'
 import type { Versions } from '../../protocol/codec/index.js'
-import type { ErrorName } from '../../protocol/errors.js'
+import { type ErrorName, KafkaError } from '../../protocol/errors.js'
 import type { NameSelector } from '../../util/name-matcher.js'
-import { ActiveFault } from './active-fault.js'
-import { checkFaultSpec } from './check-spec.js'
-import { AROUND, FETCHES, faultHandlers } from './fault-handlers.js'
+import { ActiveFault, describeFault } from './active-fault.js'
+import { checkFaultSpec, kindRules } from './check-spec.js'
+import { AROUND, applyFault } from './fault-handlers.js'
 import type {
   ApiSelector,
   CertificateProblem,
@@ -21,12 +17,16 @@ import type {
   FaultAction,
   FaultMoment,
   FaultOptions,
+  FaultSelectors,
   FaultSpec,
   FaultTriggers,
 } from './fault-spec.js'
-import type { Fault, Faults, LockedRecords } from './faults.js'
+import type { EvictedMembers, Fault, Faults, LockedRecords, RedeliveredRecords } from './faults.js'
+import { type ControlledFetch, FetchControls } from './fetch-controls.js'
+import { applyFetchFault } from './fetch-faults.js'
+import type { GroupFaults } from './group-faults.js'
 import { HttpFaults } from './http-faults.js'
-import { type BrokerKnowledge, type Match, RequestMatcher } from './request-matcher.js'
+import { type BrokerKnowledge, FETCHES, type Match, RequestMatcher } from './request-matcher.js'
 import { cappedVersions, cappingOf, type VersionCapping } from './version-capping.js'
 
 /**
@@ -53,6 +53,8 @@ export interface FaultyBrokers extends BrokerKnowledge {
 
 export interface FaultRegistryOptions {
   readonly brokers: FaultyBrokers
+  readonly groups: Pick<GroupFaults, 'rebalance' | 'evict' | 'redeliver'>
+  readonly logger: Logger
   /** The pacing clock. */
   readonly clock: Clock
   /** Called when a fault fires on a request. */
@@ -81,6 +83,9 @@ export class FaultRegistry implements Faults, RequestInterceptor {
   /** The most recently stopped faults, so that their hit counts can still be read. */
   readonly #stopped: ActiveFault[] = []
   #requestFaults: readonly RequestFault[] = []
+  /** The id of the last fault that {@link warnOfUnfired} has checked. */
+  #checkedId = 0
+  readonly #fetches = new FetchControls()
   readonly #http: HttpFaults
   readonly #cappings = new Map<ActiveFault | undefined, VersionCapping>()
   #lastId = 0
@@ -100,6 +105,23 @@ export class FaultRegistry implements Faults, RequestInterceptor {
 
   get(id: number): Fault | undefined {
     return [...this.#faults, ...this.#stopped].find((fault) => fault.id === id)
+  }
+
+  /** The faults since the last reset that could have fired but did not, including stopped ones. */
+  get unfired(): readonly Fault[] {
+    return [...this.#stopped, ...this.#faults].filter(({ id, hits, spec }) => {
+      const { selects, triggers } = kindRules(spec.kind)
+      return id > this.#checkedId && hits === 0 && (selects || triggers)
+    })
+  }
+
+  /** Logs each fault that never fired, once. Its selectors are probably wrong. */
+  warnOfUnfired(): void {
+    for (const { id, spec, calls } of this.unfired) {
+      const message = `Fault ${id} (${describeFault(spec)}) never fired (matching requests: ${calls})`
+      this.#options.logger.warn({ fault: id }, message)
+    }
+    this.#checkedId = this.#lastId
   }
 
   get isOrdering(): boolean {
@@ -146,6 +168,14 @@ export class FaultRegistry implements Faults, RequestInterceptor {
     return this.#added({ kind: 'corrupt' }, selected)
   }
 
+  hold(topic: NameSelector, options: FaultSelectors & Pick<FaultOptions, 'until'> = {}): Fault {
+    return this.#added({ kind: 'hold' }, { topic, ...options })
+  }
+
+  breakpoint(api: ApiSelector, when: FaultMoment, options: FaultOptions = {}): Fault {
+    return this.#added({ kind: 'breakpoint', api, when }, options)
+  }
+
   capVersions(api: ApiSelector, max: number, options: { readonly min?: number } = {}): Fault {
     return this.add({ kind: 'capVersions', api, max, ...options })
   }
@@ -184,6 +214,18 @@ export class FaultRegistry implements Faults, RequestInterceptor {
     return this.#options.brokers.expireLocks(groupId, records)
   }
 
+  rebalance(groupId: string): Promise<number> {
+    return this.#options.groups.rebalance(groupId)
+  }
+
+  evict(groupId: string, members: EvictedMembers = {}): Promise<number> {
+    return this.#options.groups.evict(groupId, members)
+  }
+
+  redeliver(groupId: string, records: RedeliveredRecords = {}): Promise<number> {
+    return this.#options.groups.redeliver(groupId, records)
+  }
+
   async fenceBroker(): Promise<Fault> {
     return whenReady(this.add({ kind: 'fenceBroker' }))
   }
@@ -207,13 +249,10 @@ export class FaultRegistry implements Faults, RequestInterceptor {
     exchange: Exchange,
     proceed: Proceed,
   ): HandlerResponse<unknown> | Promise<HandlerResponse<unknown>> {
-    if (this.#requestFaults.length === 0 && this.#cappings.size === 0) {
-      return this.#corruptedSince(exchange, proceed())
+    if (FETCHES.has(exchange.context.apiKey)) {
+      return this.#fetches.run(exchange, (control) => this.#runFetch(exchange, proceed, control))
     }
-    return this.#corruptedSince(
-      exchange,
-      this.#run(this.#requestFaults, 0, exchange, this.#capped(exchange, proceed)),
-    )
+    return this.#run(this.#requestFaults, 0, exchange, this.#capped(exchange, proceed))
   }
 
   /** Like {@link intercept}, for a schema registry request. */
@@ -224,87 +263,58 @@ export class FaultRegistry implements Faults, RequestInterceptor {
     return this.#http.intercept(request, proceed)
   }
 
-  /** Applies `corrupt` faults that were added while a fetch was waiting for records. */
-  #corruptedSince(
+  /** A `corrupt` fault that is added while the fetch waits applies to its response. Others interrupt it. */
+  #runFetch(
     exchange: Exchange,
-    response: HandlerResponse<unknown> | Promise<HandlerResponse<unknown>>,
+    proceed: Proceed,
+    control: ControlledFetch,
   ): HandlerResponse<unknown> | Promise<HandlerResponse<unknown>> {
-    if (!FETCHES.has(exchange.context.apiKey) || !(response instanceof Promise)) return response
     const lastId = this.#lastId
+    const response = this.#run(this.#requestFaults, 0, exchange, proceed, control)
+    if (!(response instanceof Promise)) return response
     return response.then((fetched) => {
       const since = this.#requestFaults.filter(
         ({ fault }) => fault.id > lastId && fault.spec.kind === 'corrupt',
       )
-      return this.#run(since, 0, exchange, () => fetched)
+      return this.#run(since, 0, exchange, () => fetched, control)
     })
   }
 
+  /** Applies the faults from `index` on, the first outermost. */
   #run(
     faults: readonly RequestFault[],
     index: number,
     exchange: Exchange,
     proceed: Proceed,
+    control?: ControlledFetch,
   ): HandlerResponse<unknown> | Promise<HandlerResponse<unknown>> {
     const next = faults[index]
     if (next === undefined) return proceed(exchange.request)
     const proceedToNext: Proceed = (request = exchange.request) =>
-      this.#run(faults, index + 1, { ...exchange, request }, proceed)
+      this.#run(faults, index + 1, { ...exchange, request }, proceed, control)
     const { fault, matcher } = next
     if (!fault.isActive || !matcher.concerns(exchange)) return proceedToNext()
-    if (matcher.usesFetchSession(exchange)) {
-      return this.#fireOnFetch(next, exchange, proceedToNext)
-    }
-    const match = matcher.match(exchange)
-    return match === undefined ? proceedToNext() : this.#fire(next, match, exchange, proceedToNext)
-  }
-
-  #fire(
-    { fault, matcher }: RequestFault,
-    match: Match,
-    exchange: Exchange,
-    proceed: Proceed,
-  ): HandlerResponse<unknown> | Promise<HandlerResponse<unknown>> {
-    const { context } = exchange
+    const isOnFetched = control !== undefined && matcher.dependsOnFetched(exchange)
+    const match = isOnFetched ? WHOLE : matcher.match(exchange)
+    if (match === undefined) return proceedToNext()
     const fire = (): boolean => {
       const fires = fault.draw()
-      if (fires) this.#options.onFire(context, fault)
+      if (fires) this.#options.onFire(exchange.context, fault)
       return fires
     }
-    const call = { fault, matcher, match, exchange, proceed, fire }
-    return faultHandlers[fault.spec.kind]!(call, fault.spec as never)
+    const removeMember = this.#removeMember
+    const call = { fault, matcher, match, exchange, proceed: proceedToNext, fire, removeMember }
+    if (!isOnFetched) return applyFault(call)
+    return applyFetchFault({ ...call, control, controls: this.#fetches })
   }
 
-  /**
-   * Only the fetch session knows which partitions a fetch covers, so the handler runs first. That is safe: a
-   * read has no side effects if its response is dropped.
-   */
-  #fireOnFetch(
-    requestFault: RequestFault,
-    exchange: Exchange,
-    proceed: Proceed,
-  ): HandlerResponse<unknown> | Promise<HandlerResponse<unknown>> {
-    const { kind } = requestFault.fault.spec
-    if (kind === 'error' || kind === 'corrupt') {
-      return this.#fire(requestFault, WHOLE, exchange, proceed)
+  readonly #removeMember = async (groupId: string, memberId: string): Promise<void> => {
+    try {
+      await this.evict(groupId, { memberId })
+    } catch (error) {
+      // The injected error is also the right response if the group is missing or unavailable.
+      if (!(error instanceof KafkaError)) throw error
     }
-    const { context } = exchange
-    const before = context.refusePartition
-    let isSelected = false
-    context.refusePartition = (topic, partition) => {
-      isSelected ||= requestFault.matcher.isPartition(topic, partition)
-      return before?.(topic, partition)
-    }
-    const response = proceed()
-    if (!isSelected) return response
-    let isUsed = false
-    const setFrameListener: Proceed = () => {
-      isUsed = true
-      return response
-    }
-    const outcome = Promise.resolve(this.#fire(requestFault, WHOLE, exchange, setFrameListener))
-    return outcome.finally(() => {
-      if (!isUsed) void Promise.resolve(response).then(releaseResponse)
-    })
   }
 
   /** Removes capped versions from the ApiVersions response. */
@@ -342,8 +352,9 @@ export class FaultRegistry implements Faults, RequestInterceptor {
     this.#faults.add(fault)
     const capping = cappingOf(spec)
     if (capping !== undefined) this.#cappings.set(fault, capping)
-    if (!this.#http.add(fault) && faultHandlers[spec.kind] !== undefined) {
+    if (!this.#http.add(fault) && kindRules(spec.kind).selects) {
       const matcher = new RequestMatcher(spec, brokers)
+      if (spec.kind !== 'corrupt') this.#fetches.interrupt(matcher)
       const both = [...this.#requestFaults, { fault, matcher }]
       this.#requestFaults = [...both.filter(isAround), ...both.filter((each) => !isAround(each))]
     }
@@ -360,6 +371,7 @@ export class FaultRegistry implements Faults, RequestInterceptor {
 
   #forgetRequests(spent: ActiveFault): void {
     this.#http.forget(spent)
+    if (spent.spec.kind === 'hold') this.#fetches.release()
     this.#requestFaults = this.#requestFaults.filter(({ fault }) => fault !== spent)
   }
 

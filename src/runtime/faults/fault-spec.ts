@@ -19,8 +19,15 @@ export interface FaultSelectors {
   readonly clientId?: NameSelector
   readonly topic?: NameSelector
   readonly partition?: number
+  /** A Fetch request belongs to a group through the client id of its member. */
   readonly group?: NameSelector
   readonly transactionalId?: NameSelector
+  /** A record key, as UTF-8 text. Selects the partitions of a Produce request or fetch response that have such a record. */
+  readonly key?: NameSelector
+  /** Like {@link key}, for the record's value. */
+  readonly value?: NameSelector
+  /** Like {@link key}, for one of the record's headers, as `name` or `name=value`. */
+  readonly header?: NameSelector
   /** Node id of the broker that receives the request. */
   readonly broker?: number
   /** A connection id, as shown in the journal. */
@@ -96,6 +103,14 @@ export type FaultAction =
   | { readonly kind: 'blackhole' }
   /** Returns fetched record batches with an invalid CRC. */
   | { readonly kind: 'corrupt' }
+  /** Returns no records of the selected partitions to consumers, until the fault is stopped. */
+  | { readonly kind: 'hold' }
+  | {
+      /** Pauses a request before or after it is applied, until the fault is resumed or stopped. */
+      readonly kind: 'breakpoint'
+      readonly api: ApiSelector
+      readonly when: FaultMoment
+    }
   | {
       /** Neither advertises nor serves versions outside the range. A `max` of -1 disables the API. */
       readonly kind: 'capVersions'

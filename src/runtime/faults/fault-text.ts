@@ -10,6 +10,8 @@ const POSITIONS: Readonly<Partial<Record<FaultKind, readonly string[]>>> = {
   throttle: ['api', 'ms'],
   blackhole: ['clientId'],
   corrupt: ['topic'],
+  hold: ['topic', 'partition'],
+  breakpoint: ['api', 'when'],
   capVersions: ['api', 'max', 'min'],
   asVersion: ['release'],
   diskFull: ['path'],

@@ -16,6 +16,20 @@ export interface LockedRecords {
   readonly offset?: number
 }
 
+/** Selects the members of a group (default: all). */
+export interface EvictedMembers {
+  readonly memberId?: string
+  readonly clientId?: NameSelector
+}
+
+/** Selects the records that a group consumes again (default: all records of its partitions). */
+export interface RedeliveredRecords {
+  readonly topic?: string
+  readonly partition?: number
+  /** The first offset (default: the log start offset). */
+  readonly offset?: number
+}
+
 /** An injected fault. */
 export interface Fault {
   /** Unique within the broker or cluster, starting at 1. */
@@ -26,6 +40,8 @@ export interface Fault {
   readonly calls: number
   /** Number of times that the fault has fired. */
   readonly hits: number
+  /** Number of requests that the fault is currently holding. */
+  readonly paused: number
   /** Whether the fault can still fire. */
   readonly isActive: boolean
   /**
@@ -50,6 +66,11 @@ export interface Fault {
   waitForHits(n?: number, options?: { readonly timeoutMs?: number }): Promise<void>
   /** @deprecated Use {@link waitForHits}. */
   struck(n?: number, options?: { readonly timeoutMs?: number }): Promise<void>
+  /**
+   * Lets the requests that the fault is holding proceed. The fault stays in place for later requests.
+   * @returns the number of resumed requests
+   */
+  resume(): number
   /** Stops the fault: held requests proceed and closed ports reopen. Safe to call more than once. */
   stop(): Promise<void>
   /** Stops the fault at the end of an `await using` block. */
@@ -100,6 +121,13 @@ export interface Faults {
    * @param topic default: all topics
    */
   corrupt(topic?: NameSelector, options?: FaultOptions): Fault
+  /** Withholds a topic's or partition's records from consumers, while other records are delivered. */
+  hold(
+    topic: NameSelector,
+    options?: Omit<FaultSelectors, 'key' | 'value' | 'header'> & Pick<FaultOptions, 'until'>,
+  ): Fault
+  /** Pauses a request before or after it is applied, until {@link Fault.resume} or {@link Fault.stop}. */
+  breakpoint(api: ApiSelector, when: FaultMoment, options?: FaultOptions): Fault
   /**
    * Limits the versions of an API that the broker advertises and serves.
    * @param max the highest version; -1 disables the API
@@ -141,6 +169,27 @@ export interface Faults {
    * @returns the number of affected records
    */
   expireLocks(groupId: string, records?: LockedRecords): Promise<number>
+  /**
+   * Starts a rebalance of a classic or consumer group, in which partitions are revoked and assigned again.
+   * Cooperative members of a classic group keep theirs. This is a one-time action.
+   * @returns the number of members
+   * @throws KafkaError GROUP_ID_NOT_FOUND
+   */
+  rebalance(groupId: string): Promise<number>
+  /**
+   * Removes members from a group, as a session timeout would. They lose their partitions without a chance to
+   * commit, and rejoin. This is a one-time action.
+   * @returns the number of removed members
+   * @throws KafkaError GROUP_ID_NOT_FOUND
+   */
+  evict(groupId: string, members?: EvictedMembers): Promise<number>
+  /**
+   * Evicts all members and rewinds the committed offsets, so that the group consumes records again. This is
+   * a one-time action.
+   * @returns the number of affected partitions
+   * @throws KafkaError GROUP_ID_NOT_FOUND
+   */
+  redeliver(groupId: string, records?: RedeliveredRecords): Promise<number>
   /** Resolves when the controller has fenced the broker. It leads no partitions until the fault is stopped. */
   fenceBroker(): Promise<Fault>
   /** Stops all faults. */

@@ -1,6 +1,8 @@
+import type { RequestContext } from '../../network/handler.js'
 import type { Exchange } from '../../network/interceptor.js'
 import { ApiKey } from '../../protocol/api-keys.js'
 import type { AnyMessage, Fields } from '../../protocol/codec/index.js'
+import type { ProduceRequest } from '../../protocol/schema/produce.js'
 import type { ShareFetchRequest } from '../../protocol/schema/share-fetch.js'
 import { type NameSelector, nameMatcher } from '../../util/name-matcher.js'
 import { selectedApis } from './check-spec.js'
@@ -12,6 +14,7 @@ import {
   type TopicNames,
 } from './entities.js'
 import type { ApiSelector, FaultSelectors, FaultSpec } from './fault-spec.js'
+import { type RecordMatcher, recordMatcher } from './record-matcher.js'
 import { type EntitySelection, MessageSplitter, type Split } from './split.js'
 
 /** The part of a request that a fault applies to. */
@@ -23,11 +26,18 @@ export type Match =
   /** The request asks for all topics, so the matching entries are known only from the response. */
   | { readonly kind: 'all' }
 
+/** APIs whose responses contain records. */
+export const FETCHES: ReadonlySet<number> = new Set([ApiKey.Fetch, ApiKey.ShareFetch])
+
 /** Innermost first. */
 const LEVELS = ['partition', 'topic', 'transactionalId', 'group'] as const
 
 export interface BrokerKnowledge {
   readonly topicNames: TopicNames
+  /** Returns the groups that a Fetch request may belong to. The request itself names none. */
+  readonly fetchingGroups: (context: RequestContext) => readonly string[]
+  /** Reports that a client id belongs to both a selected group and another group. */
+  readonly onSharedClientId: (clientId: string, groups: readonly string[]) => void
 }
 
 /** Matches requests against one fault's selectors. */
@@ -38,6 +48,12 @@ export class RequestMatcher {
   readonly #broker: number | undefined
   /** Undefined if the fault has no entry selectors. */
   readonly selection: EntitySelection | undefined
+  /** Undefined if the fault has no record selectors. */
+  readonly records: RecordMatcher | undefined
+  readonly #isOnFetchedRecords: boolean
+  /** The selection for each Produce request, whose records may be gone when its response is split. */
+  readonly #produced = new WeakMap<RequestContext, EntitySelection>()
+  #hasReportedClientId = false
 
   constructor(
     spec: FaultSpec,
@@ -49,11 +65,14 @@ export class RequestMatcher {
     this.#connection = spec.connection
     this.#broker = spec.broker
     this.selection = selectionOf(spec)
+    this.records = recordMatcher(spec)
+    this.#isOnFetchedRecords = spec.kind === 'corrupt' || spec.kind === 'hold'
   }
 
   /** The innermost kind of entry that is selected. */
   get level(): EntityKind | undefined {
     const { selection } = this
+    if (this.records !== undefined) return 'partition'
     if (selection === undefined) return undefined
     return LEVELS.find((kind) => selection[kind] !== undefined)
   }
@@ -63,37 +82,47 @@ export class RequestMatcher {
     if (this.#broker !== undefined && this.#broker !== nodeId) return false
     if (this.#apis !== undefined && !this.#apis.has(context.apiKey)) return false
     if (this.#connection !== undefined && this.#connection !== context.connectionId) return false
-    if (!this.#isGroupOf(context.apiKey, request)) return false
-    return this.#isClient === undefined || this.#isClient(context.clientId ?? '')
+    if (this.#isClient !== undefined && !this.#isClient(context.clientId ?? '')) return false
+    if (!FETCHES.has(context.apiKey))
+      return this.records === undefined || context.apiKey === ApiKey.Produce
+    return this.selection?.transactionalId === undefined && this.#isFetchOfGroup(context, request)
   }
 
   /**
-   * Whether the request is a fetch with selected partitions. Only its session, and so its handler, knows
-   * which partitions it covers.
+   * Whether the fault depends on the partitions or records of this fetch. Only its session, and so its
+   * handler, knows which partitions it covers.
    */
-  usesFetchSession({ context: { apiKey } }: Exchange): boolean {
+  dependsOnFetched({ context: { apiKey } }: Exchange): boolean {
     const { selection } = this
+    if (this.#isOnFetchedRecords || this.records !== undefined) return true
     if (apiKey === ApiKey.Fetch) return selection !== undefined
-    if (apiKey !== ApiKey.ShareFetch) return false
     return selection?.topic !== undefined || selection?.partition !== undefined
   }
 
-  /** A ShareFetch request always names its group, but not always its partitions. */
-  #isGroupOf(apiKey: number, request: unknown): boolean {
+  /** A fetch that could also belong to an unselected group is left alone. */
+  #isFetchOfGroup(context: RequestContext, request: unknown): boolean {
     const isGroup = this.selection?.group
-    if (apiKey !== ApiKey.ShareFetch || isGroup === undefined) return true
-    return isGroup((request as ShareFetchRequest).groupId ?? '')
+    if (isGroup === undefined) return true
+    if (context.apiKey === ApiKey.ShareFetch)
+      return isGroup((request as ShareFetchRequest).groupId ?? '')
+    const groups = this.broker.fetchingGroups(context)
+    const selected = groups.filter((group) => isGroup(group)).length
+    if (selected > 0 && selected < groups.length && !this.#hasReportedClientId) {
+      this.#hasReportedClientId = true
+      this.broker.onSharedClientId(context.clientId ?? '', groups)
+    }
+    return selected > 0 && selected === groups.length
   }
 
   /** @returns undefined if no part of the request is selected */
   match(exchange: Exchange): Match | undefined {
-    if (this.selection === undefined) return { kind: 'whole' }
+    if (this.selection === undefined && this.records === undefined) return { kind: 'whole' }
     const { request } = exchange.handler
     const split = this.splitter(exchange).split(request, exchange.request)
     if (split.selectedPart !== undefined) {
       return split.rest === undefined ? { kind: 'whole' } : { kind: 'entries', split }
     }
-    const kinds = Object.keys(this.selection) as EntityKind[]
+    const kinds = Object.keys(this.selection ?? {}) as EntityKind[]
     const requestsAll = kinds.includes('topic') && hasNullTopics(request, exchange)
     return requestsAll ? { kind: 'all' } : undefined
   }
@@ -104,7 +133,29 @@ export class RequestMatcher {
   }
 
   splitter(exchange: Exchange): MessageSplitter {
-    return new MessageSplitter(this.reader(exchange), this.selection ?? {})
+    return new MessageSplitter(this.reader(exchange), this.#selectionFor(exchange))
+  }
+
+  /** Narrows the selection to the partitions of a Produce request that have a selected record. */
+  #selectionFor({ context, request }: Exchange): EntitySelection {
+    const { records, selection = {} } = this
+    if (records === undefined) return selection
+    const known = this.#produced.get(context)
+    if (known !== undefined) return known
+    const selected = new Set<string>()
+    for (const { name, topicId, partitionData } of (request as ProduceRequest).topicData) {
+      const topic = name || this.broker.topicNames(topicId)
+      for (const each of partitionData) {
+        if (this.isPartition(topic, each.index) && records(each.records))
+          selected.add(`${each.index}/${topic}`)
+      }
+    }
+    const narrowed: EntitySelection = {
+      ...selection,
+      partition: (index, topic) => selected.has(`${index}/${topic}`),
+    }
+    this.#produced.set(context, narrowed)
+    return narrowed
   }
 
   /** Whether a partition matches the topic and partition selectors. */

@@ -2,8 +2,10 @@ import { type AnyField, structFields } from '../../protocol/codec/field.js'
 import type { AnyMessage, Fields } from '../../protocol/codec/index.js'
 import { type EntityKind, type EntityReader, isEntryArray, type Struct } from './entities.js'
 
-/** A predicate for each kind of entity that has a selector. */
-export type EntitySelection = Partial<Record<EntityKind, (name: string | number) => boolean>>
+/** A predicate for each kind of entity that has a selector. A partition's also receives its topic. */
+export type EntitySelection = Partial<
+  Record<EntityKind, (name: string | number, topic?: string) => boolean>
+>
 
 /** A message divided into the selected entries and the rest. */
 export interface Split<T> {
@@ -36,11 +38,14 @@ export class MessageSplitter {
     fields: Fields,
     value: Struct,
     pending: Pending,
+    parentTopic?: string,
   ): Split<Struct> {
     let left = pending
+    let topic = parentTopic
     for (const { kind, name } of this.reader.entities(arrayName, fields, value)) {
+      if (kind === 'topic') topic = String(name)
       if (!left.includes(kind)) continue
-      if (!this.selection[kind]!(name)) return { selectedPart: undefined, rest: value }
+      if (!this.selection[kind]!(name, topic)) return { selectedPart: undefined, rest: value }
       left = left.filter((each) => each !== kind)
     }
     if (left.length === 0) return { selectedPart: value, rest: undefined }
@@ -51,7 +56,7 @@ export class MessageSplitter {
     for (const [name, field] of Object.entries(fields)) {
       const values = value[name]
       if (!isEntryArray(message, name, field) || !Array.isArray(values)) continue
-      const parts = this.#array(message, name, field, values, left)
+      const parts = this.#array(message, name, field, values, left, topic)
       selectedPart[name] = parts.selectedPart
       rest[name] = parts.rest
       anySelected ||= parts.selectedPart.length > 0
@@ -67,6 +72,7 @@ export class MessageSplitter {
     field: AnyField,
     values: readonly unknown[],
     pending: Pending,
+    topic: string | undefined,
   ): { readonly selectedPart: unknown[]; readonly rest: unknown[] } {
     const selectedPart: unknown[] = []
     const rest: unknown[] = []
@@ -75,7 +81,7 @@ export class MessageSplitter {
       const part =
         fields === undefined
           ? this.#value(name, field, value, pending)
-          : this.#struct(message, name, fields, value as Struct, pending)
+          : this.#struct(message, name, fields, value as Struct, pending, topic)
       if (part.selectedPart !== undefined) selectedPart.push(part.selectedPart)
       if (part.rest !== undefined) rest.push(part.rest)
     }

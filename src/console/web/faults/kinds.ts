@@ -126,6 +126,19 @@ export const KINDS = {
     selects: true,
     triggers: true,
   },
+  hold: {
+    title: 'Hold back records',
+    effect: 'Consumers receive no records of the selected partitions until you stop the fault.',
+    fields: [],
+    selects: true,
+  },
+  breakpoint: {
+    title: 'Pause at a request',
+    effect: 'The request waits before or after it is applied, until you stop the fault.',
+    fields: ['api', 'when'],
+    selects: true,
+    triggers: true,
+  },
   capVersions: {
     title: 'Limit API versions',
     effect:

@@ -1,6 +1,6 @@
 import { badRequest, notFound, withBadRequestErrors } from '../../../http/http-error.js'
 import { type Route, route } from '../../../http/route.js'
-import { integer, object } from '../../../http/schema.js'
+import { integer, object, text } from '../../../http/schema.js'
 import type { FaultSpec } from '../../faults/fault-spec.js'
 import type { Fault } from '../../faults/faults.js'
 import type { ControlContext } from '../context.js'
@@ -62,6 +62,18 @@ export const faultRoutes = (): readonly Route<ControlContext>[] => [
   }),
   route({
     method: 'POST',
+    path: '/faults/{id}/resume',
+    operationId: 'resumeFault',
+    summary: 'Let the requests that a fault is holding proceed, without stopping the fault',
+    responseSchema: FaultModel,
+    handle: ({ context, params }) => {
+      const fault = faultOf(context, params.id!)
+      fault.resume()
+      return faultModel(fault)
+    },
+  }),
+  route({
+    method: 'POST',
     path: '/wait/fault',
     operationId: 'waitForFault',
     summary: 'Wait until a fault has fired',
@@ -76,6 +88,55 @@ export const faultRoutes = (): readonly Route<ControlContext>[] => [
       return faultModel(fault)
     },
   }),
+  ...groupFaultRoutes(),
+]
+
+const groupFaultRoutes = (): readonly Route<ControlContext>[] => [
+  route({
+    method: 'POST',
+    path: '/groups/{groupId}/rebalance',
+    operationId: 'rebalanceGroup',
+    summary: 'Start a rebalance of a classic or consumer group',
+    responseSchema: object({ members: integer('Number of members.') }),
+    handle: async ({ context: { broker }, params }) => ({
+      members: await broker.faults.rebalance(params.groupId!),
+    }),
+  }),
+  route({
+    method: 'POST',
+    path: '/groups/{groupId}/evict',
+    operationId: 'evictMembers',
+    summary: 'Remove members from a group, as a session timeout would',
+    body: object(
+      {},
+      {
+        memberId: text('Default: all members.'),
+        clientId: text('An exact name or a /regular expression/.'),
+      },
+    ),
+    responseSchema: object({ members: integer('Number of removed members.') }),
+    handle: async ({ context: { broker }, params, body }) => ({
+      members: await withBadRequestErrors(() => broker.faults.evict(params.groupId!, body)),
+    }),
+  }),
+  route({
+    method: 'POST',
+    path: '/groups/{groupId}/redeliver',
+    operationId: 'redeliver',
+    summary: "Evict a group's members and rewind its offsets, so that it consumes records again",
+    body: object(
+      {},
+      {
+        topic: text('Default: all topics of the group.'),
+        partition: integer(undefined, 0),
+        offset: integer('The first offset (default: the log start offset).', 0),
+      },
+    ),
+    responseSchema: object({ partitions: integer('Number of affected partitions.') }),
+    handle: async ({ context: { broker }, params, body }) => ({
+      partitions: await withBadRequestErrors(() => broker.faults.redeliver(params.groupId!, body)),
+    }),
+  }),
 ]
 
 function faultOf({ broker }: ControlContext, id: string): Fault {
@@ -85,11 +146,12 @@ function faultOf({ broker }: ControlContext, id: string): Fault {
   return fault
 }
 
-const faultModel = ({ id, spec, calls, hits, isActive }: Fault) => ({
+const faultModel = ({ id, spec, calls, hits, paused, isActive }: Fault) => ({
   id,
   spec: withoutRegExps(spec),
   calls,
   hits,
+  paused,
   isActive,
 })
 

@@ -60,6 +60,8 @@ const nothing = () => Promise.reject(new Error('not asked for'))
 const faults = new FaultRegistry({
   brokers: {
     topicNames: nameOf,
+    fetchingGroups: () => [],
+    onSharedClientId: () => {},
     closePorts: nothing,
     openPorts: nothing,
     setFenced: nothing,
@@ -68,6 +70,8 @@ const faults = new FaultRegistry({
     overrideCertificate: nothing,
     failDisk: () => () => {},
   },
+  groups: { rebalance: nothing, evict: async () => 0, redeliver: nothing },
+  logger: silentLogger,
   clock: systemClock,
   onFire: () => {},
   recentRequests: () => '',

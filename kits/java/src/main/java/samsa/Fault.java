@@ -22,6 +22,11 @@ public final class Fault implements AutoCloseable {
     samsa.await("fault", Map.of("id", id));
   }
 
+  /** Lets the requests at a breakpoint proceed, without stopping the fault. */
+  public void resume() {
+    samsa.call("POST", "/faults/" + id + "/resume", null);
+  }
+
   public void stop() {
     samsa.call("DELETE", "/faults/" + id, null);
   }

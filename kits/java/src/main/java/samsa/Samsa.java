@@ -271,6 +271,31 @@ public final class Samsa
     call("POST", "/transactions/" + name(transactionalId) + "/fence", null);
   }
 
+  /** Starts a rebalance of a group, and returns the number of members. */
+  public long rebalance(String groupId) {
+    return (Long) call("POST", "/groups/" + name(groupId) + "/rebalance", null).get("members");
+  }
+
+  /** Removes all members of a group, as a session timeout would, and returns their number. */
+  public long evict(String groupId) {
+    return evict(groupId, Map.of());
+  }
+
+  /** Like {@link #evict(String)}, with the filters {@code memberId} and {@code clientId}. */
+  public long evict(String groupId, Map<String, ?> members) {
+    return (Long) call("POST", "/groups/" + name(groupId) + "/evict", Json.write(members)).get("members");
+  }
+
+  /** Makes a group consume all its records again, and returns the number of partitions. */
+  public long redeliver(String groupId) {
+    return redeliver(groupId, Map.of());
+  }
+
+  /** Like {@link #redeliver(String)}, with the filters {@code topic}, {@code partition} and {@code offset}. */
+  public long redeliver(String groupId, Map<String, ?> records) {
+    return (Long) call("POST", "/groups/" + name(groupId) + "/redeliver", Json.write(records)).get("partitions");
+  }
+
   /**
    * Expires all acquisition locks of a share group.
    *
