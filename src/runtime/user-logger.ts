@@ -4,7 +4,7 @@ import { isError } from '../util/realms.js'
 /** Beyond this number of distinct warnings, earlier ones may be repeated. */
 const MAX_REMEMBERED_WARNINGS = 1000
 /** Fields that mark a warning about something that the user specified. */
-const USER_MISTAKES = ['config', 'configs', 'fault', 'selector']
+const USER_MISTAKES = ['config', 'configs', 'faultId', 'selector']
 const LEVELS = ['debug', 'info', 'warn', 'error'] as const
 type Level = (typeof LEVELS)[number]
 

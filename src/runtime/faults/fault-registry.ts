@@ -119,7 +119,7 @@ export class FaultRegistry implements Faults, RequestInterceptor {
   warnOfUnfired(): void {
     for (const { id, spec, calls } of this.unfired) {
       const message = `Fault ${id} (${describeFault(spec)}) never fired (matching requests: ${calls})`
-      this.#options.logger.warn({ fault: id }, message)
+      this.#options.logger.warn({ faultId: id }, message)
     }
     this.#checkedId = this.#lastId
   }

@@ -45,6 +45,8 @@ t.test('classic group', async (t) => {
   t.equal((await broker.group('billing').describe()).members.length, 1, 'no stale member remains')
   t.strictSame(values, ['a', 'b', 'c'])
 
+  // A member that is still looking up its offsets would get the records twice more: before and after rejoining.
+  await broker.waitForAssignment('billing')
   t.equal(await faults.redeliver('billing', { topic: 'orders', offset: 1 }), 1)
   await until(() => values.length === 5)
   t.equal(await faults.redeliver('billing'), 1)
@@ -57,6 +59,7 @@ t.test('consumer group (KIP-848)', async (t) => {
   const fixture = await Fixture.start(t, { seed })
   const { broker } = fixture
   const client = fixture.client()
+  await client.ask('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['billing'] })
   const member = { memberEpoch: 0, topicPartitions: [] as Body[] }
   /** Sends a heartbeat that acknowledges the last assignment, and returns the partitions or the error. */
   const heartbeat = async (): Promise<number[] | number> => {
@@ -99,6 +102,9 @@ t.test('a cluster finds the coordinator', async (t) => {
   )
   t.equal(await cluster.faults.rebalance('billing'), 1)
   await until(() => memberIds.length === 2)
+  const fetches = () => cluster.journal.entries({ api: 'Fetch', clientId: 'biller' }).length
+  const fetchesBefore = fetches() + 1
+  await until(() => fetches() > fetchesBefore)
   t.equal(await cluster.faults.redeliver('billing'), 1)
   await until(() => values.length === 6)
 })
