@@ -80,6 +80,11 @@ func TestBroker(t *testing.T) {
 		broker.Call("PUT", "/groups/billing/offsets", samsa.Spec{"offsets": samsa.Spec{"orders": 1}}, nil)
 		broker.WaitForCommit("billing", "orders", 1)
 		broker.WaitForProcessed("billing", "orders")
+		expect(t, broker.Rebalance("billing"), 0)
+		expect(t, broker.Evict("billing", nil), 0)
+		expect(t, broker.Redeliver("billing", samsa.Spec{"partition": 0}), 1)
+		expect(t, broker.Lag("billing"), int64(1))
+		broker.Fault("breakpoint", samsa.Spec{"api": "Produce", "when": "after"}).Resume()
 	})
 
 	t.Run("reports share group records", func(t *testing.T) {

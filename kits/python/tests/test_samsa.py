@@ -68,6 +68,16 @@ def test_reports_share_group_records(samsa):
     assert samsa.expire_locks("workers", topic="orders") == 0
 
 
+def test_disturbs_a_group(samsa):
+    samsa.seed({"groups": {"auditing": {"offsets": {"orders": 1}}}})
+    assert samsa.rebalance("auditing") == 0
+    assert samsa.evict("auditing", client_id="other") == 0
+    assert samsa.redeliver("auditing", topic="orders", partition=0) == 1
+    assert samsa.lag("auditing") == 1
+    with samsa.fault("breakpoint", api="Produce", when="after") as breakpoint:
+        breakpoint.resume()
+
+
 def test_a_fault_fires_until_it_is_stopped(samsa):
     with samsa.fault("disconnect", api="ApiVersions", when="before") as fault:
         assert fault.hits == 0

@@ -143,6 +143,28 @@ t.test('a broker that never starts is reported', async (t) => {
   await t.rejects(runCommand('health', [], environment), ControlApiError)
 })
 
+t.test('commands disturb a group and resume a breakpoint', async (t) => {
+  const commands = await Commands.start(t)
+  const { broker, fixture } = commands.control
+  await broker.seed({
+    topics: { orders: { records: [{ value: 'a' }, { value: 'b' }] } },
+    groups: { billing: { offsets: { orders: 2 } } },
+  })
+  t.strictSame(await commands.json('faults', 'rebalance', 'billing'), { members: 0 })
+  t.strictSame(await commands.json('faults', 'evict', 'billing', '--member', 'm'), { members: 0 })
+  const rewound = await commands.told('faults', 'redeliver', 'billing', '--offset', '1')
+  t.equal(rewound, 'rewound 1 partitions')
+  t.equal(await broker.group('billing').lag(), 1)
+  await t.rejects(commands.told('faults', 'evict', 'missing'), /missing does not exist/)
+
+  const { id } = await commands.json('faults', 'add', 'breakpoint:Produce:before,key=key')
+  const produced = fixture.client().produce({ orders: [0] })
+  await broker.faults.get(id)!.waitForHits()
+  t.match(await commands.json('faults', 'show', `${id}`), { paused: 1 })
+  t.match(await commands.json('faults', 'resume', `${id}`), { paused: 0, isActive: true })
+  t.equal((await produced).responses[0].partitionResponses[0].baseOffset, 2)
+})
+
 t.test('commands manage faults and the journal', async (t) => {
   const commands = await Commands.start(t)
   t.match(await commands.json('faults', 'add', 'error:CreateTopics:41,once'), { id: 1 })

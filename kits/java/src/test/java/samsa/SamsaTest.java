@@ -106,6 +106,16 @@ class SamsaTest {
   }
 
   @Test
+  void disturbsAGroup() {
+    samsa.call("POST", "/seed", "{\"groups\": {\"auditing\": {\"offsets\": {\"orders\": 1}}}}");
+    assertEquals(0, samsa.rebalance("auditing"));
+    assertEquals(0, samsa.evict("auditing"));
+    assertEquals(1, samsa.redeliver("auditing", Map.of("partition", 0)));
+    assertEquals(1, samsa.lag("auditing"));
+    samsa.fault("breakpoint", Map.of("api", "Produce", "when", "after")).resume();
+  }
+
+  @Test
   void aFaultFiresUntilItIsStopped() throws Exception {
     var fault = samsa.fault("disconnect", Map.of("api", "ApiVersions", "when", "before"));
     try (fault) {
