@@ -73,7 +73,7 @@ def test_disturbs_a_group(samsa):
     assert samsa.rebalance("auditing") == 0
     assert samsa.evict("auditing", client_id="other") == 0
     assert samsa.redeliver("auditing", topic="orders", partition=0) == 1
-    assert samsa.lag("auditing") == 1
+    assert samsa.offsets("auditing")["lag"] == 1
     with samsa.fault("breakpoint", api="Produce", when="after") as breakpoint:
         breakpoint.resume()
 
