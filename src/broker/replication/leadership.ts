@@ -2,6 +2,7 @@ import type { Clock } from '../../env/time/clock.js'
 import type { PartitionImage } from '../../metadata/topic.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type { Log } from '../../storage/log/log.js'
+import type { ChangeWatchers } from '../change-watchers.js'
 import type { TopicSettings } from '../config/topic-settings.js'
 import type { FetchPartition } from '../fetch/fetch-partition.js'
 import type { IsrOwner } from './alter-partition-manager.js'
@@ -43,6 +44,7 @@ interface LeaderPartition {
   readonly highWatermark: number
   readonly log: Log
   readonly settings: TopicSettings
+  readonly changes: ChangeWatchers
   commit(): boolean
   notifyProgress(): void
 }
@@ -145,6 +147,9 @@ export class Leadership implements IsrOwner {
     const leaderEndOffset = this.#replica.log.logEndOffset
     const nowMs = this.#options.clock.now()
     return () => {
+      // A late request from an earlier session moves the follower back. Its idle session must correct that.
+      const isLate = fetchOffset < leaderEndOffset && this.#replicas.isInSyncAt(id, leaderEndOffset)
+      if (isLate) this.#replica.changes.notify()
       const { lowWatermark } = this
       const fetch = { fetchOffset, logStartOffset, brokerEpoch, leaderEndOffset, nowMs }
       this.#replicas.fetched(id, fetch)
@@ -172,6 +177,7 @@ export class Leadership implements IsrOwner {
 
   isrConfirmed(change: IsrChange, confirmed: ConfirmedIsr): void {
     this.#options.counts[this.#isExpansion ? 'isrExpands' : 'isrShrinks']++
+    this.#replica.changes.notify()
     this.#replicas.confirm(change, confirmed)
     this.#replica.commit()
   }
