@@ -34,6 +34,10 @@ const OPTIONS: Options = {
     help: 'Let other nodes join on this port; with --tls or --user, they need the generated join.properties',
   },
   brokers: { value: 'N', help: 'Run a cluster of N brokers on consecutive ports' },
+  'broker-ports': {
+    value: 'N,N',
+    help: 'With --brokers, give each broker its own port instead of --port; 0 picks a free one',
+  },
   processes: { help: 'With --brokers, run each broker in its own process' },
   'data-dir': {
     value: 'DIR',
@@ -149,6 +153,8 @@ export interface StartArguments {
   readonly controllerPort: number | undefined
   /** Cluster size; undefined for a single node. */
   readonly brokers: number | undefined
+  /** The port of each broker; undefined selects consecutive ports. */
+  readonly brokerPorts: readonly number[] | undefined
   /** Whether each broker runs in its own process. */
   readonly separateProcesses: boolean
   readonly dataDir: string | undefined
@@ -224,6 +230,7 @@ export function toStartArguments(parsed: ParsedArguments): StartArguments {
     host: value('host'),
     controllerPort: parsePort(parsed, 'controller-port'),
     brokers: parseBrokers(parsed),
+    brokerPorts: parseBrokerPorts(parsed),
     separateProcesses: has('processes'),
     dataDir: value('data-dir'),
     memory: has('memory'),
@@ -273,6 +280,7 @@ function requireBaseOptions({ has }: ParsedArguments): void {
     ['tls-host', 'tls'],
     ['control-token', 'control-port'],
     ['processes', 'brokers'],
+    ['broker-ports', 'brokers'],
   ] as const) {
     if (has(option) && !has(base)) throw new UsageError(`--${option} requires --${base}`)
   }
@@ -328,6 +336,7 @@ const SINGLE_NODE_OPTIONS = [
 
 /** Options that share state between brokers, and so need them in one process. */
 const SINGLE_PROCESS_OPTIONS = [
+  'broker-ports',
   'control-port',
   'console-port',
   'fault',
@@ -353,6 +362,18 @@ function parseBrokers({ has, value }: ParsedArguments): number | undefined {
   const port = Number(value('port') ?? DEFAULT_PORT)
   if (port + count - 1 <= MAX_PORT) return count
   throw new UsageError(`--brokers ${brokers}: not enough ports from ${port} to ${MAX_PORT}`)
+}
+
+function parseBrokerPorts({ value }: ParsedArguments): readonly number[] | undefined {
+  const [text, brokers] = [value('broker-ports'), value('brokers')]
+  if (text === undefined) return undefined
+  if (Number(value('port') ?? 0) !== 0)
+    throw new UsageError('--broker-ports cannot be used with --port')
+  const ports = /^\d+(,\d+)*$/.test(text) ? text.split(',').map(Number) : []
+  if (ports.length === Number(brokers) && ports.every((port) => port <= MAX_PORT)) return ports
+  throw new UsageError(
+    `--broker-ports ${text}: expected ${brokers} comma-separated ports from 0 to ${MAX_PORT}`,
+  )
 }
 
 function parseSetting(text: string): readonly [string, string] {

@@ -203,10 +203,15 @@ async function startBrokers(
     ...(memory ? {} : { directory: dataDir }),
     ...httpOptions(args),
   }
-  const { clusterId, faults } = args
+  const { clusterId, faults, brokerPorts: ports } = args
   const directory = memory ? undefined : absolutePath(dataDir)
   return withSecurity(args, { directory, configuration: undefined, logger }, async (security) => {
-    const cluster = await TestCluster.start(options, loadConsole, { clusterId, faults, security })
+    const cluster = await TestCluster.start(options, loadConsole, {
+      clusterId,
+      faults,
+      ports,
+      security,
+    })
     return {
       addresses: cluster.bootstrapServers,
       directories: memory ? undefined : [dataDir],

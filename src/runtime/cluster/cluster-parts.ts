@@ -52,13 +52,14 @@ export class ClusterParts implements Instrumented {
     options: ClusterOptions,
     readonly security: BrokerSecurity,
     clusterId = randomUuid(systemRandom),
+    ports?: readonly number[],
   ) {
     this.#clusterId = clusterId
     const { brokers = DEFAULT_BROKERS, controllers = CONTROLLERS, profile = 'test' } = options
     const { port = 0, config = {}, racks = [] } = options
     this.#options = options
     this.#settings = new ClusterSettings({
-      ...{ brokers, controllers, profile, port, racks, config, security },
+      ...{ brokers, controllers, profile, port, ports, racks, config, security },
     })
     this.#settings.reportOverridden(loggerOf(options.logger))
     for (const id of idsFrom(FIRST_CONTROLLER, controllers)) {

@@ -38,6 +38,8 @@ export interface ClusterSettingsOptions {
   readonly profile: ProfileName
   /** Port of the first broker; 0 selects free ports. */
   readonly port: number
+  /** The port of each broker, in place of `port`. */
+  readonly ports?: readonly number[] | undefined
   /** Indexed by node id. */
   readonly racks: readonly string[]
   /** The user's settings, applied to all nodes. */
@@ -114,9 +116,9 @@ export class ClusterSettings {
   }
 
   broker(nodeId: number, logDir: string): Map<string, string> {
-    const { port, security, racks } = this.options
+    const { port, ports, security, racks } = this.options
     const rack = racks[nodeId]
-    const outer = `${security.protocol}://localhost:${port === 0 ? 0 : port + nodeId}`
+    const outer = `${security.protocol}://localhost:${ports?.[nodeId] ?? (port === 0 ? 0 : port + nodeId)}`
     return new Map([
       ...this.#common,
       ['process.roles', 'broker'],

@@ -23,6 +23,8 @@ import type {
 export interface CliClusterOptions {
   /** Cluster id for new directories (default: random). */
   readonly clusterId?: string | undefined
+  /** The port of each broker (default: consecutive ports). */
+  readonly ports?: readonly number[] | undefined
   /** Faults to inject at startup. */
   readonly faults?: readonly FaultSpec[]
   /** Default: derived from the options. */
@@ -46,7 +48,7 @@ export class TestCluster extends BrokersUnderTest implements ManagedCluster {
     const options = withDefaultLogger(given)
     const seeds = await Promise.all(seedsOf(options).map(loadSeed))
     const security = setting?.security ?? (await BrokerSecurity.create(options))
-    const parts = new ClusterParts(options, security, setting?.clusterId)
+    const parts = new ClusterParts(options, security, setting?.clusterId, setting?.ports)
     parts.instruments.begin(setting !== undefined, options)
     let cluster: TestCluster | undefined
     try {
