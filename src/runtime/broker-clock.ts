@@ -28,9 +28,8 @@ export function durationMs(duration: Duration): number {
 }
 
 /** Runs zero-delay timers without waiting for the clock to advance. */
-function withImmediateTimers(logical: Clock): Clock {
+function immediateTimers(logical: Clock): Pick<Clock, 'after'> {
   return {
-    now: () => logical.now(),
     after: (delayMs, callback) =>
       delayMs > 0 ? logical.after(delayMs, callback) : systemClock.after(0, callback),
   }
@@ -40,6 +39,8 @@ function withImmediateTimers(logical: Clock): Clock {
 export interface MovableClocks {
   readonly clocks: Clocks
   readonly clock: BrokerClock
+  /** Moves a virtual clock back to an earlier time. Timers keep their remaining delay. */
+  rewindTo(timeMs: number): Promise<void>
 }
 
 /** @param disk the broker's disk, which reports when the work started by a timer has finished */
@@ -56,6 +57,7 @@ export function realClocks(): MovableClocks {
       advance: () =>
         Promise.reject(new TypeError("The clock is not virtual: start with clock: 'virtual'")),
     },
+    rewindTo: () => Promise.resolve(),
   }
 }
 
@@ -66,6 +68,8 @@ export function realClocks(): MovableClocks {
  */
 export function virtualClocks(turnEnd: (task: () => void) => void): MovableClocks {
   const logical = new VirtualClock(systemClock.now())
+  let rewoundMs = 0
+  const now = (): number => logical.now() - rewoundMs
   const inFlight = new Set<Promise<unknown>>()
   const waitFor = (work: Promise<unknown>): void => {
     const ended = (): boolean => inFlight.delete(work)
@@ -90,10 +94,14 @@ export function virtualClocks(turnEnd: (task: () => void) => void): MovableClock
     await settled()
   }
   return {
-    clocks: { logical: { ...withImmediateTimers(logical), waitFor }, pacing: systemClock },
+    clocks: { logical: { ...immediateTimers(logical), now, waitFor }, pacing: systemClock },
+    rewindTo: async (timeMs) => {
+      await moving
+      rewoundMs += Math.max(0, now() - timeMs)
+    },
     clock: {
       isVirtual: true,
-      now: () => logical.now(),
+      now,
       advance: async (duration) => {
         const ms = durationMs(duration)
         if (ms > MAX_ADVANCE_MS) {

@@ -6,6 +6,7 @@ import type { RequestJournal } from '../observe/journal.js'
 import type { Running } from '../observe/running-server.js'
 import type { ShareHistory } from '../observe/share-history.js'
 import type { SchemaRegistry } from '../schema-registry/registry.js'
+import type { MovableClocks } from './broker-clock.js'
 import type { FaultRegistry } from './faults/fault-registry.js'
 import type { RemovedMembers } from './removed-members.js'
 import type { RequestGate } from './request-gate.js'
@@ -14,6 +15,7 @@ import { SeedLoader } from './seed/seed-loader.js'
 import type { ServerFaults } from './server-faults.js'
 import { capture, resourceConfigs } from './snapshot/capture.js'
 import { SnapshotRestorer } from './snapshot/restore.js'
+import { SCHEMAS_TOPIC } from './snapshot/shift-offsets.js'
 import { BrokerSnapshot, requireSnapshot } from './snapshot/snapshot.js'
 import { Undo, UndoError } from './snapshot/undo.js'
 
@@ -33,7 +35,7 @@ export interface BrokerContentOptions {
   readonly serverFaults: ServerFaults
   readonly faults: FaultRegistry
   readonly journal: RequestJournal
-  readonly nowMs: () => number
+  readonly clocks: MovableClocks
   readonly registry: () => Promise<SchemaRegistry>
 }
 
@@ -49,13 +51,31 @@ export interface RestoreResult {
   readonly undo: 'kept' | 'unneeded' | 'impossible'
 }
 
+/** Options of a reset. */
+export interface ResetOptions {
+  /** Keeps topics and running consumers, and deletes only records and groups without members. */
+  readonly keepTopics?: boolean
+}
+
+/** The state that a reset restores: the state after the last seed. */
+export interface Baseline {
+  readonly snapshot: BrokerSnapshot
+  /** The logical time of the snapshot. */
+  readonly timeMs: number
+  /** Names of the topics that seeds have created. */
+  readonly createdTopics: ReadonlySet<string>
+}
+
 /** Seeds, snapshots, resets and restores all of a broker's data. */
 export class BrokerContent {
   /** Whether a reset saves the previous state, which costs time and disk space. */
   isUndoEnabled = false
   readonly #admin: Admin
-  /** The state that `reset` restores: the state after the last seed. */
-  #baseline: BrokerSnapshot
+  #baseline: Baseline
+  /** Topics that were created by the seeds of a finished test, and that the next test must not see. */
+  #discardedTopics: readonly string[] = []
+  /** The reset that removes a finished test's data, which must not become part of a later seed. */
+  #dueReset: ResetOptions | undefined
   /** Seeds that were applied before a baseline could be captured. The next reset applies them again. */
   #before: readonly LoadedSeed[] = []
 
@@ -63,7 +83,33 @@ export class BrokerContent {
     this.#admin = new Admin(options.running)
     // Keep the configs of a new cluster: Kafka features depend on some of them (KIP-966).
     const { metadata } = options.running().services
-    this.#baseline = new BrokerSnapshot([], [], resourceConfigs(metadata), [])
+    const snapshot = new BrokerSnapshot([], [], resourceConfigs(metadata), [])
+    this.#baseline = { snapshot, timeMs: options.clocks.clock.now(), createdTopics: new Set() }
+  }
+
+  get baseline(): Baseline {
+    return this.#baseline
+  }
+
+  /**
+   * Reverts the seeds that a finished test added. Its data remains readable until the next reset or seed.
+   * @param reset the reset that tests expect between them, if any
+   */
+  revertTo(baseline: Baseline, reset: ResetOptions | undefined): void {
+    const added = [...this.#baseline.createdTopics].filter((n) => !baseline.createdTopics.has(n))
+    this.#discardedTopics = [...this.#discardedTopics, ...added]
+    this.#baseline = baseline
+    this.#dueReset ??= reset
+  }
+
+  /** Deletes the topics that the seeds of finished tests created. */
+  async deleteDiscardedTopics(): Promise<void> {
+    if (this.#discardedTopics.length === 0) return
+    const discarded = new Set(this.#discardedTopics)
+    // Serializers cache schema ids.
+    discarded.delete(SCHEMAS_TOPIC)
+    await this.#admin.deleteTopics(this.options.topics().filter((name) => discarded.has(name)))
+    this.#discardedTopics = []
   }
 
   /** Applies the startup seeds (see {@link SeedLoader.begin}) and makes the result the reset baseline. */
@@ -81,19 +127,33 @@ export class BrokerContent {
    * @returns warnings, which are also logged
    * @throws TypeError or KafkaError if the seed cannot be applied
    */
-  seed(seed: LoadedSeed): Promise<readonly string[]> {
+  async seed(seed: LoadedSeed): Promise<readonly string[]> {
+    if (this.#dueReset !== undefined) await this.#restoreBaseline(this.#dueReset)
+    await this.deleteDiscardedTopics()
     return this.#seedExclusively((loader) => loader.apply(seed))
   }
 
-  /** Restores the seeded state, or an empty one without seeds. Also clears faults and the journal. */
-  async reset(): Promise<RestoreResult> {
+  /**
+   * Restores the seeded state, or an empty one without seeds. Also clears faults and the journal, and rewinds
+   * a virtual clock.
+   */
+  async reset(options: ResetOptions = {}): Promise<RestoreResult> {
     // Drop held requests: they refer to data that is about to be deleted, and their clients may be gone.
     this.options.faults.release()
     await this.options.faults.clear()
     this.options.faults.warnOfUnfired()
-    const replaced = await this.#replace(this.#baseline, this.#before)
-    this.#before = []
+    await this.options.clocks.rewindTo(this.#baseline.timeMs)
+    const replaced = await this.#restoreBaseline(options)
     this.options.journal.clear()
+    return replaced
+  }
+
+  async #restoreBaseline(options: ResetOptions): Promise<RestoreResult> {
+    if (options.keepTopics) await this.deleteDiscardedTopics()
+    const replaced = await this.#replace(this.#baseline.snapshot, this.#before, options)
+    this.#before = []
+    this.#discardedTopics = []
+    this.#dueReset = undefined
     return replaced
   }
 
@@ -124,10 +184,14 @@ export class BrokerContent {
   }
 
   /** @param seeds applied after the snapshot is restored */
-  #replace(snapshot: BrokerSnapshot, seeds: readonly LoadedSeed[] = []): Promise<RestoreResult> {
+  #replace(
+    snapshot: BrokerSnapshot,
+    seeds: readonly LoadedSeed[] = [],
+    options: ResetOptions = {},
+  ): Promise<RestoreResult> {
     return this.options.gate.closedDuring(async () => {
       const undo = this.isUndoEnabled ? await this.#keep() : 'unneeded'
-      const replaced = await this.#restoreTo(snapshot)
+      const replaced = await this.#restoreTo(snapshot, options)
       if (seeds.length === 0) return { ...replaced, undo }
       await this.#seed((loader) => loader.begin(seeds))
       const topics = new Set(this.options.topics())
@@ -158,16 +222,19 @@ export class BrokerContent {
   async #prepare(undo: Undo): Promise<boolean> {
     undo.requireCapacity()
     const now = await this.#capture()
-    if (isDeepStrictEqual(now, this.#baseline)) return false
+    if (isDeepStrictEqual(now, this.#baseline.snapshot)) return false
     await undo.prepare(now)
     return true
   }
 
-  async #restoreTo(snapshot: BrokerSnapshot): Promise<Omit<RestoreResult, 'undo'>> {
+  async #restoreTo(
+    snapshot: BrokerSnapshot,
+    { keepTopics }: ResetOptions = {},
+  ): Promise<Omit<RestoreResult, 'undo'>> {
     const { running, serverFaults, topics, removedMembers, shareHistory } = this.options
     const groups = () => groupIds(running())
     const [topicsBefore, groupsBefore] = [topics(), await groups()]
-    await new SnapshotRestorer(running(), this.#admin, serverFaults, {
+    const restorer = new SnapshotRestorer(running(), this.#admin, serverFaults, {
       topics,
       groups,
       openTransactions: async () =>
@@ -175,11 +242,11 @@ export class BrokerContent {
           .filter(({ state }) => OPEN_STATES.has(state))
           .map(({ transactionalId }) => transactionalId),
       removed: (groupId, memberId) => removedMembers.add(groupId, memberId),
-    }).restore(snapshot)
+    })
+    await (keepTopics ? restorer.restoreRecords(snapshot) : restorer.restore(snapshot))
     shareHistory.clear()
-    const topicsNow = new Set(snapshot.topics.map(({ name }) => name))
-    const groupsOf = [...snapshot.groups, ...snapshot.shareGroups]
-    const groupsNow = new Set(groupsOf.map(({ groupId }) => groupId))
+    const topicsNow = new Set(topics())
+    const groupsNow = new Set(await groups())
     return {
       topics: topicsBefore.filter((name) => !topicsNow.has(name)),
       groups: groupsBefore.filter((groupId) => !groupsNow.has(groupId)),
@@ -191,12 +258,16 @@ export class BrokerContent {
   }
 
   async #seed(seed: ApplySeeds): Promise<readonly string[]> {
-    const { running, nowMs, registry } = this.options
+    const { running, clocks, registry, topics } = this.options
+    const nowMs = clocks.clock.now
+    const existing = new Set(topics())
     const warnings = await seed(
       new SeedLoader({ running: running(), admin: this.#admin, nowMs, registry }),
     )
     for (const warning of warnings) running().services.logger.warn({ seed: true }, warning)
-    this.#baseline = await this.#capture()
+    const created = topics().filter((name) => !existing.has(name))
+    const createdTopics = new Set([...this.#baseline.createdTopics, ...created])
+    this.#baseline = { snapshot: await this.#capture(), timeMs: nowMs(), createdTopics }
     return warnings
   }
 

@@ -17,7 +17,7 @@ import type {
   TransactionView,
 } from '../observe/views.js'
 import type { RegistryServer } from '../schema-registry/http/registry-server.js'
-import { BrokerContent, type RestoreResult } from './broker-content.js'
+import { BrokerContent, type ResetOptions, type RestoreResult } from './broker-content.js'
 import { ConditionWaiter } from './condition-waiter.js'
 import { configTexts } from './config-texts.js'
 import type { ConsoleLoader, ControlContext } from './control/context.js'
@@ -39,6 +39,7 @@ import type { Instrumented } from './server-faults.js'
 import type { BrokerSnapshot } from './snapshot/snapshot.js'
 import type { TestGroup, TestShareGroup } from './test-groups.js'
 import { TestGroups } from './test-groups.js'
+import { TestReporter } from './test-reporter.js'
 import { TestTopic } from './test-topic.js'
 
 const INTERNAL_TOPIC = /^__(consumer_offsets|transaction_state|share_group_state)$/
@@ -69,6 +70,7 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
   protected readonly content: BrokerContent
   protected readonly waiting: ConditionWaiter
   readonly #groups: TestGroups
+  readonly #reporter: TestReporter
   #server: ControlServer | undefined
   protected registry: RegistryServer | undefined
   readonly #parts: TestParts
@@ -102,7 +104,7 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
       serverFaults,
       faults,
       journal,
-      nowMs: () => this.#nowMs,
+      clocks,
       registry: () => parts.instruments.schemas.get(),
     })
     this.content.isUndoEnabled =
@@ -113,6 +115,11 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
       ...{ topic: (name) => this.topic(name), topics: () => this.topics() },
       ...{ fetchWatch, shareHistory },
     })
+    this.#reporter = new TestReporter(
+      parts.instruments,
+      () => parts.usable,
+      this.#groups.deliveries,
+    )
     this.waiting = new ConditionWaiter({
       clock: clocks.clocks.pacing,
       journal,
@@ -232,18 +239,24 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
     await this.#reset()
   }
 
+  async report(): Promise<string> {
+    return (await this.#reporter.report()).text
+  }
+
   async undoReset(): Promise<void> {
     await this.content.undo()
   }
 
-  async #reset(): Promise<RestoreResult> {
+  async #reset(options?: ResetOptions): Promise<RestoreResult> {
     if (this.#parts.failure !== undefined) {
       // Clear the faults first, so that a disk fault does not fail the restart.
       await this.faults.clear()
       await this.restart()
     }
     await this.#resetAccess()
-    return this.content.reset()
+    const result = await this.content.reset(options)
+    this.#reporter.beginTest({ wasReset: true })
+    return result
   }
 
   /** Applies the startup seeds, users and ACLs. */
@@ -350,6 +363,7 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
   /** Creates the HTTP handler of the control API and, with `loadConsole`, the console. */
   async controlHandler(loadConsole?: ConsoleLoader): Promise<HttpHandler> {
     const { controlHandler } = await import('./control/control-handler.js')
+    const { TestScopes } = await import('./test-scopes.js')
     const createConsole = await loadConsole?.()
     const parts = this.#parts
     const { instruments } = parts
@@ -360,10 +374,16 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
       broker: this,
       content: {
         seed: (seed) => this.content.seed(seed),
-        reset: () => this.#reset(),
+        reset: (options) => this.#reset(options),
         undo: () => this.content.undo(),
         restore: (snapshot) => this.content.restore(snapshot),
       },
+      tests: new TestScopes({
+        ...{ instruments, content: this.content, reporter: this.#reporter },
+        reset: (options) => this.#reset(options),
+        cluster: this.controls.cluster,
+      }),
+      report: () => this.#reporter.report(),
       running,
       admin: new Admin(running),
       nodes: parts.nodes,

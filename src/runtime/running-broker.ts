@@ -247,9 +247,14 @@ export interface ManagedBrokers {
   /**
    * Restores the seeded state, or an empty one, in milliseconds and while clients stay connected. Topics and
    * groups are recreated and transactions are aborted. Faults are stopped, connections that they were holding
-   * are closed, and the journal is cleared.
+   * are closed, the journal is cleared, and a virtual clock returns to the time of the last seed or the start.
    */
   reset(): Promise<void>
+  /**
+   * Explains a failed test in a few lines of text: the error responses since the last {@link reset}, each
+   * group's state and lag, open transactions, topics that were never read, and faults that never fired.
+   */
+  report(): Promise<string>
   /**
    * Restores the state before the last {@link reset} or {@link restore}. The current state is saved in its
    * place, so a second call brings it back. Requires a `directory` or a `controlPort`, and saves at most 256

@@ -2,18 +2,20 @@ import type { Logger } from '../../env/logger.js'
 import type { HttpHandler } from '../../env/net/http.js'
 import type { HttpError } from '../../http/http-error.js'
 import type { Admin } from '../../observe/admin/admin.js'
+import type { TestReport } from '../../observe/diagnosis/test-report.js'
 import type { ShareDeliveries } from '../../observe/inspect/share-deliveries.js'
 import type { BrokerMetrics } from '../../observe/metrics/broker-metrics.js'
 import type { Running } from '../../observe/running-server.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import type { Recording } from '../../wire/capture/recording.js'
-import type { RestoreResult } from '../broker-content.js'
+import type { ResetOptions, RestoreResult } from '../broker-content.js'
 import type { ManagedCluster } from '../cluster/running-cluster.js'
 import type { ManagedBrokers } from '../running-broker.js'
 import type { LoadedSeed } from '../seed/seed.js'
 import type { BrokerSnapshot } from '../snapshot/snapshot.js'
 import type { TestGroup, TestShareGroup } from '../test-groups.js'
 import type { TestNode } from '../test-node.js'
+import type { TestScopes } from '../test-scopes.js'
 
 /** The controlled broker or cluster, with the internals that the control API and the console need. */
 export interface ControlContext {
@@ -24,11 +26,13 @@ export interface ControlContext {
   /** Like the broker's methods, but they report their warnings and what they removed. */
   readonly content: {
     seed(seed: LoadedSeed): Promise<readonly string[]>
-    reset(): Promise<RestoreResult>
+    reset(options?: ResetOptions): Promise<RestoreResult>
     /** @throws UndoError */
     undo(): Promise<RestoreResult>
     restore(snapshot: BrokerSnapshot): Promise<RestoreResult>
   }
+  readonly tests: TestScopes
+  readonly report: () => Promise<TestReport>
   /**
    * Call it on each use, because a restart replaces the result.
    * @throws NotRunningError, BrokerFailedError

@@ -17,6 +17,7 @@ import { faultRoutes } from './routes/faults.js'
 import { groupRoutes } from './routes/groups.js'
 import { journalRoutes } from './routes/journal.js'
 import { shareGroupRoutes } from './routes/share-groups.js'
+import { testRoutes } from './routes/tests.js'
 import { topicRoutes } from './routes/topics.js'
 import { waitRoutes } from './routes/waits.js'
 
@@ -83,6 +84,7 @@ export function controlRoutes(): readonly Route<ControlContext>[] {
     ...faultRoutes(),
     ...waitRoutes(),
     ...contentRoutes(changeLock),
+    ...testRoutes(changeLock),
     ...clusterRoutes(changeLock),
   ]
   const description = route({

@@ -8,7 +8,13 @@ import { batchesOf, setPartitionLeaderEpoch } from '../../protocol/records/index
 import { completed } from '../../util/completed.js'
 import type { ServerFaults } from '../server-faults.js'
 import { resourceConfigs } from './capture.js'
-import type { BrokerSnapshot, PartitionSnapshot, ShareGroupSnapshot } from './snapshot.js'
+import { shiftOffsets } from './shift-offsets.js'
+import type {
+  BrokerSnapshot,
+  PartitionSnapshot,
+  ShareGroupSnapshot,
+  TopicSnapshot,
+} from './snapshot.js'
 
 /** Replicas catch up within milliseconds, unless too few of them are available. */
 const REPLICATION_TIMEOUT_MS = 5000
@@ -38,20 +44,61 @@ export class SnapshotRestorer {
 
   /** Must be called while no client request is in flight. */
   async restore(snapshot: BrokerSnapshot): Promise<void> {
+    await this.#abortTransactions()
+    await this.#deleteGroups(await this.scope.groups())
+    await this.admin.deleteTopics(this.scope.topics())
+    await this.#setConfigs(snapshot)
+    await this.#createTopics(snapshot.topics)
+    await this.#load(snapshot)
+  }
+
+  /**
+   * Like {@link restore}, but keeps topics, configs and groups with members, so that consumers continue
+   * without a rebalance. Deletes the records, and appends those of the snapshot at new offsets.
+   */
+  async restoreRecords(snapshot: BrokerSnapshot): Promise<void> {
+    await this.#abortTransactions()
+    const active = new Set<string>()
+    const groupIds = await this.scope.groups()
+    for (const groupId of groupIds) {
+      // A group whose first member is still joining has no members, but cannot be deleted.
+      const { state } = await describeGroup(this.running, groupId)
+      if (state !== 'Empty' && state !== 'Dead') active.add(groupId)
+    }
+    await this.#deleteGroups(groupIds.filter((groupId) => !active.has(groupId)))
+    const existing = new Set(this.scope.topics())
+    await this.#createTopics(snapshot.topics.filter(({ name }) => !existing.has(name)))
+    const { topicsByName } = this.running.services.metadata
+    const endOffsets = this.scope.topics().map((name) => {
+      const { size: length } = topicsByName.get(name)!.partitions
+      const ends = Array.from(
+        { length },
+        (_, i) => this.running.partition(name, i).log.logEndOffset,
+      )
+      return [name, ends] as const
+    })
+    await this.#load(shiftOffsets(snapshot, new Map(endOffsets), active))
+  }
+
+  async #abortTransactions(): Promise<void> {
     await this.running.waitForGroupsLoaded()
     for (const transactionalId of await this.scope.openTransactions()) {
       await this.faults.fenceProducer(transactionalId)
     }
-    await this.#deleteGroups()
-    await this.admin.deleteTopics(this.scope.topics())
-    await this.#setConfigs(snapshot)
-    await this.admin.createTopics(
-      snapshot.topics.map(({ name, partitionCount, configs }) => ({
+  }
+
+  #createTopics(topics: readonly TopicSnapshot[]): Promise<void> {
+    return this.admin.createTopics(
+      topics.map(({ name, partitionCount, configs }) => ({
         name,
         partitions: partitionCount,
         configs,
       })),
     )
+  }
+
+  /** Writes the snapshot's records and offsets to existing topics. */
+  async #load(snapshot: BrokerSnapshot): Promise<void> {
     for (const { name, partitions } of snapshot.topics) {
       for (const partition of partitions) await this.#append(name, partition)
     }
@@ -93,8 +140,7 @@ export class SnapshotRestorer {
     }
   }
 
-  async #deleteGroups(): Promise<void> {
-    const groupIds = await this.scope.groups()
+  async #deleteGroups(groupIds: readonly string[]): Promise<void> {
     for (const groupId of groupIds) {
       const description = await describeGroup(this.running, groupId)
       await this.admin.removeMembers(description)
@@ -123,7 +169,7 @@ export class SnapshotRestorer {
     const { endOffset, slices } = snapshot
     const partition = this.running.partition(topic, snapshot.partition)
     const { log } = partition
-    if (slices.length === 0 && endOffset > 0) {
+    if (slices.length === 0 && endOffset > log.logEndOffset) {
       await completed((done) => log.truncateFullyAndStartAt(endOffset, done))
       log.updateHighWatermark(endOffset)
     }

@@ -204,7 +204,10 @@ export function mayAssign(
   intervalMs: number,
   nowMs: number,
 ): boolean {
-  return assignmentTimestampMs === 0 || nowMs >= assignmentTimestampMs + intervalMs
+  // Without an interval, a clock that has moved backwards must not delay the assignment.
+  return (
+    intervalMs === 0 || assignmentTimestampMs === 0 || nowMs >= assignmentTimestampMs + intervalMs
+  )
 }
 
 /**

@@ -1,7 +1,7 @@
 import { badRequest, HttpError, notFound, withBadRequestErrors } from '../../../http/http-error.js'
 import { type Route, route } from '../../../http/route.js'
 import { JSON_TYPE } from '../../../http/router.js'
-import { type JsonSchema, text } from '../../../http/schema.js'
+import { flag, type JsonSchema, text } from '../../../http/schema.js'
 import type { Mutex } from '../../../util/mutex.js'
 import type { RestoreResult } from '../../broker-content.js'
 import type { LoadedSeed } from '../../seed/seed.js'
@@ -67,9 +67,16 @@ const resetRoutes = (changeLock: Mutex): readonly Route<ControlContext>[] => [
     method: 'POST',
     path: '/reset',
     operationId: 'reset',
-    summary: 'Restore the seeded state, stop all faults and clear the journal',
+    summary:
+      'Restore the seeded state and the virtual clock, stop all faults and clear the journal',
+    query: {
+      keepTopics: flag(
+        'Keep topics and running consumers; delete records and groups without members.',
+      ),
+    },
     responseSchema: ResetResult,
-    handle: async ({ context: { content } }) => gone(await changeLock.run(() => content.reset())),
+    handle: async ({ context: { content }, query }) =>
+      gone(await changeLock.run(() => content.reset(query))),
   }),
   route({
     method: 'POST',

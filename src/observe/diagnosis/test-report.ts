@@ -1,0 +1,187 @@
+import type { Clocks, Timer } from '../../env/time/clock.js'
+import { nearestName } from '../../metadata/config/nearest-name.js'
+import type { Exchange } from '../../wire/capture/exchange.js'
+import { counted, formatDuration, listed, placed } from '../../wire/format.js'
+import { groupIds } from '../inspect/groups.js'
+import type { ShareDeliveries } from '../inspect/share-deliveries.js'
+import { transactionViews } from '../inspect/transactions.js'
+import type { JournalEntry } from '../journal-entry.js'
+import type { Running } from '../running-server.js'
+import { type GroupDetail, groupDetails } from './group-detail.js'
+import { diagnoseGroup } from './group-diagnosis.js'
+import { GroupTraffic } from './group-traffic.js'
+import { ROUTINE_ERRORS } from './routine-errors.js'
+import { shareStateOf } from './share-state.js'
+import type { TopicReads } from './topic-reads.js'
+import { topicStates } from './topic-state.js'
+
+/** Maximum number of lines per section, and of characters per line. */
+const MAX_LINES = 10
+const MAX_LINE_LENGTH = 600
+const MAX_GROUPS = 200
+/** A paused or isolated broker never responds, and must not delay the test run for long. */
+const SECTION_TIMEOUT_MS = 10_000
+const OPEN_STATES: ReadonlySet<string> = new Set(['Ongoing', 'PrepareCommit', 'PrepareAbort'])
+
+/** The brokers, and the events of one test. */
+export interface ReportSource {
+  /** Throws if the brokers are stopped or have failed. */
+  readonly running: () => Running
+  readonly deliveries: ShareDeliveries
+  readonly clocks: Clocks
+  /** Oldest first. */
+  readonly requests: readonly JournalEntry[]
+  readonly capture: { readonly exchanges: readonly Exchange[]; readonly nowMs: number }
+  readonly reads: TopicReads
+  readonly faults: readonly { readonly spec: object; readonly hits: number }[]
+}
+
+export interface ReportSection {
+  /** A stable name for programs. */
+  readonly id: string
+  readonly title: string
+  readonly lines: readonly string[]
+}
+
+export interface TestReport {
+  /** The sections that have lines, formatted for a terminal. */
+  readonly text: string
+  readonly sections: readonly ReportSection[]
+}
+
+interface SectionDefinition extends Omit<ReportSection, 'lines'> {
+  /** Returns one line for each item, the most relevant first. */
+  readonly linesOf: (source: ReportSource) => readonly string[] | Promise<readonly string[]>
+}
+
+/** The sections in their printed order. The kits print whatever is listed here. */
+const SECTIONS: readonly SectionDefinition[] = [
+  { id: 'errors', title: 'Error responses, latest first', linesOf: errorResponses },
+  { id: 'groups', title: 'Groups', linesOf: groups },
+  { id: 'transactions', title: 'Open transactions', linesOf: openTransactions },
+  { id: 'unreadTopics', title: 'Topics written but never read', linesOf: unreadTopics },
+  { id: 'unfiredFaults', title: 'Faults that never fired', linesOf: unfiredFaults },
+]
+
+const NOTHING =
+  'No error responses, groups, open transactions, unread topics or faults that never fired.'
+
+/** Explains a failed test. A section that cannot be built reports the reason instead. */
+export async function testReport(source: ReportSource): Promise<TestReport> {
+  const sections = await Promise.all(SECTIONS.map((each) => buildSection(each, source)))
+  const printed = sections
+    .filter(({ lines }) => lines.length > 0)
+    .flatMap(({ title, lines }) => [`${title}:`, ...lines.map((line) => `  ${line}`)])
+  return { text: printed.join('\n') || NOTHING, sections }
+}
+
+async function buildSection(
+  { id, title, linesOf }: SectionDefinition,
+  source: ReportSource,
+): Promise<ReportSection> {
+  let timer: Timer | undefined
+  const timeout = new Promise<never>((_, reject) => {
+    timer = source.clocks.pacing.after(SECTION_TIMEOUT_MS, () =>
+      reject(new Error(`The brokers did not respond within ${SECTION_TIMEOUT_MS} ms`)),
+    )
+  })
+  try {
+    const all = await Promise.race([linesOf(source), timeout])
+    const more = all.length > MAX_LINES ? [`and ${all.length - MAX_LINES} more`] : []
+    return { id, title, lines: [...all.slice(0, MAX_LINES).map(printable), ...more] }
+  } catch (error) {
+    return { id, title, lines: [printable(`Unavailable: ${(error as Error).message}`)] }
+  } finally {
+    timer?.cancel()
+  }
+}
+
+/** Clients choose their ids, which may contain line breaks or terminal escape sequences. */
+function printable(line: string): string {
+  const short = line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH)}…` : line
+  return short.replace(/\p{Cc}/gu, (c) => `\\x${c.charCodeAt(0).toString(16).padStart(2, '0')}`)
+}
+
+function errorResponses({ requests }: ReportSource): readonly string[] {
+  const counts = new Map<string, number>()
+  for (const entry of requests.toReversed()) {
+    const { api, clientId, errors, outcome, faults } = entry
+    const isInjected = faults.length > 0
+    const unusual = errors.filter((each) => isInjected || !ROUTINE_ERRORS.includes(each))
+    const result = outcome === 'disconnected' ? 'connection closed' : unusual.join(', ')
+    if (result === '') continue
+    const from = clientId ? ` from ${clientId}` : ''
+    const line = `${api}${from}${subjectOf(entry)}: ${result}${isInjected ? ' (injected)' : ''}`
+    counts.set(line, (counts.get(line) ?? 0) + 1)
+  }
+  return [...counts].map(([line, count]) => (count === 1 ? line : `${line}, ${count} times`))
+}
+
+/** Names the group or the topics of a request, if it has them. */
+function subjectOf({ request }: JournalEntry): string {
+  const { groupId, topics, topicData = topics } = request
+  if (typeof groupId === 'string') return ` for group ${groupId}`
+  const names = (Array.isArray(topicData) ? topicData : []).flatMap(
+    (each) => each?.name || each?.topic || [],
+  )
+  return names.length === 0 ? '' : ` for ${listed(names)}`
+}
+
+async function groups(source: ReportSource): Promise<readonly string[]> {
+  const { deliveries, clocks, capture } = source
+  const running = source.running()
+  const ids = (await groupIds(running)).slice(0, MAX_GROUPS)
+  const details = await groupDetails(running, ids, (group) =>
+    shareStateOf(deliveries, group, clocks.logical.now()),
+  )
+  const traffic = new GroupTraffic(capture.exchanges, capture.nowMs)
+  return details
+    .map((group) => ({ group, findings: diagnoseGroup(group, traffic).map(({ text }) => text) }))
+    .sort((a, b) => b.findings.length - a.findings.length)
+    .map(({ group, findings }) => [summaryOf(group), ...findings].join(' '))
+}
+
+function summaryOf({ groupId, state, members, partitions }: GroupDetail): string {
+  const lags = partitions.flatMap(({ lag }) => lag ?? [])
+  const lag = lags.length > 0 ? `lag ${lags.reduce((sum, each) => sum + each)}` : 'lag unknown'
+  const isUncommitted = partitions.every(({ committed }) => committed === null)
+  const topics = [...new Set(partitions.map(({ topic }) => topic))]
+  const where = topics.length === 0 ? '' : ` in ${listed(topics)}`
+  const progress = isUncommitted ? 'no committed offsets' : lag
+  return `${groupId}: ${state}, ${counted(members.length, 'member')}, ${progress}${where}.`
+}
+
+async function openTransactions({ running, clocks }: ReportSource): Promise<readonly string[]> {
+  const open = (await transactionViews(running())).filter(({ state }) => OPEN_STATES.has(state))
+  return open.map(({ transactionalId, state, startedMs, partitions }) => {
+    const places = partitions.flatMap((each) => each.partitions.map((n) => placed(each.topic, n)))
+    const age = formatDuration(Math.max(0, clocks.logical.now() - startedMs))
+    return `${transactionalId}: ${state} for ${age} in ${listed(places)}`
+  })
+}
+
+async function unreadTopics(source: ReportSource): Promise<readonly string[]> {
+  const running = source.running()
+  const topics = await topicStates(running)
+  const { topicsByName } = running.services.metadata
+  const counts = [...topics].map(([name, partitions]) => ({
+    name,
+    count: partitions.reduce((sum, each) => sum + each.highWatermark - each.logStartOffset, 0),
+  }))
+  const empty = counts.filter(({ count }) => count === 0).map(({ name }) => name)
+  return counts
+    .filter(({ name, count }) => {
+      const topic = topicsByName.get(name)
+      // The schema registry reads its topic in-process.
+      return count > 0 && topic !== undefined && !source.reads.has(topic) && name !== '_schemas'
+    })
+    .map(({ name, count }, index) => {
+      const similar = index < MAX_LINES ? nearestName(name, empty) : undefined
+      const hint = similar === undefined ? '' : `. The similar topic ${similar} is empty.`
+      return `${name}: ${counted(count, 'record')}${hint}`
+    })
+}
+
+function unfiredFaults({ faults }: ReportSource): readonly string[] {
+  return faults.filter(({ hits }) => hits === 0).map(({ spec }) => JSON.stringify(spec))
+}

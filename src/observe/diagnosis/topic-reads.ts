@@ -1,0 +1,29 @@
+import type { FetchResponse } from '../../protocol/schema/fetch.js'
+import type { JournalEntry } from '../journal-entry.js'
+
+/** Maximum number of topics to remember. Beyond it, every topic counts as read. */
+const MAX_TOPICS = 10_000
+
+/** The topics from which clients have received records. */
+export class TopicReads {
+  /** Names or ids, depending on the version of the response. */
+  readonly #topics = new Set<string>()
+
+  add({ api, response }: JournalEntry): void {
+    if (response === undefined || (api !== 'Fetch' && api !== 'ShareFetch')) return
+    for (const { topic, topicId, partitions } of (response as FetchResponse).responses) {
+      const hasRecords = partitions.some(({ records }) => records !== null && records.length > 0)
+      if (hasRecords && this.#topics.size < MAX_TOPICS) {
+        this.#topics.add(api === 'Fetch' && topic ? topic : topicId)
+      }
+    }
+  }
+
+  has({ name, id }: { readonly name: string; readonly id: string }): boolean {
+    return this.#topics.has(name) || this.#topics.has(id) || this.#topics.size >= MAX_TOPICS
+  }
+
+  clear(): void {
+    this.#topics.clear()
+  }
+}

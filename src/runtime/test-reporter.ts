@@ -1,0 +1,55 @@
+import type { TestReport } from '../observe/diagnosis/test-report.js'
+import { TopicReads } from '../observe/diagnosis/topic-reads.js'
+import type { ShareDeliveries } from '../observe/inspect/share-deliveries.js'
+import type { Running } from '../observe/running-server.js'
+import type { Instruments } from './instruments.js'
+
+/** Kinds of faults that change the broker's state instead of firing, and so have no hits. */
+const WITHOUT_HITS: ReadonlySet<string> = new Set([
+  'down',
+  'fenceBroker',
+  'capVersions',
+  'asVersion',
+])
+
+/** Selects the requests and faults of the current test for its report. */
+export class TestReporter {
+  readonly #reads = new TopicReads()
+  #since = { request: 0, exchange: 0, fault: 0 }
+
+  /** @param running throws if the brokers are stopped or have failed */
+  constructor(
+    private readonly instruments: Instruments,
+    private readonly running: () => Running,
+    private readonly deliveries: ShareDeliveries,
+  ) {
+    instruments.journal.listen((entry) => this.#reads.add(entry))
+  }
+
+  /** Excludes everything so far from later reports. */
+  beginTest({ wasReset }: { readonly wasReset: boolean }): void {
+    const { journal, recording, faults } = this.instruments
+    const exchange = recording.capture.exchanges.at(-1)?.number ?? 0
+    this.#since = { request: journal.lastNumber, exchange, fault: faults.lastId }
+    if (wasReset) this.#reads.clear()
+  }
+
+  async report(): Promise<TestReport> {
+    const { testReport } = await import('../observe/diagnosis/test-report.js')
+    const { journal, recording, faults, clocks } = this.instruments
+    const { exchanges, nowMs } = recording.capture
+    const since = this.#since
+    return testReport({
+      running: this.running,
+      deliveries: this.deliveries,
+      clocks: clocks.clocks,
+      requests: journal.entries({ after: since.request }),
+      capture: {
+        exchanges: exchanges.filter(({ number }) => number > since.exchange),
+        nowMs: nowMs(),
+      },
+      reads: this.#reads,
+      faults: faults.after(since.fault).filter(({ spec }) => !WITHOUT_HITS.has(spec.kind)),
+    })
+  }
+}
