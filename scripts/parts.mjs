@@ -525,6 +525,12 @@ export const parts = [
     tools: ['jdk', 'mvn'],
     timeoutSeconds: 600,
   },
+  {
+    name: 'example-spring-embedded-kafka',
+    files: ['examples/spring-embedded-kafka'],
+    tools: ['jdk', 'mvn'],
+    timeoutSeconds: 600,
+  },
   { name: 'example-franz-go', files: ['examples/franz-go'], tools: ['go'], timeoutSeconds: 600 },
   { name: 'runner', files: ['runner'] },
   { name: 'cleaner-crash', files: cleanerCrash },

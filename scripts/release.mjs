@@ -9,14 +9,14 @@ import { bundleCommand } from './release/bundle.mjs'
 import { makeExecutable } from './release/executable.mjs'
 import { makeGoArchive } from './release/go.mjs'
 import { containerEngine, makeImage } from './release/image.mjs'
-import { compileJava, makeJar } from './release/java.mjs'
+import { compileJava, makeJar, makeSpringJar } from './release/java.mjs'
 import { nodeLicence } from './release/node-binary.mjs'
 import { platforms } from './release/platforms.mjs'
 import { makeWheel } from './release/python.mjs'
 
 /** The products that contain a platform's executable, and those that do not. */
 const NATIVE = ['executable', 'python', 'java']
-const PORTABLE = ['npm', 'go', 'image']
+const PORTABLE = ['npm', 'spring', 'go', 'image']
 
 const root = resolve(import.meta.dirname, '..')
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
@@ -47,11 +47,11 @@ function report(path) {
   console.log(`${path} (${(statSync(path).size / 1e6).toFixed(1)} MB)`)
 }
 
-async function makeNative(names) {
+/** @param compiled the entries of the Java kit's jar */
+async function makeNative(names, compiled) {
   const command = join(folder, 'command.js')
   const notices = join(folder, 'notices.txt')
   await bundleCommand(root, command, notices)
-  const compiled = products.has('java') ? compileJava({ root, version, folder }) : []
   for (const platform of names) {
     const suffix = platform.startsWith('win32') ? '.exe' : ''
     const executable = join(out, `samsa-${version}-${platform}${suffix}`)
@@ -60,7 +60,7 @@ async function makeNative(names) {
     const licences = Object.entries({
       LICENSE: join(root, 'LICENSE'),
       'THIRD-PARTY-LICENSES.txt': notices,
-      'NODE-LICENSE.txt': nodeLicence(),
+      'NODE-LICENSE.txt': nodeLicence(platform),
     }).map(([name, path]) => ({ name, content: readFileSync(path) }))
     const kit = { root, version, platform, executable, licences, out }
     if (products.has('python')) report(makeWheel(kit))
@@ -98,7 +98,11 @@ function makeContainerImage(tarball) {
 try {
   mkdirSync(out, { recursive: true })
   const names = check(values.platform, Object.keys(platforms))
-  if (NATIVE.some((product) => products.has(product))) await makeNative(names)
+  const withSpring = products.has('spring')
+  const { java, spring } =
+    withSpring || products.has('java') ? compileJava({ root, version, folder, withSpring }) : {}
+  if (NATIVE.some((product) => products.has(product))) await makeNative(names, java)
+  if (withSpring) report(makeSpringJar({ root, version, out, compiled: spring }))
   if (products.has('go')) report(makeGoArchive({ root, version, out }))
   const tarball = products.has('npm') ? makePackage(out) : undefined
   if (tarball !== undefined) report(tarball)

@@ -5,7 +5,8 @@
 //		// … connect the code under test to broker.BootstrapServers
 //	}
 //
-// It runs the samsa command, which must be on the PATH. Any error fails the test.
+// It runs the samsa command from the PATH or from Go's bin directory. Any error fails the test, and a failed
+// test logs a report.
 package samsa
 
 import (
@@ -22,6 +23,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -60,7 +62,10 @@ type Broker struct {
 	// Timeout limits every wait (default: 10 seconds).
 	Timeout time.Duration
 
-	t testing.TB
+	t      testing.TB
+	parent *Broker
+	// reported is set once this test or one of its subtests has logged a report.
+	reported *atomic.Bool
 }
 
 // Start starts a broker and stops it when the test ends. The options are passed to samsa start, for example
@@ -68,7 +73,7 @@ type Broker struct {
 func Start(t testing.TB, options ...string) *Broker {
 	t.Helper()
 	defaults := []string{"start", "--memory", "--port", "0", "--control-port", "0", "--profile", "test"}
-	command := exec.Command("samsa", append(append(defaults, "--exit-with-parent", "--log-level", "warn"), options...)...)
+	command := exec.Command(executable(), append(append(defaults, "--exit-with-parent", "--log-level", "warn"), options...)...)
 	command.Stderr = os.Stderr
 	command.Env = append(os.Environ(), "SAMSA_STOP_ON_EOF=1")
 	input, err := command.StdinPipe()
@@ -84,7 +89,7 @@ func Start(t testing.TB, options ...string) *Broker {
 	}
 	t.Cleanup(func() { stop(command, input) })
 
-	broker := &Broker{ControlToken: controlToken(options), Timeout: 10 * time.Second, t: t}
+	broker := &Broker{ControlToken: controlToken(options), Timeout: 10 * time.Second, t: t, reported: new(atomic.Bool)}
 	lines := bufio.NewScanner(output)
 	if slices.ContainsFunc(options, func(option string) bool { return strings.HasPrefix(option, registry) }) {
 		broker.SchemaRegistryURL = find(t, lines, registryURL)
@@ -96,7 +101,27 @@ func Start(t testing.TB, options ...string) *Broker {
 	var health struct{ BootstrapServers string }
 	broker.Call("GET", "/health", nil, &health)
 	broker.BootstrapServers = health.BootstrapServers
+	// The broker stops with this test, so the test's scope does not need to be ended.
+	broker.Call("POST", "/tests", Spec{"reset": "none"}, nil)
+	t.Cleanup(func() { t.Helper(); broker.reportFailure() })
 	return broker
+}
+
+// executable returns the samsa command on the PATH, or else the one in the directory of go install.
+func executable() string {
+	if path, err := exec.LookPath("samsa"); err == nil {
+		return path
+	}
+	output, _ := exec.Command("go", "env", "-json", "GOBIN", "GOPATH").Output()
+	var env struct{ GOBIN, GOPATH string }
+	_ = json.Unmarshal(output, &env)
+	if paths := filepath.SplitList(env.GOPATH); env.GOBIN == "" && len(paths) > 0 {
+		env.GOBIN = filepath.Join(paths[0], "bin")
+	}
+	if path, err := exec.LookPath(filepath.Join(env.GOBIN, "samsa")); err == nil {
+		return path
+	}
+	return "samsa"
 }
 
 // controlToken returns the token that samsa start requires with these options.
@@ -133,13 +158,48 @@ func stop(command *exec.Cmd, input io.Closer) {
 	_ = command.Wait()
 }
 
-// For resets the broker to its seed and returns a handle for a subtest.
+// For resets the broker to its seed and returns a handle for a subtest. The subtest's seeds, faults and
+// changes to the clock end with it.
 func (b *Broker) For(t testing.TB) *Broker {
 	t.Helper()
 	broker := *b
-	broker.t = t
-	broker.Reset()
+	broker.t, broker.parent, broker.reported = t, b, new(atomic.Bool)
+	var test struct{ ID int64 }
+	broker.Call("POST", "/tests", Spec{}, &test)
+	t.Cleanup(func() {
+		t.Helper()
+		broker.reportFailure()
+		broker.Call("DELETE", fmt.Sprintf("/tests/%d", test.ID), nil, nil)
+	})
 	return &broker
+}
+
+// Report describes the current test: error responses, groups and their lag, open transactions, topics that
+// were never read, and faults that never fired. A failed test logs it automatically.
+func (b *Broker) Report() string {
+	var report struct{ Text string }
+	if err := b.call("GET", "/report", nil, &report); err != nil {
+		return fmt.Sprintf("Unavailable: %v", err)
+	}
+	return report.Text
+}
+
+func (b *Broker) reportFailure() {
+	b.t.Helper()
+	if b.t.Failed() {
+		b.logReport()
+	}
+}
+
+func (b *Broker) logReport() {
+	b.t.Helper()
+	if b.reported.Swap(true) {
+		return
+	}
+	for parent := b.parent; parent != nil; parent = parent.parent {
+		parent.reported.Store(true)
+	}
+	b.t.Logf("samsa report\n%s", b.Report())
 }
 
 // Topics adds empty topics to the seed.
@@ -158,7 +218,7 @@ func (b *Broker) Seed(seed Spec) {
 	b.Call("POST", "/seed", seed, nil)
 }
 
-// Reset restores the seed and stops all faults. Clients stay connected.
+// Reset restores the seed and the virtual clock, and stops all faults. Clients stay connected.
 func (b *Broker) Reset() {
 	b.t.Helper()
 	b.Call("POST", "/reset", nil, nil)
@@ -191,6 +251,8 @@ func (b *Broker) wait(what string, spec Spec, result any) {
 func (b *Broker) Call(method, path string, body, result any) {
 	b.t.Helper()
 	if err := b.call(method, path, body, result); err != nil {
+		// Report before deferred calls close the clients.
+		b.logReport()
 		b.t.Fatalf("samsa: %v", err)
 	}
 }

@@ -51,4 +51,5 @@ export function nodeBinary(name) {
 }
 
 /** Path of Node's licence. It is the same for all platforms, but the package for Windows has none. */
-export const nodeLicence = () => join(packageOf(platforms['linux-x64']), 'LICENSE')
+export const nodeLicence = (name) =>
+  join(packageOf(platforms[name.startsWith('win32-') ? 'linux-x64' : name]), 'LICENSE')

@@ -1,9 +1,17 @@
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Test } from 'tap'
 import { installedCommand, installPackages, packedTarball, runWithoutTap } from './package.js'
-import type { ReportedTest } from './report.js'
+import { junitTests, type ReportedTest } from './report.js'
 
 const TESTING_MS = 300_000
 const TESTS_MIN = 6
@@ -65,6 +73,14 @@ export async function tryExample(t: Test, folder: string, example: ExampleRun): 
   }
   t.ok(tests.length >= testsMin, `it has at least ${testsMin} tests`, { printed })
   t.equal(ended.code, 0, 'its test runner exits with 0', { printed })
+}
+
+/** Reads the reports of all test classes of a Maven project. */
+export function surefireReports(folder: string): readonly ReportedTest[] {
+  const reports = join(folder, 'target/surefire-reports')
+  return (existsSync(reports) ? readdirSync(reports) : [])
+    .filter((name) => name.endsWith('.xml'))
+    .flatMap((name) => junitTests(readFileSync(join(reports, name), 'utf8')))
 }
 
 /** Returns a reader for a report file. A missing file has no tests. */

@@ -1,7 +1,6 @@
 import { cpSync } from 'node:fs'
 import t from 'tap'
-import { reportIn, tryExample } from '../examples/example.js'
-import { junitTests } from '../examples/report.js'
+import { surefireReports, tryExample } from '../examples/example.js'
 import { temporaryDirectory } from '../support/teardown.js'
 import { pathWithSamsa } from './built.js'
 
@@ -12,6 +11,6 @@ t.test('the Java kit', async (t) => {
     command: 'mvn',
     args: ['-q', '-B', 'test'],
     env: { PATH: await pathWithSamsa(t) },
-    report: reportIn('target/surefire-reports/TEST-samsa.SamsaTest.xml', junitTests),
+    report: surefireReports,
   })
 })

@@ -4,7 +4,8 @@ import re
 import shutil
 import subprocess
 import sysconfig
-from typing import Any, Dict, List, Mapping, Optional, Sequence, Union
+from contextlib import contextmanager
+from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Union
 from urllib.error import HTTPError
 from urllib.parse import quote, urlencode
 from urllib.request import ProxyHandler, Request, build_opener
@@ -159,8 +160,24 @@ class Samsa:
         self.call("POST", "/seed", seed)
 
     def reset(self) -> None:
-        """Restores the seed and stops all faults. Clients stay connected."""
+        """Restores the seed and the virtual clock, and stops all faults. Clients stay connected."""
         self.call("POST", "/reset")
+
+    @contextmanager
+    def test_scope(self) -> Iterator["Samsa"]:
+        """Resets the broker, and reverts the block's seeds, faults and changes to the clock at its end."""
+        test = self.call("POST", "/tests", {})["id"]
+        try:
+            yield self
+        finally:
+            if self._process.poll() is None:
+                self.call("DELETE", f"/tests/{test}")
+
+    def report(self) -> str:
+        """Describes the current test: error responses, groups and their lag, open transactions, topics that
+        were never read, and faults that never fired.
+        """
+        return self.call("GET", "/report")["text"]
 
     def snapshot(self) -> str:
         """Saves all topics, records and groups, and returns an id for :meth:`restore`."""

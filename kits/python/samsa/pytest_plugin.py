@@ -1,10 +1,11 @@
 """The ``samsa`` fixture. pytest loads this plugin automatically."""
 
-from typing import Any, Dict, Iterator
+from http.client import HTTPException
+from typing import Any, Dict, Generator, Iterator
 
 import pytest
 
-from . import Samsa
+from . import Samsa, SamsaError
 
 
 @pytest.fixture(scope="session")
@@ -21,7 +22,22 @@ def samsa_session(samsa_options: Dict[str, Any]) -> Iterator[Samsa]:
 
 
 @pytest.fixture
-def samsa(samsa_session: Samsa) -> Samsa:
-    """A Kafka broker that has been reset to its seed."""
-    samsa_session.reset()
-    return samsa_session
+def samsa(samsa_session: Samsa) -> Iterator[Samsa]:
+    """A Kafka broker that has been reset to its seed. The test's own seeds, faults and time end with it."""
+    with samsa_session.test_scope():
+        yield samsa_session
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item: Any) -> Generator[None, Any, None]:
+    """Adds the report of each broker fixture to a failure, before the fixtures close their clients."""
+    result = (yield).get_result()
+    if not result.failed or result.when == "teardown":
+        return
+    fixtures = getattr(item, "funcargs", None) or {}
+    for broker in dict.fromkeys(value for value in fixtures.values() if isinstance(value, Samsa)):
+        try:
+            text = broker.report()
+        except (SamsaError, OSError, HTTPException) as error:
+            text = f"Unavailable: {error}"
+        result.sections.append(("samsa report", text))

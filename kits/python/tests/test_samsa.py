@@ -152,3 +152,39 @@ def test_sends_the_control_token(monkeypatch, options, token, expected):
         with pytest.raises(HTTPError, match="401") as raised:
             urlopen(f"{samsa.control_url}/topics")
         raised.value.close()
+
+
+def test_each_failure_is_reported_and_leaves_nothing_behind(pytester):
+    pytester.makeconftest(
+        """
+        import pytest
+
+        @pytest.fixture(scope="session")
+        def samsa_options():
+            return {"clock": "virtual"}
+        """
+    )
+    pytester.makepyfile(
+        """
+        import pytest
+
+        seen = []
+
+        def state(samsa):
+            return [samsa.call("GET", path) for path in ["/clock", "/topics", "/faults"]]
+
+        @pytest.mark.parametrize("run", [1, 2])
+        def test_fails(samsa, run):
+            seen.append(state(samsa))
+            samsa.seed({"topics": {"orders": {"records": [{"value": "a"}]}}})
+            samsa.advance_clock("1h")
+            samsa.fault("drop", api="Produce", topic="odr" + "ers")
+            assert False
+
+        def test_passes(samsa):
+            assert seen == [state(samsa)] * 2
+        """
+    )
+    result = pytester.runpytest_subprocess()
+    result.assert_outcomes(failed=2, passed=1)
+    result.stdout.fnmatch_lines(["*samsa report*", "  orders: 1 record", "*odrers*"] * 2)

@@ -20,17 +20,24 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
+import org.junit.jupiter.api.extension.ExtensionContext.Store;
+import org.opentest4j.TestAbortedException;
 
 /**
  * A JUnit extension that runs a Kafka broker for a test class and resets it to the seed before each test.
+ * If a test fails, it prints a {@linkplain #report report}.
  *
  * <pre>{@code
  * @RegisterExtension
@@ -40,7 +47,12 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * <p>Outside JUnit, call {@link #start} and {@link #close}.
  */
 public final class Samsa
-    implements BeforeAllCallback, BeforeEachCallback, AfterAllCallback, AutoCloseable {
+    implements BeforeAllCallback,
+        BeforeEachCallback,
+        AfterTestExecutionCallback,
+        AfterEachCallback,
+        AfterAllCallback,
+        AutoCloseable {
   private static final Pattern CONTROL_URL = Pattern.compile("control API is at (\\S+)");
   private static final String CONTROL_TOKEN = "--control-token";
   private static final String REGISTRY = "--schema-registry";
@@ -49,6 +61,8 @@ public final class Samsa
   private static final Pattern LOGIN = Pattern.compile("in with (.*)$");
   private static final Pattern SECURED = Pattern.compile("--(tls|users?)(=.*)?", Pattern.DOTALL);
   private static final long STOP_TIMEOUT_SECONDS = 10;
+  /** The brokers that run until the JVM exits, by their options. */
+  private static final Map<List<String>, Samsa> SHARED = new ConcurrentHashMap<>();
 
   private final HttpClient http =
       HttpClient.newBuilder()
@@ -60,6 +74,8 @@ public final class Samsa
   private Duration timeout = Duration.ofSeconds(10);
   /** The number of test classes using the broker. Nested classes share it with their outer class. */
   private int users;
+  private boolean isShared;
+  private Reset resetMode = Reset.ALL;
   private Process process;
   private String url;
   private String bootstrapServers;
@@ -72,16 +88,42 @@ public final class Samsa
     this.options = List.of(options);
   }
 
+  /**
+   * Returns the JVM's broker with these options, and starts it on the first call. It keeps its address until
+   * the JVM exits, so that test classes can share a cached application context.
+   */
+  public static Samsa shared(String... options) {
+    return SHARED.computeIfAbsent(
+        List.of(options),
+        key -> {
+          Samsa samsa = new Samsa(options).start();
+          samsa.isShared = true;
+          return samsa;
+        });
+  }
+
+  /** Sets the reset that runs before each test and in {@link #reset} (default: {@link Reset#ALL}). */
+  public Samsa resetMode(Reset mode) {
+    resetMode = mode;
+    return this;
+  }
+
   /** Adds empty topics to the seed. */
   public Samsa topics(String... names) {
     for (String name : names) seed(Json.write(Map.of("topics", Map.of(name, Map.of()))));
     return this;
   }
 
-  /** Adds topics, records and offsets to the seed, which is restored before each test. */
+  /**
+   * Adds topics, records and offsets to the seed, which is restored before each test. A seed that is added by
+   * a test, or in {@code @BeforeAll}, ends with that test or class.
+   */
   public Samsa seed(String json) {
-    seeds.add(json);
+    boolean isPermanent = users == 0;
+    // Several classes may declare the shared broker with the same seed.
+    if (isShared && isPermanent && seeds.contains(json)) return this;
     if (process != null) call("POST", "/seed", json);
+    if (isPermanent) seeds.add(json);
     return this;
   }
 
@@ -93,18 +135,60 @@ public final class Samsa
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    if (users++ == 0) start();
+    if (users++ == 0 && !isShared) start();
+    storeOf(context).put(context.getUniqueId(), beginTest(Reset.NONE));
   }
 
   @Override
   public void beforeEach(ExtensionContext context) {
     if (process == null) throw new IllegalStateException("The Samsa extension field must be static");
-    reset();
+    storeOf(context).put(context.getUniqueId(), beginTest(resetMode));
+  }
+
+  /** Reports a failure before {@code @AfterEach} methods close the clients. */
+  @Override
+  public void afterTestExecution(ExtensionContext context) {
+    TestScope test = storeOf(context).get(context.getUniqueId(), TestScope.class);
+    boolean hasFailed = context.getExecutionException().filter(e -> !(e instanceof TestAbortedException)).isPresent();
+    if (test != null && hasFailed) test.reportFailure(context.getDisplayName());
+  }
+
+  @Override
+  public void afterEach(ExtensionContext context) {
+    afterTestExecution(context);
+    endScope(context);
   }
 
   @Override
   public void afterAll(ExtensionContext context) {
-    if (--users == 0) close();
+    if (--users == 0 && !isShared) close();
+    endScope(context);
+  }
+
+  private void endScope(ExtensionContext context) {
+    TestScope scope = storeOf(context).remove(context.getUniqueId(), TestScope.class);
+    if (scope != null) scope.close();
+  }
+
+  private Store storeOf(ExtensionContext context) {
+    return context.getStore(Namespace.create(this));
+  }
+
+  /** Resets the broker and starts a test. The extension calls this; other test frameworks can too. */
+  public TestScope beginTest(Reset mode) {
+    return new TestScope(this, call("POST", "/tests", Json.write(Map.of("reset", mode.apiName))).get("id"));
+  }
+
+  /**
+   * Describes the current test: error responses, groups and their lag, open transactions, topics that were
+   * never read, and faults that never fired.
+   */
+  public String report() {
+    return (String) call("GET", "/report", null).get("text");
+  }
+
+  Process process() {
+    return process;
   }
 
   public Samsa start() {
@@ -157,6 +241,9 @@ public final class Samsa
 
   @Override
   public void close() {
+    if (process == null) return;
+    SHARED.remove(options, this);
+    isShared = false;
     try {
       // On Windows, destroy() kills the broker. It also shuts down when its stdin is closed.
       if (process.supportsNormalTermination()) process.destroy();
@@ -196,9 +283,12 @@ public final class Samsa
     return Map.copyOf(config);
   }
 
-  /** Restores the seed and stops all faults. Clients stay connected. */
+  /**
+   * Restores the seed and the virtual clock, and stops all faults. Clients stay connected. Topics are kept if
+   * the {@link #resetMode} is not {@link Reset#ALL}.
+   */
   public void reset() {
-    call("POST", "/reset", null);
+    call("POST", "/reset?keepTopics=" + (resetMode != Reset.ALL), null);
   }
 
   /** Saves all topics, records and groups, and returns an id for {@link #restore}. */

@@ -1,0 +1,165 @@
+// Builds a test kit for this platform and installs it. Only Node's own modules may be imported here,
+// because the script also runs in a checkout without node_modules.
+import { spawnSync } from 'node:child_process'
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import { delimiter, join, resolve } from 'node:path'
+import { parseArgs } from 'node:util'
+import { platforms } from './release/platforms.mjs'
+
+const USAGE = `Usage: npm run kit -- java|python|go [--project DIR]
+
+Build a test kit for this platform and install it.
+
+  java     Install the JUnit and Spring kits in the local Maven repository
+  python   Install the wheel in the project's .venv, or else in the active Python environment
+  go       Install the executable in Go's bin directory, and add the module to the project
+
+Options:
+  --project DIR  The project that uses the kit (default: the directory in which you run npm)
+  -h, --help     Show this help`
+/** Older versions ignore the POM inside the jar. */
+const INSTALL_FILE = 'org.apache.maven.plugins:maven-install-plugin:3.1.4:install-file'
+
+const root = resolve(import.meta.dirname, '..')
+const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+const platform = `${process.platform}-${process.arch}`
+const isWindows = process.platform === 'win32'
+
+/** An error that is printed without a stack trace. */
+class KitError extends Error {
+  constructor(message, exitCode = 1) {
+    super(message)
+    this.exitCode = exitCode
+  }
+}
+
+function spawn(command, args, options) {
+  // On Windows, npm and mvn are batch files. Their arguments here never need quoting.
+  const shell = isWindows && ['npm', 'mvn'].includes(command)
+  return spawnSync(command, args, { encoding: 'utf8', shell, ...options })
+}
+
+const works = (command, ...args) => spawn(command, args).status === 0
+
+function run(command, args, cwd, advice = 'see its output above') {
+  const { status, error } = spawn(command, args, { cwd, stdio: ['ignore', 'inherit', 'inherit'] })
+  if (status !== 0) throw new KitError(`${command} ${args[0]} failed: ${error?.message ?? advice}`)
+}
+
+/** Builds release products, and returns the names of their files. */
+function build(out, ...products) {
+  if (!existsSync(join(root, 'node_modules'))) run('npm', ['ci', '--ignore-scripts'], root)
+  console.log(`Building samsa ${version} for ${platform}`)
+  const args = ['scripts/release.mjs', '--platform', platform, '--out', out, ...products]
+  run(process.execPath, args, root)
+  return readdirSync(out).sort()
+}
+
+function installJava(out) {
+  if (!works('mvn', '--version'))
+    throw new KitError('The Java kit requires JDK 17 or later, and mvn on the PATH')
+  for (const jar of build(out, 'java', 'spring').filter((name) => name.endsWith('.jar'))) {
+    run('mvn', ['-q', '-B', INSTALL_FILE, `-Dfile=${jar}`], out)
+  }
+  return `Installed in the local Maven repository. Add one test dependency:
+  samsa:samsa-spring-kafka:${version}   for @EmbeddedKafka tests
+  samsa:samsa-junit:${version}          for the JUnit extension alone`
+}
+
+function installPython(out, project) {
+  const environments = [join(project, '.venv'), process.env.VIRTUAL_ENV].filter(Boolean)
+  const paths = environments.map((each) =>
+    join(each, isWindows ? 'Scripts/python.exe' : 'bin/python'),
+  )
+  const python = [...paths, 'python3', 'python'].find((each) => works(each, '--version'))
+  if (python === undefined)
+    throw new KitError('The Python kit requires Python 3.9 or later on the PATH')
+  const hasPip = works(python, '-m', 'pip', '--version')
+  if (!hasPip && !works('uv', '--version'))
+    throw new KitError(`${python} has no pip, and uv is not on the PATH`)
+  const wheel = build(out, 'python').find((name) => name.endsWith('.whl'))
+  const [command, ...args] = hasPip
+    ? [python, '-m', 'pip', 'install']
+    : ['uv', 'pip', 'install', '--python', python]
+  const advice =
+    'activate a virtual environment, or pass --project with a directory that has a .venv'
+  run(command, [...args, '--quiet', '--force-reinstall', join(out, wheel)], project, advice)
+  return `Installed for ${python}. Tests that take the pytest fixture "samsa" get a broker.`
+}
+
+function installGo(out, project) {
+  const { status, stdout } = spawn('go', ['env', '-json', 'GOBIN', 'GOPATH'])
+  if (status !== 0) throw new KitError('The Go kit requires go on the PATH')
+  const { GOBIN, GOPATH } = JSON.parse(stdout)
+  const bin = GOBIN || join(GOPATH.split(delimiter)[0], 'bin')
+  const executable = join(bin, isWindows ? 'samsa.exe' : 'samsa')
+  const [built] = build(out, 'executable')
+  mkdirSync(bin, { recursive: true })
+  // A running executable cannot be overwritten, but it can be replaced.
+  cpSync(join(out, built), `${executable}.new`)
+  renameSync(`${executable}.new`, executable)
+  const kit = join(root, 'kits/go')
+  if (project === kit || !existsSync(join(project, 'go.mod'))) {
+    return `Installed ${executable}. To add the module to a project, pass --project DIR, or run this there:
+  go mod edit -require samsa@v0.0.0 -replace "samsa=${kit}"`
+  }
+  const copy = join(project, 'third_party/samsa')
+  cpSync(kit, copy, { recursive: true, filter: (path) => !path.endsWith('_test.go') })
+  cpSync(join(root, 'LICENSE'), join(copy, 'LICENSE'))
+  run('go', ['mod', 'edit', '-require=samsa@v0.0.0', '-replace=samsa=./third_party/samsa'], project)
+  return `Installed ${executable} and ${copy}. Import "samsa" in your tests.`
+}
+
+const INSTALLERS = { java: installJava, python: installPython, go: installGo }
+
+function parse() {
+  const options = { project: { type: 'string' }, help: { type: 'boolean', short: 'h' } }
+  try {
+    return parseArgs({ allowPositionals: true, options })
+  } catch (error) {
+    throw new KitError(`${error.message}\n\n${USAGE}`, 2)
+  }
+}
+
+function main() {
+  const { values, positionals } = parse()
+  if (values.help) return USAGE
+  const [kit] = positionals
+  if (positionals.length !== 1 || !Object.hasOwn(INSTALLERS, kit)) {
+    throw new KitError(`Expected one kit: java, python or go\n\n${USAGE}`, 2)
+  }
+  if (!Object.hasOwn(platforms, platform)) {
+    throw new KitError(
+      `There is no executable for ${platform}. Supported: ${Object.keys(platforms).join(', ')}`,
+    )
+  }
+  const project = resolve(process.env.INIT_CWD ?? '', values.project ?? '')
+  if (!existsSync(project)) throw new KitError(`--project ${project}: no such directory`, 2)
+  if (kit === 'go' && values.project !== undefined && !existsSync(join(project, 'go.mod'))) {
+    throw new KitError(`--project ${project}: no go.mod; run go mod init first`, 2)
+  }
+  const out = mkdtempSync(join(tmpdir(), 'samsa-kit-'))
+  try {
+    return INSTALLERS[kit](out, project)
+  } finally {
+    rmSync(out, { recursive: true, force: true })
+  }
+}
+
+try {
+  console.log(main())
+} catch (error) {
+  if (!(error instanceof KitError)) throw error
+  console.error(error.message)
+  process.exitCode = error.exitCode
+}

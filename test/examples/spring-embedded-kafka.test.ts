@@ -1,0 +1,23 @@
+import { cpSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import t from 'tap'
+import { copyExample, surefireReports, tryExample } from './example.js'
+import { mustRun } from './package.js'
+
+const INSTALLING_MS = 600_000
+
+t.test('@EmbeddedKafka tests run on samsa after npm run kit', async (t) => {
+  await mustRun(process.execPath, ['scripts/kit.mjs', 'java'], { timeoutMs: INSTALLING_MS })
+  const folder = copyExample(t, 'spring-embedded-kafka')
+  cpSync('kits/spring/tests', join(folder, 'src/test/java/samsa/spring'), { recursive: true })
+  for (const [name, profile] of [
+    ['spring-kafka 4', []],
+    ['spring-kafka 3.3', ['-P', 'boot3']],
+  ] as const) {
+    await t.test(name, async (t) => {
+      rmSync(join(folder, 'target'), { recursive: true, force: true })
+      const args = ['-q', '-B', 'test', ...profile]
+      await tryExample(t, folder, { command: 'mvn', args, report: surefireReports, testsMin: 8 })
+    })
+  }
+})
