@@ -20,7 +20,7 @@ for (const reset of ['all', 'keep-topics', 'none']) {
     const { id } = await control.post('/tests', { reset })
     await broker.clock.advance('1h')
     await broker.seed({ topics: { extra: { records: [{ value: 'x' }] } } })
-    await broker.faults.down().ready
+    await broker.faults.down()
     t.equal((await control.ask('DELETE', `/tests/${id}`)).status, 200)
     t.strictSame([broker.clock.now(), broker.faults.active], [startMs, []])
     t.equal((await control.ask('DELETE', `/tests/${id}`)).status, 404)
@@ -124,7 +124,7 @@ t.test('the report explains a failed test, and only that test', async (t) => {
     await t.rejects(plain.send({ topic: 'orders', messages: [{ value }] }))
   await plain.disconnect()
   await broker.faults.drop('Produce', { topic: 'odrers' }).stop()
-  await broker.faults.down().ready
+  await broker.faults.down()
 
   const report = await broker.report()
   t.match(report, '  Produce from shop\\x1b[2J for orders: INVALID_RECORD (injected), 2 times\n')
