@@ -2,7 +2,7 @@
 // Runs tests with Windows Node under Wine. They are compiled on Linux, because esbuild does not start under Wine 8.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { openSync } from 'node:fs'
+import { openSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { compile } from './compile.mjs'
 import { missingTool, toolEnvironment } from './parts.mjs'
@@ -14,6 +14,8 @@ const missing = await missingTool({ tools: ['wine', 'windows node'] }, true)
 if (missing !== undefined) throw new Error(`Failed to install ${missing}`)
 await compile({ withCommand: true })
 buildTap()
+// Wine hides symbolic links, so tap would load its core twice through this one. Only third-party plugins need it.
+rmSync('.tap/plugins/node_modules/@tapjs/core', { force: true })
 
 // Windows Node cannot write to a Unix pipe, so `tail` relays its output from a file.
 const output = openSync(OUTPUT, 'w')
