@@ -27,7 +27,7 @@ export const schemaUses = (record: RecordContent): SchemaUse[] =>
   })
 
 /** The lookups of a `SchemaRegistry` or `RemoteSchemas` that an export needs. */
-interface SchemaLookup extends Pick<SchemaRegistry, 'schemaById' | 'schemaByGuid'> {
+interface SchemaLookup extends Pick<SchemaRegistry, 'schemaById' | 'schemaByGuid' | 'idsOfGuid'> {
   version(subject: string, version: number, filter: { deleted: true }): Promise<SubjectSchema>
 }
 
@@ -58,7 +58,7 @@ export class SchemaCollector {
       const registry = await this.registry()
       const schema = await unlessAbsent(
         typeof name === 'string'
-          ? registry.schemaByGuid(name)
+          ? withGuid(registry, name)
           : registry.schemaById(name, { subject: `${this.topic}-${part}` }),
       )
       if (this.#missing.size === MAX_REMEMBERED_MISSES && !schema) this.#missing.clear()
@@ -91,6 +91,12 @@ export class SchemaCollector {
     const contract = { ...(metadata && { metadata }), ...(ruleSet && { ruleSet }) }
     into.push({ id, guid, subject, version, schemaType, schema, references, ...contract })
   }
+}
+
+/** The HTTP API returns a GUID's schema and its id separately. */
+async function withGuid(registry: SchemaLookup, guid: string): Promise<SubjectSchema> {
+  const schema = await registry.schemaByGuid(guid)
+  return { ...schema, id: schema.id ?? (await registry.idsOfGuid(guid))[0]!.id }
 }
 
 /** @throws TypeError */

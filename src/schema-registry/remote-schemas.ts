@@ -42,6 +42,10 @@ export class RemoteSchemas {
     return this.#schema(`/schemas/guids/${guid}`)
   }
 
+  idsOfGuid(guid: string): Promise<readonly { context: string; id: number }[]> {
+    return this.#request('GET', `/schemas/guids/${guid}/ids`)
+  }
+
   subjects(query: Query): Promise<readonly string[]> {
     return this.#request('GET', `/subjects${queryText(query)}`)
   }

@@ -140,7 +140,10 @@ t.test('exports and imports messages, and changes a topic config', async (t) => 
 })
 
 t.test('an import checks the whole file first, and warns about expired records', async (t) => {
-  const broker = await start(t, { topics: { to: {} } })
+  // Delay the retention check, which would delete the old record.
+  const config = { 'log.initial.task.delay.ms': '3600000' }
+  const broker = await startBroker({ config, controlPort: 0, seed: { topics: { to: {} } } })
+  t.teardown(() => broker.close())
   const page = await openPage(t, broker.controlUrl!, 'topics/to')
   const dialog = page.getByRole('dialog')
   const send = async (...lines: object[]) => {

@@ -133,6 +133,18 @@ test('an export carries its schemas', async (t) => {
   t.strictSame(await decoded(), [value, value], 'taken ids are replaced')
 })
 
+test('an export finds schemas in a remote registry, also by the GUID in a header', async (t) => {
+  const { url } = source.schemaRegistry!
+  await source.seed({ schemas: { s: { versions: [{ schema: '"int"' }] } } })
+  const { guid } = (await (await fetch(`${url}/subjects/s/versions/1`)).json()) as { guid: string }
+  const headers = { __value_schema_id: Buffer.from(`01${guid.replaceAll('-', '')}`, 'hex') }
+  await source.topic('t').produce({ value: Buffer.of(14), headers }, '\0\0\0\0c')
+  const { warnings } = await samsa(source, 'export', 't', file, '--schema-registry', url)
+  t.match(warnings, [/not in the registry, such as schema 99/])
+  await samsa(target, 'import', 't', file)
+  t.equal((await samsa(target, 'records', 't')).records[0].decodedValue, 7)
+})
+
 test('an export is written in chunks, and omits uncommitted records', async (t) => {
   const records = Array.from({ length: 50 }, (_, i) => ({ value: String(i).padEnd(50_000) }))
   await source.seed({ topics: { t: { records } } })

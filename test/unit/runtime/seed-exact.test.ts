@@ -4,7 +4,9 @@ import t, { type Test } from 'tap'
 import { startBroker } from '../../../src/index.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 
-const broker = await startBroker({ controlPort: 0, schemaRegistry: true })
+// Delay the retention check, which would delete the records with old timestamps.
+const config = { 'log.initial.task.delay.ms': '3600000' }
+const broker = await startBroker({ config, controlPort: 0, schemaRegistry: true })
 t.teardown(() => broker.close())
 const directory = temporaryDirectory(t)
 const empty = await broker.snapshot()

@@ -27,7 +27,9 @@ t.test('keys go to the partitions that the Java client would choose', (t) => {
   t.end()
 })
 
-const broker = await startBroker()
+// Delay the retention check, which would delete the records with old timestamps.
+const config = { 'log.initial.task.delay.ms': '3600000' }
+const broker = await startBroker({ config })
 t.teardown(() => broker.close())
 const empty = await broker.snapshot()
 
