@@ -2,6 +2,8 @@ import type { ApiResponse } from '../control/client.js'
 import type { CommandForm } from './command.js'
 import { table, timeText } from './table.js'
 
+const DEFAULT_MAX_ENTRIES = 1000
+
 export const journalCommands: readonly CommandForm[] = [
   {
     words: 'journal',
@@ -13,14 +15,20 @@ export const journalCommands: readonly CommandForm[] = [
       after: { value: 'NUMBER', help: 'List only entries after this number' },
       max: { value: 'N', help: 'List only the last N entries (default: 1000)' },
     },
-    run: async ({ api, value, integer }) => {
+    run: async ({ api, value, integer, notify }) => {
+      const max = integer('max')
       const json = await api.get('/journal', {
         api: value('api'),
         clientId: value('client'),
         error: value('error'),
         after: integer('after'),
-        max: integer('max'),
+        // One more entry shows whether the default limit applies.
+        max: max ?? DEFAULT_MAX_ENTRIES + 1,
       })
+      if (max === undefined && json.entries.length > DEFAULT_MAX_ENTRIES) {
+        json.entries.shift()
+        notify(`the output has only the last ${DEFAULT_MAX_ENTRIES} entries; use --max N for more`)
+      }
       return { json, lines: journalTable(json.entries) }
     },
   },

@@ -1,3 +1,4 @@
+import { DEFAULT_MAX_RECORDS } from '../../runtime/control/models.js'
 import { type ApiResponse, path } from '../control/client.js'
 import type { Options } from '../parser.js'
 import type { CommandForm } from './command.js'
@@ -27,10 +28,23 @@ export const shareGroupCommands: readonly CommandForm[] = [
     words: 'groups records',
     args: ['GROUP'],
     help: 'Show the record states of a share group (needs the control API)',
-    options: shareRecordOptions,
+    options: {
+      ...shareRecordOptions,
+      max: { value: 'N', help: 'Maximum records per partition (default: 1000)' },
+    },
     run: async (call) => {
       const at = path`/share-groups/${call.args[0]!}/records`
-      return shareRecordsOutput(await call.api.get(at, shareRecordQuery(call)))
+      const max = call.integer('max') ?? DEFAULT_MAX_RECORDS
+      // One more record per partition shows whether the limit applies.
+      const json = await call.api.get(at, { ...shareRecordQuery(call), max: max + 1 })
+      const all: readonly ApiResponse[] = json.records
+      const records = all.filter(
+        ({ topic, partition }, i) => all[i - max]?.topic !== topic || all[i - max].partition !== partition,
+      )
+      if (records.length < all.length) {
+        call.notify(`the output stops at ${max} records per partition; use --max N for more`)
+      }
+      return shareRecordsOutput({ ...json, records })
     },
   },
   {

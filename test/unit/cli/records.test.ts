@@ -56,6 +56,25 @@ t.test('output that a limit cuts short says so', async (t) => {
   )
 })
 
+t.test('the journal and the records of a share group report their limits too', async (t) => {
+  const records = Array.from({ length: 5 }, (_, i) => ({ partition: i % 2, value: `${i}` }))
+  await using broker = await startBroker({
+    controlPort: 0,
+    seed: { topics: { a: { partitions: 2, records } }, shareGroups: { g: { offsets: { a: 0 } } } },
+  })
+  const json = async (command: string, ...args: string[]) => {
+    const { out, notices } = await run(broker, command, ...args, '--json', '--control', broker.controlUrl!)
+    return { ...JSON.parse(out), notices }
+  }
+  t.match(await json('groups', 'records', 'g', '--max', '2'), { records: { length: 4 }, notices: [/--max N/] })
+  t.match(await json('groups', 'records', 'g', '--max', '3'), { records: { length: 5 }, notices: { length: 0 } })
+  const connections = new LazyConnections(() => undefined, { SAMSA_BOOTSTRAP: broker.bootstrapServers })
+  const { brokers } = await connections.kafka()
+  await Promise.all(Array.from({ length: 1001 }, () => brokers.topics([])))
+  await connections.close()
+  t.match(await json('journal'), { entries: { length: 1000 }, notices: [/--max N/] })
+})
+
 t.test('--last and relative times select the newest records', async (t) => {
   const nowMs = Date.now()
   const records = Array.from({ length: 60 }, (_, n) => {
