@@ -39,7 +39,8 @@ export const shareGroupCommands: readonly CommandForm[] = [
       const json = await call.api.get(at, { ...shareRecordQuery(call), max: max + 1 })
       const all: readonly ApiResponse[] = json.records
       const records = all.filter(
-        ({ topic, partition }, i) => all[i - max]?.topic !== topic || all[i - max].partition !== partition,
+        ({ topic, partition }, i) =>
+          all[i - max]?.topic !== topic || all[i - max].partition !== partition,
       )
       if (records.length < all.length) {
         call.notify(`the output stops at ${max} records per partition; use --max N for more`)

@@ -25,6 +25,8 @@ const FETCH_VERSION = 12
 const FIRST_FETCH_BYTES = 64 * 1024
 const MAX_FETCH_BYTES = 8 * 1024 * 1024
 const FETCH_GROWTH = 8
+/** One response can hold a million small records, which the caller should not have to buffer. */
+const RECORDS_PER_PAUSE = 2000
 const CONSUMER = -1
 const NO_SESSION = { sessionId: 0, sessionEpoch: -1 }
 
@@ -32,7 +34,7 @@ export type FetchedPartition = FetchResponse['responses'][number]['partitions'][
 /** Called for each record and its batch, in offset order. Return false to stop. */
 export type Visit = (batch: Buffer, at: number, record: LogRecord) => boolean
 
-/** Awaited between fetches, for back-pressure. */
+/** Awaited between fetches and within large responses, for back-pressure. */
 export type Pause = () => Promise<void>
 
 /** The range to read from a partition. */
@@ -58,12 +60,14 @@ export async function readRecords(
 ): Promise<number> {
   let offset = Math.max(from, logStartOffset)
   let maxBytes = FIRST_FETCH_BYTES
+  let visited = 0
   while (offset < endOffset) {
     const response = await fetchPartition(leader, topic, partition, offset, maxBytes, isolation)
     const fetched = new FetchedRecords(response, offset)
     for (const [batch, at, record] of fetched) {
       if (record.offset >= endOffset) return endOffset
       if (!visit(batch, at, record)) return record.offset + 1
+      if (pause !== undefined && ++visited % RECORDS_PER_PAUSE === 0) await pause()
     }
     if (fetched.nextOffset <= offset) return offset
     await pause?.()

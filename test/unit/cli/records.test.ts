@@ -63,14 +63,31 @@ t.test('the journal and the records of a share group report their limits too', a
     seed: { topics: { a: { partitions: 2, records } }, shareGroups: { g: { offsets: { a: 0 } } } },
   })
   const json = async (command: string, ...args: string[]) => {
-    const { out, notices } = await run(broker, command, ...args, '--json', '--control', broker.controlUrl!)
+    const { out, notices } = await run(
+      broker,
+      command,
+      ...args,
+      '--json',
+      '--control',
+      broker.controlUrl!,
+    )
     return { ...JSON.parse(out), notices }
   }
-  t.match(await json('groups', 'records', 'g', '--max', '2'), { records: { length: 4 }, notices: [/--max N/] })
-  t.match(await json('groups', 'records', 'g', '--max', '3'), { records: { length: 5 }, notices: { length: 0 } })
-  const connections = new LazyConnections(() => undefined, { SAMSA_BOOTSTRAP: broker.bootstrapServers })
+  t.match(await json('groups', 'records', 'g', '--max', '2'), {
+    records: { length: 4 },
+    notices: [/--max N/],
+  })
+  t.match(await json('groups', 'records', 'g', '--max', '3'), {
+    records: { length: 5 },
+    notices: { length: 0 },
+  })
+  const connections = new LazyConnections(() => undefined, {
+    SAMSA_BOOTSTRAP: broker.bootstrapServers,
+  })
   const { brokers } = await connections.kafka()
-  await Promise.all(Array.from({ length: 1001 }, () => brokers.topics([])))
+  for (let round = 0; round < 10; round++) {
+    await Promise.all(Array.from({ length: 101 }, () => brokers.topics([])))
+  }
   await connections.close()
   t.match(await json('journal'), { entries: { length: 1000 }, notices: [/--max N/] })
 })
