@@ -96,8 +96,8 @@ function Export({
       <Form action="Save as JSONL" onSubmit={save}>
         <div>
           {conditions.length > 0
-            ? `Exports the messages in ${from} that match the filter.`
-            : `Exports all messages in ${from} (the topic has ${formatNumber(detail.messages)}).`}{' '}
+            ? `Exports the ${selection.floor ? 'last ' : ''}messages in ${from} that match the filter.`
+            : `Exports ${selection.floor ? 'only the listed' : 'all'} messages in ${from} (the topic has ${formatNumber(detail.messages)}).`}{' '}
           The file includes the schemas that the messages use. Import,{' '}
           <code>samsa start --seed</code> and tests can read it.
         </div>
