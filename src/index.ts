@@ -87,7 +87,13 @@ export type {
   Users,
 } from './runtime/security/security-options.js'
 export type { SchemaSeed, SubjectSeed } from './runtime/seed/schema-seed.js'
-export type { GroupSeed, Seed, TopicSeed } from './runtime/seed/seed.js'
+export type {
+  GroupSeed,
+  Seed,
+  SeededTransaction,
+  TopicRecordSeed,
+  TopicSeed,
+} from './runtime/seed/seed.js'
 export type { BrokerSnapshot } from './runtime/snapshot/snapshot.js'
 export type {
   ClientOptions,

@@ -13,8 +13,8 @@ import type { RecordSeed } from './record-seed.js'
 import { bytesOf, wellFormed } from './seed-value.js'
 import { timestampMs } from './timestamp.js'
 
-/** The last version that identifies topics by name. */
-const PRODUCE_VERSION = 12
+/** The last version that does not add partitions to a transaction implicitly (KIP-890). */
+const PRODUCE_VERSION = 11
 const PRODUCE_TIMEOUT_MS = 30_000
 const ALL_IN_SYNC = -1
 /** Batch limits, well below the default `max.message.bytes`. */
@@ -31,7 +31,10 @@ export interface ProducedBatch {
   readonly count: number
 }
 
-export type BatchIdentity = Pick<BatchInput, 'producerId' | 'producerEpoch' | 'baseSequence'>
+export type BatchIdentity = Pick<
+  BatchInput,
+  'producerId' | 'producerEpoch' | 'baseSequence' | 'transactional'
+>
 
 /** Called for each batch, in order within a partition. */
 export type Identify = (topic: string, partition: number, recordCount: number) => BatchIdentity
@@ -54,6 +57,8 @@ export interface TargetTopic {
   readonly partitions: number
   /** The topic's `max.message.bytes`, if it is known. */
   readonly maxBatchBytes?: number
+  /** The transaction that the records belong to. */
+  readonly transactionalId?: string
 }
 
 /**
@@ -98,13 +103,20 @@ export function prepareRecord(at: string, seed: RecordSeed): PreparedRecord {
 const isList = (value: object): value is readonly unknown[] => Array.isArray(value)
 
 /**
- * Produces records to their explicit partition, or else to the one that the Java client would choose
- * for their key. Records with neither are distributed round-robin.
+ * Returns a function that chooses a record's explicit partition, or else the one that the Java client
+ * would choose for its key. Records with neither are distributed round-robin.
  */
+export function partitioner(partitions: number): (record: PreparedRecord) => number {
+  let next = 0
+  return ({ partition, key }) =>
+    partition ?? (key === null ? next++ % partitions : partitionForKey(key, partitions))
+}
+
+/** Produces records to the partitions that {@link partitioner} chooses. */
 export class TopicWriter {
   /** The number of acknowledged records. */
   written = 0
-  #nextPartition = 0
+  readonly #partitionOf: (record: PreparedRecord) => number
 
   constructor(
     private readonly brokers: Brokers,
@@ -113,7 +125,9 @@ export class TopicWriter {
     private readonly nowMs: () => number,
     /** By default, batches have no producer id. */
     private readonly identify: Identify = () => ({}),
-  ) {}
+  ) {
+    this.#partitionOf = partitioner(topic.partitions)
+  }
 
   /** @throws KafkaError if a broker rejects a batch */
   async write(records: readonly PreparedRecord[]): Promise<ProducedBatch[]> {
@@ -130,18 +144,12 @@ export class TopicWriter {
     for (const [partition, partitionRecords] of byPartition) {
       for (const batch of batches(partitionRecords, Math.min(maxBatchBytes, MAX_BATCH_BYTES))) {
         const bytes = encodeBatch(batch, timestamp, this.identify(name, partition, batch.length))
-        const offset = await produceBatch(this.brokers, name, partition, bytes)
+        const offset = await produceBatch(this.brokers, this.topic, partition, bytes)
         this.written += batch.length
         produced.push({ partition, offset, count: batch.length })
       }
     }
     return produced
-  }
-
-  #partitionOf({ partition, key }: PreparedRecord): number {
-    const { partitions } = this.topic
-    if (partition !== undefined) return partition
-    return key === null ? this.#nextPartition++ % partitions : partitionForKey(key, partitions)
   }
 }
 
@@ -166,13 +174,14 @@ export function sizeBound({ key, value, headers }: RecordContent): number {
 
 async function produceBatch(
   brokers: Brokers,
-  topic: string,
+  { name: topic, transactionalId }: TargetTopic,
   index: number,
   batch: Buffer,
 ): Promise<number> {
   const { responses } = await brokers
     .leader(topic, index)
     .send(ProduceRequest, ProduceResponse, PRODUCE_VERSION, {
+      transactionalId: transactionalId ?? null,
       acks: ALL_IN_SYNC,
       timeoutMs: PRODUCE_TIMEOUT_MS,
       topicData: [{ name: topic, partitionData: [{ index, records: batch }] }],

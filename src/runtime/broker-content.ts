@@ -12,6 +12,7 @@ import type { RemovedMembers } from './removed-members.js'
 import type { RequestGate } from './request-gate.js'
 import type { LoadedSeed } from './seed/seed.js'
 import { SeedLoader } from './seed/seed-loader.js'
+import { type RecordRun, TransactionWriter } from './seed/seed-transactions.js'
 import type { ServerFaults } from './server-faults.js'
 import { capture, resourceConfigs } from './snapshot/capture.js'
 import { SnapshotRestorer } from './snapshot/restore.js'
@@ -64,6 +65,8 @@ export interface Baseline {
   readonly timeMs: number
   /** Names of the topics that seeds have created. */
   readonly createdTopics: ReadonlySet<string>
+  /** The seeded open transactions, which a snapshot cannot contain. */
+  readonly open: readonly RecordRun[]
 }
 
 /** Seeds, snapshots, resets and restores all of a broker's data. */
@@ -84,7 +87,12 @@ export class BrokerContent {
     // Keep the configs of a new cluster: Kafka features depend on some of them (KIP-966).
     const { metadata } = options.running().services
     const snapshot = new BrokerSnapshot([], [], resourceConfigs(metadata), [])
-    this.#baseline = { snapshot, timeMs: options.clocks.clock.now(), createdTopics: new Set() }
+    this.#baseline = {
+      snapshot,
+      timeMs: options.clocks.clock.now(),
+      createdTopics: new Set(),
+      open: [],
+    }
   }
 
   get baseline(): Baseline {
@@ -150,7 +158,7 @@ export class BrokerContent {
 
   async #restoreBaseline(options: ResetOptions): Promise<RestoreResult> {
     if (options.keepTopics) await this.deleteDiscardedTopics()
-    const replaced = await this.#replace(this.#baseline.snapshot, this.#before, options)
+    const replaced = await this.#replace(this.#baseline, this.#before, options)
     this.#before = []
     this.#discardedTopics = []
     this.#dueReset = undefined
@@ -180,18 +188,19 @@ export class BrokerContent {
   }
 
   async restore(snapshot: BrokerSnapshot): Promise<RestoreResult> {
-    return this.#replace(requireSnapshot(snapshot))
+    return this.#replace({ snapshot: requireSnapshot(snapshot), open: [] })
   }
 
   /** @param seeds applied after the snapshot is restored */
   #replace(
-    snapshot: BrokerSnapshot,
+    { snapshot, open }: Pick<Baseline, 'snapshot' | 'open'>,
     seeds: readonly LoadedSeed[] = [],
     options: ResetOptions = {},
   ): Promise<RestoreResult> {
     return this.options.gate.closedDuring(async () => {
       const undo = this.isUndoEnabled ? await this.#keep() : 'unneeded'
       const replaced = await this.#restoreTo(snapshot, options)
+      for (const run of open) await this.#transactions().write(run)
       if (seeds.length === 0) return { ...replaced, undo }
       await this.#seed((loader) => loader.begin(seeds))
       const topics = new Set(this.options.topics())
@@ -261,14 +270,28 @@ export class BrokerContent {
     const { running, clocks, registry, topics } = this.options
     const nowMs = clocks.clock.now
     const existing = new Set(topics())
+    const earlier = this.#baseline.open.filter(({ topic }) => existing.has(topic.name))
+    const open = new Map(earlier.map((run) => [run.topic.name, run]))
+    const deferOpen = (run: RecordRun): void => {
+      const records = [...(open.get(run.topic.name)?.records ?? []), ...run.records]
+      open.set(run.topic.name, { ...run, records })
+    }
     const warnings = await seed(
-      new SeedLoader({ running: running(), admin: this.#admin, nowMs, registry }),
+      new SeedLoader({ running: running(), admin: this.#admin, nowMs, registry, deferOpen }),
     )
+    // The snapshot ends at the last stable offset, so it would lack the records after an open transaction.
+    for (const run of earlier) await this.#transactions().abort(run)
     for (const warning of warnings) running().services.logger.warn({ seed: true }, warning)
     const created = topics().filter((name) => !existing.has(name))
     const createdTopics = new Set([...this.#baseline.createdTopics, ...created])
-    this.#baseline = { snapshot: await this.#capture(), timeMs: nowMs(), createdTopics }
+    const snapshot = await this.#capture()
+    this.#baseline = { snapshot, timeMs: nowMs(), createdTopics, open: [...open.values()] }
+    for (const run of open.values()) await this.#transactions().write(run)
     return warnings
+  }
+
+  #transactions(): TransactionWriter {
+    return new TransactionWriter(this.options.running(), this.options.clocks.clock.now)
   }
 
   async #capture(): Promise<BrokerSnapshot> {

@@ -267,7 +267,10 @@ export class Admin {
   }
 
   /** @param transactionalId null for an idempotent producer, which any broker can serve */
-  async initProducerId(transactionalId: string | null): Promise<ProducerIdentity> {
+  async initProducerId(
+    transactionalId: string | null,
+    transactionTimeoutMs = TRANSACTION_TIMEOUT_MS,
+  ): Promise<ProducerIdentity> {
     if (transactionalId !== null) await this.#findCoordinator(TRANSACTION, transactionalId)
     const client =
       transactionalId === null
@@ -277,7 +280,7 @@ export class Admin {
       InitProducerIdRequest,
       InitProducerIdResponse,
       INIT_PRODUCER_ID_VERSION,
-      { transactionalId, transactionTimeoutMs: TRANSACTION_TIMEOUT_MS },
+      { transactionalId, transactionTimeoutMs },
     )
     require(errorCode, transactionalId ?? 'a new producer')
     return { producerId, producerEpoch }

@@ -154,21 +154,29 @@ export const Expired = object({ expired: integer('Number of records.') })
 const RecordValue = anything(
   'A string, null, or {"base64": …} for bytes. Any other value is sent as JSON.',
 )
-export const NewRecord = object(
+const newRecordFields = {
+  partition: integer("Default: chosen by the key's hash, as in the Java client.", 0, MAX_INT32),
+  key: RecordValue,
+  value: RecordValue,
+  headers: either(
+    anyObject(),
+    list(object({ name: text(), value: RecordValue })),
+    'Values by name, or a list if a name repeats.',
+  ),
+  timestamp: either(
+    integer(),
+    text(),
+    'Milliseconds since the Unix epoch, or an ISO 8601 date (default: now).',
+  ),
+}
+export const NewRecord = object({}, newRecordFields)
+const SeededRecord = object(
   {},
   {
-    partition: integer("Default: chosen by the key's hash, as in the Java client.", 0, MAX_INT32),
-    key: RecordValue,
-    value: RecordValue,
-    headers: either(
-      anyObject(),
-      list(object({ name: text(), value: RecordValue })),
-      'Values by name, or a list if a name repeats.',
-    ),
-    timestamp: either(
-      integer(),
-      text(),
-      'Milliseconds since the Unix epoch, or an ISO 8601 date (default: now).',
+    ...newRecordFields,
+    transaction: oneOf(
+      ['committed', 'aborted', 'open'],
+      'The state of the transaction that the record is part of.',
     ),
   },
 )
@@ -253,7 +261,7 @@ export const SeedModel = object(
           {
             partitions: newPartitions,
             configs: NewConfigs,
-            records: list(NewRecord),
+            records: list(SeededRecord),
             keySchema: text('The subject whose latest schema serializes the keys.'),
             valueSchema: text('The subject whose latest schema serializes the values.'),
           },

@@ -17,9 +17,11 @@ import {
   type LoadedSeed,
   type Seed,
   type ShareGroupSeed,
+  type TopicRecordSeed,
   type TopicSeed,
 } from './seed.js'
 import type { SeedSerializer } from './seed-serializer.js'
+import { type RecordRun, runsOf, TransactionWriter } from './seed-transactions.js'
 
 const ALL_CONTEXTS = ':*:'
 
@@ -32,6 +34,8 @@ export interface SeedLoaderOptions {
   readonly nowMs: () => number
   /** Required if the seed uses schemas. */
   readonly registry?: () => Promise<SchemaRegistry>
+  /** Receives the open transactions, which the caller then writes (default: the loader does). */
+  readonly deferOpen?: (run: RecordRun) => void
 }
 
 /** Applies seeds through ordinary Kafka requests. */
@@ -92,7 +96,8 @@ export class SeedLoader {
     const topics = Object.entries(seed.topics ?? {})
     const unfilled = topics.filter(([name]) => !filled.has(name))
     const serializer = await this.#serializer(seed, unfilled)
-    const records = seed.records ?? (await readRecords(unfilled, serializer))
+    const listed = await listedRecords(unfilled, serializer)
+    const records = seed.records ?? (await RecordImport.read(() => listed.values()))
     const planned = new Map(topics.map(([name, each]) => [name, this.#plan(name, each, records)]))
     const targets = new Map(unfilled.map(([name]) => [name, planned.get(name)!]))
     const warnings = records.check(targets, nowMs())
@@ -104,10 +109,32 @@ export class SeedLoader {
     await serializer?.assignIds()
     if (targets.size > 0) warnings.push(...(await records.registerSchemas(registry!, running)))
     await records.reportingProgress(async () => {
+      const transactional = unfilled.filter(([, each]) => each?.records?.some(isTransactional))
+      for (const [name] of transactional) targets.delete(name)
       await records.write({ brokers: running, topics: targets, nowMs })
+      for (const [name, each] of transactional) {
+        await this.#writeRuns(name, planned.get(name)!, each!, listed.get(name)!)
+      }
       await this.#applyGroups(seed)
     })
     return warnings
+  }
+
+  async #writeRuns(
+    name: string,
+    { partitions, configs }: ImportTopic,
+    seed: TopicSeed,
+    records: readonly SourceRecord[],
+  ): Promise<void> {
+    const { running, nowMs, deferOpen } = this.options
+    const maxBatchBytes = Number(configs('max.message.bytes') ?? Number.POSITIVE_INFINITY)
+    const writer = new TransactionWriter(running, nowMs)
+    const prepared = records.map(({ record }) => record)
+    const topic = { name, partitions, maxBatchBytes }
+    for (const run of runsOf(topic, prepared, (index) => seed.records![index]!.transaction)) {
+      if (run.transaction === 'open' && deferOpen !== undefined) deferOpen(run)
+      else await writer.write(run)
+    }
   }
 
   async #applyGroups({ groups = {}, shareGroups = {} }: Seed): Promise<void> {
@@ -207,22 +234,28 @@ export class SeedLoader {
   }
 }
 
+const isTransactional = ({ transaction }: TopicRecordSeed): boolean => transaction !== undefined
+
 const needsSchema = (topic: TopicSeed | null): boolean =>
   (topic?.keySchema ?? topic?.valueSchema) !== undefined && (topic?.records?.length ?? 0) > 0
 
 /** Converts the records that a seed lists in its topics. @throws TypeError or RegistryError */
-async function readRecords(topics: Topics, serializer?: SeedSerializer): Promise<RecordImport> {
-  const chunks: SourceRecord[][] = []
+async function listedRecords(
+  topics: Topics,
+  serializer?: SeedSerializer,
+): Promise<Map<string, SourceRecord[]>> {
+  const listed = new Map<string, SourceRecord[]>()
   for (const [topic, seed] of topics) {
     const records = needsSchema(seed) ? await serializer!.records(topic, seed!) : seed?.records
-    chunks.push(
+    listed.set(
+      topic,
       (records ?? []).map((each, i) => {
         const at = `topics.${topic}.records[${i}]`
         return { at, topic, record: prepareRecord(at, each) }
       }),
     )
   }
-  return RecordImport.read(() => chunks)
+  return listed
 }
 
 const without = <T>(

@@ -8,12 +8,22 @@ import {
 } from '../../records/record-seed.js'
 import { checkSubject, type SubjectSeed } from './schema-seed.js'
 
+const SEEDED_TRANSACTIONS = ['committed', 'aborted', 'open'] as const
+/** The state of the transaction in which a seeded record is written. */
+export type SeededTransaction = (typeof SEEDED_TRANSACTIONS)[number]
+
+/** A record of a seeded topic. */
+export interface TopicRecordSeed extends RecordSeed {
+  /** Consecutive records with the same state share a transaction. Open ones must come last. */
+  readonly transaction?: SeededTransaction
+}
+
 /** A topic's configuration and records. */
 export interface TopicSeed {
   /** Number of partitions (default: the broker's `num.partitions`, or more if the records need more). */
   readonly partitions?: number
   readonly configs?: Readonly<Record<string, string | number | boolean>>
-  readonly records?: readonly RecordSeed[]
+  readonly records?: readonly TopicRecordSeed[]
   /** A schema registry subject whose latest schema serializes the record keys. */
   readonly keySchema?: string
   /** A schema registry subject whose latest schema serializes the record values. */
@@ -91,7 +101,16 @@ export function checkTopic(at: string, value: unknown, fields = TOPIC_FIELDS): v
   checkConfigs(`${at}.configs`, configs ?? {})
   if (records === undefined) return
   if (!Array.isArray(records)) throw new TypeError(`${at}.records must be a list`)
-  for (const [i, record] of records.entries()) checkRecord(`${at}.records[${i}]`, record)
+  for (const [i, record] of records.entries()) {
+    checkRecord(`${at}.records[${i}]`, record, ['transaction'])
+    const { transaction } = record
+    if (transaction !== undefined && !SEEDED_TRANSACTIONS.includes(transaction)) {
+      throw new TypeError(`${at}.records[${i}].transaction must be committed, aborted or open`)
+    }
+    if (transaction !== 'open' && records[i - 1]?.transaction === 'open') {
+      throw new TypeError(`${at}.records[${i}] follows an open transaction, which must come last`)
+    }
+  }
 }
 
 /** @throws TypeError */
