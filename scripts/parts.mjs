@@ -1,12 +1,13 @@
 // The parts of the test suite, and the external tools that they need.
 import { spawn, spawnSync } from 'node:child_process'
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 
 const sudo = process.getuid?.() === 0 ? '' : 'sudo '
 const cache = join(homedir(), '.cache')
-const kafkaHome = process.env.KAFKA_HOME ?? join(cache, 'apache-kafka-4.3.1')
+const kafkaReleases = JSON.parse(readFileSync('test/support/apache-kafka/releases.json', 'utf8'))
+const kafkaHome = (release) => join(cache, `samsa-test-kafka-${release}`)
 const kafkaLegacyHome = process.env.KAFKA_LEGACY_HOME ?? join(cache, 'kafka-clients-0.9.0.1')
 const pythonHome = process.env.SAMSA_TEST_VENV ?? join(cache, 'samsa-test-python')
 const kafkaPythonHome =
@@ -35,7 +36,6 @@ const chromium =
 
 /** Environment variables that locate and configure the tools for the tests. */
 export const toolEnvironment = {
-  KAFKA_HOME: kafkaHome,
   KAFKA_LEGACY_HOME: kafkaLegacyHome,
   SAMSA_TEST_PYTHON: join(pythonHome, 'bin/python'),
   SAMSA_TEST_KAFKA_PYTHON: join(kafkaPythonHome, 'bin/python'),
@@ -53,17 +53,26 @@ export const toolEnvironment = {
   MAVEN_OPTS: `-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${process.env.MAVEN_OPTS ?? ''}`,
 }
 
+/** Returns the variables that select a part's Apache Kafka release. */
+export function kafkaEnvironment(part) {
+  const release = kafkaReleases[part.tools?.includes('latest kafka') ? 'latest' : 'previous']
+  return { SAMSA_TEST_KAFKA: release, KAFKA_HOME: kafkaHome(release) }
+}
+
 const succeeds = (command) => spawnSync('bash', ['-c', command], { stdio: 'ignore' }).status === 0
 
 /** The jars of a pom.xml. The file `done` is a copy of it, so that a change downloads them again. */
-const packages = (pom, home) => ({
+const packages = (pom, home, flags = '') => ({
   present: () => succeeds(`cmp '${pom}' '${home}/done'`),
   install: [
     `rm -f '${home}'/*.jar '${home}'/*.jsa`,
-    `mvn -q -B -f ${pom} dependency:copy-dependencies -DoutputDirectory='${home}'`,
+    `mvn -q -B -f ${pom} dependency:copy-dependencies -DoutputDirectory='${home}' ${flags}`,
     `cp ${pom} '${home}/done'`,
   ],
 })
+
+const kafkaPackages = (release) =>
+  packages('test/support/apache-kafka/pom.xml', kafkaHome(release), `-Dkafka.version=${release}`)
 
 /** For each tool, a check that it is installed and the commands that install it. */
 const tools = {
@@ -108,14 +117,17 @@ const tools = {
   maven: {
     present: () =>
       succeeds('command -v mvn') ||
-      ['kafka', 'kafka-clients 0.9', 'kafka connect'].every((name) => tools[name].present()),
+      ['kafka', 'latest kafka', 'kafka-clients 0.9', 'kafka connect'].every((name) =>
+        tools[name].present(),
+      ),
     install: [`${sudo}apt-get update -q`, `${sudo}apt-get install -qy maven`],
   },
   mvn: {
     present: () => succeeds('command -v mvn'),
     install: [`${sudo}apt-get update -q`, `${sudo}apt-get install -qy maven`],
   },
-  kafka: packages('test/support/apache-kafka/pom.xml', kafkaHome),
+  kafka: kafkaPackages(kafkaReleases.previous),
+  'latest kafka': kafkaPackages(kafkaReleases.latest),
   'kafka-clients 0.9': packages('test/compat/java-legacy/pom.xml', kafkaLegacyHome),
   'apache avro': packages('test/compat/avro/pom.xml', avroHome),
   python: {
@@ -235,6 +247,7 @@ const tools = {
 }
 
 const apacheKafka = ['java', 'maven', 'kafka']
+const latestKafka = ['java', 'maven', 'latest kafka']
 const kafkajsClusters = ['cluster', 'cluster-groups', 'tap'].map((name) => `compat/kafkajs/${name}`)
 const commandStart = ['command/command']
 const cleanerCrash = ['unit/storage/cleaner/crash']
@@ -245,7 +258,8 @@ const cleanerCrash = ['unit/storage/cleaner/crash']
  * - `files`, `without`: folders or test files in test/ to include and to exclude.
  * - `quick`: included in `npm test`, which runs these parts as one batch.
  * - `soak`: excluded from CI; runs by name or with `npm run test:soak`.
- * - `tools`: the external tools that it needs.
+ * - `tools`: the external tools that it needs. Apache Kafka is the previous release (`kafka`), unless
+ *   they include `latest kafka`.
  * - `node`: the major release of Node to use (default: the current process's).
  * - `timeoutSeconds`: the time limit for each test process (default: 300).
  * - `jobs`: the number of concurrent test processes (default: 1 with `timeoutSeconds`, otherwise 4).
@@ -276,14 +290,14 @@ export const parts = [
   {
     name: 'swap',
     files: ['oracle/swap', 'oracle/swap-shares'],
-    tools: apacheKafka,
+    tools: [...latestKafka, 'kafka'],
     timeoutSeconds: 900,
   },
   { name: 'bench', files: ['bench'], timeoutSeconds: 600 },
   {
     name: 'oracle',
-    files: ['oracle/live', 'oracle/everyday', 'oracle/quotas'],
-    tools: apacheKafka,
+    files: ['oracle/live', 'oracle/everyday', 'oracle/quotas', 'oracle/release'],
+    tools: ['jdk', ...latestKafka, 'kafka'],
     timeoutSeconds: 1500,
   },
   // The code that depends on Node's APIs: files, sockets, threads, TLS, HTTP, codecs and start-up.
@@ -302,7 +316,7 @@ export const parts = [
     tools: ['qemu for arm64'],
     timeoutSeconds: 600,
   },
-  { name: 'mixed', files: ['oracle/mixed'], tools: apacheKafka, timeoutSeconds: 900 },
+  { name: 'mixed', files: ['oracle/mixed'], tools: latestKafka, timeoutSeconds: 900 },
   {
     name: 'rolling',
     files: ['oracle/rolling'],
@@ -382,7 +396,7 @@ export const parts = [
     timeoutSeconds: 600,
   },
   { name: 'replication', files: ['oracle/replication'], tools: apacheKafka, timeoutSeconds: 600 },
-  { name: 'formatted', files: ['oracle/formatted'], tools: apacheKafka, timeoutSeconds: 600 },
+  { name: 'formatted', files: ['oracle/formatted'], tools: latestKafka, timeoutSeconds: 600 },
   {
     name: 'mixed-sasl',
     files: ['oracle/mixed-sasl'],
@@ -393,7 +407,7 @@ export const parts = [
   {
     name: 'metadata-versions',
     files: ['oracle/metadata-versions'],
-    tools: apacheKafka,
+    tools: latestKafka,
     timeoutSeconds: 600,
   },
   {
@@ -476,7 +490,7 @@ export const parts = [
   {
     name: 'streams-tasks',
     files: ['compat/streams-tasks'],
-    tools: ['jdk', 'maven', 'kafka'],
+    tools: ['jdk', 'maven', 'latest kafka'],
     timeoutSeconds: 300,
   },
   {
@@ -488,7 +502,7 @@ export const parts = [
   {
     name: 'authorizer',
     files: ['oracle/authorizer'],
-    tools: ['jdk', ...apacheKafka],
+    tools: ['jdk', ...latestKafka],
     timeoutSeconds: 600,
   },
   {

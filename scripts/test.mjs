@@ -5,7 +5,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { compile, listFiles, outputOf } from './compile.mjs'
-import { missingTool, nodeBinary, parts, toolEnvironment } from './parts.mjs'
+import { kafkaEnvironment, missingTool, nodeBinary, parts, toolEnvironment } from './parts.mjs'
 import { COVERAGE, COVERAGE_DATA, reportCoverage } from './test/coverage.mjs'
 import { formatCounts, noCounts } from './test/results.mjs'
 import { buildTap, runTap } from './test/run-tap.mjs'
@@ -108,6 +108,7 @@ async function runPart(part) {
   return runTap(part.paths, {
     env: {
       ...toolEnvironment,
+      ...kafkaEnvironment(part),
       ...(flags.soak && { SAMSA_TEST_SOAK: '1' }),
       ...(flags.coverage && { NODE_V8_COVERAGE: resolve(COVERAGE_DATA) }),
     },

@@ -22,6 +22,8 @@ const MAX_RESPONSE_BYTES = 0x7fffffff
 const MAX_RESERVED_BYTES = 64 * 1024 * 1024
 export const SIZE_BYTES = 4
 const MAX_CORRELATION_ID = 0x7fffffff
+/** Version 5 adds nothing that this client uses, and would cost a second request before Kafka 4.4. */
+const API_VERSIONS_VERSION = 4
 const SOFTWARE = { clientSoftwareName: 'samsa', clientSoftwareVersion: 'unknown' }
 
 export interface ReconnectHooks {
@@ -230,7 +232,7 @@ export class SocketConnection implements SocketListener {
   async #requestVersions(): Promise<ReadonlyMap<number, Versions>> {
     const send = (version: number) =>
       this.#exchange(ApiVersionsRequest, ApiVersionsResponse, version, SOFTWARE)
-    let reply = await send(ApiVersionsRequest.versions.max)
+    let reply = await send(API_VERSIONS_VERSION)
     if (reply.errorCode === ErrorCode.UNSUPPORTED_VERSION) reply = await send(0)
     if (reply.errorCode !== ErrorCode.NONE) throw new KafkaError(reply.errorCode as ErrorCode)
     return new Map(

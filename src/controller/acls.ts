@@ -1,11 +1,13 @@
 import { randomUuid } from '../env/random.js'
 import type { Acl } from '../metadata/acl-index.js'
 import type { NewRecord } from '../metadata/record.js'
+import { recordVersions } from '../metadata/record-versions.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
 import type { CreateAclsRequest, CreateAclsResponse } from '../protocol/schema/create-acls.js'
 import type { DeleteAclsRequest, DeleteAclsResponse } from '../protocol/schema/delete-acls.js'
 import { aclName } from '../security/acl/acl-codes.js'
 import { type AclFilter, findAcls } from '../security/acl/acl-filter.js'
+import { parseSubnet } from '../security/acl/subnet.js'
 import { CLUSTER_NAME, ResourceType } from '../security/authorizer.js'
 import { type ApiError, apiError, NO_ERROR, toApiError } from './api-error.js'
 import {
@@ -47,6 +49,8 @@ export function createAcls(
   const results = requested.map((acl): ApiError => {
     const problem = validateAcl(acl)
     if (problem !== undefined) return apiError(ErrorCode.INVALID_REQUEST, problem)
+    const hostError = validateHost(acl.host, recordVersions(image.features).cidrAcls)
+    if (hostError !== undefined) return hostError
     const text = JSON.stringify(acl)
     if (added.has(text) || aclIndex.has(acl)) return CREATED
     let id = randomUuid(random)
@@ -79,6 +83,19 @@ function validateAcl(acl: NewAcl): string | undefined {
     `Could not parse principal from \`${principal}\` ` +
     '(no colon is present separating the principal type from the principal name)'
   )
+}
+
+function validateHost(host: string, supportsSubnets: boolean): ApiError | undefined {
+  const { INVALID_REQUEST, UNSUPPORTED_VERSION } = ErrorCode
+  if (host === '') return apiError(INVALID_REQUEST, 'Host pattern cannot be null or empty')
+  if (!host.includes('/')) return undefined
+  if (!supportsSubnets) {
+    const message = 'CIDR-based ACL host patterns require metadata version 4.4-IV1 or higher.'
+    return apiError(UNSUPPORTED_VERSION, message)
+  }
+  const subnet = parseSubnet(host)
+  if (typeof subnet !== 'string') return undefined
+  return apiError(INVALID_REQUEST, `Invalid CIDR notation '${host}': ${subnet}`)
 }
 
 const UNKNOWN_PATTERN = apiError(ErrorCode.INVALID_REQUEST, 'Unknown patternFilter.')

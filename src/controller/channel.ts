@@ -82,6 +82,10 @@ import type {
   UnregisterBrokerResponse,
 } from '../protocol/schema/unregister-broker.js'
 import type {
+  UnregisterControllerRequest,
+  UnregisterControllerResponse,
+} from '../protocol/schema/unregister-controller.js'
+import type {
   UpdateFeaturesRequest,
   UpdateFeaturesResponse,
 } from '../protocol/schema/update-features.js'
@@ -113,6 +117,7 @@ export interface ControllerApis {
   ExpireDelegationToken: [ExpireDelegationTokenRequest, ExpireDelegationTokenResponse]
   IncrementalAlterConfigs: [IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse]
   UnregisterBroker: [UnregisterBrokerRequest, UnregisterBrokerResponse]
+  UnregisterController: [UnregisterControllerRequest, UnregisterControllerResponse]
   ListPartitionReassignments: [
     ListPartitionReassignmentsRequest,
     ListPartitionReassignmentsResponse,

@@ -1,7 +1,12 @@
 import { createAcls, deleteAcls } from './acls.js'
 import { allocateProducerIds } from './allocate-producer-ids.js'
 import { brokerHeartbeat } from './brokers/broker-heartbeat.js'
-import { registerBroker, registerController, unregisterBroker } from './brokers/registration.js'
+import {
+  registerBroker,
+  registerController,
+  unregisterBroker,
+  unregisterController,
+} from './brokers/registration.js'
 import type { ControllerApi, ControllerApis } from './channel.js'
 import { alterConfigs, incrementalAlterConfigs } from './configs/alter-configs.js'
 import { alterUserScramCredentials } from './credentials/alter-user-scram-credentials.js'
@@ -55,6 +60,7 @@ export const decisions: {
   ExpireDelegationToken: expireDelegationToken,
   IncrementalAlterConfigs: incrementalAlterConfigs,
   UnregisterBroker: unregisterBroker,
+  UnregisterController: unregisterController,
   ListPartitionReassignments: listPartitionReassignments,
   RenewDelegationToken: renewDelegationToken,
   UpdateFeatures: updateFeatures,

@@ -20,7 +20,7 @@ const ELR_VERSION = 'eligible.leader.replicas.version'
 const METADATA_VERSION_WITH_ELR = 23
 
 /** The `metadata.version` levels that added records or fields, which a downgrade would lose. */
-const LEVELS_WITH_NEW_METADATA = [8, 11, 13, 14, 15, 17, 23, 30]
+const LEVELS_WITH_NEW_METADATA = [8, 11, 13, 14, 15, 17, 23, 30, 32, 33]
 
 type Update = UpdateFeaturesRequest['featureUpdates'][number]
 

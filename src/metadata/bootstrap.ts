@@ -1,11 +1,12 @@
 import { ConfigResourceType } from './config/resource.js'
-import { isElrEnabled, latestProductionLevels } from './features.js'
+import { isElrEnabled } from './features.js'
+import { bootstrapLevels } from './metadata-versions.js'
 import type { NewRecord } from './record.js'
 import { recordVersions } from './record-versions.js'
 
 /** Returns the contents of `bootstrap.checkpoint` for a newly formatted directory: the feature levels. */
 export function bootstrapRecords(
-  levels: ReadonlyMap<string, number> = latestProductionLevels,
+  levels: ReadonlyMap<string, number> = bootstrapLevels(),
 ): NewRecord[] {
   return [...levels].map(([name, featureLevel]) => ({
     type: 'FeatureLevelRecord',

@@ -7,25 +7,18 @@ export const STREAMS_VERSION = 'streams.version'
 export const TRANSACTION_VERSION = 'transaction.version'
 
 /**
- * The features of Apache Kafka 4.3 and their supported levels, in the order in which `kafka-storage format`
+ * The features of Apache Kafka 4.4 and their supported levels, in the order in which `kafka-storage format`
  * writes them.
  */
 export const supportedFeatures: ReadonlyMap<string, VersionRange> = new Map([
-  [METADATA_VERSION, { min: 7, max: 30 }],
+  [METADATA_VERSION, { min: 7, max: 33 }],
   ['eligible.leader.replicas.version', { min: 0, max: 1 }],
   ['group.version', { min: 0, max: 1 }],
   [KRAFT_VERSION, { min: 0, max: 1 }],
-  [SHARE_VERSION, { min: 0, max: 1 }],
+  [SHARE_VERSION, { min: 0, max: 2 }],
   [STREAMS_VERSION, { min: 0, max: 1 }],
   [TRANSACTION_VERSION, { min: 0, max: 2 }],
 ])
-
-/** The levels for a newly formatted directory: the latest production levels of Kafka 4.3. */
-export const latestProductionLevels: ReadonlyMap<string, number> = new Map(
-  [...supportedFeatures]
-    .filter(([name]) => name !== KRAFT_VERSION)
-    .map(([name, { max }]) => [name, max]),
-)
 
 /** Returns why a finalized level is unsupported, or undefined if it is supported. */
 export function unsupportedLevel(name: string, level: number): string | undefined {

@@ -91,7 +91,8 @@ export class MetadataLoader implements RaftListener {
     const before = this.#state
     const state = new MetadataState(this.options.clusterId)
     this.#guard(`the snapshot at offset ${snapshot.id.offset}`, () => {
-      for (const batch of snapshot.batches()) {
+      // The records in the initial snapshot are only proposed: the first leader appends its own.
+      for (const batch of snapshot.id.offset === 0 ? [] : snapshot.batches()) {
         for (const record of batch) state.replay(decodeRecord(record))
       }
       state.provenance = {

@@ -148,6 +148,9 @@ export class MetadataState implements MetadataImage {
       case 'RegisterControllerRecord':
         this.controllers.set(record.data.controllerId, controllerOf(record.data))
         return
+      case 'UnregisterControllerRecord':
+        this.controllers.delete(record.data.controllerId)
+        return
       case 'NoOpRecord':
       case 'ZkMigrationStateRecord':
         return

@@ -12,6 +12,10 @@ export interface RecordVersions {
   readonly epochOnIsrShrink: boolean
   /** Whether RegisterControllerRecord is supported. */
   readonly registerController: boolean
+  /** Whether UnregisterControllerRecord is supported. */
+  readonly unregisterController: boolean
+  /** Whether the host of an ACL may be a subnet. Older nodes would never match it. */
+  readonly cidrAcls: boolean
   /** Whether metadata transactions are supported (KIP-868). */
   readonly transactions: boolean
 }
@@ -25,6 +29,8 @@ const Level = {
   IBP_3_7_IV2: 17,
   IBP_4_0_IV1: 23,
   IBP_4_3_IV0: 30,
+  IBP_4_4_IV1: 32,
+  IBP_4_4_IV2: 33,
 } as const
 
 /** Returns the record versions for the finalized `metadata.version`. */
@@ -36,6 +42,8 @@ export function recordVersions(features: ReadonlyMap<string, number>): RecordVer
     partition: count(Level.IBP_3_7_IV2, Level.IBP_4_0_IV1),
     epochOnIsrShrink: level < Level.IBP_3_6_IV0,
     registerController: level >= Level.IBP_3_7_IV0,
+    unregisterController: level >= Level.IBP_4_4_IV2,
+    cidrAcls: level >= Level.IBP_4_4_IV1,
     transactions: level >= Level.IBP_3_6_IV1,
   }
 }

@@ -2,7 +2,7 @@ import { NO_VERSIONS, type Versions } from '../protocol/codec/index.js'
 import type { Handler, ListedApi } from './handler.js'
 
 /**
- * Returns the versions of an API that are served. The schema may define more than Kafka 4.3 advertises.
+ * Returns the versions of an API that are served. The schema may define more than Kafka 4.4 advertises.
  *
  * @param legacyVersions also serve the older versions that Kafka 3.9 supports
  */

@@ -8,6 +8,7 @@ import { newFetchSessions } from '../broker/fetch/fetch-session-cache.js'
 import { ReplicaManager } from '../broker/replica-manager.js'
 import { moveLimits } from '../broker/replication/log-moves.js'
 import type { BrokerServices } from '../broker/services.js'
+import { DeadLetterQueue } from '../broker/share/dead-letter-queue.js'
 import { SharePartitions } from '../broker/share/share-partitions.js'
 import { ShareSessions } from '../broker/share/share-sessions.js'
 import { ClientTelemetry } from '../broker/telemetry/client-telemetry.js'
@@ -262,15 +263,27 @@ export class BrokerServer {
       }),
       fetchSessions: newFetchSessions({ config, clocks, random }),
       shareSessions: new ShareSessions(() => config.current.get('group.share.max.share.sessions')),
-      shares: new SharePartitions({
-        replicas,
-        metadata,
-        config,
-        clocks,
-        persister: coordinators.sharePersister,
-      }),
+      shares: this.#openShares({ replicas, metadata, controller }, coordinators.sharePersister),
       ...coordinators,
     }
+  }
+
+  #openShares(
+    services: Pick<BrokerServices, 'replicas' | 'metadata' | 'controller'>,
+    persister: BrokerServices['sharePersister'],
+  ): SharePartitions {
+    const { config, nodeId, options } = this.#shared
+    const { clocks, logger } = options
+    const brokers = connectToBrokers(this.#shared, services.metadata, 'share-dlq')
+    const deadLetters = new DeadLetterQueue({
+      ...services,
+      nodeId,
+      config,
+      brokers,
+      clocks,
+      logger,
+    })
+    return new SharePartitions({ ...services, config, clocks, persister, deadLetters })
   }
 
   /** Opens the partitions. The caller invokes `join` to start replication once the broker is unfenced. */

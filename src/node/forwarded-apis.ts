@@ -16,6 +16,7 @@ import { listPartitionReassignments } from '../broker/api/list-partition-reassig
 import { removeRaftVoter } from '../broker/api/remove-raft-voter.js'
 import { renewDelegationToken } from '../broker/api/renew-delegation-token.js'
 import { unregisterBroker } from '../broker/api/unregister-broker.js'
+import { unregisterController } from '../broker/api/unregister-controller.js'
 import { updateFeatures } from '../broker/api/update-features.js'
 import { requireClusterAccess } from '../broker/cluster/cluster-alteration.js'
 import { alterConfigsOf, requireAlterConfigs } from '../broker/config/config-alteration.js'
@@ -48,6 +49,7 @@ export const forwardedHandlers = (
   electLeaders(services),
   removeRaftVoter(services),
   unregisterBroker(services),
+  unregisterController(services),
   updateFeatures(services),
   listPartitionReassignments(services),
   alterConfigsHandler('AlterConfigs', services),

@@ -20,8 +20,6 @@ import type { LogManager } from '../storage/directories/log-manager.js'
 import { parseLogDirectoryName } from '../storage/file-names.js'
 import type { Log } from '../storage/log/log.js'
 
-const BOOTSTRAP_FILE = 'bootstrap.checkpoint'
-
 export interface MetadataQuorumOptions {
   readonly config: BrokerConfig
   readonly disk: Disk
@@ -47,7 +45,7 @@ export interface MetadataQuorum {
   readonly transport: NetworkTransport | undefined
   /** The replica's log, for reading only. */
   readonly log: Log
-  /** The records in `bootstrap.checkpoint`, if the file exists. */
+  /** The records with which the directory was formatted, if it still has them. */
   readonly bootstrap: readonly NewRecord[] | undefined
 }
 
@@ -154,7 +152,7 @@ function otherBootstrapServers({
 
 /** Returns whether the directory has no quorum data. Its `meta.properties` may have just been written. */
 function isNew(disk: Disk, path: string): boolean {
-  if (disk.stat(`${path}/${BOOTSTRAP_FILE}`) !== undefined) return false
+  if (readBootstrapCheckpoint(disk, path) !== undefined) return false
   const files = disk.list(`${path}/${METADATA_DIRECTORY}`) ?? []
   return !files.some(({ name }) => name.endsWith('.log'))
 }

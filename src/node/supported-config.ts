@@ -4,8 +4,10 @@ import { matchesName } from '../coordinator/group/modern/assignor.js'
 import { simpleAssignor } from '../coordinator/group/share/simple-assignor.js'
 import type { BrokerConfig } from '../metadata/config/broker-config.js'
 import { ConfigException } from '../metadata/config/config-exception.js'
+import { STREAMS_ASSIGNOR } from '../metadata/config/group-configs.js'
 import { authorizerSettings } from '../security/acl/authorizer-settings.js'
 
+const STICKY_CLASS = 'org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor'
 const SECURITY = 'org.apache.kafka.common.security'
 /** For each class setting, the Kafka classes whose behaviour samsa implements. */
 export const KNOWN_CLASSES: Readonly<Record<string, readonly string[]>> = {
@@ -33,6 +35,12 @@ export function requireSupported(config: BrokerConfig): void {
   if (others.length > 0 || !matchesName(simpleAssignor, first!)) {
     throw new ConfigException(
       `group.share.assignors is ${[first, ...others]}; only simple is supported`,
+    )
+  }
+  const taskAssignors = config.get('group.streams.assignors')
+  if (taskAssignors.length > 1 || ![STREAMS_ASSIGNOR, STICKY_CLASS].includes(taskAssignors[0]!)) {
+    throw new ConfigException(
+      `group.streams.assignors is ${taskAssignors}; only sticky is supported`,
     )
   }
   const selector = config.get('replica.selector.class')

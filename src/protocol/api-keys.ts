@@ -1,5 +1,5 @@
 /**
- * The API keys of Kafka 4.3 by name. Keys 4 to 7 were specific to ZooKeeper clusters: they remain
+ * The API keys of Kafka 4.4 by name. Keys 4 to 7 were specific to ZooKeeper clusters: they remain
  * reserved and have no versions.
  */
 export const ApiKey = {
@@ -96,6 +96,8 @@ export const ApiKey = {
   DescribeShareGroupOffsets: 90,
   AlterShareGroupOffsets: 91,
   DeleteShareGroupOffsets: 92,
+  StreamsGroupTopologyDescriptionUpdate: 93,
+  UnregisterController: 94,
 } as const
 
 /** The name of a Kafka API, such as `Produce`. */
@@ -106,7 +108,7 @@ const names = new Map<number, ApiName>(
   Object.entries(ApiKey).map(([name, key]) => [key, name as ApiName]),
 )
 
-/** Returns the name of an API key, or undefined if Kafka 4.3 does not define it. */
+/** Returns the name of an API key, or undefined if Kafka 4.4 does not define it. */
 export function apiName(key: number): ApiName | undefined {
   return names.get(key)
 }

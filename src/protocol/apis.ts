@@ -186,9 +186,17 @@ import {
   StreamsGroupHeartbeatRequest,
   StreamsGroupHeartbeatResponse,
 } from './schema/streams-group-heartbeat.js'
+import {
+  StreamsGroupTopologyDescriptionUpdateRequest,
+  StreamsGroupTopologyDescriptionUpdateResponse,
+} from './schema/streams-group-topology-description-update.js'
 import { SyncGroupRequest, SyncGroupResponse } from './schema/sync-group.js'
 import { TxnOffsetCommitRequest, TxnOffsetCommitResponse } from './schema/txn-offset-commit.js'
 import { UnregisterBrokerRequest, UnregisterBrokerResponse } from './schema/unregister-broker.js'
+import {
+  UnregisterControllerRequest,
+  UnregisterControllerResponse,
+} from './schema/unregister-controller.js'
 import { UpdateFeaturesRequest, UpdateFeaturesResponse } from './schema/update-features.js'
 import { UpdateRaftVoterRequest, UpdateRaftVoterResponse } from './schema/update-raft-voter.js'
 import { VoteRequest, VoteResponse } from './schema/vote.js'
@@ -310,9 +318,14 @@ const all: readonly Api[] = [
   broker(DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse),
   broker(AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse),
   broker(DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse),
+  broker(
+    StreamsGroupTopologyDescriptionUpdateRequest,
+    StreamsGroupTopologyDescriptionUpdateResponse,
+  ),
+  both(UnregisterControllerRequest, UnregisterControllerResponse),
 ]
 
-/** Every API of Kafka 4.3 that has a version, by key. */
+/** Every API of Kafka 4.4 that has a version, by key. */
 export const apis: ReadonlyMap<number, Api> = new Map(all.map((each) => [each.key, each]))
 
 /** Finds an API by name, ignoring case. Returns undefined for an API without versions. */

@@ -135,6 +135,9 @@ export const ErrorCode = {
   STREAMS_INVALID_TOPOLOGY_EPOCH: 131,
   STREAMS_TOPOLOGY_FENCED: 132,
   SHARE_SESSION_LIMIT_REACHED: 133,
+  GROUP_DELETION_FAILED: 134,
+  STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED: 135,
+  CONTROLLER_ID_NOT_REGISTERED: 136,
 } as const
 
 /** The name of a Kafka error, such as `NOT_LEADER_OR_FOLLOWER`. */
@@ -145,7 +148,7 @@ const names = new Map<number, ErrorName>(
   Object.entries(ErrorCode).map(([name, code]) => [code, name as ErrorName]),
 )
 
-/** Returns the name of an error code, or `ERROR_<code>` if Kafka 4.3 does not define it. */
+/** Returns the name of an error code, or `ERROR_<code>` if Kafka 4.4 does not define it. */
 export function errorName(code: number): string {
   return names.get(code) ?? `ERROR_${code}`
 }
@@ -187,7 +190,7 @@ const texts = new Map<number, string>([
   ],
   [
     ErrorCode.FENCED_STATE_EPOCH,
-    'The share coordinator rejected the request because the share-group state epoch did not match.',
+    'The coordinator rejected the request because the state epoch did not match.',
   ],
 ])
 

@@ -93,8 +93,8 @@ export function writeVoters(
 }
 
 /**
- * Reads the encoded records of `bootstrap.checkpoint`, which the first leader appends. Returns
- * undefined if the file does not exist.
+ * Reads the encoded records that the first leader appends. Since Kafka 4.4, `kafka-storage format` puts
+ * them in the initial snapshot instead of `bootstrap.checkpoint`. Returns undefined if neither has any.
  *
  * @throws Error if the file is corrupt
  */
@@ -102,7 +102,12 @@ export function readBootstrapCheckpoint(
   disk: Disk,
   logDirectory: string,
 ): readonly Buffer[] | undefined {
-  const path = `${logDirectory}/${BOOTSTRAP_FILE}`
+  const name = snapshotFileName({ offset: 0, epoch: 0 })
+  const inSnapshot = readRecords(disk, `${logDirectory}/${METADATA_DIRECTORY}/${name}`)
+  return inSnapshot?.length ? inSnapshot : readRecords(disk, `${logDirectory}/${BOOTSTRAP_FILE}`)
+}
+
+function readRecords(disk: Disk, path: string): readonly Buffer[] | undefined {
   const bytes = disk.readFile(path)
   if (!bytes) return undefined
   const batches = entryBatches(bytes)

@@ -61,7 +61,7 @@ export interface BrokerOptions extends SecurityOptions {
   readonly port?: number
   /** With `virtual`, the logical clock moves only when it is advanced (default: `system`). */
   readonly clock?: 'system' | 'virtual'
-  /** The Apache Kafka release whose API versions the broker offers, such as `2.8` (default: `4.3`). */
+  /** The Apache Kafka release whose API versions the broker offers, such as `2.8` (default: `4.4`). */
   readonly asVersion?: string
   /** Size limits of the request journal. */
   readonly journal?: JournalOptions

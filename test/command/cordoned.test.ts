@@ -9,7 +9,7 @@ import { ask, Samsa } from './samsa.js'
 const CORDONED = 'cordoned.log.dirs'
 const BROKER = 4
 
-// What Apache Kafka 4.3.1 answers to the same requests.
+// What Apache Kafka 4.4.0 answers to the same requests.
 t.test('cordoned log directories receive no new partitions', async (t) => {
   const directory = temporaryDirectory(t)
   const [a, b] = ['a', 'b'].map((name) => join(directory, name)) as [string, string]
@@ -63,7 +63,10 @@ t.test('cordoned log directories receive no new partitions', async (t) => {
   t.equal(await cordon('*'), 'NONE')
   await areCordoned(a, b)
   t.equal(await create('third'), 'INVALID_REPLICATION_FACTOR')
-  t.equal(await create('assigned', [{ partitionIndex: 0, brokerIds: [1] }]), 'NONE')
+  t.equal(
+    await create('assigned', [{ partitionIndex: 0, brokerIds: [1] }]),
+    'INVALID_REPLICA_ASSIGNMENT',
+  )
   t.equal(await cordon(''), 'NONE')
   await areCordoned()
   t.equal(await create('third'), 'NONE')

@@ -1,6 +1,11 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import {
+  bootstrapLevels,
+  defaultVersion,
+  versionOfText,
+} from '../../src/metadata/metadata-versions.js'
 import { installApacheKafka, startApacheKafka } from '../support/apache-kafka/apache-kafka.js'
 import {
   TELEMETRY_RECEIVER,
@@ -24,7 +29,8 @@ export const samsa: ScriptRunner = async (script) => {
   const { startBroker } = await import('../../src/index.js')
   const controller = script.isForController ? await withController() : undefined
   const config = { ...CONFIG, ...script.config, ...controller?.config }
-  const directory = script.formattedFor && (await formatted(script.formattedFor.metadataVersion))
+  const directory = script.formattedFor && (await mkdtemp(join(tmpdir(), 'oracle-')))
+  if (directory) await format(directory, script.formattedFor)
   const broker = await startBroker({ profile: 'kafka', config, ...(directory && { directory }) })
   try {
     return await hold(script, controller?.address ?? broker.bootstrapServers)
@@ -34,19 +40,18 @@ export const samsa: ScriptRunner = async (script) => {
   }
 }
 
-/** Creates a directory that is formatted with the given `metadata.version`. */
-async function formatted(metadataVersion: number): Promise<string> {
+/** Formats a directory in this process, which saves starting a JVM for Kafka's storage tool. */
+async function format(logDirectory: string, version = defaultVersion.name): Promise<void> {
   const { NodeDisk } = await import('../../src/env/disk/node-disk.js')
   const { bootstrapRecords } = await import('../../src/metadata/bootstrap.js')
   const { encodeRecord } = await import('../../src/metadata/record.js')
   const { formatMetadataDirectory } = await import('../../src/raft/format.js')
-  const logDirectory = await mkdtemp(join(tmpdir(), 'oracle-'))
-  const levels = new Map([['metadata.version', metadataVersion]])
+  await mkdir(logDirectory, { recursive: true })
+  const levels = bootstrapLevels(versionOfText(version))
   const bootstrap = bootstrapRecords(levels).map(encodeRecord)
   formatMetadataDirectory(new NodeDisk(), { logDirectory, bootstrap, nowMs: Date.now() })
   const lines = ['version=1', 'cluster.id=c2Ftc2EtdGVzdC1jbHVzdA', 'node.id=1', '']
   await writeFile(join(logDirectory, 'meta.properties'), lines.join('\n'))
-  return logDirectory
 }
 
 /** Runs a script against a new Apache Kafka. */
@@ -82,13 +87,13 @@ export async function withApacheKafka<T>(
   if (paths !== undefined) {
     const inside = paths.split(',').map((path) => join(directory, path))
     properties['log.dirs'] = inside.join()
-  }
+  } else await format(join(directory, 'data'), formattedFor)
   if (receivesTelemetry) properties['metric.reporters'] = TELEMETRY_RECEIVER
   const javaOptions = receivesTelemetry ? [telemetryReceiver(directory)] : []
   const [port, controllerPort] = await freePorts(2)
   const options = {
     ...{ directory, port: port!, controllerPort: controllerPort!, properties },
-    ...(formattedFor && { release: formattedFor.release }),
+    release: formattedFor ?? defaultVersion.name,
   }
   const kafka = await startApacheKafka({ ...options, heap: '512m', javaOptions })
   try {

@@ -34,6 +34,8 @@ const SETTLE_PAUSE_MS = 50
 export class Conversation {
   /** The label of the last reported exchange. */
   last = 'its start'
+  /** The ids of the topics that `createTopic` has created, by name. */
+  readonly topicIds = new Map<string, string>()
   readonly #connections = new Map<string, WireClient>()
   readonly #normalizer = new Normalizer()
 

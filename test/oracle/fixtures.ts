@@ -33,7 +33,17 @@ export async function createTopic(
   })
   if (answer.topics[0].errorCode !== 0) throw new Error(`${name}: ${answer.topics[0].errorMessage}`)
   await awaitTopic(t, name, numPartitions)
+  t.topicIds.set(name, answer.topics[0].topicId)
   return answer.topics[0].topicId
+}
+
+/** Adds the ids to a request's topics, so that it suits the versions with names and those with ids. */
+export function withTopicIds(t: Conversation, body: Body): Body {
+  const topics = body.topics.map((topic: Body) => ({
+    ...topic,
+    topicId: t.topicIds.get(topic.name) ?? NO_TOPIC_ID,
+  }))
+  return { ...body, topics }
 }
 
 /** Waits until a topic can be used. */

@@ -19,7 +19,7 @@ const [SAMSA, KAFKA] = [1, 2]
 const BROKER = 4
 const TOPIC = 2
 /** Each `metadata.version` that brought records or fields, from that of Kafka 3.3 on, and one between. */
-const LEVELS = [7, 8, 11, 13, 14, 15, 17, 20, 23, 30]
+const LEVELS = [7, 8, 11, 13, 14, 15, 17, 20, 23, 30, 33]
 const WITH_SCRAM = 11
 
 type Body = Record<string, unknown>

@@ -7,7 +7,7 @@ const RFC_UUID = /[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}/g
 const TIME_RANGE = /\[-?\d{13,}, \d{13,}\]/g
 /** Who may not change the cluster is told what the controller's request looks like in memory. */
 const REFUSED_REQUEST = /^Request .* needs (\w+) permission\.$/
-/** Apart from the time, these are in versions only that Apache Kafka 4.3 doesn't have. */
+/** Apart from the time, these are in versions only that Apache Kafka 4.4 doesn't have. */
 const LEFT_OUT = new Set(['throttleTimeMs', 'isDefault', 'oldStyleOffsets'])
 const PLACEHOLDERS: Record<string, string> = {
   port: '<port>',

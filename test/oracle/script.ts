@@ -14,11 +14,8 @@ export interface Script {
   readonly speaker?: string
   /** Apache Kafka offers client telemetry only if it has a receiver. */
   readonly receivesTelemetry?: boolean
-  /**
-   * The `metadata.version` to format the directory with, as a release name and a level. No other features are
-   * enabled then. The default is the latest version.
-   */
-  readonly formattedFor?: { readonly release: string; readonly metadataVersion: number }
+  /** The `metadata.version` to format the directory with (default: that of a new samsa cluster). */
+  readonly formattedFor?: string
   /** Whether the script connects to the controller listener instead of the broker. */
   readonly isForController?: boolean
   run(t: Conversation): Promise<void>

@@ -83,6 +83,7 @@ export class StreamsMember {
     readonly memberId: string,
     /** The fields that the member sends when it joins, including its topology. */
     private readonly self: object,
+    private readonly version = 0,
   ) {}
 
   join(label: string, more: object = {}, options: AskOptions = {}): Promise<Body> {
@@ -94,7 +95,9 @@ export class StreamsMember {
     const { memberEpoch, endpointInformationEpoch } = this
     const nothing = { activeTasks: null, standbyTasks: null, warmupTasks: null }
     const silent = { processId: null, clientTags: null, rebalanceTimeoutMs: -1, ...nothing }
-    return this.#ask(label, { memberEpoch, endpointInformationEpoch, ...silent, ...more }, options)
+    const instance = 'instanceId' in this.self && { instanceId: this.self.instanceId }
+    const body = { memberEpoch, endpointInformationEpoch, ...instance, ...silent, ...more }
+    return this.#ask(label, body, options)
   }
 
   /** Acknowledges the assigned tasks. */
@@ -109,7 +112,7 @@ export class StreamsMember {
   async #ask(label: string, more: object, options: AskOptions): Promise<Body> {
     const body = streamsBody(this.groupId, this.memberId, more)
     const asked = `${this.memberId} ${label}`
-    const answer = await this.t.ask(asked, ApiKey.StreamsGroupHeartbeat, 0, body, {
+    const answer = await this.t.ask(asked, ApiKey.StreamsGroupHeartbeat, this.version, body, {
       unordered: true,
       ...options,
     })
@@ -136,10 +139,11 @@ export function describeStreams(
   label: string,
   groupId: string,
   options: AskOptions = {},
+  version = 0,
 ): Promise<Body> {
   const body = { groupIds: [groupId], includeAuthorizedOperations: false }
   const asked = { unordered: true, ...options }
-  return t.ask(label, ApiKey.StreamsGroupDescribe, 0, body, asked)
+  return t.ask(label, ApiKey.StreamsGroupDescribe, version, body, asked)
 }
 
 /** Repeats a heartbeat until its response has no status entries. */

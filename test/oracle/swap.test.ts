@@ -1,7 +1,12 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { installApacheKafka, missingForApacheKafka } from '../support/apache-kafka/apache-kafka.js'
+import {
+  installApacheKafka,
+  missingForApacheKafka,
+  RELEASES,
+  useApacheKafka,
+} from '../support/apache-kafka/apache-kafka.js'
 import { dumpDataDirectory } from '../support/apache-kafka/dump-log.js'
 import { ciOrSoak } from '../support/soak.js'
 import { Acls } from './swap/acls.js'
@@ -173,16 +178,26 @@ async function takeTurns(t: Test, standalone: boolean, turns: readonly Turn[]): 
   await row.take({ kind: 'Apache Kafka', ends: 'stopped' })
 }
 
-const allSwaps = Object.entries(swaps)
+/**
+ * The previous release must read what samsa formats. The latest one formats its directory with its own
+ * feature levels, which samsa must read.
+ */
+const CASES = [
+  ['voters in the configuration', RELEASES.previous],
+  ['voters in the log', RELEASES.latest],
+  ['voters in the configuration', RELEASES.latest],
+  ['voters in the log', RELEASES.previous],
+] as const
 
-for (const [name, { standalone, turns }] of ciOrSoak(allSwaps.slice(0, 1), allSwaps)) {
+for (const [name, release] of CASES.slice(0, ciOrSoak(2, CASES.length))) {
+  const { standalone, turns } = swaps[name]!
   t.test(
-    `brokers alternate on one directory, ${name}`,
+    `samsa and Apache Kafka ${release} alternate on one directory, ${name}`,
     {
       skip: missing && `needs ${missing}`,
     },
     async (t) => {
-      installApacheKafka()
+      useApacheKafka(t, release)
       for (let attempts = 1; ; attempts++) {
         try {
           return await takeTurns(t, standalone, turns)

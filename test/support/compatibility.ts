@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { startBroker } from '../../src/index.js'
-import { ApiKey } from '../../src/protocol/api-keys.js'
+import { ApiKey, apiName } from '../../src/protocol/api-keys.js'
+import { readAdvertised } from '../oracle/advertised.js'
 import { WireClient } from '../oracle/wire-client.js'
 
 interface Client {
@@ -53,11 +54,11 @@ async function advertised(): Promise<Map<number, string>> {
 /** Renders COMPATIBILITY.md. The working directory must be the project root. */
 export async function compatibility(): Promise<string> {
   const ours = await advertised()
-  const theirs = readFileSync('test/golden/advertised.tsv', 'utf8').trim().split('\n').slice(1)
-  const apis = theirs.map((line) => {
-    const [key, name, versions] = line.split('\t')
-    return `| ${name} | ${key} | ${ours.get(Number(key))} | ${versions} |`
-  })
+  const theirs = await readAdvertised()
+  const apis = theirs.map(
+    ({ apiKey, minVersion, maxVersion }) =>
+      `| ${apiName(apiKey)} | ${apiKey} | ${ours.get(apiKey)} | ${minVersion}-${maxVersion} |`,
+  )
   const clients = JSON.parse(readFileSync('test/compat/clients.json', 'utf8')) as Client[]
   const rows = clients.map(
     (client) => `| ${client.name} | ${versionOf(client)} | \`${client.part}\` | ${client.run} |`,
@@ -69,10 +70,10 @@ from a running broker and \`test/compat/clients.json\`.
 
 ## APIs
 
-These are the versions that the broker advertises in ApiVersions. The tests compare each of them with Apache Kafka 4.3.1,
+These are the versions that the broker advertises in ApiVersions. The tests compare each of them with Apache Kafka 4.4.0,
 field by field (\`test/oracle\`). [Deviations](docs/deviations.md) lists the deliberate differences.
 
-| API | key | samsa | Apache Kafka 4.3.1 |
+| API | key | samsa | Apache Kafka 4.4.0 |
 | --- | ---: | --- | --- |
 ${apis.join('\n')}
 

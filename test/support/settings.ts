@@ -194,7 +194,7 @@ export function settings(): string {
 
 const HEAD = `# Settings
 
-samsa uses the settings of Apache Kafka 4.3, under the same names. They come from these sources, and each source
+samsa uses the settings of Apache Kafka 4.4, under the same names. They come from these sources, and each source
 overrides those above it:
 
 | Source | Example |

@@ -19,7 +19,7 @@ export interface Pair {
 
 const timestamp = Date.UTC(2026, 0, 1)
 
-/** Generates random messages for every Kafka 4.3 API version, with valid contents in their bytes fields. */
+/** Generates random messages for every Kafka 4.4 API version, with valid contents in their bytes fields. */
 export function* pairs(rounds: number): Generator<Pair> {
   let seed = 0
   for (const api of apis.values()) {

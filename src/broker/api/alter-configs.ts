@@ -44,6 +44,7 @@ function check(
   const { resourceType, resourceName, configs } = resource
   requireValues(resource)
   if (resourceType === ConfigResourceType.BROKER) {
+    requireAlterConfigs(authorizer, context, resource, true)
     const settings = () => new Map(configs.map(({ name, value }) => [name, value ?? '']))
     requireBrokerSettings(config, resourceName, settings)
   } else {

@@ -14,6 +14,8 @@ const SOFTWARE = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/
 /** First version that may list features whose minimum level is 0 (KIP-584). */
 const VERSION_WITH_LEVEL_0 = 4
 
+const NO_NODE = -1
+
 /** Load factor of a Java `HashMap`. */
 const MAX_LOAD = 0.75
 
@@ -23,6 +25,8 @@ export const apiVersions = ({
   quorum,
   featuresEpoch = () => metadata.provenance.offset,
   telemetry,
+  clusterId,
+  nodeId,
 }: {
   readonly metadata: MetadataImage
   /** Provides `kraft.version`, which is not in the metadata image. */
@@ -30,16 +34,26 @@ export const apiVersions = ({
   /** Returns the epoch of the finalized features. */
   readonly featuresEpoch?: () => number
   readonly telemetry?: Pick<ClientTelemetry, 'hasSubscriptions'>
+  /** The identity that clients may check (KIP-1242). As in Kafka, a controller listener has none. */
+  readonly clusterId?: string
+  readonly nodeId?: number
 }): Handler =>
   handler(ApiVersionsRequest, ApiVersionsResponse, {
     handle: ({ apiVersion, peer, apis }, request) => {
       const { clientSoftwareName, clientSoftwareVersion } = request
+      if ((request.clusterId === null) !== (request.nodeId === NO_NODE)) {
+        throw new KafkaError(ErrorCode.INVALID_REQUEST)
+      }
       if (apiVersion >= 3) {
         if (!SOFTWARE.test(clientSoftwareName) || !SOFTWARE.test(clientSoftwareVersion)) {
           throw new KafkaError(ErrorCode.INVALID_REQUEST)
         }
         peer.clientSoftwareName = clientSoftwareName
         peer.clientSoftwareVersion = clientSoftwareVersion
+      }
+      const isChecked = clusterId !== undefined && request.clusterId !== null
+      if (isChecked && (request.clusterId !== clusterId || request.nodeId !== nodeId)) {
+        throw new KafkaError(ErrorCode.REBOOTSTRAP_REQUIRED)
       }
       return {
         errorCode: ErrorCode.NONE,

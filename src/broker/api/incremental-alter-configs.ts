@@ -67,6 +67,7 @@ function check(
     return true
   }
   if (resourceType === ConfigResourceType.BROKER) {
+    requireAlterConfigs(authorizer, context, resource, true)
     requireBrokerSettings(config, resourceName, () => applyChanges(config, resourceName, configs))
   } else {
     requireStoredType(resourceType)
@@ -94,7 +95,10 @@ export function prepareLogLevels(
   const mismatchMessage = `Unexpected node id. Expected ${nodeId}, but received ${resourceName}`
   requireThisNode(resourceName, nodeId, mismatchMessage)
   const levels = configs.map(({ name, configOperation, value }) => {
-    if (isUnknown(configOperation)) throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR)
+    if (isUnknown(configOperation)) {
+      const message = `Unknown operation type ${configOperation} is not allowed for the BROKER_LOGGER resource`
+      throw new KafkaError(ErrorCode.INVALID_REQUEST, message)
+    }
     if (configOperation === Operation.APPEND || configOperation === Operation.SUBTRACT) {
       const operation = configOperation === Operation.APPEND ? 'APPEND' : 'SUBTRACT'
       const message = `${operation} operation is not allowed for the BROKER_LOGGER resource`

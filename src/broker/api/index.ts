@@ -71,9 +71,11 @@ import { shareGroupDescribe } from './share-group-describe.js'
 import { shareGroupHeartbeat } from './share-group-heartbeat.js'
 import { streamsGroupDescribe } from './streams-group-describe.js'
 import { streamsGroupHeartbeat } from './streams-group-heartbeat.js'
+import { streamsGroupTopologyDescriptionUpdate } from './streams-group-topology-description-update.js'
 import { syncGroup } from './sync-group.js'
 import { txnOffsetCommit } from './txn-offset-commit.js'
 import { unregisterBroker } from './unregister-broker.js'
+import { unregisterController } from './unregister-controller.js'
 import { updateFeatures } from './update-features.js'
 import { writeShareGroupState } from './write-share-group-state.js'
 import { writeTxnMarkers } from './write-txn-markers.js'
@@ -154,9 +156,11 @@ const factories: readonly HandlerFactory[] = [
   shareGroupHeartbeat,
   streamsGroupDescribe,
   streamsGroupHeartbeat,
+  streamsGroupTopologyDescriptionUpdate,
   syncGroup,
   txnOffsetCommit,
   unregisterBroker,
+  unregisterController,
   updateFeatures,
   writeShareGroupState,
   writeTxnMarkers,

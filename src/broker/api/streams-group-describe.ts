@@ -1,5 +1,6 @@
 import { streamsDescribeError } from '../../coordinator/group/streams/description.js'
 import { type Handler, handler } from '../../network/handler.js'
+import { ErrorCode } from '../../protocol/errors.js'
 import {
   StreamsGroupDescribeRequest,
   StreamsGroupDescribeResponse,
@@ -7,6 +8,9 @@ import {
 import { describeGroups } from '../groups/group-descriptions.js'
 import { requireStreamsProtocol, topicsOf } from '../groups/streams-protocol.js'
 import type { StreamsGroupServices } from './streams-group-heartbeat.js'
+
+/** The status of every topology description, because only a Java plug-in can store one (KIP-1331). */
+const NOT_STORED = 1
 
 /** Describes the state, topology, members and tasks of streams groups (KIP-1071). */
 export const streamsGroupDescribe = ({
@@ -18,7 +22,15 @@ export const streamsGroupDescribe = ({
     handle: async (context, request) => {
       requireStreamsProtocol(metadata)
       const described = describeGroups(authorizer, context, request, {
-        describe: (groupIds) => groups.streams.describe(groupIds),
+        describe: async (groupIds) => {
+          const found = await groups.streams.describe(groupIds)
+          if (!request.includeTopologyDescription) return found
+          return found.map((group) =>
+            group.errorCode === ErrorCode.NONE
+              ? { ...group, topologyDescriptionStatus: NOT_STORED }
+              : group,
+          )
+        },
         errorResult: streamsDescribeError,
         topicsOf: ({ topology }) => topicsOf(topology),
         forbiddenTopics:

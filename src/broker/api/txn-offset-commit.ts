@@ -3,7 +3,6 @@ import { txnOffsetCommitError } from '../../coordinator/group/offsets/responses.
 import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.js'
 import type { MetadataImage } from '../../metadata/image.js'
 import { type Handler, handler } from '../../network/handler.js'
-import { ZERO_UUID } from '../../protocol/codec/index.js'
 import { ErrorCode } from '../../protocol/errors.js'
 import {
   TxnOffsetCommitRequest,
@@ -16,6 +15,9 @@ import { requireTransactionalId } from '../transactions/transaction-access.js'
 
 /** Clients before this version may fail on COORDINATOR_LOAD_IN_PROGRESS (KAFKA-7296). */
 const VERSION_WITH_LOAD_IN_PROGRESS = 2
+
+/** First version that identifies topics by id (KIP-1319). */
+const VERSION_WITH_TOPIC_IDS = 6
 
 export interface TxnOffsetCommitServices {
   readonly groups: GroupCoordinator
@@ -37,13 +39,12 @@ export const txnOffsetCommit = ({
       const { transactionalId, groupId } = request
       requireTransactionalId(authorizer, context, AclOperation.WRITE, transactionalId)
       requireGroup(authorizer, context, AclOperation.READ, groupId)
-      const topics = new GroupTopics(metadata, authorizer, context, false)
-      const results = new TopicResults(false)
-      const valid = request.topics.flatMap(({ name, partitions }) => {
-        const topic = { name, topicId: ZERO_UUID }
-        const existing = topics.existing(topic, AclOperation.READ, partitions, results)
-        return existing === undefined ? [] : { name, partitions: existing.partitions }
-      })
+      const byId = context.apiVersion >= VERSION_WITH_TOPIC_IDS
+      const topics = new GroupTopics(metadata, authorizer, context, byId)
+      const results = new TopicResults(byId)
+      const valid = request.topics.flatMap(
+        (topic) => topics.existing(topic, AclOperation.READ, topic.partitions, results) ?? [],
+      )
       if (valid.length > 0) {
         const committed = { ...request, topics: valid }
         // A missing offsets topic cannot be part of a transaction. Kafka checks that first.
@@ -51,12 +52,12 @@ export const txnOffsetCommit = ({
           groupId === '' || metadata.topicsByName.has(OFFSETS_TOPIC)
             ? await groups.txnOffsetCommit(context, committed)
             : txnOffsetCommitError(committed, ErrorCode.COORDINATOR_NOT_AVAILABLE)
-        for (const { name, partitions } of response.topics) {
+        for (const { name = '', topicId = '', partitions } of response.topics) {
           const translated = partitions.map((each) => ({
             ...each,
             errorCode: codeFor(context.apiVersion, each.errorCode as ErrorCode),
           }))
-          results.add({ name, topicId: ZERO_UUID }, translated)
+          results.add({ name, topicId }, translated)
         }
       }
       return { topics: results.topics }

@@ -136,17 +136,20 @@ export function requireStoredType(resourceType: number): void {
   throw new KafkaError(ErrorCode.INVALID_REQUEST, `Unknown resource type ${resourceType}`)
 }
 
-/** @throws KafkaError …_AUTHORIZATION_FAILED */
+/**
+ * @param isLocal whether the broker checks the resource itself, before any forwarding
+ * @throws KafkaError …_AUTHORIZATION_FAILED
+ */
 export function requireAlterConfigs(
   authorizer: Authorizer,
   subject: Subject,
   { resourceType, resourceName }: AlteredResource,
+  isLocal = resourceType === ConfigResourceType.BROKER_LOGGER,
 ): void {
   const [type, name, code] = aclResourceOf(resourceType, resourceName)
   if (authorizer.isAllowed(subject, AclOperation.ALTER_CONFIGS, type, name)) return
   // Kafka sends no message for resources that the broker handles locally.
-  const isLogger = resourceType === ConfigResourceType.BROKER_LOGGER
-  throw new KafkaError(code, isLogger ? undefined : errorText(code))
+  throw new KafkaError(code, isLocal ? undefined : errorText(code))
 }
 
 /** Returns the ACL resource that protects a config resource, and the error code for denied access. */

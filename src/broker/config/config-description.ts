@@ -3,10 +3,11 @@ import { clientMetricsConfigs } from '../../metadata/config/client-metrics-confi
 import { Config } from '../../metadata/config/config.js'
 import type { ConfigTable, ConfigType } from '../../metadata/config/config-def.js'
 import { documentationOf } from '../../metadata/config/documentation/index.js'
-import { groupConfigs } from '../../metadata/config/group-configs.js'
+import { groupConfigs, STREAMS_ASSIGNOR } from '../../metadata/config/group-configs.js'
 import { ConfigResourceType } from '../../metadata/config/resource.js'
 import {
   brokerConfigSynonyms,
+  type GroupConfigName,
   groupConfigSynonyms,
   topicConfigSynonyms,
   withoutListenerPrefix,
@@ -151,8 +152,19 @@ export class ConfigDescription {
       const text = this.config.current.text(brokerName)
       return text === null || text === undefined ? [] : [[name, text] as const]
     })
-    const config = new Config(groupConfigs, new Map([...inherited, ...overrides]))
-    return visibleConfigs(config, overrides).map(([name, value, type]) => {
+    // An internal config is described only if it is set for the group or the broker.
+    const described = inherited.filter(([name]) => {
+      const key = name as GroupConfigName
+      return (
+        !groupConfigs[key].internal || this.config.current.originals.has(groupConfigSynonyms[key]!)
+      )
+    })
+    const values = new Map([
+      ...described,
+      ['streams.assignor.name', STREAMS_ASSIGNOR],
+      ...overrides,
+    ])
+    return visibleConfigs(new Config(groupConfigs, values), values).map(([name, value, type]) => {
       const brokerName = groupConfigSynonyms[name as keyof typeof groupConfigSynonyms]
       const codeDefault = new Config(groupConfigs, new Map()).text(name) ?? null
       const synonyms = brokerName

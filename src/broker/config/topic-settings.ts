@@ -33,6 +33,7 @@ export function topicSettings(config: TopicConfig): TopicSettings {
     log,
     validation: {
       maxMessageBytes: log.maxMessageBytes,
+      maxDecompressedRecordBytes: config.get('max.decompressed.message.bytes'),
       compact: log.compact,
       messageTimestampType:
         config.get('message.timestamp.type') === 'LogAppendTime'

@@ -11,8 +11,14 @@ export interface AcknowledgedBatch extends OffsetRange {
   readonly acknowledgeTypes: readonly number[]
 }
 
-export interface AcknowledgeTerms {
+/** The settings that decide when and how a group gives up on records. */
+export interface DeliveryTerms {
   readonly maxDeliveryCount: number
+  /** If set, records pass through ARCHIVING before they are archived. */
+  readonly deadLetterTopic?: string | undefined
+}
+
+export interface AcknowledgeTerms extends DeliveryTerms {
   /** New lock expiry for renewed records, or undefined if the group does not allow renewal. */
   readonly renewedUntilMs: number | undefined
 }
@@ -155,7 +161,7 @@ export class InFlightRecords implements ShareProgress {
         for (const { type, ...range } of rangesByType(batch)) {
           for (const run of this.#acquiredBy(memberId, range)) {
             if (type === AcknowledgeType.RENEW) renew(run, terms)
-            else changed.push(change(run, type, terms.maxDeliveryCount))
+            else changed.push(change(run, type, terms))
           }
         }
       }
@@ -171,11 +177,11 @@ export class InFlightRecords implements ShareProgress {
    *
    * @returns the runs to persist
    */
-  release(memberId: string, maxDeliveryCount: number): Run[] {
+  release(memberId: string, terms: DeliveryTerms): Run[] {
     const changed: Run[] = []
     for (const run of this.#runs) {
       if (run.state !== RecordState.ACQUIRED || run.memberId !== memberId) continue
-      changed.push(change(run, AcknowledgeType.RELEASE, maxDeliveryCount))
+      changed.push(change(run, AcknowledgeType.RELEASE, terms))
     }
     return changed
   }
@@ -186,11 +192,11 @@ export class InFlightRecords implements ShareProgress {
    *
    * @returns the runs to persist
    */
-  expire(nowMs: number, maxDeliveryCount: number): Run[] {
+  expire(nowMs: number, terms: DeliveryTerms): Run[] {
     const expired: Run[] = []
     for (const run of this.#runs) {
       if (run.state !== RecordState.ACQUIRED || run.lockedUntilMs > nowMs) continue
-      run.state = returnedState(run, maxDeliveryCount)
+      run.state = returnedState(run, terms)
       run.memberId = ''
       expired.push(run)
     }
@@ -311,15 +317,19 @@ function renew(run: Run, { renewedUntilMs }: AcknowledgeTerms): void {
 }
 
 /** Records that reached the delivery limit are archived instead of becoming available. */
-function returnedState({ deliveryCount }: Run, maxDeliveryCount: number): RecordState {
-  return deliveryCount >= maxDeliveryCount ? RecordState.ARCHIVED : RecordState.AVAILABLE
+function returnedState({ deliveryCount }: Run, terms: DeliveryTerms): RecordState {
+  return deliveryCount >= terms.maxDeliveryCount ? failedState(terms) : RecordState.AVAILABLE
 }
 
-function change(run: Run, type: number, maxDeliveryCount: number): Run {
+const failedState = ({ deadLetterTopic }: DeliveryTerms): RecordState =>
+  deadLetterTopic === undefined ? RecordState.ARCHIVED : RecordState.ARCHIVING
+
+function change(run: Run, type: number, terms: DeliveryTerms): Run {
   run.isChanging = true
+  run.isRejected = type === AcknowledgeType.REJECT
   if (type === AcknowledgeType.ACCEPT) run.state = RecordState.ACKNOWLEDGED
-  else if (type === AcknowledgeType.RELEASE) run.state = returnedState(run, maxDeliveryCount)
-  else run.state = RecordState.ARCHIVED
+  else if (type === AcknowledgeType.RELEASE) run.state = returnedState(run, terms)
+  else run.state = run.isRejected ? failedState(terms) : RecordState.ARCHIVED
   return run
 }
 
@@ -330,5 +340,6 @@ function finish(run: Run): void {
 
 function rollBack(run: Run): void {
   run.isChanging = false
+  run.isRejected = false
   run.state = RecordState.ACQUIRED
 }

@@ -1,5 +1,12 @@
 /** Kafka's `RecordState`, with the same ids. */
-export const RecordState = { AVAILABLE: 0, ACQUIRED: 1, ACKNOWLEDGED: 2, ARCHIVED: 4 } as const
+export const RecordState = {
+  AVAILABLE: 0,
+  ACQUIRED: 1,
+  ACKNOWLEDGED: 2,
+  /** Being written to the dead-letter topic. Only `share.version` 2 uses this state. */
+  ARCHIVING: 3,
+  ARCHIVED: 4,
+} as const
 export type RecordState = (typeof RecordState)[keyof typeof RecordState]
 
 /** An inclusive range of offsets. */
@@ -17,6 +24,8 @@ export class Run implements OffsetRange {
   /** Whether a state transition is being persisted and could still be rolled back. */
   isChanging = false
 
+  /** Whether a member rejected the records. This is not persisted. */
+  isRejected = false
   /** The range of records that were first acquired together with this run. */
   batch: {
     readonly length: number
@@ -56,6 +65,7 @@ export class Run implements OffsetRange {
     const rest = new Run(offset, this.lastOffset, this.state, this.deliveryCount)
     rest.batch = this.batch
     rest.memberId = this.memberId
+    rest.isRejected = this.isRejected
     rest.lockedUntilMs = this.lockedUntilMs
     this.lastOffset = offset - 1
     return rest

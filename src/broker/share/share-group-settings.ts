@@ -1,10 +1,13 @@
 import { ConfigResourceType } from '../../metadata/config/resource.js'
+import { SHARE_VERSION } from '../../metadata/features.js'
 import type { MetadataImage } from '../../metadata/image.js'
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
 import type { OffsetLookup } from '../fetch/offset-lookup.js'
 import type { FetchIsolation } from '../partition.js'
 import type { SharePartitionSettings } from './share-partition.js'
 
+/** The first `share.version` with dead-letter topics (KIP-1191). */
+const VERSION_WITH_DEAD_LETTERS = 2
 const BY_DURATION = 'by_duration:'
 const DURATION = /^P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:([\d.,]+)S)?)?$/i
 
@@ -35,6 +38,19 @@ export class ShareGroupSettings implements SharePartitionSettings {
 
   get mayRenew(): boolean {
     return this.#override('share.renew.acknowledge.enable') !== 'false'
+  }
+
+  /** The dead-letter topic, if the group has one and the cluster supports it. */
+  get deadLetterTopic(): string | undefined {
+    if ((this.metadata.features.get(SHARE_VERSION) ?? 0) < VERSION_WITH_DEAD_LETTERS)
+      return undefined
+    return this.#override('errors.deadletterqueue.topic.name')?.trim() || undefined
+  }
+
+  /** Whether dead letters contain the key and value of the original record. */
+  get copiesRecords(): boolean {
+    const text = this.#override('errors.deadletterqueue.copy.record.enable')
+    return text?.trim().toLowerCase() === 'true'
   }
 
   get isolation(): FetchIsolation {

@@ -7,13 +7,17 @@ import { NO_START_OFFSET } from '../../coordinator/share/persister.js'
 import type { Clock, Timer } from '../../env/time/clock.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type { AcquiredRecords, Acquisition } from './acquisition.js'
-import { type AcknowledgedBatch, InFlightRecords, type ShareProgress } from './in-flight-records.js'
+import type { DeadLetters } from './dead-letter-records.js'
+import {
+  type AcknowledgedBatch,
+  type DeliveryTerms,
+  InFlightRecords,
+  type ShareProgress,
+} from './in-flight-records.js'
 import { type OffsetRange, RecordState, type Run } from './run-list.js'
 
 /** A share group's settings. They are dynamic, so they are read on each use. */
-export interface SharePartitionSettings {
-  /** `share.delivery.count.limit` */
-  readonly maxDeliveryCount: number
+export interface SharePartitionSettings extends DeliveryTerms {
   /** `share.partition.max.record.locks` */
   readonly maxRecordLocks: number
   /** `share.record.lock.duration.ms` */
@@ -34,6 +38,8 @@ export interface SharePartitionOptions {
   readonly settings: SharePartitionSettings
   /** Returns the start offset for a group without state. May reject with KafkaError. */
   readonly resetOffset: () => Promise<number>
+  /** Writes to the dead-letter topic. Resolves with false if that must be left to the next leader. */
+  readonly writeDeadLetters: (ranges: readonly DeadLetters[]) => Promise<boolean>
   /** Called when more records may have become acquirable. */
   readonly onChange: () => void
   /** Called for complete records before they are removed. */
@@ -61,6 +67,8 @@ export class SharePartition {
   #lockTimer: Timer | undefined
   #locksUntilMs = Number.POSITIVE_INFINITY
   #expiredCount = 0
+  /** The last write to the dead-letter topic. Writes run one at a time. */
+  #archiving = Promise.resolve()
 
   constructor(private readonly options: SharePartitionOptions) {}
 
@@ -139,16 +147,15 @@ export class SharePartition {
    * write fails.
    */
   async acknowledge(memberId: string, batches: readonly AcknowledgedBatch[]): Promise<void> {
-    const { maxDeliveryCount, recordLockMs, mayRenew } = this.options.settings
+    const { maxDeliveryCount, deadLetterTopic, recordLockMs, mayRenew } = this.options.settings
     const renewedUntilMs = mayRenew ? this.options.clock.now() + recordLockMs : undefined
-    const terms = { maxDeliveryCount, renewedUntilMs }
+    const terms = { maxDeliveryCount, deadLetterTopic, renewedUntilMs }
     await this.#writeAndSettle(this.#records.acknowledge(memberId, batches, terms))
   }
 
   /** Releases all records of a member that has left. Rejects as {@link acknowledge}. */
   async release(memberId: string): Promise<void> {
-    const { maxDeliveryCount } = this.options.settings
-    await this.#writeAndSettle(this.#records.release(memberId, maxDeliveryCount))
+    await this.#writeAndSettle(this.#records.release(memberId, this.options.settings))
   }
 
   /**
@@ -185,6 +192,12 @@ export class SharePartition {
     this.#records.onComplete = this.options.onComplete
     this.#stateEpoch = stateEpoch
     this.#isActive = !this.#isClosed
+    // The reason is not persisted, so infer it as Kafka does.
+    const { maxDeliveryCount } = this.options.settings
+    for (const run of this.#records) {
+      run.isRejected = run.state === RecordState.ARCHIVING && run.deliveryCount < maxDeliveryCount
+    }
+    if (this.#isActive) this.#archive([...this.#records])
   }
 
   async #writeAndSettle(changed: readonly Run[]): Promise<void> {
@@ -198,6 +211,21 @@ export class SharePartition {
       this.#watchLocks()
       this.options.onChange()
     }
+    this.#archive(changed)
+  }
+
+  /** Writes the runs in state ARCHIVING to the dead-letter topic, and then archives them. */
+  #archive(changed: readonly Run[]): void {
+    const runs = changed.filter(({ state }) => state === RecordState.ARCHIVING)
+    if (runs.length === 0) return
+    this.#archiving = this.#archiving.then(async () => {
+      if (!(await this.options.writeDeadLetters(runs))) return
+      for (const run of runs) run.state = RecordState.ARCHIVED
+      // If the write fails, the next leader writes the dead letters again.
+      await this.#write(runs).catch(() => {})
+      this.#records.advanceStartOffset()
+      this.options.onChange()
+    })
   }
 
   /** Rejects with KafkaError. */
@@ -238,14 +266,17 @@ export class SharePartition {
   #expireLocks(): void {
     this.#locksUntilMs = Number.POSITIVE_INFINITY
     const { clock, settings, onChange } = this.options
-    const expired = this.#records.expire(clock.now(), settings.maxDeliveryCount)
+    const expired = this.#records.expire(clock.now(), settings)
     this.#watchLocks()
     if (expired.length === 0) return
     for (const { length } of expired) this.#expiredCount += length
     // If the write fails, the next leader delivers these records one extra time.
     this.#write(expired)
       .catch(() => {})
-      .finally(() => this.#records.advanceStartOffset())
+      .finally(() => {
+        this.#records.advanceStartOffset()
+        this.#archive(expired)
+      })
     onChange()
   }
 }

@@ -1,8 +1,4 @@
-import {
-  NO_EPOCH,
-  NO_START_OFFSET,
-  type SharePersister,
-} from '../../coordinator/share/persister.js'
+import { NO_START_OFFSET, type SharePersister } from '../../coordinator/share/persister.js'
 import type { Clocks } from '../../env/time/clock.js'
 import type { MetadataImage } from '../../metadata/image.js'
 import { ErrorCode, errorText, KafkaError } from '../../protocol/errors.js'
@@ -10,6 +6,7 @@ import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
 import { findOffset } from '../fetch/offset-lookup.js'
 import type { Partition } from '../partition.js'
 import type { ReplicaManager } from '../replica-manager.js'
+import type { DeadLetterQueue } from './dead-letter-queue.js'
 import { type AcknowledgedBatch, InFlightRecords, type ShareProgress } from './in-flight-records.js'
 import type { Run } from './run-list.js'
 import { ShareGroupSettings } from './share-group-settings.js'
@@ -21,6 +18,7 @@ export interface SharePartitionsOptions {
   readonly config: DynamicBrokerConfig
   readonly clocks: Clocks
   readonly persister: Pick<SharePersister, 'read' | 'write'>
+  readonly deadLetters: Pick<DeadLetterQueue, 'write' | 'close'>
 }
 
 export interface TopicIdPartition {
@@ -108,7 +106,7 @@ export class SharePartitions {
   }
 
   /**
-   * Returns a group's progress without side effects, even if it has no active members. Rejects with
+   * Returns a group's progress without changing it, even if it has no active members. Rejects with
    * KafkaError.
    *
    * @param isInitialized whether the share coordinator has state for the partition
@@ -121,7 +119,9 @@ export class SharePartitions {
     const known = this.get(groupId, id)
     if (known !== undefined) return { progress: known.progress, hasStarted: true }
     const { persister, replicas } = this.options
-    const requested = [{ topicId: id.topicId, partition: id.partition, leaderEpoch: NO_EPOCH }]
+    const replica = replicas.partition(id.topic, id.partition)
+    const { leaderEpoch } = replica
+    const requested = [{ topicId: id.topicId, partition: id.partition, leaderEpoch }]
     const [state] = isInitialized ? await persister.read(groupId, requested) : []
     if (state?.errorCode === ErrorCode.NONE && state.startOffset !== NO_START_OFFSET) {
       return {
@@ -129,7 +129,6 @@ export class SharePartitions {
         hasStarted: true,
       }
     }
-    const replica = replicas.partition(id.topic, id.partition)
     const start = await this.#resetOffset(replica, this.settingsOf(groupId))
     return { progress: new InFlightRecords(start), hasStarted: false }
   }
@@ -141,6 +140,7 @@ export class SharePartitions {
   }
 
   close(): void {
+    this.options.deadLetters.close()
     for (const groupId of this.#groups.keys()) this.evictGroup(groupId)
   }
 
@@ -177,7 +177,7 @@ export class SharePartitions {
   }
 
   #add(groupId: string, id: TopicIdPartition, replica: Partition): SharePartition {
-    const { clocks, persister, replicas } = this.options
+    const { clocks, persister, replicas, deadLetters } = this.options
     const settings = this.settingsOf(groupId)
     const onChange = (): void => replicas.purgatory.checkAndComplete(replica)
     const partition = new SharePartition({
@@ -189,6 +189,11 @@ export class SharePartitions {
       clock: clocks.logical,
       settings,
       resetOffset: () => this.#resetOffset(replica, settings),
+      writeDeadLetters: async (ranges) => {
+        const { deadLetterTopic, copiesRecords } = settings
+        const source = { groupId, ...id, log: copiesRecords ? replica.log : undefined }
+        return deadLetterTopic === undefined || deadLetters.write(deadLetterTopic, source, ranges)
+      },
       onChange,
       onComplete: (run) => this.onComplete?.(groupId, id, run),
     })

@@ -49,7 +49,7 @@ const OPTIONS: Options = {
   'release-version': {
     short: 'r',
     value: 'VERSION',
-    help: 'Use the feature levels of this Kafka release, so that its nodes can join (default: 4.3)',
+    help: 'Use the feature levels of this Kafka release, 3.3 to 4.4; older releases cannot join (default: 4.3)',
   },
   'ignore-formatted': {
     short: 'g',

@@ -1,6 +1,7 @@
 import { KRAFT_VERSION, METADATA_VERSION, supportedFeatures } from '../../metadata/features.js'
 import {
   defaultLevels,
+  defaultVersion,
   latestProduction,
   type MetadataVersion,
   metadataVersions,
@@ -79,7 +80,7 @@ function resolveMetadataVersion(
   level: number | undefined,
   release: MetadataVersion | undefined,
 ): MetadataVersion {
-  if (level === undefined) return release ?? latestProduction
+  if (level === undefined) return release ?? defaultVersion
   if (release !== undefined) {
     throw new Error(
       'Use --release-version instead of --feature metadata.version=X to avoid ambiguity.',

@@ -1,7 +1,7 @@
 import { METADATA_VERSION } from '../../metadata/features.js'
 import {
   defaultLevels,
-  latestProduction,
+  defaultVersion,
   requiredMetadataVersion,
   versionOfLevel,
 } from '../../metadata/metadata-versions.js'
@@ -12,7 +12,7 @@ import { parseReleaseVersion } from '../storage/initial-levels.js'
  *
  * @throws Error with Kafka's message
  */
-export function versionMapping(release: string = latestProduction.name): readonly string[] {
+export function versionMapping(release: string = defaultVersion.name): readonly string[] {
   const version = parseReleaseVersion(release)
   return [
     `${METADATA_VERSION}=${version.level} (${release})`,

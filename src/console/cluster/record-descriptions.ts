@@ -106,6 +106,7 @@ export const recordDescriptions: Texts = {
   RemoveDelegationTokenRecord: ({ tokenId }) => `delegation token ${tokenId} was deleted`,
   RegisterControllerRecord: ({ controllerId, endPoints }) =>
     `controller ${controllerId} registered at ${endPoints.map(({ host, port }) => `${host}:${port}`).join(', ')}`,
+  UnregisterControllerRecord: ({ controllerId }) => `controller ${controllerId} was unregistered`,
   ClearElrRecord: ({ topicName }) =>
     `eligible leader replicas of ${topicName === '' ? 'all topics' : topicName} were cleared`,
 }

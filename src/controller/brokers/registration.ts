@@ -15,6 +15,10 @@ import type {
   UnregisterBrokerRequest,
   UnregisterBrokerResponse,
 } from '../../protocol/schema/unregister-broker.js'
+import type {
+  UnregisterControllerRequest,
+  UnregisterControllerResponse,
+} from '../../protocol/schema/unregister-controller.js'
 import { NO_ERROR, toApiError } from '../api-error.js'
 import type { Decision, DecisionContext } from '../decision.js'
 import { hasInElr, hasInIsr, leadershipChanges } from '../topics/leadership.js'
@@ -215,5 +219,32 @@ export function registerController(
       },
     ],
     response: { errorCode: ErrorCode.NONE, errorMessage: null },
+  }
+}
+
+/**
+ * Unregisters a controller (Kafka's `ClusterControlManager.unregisterController`).
+ *
+ * @throws KafkaError INVALID_REQUEST, UNSUPPORTED_VERSION, CONTROLLER_ID_NOT_REGISTERED
+ */
+export function unregisterController(
+  { image, config }: DecisionContext,
+  { controllerId }: UnregisterControllerRequest,
+): Decision<UnregisterControllerResponse> {
+  if (controllerId === config.nodeId) {
+    const message = 'Controller cannot unregister itself while it is active.'
+    throw new KafkaError(ErrorCode.INVALID_REQUEST, message)
+  }
+  if (!recordVersions(image.features).unregisterController) {
+    const message = 'The current MetadataVersion is too old to support controller unregistration.'
+    throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, message)
+  }
+  if (!image.controllers.has(controllerId)) {
+    const message = `Controller ID ${controllerId} is not currently registered.`
+    throw new KafkaError(ErrorCode.CONTROLLER_ID_NOT_REGISTERED, message)
+  }
+  return {
+    records: [{ type: 'UnregisterControllerRecord', version: 0, data: { controllerId } }],
+    response: { errorCode: ErrorCode.NONE, errorMessage: '' },
   }
 }

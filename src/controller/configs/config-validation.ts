@@ -2,7 +2,7 @@ import type { BrokerConfig } from '../../metadata/config/broker-config.js'
 import { clientMetricsConfigs } from '../../metadata/config/client-metrics-configs.js'
 import { Config } from '../../metadata/config/config.js'
 import { ConfigException } from '../../metadata/config/config-exception.js'
-import { groupConfigs } from '../../metadata/config/group-configs.js'
+import { groupConfigs, STREAMS_ASSIGNOR } from '../../metadata/config/group-configs.js'
 import { ConfigResourceType } from '../../metadata/config/resource.js'
 import { groupConfigSynonyms } from '../../metadata/config/synonyms.js'
 import { TopicConfig } from '../../metadata/config/topic-config.js'
@@ -100,6 +100,8 @@ const GROUP_BOUNDS = [
   ['streams.session.timeout.ms', 'group.streams.', 'session.timeout.ms'],
   ['streams.num.standby.replicas', 'group.streams.', 'standby.replicas'],
   ['streams.assignment.interval.ms', 'group.streams.', 'assignment.interval.ms'],
+  ['streams.task.offset.interval.ms', 'group.streams.', 'task.offset.interval.ms'],
+  ['streams.num.warmup.replicas', 'group.streams.', 'warmup.replicas'],
 ] as const
 
 /** Checks group configs against the broker's bounds (Kafka's `GroupConfig.validate`). */
@@ -115,23 +117,45 @@ function validateGroupConfigs(settings: Settings, broker: BrokerConfig): void {
   })
   const config = new Config(groupConfigs, new Map([...inherited, ...settings]))
   for (const [name, prefix, suffix] of GROUP_BOUNDS) {
-    const value = config.get(name)
-    const bounds = broker.table as Readonly<Record<string, unknown>>
-    for (const end of ['min', 'max'] as const) {
-      const bound = `${prefix}${end}.${suffix}`
-      if (!Object.hasOwn(bounds, bound)) continue
-      const limit = Number(broker.text(bound))
-      if (end === 'min' ? value >= limit : value <= limit) continue
-      const relation = end === 'min' ? 'greater than or equal to' : 'less than or equal to'
-      throw new KafkaError(ErrorCode.INVALID_CONFIG, `${name} must be ${relation} ${bound}`)
-    }
+    if (!settings.has(name)) continue
+    const [min, max] = ['min', 'max']
+      .map((end) => `${prefix}${end}.${suffix}`)
+      .map((bound) => (Object.hasOwn(broker.table, bound) ? Number(broker.text(bound)) : undefined))
+    requireWithin(name, config.get(name), min, max)
   }
+  requireStreamsConfigs(settings)
   for (const kind of ['consumer', 'share', 'streams'] as const) {
     const session = `${kind}.session.timeout.ms` as const
     const heartbeat = `${kind}.heartbeat.interval.ms` as const
     if (config.get(session) > config.get(heartbeat)) continue
     throw new KafkaError(ErrorCode.INVALID_CONFIG, `${session} must be greater than ${heartbeat}`)
   }
+  const deadLetterTopic = 'errors.deadletterqueue.topic.name'
+  if (config.get(deadLetterTopic).startsWith('__')) {
+    throw invalidConfig(`${deadLetterTopic}: DLQ topic name must not start with '__'`)
+  }
+}
+
+const invalidConfig = (message: string): KafkaError =>
+  new KafkaError(ErrorCode.INVALID_CONFIG, message)
+
+function requireWithin(name: string, value: number, min?: number, max?: number): void {
+  if (value >= (min ?? value) && value <= (max ?? value)) return
+  if (min === undefined) throw invalidConfig(`${name} must be less than or equal to ${max}`)
+  if (max === undefined) throw invalidConfig(`${name} must be greater than or equal to ${min}`)
+  throw invalidConfig(`${name} must be in the range ${min} to ${max} inclusive.`)
+}
+
+function requireStreamsConfigs(settings: Settings): void {
+  const tags = settings.get('streams.rack.aware.assignment.tags')?.split(',') ?? []
+  if (new Set(tags.map((tag) => tag.trim())).size < tags.length) {
+    throw invalidConfig('streams.rack.aware.assignment.tags must not contain duplicate tag keys.')
+  }
+  const assignor = settings.get('streams.assignor.name')?.trim() ?? STREAMS_ASSIGNOR
+  if (assignor === STREAMS_ASSIGNOR) return
+  throw invalidConfig(
+    `streams.assignor.name '${assignor}' is not a registered task assignor. Registered assignors are: [${STREAMS_ASSIGNOR}].`,
+  )
 }
 
 const CLIENT_MATCH_KEYS = new Set([

@@ -121,6 +121,7 @@ function keysOf(entity: QuotaEntity): ReadonlyMap<string, ValueType> {
 function requireValue(keys: ReadonlyMap<string, ValueType>, key: string, value: number): void {
   const type = keys.get(key)
   if (type === undefined) throw invalid(`Invalid configuration key ${key}`)
+  if (!Number.isFinite(value)) throw invalid(`Quota ${key} must be a finite number`)
   if (value <= 0) throw invalid(`Quota ${key} must be greater than 0`)
   if (type === 'DOUBLE') return
   if (value > MAX_VALUES[type]) {

@@ -26,11 +26,15 @@ export function createPartitions(
     name,
     ...apiError(ErrorCode.INVALID_REQUEST, 'Duplicate topic name.'),
   }))
+  requireBoundedTotal(
+    context,
+    topics.filter(({ name }) => !repeated.has(name)),
+  )
   const records: NewRecord[] = []
   for (const topic of topics) {
     if (repeated.has(topic.name)) continue
     try {
-      const topicRecords = recordsFor(context, topic, MAX_PARTITIONS_PER_BATCH - records.length)
+      const topicRecords = recordsFor(context, topic)
       records.push(...topicRecords)
       results.push({ name: topic.name, ...NO_ERROR })
     } catch (error) {
@@ -40,23 +44,26 @@ export function createPartitions(
   return { records: validateOnly ? [] : records, response: { results } }
 }
 
-function recordsFor(
-  context: DecisionContext,
-  request: TopicRequest,
-  maxPartitions: number,
-): NewRecord[] {
+/** @throws KafkaError POLICY_VIOLATION, which fails the whole request */
+function requireBoundedTotal({ image }: DecisionContext, topics: readonly TopicRequest[]): void {
+  let additional = 0
+  for (const { name, count } of topics) {
+    additional += Math.max(0, count - (image.topicsByName.get(name)?.partitions.size ?? count))
+  }
+  if (additional <= MAX_PARTITIONS_PER_BATCH) return
+  throw new KafkaError(
+    ErrorCode.POLICY_VIOLATION,
+    'Excessively large number of additional partitions per request.',
+  )
+}
+
+function recordsFor(context: DecisionContext, request: TopicRequest): NewRecord[] {
   const { image } = context
   const topic = image.topicsByName.get(request.name)
   if (!topic) throw new KafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
   const existing = topic.partitions.size
   requireIncrease(request, existing)
   const additional = request.count - existing
-  if (additional > maxPartitions) {
-    throw new KafkaError(
-      ErrorCode.POLICY_VIOLATION,
-      'Excessively large number of partitions per request.',
-    )
-  }
   context.mutations?.change(additional)
   const versions = recordVersions(image.features)
   return partitionsOf(context, request, topic, additional).map((partition, index) =>

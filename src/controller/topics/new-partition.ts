@@ -3,6 +3,7 @@ import { DirectoryId } from '../../metadata/partition-record.js'
 import { LeaderRecoveryState, type PartitionImage } from '../../metadata/topic.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { isActive } from './leadership.js'
+import { isCordoned } from './replica-placement.js'
 
 function invalid(message: string): KafkaError {
   return new KafkaError(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
@@ -27,6 +28,11 @@ export function requireReplicas(
     if (!image.brokers.has(id)) {
       throw invalid(
         `The manual partition assignment includes broker ${id}, but no such broker is registered.`,
+      )
+    }
+    if (isCordoned(image.brokers.get(id)!)) {
+      throw invalid(
+        `The manual partition assignment includes broker ${id}, but all its log directories are cordoned.`,
       )
     }
     if (id === previous) {

@@ -53,11 +53,13 @@ function invalid(message: string): KafkaError {
 
 /** Checks whether a broker may get new partitions. A stopped broker may, as it can return. */
 function isUsable(broker: BrokerRegistration): boolean {
-  const { fenced, inControlledShutdown, directories, cordonedDirectories } = broker
-  const cordoned = cordonedDirectories ?? []
-  const allCordoned = directories.length > 0 && directories.every((id) => cordoned.includes(id))
-  const isStopping = inControlledShutdown && !fenced
-  return !isStopping && !allCordoned
+  const isStopping = broker.inControlledShutdown && !broker.fenced
+  return !isStopping && !isCordoned(broker)
+}
+
+/** Checks whether all of a broker's log directories are cordoned. */
+export function isCordoned({ directories, cordonedDirectories }: BrokerRegistration): boolean {
+  return directories.length > 0 && directories.every((id) => cordonedDirectories?.includes(id))
 }
 
 function racksOf(brokers: readonly BrokerRegistration[], random: Random): Rack[] {

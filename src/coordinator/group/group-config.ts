@@ -26,6 +26,13 @@ export interface StreamsGroupConfig extends ModernGroupConfig {
   /** The default and maximum number of standby replicas per stateful task. */
   readonly numStandbyReplicas: number
   readonly maxStandbyReplicas: number
+  /** The default and minimum interval at which members report task offsets. */
+  readonly taskOffsetIntervalMs: number
+  readonly minTaskOffsetIntervalMs: number
+  /** Lag in records up to which a task counts as caught up. */
+  readonly acceptableRecoveryLag: number
+  /** The client tags that members should have. */
+  readonly rackAwareTags: readonly string[]
 }
 
 /** The broker's group and offset configs. Times are in milliseconds. */
@@ -69,6 +76,10 @@ export function groupCoordinatorConfig(current: () => BrokerConfig): GroupCoordi
       initialRebalanceDelayMs: config.get('group.streams.initial.rebalance.delay.ms'),
       numStandbyReplicas: config.get('group.streams.num.standby.replicas'),
       maxStandbyReplicas: config.get('group.streams.max.standby.replicas'),
+      taskOffsetIntervalMs: config.get('group.streams.task.offset.interval.ms'),
+      minTaskOffsetIntervalMs: config.get('group.streams.min.task.offset.interval.ms'),
+      acceptableRecoveryLag: config.get('group.streams.acceptable.recovery.lag'),
+      rackAwareTags: config.get('group.streams.rack.aware.assignment.tags'),
     }),
     consumerGroupAssignors: [...assignorsByName(config.get('group.consumer.assignors')).keys()],
     consumerGroupMigrationPolicy: config.get('group.consumer.migration.policy'),

@@ -174,7 +174,7 @@ export class GroupCoordinator {
     return this.partitions.runTransactional(
       groupId,
       { transactionalId, producerId, producerEpoch, operation },
-      ({ offsets }) => offsets.commitTransactional(request),
+      ({ offsets }) => offsets.commitTransactional(apiVersion, request),
       ({ code }) => txnOffsetCommitError(request, code),
     )
   }

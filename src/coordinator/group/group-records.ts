@@ -13,7 +13,7 @@ import { groupTombstones as shareGroupTombstones } from './share/records.js'
 import { ShareGroup } from './share/share-group.js'
 import { groupTombstones as streamsGroupTombstones } from './streams/records.js'
 
-/** The record versions that Kafka 4.3 writes. */
+/** The record versions that Kafka 4.4 writes. */
 const GROUP_METADATA_VERSION = 3
 const OFFSET_COMMIT_VERSION = 4
 /** The only version with an expiry timestamp, which OffsetCommit v2-4 may request. */

@@ -115,7 +115,7 @@ export class ShareStateMachine implements StateMachine {
   ): Outcome<Rejection | undefined> {
     const known = this.store.get(key)
     const rejection =
-      invalid(key) ??
+      invalid(key, request) ??
       (known === undefined ? undefined : fencedStateEpoch(known, request)) ??
       this.#unknown(key)
     if (rejection !== undefined) return respond(rejection)
@@ -127,12 +127,13 @@ export class ShareStateMachine implements StateMachine {
   /** Reads the state. A new leader epoch is persisted, which fences earlier leaders. */
   read(key: SharePartitionKey, request: ShareStateToRead): Outcome<Rejection | ShareState> {
     const known = this.store.get(key)
-    if (known === undefined) return respond(invalid(key) ?? uninitialized('Read'))
+    const malformed = invalid(key, request)
+    if (malformed || known === undefined) return respond(malformed ?? uninitialized('Read'))
     const rejection = fencedLeaderEpoch(known, request) ?? this.#unknown(key)
     if (rejection !== undefined) return respond(rejection)
     const { state } = known
     const { leaderEpoch } = request
-    if (leaderEpoch === NO_EPOCH || leaderEpoch === known.highestLeaderEpoch) return respond(state)
+    if (leaderEpoch === known.highestLeaderEpoch) return respond(state)
     return {
       records: [this.#changeRecord(known, { ...state, leaderEpoch, stateBatches: [] })],
       response: state,
@@ -141,7 +142,8 @@ export class ShareStateMachine implements StateMachine {
 
   write(key: SharePartitionKey, request: ShareStateToWrite): Outcome<Rejection | undefined> {
     const known = this.store.get(key)
-    if (known === undefined) return respond(invalid(key) ?? uninitialized('Write'))
+    const malformed = invalid(key, request)
+    if (malformed || known === undefined) return respond(malformed ?? uninitialized('Write'))
     const rejection =
       fencedLeaderEpoch(known, request) ?? fencedStateEpoch(known, request) ?? this.#unknown(key)
     if (rejection !== undefined) return respond(rejection)
@@ -152,7 +154,11 @@ export class ShareStateMachine implements StateMachine {
 
   /** Returns an update record, or a full snapshot if enough updates have accumulated. */
   #changeRecord({ key, state, updates }: StoredShare, change: StateChange): CoordinatorRecord {
-    const { leaderEpoch, startOffset, deliveryCompleteCount } = change
+    const { leaderEpoch } = change
+    // Writes can arrive out of order, and a late one must not undo progress.
+    const startOffset = Math.max(change.startOffset, state.startOffset)
+    const counts = [change, state].filter((each) => each.startOffset === startOffset)
+    const deliveryCompleteCount = Math.max(...counts.map((each) => each.deliveryCompleteCount))
     const { snapshotEpoch } = state
     const stateBatches = [...change.stateBatches]
     const update = {
@@ -244,9 +250,21 @@ function rejectWith(errorCode: ErrorCode, errorMessage = errorText(errorCode)): 
   return { errorCode, errorMessage }
 }
 
-function invalid({ partition }: SharePartitionKey): Rejection | undefined {
-  if (partition >= 0) return undefined
-  return rejectWith(ErrorCode.INVALID_REQUEST, 'The partition id cannot be a negative number.')
+function invalid(
+  { partition }: SharePartitionKey,
+  {
+    leaderEpoch = 0,
+    stateEpoch = 0,
+  }: { readonly leaderEpoch?: number; readonly stateEpoch?: number } = {},
+): Rejection | undefined {
+  const fields = {
+    'partition id': partition,
+    'leader epoch': leaderEpoch,
+    'state epoch': stateEpoch,
+  }
+  const [name] = Object.entries(fields).find(([, value]) => value < 0) ?? []
+  if (name === undefined) return undefined
+  return rejectWith(ErrorCode.INVALID_REQUEST, `The ${name} cannot be a negative number.`)
 }
 
 function uninitialized(operation: 'Read' | 'Write'): Rejection {
@@ -258,7 +276,7 @@ function fencedLeaderEpoch(
   { highestLeaderEpoch }: StoredShare,
   { leaderEpoch }: { readonly leaderEpoch: number },
 ): Rejection | undefined {
-  if (leaderEpoch === NO_EPOCH || leaderEpoch >= highestLeaderEpoch) return undefined
+  if (leaderEpoch >= highestLeaderEpoch) return undefined
   return rejectWith(ErrorCode.FENCED_LEADER_EPOCH)
 }
 
@@ -266,6 +284,6 @@ function fencedStateEpoch(
   { highestStateEpoch }: StoredShare,
   { stateEpoch }: { readonly stateEpoch: number },
 ): Rejection | undefined {
-  if (stateEpoch === NO_EPOCH || stateEpoch >= highestStateEpoch) return undefined
+  if (stateEpoch >= highestStateEpoch) return undefined
   return rejectWith(ErrorCode.FENCED_STATE_EPOCH)
 }

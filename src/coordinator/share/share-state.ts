@@ -15,7 +15,7 @@ export type ShareState = ShareSnapshotValue
 /** The partition's `leaderEpoch` until a leader has read its state. */
 const FIRST_LEADER_EPOCH = 0
 
-/** The version of all these records in Kafka 4.3. */
+/** The version of all these records in Kafka 4.4. */
 const VERSION = 0
 
 export function snapshotRecord(key: SharePartitionKey, value: ShareState): CoordinatorRecord {

@@ -56,7 +56,7 @@ export function transactionTimeoutMs(
   if (enable2Pc && !twoPhaseCommitEnable) {
     throw new KafkaError(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
   }
-  // Kafka 4.3 does not support this either (KIP-939).
+  // Kafka 4.4 does not support this either (KIP-939).
   if (keepPreparedTxn) throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION)
   if (enable2Pc) return NO_TIMEOUT_MS
   if (timeoutMs > 0 && timeoutMs <= maxTimeoutMs) return timeoutMs

@@ -227,6 +227,22 @@ function requireGroups(config: ValidatedConfig): void {
   ]) {
     ensure(codec >= 0 && codec <= 4, `Unknown compression type id: ${codec}`)
   }
+  const [interval, minInterval] = [
+    'group.streams.task.offset.interval.ms',
+    'group.streams.min.task.offset.interval.ms',
+  ] as const
+  ensure(
+    config.get(interval) >= config.get(minInterval),
+    `${interval} must be greater than or equal to ${minInterval}`,
+  )
+  const [warmups, maxWarmups] = [
+    'group.streams.num.warmup.replicas',
+    'group.streams.max.warmup.replicas',
+  ] as const
+  ensure(
+    config.get(warmups) <= config.get(maxWarmups),
+    `${warmups} must be less than or equal to ${maxWarmups}`,
+  )
   for (const kind of ['consumer', 'share', 'streams'] as const) {
     for (const what of ['session.timeout', 'heartbeat.interval', 'assignment.interval'] as const) {
       const name = `group.${kind}.${what}.ms` as const

@@ -21,6 +21,7 @@ export const topicConfigs = {
   'retention.bytes': long(-1, 'MEDIUM'),
   'retention.ms': long(604_800_000, 'MEDIUM', atLeast(-1)),
   'max.message.bytes': int(1_048_588, 'MEDIUM', atLeast(0)),
+  'max.decompressed.message.bytes': int(2_147_483_639, 'MEDIUM', between(1, 2_147_483_639)),
   'index.interval.bytes': int(4096, 'MEDIUM', atLeast(0)),
   'delete.retention.ms': long(86_400_000, 'MEDIUM', atLeast(0)),
   'min.compaction.lag.ms': long(0, 'MEDIUM', atLeast(0)),
@@ -52,6 +53,9 @@ export const topicConfigs = {
   'local.retention.ms': long(-2, 'MEDIUM', atLeast(-2)),
   'local.retention.bytes': long(-2, 'MEDIUM', atLeast(-2)),
   'remote.log.copy.disable': bool(false, 'MEDIUM'),
+  'remote.copy.lag.ms': long(0, 'MEDIUM', atLeast(-1)),
+  'remote.copy.lag.bytes': long(-1, 'MEDIUM', atLeast(-1)),
   'remote.log.delete.on.disable': bool(false, 'MEDIUM'),
+  'errors.deadletterqueue.group.enable': bool(false, 'MEDIUM'),
   'internal.segment.bytes': internal(int(null, 'MEDIUM')),
 }

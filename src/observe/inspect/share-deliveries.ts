@@ -23,6 +23,7 @@ const STATES: Readonly<Record<RecordState, ShareRecordState>> = {
   [RecordState.AVAILABLE]: 'available',
   [RecordState.ACQUIRED]: 'acquired',
   [RecordState.ACKNOWLEDGED]: 'acknowledged',
+  [RecordState.ARCHIVING]: 'archived',
   [RecordState.ARCHIVED]: 'archived',
 }
 

@@ -24,7 +24,7 @@ export const ResponseHeader = data('ResponseHeader', '0-1', '1+', () => ({
 export type ResponseHeader = Infer<typeof ResponseHeader>
 
 /**
- * Returns the request header version, even for API versions newer than Kafka 4.3.
+ * Returns the request header version, even for API versions newer than Kafka 4.4.
  *
  * @throws RangeError for an unknown API, whose requests cannot be parsed at all
  */

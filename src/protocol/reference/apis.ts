@@ -80,9 +80,11 @@ import { texts as shareGroupDescribe } from './apis/share-group-describe.js'
 import { texts as shareGroupHeartbeat } from './apis/share-group-heartbeat.js'
 import { texts as streamsGroupDescribe } from './apis/streams-group-describe.js'
 import { texts as streamsGroupHeartbeat } from './apis/streams-group-heartbeat.js'
+import { texts as topologyDescriptionUpdate } from './apis/streams-group-topology-description-update.js'
 import { texts as syncGroup } from './apis/sync-group.js'
 import { texts as txnOffsetCommit } from './apis/txn-offset-commit.js'
 import { texts as unregisterBroker } from './apis/unregister-broker.js'
+import { texts as unregisterController } from './apis/unregister-controller.js'
 import { texts as updateFeatures } from './apis/update-features.js'
 import { texts as updateRaftVoter } from './apis/update-raft-voter.js'
 import { texts as vote } from './apis/vote.js'
@@ -181,4 +183,6 @@ export const apiTexts: { readonly [name in ApiName]?: ApiTexts } = {
   DescribeShareGroupOffsets: describeShareGroupOffsets,
   AlterShareGroupOffsets: alterShareGroupOffsets,
   DeleteShareGroupOffsets: deleteShareGroupOffsets,
+  StreamsGroupTopologyDescriptionUpdate: topologyDescriptionUpdate,
+  UnregisterController: unregisterController,
 }

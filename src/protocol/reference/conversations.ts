@@ -8,7 +8,7 @@ export interface Conversation {
   readonly steps: readonly (readonly [api: ApiName, text: string])[]
 }
 
-/** Request flows of Apache Kafka 4.3 clients. Every new connection starts with ApiVersions. */
+/** Request flows of Apache Kafka 4.4 clients. Every new connection starts with ApiVersions. */
 export const conversations: readonly Conversation[] = [
   {
     title: 'A producer sends records',

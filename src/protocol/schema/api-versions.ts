@@ -10,13 +10,15 @@ import {
   string,
 } from '../codec/index.js'
 
-export const ApiVersionsRequest = request('ApiVersions', '0-4', '3+', () => ({
+export const ApiVersionsRequest = request('ApiVersions', '0-5', '3+', () => ({
   clientSoftwareName: string.in('3+').ignorable,
   clientSoftwareVersion: string.in('3+').ignorable,
+  clusterId: string.in('5+').nullable.ignorable.default(null),
+  nodeId: int32.in('5+').ignorable.default(-1),
 }))
 export type ApiVersionsRequest = Infer<typeof ApiVersionsRequest>
 
-export const ApiVersionsResponse = response('ApiVersions', '0-4', '3+', () => ({
+export const ApiVersionsResponse = response('ApiVersions', '0-5', '3+', () => ({
   errorCode: int16,
   apiKeys: array({
     apiKey: int16,

@@ -259,3 +259,14 @@ export const ClearElrRecord = record('ClearElrRecord', 28, '0', '0+', () => ({
   topicName: topicName,
 }))
 export type ClearElrRecord = Infer<typeof ClearElrRecord>
+
+export const UnregisterControllerRecord = record(
+  'UnregisterControllerRecord',
+  29,
+  '0',
+  '0+',
+  () => ({
+    controllerId: int32,
+  }),
+)
+export type UnregisterControllerRecord = Infer<typeof UnregisterControllerRecord>

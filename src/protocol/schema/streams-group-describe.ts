@@ -4,6 +4,7 @@ import {
   bool,
   groupId,
   type Infer,
+  int8,
   int16,
   int32,
   request,
@@ -13,10 +14,12 @@ import {
   topicName,
   uint16,
 } from '../codec/index.js'
+import { TopologyDescription } from './streams-group-topology-description-update.js'
 
-export const StreamsGroupDescribeRequest = request('StreamsGroupDescribe', '0', '0+', () => ({
+export const StreamsGroupDescribeRequest = request('StreamsGroupDescribe', '0-1', '0+', () => ({
   groupIds: array(groupId),
   includeAuthorizedOperations: bool,
+  includeTopologyDescription: bool.in('1+').default(false),
 }))
 export type StreamsGroupDescribeRequest = Infer<typeof StreamsGroupDescribeRequest>
 
@@ -54,7 +57,7 @@ const TopicInfo = struct({
   topicConfigs: array(KeyValue),
 })
 
-export const StreamsGroupDescribeResponse = response('StreamsGroupDescribe', '0', '0+', () => ({
+export const StreamsGroupDescribeResponse = response('StreamsGroupDescribe', '0-1', '0+', () => ({
   throttleTimeMs: int32.default(0),
   groups: array({
     errorCode: int16,
@@ -91,6 +94,9 @@ export const StreamsGroupDescribeResponse = response('StreamsGroupDescribe', '0'
       isClassic: bool,
     }),
     authorizedOperations: int32.default(-2147483648),
+    topologyDescription: TopologyDescription.in('1+').nullable.default(null),
+    topologyDescriptionStatus: int8.in('1+').default(0),
+    assignorName: string.in('1+').nullable.ignorable.default(null),
   }),
 }))
 export type StreamsGroupDescribeResponse = Infer<typeof StreamsGroupDescribeResponse>

@@ -43,7 +43,7 @@ const TaskIds = struct({
   partitions: array(int32),
 })
 
-export const StreamsGroupHeartbeatRequest = request('StreamsGroupHeartbeat', '0', '0+', () => ({
+export const StreamsGroupHeartbeatRequest = request('StreamsGroupHeartbeat', '0-1', '0+', () => ({
   groupId: groupId,
   memberId: string,
   memberEpoch: int32,
@@ -89,19 +89,21 @@ const TopicPartition = struct({
   partitions: array(int32),
 })
 
-export const StreamsGroupHeartbeatResponse = response('StreamsGroupHeartbeat', '0', '0+', () => ({
+export const StreamsGroupHeartbeatResponse = response('StreamsGroupHeartbeat', '0-1', '0+', () => ({
   throttleTimeMs: int32.default(0),
   errorCode: int16,
   errorMessage: string.nullable.default(null),
   memberId: string,
   memberEpoch: int32,
   heartbeatIntervalMs: int32,
-  acceptableRecoveryLag: int32,
+  acceptableRecoveryLagLegacy: int32.in('0'),
   taskOffsetIntervalMs: int32,
+  acceptableRecoveryLag: bigint.in('1+').ignorable.default(-1n),
   status: array(Status).nullable,
   activeTasks: array(TaskIds).nullable.default(null),
   standbyTasks: array(TaskIds).nullable.default(null),
   warmupTasks: array(TaskIds).nullable.default(null),
+  topologyDescriptionRequired: bool.in('1+').default(false),
   endpointInformationEpoch: int32,
   partitionsByUserEndpoint: array({
     userEndpoint: Endpoint,

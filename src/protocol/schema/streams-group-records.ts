@@ -27,6 +27,8 @@ export const StreamsGroupMetadataValue = record('StreamsGroupMetadataValue', 17,
   metadataHash: bigint,
   validatedTopologyEpoch: int32.tagged(0).default(-1),
   lastAssignmentConfigs: array(LastAssignmentConfig).nullable.tagged(1),
+  storedDescriptionTopologyEpoch: int32.tagged(2).default(-1),
+  failedDescriptionTopologyEpoch: int32.tagged(3).default(-1),
 }))
 export type StreamsGroupMetadataValue = Infer<typeof StreamsGroupMetadataValue>
 

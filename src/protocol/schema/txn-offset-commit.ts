@@ -11,9 +11,10 @@ import {
   string,
   topicName,
   transactionalId,
+  uuid,
 } from '../codec/index.js'
 
-export const TxnOffsetCommitRequest = request('TxnOffsetCommit', '0-5', '3+', () => ({
+export const TxnOffsetCommitRequest = request('TxnOffsetCommit', '0-6', '3+', () => ({
   transactionalId: transactionalId,
   groupId: groupId,
   producerId: producerId,
@@ -22,7 +23,8 @@ export const TxnOffsetCommitRequest = request('TxnOffsetCommit', '0-5', '3+', ()
   memberId: string.in('3+').default(''),
   groupInstanceId: string.in('3+').nullable.default(null),
   topics: array({
-    name: topicName,
+    name: topicName.in('0-5').ignorable,
+    topicId: uuid.in('6+').ignorable,
     partitions: array({
       partitionIndex: int32,
       committedOffset: bigint,
@@ -33,10 +35,11 @@ export const TxnOffsetCommitRequest = request('TxnOffsetCommit', '0-5', '3+', ()
 }))
 export type TxnOffsetCommitRequest = Infer<typeof TxnOffsetCommitRequest>
 
-export const TxnOffsetCommitResponse = response('TxnOffsetCommit', '0-5', '3+', () => ({
+export const TxnOffsetCommitResponse = response('TxnOffsetCommit', '0-6', '3+', () => ({
   throttleTimeMs: int32.default(0),
   topics: array({
-    name: topicName,
+    name: topicName.in('0-5').ignorable,
+    topicId: uuid.in('6+').ignorable,
     partitions: array({
       partitionIndex: int32,
       errorCode: int16,

@@ -135,7 +135,7 @@ export interface Faults {
   capVersions(api: ApiSelector, max: number, options?: { readonly min?: number }): Fault
   /**
    * Advertises and serves the API versions of an Apache Kafka release.
-   * @param release `0.11` to `4.3`
+   * @param release `0.11` to `4.4`
    */
   asVersion(release: string): Fault
   /** Takes the broker offline. Resolves when the port refuses connections and existing ones are closed. */

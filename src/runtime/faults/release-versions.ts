@@ -22,7 +22,7 @@ const HISTORY: Readonly<Partial<Record<ApiName, string>>> = {
   DescribeGroups: '0.11:0-1 2.0:0-2 2.3:0-3 2.4:0-5 4.0:0-6',
   ListGroups: '0.11:0-1 2.0:0-2 2.4:0-3 2.6:0-4 3.8:0-5',
   SaslHandshake: '0.11:0-0 1.0:0-1',
-  ApiVersions: '0.11:0-1 2.0:0-2 2.4:0-3 3.9:0-4',
+  ApiVersions: '0.11:0-1 2.0:0-2 2.4:0-3 3.9:0-4 4.4:0-5',
   CreateTopics: '0.11:0-2 2.0:0-3 2.4:0-5 2.7:0-6 2.8:0-7 4.0:2-7',
   DeleteTopics: '0.11:0-1 2.0:0-2 2.1:0-3 2.4:0-4 2.7:0-5 2.8:0-6 4.0:1-6',
   DeleteRecords: '0.11:0-0 2.0:0-1 2.6:0-2',
@@ -32,7 +32,7 @@ const HISTORY: Readonly<Partial<Record<ApiName, string>>> = {
   AddOffsetsToTxn: '0.11:0-0 2.0:0-1 2.7:0-2 2.8:0-3 3.8:0-4',
   EndTxn: '0.11:0-0 2.0:0-1 2.7:0-2 2.8:0-3 3.8:0-4 4.0:0-5',
   WriteTxnMarkers: '0.11:0-0 2.8:0-1 4.0:1-1 4.2:1-2',
-  TxnOffsetCommit: '0.11:0-0 2.0:0-1 2.1:0-2 2.5:0-3 3.8:0-4 4.0:0-5',
+  TxnOffsetCommit: '0.11:0-0 2.0:0-1 2.1:0-2 2.5:0-3 3.8:0-4 4.0:0-5 4.4:0-6',
   DescribeAcls: '0.11:0-0 2.0:0-1 2.5:0-2 3.3:0-3 4.0:1-3',
   CreateAcls: '0.11:0-0 2.0:0-1 2.5:0-2 3.3:0-3 4.0:1-3',
   DeleteAcls: '0.11:0-0 2.0:0-1 2.5:0-2 3.3:0-3 4.0:1-3',
@@ -46,7 +46,7 @@ const HISTORY: Readonly<Partial<Record<ApiName, string>>> = {
   RenewDelegationToken: '1.1:0-0 2.0:0-1 2.5:0-2 4.0:1-2',
   ExpireDelegationToken: '1.1:0-0 2.0:0-1 2.5:0-2 4.0:1-2',
   DescribeDelegationToken: '1.1:0-0 2.0:0-1 2.5:0-2 3.3:0-3 4.0:1-3',
-  DeleteGroups: '1.1:0-0 2.0:0-1 2.4:0-2',
+  DeleteGroups: '1.1:0-0 2.0:0-1 2.4:0-2 4.4:0-3',
   ElectLeaders: '2.2:0-0 2.4:0-2',
   IncrementalAlterConfigs: '2.3:0-0 2.4:0-1',
   AlterPartitionReassignments: '2.4:0-0 4.1:0-1',
@@ -78,11 +78,13 @@ const HISTORY: Readonly<Partial<Record<ApiName, string>>> = {
   WriteShareGroupState: '4.1:0-0 4.2:0-1',
   DeleteShareGroupState: '4.1:0-0',
   ReadShareGroupStateSummary: '4.1:0-0 4.2:0-1',
-  StreamsGroupHeartbeat: '4.2:0-0',
-  StreamsGroupDescribe: '4.2:0-0',
+  StreamsGroupHeartbeat: '4.2:0-0 4.4:0-1',
+  StreamsGroupDescribe: '4.2:0-0 4.4:0-1',
   DescribeShareGroupOffsets: '4.1:0-0 4.2:0-1',
   AlterShareGroupOffsets: '4.1:0-0',
   DeleteShareGroupOffsets: '4.1:0-0',
+  StreamsGroupTopologyDescriptionUpdate: '4.4:0-0',
+  UnregisterController: '4.4:0-0',
 }
 
 /** The known releases, oldest first. */
@@ -113,6 +115,7 @@ export const KAFKA_RELEASES = [
   '4.1',
   '4.2',
   '4.3',
+  '4.4',
 ] as const
 
 const FIRST_WITHOUT_LEGACY = '4.0'

@@ -16,6 +16,12 @@ import {
   type TopicSnapshot,
 } from './snapshot.js'
 
+/** The states that a snapshot stores in place of the transient ones. */
+const SETTLED_STATES: Readonly<Partial<Record<RecordState, RecordState>>> = {
+  [RecordState.ACQUIRED]: RecordState.AVAILABLE,
+  [RecordState.ARCHIVING]: RecordState.ARCHIVED,
+}
+
 const SLICE_BYTES = 1024 * 1024
 
 /** Copies a broker's state. Concurrent writes may or may not be included. */
@@ -50,7 +56,7 @@ async function captureShares(
     .filter(({ hasStarted }) => hasStarted)
     .map(({ topic, partition, progress }) => {
       const batches = [...progress].map(({ firstOffset, lastOffset, state, deliveryCount }) => {
-        const deliveryState = state === RecordState.ACQUIRED ? RecordState.AVAILABLE : state
+        const deliveryState = SETTLED_STATES[state] ?? state
         return { firstOffset, lastOffset, deliveryState, deliveryCount }
       })
       return { topic, partition, startOffset: progress.startOffset, batches }

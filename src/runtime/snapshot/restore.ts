@@ -1,5 +1,4 @@
 import { RecordState } from '../../broker/share/run-list.js'
-import { NO_EPOCH } from '../../coordinator/share/persister.js'
 import type { Admin } from '../../observe/admin/admin.js'
 import { describeGroup } from '../../observe/inspect/groups.js'
 import type { Running } from '../../observe/running-server.js'
@@ -129,12 +128,15 @@ export class SnapshotRestorer {
         (sum, { firstOffset, lastOffset }) => sum + lastOffset - firstOffset + 1,
         0,
       )
-      const topicId = metadata.topicsByName.get(topic)!.id
-      const epochs = { stateEpoch: NO_EPOCH, leaderEpoch: NO_EPOCH }
+      const { id: topicId, partitions: images } = metadata.topicsByName.get(topic)!
+      const { leaderEpoch } = images.get(partition)!
       const state = { startOffset, deliveryCompleteCount, stateBatches: batches }
-      return { topicId, partition, ...epochs, ...state }
+      return { topicId, partition, leaderEpoch, ...state }
     })
-    for (const { errorCode, errorMessage } of await sharePersister.write(groupId, states)) {
+    const ids = states.map(({ topicId, partition }) => ({ topicId, partition }))
+    const summaries = await sharePersister.readSummary(groupId, ids)
+    const writes = states.map((state, i) => ({ ...state, stateEpoch: summaries[i]!.stateEpoch }))
+    for (const { errorCode, errorMessage } of await sharePersister.write(groupId, writes)) {
       if (errorCode === ErrorCode.NONE) continue
       throw new KafkaError(errorCode, `share group ${groupId}: ${errorMessage}`)
     }

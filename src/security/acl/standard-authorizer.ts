@@ -15,6 +15,7 @@ import {
 import type { AuthorizerSettings } from './authorizer-settings.js'
 import type { Denial } from './denial-log.js'
 import { javaAddress } from './java-address.js'
+import { isInSubnet } from './subnet.js'
 
 /** Represents a resource that no ACL names. Kafka's `Authorizer` uses the same name. */
 const UNNAMED_RESOURCE = 'hardcode'
@@ -123,8 +124,11 @@ function appliesTo(acl: Acl, operation: AclOperation, host: () => string): boole
     const implying = acl.permissionType === ALLOW ? IMPLIED_BY[operation] : undefined
     if (!implying?.includes(acl.operation)) return false
   }
-  return acl.host === WILDCARD_HOST || acl.host === host()
+  return acl.host === WILDCARD_HOST || matchesHost(acl, host())
 }
+
+const matchesHost = ({ host }: Acl, address: string): boolean =>
+  host === address || (host.includes('/') && isInSubnet(address, host))
 
 /**
  * Returns whether the ACLs of a principal and resource type allow the operation on at least one possible
@@ -138,7 +142,7 @@ function authorizeByResourceType(
   const denied = { names: new Set<string>(), prefixes: new Set<string>() }
   const allowed: Acl[] = []
   for (const acl of acls) {
-    if (acl.host !== WILDCARD_HOST && acl.host !== host) continue
+    if (acl.host !== WILDCARD_HOST && !matchesHost(acl, host)) continue
     if (acl.operation !== ALL_OPERATIONS && acl.operation !== operation) continue
     if (acl.permissionType !== DENY) allowed.push(acl)
     else if (acl.patternType === PatternType.PREFIXED) denied.prefixes.add(acl.resourceName)

@@ -10,19 +10,22 @@ import {
   timestampType,
 } from '../../protocol/records/batch.js'
 import { recordBytes } from '../../protocol/records/record.js'
-import { TooLargeError } from '../../protocol/records/record-error.js'
+import { invalid, TooLargeError } from '../../protocol/records/record-error.js'
 import {
   RecordCursor,
   type RecordOutline,
   scanRecords,
 } from '../../protocol/records/record-scan.js'
 import { type RecordSurvey, surveyRecords } from '../../protocol/records/record-survey.js'
+import { sizeOfVarint } from '../../protocol/records/varint.js'
 import { type RejectedRecord, rejectRecords } from './record-validation-error.js'
 
 /** The topic configs that apply to produced batches. */
 export interface ValidationConfig {
   /** `max.message.bytes` */
   readonly maxMessageBytes: number
+  /** `max.decompressed.message.bytes` (default: no limit). */
+  readonly maxDecompressedRecordBytes?: number
   /** `cleanup.policy` contains `compact`: records need keys. */
   readonly compact: boolean
   /** `message.timestamp.type` */
@@ -82,11 +85,16 @@ export function checkContent(batch: Buffer, content: Buffer, rules: RecordRules)
   const isCompressed = compressionType(batch, 0) !== CompressionType.NONE
   const check = new RecordCheck(batch, rules)
   const count = recordsCount(batch, 0)
-  const survey = surveyRecords(content, count)
+  const mayExceedLimit = content.length > check.maxRecordBytes
+  const survey = mayExceedLimit ? undefined : surveyRecords(content, count)
   if (survey !== undefined && check.addAll(survey)) return check.end()
-  // Kafka ignores the declared lengths in a compressed batch that it stores unchanged.
+  // Kafka checks only the sign of the declared lengths in a compressed batch that it stores unchanged.
   const cursor = new RecordCursor(content, count, !isCompressed || mustRebuild(batch, rules))
-  while (cursor.next()) check.add(cursor.record)
+  for (let start = 0; cursor.next(); start = cursor.record.end) {
+    // The lowest bit of a zigzag varint is its sign.
+    if ((content[start]! & 1) === 1) throw invalid('Invalid record size: it is negative.')
+    check.add(cursor.record)
+  }
   return check.end()
 }
 
@@ -110,6 +118,10 @@ function asProduceError(error: unknown): unknown {
 
 /** Accumulates the validation results of a batch's records. */
 class RecordCheck {
+  /** The size limit of a record's body. */
+  readonly maxRecordBytes: number
+  /** Position of the next record. */
+  #position = 0
   #maxTimestamp = NO_TIMESTAMP
   #consecutive = true
   #rejected: RejectedRecord[] | undefined
@@ -126,6 +138,8 @@ class RecordCheck {
     const { config, nowMs } = rules
     this.#rules = rules
     this.#isCompressed = compressionType(batch, 0) !== CompressionType.NONE
+    const limit = this.#isCompressed ? config.maxDecompressedRecordBytes : undefined
+    this.maxRecordBytes = limit ?? Number.POSITIVE_INFINITY
     this.#appendTime = timestampType(batch, 0) === TimestampType.LOG_APPEND_TIME
     this.#baseTimestamp = this.#appendTime ? maxTimestamp(batch, 0) : baseTimestamp(batch, 0)
     this.#usesCreateTime = config.messageTimestampType === TimestampType.CREATE_TIME
@@ -133,7 +147,9 @@ class RecordCheck {
     this.#latest = nowMs + unbounded(config.messageTimestampAfterMaxMs)
   }
 
-  add({ index, timestampDelta, offsetDelta, keySize, valueSize }: RecordOutline): void {
+  add({ index, timestampDelta, offsetDelta, keySize, valueSize, end }: RecordOutline): void {
+    if (end - this.#position > this.maxRecordBytes) this.#requireSize(end - this.#position)
+    this.#position = end
     const appendTime = this.#appendTime
     const timestamp = appendTime ? this.#baseTimestamp : this.#baseTimestamp + timestampDelta
     if (offsetDelta !== index) this.#consecutive = false
@@ -151,6 +167,16 @@ class RecordCheck {
     const last = this.#rejected[Math.max(MAX_RECORD_ERRORS, this.#rejected.length) - 1]
     if (last !== undefined && (withoutKey || !last.withoutKey)) return
     this.#rejected.push({ index, offset: offsetDelta, timestamp, withoutKey, appendTime, ...sizes })
+  }
+
+  /** @param bytes the size of a record, including the varint that holds the size of its body */
+  #requireSize(bytes: number): void {
+    let size = bytes - 1
+    while (size + sizeOfVarint(size) > bytes) size--
+    if (size <= this.maxRecordBytes) return
+    throw invalid(
+      `Invalid record size: ${size} exceeds the configured maximum record size of ${this.maxRecordBytes}.`,
+    )
   }
 
   /** Adds a summary of all records. Returns false and adds nothing if a record may be invalid. */

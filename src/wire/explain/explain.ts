@@ -77,7 +77,7 @@ export function explainRequest(frame: Buffer, options: ExplainOptions = {}): Exp
 /**
  * Explains a response without its size prefix. Never throws on malformed input.
  * @param api the request's API; `version` is also the request's
- * @throws RangeError for an API that Kafka 4.3 does not have
+ * @throws RangeError for an API that Kafka 4.4 does not have
  */
 export function explainResponse(
   frame: Buffer,
@@ -86,7 +86,7 @@ export function explainResponse(
   options: ExplainOptions = {},
 ): Explanation {
   const known = apis.get(ApiKey[api])
-  if (known === undefined) throw new RangeError(`Kafka 4.3 has no API ${api}`)
+  if (known === undefined) throw new RangeError(`Kafka 4.4 has no API ${api}`)
   const context = contextOf(options)
   return explained(annotateResponse(frame, known, version, { ...options, context }), context)
 }

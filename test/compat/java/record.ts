@@ -1,12 +1,17 @@
 // Uses the tools on Apache Kafka (a new one for each scenario) and keeps what they said:
 //   npx tsx test/compat/java/record.ts [SCENARIO ...]
+// Like samsa, the broker is the latest release on a directory of the previous one. The tools are the
+// previous release's, as in the tests.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { NODES, NodeProcesses } from '../../nodes/node-processes.js'
 import {
   type ApacheKafka,
+  type ApacheKafkaOptions,
+  formatApacheKafka,
   installApacheKafka,
+  RELEASES,
   startApacheKafka,
 } from '../../support/apache-kafka/apache-kafka.js'
 import { CLUSTER_OPTIONS, clusterScenarios } from './cluster-scenarios.js'
@@ -18,23 +23,37 @@ type Scenarios = Readonly<Record<string, (s: Session) => Promise<void>>>
 type Start = (directory: string, started: ApacheKafka[]) => Promise<Omit<Subject, 'stop'>>
 
 const names = process.argv.slice(2)
-installApacheKafka()
 await record(scenarios, async (directory, started) => {
-  const kafka = await startApacheKafka({ directory, heap: '512m' })
-  started.push(kafka)
-  return kafka
+  await startLatest([{ directory, heap: '512m' }], started)
+  return started[0]!
 })
 await record(clusterScenarios, async (directory, started) => {
   const nodes = await NodeProcesses.in(directory, { teardown: () => {} }, CLUSTER_OPTIONS)
-  const start = async (id: number): Promise<void> => {
-    const port = nodes.ports.get(id)!
-    const properties = nodes.properties.get(id)!
-    const own = join(directory, `kafka-${id}`)
-    started.push(await startApacheKafka({ directory: own, port, properties, heap: '384m' }))
-  }
-  await Promise.all(NODES.map(start))
+  const optionsOf = (id: number) => ({
+    directory: join(directory, `kafka-${id}`),
+    port: nodes.ports.get(id)!,
+    properties: nodes.properties.get(id)!,
+    heap: '384m',
+  })
+  await startLatest(NODES.map(optionsOf), started)
   return { ...nodes.addresses, dataDirectory: directory }
 })
+
+function select(release: string): void {
+  process.env.SAMSA_TEST_KAFKA = release
+  installApacheKafka()
+}
+
+async function startLatest(
+  nodes: readonly ApacheKafkaOptions[],
+  started: ApacheKafka[],
+): Promise<void> {
+  select(RELEASES.previous)
+  for (const node of nodes) await formatApacheKafka(node)
+  select(RELEASES.latest)
+  await Promise.all(nodes.map(async (node) => started.push(await startApacheKafka(node))))
+  select(RELEASES.previous)
+}
 
 async function record(chosen: Scenarios, start: Start): Promise<void> {
   for (const [name, scenario] of Object.entries(chosen)) {

@@ -26,10 +26,11 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorMetadataDelta;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorMetadataImage;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupTopologyValueJsonConverter;
 import org.apache.kafka.coordinator.group.streams.StreamsTopology;
-import org.apache.kafka.coordinator.group.streams.assignor.AssignmentMemberSpec;
+import org.apache.kafka.coordinator.group.streams.assignor.AssignmentConfigsImpl;
+import org.apache.kafka.coordinator.group.streams.assignor.MemberMetadataAndStateImpl;
 import org.apache.kafka.coordinator.group.streams.assignor.GroupSpecImpl;
 import org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor;
-import org.apache.kafka.coordinator.group.streams.assignor.TopologyDescriber;
+import org.apache.kafka.coordinator.group.api.streams.assignor.TopologyDescriber;
 import org.apache.kafka.coordinator.group.streams.topics.ConfiguredTopology;
 import org.apache.kafka.coordinator.group.streams.topics.InternalTopicManager;
 import org.slf4j.helpers.NOPLogger;
@@ -85,12 +86,12 @@ public final class Judge {
     }
 
     private static ObjectNode assign(JsonNode question) {
-        Map<String, AssignmentMemberSpec> members = new HashMap<>();
-        question.get("members").forEach(member -> members.put(member.get("memberId").asText(), new AssignmentMemberSpec(
-            Optional.empty(), Optional.empty(),
+        Map<String, MemberMetadataAndStateImpl> members = new HashMap<>();
+        question.get("members").forEach(member -> members.put(member.get("memberId").asText(), new MemberMetadataAndStateImpl(
+            Optional.empty(), Optional.empty(), member.get("processId").asText(), Map.of(),
             tasks(member.get("activeTasks")), tasks(member.get("standbyTasks")), Map.of(),
-            member.get("processId").asText(), Map.of(), Map.of(), Map.of())));
-        Map<String, String> configs = Map.of("num.standby.replicas", question.get("numStandbyReplicas").asText());
+            offsets(member.path("offsets")), Map.of())));
+        var configs = new AssignmentConfigsImpl(question.get("numStandbyReplicas").asInt(), List.of());
         ObjectNode said = JSON.createObjectNode();
         var assignment = new StickyTaskAssignor()
             .assign(new GroupSpecImpl(members, configs), new Topology(question.get("subtopologies")));
@@ -98,7 +99,7 @@ public final class Judge {
             ObjectNode member = said.putObject(memberId);
             member.set("activeTasks", written(tasks.activeTasks()));
             member.set("standbyTasks", written(tasks.standbyTasks()));
-            member.set("warmupTasks", written(tasks.warmupTasks()));
+            member.set("warmupTasks", JSON.createObjectNode());
         });
         return said;
     }
@@ -110,6 +111,13 @@ public final class Judge {
             entry.getValue().forEach(partition -> partitions.add(partition.asInt()));
             read.put(entry.getKey(), partitions);
         });
+        return read;
+    }
+
+    private static Map<String, Map<Integer, Long>> offsets(JsonNode offsets) {
+        Map<String, Map<Integer, Long>> read = new HashMap<>();
+        offsets.forEach(each -> read.computeIfAbsent(each.get(0).asText(), id -> new HashMap<>())
+            .put(each.get(1).asInt(), each.get(2).asLong()));
         return read;
     }
 

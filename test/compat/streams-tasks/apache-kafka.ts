@@ -1,11 +1,12 @@
 import { join } from 'node:path'
+import { apacheKafkaHome } from '../../support/apache-kafka/apache-kafka.js'
 import { run } from '../../support/run.js'
 
 const TIMEOUT_MS = 300_000
 
 /** What Apache Kafka's classes say to each question. */
 export async function askApacheKafka(questions: readonly unknown[]): Promise<unknown[]> {
-  const libraries = join(process.env.KAFKA_HOME ?? '', '*')
+  const libraries = join(apacheKafkaHome(), '*')
   const input = questions.map((question) => JSON.stringify(question)).join('\n')
   const args = [
     ...['-Xmx300m', '-XX:TieredStopAtLevel=1', '-Dorg.slf4j.simpleLogger.defaultLogLevel=off'],

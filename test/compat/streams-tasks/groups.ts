@@ -12,6 +12,12 @@ export interface GroupMember {
   readonly processId: string
   readonly activeTasks: TaskLists
   readonly standbyTasks: TaskLists
+  /** The state that the member reports having. */
+  readonly offsets?: readonly (readonly [
+    subtopologyId: string,
+    partition: number,
+    offset: number,
+  ])[]
 }
 
 /** Partitions by subtopology. */
@@ -88,7 +94,10 @@ class Maker {
           Array.from({ length: taskCount + 1 }, (_, n) => n).filter(() => this.#one(0.3)),
         ]),
       )
-    return { ...member, activeTasks: some(), standbyTasks: some() }
+    const offsets = Object.entries(some()).flatMap(([id, partitions]) =>
+      partitions.map((partition) => [id, partition, this.#below(4)] as const),
+    )
+    return { ...member, activeTasks: some(), standbyTasks: some(), offsets }
   }
 
   #subtopologies(): GroupQuestion['subtopologies'] {

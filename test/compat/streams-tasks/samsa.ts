@@ -55,9 +55,19 @@ export const assigned: Assign = ({ members, subtopologies, numStandbyReplicas })
   )
 }
 
-const taskMember = ({ processId, activeTasks, standbyTasks }: GroupMember): TaskMember => ({
+const taskMember = ({
   processId,
-  target: { active: taskIds(activeTasks), standby: taskIds(standbyTasks), warmup: new Map() },
+  activeTasks,
+  standbyTasks,
+  offsets = [],
+}: GroupMember): TaskMember => ({
+  processId,
+  tasks: { active: taskIds(activeTasks), standby: taskIds(standbyTasks) },
+  taskOffsets: offsets.map(([subtopologyId, partition, offset]) => ({
+    subtopologyId,
+    partition,
+    offset: BigInt(offset),
+  })),
 })
 
 const taskIds = (tasks: TaskLists): TaskIds =>

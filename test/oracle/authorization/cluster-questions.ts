@@ -53,6 +53,7 @@ export const clusterQuestions: readonly Question[] = [
   },
   { label: 'a stranger', api: 'RemoveRaftVoter', version: 0, body: VOTER },
   { label: 'a stranger', api: 'UnregisterBroker', version: 0, body: { brokerId: 99 } },
+  { label: 'a stranger', api: 'UnregisterController', version: 0, body: { controllerId: 99 } },
   {
     ...{ label: 'none', api: 'UpdateFeatures', version: 2 },
     body: { timeoutMs: 10_000, featureUpdates: [], validateOnly: true },

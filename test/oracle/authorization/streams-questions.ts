@@ -27,6 +27,13 @@ export const streamsQuestions: readonly Question[] = [
     body: strangerBody({ topology: reading('mine', 'other') }),
   },
   {
+    ...{ label: 'without a plug-in', api: 'StreamsGroupTopologyDescriptionUpdate', version: 0 },
+    body: {
+      ...{ groupId: 'mine-streams', memberId: 'stranger', topologyEpoch: 0 },
+      topologyDescription: { subtopologies: [], globalStores: [] },
+    },
+  },
+  {
     ...{ label: 'streams groups', api: 'StreamsGroupDescribe', version: 0, unordered: true },
     needs: ['group_describe', 'topic_describe'],
     body: {

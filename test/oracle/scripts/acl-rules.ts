@@ -70,7 +70,7 @@ export const aclRules: Script = {
     }
     const many = Array.from({ length: MOST + 1 }, (_, index) => ({ resourceName: `many-${index}` }))
     const tooMany = creationsOf([...many, { resourceName: '' }])
-    const { results } = await t.quietly(ApiKey.CreateAcls, 3, tooMany)
+    const { results } = await t.quietly(ApiKey.CreateAcls, 3, tooMany, PATIENT)
     const ends = { results: [results[0], results.at(-1)] }
     t.record('the first and the last of too many', {
       kind: 'response',
@@ -78,7 +78,7 @@ export const aclRules: Script = {
       bytes: Buffer.alloc(0),
     })
     await describe(t, 'nothing of too many', 3, {})
-    await t.quietly(ApiKey.CreateAcls, 3, creationsOf(many.slice(0, MOST)))
+    await t.quietly(ApiKey.CreateAcls, 3, creationsOf(many.slice(0, MOST)), PATIENT)
     await t.quietly(ApiKey.CreateAcls, 3, creationsOf(many.slice(MOST)))
     await known(t, {}, MOST + 1)
     await remove(t, 'too many', 3, { resourceTypeFilter: TOPIC }, { hostFilter: 'none' })
@@ -86,6 +86,9 @@ export const aclRules: Script = {
     await describe(t, 'one that is left', 3, { resourceNameFilter: 'many-0' })
   },
 }
+
+/** Kafka needs many seconds for 10,000 ACLs on a busy machine. */
+const PATIENT = { timeoutMs: 120_000 }
 
 const KINDS = [
   { resourceName: '*' },

@@ -8,7 +8,7 @@ const SOFTWARE = { clientSoftwareName: 'oracle', clientSoftwareVersion: '1.0' }
 export const apiVersions: Script = {
   name: 'api-versions',
   async run(t) {
-    for (const version of [0, 1, 2, 3, 4]) {
+    for (const version of [0, 1, 2, 3, 4, 5]) {
       const body = await t.quietly(ApiKey.ApiVersions, version, SOFTWARE)
       // Which APIs are there is compared by the coverage test: samsa lists only what works.
       const { apiKeys, finalizedFeaturesEpoch, ...rest } = body
@@ -26,6 +26,13 @@ export const apiVersions: Script = {
         await t.ask(`software version '${bad}'`, ApiKey.ApiVersions, version, number, {
           on: 'software',
         })
+      }
+    }
+    const { clusterId } = await t.quietly(ApiKey.Metadata, 12, { topics: [] })
+    for (const [name, id] of Object.entries({ this: clusterId, another: 'other', no: null })) {
+      for (const nodeId of [1, 2, -1]) {
+        const body = { ...SOFTWARE, clusterId: id, nodeId }
+        await t.ask(`${name} cluster, node ${nodeId}`, ApiKey.ApiVersions, 5, body)
       }
     }
     const client = t.connection('newer')

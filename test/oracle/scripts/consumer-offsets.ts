@@ -1,7 +1,7 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { describeConsumers, IMMEDIATE_ASSIGNMENT, Member } from '../consumer-requests.js'
 import type { Conversation } from '../conversation.js'
-import { prepareEveryGroup, prepareTransactions } from '../fixtures.js'
+import { prepareEveryGroup, prepareTransactions, withTopicIds } from '../fixtures.js'
 import { join, joinBody, syncBody } from '../group-requests.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 import { createConsumed } from '../topic-order.js'
@@ -132,17 +132,22 @@ async function inTransactions(t: Conversation, version: number): Promise<void> {
   const producer = await initProducer(t, groupId)
   await t.quietly(ApiKey.AddOffsetsToTxn, 3, { ...producer, groupId })
   const ask = (label: string, more: object = {}) =>
-    t.ask(label, ApiKey.TxnOffsetCommit, version, {
-      ...producer,
-      groupId,
-      topics: [
-        {
-          name: 'read',
-          partitions: [{ partitionIndex: 1, committedOffset: 9n, committedMetadata: '' }],
-        },
-      ],
-      ...more,
-    })
+    t.ask(
+      label,
+      ApiKey.TxnOffsetCommit,
+      version,
+      withTopicIds(t, {
+        ...producer,
+        groupId,
+        topics: [
+          {
+            name: 'read',
+            partitions: [{ partitionIndex: 1, committedOffset: 9n, committedMetadata: '' }],
+          },
+        ],
+        ...more,
+      }),
+    )
   await ask('of nobody')
   if (version >= 3) {
     const { memberId, memberEpoch } = member

@@ -1,7 +1,7 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { IMMEDIATE_ASSIGNMENT, Member } from '../consumer-requests.js'
 import type { AskOptions, Body, Conversation } from '../conversation.js'
-import { createTopic, prepareEveryGroup, prepareTransactions } from '../fixtures.js'
+import { createTopic, prepareEveryGroup, prepareTransactions, withTopicIds } from '../fixtures.js'
 import { join, joinBody, syncBody } from '../group-requests.js'
 import { type Script, versionsOf } from '../script.js'
 import { createConsumed } from '../topic-order.js'
@@ -52,7 +52,7 @@ async function notThereYet(t: Conversation): Promise<void> {
   const nobody: Producer = { transactionalId: 'nobody', producerId: 7, producerEpoch: 0 }
   for (const version of versionsOf(ApiKey.TxnOffsetCommit)) {
     const ask = (label: string, groupId: string) => {
-      const body = { ...commitBody(groupId), ...nobody }
+      const body = withTopicIds(t, { ...commitBody(groupId), ...nobody })
       return t.ask(label, ApiKey.TxnOffsetCommit, version, body)
     }
     await ask('before', 'g')

@@ -4,7 +4,7 @@ import type { Script } from '../script.js'
 
 const METADATA = 'metadata.version'
 const LOWEST = 7
-const HIGHEST = 30
+const HIGHEST = 33
 /** `FeatureUpdate.UpgradeType` */
 const TYPES = { upgrade: 1, safe: 2, unsafe: 3 } as const
 type Type = keyof typeof TYPES
@@ -12,7 +12,7 @@ type Type = keyof typeof TYPES
 const OTHERS = [
   ['eligible.leader.replicas.version', 1],
   ['group.version', 1],
-  ['share.version', 1],
+  ['share.version', 2],
   ['streams.version', 1],
   ['transaction.version', 2],
 ] as const
@@ -28,7 +28,7 @@ const ASKED_FOR_OTHERS = [LOWEST, 22, 23, HIGHEST]
  */
 export const featureLevels: Script = {
   name: 'feature-levels',
-  formattedFor: { release: '3.3-IV3', metadataVersion: LOWEST },
+  formattedFor: '3.3-IV3',
   async run(t) {
     for (let current = LOWEST; current <= HIGHEST; current++) {
       if (current > LOWEST) await ask(t, [METADATA, current, 'upgrade'])

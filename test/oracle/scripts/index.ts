@@ -28,6 +28,8 @@ import { featureLevels } from './feature-levels.js'
 import { features } from './features.js'
 import { fetch } from './fetch.js'
 import { groups } from './groups.js'
+import { latestLevels } from './latest-levels.js'
+import { limits } from './limits.js'
 import { listOffsets } from './list-offsets.js'
 import { logDirectories } from './log-directories.js'
 import { metadata } from './metadata.js'
@@ -43,6 +45,7 @@ import { sasl } from './sasl.js'
 import { saslAgain, saslLogin } from './sasl-login.js'
 import { scramUsers } from './scram-users.js'
 import { shareAcknowledge } from './share-acknowledge.js'
+import { shareDeadLetters } from './share-dead-letters.js'
 import { shareFetch } from './share-fetch.js'
 import { shareGroups } from './share-groups.js'
 import { shareHistories } from './share-histories.js'
@@ -54,6 +57,7 @@ import { shareState } from './share-state.js'
 import { shareSwitchedOff } from './share-switched-off.js'
 import { streamsGroups } from './streams-groups.js'
 import { streamsHistories } from './streams-histories.js'
+import { streamsStatic } from './streams-static.js'
 import { streamsTopologies } from './streams-topologies.js'
 import { topics } from './topics.js'
 import { transactionAdmin } from './transaction-admin.js'
@@ -80,6 +84,8 @@ export const scripts: readonly Script[] = [
   elections,
   features,
   featureLevels,
+  latestLevels,
+  limits,
   raftVoters,
   raftJoining,
   restricted,
@@ -121,6 +127,7 @@ export const scripts: readonly Script[] = [
   streamsGroups,
   streamsTopologies,
   streamsHistories,
+  streamsStatic,
   shareAcknowledge,
   shareLogs,
   shareMembers,
@@ -128,6 +135,7 @@ export const scripts: readonly Script[] = [
   shareOtherGroups,
   shareSwitchedOff,
   shareHistories,
+  shareDeadLetters,
   authorization,
   authorizationChanges,
   controllerAuthorization,

@@ -75,7 +75,8 @@ async function eachVersion(t: Conversation, version: number): Promise<void> {
   await refused(a, topicId)
   await a.fetch('all there is', [part])
   await a.fetch('nothing new', [], SHORT_WAIT)
-  await a.fetch('an empty partition too', [{ topicId, partition: 1 }], SHORT_WAIT)
+  // Kafka mentions the partition only if its state is loaded before the wait ends.
+  await a.fetch('an empty partition too', [{ topicId, partition: 1 }], { maxWaitMs: 500 })
   await new ShareSessionMember(t, groupId, 'b', version).fetch('what a has', [part], SHORT_WAIT)
   await produceTo(t, name, batchOf(['six']), 1)
   await a.fetch('the other partition')
@@ -111,8 +112,8 @@ async function refused(member: ShareSessionMember, topicId: string): Promise<voi
   if (member.version >= 2) await member.fetch('renews at first', part, renewal)
   await member.fetch('nothing', [], SHORT_WAIT)
   member.epoch = 0
-  await member.fetch('an unknown topic', [{ topicId: NO_TOPIC_ID }], {}, FAILED)
-  await member.fetch('the unknown topic again', [], {}, FAILED)
+  await member.fetch('an unknown topic', [{ topicId: NO_TOPIC_ID }])
+  await member.fetch('the unknown topic again', [])
   await member.fetch('the unknown topic forgotten', [], {
     forgottenTopicsData: [{ topicId: NO_TOPIC_ID, partitions: [0] }],
     ...SHORT_WAIT,

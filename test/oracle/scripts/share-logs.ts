@@ -189,7 +189,7 @@ async function beginnings(t: Conversation): Promise<void> {
     await new ShareSessionMember(t, label, 'a').fetch(
       label,
       [{ topicId }],
-      isAtEnd ? SHORT_WAIT : REDELIVERY_WAIT,
+      label === 'latest' ? SHORT_WAIT : REDELIVERY_WAIT,
     )
   }
   await beginShare(t, 'no policy', topicId, 1, NO_START)

@@ -1,6 +1,6 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import type { Conversation } from '../conversation.js'
-import { createTopic, prepareEveryGroup, prepareTransactions } from '../fixtures.js'
+import { createTopic, prepareEveryGroup, prepareTransactions, withTopicIds } from '../fixtures.js'
 import { join, syncBody } from '../group-requests.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 import {
@@ -76,7 +76,7 @@ async function commit(t: Conversation, version: number): Promise<void> {
       label,
       ApiKey.TxnOffsetCommit,
       version,
-      commitBody(version, { ...producer, ...more }, groupId, partitions, more),
+      withTopicIds(t, commitBody(version, { ...producer, ...more }, groupId, partitions, more)),
     )
   const one = [{ partitionIndex: 0, committedOffset: 5n }]
   await ask('not added', one)
@@ -133,7 +133,10 @@ async function asMember(t: Conversation, version: number): Promise<void> {
       label,
       ApiKey.TxnOffsetCommit,
       version,
-      commitBody(version, producer, groupId, [{ partitionIndex: 0, committedOffset: 5n }], more),
+      withTopicIds(
+        t,
+        commitBody(version, producer, groupId, [{ partitionIndex: 0, committedOffset: 5n }], more),
+      ),
     )
   await ask('before the sync')
   if (version >= 3) await ask('a member before the sync', { memberId, generationId })

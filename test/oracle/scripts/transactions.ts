@@ -38,7 +38,7 @@ export const transactions: Script = {
   },
 }
 
-/** Version 6 of InitProducerId, for two-phase commit, isn't stable in Apache Kafka 4.3. */
+/** Version 6 of InitProducerId, for two-phase commit, isn't stable in Apache Kafka 4.4. */
 const stable = (apiKey: number): number[] =>
   versionsOf(apiKey).filter((version) => apiKey !== ApiKey.InitProducerId || version <= 5)
 

@@ -17,19 +17,38 @@ import { connect } from 'node:net'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { freePorts } from '../ports.js'
+import type { Teardown } from '../teardown.js'
 
 /**
- * Runs Apache Kafka 4.3.1 as a combined broker and controller, and its command-line tools. The jars are
- * downloaded once from Maven Central into `KAFKA_HOME` or ~/.cache/apache-kafka-4.3.1.
+ * Runs Apache Kafka as a combined broker and controller, and its command-line tools. The jars of each
+ * release are downloaded once from Maven Central into ~/.cache/samsa-test-kafka-RELEASE.
  */
 
-const VERSION = '4.3.1'
+/** The release that samsa behaves like, and the one before, which must still read samsa's files. */
+export const RELEASES: { readonly latest: string; readonly previous: string } = JSON.parse(
+  readFileSync('test/support/apache-kafka/releases.json', 'utf8'),
+)
 const READY_WITHIN_MS = 120_000
 const STOP_WITHIN_MS = 30_000
 
+/** Returns the release in use: `SAMSA_TEST_KAFKA`, which the runner sets for each part, or the latest. */
+export function apacheKafkaRelease(): string {
+  return process.env.SAMSA_TEST_KAFKA ?? RELEASES.latest
+}
+
+/** Selects and installs a release for the rest of a test. */
+export function useApacheKafka(t: Teardown, release: string): void {
+  const former = apacheKafkaRelease()
+  process.env.SAMSA_TEST_KAFKA = release
+  t.teardown(() => {
+    process.env.SAMSA_TEST_KAFKA = former
+  })
+  installApacheKafka()
+}
+
 /** Returns the directory of the jars. */
 export function apacheKafkaHome(): string {
-  return process.env.KAFKA_HOME ?? join(homedir(), '.cache', `apache-kafka-${VERSION}`)
+  return join(homedir(), '.cache', `samsa-test-kafka-${apacheKafkaRelease()}`)
 }
 
 /** Lists the required packages. */
@@ -53,7 +72,8 @@ export function installApacheKafka(): void {
   if (isInstalled()) return
   const home = apacheKafkaHome()
   mkdirSync(home, { recursive: true })
-  const goal = ['dependency:copy-dependencies', `-DoutputDirectory=${home}`]
+  const release = `-Dkafka.version=${apacheKafkaRelease()}`
+  const goal = ['dependency:copy-dependencies', `-DoutputDirectory=${home}`, release]
   const { status } = spawnSync('mvn', ['-q', '-B', '-f', POM, ...goal], { stdio: 'inherit' })
   if (status !== 0) throw new Error(`Failed to download Apache Kafka: mvn exited with ${status}`)
   for (const name of readdirSync(home)) if (name.endsWith('.jsa')) rmSync(join(home, name))
@@ -110,7 +130,7 @@ export interface ApacheKafkaOptions {
    * `controller.quorum.bootstrap.servers`.
    */
   readonly quorum?: readonly string[]
-  /** The release whose `metadata.version` formats a new directory, such as `3.3-IV3` (default: 4.3.1). */
+  /** The release whose `metadata.version` formats a new directory, such as `3.3-IV3` (default: its own). */
   readonly release?: string
   /** The maximum Java heap (default: `1g`). */
   readonly heap?: string
@@ -175,15 +195,24 @@ export async function configureApacheKafka(
   return { port, dataDirectory, propertiesFile }
 }
 
+/** Writes a broker's properties, and formats its directory unless that is already done. */
+export async function formatApacheKafka(
+  options: ApacheKafkaOptions,
+): Promise<ApacheKafkaConfiguration> {
+  const configuration = await configureApacheKafka(options)
+  const { dataDirectory, propertiesFile } = configuration
+  const release = options.release === undefined ? [] : ['--release-version', options.release]
+  format(propertiesFile, dataDirectory, [...(quorumArguments(options) ?? []), ...release])
+  return configuration
+}
+
 /** Starts a broker without waiting for it to be ready. */
 export async function launchApacheKafka(options: ApacheKafkaOptions): Promise<ApacheKafka> {
   const { directory, heap = '1g', isUntuned } = options
-  const { port, dataDirectory, propertiesFile } = await configureApacheKafka(options)
-  const release = options.release === undefined ? [] : ['--release-version', options.release]
-  format(propertiesFile, dataDirectory, [...(quorumArguments(options) ?? []), ...release])
+  const { port, dataDirectory, propertiesFile } = await formatApacheKafka(options)
   const output = openSync(join(directory, 'server.log'), 'a')
-  const newArchive =
-    isUntuned || existsSync(classArchive(SERVER)) ? undefined : join(directory, 'classes.jsa')
+  const archive = classArchive(SERVER)
+  const newArchive = isUntuned || existsSync(archive) ? undefined : join(directory, 'classes.jsa')
   const child = spawn(
     'java',
     [
@@ -204,17 +233,17 @@ export async function launchApacheKafka(options: ApacheKafkaOptions): Promise<Ap
     stop: async (signal = 'SIGTERM') => {
       await stop(child, signal)
       // A killed JVM writes no archive.
-      if (newArchive && child.exitCode !== null) keepClassArchive(newArchive)
+      if (newArchive && child.exitCode !== null) keepClassArchive(newArchive, archive)
     },
   }
 }
 
 /** Installs the archive atomically, because other JVMs may be starting. */
-function keepClassArchive(file: string): void {
+function keepClassArchive(file: string, archive: string): void {
   if (!existsSync(file)) return
-  const near = `${classArchive(SERVER)}.${process.pid}`
+  const near = `${archive}.${process.pid}`
   copyFileSync(file, near)
-  renameSync(near, classArchive(SERVER))
+  renameSync(near, archive)
 }
 
 function needed(port: number, controllerPort: number, data: string): Record<string, string> {

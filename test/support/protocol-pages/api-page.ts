@@ -75,7 +75,7 @@ function versionsText({ request }: Api): string {
   if (!isEmpty(legacy)) parts.push(`Kafka 3.9 also supported ${rangeOf(legacy)}`)
   if (advertised.max < versions.max) {
     parts.push(
-      `Kafka 4.3 does not advertise ${rangeOf({ min: advertised.max + 1, max: versions.max })} yet`,
+      `Kafka 4.4 does not advertise ${rangeOf({ min: advertised.max + 1, max: versions.max })} yet`,
     )
   }
   return parts.join('; ')

@@ -2,7 +2,7 @@
 
 export const index = `# The Kafka protocol
 
-This reference covers every API of Apache Kafka 4.3 with all its versions and fields, the error codes, and the record
+This reference covers every API of Apache Kafka 4.4 with all its versions and fields, the error codes, and the record
 formats. samsa implements the same protocol; see [the versions that it supports](../../COMPATIBILITY.md).
 
 If you are new to the protocol, start with [message encoding](types.md) and [headers](headers.md). To inspect your own
@@ -30,7 +30,7 @@ version. Fields are listed in wire order. Indented fields belong to the array or
 
 export const conversations = `# Conversations
 
-The sequences of requests that Apache Kafka 4.3 clients and nodes send for common tasks. Every new connection starts with
+The sequences of requests that Apache Kafka 4.4 clients and nodes send for common tasks. Every new connection starts with
 [ApiVersions](api-versions.md).`
 
 export const terms = `# Terms

@@ -25,7 +25,7 @@ t.test("ApiVersions lists the dispatcher's APIs in key order", async (t) => {
         ErrorCode.NONE,
         [
           { apiKey: 3, minVersion: 0, maxVersion: 13 },
-          { apiKey: 18, minVersion: 0, maxVersion: 4 },
+          { apiKey: 18, minVersion: 0, maxVersion: 5 },
           { apiKey: 60, minVersion: 0, maxVersion: 2 },
         ],
       ],

@@ -40,7 +40,7 @@ t.test('kafka-features lists the features', async (t) => {
   t.equal(lines.length, 7)
   t.equal(
     lines[3],
-    'Feature: metadata.version                          SupportedMinVersion: 3.3-IV3          SupportedMaxVersion: 4.3-IV0          FinalizedVersionLevel: 4.3-IV0          Epoch: N',
+    'Feature: metadata.version                          SupportedMinVersion: 3.3-IV3          SupportedMaxVersion: 4.4-IV2          FinalizedVersionLevel: 4.3-IV0          Epoch: N',
   )
   t.equal(
     lines[6],

@@ -159,13 +159,13 @@ t.test('invalid arguments are rejected with a reason', async (t) => {
     ],
     [
       controller,
-      ['-s', '-f', 'metadata.version=31'],
-      'metadata.version 4.4-IV0 is not yet stable.',
+      ['-s', '-f', 'metadata.version=34'],
+      'metadata.version 4.5-IV0 is not yet stable.',
     ],
     [
       controller,
       ['-s', '-f', 'metadata.version=5'],
-      'No MetadataVersion with feature level 5. Valid feature levels are from 7 to 31.',
+      'No MetadataVersion with feature level 5. Valid feature levels are from 7 to 34.',
     ],
     [
       controller,
@@ -203,8 +203,8 @@ t.test('invalid arguments are rejected with a reason', async (t) => {
     t.strictSame(await format(file, ...args), { code: 1, out: '', told }, args.join(' '))
   }
   t.match(
-    (await format(controller, '-s', '-r', '4.4-IV0')).told,
-    /^Unknown metadata\.version '4\.4-IV0'\. Supported metadata\.version are: 3\.3-IV3, .*, 4\.3-IV0$/,
+    (await format(controller, '-s', '-r', '4.5-IV0')).told,
+    /^Unknown metadata\.version '4\.5-IV0'\. Supported metadata\.version are: 3\.3-IV3, .*, 4\.4-IV2$/,
   )
 })
 

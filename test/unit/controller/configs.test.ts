@@ -155,7 +155,7 @@ t.test('missing and invalid resources are rejected', async (t) => {
   t.strictSame(refusal(GROUP, 'g', 'no.such'), [40, 'Unknown group config name: no.such'])
   t.strictSame(refusal(GROUP, 'g', 'consumer.session.timeout.ms'), [
     40,
-    'consumer.session.timeout.ms must be greater than or equal to group.consumer.min.session.timeout.ms',
+    'consumer.session.timeout.ms must be in the range 45000 to 60000 inclusive.',
   ])
   t.strictSame(refusal(CLIENT_METRICS, ''), [42, "Subscription name can't be empty"])
   t.strictSame(refusal(CLIENT_METRICS, 'm', 'nope'), [

@@ -79,3 +79,20 @@ t.test('every node must support a feature level', async (t) => {
   register(features)
   t.equal(update(cluster, ['share.version', 1]).length, 1)
 })
+
+t.test('an unregistered controller no longer limits feature levels', async (t) => {
+  const cluster = new Cluster()
+  cluster.ask('ControllerRegistration', {
+    controllerId: 2,
+    incarnationId: uuid('run'),
+    listeners: [{ name: 'CONTROLLER', host: 'localhost', port: 9094, securityProtocol: 0 }],
+    features: features.filter(({ name }) => name !== 'share.version'),
+  })
+  const unregister = () => cluster.ask('UnregisterController', { controllerId: 2 })
+  t.throws(unregister, { code: ErrorCode.UNSUPPORTED_VERSION }, 'Kafka 4.3 cannot read the record')
+  t.equal(update(cluster, ['metadata.version', 33]).length, 1)
+  t.match(update(cluster, ['share.version', 2]), /Controller 2 does not support this feature\.$/)
+  t.match(unregister().records, [{ type: 'UnregisterControllerRecord', data: { controllerId: 2 } }])
+  t.equal(update(cluster, ['share.version', 2]).length, 1)
+  t.throws(unregister, { code: ErrorCode.CONTROLLER_ID_NOT_REGISTERED })
+})

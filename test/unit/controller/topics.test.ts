@@ -186,11 +186,11 @@ t.test('one request creates at most 10,000 partitions', async (t) => {
     records: [],
   })
   cluster.create('grows')
-  const grown = cluster.ask('CreatePartitions', {
-    topics: [{ name: 'grows', count: 10_002, assignments: null }],
+  const topics = [{ name: 'grows', count: 10_002, assignments: null }]
+  t.throws(() => cluster.ask('CreatePartitions', { topics }), {
+    code: ErrorCode.POLICY_VIOLATION,
+    message: 'Excessively large number of additional partitions per request.',
   })
-  t.equal(grown.response.results[0]!.errorCode, ErrorCode.POLICY_VIOLATION)
-  t.strictSame(grown.records, [])
 })
 
 t.test('manual replica assignment', async (t) => {

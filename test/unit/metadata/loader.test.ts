@@ -129,7 +129,7 @@ t.test('an inconsistent or unsupported log is fatal', async (t) => {
     ['a beginning within another', ({ commit }) => commit(begin, begin), InvalidMetadataError],
     [
       'a newer level',
-      ({ commit }) => commit(feature('metadata.version', 31)),
+      ({ commit }) => commit(feature('metadata.version', 34)),
       UnsupportedMetadataError,
     ],
     ['an unknown record', ({ raft }) => raft.replicate([unknown]), UnsupportedMetadataError],
@@ -196,6 +196,8 @@ t.test('records have the versions that all nodes of the cluster can read', async
     epochOnIsrShrink: true,
     registerController: false,
     transactions: false,
+    unregisterController: false,
+    cidrAcls: false,
   })
   t.strictSame(at(30), {
     registerBroker: 4,
@@ -203,5 +205,7 @@ t.test('records have the versions that all nodes of the cluster can read', async
     epochOnIsrShrink: false,
     registerController: true,
     transactions: true,
+    unregisterController: false,
+    cidrAcls: false,
   })
 })

@@ -182,7 +182,7 @@ t.test("the controller listener has its own APIs, in Apache Kafka's versions", a
     [
       ['Fetch', 4, 18],
       ['SaslHandshake', 0, 1],
-      ['ApiVersions', 0, 4],
+      ['ApiVersions', 0, 5],
       ['CreateTopics', 2, 7],
       ['DeleteTopics', 1, 6],
       ['DescribeAcls', 1, 3],
@@ -219,6 +219,7 @@ t.test("the controller listener has its own APIs, in Apache Kafka's versions", a
       ['AddRaftVoter', 0, 1],
       ['RemoveRaftVoter', 0, 0],
       ['UpdateRaftVoter', 0, 0],
+      ['UnregisterController', 0, 0],
     ],
   )
 })

@@ -58,7 +58,7 @@ t.test('share group state is persisted by its coordinating broker', async (t) =>
   const read = await persister.read('g', [{ ...pets, leaderEpoch: 3 }])
   t.match(read, [{ ...pets, errorCode: NONE, stateEpoch: 1, startOffset: 5, stateBatches: [] }])
   const stateBatches = [{ firstOffset: 6, lastOffset: 8, deliveryState: 2, deliveryCount: 1 }]
-  const change = { ...pets, stateEpoch: 1, startOffset: -1, deliveryCompleteCount: 3, stateBatches }
+  const change = { ...pets, stateEpoch: 1, startOffset: 5, deliveryCompleteCount: 3, stateBatches }
   const [late, written] = await Promise.all([
     persister.write('g', [{ ...change, leaderEpoch: 2 }]),
     persister.write('g', [{ ...change, leaderEpoch: 3 }]),

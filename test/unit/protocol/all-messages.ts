@@ -28,6 +28,15 @@ export const allMessages: readonly AnyMessage[] = [
   ),
 ]
 
+/** Kafka's messages that samsa encodes without a schema: the entry of a transaction index. */
+export const WITHOUT_SCHEMA: readonly string[] = ['AbortedTxn']
+
+/** Returns samsa's name for a field. A field that Kafka renames keeps its name, which is in JSON output. */
+export const ownFieldName = (message: string, field: string): string =>
+  message === 'TxnOffsetCommitRequest'
+    ? field.replace('generationIdOrMemberEpoch', 'generationId')
+    : field
+
 /** Yields every message in every version, including legacy versions. */
 export function* everyVersion(): Generator<{ message: AnyMessage; version: number }> {
   for (const message of allMessages) {

@@ -33,7 +33,7 @@ t.test('the registry', async (t) => {
       'UpdateMetadata',
       'ControlledShutdown',
     ])
-    t.equal(apiName(93), undefined)
+    t.equal(apiName(95), undefined)
   })
 
   t.test('pairs requests and responses of the same versions', async (t) => {
@@ -61,7 +61,7 @@ t.test('the registry', async (t) => {
 
   t.test('has the record types of every log', async (t) => {
     t.equal(metadataRecords.get(2)?.name, 'TopicRecord')
-    t.equal(metadataRecords.size, 26)
+    t.equal(metadataRecords.size, 27)
     t.equal(groupRecords.get(1)?.value.name, 'OffsetCommitValue')
     t.equal(groupRecords.size, 22)
     t.equal(transactionRecords.get(0)?.key.name, 'TransactionLogKey')
@@ -92,8 +92,8 @@ t.test('headers', async (t) => {
   })
 
   t.test('of an unknown API cannot be read', async (t) => {
-    t.throws(() => requestHeaderVersion(93, 0), RangeError)
-    const frame = Buffer.from('005d 0000 00000001 ffff'.replaceAll(' ', ''), 'hex')
+    t.throws(() => requestHeaderVersion(95, 0), RangeError)
+    const frame = Buffer.from('005f 0000 00000001 ffff'.replaceAll(' ', ''), 'hex')
     t.throws(() => decodeRequestHeader(frame), { name: 'DecodeError' })
     t.throws(() => decodeRequestHeader(frame.subarray(0, 3)), { name: 'DecodeError' })
   })

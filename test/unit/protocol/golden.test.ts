@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util'
 import t from 'tap'
 import type { Fields, WireType } from '../../../src/protocol/codec/field.js'
 import { type AnyMessage, decode, encodeToBuffer } from '../../../src/protocol/codec/index.js'
-import { allMessages, everyVersion } from './all-messages.js'
+import { allMessages, everyVersion, ownFieldName, WITHOUT_SCHEMA } from './all-messages.js'
 
 /**
  * What Apache Kafka's serialisers made of a message; test/golden/GoldenMessages.java wrote it, and
@@ -22,7 +22,15 @@ const cases = ['messages', 'legacy-messages'].flatMap((file) =>
   readFileSync(join(process.cwd(), `test/golden/${file}.jsonl`), 'utf8')
     .trimEnd()
     .split('\n')
-    .map((line) => JSON.parse(line) as Golden),
+    .map((line) => JSON.parse(line) as Golden)
+    .filter(({ name }) => !WITHOUT_SCHEMA.includes(name))
+    .map((golden) => {
+      const fields = Object.entries(golden.value).map(([field, value]) => [
+        ownFieldName(golden.name, field),
+        value,
+      ])
+      return { ...golden, value: Object.fromEntries(fields) }
+    }),
 )
 const messages = new Map(allMessages.map((message) => [message.name, message]))
 

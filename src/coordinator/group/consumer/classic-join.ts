@@ -68,7 +68,7 @@ export class ClassicJoin {
     this.#requireMigration(group)
     const isUnknown = request.memberId === UNKNOWN_MEMBER_ID
     const memberId = isUnknown ? randomUuid(random) : request.memberId
-    requireCapacity(group, memberId, config.consumer.maxSize, 'consumer')
+    requireCapacity(group, memberId, config.consumer.maxSize, 'consumer', request.groupInstanceId)
     requireSupported(group, memberId, request)
     if (
       isUnknown &&
@@ -192,7 +192,7 @@ function subscriptionOf({ protocols }: JoinGroupRequest): ConsumerProtocolSubscr
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error
     throw new KafkaError(
-      ErrorCode.UNKNOWN_SERVER_ERROR,
+      ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
       'Malformed embedded consumer protocol in subscription deserialization.',
     )
   }

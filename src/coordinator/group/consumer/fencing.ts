@@ -12,6 +12,7 @@ import {
   groupEpochRecord,
   memberTombstones,
   regularExpressionTombstone,
+  targetAssignmentMetadataRecord,
 } from './records.js'
 
 /** Removes members that leave the group or time out. */
@@ -36,6 +37,10 @@ export class Fencing {
       ...members.flatMap(({ memberId }) => memberTombstones(groupId, memberId)),
       ...regexes.map((regex) => regularExpressionTombstone(groupId, regex)),
       groupEpochRecord(groupId, groupEpoch + 1, metadataHash),
+      // An empty group has nothing to assign, and its next member does not wait for the interval.
+      ...(members.length < group.size
+        ? []
+        : [targetAssignmentMetadataRecord(groupId, groupEpoch + 1, 0)]),
     ]
   }
 }

@@ -60,7 +60,8 @@ export class ConsumerGroupHeartbeat {
     const { groupId, topicPartitions: owned } = request
     const records: CoordinatorRecord[] = []
     const { group, completed } = this.#groupOf(request, records)
-    requireCapacity(group, request.memberId, this.services.config.consumer.maxSize, 'consumer')
+    const { maxSize } = this.services.config.consumer
+    requireCapacity(group, request.memberId, maxSize, 'consumer', request.instanceId)
     const member = this.#memberOf(group, request, records)
     const updated = updatedMember(member, request, context)
     if (!sameMember(updated, member)) records.push(memberSubscriptionRecord(groupId, updated))
@@ -71,7 +72,9 @@ export class ConsumerGroupHeartbeat {
       group,
       member,
       updated,
-      topicsChanged || regex.change === 'resolved',
+      topicsChanged ||
+        regex.change === 'resolved' ||
+        this.targets.changesAssignor(group, member, updated),
     )
     records.push(...target.records)
     const reconciled = this.reconciliation.run(group, updated, target, {

@@ -2,7 +2,7 @@ import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
 import type { CoordinatorRecord } from '../../runtime/record.js'
 import { NO_TARGET } from '../modern/assignor.js'
 import type { EpochAssignment, OwnedPartitions } from '../modern/current-assignment.js'
-import { JOINING_MEMBER_EPOCH, LEAVING_STATIC_MEMBER_EPOCH } from '../modern/modern-member.js'
+import { JOINING_MEMBER_EPOCH, requireReleased } from '../modern/modern-member.js'
 import type { ConsumerGroup } from './consumer-group.js'
 import { type ConsumerGroupMember, usesClassicProtocol } from './consumer-group-member.js'
 import {
@@ -29,7 +29,7 @@ export function joiningMember(
   const former = group.staticMember(instanceId)
   if (former === undefined) return group.memberOrNew(memberId)
   if (protocol === 'consumer' && !usesClassicProtocol(former)) {
-    requireReleased(former, memberId, instanceId)
+    requireReleased(former, memberId)
   }
   const member: ConsumerGroupMember = {
     ...former,
@@ -47,19 +47,6 @@ export function joiningMember(
     currentAssignmentRecord(groupId, member),
   )
   return member
-}
-
-function requireReleased(
-  former: ConsumerGroupMember,
-  memberId: string,
-  instanceId: string | null,
-): void {
-  if (former.memberEpoch === LEAVING_STATIC_MEMBER_EPOCH) return
-  throw new KafkaError(
-    ErrorCode.UNRELEASED_INSTANCE_ID,
-    `Static member ${memberId} with instance id ${instanceId} cannot join the group because ` +
-      `the instance id is owned by ${former.memberId} member.`,
-  )
 }
 
 /**

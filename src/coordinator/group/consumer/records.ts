@@ -23,7 +23,7 @@ import type { ConsumerGroupMember } from './consumer-group-member.js'
 
 /** The consumer group records (Kafka's `GroupCoordinatorRecordHelpers`). */
 
-/** The version of all these records in Kafka 4.3. */
+/** The version of all these records in Kafka 4.4. */
 const VERSION = 0
 
 function record<V>(schema: AnyMessage, key: unknown, value: V | null): CoordinatorRecord {

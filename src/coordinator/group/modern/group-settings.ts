@@ -48,8 +48,12 @@ export class GroupSettings {
 
   /** Clamps the override, because the broker's bounds may have changed since it was set. */
   protected effective(groupId: string, name: string, { value, min, max }: Setting): number {
-    const configs = this.metadata.groupConfigs(groupId)
-    const text = configs.size === 0 ? undefined : configs.get(`${this.kind}.${name}`)
+    const text = this.overrideOf(groupId, name)
     return text === undefined ? value : Math.min(max, Math.max(min, Number(text)))
+  }
+
+  protected overrideOf(groupId: string, name: string): string | undefined {
+    const configs = this.metadata.groupConfigs(groupId)
+    return configs.size === 0 ? undefined : configs.get(`${this.kind}.${name}`)
   }
 }

@@ -14,17 +14,18 @@ const METADATA_REFRESH_INTERVAL_MS = 2 ** 31 - 1
 /**
  * Checks that the group is not full, unless the member already belongs to it.
  *
- * @param memberId null to apply the limit to existing members too
+ * @param instanceId a static member's instance id, under which it may replace itself
  * @param kind the group type, for the error message
  * @throws KafkaError GROUP_MAX_SIZE_REACHED
  */
 export function requireCapacity(
   group: ModernGroup,
-  memberId: string | null,
+  memberId: string,
   maxMembers: number,
   kind: string,
+  instanceId: string | null = null,
 ): void {
-  if (group.size < maxMembers || (memberId !== null && group.member(memberId))) return
+  if (group.size < maxMembers || group.member(memberId) || group.staticMember(instanceId)) return
   throw new KafkaError(
     ErrorCode.GROUP_MAX_SIZE_REACHED,
     `The ${kind} group has reached its maximum capacity of ${maxMembers} members.`,
@@ -151,6 +152,7 @@ export abstract class ModernGroup<Member extends ModernMember = ModernMember, Ta
     this.#members.set(member.memberId, member)
     if (before === undefined) this.count(member, 1)
     else this.recount(before, member)
+    if (before !== undefined && before.instanceId !== member.instanceId) this.#release(before)
     if (member.instanceId !== null) this.#staticMembers.set(member.instanceId, member.memberId)
   }
 
@@ -160,7 +162,10 @@ export abstract class ModernGroup<Member extends ModernMember = ModernMember, Ta
     this.#members.delete(memberId)
     this.#order = undefined
     this.count(member, -1)
-    const { instanceId } = member
+    this.#release(member)
+  }
+
+  #release({ memberId, instanceId }: Member): void {
     if (instanceId !== null && this.#staticMembers.get(instanceId) === memberId) {
       this.#staticMembers.delete(instanceId)
     }

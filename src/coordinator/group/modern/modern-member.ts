@@ -1,3 +1,5 @@
+import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
+
 /** The `memberEpoch` of a member that joins or rejoins. */
 export const JOINING_MEMBER_EPOCH = 0
 /** The `memberEpoch` of a member that leaves permanently. */
@@ -30,4 +32,18 @@ export interface SubscribingMember extends ModernMember {
 
 export function regexOf(member: SubscribingMember | undefined): string | undefined {
   return member?.subscribedTopicRegex || undefined
+}
+
+/**
+ * Checks that a static member has left, so that another may join with its instance id.
+ *
+ * @throws KafkaError UNRELEASED_INSTANCE_ID
+ */
+export function requireReleased(former: ModernMember, memberId: string): void {
+  if (former.memberEpoch === LEAVING_STATIC_MEMBER_EPOCH) return
+  throw new KafkaError(
+    ErrorCode.UNRELEASED_INSTANCE_ID,
+    `Static member ${memberId} with instance id ${former.instanceId} cannot join the group because ` +
+      `the instance id is owned by ${former.memberId} member.`,
+  )
 }

@@ -85,6 +85,13 @@ export class TargetAssignments<
     }
   }
 
+  /** Checks whether a member update makes the group prefer another assignor. */
+  changesAssignor(group: Group, before: Member, updated: Member): boolean {
+    if (before === updated) return false
+    const { kind } = this
+    return kind.assignorAfter(group, before, before) !== kind.assignorAfter(group, before, updated)
+  }
+
   /** Bumps the group epoch if the subscription or a subscribed topic has changed. */
   bumpEpoch(group: Group, before: Member, updated: Member, hasChanged: boolean): Epoch {
     const { groupId, groupEpoch } = group

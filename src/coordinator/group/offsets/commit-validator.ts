@@ -17,6 +17,8 @@ import { StreamsGroup, streamsCommitRules } from '../streams/streams-group.js'
 
 /** The first OffsetCommit version that supports GROUP_ID_NOT_FOUND (KIP-848). */
 const VERSION_WITH_GROUP_ID_NOT_FOUND = 9
+/** The first TxnOffsetCommit version that supports GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH (KIP-1319). */
+const TXN_VERSION_WITH_EPOCH_ERRORS = 6
 
 /** Validates which clients may commit offsets, and for which partitions. */
 export class CommitValidator {
@@ -59,13 +61,30 @@ export class CommitValidator {
    *
    * @throws KafkaError
    */
-  requireInTransaction(request: TxnOffsetCommitRequest): PartitionCommitValidator {
-    const { groupId, generationId } = request
+  requireInTransaction(
+    apiVersion: number,
+    request: TxnOffsetCommitRequest,
+  ): PartitionCommitValidator {
+    const { groupId, memberId, groupInstanceId, generationId } = request
+    const hasEpochErrors = apiVersion >= TXN_VERSION_WITH_EPOCH_ERRORS
     const group = this.#groupOf(groupId)
-    if (group instanceof ConsumerGroup) return this.#validateConsumerGroup(group, request)
-    if (group instanceof StreamsGroup) return validateStreamsGroup(group, request)
+    if (group instanceof ConsumerGroup || group instanceof StreamsGroup) {
+      const committer = { memberId, groupInstanceId, generationIdOrMemberEpoch: generationId }
+      const requireMember = () =>
+        group instanceof ConsumerGroup
+          ? validateOffsetCommit(group, committer, 0, true, consumerCommitRules)
+          : validateOffsetCommit(group, committer, 0, true, streamsCommitRules(group))
+      if (hasEpochErrors) return requireMember()
+      const validate = withGeneration(requireMember)
+      return (topic, topicId, partition) =>
+        withGeneration(() => validate(topic, topicId, partition))
+    }
     if (group !== undefined) requireClassicInTransaction(group, request)
-    else if (generationId >= 0) throw new KafkaError(ErrorCode.ILLEGAL_GENERATION)
+    else if (generationId >= 0) {
+      throw new KafkaError(
+        hasEpochErrors ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.ILLEGAL_GENERATION,
+      )
+    }
     return ANY_PARTITION
   }
 
@@ -75,36 +94,6 @@ export class CommitValidator {
     if (groups.share.has(groupId)) throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND)
     return groups.findWithOffsets(groupId)
   }
-
-  /** TxnOffsetCommit uses generations instead of epochs, and topic names instead of ids. */
-  #validateConsumerGroup(
-    group: ConsumerGroup,
-    { memberId, groupInstanceId, generationId, topics }: TxnOffsetCommitRequest,
-  ): PartitionCommitValidator {
-    const committer = { memberId, groupInstanceId, generationIdOrMemberEpoch: generationId }
-    const validate = withGeneration(() =>
-      validateOffsetCommit(group, committer, 0, true, consumerCommitRules),
-    )
-    if (validate === ANY_PARTITION) return validate
-    const ids = new Map<string, string>()
-    for (const { name } of topics) {
-      const id = this.services.metadata.topic(name)?.id
-      if (id === undefined) throw new KafkaError(ErrorCode.ILLEGAL_GENERATION)
-      ids.set(name, id)
-    }
-    return (topic, _, partition) =>
-      withGeneration(() => validate(topic, ids.get(topic)!, partition))
-  }
-}
-
-function validateStreamsGroup(
-  group: StreamsGroup,
-  { memberId, groupInstanceId, generationId }: TxnOffsetCommitRequest,
-): PartitionCommitValidator {
-  const committer = { memberId, groupInstanceId, generationIdOrMemberEpoch: generationId }
-  const rules = streamsCommitRules(group)
-  const validate = withGeneration(() => validateOffsetCommit(group, committer, 0, true, rules))
-  return (topic, topicId, partition) => withGeneration(() => validate(topic, topicId, partition))
 }
 
 function withGeneration<T>(validate: () => T): T {

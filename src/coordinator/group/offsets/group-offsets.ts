@@ -88,25 +88,29 @@ export class GroupOffsets {
    *
    * @throws KafkaError if the client may not commit for the group
    */
-  commitTransactional(request: TxnOffsetCommitRequest): Outcome<TxnOffsetCommitResult> {
-    const validate = this.#validator.requireInTransaction(request)
+  commitTransactional(
+    apiVersion: number,
+    request: TxnOffsetCommitRequest,
+  ): Outcome<TxnOffsetCommitResult> {
+    const validate = this.#validator.requireInTransaction(apiVersion, request)
     const commitTimestamp = this.services.clocks.logical.now()
     const records: CoordinatorRecord[] = []
-    const topics = request.topics.map(({ name, partitions }) => ({
+    const topics = request.topics.map(({ name, topicId, partitions }) => ({
       name,
+      topicId,
       partitions: partitions.map(({ partitionIndex, ...given }) => {
         const metadata = given.committedMetadata ?? ''
         if (metadata.length > this.services.config.offsetMetadataMaxBytes) {
           return { partitionIndex, errorCode: ErrorCode.OFFSET_METADATA_TOO_LARGE }
         }
-        validate(name, ZERO_UUID, partitionIndex)
+        validate(name, topicId, partitionIndex)
         const value = {
           offset: given.committedOffset,
           leaderEpoch: given.committedLeaderEpoch,
           metadata,
           commitTimestamp,
           expireTimestamp: NO_EXPIRATION,
-          topicId: ZERO_UUID,
+          topicId,
         }
         records.push(offsetCommitRecord(request.groupId, name, partitionIndex, value))
         return { partitionIndex, errorCode: ErrorCode.NONE }

@@ -73,8 +73,9 @@ export function txnOffsetCommitError(
   errorCode: ErrorCode,
 ): TxnOffsetCommitResult {
   return {
-    topics: topics.map(({ name, partitions }) => ({
+    topics: topics.map(({ name, topicId, partitions }) => ({
       name,
+      topicId,
       partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
     })),
   }

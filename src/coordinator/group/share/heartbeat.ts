@@ -19,7 +19,7 @@ import { subscriptionAfter } from '../modern/subscriptions.js'
 import { sameTarget, type Target, type TargetAssignments } from '../modern/target-assignment.js'
 import { currentAssignmentRecord, memberSubscriptionRecord } from './records.js'
 import { ShareGroup, type ShareGroupMember, sameSubscription } from './share-group.js'
-import type { StateInitialization } from './state-initialization.js'
+import { partitionsToInitialize, type StateInitialization } from './state-initialization.js'
 
 export type ShareHeartbeatResponse = Input<typeof ShareGroupHeartbeatResponse>
 
@@ -62,12 +62,13 @@ export class ShareGroupHeartbeat {
     const { topics } = subscriptionAfter(group, member, updated)
     const missing = this.initialization.missing(group, topics.keys())
     records.push(...this.initialization.initializingRecords(group, missing))
+    const toInitialize = partitionsToInitialize(group, target.groupEpoch, missing)
     this.restartSession(groupId, memberId)
     return {
       records,
       response: this.#response(request, member, next),
       completed: (error) => {
-        if (error === null) this.initialization.start(groupId, target.groupEpoch, missing)
+        if (error === null) this.initialization.start(groupId, toInitialize)
       },
     }
   }

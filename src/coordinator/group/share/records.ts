@@ -21,7 +21,7 @@ import { type StatePartitions, statePartitionsValue } from './state-partitions.j
 
 /** The share group records (Kafka's `GroupCoordinatorRecordHelpers`). */
 
-/** The version of all these records in Kafka 4.3. */
+/** The version of all these records in Kafka 4.4. */
 const VERSION = 0
 /** The only member state, since share group members reconcile in one step. */
 const STABLE = 0

@@ -98,6 +98,7 @@ export class ShareGroups {
     return [
       ...memberTombstones(groupId, member.memberId),
       groupEpochRecord(groupId, groupEpoch + 1, metadataHash),
+      ...(group.size > 1 ? [] : [targetAssignmentMetadataRecord(groupId, groupEpoch + 1, 0)]),
     ]
   }
 }

@@ -20,6 +20,23 @@ import {
   without,
 } from './state-partitions.js'
 
+/**
+ * Returns the initial state of partitions. The group's reset policy applies to a new topic. Partitions that
+ * were added to a topic that the group already reads start at 0, so that no record is skipped.
+ *
+ * @param group before the partitions are marked as initializing
+ */
+export function partitionsToInitialize(
+  { statePartitions: { initialized, initializing } }: ShareGroup,
+  stateEpoch: number,
+  topics: StateTopics,
+): ShareStateToInitialize[] {
+  return partitionsIn(topics).map((each) => {
+    const isKnown = initialized.has(each.topicId) || initializing.has(each.topicId)
+    return { ...each, stateEpoch, startOffset: isKnown ? 0 : NO_START_OFFSET }
+  })
+}
+
 /** Initializes share state at the share coordinator before partitions are assigned to members. */
 export class StateInitialization {
   constructor(private readonly services: GroupServices) {}
@@ -42,11 +59,9 @@ export class StateInitialization {
     return [statePartitionsRecord(group.groupId, next, this.services.metadata)]
   }
 
-  /** Initializes partitions without a start offset, so that the group's reset policy applies. */
-  start(groupId: string, stateEpoch: number, topics: StateTopics): void {
-    if (topics.size === 0) return
-    const startOffset = NO_START_OFFSET
-    const partitions = partitionsIn(topics).map((each) => ({ ...each, stateEpoch, startOffset }))
+  /** Initializes partitions in the background, and logs a failure. */
+  start(groupId: string, partitions: readonly ShareStateToInitialize[]): void {
+    if (partitions.length === 0) return
     this.initialize(groupId, partitions)
       .then((results) => {
         const failed = results.find(({ errorCode }) => errorCode !== ErrorCode.NONE)

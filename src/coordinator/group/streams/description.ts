@@ -1,6 +1,7 @@
 import type { Input } from '../../../protocol/codec/index.js'
 import { ErrorCode } from '../../../protocol/errors.js'
 import type { StreamsGroupDescribeResponse } from '../../../protocol/schema/streams-group-describe.js'
+import { stickyTaskAssignor } from './sticky-task-assignor.js'
 import type { StreamsGroup } from './streams-group.js'
 import type { StreamsGroupMember } from './streams-group-member.js'
 import { taskFields } from './tasks.js'
@@ -21,6 +22,7 @@ export function describedGroup(group: StreamsGroup): DescribedStreamsGroup {
     assignmentEpoch: group.assignmentEpoch,
     topology: topology === undefined ? null : describeTopology(topology, configured),
     members: group.membersInOrder().map((member) => describedMember(group, member)),
+    assignorName: stickyTaskAssignor.name,
   }
 }
 
@@ -54,9 +56,7 @@ function describedMember(group: StreamsGroup, member: StreamsGroupMember): Descr
     processId: member.processId,
     userEndpoint: member.userEndpoint,
     clientTags: [...clientTags].map(([key, value]) => ({ key, value })),
-    // Kafka 4.3 members do not report task offsets.
-    taskOffsets: [],
-    taskEndOffsets: [],
+    ...group.offsetsOf(memberId),
     assignment: taskFields(assignedTasks),
     targetAssignment: taskFields(group.targetOf(memberId)),
     isClassic: false,

@@ -20,7 +20,10 @@ export function partitionsByEndpoint(
   updated: StreamsGroupMember,
   metadata: GroupMetadata,
 ): PartitionsByEndpoint {
-  const others = group.membersInOrder().filter(({ memberId }) => memberId !== updated.memberId)
+  const replaced = group.staticMember(updated.instanceId)
+  const others = group
+    .membersInOrder()
+    .filter((each) => each.memberId !== updated.memberId && each !== replaced)
   return [...others, updated]
     .filter(({ userEndpoint }) => userEndpoint !== null)
     .map((member) => {
@@ -49,10 +52,11 @@ function partitionsOf(
     if (subtopology === undefined) throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR)
     const topics = new Set(topicsReadBy(subtopology))
     const partitions = [...taskEpochs.keys()].sort((a, b) => a - b)
-    return [...topics].map((topic) => {
+    return [...topics].flatMap((topic) => {
       const count = metadata.topic(topic)?.partitionCount
       if (count === undefined) throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR)
-      return { topic, partitions: partitions.slice(0, count) }
+      const existing = partitions.filter((partition) => partition < count)
+      return existing.length === 0 ? [] : { topic, partitions: existing }
     })
   })
 }

@@ -7,7 +7,7 @@ const UNCHANGED = -1
 
 /**
  * Performs the checks that do not depend on group state, and rejects the KIP-1071 features that
- * Kafka 4.3 does not support yet (Kafka's
+ * Kafka 4.4 does not support yet (Kafka's
  * `GroupCoordinatorService.throwIfStreamsGroupHeartbeatRequestIsInvalid`).
  *
  * @throws KafkaError INVALID_REQUEST, STREAMS_INVALID_TOPOLOGY
@@ -17,10 +17,11 @@ export function requireValidStreamsHeartbeat(request: StreamsGroupHeartbeatReque
   const { memberEpoch, activeTasks, standbyTasks, warmupTasks } = request
   requireNotBlank(request.memberId, 'MemberId')
   requireNotBlank(request.groupId, 'GroupId')
+  requireNotBlank(request.instanceId, 'InstanceId')
   requireNotBlank(request.rackId, 'RackId')
   if (memberEpoch === JOINING_MEMBER_EPOCH) requireComplete(request)
   else if (memberEpoch === LEAVING_STATIC_MEMBER_EPOCH) {
-    throw invalidRequest("InstanceId can't be null.")
+    if (request.instanceId === null) throw invalidRequest("InstanceId can't be null.")
   } else if (memberEpoch < LEAVING_STATIC_MEMBER_EPOCH) {
     throw invalidRequest(`MemberEpoch is ${memberEpoch}, but must be greater than or equal to -2.`)
   }
@@ -33,12 +34,7 @@ export function requireValidStreamsHeartbeat(request: StreamsGroupHeartbeatReque
   }
 }
 
-function requireSupported(request: StreamsGroupHeartbeatRequest): void {
-  const { instanceId, taskOffsets, taskEndOffsets, warmupTasks, topology } = request
-  if (instanceId !== null) throw invalidRequest('Static membership is not yet supported.')
-  if (taskOffsets !== null) throw invalidRequest('TaskOffsets are not supported yet.')
-  if (taskEndOffsets !== null) throw invalidRequest('TaskEndOffsets are not supported yet.')
-  if (warmupTasks?.length) throw invalidRequest('WarmupTasks are not supported yet.')
+function requireSupported({ topology }: StreamsGroupHeartbeatRequest): void {
   if (topology?.subtopologies.some(({ sourceTopicRegex }) => sourceTopicRegex.length > 0)) {
     throw invalidRequest('Regular expressions for source topics are not supported yet.')
   }

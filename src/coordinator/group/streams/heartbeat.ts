@@ -21,15 +21,18 @@ import {
   memberMetadataRecord,
   topologyRecord,
 } from './records.js'
-import type { StreamsSettings } from './settings.js'
+import { requiredTagsOf, type StreamsSettings } from './settings.js'
 import { StreamsGroup } from './streams-group.js'
 import {
   type StreamsGroupMember,
+  sameEndpoint,
   sameMetadata,
+  samePlacement,
   sameProgress,
   sameTasks,
 } from './streams-group-member.js'
-import type { AssignedEpoch, StreamsTargets, TaskTarget } from './targets.js'
+import type { AssignedEpoch, MemberUpdate, StreamsTargets, TaskTarget } from './targets.js'
+import { updatedOffsets } from './task-offsets.js'
 import { taskFields } from './tasks.js'
 import { type InternalTopic, StreamsStatus, type StreamsTopology } from './topology.js'
 import { type CurrentTopology, currentTopology, topologyAfter } from './topology-updates.js'
@@ -44,6 +47,8 @@ export interface StreamsHeartbeat {
 }
 
 const NO_TOPOLOGY_EPOCH = -1
+/** The first version whose clients understand the status MISSING_CLIENT_TAGS. */
+const VERSION_WITH_MISSING_TAGS = 1
 
 /**
  * StreamsGroupHeartbeat from a member that joins or stays (Kafka's
@@ -65,7 +70,7 @@ export class StreamsGroupHeartbeat {
     const { groupId, memberId } = request
     const records: CoordinatorRecord[] = []
     const group = this.#groupOf(request, records)
-    const member = resolveMember(group, request)
+    const member = resolveMember(group, request, records)
     const updated = updatedMember(member, request, context)
     const hasChanged = !sameMetadata(updated, member)
     if (hasChanged) records.push(memberMetadataRecord(groupId, updated))
@@ -74,27 +79,37 @@ export class StreamsGroupHeartbeat {
     const current = currentTopology(group, topology, this.services)
     const { configured } = current
     if (configured.problem === null) requireTasks(configured, request)
-    const epoch = this.#epoch(group, topology, current, hasChanged, records)
-    const target = this.#target(group, updated, epoch)
+    const offsets = updatedOffsets(group.offsetsOf(memberId), request)
+    // A static member can restart on another host without a rebalance.
+    const isMoved = hasChanged && (request.instanceId === null || !samePlacement(updated, member))
+    const epoch = this.#epoch(group, topology, current, isMoved, records)
+    const target = this.#target(group, { member: updated, offsets }, epoch)
     records.push(...target.records)
     const reconciled = this.#reconcile(group, updated, target, request)
     if (reconciled !== updated) records.push(currentAssignmentRecord(groupId, reconciled))
     this.timeouts.restartSession(groupId, memberId)
     if (request.shutdownApplication) group.shutdownRequestedBy ??= memberId
-    const hasNewAssignment =
+    const hasNewTasks = !sameTasks(member.assignedTasks, reconciled.assignedTasks)
+    if ((hasNewTasks && reconciled.userEndpoint !== null) || !sameEndpoint(member, reconciled)) {
+      group.endpointEpoch++
+    }
+    const sendsAssignment =
       request.memberEpoch === JOINING_MEMBER_EPOCH ||
-      !sameTasks(member.assignedTasks, reconciled.assignedTasks)
-    if (hasNewAssignment && reconciled.userEndpoint !== null) group.endpointEpoch++
-    const sendsAssignment = hasNewAssignment || hasOtherTasks(request, reconciled)
-    const status = statusesOf(group, updated, target, configured.problem)
+      hasNewTasks ||
+      hasOtherTasks(request, reconciled)
+    const status = [
+      ...statusesOf(group, updated, target, configured.problem),
+      ...(context.apiVersion >= VERSION_WITH_MISSING_TAGS ? missingTagsStatus(updated, epoch) : []),
+    ]
     const response = this.#response(group, reconciled, request, sendsAssignment, status)
+    group.taskOffsets.set(memberId, offsets)
     const { missingInternalTopics: missingTopics } = configured
     return { records, response: { response, missingTopics } }
   }
 
   /** @throws KafkaError GROUP_ID_NOT_FOUND, GROUP_MAX_SIZE_REACHED */
   #groupOf(
-    { groupId, memberEpoch }: StreamsGroupHeartbeatRequest,
+    { groupId, memberId, instanceId, memberEpoch }: StreamsGroupHeartbeatRequest,
     records: CoordinatorRecord[],
   ): StreamsGroup {
     const { groups, config } = this.services
@@ -108,8 +123,7 @@ export class StreamsGroupHeartbeat {
       return new StreamsGroup(groupId)
     }
     const group = groups.requireStreams(groupId)
-    // In a full group, even existing members cannot rejoin.
-    requireCapacity(group, null, config.streams.maxSize, 'streams')
+    requireCapacity(group, memberId, config.streams.maxSize, 'streams', instanceId)
     return group
   }
 
@@ -132,13 +146,13 @@ export class StreamsGroupHeartbeat {
     const groupEpoch = isBumped ? group.groupEpoch + 1 : group.groupEpoch
     if (isBumped) {
       const written = { metadataHash, validatedTopologyEpoch, assignmentConfigs: configs }
-      records.push(groupEpochRecord(groupId, { epoch: groupEpoch, ...written }))
+      records.push(groupEpochRecord(group, { epoch: groupEpoch, ...written }))
       group.setMetadataRefreshed(this.services.clocks.logical.now(), groupEpoch)
     }
     return { groupEpoch, topology: configured, configs }
   }
 
-  #target(group: StreamsGroup, updated: StreamsGroupMember, epoch: AssignedEpoch): TaskTarget {
+  #target(group: StreamsGroup, updated: MemberUpdate, epoch: AssignedEpoch): TaskTarget {
     const { groupId } = group
     if (group.isEmpty) this.targets.delay(group, () => this.#assignDelayed(groupId))
     return this.targets.update(group, updated, epoch)
@@ -183,8 +197,8 @@ export class StreamsGroupHeartbeat {
       memberId,
       memberEpoch,
       heartbeatIntervalMs: this.settings.heartbeatIntervalMs(groupId),
-      acceptableRecoveryLag: 0,
-      taskOffsetIntervalMs: 0,
+      taskOffsetIntervalMs: this.settings.taskOffsetIntervalMs(groupId),
+      acceptableRecoveryLag: this.settings.acceptableRecoveryLag(groupId),
       status,
       activeTasks: tasks?.activeTasks ?? null,
       standbyTasks: tasks?.standbyTasks ?? null,
@@ -228,6 +242,18 @@ function statusesOf(
   return statuses
 }
 
+function missingTagsStatus(
+  { clientTags }: StreamsGroupMember,
+  { configs }: AssignedEpoch,
+): Statuses {
+  const missing = requiredTagsOf(configs).filter((tag) => !clientTags.has(tag))
+  if (missing.length === 0) return []
+  const statusDetail =
+    `Missing required client tags for rack-aware standby assignment: [${missing.join(', ')}]. ` +
+    "Configure them via 'client.tag.<tagKey>' in your Streams config."
+  return [{ statusCode: StreamsStatus.MISSING_CLIENT_TAGS, statusDetail }]
+}
+
 function sameConfigs(a: ReadonlyMap<string, string>, b: ReadonlyMap<string, string>): boolean {
   return a.size === b.size && [...a].every(([name, value]) => b.get(name) === value)
 }
@@ -237,7 +263,6 @@ const EMPTY_RESPONSE: StreamsHeartbeatResponse = {
   memberId: '',
   memberEpoch: 0,
   heartbeatIntervalMs: 0,
-  acceptableRecoveryLag: 0,
   taskOffsetIntervalMs: 0,
   status: [],
   endpointInformationEpoch: 0,

@@ -1,10 +1,17 @@
 import { isDeepStrictEqual } from 'node:util'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
 import type { StreamsGroupHeartbeatRequest } from '../../../protocol/schema/streams-group-heartbeat.js'
+import type { CoordinatorRecord } from '../../runtime/record.js'
 import type { GroupRequestContext } from '../group-services.js'
 import type { EpochAssignment } from '../modern/current-assignment.js'
-import { JOINING_MEMBER_EPOCH } from '../modern/modern-member.js'
+import { JOINING_MEMBER_EPOCH, requireReleased } from '../modern/modern-member.js'
 import { invalidRequest } from '../modern/request-validation.js'
+import {
+  currentAssignmentRecord,
+  memberMetadataRecord,
+  memberTombstones,
+  targetAssignmentRecord,
+} from './records.js'
 import type { StreamsGroup } from './streams-group.js'
 import { type StreamsGroupMember, tagsOf } from './streams-group-member.js'
 import type { TaskIds, Tasks } from './tasks.js'
@@ -19,15 +26,20 @@ type OwnedTasks = StreamsGroupHeartbeatRequest['activeTasks']
 /**
  * Returns the joining member, or the existing one after validating its epoch.
  *
- * @throws KafkaError UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH
+ * @param records receives the records with which a static member replaces its previous incarnation
+ * @throws KafkaError UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH, FENCED_INSTANCE_ID, UNRELEASED_INSTANCE_ID
  */
 export function resolveMember(
   group: StreamsGroup,
   request: StreamsGroupHeartbeatRequest,
+  records: CoordinatorRecord[],
 ): StreamsGroupMember {
-  const { memberId, memberEpoch: received } = request
-  if (received === JOINING_MEMBER_EPOCH) return group.memberOrNew(memberId)
-  const member = group.requireMember(memberId)
+  const { memberId, instanceId, memberEpoch: received } = request
+  if (received === JOINING_MEMBER_EPOCH) {
+    const former = group.staticMember(instanceId)
+    return former ? successorOf(group, former, memberId, records) : group.memberOrNew(memberId)
+  }
+  const member = requestingMember(group, request)
   if (received === member.memberEpoch || hasMissedResponse(member, request)) return member
   throw new KafkaError(
     ErrorCode.FENCED_MEMBER_EPOCH,
@@ -35,6 +47,41 @@ export function resolveMember(
       `member epoch (${received}) than the one known by the group coordinator ` +
       `(${member.memberEpoch}). The member must abandon all its partitions and rejoin.`,
   )
+}
+
+/** @throws KafkaError UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID */
+export function requestingMember(
+  group: StreamsGroup,
+  { memberId, instanceId }: StreamsGroupHeartbeatRequest,
+): StreamsGroupMember {
+  return instanceId === null
+    ? group.requireMember(memberId)
+    : group.requireStaticMember(memberId, instanceId)
+}
+
+/** Returns a member that inherits the tasks of a static member that has left. */
+function successorOf(
+  group: StreamsGroup,
+  former: StreamsGroupMember,
+  memberId: string,
+  records: CoordinatorRecord[],
+): StreamsGroupMember {
+  requireReleased(former, memberId)
+  const { groupId } = group
+  const member = {
+    ...former,
+    memberId,
+    memberEpoch: JOINING_MEMBER_EPOCH,
+    previousMemberEpoch: JOINING_MEMBER_EPOCH,
+  }
+  // If the id is unchanged, the member and its session must not be removed.
+  if (former.memberId !== memberId) records.push(...memberTombstones(groupId, former.memberId))
+  records.push(
+    memberMetadataRecord(groupId, member),
+    targetAssignmentRecord(groupId, memberId, group.targetOf(former.memberId)),
+    currentAssignmentRecord(groupId, member),
+  )
+  return member
 }
 
 /** Checks whether the member missed its epoch bump and owns only tasks assigned to it. */
@@ -68,7 +115,9 @@ export function updatedMember(
   const { rebalanceTimeoutMs, clientTags } = request
   const clientId = context.clientId ?? ''
   const clientHost = `/${context.clientAddress}`
+  const isJoining = request.memberEpoch === JOINING_MEMBER_EPOCH
   const hasNoUpdates =
+    (request.instanceId ?? member.instanceId) === member.instanceId &&
     request.rackId === null &&
     rebalanceTimeoutMs === UNCHANGED &&
     request.topology === null &&
@@ -83,7 +132,7 @@ export function updatedMember(
     memberEpoch: member.memberEpoch,
     previousMemberEpoch: member.previousMemberEpoch,
     state: member.state,
-    instanceId: member.instanceId,
+    instanceId: request.instanceId ?? member.instanceId,
     rackId: request.rackId ?? member.rackId,
     clientId,
     clientHost,
@@ -91,7 +140,7 @@ export function updatedMember(
       rebalanceTimeoutMs === UNCHANGED ? member.rebalanceTimeoutMs : rebalanceTimeoutMs,
     topologyEpoch: request.topology?.epoch ?? member.topologyEpoch,
     processId: request.processId ?? member.processId,
-    userEndpoint: request.userEndpoint ?? member.userEndpoint,
+    userEndpoint: request.userEndpoint ?? (isJoining ? null : member.userEndpoint),
     clientTags: clientTags === null ? member.clientTags : tagsOf(clientTags),
     assignedTasks: member.assignedTasks,
     tasksPendingRevocation: member.tasksPendingRevocation,

@@ -4,6 +4,7 @@ import {
   differences,
   type EpochAssignment,
   MemberState,
+  NO_PARTITIONS,
 } from '../modern/current-assignment.js'
 import {
   type CurrentTasks,
@@ -76,39 +77,79 @@ function nextTasks(
   epoch: number,
   { targetEpoch, target, owners, owned }: TaskReconciliation,
 ): StreamsGroupMember {
-  const { processId, memberEpoch: previousMemberEpoch, assignedTasks } = member
+  const { processId, memberEpoch: previousMemberEpoch, assignedTasks: current } = member
+  const hasOtherCopy = (id: string, partition: number) =>
+    owners.hasCopy(processId, id, partition) && !current.standby.get(id)?.has(partition)
   const isFree = {
     active: (id: string, partition: number) =>
-      owners.activeOwner(id, partition) === undefined && !owners.hasCopy(processId, id, partition),
+      owners.activeOwner(id, partition) === undefined && !hasOtherCopy(id, partition),
     // Other processes may run the task as active or standby.
     standby: (id: string, partition: number) =>
-      owners.activeOwner(id, partition) !== processId && !owners.hasCopy(processId, id, partition),
+      (owners.activeOwner(id, partition) !== processId ||
+        current.active.get(id)?.has(partition) === true) &&
+      !owners.hasCopy(processId, id, partition),
   }
-  const active = differences(assignedTasks.active, target.active, isFree.active)
-  const standby = differences(assignedTasks.standby, target.standby, isFree.standby)
-  const warmup = differences(assignedTasks.warmup, target.warmup, isFree.standby)
+  const active = differences(current.active, target.active, isFree.active)
+  const standby = differences(current.standby, target.standby, isFree.standby)
+  const warmup = differences(current.warmup, target.warmup, isFree.standby)
+  // A task that changes its role stays with the member, which can then keep the task's state open.
+  const toPromote = filtered(standby.toRevoke, (id, partition) =>
+    target.active.get(id)?.has(partition),
+  )
   const toRevoke = {
     active: active.toRevoke,
-    standby: standby.toRevoke,
+    standby: filtered(standby.toRevoke, (id, partition) => !toPromote.get(id)?.has(partition)),
     warmup: warmup.toRevoke,
   }
   const hasToRevoke = KINDS.some((kind) => toRevoke[kind].size > 0)
   if (hasToRevoke && ownsAny(owned, toRevoke)) {
+    const free = assigned({ kept: NO_PARTITIONS, toAssign: standby.toAssign }, epoch)
+    const demoted = filtered(free, (id, partition) => current.active.get(id)?.has(partition))
     return withProgress(member, {
       memberEpoch: epoch,
       previousMemberEpoch,
       state: MemberState.UNREVOKED_PARTITIONS,
-      assignedTasks: { active: active.kept, standby: standby.kept, warmup: warmup.kept },
+      assignedTasks: {
+        active: active.kept,
+        standby: union(standby.kept, demoted, toPromote),
+        warmup: warmup.kept,
+      },
       tasksPendingRevocation: toRevoke,
     })
   }
   const hasUnreleased = [active, standby, warmup].some((each) => each.hasUnreleased)
   const withNew = (each: typeof active): EpochAssignment => assigned(each, targetEpoch)
+  const nowActive = withNew(active)
+  const waiting = filtered(toPromote, (id, partition) => !nowActive.get(id)?.has(partition))
   return withProgress(member, {
     memberEpoch: targetEpoch,
     previousMemberEpoch,
     state: hasUnreleased ? MemberState.UNRELEASED_PARTITIONS : MemberState.STABLE,
-    assignedTasks: { active: withNew(active), standby: withNew(standby), warmup: withNew(warmup) },
+    assignedTasks: {
+      active: nowActive,
+      standby: union(withNew(standby), waiting),
+      warmup: withNew(warmup),
+    },
     tasksPendingRevocation: NO_CURRENT_TASKS,
   })
+}
+
+function filtered(
+  tasks: EpochAssignment,
+  keeps: (subtopologyId: string, partition: number) => boolean | undefined,
+): EpochAssignment {
+  const kept = new Map<string, ReadonlyMap<number, number>>()
+  for (const [id, epochs] of tasks) {
+    const rest = [...epochs].filter(([partition]) => keeps(id, partition))
+    if (rest.length > 0) kept.set(id, new Map(rest))
+  }
+  return kept
+}
+
+function union(...parts: readonly EpochAssignment[]): EpochAssignment {
+  const all = new Map<string, ReadonlyMap<number, number>>()
+  for (const part of parts) {
+    for (const [id, epochs] of part) all.set(id, new Map([...(all.get(id) ?? []), ...epochs]))
+  }
+  return all
 }

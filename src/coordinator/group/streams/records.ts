@@ -22,7 +22,7 @@ import type { StreamsTopology } from './topology.js'
 
 /** The streams group records (Kafka's `StreamsCoordinatorRecordHelpers`). */
 
-/** The version of all these records in Kafka 4.3. */
+/** The version of all these records in Kafka 4.4. */
 const VERSION = 0
 
 function record<V>(schema: AnyMessage, key: unknown, value: V | null): CoordinatorRecord {
@@ -61,7 +61,7 @@ export interface GroupEpoch {
 }
 
 export function groupEpochRecord(
-  groupId: string,
+  { groupId, descriptionEpochs }: StreamsGroup,
   { epoch, metadataHash, validatedTopologyEpoch, assignmentConfigs }: GroupEpoch,
 ): CoordinatorRecord {
   return record<StreamsGroupMetadataValue>(
@@ -71,6 +71,7 @@ export function groupEpochRecord(
       epoch,
       metadataHash,
       validatedTopologyEpoch,
+      ...descriptionEpochs,
       lastAssignmentConfigs: [...assignmentConfigs].map(([key, value]) => ({ key, value })),
     },
   )

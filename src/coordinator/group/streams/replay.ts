@@ -49,6 +49,8 @@ export const streamsGroupReplay = (store: GroupStore, onMemberRemoved: MemberRem
       }),
       onGroup: (group, value: StreamsGroupMetadataValue) => {
         group.validatedTopologyEpoch = value.validatedTopologyEpoch
+        const { storedDescriptionTopologyEpoch, failedDescriptionTopologyEpoch } = value
+        group.descriptionEpochs = { storedDescriptionTopologyEpoch, failedDescriptionTopologyEpoch }
         group.assignmentConfigs = tagsOf(value.lastAssignmentConfigs ?? [])
       },
     },

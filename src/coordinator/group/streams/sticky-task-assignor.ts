@@ -10,6 +10,7 @@ import {
   type TaskAssignor,
   TaskAssignorError,
   type TaskGroup,
+  type TaskMember,
   type TaskSubtopology,
 } from './task-assignor.js'
 import { NO_TASKS, type Tasks } from './tasks.js'
@@ -49,8 +50,8 @@ export interface Task {
   readonly subtopologyId: string
   readonly partition: number
   readonly isStateful: boolean
-  /** The owners in the previous assignment. */
   formerActive: Member | undefined
+  /** The members that have its state, best first. */
   formerStandbys: readonly Member[]
   active: Member | undefined
   standbys: readonly Member[]
@@ -76,14 +77,17 @@ class TaskAssignmentBuilder {
     for (const each of tasks.values()) for (const task of each) allTasks.push(task)
     this.tasks = allTasks
     const processes = new Map<string, Process>()
-    this.members = [...group.members].map(([memberId, { processId, target }]) => {
+    const copies = new Map<Task, StateCopy[]>()
+    this.members = [...group.members].map(([memberId, spec]) => {
+      const { processId } = spec
       const process = processes.get(processId) ?? new Process()
       processes.set(processId, process)
       const member = process.addMember(memberId)
-      recordPreviousOwner(member, target, tasks)
+      recordState(member, spec, tasks, copies)
       return member
     })
-    this.#processes = inKafkaOrder(processes, this.members.length)
+    for (const [task, each] of copies) task.formerStandbys = ranked(each)
+    this.#processes = inKafkaOrder(processes, group)
     this.#numStandbyReplicas = group.configs.numStandbyReplicas
     const stateful = this.tasks.filter(({ isStateful }) => isStateful).length
     const all = this.tasks.length + stateful * this.#numStandbyReplicas
@@ -197,30 +201,60 @@ function tasksOf(subtopologyId: string, { taskCount, isStateful }: TaskSubtopolo
   return tasks
 }
 
+/** A member's copy of a task's state. */
+interface StateCopy {
+  readonly member: Member
+  /** False for state that is only left on disk. */
+  readonly isStandby: boolean
+  offset: bigint
+}
+
 /** @param tasks by subtopology and partition */
-function recordPreviousOwner(
+function recordState(
   member: Member,
-  target: Tasks,
+  { tasks: { active, standby }, taskOffsets }: TaskMember,
   tasks: ReadonlyMap<string, readonly Task[]>,
-) {
-  for (const [id, partitions] of target.active) {
+  copies: Map<Task, StateCopy[]>,
+): void {
+  const addCopy = (task: Task | undefined, isStandby: boolean, offset: bigint): void => {
+    if (task === undefined) return
+    const known = copies.get(task) ?? []
+    const last = known.at(-1)
+    if (last?.member === member) last.offset = offset
+    else known.push({ member, isStandby, offset })
+    copies.set(task, known)
+  }
+  for (const [id, partitions] of active) {
     for (const partition of partitions) {
       const task = tasks.get(id)?.[partition]
       if (task) task.formerActive = member
     }
   }
-  for (const [id, partitions] of target.standby) {
-    for (const partition of partitions) {
-      const task = tasks.get(id)?.[partition]
-      if (task) task.formerStandbys = [...task.formerStandbys, member]
-    }
+  for (const [id, partitions] of standby) {
+    for (const partition of partitions) addCopy(tasks.get(id)?.[partition], true, 0n)
+  }
+  for (const { subtopologyId, partition, offset } of taskOffsets) {
+    addCopy(tasks.get(subtopologyId)?.[partition], false, offset)
   }
 }
 
-/** Orders the processes like Kafka's hash map, whose initial capacity is the member count. */
-function inKafkaOrder(processes: ReadonlyMap<string, Process>, memberCount: number): Process[] {
-  const buckets = bucketsOfGrownMap(processes.size, bucketsOfCapacity(memberCount))
-  return inHashOrder(processes.keys(), javaHashCode, buckets).map((id) => processes.get(id)!)
+/** Orders standby members first, and then those with more state. */
+function ranked(copies: StateCopy[]): Member[] {
+  return copies
+    .sort((a, b) => Number(b.isStandby) - Number(a.isStandby) || Number(b.offset - a.offset))
+    .map(({ member }) => member)
+}
+
+/**
+ * Orders the processes like Kafka's hash map, whose initial capacity is the member count. Kafka
+ * fills it with `computeIfAbsent`, which prepends to a bucket and grows the map only on the next
+ * call.
+ */
+function inKafkaOrder(processes: ReadonlyMap<string, Process>, { members }: TaskGroup): Process[] {
+  const beforeLast = new Set([...members.values()].slice(0, -1).map(({ processId }) => processId))
+  const buckets = bucketsOfGrownMap(beforeLast.size, bucketsOfCapacity(members.size))
+  const newestFirst = [...processes.keys()].reverse()
+  return inHashOrder(newestFirst, javaHashCode, buckets).map((id) => processes.get(id)!)
 }
 
 function hasTask(process: Process, { active, standbys }: Task): boolean {
@@ -228,18 +262,20 @@ function hasTask(process: Process, { active, standbys }: Task): boolean {
 }
 
 /**
- * Returns the least loaded of a task's previous standby members.
+ * Returns the least loaded of the members that have a task's state.
  *
- * @param task if given, processes that already have it are skipped. Like Kafka, this gives up if
- *   the first member's process has it, regardless of the others.
+ * @param task if given, processes that already have it are skipped
  */
 function leastLoaded(members: readonly Member[], task?: Task): Member | undefined {
-  const [first] = members
-  if (first === undefined || (task && hasTask(first.process, task))) return undefined
-  let least = first
+  let least: Member | undefined
   for (const member of members) {
-    const isLess = member.process.load < least.process.load && member.taskCount < least.taskCount
-    if (isLess && !(task && hasTask(member.process, task))) least = member
+    if (task && hasTask(member.process, task)) continue
+    if (
+      !least ||
+      (member.process.load < least.process.load && member.taskCount < least.taskCount)
+    ) {
+      least = member
+    }
   }
   return least
 }

@@ -184,14 +184,28 @@ export function stateValue(state: MemberState): number {
 export function sameMetadata(a: StreamsGroupMember, b: StreamsGroupMember): boolean {
   if (a === b) return true
   return (
-    a.rackId === b.rackId &&
+    a.instanceId === b.instanceId &&
     a.clientId === b.clientId &&
     a.clientHost === b.clientHost &&
     a.rebalanceTimeoutMs === b.rebalanceTimeoutMs &&
+    sameEndpoint(a, b) &&
+    samePlacement(a, b)
+  )
+}
+
+export function sameEndpoint(
+  { userEndpoint: a }: StreamsGroupMember,
+  { userEndpoint: b }: StreamsGroupMember,
+): boolean {
+  return a?.host === b?.host && a?.port === b?.port
+}
+
+/** Compares the fields on which the placement of tasks can depend. */
+export function samePlacement(a: StreamsGroupMember, b: StreamsGroupMember): boolean {
+  return (
+    a.rackId === b.rackId &&
     a.topologyEpoch === b.topologyEpoch &&
     a.processId === b.processId &&
-    a.userEndpoint?.host === b.userEndpoint?.host &&
-    a.userEndpoint?.port === b.userEndpoint?.port &&
     a.clientTags.size === b.clientTags.size &&
     [...a.clientTags].every(([key, value]) => b.clientTags.get(key) === value)
   )

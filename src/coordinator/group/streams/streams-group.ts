@@ -2,6 +2,7 @@ import type { StreamsGroupHeartbeatResponse } from '../../../protocol/schema/str
 import { ModernGroup } from '../modern/modern-group.js'
 import type { CommitRules } from '../modern/offset-validation.js'
 import { isReconciledTo, newMember, type StreamsGroupMember } from './streams-group-member.js'
+import { NO_TASK_OFFSETS, type TaskOffsets } from './task-offsets.js'
 import { TaskOwners } from './task-owners.js'
 import { NO_TASKS, type Tasks } from './tasks.js'
 import {
@@ -22,7 +23,9 @@ export type StreamsGroupState = 'Empty' | 'NotReady' | 'Assigning' | 'Reconcilin
 /** A group of Kafka Streams applications (KIP-1071; Kafka's `StreamsGroup`). */
 export class StreamsGroup extends ModernGroup<StreamsGroupMember, Tasks> {
   /** The topology epoch at the last group epoch bump, or -1 if its topics were not ready. */
-  validatedTopologyEpoch = 0
+  validatedTopologyEpoch = -1
+  /** Only Kafka's topology description plug-in uses these epochs. They are preserved for it. */
+  descriptionEpochs = { storedDescriptionTopologyEpoch: -1, failedDescriptionTopologyEpoch: -1 }
   /** The assignor configs with which the target assignment was computed. */
   assignmentConfigs: ReadonlyMap<string, string> = new Map()
   /** The current task owners, including members that have not yet released a task. */
@@ -37,6 +40,8 @@ export class StreamsGroup extends ModernGroup<StreamsGroupMember, Tasks> {
   endpoints = new WeakMap<StreamsGroupMember, EndpointPartitions>()
   /** Soft state: incremented when the tasks of a member with an endpoint change. */
   endpointEpoch = 0
+  /** Soft state: the reported task offsets by member id. */
+  readonly taskOffsets = new Map<string, TaskOffsets>()
   /** Soft state: the member that requested a shutdown of the whole application. */
   shutdownRequestedBy: string | undefined
 
@@ -83,6 +88,10 @@ export class StreamsGroup extends ModernGroup<StreamsGroupMember, Tasks> {
     return this.targetAssignment.get(memberId) ?? NO_TASKS
   }
 
+  offsetsOf(memberId: string): TaskOffsets {
+    return this.taskOffsets.get(memberId) ?? NO_TASK_OFFSETS
+  }
+
   /** Returns the id of the subtopology that reads the topic. */
   subtopologyOf(topic: string): string | undefined {
     return this.#subtopologies.get(topic)
@@ -100,6 +109,7 @@ export class StreamsGroup extends ModernGroup<StreamsGroupMember, Tasks> {
 
   override removeMember(memberId: string): void {
     super.removeMember(memberId)
+    this.taskOffsets.delete(memberId)
     if (this.isEmpty) this.shutdownRequestedBy = undefined
   }
 

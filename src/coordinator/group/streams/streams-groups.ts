@@ -2,14 +2,21 @@ import type { StreamsGroupHeartbeatRequest } from '../../../protocol/schema/stre
 import type { CoordinatorRecord } from '../../runtime/record.js'
 import type { Outcome } from '../../runtime/state-machine.js'
 import type { GroupRequestContext, GroupServices } from '../group-services.js'
+import { atEpoch } from '../modern/current-assignment.js'
 import { MemberTimeouts } from '../modern/member-timeouts.js'
-import { LEAVING_MEMBER_EPOCH } from '../modern/modern-member.js'
+import { LEAVING_MEMBER_EPOCH, LEAVING_STATIC_MEMBER_EPOCH } from '../modern/modern-member.js'
 import { type DescribedStreamsGroup, describedGroup } from './description.js'
 import { StreamsGroupHeartbeat, type StreamsHeartbeat, streamsLeaveResponse } from './heartbeat.js'
-import { groupEpochRecord, memberTombstones } from './records.js'
+import { requestingMember } from './membership.js'
+import {
+  currentAssignmentRecord,
+  groupEpochRecord,
+  memberTombstones,
+  targetAssignmentMetadataRecord,
+} from './records.js'
 import { StreamsSettings } from './settings.js'
 import type { StreamsGroup } from './streams-group.js'
-import type { StreamsGroupMember } from './streams-group-member.js'
+import { NO_CURRENT_TASKS, type StreamsGroupMember } from './streams-group-member.js'
 import { StreamsTargets } from './targets.js'
 
 /** Handles the requests and timeouts of one partition's streams groups. */
@@ -38,11 +45,15 @@ export class StreamsGroups {
     request: StreamsGroupHeartbeatRequest,
   ): Outcome<StreamsHeartbeat> {
     const { groupId, memberId, memberEpoch } = request
-    if (memberEpoch !== LEAVING_MEMBER_EPOCH) return this.#heartbeat.run(context, request)
+    if (memberEpoch > LEAVING_MEMBER_EPOCH) return this.#heartbeat.run(context, request)
     const group = this.services.groups.requireStreams(groupId)
     if (request.shutdownApplication) group.shutdownRequestedBy ??= memberId
+    const member = requestingMember(group, request)
+    const isTemporary = memberEpoch === LEAVING_STATIC_MEMBER_EPOCH
     return {
-      records: fence(group, group.requireMember(memberId)),
+      records: isTemporary
+        ? [currentAssignmentRecord(groupId, asLeftStaticMember(member))]
+        : fence(group, member),
       response: { response: streamsLeaveResponse(memberId, memberEpoch), missingTopics: [] },
     }
   }
@@ -64,8 +75,20 @@ function fence(group: StreamsGroup, { memberId }: StreamsGroupMember): Coordinat
   const { groupId, groupEpoch } = group
   return [
     ...memberTombstones(groupId, memberId),
-    groupEpochRecord(groupId, { ...epochOf(group), epoch: groupEpoch + 1 }),
+    groupEpochRecord(group, { ...epochOf(group), epoch: groupEpoch + 1 }),
+    ...(group.size > 1 ? [] : [targetAssignmentMetadataRecord(groupId, groupEpoch + 1, 0)]),
   ]
+}
+
+/** Keeps the tasks until the session expires, at assignment epoch 0, which is valid for any successor. */
+function asLeftStaticMember(member: StreamsGroupMember): StreamsGroupMember {
+  const { assignedTasks } = member
+  return {
+    ...member,
+    memberEpoch: LEAVING_STATIC_MEMBER_EPOCH,
+    assignedTasks: { ...assignedTasks, active: atEpoch(assignedTasks.active, 0) },
+    tasksPendingRevocation: NO_CURRENT_TASKS,
+  }
 }
 
 function epochOf({ metadataHash, validatedTopologyEpoch, assignmentConfigs }: StreamsGroup) {

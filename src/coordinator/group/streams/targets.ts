@@ -11,8 +11,9 @@ import { targetAssignmentMetadataRecord, targetAssignmentRecord } from './record
 import { type StreamsSettings, standbyReplicasOf } from './settings.js'
 import { stickyTaskAssignor } from './sticky-task-assignor.js'
 import type { StreamsGroup } from './streams-group.js'
-import type { StreamsGroupMember } from './streams-group-member.js'
+import { idsOf, type StreamsGroupMember } from './streams-group-member.js'
 import type { TaskGroup, TaskMember } from './task-assignor.js'
+import type { TaskOffsets } from './task-offsets.js'
 import { NO_TASKS, type Tasks } from './tasks.js'
 import type { ConfiguredTopology } from './topology.js'
 
@@ -21,6 +22,12 @@ export interface AssignedEpoch {
   readonly groupEpoch: number
   readonly topology: ConfiguredTopology
   readonly configs: ReadonlyMap<string, string>
+}
+
+/** The member that sent a heartbeat, with the request applied. */
+export interface MemberUpdate {
+  readonly member: StreamsGroupMember
+  readonly offsets: TaskOffsets
 }
 
 export interface TaskTarget {
@@ -58,7 +65,7 @@ export class StreamsTargets {
   /** @throws KafkaError UNKNOWN_SERVER_ERROR if the assignor fails */
   update(
     group: StreamsGroup,
-    updated: StreamsGroupMember | undefined,
+    updated: MemberUpdate | undefined,
     assigned: AssignedEpoch,
   ): TaskTarget {
     const { groupId, assignmentEpoch: epoch } = group
@@ -78,7 +85,7 @@ export class StreamsTargets {
 
   #assign(
     group: StreamsGroup,
-    updated: StreamsGroupMember | undefined,
+    updated: MemberUpdate | undefined,
     { groupEpoch, topology, configs }: AssignedEpoch,
     nowMs: number,
   ): TaskTarget {
@@ -102,7 +109,7 @@ export class StreamsTargets {
     }
     return {
       epoch: groupEpoch,
-      tasks: updated === undefined ? NO_TASKS : targetOf(updated.memberId),
+      tasks: updated === undefined ? NO_TASKS : targetOf(updated.member.memberId),
       records: newTargetRecords(group, target, RECORDS),
     }
   }
@@ -112,19 +119,30 @@ function delayTimer(groupId: string): TimerId {
   return { kind: 'streams', name: 'initial rebalance', key: groupId }
 }
 
-function targetOf(group: StreamsGroup, member: StreamsGroupMember | undefined): Tasks {
-  return member === undefined ? NO_TASKS : group.targetOf(member.memberId)
+/** A static member inherits the target of its previous incarnation. */
+function targetOf(group: StreamsGroup, updated: MemberUpdate | undefined): Tasks {
+  if (updated === undefined) return NO_TASKS
+  const { member } = updated
+  return group.targetOf((group.staticMember(member.instanceId) ?? member).memberId)
 }
 
 /** Returns the members after the update, in the iteration order of Kafka's map. */
 function specOf(
   group: StreamsGroup,
-  updated: StreamsGroupMember | undefined,
+  updated: MemberUpdate | undefined,
 ): ReadonlyMap<string, TaskMember> {
+  const updatedId = updated?.member.memberId
+  const formerId = group.staticMember(updated?.member.instanceId ?? null)?.memberId
   const spec = new Map<string, TaskMember>()
-  for (const memberId of group.memberIdsToAssign(updated?.memberId)) {
-    const { processId } = memberId === updated?.memberId ? updated : group.member(memberId)!
-    spec.set(memberId, { processId, target: group.targetOf(memberId) })
+  for (const id of group.memberIdsToAssign(
+    updatedId,
+    formerId === updatedId ? undefined : formerId,
+  )) {
+    const { member, offsets } =
+      id === updatedId ? updated! : { member: group.member(id)!, offsets: group.offsetsOf(id) }
+    const { active, standby } = member.assignedTasks
+    const tasks = { active: idsOf(active), standby: idsOf(standby) }
+    spec.set(id, { processId: member.processId, tasks, taskOffsets: offsets.taskOffsets })
   }
   return spec
 }

@@ -1,12 +1,15 @@
 import { PartitionAssignorError } from '../modern/assignor.js'
+import type { TaskOffset } from './task-offsets.js'
 import type { Tasks } from './tasks.js'
 
-/** A member as an assignor sees it (Kafka's `AssignmentMemberSpec`). */
+/** A member as an assignor sees it (Kafka's `MemberAssignmentState`). */
 export interface TaskMember {
   /** Members with the same process id share their state on disk. */
   readonly processId: string
-  /** The previous target assignment, which is empty for a new member. */
-  readonly target: Tasks
+  /** The currently assigned tasks. */
+  readonly tasks: Pick<Tasks, 'active' | 'standby'>
+  /** The state that the member reports having on disk. */
+  readonly taskOffsets: readonly TaskOffset[]
 }
 
 /** A group as an assignor sees it (Kafka's `GroupSpec`). */

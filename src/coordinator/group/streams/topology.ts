@@ -15,6 +15,7 @@ export const StreamsStatus = {
   MISSING_INTERNAL_TOPICS: 3,
   SHUTDOWN_APPLICATION: 4,
   ASSIGNMENT_DELAYED: 5,
+  MISSING_CLIENT_TAGS: 6,
 } as const
 export type StreamsStatus = (typeof StreamsStatus)[keyof typeof StreamsStatus]
 

@@ -73,6 +73,7 @@ export const logConfigs = {
   'log.roll.ms': long(null, 'HIGH'),
   'log.segment.bytes': int(1_073_741_824, 'HIGH', atLeast(1_048_576)),
   'log.segment.delete.delay.ms': long(60_000, 'HIGH', atLeast(0)),
+  'max.decompressed.message.bytes': int(2_147_483_639, 'MEDIUM', between(1, 2_147_483_639)),
   'message.max.bytes': int(1_048_588, 'HIGH', atLeast(0)),
   'min.insync.replicas': int(1, 'HIGH', atLeast(1)),
   'num.partitions': int(1, 'MEDIUM', atLeast(1)),

@@ -6,6 +6,8 @@ export const remoteStorageConfigs = {
   'follower.fetch.last.tiered.offset.enable': bool(false, 'MEDIUM'),
   'log.local.retention.bytes': long(-2, 'MEDIUM', atLeast(-2)),
   'log.local.retention.ms': long(-2, 'MEDIUM', atLeast(-2)),
+  'log.remote.copy.lag.bytes': long(-1, 'MEDIUM', atLeast(-1)),
+  'log.remote.copy.lag.ms': long(0, 'MEDIUM', atLeast(-1)),
   'remote.fetch.max.wait.ms': int(500, 'MEDIUM', atLeast(1)),
   'remote.list.offsets.request.timeout.ms': long(30_000, 'MEDIUM', atLeast(1)),
   'remote.log.index.file.cache.total.size.bytes': long(1_073_741_824, 'LOW', atLeast(1)),

@@ -38,6 +38,8 @@ export const securityConfigs = {
   'sasl.login.retry.backoff.ms': long(100, 'LOW'),
   'sasl.mechanism.controller.protocol': string('GSSAPI', 'HIGH'),
   'sasl.mechanism.inter.broker.protocol': string('GSSAPI', 'MEDIUM'),
+  'sasl.oauthbearer.allow.unverified.audience': bool(false, 'MEDIUM'),
+  'sasl.oauthbearer.allow.unverified.issuer': bool(false, 'MEDIUM'),
   'sasl.oauthbearer.assertion.algorithm': string(
     'RS256',
     'MEDIUM',

@@ -8,6 +8,11 @@ export const coordinatorDocumentation: Readonly<
     'Maximum time in ms that a broker retries adding a partition to a transaction.',
   'add.partitions.to.txn.retry.backoff.ms':
     'Delay in ms between attempts to add a partition to a transaction.',
+  'errors.deadletterqueue.auto.create.topics.enable':
+    'Whether the dead-letter topic of a share group is created if it does not exist.',
+  'errors.deadletterqueue.topic.name.prefix': 'Required prefix of the names of dead-letter topics.',
+  'group.consumer.assignor.offload.enable':
+    'Whether assignments of consumer groups are computed in a background thread.',
   'group.consumer.assignors':
     'Server-side assignors for consumer groups: uniform, range. The first is the default.',
   'group.consumer.migration.policy':
@@ -27,11 +32,31 @@ export const coordinatorDocumentation: Readonly<
   'group.max.session.timeout.ms': 'Maximum session timeout in ms for members of classic groups.',
   'group.max.size': 'Maximum number of members in a classic group.',
   'group.min.session.timeout.ms': 'Minimum session timeout in ms for members of classic groups.',
+  'group.share.assignor.offload.enable':
+    'Whether assignments of share groups are computed in a background thread.',
   'group.share.assignors': 'The assignor of share groups: simple.',
+  'group.share.dlq.manager.class.name': 'Java class that writes to dead-letter topics.',
   'group.share.initialize.retry.interval.ms':
     'Delay in ms between attempts to initialize a share partition.',
   'group.share.max.share.sessions': 'Maximum number of share sessions per broker.',
   'group.share.persister.class.name': 'Java class that persists share group state.',
+  'group.streams.acceptable.recovery.lag':
+    'Lag in records up to which a streams member treats a task as caught up.',
+  'group.streams.assignor.offload.enable':
+    'Whether assignments of streams groups are computed in a background thread.',
+  'group.streams.assignors': 'Task assignors for streams groups. Only sticky is supported.',
+  'group.streams.max.warmup.replicas':
+    'Highest number of warm-up tasks that a streams group may configure.',
+  'group.streams.min.task.offset.interval.ms':
+    'Lowest task offset interval in ms that a streams group may configure.',
+  'group.streams.num.warmup.replicas':
+    'Maximum number of warm-up tasks in a streams group. Kafka 4.4 does not assign any yet.',
+  'group.streams.rack.aware.assignment.tags':
+    'Client tags that members of streams groups should set. Members without them receive a warning.',
+  'group.streams.task.offset.interval.ms':
+    'Interval in ms at which streams members report the offsets of their tasks.',
+  'group.streams.topology.description.plugin.class':
+    'Java class that stores the topology descriptions of streams groups.',
   'offset.metadata.max.bytes': 'Maximum size in bytes of the metadata in an offset commit.',
   'offsets.commit.timeout.ms': 'Time in ms to wait for an offset commit to be replicated.',
   'offsets.load.buffer.size': 'Read size in bytes when loading groups and offsets.',

@@ -33,6 +33,8 @@ export const logDocumentation: Readonly<Partial<Record<keyof typeof logConfigs, 
   'log.retention.minutes': 'Retention time in minutes, used if log.retention.ms is not set.',
   'log.roll.hours': 'Segment roll time in hours, used if log.roll.ms is not set.',
   'log.roll.jitter.hours': 'Segment roll jitter in hours, used if log.roll.jitter.ms is not set.',
+  'max.decompressed.message.bytes':
+    'Maximum size in bytes of one record in a compressed batch, after decompression.',
   'num.partitions': 'Default number of partitions for new topics.',
   'num.recovery.threads.per.data.dir':
     'Number of threads per directory for recovering and closing logs.',

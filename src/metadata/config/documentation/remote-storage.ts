@@ -6,6 +6,10 @@ export const remoteStorageDocumentation: Readonly<
 > = {
   'follower.fetch.last.tiered.offset.enable':
     'Whether a new follower starts after the last offset in remote storage.',
+  'log.remote.copy.lag.bytes':
+    'Bytes that must follow a segment before it is copied to remote storage; -1 uses the local retention size.',
+  'log.remote.copy.lag.ms':
+    'Age in ms at which a segment is copied to remote storage; -1 uses the local retention time.',
   'remote.fetch.max.wait.ms': 'Maximum time in ms that a fetch waits for remote storage.',
   'remote.list.offsets.request.timeout.ms':
     'Maximum time in ms that ListOffsets waits for remote storage.',

@@ -36,6 +36,10 @@ export const securityDocumentation: Readonly<Record<keyof typeof securityConfigs
   'sasl.login.retry.backoff.ms': 'Initial delay in ms between login attempts.',
   'sasl.mechanism.controller.protocol': 'SASL mechanism for connections to controllers.',
   'sasl.mechanism.inter.broker.protocol': 'SASL mechanism for connections between brokers.',
+  'sasl.oauthbearer.allow.unverified.audience':
+    'Whether signed tokens with any audience are accepted if no expected audience is set.',
+  'sasl.oauthbearer.allow.unverified.issuer':
+    'Whether signed tokens from any issuer are accepted if no expected issuer is set. They are, unless this is explicitly false.',
   'sasl.oauthbearer.assertion.algorithm': 'Signature algorithm for OAuth assertions.',
   'sasl.oauthbearer.assertion.claim.aud': 'The aud claim of OAuth assertions.',
   'sasl.oauthbearer.assertion.claim.exp.seconds': 'Lifetime in seconds of an OAuth assertion.',

@@ -11,6 +11,8 @@ export const topicDocumentation: Readonly<Record<TopicConfigName, string>> = {
   'compression.zstd.level': 'The zstd level when the broker compresses.',
   'delete.retention.ms':
     'Time in ms that a compacted topic retains tombstones, so that consumers can read them.',
+  'errors.deadletterqueue.group.enable':
+    'Whether share groups may use the topic as their dead-letter topic.',
   'file.delete.delay.ms': 'Delay in ms before the files of a deleted segment are removed.',
   'flush.messages': 'Number of records after which a log is flushed to disk.',
   'flush.ms': 'Time in ms after which unflushed records are flushed to disk.',
@@ -25,6 +27,8 @@ export const topicDocumentation: Readonly<Record<TopicConfigName, string>> = {
   'local.retention.ms':
     'Time in ms that segments are retained locally with tiered storage; -2 uses retention.ms.',
   'max.compaction.lag.ms': 'Maximum time in ms that a record remains ineligible for compaction.',
+  'max.decompressed.message.bytes':
+    'Maximum size in bytes of one record in a compressed batch, after decompression.',
   'max.message.bytes': 'Maximum size in bytes of a record batch, after compression.',
   'message.timestamp.after.max.ms':
     'Maximum time in ms that a record timestamp can be ahead of the broker clock.',
@@ -37,6 +41,10 @@ export const topicDocumentation: Readonly<Record<TopicConfigName, string>> = {
   'min.insync.replicas':
     'Minimum number of in-sync replicas required to accept a write with acks=all.',
   preallocate: 'Whether the file of a new segment is preallocated.',
+  'remote.copy.lag.bytes':
+    'Bytes that must follow a segment before it is copied to remote storage; -1 uses the local retention size.',
+  'remote.copy.lag.ms':
+    'Age in ms at which a segment is copied to remote storage; -1 uses the local retention time.',
   'remote.log.copy.disable': 'Whether copying segments to remote storage is disabled.',
   'remote.log.delete.on.disable': 'Whether remote data is deleted when tiered storage is disabled.',
   'remote.storage.enable': 'Whether tiered storage is enabled for the topic.',

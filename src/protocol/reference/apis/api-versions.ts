@@ -11,12 +11,15 @@ export const texts: ApiTexts = {
     2: CLIENT_THROTTLING,
     3: `${FLEXIBLE} Adds the client software name and version (KIP-511), and cluster features in the response (KIP-584).`,
     4: 'Supported features can have a minimum version of 0. Such features are omitted in version 3, whose clients cannot parse them.',
+    5: 'Adds the cluster and node that the client expects, which detects a misrouted connection (KIP-1242).',
   },
-  errors: ['UNSUPPORTED_VERSION', 'INVALID_REQUEST'],
+  errors: ['UNSUPPORTED_VERSION', 'INVALID_REQUEST', 'REBOOTSTRAP_REQUIRED'],
   request: {
     clientSoftwareName:
       'The client software name, such as `apache-kafka-java`. Only letters, digits, dots and dashes are allowed.',
     clientSoftwareVersion: 'The client software version.',
+    clusterId: 'The expected cluster id, or null if the client does not know it yet.',
+    nodeId: 'The expected node id. It is -1 if and only if `clusterId` is null.',
   },
   response: {
     errorCode:

@@ -8,9 +8,11 @@ export const texts: ApiTexts = {
     0: 'Initial version (KIP-229).',
     1: CLIENT_THROTTLING,
     2: FLEXIBLE,
+    3: 'Adds an error message for each group.',
   },
   errors: [
     'NON_EMPTY_GROUP',
+    'GROUP_DELETION_FAILED',
     'GROUP_ID_NOT_FOUND',
     'INVALID_GROUP_ID',
     'NOT_COORDINATOR',

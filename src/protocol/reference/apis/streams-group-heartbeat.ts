@@ -7,11 +7,13 @@ export const texts: ApiTexts = {
     'Handles the whole membership lifecycle in a streams group (KIP-1071): joining, heartbeating, receiving and revoking tasks, and leaving. The coordinator stores the topology, creates its internal topics, and assigns the tasks.',
   versions: {
     0: 'Initial version (KIP-1071).',
+    1: 'The broker can request a topology description (KIP-1331) and report missing client tags. The acceptable recovery lag has 64 bits.',
   },
   errors: [
     'UNKNOWN_MEMBER_ID',
     'FENCED_MEMBER_EPOCH',
     'UNRELEASED_INSTANCE_ID',
+    'FENCED_INSTANCE_ID',
     'GROUP_ID_NOT_FOUND',
     'GROUP_MAX_SIZE_REACHED',
     'STREAMS_INVALID_TOPOLOGY',
@@ -61,13 +63,16 @@ export const texts: ApiTexts = {
   response: {
     memberId: 'The member id.',
     memberEpoch: NEXT_MEMBER_EPOCH,
+    acceptableRecoveryLagLegacy: 'Unused, and always 0.',
+    topologyDescriptionRequired:
+      'Whether the member should send StreamsGroupTopologyDescriptionUpdate.',
     acceptableRecoveryLag:
       'The maximum lag, in records, at which a task counts as caught up and can be taken over.',
     taskOffsetIntervalMs:
       'The interval at which the member reports its task offsets, in milliseconds.',
     status: 'Conditions that currently affect the group. Null if there are none.',
     statusCode:
-      "0: the member's topology is stale. 1: source topics are missing. 2: copartitioned topics have different partition counts. 3: internal topics are missing. 4: the application must shut down.",
+      "0: the member's topology is stale. 1: source topics are missing. 2: copartitioned topics have different partition counts. 3: internal topics are missing. 4: the application must shut down. 5: the assignment is delayed. 6: the member lacks required client tags.",
     statusDetail: 'A description of the status, including the affected topics.',
     activeTasks: 'The assigned active tasks. Null if unchanged.',
     standbyTasks: 'The assigned standby tasks. Null if unchanged.',

@@ -12,6 +12,7 @@ export const texts: ApiTexts = {
     3: `${FLEXIBLE} Adds the member id and generation, which fence a consumer that has lost its partitions (KIP-447).`,
     4: TRANSACTION_ABORTABLE,
     5: 'The first commit adds the group to the transaction, so AddOffsetsToTxn is no longer needed (KIP-890).',
+    6: 'Identifies topics by id. Returns GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH instead of ILLEGAL_GENERATION where they apply (KIP-1319).',
   },
   errors: [
     'ILLEGAL_GENERATION',
@@ -24,6 +25,8 @@ export const texts: ApiTexts = {
     'COORDINATOR_NOT_AVAILABLE',
     'COORDINATOR_LOAD_IN_PROGRESS',
     'OFFSET_METADATA_TOO_LARGE',
+    'GROUP_ID_NOT_FOUND',
+    'UNKNOWN_TOPIC_ID',
     'UNKNOWN_TOPIC_OR_PARTITION',
     'GROUP_AUTHORIZATION_FAILED',
     'TOPIC_AUTHORIZATION_FAILED',

@@ -72,6 +72,12 @@ export const cluster = {
     reaction: 'A broker registers again. An admin client reports the error.',
     retriable: false,
   },
+  CONTROLLER_ID_NOT_REGISTERED: {
+    meaning: 'The controller id is not registered.',
+    cause: 'The controller never registered, or was already unregistered.',
+    reaction: 'The admin client reports the error.',
+    retriable: false,
+  },
   INCONSISTENT_CLUSTER_ID: {
     meaning: 'The node belongs to another cluster.',
     cause:

@@ -165,4 +165,16 @@ export const groups = {
     reaction: 'The instance with the old topology shuts down.',
     retriable: false,
   },
+  GROUP_DELETION_FAILED: {
+    meaning: 'The group was not deleted.',
+    cause: "A broker plug-in failed to delete the group's topology description.",
+    reaction: 'The client reports the error. The request can be repeated.',
+    retriable: false,
+  },
+  STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED: {
+    meaning: 'The topology description was not stored.',
+    cause: 'The broker plug-in that stores descriptions failed.',
+    reaction: 'The application continues. The broker may request the description again.',
+    retriable: false,
+  },
 } satisfies ErrorTexts

@@ -87,7 +87,7 @@ export const requests = {
   REBOOTSTRAP_REQUIRED: {
     meaning: "The client's metadata is stale, and the client must bootstrap again.",
     cause:
-      'Not returned by Apache Kafka 4. It lets a proxy in front of the cluster redirect clients.',
+      'The client reached a broker with another cluster id or node id than it expected, or a proxy redirects it.',
     reaction: 'The client discards its known brokers and reconnects to `bootstrap.servers`.',
     retriable: false,
   },

@@ -22,6 +22,10 @@ import {
   UnregisterBrokerRequest,
   UnregisterBrokerResponse,
 } from '../../schema/unregister-broker.js'
+import {
+  UnregisterControllerRequest,
+  UnregisterControllerResponse,
+} from '../../schema/unregister-controller.js'
 import { UpdateFeaturesRequest, UpdateFeaturesResponse } from '../../schema/update-features.js'
 import { type Examples, example } from './example.js'
 import {
@@ -157,6 +161,13 @@ export const clusterExamples: Examples = {
     { brokerId: 4 },
     UnregisterBrokerResponse,
     { errorCode: 102, errorMessage: null },
+  ),
+  UnregisterController: example(
+    'admin-1',
+    UnregisterControllerRequest,
+    { controllerId: 4 },
+    UnregisterControllerResponse,
+    { errorCode: 0, errorMessage: '' },
   ),
   ControllerRegistration: example(
     'controller-3',

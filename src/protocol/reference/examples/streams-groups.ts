@@ -6,6 +6,10 @@ import {
   StreamsGroupHeartbeatRequest,
   StreamsGroupHeartbeatResponse,
 } from '../../schema/streams-group-heartbeat.js'
+import {
+  StreamsGroupTopologyDescriptionUpdateRequest,
+  StreamsGroupTopologyDescriptionUpdateResponse,
+} from '../../schema/streams-group-topology-description-update.js'
 import { type Examples, example } from './example.js'
 import { MEMBER } from './scenario.js'
 
@@ -52,12 +56,34 @@ export const streamsGroupExamples: Examples = {
       memberId: MEMBER,
       memberEpoch: 1,
       heartbeatIntervalMs: 5000,
-      acceptableRecoveryLag: 10_000,
+      acceptableRecoveryLag: 10_000n,
       taskOffsetIntervalMs: 60_000,
       status: null,
       ...tasks,
       endpointInformationEpoch: 0,
     },
+  ),
+  StreamsGroupTopologyDescriptionUpdate: example(
+    'billing-1',
+    StreamsGroupTopologyDescriptionUpdateRequest,
+    {
+      groupId: 'billing',
+      memberId: MEMBER,
+      topologyEpoch: 0,
+      topologyDescription: {
+        subtopologies: [
+          {
+            subtopologyId: '0',
+            nodes: [
+              { name: 'read', nodeType: 1, sourceTopics: ['orders'], stores: [], successors: [] },
+            ],
+          },
+        ],
+        globalStores: [],
+      },
+    },
+    StreamsGroupTopologyDescriptionUpdateResponse,
+    fine,
   ),
   StreamsGroupDescribe: example(
     'admin-1',

@@ -220,6 +220,10 @@ export const internalTopics: MessageTexts = {
         'The group epoch, which increases when the members, their subscriptions or the subscribed partitions change.',
       validatedTopologyEpoch:
         'The last topology epoch whose topics were validated, or -1 if there is none.',
+      storedDescriptionTopologyEpoch:
+        'The topology epoch whose description a broker plug-in holds: -1 if none, -2 if unknown.',
+      failedDescriptionTopologyEpoch:
+        'The topology epoch whose description the plug-in rejected, or -1.',
       lastAssignmentConfigs: 'The group configs used for the last assignment.',
       'lastAssignmentConfigs.key': 'The config name.',
       'lastAssignmentConfigs.value': 'The config value as a string.',

@@ -199,6 +199,12 @@ export const metadataLog: MessageTexts = {
       'endPoints.name': 'The listener name.',
     },
   },
+  UnregisterControllerRecord: {
+    purpose: 'Removes the registration of a controller.',
+    fields: {
+      controllerId: 'The id of the controller.',
+    },
+  },
   ClearElrRecord: {
     purpose: 'Clears the eligible leader replicas of one topic or of all topics.',
     fields: {

@@ -13,6 +13,8 @@ import { TokenError } from './server.js'
 export interface SignedTokenRules {
   /** The token must name one of these audiences. If empty, it must not name any. */
   readonly audience: readonly string[]
+  /** Whether an empty `audience` accepts any audience instead. */
+  readonly allowsAnyAudience?: boolean
   readonly issuer: string | null
   readonly clockSkewSeconds: number
 }
@@ -27,7 +29,7 @@ export const localKeys = (keys: JSONWebKeySet): JWTVerifyGetKey => createLocalJW
 export async function verifiedClaims(
   token: string,
   keys: JWTVerifyGetKey,
-  { audience, issuer, clockSkewSeconds }: SignedTokenRules,
+  { audience, allowsAnyAudience, issuer, clockSkewSeconds }: SignedTokenRules,
   nowMs: number,
 ): Promise<JWTPayload> {
   try {
@@ -38,7 +40,7 @@ export async function verifiedClaims(
       currentDate: new Date(nowMs),
       requiredClaims: ['exp', 'iat'],
     })
-    if (audience.length === 0 && payload.aud !== undefined) {
+    if (audience.length === 0 && !allowsAnyAudience && payload.aud !== undefined) {
       throw new TokenError(
         'the token has an audience, but sasl.oauthbearer.expected.audience is not set',
       )

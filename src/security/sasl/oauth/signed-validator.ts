@@ -7,6 +7,7 @@ import { protocolViolation } from '../exchange.js'
 import { type TokenClaims, TokenError, type TokenValidator } from './server.js'
 
 const URL_SETTING = 'sasl.oauthbearer.jwks.endpoint.url'
+const ANY_ISSUER = 'sasl.oauthbearer.allow.unverified.issuer'
 const PROTOCOLS = ['file:', 'http:', 'https:']
 
 type Tokens = typeof import('./signed-tokens.js')
@@ -19,8 +20,13 @@ type Tokens = typeof import('./signed-tokens.js')
 export function signedValidator(settings: ListenerConfig, now: () => number): TokenValidator {
   const url = urlOf(settings.get(URL_SETTING))
   if (url.protocol === 'file:') keysIn(url)
+  const hasIssuer = settings.get('sasl.oauthbearer.expected.issuer') !== null
+  if (!hasIssuer && settings.originals.has(ANY_ISSUER) && !settings.get(ANY_ISSUER)) {
+    throw new ConfigException(`${ANY_ISSUER}=false requires sasl.oauthbearer.expected.issuer`)
+  }
   const rules = {
     audience: settings.get('sasl.oauthbearer.expected.audience'),
+    allowsAnyAudience: settings.get('sasl.oauthbearer.allow.unverified.audience'),
     issuer: settings.get('sasl.oauthbearer.expected.issuer'),
     clockSkewSeconds: settings.get('sasl.oauthbearer.clock.skew.seconds'),
   }

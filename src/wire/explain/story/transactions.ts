@@ -17,7 +17,7 @@ import {
   TxnOffsetCommitResponse,
 } from '../../../protocol/schema/txn-offset-commit.js'
 import { listed, placed } from '../../format.js'
-import { summarizer } from './sentence.js'
+import { summarizer, topicOf } from './sentence.js'
 
 const initProducerId = summarizer(
   InitProducerIdRequest,
@@ -55,16 +55,21 @@ const addOffsets = summarizer(AddOffsetsToTxnRequest, AddOffsetsToTxnResponse, (
   action: `adds the offsets of group ${request.groupId} to transaction ${request.transactionalId}`,
 }))
 
-const commitOffsets = summarizer(TxnOffsetCommitRequest, TxnOffsetCommitResponse, ({ request }) => {
-  const partitionNames = request.topics.flatMap(({ name, partitions }) =>
-    partitions.map(
-      (each) => `${placed(name, each.partitionIndex)} at offset ${each.committedOffset}`,
-    ),
-  )
-  return {
-    action: `commits ${listed(partitionNames)} for group ${request.groupId} in transaction ${request.transactionalId}`,
-  }
-})
+const commitOffsets = summarizer(
+  TxnOffsetCommitRequest,
+  TxnOffsetCommitResponse,
+  ({ request, background }) => {
+    const partitionNames = request.topics.flatMap(({ name, topicId, partitions }) =>
+      partitions.map(
+        (each) =>
+          `${placed(topicOf(background, name, topicId), each.partitionIndex)} at offset ${each.committedOffset}`,
+      ),
+    )
+    return {
+      action: `commits ${listed(partitionNames)} for group ${request.groupId} in transaction ${request.transactionalId}`,
+    }
+  },
+)
 
 const end = summarizer(EndTxnRequest, EndTxnResponse, ({ request }) => ({
   action: `${request.committed ? 'commits' : 'aborts'} transaction ${request.transactionalId}`,

@@ -2,14 +2,14 @@ import type { ControllerChannel } from '../../../../src/controller/channel.js'
 import type { DecisionContext } from '../../../../src/controller/decision.js'
 import { alterPartition } from '../../../../src/controller/topics/alter-partition.js'
 import type { BrokerConfig } from '../../../../src/metadata/config/broker-config.js'
-import { latestProductionLevels } from '../../../../src/metadata/features.js'
 import type { MetadataImage } from '../../../../src/metadata/image.js'
+import { bootstrapLevels } from '../../../../src/metadata/metadata-versions.js'
 import { decodeRecord, encodeRecord, type MetadataRecord } from '../../../../src/metadata/record.js'
 import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.js'
 import type { AlterPartitionRequest } from '../../../../src/protocol/schema/alter-partition.js'
 
 /** The latest production feature levels. */
-export const FEATURES: readonly MetadataRecord[] = [...latestProductionLevels].map(
+export const FEATURES: readonly MetadataRecord[] = [...bootstrapLevels()].map(
   ([name, featureLevel]) => ({ type: 'FeatureLevelRecord', data: { name, featureLevel } }),
 )
 

@@ -99,7 +99,15 @@ export class ShareRig {
   private constructor(readonly plane: DataPlane) {
     const { replicas, metadata, config, clocks, authorizer, disk, logger } = plane
     const { persister, shareSessions } = this
-    this.shares = new SharePartitions({ replicas, metadata, config, clocks, persister })
+    const deadLetters = { write: async () => true, close: () => {} }
+    this.shares = new SharePartitions({
+      replicas,
+      metadata,
+      config,
+      clocks,
+      persister,
+      deadLetters,
+    })
     const access = { shares: this.shares, shareSessions, metadata, authorizer }
     this.fetch = shareFetch({ ...access, config, clocks, replicas, disk, logger })
     this.acknowledge = shareAcknowledge(access)

@@ -106,6 +106,7 @@ export async function shareRig(options: Partial<SharePartitionOptions> = {}): Pr
     leaderEpoch: 0,
     settings: SETTINGS,
     resetOffset: async () => 0,
+    writeDeadLetters: async () => true,
     onChange: () => {},
     ...options,
     clock,

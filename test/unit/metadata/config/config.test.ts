@@ -278,7 +278,7 @@ t.test("validates a resource's settings as a whole", async (t) => {
   )
   t.equal(
     check(GROUP, { 'consumer.heartbeat.interval.ms': '16000' }),
-    'consumer.heartbeat.interval.ms must be less than or equal to group.consumer.max.heartbeat.interval.ms',
+    'consumer.heartbeat.interval.ms must be in the range 5000 to 15000 inclusive.',
   )
   t.equal(check(BROKER, { anything: 'goes' }, '1'), undefined)
   t.equal(check(CLIENT_METRICS, { 'interval.ms': '100', match: 'client_id=a.*' }), undefined)

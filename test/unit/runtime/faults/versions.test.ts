@@ -4,6 +4,7 @@ import t from 'tap'
 import { ApiKey } from '../../../../src/protocol/api-keys.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { KAFKA_RELEASES, releaseVersions } from '../../../../src/runtime/faults/release-versions.js'
+import { readAdvertised } from '../../../oracle/advertised.js'
 import {
   type Body,
   Fixture,
@@ -34,6 +35,13 @@ t.test('the table for 4.3 matches the response of Apache Kafka 4.3.1', async (t)
     compared++
   }
   t.ok(compared > 50)
+})
+
+t.test('the table for the latest release matches its recorded response', async (t) => {
+  const versions = releaseVersions(KAFKA_RELEASES.at(-1)!)
+  for (const { apiKey, minVersion: min, maxVersion: max } of await readAdvertised()) {
+    t.strictSame(versions.get(apiKey), { min, max }, `API ${apiKey}`)
+  }
 })
 
 t.test('well-known versions of older releases', async (t) => {

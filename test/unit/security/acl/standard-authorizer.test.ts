@@ -128,3 +128,24 @@ t.test('authorizes by resource type', async (t) => {
   t.ok(allowed({}, { ...denied, resourceName: 'orders2' }))
   t.ok(allowed({ patternType: PREFIXED }, denied), 'others begin so, too')
 })
+
+t.test('a host in CIDR notation matches the addresses of its subnet', async (t) => {
+  for (const [host, subject, isAllowed] of [
+    ['10.0.0.0/8', alice, true],
+    ['10.0.0.7/32', alice, true],
+    ['10.0.0.4/30', alice, true],
+    ['10.0.0.0/30', alice, false],
+    ['0.0.0.0/0', alice, true],
+    ['0.0.0.0/0', bob, false],
+    ['::/0', alice, false],
+    ['::/127', bob, true],
+    ['::/128', bob, false],
+    ['10.0.0.7/x', alice, false],
+  ] as const) {
+    const authorizer = authorizerWith([{ host, principal: 'User:*' }])
+    t.equal(authorizer.isAllowed(subject, READ, TOPIC, 'orders'), isAllowed, host)
+    t.equal(authorizer.authorizeByResourceType(subject, READ, TOPIC), isAllowed, host)
+  }
+  const denying = authorizerWith([{}, { host: '10.0.0.0/24', permissionType: DENY }])
+  t.notOk(denying.isAllowed(alice, READ, TOPIC, 'orders'))
+})

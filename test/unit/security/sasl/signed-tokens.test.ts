@@ -84,6 +84,17 @@ t.test('verifies tokens with a JWKS file', async (t) => {
   await t.rejects(validate(await tokenOf({}, unknown)), { name: 'TokenError' })
   const validateForAnybody = validatorWith(url, { [AUDIENCE]: '' })
   await t.rejects(validateForAnybody(await tokenOf()), /expected.audience is not set/)
+  const unverified = { [AUDIENCE]: '', 'sasl.oauthbearer.allow.unverified.audience': 'true' }
+  t.match(await validatorWith(url, unverified)(await tokenOf()), { principalName: 'alice' })
+  const withoutIssuer = new Map([
+    ...singleNodeProperties,
+    ['sasl.oauthbearer.jwks.endpoint.url', url],
+    ['sasl.oauthbearer.allow.unverified.issuer', 'false'],
+  ])
+  t.throws(
+    () => signedValidator(new Config(brokerConfigs, withoutIssuer), Date.now),
+    /requires sasl.oauthbearer.expected.issuer/,
+  )
   t.throws(() => validatorWith(`${url}x`), /jwks.endpoint.url: ENOENT/)
   t.throws(() => validatorWith('keys.json'), /must be a file, http or https URL/)
 })

@@ -28,7 +28,6 @@ const {
   NOT_ENOUGH_REPLICAS,
   REBALANCE_IN_PROGRESS,
   UNKNOWN_MEMBER_ID,
-  UNKNOWN_SERVER_ERROR,
 } = ErrorCode
 
 const ofMember = (answer: JoinAnswer | undefined) => answer?.errorCode
@@ -211,7 +210,7 @@ t.test('classic members join a consumer group', async (t) => {
   t.equal(await refused({ protocols: [] }), INCONSISTENT_GROUP_PROTOCOL)
   t.equal(await refused({}), MEMBER_ID_REQUIRED)
   const odd = [{ name: 'range', metadata: Buffer.from('odd') }]
-  t.equal(await refused({ memberId: 'x', protocols: odd }), UNKNOWN_SERVER_ERROR)
+  t.equal(await refused({ memberId: 'x', protocols: odd }), INCONSISTENT_GROUP_PROTOCOL)
   const first = groups.join({ memberId: 'first' })
   await settle()
   t.match(first.answer, {

@@ -107,42 +107,50 @@ t.test('any client can commit to an empty group', async (t) => {
   t.equal(await commit(groups, 'a', 2), UNKNOWN_MEMBER_ID)
 })
 
-t.test('transactional commits report stale epochs as illegal generations', async (t) => {
-  const groups = new TestConsumerGroups()
-  await groups.member('a').join()
-  const { coordinator, context } = groups.groups
-  const committed = async (memberId: string, generationId: number, topic = 'topic') => {
-    const answer = await coordinator.txnOffsetCommit(context, {
-      transactionalId: 'id',
-      groupId: GROUP,
-      producerId: 1,
-      producerEpoch: 0,
-      generationId,
-      memberId,
-      groupInstanceId: null,
-      topics: [
-        {
-          name: topic,
-          partitions: [
-            {
-              partitionIndex: 0,
-              committedOffset: 1n,
-              committedLeaderEpoch: -1,
-              committedMetadata: null,
-            },
-          ],
-        },
-      ],
-    })
-    return answer.topics[0]!.partitions[0]!.errorCode
-  }
-  t.equal(await committed('a', 2), NONE)
-  t.equal(await committed('a', 1), ILLEGAL_GENERATION)
-  t.equal(await committed('a', 1, 'unknown'), ILLEGAL_GENERATION)
-  t.equal(await committed('a', 3), ILLEGAL_GENERATION)
-  t.equal(await committed('b', 2), UNKNOWN_MEMBER_ID)
-  t.equal(await committed('', -1), NONE)
-})
+t.test(
+  'transactional commits before version 6 report stale epochs as illegal generations',
+  async (t) => {
+    const groups = new TestConsumerGroups()
+    await groups.member('a').join()
+    const { coordinator, context } = groups.groups
+    let apiVersion = 5
+    const committed = async (memberId: string, generationId: number, topic = 'topic') => {
+      const versioned = { ...context, apiVersion }
+      const answer = await coordinator.txnOffsetCommit(versioned, {
+        transactionalId: 'id',
+        groupId: GROUP,
+        producerId: 1,
+        producerEpoch: 0,
+        generationId,
+        memberId,
+        groupInstanceId: null,
+        topics: [
+          {
+            name: topic,
+            topicId: idOf(topic),
+            partitions: [
+              {
+                partitionIndex: 0,
+                committedOffset: 1n,
+                committedLeaderEpoch: -1,
+                committedMetadata: null,
+              },
+            ],
+          },
+        ],
+      })
+      return answer.topics[0]!.partitions[0]!.errorCode
+    }
+    t.equal(await committed('a', 2), NONE)
+    t.equal(await committed('a', 1), ILLEGAL_GENERATION)
+    t.equal(await committed('a', 1, 'unknown'), ILLEGAL_GENERATION)
+    t.equal(await committed('a', 3), ILLEGAL_GENERATION)
+    t.equal(await committed('b', 2), UNKNOWN_MEMBER_ID)
+    t.equal(await committed('', -1), NONE)
+    apiVersion = 6
+    t.equal(await committed('a', 1), STALE_MEMBER_EPOCH)
+  },
+)
 
 t.test('offsets of subscribed topics cannot be deleted', async (t) => {
   const groups = new TestConsumerGroups()

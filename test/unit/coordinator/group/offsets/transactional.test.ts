@@ -1,4 +1,5 @@
 import t from 'tap'
+import { ZERO_UUID } from '../../../../../src/protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
 import {
   baseSequence,
@@ -47,6 +48,7 @@ async function txnCommit(
       groupInstanceId: more.groupInstanceId ?? null,
       topics: Object.entries(offsets).map(([name, committedOffset]) => ({
         name,
+        topicId: ZERO_UUID,
         partitions: [
           {
             partitionIndex: 0,

@@ -291,13 +291,12 @@ t.test('a rejected append changes nothing', async (t) => {
   t.match(await groups.describe(), { groupState: 'Stable', groupEpoch: 2 })
 })
 
-t.test('a full group rejects joins, including rejoins', async (t) => {
+t.test('a full group rejects new members, but lets a member rejoin', async (t) => {
   const groups = new TestStreamsGroups({ maxSize: 1 })
   const a = groups.member('a')
   await a.join()
-  for (const member of [groups.member('b'), a]) {
-    t.match(await member.join(), { errorCode: GROUP_MAX_SIZE_REACHED })
-  }
+  t.match(await groups.member('b').join(), { errorCode: GROUP_MAX_SIZE_REACHED })
+  t.match(await a.join(), { errorCode: ErrorCode.NONE })
 })
 
 t.test('members commit offsets with their epochs', async (t) => {

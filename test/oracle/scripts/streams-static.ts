@@ -1,0 +1,156 @@
+import { seededRandom } from '../../../src/env/random.js'
+import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { LEAVE, LEAVE_STATIC } from '../consumer-requests.js'
+import type { Conversation } from '../conversation.js'
+import { createTopic, prepareEveryGroup } from '../fixtures.js'
+import type { Script } from '../script.js'
+import { configureGroup } from '../share-requests.js'
+import {
+  describeStreams,
+  keeping,
+  reading,
+  STREAMS_IMMEDIATE_ASSIGNMENT,
+  StreamsMember,
+  settleStreams,
+  withoutStatus,
+} from '../streams-requests.js'
+
+const HISTORIES = 4
+const EVENTS = 40
+const PROCESSES = ['p', 'p', 'q', 'r']
+
+/** Version 1 of the streams APIs: static members, task offsets, client tags and topology descriptions. */
+export const streamsStatic: Script = {
+  name: 'streams-static',
+  config: { ...STREAMS_IMMEDIATE_ASSIGNMENT, 'group.streams.max.size': '4' },
+  async run(t) {
+    await prepareEveryGroup(t)
+    await createTopic(t, 'six', 6)
+    await createTopic(t, 'two', 2)
+    await restarts(t)
+    await conflicts(t)
+    await offsets(t)
+    await settings(t)
+    await descriptions(t)
+    for (let seed = 1; seed <= HISTORIES; seed++) await history(t, seed)
+  },
+}
+
+const memberOf = (t: Conversation, groupId: string, memberId: string, self: object = {}) =>
+  new StreamsMember(t, groupId, memberId, { topology: reading('six', 'two'), ...self }, 1)
+
+async function restarts(t: Conversation): Promise<void> {
+  const instance = (memberId: string, instanceId: string, port = 1) =>
+    memberOf(t, 'static', memberId, {
+      ...{ instanceId, processId: instanceId },
+      userEndpoint: { host: instanceId, port },
+    })
+  const members = ['a', 'b', 'c', 'd'].map((id) => instance(id, `instance-${id}`))
+  for (const member of members) await member.join('joins')
+  await settleStreams('four', ...members)
+  const [a, b] = members as [StreamsMember, StreamsMember]
+  await instance('e', 'instance-e').join('is one too many')
+  const successor = instance('a2', 'instance-a', 2)
+  await a.beat('pauses', { memberEpoch: LEAVE_STATIC })
+  await describeStreams(t, 'paused', 'static', {}, 1)
+  await successor.join('takes over on another port')
+  await b.own('learns the endpoint')
+  await successor.beat('pauses', { memberEpoch: LEAVE_STATIC })
+  await successor.join('returns with its id, without an endpoint', { userEndpoint: null })
+  await successor.beat('pauses again', { memberEpoch: LEAVE_STATIC })
+  await instance('a3', 'instance-a').join('takes over in another process', { processId: 'other' })
+  await b.leave('leaves for good')
+  await describeStreams(t, 'in the end', 'static', {}, 1)
+}
+
+/**
+ * These requests have a group of their own. Kafka 4.4.0 moves a member's cached assignment to the
+ * sender before it rejects the request, so later assignments in that group are wrong.
+ */
+async function conflicts(t: Conversation): Promise<void> {
+  const instance = (memberId: string, instanceId: string) =>
+    memberOf(t, 'conflicts', memberId, { instanceId })
+  const a = instance('a', 'instance-a')
+  await a.join('joins')
+  await instance('b', 'instance-b').join('joins')
+  await instance('a2', 'instance-a').join('is too early')
+  await a.beat('has an unknown instance', { instanceId: 'nobody' })
+  await a.beat('has the instance of another', { instanceId: 'instance-b' })
+  await a.beat('leaves with an unknown instance', { instanceId: 'nobody', memberEpoch: LEAVE })
+}
+
+const at = (partition: number, offset: number, subtopologyId = '0') => ({
+  ...{ subtopologyId, partition },
+  offset: BigInt(offset),
+})
+
+async function offsets(t: Conversation): Promise<void> {
+  const [a, b] = ['a', 'b'].map((id) => memberOf(t, 'offsets', id)) as [
+    StreamsMember,
+    StreamsMember,
+  ]
+  await a.join('joins', { taskOffsets: [at(1, 1)] })
+  await a.beat('reports', { taskOffsets: [at(3, 9), at(0, 7), at(9, 1, 'unknown')] })
+  await a.beat('reports end offsets', { taskEndOffsets: [at(0, 8)] })
+  await a.beat('reports a task twice', { taskOffsets: [at(1, 1), at(1, 2)] })
+  const warmupTasks = [{ subtopologyId: '0', partitions: [1] }]
+  await a.beat('has a warm-up task', { ...a.tasks, warmupTasks }, { deviation: 'missed-tasks' })
+  await b.join('joins with state', { taskOffsets: [at(0, 5), at(1, 5)] })
+  await settleStreams('two', a, b)
+  await describeStreams(t, 'reported', 'offsets', {}, 1)
+}
+
+async function settings(t: Conversation): Promise<void> {
+  await configureGroup(t, 'tags', {
+    'streams.rack.aware.assignment.tags': 'zone,rack',
+    'streams.task.offset.interval.ms': '20000',
+    'streams.acceptable.recovery.lag': '5000000000',
+  })
+  const clientTags = [{ key: 'rack', value: '1' }]
+  const a = memberOf(t, 'tags', 'a', { clientTags })
+  await a.join('lacks a tag')
+  await a.beat('has both', { clientTags: [...clientTags, { key: 'zone', value: '1' }] })
+  await new StreamsMember(t, 'tags', 'b', { topology: reading('six', 'two') }).join(
+    'is too old to be told',
+  )
+}
+
+async function descriptions(t: Conversation): Promise<void> {
+  const asked = { groupIds: ['tags', 'nobody', ''], includeAuthorizedOperations: false }
+  const described = { ...asked, includeTopologyDescription: true }
+  await t.ask('descriptions', ApiKey.StreamsGroupDescribe, 1, described, { unordered: true })
+  for (const groupId of ['tags', 'nobody', '']) {
+    await t.ask(`group '${groupId}'`, ApiKey.StreamsGroupTopologyDescriptionUpdate, 0, {
+      ...{ groupId, memberId: 'a', topologyEpoch: 0 },
+      topologyDescription: { subtopologies: [], globalStores: [] },
+    })
+  }
+}
+
+/** Static members with standby tasks that restart, leave and report offsets at random. */
+async function history(t: Conversation, seed: number): Promise<void> {
+  const { int: below } = seededRandom(seed)
+  const groupId = `history-${seed}`
+  await configureGroup(t, groupId, { 'streams.num.standby.replicas': `${seed % 3}` })
+  const topology = keeping(groupId, 'six')
+  const instance = (index: number, run: number) =>
+    memberOf(t, groupId, `member-${index}-${run}`, {
+      ...{ topology, processId: PROCESSES[index] },
+      instanceId: `instance-${index}`,
+    })
+  const members = PROCESSES.map((_, index) => instance(index, 0))
+  await members[0]!.join('joins')
+  await members[0]!.beat('waits for the topic', {}, withoutStatus)
+  for (let event = 1; event <= EVENTS; event++) {
+    const index = below(members.length)
+    const member = members[index]!
+    const taskOffsets = [at(below(3), below(4)), at(3 + below(3), below(4))]
+    const choice = member.memberEpoch === 0 ? 0 : 1 + below(8)
+    if (choice === 0) await member.join(`event ${event}: joins`, { taskOffsets })
+    else if (choice <= 2) {
+      await member.beat(`event ${event}: leaves`, { memberEpoch: -choice })
+      members[index] = instance(index, event)
+    } else await member.beat(`event ${event}: owns`, { ...member.tasks, taskOffsets })
+  }
+  await describeStreams(t, 'in the end', groupId, {}, 1)
+}

@@ -1,0 +1,35 @@
+import t from 'tap'
+import type { DeadLetters } from '../../../../src/broker/share/dead-letter-records.js'
+import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.js'
+import { RecordState } from '../../../../src/broker/share/run-list.js'
+import { until } from '../../../support/until.js'
+import { acquire, batchesFrom, SETTINGS, said, shareRig } from './share-fixture.js'
+
+const { ACCEPT, REJECT } = AcknowledgeType
+const { ACKNOWLEDGED, ARCHIVED, ARCHIVING } = RecordState
+const settings = { ...SETTINGS, deadLetterTopic: 'dlq.topic' }
+
+t.test('without a dead-letter topic, the state ARCHIVING is never written', async (t) => {
+  const rig = await shareRig()
+  acquire(rig, 'a', batchesFrom(0, 1))
+  await rig.partition.acknowledge('a', said(0, 0, REJECT))
+  t.match(rig.persister.writes, [{ stateBatches: [{ deliveryState: ARCHIVED }] }])
+})
+
+t.test('the next leader writes the dead letters that a stopped broker did not', async (t) => {
+  const first = await shareRig({ settings, writeDeadLetters: async () => false })
+  const { persister } = first
+  acquire(first, 'a', batchesFrom(0, 2))
+  await first.partition.acknowledge('a', said(0, 1, REJECT, ACCEPT))
+  const states = () =>
+    persister.writes.map(({ stateBatches }) => stateBatches.map((each) => each.deliveryState))
+  t.strictSame(states(), [[ARCHIVING, ACKNOWLEDGED]])
+  t.equal(first.partition.startOffset, 0)
+
+  const written: DeadLetters[] = []
+  const writeDeadLetters = async (ranges: readonly DeadLetters[]) => written.push(...ranges) > 0
+  const { partition } = await shareRig({ settings, persister, writeDeadLetters })
+  await until(async () => partition.startOffset === 2, 'the record to be archived')
+  t.match(written, [{ firstOffset: 0, lastOffset: 0, deliveryCount: 1, isRejected: true }])
+  t.strictSame(states(), [[ARCHIVING, ACKNOWLEDGED], [ARCHIVED]])
+})
