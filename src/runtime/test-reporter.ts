@@ -2,15 +2,8 @@ import type { TestReport } from '../observe/diagnosis/test-report.js'
 import { TopicReads } from '../observe/diagnosis/topic-reads.js'
 import type { ShareDeliveries } from '../observe/inspect/share-deliveries.js'
 import type { Running } from '../observe/running-server.js'
+import { describeFault } from './faults/active-fault.js'
 import type { Instruments } from './instruments.js'
-
-/** Kinds of faults that change the broker's state instead of firing, and so have no hits. */
-const WITHOUT_HITS: ReadonlySet<string> = new Set([
-  'down',
-  'fenceBroker',
-  'capVersions',
-  'asVersion',
-])
 
 /** Selects the requests and faults of the current test for its report. */
 export class TestReporter {
@@ -49,7 +42,9 @@ export class TestReporter {
         nowMs: nowMs(),
       },
       reads: this.#reads,
-      faults: faults.after(since.fault).filter(({ spec }) => !WITHOUT_HITS.has(spec.kind)),
+      unfiredFaults: faults.unfired
+        .filter(({ id }) => id > since.fault)
+        .map(({ spec, calls }) => `${describeFault(spec)} (matching requests: ${calls})`),
     })
   }
 }

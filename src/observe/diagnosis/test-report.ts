@@ -33,7 +33,8 @@ export interface ReportSource {
   readonly requests: readonly JournalEntry[]
   readonly capture: { readonly exchanges: readonly Exchange[]; readonly nowMs: number }
   readonly reads: TopicReads
-  readonly faults: readonly { readonly spec: object; readonly hits: number }[]
+  /** A description of each fault that never fired. */
+  readonly unfiredFaults: readonly string[]
 }
 
 export interface ReportSection {
@@ -60,7 +61,7 @@ const SECTIONS: readonly SectionDefinition[] = [
   { id: 'groups', title: 'Groups', linesOf: groups },
   { id: 'transactions', title: 'Open transactions', linesOf: openTransactions },
   { id: 'unreadTopics', title: 'Topics written but never read', linesOf: unreadTopics },
-  { id: 'unfiredFaults', title: 'Faults that never fired', linesOf: unfiredFaults },
+  { id: 'unfiredFaults', title: 'Faults that never fired', linesOf: (each) => each.unfiredFaults },
 ]
 
 const NOTHING =
@@ -180,8 +181,4 @@ async function unreadTopics(source: ReportSource): Promise<readonly string[]> {
       const hint = similar === undefined ? '' : `. The similar topic ${similar} is empty.`
       return `${name}: ${counted(count, 'record')}${hint}`
     })
-}
-
-function unfiredFaults({ faults }: ReportSource): readonly string[] {
-  return faults.filter(({ hits }) => hits === 0).map(({ spec }) => JSON.stringify(spec))
 }

@@ -198,9 +198,7 @@ export class ActiveFault implements Fault {
 }
 
 /** Formats a fault for a message. */
-export function describeFault(spec: FaultSpec): string {
-  return Object.entries(spec)
-    .filter(([, value]) => value !== undefined)
-    .map(([name, value]) => (name === 'kind' ? String(value) : `${name}=${String(value)}`))
-    .join(' ')
+export function describeFault({ kind, ...spec }: FaultSpec): string {
+  const given = Object.entries(spec).filter(([, value]) => value !== undefined)
+  return [kind, ...given.map(([name, value]) => `${name}=${String(value)}`)].join(' ')
 }

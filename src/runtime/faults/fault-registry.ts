@@ -108,12 +108,6 @@ export class FaultRegistry implements Faults, RequestInterceptor {
     return this.#lastId
   }
 
-  /** Returns the active and recently stopped faults with a higher id, oldest first. */
-  after(id: number): readonly Fault[] {
-    const all = [...this.#faults, ...this.#stopped]
-    return all.filter((fault) => fault.id > id).sort((a, b) => a.id - b.id)
-  }
-
   /** Stops the faults with a higher id, and drops the requests that they hold. */
   async discardAfter(id: number): Promise<void> {
     for (const fault of this.#faults) if (fault.id > id) fault.release('closed')

@@ -131,7 +131,7 @@ t.test('the report explains a failed test, and only that test', async (t) => {
   t.match(report, '  seeded: Empty, 0 members, lag 1 in orders. The group has no members')
   t.match(report, /^Open transactions:\n {2}payments: Ongoing for .* in read-0$/m)
   t.match(report, 'never read:\n  orders: 2 records. The similar topic order is empty.\nFaults')
-  t.match(report, /never fired:\n {2}[^\n]*"odrers"[^\n]*$/)
+  t.match(report, /never fired:\n {2}drop [^\n]*topic=odrers[^\n]*$/)
   await broker.reset()
   t.notMatch(await broker.report(), /INVALID_RECORD|odrers|payments/)
   broker.faults.drop('Produce', { topic: 'odrers' })
