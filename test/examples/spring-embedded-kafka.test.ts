@@ -17,7 +17,7 @@ t.test('@EmbeddedKafka tests run on samsa after npm run kit', async (t) => {
     await t.test(name, async (t) => {
       rmSync(join(folder, 'target'), { recursive: true, force: true })
       const args = ['-q', '-B', 'test', ...profile]
-      await tryExample(t, folder, { command: 'mvn', args, report: surefireReports, testsMin: 8 })
+      await tryExample(t, folder, { command: 'mvn', args, report: surefireReports, testsMin: 10 })
     })
   }
 })
