@@ -126,6 +126,15 @@ const base64Fields = {
 export const RecordModel = object(recordFields, base64Fields)
 export type RecordModel = Of<typeof RecordModel>
 export const Records = object({ records: list(RecordModel) })
+export const RecordPage = object(
+  { records: list(RecordModel) },
+  {
+    next: list(
+      object({ partition: integer(), from: integer() }),
+      'The query that continues each partition with more than max records. Omitted if there is none.',
+    ),
+  },
+)
 
 const ShareState = oneOf(['available', 'acquired', 'acknowledged', 'archived'])
 const ShareRecordModel = object(

@@ -2,7 +2,7 @@ import { withBadRequestErrors } from '../../../http/http-error.js'
 import { type Route, route } from '../../../http/route.js'
 import { integer, oneOf } from '../../../http/schema.js'
 import { ConfigResourceType } from '../../../metadata/config/resource.js'
-import type { TopicView } from '../../../observe/views.js'
+import type { RecordView, TopicView } from '../../../observe/views.js'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
 import { parseWithRecords } from '../../../records/exact-records.js'
 import type { RecordSeed } from '../../../records/record-seed.js'
@@ -16,7 +16,7 @@ import {
   NewTopic,
   Produced,
   partitionModel,
-  Records,
+  RecordPage,
   recordModel,
   Topic,
   Topics,
@@ -86,11 +86,11 @@ export const topicRoutes = (): readonly Route<ControlContext>[] => [
     operationId: 'getRecords',
     summary: "List a topic's decoded records, by partition and offset",
     query: recordQuery,
-    responseSchema: Records,
+    responseSchema: RecordPage,
     handle: async ({ context, params, query }) => {
       const topic = existing(context, params.name!)
-      const records = await topic.records({ max: DEFAULT_MAX_RECORDS, ...query })
-      return { records: records.map(recordModel) }
+      const { max = DEFAULT_MAX_RECORDS } = query
+      return pageOf(await topic.records({ ...query, max: max + 1 }), max)
     },
   }),
   route({
@@ -108,6 +108,15 @@ export const topicRoutes = (): readonly Route<ControlContext>[] => [
     },
   }),
 ]
+
+/** Returns the first `max` records of each partition, and where the partitions with more continue. */
+function pageOf(found: readonly RecordView[], max: number) {
+  const isExtra = ({ partition }: RecordView, index: number): boolean =>
+    found[index - max]?.partition === partition
+  const records = found.filter((each, index) => !isExtra(each, index)).map(recordModel)
+  const next = found.filter(isExtra).map(({ partition, offset }) => ({ partition, from: offset }))
+  return next.length === 0 ? { records } : { records, next }
+}
 
 /** @throws KafkaError UNKNOWN_TOPIC_OR_PARTITION */
 function existing({ broker }: ControlContext, name: string): TopicView {

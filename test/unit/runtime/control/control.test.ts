@@ -61,6 +61,10 @@ t.test('topics and records', async (t) => {
   t.notOk('valueBase64' in records[0])
   t.match((await control.get('/topics/orders/records?partition=1&from=1')).records, { length: 1 })
   t.match((await control.get('/topics/orders/records?max=1')).records, { length: 2 })
+  t.strictSame((await control.get('/topics/orders/records?max=1')).next, [
+    { partition: 1, from: 1 },
+  ])
+  t.notOk('next' in (await control.get('/topics/orders/records?max=2')))
   t.strictSame(await control.get('/topics'), {
     topics: [{ name: 'orders', partitionCount: 2, messageCount: 3 }],
   })
