@@ -32,6 +32,22 @@ t.test('shows metadata records, offline replicas and broker configuration', asyn
   t.match(await setting.textContent(), 'default.replication.factor3static1')
 })
 
+t.test('shows a leaderless partition as unavailable', async (t) => {
+  const cluster = await startCluster({ controlPort: 0 })
+  t.teardown(() => cluster.close())
+  const orders = await cluster.createTopic('orders', { partitions: 3, replicas: 1 })
+  await orders.produce('a', 'b', 'c')
+  await cluster.group('billing').commit({ orders: 1 })
+  await cluster.brokers.find(({ nodeId }) => nodeId === 2)!.stop()
+  await until(() => orders.partitions().some(({ isAvailable }) => !isAvailable))
+  const topics = await openPage(t, cluster.controlUrl!, 'topics')
+  const row = topics.getByRole('row', { name: /1 partition unavailable/ })
+  t.match(await row.textContent(), '≥ 2')
+  const group = await openPage(t, cluster.controlUrl!, 'groups/billing')
+  const lag = group.getByText('The lag is unknown because')
+  t.match(await lag.textContent(), 'a partition has no leader')
+})
+
 t.test('shows and aborts an open transaction', async (t) => {
   const broker = await startBroker({ controlPort: 0, seed: { topics: { paid: {} } } })
   t.teardown(() => broker.close())

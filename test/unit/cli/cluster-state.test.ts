@@ -1,5 +1,6 @@
 import t from 'tap'
 import { runCommand } from '../../../src/cli/commands/run.js'
+import { runTool } from '../../../src/cli/tools/run.js'
 import { topicDetail } from '../../../src/console/topics/topic-views.js'
 import {
   ConsumerGroupHeartbeatRequest,
@@ -79,6 +80,15 @@ t.test('a stopped broker is down, and its partitions are unavailable', async (t)
       [null, ...views.map((_, i) => (i === lost ? null : 8))],
     )
   }
+  const lines: string[] = []
+  const describe = ['--bootstrap-server', cluster.bootstrapServers, '--describe', '--group', 'g']
+  await runTool('kafka-consumer-groups', describe, {
+    print: (line) => lines.push(line),
+    printStderr: () => {},
+    write: async () => true,
+    onStopSignal: () => {},
+  })
+  t.match(lines.join('\n'), new RegExp(`g +t +${lost} +2 +- +- `))
   t.match(await topicDetail(kafka.brokers, 't'), { messages: 20, unavailable: 1 })
   await kafka.commitOffsets('g', { t: 10 })
   await t.rejects(cluster.waitForProcessed('g', 't', { timeoutMs: 50 }), /without a leader/)
