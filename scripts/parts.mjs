@@ -571,6 +571,8 @@ export const parts = [
     files: ['examples/schema-registry-node-test'],
     timeoutSeconds: 600,
   },
+  { name: 'example-explore-kafkajs', files: ['examples/explore-kafkajs'], timeoutSeconds: 600 },
+  { name: 'explore', files: ['explore'], timeoutSeconds: 600 },
   { name: 'example-kafkajs-jest', files: ['examples/kafkajs-jest'], timeoutSeconds: 600 },
 
   // The soak suite.

@@ -1,7 +1,7 @@
 import { Kafka } from 'kafkajs'
 import t from 'tap'
 import { startBroker } from '../../src/index.js'
-import { closeBrowser, openPage } from './browser.js'
+import { closeBrowser, openPage, screenshot } from './browser.js'
 
 t.teardown(closeBrowser)
 
@@ -28,4 +28,21 @@ t.test('the Clients page explains why a consumer receives no records', async (t)
   await page.getByRole('region', { name: 'Details' }).getByText(reason).waitFor()
   await page.getByRole('link', { name: 'Group billers' }).click()
   await page.getByRole('button', { name: 'Reset offsets' }).waitFor()
+})
+
+t.test('the Clients page lists warnings with their evidence', async (t) => {
+  const broker = await startBroker({ controlPort: 0, seed: { topics: { orders: null } } })
+  const producer = new Kafka(broker.clients.kafkajs('shop')).producer()
+  t.teardown(async () => {
+    await producer.disconnect()
+    await broker.close()
+  })
+  await producer.connect()
+  broker.faults.disconnect('Produce', 'after').once()
+  await producer.send({ topic: 'orders', messages: [{ value: 'first' }] })
+
+  const page = await openPage(t, broker.controlUrl!)
+  const text = await page.getByRole('list', { name: 'Warnings' }).textContent()
+  t.match(text, /^Client shop retried a write to orders.*Journal entry \d+: .* \(no response\)/)
+  await screenshot(page, 'warnings')
 })

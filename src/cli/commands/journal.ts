@@ -1,4 +1,6 @@
+import type { ClientWarning } from '../../observe/diagnosis/client-warning.js'
 import type { ApiResponse } from '../control/client.js'
+import { escapeControls } from '../terminal.js'
 import type { CommandForm } from './command.js'
 import { table, timeText } from './table.js'
 
@@ -30,6 +32,18 @@ export const journalCommands: readonly CommandForm[] = [
         notify(`the output has only the last ${DEFAULT_MAX_ENTRIES} entries; use --max N for more`)
       }
       return { json, lines: journalTable(json.entries) }
+    },
+  },
+  {
+    words: 'journal warnings',
+    help: 'List risky client behaviour, such as retries without idempotence, with its evidence',
+    run: async ({ api }) => {
+      const json = await api.get('/journal/warnings')
+      const lines = (json.warnings as readonly ClientWarning[]).flatMap(({ message, evidence }) => [
+        message,
+        ...evidence.map(({ number, text }) => `  #${number} ${text}`),
+      ])
+      return { json, lines: lines.length === 0 ? ['no warnings'] : lines.map(escapeControls) }
     },
   },
   {

@@ -7,6 +7,8 @@ import type { ShareDeliveries } from '../inspect/share-deliveries.js'
 import { transactionViews } from '../inspect/transactions.js'
 import type { JournalEntry } from '../journal-entry.js'
 import type { Running } from '../running-server.js'
+import { describeWarning } from './client-warning.js'
+import { clientWarnings } from './client-warnings.js'
 import { type GroupDetail, groupDetails } from './group-detail.js'
 import { diagnoseGroup } from './group-diagnosis.js'
 import { GroupTraffic } from './group-traffic.js'
@@ -61,6 +63,7 @@ const SECTIONS: readonly SectionDefinition[] = [
   { id: 'groups', title: 'Groups', linesOf: groups },
   { id: 'transactions', title: 'Open transactions', linesOf: openTransactions },
   { id: 'unreadTopics', title: 'Topics written but never read', linesOf: unreadTopics },
+  { id: 'warnings', title: 'Risky client behaviour', linesOf: warnings },
   { id: 'unfiredFaults', title: 'Faults that never fired', linesOf: (each) => each.unfiredFaults },
 ]
 
@@ -181,4 +184,9 @@ async function unreadTopics(source: ReportSource): Promise<readonly string[]> {
       const hint = similar === undefined ? '' : `. The similar topic ${similar} is empty.`
       return `${name}: ${counted(count, 'record')}${hint}`
     })
+}
+
+function warnings({ requests, running }: ReportSource): readonly string[] {
+  const topicName = (id: string) => running().services.metadata.topicsById.get(id)?.name
+  return clientWarnings(requests, topicName).map(describeWarning)
 }

@@ -332,6 +332,17 @@ export const Entries = object({
   lastNumber: integer('Number of the last request; 0 before the first.'),
 })
 
+export const Warnings = object({
+  warnings: list(
+    object({
+      kind: text('Such as retry-without-idempotence.'),
+      subject: text('The client or group, and the topic.'),
+      message: text('The behaviour, its risk and the remedy.'),
+      evidence: list(object({ number: integer('Number of the journal entry.'), text: text() })),
+    }),
+  ),
+})
+
 export const FaultSpecModel: Schema<FaultSpec> = {
   type: 'object',
   required: ['kind'],

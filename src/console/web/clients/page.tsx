@@ -4,6 +4,7 @@ import { EmptyState, ErrorAlert, InlineMarkdown } from '../components/display.js
 import { Findings } from '../components/findings.js'
 import type { PageProps } from '../location.js'
 import { linkTo } from '../location.js'
+import { Warnings } from './warnings.js'
 
 const POLL_MS = 2000
 
@@ -33,6 +34,7 @@ export function ClientsPage({ about }: PageProps) {
           {isCut && <small>The client list is truncated.</small>}
         </>
       )}
+      {about.has.includes('controls') && <Warnings />}
       {left.length > 0 && <EmptyGroups groups={left} />}
       {clients.length === 0 && <NoClients kafka={about.kafka} />}
     </>

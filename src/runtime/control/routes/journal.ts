@@ -2,12 +2,13 @@ import { withBadRequestErrors } from '../../../http/http-error.js'
 import { toJsonValue } from '../../../http/json.js'
 import { type Route, route } from '../../../http/route.js'
 import { either, integer, matching, oneOf, text } from '../../../http/schema.js'
+import { clientWarnings } from '../../../observe/diagnosis/client-warnings.js'
 import { HTTP_SELECTOR, type HttpSelector } from '../../../observe/http-selector.js'
 import type { JournalEntry, JournalError, JournalFilter } from '../../../observe/journal-entry.js'
 import { ApiKey, type ApiName } from '../../../protocol/api-keys.js'
 import { ErrorCode, type ErrorName } from '../../../protocol/errors.js'
 import type { ControlContext } from '../context.js'
-import { Done, Entries, type Entry } from '../models.js'
+import { Done, Entries, type Entry, Warnings } from '../models.js'
 
 const MAX_ENTRIES = 10_000
 const DEFAULT_MAX_ENTRIES = 1000
@@ -51,6 +52,19 @@ export const journalRoutes = (): readonly Route<ControlContext>[] => [
         broker.journal.entries(filter as JournalFilter),
       )
       return { entries: entries.slice(-max).map(entryModel), lastNumber: broker.journal.lastNumber }
+    },
+  }),
+  route({
+    method: 'GET',
+    path: '/journal/warnings',
+    operationId: 'getJournalWarnings',
+    summary: 'List risky client behaviour in the journal, with the requests that show it',
+    responseSchema: Warnings,
+    handle: ({ context: { broker, running } }) => {
+      const { topicsById } = running().services.metadata
+      return {
+        warnings: clientWarnings(broker.journal.entries(), (id) => topicsById.get(id)?.name),
+      }
     },
   }),
   route({
