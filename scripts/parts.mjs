@@ -631,6 +631,13 @@ export const parts = [
     timeoutSeconds: 5400,
     jobs: 2,
   },
+  {
+    name: 'soak-explore',
+    files: ['soak/explore'],
+    tools: ['jdk', 'maven', 'kafka', 'python', 'confluent-kafka'],
+    soak: true,
+    timeoutSeconds: 5400,
+  },
   { name: 'soak-kills', files: ['soak/kills'], soak: true, timeoutSeconds: 1800 },
   { name: 'soak-storage', files: ['soak/storage'], soak: true, timeoutSeconds: 5400 },
   { name: 'soak-clusters', files: ['soak/clusters'], soak: true, timeoutSeconds: 5400 },

@@ -1,4 +1,12 @@
 export type { Logger } from './env/logger.js'
+export type {
+  Exploration,
+  ExploreDisturbance,
+  ExploreFailure,
+  ExploreOptions,
+  ExploreTrial,
+} from './explore/exploration.js'
+export type { ClientWarning } from './observe/diagnosis/client-warning.js'
 export type { HttpSelector } from './observe/http-selector.js'
 export type {
   Journal,
@@ -102,6 +110,7 @@ export type {
   LibrdkafkaOptions,
   PlatformaticOptions,
 } from './testing/client-options.js'
+export { explore } from './testing/explore.js'
 export {
   type RunningBroker,
   type RunningBrokers,

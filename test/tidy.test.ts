@@ -28,6 +28,7 @@ const FOLDERS = [
   'runtime',
   'console',
   'labs',
+  'explore',
   'cli',
   'testing',
 ]

@@ -43,7 +43,11 @@ async function run(args: readonly string[], onStarted: () => void): Promise<numb
     const notify = invocation.parsed.has('follow')
       ? printError
       : (text: string) => notices.push(text)
-    lines = await runClientCommand(invocation, process.env, print, { write: writeStdout, notify })
+    const setExitCode = (code: number): void => {
+      exitCode = code
+    }
+    const streams = { write: writeStdout, notify, setExitCode }
+    lines = await runClientCommand(invocation, process.env, print, streams)
   } else if (invocation.kind === 'completion') {
     const { completion } = await import('./commands/completion.js')
     lines = await completion(invocation.args, process.env)

@@ -35,6 +35,7 @@ const SUMMARIES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     tool: 'Run a built-in kafka-* tool, without Java',
   },
   'Other commands:': {
+    explore: 'Find bugs in a Kafka application by disturbing its test',
     lab: 'Run experiments that show how Kafka works',
     decode: 'Decode Kafka frames, packet captures and log files',
     tap: 'Proxy another Kafka cluster and inspect its traffic',

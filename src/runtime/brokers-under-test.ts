@@ -235,6 +235,11 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
     await this.content.seed(await loadSeed(seed))
   }
 
+  /** Like {@link seed}, for a seed that `loadSeed` has returned. */
+  async applySeed(seed: Seed): Promise<void> {
+    await this.content.seed(seed)
+  }
+
   async reset(): Promise<void> {
     await this.#reset()
   }

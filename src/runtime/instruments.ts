@@ -38,6 +38,7 @@ export class Instruments implements NodeInstruments {
   /** The in-process schema registry. It also sees what other writers append to `_schemas`. */
   readonly schemas: LazyRegistry
   #isRecording = false
+  readonly #added: RequestInterceptor[] = []
   readonly #metrics = new Map<TestNode, BrokerMetrics>()
   /** Shared by all nodes, because they share the event loop. */
   readonly #loopDelay = new EventLoopDelay()
@@ -77,13 +78,19 @@ export class Instruments implements NodeInstruments {
     }
   }
 
+  /** Adds interceptors inside the journal and the faults. */
+  addInterceptors(interceptors: readonly RequestInterceptor[]): void {
+    this.#added.push(...interceptors)
+    this.attach()
+  }
+
   around(node: TestNode): readonly RequestInterceptor[] {
     const { journal, faults, gate, fetchWatch, removedMembers } = this
     const metrics = this.#metrics.get(node)?.requests
     return [
       ...(metrics === undefined ? [] : [metrics]),
       ...(this.#isRecording ? [journal] : []),
-      ...[faults, node.address, gate, fetchWatch, removedMembers],
+      ...[faults, ...this.#added, node.address, gate, fetchWatch, removedMembers],
     ]
   }
 

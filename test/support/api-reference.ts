@@ -27,6 +27,7 @@ interface Module {
 const SECTIONS: readonly (readonly [title: string, files: RegExp])[] = [
   ['Starting a broker', /^testing\/start|^runtime\/(running-broker|profiles)|^env\/logger/],
   ['Clusters', /^runtime\/cluster\//],
+  ['Exploration', /^testing\/explore|^explore\/|^observe\/diagnosis\/client-/],
   ['Client options', /^testing\/|^runtime\/security\/client-/],
   ['Waiting', /^runtime\/expectations/],
   ['Topics, groups and the journal', /^observe\//],

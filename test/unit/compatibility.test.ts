@@ -54,7 +54,7 @@ t.test('docs/command.md covers every command and option, with valid examples', a
 })
 
 /** Commands that ask no broker of their own; other tests run them. */
-const ASK_NOBODY = ['lab', 'decode', 'tap', 'format']
+const ASK_NOBODY = ['explore', 'lab', 'decode', 'tap', 'format']
 
 /** Everything is understood, but there is nobody to ask. */
 const NOBODY = /^no control API specified|^no address|^no broker is running/

@@ -20,6 +20,8 @@ export interface Streams {
   readonly write: (data: string | Uint8Array) => Promise<void>
   /** Reports on stderr that the output is incomplete or degraded. */
   readonly notify: (message: string) => void
+  /** Sets the exit code of a command that prints its result (default: 0). */
+  readonly setExitCode?: (exitCode: number) => void
 }
 
 /** The parsed arguments and I/O of one command invocation. */

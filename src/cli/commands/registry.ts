@@ -8,6 +8,7 @@ import type { CommandForm } from './command.js'
 import { configCommands } from './configs.js'
 import { consoleCommands } from './console.js'
 import { brokerControlCommands, testDataCommands } from './control.js'
+import { exploreCommands } from './explore.js'
 import { faultCommands } from './faults.js'
 import { formatCommands } from './format.js'
 import { groupCommands } from './groups.js'
@@ -85,6 +86,7 @@ export function clientCommand(name: string): CommandDefinition<CommandForm> {
   const local = select([
     ...backgroundCommands,
     ...consoleCommands,
+    ...exploreCommands,
     ...labCommands,
     ...decodeCommands,
     ...tapCommands,

@@ -1,0 +1,90 @@
+import type { Exploration, ExploreOptions } from '../../explore/exploration.js'
+import { onStopSignal } from '../signals.js'
+import { escapeControls, printStderr } from '../terminal.js'
+import { UsageError } from '../usage.js'
+import type { CommandContext, CommandForm, CommandOutput } from './command.js'
+import { parseDuration } from './values.js'
+
+const EXIT_CODES = { passed: 0, failed: 1, broken: 2 } as const
+
+export const exploreCommands: readonly CommandForm[] = [
+  {
+    words: 'explore',
+    args: ['TEST_CMD...'],
+    help: 'Find bugs in a Kafka application: run its test repeatedly, each time with a fresh broker and one disturbance. Put -- before the test command. Exits with 1 for a confirmed failure, and with 2 if the undisturbed run fails.',
+    options: {
+      run: {
+        value: 'CMD',
+        help: 'Shell command of the service, which is disturbed, killed and restarted (default: disturb the clients of the test)',
+      },
+      seed: { value: 'FILE', help: 'Load this seed file into the broker of each trial' },
+      'vary-data': { help: 'Also try a tombstone, an aborted transaction and more partitions' },
+      budget: {
+        value: 'DURATION',
+        help: 'Start no new disturbance after this time (default: 120s)',
+      },
+      timeout: {
+        value: 'DURATION',
+        help: 'Fail a trial after this time (default: derived from the undisturbed run)',
+      },
+      replay: { value: 'ID', help: 'Run only this disturbance from an earlier report, once' },
+    },
+    examples: [
+      [
+        "samsa explore --seed seed.yaml --run 'node service.js' -- npm test",
+        'Both commands get KAFKA_BOOTSTRAP_SERVERS, SAMSA_CONTROL_URL and SAMSA_RUN_DIR',
+      ],
+    ],
+    run,
+  },
+]
+
+async function run(call: CommandContext): Promise<CommandOutput> {
+  const { args, value, has, setExitCode } = call
+  const duration = (name: string): number | undefined => {
+    const text = value(name)
+    const message = () => `--${name} ${text}: expected a duration such as 90s or 5m`
+    return text === undefined ? undefined : parseDuration(text, message)
+  }
+  const { progressLine, reportLines } = await import('../../explore/report.js')
+  const stop = new AbortController()
+  onStopSignal((exitCode) => stop.abort(exitCode))
+  const result = await explore({
+    test: args,
+    run: value('run'),
+    seed: value('seed'),
+    varyData: has('vary-data'),
+    budget: duration('budget'),
+    timeout: duration('timeout'),
+    replay: value('replay'),
+    signal: stop.signal,
+    onTrial: (trial) => printStderr(escapeControls(progressLine(trial))),
+  })
+  const { outcome, failure } = result
+  setExitCode?.(outcome === 'interrupted' ? stop.signal.reason : EXIT_CODES[outcome])
+  const replayCommand = outcome === 'failed' ? await replayCommandOf(call, failure!.id) : null
+  return {
+    json: { ...result, replayCommand },
+    lines: ['', ...reportLines(result, replayCommand).map(escapeControls)],
+  }
+}
+
+/** Exit code 1 means a finding, so every error, such as an invalid seed, is a usage error. */
+async function explore(options: ExploreOptions): Promise<Exploration> {
+  const { loadConsole } = await import('../../console/load-console.js')
+  const { runExploration } = await import('../../explore/explorer.js')
+  try {
+    return await runExploration(options, loadConsole)
+  } catch (error) {
+    throw new UsageError((error as Error).message)
+  }
+}
+
+async function replayCommandOf({ args, value }: CommandContext, id: string): Promise<string> {
+  const { shellLine } = await import('../../env/process/process-tree.js')
+  const options = ['seed', 'run', 'timeout'].flatMap((name) => {
+    const text = value(name)
+    return text === undefined ? [] : [`--${name}`, text]
+  })
+  return shellLine(['samsa', 'explore', '--replay', id, ...options, '--', ...args])
+}

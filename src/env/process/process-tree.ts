@@ -1,0 +1,189 @@
+import { type ChildProcess, spawn } from 'node:child_process'
+import fs from 'node:fs'
+import type { Clock, Timer } from '../time/clock.js'
+
+/** Interval between two searches for descendants that have left the process group, in ms. */
+const SCAN_MS = 100
+/** Maximum wait for the remaining output after a kill, in ms. */
+const DRAIN_MS = 1000
+
+/** A shell command, or a program and its arguments. */
+export type Command = string | readonly string[]
+
+export interface ProcessTreeOptions {
+  /** Added to this process's environment; an undefined value removes a variable. */
+  readonly environment: Readonly<Record<string, string | undefined>>
+  readonly cwd?: string | undefined
+  readonly clock: Clock
+  /** Receives stdout and stderr. */
+  readonly onOutput: (text: string) => void
+}
+
+/** A command and all processes that it starts. They are also killed if this process dies. */
+export interface ProcessTree {
+  /** Resolves with the command's exit code, or the name of the signal that ended it. */
+  readonly exited: Promise<number | string>
+  /** Kills all processes without a chance to clean up. Safe to call more than once. */
+  kill(): Promise<void>
+}
+
+interface Launched {
+  readonly child: ChildProcess
+  readonly killAll: () => unknown
+}
+
+export function startProcessTree(command: Command, options: ProcessTreeOptions): ProcessTree {
+  const { clock, onOutput } = options
+  const launch = process.platform === 'win32' ? launchOnWindows : launchOnPosix
+  const { child, killAll } = launch(command, options)
+  for (const stream of [child.stdout, child.stderr])
+    stream?.setEncoding('utf8').on('data', onOutput)
+  const exited = new Promise<number | string>((resolve) => {
+    child.on('exit', (code, signal) => resolve(code ?? signal!))
+    child.on('error', (error: NodeJS.ErrnoException) => {
+      onOutput(`${error.message}\n`)
+      resolve(error.code ?? 'error')
+    })
+  })
+  const closed = ended(child, 'close')
+  let killing: Promise<void> | undefined
+  const kill = async (): Promise<void> => {
+    if (child.pid !== undefined) await killAll()
+    // A process that has escaped may still hold the pipes.
+    const timer = clock.after(DRAIN_MS, () => {
+      for (const stream of child.stdio) stream?.destroy()
+    })
+    await closed
+    timer.cancel()
+  }
+  return { exited, kill: () => (killing ??= kill()) }
+}
+
+const ended = (child: ChildProcess, event: 'exit' | 'close'): Promise<unknown> =>
+  new Promise((resolve) => child.on(event, resolve).on('error', resolve))
+
+/**
+ * Starts a watchdog in the command's process group, and then the command. The watchdog kills the
+ * group when descriptor 3 closes, which also happens if this process gets SIGKILL.
+ */
+const WITH_WATCHDOG = '( (read _ <&3; kill -s KILL 0) >/dev/null 2>&1 & ); exec "$@" 3<&-'
+
+function launchOnPosix(command: Command, options: ProcessTreeOptions): Launched {
+  const words = typeof command === 'string' ? ['/bin/sh', '-c', command] : command
+  const child = spawn('/bin/sh', ['-c', WITH_WATCHDOG, 'sh', ...words], {
+    cwd: options.cwd,
+    env: { ...process.env, ...options.environment },
+    detached: true,
+    stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
+  })
+  const groups = new Set<number>()
+  let timer: Timer | undefined
+  const scan = (): void => {
+    // The id of a group that has ended may be reused.
+    for (const group of groups) if (!signalGroup(group, 0)) groups.delete(group)
+    const isRunning = child.exitCode === null && child.signalCode === null
+    for (const leader of isRunning ? groups : []) addGroupsOfDescendants(leader, groups)
+    timer = options.clock.after(SCAN_MS, scan)
+  }
+  if (child.pid !== undefined) {
+    groups.add(child.pid)
+    scan()
+  }
+  const killAll = (): void => {
+    timer?.cancel()
+    // Stopped processes can neither start others nor react to the death of their relatives.
+    for (const group of groups) {
+      if (signalGroup(group, 'SIGSTOP')) addGroupsOfDescendants(group, groups)
+    }
+    for (const group of groups) signalGroup(group, 'SIGKILL')
+  }
+  return { child, killAll }
+}
+
+/** @returns false if the group no longer exists, or belongs to another user */
+function signalGroup(group: number, signal: NodeJS.Signals | 0): boolean {
+  try {
+    return process.kill(-group, signal)
+  } catch {
+    return false
+  }
+}
+
+/** Adds the process groups of a process's descendants. Only Linux lists a process's children. */
+function addGroupsOfDescendants(pid: number, groups: Set<number>): void {
+  const threads = unlessGone(() => fs.readdirSync(`/proc/${pid}/task`)) ?? []
+  const read = (path: string) => unlessGone(() => fs.readFileSync(`/proc/${path}`, 'latin1')) ?? ''
+  for (const thread of threads) {
+    for (const child of read(`${pid}/task/${thread}/children`).match(/\d+/g) ?? []) {
+      const group = Number(/\) \S \d+ (\d+) [^)]*$/.exec(read(`${child}/stat`))?.[1])
+      if (group > 1) groups.add(group)
+      addGroupsOfDescendants(Number(child), groups)
+    }
+  }
+}
+
+function unlessGone<T>(read: () => T): T | undefined {
+  try {
+    return read()
+  } catch {
+    return undefined
+  }
+}
+
+/**
+ * Windows has no process groups, and `taskkill /T` needs a living root. A process keeps its parent's
+ * id after the parent has exited, so the watchdog can still find it. Creation times exclude reused ids.
+ */
+const windowsWatchdog = (pid: number, startedMs: number): string => `
+[void][Console]::In.ReadToEnd()
+$all = Get-CimInstance Win32_Process
+function Stop-Children($id, $since) {
+  foreach ($each in $all) {
+    if ($each.ParentProcessId -ne $id -or $each.CreationDate -lt $since) { continue }
+    Stop-Process -Id $each.ProcessId -Force -ErrorAction SilentlyContinue
+    Stop-Children $each.ProcessId $each.CreationDate
+  }
+}
+$started = [DateTimeOffset]::FromUnixTimeMilliseconds(${startedMs}).LocalDateTime
+$reused = $all | Where-Object { $_.ProcessId -eq ${pid} -and $_.CreationDate -gt $started.AddSeconds(2) }
+if (-not $reused) { Stop-Children ${pid} $started }`
+
+function launchOnWindows(command: Command, options: ProcessTreeOptions): Launched {
+  const startedMs = options.clock.now() - SCAN_MS
+  // Programs such as npm are batch files, which only the shell can start.
+  const child = spawn(typeof command === 'string' ? command : shellLine(command), {
+    cwd: options.cwd,
+    env: { ...process.env, ...options.environment },
+    shell: true,
+    stdio: ['ignore', 'pipe', 'pipe'],
+    windowsHide: true,
+  })
+  if (child.pid === undefined) return { child, killAll: () => {} }
+  const script = Buffer.from(windowsWatchdog(child.pid, startedMs), 'utf16le').toString('base64')
+  // Node's own children die with it. The shell's child survives, and then reads the end of its input.
+  const watchdog = spawn(`powershell -NoProfile -NonInteractive -EncodedCommand ${script}`, {
+    shell: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+    windowsHide: true,
+  })
+  const swept = ended(watchdog, 'exit')
+  const killAll = async (): Promise<void> => {
+    if (child.exitCode === null) {
+      const args = ['/PID', `${child.pid}`, '/T', '/F']
+      await ended(spawn('taskkill', args, { stdio: 'ignore', windowsHide: true }), 'exit')
+      child.kill()
+    }
+    watchdog.stdin.destroy()
+    await swept
+  }
+  return { child, killAll }
+}
+
+/** Quotes words for this system's shell. */
+export function shellLine(words: readonly string[]): string {
+  const quote =
+    process.platform === 'win32'
+      ? (word: string) => `"${word.replace(/(\\*)("|$)/g, '$1$1$2$2')}"`
+      : (word: string) => `'${word.replaceAll("'", "'\\''")}'`
+  return words.map((word) => (/^[\w@+:,./-]+$/.test(word) ? word : quote(word))).join(' ')
+}

@@ -1,0 +1,285 @@
+// Chooses and ranks the disturbances that are worth trying after a trial.
+import {
+  isAtRequest,
+  isCommit,
+  isKill,
+  type Plan,
+  planId,
+  type RequestDisturbance,
+  type StepApi,
+} from './plan.js'
+import type { Step } from './traffic.js'
+import type { TrialRecord } from './trial.js'
+
+/** A lower rank is tried earlier. */
+export interface Candidate {
+  readonly plan: Plan
+  readonly rank: number
+}
+
+export interface Capabilities {
+  readonly canKill: boolean
+  readonly variesData: boolean
+  /** Seeded offsets would refer to other records after repartitioning. */
+  readonly canRepartition: boolean
+}
+
+type Entry = readonly [rank: number, kind: RequestDisturbance['kind'], ms?: number]
+
+/** Longer than the default auto-commit interval. */
+const AUTO_COMMIT_WAIT_MS = 6000
+
+/**
+ * The disturbances of each API. A crash on either side of a commit comes first, because it separates
+ * at-most-once, at-least-once and exactly-once processing. Writes with an unknown outcome follow.
+ * Disturbances that take seconds, or that clients usually absorb, come last.
+ */
+const CATALOGUE: Readonly<Record<StepApi, readonly Entry[]>> = {
+  OffsetCommit: [
+    [0, 'kill-after'],
+    [1, 'kill-before'],
+    [7, 'evict'],
+    [16, 'error'],
+    [17, 'lose-response'],
+    [22, 'rebalance'],
+    [24, 'outage', 2000],
+  ],
+  ShareAcknowledge: [
+    [0, 'kill-after'],
+    [1, 'kill-before'],
+    [10, 'lose-response'],
+  ],
+  EndTxn: [
+    [0, 'kill-after'],
+    [1, 'kill-before'],
+    [6, 'lose-response'],
+    [15, 'error'],
+    [24, 'outage', 2000],
+  ],
+  TxnOffsetCommit: [
+    [4, 'evict'],
+    [18, 'error'],
+    [20, 'kill-after'],
+    [23, 'lose-response'],
+  ],
+  Produce: [
+    [2, 'kill-before', 500],
+    [3, 'lose-response'],
+    [5, 'kill-after'],
+    [6, 'error'],
+    [9, 'error', 3000],
+    [12, 'evict'],
+    [13, 'outage', 3000],
+    [20, 'kill-before', AUTO_COMMIT_WAIT_MS],
+    [18, 'rebalance'],
+    [19, 'error-after'],
+    [28, 'error', 10_000],
+  ],
+  Fetch: [
+    [12, 'kill-during'],
+    [15, 'rebalance'],
+    [16, 'evict'],
+    [21, 'outage', 2000],
+    [26, 'lose-response'],
+  ],
+}
+/** Replaces the rank of the long stall if the test ends before the first auto-commit. */
+const AUTO_COMMIT_RANK = 3.5
+const HOLD_RANK = 4
+const VARIATION_RANKS = { tombstone: 2, aborted: 3, partitions: 4, 'aborted-later': 10 } as const
+/** Added for the first, middle, last and second request of a kind. Any other gets the final value. */
+const POSITION_RANKS = [0, 8, 13, 22, 40] as const
+const MAX_POSITIONS = 12
+/** Added for each further topic or partition. */
+const TOPIC_RANK = 1.5
+/** Time that the service gets for the first half of its input, in ms. */
+const PROCESSING_MS = 700
+const COMMIT_ALLOWANCE_MS = 1500
+const MAX_HELD_PARTITIONS = 6
+/** Only disturbances below this rank are combined. */
+const MAX_RANK_IN_PAIR = 8
+const PAIR_RANK = 36
+/** More partitions often expose a bug only together with a second disturbance. */
+const REPARTITIONED_RANK = 9
+
+/** The disturbances that have not been tried yet. */
+export class Candidates {
+  #queue: Candidate[] = []
+  readonly #known = new Set<string>()
+
+  constructor(
+    baseline: TrialRecord,
+    private readonly capabilities: Capabilities,
+  ) {
+    this.#add([...this.#singles(baseline), ...this.#variations(baseline)])
+  }
+
+  get remaining(): readonly Plan[] {
+    return this.#queue.map(({ plan }) => plan)
+  }
+
+  next(): Candidate | undefined {
+    return this.#queue.shift()
+  }
+
+  /** Derives further candidates from a trial that passed. */
+  learn({ plan, rank }: Candidate, trial: TrialRecord): void {
+    const [first] = plan
+    if (first?.kind === 'split' && trial.firedMs === undefined) {
+      // The service does not commit a part of its input.
+      const waitsForCommit = ({ plan }: Candidate) =>
+        plan[0]!.kind === 'split' && plan.filter(isAtRequest).some(({ api }) => api !== 'Fetch')
+      this.#queue = this.#queue.filter((each) => !waitsForCommit(each))
+    }
+    if (plan.length > 1 || first === undefined) return
+    if (trial.firedMs === undefined) {
+      if ('topic' in first && !trial.partitionCounts.has(first.topic))
+        this.#forget(first.topic, plan)
+      return
+    }
+    const isRepartitioned = first.kind === 'partitions'
+    if (!isRepartitioned && (!isAtRequest(first) || rank >= MAX_RANK_IN_PAIR)) return
+    const seconds = this.#singles(trial).filter(
+      (each) => each.plan.length === 1 && (isRepartitioned || each.rank < MAX_RANK_IN_PAIR),
+    )
+    const base = isRepartitioned ? REPARTITIONED_RANK : PAIR_RANK + rank
+    this.#add(seconds.map((each) => ({ plan: [first, ...each.plan], rank: base + each.rank })))
+  }
+
+  /** Replaces a topic whose name changes in every run with any topic. */
+  #forget(topic: string, tried: Plan): void {
+    if (topic === '') return
+    const all = [{ plan: tried, rank: 0 }, ...this.#queue]
+    const names = ({ plan }: Candidate) =>
+      plan.some((each) => 'topic' in each && each.topic === topic)
+    this.#queue = this.#queue.filter((each) => !names(each))
+    this.#add(
+      all.filter(names).flatMap(({ plan, rank }) => {
+        return plan.every(isAtRequest)
+          ? { plan: plan.map((each) => ({ ...each, topic: '' })), rank }
+          : []
+      }),
+    )
+  }
+
+  #add(candidates: readonly Candidate[]): void {
+    for (const candidate of candidates) {
+      const id = planId(candidate.plan)
+      if (!this.#known.has(id)) this.#queue.push(candidate)
+      this.#known.add(id)
+    }
+    this.#queue.sort((a, b) => a.rank - b.rank)
+  }
+
+  /** Returns the disturbances of the requests that followed the trial's own disturbance. */
+  #singles(trial: TrialRecord): readonly Candidate[] {
+    const sinceMs = trial.plan.some(isAtRequest) ? trial.firedMs! : -1
+    const steps = trial.traffic.steps.filter(({ atMs }) => atMs > sinceMs)
+    const isPossible = (each: RequestDisturbance): boolean => {
+      if (isKill(each)) return this.capabilities.canKill
+      return trial.hasGroups || (each.kind !== 'evict' && each.kind !== 'rebalance')
+    }
+    const atRequests = Object.keys(CATALOGUE).flatMap((api) => atApi(api as StepApi, steps, trial))
+    return [...atRequests, ...(sinceMs < 0 ? [...splits(trial), ...holds(trial)] : [])].filter(
+      ({ plan }) => plan.filter(isAtRequest).every(isPossible),
+    )
+  }
+
+  #variations({ traffic }: TrialRecord): readonly Candidate[] {
+    const { variesData, canRepartition } = this.capabilities
+    if (!variesData) return []
+    const extras = [...traffic.samples.keys()].flatMap((topic, index) =>
+      (['tombstone', 'aborted', 'aborted-later'] as const).map((kind) => ({
+        plan: [{ kind, topic }],
+        rank: VARIATION_RANKS[kind] + index * TOPIC_RANK,
+      })),
+    )
+    const more: Candidate = { plan: [{ kind: 'partitions' }], rank: VARIATION_RANKS.partitions }
+    return canRepartition ? [...extras, more] : extras
+  }
+}
+
+function atApi(api: StepApi, steps: readonly Step[], trial: TrialRecord): readonly Candidate[] {
+  const own = steps.filter((step) => step.api === api)
+  const named = new Set(own.flatMap(({ numbers }) => [...numbers.keys()].filter(Boolean)))
+  return (named.size > 0 ? [...named] : ['']).flatMap((topic, topicIndex) =>
+    positionsIn(own.filter(({ numbers }) => numbers.has(topic))).flatMap((step, position) => {
+      const nth = step.numbers.get(topic)![0]
+      const added = (POSITION_RANKS[position] ?? POSITION_RANKS.at(-1)!) + topicIndex * TOPIC_RANK
+      return CATALOGUE[api].flatMap(([usual, kind, ms = 0]) => {
+        const isEarly =
+          ms === AUTO_COMMIT_WAIT_MS && trial.hasGroups && !steps.some((each) => isCommit(each.api))
+        const rank = isEarly ? AUTO_COMMIT_RANK : usual
+        const durations = kind === 'kill-during' ? processingTimes(step, trial) : [ms]
+        return durations.map((each, index) => ({
+          plan: [{ kind, api, topic, nth, ms: each }],
+          rank: rank + added + index * POSITION_RANKS[1],
+        }))
+      })
+    }),
+  )
+}
+
+/** Returns the first, middle, last and second step, followed by an even sample of the others. */
+function positionsIn(steps: readonly Step[]): readonly Step[] {
+  const { length } = steps
+  const sample = Array.from({ length: MAX_POSITIONS }, (_, i) => (i * length) / MAX_POSITIONS)
+  const indexes = new Set([0, length / 2, length - 1, 1, ...sample].map(Math.floor))
+  return [...indexes].flatMap((index) => steps[index] ?? []).slice(0, MAX_POSITIONS)
+}
+
+/** Returns moments between a delivery and its commit, for side effects that the broker cannot see. */
+function processingTimes(fetch: Step, { traffic, durationMs }: TrialRecord): readonly number[] {
+  const commit = traffic.steps.find(({ api, atMs }) => isCommit(api) && atMs >= fetch.atMs)
+  const spanMs = (commit?.atMs ?? durationMs) - fetch.atMs
+  return [2, 8].map((divisor) => Math.max(1, Math.round(spanMs / divisor)))
+}
+
+/**
+ * Returns disturbances in the middle of the input. They come first if the service commits only when its
+ * work is done, because the test would then end before a crash at that commit has any effect.
+ */
+function splits({ traffic: { steps, totals }, hasGroups }: TrialRecord): readonly Candidate[] {
+  const nth = Math.floor((totals.get('Fetch') ?? 0) / 2)
+  if (nth === 0 || totals.has('ShareAcknowledge')) return []
+  const api = totals.has('EndTxn') && !totals.has('OffsetCommit') ? 'EndTxn' : 'OffsetCommit'
+  const commits = totals.get(api) ?? 0
+  const timeOf = (wanted: StepApi) => steps.find((each) => each.api === wanted)?.atMs ?? Infinity
+  // A service that commits after a number of records needs the rest of them first.
+  const commitWaitMs = 2 * Math.max(0, timeOf(api) - timeOf('Fetch')) + COMMIT_ALLOWANCE_MS
+  const holdMs = (at: StepApi) =>
+    Math.min(AUTO_COMMIT_WAIT_MS, at === 'Fetch' ? Infinity : Math.ceil(commitWaitMs / 1000) * 1000)
+  const after = (rank: number, kind: Entry[1], at: StepApi, ms = 0): Candidate => ({
+    plan: [
+      { kind: 'split', api: 'Fetch', topic: '', nth, ms: holdMs(at) },
+      { kind, api: at, topic: '', nth: 1, ms },
+    ],
+    rank,
+  })
+  // Without a commit in the undisturbed run, these trials wait for an auto-commit.
+  const base = [9, 1][commits] ?? 11
+  const atCommit = [after(base, 'kill-before', api), after(base + 0.5, 'kill-after', api)]
+  const evictAt = steps.some((each) => each.api === 'TxnOffsetCommit')
+    ? 'TxnOffsetCommit'
+    : 'OffsetCommit'
+  return [
+    ...(commits > 0 || hasGroups ? [...atCommit, after(base + 8, 'evict', evictAt)] : []),
+    after(commits === 0 ? 1 : 10, 'kill-during', 'Fetch', PROCESSING_MS),
+    after(10, 'rebalance', 'Fetch'),
+    after(11, 'evict', 'Fetch'),
+  ]
+}
+
+function holds({ traffic: { inputs } }: TrialRecord): readonly Candidate[] {
+  const topics = inputs.size > 1 ? [...inputs.keys()] : []
+  const partitions = [...inputs].flatMap(([topic, all]) =>
+    all.size > 1 ? [...all].sort((a, b) => a - b).map((partition) => ({ topic, partition })) : [],
+  )
+  return [
+    ...topics.map((topic) => ({ topic, partition: undefined })),
+    ...partitions.slice(0, MAX_HELD_PARTITIONS),
+  ].map((each, index) => ({
+    plan: [{ kind: 'hold', ...each }],
+    rank: HOLD_RANK + index * TOPIC_RANK,
+  }))
+}

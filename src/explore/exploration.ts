@@ -1,0 +1,81 @@
+import type { ClientWarning } from '../observe/diagnosis/client-warning.js'
+import type { Duration } from '../runtime/running-broker.js'
+import type { Seed } from '../runtime/seed/seed.js'
+
+/** Options of {@link explore}. */
+export interface ExploreOptions {
+  /** The test: a shell command, or a program and its arguments. Exit code 0 means that it passed. */
+  readonly test: string | readonly string[]
+  /**
+   * The service, in the same form. It is restarted whenever it exits, and only its clients are
+   * disturbed. Without it, the test's clients are disturbed and no process is killed.
+   */
+  readonly run?: string | readonly string[] | undefined
+  /** The initial data of each trial: a seed, or the path of a seed file. */
+  readonly seed?: Seed | string | undefined
+  /** Also tries a tombstone, an aborted transaction and more partitions (default: false). */
+  readonly varyData?: boolean | undefined
+  /** Time after which no new disturbance is tried (default: `'120s'`). A failure is still confirmed. */
+  readonly budget?: Duration | undefined
+  /** Time after which a trial counts as hung (default: derived from the undisturbed run). */
+  readonly timeout?: Duration | undefined
+  /** Runs only this disturbance, once. Pass the `id` of an earlier trial. */
+  readonly replay?: string | undefined
+  /** Working directory of both commands (default: the current one). */
+  readonly cwd?: string | undefined
+  /** Additional environment variables of both commands. */
+  readonly env?: Readonly<Record<string, string>> | undefined
+  /** Kills the current trial and ends the exploration with the outcome `interrupted`. */
+  readonly signal?: AbortSignal | undefined
+  /** Called after each trial. */
+  readonly onTrial?: ((trial: ExploreTrial) => void) | undefined
+}
+
+/** One disturbance or a pair. */
+export interface ExploreDisturbance {
+  /** The value for `replay`; empty for an undisturbed run. */
+  readonly id: string
+  readonly description: string
+}
+
+/** One run of the test against a fresh broker. */
+export interface ExploreTrial extends ExploreDisturbance {
+  /** Starts at 1, which is the undisturbed run. */
+  readonly number: number
+  /** A `control` checks that the test still passes without the disturbance that made it fail. */
+  readonly purpose: 'baseline' | 'search' | 'control' | 'repeat' | 'replay'
+  /** `not-reached` means that the test passed before the disturbance took effect. */
+  readonly result: 'passed' | 'failed' | 'timed-out' | 'not-reached'
+  readonly durationMs: number
+}
+
+/** A failed trial. */
+export interface ExploreFailure extends ExploreDisturbance {
+  readonly likelyCause: string
+  /** Observations, such as records that were written twice. */
+  readonly evidence: readonly string[]
+  /** The events around the disturbance, in ms since the start of the trial. */
+  readonly timeline: readonly { readonly atMs: number; readonly event: string }[]
+  /** The end of the test's stdout and stderr. */
+  readonly testOutput: string
+  /** The end of the service's stdout and stderr. */
+  readonly serviceOutput: string
+  /** The number of trials that failed with this disturbance. */
+  readonly failures: number
+}
+
+/** The result of {@link explore}. */
+export interface Exploration {
+  /** `broken` means that the undisturbed run failed or did not use the broker. */
+  readonly outcome: 'passed' | 'failed' | 'broken' | 'interrupted'
+  /** The confirmed failure or, if the outcome is `broken`, the undisturbed run. */
+  readonly failure: ExploreFailure | null
+  /** Failures that are not reported, because they did not repeat or a mere delay also causes them. */
+  readonly unconfirmed: readonly (ExploreDisturbance & { readonly reason: 'flaky' | 'slow' })[]
+  /** The disturbances that were not tried, most promising first. */
+  readonly untried: readonly ExploreDisturbance[]
+  readonly trials: readonly ExploreTrial[]
+  /** Risky behaviour of the disturbed clients, in the undisturbed run and the failed trial. */
+  readonly warnings: readonly ClientWarning[]
+  readonly durationMs: number
+}

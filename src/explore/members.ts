@@ -1,0 +1,77 @@
+import type { HandlerResponse, Peer } from '../network/handler.js'
+import type { Exchange } from '../network/interceptor.js'
+import { ApiKey } from '../protocol/api-keys.js'
+import { KafkaError } from '../protocol/errors.js'
+import type { Faults } from '../runtime/faults/faults.js'
+import { messageOf } from './traffic.js'
+
+export const HEARTBEATS: ReadonlySet<number> = new Set([
+  ApiKey.Heartbeat,
+  ApiKey.ConsumerGroupHeartbeat,
+  ApiKey.ShareGroupHeartbeat,
+  ApiKey.StreamsGroupHeartbeat,
+])
+
+interface Membership {
+  readonly groupId: string
+  readonly memberId?: string | null
+  readonly memberEpoch?: number
+}
+
+/** The group members of the disturbed clients. The test's own members are never evicted. */
+export class Members {
+  /** Whether any client has joined a group. */
+  hasJoined = false
+  readonly #members = new Map<string, { readonly groupId: string; readonly peer: Peer }>()
+
+  constructor(private readonly faults: Pick<Faults, 'evict' | 'rebalance'>) {}
+
+  static concerns({ context: { apiKey } }: Exchange): boolean {
+    return apiKey === ApiKey.JoinGroup || HEARTBEATS.has(apiKey)
+  }
+
+  /** Notes the member id in a JoinGroup or heartbeat request, or in its response. */
+  add({ context: { peer }, request }: Exchange, response?: HandlerResponse<unknown>): void {
+    const { groupId, memberId } = request as Membership
+    const id = (messageOf(response) as Membership | undefined)?.memberId || memberId
+    if (id) this.#members.set(id, { groupId, peer })
+    this.hasJoined = true
+  }
+
+  /**
+   * Evicts the disconnected members of a group that a new member joins. A client that could not leave
+   * during an outage would otherwise wait for its own previous session to expire.
+   */
+  async evictReplaced({ request }: Exchange): Promise<void> {
+    const { groupId, memberId, memberEpoch } = request as Membership
+    if (memberId && memberEpoch !== 0) return
+    for (const [id, member] of [...this.#members]) {
+      if (id !== memberId && member.groupId === groupId && member.peer.hasEnded) {
+        await this.#evict(id, groupId)
+      }
+    }
+  }
+
+  async evictAll(): Promise<void> {
+    for (const [memberId, { groupId }] of [...this.#members]) await this.#evict(memberId, groupId)
+  }
+
+  async rebalance(): Promise<void> {
+    const groups = new Set([...this.#members.values()].map(({ groupId }) => groupId))
+    for (const groupId of groups) await unlessGroupIsGone(this.faults.rebalance(groupId))
+  }
+
+  async #evict(memberId: string, groupId: string): Promise<void> {
+    this.#members.delete(memberId)
+    await unlessGroupIsGone(this.faults.evict(groupId, { memberId }))
+  }
+}
+
+/** The test may have deleted the group, and share and streams groups cannot be rebalanced. */
+async function unlessGroupIsGone(action: Promise<unknown>): Promise<void> {
+  try {
+    await action
+  } catch (error) {
+    if (!(error instanceof KafkaError)) throw error
+  }
+}

@@ -1,0 +1,90 @@
+// Formats an exploration for people.
+import { describeWarning } from '../observe/diagnosis/client-warning.js'
+import { counted, formatDuration } from '../wire/format.js'
+import type { Exploration, ExploreFailure, ExploreTrial } from './exploration.js'
+
+const OUTPUT_LINES = 20
+const MAX_LINE_LENGTH = 240
+const LISTED_UNTRIED = 3
+/** Colour codes, which test runners print even into a pipe. */
+const COLOURS = /\p{Cc}\[[\d;]*m/gu
+
+const REASONS = {
+  flaky: 'the failure did not repeat',
+  slow: 'the test also fails if the service is merely slow, so increase its timeouts',
+} as const
+
+const seconds = (ms: number, digits: number): string => `${(ms / 1000).toFixed(digits)} s`
+
+export function progressLine(trial: ExploreTrial): string {
+  const { number, purpose, result, durationMs, description } = trial
+  const prefix = purpose === 'control' || purpose === 'repeat' ? `${purpose}: ` : ''
+  const columns = [`${number}`.padStart(3), result.padEnd(11), seconds(durationMs, 1).padStart(7)]
+  return `${columns.join(' ')}  ${prefix}${description}`
+}
+
+/** @param replayCommand the command line that repeats the failure, if there is one */
+export function reportLines(result: Exploration, replayCommand: string | null): readonly string[] {
+  const { failure, unconfirmed, warnings } = result
+  return [
+    headline(result),
+    ...(failure === null ? [] : failureLines(failure)),
+    ...section('Warnings', warnings.map(describeWarning)),
+    ...section(
+      'Not confirmed',
+      unconfirmed.map(({ id, reason }) => `${id}: ${REASONS[reason]}`),
+    ),
+    ...untriedLines(result),
+    ...section('Replay', replayCommand === null ? [] : [replayCommand]),
+  ]
+}
+
+function headline({ outcome, failure, trials, durationMs }: Exploration): string {
+  const effort = `${counted(trials.length, 'trial')} in ${formatDuration(durationMs)}`
+  const last = trials.at(-1)
+  if (outcome === 'interrupted') return `Interrupted after ${effort}.`
+  if (outcome === 'broken') return 'Cannot explore: the undisturbed run is not usable.'
+  if (failure !== null) {
+    return `FAILED: ${failure.description} (failed ${counted(failure.failures, 'time')}; ${effort})`
+  }
+  if (last?.purpose !== 'replay') return `No failure found (${effort}).`
+  return last.result === 'passed'
+    ? `The test passed: ${last.description}`
+    : `The test passed, but ended before the disturbance: ${last.description}`
+}
+
+function failureLines(failure: ExploreFailure): readonly string[] {
+  const tail = (output: string) =>
+    output
+      .replace(COLOURS, '')
+      .replaceAll('\t', '  ')
+      .split(/\r?\n/)
+      .filter((line) => line.trim() !== '')
+      .slice(-OUTPUT_LINES)
+      .map((line) => (line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH)}…` : line))
+  return [
+    ...section('Likely cause', [...failure.likelyCause.split(/(?<=\.) /), ...failure.evidence]),
+    ...section(
+      'Timeline',
+      failure.timeline.map(({ atMs, event }) => `${seconds(atMs, 3).padStart(9)}  ${event}`),
+    ),
+    ...section('Test output', tail(failure.testOutput)),
+    ...section('Service output', tail(failure.serviceOutput)),
+  ]
+}
+
+function untriedLines({ outcome, untried, trials }: Exploration): readonly string[] {
+  if (outcome === 'broken' || trials.at(-1)?.purpose === 'replay') return []
+  if (untried.length === 0) return outcome === 'passed' ? ['All disturbances were tried.'] : []
+  const pairs = untried.filter(({ id }) => id.includes('+')).length
+  const count = `${counted(untried.length - pairs, 'disturbance')} and ${counted(pairs, 'pair')}`
+  if (outcome === 'failed') return ['', `The search stopped here, with ${count} untried.`]
+  const next = untried.slice(0, LISTED_UNTRIED).map(({ description }) => description)
+  return section(
+    `${outcome === 'passed' ? 'The budget' : 'That'} left ${count} untried, next`,
+    next,
+  )
+}
+
+const section = (title: string, lines: readonly string[]): readonly string[] =>
+  lines.length === 0 ? [] : ['', `${title}:`, ...lines.map((line) => `  ${line}`)]

@@ -1,0 +1,55 @@
+import { systemClock, type Timer } from '../env/time/clock.js'
+import { type Disturbance, describe } from './plan.js'
+
+const MAX_EVENTS = 1000
+
+export interface TimedEvent {
+  readonly atMs: number
+  readonly event: string
+}
+
+/** The time, timers and events of one trial. */
+export class TrialClock {
+  readonly events: TimedEvent[] = []
+  /** The time at which each disturbance took effect. */
+  readonly fired = new Map<Disturbance, number>()
+  isOver = false
+  #startMs = systemClock.now()
+  readonly #waits = new Map<Timer, () => void>()
+
+  /** Returns the ms since the commands were started. */
+  readonly nowMs = (): number => systemClock.now() - this.#startMs
+
+  start(): void {
+    this.#startMs = systemClock.now()
+  }
+
+  note(event: string): void {
+    if (this.events.length < MAX_EVENTS) this.events.push({ atMs: this.nowMs(), event })
+  }
+
+  fire(disturbance: Disturbance): void {
+    this.fired.set(disturbance, this.nowMs())
+    this.note(`DISTURBANCE: ${describe(disturbance)}`)
+  }
+
+  /** Resolves after `ms`, or when the trial ends. */
+  wait(ms: number): Promise<void> {
+    if (this.isOver) return Promise.resolve()
+    return new Promise((resolve) => {
+      const timer = systemClock.after(ms, () => {
+        this.#waits.delete(timer)
+        resolve()
+      })
+      this.#waits.set(timer, resolve)
+    })
+  }
+
+  end(): void {
+    this.isOver = true
+    for (const [timer, resolve] of this.#waits) {
+      timer.cancel()
+      resolve()
+    }
+  }
+}

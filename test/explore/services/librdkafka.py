@@ -1,0 +1,102 @@
+# python librdkafka.py SERVICE buggy|correct
+import json
+import os
+import queue
+import sys
+import threading
+import time
+
+from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
+
+name, variant = sys.argv[1:]
+buggy = variant == "buggy"
+common = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"]}
+
+
+def consumer_with(config={}):
+    defaults = {"group.id": "service", "auto.offset.reset": "earliest", "enable.auto.commit": False}
+    consumer = Consumer({**common, **defaults, **config})
+    consumer.subscribe(["orders"])
+    return consumer
+
+
+def messages(consumer):
+    while True:
+        message = consumer.poll(0.1)
+        if message is not None and not message.error():
+            yield message
+
+
+def send(producer, message):
+    def exit_on_error(error, _):
+        if error:
+            os._exit(1)
+
+    producer.produce("results", json.loads(message.value())["id"], on_delivery=exit_on_error)
+
+
+def commit_without_flush():
+    producer, consumer = Producer(common), consumer_with()
+    for message in messages(consumer):
+        send(producer, message)
+        if not buggy:
+            producer.flush()
+        consumer.commit(message, asynchronous=False)
+
+
+def reordering_retry():
+    producer = Producer({**common, "enable.idempotence": not buggy, "linger.ms": 0})
+    producer.list_topics("results")
+    for message in messages(consumer_with({"group.protocol": "consumer"})):
+        send(producer, message)
+        time.sleep(0.02)
+
+
+def auto_commit_with_worker():
+    producer, pending, done = Producer(common), queue.Queue(), queue.Queue()
+    consumer = consumer_with({"enable.auto.commit": True, "enable.auto.offset.store": buggy})
+
+    def work():
+        while True:
+            message = pending.get()
+            send(producer, message)
+            producer.flush()
+            done.put(message)
+
+    threading.Thread(target=work, daemon=True).start()
+    while True:
+        message = consumer.poll(0.1)
+        if message is not None and not message.error():
+            pending.put(message)
+        while not buggy and not done.empty():
+            try:
+                consumer.store_offsets(done.get())
+            except KafkaException:
+                pass  # The partition has been revoked, so the record is delivered again.
+
+
+def reset_to_latest():
+    producer = Producer(common)
+    consumer = consumer_with({"auto.offset.reset": "latest" if buggy else "earliest"})
+    for message in messages(consumer):
+        send(producer, message)
+        producer.flush()
+        consumer.commit(message, asynchronous=False)
+
+
+def offsets_outside_transaction():
+    producer = Producer({**common, "transactional.id": "service"})
+    producer.init_transactions()
+    consumer = consumer_with()
+    for message in messages(consumer):
+        producer.begin_transaction()
+        send(producer, message)
+        offsets = [TopicPartition(message.topic(), message.partition(), message.offset() + 1)]
+        if not buggy:
+            producer.send_offsets_to_transaction(offsets, consumer.consumer_group_metadata())
+        producer.commit_transaction()
+        if buggy:
+            consumer.commit(offsets=offsets, asynchronous=False)
+
+
+globals()[name.replace("-", "_")]()
