@@ -69,8 +69,8 @@ t.test('DescribeConfigs', async (t) => {
     const ofTopic = await names(TOPIC, 'a')
     t.strictSame(ofTopic.slice(0, 3), [
       'compression.type',
-      'remote.log.delete.on.disable',
-      'leader.replication.throttled.replicas',
+      'errors.deadletterqueue.group.enable',
+      'remote.copy.lag.bytes',
     ])
     const sameBucket = ['segment.bytes', 'retention.ms', 'compression.gzip.level']
     t.strictSame(
@@ -80,8 +80,8 @@ t.test('DescribeConfigs', async (t) => {
     )
     t.strictSame((await names(GROUP, 'g')).slice(0, 3), [
       'consumer.session.timeout.ms',
+      'streams.assignor.name',
       'consumer.assignment.interval.ms',
-      'share.auto.offset.reset',
     ])
     t.strictSame((await names(BROKER, '1')).slice(0, 2), [
       'log.cleaner.min.compaction.lag.ms',
