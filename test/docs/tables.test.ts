@@ -73,9 +73,12 @@ t.test('selectors and triggers are listed', async (t) => {
     'clientId',
     'connection',
     'group',
+    'header',
+    'key',
     'partition',
     'topic',
     'transactionalId',
+    'value',
   ])
   const triggers = rows.filter((cells) => cells.length === 3 && cells[0]!.startsWith('.'))
   t.equal(triggers.length, 5)

@@ -9,6 +9,8 @@ import { topicConfigSynonyms } from '../../../src/metadata/config/synonyms.js'
 import { IMPLEMENTED_CONFIGS, reportConfig } from '../../../src/node/config-report.js'
 
 const sources = resolve('src')
+/** Names client properties, some of which brokers also have. */
+const CLIENT_PROPERTIES = join('cli', 'tools', 'client-properties.ts')
 const DEFINITIONS = join('metadata', 'config') + sep
 
 /** Broker configurations whose names stand in the code outside of their definitions. */
@@ -17,6 +19,7 @@ function namedInTheCode(): Set<string> {
   for (const file of readdirSync(sources, { recursive: true }) as string[]) {
     const isDefinition = file.startsWith(DEFINITIONS) && !file.endsWith('broker-config.ts')
     if (!file.endsWith('.ts') || isDefinition || file.endsWith('config-report.ts')) continue
+    if (file === CLIENT_PROPERTIES) continue
     for (const name of namesIn(readFileSync(join(sources, file), 'utf8'))) {
       if (Object.hasOwn(brokerConfigs, name)) names.add(name)
     }
