@@ -6,7 +6,12 @@ import { systemRandom } from '../env/random.js'
 import type { FrameListener } from '../network/frame-listener.js'
 import type { RequestInterceptor } from '../network/interceptor.js'
 import { BrokerServer } from '../node/broker-server.js'
-import { advertisedHostName, type NodeConfiguration } from '../node/node-properties.js'
+import {
+  advertisedHostName,
+  entriesOf,
+  listenerName,
+  type NodeConfiguration,
+} from '../node/node-properties.js'
 import { openExecutor } from '../node/open-executor.js'
 import { BrokerFailedError, NotRunningError, RunningServer } from '../observe/running-server.js'
 import { THIS_NODE } from '../security/authorizer.js'
@@ -176,7 +181,7 @@ export class TestNode {
     const running = this.#running
     if (running === undefined) return
     this.#running = undefined
-    this.#keepPort(running.server.endpoints[0]!.port)
+    for (const { name, port } of running.server.endpoints) this.#keepPort(name, port)
     running.client.close()
     await running.server.close()
   }
@@ -191,8 +196,10 @@ export class TestNode {
   }
 
   /** Pins a port that the system selected, for later starts. */
-  #keepPort(port: number): void {
-    const listeners = this.#properties.get('listeners')!
-    this.#properties.set('listeners', listeners.replace(/:0(?=,|$)/, `:${port}`))
+  #keepPort(name: string, port: number): void {
+    const listeners = entriesOf(this.#properties.get('listeners')).map((each) =>
+      listenerName(each) === name ? each.replace(/:0$/, `:${port}`) : each,
+    )
+    this.#properties.set('listeners', listeners.join(','))
   }
 }
