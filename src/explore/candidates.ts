@@ -67,7 +67,7 @@ const CATALOGUE: Readonly<Record<StepApi, readonly Entry[]>> = {
     [3, 'lose-response'],
     [5, 'kill-after'],
     [6, 'error'],
-    [9, 'error', 3000],
+    [7.5, 'error', 3000],
     [12, 'evict'],
     [13, 'outage', 3000],
     [20, 'kill-before', AUTO_COMMIT_WAIT_MS],
@@ -128,7 +128,8 @@ export class Candidates {
     if (first?.kind === 'split' && trial.firedMs === undefined) {
       // The service does not commit a part of its input.
       const waitsForCommit = ({ plan }: Candidate) =>
-        plan[0]!.kind === 'split' && plan.filter(isAtRequest).some(({ api }) => api !== 'Fetch')
+        plan[0]!.kind === 'split' &&
+        plan.filter(isAtRequest).some(({ api }) => api !== 'Fetch' && api !== 'Produce')
       this.#queue = this.#queue.filter((each) => !waitsForCommit(each))
     }
     if (plan.length > 1 || first === undefined) return
@@ -257,14 +258,18 @@ function splits({ traffic: { steps, totals }, hasGroups }: TrialRecord): readonl
     rank,
   })
   // Without a commit in the undisturbed run, these trials wait for an auto-commit.
-  const base = [9, 1][commits] ?? 11
-  const atCommit = [after(base, 'kill-before', api), after(base + 0.5, 'kill-after', api)]
+  const base = [9, 0.5][commits] ?? 11
+  const atCommit = [after(base, 'kill-before', api), after(base + 1, 'kill-after', api)]
   const evictAt = steps.some((each) => each.api === 'TxnOffsetCommit')
     ? 'TxnOffsetCommit'
     : 'OffsetCommit'
   return [
     ...(commits > 0 || hasGroups ? [...atCommit, after(base + 8, 'evict', evictAt)] : []),
     after(commits === 0 ? 1 : 10, 'kill-during', 'Fetch', PROCESSING_MS),
+    // Retries can reorder records only if they are in separate batches.
+    ...(steps.filter((each) => each.api === 'Produce').length === 1
+      ? [after(7, 'error', 'Produce')]
+      : []),
     after(10, 'rebalance', 'Fetch'),
     after(11, 'evict', 'Fetch'),
   ]

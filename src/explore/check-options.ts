@@ -1,3 +1,4 @@
+import { namedPathType } from '../env/disk/host-files.js'
 import { durationMs } from '../runtime/broker-clock.js'
 import type { ExploreOptions } from './exploration.js'
 import { isKill, parsePlan } from './plan.js'
@@ -20,7 +21,7 @@ const RULES: Record<keyof ExploreOptions, readonly [string, (value: unknown) => 
   budget: ['longer than 0', isDuration],
   timeout: ['longer than 0', isDuration],
   replay: TEXT,
-  cwd: TEXT,
+  cwd: ['a directory', (value) => typeof value === 'string' && namedPathType(value) === 'other'],
   env: ['an object', isObject],
   signal: ['an AbortSignal', (value) => isObject(value) && 'aborted' in (value as object)],
   onTrial: ['a function', (value) => typeof value === 'function'],

@@ -21,6 +21,8 @@ import type { TrialClock } from './trial-clock.js'
 export const HEARTBEAT_WAIT_MS = 3200
 /** Time that a client gets to react to one response before it receives the next, in ms. */
 const REACTION_MS = 100
+/** Delay of a single error, in ms, so that a client has sent further requests by then. */
+const PIPELINE_MS = 250
 
 type Response = HandlerResponse<unknown>
 
@@ -62,6 +64,7 @@ export class Disturber implements RequestInterceptor {
   #outageEndMs = 0
   /** Handles the steps while a disturbance lasts. */
   #ongoing: ((call: Call) => Promise<Response>) | undefined
+  #overtaken: RequestDisturbance | undefined
   #releaseRest: (() => void) | undefined
   #onCommit: (() => void) | undefined
   #onHeartbeat: (() => Promise<void>) | undefined
@@ -137,6 +140,7 @@ export class Disturber implements RequestInterceptor {
       if (step.problem === '' && isCommit(step.api)) this.#onCommit?.()
       return response
     }
+    if (step.api === 'Produce') await this.#letCommitOvertake()
     const call = { exchange, step, apply }
     const due = this.#ongoing === undefined ? this.#takeDue(step) : undefined
     const response = await (due ? this.#disturb(due, call) : (this.#ongoing?.(call) ?? apply()))
@@ -145,6 +149,17 @@ export class Disturber implements RequestInterceptor {
       step.problem = step.api === 'Fetch' ? problemOf(response) : `applied, ${problemOf(response)}`
     }
     return response
+  }
+
+  /** Delays one write before a crash at a commit, so that a race between the two always ends the same way. */
+  async #letCommitOvertake(): Promise<void> {
+    const { traffic, clock } = this.options
+    const [next] = this.#pending
+    if (next?.kind !== 'kill-after' || next.api !== 'OffsetCommit' || this.#overtaken === next)
+      return
+    if (traffic.numberOf(next.api, next.topic) + 1 < next.nth) return
+    this.#overtaken = next
+    await clock.wait(2 * PIPELINE_MS)
   }
 
   #takeDue({ api, numbers }: Step): RequestDisturbance | undefined {
@@ -162,9 +177,12 @@ export class Disturber implements RequestInterceptor {
       case 'kill-before':
         if (ms > 0) await this.#stall(call, ms)
         return this.#kill()
-      case 'kill-after':
-        await call.apply()
-        return this.#kill()
+      case 'kill-after': {
+        // Requests that arrive in the meantime are lost with the service.
+        const killed = call.apply().then(() => this.#kill())
+        this.#until(killed, (each) => killed.then(each.apply))
+        return killed
+      }
       case 'kill-during':
         void clock.wait(ms).then(() => this.#kill())
         return call.apply()
@@ -174,7 +192,9 @@ export class Disturber implements RequestInterceptor {
         await call.apply()
         return CLOSE_CONNECTION
       case 'error':
-        if (ms > 0) {
+        this.#releaseRest?.()
+        if (ms === 0) await clock.wait(PIPELINE_MS)
+        else {
           this.#until(clock.wait(ms), async (each) =>
             each.step.api === call.step.api
               ? this.#refuse(each, errorOf(disturbance))

@@ -190,22 +190,25 @@ class Explorer {
    * Returns the plan that the test must pass for a failure to count. If the service was still catching up
    * when the test gave up, that is a harmless delay that is slightly longer. Otherwise it is no disturbance.
    */
-  #controlFor({ plan, firedMs, progressMs, durationMs }: TrialRecord): Plan {
-    const ms = progressMs - this.#baseline!.progressMs
-    const isLate = firedMs !== undefined && progressMs > Math.max(firedMs, durationMs) - LATE_MS
+  #controlFor(failed: TrialRecord): Plan {
+    const { plan } = failed
     const anchor = plan.find(isAtRequest)
     const isDelaying = anchor !== undefined || plan.some(({ kind }) => kind === 'hold')
-    if (!isLate || !isDelaying || progressMs < firedMs + LATE_MS || ms < LATE_MS) return []
-    return [
-      {
-        api: 'Fetch',
-        topic: '',
-        nth: 1,
-        ...anchor,
-        kind: 'pause',
-        ms: Math.round(ms * (1 + JITTER)),
-      },
-    ]
+    const ms = isDelaying ? Math.round(this.#latenessMs(failed) * (1 + JITTER)) : 0
+    return ms < LATE_MS ? [] : [{ api: 'Fetch', topic: '', nth: 1, ...anchor, kind: 'pause', ms }]
+  }
+
+  /** Returns by how much the service was late, or 0 if it was not catching up when the test ended. */
+  #latenessMs({ plan, firedMs, progressMs, durationMs, traffic }: TrialRecord): number {
+    if (firedMs === undefined) return 0
+    // Clients that end with the test cannot be observed catching up. Their backoff may double an outage.
+    const isWithinOutage = durationMs - firedMs <= 2 * delayOf(plan.at(-1)!)
+    if (this.setup.run === undefined && isWithinOutage) return durationMs - firedMs
+    const isLate = progressMs > durationMs - LATE_MS && progressMs >= firedMs + LATE_MS
+    const baseline = this.#baseline!
+    // A slow start of the undisturbed run must not hide the delay.
+    const slowStartMs = baseline.traffic.steps[0]!.atMs - (traffic.steps[0]?.atMs ?? Infinity)
+    return isLate ? progressMs - baseline.progressMs + Math.max(0, slowStartMs) : 0
   }
 
   #timeoutMs(plan: Plan, factor: number): number {

@@ -17,6 +17,8 @@ const CAUSES = {
     'Records are delivered again after a crash or rebalance, and processing them twice is not idempotent. Deduplicate by a stable id, or write the results and the offsets in one transaction.',
   interrupted:
     'The service does not resume work that a crash interrupts. Check for a record that is marked as done before its result is acknowledged, for side effects that repeat, and for auto.offset.reset=latest.',
+  skipped:
+    'After its restart, the service did not fetch the uncommitted records again. Set auto.offset.reset=earliest, keep the group id, and do not seek to the end.',
   retried:
     'The write succeeded, but the producer did not learn that and sent it again. Set enable.idempotence=true, and do not resend from application code.',
   unknown:
@@ -24,7 +26,7 @@ const CAUSES = {
   failedWrite:
     'A failed write is dropped, or its retry is overtaken by later records. Wait for the result of each send before committing, use acks=all, and set enable.idempotence=true.',
   failedCommit:
-    'The service mishandles a failed commit. Retry it, or abort and seek back to the committed offsets.',
+    'The service mishandles a failed commit or transaction. Retry it, or abort and seek back to the committed offsets.',
   outage:
     'The service loses work or stops consuming when its connections fail. Retry failed requests, and exit on a fatal error so that the service is restarted.',
   rebalance:
@@ -93,6 +95,7 @@ function causeAtRequest(
       return isRepeated || !isCommit(api) ? 'repeated' : 'lost'
     case 'kill-before':
     case 'kill-during': {
+      if (isCommit(api) && redelivered.size === 0) return 'skipped'
       if (isRepeated || isCommit(api) || api === 'EndTxn') return 'repeated'
       const restart = traffic.steps.findIndex((each) => each.api === 'Fetch' && each.atMs > firedMs)
       const before = traffic.steps.slice(0, restart < 0 ? undefined : restart)
@@ -106,7 +109,7 @@ function causeAtRequest(
       return isRepeated ? 'retried' : 'unknown'
     case 'error':
       if (isRepeated && redelivered.size > 0) return 'repeated'
-      return api === 'Produce' ? 'failedWrite' : 'failedCommit'
+      return api === 'Produce' && !traffic.totals.has('EndTxn') ? 'failedWrite' : 'failedCommit'
     case 'rebalance':
     case 'evict':
       return isRepeated ? 'repeated' : 'rebalance'

@@ -29,6 +29,7 @@ t.test('invalid options are rejected before anything starts', async (t) => {
     [{ test: 'true', run: ' ' }, /^run must be/],
     [{ test: 'true', budget: 0 }, /^budget must be/],
     [{ test: 'true', timeout: 'soon' }, /^Invalid duration/],
+    [{ test: 'true', cwd: 'no-such-directory' }, /^cwd must be a directory/],
     [{ test: 'true', vary: true }, /^Unknown option vary/],
   ] as const) {
     await t.rejects(explore(options as ExploreOptions), { name: 'TypeError', message })
