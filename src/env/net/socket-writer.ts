@@ -5,9 +5,11 @@ import { Scheduler } from '../time/scheduler.js'
 
 /**
  * Maximum size of one write to the stream. Node reports only complete writes, so slices make the progress of a large
- * response visible. With TLS, they also bound the encrypted copy and the time spent encrypting.
+ * response visible. A typical fetch response fits in one, because each further write costs a system call.
  */
-const SLICE_BYTES = 256 * 1024
+const SLICE_BYTES = 2 * 1024 * 1024
+/** Also bounds the encrypted copy and the time spent encrypting. */
+const TLS_SLICE_BYTES = 256 * 1024
 /** Once this many bytes are queued, `onDrain` reports when they have all been written. */
 const DRAIN_THRESHOLD_BYTES = 16 * 1024
 
@@ -78,7 +80,7 @@ export class SocketWriter {
 
   #takeSlice(): Chunk[] {
     const slice: Chunk[] = []
-    let free = SLICE_BYTES
+    let free = 'encrypted' in this.stream ? TLS_SLICE_BYTES : SLICE_BYTES
     for (let next = this.#queue.first; next && free > 0; next = this.#queue.first) {
       if (next.bytes.length > free) {
         slice.push({ bytes: next.bytes.subarray(0, free), done: undefined })
