@@ -202,7 +202,8 @@ export async function formatApacheKafka(
   const configuration = await configureApacheKafka(options)
   const { dataDirectory, propertiesFile } = configuration
   const release = options.release === undefined ? [] : ['--release-version', options.release]
-  format(propertiesFile, dataDirectory, [...(quorumArguments(options) ?? []), ...release])
+  const [logDirectory] = String(options.properties?.['log.dirs'] ?? dataDirectory).split(',')
+  format(propertiesFile, logDirectory!, [...(quorumArguments(options) ?? []), ...release])
   return configuration
 }
 
