@@ -166,6 +166,7 @@ export class Transactions {
       committedOffset: BigInt(offset),
       committedMetadata: null,
     }
+    const { id: topicId } = await this.client.topic(name)
     const errorOf = (response: TxnOffsetCommitResponse): number | undefined =>
       response.topics[0]?.partitions[0]?.errorCode
     const answer = await group.ask(
@@ -177,7 +178,7 @@ export class Transactions {
         memberId,
         generationId,
         ...producer,
-        topics: [{ name, partitions: [partition] }],
+        topics: [{ name, topicId, partitions: [partition] }],
       },
       errorOf,
     )
