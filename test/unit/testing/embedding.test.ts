@@ -9,6 +9,7 @@ import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { WireClient } from '../../oracle/wire-client.js'
 import { LOOPBACK_ADDRESSES } from '../../support/loopback.js'
+import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 import { type Body, Fixture, metadataBody } from './broker-fixture.js'
 
@@ -84,7 +85,7 @@ t.test('the profile determines the initial rebalance delay', async (t) => {
 })
 
 t.test('a deleted topic can be recreated immediately', async (t) => {
-  const directory = t.testdir()
+  const directory = temporaryDirectory(t)
   const fixture = await Fixture.start(t, { directory })
   const { broker } = fixture
   const client = fixture.client()

@@ -6,6 +6,7 @@ import { parseAddress } from '../../../src/env/net/address-text.js'
 import { type RunningCluster, startBroker, startCluster } from '../../../src/index.js'
 import { TestBroker } from '../../../src/runtime/test-broker.js'
 import { ask } from '../../command/samsa.js'
+import { skipOnWindows } from '../../support/platform.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 
@@ -63,39 +64,43 @@ t.test('a cluster warns about settings that it overrides', async (t) => {
   t.match(warnings, [/assigns to each node: listener.security.protocol.map$/])
 })
 
-t.test('dynamic configs use the static providers and cannot widen their allowlists', async (t) => {
-  const warnings = captureWarnings(t)
-  const [allowed, other] = [temporaryDirectory(t), temporaryDirectory(t)]
-  for (const directory of [allowed, other]) writeFileSync(`${directory}/key`, 'secret')
-  const allowlist = 'config.providers.d.param.allowed.paths'
-  const broker = await TestBroker.start(
-    {
-      config: {
-        'config.providers': 'd',
-        'config.providers.d.class':
-          'org.apache.kafka.common.config.provider.DirectoryConfigProvider',
-        [allowlist]: allowed,
+t.test(
+  'dynamic configs use the static providers and cannot widen their allowlists',
+  skipOnWindows('the colon of a drive letter ends the path of a config variable'),
+  async (t) => {
+    const warnings = captureWarnings(t)
+    const [allowed, other] = [temporaryDirectory(t), temporaryDirectory(t)]
+    for (const directory of [allowed, other]) writeFileSync(`${directory}/key`, 'secret')
+    const allowlist = 'config.providers.d.param.allowed.paths'
+    const broker = await TestBroker.start(
+      {
+        config: {
+          'config.providers': 'd',
+          'config.providers.d.class':
+            'org.apache.kafka.common.config.provider.DirectoryConfigProvider',
+          [allowlist]: allowed,
+        },
       },
-    },
-    loadConsole,
-  )
-  t.teardown(() => broker.close())
-  const name = 'listener.name.plaintext.ssl.key.password'
-  const set = (...pairs: string[]) =>
-    runCommand(
-      'configs',
-      ['set', 'broker', '1', ...pairs, '--bootstrap', broker.bootstrapServers],
-      {},
-      () => {},
+      loadConsole,
     )
-  const { config } = broker.parts.running.services
-  await set(`${name}=\${d:${allowed}:key}`)
-  t.equal(config.current.originals.get(name), 'secret')
-  t.equal(config.ofBroker.get(name), `\${d:${allowed}:key}`)
-  await set(`${name}=\${d:${other}:key}`, `${allowlist}=${other}`)
-  t.equal(config.current.originals.get(name), `\${d:${other}:key}`)
-  t.match(warnings, [/not in allowed.paths/, /must be defined in the static configuration/])
-})
+    t.teardown(() => broker.close())
+    const name = 'listener.name.plaintext.ssl.key.password'
+    const set = (...pairs: string[]) =>
+      runCommand(
+        'configs',
+        ['set', 'broker', '1', ...pairs, '--bootstrap', broker.bootstrapServers],
+        {},
+        () => {},
+      )
+    const { config } = broker.parts.running.services
+    await set(`${name}=\${d:${allowed}:key}`)
+    t.equal(config.current.originals.get(name), 'secret')
+    t.equal(config.ofBroker.get(name), `\${d:${allowed}:key}`)
+    await set(`${name}=\${d:${other}:key}`, `${allowlist}=${other}`)
+    t.equal(config.current.originals.get(name), `\${d:${other}:key}`)
+    t.match(warnings, [/not in allowed.paths/, /must be defined in the static configuration/])
+  },
+)
 
 /** Metadata responses omit fenced brokers. */
 async function isSecondFenced(cluster: RunningCluster): Promise<boolean> {
