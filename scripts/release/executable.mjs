@@ -46,8 +46,15 @@ export async function makeExecutable(name, command, folder, outfile) {
   const binary = nodeBinary(name)
   const codeCache = join(folder, `${name}.code-cache`)
   makeCodeCache(name, binary, command, codeCache)
-  const sourceMap = join(folder, `${name}.map.gz`)
-  writeFileSync(sourceMap, gzipSync(readFileSync(`${command}.map`)))
+  const gzipped = (file, suffix) => {
+    const compressed = join(folder, `${name}.${suffix}.gz`)
+    writeFileSync(compressed, gzipSync(readFileSync(file)))
+    return compressed
+  }
+  const sourceMap = gzipped(`${command}.map`, 'map')
+  // Without a code cache, decompressing the script adds little to the time that compiling it takes.
+  const script =
+    name === host ? { 'command.js': command } : { 'command.js.gz': gzipped(command, 'js') }
   const configuration = join(folder, `${name}.json`)
   const blob = join(folder, `${name}.blob`)
   const settings = {
@@ -56,7 +63,7 @@ export async function makeExecutable(name, command, folder, outfile) {
     disableExperimentalSEAWarning: true,
     // NODE_OPTIONS is meant for the user's own Node and may name modules that are missing here.
     execArgvExtension: 'none',
-    assets: { 'command.js': command, 'command.js.map.gz': sourceMap, 'code-cache': codeCache },
+    assets: { ...script, 'command.js.map.gz': sourceMap, 'code-cache': codeCache },
   }
   writeFileSync(configuration, JSON.stringify(settings))
   run(nodeBinary(host), ['--experimental-sea-config', configuration])

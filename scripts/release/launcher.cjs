@@ -5,9 +5,13 @@ const { Script } = require('node:vm')
 // argv[1] is the name as typed. The CLI expects the program's path.
 process.argv[1] = process.execPath
 
-// The bundle is ASCII, so Latin-1 decoding is a plain copy.
-const source = Buffer.from(getRawAsset('command.js')).toString('latin1')
 const cachedData = Buffer.from(getAsset('code-cache'))
+const bundle =
+  cachedData.length > 0
+    ? Buffer.from(getRawAsset('command.js'))
+    : require('node:zlib').gunzipSync(getRawAsset('command.js.gz'))
+// The bundle is ASCII, so Latin-1 decoding is a plain copy.
+const source = bundle.toString('latin1')
 const script = new Script(source, {
   filename: 'samsa.js',
   ...(cachedData.length > 0 && { cachedData }),

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { gunzipSync } from 'node:zlib'
 import { Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
 import { run } from '../support/run.js'
@@ -35,6 +36,7 @@ const HEADERS = {
     [4, 0x000a8664],
   ],
 } as const
+const GZIP_MAGIC = Buffer.of(0x1f, 0x8b, 8)
 const BYTES_MAX = 130_000_000
 /** With it, Node runs what was added to it. */
 const FUSE = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2:1'
@@ -47,7 +49,11 @@ for (const [platform, headers] of Object.entries(HEADERS)) {
       const start = platform === 'win32-x64' ? file.readUInt32LE(0x3c) : 0
       for (const [at, value] of headers) t.equal(file.readUInt32LE(start + at), value, `at ${at}`)
       t.ok(file.includes(FUSE), 'Node looks for the command')
-      t.ok(file.includes('samsa is ready at'), 'the command is there')
+      const compressed = file.indexOf(GZIP_MAGIC, file.lastIndexOf('command.js.gz'))
+      t.ok(
+        gunzipSync(file.subarray(compressed)).includes('samsa is ready at'),
+        'the command is there',
+      )
       t.ok(file.length <= BYTES_MAX, `${file.length} bytes`)
     },
   )
