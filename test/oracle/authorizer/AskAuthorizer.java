@@ -18,7 +18,6 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
-import org.apache.kafka.common.utils.SecurityUtils;
 import org.apache.kafka.metadata.authorizer.StandardAcl;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.apache.kafka.server.authorizer.Action;
@@ -71,7 +70,7 @@ public final class AskAuthorizer {
 
     private static AuthorizationResult ask(StandardAuthorizer authorizer, JsonNode question) throws Exception {
         Client client = new Client(
-            SecurityUtils.parseKafkaPrincipal(question.get("principal").asText()),
+            principal(question.get("principal").asText()),
             InetAddress.getByName(question.get("clientAddress").asText()));
         AclOperation operation = AclOperation.fromCode((byte) question.get("operation").asInt());
         ResourceType type = ResourceType.fromCode((byte) question.get("type").asInt());
@@ -112,4 +111,9 @@ public final class AskAuthorizer {
             return 0;
         }
     }
+
+  static KafkaPrincipal principal(String text) {
+    String[] parts = text.split(":", 2);
+    return new KafkaPrincipal(parts[0], parts[1]);
+  }
 }
