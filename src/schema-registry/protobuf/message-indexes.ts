@@ -9,7 +9,7 @@ import type { Schema } from './load.js'
  */
 export function messageAt(schema: Schema, indexes: readonly number[]): DescMessage {
   const [first = 0, ...inner] = indexes
-  let message = schema.file.messages[first]
+  let message: DescMessage | undefined = schema.file.messages[first]
   for (const index of inner) message = message && indexedTypes(schema, message)[index]
   if (message) return message
   throw new Error(`the schema has no message at [${[first, ...inner].join(', ')}]`)
