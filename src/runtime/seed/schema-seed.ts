@@ -6,8 +6,6 @@ import {
   type SchemaReference,
   type SchemaType,
 } from '../../schema-registry/model.js'
-import type { SchemaRegistry } from '../../schema-registry/registry.js'
-import { RegistryError } from '../../schema-registry/registry-error.js'
 
 /** A schema version of a subject. */
 export interface SchemaSeed {
@@ -66,25 +64,3 @@ export const schemaContent = (seed: SchemaSeed): SchemaContent => ({
   schema: typeof seed.schema === 'string' ? seed.schema : JSON.stringify(seed.schema),
   references: seed.references ?? [],
 })
-
-/** @throws RegistryError that names the subject */
-export async function registerSubjects(
-  registry: SchemaRegistry,
-  subjects: Readonly<Record<string, SubjectSeed>>,
-): Promise<void> {
-  for (const [subject, { compatibility, versions = [] }] of Object.entries(subjects)) {
-    if (compatibility !== undefined) {
-      await registry.updateConfig(subject, { compatibilityLevel: compatibility })
-    }
-    for (const [i, version] of versions.entries()) {
-      try {
-        await registry.register(subject, schemaContent(version))
-      } catch (error) {
-        if (!(error instanceof RegistryError)) throw error
-        const { status, errorCode, message } = error
-        const summary = `schemas.${subject}.versions[${i}]: ${message}`
-        throw new RegistryError(status, errorCode, summary, { cause: error })
-      }
-    }
-  }
-}

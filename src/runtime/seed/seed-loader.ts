@@ -10,11 +10,10 @@ import { type ImportTopic, RecordImport, type SourceRecord } from '../../records
 import type { TopicConfigs } from '../../records/record-summary.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { configTexts } from '../config-texts.js'
-import { registerSubjects } from './schema-seed.js'
+import type { LoadedSeed } from './loaded-seed.js'
 import {
   commitsOf,
   type GroupSeed,
-  type LoadedSeed,
   type Seed,
   type ShareGroupSeed,
   type TopicRecordSeed,
@@ -22,6 +21,7 @@ import {
 } from './seed.js'
 import type { SeedSerializer } from './seed-serializer.js'
 import { type RecordRun, runsOf, TransactionWriter } from './seed-transactions.js'
+import { registerSubjects } from './subject-registration.js'
 
 const ALL_CONTEXTS = ':*:'
 

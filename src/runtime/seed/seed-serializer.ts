@@ -7,8 +7,9 @@ import type { SchemaSource } from '../../schema-registry/format.js'
 import type { SchemaContent } from '../../schema-registry/model.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { RegistryError } from '../../schema-registry/registry-error.js'
-import { registerSubjects, type SubjectSeed, schemaContent } from './schema-seed.js'
+import { type SubjectSeed, schemaContent } from './schema-seed.js'
 import type { TopicSeed } from './seed.js'
+import { registerSubjects } from './subject-registration.js'
 
 /** A subject's latest schema. It has no id until the seed has registered it. */
 type PlannedSchema = SchemaContent & { readonly id?: number }

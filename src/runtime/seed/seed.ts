@@ -1,5 +1,4 @@
 import type { OffsetToCommit } from '../../observe/views.js'
-import type { RecordImport } from '../../records/record-import.js'
 import {
   checkRecord,
   objectAt,
@@ -57,14 +56,6 @@ export interface Seed {
   readonly shareGroups?: Readonly<Record<string, ShareGroupSeed>>
   /** Schema registry subjects by name. At startup, existing subjects are skipped. */
   readonly schemas?: Readonly<Record<string, SubjectSeed>>
-}
-
-/** A validated seed. */
-export interface LoadedSeed extends Seed {
-  /** The records of a JSONL or CSV file, which are parsed again when they are written. */
-  readonly records?: RecordImport
-  /** Adds the file and the line to a message about the seed. */
-  readonly locate?: (message: string) => string
 }
 
 const TOPIC_FIELDS = ['partitions', 'configs', 'records', 'keySchema', 'valueSchema']

@@ -1,0 +1,10 @@
+import type { RecordImport } from '../../records/record-import.js'
+import type { Seed } from './seed.js'
+
+/** A validated seed. */
+export interface LoadedSeed extends Seed {
+  /** The records of a JSONL or CSV file, which are parsed again when they are written. */
+  readonly records?: RecordImport
+  /** Adds the file and the line to a message about the seed. */
+  readonly locate?: (message: string) => string
+}

@@ -1,0 +1,25 @@
+import type { SchemaRegistry } from '../../schema-registry/registry.js'
+import { RegistryError } from '../../schema-registry/registry-error.js'
+import { type SubjectSeed, schemaContent } from './schema-seed.js'
+
+/** @throws RegistryError that names the subject */
+export async function registerSubjects(
+  registry: SchemaRegistry,
+  subjects: Readonly<Record<string, SubjectSeed>>,
+): Promise<void> {
+  for (const [subject, { compatibility, versions = [] }] of Object.entries(subjects)) {
+    if (compatibility !== undefined) {
+      await registry.updateConfig(subject, { compatibilityLevel: compatibility })
+    }
+    for (const [i, version] of versions.entries()) {
+      try {
+        await registry.register(subject, schemaContent(version))
+      } catch (error) {
+        if (!(error instanceof RegistryError)) throw error
+        const { status, errorCode, message } = error
+        const summary = `schemas.${subject}.versions[${i}]: ${message}`
+        throw new RegistryError(status, errorCode, summary, { cause: error })
+      }
+    }
+  }
+}
