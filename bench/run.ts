@@ -1,6 +1,6 @@
 // Usage: npm run bench [-- NAME] [--only PART] [--rounds N] [--seconds S] [--gigabytes G] [--earlier DIST]
 //
-// Compares samsa with Apache Kafka 4.3.1 and, with --earlier, with the dist folder of another samsa build.
+// Compares samsa with the latest supported Apache Kafka and, with --earlier, with the dist folder of another samsa build.
 // NAME is one of the benchmarks below (default: traffic). PART depends on the benchmark:
 // - groups: classic, consumer, streams, large-consumer or large-streams
 // - loop: recompression, compaction, deletion, segments, partitions, group or floor

@@ -1,4 +1,5 @@
-import { FetchRequest } from '../../src/protocol/schema/fetch.js'
+import { setTimeout } from 'node:timers/promises'
+import { FetchRequest, type FetchResponse } from '../../src/protocol/schema/fetch.js'
 import { ProduceRequest } from '../../src/protocol/schema/produce.js'
 import type { ClosedLoop } from './closed-loop.js'
 import { Connection } from './connection.js'
@@ -8,6 +9,7 @@ import { topicsOf } from './spread-load.js'
 
 const LATEST = -1n
 const RECORD_BYTES = 100
+const RETRY_MS = 500
 
 /** Returns the topics that receive no records, as pairs of name and partition count. */
 export const idleTopics = (partitions: number): readonly [string, number][] =>
@@ -21,6 +23,9 @@ const fetched = (topic: string, count: number, fetchOffset: number) => ({
     partitionMaxBytes: FETCH_BYTES,
   })),
 })
+
+const hasError = ({ responses }: FetchResponse): boolean =>
+  responses.some(({ partitions }) => partitions.some(({ errorCode }) => errorCode !== 0))
 
 /** Produces one record at a time to a consumer whose fetch session also covers idle partitions. */
 export async function sessionLoad(
@@ -38,10 +43,14 @@ export async function sessionLoad(
     })
   const firstOffset = await offsetAt(port, topic, LATEST)
   const idle = idleTopics(idlePartitions).map(([name, count]) => fetched(name, count, 0))
-  const { sessionId } = await fetch({
-    maxWaitMs: 0,
-    topics: [...idle, fetched(topic, 1, firstOffset)],
-  })
+  const open = () => fetch({ maxWaitMs: 0, topics: [...idle, fetched(topic, 1, firstOffset)] })
+  let opened = await open()
+  // Apache Kafka lists a new partition in Metadata before it has created the log.
+  while (hasError(opened as FetchResponse)) {
+    await setTimeout(RETRY_MS)
+    opened = await open()
+  }
+  const { sessionId } = opened
   const frame = produceFrame(topic, 0, 1, RECORD_BYTES)
   const latencies: number[] = []
   const startedMs = performance.now()
