@@ -71,7 +71,10 @@ export type FaultAction =
       readonly when?: FaultMoment
     }
   | {
-      /** Delays the response by `ms`. Later requests on the connection wait behind it. */
+      /**
+       * Delays the response by `ms`. Later requests on the connection wait behind it. A consumer's fetch that
+       * also covers unselected partitions responds on time, and only the selected records are delayed.
+       */
       readonly kind: 'delay'
       readonly api: ApiSelector
       readonly ms: number

@@ -99,7 +99,10 @@ export interface Faults {
     error: ErrorName | number,
     options?: FaultOptions & { readonly message?: string; readonly when?: FaultMoment },
   ): Fault
-  /** Delays the response by `ms`. Later requests on the connection wait behind it. */
+  /**
+   * Delays the response by `ms`. Later requests on the connection wait behind it. A consumer's fetch that
+   * also covers unselected partitions responds on time, and only the selected records are delayed.
+   */
   delay(
     api: ApiSelector,
     ms: number,

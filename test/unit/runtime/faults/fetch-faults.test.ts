@@ -4,7 +4,6 @@ import type { FaultSpec } from '../../../../src/index.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { buildBatch, CompressionType } from '../../../../src/protocol/records/index.js'
 import type { Teardown } from '../../../support/teardown.js'
-import { until } from '../../../support/until.js'
 import { valuesIn } from '../../broker/fetch-fixture.js'
 import { type Body, Fixture, type FixtureClient } from '../../testing/broker-fixture.js'
 
@@ -192,7 +191,7 @@ t.test('a breakpoint pauses each request before or after it is applied', async (
       t.equal(breakpoint.paused, 1)
       t.equal(breakpoint.resume(), 1)
       t.equal((await produced).responses[0].partitionResponses[0].baseOffset, count)
-      await until(() => breakpoint.paused === 0)
+      t.equal(breakpoint.paused, 0)
     }
   }
 })
