@@ -56,6 +56,8 @@ async function runKafkaTool(tool: string, args: readonly string[], stdin = ''): 
 const config = {
   'group.initial.rebalance.delay.ms': '0',
   'offsets.topic.num.partitions': '1',
+  // The records of the topic `binary` have timestamps in 1970.
+  'log.retention.ms': '-1',
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:ANONYMOUS',
 }
