@@ -16,6 +16,7 @@ import type {
 } from './http.js'
 import { NetworkError } from './network.js'
 import { listen } from './node-listen.js'
+import { RequestDeadline } from './request-deadline.js'
 
 const LOOPBACK = ['127.0.0.1', '::1'] as const
 const ALL_INTERFACES = ['0.0.0.0', '::'] as const
@@ -47,6 +48,7 @@ type Http = typeof import('node:http')
 class AddressServer {
   readonly server: Server
   readonly #clients = new WeakMap<Socket, HttpClient>()
+  readonly #deadlines = new WeakMap<Socket, RequestDeadline>()
 
   constructor(
     http: Http,
@@ -97,12 +99,13 @@ class AddressServer {
 
   /** Serves a connection from which nothing has been read. */
   serve(socket: Socket): void {
-    if (this.secure !== undefined) {
-      this.server.emit('connection', this.secure(socket))
-      return
+    const served = this.secure?.(socket) ?? socket
+    if (!this.hasPort) {
+      const deadline = new RequestDeadline(served, this.limits.requestTimeoutMs, KEEP_ALIVE_MS)
+      this.#deadlines.set(served, deadline)
     }
-    this.server.emit('connection', socket)
-    socket.resume()
+    this.server.emit('connection', served)
+    if (served === socket) socket.resume()
   }
 
   close(): Promise<void> {
@@ -116,6 +119,9 @@ class AddressServer {
     // The 'close' event handles connection failures.
     request.on('error', () => {})
     response.on('error', () => {})
+    const deadline = this.#deadlines.get(request.socket)
+    let isReceived = false
+    if (deadline !== undefined) response.once('close', () => deadline.responded(isReceived))
     const head = {
       method: request.method ?? '',
       target: request.url ?? '',
@@ -136,6 +142,8 @@ class AddressServer {
     }
     const onAbandoned = this.#track(request, response)
     const respond = async (body: Buffer): Promise<void> => {
+      isReceived = true
+      deadline?.received()
       const result = await handler.respond({ ...head, body, onAbandoned })
       if (result === undefined) response.destroy()
       else send(response, result)

@@ -99,7 +99,7 @@ export class RawHttp {
     return raw
   }
 
-  private constructor(private readonly socket: Socket) {
+  constructor(private readonly socket: Socket) {
     socket.on('error', () => {})
     socket.on('data', (bytes) => {
       this.received += bytes.toString()

@@ -1,7 +1,11 @@
+import { once } from 'node:events'
+import { connect, createSecureContext } from 'node:tls'
 import t, { type Test } from 'tap'
 import type { HttpHandler, HttpLimits } from '../../../../src/env/net/http.js'
 import { systemHttp } from '../../../../src/env/net/node-http.js'
+import type { TlsServer } from '../../../../src/env/net/tls.js'
 import { LIMITS } from '../../../../src/runtime/control/control-server.js'
+import { Authority } from '../../../../src/security/authority/authority.js'
 import { until } from '../../../support/until.js'
 import { ControlFixture, RawHttp } from './control-fixture.js'
 
@@ -248,7 +252,7 @@ t.test('answers pipelined requests in order', async (t) => {
 })
 
 /** A server that answers when it is told to. */
-async function patientServer(t: Test, limits: Partial<HttpLimits>) {
+async function patientServer(t: Test, limits: Partial<HttpLimits>, tls?: TlsServer) {
   const waiting: (() => void)[] = []
   const ok = { status: 200, headers: {}, body: 'ok' }
   const handler: HttpHandler = {
@@ -256,7 +260,7 @@ async function patientServer(t: Test, limits: Partial<HttpLimits>) {
     respond: () => new Promise((resolve) => waiting.push(() => resolve(ok))),
     refuse: (refusal) => ({ status: 499, headers: {}, body: refusal }),
   }
-  const listener = await systemHttp.listen({ port: 0 }, async () => handler, {
+  const listener = await systemHttp.listen({ port: 0, tls }, async () => handler, {
     ...LIMITS,
     ...limits,
   })
@@ -266,7 +270,7 @@ async function patientServer(t: Test, limits: Partial<HttpLimits>) {
     t.teardown(() => connection.close())
     return connection
   }
-  return { waiting, raw }
+  return { waiting, raw, port: listener.address.port }
 }
 
 t.test('times out slow bodies and headers', async (t) => {
@@ -280,6 +284,33 @@ t.test('times out slow bodies and headers', async (t) => {
     await until(() => slow.isClosed, 'the connection to be closed')
     t.match(slow.received, /^HTTP\/1.1 499 .*tooSlow$/s)
   }
+})
+
+t.test('times out slow handshakes, headers and bodies over TLS', async (t) => {
+  const authority = Authority.create()
+  const { key, certificate: cert } = authority.forServer(['127.0.0.1'])
+  const context = createSecureContext({ key, cert })
+  const tls = { context: () => context, clientAuth: 'none' } as const
+  const { waiting, raw, port } = await patientServer(t, { requestTimeoutMs: 1000 }, tls)
+  const send = async (text: string) => {
+    const socket = connect({ host: '127.0.0.1', port, ca: authority.certificate })
+    const connection = new RawHttp(socket)
+    t.teardown(() => connection.close())
+    await once(socket, 'secureConnect')
+    connection.send(text)
+    return connection
+  }
+  const complete = await send(head('GET /x HTTP/1.1', 'Host: x'))
+  await until(() => waiting.length === 1, 'the request')
+  const slow = [
+    await raw(),
+    await send('POST /x HTTP/1.1\r\nHost: x\r\n'),
+    await send(`${head('POST /x HTTP/1.1', 'Host: x', 'Content-Length: 10')}1`),
+  ]
+  await until(() => slow.every(({ isClosed }) => isClosed), 'the connections to be closed')
+  waiting[0]!()
+  await until(() => complete.statuses.length === 1, 'the response')
+  t.strictSame(complete.statuses, [200], 'a slow response is not limited')
 })
 
 t.test('releases queued requests when their connection closes', async (t) => {
