@@ -62,10 +62,10 @@ t.test('a spent budget exits with 0 and lists what is left', async (t) => {
   })
 })
 
-/** Starts an exploration whose commands hang, ignore SIGTERM and start further processes. */
+/** Starts an exploration whose commands hang, ignore SIGTERM and leave an orphan, as a daemon does. */
 async function hanging(t: Test, start: string, ...options: string[]) {
   const directory = temporaryDirectory(t)
-  const script = `trap '' TERM; ${start} sleep 600 & echo $! $$ >> pids; sleep 600`
+  const script = `trap '' TERM; (${start} sleep 600 & echo $! $$ >> pids); sleep 600`
   const args = ['explore', ...options, '--run', script, '--', 'sh', '-c', script]
   const command = new Samsa(t, directory, args, { TMPDIR: directory })
   const pids = await until(() => {

@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process'
+import { randomUUID } from 'node:crypto'
 import fs from 'node:fs'
 import type { Clock, Timer } from '../time/clock.js'
 
@@ -70,9 +71,11 @@ const WITH_WATCHDOG = '( (read _ <&3; kill -s KILL 0) >/dev/null 2>&1 & ); exec 
 
 function launchOnPosix(command: Command, options: ProcessTreeOptions): Launched {
   const words = typeof command === 'string' ? ['/bin/sh', '-c', command] : command
+  // The name is unique, so that the processes of nested trees have the markers of all of them.
+  const marker = `SAMSA_PROCESS_TREE_${randomUUID().replaceAll('-', '')}`
   const child = spawn('/bin/sh', ['-c', WITH_WATCHDOG, 'sh', ...words], {
     cwd: options.cwd,
-    env: { ...process.env, ...options.environment },
+    env: { ...process.env, ...options.environment, [marker]: '1' },
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
   })
@@ -91,6 +94,7 @@ function launchOnPosix(command: Command, options: ProcessTreeOptions): Launched 
   }
   const killAll = (): void => {
     timer?.cancel()
+    for (const group of groupsWithVariable(marker)) groups.add(group)
     // Stopped processes can neither start others nor react to the death of their relatives.
     for (const group of groups) {
       if (signalGroup(group, 'SIGSTOP')) addGroupsOfDescendants(group, groups)
@@ -112,15 +116,29 @@ function signalGroup(group: number, signal: NodeJS.Signals | 0): boolean {
 /** Adds the process groups of a process's descendants. Only Linux lists a process's children. */
 function addGroupsOfDescendants(pid: number, groups: Set<number>): void {
   const threads = unlessGone(() => fs.readdirSync(`/proc/${pid}/task`)) ?? []
-  const read = (path: string) => unlessGone(() => fs.readFileSync(`/proc/${path}`, 'latin1')) ?? ''
   for (const thread of threads) {
-    for (const child of read(`${pid}/task/${thread}/children`).match(/\d+/g) ?? []) {
-      const group = Number(/\) \S \d+ (\d+) [^)]*$/.exec(read(`${child}/stat`))?.[1])
+    for (const child of readProc(`${pid}/task/${thread}/children`).match(/\d+/g) ?? []) {
+      const group = groupOf(child)
       if (group > 1) groups.add(group)
       addGroupsOfDescendants(Number(child), groups)
     }
   }
 }
+
+/** Finds daemons, which have left both their parent and its group, but inherit the environment. Linux only. */
+function groupsWithVariable(name: string): number[] {
+  return (unlessGone(() => fs.readdirSync('/proc')) ?? [])
+    .filter((pid) => /^\d+$/.test(pid) && readProc(`${pid}/environ`).includes(`${name}=`))
+    .map(groupOf)
+    .filter((group) => group > 1)
+}
+
+/** Returns the id of a process's group, or NaN if the process has exited. */
+const groupOf = (pid: string): number =>
+  Number(/\) \S \d+ (\d+) [^)]*$/.exec(readProc(`${pid}/stat`))?.[1])
+
+const readProc = (path: string): string =>
+  unlessGone(() => fs.readFileSync(`/proc/${path}`, 'latin1')) ?? ''
 
 function unlessGone<T>(read: () => T): T | undefined {
   try {
