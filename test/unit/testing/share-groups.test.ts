@@ -1,8 +1,10 @@
 import t from 'tap'
 import { type ShareRecordView, startCluster } from '../../../src/index.js'
+import { WireClient } from '../../oracle/wire-client.js'
 import type { Teardown } from '../../support/teardown.js'
+import { until } from '../../support/until.js'
 import { ControlFixture } from '../runtime/control/control-fixture.js'
-import { Fixture } from './broker-fixture.js'
+import { Fixture, FixtureClient } from './broker-fixture.js'
 import { ShareMember } from './share-member.js'
 
 const RELEASE = 2
@@ -234,4 +236,57 @@ t.test('share group operations work in a cluster, whichever broker leads', async
   t.equal(await group.lag(), 3)
   await cluster.reset()
   t.equal(await group.lag(), 3)
+})
+
+t.test('a held partition is not acquired until the fault stops', async (t) => {
+  const topics = { ...seed.topics, mails: { partitions: 1, records: [{ value: 'm' }] } }
+  const { broker, group, member } = await worker(t, { seed: { ...seed, topics } }, [
+    'jobs',
+    'mails',
+  ])
+  const hold = broker.faults.hold('jobs')
+  t.strictSame(await member.fetch(), [0])
+  t.strictSame(told(await group.records({ state: 'acquired' })), ['m acquired 1'])
+
+  const waiting = member.fetch({ maxWaitMs: 60_000 })
+  await hold.waitForHits(2)
+  await hold.stop()
+  t.strictSame(await waiting, [0, 1, 2])
+})
+
+t.test('writes dead letters to a partition on another broker', async (t) => {
+  const configs = {
+    'errors.deadletterqueue.topic.name': 'dlq.jobs',
+    'errors.deadletterqueue.copy.record.enable': 'true',
+  }
+  const cluster = await startCluster({
+    seed: { ...seed, shareGroups: { [GROUP]: { offsets: { jobs: 0 }, configs } } },
+  })
+  t.teardown(() => cluster.close())
+  const leader = cluster.leaderOf('jobs')!
+  const connection = WireClient.to(leader.address)
+  t.teardown(() => connection.close())
+  const client = new FixtureClient(connection, 'one')
+
+  const featureUpdates = [{ feature: 'share.version', maxVersionLevel: 2, upgradeType: 1 }]
+  await client.ask('UpdateFeatures', 2, { featureUpdates, timeoutMs: 10_000 })
+  const other = cluster.brokers.find((each) => each !== leader)!
+  const topic = {
+    ...{ name: 'dlq.jobs', numPartitions: -1, replicationFactor: -1 },
+    assignments: [{ partitionIndex: 0, brokerIds: [other.nodeId] }],
+    configs: [{ name: 'errors.deadletterqueue.group.enable', value: 'true' }],
+  }
+  await client.ask('CreateTopics', 7, { topics: [topic], timeoutMs: 10_000, validateOnly: false })
+  // A broker that has the topic also has the earlier feature level.
+  await until(async () => {
+    const body = { topics: [{ name: topic.name }], allowAutoTopicCreation: false }
+    return (await client.ask('Metadata', 12, body)).topics[0].errorCode === 0
+  }, 'the topic')
+
+  const member = new ShareMember(client, GROUP, 'm1', ['jobs'])
+  t.strictSame(await member.fetch({ maxWaitMs: 10_000 }), [0, 1, 2])
+  t.strictSame(await member.say({ topic: 'jobs', first: 1, type: REJECT }), [0])
+  const [letter] = await cluster.waitForMessages(topic.name, 1)
+  t.equal(letter!.value, 'b')
+  t.equal(letter!.headers.find(({ name }) => name === '__dlq.errors.offset')?.value, '1')
 })

@@ -53,12 +53,9 @@ export class ShareMember {
   /** @returns the offsets that it has got */
   async fetch({ maxWaitMs = 0, maxRecords = 100 } = {}): Promise<number[]> {
     const names = this.#sessionEpoch === 0 ? this.topics : []
-    const topics = await Promise.all(
-      names.map(async (name) => ({
-        topicId: await this.#topicId(name),
-        partitions: [{ partitionIndex: 0, acknowledgementBatches: [] }],
-      })),
-    )
+    const partitions = [{ partitionIndex: 0, acknowledgementBatches: [] }]
+    const topics = []
+    for (const name of names) topics.push({ topicId: await this.#topicId(name), partitions })
     const limits = {
       maxWaitMs,
       minBytes: 1,
