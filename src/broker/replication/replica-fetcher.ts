@@ -44,6 +44,7 @@ const EARLIEST = -2n
 
 /** Errors that are expected until both brokers have the same metadata. */
 const TRANSIENT_ERRORS: ReadonlySet<ErrorCode> = new Set([
+  ErrorCode.FENCED_LEADER_EPOCH,
   ErrorCode.UNKNOWN_LEADER_EPOCH,
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.UNKNOWN_TOPIC_ID,
@@ -155,7 +156,10 @@ export class ReplicaFetcher {
       return true
     } catch (error) {
       this.#session.reset()
-      this.#options.logger.warn({ reason: reasonOf(error) }, 'Replica fetch request failed')
+      // Closing the fetcher, or moving its last partition, interrupts the request in flight.
+      if (this.#followed.size > 0) {
+        this.#options.logger.warn({ reason: reasonOf(error) }, 'Replica fetch request failed')
+      }
       return false
     }
   }

@@ -33,6 +33,25 @@ t.test('followers replicate the log and the high watermark', async (t) => {
   await committed(second, 3)
 })
 
+t.test('an ordinary leader change logs no warnings', async (t) => {
+  const { cluster, world, first, second, third, append, committed } = await threeFor(t)
+  await append(first, 'a')
+  await committed(third, 1)
+  // The third broker keeps fetching with the previous leader epoch.
+  cluster.deaf.set(third, [])
+  cluster.elect(2, [1, 2, 3])
+  await world.pass(2 * MAX_WAIT_MS)
+  cluster.tell(third)
+  await append(second, 'b')
+  await committed(third, 2)
+  cluster.elect(1, [1, 2, 3])
+  await append(first, 'c')
+  await committed(third, 3)
+  third.close()
+  await world.pass(2 * MAX_WAIT_MS)
+  t.strictSame([...first.warnings, ...second.warnings, ...third.warnings], [])
+})
+
 t.test('records that only a former leader has are truncated', async (t) => {
   const { cluster, first, second, third, append, committed } = await threeFor(t)
   await append(first, 'a')

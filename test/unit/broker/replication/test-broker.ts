@@ -50,6 +50,8 @@ export class TestBroker {
   readonly config: DynamicBrokerConfig
   /** The handlers for requests from other brokers. */
   readonly handlers: readonly Handler[]
+  /** The messages of the fetchers' warnings. */
+  readonly warnings: string[] = []
   readonly #clock: Clock
   readonly #fetchers: ReplicaFetchers
 
@@ -63,6 +65,8 @@ export class TestBroker {
     this.metadata = new MetadataState(logs.clusterId)
     const isrChanges = new AlterPartitionManager(clock, silentLogger)
     const client = { network, clock, random, clientId: `${nodeId}`, requestTimeoutMs: 30_000 }
+    const warn = (_: object, message: string) => void this.warnings.push(message)
+    const logger = { ...silentLogger, warn, child: () => logger }
     this.#fetchers = new ReplicaFetchers({
       nodeId,
       brokerEpoch,
@@ -75,7 +79,7 @@ export class TestBroker {
         timeoutMs: 30_000,
       },
       clock,
-      logger: silentLogger,
+      logger,
       clients: new NodeClients(client),
       addressOf: options.addressOf,
       count: () => config.current.get('num.replica.fetchers'),
