@@ -1,4 +1,4 @@
-import { fitsDouble } from '../schema-registry/decoding/numbers.js'
+import { fits } from '../schema-registry/decoding/numbers.js'
 import { isArray, isObject, type Json, JsonNumber, parseJson, printJson } from '../util/json.js'
 import { JsonText, type SeedValue } from './seed-value.js'
 
@@ -27,7 +27,7 @@ export const parseWithRecords = (text: string): unknown => plainValue(parseJson(
 export function plainValue(json: Json): unknown {
   if (json instanceof JsonNumber) {
     const { text } = json
-    return text.length <= MAX_DOUBLE_LENGTH && fitsDouble(text) ? Number(text) : text
+    return text.length <= MAX_DOUBLE_LENGTH && fits(text, 'double') ? Number(text) : text
   }
   if (isArray(json)) return json.map(plainValue)
   return mapMembers(json, (name, member) => {

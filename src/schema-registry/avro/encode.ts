@@ -6,7 +6,7 @@ import {
   type JsonObject,
   printJson,
 } from '../../util/json.js'
-import { exactInteger, fitsDouble, nearestFloat } from '../decoding/numbers.js'
+import { exactInteger, fits, nearestFloat } from '../decoding/numbers.js'
 import type { Json as SchemaJson } from './json.js'
 import { fromReadable, logicalTypeOf } from './logical-values.js'
 import { type Field, isNamed, type RecordSchema, type Schema, type UnionSchema } from './schema.js'
@@ -201,7 +201,7 @@ class Encoder {
 
 /**
  * Orders union branches: those that take the value as it is, then those that convert it to a logical
- * type, then those that round it.
+ * type, then those that round it, the more precise first.
  */
 function rank(branch: Schema, value: Json): number {
   if (branch.type === 'null') return -1
@@ -210,7 +210,9 @@ function rank(branch: Schema, value: Json): number {
     return type === undefined || type === 'decimal' || branch.type === 'string' ? 0 : 1
   }
   if (type === 'decimal') return 1
-  return (branch.type === 'float' || branch.type === 'double') && !fitsDouble(value.text) ? 2 : 0
+  if (branch.type !== 'float' && branch.type !== 'double') return 0
+  if (fits(value.text, branch.type)) return 0
+  return branch.type === 'double' ? 2 : 3
 }
 
 function defaultValue(value: SchemaJson): Json {

@@ -1,3 +1,4 @@
+import { shortestFloat } from '../decoding/numbers.js'
 import { deeper, isArray, isObject, type Json, type JsonObject } from './json.js'
 import { isLogical } from './logical.js'
 import { sorted } from './same.js'
@@ -121,16 +122,6 @@ function defaultOf(value: Json, schema: Schema | undefined): Json | undefined {
   }
   if (typeof value === 'bigint' && BigInt.asIntN(64, value) !== value) return undefined
   if (type === 'double') return Number(value)
-  if (type === 'float') return asFloat(Number(value))
+  if (type === 'float') return shortestFloat(Number(value))
   return typeof value === 'bigint' && (type === 'int' || type === 'long') ? value : undefined
-}
-
-/** Returns the shortest decimal that has the same 32-bit float value. */
-function asFloat(value: number): number {
-  const float = Math.fround(value)
-  for (let digits = 1; digits <= 9; digits++) {
-    const shorter = Number(float.toPrecision(digits))
-    if (Math.fround(shorter) === float) return shorter
-  }
-  return float
 }

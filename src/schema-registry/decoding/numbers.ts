@@ -13,20 +13,34 @@ export function exactInteger({ text }: JsonNumber): bigint | undefined {
 
 /**
  * Rounds a number to a floating-point type. Returns undefined if it is out of range, or if it is an
- * integer whose digits a double would change.
+ * integer whose digits the type would change.
  */
 export function nearestFloat({ text }: JsonNumber, type: 'float' | 'double'): number | undefined {
   const double = Number(text)
   const rounded = type === 'float' ? Math.fround(double) : double
   if (!Number.isFinite(rounded) || (rounded === 0 && decimal(text).digits !== 0n)) return undefined
-  const isChanged = /^-?\d+$/.test(text) && BigInt(double) !== BigInt(text) && !fitsDouble(text)
+  const isChanged = /^-?\d+$/.test(text) && BigInt(rounded) !== BigInt(text) && !fits(text, type)
   return isChanged ? undefined : double
 }
 
-/** Returns whether the nearest double prints as the same number. */
-export function fitsDouble(text: string): boolean {
+/** Returns whether the nearest value of a type prints as the same number. */
+export function fits(text: string, type: 'float' | 'double'): boolean {
   const double = Number(text)
-  if (!Number.isFinite(double)) return false
-  const [written, printed] = [decimal(text), decimal(String(double))]
-  return written.digits === printed.digits && written.exponent === printed.exponent
+  const written = decimal(text)
+  // A float is printed in its shortest form, or as the double with the same value.
+  const forms = type === 'float' ? [shortestFloat(double), Math.fround(double)] : [double]
+  return forms.filter(Number.isFinite).some((each) => {
+    const printed = decimal(String(each))
+    return written.digits === printed.digits && written.exponent === printed.exponent
+  })
+}
+
+/** Returns the shortest decimal that has the same 32-bit float value. */
+export function shortestFloat(value: number): number {
+  const float = Math.fround(value)
+  for (let digits = 1; digits <= 9; digits++) {
+    const shorter = Number(float.toPrecision(digits))
+    if (Math.fround(shorter) === float) return shorter
+  }
+  return float
 }
