@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import t from 'tap'
+import t, { type Test } from 'tap'
 import { type ExploreOptions, type ExploreTrial, explore } from '../../src/index.js'
 import { temporaryDirectory } from '../support/teardown.js'
 import { caseNamed, optionsOf } from './cases.js'
@@ -73,7 +73,8 @@ t.test('a failure that does not repeat is not reported', async (t) => {
   t.match(result, { outcome: 'interrupted', failure: null, unconfirmed: [{ reason: 'flaky' }] })
 })
 
-t.test('a test that is too impatient for a restart does not accuse the service', async (t) => {
+/** @param firstStartMs delay of the service's start in the undisturbed run */
+async function exploreWithImpatientTest(t: Test, firstStartMs: number) {
   // The test allows 1 s from the first result to the last, and a restart takes 2 s.
   const impatient = `const url = process.env.SAMSA_CONTROL_URL + '/wait/messages'
     const wait = (count, timeoutMs) => fetch(url, { method: 'POST',
@@ -82,6 +83,8 @@ t.test('a test that is too impatient for a restart does not accuse the service',
     await wait(1, 30000)
     process.exit((await wait(6, 1000)).ok ? 0 : 1)`
   const slowRestart = `import fs from 'node:fs'
+    if (!fs.existsSync(process.env.HAS_RUN)) await new Promise((resolve) => setTimeout(resolve, ${firstStartMs}))
+    fs.writeFileSync(process.env.HAS_RUN, '')
     const marker = process.env.SAMSA_RUN_DIR + '/started'
     if (fs.existsSync(marker)) await new Promise((resolve) => setTimeout(resolve, 2000))
     fs.writeFileSync(marker, '')
@@ -92,12 +95,21 @@ t.test('a test that is too impatient for a restart does not accuse the service',
       ...options('commit-before-processing', 'correct'),
       test: node(impatient),
       run: node(slowRestart),
+      env: { HAS_RUN: join(temporaryDirectory(t), 'has-run') },
     },
     ({ purpose }) => purpose === 'control',
   )
   t.match(result.trials.at(-1), { id: /^pause:OffsetCommit/, result: 'failed' })
   t.match(result, { failure: null, unconfirmed: [{ reason: 'slow' }] })
-})
+}
+
+t.test('a test that is too impatient for a restart does not accuse the service', (t) =>
+  exploreWithImpatientTest(t, 0),
+)
+
+t.test('a slow undisturbed run does not hide that a restart was late', (t) =>
+  exploreWithImpatientTest(t, 5000),
+)
 
 t.test("the test's own clients are disturbed only if there is no service", async (t) => {
   const produce = `import { Kafka } from 'kafkajs'
