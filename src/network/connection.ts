@@ -201,6 +201,7 @@ export class Connection implements SocketListener, LargeRequestReader {
       }
       const frame = this.#queued.shift()!
       this.#dequeued(frame)
+      this.peer.isPipelining = this.#queued.size > 0
       this.#dispatch(frame)
     }
     this.#isAdvancing = false

@@ -38,6 +38,8 @@ export interface Peer {
   /** From the client's ApiVersions request (KIP-511); `unknown` until then. */
   clientSoftwareName: string
   clientSoftwareVersion: string
+  /** Whether the client had already sent further requests when the latest one was dispatched. */
+  isPipelining: boolean
   /** The client has ended its side of the connection. It has usually disconnected, but may still read (`nc -N`). */
   hasEnded: boolean
   /** Each is called once when the client ends its side of the connection. */

@@ -27,6 +27,7 @@ export function newPeer(
     localPort: local.port,
     clientSoftwareName: UNKNOWN,
     clientSoftwareVersion: UNKNOWN,
+    isPipelining: false,
     hasEnded: false,
     endListeners: new Set(),
     closeListeners: new Set(),

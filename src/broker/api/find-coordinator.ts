@@ -6,8 +6,9 @@ import { SHARE_STATE_TOPIC } from '../../coordinator/share/share-coordinator-con
 import { parseCoordinatorKey } from '../../coordinator/share/share-partition-key.js'
 import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-config.js'
 import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.js'
+import { type Clocks, pause } from '../../env/time/clock.js'
 import type { MetadataImage } from '../../metadata/image.js'
-import { type Handler, handler, type RequestContext } from '../../network/handler.js'
+import { type Handler, handler, type Peer, type RequestContext } from '../../network/handler.js'
 import { ErrorCode, errorText, KafkaError } from '../../protocol/errors.js'
 import {
   FindCoordinatorRequest,
@@ -27,6 +28,12 @@ import { requireTransactionalId } from '../transactions/transaction-access.js'
 const VERSION_WITH_BATCHES = 4
 /** First version that supports share coordinators (KIP-932). */
 const VERSION_WITH_SHARES = 6
+/**
+ * Delay in ms between the responses to two pipelined lookups of one key. librdkafka 2.16 discards the first
+ * result after a failed commit. If both arrive together it discards both, and repeats the lookups forever.
+ * Apache Kafka's responses are a millisecond or two apart.
+ */
+const REPEATED_LOOKUP_DELAY_MS = 10
 
 /** Kafka's `FindCoordinatorRequest.CoordinatorType`. */
 const CoordinatorType = { GROUP: 0, TRANSACTION: 1, SHARE: 2 } as const
@@ -37,6 +44,7 @@ export interface FindCoordinatorServices extends AutoTopicCreationServices {
   readonly shareStates: ShareCoordinator
   readonly metadata: MetadataImage
   readonly authorizer: Authorizer
+  readonly clocks: Clocks
 }
 
 /** The partition whose leader coordinates a key. */
@@ -62,6 +70,8 @@ interface CoordinatorResult {
  */
 export const findCoordinator = (services: FindCoordinatorServices): Handler => {
   const creation = new AutoTopicCreation(services)
+  /** The key of a connection's latest lookup, if further requests were queued behind it. */
+  const pipelinedKeys = new WeakMap<Peer, string | undefined>()
   return handler(FindCoordinatorRequest, FindCoordinatorResponse, {
     handle: async (context, { key, keyType, coordinatorKeys }) => {
       const search = new CoordinatorSearch(services, creation, context)
@@ -74,6 +84,10 @@ export const findCoordinator = (services: FindCoordinatorServices): Handler => {
         )
         return { coordinators }
       }
+      const { peer } = context
+      const isRepeated = pipelinedKeys.get(peer) === key
+      pipelinedKeys.set(peer, peer.isPipelining ? key : undefined)
+      if (isRepeated) await pause(services.clocks.pacing, REPEATED_LOOKUP_DELAY_MS)
       const found = await search.find(keyType, key)
       // These versions also carry a message on success.
       const errorMessage = found.errorMessage || errorText(found.errorCode)

@@ -188,6 +188,7 @@ export const peer: Peer = {
   localPort: 9092,
   clientSoftwareName: 'unknown',
   clientSoftwareVersion: 'unknown',
+  isPipelining: false,
   hasEnded: false,
   endListeners: new Set(),
   closeListeners: new Set(),

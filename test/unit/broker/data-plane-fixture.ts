@@ -63,6 +63,7 @@ export function newPeer(): Peer {
     localPort: 9092,
     clientSoftwareName: 'unknown',
     clientSoftwareVersion: 'unknown',
+    isPipelining: false,
     hasEnded: false,
     endListeners: new Set(),
     closeListeners: new Set(),
