@@ -14,6 +14,7 @@ import { HEARTBEATS, Members } from './members.js'
 import { limitRecords } from './partial-delivery.js'
 import { errorOf, isCommit, type RequestDisturbance } from './plan.js'
 import { RefusedBatches } from './refused-batches.js'
+import type { StuckProducer } from './stuck-producer.js'
 import { problemOf, type Step, type Traffic } from './traffic.js'
 import type { TrialClock } from './trial-clock.js'
 
@@ -35,6 +36,7 @@ export interface DisturberOptions {
   readonly traffic: Traffic
   readonly members: Members
   readonly held: HeldPartitions
+  readonly stuck: StuckProducer
   readonly killService: () => Promise<void>
   /** Called for each step that the broker has accepted. */
   readonly onProgress: (step: Step) => void
@@ -75,7 +77,11 @@ export class Disturber implements RequestInterceptor {
   }
 
   intercept(exchange: Exchange, proceed: Proceed): Response | Promise<Response> {
-    return this.options.isTarget(exchange) ? this.#handle(exchange, proceed) : proceed()
+    if (!this.options.isTarget(exchange)) return proceed()
+    return this.#handle(exchange, proceed).then((response) => {
+      this.options.stuck.observe(exchange, response)
+      return response
+    })
   }
 
   async #handle(exchange: Exchange, proceed: Proceed): Promise<Response> {
@@ -172,7 +178,9 @@ export class Disturber implements RequestInterceptor {
 
   async #disturb(disturbance: RequestDisturbance, call: Call): Promise<Response> {
     const { clock, members } = this.options
-    const { kind, ms } = disturbance
+    const { kind, api, ms } = disturbance
+    // Clients need not repeat a failed commit, which is harmless, but a test may wait for the last one.
+    if (api === 'OffsetCommit' && kind === 'error') await call.apply()
     switch (kind) {
       case 'kill-before':
         if (ms > 0) await this.#stall(call, ms)

@@ -70,8 +70,10 @@ export interface Exploration {
   readonly outcome: 'passed' | 'failed' | 'broken' | 'interrupted'
   /** The confirmed failure or, if the outcome is `broken`, the undisturbed run. */
   readonly failure: ExploreFailure | null
-  /** Failures that are not reported, because they did not repeat or a mere delay also causes them. */
-  readonly unconfirmed: readonly (ExploreDisturbance & { readonly reason: 'flaky' | 'slow' })[]
+  /** Failures that are not reported, because they did not repeat, a mere delay also causes them, or the client library hung. */
+  readonly unconfirmed: readonly (ExploreDisturbance & {
+    readonly reason: 'flaky' | 'slow' | 'client'
+  })[]
   /** The disturbances that were not tried, most promising first. */
   readonly untried: readonly ExploreDisturbance[]
   readonly trials: readonly ExploreTrial[]

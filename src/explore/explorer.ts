@@ -56,8 +56,8 @@ function resultOf({ status, firedMs }: TrialRecord): ExploreTrial['result'] {
   return status === undefined ? 'timed-out' : 'failed'
 }
 
-const failedWhenDisturbed = ({ status, firedMs }: TrialRecord): boolean =>
-  status !== 0 && firedMs !== undefined
+const failedWhenDisturbed = ({ status, firedMs, isClientStuck }: TrialRecord): boolean =>
+  status !== 0 && firedMs !== undefined && !isClientStuck
 
 class Explorer {
   readonly #startMs = systemClock.now()
@@ -157,9 +157,10 @@ class Explorer {
 
   /** @returns undefined if the search should continue */
   async #confirm(failed: TrialRecord): Promise<Verdict | undefined> {
-    const dismiss = (reason: 'flaky' | 'slow'): undefined => {
+    const dismiss = (reason: Exploration['unconfirmed'][number]['reason']): undefined => {
       this.#unconfirmed.push({ ...named(failed.plan), reason })
     }
+    if (failed.isClientStuck) return dismiss('client')
     const controlPlan = this.#controlFor(failed)
     const isLate = controlPlan.length > 0
     if (isLate && failed.durationMs >= this.#patienceMs * (1 - JITTER)) return dismiss('slow')

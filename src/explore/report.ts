@@ -12,6 +12,8 @@ const COLOURS = /\p{Cc}\[[\d;]*m/gu
 const REASONS = {
   flaky: 'the failure did not repeat',
   slow: 'the test also fails if the service is merely slow, so increase its timeouts',
+  client:
+    'librdkafka hung in send_offsets_to_transaction after a disconnect, which is a defect of that library',
 } as const
 
 const seconds = (ms: number, digits: number): string => `${(ms / 1000).toFixed(digits)} s`

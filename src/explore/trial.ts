@@ -12,6 +12,7 @@ import { ExtraRecordWriter } from './extra-records.js'
 import { HeldPartitions, MAX_HOLD_MS } from './held-partitions.js'
 import { Members } from './members.js'
 import { type Disturbance, isAtRequest, isExtraRecords, type Plan } from './plan.js'
+import { StuckProducer } from './stuck-producer.js'
 import { describeExit, Supervisor } from './supervisor.js'
 import { type Step, Traffic } from './traffic.js'
 import { type TimedEvent, TrialClock } from './trial-clock.js'
@@ -73,6 +74,8 @@ export interface TrialRecord {
   readonly partitionCounts: ReadonlyMap<string, number>
   readonly openTransactions: readonly string[]
   readonly hasGroups: boolean
+  /** Whether the trial ended early, because of a defect in the client library. */
+  readonly isClientStuck: boolean
   readonly serviceExits: number
   readonly warnings: readonly ClientWarning[]
   readonly testOutput: string
@@ -105,6 +108,7 @@ export async function runTrial(setup: TrialSetup, options: TrialOptions): Promis
 
 class Trial {
   readonly #clock = new TrialClock()
+  readonly #stuck = new StuckProducer(this.#clock)
   readonly #output = { test: '', service: '' }
   readonly #traffic: Traffic
   readonly #members: Members
@@ -137,6 +141,7 @@ class Trial {
       traffic: this.#traffic,
       members: this.#members,
       held: this.#held,
+      stuck: this.#stuck,
       killService: async () => this.#supervisor?.kill(),
       onProgress: (step) => this.#noteProgress(step),
     })
@@ -175,10 +180,12 @@ class Trial {
     let test: ProcessTree | undefined
     try {
       test = this.#launch('test', testCommand)
-      const status = await Promise.race([test.exited, clock.wait(this.options.timeoutMs)])
+      const timeout = clock.wait(this.options.timeoutMs)
+      const status = await Promise.race([test.exited, timeout, this.#stuck.detect()])
       const record = await this.#record(status ?? undefined)
       await test.kill()
-      if (status !== 0 && this.options.awaitsRecovery) await this.#awaitRecovery(record)
+      const mayRecover = status !== 0 && !record.isClientStuck
+      if (mayRecover && this.options.awaitsRecovery) await this.#awaitRecovery(record)
       return { ...record, progressMs: this.#progressMs, testOutput: this.#output.test }
     } finally {
       signal?.removeEventListener('abort', interrupt)
@@ -268,6 +275,7 @@ class Trial {
         broker.topics().map((topic) => [topic, broker.topic(topic).partitions().length]),
       ),
       hasGroups: this.#members.hasJoined,
+      isClientStuck: this.#stuck.isDetected,
       serviceExits: this.#supervisor?.exits ?? 0,
       warnings: clientWarnings(requests, this.#topicName),
       testOutput: this.#output.test,

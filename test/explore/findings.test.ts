@@ -41,7 +41,7 @@ t.test('finds, confirms and explains a side effect that repeats', async (t) => {
 t.test('an at-least-once service passes each kind of disturbance', async (t) => {
   for (const replay of [
     'kill-after:Produce:results:2+kill-before:Produce::1:100ms',
-    'lose-response:Produce:results:1+error:OffsetCommit:orders:1+evict:OffsetCommit:orders:1',
+    'lose-response:Produce:results:1+evict:OffsetCommit:orders:1+error:OffsetCommit:orders:1',
     'error-after:Produce:results:1+outage:Produce:results:2:200ms',
     'partitions+hold:orders:0',
     'tombstone:orders',
@@ -50,6 +50,20 @@ t.test('an at-least-once service passes each kind of disturbance', async (t) => 
     const { trials, failure } = await explore({ ...options('tombstone', 'correct'), replay })
     t.match(trials.at(-1), { id: replay, result: 'passed' }, replay, { ...failure })
   }
+})
+
+t.test('a commit that a client need not repeat is never lost', async (t) => {
+  const given = options('tombstone', 'correct')
+  const test = node("await import('./check.mjs'); process.exit(1)")
+  const { failure } = await explore({ ...given, test, replay: 'error:OffsetCommit:orders:1' })
+  t.match(
+    failure!.timeline.map(({ event }) => event).join('\n'),
+    'OffsetCommit orders-0 at 6 (applied, NOT_COORDINATOR)',
+  )
+
+  const { untried } = await explore({ ...given, budget: '1ms' })
+  const outages = untried.flatMap(({ id }) => /^outage:(\w+)/.exec(id)?.[1] ?? [])
+  t.strictSame([...new Set(outages)].sort(), ['Fetch', 'Produce'])
 })
 
 t.test('a tombstone precedes the seeded records', async (t) => {

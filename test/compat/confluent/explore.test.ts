@@ -1,0 +1,22 @@
+import t from 'tap'
+import { explore } from '../../../src/index.js'
+import { caseNamed, optionsOf } from '../../explore/cases.js'
+
+t.test("librdkafka's hang in a transaction does not accuse the service", async (t) => {
+  const stop = new AbortController()
+  let hasHung = false
+  const { failure, unconfirmed, trials } = await explore({
+    ...optionsOf(caseNamed('offsets-outside-transaction'), 'correct'),
+    signal: stop.signal,
+    // Ends after the trial that follows the lost response.
+    onTrial: ({ id }) => {
+      if (hasHung) stop.abort()
+      hasHung ||= id.startsWith('lose-response:Produce')
+    },
+  })
+  t.equal(failure, null)
+  t.equal(trials.at(-1)!.purpose, 'search', 'the search continues')
+  // The hang depends on the order of the client's first requests.
+  const lost = trials.at(-2)!
+  t.match(unconfirmed, lost.result === 'passed' ? [] : [{ id: lost.id, reason: 'client' }])
+})
