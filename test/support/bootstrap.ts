@@ -3,8 +3,8 @@ import type { Teardown } from './teardown.js'
 
 /** Removes delays that tests do not need. */
 const QUICK = { 'group.initial.rebalance.delay.ms': '0' }
-/** Some scenarios produce records with a fixed timestamp, which the retention check would delete. */
-const WITHOUT_RETENTION = { 'log.retention.ms': '-1' }
+/** Postpones the first retention check, which would delete the records that have a fixed timestamp. */
+const WITHOUT_RETENTION = { 'log.initial.task.delay.ms': '3600000' }
 
 /**
  * Returns the address of the broker under test. Starts a new broker unless SAMSA_TEST_BOOTSTRAP names one,
