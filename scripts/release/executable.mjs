@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { chmodSync, copyFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { gzipSync } from 'node:zlib'
+import { brotliCompressSync, constants, gzipSync } from 'node:zlib'
 import { inject } from 'postject'
 import { addSegmentToFixups } from './macho-fixups.mjs'
 import { sign } from './macho-signature.mjs'
@@ -12,6 +12,10 @@ import { removeSignature } from './pe-signature.mjs'
 const FUSE = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2'
 const here = import.meta.dirname
 const host = `${process.platform}-${process.arch}`
+
+/** The highest quality takes three times as long, for 3% less. */
+const brotli = (bytes) =>
+  brotliCompressSync(bytes, { params: { [constants.BROTLI_PARAM_QUALITY]: 10 } })
 
 function run(command, args) {
   const { status, error, stdout, stderr } = spawnSync(command, args, { encoding: 'utf8' })
@@ -46,15 +50,17 @@ export async function makeExecutable(name, command, folder, outfile) {
   const binary = nodeBinary(name)
   const codeCache = join(folder, `${name}.code-cache`)
   makeCodeCache(name, binary, command, codeCache)
-  const gzipped = (file, suffix) => {
-    const compressed = join(folder, `${name}.${suffix}.gz`)
-    writeFileSync(compressed, gzipSync(readFileSync(file)))
-    return compressed
+  const compressed = (file, suffix, compress) => {
+    const path = join(folder, `${name}.${suffix}`)
+    writeFileSync(path, compress(readFileSync(file)))
+    return path
   }
-  const sourceMap = gzipped(`${command}.map`, 'map')
+  const sourceMap = compressed(`${command}.map`, 'map.br', brotli)
   // Without a code cache, decompressing the script adds little to the time that compiling it takes.
   const script =
-    name === host ? { 'command.js': command } : { 'command.js.gz': gzipped(command, 'js') }
+    name === host
+      ? { 'command.js': command }
+      : { 'command.js.gz': compressed(command, 'js.gz', gzipSync) }
   const configuration = join(folder, `${name}.json`)
   const blob = join(folder, `${name}.blob`)
   const settings = {
@@ -63,7 +69,7 @@ export async function makeExecutable(name, command, folder, outfile) {
     disableExperimentalSEAWarning: true,
     // NODE_OPTIONS is meant for the user's own Node and may name modules that are missing here.
     execArgvExtension: 'none',
-    assets: { ...script, 'command.js.map.gz': sourceMap, 'code-cache': codeCache },
+    assets: { ...script, 'command.js.map.br': sourceMap, 'code-cache': codeCache },
   }
   writeFileSync(configuration, JSON.stringify(settings))
   run(nodeBinary(host), ['--experimental-sea-config', configuration])
