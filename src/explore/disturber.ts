@@ -7,6 +7,7 @@ import {
 import type { Exchange, Proceed, RequestInterceptor } from '../network/interceptor.js'
 import { ApiKey } from '../protocol/api-keys.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
+import type { InitProducerIdRequest } from '../protocol/schema/init-producer-id.js'
 import type { ProduceRequest } from '../protocol/schema/produce.js'
 import { FETCHES } from '../runtime/faults/request-matcher.js'
 import type { HeldPartitions } from './held-partitions.js'
@@ -85,13 +86,15 @@ export class Disturber implements RequestInterceptor {
   }
 
   async #handle(exchange: Exchange, proceed: Proceed): Promise<Response> {
-    const { traffic, clock, held } = this.options
+    const { traffic, clock, held, members } = this.options
     const { peer, apiKey } = exchange.context
     if (this.#isCutOff(peer)) return CLOSE_CONNECTION
     this.firstRequestMs ??= clock.nowMs()
     if (!this.#peers.has(peer)) peer.closeListeners.add(() => this.#peers.delete(peer))
     this.#peers.add(peer)
     if (Members.concerns(exchange)) return this.#membership(exchange, proceed)
+    if (apiKey === ApiKey.InitProducerId)
+      members.addProducer(exchange.request as InitProducerIdRequest)
     const step = traffic.requested(exchange)
     if (step !== undefined) return this.#step(exchange, step, proceed)
     if (!FETCHES.has(apiKey)) return proceed()

@@ -2,6 +2,7 @@ import type { HandlerResponse, Peer } from '../network/handler.js'
 import type { Exchange } from '../network/interceptor.js'
 import { ApiKey } from '../protocol/api-keys.js'
 import { KafkaError } from '../protocol/errors.js'
+import type { InitProducerIdRequest } from '../protocol/schema/init-producer-id.js'
 import type { Faults } from '../runtime/faults/faults.js'
 import { messageOf } from './traffic.js'
 
@@ -11,6 +12,8 @@ export const HEARTBEATS: ReadonlySet<number> = new Set([
   ApiKey.ShareGroupHeartbeat,
   ApiKey.StreamsGroupHeartbeat,
 ])
+/** Kafka Streams' default, in ms. It relies on this timeout to abort the transactions of a dead instance. */
+const SHORT_TRANSACTION_TIMEOUT_MS = 10_000
 
 interface Membership {
   readonly groupId: string
@@ -18,13 +21,14 @@ interface Membership {
   readonly memberEpoch?: number
 }
 
-/** The group members of the disturbed clients. The test's own members are never evicted. */
+/** The group members and transactional producers of the disturbed clients. The test's own members are never evicted. */
 export class Members {
   /** Whether any client has joined a group. */
   hasJoined = false
   readonly #members = new Map<string, { readonly groupId: string; readonly peer: Peer }>()
+  readonly #shortTransactions = new Set<string>()
 
-  constructor(private readonly faults: Pick<Faults, 'evict' | 'rebalance'>) {}
+  constructor(private readonly faults: Pick<Faults, 'evict' | 'rebalance' | 'fenceProducer'>) {}
 
   static concerns({ context: { apiKey } }: Exchange): boolean {
     return apiKey === ApiKey.JoinGroup || HEARTBEATS.has(apiKey)
@@ -52,23 +56,34 @@ export class Members {
     }
   }
 
+  addProducer({ transactionalId: id, transactionTimeoutMs: ms }: InitProducerIdRequest): void {
+    if (id && ms <= SHORT_TRANSACTION_TIMEOUT_MS) this.#shortTransactions.add(id)
+  }
+
+  /** Skips the session timeouts and the short transaction timeouts of a dead service. */
+  async expireAll(): Promise<void> {
+    await this.evictAll()
+    for (const id of this.#shortTransactions) await unlessRefused(this.faults.fenceProducer(id))
+    this.#shortTransactions.clear()
+  }
+
   async evictAll(): Promise<void> {
     for (const [memberId, { groupId }] of [...this.#members]) await this.#evict(memberId, groupId)
   }
 
   async rebalance(): Promise<void> {
     const groups = new Set([...this.#members.values()].map(({ groupId }) => groupId))
-    for (const groupId of groups) await unlessGroupIsGone(this.faults.rebalance(groupId))
+    for (const groupId of groups) await unlessRefused(this.faults.rebalance(groupId))
   }
 
   async #evict(memberId: string, groupId: string): Promise<void> {
     this.#members.delete(memberId)
-    await unlessGroupIsGone(this.faults.evict(groupId, { memberId }))
+    await unlessRefused(this.faults.evict(groupId, { memberId }))
   }
 }
 
 /** The test may have deleted the group, and share and streams groups cannot be rebalanced. */
-async function unlessGroupIsGone(action: Promise<unknown>): Promise<void> {
+async function unlessRefused(action: Promise<unknown>): Promise<void> {
   try {
     await action
   } catch (error) {

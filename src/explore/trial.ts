@@ -165,7 +165,7 @@ class Trial {
     clock.start()
     if (run !== undefined) {
       const launch = () => this.#launch('service', run)
-      this.#supervisor = new Supervisor(launch, clock, () => this.#members.evictAll())
+      this.#supervisor = new Supervisor(launch, clock, () => this.#members.expireAll())
     }
     const tasks = Promise.allSettled([
       this.#supervisor?.done,

@@ -66,6 +66,37 @@ t.test('a commit that a client need not repeat is never lost', async (t) => {
   t.strictSame([...new Set(outages)].sort(), ['Fetch', 'Produce'])
 })
 
+t.test("only a short transaction timeout is skipped after the service's death", async (t) => {
+  const test =
+    node(`const response = await fetch(process.env.SAMSA_CONTROL_URL + '/wait/messages', {
+      method: 'POST', headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ topic: 'customers', count: 3, timeoutMs: 30000 }) })
+    process.exit(response.ok ? 1 : 0)`)
+  for (const [transactionTimeout, isOpen] of [
+    [10_000, false],
+    [60_000, true],
+  ]) {
+    // Each instance has its own transactional id, and writes one record to customers.
+    const run = node(`import { Kafka } from 'kafkajs'
+      import fs from 'node:fs'
+      const kafka = new Kafka({ brokers: [process.env.KAFKA_BOOTSTRAP_SERVERS] })
+      const [plain, messages] = [kafka.producer(), [{ value: 'a' }]]
+      await plain.connect()
+      const producer = kafka.producer({ transactionalId: 't' + process.pid, transactionTimeout: ${transactionTimeout} })
+      await producer.connect()
+      await plain.send({ topic: 'customers', messages })
+      if (fs.existsSync(process.env.SAMSA_RUN_DIR + '/started')) await new Promise(() => {})
+      fs.writeFileSync(process.env.SAMSA_RUN_DIR + '/started', '')
+      const transaction = await producer.transaction()
+      await transaction.send({ topic: 'results', messages })
+      await transaction.commit()`)
+    const replay = 'kill-before:EndTxn::1'
+    const { failure } = await explore({ ...options('tombstone', 'correct'), run, test, replay })
+    t.equal(failure!.id, replay)
+    t.equal(/Open transactions/.test(failure!.evidence.join()), isOpen)
+  }
+})
+
 t.test('a tombstone precedes the seeded records', async (t) => {
   const given = { ...options('tombstone', 'buggy'), replay: 'tombstone:orders' }
   const { failure } = await explore({ ...given, env: { PATIENCE_MS: '5000' } })
