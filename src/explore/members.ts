@@ -82,7 +82,7 @@ export class Members {
   }
 }
 
-/** The test may have deleted the group, and share and streams groups cannot be rebalanced. */
+/** Ignores Kafka errors: the test may have deleted a group, and share and streams groups cannot be rebalanced. */
 async function unlessRefused(action: Promise<unknown>): Promise<void> {
   try {
     await action

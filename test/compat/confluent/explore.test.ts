@@ -18,5 +18,9 @@ t.test("librdkafka's hang in a transaction does not accuse the service", async (
   t.equal(trials.at(-1)!.purpose, 'search', 'the search continues')
   // The hang depends on the order of the client's first requests.
   const lost = trials.at(-2)!
-  t.match(unconfirmed, lost.result === 'passed' ? [] : [{ id: lost.id, reason: 'client' }])
+  t.match(lost.id, /^lose-response:Produce/)
+  t.strictSame(
+    unconfirmed.filter(({ id }) => id === lost.id).map(({ reason }) => reason),
+    lost.result === 'passed' ? [] : ['client'],
+  )
 })
