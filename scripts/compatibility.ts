@@ -1,5 +1,5 @@
 // npm run compatibility: regenerates COMPATIBILITY.md.
 import { writeFileSync } from 'node:fs'
-import { compatibility } from '../test/support/compatibility.js'
+import { compatibility } from './docs/compatibility.js'
 
 writeFileSync('COMPATIBILITY.md', await compatibility())

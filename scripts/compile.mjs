@@ -1,4 +1,4 @@
-// Compiles src/ and test/ file by file into build/ and copies the test data next to the output.
+// Compiles src/, test/ and scripts/docs/ file by file into build/, and copies the test data.
 // Only files that changed since the last run are processed.
 import { createHash } from 'node:crypto'
 import {
@@ -19,6 +19,7 @@ import { bundleWorkers } from './worker.mjs'
 
 /** Records the inputs that the contents of build/ were produced from. */
 const STATE = 'build/state.json'
+const BUILD_SCRIPTS = ['compile', 'command', 'page', 'worker'].map((name) => `scripts/${name}.mjs`)
 
 /** Lists a folder recursively, except for node_modules. Paths use `/` on every platform. */
 export const listFiles = (folder) =>
@@ -41,7 +42,7 @@ const digest = (value) => createHash('sha256').update(JSON.stringify(value)).dig
 /** Reads the last run's state. Starts from an empty build/ if the scripts or packages changed. */
 function readState() {
   const toolchain = digest(
-    [...listFiles('scripts'), 'package.json', 'package-lock.json', 'tsconfig.json'].map((file) =>
+    [...BUILD_SCRIPTS, 'package.json', 'package-lock.json', 'tsconfig.json'].map((file) =>
       readFileSync(file, 'utf8'),
     ),
   )
@@ -75,7 +76,7 @@ export async function compile({ withCommand }) {
     rmSync(folder, { recursive: true, force: true })
   }
   const product = listFiles('src')
-  const files = [...product, ...listFiles('test')]
+  const files = [...product, ...listFiles('test'), ...listFiles('scripts/docs')]
   const stamps = Object.fromEntries(files.map((file) => [file, stampOf(file)]))
   const productDigest = digest(product.map((file) => [file, stamps[file]]))
   const changed = new Set(files.filter((file) => stamps[file] !== state.stamps[file]))

@@ -153,7 +153,7 @@ const tools = {
     present: () => succeeds(`'${toolEnvironment.SAMSA_TEST_PROTOC}' -c 'import grpc_tools'`),
     install: [
       `python3 -m venv '${protocHome}'`,
-      `'${toolEnvironment.SAMSA_TEST_PROTOC}' -m pip install -q -r test/schema-registry/protoc/requirements.txt`,
+      `'${toolEnvironment.SAMSA_TEST_PROTOC}' -m pip install -q -r test/compat/protoc/requirements.txt`,
     ],
   },
   'kafka connect': packages('test/compat/connect/pom.xml', connectHome),
@@ -190,7 +190,7 @@ const tools = {
   },
   containers: {
     present: () => existsSync(join(containersHome, 'done')) || succeeds('docker info'),
-    install: [`bash test/containers/setup '${containersHome}'`],
+    install: [`bash test/packaging/containers/setup '${containersHome}'`],
   },
   '@confluentinc/kafka-javascript': {
     present: () => succeeds(`'${process.execPath}' -e "require('${confluentNode}')"`),
@@ -229,15 +229,16 @@ const tools = {
     confluentJavaHome,
   ),
   'Bun, Deno, Yarn, Jest and Vitest': {
-    present: () => succeeds(`cmp test/runtimes/tools/package-lock.json '${runtimesHome}/done'`),
+    present: () =>
+      succeeds(`cmp test/packaging/runtimes/tools/package-lock.json '${runtimesHome}/done'`),
     install: [
       `mkdir -p '${runtimesHome}'`,
-      `cp test/runtimes/tools/package*.json '${runtimesHome}'`,
+      `cp test/packaging/runtimes/tools/package*.json '${runtimesHome}'`,
       `npm ci --prefix '${runtimesHome}' --ignore-scripts --no-audit --no-fund`,
       // These scripts move the binary for this platform into place.
       `cd '${runtimesHome}/node_modules/bun' && node install.js`,
       `cd '${runtimesHome}/node_modules/deno' && node install.cjs`,
-      `cp test/runtimes/tools/package-lock.json '${runtimesHome}/done'`,
+      `cp test/packaging/runtimes/tools/package-lock.json '${runtimesHome}/done'`,
     ],
   },
   '@platformatic/kafka': {
@@ -249,8 +250,15 @@ const tools = {
 const apacheKafka = ['java', 'maven', 'kafka']
 const latestKafka = ['java', 'maven', 'latest kafka']
 const kafkajsClusters = ['cluster', 'cluster-groups', 'tap'].map((name) => `compat/kafkajs/${name}`)
-const commandStart = ['command/command']
+const commandStart = ['e2e/cli/command', 'e2e/cli/settings']
 const cleanerCrash = ['unit/storage/cleaner/crash']
+const jsonSchemaPairs = ['unit/schema-registry/json/many-pairs']
+const protobufPairs = ['unit/schema-registry/protobuf/many-pairs']
+const slowIntegration = [
+  'integration/labs/labs',
+  'integration/schema-registry/many-writers',
+  'integration/schema-registry/random-bodies',
+]
 
 /**
  * Parts start in this order, so the longest come first.
@@ -268,32 +276,47 @@ export const parts = [
   // Quick parts: those that mostly wait start first, and the others use the CPU in the meantime.
   { name: 'command-start', files: commandStart, quick: true },
   { name: 'kafkajs', files: ['compat/kafkajs'], without: kafkajsClusters, quick: true },
-  { name: 'labs', files: ['labs/command', 'labs/run-lab', 'labs/client'], quick: true },
-  { name: 'testing', files: ['unit/runtime', 'unit/testing'], quick: true },
+  {
+    name: 'integration',
+    files: ['integration'],
+    without: slowIntegration,
+    quick: true,
+  },
   { name: 'recordings', files: ['oracle/recordings'], quick: true },
-  { name: 'unit', files: ['unit'], without: cleanerCrash, quick: true },
-  { name: 'simulation', files: ['simulation'], quick: true },
+  {
+    name: 'unit',
+    files: ['unit'],
+    without: [...cleanerCrash, ...jsonSchemaPairs, ...protobufPairs],
+    quick: true,
+  },
+  { name: 'every-byte', files: ['crash/every-byte'], quick: true },
+  { name: 'generated-docs', files: ['docs/compatibility', 'docs/protocol-pages'], quick: true },
+  { name: 'simulation', files: ['simulation'], without: ['simulation/soak'], quick: true },
   { name: 'tidy', files: ['tidy'], quick: true },
 
   // The rest of CI.
   { name: 'java-tools', files: ['compat/java'], tools: apacheKafka, timeoutSeconds: 900 },
   {
     name: 'containers',
-    files: ['containers'],
+    files: ['packaging/containers'],
     tools: ['node 24', 'containers', 'jdk', 'mvn', 'python', 'go'],
     timeoutSeconds: 900,
   },
-  { name: 'console', files: ['console'], tools: ['chromium', 'kcat'], timeoutSeconds: 900 },
-  { name: 'nodes', files: ['nodes'], timeoutSeconds: 600 },
-  { name: 'command', files: ['command'], without: commandStart },
-  { name: 'crash', files: ['crash'], timeoutSeconds: 600 },
+  { name: 'console', files: ['e2e/console'], tools: ['chromium', 'kcat'], timeoutSeconds: 900 },
+  { name: 'nodes', files: ['crash/cluster'], timeoutSeconds: 600 },
+  {
+    name: 'command',
+    files: ['e2e/cli'],
+    without: [...commandStart, 'e2e/cli/completion', 'e2e/cli/hostile-security'],
+  },
+  { name: 'crash', files: ['crash/broker'], timeoutSeconds: 600 },
   {
     name: 'swap',
     files: ['oracle/swap', 'oracle/swap-shares'],
     tools: [...latestKafka, 'kafka'],
     timeoutSeconds: 900,
   },
-  { name: 'bench', files: ['bench'], timeoutSeconds: 600 },
+  { name: 'bench', files: ['e2e/bench'], timeoutSeconds: 600 },
   {
     name: 'oracle',
     files: ['oracle/live', 'oracle/everyday', 'oracle/quotas', 'oracle/release'],
@@ -304,15 +327,16 @@ export const parts = [
   {
     name: 'node-24',
     files: [
-      ...['command/command', 'compat/kafkajs/produce', 'compat/kafkajs/consume'],
+      ...['e2e/cli/command', 'compat/kafkajs/produce', 'compat/kafkajs/consume'],
       ...['unit/env', 'unit/network', 'unit/protocol', 'unit/security', 'unit/console'],
+      'integration/console',
     ],
     tools: ['node 24'],
     node: 24,
   },
   {
     name: 'release-platforms',
-    files: ['release/other-platforms'],
+    files: ['packaging/release/other-platforms'],
     tools: ['qemu for arm64'],
     timeoutSeconds: 600,
   },
@@ -325,7 +349,7 @@ export const parts = [
   },
   {
     name: 'real-input',
-    files: ['real-input/pairwise'],
+    files: ['e2e/real-input/pairwise'],
     tools: ['kcat', ...apacheKafka],
     timeoutSeconds: 900,
   },
@@ -373,12 +397,12 @@ export const parts = [
   },
   {
     name: 'runtimes',
-    files: ['runtimes'],
+    files: ['packaging/runtimes'],
     tools: ['Bun, Deno, Yarn, Jest and Vitest'],
     timeoutSeconds: 900,
   },
-  { name: 'wine', files: ['wine'], tools: ['wine', 'windows node'], timeoutSeconds: 600 },
-  { name: 'labs-whole', files: ['labs/labs'] },
+  { name: 'wine', files: ['packaging/wine'], tools: ['wine', 'windows node'], timeoutSeconds: 600 },
+  { name: 'labs-whole', files: ['integration/labs/labs'] },
   { name: 'go', files: ['compat/go'], tools: ['go'], timeoutSeconds: 600 },
   {
     name: 'registry-go',
@@ -412,27 +436,27 @@ export const parts = [
   },
   {
     name: 'release',
-    files: ['release/executable', 'release/macho-signature'],
+    files: ['packaging/release/executable', 'packaging/release/macho-signature'],
     timeoutSeconds: 600,
   },
   {
     name: 'installations',
-    files: ['real-input/installations'],
+    files: ['e2e/real-input/installations'],
     tools: apacheKafka,
     timeoutSeconds: 600,
   },
-  { name: 'chaos', files: ['soak/chaos/short'], timeoutSeconds: 300 },
+  { name: 'chaos', files: ['crash/chaos'], timeoutSeconds: 300 },
   { name: 'kafkajs-clusters', files: kafkajsClusters },
   {
     name: 'protoc',
-    files: ['schema-registry/protoc'],
+    files: ['compat/protoc'],
     tools: ['python', 'protoc'],
     timeoutSeconds: 300,
   },
   { name: 'docs-commands', files: ['docs/commands', 'docs/decode'], tools: ['curl'] },
-  { name: 'shells', files: ['shells'], tools: ['zsh', 'fish'] },
+  { name: 'shells', files: ['e2e/cli/completion'], tools: ['zsh', 'fish'] },
   { name: 'kcat', files: ['compat/kcat'], tools: ['kcat'] },
-  { name: 'tshark', files: ['wireshark'], tools: ['tshark'] },
+  { name: 'tshark', files: ['compat/wireshark'], tools: ['tshark'] },
   {
     name: 'confluent-kafka',
     files: ['compat/confluent'],
@@ -512,68 +536,91 @@ export const parts = [
     timeoutSeconds: 600,
   },
   { name: 'schemas-kafka', files: ['oracle/schemas'], tools: apacheKafka, timeoutSeconds: 300 },
-  { name: 'kit-python', files: ['release/python'], tools: ['python'], timeoutSeconds: 600 },
-  { name: 'kit-java', files: ['release/java'], tools: ['jdk', 'mvn'], timeoutSeconds: 600 },
-  { name: 'kit-go', files: ['release/go'], tools: ['go'], timeoutSeconds: 600 },
+  {
+    name: 'kit-python',
+    files: ['packaging/release/python'],
+    tools: ['python'],
+    timeoutSeconds: 600,
+  },
+  {
+    name: 'kit-java',
+    files: ['packaging/release/java'],
+    tools: ['jdk', 'mvn'],
+    timeoutSeconds: 600,
+  },
+  { name: 'kit-go', files: ['packaging/release/go'], tools: ['go'], timeoutSeconds: 600 },
   {
     name: 'example-schema-registry-pytest',
-    files: ['examples/schema-registry-pytest'],
+    files: ['packaging/examples/schema-registry-pytest'],
     tools: ['python'],
     timeoutSeconds: 600,
   },
   {
     name: 'example-platformatic-vitest',
-    files: ['examples/platformatic-vitest'],
+    files: ['packaging/examples/platformatic-vitest'],
     tools: ['node 22'],
     timeoutSeconds: 600,
   },
   {
     name: 'example-confluent-kafka-pytest',
-    files: ['examples/confluent-kafka-pytest'],
+    files: ['packaging/examples/confluent-kafka-pytest'],
     tools: ['python'],
     timeoutSeconds: 600,
   },
   {
     name: 'example-java-junit',
-    files: ['examples/java-junit'],
+    files: ['packaging/examples/java-junit'],
     tools: ['jdk', 'mvn'],
     timeoutSeconds: 600,
   },
   {
     name: 'example-spring-embedded-kafka',
-    files: ['examples/spring-embedded-kafka'],
+    files: ['packaging/examples/spring-embedded-kafka'],
     tools: ['jdk', 'mvn'],
     timeoutSeconds: 600,
   },
-  { name: 'example-franz-go', files: ['examples/franz-go'], tools: ['go'], timeoutSeconds: 600 },
+  {
+    name: 'example-franz-go',
+    files: ['packaging/examples/franz-go'],
+    tools: ['go'],
+    timeoutSeconds: 600,
+  },
   { name: 'runner', files: ['runner'] },
   { name: 'cleaner-crash', files: cleanerCrash },
   { name: 'docs', files: ['docs/api', 'docs/links', 'docs/snippets', 'docs/tables'] },
-  { name: 'hostile', files: ['hostile'] },
-  { name: 'registry-bodies', files: ['schema-registry/bodies'], timeoutSeconds: 600 },
-  { name: 'complaints', files: ['compat/complaints'] },
+  { name: 'hostile', files: ['e2e/cli/hostile-security'] },
+  {
+    name: 'registry-bodies',
+    files: ['integration/schema-registry/random-bodies'],
+    timeoutSeconds: 600,
+  },
+  { name: 'reported-problems', files: ['compat/reported-problems'] },
   { name: 'faults-kafkajs', files: ['compat/faults/kafkajs'] },
-  { name: 'json-schema', files: ['schema-registry/json'], timeoutSeconds: 600 },
-  { name: 'protobuf', files: ['schema-registry/protobuf'], timeoutSeconds: 600 },
+  { name: 'json-schema', files: jsonSchemaPairs, timeoutSeconds: 600 },
+  { name: 'protobuf', files: protobufPairs, timeoutSeconds: 600 },
   {
     name: 'schema-registry',
-    files: ['schema-registry/crash', 'schema-registry/many-writers', 'schema-registry/nodes'],
+    files: ['crash/schema-registry', 'integration/schema-registry/many-writers'],
     timeoutSeconds: 600,
   },
   { name: 'registry-complaints', files: ['compat/schema-registry/complaints'] },
   {
     name: 'example-kafkajs-node-test',
-    files: ['examples/kafkajs-node-test'],
+    files: ['packaging/examples/kafkajs-node-test'],
     timeoutSeconds: 600,
   },
   {
     name: 'example-schema-registry-node-test',
-    files: ['examples/schema-registry-node-test'],
+    files: ['packaging/examples/schema-registry-node-test'],
     timeoutSeconds: 600,
   },
-  { name: 'example-explore-kafkajs', files: ['examples/explore-kafkajs'], timeoutSeconds: 600 },
-  { name: 'explore', files: ['explore'], timeoutSeconds: 600 },
-  { name: 'example-kafkajs-jest', files: ['examples/kafkajs-jest'], timeoutSeconds: 600 },
+  {
+    name: 'example-explore-kafkajs',
+    files: ['packaging/examples/explore-kafkajs'],
+    timeoutSeconds: 600,
+  },
+  { name: 'explore', files: ['e2e/explore'], timeoutSeconds: 600 },
+  { name: 'example-kafkajs-jest', files: ['packaging/examples/kafkajs-jest'], timeoutSeconds: 600 },
 
   // The soak suite.
   // This client comes from Confluent's Maven repository, which not every machine can reach.
@@ -608,39 +655,35 @@ export const parts = [
   },
   {
     name: 'real-input-whole',
-    files: ['real-input/whole'],
+    files: ['e2e/real-input/whole'],
     tools: ['kcat', ...apacheKafka],
     soak: true,
     timeoutSeconds: 5400,
   },
   {
     name: 'node-24-whole',
-    files: ['compat/kafkajs', 'unit'],
+    files: ['compat/kafkajs', 'unit', 'integration', 'crash/every-byte'],
     tools: ['node 24'],
     node: 24,
     soak: true,
   },
   {
     name: 'soak',
-    files: [
-      ...['soak/chaos', 'soak/crash', 'soak/every-byte', 'soak/hostile', 'soak/simulation'],
-      'soak/schema-registry',
-    ],
-    without: ['soak/chaos/short'],
+    files: ['crash/soak', 'e2e/soak/hostile', 'simulation/soak/quorums'],
     soak: true,
     timeoutSeconds: 5400,
     jobs: 2,
   },
   {
     name: 'soak-explore',
-    files: ['soak/explore'],
+    files: ['e2e/soak/explore'],
     tools: ['jdk', 'maven', 'kafka', 'python', 'confluent-kafka'],
     soak: true,
     timeoutSeconds: 5400,
   },
-  { name: 'soak-kills', files: ['soak/kills'], soak: true, timeoutSeconds: 1800 },
-  { name: 'soak-storage', files: ['soak/storage'], soak: true, timeoutSeconds: 5400 },
-  { name: 'soak-clusters', files: ['soak/clusters'], soak: true, timeoutSeconds: 5400 },
+  { name: 'soak-kills', files: ['crash/kills'], soak: true, timeoutSeconds: 1800 },
+  { name: 'soak-storage', files: ['simulation/soak/storage'], soak: true, timeoutSeconds: 5400 },
+  { name: 'soak-clusters', files: ['simulation/soak/clusters'], soak: true, timeoutSeconds: 5400 },
 ]
 
 /** Returns the path of the `node` binary of a major release, from the cache of npx. */

@@ -22,7 +22,7 @@ const QUIET = process.allowedNodeEnvironmentFlags.has('--disable-warning')
   : []
 const PROGRESS_MS = 15_000
 /** Tests that do not need the bundled CLI. */
-const IN_PROCESS = ['unit', 'simulation', 'tidy', 'runner', 'compat/kafkajs']
+const IN_PROCESS = ['unit', 'integration', 'simulation', 'tidy', 'runner', 'compat/kafkajs']
 
 const { values: flags, positionals: names } = parseArgs({
   options: {

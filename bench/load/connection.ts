@@ -1,5 +1,5 @@
 import type { Message } from '../../src/protocol/codec/index.js'
-import type { Body } from '../../test/oracle/conversation.js'
+import type { Body } from '../../test/support/requests/session.js'
 import { RawConnection } from './raw-connection.js'
 import { bodyOf, requestFrame } from './requests.js'
 

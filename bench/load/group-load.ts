@@ -1,7 +1,7 @@
 import { ErrorCode } from '../../src/protocol/errors.js'
 import { FindCoordinatorRequest } from '../../src/protocol/schema/find-coordinator.js'
 import { OffsetFetchRequest } from '../../src/protocol/schema/offset-fetch.js'
-import type { Body } from '../../test/oracle/conversation.js'
+import type { Body } from '../../test/support/requests/session.js'
 import { cpuSeconds } from '../process-stats.js'
 import { ClassicMember } from './classic-member.js'
 import { Connection } from './connection.js'

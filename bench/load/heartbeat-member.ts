@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import type { Message } from '../../src/protocol/codec/index.js'
 import { ErrorCode } from '../../src/protocol/errors.js'
-import type { Body } from '../../test/oracle/conversation.js'
+import type { Body } from '../../test/support/requests/session.js'
 import type { Connection } from './connection.js'
 import { type Group, type GroupMember, pause } from './group-load.js'
 import { RepeatedRequest } from './repeated-request.js'

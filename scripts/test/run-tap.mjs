@@ -25,8 +25,9 @@ export function buildTap() {
 }
 
 /**
- * Writes one entry file for each process. The unit tests of a folder share a process, because
- * starting one costs more than most of them do. tap sorts entries by name, so they are numbered.
+ * Writes one entry file for each process. The unit or integration tests of a folder share a process,
+ * because starting one costs more than most of them do. tap sorts entries by name, so they are
+ * numbered.
  *
  * @returns {Map<string, { label: string, files: string[] }>} entries by path
  */
@@ -34,7 +35,7 @@ function writeEntries(folder, files, timeoutMs) {
   const groups = new Map()
   for (const file of files) {
     const path = file.replace(/^build\/test\/|\.test\.js$/g, '')
-    const label = /^(?:.*\/)?unit\/[^/]+(?=\/)/.exec(path)?.[0] ?? path
+    const label = /^(?:.*\/)?(?:unit|integration)\/[^/]+(?=\/)/.exec(path)?.[0] ?? path
     groups.set(label, [...(groups.get(label) ?? []), file])
   }
   const entries = new Map()

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import { apiReference } from '../support/api-reference.js'
+import { apiReference } from '../../scripts/docs/api-reference.js'
 
 const page = readFileSync('docs/api.md', 'utf8')
 

@@ -1,11 +1,11 @@
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import t from 'tap'
-import { MAIN, Samsa } from '../command/samsa.js'
+import { snippetsOf } from '../support/doc-snippets.js'
 import { run } from '../support/run.js'
+import { MAIN, Samsa } from '../support/samsa-command.js'
 import { temporaryDirectory } from '../support/teardown.js'
 import { until } from '../support/until.js'
-import { snippetsOf } from './snippets.js'
 
 const CONTROL = /^its control API is at (http:\S+)$/m
 const PAGE = 'docs/testing-remote.md'

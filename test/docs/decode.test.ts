@@ -1,13 +1,13 @@
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import t from 'tap'
-import { MAIN } from '../command/samsa.js'
+import { snippetsOf } from '../support/doc-snippets.js'
 import { run } from '../support/run.js'
+import { MAIN } from '../support/samsa-command.js'
+import { batchOf } from '../support/storage/storage-fixture.js'
 import { temporaryDirectory } from '../support/teardown.js'
-import { batchOf } from '../unit/storage/storage-fixture.js'
-import { pairs } from '../wireshark/frames.js'
-import { pcapngOf } from '../wireshark/pcap.js'
-import { snippetsOf } from './snippets.js'
+import { pairs } from '../support/wire/frames.js'
+import { pcapngOf } from '../support/wire/pcap.js'
 
 const PAGE = 'docs/decode.md'
 

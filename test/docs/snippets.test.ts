@@ -3,8 +3,8 @@ import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { build, type Plugin } from 'esbuild'
 import t from 'tap'
+import { moduleOf, type Snippet, snippetsOf } from '../support/doc-snippets.js'
 import { run } from '../support/run.js'
-import { moduleOf, type Snippet, snippetsOf } from './snippets.js'
 
 /** Snippets of these languages are programs, others are files for them, commands and output. */
 const PROGRAMS = new Set(['ts', 'js'])

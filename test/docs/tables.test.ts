@@ -5,7 +5,7 @@ import { type FaultSpec, startBroker } from '../../src/index.js'
 import { ConfigResourceType } from '../../src/metadata/config/resource.js'
 import { faultKinds } from '../../src/runtime/faults/check-spec.js'
 import { profileProperties } from '../../src/runtime/profiles.js'
-import { ControlFixture } from '../unit/runtime/control/control-fixture.js'
+import { ControlFixture } from '../support/runtime/control/control-fixture.js'
 
 /** Rows of the tables whose first cell is a name in code, cell by cell, without their marks. */
 function rowsOf(page: string, heading: string): readonly (readonly string[])[] {

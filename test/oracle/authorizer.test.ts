@@ -2,9 +2,9 @@ import t from 'tap'
 import { systemRandom } from '../../src/env/random.js'
 import { startBroker } from '../../src/index.js'
 import { installApacheKafka } from '../support/apache-kafka/apache-kafka.js'
-import { apacheAnswers, firstDifference } from './authorizer/answers.js'
+import { apacheAnswers, firstDifference } from '../support/authorizer/answers.js'
+import { questionSets } from '../support/authorizer/questions.js'
 import { printedBy } from './authorizer/commands.js'
-import { questionSets } from './authorizer/questions.js'
 import { withApacheKafka } from './brokers.js'
 
 const SETS = 1000

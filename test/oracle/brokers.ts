@@ -12,9 +12,9 @@ import {
   telemetryReceiver,
 } from '../support/apache-kafka/telemetry-receiver.js'
 import { freePorts } from '../support/ports.js'
-import type { Exchange } from './conversation.js'
-import { hold } from './hold.js'
+import type { Exchange } from '../support/requests/session.js'
 import { readRecording } from './recordings.js'
+import { hold } from './run-script.js'
 import type { Script } from './script.js'
 
 /** Runs a script against a fresh broker and returns the exchanges. */

@@ -1,7 +1,7 @@
 import { ApiKey } from '../../src/protocol/api-keys.js'
-import { type Owned, subscription } from './consumer-requests.js'
-import type { AskOptions, Body, Conversation } from './conversation.js'
-import { joinBody } from './group-requests.js'
+import { type Owned, subscription } from '../support/requests/consumer-requests.js'
+import { joinBody } from '../support/requests/group-requests.js'
+import type { AskOptions, Body, Conversation } from '../support/requests/session.js'
 
 /** A classic member that asks with the subscriptions of real consumers. */
 export class Classic {

@@ -2,15 +2,12 @@ import { join } from 'node:path'
 import t from 'tap'
 import { ApiKey } from '../../src/protocol/api-keys.js'
 import { ErrorCode, errorName } from '../../src/protocol/errors.js'
-import { ask } from '../command/samsa.js'
+import { Cluster } from '../crash/chaos/cluster.js'
+import { nodeName } from '../crash/chaos/network.js'
+import { Timeline } from '../crash/chaos/timeline.js'
 import { KeyType } from '../simulation/cluster/coordinator.js'
-import { Cluster } from '../soak/chaos/cluster.js'
-import { nodeName } from '../soak/chaos/network.js'
-import { Timeline } from '../soak/chaos/timeline.js'
 import { installApacheKafka, missingForApacheKafka } from '../support/apache-kafka/apache-kafka.js'
-import { temporaryDirectory } from '../support/teardown.js'
-import { until } from '../support/until.js'
-import type { Body } from './conversation.js'
+import type { Body } from '../support/requests/session.js'
 import {
   initBody,
   type Producer,
@@ -18,7 +15,10 @@ import {
   producerOf,
   type Topic,
   transactionalBatch,
-} from './transaction-requests.js'
+} from '../support/requests/transaction-requests.js'
+import { ask } from '../support/samsa-command.js'
+import { temporaryDirectory } from '../support/teardown.js'
+import { until } from '../support/until.js'
 
 const missing = missingForApacheKafka()
 const CONTROLLER = 1

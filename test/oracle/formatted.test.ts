@@ -3,7 +3,6 @@ import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { runCommand } from '../../src/cli/commands/run.js'
 import { runTool as runOwnTool } from '../../src/cli/tools/run.js'
-import { Samsa, samsa } from '../command/samsa.js'
 import {
   type ApacheKafkaOptions,
   configureApacheKafka,
@@ -13,6 +12,7 @@ import {
   startApacheKafka,
 } from '../support/apache-kafka/apache-kafka.js'
 import { freePorts } from '../support/ports.js'
+import { Samsa, samsa } from '../support/samsa-command.js'
 import { ciOrSoak } from '../support/soak.js'
 import { type Teardown, temporaryDirectory } from '../support/teardown.js'
 import { until } from '../support/until.js'

@@ -1,12 +1,12 @@
 import t from 'tap'
 import { missingForApacheKafka } from '../support/apache-kafka/apache-kafka.js'
 import { ciOrSoak } from '../support/soak.js'
+import { assertSameAnswers } from './assert-responses.js'
 import { apacheKafka, samsa } from './brokers.js'
 import { differencesOf } from './difference.js'
 import { readRecording } from './recordings.js'
 import type { Script } from './script.js'
 import { scripts, scriptsNamed } from './scripts/index.js'
-import { assertSameAnswers } from './verdict.js'
 
 const missing = missingForApacheKafka()
 const MAX_CONVERSATIONS = 3

@@ -2,7 +2,6 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { ApiKey } from '../../src/protocol/api-keys.js'
-import { ask, Samsa } from '../command/samsa.js'
 import {
   CLUSTER_ID,
   installApacheKafka,
@@ -11,6 +10,7 @@ import {
   startApacheKafka,
 } from '../support/apache-kafka/apache-kafka.js'
 import { freePorts } from '../support/ports.js'
+import { ask, Samsa } from '../support/samsa-command.js'
 import { temporaryDirectory } from '../support/teardown.js'
 import { until } from '../support/until.js'
 

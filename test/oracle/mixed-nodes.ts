@@ -1,9 +1,9 @@
 import { join } from 'node:path'
 import { ApiKey } from '../../src/protocol/api-keys.js'
 import type { DescribeQuorumResponse } from '../../src/protocol/schema/describe-quorum.js'
-import { ask } from '../command/samsa.js'
-import { NODES, NodeProcesses } from '../nodes/node-processes.js'
 import { type ApacheKafka, startApacheKafka } from '../support/apache-kafka/apache-kafka.js'
+import { NODES, NodeProcesses } from '../support/node-processes.js'
+import { ask } from '../support/samsa-command.js'
 import type { Teardown } from '../support/teardown.js'
 import { until } from '../support/until.js'
 

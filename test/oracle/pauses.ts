@@ -2,9 +2,9 @@ import { connect } from 'node:net'
 import { ApiKey } from '../../src/protocol/api-keys.js'
 import { encodeRequestFrame } from '../../src/protocol/codec/headers.js'
 import { ProduceRequest } from '../../src/protocol/schema/produce.js'
-import { type Body, Conversation } from './conversation.js'
-import { batchOf, createTopic } from './fixtures.js'
-import { WireClient } from './wire-client.js'
+import { batchOf, createTopic } from '../support/requests/fixtures.js'
+import { type Body, Conversation } from '../support/requests/session.js'
+import { WireClient } from '../support/wire-client.js'
 
 /** With a short window, so that pauses are short. */
 export const WINDOWS = {

@@ -1,6 +1,6 @@
 // Prints what a broker answers to the scripts, a JSON line an exchange:
 //   npx tsx test/oracle/print.ts HOST:PORT [SCRIPT ...]
-import { hold } from './hold.js'
+import { hold } from './run-script.js'
 import { scriptsNamed } from './scripts/index.js'
 
 const [bootstrap = '127.0.0.1:9092', ...names] = process.argv.slice(2)

@@ -3,16 +3,16 @@ import t from 'tap'
 import { ApiKey } from '../../src/protocol/api-keys.js'
 import { ZERO_UUID } from '../../src/protocol/codec/index.js'
 import { ErrorCode } from '../../src/protocol/errors.js'
-import { NodeProcesses } from '../nodes/node-processes.js'
 import {
   installApacheKafka,
   missingForApacheKafka,
   startApacheKafka,
 } from '../support/apache-kafka/apache-kafka.js'
+import { NodeProcesses } from '../support/node-processes.js'
 import { freePort } from '../support/ports.js'
 import { temporaryDirectory } from '../support/teardown.js'
 import { until } from '../support/until.js'
-import { WireClient } from './wire-client.js'
+import { WireClient } from '../support/wire-client.js'
 
 const missing = missingForApacheKafka()
 const BROKER = 11

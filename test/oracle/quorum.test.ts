@@ -3,7 +3,6 @@ import { join } from 'node:path'
 import t from 'tap'
 import { ApiKey } from '../../src/protocol/api-keys.js'
 import { ErrorCode } from '../../src/protocol/errors.js'
-import { Samsa } from '../command/samsa.js'
 import {
   type ApacheKafka,
   installApacheKafka,
@@ -13,9 +12,10 @@ import {
 import { dumpDataDirectory } from '../support/apache-kafka/dump-log.js'
 import { freePort } from '../support/ports.js'
 import { sameLog } from '../support/same-log.js'
+import { Samsa } from '../support/samsa-command.js'
 import { type Teardown, temporaryDirectory } from '../support/teardown.js'
 import { until } from '../support/until.js'
-import { WireClient } from './wire-client.js'
+import { WireClient } from '../support/wire-client.js'
 
 const missing = missingForApacheKafka()
 const SAMSA = 1

@@ -1,6 +1,6 @@
 // Asks Apache Kafka (a new one for each script) and keeps its answers in recordings/:
 //   npx tsx test/oracle/record.ts [SCRIPT ...]
-import { advertisedBy, writeAdvertised } from './advertised.js'
+import { advertisedBy, writeAdvertised } from '../support/requests/advertised.js'
 import { apacheKafka, withApacheKafka } from './brokers.js'
 import { writeRecording } from './recordings.js'
 import { scriptsNamed } from './scripts/index.js'

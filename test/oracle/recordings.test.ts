@@ -2,13 +2,13 @@ import t from 'tap'
 import { ApiKey, apiName } from '../../src/protocol/api-keys.js'
 import { apis } from '../../src/protocol/apis.js'
 import { bootstrapFor } from '../support/bootstrap.js'
-import { advertisedBy, readAdvertised } from './advertised.js'
+import { advertisedBy, readAdvertised } from '../support/requests/advertised.js'
+import { assertSameAnswers } from './assert-responses.js'
 import { samsa } from './brokers.js'
 import { readRecording } from './recordings.js'
 import { versionsOf } from './script.js'
 import { authorization } from './scripts/authorization.js'
 import { scripts } from './scripts/index.js'
-import { assertSameAnswers } from './verdict.js'
 
 for (const script of scripts) {
   t.test(`${script.name}: samsa's responses match the Apache Kafka recording`, async (t) => {

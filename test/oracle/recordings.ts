@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'
-import type { Exchange } from './conversation.js'
+import type { Exchange } from '../support/requests/session.js'
 
 function fileOf(script: string): string {
   return fileURLToPath(new URL(`./recordings/${script}.golden.json`, import.meta.url))

@@ -28,14 +28,19 @@ import {
   missingForApacheKafka,
   startApacheKafka,
 } from '../support/apache-kafka/apache-kafka.js'
+import { valuesIn } from '../support/broker/fetch-fixture.js'
+import { FEATURES } from '../support/broker/replication/isr-controller.js'
+import { TestBroker } from '../support/broker/replication/test-broker.js'
+import { dispatchers, serverWith } from '../support/network/server-fixture.js'
 import { freePort } from '../support/ports.js'
+import {
+  batchOf,
+  MEGABYTE,
+  managerOptions,
+  startManager,
+} from '../support/storage/storage-fixture.js'
 import { temporaryDirectory } from '../support/teardown.js'
 import { until } from '../support/until.js'
-import { valuesIn } from '../unit/broker/fetch-fixture.js'
-import { FEATURES } from '../unit/broker/replication/isr-controller.js'
-import { TestBroker } from '../unit/broker/replication/test-broker.js'
-import { dispatchers, serverWith } from '../unit/network/server-fixture.js'
-import { batchOf, MEGABYTE, managerOptions, startManager } from '../unit/storage/storage-fixture.js'
 
 const missing = missingForApacheKafka()
 const CLUSTER_ID = 'c2Ftc2EtdGVzdC1jbHVzdA'

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { registerConcurrently } from '../schema-registry/many-writers.js'
 import { missingForApacheKafka } from '../support/apache-kafka/apache-kafka.js'
-import { kafkaAt } from '../unit/client/kafka-fixture.js'
-import { fields, registryOn } from '../unit/schema-registry/started-registry.js'
+import { kafkaAt } from '../support/client/kafka-fixture.js'
+import { registerConcurrently } from '../support/schema-registry/many-writers.js'
+import { fields, registryOn } from '../support/schema-registry/started-registry.js'
 import { withApacheKafka } from './brokers.js'
 
 const missing = missingForApacheKafka()

@@ -1,6 +1,6 @@
 import type { Random } from '../../src/env/random.js'
-import type { Conversation } from './conversation.js'
-import { batchOf, produceTo } from './fixtures.js'
+import { batchOf, produceTo } from '../support/requests/fixtures.js'
+import type { Conversation } from '../support/requests/session.js'
 import {
   AckType,
   beginShare,

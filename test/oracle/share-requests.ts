@@ -1,6 +1,6 @@
 import { ApiKey } from '../../src/protocol/api-keys.js'
-import type { AskOptions, Body, Conversation } from './conversation.js'
-import { createTopic } from './fixtures.js'
+import { createTopic } from '../support/requests/fixtures.js'
+import type { AskOptions, Body, Conversation } from '../support/requests/session.js'
 
 /** The acknowledgement types. */
 export const AckType = { GAP: 0, ACCEPT: 1, RELEASE: 2, REJECT: 3, RENEW: 4 } as const

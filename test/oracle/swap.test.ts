@@ -8,6 +8,7 @@ import {
   useApacheKafka,
 } from '../support/apache-kafka/apache-kafka.js'
 import { dumpDataDirectory } from '../support/apache-kafka/dump-log.js'
+import { identityOf, readPartition } from '../support/requests/partition-log.js'
 import { ciOrSoak } from '../support/soak.js'
 import { Acls } from './swap/acls.js'
 import { type Broker, Directory, MarkersSkippedError } from './swap/brokers.js'
@@ -24,7 +25,6 @@ import {
   TOPICS,
   TRANSACTIONS,
 } from './swap/names.js'
-import { identityOf, readPartition } from './swap/partition-log.js'
 import { Prepared } from './swap/prepared.js'
 import { Quotas } from './swap/quotas.js'
 import { ScramUsers } from './swap/scram-users.js'

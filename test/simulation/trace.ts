@@ -1,7 +1,7 @@
 import type { Clock } from '../../src/env/time/clock.js'
 import type { RaftCore } from '../../src/raft/core/core.js'
 import type { RaftRequest, RaftResponse } from '../../src/raft/core/messages.js'
-import { told } from '../unit/raft/core/story-words.js'
+import { told } from '../support/raft/core/story-words.js'
 import type { Listener } from './network.js'
 import type { SimulatedNode } from './node.js'
 

@@ -1,8 +1,8 @@
 // Records what Apache Avro says of some pairs, for tests without Java: npx tsx test/compat/avro/record.ts
 import { writeFileSync } from 'node:fs'
-import { runApacheAvro } from './apache-avro.js'
-import { RECORDED } from './recorded.js'
-import { pairsOf } from './schemas.js'
+import { runApacheAvro } from '../../support/avro/apache-avro.js'
+import { RECORDED } from '../../support/avro/recorded.js'
+import { pairsOf } from '../../support/avro/schemas.js'
 
 const COUNT = 400
 const MAX_LENGTH = 1500

@@ -1,9 +1,9 @@
 import { fileURLToPath } from 'node:url'
 import t from 'tap'
 import { bootstrapFor } from '../../support/bootstrap.js'
+import { unique } from '../../support/clients/kafkajs.js'
 import { run } from '../../support/run.js'
 import { SHORT_TIMEOUTS } from '../java-client/prompt.js'
-import { unique } from '../kafkajs/client.js'
 
 const bootstrap = await bootstrapFor(t, SHORT_TIMEOUTS)
 const python = process.env.SAMSA_TEST_PYTHON ?? 'python3'

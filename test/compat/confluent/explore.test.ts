@@ -1,6 +1,6 @@
 import t from 'tap'
 import { explore } from '../../../src/index.js'
-import { caseNamed, optionsOf } from '../../explore/cases.js'
+import { caseNamed, optionsOf } from '../../support/explore-cases.js'
 
 t.test("librdkafka's hang in a transaction does not accuse the service", async (t) => {
   const stop = new AbortController()

@@ -2,10 +2,10 @@ import { appendFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { type RunningBroker, startBroker } from '../../../src/index.js'
+import { clientOf, readAll } from '../../support/clients/kafkajs.js'
 import { freePort } from '../../support/ports.js'
 import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
-import { clientOf, readAll } from '../kafkajs/client.js'
 import { type Program, startProgram } from './worker.js'
 
 const WITHIN_MS = 120_000

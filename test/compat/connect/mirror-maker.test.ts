@@ -1,7 +1,7 @@
 import t from 'tap'
 import { startBroker } from '../../../src/index.js'
+import { clientOf, producerOf, readAll } from '../../support/clients/kafkajs.js'
 import { until } from '../../support/until.js'
-import { clientOf, producerOf, readAll } from '../kafkajs/client.js'
 import { stackTraces, startProgram } from './worker.js'
 
 const WITHIN_MS = 150_000

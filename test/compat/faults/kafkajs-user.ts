@@ -7,8 +7,8 @@ import {
   type Producer,
 } from 'kafkajs'
 import type { RunningBroker } from '../../../src/index.js'
+import { producerOf } from '../../support/clients/kafkajs.js'
 import { until } from '../../support/until.js'
-import { producerOf } from '../kafkajs/client.js'
 
 /** A request of kafkajs and what has become of it, as its instrumentation events tell. */
 export interface RequestEvent {

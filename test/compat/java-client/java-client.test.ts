@@ -1,10 +1,10 @@
 import t from 'tap'
 import { bootstrapFor } from '../../support/bootstrap.js'
+import { compileJava, kill, Scenarios, startJava } from '../../support/clients/java.js'
+import { unique } from '../../support/clients/kafkajs.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
-import { unique } from '../kafkajs/client.js'
 import { EXPECTED } from './expected.js'
-import { compileJava, kill, Scenarios, startJava } from './java.js'
 import { SHORT_TIMEOUTS } from './prompt.js'
 
 const bootstrap = await bootstrapFor(t, SHORT_TIMEOUTS)

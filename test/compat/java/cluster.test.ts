@@ -1,6 +1,6 @@
 import t from 'tap'
-import { NodeProcesses } from '../../nodes/node-processes.js'
 import { installApacheKafka } from '../../support/apache-kafka/apache-kafka.js'
+import { NodeProcesses } from '../../support/node-processes.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { CLUSTER_OPTIONS, clusterScenarios } from './cluster-scenarios.js'
 import { readGolden } from './golden.js'

@@ -5,7 +5,6 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { NODES, NodeProcesses } from '../../nodes/node-processes.js'
 import {
   type ApacheKafka,
   type ApacheKafkaOptions,
@@ -14,6 +13,7 @@ import {
   RELEASES,
   startApacheKafka,
 } from '../../support/apache-kafka/apache-kafka.js'
+import { NODES, NodeProcesses } from '../../support/node-processes.js'
 import { CLUSTER_OPTIONS, clusterScenarios } from './cluster-scenarios.js'
 import { writeGolden } from './golden.js'
 import { scenarios } from './scenarios.js'

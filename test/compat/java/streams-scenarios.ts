@@ -1,7 +1,11 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { Conversation } from '../../oracle/conversation.js'
-import { createTopic, prepareGroups } from '../../oracle/fixtures.js'
-import { internalTopic, StreamsMember, subtopology } from '../../oracle/streams-requests.js'
+import { createTopic, prepareGroups } from '../../support/requests/fixtures.js'
+import { Conversation } from '../../support/requests/session.js'
+import {
+  internalTopic,
+  StreamsMember,
+  subtopology,
+} from '../../support/requests/streams-requests.js'
 import type { Session } from './session.js'
 
 const GROUP = 'app'

@@ -1,7 +1,7 @@
 import t, { type Test } from 'tap'
 import { startCluster } from '../../../src/index.js'
+import { clientOf, unique } from '../../support/clients/kafkajs.js'
 import { until } from '../../support/until.js'
-import { clientOf, unique } from './client.js'
 import '../../support/kafkajs-stops.js'
 
 const GROUP = 'group'

@@ -2,7 +2,14 @@
 import type { Kafka, Message } from 'kafkajs'
 import t from 'tap'
 import { startCluster } from '../../../src/index.js'
-import { clientOf, errorOf, producerOf, readAll, topicOf, unique } from './client.js'
+import {
+  clientOf,
+  errorOf,
+  producerOf,
+  readAll,
+  topicOf,
+  unique,
+} from '../../support/clients/kafkajs.js'
 import '../../support/kafkajs-stops.js'
 
 const ALL = -1

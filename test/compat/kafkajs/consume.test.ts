@@ -1,8 +1,15 @@
 import type { Consumer, ConsumerConfig, ConsumerGroupJoinEvent } from 'kafkajs'
 import t from 'tap'
 import { bootstrapFor } from '../../support/bootstrap.js'
+import {
+  clientOf,
+  errorOf,
+  producerOf,
+  readAll,
+  topicOf,
+  unique,
+} from '../../support/clients/kafkajs.js'
 import { until } from '../../support/until.js'
-import { clientOf, errorOf, producerOf, readAll, topicOf, unique } from './client.js'
 
 const kafka = clientOf(await bootstrapFor(t))
 const producer = producerOf(kafka)

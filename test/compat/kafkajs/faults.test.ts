@@ -5,8 +5,8 @@ import { apis } from '../../../src/protocol/apis.js'
 import { ResponseHeader, responseHeaderVersion } from '../../../src/protocol/codec/headers.js'
 import { decode, includes } from '../../../src/protocol/codec/index.js'
 import type { ErrorName } from '../../../src/protocol/errors.js'
-import { sampleMessage } from '../../unit/runtime/faults/sample-message.js'
-import { Fixture } from '../../unit/testing/broker-fixture.js'
+import { Fixture } from '../../support/broker-fixture.js'
+import { sampleMessage } from '../../support/runtime/faults/sample-message.js'
 
 /** How kafkajs reads one version of a response. */
 interface KafkajsResponse {

@@ -1,7 +1,14 @@
 import { CompressionTypes } from 'kafkajs'
 import t from 'tap'
 import { bootstrapFor } from '../../support/bootstrap.js'
-import { clientOf, errorOf, producerOf, readAll, topicOf, unique } from './client.js'
+import {
+  clientOf,
+  errorOf,
+  producerOf,
+  readAll,
+  topicOf,
+  unique,
+} from '../../support/clients/kafkajs.js'
 
 const kafka = clientOf(await bootstrapFor(t))
 

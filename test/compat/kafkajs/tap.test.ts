@@ -7,7 +7,7 @@ import { preciseNow, systemClock } from '../../../src/env/time/clock.js'
 import { startBroker, startCluster } from '../../../src/index.js'
 import { Capture } from '../../../src/wire/capture/capture.js'
 import { Tap } from '../../../src/wire/tap/tap.js'
-import { clientOf, producerOf, readAll, unique } from './client.js'
+import { clientOf, producerOf, readAll, unique } from '../../support/clients/kafkajs.js'
 
 const RECORDS = 60
 const PASSWORD = 'wonderland-secret'

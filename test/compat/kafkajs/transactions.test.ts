@@ -1,9 +1,9 @@
 import type { Consumer } from 'kafkajs'
 import t from 'tap'
 import { bootstrapFor } from '../../support/bootstrap.js'
+import { clientOf, errorOf, producerOf, topicOf, unique } from '../../support/clients/kafkajs.js'
 import type { Teardown } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
-import { clientOf, errorOf, producerOf, topicOf, unique } from './client.js'
 
 const kafka = clientOf(await bootstrapFor(t))
 const admin = kafka.admin()

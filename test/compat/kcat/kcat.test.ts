@@ -1,7 +1,7 @@
 import t from 'tap'
 import { bootstrapFor } from '../../support/bootstrap.js'
+import { clientOf, topicOf, unique } from '../../support/clients/kafkajs.js'
 import { type RunOptions, run } from '../../support/run.js'
-import { clientOf, topicOf, unique } from '../kafkajs/client.js'
 
 const bootstrap = await bootstrapFor(t)
 const kafka = clientOf(bootstrap)

@@ -1,7 +1,7 @@
 import t from 'tap'
 import { bootstrapFor } from '../../support/bootstrap.js'
+import { clientOf, topicOf, unique } from '../../support/clients/kafkajs.js'
 import { run } from '../../support/run.js'
-import { clientOf, topicOf, unique } from '../kafkajs/client.js'
 
 const bootstrap = await bootstrapFor(t, { 'samsa.legacy.api.versions.enable': 'true' })
 const kafka = clientOf(bootstrap)

@@ -1,13 +1,13 @@
 import { join } from 'node:path'
 import t from 'tap'
 import { bootstrapFor } from '../../support/bootstrap.js'
+import { type Kind, Member } from '../../support/clients/group-member.js'
+import { compileJava, javaCommand } from '../../support/clients/java.js'
+import { clientOf, producerOf, topicOf } from '../../support/clients/kafkajs.js'
 import { run } from '../../support/run.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
-import { compileJava, javaCommand } from '../java-client/java.js'
 import { SHORT_TIMEOUTS } from '../java-client/prompt.js'
-import { clientOf, producerOf, topicOf } from '../kafkajs/client.js'
-import { type Kind, Member } from './member.js'
 
 const BUILD_TIMEOUT_MS = 300_000
 const SETTLE_TIMEOUT_MS = 60_000

@@ -1,7 +1,7 @@
 import t from 'tap'
 import { bootstrapFor } from '../../support/bootstrap.js'
+import { unique } from '../../support/clients/kafkajs.js'
 import { run } from '../../support/run.js'
-import { unique } from '../kafkajs/client.js'
 
 // The client needs a newer Node than the broker, and packages of its own: it runs as a process.
 const findNode = ['-y', '--prefer-offline', '-p', 'node@22', 'sh', '-c', 'command -v node']

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { javaCommand } from '../../support/clients/java.js'
 import { type RunOptions, run } from '../../support/run.js'
 import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
-import { javaCommand } from '../java-client/java.js'
 import type { Case } from './cases.js'
 
 /** By the names of cases what a client saw. */

@@ -1,9 +1,9 @@
 import type { ChildProcess } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import type { Test } from 'tap'
+import { startJava } from '../../support/clients/java.js'
 import type { Teardown } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
-import { startJava } from '../java-client/java.js'
 import { Work } from './work.js'
 
 /** How many records there are for the members (Kills.java). */

@@ -1,12 +1,12 @@
 import t from 'tap'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
-import { ask } from '../../command/samsa.js'
-import { NodeProcesses } from '../../nodes/node-processes.js'
-import type { Body } from '../../oracle/conversation.js'
+import { compileJava, kill, Scenarios } from '../../support/clients/java.js'
+import { NodeProcesses } from '../../support/node-processes.js'
+import type { Body } from '../../support/requests/session.js'
+import { ask } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
-import { compileJava, kill, Scenarios } from '../java-client/java.js'
 import { checkWork, RECORDS, SHORT_TIMEOUTS, someMore, startMembers } from './members.js'
 
 const PROPERTIES = {

@@ -1,6 +1,6 @@
-import { Samsa } from '../../command/samsa.js'
 import { startApacheKafka } from '../../support/apache-kafka/apache-kafka.js'
 import { freePort, freePorts } from '../../support/ports.js'
+import { Samsa } from '../../support/samsa-command.js'
 import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
 
 /** A broker in a process of its own that keeps its port and its data. */

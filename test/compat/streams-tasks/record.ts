@@ -1,10 +1,10 @@
 // Records what Apache Kafka says to some questions, for tests without Java: npx tsx test/compat/streams-tasks/record.ts
 import { writeFileSync } from 'node:fs'
+import { groupsOf } from '../../support/streams-tasks/groups.js'
+import { RECORDED_GROUPS, RECORDED_TOPOLOGIES } from '../../support/streams-tasks/recorded.js'
+import { assigned } from '../../support/streams-tasks/samsa.js'
+import { topologiesOf } from '../../support/streams-tasks/topologies.js'
 import { askApacheKafka } from './apache-kafka.js'
-import { groupsOf } from './groups.js'
-import { RECORDED_GROUPS, RECORDED_TOPOLOGIES } from './recorded.js'
-import { assigned } from './samsa.js'
-import { topologiesOf } from './topologies.js'
 
 /** Most are short, so that a difference is easy to see; some things only show in larger ones. */
 const SAMPLES = [

@@ -1,9 +1,9 @@
 import t, { type Test } from 'tap'
 import { ciOrSoak } from '../../support/soak.js'
+import { groupsOf } from '../../support/streams-tasks/groups.js'
+import { assigned, configured } from '../../support/streams-tasks/samsa.js'
+import { topologiesOf } from '../../support/streams-tasks/topologies.js'
 import { askApacheKafka } from './apache-kafka.js'
-import { groupsOf } from './groups.js'
-import { assigned, configured } from './samsa.js'
-import { topologiesOf } from './topologies.js'
 
 const SEED = 17
 const COUNT = ciOrSoak(1_000, 5_000)

@@ -1,9 +1,9 @@
 import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
+import { kill, startJava } from '../../support/clients/java.js'
 import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
-import { kill, startJava } from '../java-client/java.js'
 
 const SETTLE_TIMEOUT_MS = 90_000
 

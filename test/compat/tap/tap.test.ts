@@ -7,14 +7,14 @@ import { preciseNow, systemClock } from '../../../src/env/time/clock.js'
 import { Capture } from '../../../src/wire/capture/capture.js'
 import { Tap } from '../../../src/wire/tap/tap.js'
 import { type ApacheKafka, launchApacheKafka } from '../../support/apache-kafka/apache-kafka.js'
+import { compileJava, Scenarios } from '../../support/clients/java.js'
+import { clientOf, producerOf, readAll, unique } from '../../support/clients/kafkajs.js'
 import { freePorts } from '../../support/ports.js'
 import { run } from '../../support/run.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 import { EXPECTED } from '../java-client/expected.js'
-import { compileJava, Scenarios } from '../java-client/java.js'
 import { SHORT_TIMEOUTS } from '../java-client/prompt.js'
-import { clientOf, producerOf, readAll, unique } from '../kafkajs/client.js'
 
 const NODES = [1, 2, 3]
 const READY_WITHIN_MS = 240_000

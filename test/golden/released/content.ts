@@ -1,6 +1,6 @@
 import type { RunningBroker } from '../../../src/index.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { WireClient } from '../../oracle/wire-client.js'
+import { WireClient } from '../../support/wire-client.js'
 
 /** The config source of topic-level overrides. */
 const OF_TOPIC = 1

@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Conversation } from '../conversation.js'
+import type { Conversation } from '../../support/requests/session.js'
 
 /** The resource types with their wire codes and the operations that ACLs can allow on them. */
 const GRANTABLE = {

@@ -1,5 +1,5 @@
-import { heartbeatBody } from '../consumer-requests.js'
-import { joinBody } from '../group-requests.js'
+import { heartbeatBody } from '../../support/requests/consumer-requests.js'
+import { joinBody } from '../../support/requests/group-requests.js'
 import type { Question } from './question.js'
 import { NAMES } from './topic-questions.js'
 

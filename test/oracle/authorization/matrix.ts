@@ -1,6 +1,6 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Conversation } from '../conversation.js'
-import { ADMIN } from '../secured.js'
+import { ADMIN } from '../../support/requests/secured.js'
+import type { Conversation } from '../../support/requests/session.js'
 import { GRANTS, NOBODY, userWith } from './grants.js'
 import type { Question, World } from './question.js'
 

@@ -1,6 +1,6 @@
-import { heartbeatBody } from '../consumer-requests.js'
-import { batchOf, NO_TOPIC_ID } from '../fixtures.js'
-import { joinBody } from '../group-requests.js'
+import { heartbeatBody } from '../../support/requests/consumer-requests.js'
+import { batchOf, NO_TOPIC_ID } from '../../support/requests/fixtures.js'
+import { joinBody } from '../../support/requests/group-requests.js'
 import type { Question } from './question.js'
 
 const created = { numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }

@@ -1,4 +1,4 @@
-import { NO_TOPIC_ID } from '../fixtures.js'
+import { NO_TOPIC_ID } from '../../support/requests/fixtures.js'
 import type { Question } from './question.js'
 
 /** No cluster has it, so that nothing changes where a request is allowed. */

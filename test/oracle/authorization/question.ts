@@ -1,5 +1,5 @@
 import type { ApiName } from '../../../src/protocol/api-keys.js'
-import type { Conversation } from '../conversation.js'
+import type { Conversation } from '../../support/requests/session.js'
 import type { Grant } from './grants.js'
 
 /** The resources that exist before the requests. ACLs cover only those named `mine`. */

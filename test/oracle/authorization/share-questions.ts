@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Conversation } from '../conversation.js'
+import type { Conversation } from '../../support/requests/session.js'
 import type { Question, World } from './question.js'
 import { NAMES } from './topic-questions.js'
 

@@ -1,4 +1,4 @@
-import { reading, streamsBody } from '../streams-requests.js'
+import { reading, streamsBody } from '../../support/requests/streams-requests.js'
 import type { Question } from './question.js'
 
 /** Of a stranger, who says nothing of its tasks. */

@@ -1,6 +1,6 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Conversation } from '../conversation.js'
-import { batchOf, NO_TOPIC_ID } from '../fixtures.js'
+import { batchOf, NO_TOPIC_ID } from '../../support/requests/fixtures.js'
+import type { Conversation } from '../../support/requests/session.js'
 import type { Question, World } from './question.js'
 
 /** An existing and a missing topic, each with and without a matching ACL. */

@@ -1,8 +1,8 @@
 // Asks Apache Kafka's authorizer 10,000 questions, and keeps what it says:
 //   npx tsx test/oracle/authorizer/record.ts
 import { writeFileSync } from 'node:fs'
-import { apacheAnswers } from './answers.js'
-import { questionSets } from './questions.js'
+import { apacheAnswers } from '../../support/authorizer/answers.js'
+import { questionSets } from '../../support/authorizer/questions.js'
 
 const SEED = 4310
 const SETS = 100

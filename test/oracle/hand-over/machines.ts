@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isAlive } from '../../../src/env/process/processes.js'
-import type { Snippet } from '../../docs/snippets.js'
+import type { Snippet } from '../../support/doc-snippets.js'
 import { freePorts } from '../../support/ports.js'
 import { run } from '../../support/run.js'
 import type { Teardown } from '../../support/teardown.js'

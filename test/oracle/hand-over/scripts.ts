@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { MAIN } from '../../command/samsa.js'
 import { java, shortLivedJvmFlags, tools } from '../../support/apache-kafka/apache-kafka.js'
+import { MAIN } from '../../support/samsa-command.js'
 
 const HEAP = '350m'
 

@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Body, Conversation } from '../conversation.js'
+import type { Body, Conversation } from '../../support/requests/session.js'
 import { type Script, versionsOf } from '../script.js'
 
 const [TOPIC, GROUP, CLUSTER, TRANSACTIONAL_ID, DELEGATION_TOKEN, USER] = [2, 3, 4, 5, 6, 7]

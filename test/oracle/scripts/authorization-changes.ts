@@ -1,7 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { awaitAcls, creation } from '../authorization/grants.js'
-import { IMMEDIATE_ASSIGNMENT, Member } from '../consumer-requests.js'
-import type { Body, Conversation } from '../conversation.js'
+import { IMMEDIATE_ASSIGNMENT, Member } from '../../support/requests/consumer-requests.js'
 import {
   batchOf,
   createTopic,
@@ -9,9 +7,9 @@ import {
   prepareTransactions,
   produceTo,
   WITHOUT_RETENTION,
-} from '../fixtures.js'
-import type { Script } from '../script.js'
-import { ADMIN, secured } from '../secured.js'
+} from '../../support/requests/fixtures.js'
+import { ADMIN, secured } from '../../support/requests/secured.js'
+import type { Body, Conversation } from '../../support/requests/session.js'
 import {
   addBody,
   initBody,
@@ -20,7 +18,9 @@ import {
   produceBody,
   producerOf,
   transactionalBatch,
-} from '../transaction-requests.js'
+} from '../../support/requests/transaction-requests.js'
+import { awaitAcls, creation } from '../authorization/grants.js'
+import type { Script } from '../script.js'
 
 const ALICE = { as: 'alice' }
 

@@ -1,4 +1,22 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { heartbeatBody } from '../../support/requests/consumer-requests.js'
+import {
+  batchOf,
+  createTopic,
+  NO_TOPIC_ID,
+  prepareEveryGroup,
+  prepareTransactions,
+  produceTo,
+  WITHOUT_RETENTION,
+} from '../../support/requests/fixtures.js'
+import { ADMIN, secured } from '../../support/requests/secured.js'
+import type { Body, Conversation } from '../../support/requests/session.js'
+import {
+  reading,
+  STREAMS_IMMEDIATE_ASSIGNMENT,
+  streamsBody,
+} from '../../support/requests/streams-requests.js'
+import { addQuietly, initProducer } from '../../support/requests/transaction-requests.js'
 import { clusterQuestions } from '../authorization/cluster-questions.js'
 import { grant } from '../authorization/grants.js'
 import { groupQuestions } from '../authorization/group-questions.js'
@@ -10,21 +28,7 @@ import { shareQuestions } from '../authorization/share-questions.js'
 import { streamsQuestions } from '../authorization/streams-questions.js'
 import { topicQuestions } from '../authorization/topic-questions.js'
 import { transactionQuestions } from '../authorization/transaction-questions.js'
-import { heartbeatBody } from '../consumer-requests.js'
-import type { Body, Conversation } from '../conversation.js'
-import {
-  batchOf,
-  createTopic,
-  NO_TOPIC_ID,
-  prepareEveryGroup,
-  prepareTransactions,
-  produceTo,
-  WITHOUT_RETENTION,
-} from '../fixtures.js'
 import type { Script } from '../script.js'
-import { ADMIN, secured } from '../secured.js'
-import { reading, STREAMS_IMMEDIATE_ASSIGNMENT, streamsBody } from '../streams-requests.js'
-import { addQuietly, initProducer } from '../transaction-requests.js'
 
 const QUESTIONS = [
   ...topicQuestions,

@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Body, Conversation } from '../conversation.js'
+import type { Body, Conversation } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
 /** Topics that are asked for before anybody created them, brokers' own among them. */

@@ -1,6 +1,6 @@
 import { brokerConfigs } from '../../../src/metadata/config/broker-configs.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { AskOptions, Conversation } from '../conversation.js'
+import type { AskOptions, Conversation } from '../../support/requests/session.js'
 import { type Script, versionsOf } from '../script.js'
 
 const BROKER = 4

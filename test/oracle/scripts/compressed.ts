@@ -8,8 +8,8 @@ import {
   updateChecksum,
 } from '../../../src/protocol/records/index.js'
 import { xxHash32 } from '../../../src/protocol/records/lz4.js'
-import type { AskOptions, Conversation } from '../conversation.js'
-import { batchOf, createTopic, WITHOUT_RETENTION } from '../fixtures.js'
+import { batchOf, createTopic, WITHOUT_RETENTION } from '../../support/requests/fixtures.js'
+import type { AskOptions, Conversation } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 
 type Bytes = readonly (number | Buffer)[]

@@ -7,9 +7,9 @@ import {
   LEAVE,
   LEAVE_STATIC,
   Member,
-} from '../consumer-requests.js'
-import type { Body, Conversation } from '../conversation.js'
-import { NO_TOPIC_ID, prepareEveryGroup } from '../fixtures.js'
+} from '../../support/requests/consumer-requests.js'
+import { NO_TOPIC_ID, prepareEveryGroup } from '../../support/requests/fixtures.js'
+import type { Body, Conversation } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 import { createConsumed } from '../topic-order.js'
 

@@ -1,5 +1,4 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { Classic } from '../classic-member.js'
 import {
   classicAssignment,
   describeConsumers,
@@ -7,10 +6,11 @@ import {
   IMMEDIATE_ASSIGNMENT,
   Member,
   type Owned,
-} from '../consumer-requests.js'
-import type { Body, Conversation } from '../conversation.js'
-import { prepareEveryGroup } from '../fixtures.js'
-import { joinBody, PROTOCOL_METADATA, syncBody } from '../group-requests.js'
+} from '../../support/requests/consumer-requests.js'
+import { prepareEveryGroup } from '../../support/requests/fixtures.js'
+import { joinBody, PROTOCOL_METADATA, syncBody } from '../../support/requests/group-requests.js'
+import type { Body, Conversation } from '../../support/requests/session.js'
+import { Classic } from '../classic-member.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 import { createTopicsInOrder } from '../topic-order.js'
 

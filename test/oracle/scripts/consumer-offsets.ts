@@ -1,11 +1,19 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { describeConsumers, IMMEDIATE_ASSIGNMENT, Member } from '../consumer-requests.js'
-import type { Conversation } from '../conversation.js'
-import { prepareEveryGroup, prepareTransactions, withTopicIds } from '../fixtures.js'
-import { join, joinBody, syncBody } from '../group-requests.js'
+import {
+  describeConsumers,
+  IMMEDIATE_ASSIGNMENT,
+  Member,
+} from '../../support/requests/consumer-requests.js'
+import {
+  prepareEveryGroup,
+  prepareTransactions,
+  withTopicIds,
+} from '../../support/requests/fixtures.js'
+import { join, joinBody, syncBody } from '../../support/requests/group-requests.js'
+import type { Conversation } from '../../support/requests/session.js'
+import { endQuietly, initProducer } from '../../support/requests/transaction-requests.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 import { createConsumed } from '../topic-order.js'
-import { endQuietly, initProducer } from '../transaction-requests.js'
 
 /** Offsets of consumer groups, and what administrators ask of groups of both kinds. */
 export const consumerOffsets: Script = {

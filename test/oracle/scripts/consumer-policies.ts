@@ -4,10 +4,10 @@ import {
   heartbeatBody,
   IMMEDIATE_ASSIGNMENT,
   Member,
-} from '../consumer-requests.js'
-import type { Conversation } from '../conversation.js'
-import { prepareEveryGroup } from '../fixtures.js'
-import { join, joinBody, syncBody } from '../group-requests.js'
+} from '../../support/requests/consumer-requests.js'
+import { prepareEveryGroup } from '../../support/requests/fixtures.js'
+import { join, joinBody, syncBody } from '../../support/requests/group-requests.js'
+import type { Conversation } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 import { createConsumed } from '../topic-order.js'
 

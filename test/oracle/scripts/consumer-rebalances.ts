@@ -1,7 +1,12 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { describeConsumers, IMMEDIATE_ASSIGNMENT, Member, settle } from '../consumer-requests.js'
-import type { AskOptions, Body, Conversation } from '../conversation.js'
-import { createTopic, prepareEveryGroup } from '../fixtures.js'
+import {
+  describeConsumers,
+  IMMEDIATE_ASSIGNMENT,
+  Member,
+  settle,
+} from '../../support/requests/consumer-requests.js'
+import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.js'
+import type { AskOptions, Body, Conversation } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 import { createTopicsInOrder } from '../topic-order.js'
 

@@ -5,9 +5,9 @@ import {
   LEAVE_STATIC,
   Member,
   settle,
-} from '../consumer-requests.js'
-import type { Body, Conversation } from '../conversation.js'
-import { prepareEveryGroup } from '../fixtures.js'
+} from '../../support/requests/consumer-requests.js'
+import { prepareEveryGroup } from '../../support/requests/fixtures.js'
+import type { Body, Conversation } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 import { createTopicsInOrder } from '../topic-order.js'
 

@@ -1,4 +1,7 @@
 import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.js'
+import { NO_TOPIC_ID } from '../../support/requests/fixtures.js'
+import { ADMIN, securedController } from '../../support/requests/secured.js'
+import type { Conversation } from '../../support/requests/session.js'
 import { clusterQuestions } from '../authorization/cluster-questions.js'
 import { grant } from '../authorization/grants.js'
 import { askEverybody, askersOf } from '../authorization/matrix.js'
@@ -6,10 +9,7 @@ import { nodeQuestions } from '../authorization/node-questions.js'
 import type { World } from '../authorization/question.js'
 import { securityQuestions } from '../authorization/security-questions.js'
 import { topicQuestions } from '../authorization/topic-questions.js'
-import type { Conversation } from '../conversation.js'
-import { NO_TOPIC_ID } from '../fixtures.js'
 import type { Script } from '../script.js'
-import { ADMIN, securedController } from '../secured.js'
 
 /** What controllers answer differently, or not at all. */
 const ELSEWHERE: ReadonlySet<ApiName> = new Set([

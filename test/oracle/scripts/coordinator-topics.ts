@@ -1,10 +1,13 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { IMMEDIATE_ASSIGNMENT, Member } from '../consumer-requests.js'
-import type { AskOptions, Body, Conversation } from '../conversation.js'
-import { createTopic, prepareEveryGroup, prepareTransactions, withTopicIds } from '../fixtures.js'
-import { join, joinBody, syncBody } from '../group-requests.js'
-import { type Script, versionsOf } from '../script.js'
-import { createConsumed } from '../topic-order.js'
+import { IMMEDIATE_ASSIGNMENT, Member } from '../../support/requests/consumer-requests.js'
+import {
+  createTopic,
+  prepareEveryGroup,
+  prepareTransactions,
+  withTopicIds,
+} from '../../support/requests/fixtures.js'
+import { join, joinBody, syncBody } from '../../support/requests/group-requests.js'
+import type { AskOptions, Body, Conversation } from '../../support/requests/session.js'
 import {
   addBody,
   completed,
@@ -15,7 +18,9 @@ import {
   produceBody,
   type Topic,
   transactionalBatch,
-} from '../transaction-requests.js'
+} from '../../support/requests/transaction-requests.js'
+import { type Script, versionsOf } from '../script.js'
+import { createConsumed } from '../topic-order.js'
 
 const OFFSETS = '__consumer_offsets'
 const STATE = '__transaction_state'

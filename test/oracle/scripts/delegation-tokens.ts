@@ -1,9 +1,9 @@
 import { systemRandom } from '../../../src/env/random.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { scramClient } from '../../../src/security/sasl/scram/client.js'
-import type { Body, Conversation } from '../conversation.js'
+import { ADMIN, passwordOf, secured } from '../../support/requests/secured.js'
+import type { Body, Conversation } from '../../support/requests/session.js'
 import { type Script, versionsOf } from '../script.js'
-import { ADMIN, passwordOf, secured } from '../secured.js'
 
 const USERS = [ADMIN, 'alice', 'bob', 'carol']
 const DAY_MS = 86_400_000

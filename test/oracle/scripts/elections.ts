@@ -1,6 +1,6 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Body, Conversation } from '../conversation.js'
-import { createTopic } from '../fixtures.js'
+import { createTopic } from '../../support/requests/fixtures.js'
+import type { Body, Conversation } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
 const PREFERRED = 0

@@ -1,6 +1,12 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { AskOptions, Body, Conversation } from '../conversation.js'
-import { batchOf, createTopic, NO_TOPIC_ID, produceTo, WITHOUT_RETENTION } from '../fixtures.js'
+import {
+  batchOf,
+  createTopic,
+  NO_TOPIC_ID,
+  produceTo,
+  WITHOUT_RETENTION,
+} from '../../support/requests/fixtures.js'
+import type { AskOptions, Body, Conversation } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
 /** Fetch in every version, its sizes, its waits and its sessions. */

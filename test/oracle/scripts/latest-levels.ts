@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Body, Conversation } from '../conversation.js'
+import type { Body, Conversation } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 
 const HOSTS = [

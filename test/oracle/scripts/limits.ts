@@ -5,9 +5,14 @@ import {
   IMMEDIATE_ASSIGNMENT,
   LEAVE_STATIC,
   Member,
-} from '../consumer-requests.js'
-import type { Body, Conversation } from '../conversation.js'
-import { batchOf, createTopic, prepareEveryGroup, WITHOUT_RETENTION } from '../fixtures.js'
+} from '../../support/requests/consumer-requests.js'
+import {
+  batchOf,
+  createTopic,
+  prepareEveryGroup,
+  WITHOUT_RETENTION,
+} from '../../support/requests/fixtures.js'
+import type { Body, Conversation } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 import { createShared, FEW_COORDINATORS, prepareShares } from '../share-requests.js'
 

@@ -1,13 +1,13 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { CompressionType } from '../../../src/protocol/records/index.js'
-import type { Conversation } from '../conversation.js'
 import {
   batchOf,
   createTopic,
   produceTo,
   RECORD_TIMESTAMP_MS,
   WITHOUT_RETENTION,
-} from '../fixtures.js'
+} from '../../support/requests/fixtures.js'
+import type { Conversation } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 import { fetchBody } from './fetch.js'
 

@@ -1,6 +1,6 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { AskOptions, Body, Conversation } from '../conversation.js'
-import { createTopic, NO_TOPIC_ID } from '../fixtures.js'
+import { createTopic, NO_TOPIC_ID } from '../../support/requests/fixtures.js'
+import type { AskOptions, Body, Conversation } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
 /** What a client asks first: ApiVersions, Metadata, DescribeCluster, topics and coordinators. */

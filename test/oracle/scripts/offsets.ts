@@ -1,6 +1,6 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Conversation } from '../conversation.js'
-import { createTopic, NO_TOPIC_ID, prepareGroups } from '../fixtures.js'
+import { createTopic, NO_TOPIC_ID, prepareGroups } from '../../support/requests/fixtures.js'
+import type { Conversation } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
 /** Committed offsets: commit, fetch and delete, by simple consumers and by members. */

@@ -1,13 +1,13 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { CompressionType, crc32c } from '../../../src/protocol/records/index.js'
-import type { AskOptions, Conversation } from '../conversation.js'
 import {
   batchOf,
   createTopic,
   NO_TOPIC_ID,
   RECORD_TIMESTAMP_MS,
   WITHOUT_RETENTION,
-} from '../fixtures.js'
+} from '../../support/requests/fixtures.js'
+import type { AskOptions, Conversation } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
 /** Produce in every version: what is taken, and each reason for which it is refused. */

@@ -1,7 +1,7 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import type { FetchResponse } from '../../../src/raft/core/messages.js'
 import { fetch } from '../../../src/raft/wire/apis.js'
-import type { Conversation } from '../conversation.js'
+import type { Conversation } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 
 const FETCH_VERSION = 17

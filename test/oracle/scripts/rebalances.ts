@@ -1,6 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Body, Conversation } from '../conversation.js'
-import { prepareGroups } from '../fixtures.js'
+import { prepareGroups } from '../../support/requests/fixtures.js'
 import {
   ASSIGNMENT,
   join,
@@ -8,7 +7,8 @@ import {
   OTHER_METADATA,
   PROTOCOL_METADATA,
   syncBody,
-} from '../group-requests.js'
+} from '../../support/requests/group-requests.js'
+import type { Body, Conversation } from '../../support/requests/session.js'
 import { type Script, topicName } from '../script.js'
 
 /** Groups of two: who restarts, changes, leaves, and what protocol they agree on. */

@@ -1,9 +1,17 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { heartbeatBody, IMMEDIATE_ASSIGNMENT, Member, subscription } from '../consumer-requests.js'
-import type { Body, Conversation } from '../conversation.js'
-import { createTopic, prepareEveryGroup, prepareTransactions } from '../fixtures.js'
-import { join, joinBody, syncBody } from '../group-requests.js'
-import type { Script } from '../script.js'
+import {
+  heartbeatBody,
+  IMMEDIATE_ASSIGNMENT,
+  Member,
+  subscription,
+} from '../../support/requests/consumer-requests.js'
+import {
+  createTopic,
+  prepareEveryGroup,
+  prepareTransactions,
+} from '../../support/requests/fixtures.js'
+import { join, joinBody, syncBody } from '../../support/requests/group-requests.js'
+import type { Body, Conversation } from '../../support/requests/session.js'
 import {
   addBody,
   addQuietly,
@@ -12,7 +20,8 @@ import {
   initProducer,
   onceCompleted,
   type Producer,
-} from '../transaction-requests.js'
+} from '../../support/requests/transaction-requests.js'
+import type { Script } from '../script.js'
 
 const TOPIC = 'steady'
 const MANY = 'many'

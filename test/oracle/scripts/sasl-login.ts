@@ -2,9 +2,9 @@ import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { clientProof, saltedPassword } from '../../../src/security/sasl/scram/formulas.js'
 import type { ScramMechanismName } from '../../../src/security/sasl/scram/mechanism.js'
 import { parseServerFirst } from '../../../src/security/sasl/scram/messages.js'
-import type { Conversation } from '../conversation.js'
+import type { Conversation } from '../../support/requests/session.js'
+import { type Answer, frame } from '../../support/wire-client.js'
 import type { Script } from '../script.js'
-import { type Answer, frame } from '../wire-client.js'
 
 const MODULES = 'org.apache.kafka.common.security'
 const JAAS = {

@@ -1,6 +1,11 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Conversation } from '../conversation.js'
-import { batchOf, NO_TOPIC_ID, produceTo, WITHOUT_RETENTION } from '../fixtures.js'
+import {
+  batchOf,
+  NO_TOPIC_ID,
+  produceTo,
+  WITHOUT_RETENTION,
+} from '../../support/requests/fixtures.js'
+import type { Conversation } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 import {
   AckType,

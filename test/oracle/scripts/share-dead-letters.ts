@@ -1,8 +1,14 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { batchSize, CompressionType } from '../../../src/protocol/records/batch.js'
 import { recordsOf } from '../../../src/protocol/records/record.js'
-import type { Body, Conversation } from '../conversation.js'
-import { awaitTopic, batchOf, createTopic, produceTo, WITHOUT_RETENTION } from '../fixtures.js'
+import {
+  awaitTopic,
+  batchOf,
+  createTopic,
+  produceTo,
+  WITHOUT_RETENTION,
+} from '../../support/requests/fixtures.js'
+import type { Body, Conversation } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 import {
   AckType,

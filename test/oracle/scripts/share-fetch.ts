@@ -1,7 +1,13 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { JOIN } from '../consumer-requests.js'
-import type { Conversation } from '../conversation.js'
-import { batchOf, NO_TOPIC_ID, prepareGroups, produceTo, WITHOUT_RETENTION } from '../fixtures.js'
+import { JOIN } from '../../support/requests/consumer-requests.js'
+import {
+  batchOf,
+  NO_TOPIC_ID,
+  prepareGroups,
+  produceTo,
+  WITHOUT_RETENTION,
+} from '../../support/requests/fixtures.js'
+import type { Conversation } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 import {
   AckType,

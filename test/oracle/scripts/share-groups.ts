@@ -1,7 +1,7 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { JOIN, LEAVE } from '../consumer-requests.js'
-import type { AskOptions, Body, Conversation } from '../conversation.js'
-import { createTopic, prepareEveryGroup } from '../fixtures.js'
+import { JOIN, LEAVE } from '../../support/requests/consumer-requests.js'
+import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.js'
+import type { AskOptions, Body, Conversation } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 
 const UNORDERED: AskOptions = { unordered: true }

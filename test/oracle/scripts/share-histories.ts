@@ -1,5 +1,5 @@
 import { seededRandom } from '../../../src/env/random.js'
-import { WITHOUT_RETENTION } from '../fixtures.js'
+import { WITHOUT_RETENTION } from '../../support/requests/fixtures.js'
 import type { Script } from '../script.js'
 import { ShareHistory } from '../share-history.js'
 import { FEW_COORDINATORS, prepareShares } from '../share-requests.js'

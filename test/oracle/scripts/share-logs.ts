@@ -1,13 +1,19 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { CompressionType } from '../../../src/protocol/records/index.js'
-import type { Conversation } from '../conversation.js'
 import {
   batchOf,
   prepareTransactions,
   produceTo,
   RECORD_TIMESTAMP_MS,
   WITHOUT_RETENTION,
-} from '../fixtures.js'
+} from '../../support/requests/fixtures.js'
+import type { Conversation } from '../../support/requests/session.js'
+import {
+  addQuietly,
+  endQuietly,
+  initProducer,
+  transactionalBatch,
+} from '../../support/requests/transaction-requests.js'
 import type { Script } from '../script.js'
 import {
   AckType,
@@ -23,12 +29,6 @@ import {
   SHORT_WAIT,
   ShareSessionMember,
 } from '../share-requests.js'
-import {
-  addQuietly,
-  endQuietly,
-  initProducer,
-  transactionalBatch,
-} from '../transaction-requests.js'
 import { fetchBody } from './fetch.js'
 
 const { ACCEPT, RELEASE } = AckType

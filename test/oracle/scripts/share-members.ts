@@ -1,11 +1,15 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { heartbeatBody, JOIN, LEAVE } from '../consumer-requests.js'
-import type { AskOptions, Body, Conversation } from '../conversation.js'
-import { createTopic, prepareEveryGroup } from '../fixtures.js'
-import { joinBody } from '../group-requests.js'
+import { heartbeatBody, JOIN, LEAVE } from '../../support/requests/consumer-requests.js'
+import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.js'
+import { joinBody } from '../../support/requests/group-requests.js'
+import type { AskOptions, Body, Conversation } from '../../support/requests/session.js'
+import {
+  reading,
+  STREAMS_IMMEDIATE_ASSIGNMENT,
+  streamsBody,
+} from '../../support/requests/streams-requests.js'
 import type { Script } from '../script.js'
 import { createShared, FEW_COORDINATORS, prepareShares } from '../share-requests.js'
-import { reading, STREAMS_IMMEDIATE_ASSIGNMENT, streamsBody } from '../streams-requests.js'
 
 const MAX_INT = 2 ** 31 - 1
 const UNORDERED: AskOptions = { unordered: true }

@@ -1,7 +1,12 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { JOIN, LEAVE } from '../consumer-requests.js'
-import type { AskOptions, Body, Conversation } from '../conversation.js'
-import { batchOf, prepareEveryGroup, produceTo, WITHOUT_RETENTION } from '../fixtures.js'
+import { JOIN, LEAVE } from '../../support/requests/consumer-requests.js'
+import {
+  batchOf,
+  prepareEveryGroup,
+  produceTo,
+  WITHOUT_RETENTION,
+} from '../../support/requests/fixtures.js'
+import type { AskOptions, Body, Conversation } from '../../support/requests/session.js'
 import { type Script, versionsOf } from '../script.js'
 import { createShared, FEW_COORDINATORS, prepareShares } from '../share-requests.js'
 

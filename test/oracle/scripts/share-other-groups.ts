@@ -1,8 +1,12 @@
 import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.js'
-import { heartbeatBody, JOIN, LEAVE } from '../consumer-requests.js'
-import type { Body, Conversation } from '../conversation.js'
-import { createTopic, prepareEveryGroup, prepareTransactions } from '../fixtures.js'
-import { joinBody } from '../group-requests.js'
+import { heartbeatBody, JOIN, LEAVE } from '../../support/requests/consumer-requests.js'
+import {
+  createTopic,
+  prepareEveryGroup,
+  prepareTransactions,
+} from '../../support/requests/fixtures.js'
+import { joinBody } from '../../support/requests/group-requests.js'
+import type { Body, Conversation } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 
 const TOPIC = 'read'

@@ -1,6 +1,6 @@
 import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.js'
-import type { Conversation } from '../conversation.js'
-import { createTopic, prepareGroups } from '../fixtures.js'
+import { createTopic, prepareGroups } from '../../support/requests/fixtures.js'
+import type { Conversation } from '../../support/requests/session.js'
 import { type Script, versionsOf } from '../script.js'
 
 const SAFE_DOWNGRADE = 2

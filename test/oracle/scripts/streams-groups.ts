@@ -1,8 +1,7 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Conversation } from '../conversation.js'
-import { createTopic, prepareEveryGroup } from '../fixtures.js'
-import { joinBody } from '../group-requests.js'
-import type { Script } from '../script.js'
+import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.js'
+import { joinBody } from '../../support/requests/group-requests.js'
+import type { Conversation } from '../../support/requests/session.js'
 import {
   describeStreams,
   keeping,
@@ -13,7 +12,8 @@ import {
   streamsBody,
   subtopology,
   withoutStatus,
-} from '../streams-requests.js'
+} from '../../support/requests/streams-requests.js'
+import type { Script } from '../script.js'
 
 const GROUP = 32
 

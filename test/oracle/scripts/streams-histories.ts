@@ -1,15 +1,15 @@
 import { seededRandom } from '../../../src/env/random.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Conversation } from '../conversation.js'
-import { createTopic, prepareEveryGroup } from '../fixtures.js'
-import type { Script } from '../script.js'
+import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.js'
+import type { Conversation } from '../../support/requests/session.js'
 import {
   describeStreams,
   keeping,
   STREAMS_IMMEDIATE_ASSIGNMENT,
   StreamsMember,
   withoutStatus,
-} from '../streams-requests.js'
+} from '../../support/requests/streams-requests.js'
+import type { Script } from '../script.js'
 
 const GROUP_RESOURCE = 32
 const HISTORIES = 6

@@ -1,10 +1,8 @@
 import { seededRandom } from '../../../src/env/random.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { LEAVE, LEAVE_STATIC } from '../consumer-requests.js'
-import type { Conversation } from '../conversation.js'
-import { createTopic, prepareEveryGroup } from '../fixtures.js'
-import type { Script } from '../script.js'
-import { configureGroup } from '../share-requests.js'
+import { LEAVE, LEAVE_STATIC } from '../../support/requests/consumer-requests.js'
+import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.js'
+import type { Conversation } from '../../support/requests/session.js'
 import {
   describeStreams,
   keeping,
@@ -13,7 +11,9 @@ import {
   StreamsMember,
   settleStreams,
   withoutStatus,
-} from '../streams-requests.js'
+} from '../../support/requests/streams-requests.js'
+import type { Script } from '../script.js'
+import { configureGroup } from '../share-requests.js'
 
 const HISTORIES = 4
 const EVENTS = 40

@@ -1,7 +1,6 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Body, Conversation } from '../conversation.js'
-import { createTopic, prepareEveryGroup } from '../fixtures.js'
-import type { Script } from '../script.js'
+import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.js'
+import type { Body, Conversation } from '../../support/requests/session.js'
 import {
   copartitioned,
   describeStreams,
@@ -12,7 +11,8 @@ import {
   StreamsMember,
   subtopology,
   withoutStatus,
-} from '../streams-requests.js'
+} from '../../support/requests/streams-requests.js'
+import type { Script } from '../script.js'
 
 /** What the broker makes of topologies: their topics, and how many tasks there are. */
 export const streamsTopologies: Script = {

@@ -1,8 +1,17 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { AskOptions, Body, Conversation } from '../conversation.js'
-import { createTopic, prepareEveryGroup, prepareTransactions } from '../fixtures.js'
+import {
+  createTopic,
+  prepareEveryGroup,
+  prepareTransactions,
+} from '../../support/requests/fixtures.js'
+import type { AskOptions, Body, Conversation } from '../../support/requests/session.js'
+import {
+  addQuietly,
+  completed,
+  endQuietly,
+  initProducer,
+} from '../../support/requests/transaction-requests.js'
 import { type Script, versionsOf } from '../script.js'
-import { addQuietly, completed, endQuietly, initProducer } from '../transaction-requests.js'
 
 /** Transactions as administrators see them. */
 export const transactionAdmin: Script = {

@@ -1,5 +1,4 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Conversation } from '../conversation.js'
 import {
   batchOf,
   createTopic,
@@ -7,8 +6,8 @@ import {
   prepareTransactions,
   produceTo,
   WITHOUT_RETENTION,
-} from '../fixtures.js'
-import { type Script, topicName, versionsOf } from '../script.js'
+} from '../../support/requests/fixtures.js'
+import type { Conversation } from '../../support/requests/session.js'
 import {
   addQuietly,
   atEpoch,
@@ -18,7 +17,8 @@ import {
   produceBody,
   type Topic,
   transactionalBatch,
-} from '../transaction-requests.js'
+} from '../../support/requests/transaction-requests.js'
+import { type Script, topicName, versionsOf } from '../script.js'
 import { fetchBody } from './fetch.js'
 
 /** Markers that are written by hand, and what a partition's leader tells of its producers. */

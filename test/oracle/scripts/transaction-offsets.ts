@@ -1,8 +1,12 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Conversation } from '../conversation.js'
-import { createTopic, prepareEveryGroup, prepareTransactions, withTopicIds } from '../fixtures.js'
-import { join, syncBody } from '../group-requests.js'
-import { type Script, topicName, versionsOf } from '../script.js'
+import {
+  createTopic,
+  prepareEveryGroup,
+  prepareTransactions,
+  withTopicIds,
+} from '../../support/requests/fixtures.js'
+import { join, syncBody } from '../../support/requests/group-requests.js'
+import type { Conversation } from '../../support/requests/session.js'
 import {
   atEpoch,
   completed,
@@ -10,7 +14,8 @@ import {
   initProducer,
   type Producer,
   producerOf,
-} from '../transaction-requests.js'
+} from '../../support/requests/transaction-requests.js'
+import { type Script, topicName, versionsOf } from '../script.js'
 
 /** Offsets that are committed in transactions, and what is read of them meanwhile. */
 export const transactionOffsets: Script = {

@@ -1,12 +1,11 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { AskOptions, Conversation } from '../conversation.js'
 import {
   createTopic,
   prepareEveryGroup,
   prepareTransactions,
   WITHOUT_RETENTION,
-} from '../fixtures.js'
-import type { Script } from '../script.js'
+} from '../../support/requests/fixtures.js'
+import type { AskOptions, Conversation } from '../../support/requests/session.js'
 import {
   addBody,
   addQuietly,
@@ -20,7 +19,8 @@ import {
   producerOf,
   type Topic,
   transactionalBatch,
-} from '../transaction-requests.js'
+} from '../../support/requests/transaction-requests.js'
+import type { Script } from '../script.js'
 import { fetchBody } from './fetch.js'
 
 /** Transactions that time out, and those that can't be ended for a while. */

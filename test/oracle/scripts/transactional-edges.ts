@@ -1,6 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { TimestampType } from '../../../src/protocol/records/index.js'
-import type { AskOptions, Body, Conversation } from '../conversation.js'
 import {
   batchOf,
   createTopic,
@@ -8,8 +7,8 @@ import {
   prepareTransactions,
   produceTo,
   WITHOUT_RETENTION,
-} from '../fixtures.js'
-import type { Script } from '../script.js'
+} from '../../support/requests/fixtures.js'
+import type { AskOptions, Body, Conversation } from '../../support/requests/session.js'
 import {
   addQuietly,
   atEpoch,
@@ -20,7 +19,8 @@ import {
   produceBody,
   type Topic,
   transactionalBatch,
-} from '../transaction-requests.js'
+} from '../../support/requests/transaction-requests.js'
+import type { Script } from '../script.js'
 import { fetchBody } from './fetch.js'
 
 /** Where transactions meet what else there is to a partition: limits, deletions, last epochs. */

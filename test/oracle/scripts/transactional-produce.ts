@@ -1,6 +1,4 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { until } from '../../support/until.js'
-import type { AskOptions, Body, Conversation } from '../conversation.js'
 import {
   batchOf,
   createTopic,
@@ -9,8 +7,8 @@ import {
   produceTo,
   RECORD_TIMESTAMP_MS,
   WITHOUT_RETENTION,
-} from '../fixtures.js'
-import { type Script, topicName, versionsOf } from '../script.js'
+} from '../../support/requests/fixtures.js'
+import type { AskOptions, Body, Conversation } from '../../support/requests/session.js'
 import {
   addQuietly,
   atEpoch,
@@ -23,7 +21,9 @@ import {
   producerOf,
   type Topic,
   transactionalBatch,
-} from '../transaction-requests.js'
+} from '../../support/requests/transaction-requests.js'
+import { until } from '../../support/until.js'
+import { type Script, topicName, versionsOf } from '../script.js'
 import { fetchBody, type Wanted } from './fetch.js'
 
 /** Transactional batches: which are taken, and what of them readers of committed records see. */

@@ -1,7 +1,10 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { AskOptions, Conversation } from '../conversation.js'
-import { createTopic, prepareEveryGroup, prepareTransactions } from '../fixtures.js'
-import { type Script, topicName, versionsOf } from '../script.js'
+import {
+  createTopic,
+  prepareEveryGroup,
+  prepareTransactions,
+} from '../../support/requests/fixtures.js'
+import type { AskOptions, Conversation } from '../../support/requests/session.js'
 import {
   type Added,
   addBody,
@@ -14,7 +17,8 @@ import {
   onceCompleted,
   type Producer,
   producerOf,
-} from '../transaction-requests.js'
+} from '../../support/requests/transaction-requests.js'
+import { type Script, topicName, versionsOf } from '../script.js'
 
 /** What a transaction's coordinator answers, in every version: its states and each refusal. */
 export const transactions: Script = {

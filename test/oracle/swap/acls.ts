@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Body, Conversation } from '../conversation.js'
+import type { Body, Conversation } from '../../support/requests/session.js'
 import type { ReportProblem } from './workload.js'
 
 const [ANY, TOPIC, GROUP, PREFIXED, READ, ALLOW] = [1, 2, 3, 4, 3, 3]

@@ -1,6 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { Samsa } from '../../command/samsa.js'
 import {
   type ApacheKafkaOptions,
   configureApacheKafka,
@@ -8,8 +7,9 @@ import {
   reachable,
 } from '../../support/apache-kafka/apache-kafka.js'
 import { freePort } from '../../support/ports.js'
+import { Conversation } from '../../support/requests/session.js'
+import { Samsa } from '../../support/samsa-command.js'
 import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
-import { Conversation } from '../conversation.js'
 
 /** The partition count of `__transaction_state`. */
 export const STATE_PARTITIONS = 3

@@ -1,9 +1,9 @@
 import { recordsOf } from '../../../src/protocol/records/index.js'
+import { readPartition } from '../../support/requests/partition-log.js'
+import type { Conversation } from '../../support/requests/session.js'
 import { until } from '../../support/until.js'
-import type { Conversation } from '../conversation.js'
 import { type Ledger, textOf } from './ledger.js'
 import { COMPACTED } from './names.js'
-import { readPartition } from './partition-log.js'
 import type { ReportProblem } from './workload.js'
 
 const KEYS = 30

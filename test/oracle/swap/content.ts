@@ -1,6 +1,7 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { baseTimestamp } from '../../../src/protocol/records/index.js'
-import type { Body, Conversation } from '../conversation.js'
+import { contentOfLog, lookUp, readPartition } from '../../support/requests/partition-log.js'
+import type { Body, Conversation } from '../../support/requests/session.js'
 import {
   COMPACTED,
   CONFIGURED_GROUP,
@@ -11,7 +12,6 @@ import {
   TOPICS,
   TRANSACTIONS,
 } from './names.js'
-import { contentOfLog, lookUp, readPartition } from './partition-log.js'
 
 const LATEST_TIMESTAMP = -3n
 const RESOURCES = [

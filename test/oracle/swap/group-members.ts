@@ -1,7 +1,7 @@
-import { type AssignedMember, ConsumerMember } from '../../crash/group-members.js'
-import { StreamsMember } from '../../crash/streams-member.js'
+import type { Conversation } from '../../support/requests/session.js'
 import { until } from '../../support/until.js'
-import type { Conversation } from '../conversation.js'
+import { type AssignedMember, ConsumerMember } from '../../support/workload/group-members.js'
+import { StreamsMember } from '../../support/workload/streams-member.js'
 import { CONSUMERS, PLAIN, STREAMS, TOPICS } from './names.js'
 import { commit, type ReportProblem, ready } from './workload.js'
 

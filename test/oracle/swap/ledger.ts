@@ -6,8 +6,8 @@ import {
   type RecordInput,
   setBaseOffset,
 } from '../../../src/protocol/records/index.js'
-import type { Conversation } from '../conversation.js'
-import { identityOf } from './partition-log.js'
+import { identityOf } from '../../support/requests/partition-log.js'
+import type { Conversation } from '../../support/requests/session.js'
 
 /** Timestamps start this far in the past and increase with each batch. */
 const BEGIN_BEFORE_MS = 50 * 60 * 1000

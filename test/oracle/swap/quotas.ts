@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Conversation } from '../conversation.js'
+import type { Conversation } from '../../support/requests/session.js'
 import type { ReportProblem } from './workload.js'
 
 /** Quotas that one broker sets, and the next one finds, changes and removes. */

@@ -1,8 +1,8 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { JOIN, LEAVE } from '../../support/requests/consumer-requests.js'
+import { batchOf, createTopic, prepareGroups, produceTo } from '../../support/requests/fixtures.js'
+import type { Conversation } from '../../support/requests/session.js'
 import { until } from '../../support/until.js'
-import { JOIN, LEAVE } from '../consumer-requests.js'
-import type { Conversation } from '../conversation.js'
-import { batchOf, createTopic, prepareGroups, produceTo } from '../fixtures.js'
 import { AckType, configureGroup, SHORT_WAIT, ShareSessionMember } from '../share-requests.js'
 import type { ReportProblem } from './workload.js'
 

@@ -1,9 +1,9 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Body, Conversation } from '../conversation.js'
+import { dataOf, readPartition } from '../../support/requests/partition-log.js'
+import type { Body, Conversation } from '../../support/requests/session.js'
 import { committedOffsets } from './content.js'
 import type { Ledger } from './ledger.js'
 import { TOPICS, TRANSACTIONAL, TRANSACTIONS } from './names.js'
-import { dataOf, readPartition } from './partition-log.js'
 import { type ReportProblem, ready } from './workload.js'
 
 export const UNSTABLE_OFFSET_COMMIT = 88

@@ -1,8 +1,8 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { CompressionType, type RecordInput } from '../../../src/protocol/records/index.js'
-import type { Body, Conversation } from '../conversation.js'
-import { createTopic } from '../fixtures.js'
-import { joinBody, syncBody } from '../group-requests.js'
+import { createTopic } from '../../support/requests/fixtures.js'
+import { joinBody, syncBody } from '../../support/requests/group-requests.js'
+import type { Body, Conversation } from '../../support/requests/session.js'
 import { type Ledger, send, textOf } from './ledger.js'
 import {
   APPEND_TIME,

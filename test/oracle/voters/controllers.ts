@@ -9,8 +9,8 @@ import { CLUSTER_ID } from '../../support/apache-kafka/apache-kafka.js'
 import { freePorts } from '../../support/ports.js'
 import type { Teardown } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
+import { WireClient } from '../../support/wire-client.js'
 import type { Kind } from '../mixed-nodes.js'
-import { WireClient } from '../wire-client.js'
 import {
   HOST,
   type NodeOptions,

@@ -4,7 +4,7 @@ import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { ZERO_UUID } from '../../../src/protocol/codec/index.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import type { Teardown } from '../../support/teardown.js'
-import { type Answer, WireClient } from '../wire-client.js'
+import { type Answer, WireClient } from '../../support/wire-client.js'
 
 const TOPIC = 2
 /** Between two changes of one client, so that others have the processor too. */

@@ -1,6 +1,5 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { Samsa, samsa } from '../../command/samsa.js'
 import {
   CLUSTER_ID,
   configureApacheKafka,
@@ -8,6 +7,7 @@ import {
   reachable,
   runTool,
 } from '../../support/apache-kafka/apache-kafka.js'
+import { Samsa, samsa } from '../../support/samsa-command.js'
 import type { Teardown } from '../../support/teardown.js'
 import type { Kind } from '../mixed-nodes.js'
 

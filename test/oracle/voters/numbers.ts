@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { committedBatch, entryBatches } from '../../../src/raft/records.js'
-import { clientOf } from '../../nodes/copier.js'
+import { clientOf } from '../../support/copier.js'
 import type { Teardown } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 

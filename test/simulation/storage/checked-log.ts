@@ -17,8 +17,8 @@ import {
 } from '../../../src/storage/log/log.js'
 import type { LogConfig } from '../../../src/storage/log/log-config.js'
 import type { PartitionLog } from '../../../src/storage/log/partition-log.js'
-import { keyed } from '../../unit/storage/cleaner/cleaner-fixture.js'
-import { verify } from '../../unit/storage/storage-fixture.js'
+import { keyed } from '../../support/storage/cleaner/cleaner-fixture.js'
+import { verify } from '../../support/storage/storage-fixture.js'
 import { LogModel, type ModelBatch } from './log-model.js'
 
 export const RETENTION_MS = 200

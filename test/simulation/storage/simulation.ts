@@ -8,8 +8,8 @@ import { DEFAULT_CLEANER_CONFIG } from '../../../src/storage/cleaner/cleaner-con
 import type { LogManager, LogManagerOptions } from '../../../src/storage/directories/log-manager.js'
 import { offsetOfFile } from '../../../src/storage/file-names.js'
 import type { LogConfig } from '../../../src/storage/log/log-config.js'
-import { SimulatedMachine } from '../../unit/storage/simulated-machine.js'
-import { logConfig, namesIn } from '../../unit/storage/storage-fixture.js'
+import { SimulatedMachine } from '../../support/storage/simulated-machine.js'
+import { logConfig, namesIn } from '../../support/storage/storage-fixture.js'
 import { CheckedLog, pick, RETENTION_MS, type World } from './checked-log.js'
 
 const TOPICS = ['a', 'b']

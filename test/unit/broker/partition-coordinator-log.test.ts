@@ -1,8 +1,8 @@
 import t from 'tap'
 import { PartitionCoordinatorLog } from '../../../src/broker/partition-coordinator-log.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
-import { batchOf } from '../storage/storage-fixture.js'
-import { DataPlane, NODE_ID } from './data-plane-fixture.js'
+import { DataPlane, NODE_ID } from '../../support/broker/data-plane-fixture.js'
+import { batchOf } from '../../support/storage/storage-fixture.js'
 
 t.test(
   'with too few in-sync replicas, group writes succeed and transaction writes fail',

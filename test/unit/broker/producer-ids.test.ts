@@ -6,8 +6,8 @@ import { TransactionCoordinator } from '../../../src/coordinator/transaction/tra
 import { silentLogger } from '../../../src/env/logger.js'
 import { MetadataState } from '../../../src/metadata/metadata-state.js'
 import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
+import { type Body, DataPlane, NODE_ID } from '../../support/broker/data-plane-fixture.js'
 import { TRANSACTION_CONFIG } from '../coordinator/transaction/transaction-fixture.js'
-import { type Body, DataPlane, NODE_ID } from './data-plane-fixture.js'
 
 interface Block {
   readonly errorCode?: number

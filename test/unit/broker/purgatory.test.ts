@@ -1,6 +1,6 @@
 import t from 'tap'
 import { type DelayedOperation, Purgatory } from '../../../src/broker/purgatory.js'
-import { ManualClock } from '../storage/storage-fixture.js'
+import { ManualClock } from '../../support/storage/storage-fixture.js'
 
 /** Can be completed once it is told so. */
 class Switch implements DelayedOperation {

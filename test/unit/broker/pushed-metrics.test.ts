@@ -6,8 +6,8 @@ import {
 } from '../../../src/broker/telemetry/pushed-metrics.js'
 import { clientMetrics } from '../../../src/observe/metrics/broker-metrics.js'
 import { PrometheusText } from '../../../src/observe/metrics/prometheus-text.js'
+import { ManualClock } from '../../support/storage/storage-fixture.js'
 import { counter, gauge, metricsData } from '../protocol/otlp-message.js'
-import { ManualClock } from '../storage/storage-fixture.js'
 
 const MINUTE_MS = 60_000
 

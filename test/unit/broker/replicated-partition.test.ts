@@ -5,11 +5,16 @@ import { listOffsets } from '../../../src/broker/api/list-offsets.js'
 import { produce } from '../../../src/broker/api/produce.js'
 import type { MetadataRecord } from '../../../src/metadata/record.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
+import {
+  type Body,
+  DataPlane,
+  type HandlerOutcome,
+  NODE_ID,
+} from '../../support/broker/data-plane-fixture.js'
+import { bodyOf, VERSION, valuesIn } from '../../support/broker/fetch-fixture.js'
+import { FEATURES, isrController } from '../../support/broker/replication/isr-controller.js'
+import { batchOf } from '../../support/storage/storage-fixture.js'
 import type { Teardown } from '../../support/teardown.js'
-import { batchOf } from '../storage/storage-fixture.js'
-import { type Body, DataPlane, type HandlerOutcome, NODE_ID } from './data-plane-fixture.js'
-import { bodyOf, VERSION, valuesIn } from './fetch-fixture.js'
-import { FEATURES, isrController } from './replication/isr-controller.js'
 
 /** As the fixture registers all brokers. */
 const BROKER_EPOCH = 5

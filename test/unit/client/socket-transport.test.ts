@@ -20,8 +20,8 @@ import {
 } from '../../../src/protocol/schema/api-versions.js'
 import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.js'
 import { VoteRequest, VoteResponse } from '../../../src/protocol/schema/vote.js'
+import { serverWith } from '../../support/network/server-fixture.js'
 import { VirtualWorld } from '../../support/virtual-world.js'
-import { serverWith } from '../network/server-fixture.js'
 
 const TIMEOUT_MS = 2_000
 const NEVER = new Promise<never>(() => {})

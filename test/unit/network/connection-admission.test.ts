@@ -5,9 +5,9 @@ import { ConnectionAdmission } from '../../../src/network/connection-admission.j
 import type { ServerLimits } from '../../../src/network/connection-limits.js'
 import { ipOverrides } from '../../../src/node/server-limits.js'
 import { ConnectionQuota } from '../../../src/security/quota/connection-quota.js'
+import { LIMITS } from '../../support/network/server-fixture.js'
+import { ManualClock } from '../../support/storage/storage-fixture.js'
 import { until } from '../../support/until.js'
-import { ManualClock } from '../storage/storage-fixture.js'
-import { LIMITS } from './server-fixture.js'
 
 const WINDOW = { samples: 2, sampleMs: 1000 }
 

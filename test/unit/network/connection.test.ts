@@ -6,10 +6,15 @@ import { CLOSE_CONNECTION, handler, NO_RESPONSE } from '../../../src/network/han
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.js'
 import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.js'
+import {
+  type RawClient,
+  requestFrame,
+  serverWith,
+  sized,
+} from '../../support/network/server-fixture.js'
+import { ManualClock } from '../../support/storage/storage-fixture.js'
 import { until } from '../../support/until.js'
-import { ManualClock } from '../storage/storage-fixture.js'
 import { heartbeat, produce, Script } from './script.js'
-import { type RawClient, requestFrame, serverWith, sized } from './server-fixture.js'
 
 t.test('responses are sent in request order', async (t) => {
   const script = new Script()

@@ -7,9 +7,9 @@ import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
 import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.js'
 import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.js'
-import { newPeer } from '../broker/data-plane-fixture.js'
+import { newPeer } from '../../support/broker/data-plane-fixture.js'
+import { requestFrame } from '../../support/network/server-fixture.js'
 import { dispatcherWith, frameOf, heartbeat } from './heartbeat-dispatcher.js'
-import { requestFrame } from './server-fixture.js'
 
 t.test('a throttle time above the int32 range still produces a response', async (t) => {
   const throttled = handler(HeartbeatRequest, HeartbeatResponse, {

@@ -10,8 +10,8 @@ import { encodeToBuffer } from '../../../src/protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
 import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.js'
 import { DefaultPrincipalData } from '../../../src/protocol/schema/principal.js'
+import { requestFrame } from '../../support/network/server-fixture.js'
 import { frameOf } from './heartbeat-dispatcher.js'
-import { requestFrame } from './server-fixture.js'
 
 const principal = (type: string, name: string): Buffer =>
   Buffer.concat([

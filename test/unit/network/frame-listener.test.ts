@@ -1,7 +1,7 @@
 import t from 'tap'
+import { serverWith } from '../../support/network/server-fixture.js'
 import { until } from '../../support/until.js'
 import { heartbeat, produce, Script } from './script.js'
-import { serverWith } from './server-fixture.js'
 
 t.test('a listener receives all frames while it is registered', async (t) => {
   const script = new Script()

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import t from 'tap'
 import { FrameError, FrameReader } from '../../../src/network/frame-reader.js'
 import { BufferPool } from '../../../src/util/buffer-pool.js'
-import { sized } from './server-fixture.js'
+import { sized } from '../../support/network/server-fixture.js'
 
 const MAX_BYTES = 100_000
 

@@ -5,7 +5,7 @@ import type { RequestInterceptor } from '../../../src/network/interceptor.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
 import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.js'
-import { requestFrame } from './server-fixture.js'
+import { requestFrame } from '../../support/network/server-fixture.js'
 
 export const heartbeat = { groupId: 'g', generationId: 1, memberId: 'm' }
 /** Returns a Heartbeat frame without its size. */

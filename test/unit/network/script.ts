@@ -12,7 +12,7 @@ import {
 } from '../../../src/protocol/schema/api-versions.js'
 import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.js'
 import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.js'
-import { requestFrame } from './server-fixture.js'
+import { requestFrame } from '../../support/network/server-fixture.js'
 
 /** Handlers that respond when the test tells them to. */
 export class Script {

@@ -2,10 +2,10 @@ import t from 'tap'
 import { CLOSE_CONNECTION, handler } from '../../../src/network/handler.js'
 import { LargeRequests } from '../../../src/network/large-requests.js'
 import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.js'
+import { dispatchers, serverWith } from '../../support/network/server-fixture.js'
+import { ManualClock } from '../../support/storage/storage-fixture.js'
 import { until } from '../../support/until.js'
-import { ManualClock } from '../storage/storage-fixture.js'
 import { heartbeat, produce, Script } from './script.js'
-import { dispatchers, serverWith } from './server-fixture.js'
 
 t.test('requests wait until the server is ready', async (t) => {
   const script = new Script()

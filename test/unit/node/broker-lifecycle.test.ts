@@ -4,8 +4,8 @@ import type { ControllerApi, ControllerChannel } from '../../../src/controller/c
 import { silentLogger } from '../../../src/env/logger.js'
 import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
 import type { BrokerHeartbeatRequest } from '../../../src/protocol/schema/broker-heartbeat.js'
+import { ManualClock } from '../../support/storage/storage-fixture.js'
 import { until } from '../../support/until.js'
-import { ManualClock } from '../storage/storage-fixture.js'
 
 const HEARTBEAT_MS = 2000
 const REGISTRATION_TIMEOUT_MS = 60_000

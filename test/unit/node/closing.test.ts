@@ -5,10 +5,10 @@ import type { Clock } from '../../../src/env/time/clock.js'
 import { handler } from '../../../src/network/handler.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.js'
+import { requestFrame, serverWith } from '../../support/network/server-fixture.js'
+import { ManualClock } from '../../support/storage/storage-fixture.js'
 import type { Teardown } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
-import { requestFrame, serverWith } from '../network/server-fixture.js'
-import { ManualClock } from '../storage/storage-fixture.js'
 
 const GRACE_MS = 60_000
 

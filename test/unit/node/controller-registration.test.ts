@@ -4,8 +4,8 @@ import { silentLogger } from '../../../src/env/logger.js'
 import { seededRandom } from '../../../src/env/random.js'
 import { MetadataState } from '../../../src/metadata/metadata-state.js'
 import { ControllerRegistration } from '../../../src/node/controller-registration.js'
+import { ManualClock } from '../../support/storage/storage-fixture.js'
 import { until } from '../../support/until.js'
-import { ManualClock } from '../storage/storage-fixture.js'
 
 /** 3.7-IV0 */
 const FIRST_WITH_CONTROLLERS = 15

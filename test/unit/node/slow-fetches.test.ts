@@ -2,9 +2,9 @@ import t from 'tap'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { decodeResponseFrame } from '../../../src/protocol/codec/headers.js'
 import { FetchResponse } from '../../../src/protocol/schema/fetch.js'
-import { batchOf, bodyOf, rigFor, VERSION } from '../broker/fetch-fixture.js'
-import { requestFrame, serverWith } from '../network/server-fixture.js'
-import { MEGABYTE } from '../storage/storage-fixture.js'
+import { batchOf, bodyOf, rigFor, VERSION } from '../../support/broker/fetch-fixture.js'
+import { requestFrame, serverWith } from '../../support/network/server-fixture.js'
+import { MEGABYTE } from '../../support/storage/storage-fixture.js'
 
 const BATCHES = 30
 const PIPELINED = [0, 7, 13]

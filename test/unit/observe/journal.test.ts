@@ -7,10 +7,10 @@ import { MAX_FIELD_BYTES } from '../../../src/observe/journal-message.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { apis } from '../../../src/protocol/apis.js'
 import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.js'
-import { newPeer } from '../broker/data-plane-fixture.js'
+import { newPeer } from '../../support/broker/data-plane-fixture.js'
+import { requestFrame } from '../../support/network/server-fixture.js'
+import { ManualClock } from '../../support/storage/storage-fixture.js'
 import { dispatcherWith, frameOf, heartbeat } from '../network/heartbeat-dispatcher.js'
-import { requestFrame } from '../network/server-fixture.js'
-import { ManualClock } from '../storage/storage-fixture.js'
 
 function journalWith(options: { maxEntries?: number; maxBytes?: number } = {}) {
   const clock = new ManualClock()

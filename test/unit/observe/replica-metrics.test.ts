@@ -2,8 +2,8 @@ import t from 'tap'
 import { ConfigResourceType } from '../../../src/metadata/config/resource.js'
 import { PrometheusText } from '../../../src/observe/metrics/prometheus-text.js'
 import { replicaMetrics } from '../../../src/observe/metrics/replica-metrics.js'
+import type { TestBroker } from '../../support/broker/replication/test-broker.js'
 import { ReplicaCluster } from '../broker/replication/replica-cluster.js'
-import type { TestBroker } from '../broker/replication/test-broker.js'
 
 /** The values of a broker's metrics, by name and labels. */
 function metricsOf({ nodeId, metadata, replicas }: TestBroker): ReadonlyMap<string, number> {

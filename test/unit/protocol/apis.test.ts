@@ -22,7 +22,7 @@ import { ApiVersionsRequest } from '../../../src/protocol/schema/api-versions.js
 import { FetchResponse } from '../../../src/protocol/schema/fetch.js'
 import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.js'
 import { MetadataRequest } from '../../../src/protocol/schema/metadata.js'
-import { allMessages } from './all-messages.js'
+import { allMessages } from '../../support/protocol/all-messages.js'
 
 t.test('the registry', async (t) => {
   t.test('has every API except the four ZooKeeper APIs', async (t) => {

@@ -4,7 +4,12 @@ import { isDeepStrictEqual } from 'node:util'
 import t from 'tap'
 import type { Fields, WireType } from '../../../src/protocol/codec/field.js'
 import { type AnyMessage, decode, encodeToBuffer } from '../../../src/protocol/codec/index.js'
-import { allMessages, everyVersion, ownFieldName, WITHOUT_SCHEMA } from './all-messages.js'
+import {
+  allMessages,
+  everyVersion,
+  ownFieldName,
+  WITHOUT_SCHEMA,
+} from '../../support/protocol/all-messages.js'
 
 /**
  * What Apache Kafka's serialisers made of a message; test/golden/GoldenMessages.java wrote it, and

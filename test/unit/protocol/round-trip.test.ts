@@ -9,8 +9,8 @@ import {
   encode,
   encodeToBuffer,
 } from '../../../src/protocol/codec/index.js'
-import { everyVersion } from './all-messages.js'
-import { randomMessage } from './random-message.js'
+import { everyVersion } from '../../support/protocol/all-messages.js'
+import { randomMessage } from '../../support/protocol/random-message.js'
 
 const SEED = 4_3_1
 

@@ -18,7 +18,7 @@ import { METADATA_DIRECTORY, openQuorum, type QuorumOptions } from '../../../src
 import { buildDataBatch, entryBatches, readControlState } from '../../../src/raft/records.js'
 import { snapshotFileName } from '../../../src/raft/snapshot-files.js'
 import { openMetadataLog } from '../../support/metadata-log.js'
-import { beginQuorumEpoch, fetched } from './core/replica-fixture.js'
+import { beginQuorumEpoch, fetched } from '../../support/raft/core/replica-fixture.js'
 
 const LOG_DIRECTORY = '/data'
 const DIRECTORY = `${LOG_DIRECTORY}/${METADATA_DIRECTORY}`

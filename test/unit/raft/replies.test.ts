@@ -5,7 +5,7 @@ import { buildDataBatch } from '../../../src/raft/records.js'
 import { Replies } from '../../../src/raft/replies.js'
 import type { Snapshots } from '../../../src/raft/snapshots.js'
 import type { RaftLog } from '../../../src/raft/storage.js'
-import { fetched } from './core/replica-fixture.js'
+import { fetched } from '../../support/raft/core/replica-fixture.js'
 
 const entry = buildDataBatch([Buffer.from('a')], { baseOffset: 5, epoch: 1, timestampMs: 0 })
 

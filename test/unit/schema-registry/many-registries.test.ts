@@ -7,9 +7,13 @@ import { FetchRequest } from '../../../src/protocol/schema/fetch.js'
 import { ProduceRequest } from '../../../src/protocol/schema/produce.js'
 import { SchemasLog } from '../../../src/schema-registry/schemas-log.js'
 import { modeRecord } from '../../../src/schema-registry/state/records.js'
-import { registerConcurrently } from '../../schema-registry/many-writers.js'
+import { registerConcurrently } from '../../support/schema-registry/many-writers.js'
+import {
+  fields,
+  registryOn,
+  startRegistry,
+} from '../../support/schema-registry/started-registry.js'
 import { until } from '../../support/until.js'
-import { fields, registryOn, startRegistry } from './started-registry.js'
 
 t.test('concurrent registries assign one id per schema and versions without gaps', async (t) => {
   const { registry, parts } = await startRegistry(t)

@@ -3,7 +3,12 @@ import { silentLogger } from '../../../src/env/logger.js'
 import { systemClocks } from '../../../src/env/time/clock.js'
 import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
 import { SchemaRegistry } from '../../../src/schema-registry/registry.js'
-import { fields, plainFormat, registryOn, startRegistry } from './started-registry.js'
+import {
+  fields,
+  plainFormat,
+  registryOn,
+  startRegistry,
+} from '../../support/schema-registry/started-registry.js'
 
 const refused = (errorCode: number, message = /./) => ({
   name: 'RegistryError',

@@ -3,7 +3,7 @@ import { seededRandom } from '../../../src/env/random.js'
 import { MetadataState } from '../../../src/metadata/metadata-state.js'
 import { tokenHmac, tokenLookup } from '../../../src/security/delegation-tokens.js'
 import { scramCredential } from '../../../src/security/sasl/scram/formulas.js'
-import { ManualClock } from '../storage/storage-fixture.js'
+import { ManualClock } from '../../support/storage/storage-fixture.js'
 
 const TOKEN = {
   owner: 'User:alice',

@@ -1,6 +1,12 @@
 import t from 'tap'
 import { ErrorCode } from '../../../src/protocol/errors.js'
-import { append, batchOf, errorOf, MEGABYTE, openMemoryLog } from './storage-fixture.js'
+import {
+  append,
+  batchOf,
+  errorOf,
+  MEGABYTE,
+  openMemoryLog,
+} from '../../support/storage/storage-fixture.js'
 
 t.test('corrupt batches are not returned, and the log stays usable', async (t) => {
   const { log, disk } = await openMemoryLog()

@@ -6,7 +6,13 @@ import { ProcessClock, VirtualClock } from '../../../src/env/time/virtual-clock.
 import { openLogManager } from '../../../src/storage/directories/disk-log-manager.js'
 import type { LogManager } from '../../../src/storage/directories/log-manager.js'
 import { AppendOrigin, type Log } from '../../../src/storage/log/log.js'
-import { batchOf, logConfig, managerOptions, TOPIC_ID, valuesOf } from './storage-fixture.js'
+import {
+  batchOf,
+  logConfig,
+  managerOptions,
+  TOPIC_ID,
+  valuesOf,
+} from '../../support/storage/storage-fixture.js'
 
 const SEEDS = 40
 const LIVES = 4

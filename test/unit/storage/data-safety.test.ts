@@ -8,9 +8,16 @@ import { readIfRetained } from '../../../src/storage/log/log.js'
 import type { LogConfig } from '../../../src/storage/log/log-config.js'
 import type { PartitionLog } from '../../../src/storage/log/partition-log.js'
 import { completed } from '../../../src/util/completed.js'
-import { endTxn, keyed } from './cleaner/cleaner-fixture.js'
-import { SimulatedMachine } from './simulated-machine.js'
-import { append, errorOf, logConfig, MEGABYTE, TOPIC_ID, valuesOf } from './storage-fixture.js'
+import { endTxn, keyed } from '../../support/storage/cleaner/cleaner-fixture.js'
+import { SimulatedMachine } from '../../support/storage/simulated-machine.js'
+import {
+  append,
+  errorOf,
+  logConfig,
+  MEGABYTE,
+  TOPIC_ID,
+  valuesOf,
+} from '../../support/storage/storage-fixture.js'
 
 const EPOCH_FILE = '/data/pets-0/leader-epoch-checkpoint'
 const TRANSACTIONAL = { producerId: 1, producerEpoch: 0, baseSequence: 0, transactional: true }

@@ -4,8 +4,14 @@ import { seededRandom } from '../../../src/env/random.js'
 import type { LogManager } from '../../../src/storage/directories/log-manager.js'
 import type { Log } from '../../../src/storage/log/log.js'
 import { completed } from '../../../src/util/completed.js'
-import { SimulatedMachine } from './simulated-machine.js'
-import { append, batchOf, logConfig, namesIn, TOPIC_ID } from './storage-fixture.js'
+import { SimulatedMachine } from '../../support/storage/simulated-machine.js'
+import {
+  append,
+  batchOf,
+  logConfig,
+  namesIn,
+  TOPIC_ID,
+} from '../../support/storage/storage-fixture.js'
 
 const ID = { topic: 'orders', partition: 0 }
 const OPTIONS = { topicId: TOPIC_ID, config: logConfig({ segmentBytes: 100 }) }

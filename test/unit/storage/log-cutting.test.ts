@@ -2,7 +2,14 @@ import t from 'tap'
 import { silentLogger } from '../../../src/env/logger.js'
 import type { Log } from '../../../src/storage/log/log.js'
 import type { LogConfig } from '../../../src/storage/log/log-config.js'
-import { append, batchOf, namesIn, openMemoryLog, START_MS, valuesOf } from './storage-fixture.js'
+import {
+  append,
+  batchOf,
+  namesIn,
+  openMemoryLog,
+  START_MS,
+  valuesOf,
+} from '../../support/storage/storage-fixture.js'
 
 const padded = (i: number) => `${i}`.padEnd(100, '.')
 const truncate = (log: Log, offset: number) =>

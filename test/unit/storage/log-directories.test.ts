@@ -18,7 +18,7 @@ import {
   startManager,
   TOPIC_ID,
   valuesOf,
-} from './storage-fixture.js'
+} from '../../support/storage/storage-fixture.js'
 
 const config = logConfig({ segmentBytes: 500 })
 const created = { topicId: TOPIC_ID, config }

@@ -6,7 +6,12 @@ import type { LogConfig } from '../../../src/storage/log/log-config.js'
 import { SEGMENTS_PER_SLICE } from '../../../src/storage/log/log-segments.js'
 import type { PartitionLog } from '../../../src/storage/log/partition-log.js'
 import { completed } from '../../../src/util/completed.js'
-import { copyOf, keyed, nextTurn, readCommitted } from './cleaner/cleaner-fixture.js'
+import {
+  copyOf,
+  keyed,
+  nextTurn,
+  readCommitted,
+} from '../../support/storage/cleaner/cleaner-fixture.js'
 import {
   abortedTransactionsOf,
   append,
@@ -20,7 +25,7 @@ import {
   startManager,
   TOPIC_ID,
   valuesOf,
-} from './storage-fixture.js'
+} from '../../support/storage/storage-fixture.js'
 
 const DIRECTORY = '/data/pets-0'
 const SEGMENTS = 10 * SEGMENTS_PER_SLICE

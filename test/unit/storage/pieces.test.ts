@@ -25,7 +25,13 @@ import {
 } from '../../../src/storage/log/log-files.js'
 import { ProducerState } from '../../../src/storage/producer/producer-state.js'
 import { IndexCache } from '../../../src/storage/segment/segment-indexes.js'
-import { type BatchOptions, batchOf, errorOf, MEGABYTE, START_MS } from './storage-fixture.js'
+import {
+  type BatchOptions,
+  batchOf,
+  errorOf,
+  MEGABYTE,
+  START_MS,
+} from '../../support/storage/storage-fixture.js'
 
 t.test('an offset index', async (t) => {
   const index = new OffsetIndex(100)

@@ -6,7 +6,6 @@ import { NodeDisk } from '../../../src/env/disk/node-disk.js'
 import { CompressionType } from '../../../src/protocol/records/batch.js'
 import type { LogManager } from '../../../src/storage/directories/log-manager.js'
 import type { Log } from '../../../src/storage/log/log.js'
-import { temporaryDirectory } from '../../support/teardown.js'
 import {
   append,
   batchOf,
@@ -18,7 +17,8 @@ import {
   startManager,
   TOPIC_ID,
   valuesOf,
-} from './storage-fixture.js'
+} from '../../support/storage/storage-fixture.js'
+import { temporaryDirectory } from '../../support/teardown.js'
 
 const LOG = '/data/pets-0'
 const FIRST = `${LOG}/00000000000000000000`

@@ -4,8 +4,7 @@ import { absolutePath } from '../../../src/env/disk/absolute-path.js'
 import { NodeDisk } from '../../../src/env/disk/node-disk.js'
 import { seededRandom } from '../../../src/env/random.js'
 import { completed } from '../../../src/util/completed.js'
-import { temporaryDirectory } from '../../support/teardown.js'
-import { SimulatedMachine } from './simulated-machine.js'
+import { SimulatedMachine } from '../../support/storage/simulated-machine.js'
 import {
   append,
   batchOf,
@@ -14,7 +13,8 @@ import {
   START_MS,
   startManager,
   TOPIC_ID,
-} from './storage-fixture.js'
+} from '../../support/storage/storage-fixture.js'
+import { temporaryDirectory } from '../../support/teardown.js'
 
 const OPTIONS = { topicId: TOPIC_ID, config: logConfig() }
 const PARTITIONS = 10

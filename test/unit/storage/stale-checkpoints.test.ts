@@ -10,9 +10,9 @@ import {
 } from '../../../src/storage/file-names.js'
 import type { PartitionLog } from '../../../src/storage/log/partition-log.js'
 import { completed } from '../../../src/util/completed.js'
-import { keyed, readCommitted } from './cleaner/cleaner-fixture.js'
-import { SimulatedMachine } from './simulated-machine.js'
-import { append, logConfig, MEGABYTE, TOPIC_ID } from './storage-fixture.js'
+import { keyed, readCommitted } from '../../support/storage/cleaner/cleaner-fixture.js'
+import { SimulatedMachine } from '../../support/storage/simulated-machine.js'
+import { append, logConfig, MEGABYTE, TOPIC_ID } from '../../support/storage/storage-fixture.js'
 
 const SEEDS = 20
 const SEGMENTS = 6

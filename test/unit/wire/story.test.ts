@@ -12,9 +12,9 @@ import { Capture } from '../../../src/wire/capture/capture.js'
 import type { Exchange } from '../../../src/wire/capture/exchange.js'
 import { FetchSessions } from '../../../src/wire/explain/story/fetch-sessions.js'
 import { describeExchange } from '../../../src/wire/explain/story/story.js'
-import { newPeer } from '../broker/data-plane-fixture.js'
-import { requestFrame } from '../network/server-fixture.js'
-import { ManualClock } from '../storage/storage-fixture.js'
+import { newPeer } from '../../support/broker/data-plane-fixture.js'
+import { requestFrame } from '../../support/network/server-fixture.js'
+import { ManualClock } from '../../support/storage/storage-fixture.js'
 
 const SIZE_BYTES = 4
 const READ_COMMITTED = 1

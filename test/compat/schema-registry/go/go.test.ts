@@ -1,5 +1,5 @@
 import t from 'tap'
-import { unique } from '../../kafkajs/client.js'
+import { unique } from '../../../support/clients/kafkajs.js'
 import { goClients, startRegistry } from '../clients.js'
 
 const { url } = await startRegistry(t)

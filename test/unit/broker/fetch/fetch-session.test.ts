@@ -9,9 +9,16 @@ import { seededRandom } from '../../../../src/env/random.js'
 import type { Handler } from '../../../../src/network/handler.js'
 import { ZERO_UUID } from '../../../../src/protocol/codec/index.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { ManualClock } from '../../storage/storage-fixture.js'
-import type { Body } from '../data-plane-fixture.js'
-import { batchOf, bodyOf, rigFor, summary, VERSION, type Wanted } from '../fetch-fixture.js'
+import type { Body } from '../../../support/broker/data-plane-fixture.js'
+import {
+  batchOf,
+  bodyOf,
+  rigFor,
+  summary,
+  VERSION,
+  type Wanted,
+} from '../../../support/broker/fetch-fixture.js'
+import { ManualClock } from '../../../support/storage/storage-fixture.js'
 
 t.test('incremental requests and responses contain only changes (KIP-227)', async (t) => {
   const { plane, ask } = await rigFor(t)

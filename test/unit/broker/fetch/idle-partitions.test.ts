@@ -3,11 +3,17 @@ import { fetch } from '../../../../src/broker/api/fetch.js'
 import type { Handler } from '../../../../src/network/handler.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { allowEverything } from '../../../../src/security/authorizer.js'
+import { type Body, DataPlane, newPeer } from '../../../support/broker/data-plane-fixture.js'
+import {
+  batchOf,
+  bodyOf,
+  summary,
+  VERSION,
+  type Wanted,
+} from '../../../support/broker/fetch-fixture.js'
+import { MAX_LAG_MS } from '../../../support/broker/replication/test-broker.js'
 import type { Teardown } from '../../../support/teardown.js'
-import { type Body, DataPlane, newPeer } from '../data-plane-fixture.js'
-import { batchOf, bodyOf, summary, VERSION, type Wanted } from '../fetch-fixture.js'
 import { ReplicaCluster } from '../replication/replica-cluster.js'
-import { MAX_LAG_MS } from '../replication/test-broker.js'
 
 const PARTITIONS = 200
 const LONG_POLL = { maxWaitMs: 500 }

@@ -11,7 +11,7 @@ import type {
   AlterPartitionRequest,
   AlterPartitionResponse,
 } from '../../../../src/protocol/schema/alter-partition.js'
-import { ManualClock } from '../../storage/storage-fixture.js'
+import { ManualClock } from '../../../support/storage/storage-fixture.js'
 
 type Asked = { readonly request: AlterPartitionRequest; answer(codes?: ErrorCode[]): void }
 

@@ -7,8 +7,8 @@ import {
 } from '../../../../src/broker/replication/followed-partition.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { setBaseOffset, setPartitionLeaderEpoch } from '../../../../src/protocol/records/batch.js'
+import { batchOf } from '../../../support/storage/storage-fixture.js'
 import type { Teardown } from '../../../support/teardown.js'
-import { batchOf } from '../../storage/storage-fixture.js'
 import { ReplicaCluster } from './replica-cluster.js'
 
 /** A follower that is alone, and told by the test what its leader has. */

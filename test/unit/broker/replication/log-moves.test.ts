@@ -7,10 +7,10 @@ import { DiskError, type DiskFile } from '../../../../src/env/disk/disk.js'
 import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
 import { ConfigResourceType } from '../../../../src/metadata/config/resource.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
+import { type Body, DataPlane } from '../../../support/broker/data-plane-fixture.js'
+import { batchOf } from '../../../support/broker/fetch-fixture.js'
+import { MEGABYTE, namesIn, valuesOf } from '../../../support/storage/storage-fixture.js'
 import type { Teardown } from '../../../support/teardown.js'
-import { MEGABYTE, namesIn, valuesOf } from '../../storage/storage-fixture.js'
-import { type Body, DataPlane } from '../data-plane-fixture.js'
-import { batchOf } from '../fetch-fixture.js'
 
 const DIRECTORIES = ['/a', '/b']
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))

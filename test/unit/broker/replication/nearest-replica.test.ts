@@ -1,9 +1,9 @@
 import t from 'tap'
 import { fetch } from '../../../../src/broker/api/fetch.js'
 import { RACK_AWARE_SELECTOR } from '../../../../src/broker/replication/nearest-replica.js'
+import { type Body, DataPlane, NODE_ID } from '../../../support/broker/data-plane-fixture.js'
+import { batchOf, bodyOf, VERSION, valuesIn } from '../../../support/broker/fetch-fixture.js'
 import type { Teardown } from '../../../support/teardown.js'
-import { type Body, DataPlane, NODE_ID } from '../data-plane-fixture.js'
-import { batchOf, bodyOf, VERSION, valuesIn } from '../fetch-fixture.js'
 
 /** As the fixture registers all brokers. */
 const BROKER_EPOCH = 5

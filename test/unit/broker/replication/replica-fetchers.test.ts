@@ -5,10 +5,10 @@ import { seededRandom } from '../../../../src/env/random.js'
 import { ConfigResourceType } from '../../../../src/metadata/config/resource.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { FetchRequest, FetchResponse } from '../../../../src/protocol/schema/fetch.js'
+import { valuesIn } from '../../../support/broker/fetch-fixture.js'
+import { MAX_WAIT_MS, type TestBroker } from '../../../support/broker/replication/test-broker.js'
 import type { Teardown } from '../../../support/teardown.js'
-import { valuesIn } from '../fetch-fixture.js'
 import { ReplicaCluster, TOPIC_ID } from './replica-cluster.js'
-import { MAX_WAIT_MS, type TestBroker } from './test-broker.js'
 
 const SEEDS = 20
 

@@ -4,10 +4,10 @@ import {
   ThrottledReplicas,
 } from '../../../../src/broker/replication/replication-quota.js'
 import { ConfigResourceType } from '../../../../src/metadata/config/resource.js'
+import type { TestBroker } from '../../../support/broker/replication/test-broker.js'
+import { ManualClock } from '../../../support/storage/storage-fixture.js'
 import type { Teardown } from '../../../support/teardown.js'
-import { ManualClock } from '../../storage/storage-fixture.js'
 import { ReplicaCluster } from './replica-cluster.js'
-import type { TestBroker } from './test-broker.js'
 
 const { BROKER, TOPIC } = ConfigResourceType
 /** As much as is copied at once. */

@@ -6,8 +6,8 @@ import {
 import { silentLogger } from '../../../../src/env/logger.js'
 import { NetworkError } from '../../../../src/env/net/network.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
+import { ManualClock } from '../../../support/storage/storage-fixture.js'
 import { Asked, settle } from '../../coordinator/asked.js'
-import { ManualClock } from '../../storage/storage-fixture.js'
 import { ClusterMetadata } from '../cluster-metadata.js'
 import { FakeBrokers } from '../fake-brokers.js'
 

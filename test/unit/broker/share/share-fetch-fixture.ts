@@ -8,9 +8,9 @@ import type {
 } from '../../../../src/coordinator/share/persister.js'
 import { ConfigResourceType } from '../../../../src/metadata/config/resource.js'
 import type { Peer } from '../../../../src/network/handler.js'
+import { type Body, DataPlane, newPeer } from '../../../support/broker/data-plane-fixture.js'
+import { valuesIn } from '../../../support/broker/fetch-fixture.js'
 import type { Teardown } from '../../../support/teardown.js'
-import { type Body, DataPlane, newPeer } from '../data-plane-fixture.js'
-import { valuesIn } from '../fetch-fixture.js'
 import { MemoryPersister } from './share-fixture.js'
 
 const VERSION = 2

@@ -6,8 +6,8 @@ import {
   ControlRecordType,
 } from '../../../../src/protocol/records/control-records.js'
 import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
+import { batchOf } from '../../../support/broker/fetch-fixture.js'
 import { settle } from '../../coordinator/asked.js'
-import { batchOf } from '../fetch-fixture.js'
 import { GROUP, part, ShareRig, shared } from './share-fetch-fixture.js'
 
 const ACCEPT = 1

@@ -12,7 +12,7 @@ import type {
   ShareStateToWrite,
 } from '../../../../src/coordinator/share/persister.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { ManualClock } from '../../storage/storage-fixture.js'
+import { ManualClock } from '../../../support/storage/storage-fixture.js'
 
 export const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
 

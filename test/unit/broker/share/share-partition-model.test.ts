@@ -3,7 +3,7 @@ import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.
 import type { OffsetRange } from '../../../../src/broker/share/run-list.js'
 import { type Random, seededRandom } from '../../../../src/env/random.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { ManualClock } from '../../storage/storage-fixture.js'
+import { ManualClock } from '../../../support/storage/storage-fixture.js'
 import { MemoryPersister, type Rig, SETTINGS, shareRig } from './share-fixture.js'
 
 const RUNS = 60

@@ -1,8 +1,8 @@
 import t from 'tap'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
+import { NODE_ID } from '../../../support/broker/data-plane-fixture.js'
+import { batchOf } from '../../../support/broker/fetch-fixture.js'
 import type { Teardown } from '../../../support/teardown.js'
-import { NODE_ID } from '../data-plane-fixture.js'
-import { batchOf } from '../fetch-fixture.js'
 import { part, ShareRig, shared } from './share-fetch-fixture.js'
 
 const ACCEPT = 1

@@ -4,8 +4,8 @@ import { writeTxnMarkers } from '../../../../src/broker/api/write-txn-markers.js
 import { TransactionMarkers } from '../../../../src/broker/transactions/transaction-markers.js'
 import type { TransactionEnd } from '../../../../src/coordinator/runtime/transaction.js'
 import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.js'
-import { abortedTransactionsOf, batchOf } from '../../storage/storage-fixture.js'
-import { type Body, DataPlane } from '../data-plane-fixture.js'
+import { type Body, DataPlane } from '../../../support/broker/data-plane-fixture.js'
+import { abortedTransactionsOf, batchOf } from '../../../support/storage/storage-fixture.js'
 
 const VERSION = 2
 

@@ -12,9 +12,9 @@ import { encodeResponseFrame } from '../../../../src/protocol/codec/headers.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { buildBatch } from '../../../../src/protocol/records/builder.js'
 import { Capture } from '../../../../src/wire/capture/capture.js'
-import { newPeer } from '../../broker/data-plane-fixture.js'
-import { requestFrame } from '../../network/server-fixture.js'
-import { ManualClock } from '../../storage/storage-fixture.js'
+import { newPeer } from '../../../support/broker/data-plane-fixture.js'
+import { requestFrame } from '../../../support/network/server-fixture.js'
+import { ManualClock } from '../../../support/storage/storage-fixture.js'
 
 const SIZE_BYTES = 4
 const place = { topic: 'orders', partition: 0, leader: 2 } as PartitionState

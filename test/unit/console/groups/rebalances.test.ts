@@ -8,9 +8,9 @@ import { describeGroup } from '../../../../src/observe/inspect/groups.js'
 import { ApiKey } from '../../../../src/protocol/api-keys.js'
 import { BrokerParts } from '../../../../src/runtime/broker-parts.js'
 import { Capture } from '../../../../src/wire/capture/capture.js'
-import { WireClient } from '../../../oracle/wire-client.js'
 import type { Teardown } from '../../../support/teardown.js'
 import { until } from '../../../support/until.js'
+import { WireClient } from '../../../support/wire-client.js'
 
 /** Starts a broker with a four-partition topic and captures all of its traffic. */
 async function start(t: Teardown) {

@@ -8,7 +8,6 @@ import { logDetail } from '../../../../src/console/log-files/log-detail.js'
 import { directoryViews, locateLog } from '../../../../src/console/log-files/log-files.js'
 import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
 import type { LogConfig } from '../../../../src/storage/log/log-config.js'
-import type { Teardown } from '../../../support/teardown.js'
 import {
   append,
   batchOf,
@@ -18,7 +17,8 @@ import {
   START_MS,
   startManager,
   TOPIC_ID,
-} from '../../storage/storage-fixture.js'
+} from '../../../support/storage/storage-fixture.js'
+import type { Teardown } from '../../../support/teardown.js'
 
 const BATCH = batchOf(['x'.repeat(1000)]).length
 

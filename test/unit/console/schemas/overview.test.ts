@@ -1,6 +1,6 @@
 import t from 'tap'
 import { subjectsOverview } from '../../../../src/console/schemas/overview.js'
-import { startRegistry } from '../../schema-registry/started-registry.js'
+import { startRegistry } from '../../../support/schema-registry/started-registry.js'
 
 t.test('reports the effective compatibility level of each subject', async (t) => {
   const { registry } = await startRegistry(t)

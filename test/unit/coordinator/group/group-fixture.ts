@@ -17,7 +17,7 @@ import type {
   JoinGroupResponse,
 } from '../../../../src/protocol/schema/join-group.js'
 import type { SyncGroupResponse } from '../../../../src/protocol/schema/sync-group.js'
-import { ManualClock } from '../../storage/storage-fixture.js'
+import { ManualClock } from '../../../support/storage/storage-fixture.js'
 import { Asked, settle } from '../asked.js'
 import { MemoryCoordinatorLog } from '../runtime/memory-coordinator-log.js'
 import { TestShareStates } from './share/test-share-states.js'

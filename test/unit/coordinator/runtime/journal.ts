@@ -12,7 +12,7 @@ import type { KafkaError } from '../../../../src/protocol/errors.js'
 import { groupRecords } from '../../../../src/protocol/record-types.js'
 import { CompressionType } from '../../../../src/protocol/records/index.js'
 import type { GroupMetadataKey } from '../../../../src/protocol/schema/group-records.js'
-import { ManualClock } from '../../storage/storage-fixture.js'
+import { ManualClock } from '../../../support/storage/storage-fixture.js'
 import { Asked } from '../asked.js'
 import { MemoryCoordinatorLog } from './memory-coordinator-log.js'
 

@@ -9,7 +9,7 @@ import type {
   ShareSnapshotKey,
   ShareSnapshotValue,
 } from '../../../../src/protocol/schema/share-state-records.js'
-import { ManualClock } from '../../storage/storage-fixture.js'
+import { ManualClock } from '../../../support/storage/storage-fixture.js'
 import { settle } from '../asked.js'
 import { MemoryCoordinatorLog } from '../runtime/memory-coordinator-log.js'
 

@@ -18,7 +18,7 @@ import { buildBatch, CompressionType } from '../../../../src/protocol/records/in
 import type { InitProducerIdRequest } from '../../../../src/protocol/schema/init-producer-id.js'
 import type { ListTransactionsRequest } from '../../../../src/protocol/schema/list-transactions.js'
 import type { TransactionLogValue } from '../../../../src/protocol/schema/transaction-records.js'
-import { ManualClock } from '../../storage/storage-fixture.js'
+import { ManualClock } from '../../../support/storage/storage-fixture.js'
 import { settle } from '../asked.js'
 import { MemoryCoordinatorLog } from '../runtime/memory-coordinator-log.js'
 

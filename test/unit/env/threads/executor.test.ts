@@ -10,9 +10,9 @@ import { ErrorCode, type KafkaError } from '../../../../src/protocol/errors.js'
 import { CompressionType, TimestampType } from '../../../../src/protocol/records/batch.js'
 import { prepareBatch } from '../../../../src/storage/validation/batch-preparation.js'
 import type { RecordValidationError } from '../../../../src/storage/validation/record-validation-error.js'
+import { batchOf, MEGABYTE, START_MS } from '../../../support/storage/storage-fixture.js'
 import type { Teardown } from '../../../support/teardown.js'
 import { until } from '../../../support/until.js'
-import { batchOf, MEGABYTE, START_MS } from '../../storage/storage-fixture.js'
 
 /** What a thread of these tests does: gives back what it got, or ends. */
 const SCRIPT = `((require) => {

@@ -7,9 +7,9 @@ import { encodeResponseFrame } from '../../../../src/protocol/codec/headers.js'
 import { JoinGroupResponse } from '../../../../src/protocol/schema/join-group.js'
 import { Capture } from '../../../../src/wire/capture/capture.js'
 import type { Exchange } from '../../../../src/wire/capture/exchange.js'
-import { newPeer } from '../../broker/data-plane-fixture.js'
-import { requestFrame } from '../../network/server-fixture.js'
-import { ManualClock } from '../../storage/storage-fixture.js'
+import { newPeer } from '../../../support/broker/data-plane-fixture.js'
+import { requestFrame } from '../../../support/network/server-fixture.js'
+import { ManualClock } from '../../../support/storage/storage-fixture.js'
 
 const NOW_MS = 100_000
 

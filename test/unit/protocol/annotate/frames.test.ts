@@ -7,7 +7,7 @@ import { annotateRequest, annotateResponse } from '../../../../src/protocol/anno
 import { type Api, apis } from '../../../../src/protocol/apis.js'
 import { encodeRequestFrame, encodeResponseFrame } from '../../../../src/protocol/codec/headers.js'
 import { type AnyMessage, encodeToBuffer } from '../../../../src/protocol/codec/index.js'
-import { randomMessage } from '../random-message.js'
+import { randomMessage } from '../../../support/protocol/random-message.js'
 import { findGap, putTogether } from './put-together.js'
 
 const ROUNDS = 2

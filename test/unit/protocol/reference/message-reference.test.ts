@@ -4,7 +4,7 @@ import { apiTexts } from '../../../../src/protocol/reference/apis.js'
 import { fieldPaths, keyOf, sharedTexts } from '../../../../src/protocol/reference/fields.js'
 import { messageReference } from '../../../../src/protocol/reference/index.js'
 import { messageTexts, otherMessages } from '../../../../src/protocol/reference/messages.js'
-import { allMessages } from '../all-messages.js'
+import { allMessages } from '../../../support/protocol/all-messages.js'
 
 const others = Object.values(otherMessages).flat()
 

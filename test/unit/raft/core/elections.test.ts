@@ -9,7 +9,7 @@ import {
   TestReplica,
   vote,
   voteRequest,
-} from './replica-fixture.js'
+} from '../../../support/raft/core/replica-fixture.js'
 
 t.test('a voter without a leader starts a pre-vote without bumping the epoch', async (t) => {
   const replica = new TestReplica()

@@ -2,7 +2,12 @@ import t from 'tap'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { NotLeaderError } from '../../../../src/raft/client.js'
 import { RaftFault } from '../../../../src/raft/core/follower.js'
-import { batch, fetched, fetchRequest, TestReplica } from './replica-fixture.js'
+import {
+  batch,
+  fetched,
+  fetchRequest,
+  TestReplica,
+} from '../../../support/raft/core/replica-fixture.js'
 
 const record = (text: string) => Buffer.from(text)
 

@@ -21,7 +21,7 @@ import {
   type Voter,
   VoterSet,
 } from '../../../../src/raft/voter-set.js'
-import { contentsOf, entriesOf, told } from './story-words.js'
+import { contentsOf, entriesOf, told } from '../../../support/raft/core/story-words.js'
 
 /** Small, so that a snapshot goes over in pieces. */
 const FETCH_BYTES = 100

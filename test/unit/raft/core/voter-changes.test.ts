@@ -4,7 +4,7 @@ import { defaultRaftConfig } from '../../../../src/raft/core/replica.js'
 import { encodeEntries, readControlState } from '../../../../src/raft/records.js'
 import { VoterHistory } from '../../../../src/raft/voter-history.js'
 import { KRAFT_VERSIONS, type VoterEndpoint, VoterSet } from '../../../../src/raft/voter-set.js'
-import { fetched, fetchRequest, TestReplica } from './replica-fixture.js'
+import { fetched, fetchRequest, TestReplica } from '../../../support/raft/core/replica-fixture.js'
 
 // What a leader does with changes that it takes, and most that it refuses, is told in the stories.
 

@@ -31,8 +31,8 @@ import {
 } from '../../../../src/runtime/faults/entities.js'
 import { FaultRegistry } from '../../../../src/runtime/faults/fault-registry.js'
 import { MessageSplitter } from '../../../../src/runtime/faults/split.js'
-import { newPeer } from '../../broker/data-plane-fixture.js'
-import { sampleMessage } from './sample-message.js'
+import { newPeer } from '../../../support/broker/data-plane-fixture.js'
+import { sampleMessage } from '../../../support/runtime/faults/sample-message.js'
 
 /** What Apache Kafka's getErrorResponse makes of a request; test/golden/GoldenRefusals.java wrote it. */
 interface Golden {

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { tryForms, tryPairs } from './pairs.js'
+import { tryForms, tryPairs } from '../../../support/schema-registry/protobuf/pairs.js'
 
 // The part `protobuf` tries more.
 

@@ -1,6 +1,6 @@
 import t from 'tap'
 import { protobuf } from '../../../../src/schema-registry/protobuf/index.js'
-import { accepted, refused } from './texts.js'
+import { accepted, refused } from '../../../support/schema-registry/protobuf/texts.js'
 
 t.test('schemas that protoc accepts are accepted and returned unchanged', async (t) => {
   for (const schema of accepted) {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import { firstDifference } from '../../../oracle/authorizer/answers.js'
-import { questionSets } from '../../../oracle/authorizer/questions.js'
+import { firstDifference } from '../../../support/authorizer/answers.js'
+import { questionSets } from '../../../support/authorizer/questions.js'
 
 t.test('10,000 authorization decisions match Apache Kafka', async (t) => {
   const text = readFileSync('test/golden/acl-decisions.json', 'utf8')

@@ -9,8 +9,8 @@ import {
 } from '../../../../src/network/handler.js'
 import { ApiKey } from '../../../../src/protocol/api-keys.js'
 import { ClientQuotas } from '../../../../src/security/quota/client-quotas.js'
-import { newPeer } from '../../broker/data-plane-fixture.js'
-import { ManualClock } from '../../storage/storage-fixture.js'
+import { newPeer } from '../../../support/broker/data-plane-fixture.js'
+import { ManualClock } from '../../../support/storage/storage-fixture.js'
 
 /** Quotas of the client `app`; requests take as long as the test says. */
 class Rig {

@@ -23,8 +23,8 @@ import { plainServer } from '../../../../src/security/sasl/plain.js'
 import { SaslServer } from '../../../../src/security/sasl/sasl-server.js'
 import { scramCredential } from '../../../../src/security/sasl/scram/formulas.js'
 import { scramServer } from '../../../../src/security/sasl/scram/server.js'
+import { serverWith } from '../../../support/network/server-fixture.js'
 import type { Teardown } from '../../../support/teardown.js'
-import { serverWith } from '../../network/server-fixture.js'
 
 const SESSION_MS = 60_000
 const PASSWORD = 'se,cr=et \u00e4'

@@ -9,15 +9,15 @@ import { SaslAuthenticateResponse } from '../../../../src/protocol/schema/sasl-a
 import { NO_TOKEN } from '../../../../src/security/sasl/exchange.js'
 import { plainServer } from '../../../../src/security/sasl/plain.js'
 import { SaslServer } from '../../../../src/security/sasl/sasl-server.js'
-import type { Teardown } from '../../../support/teardown.js'
-import { until } from '../../../support/until.js'
-import { newPeer } from '../../broker/data-plane-fixture.js'
+import { newPeer } from '../../../support/broker/data-plane-fixture.js'
 import {
   type RawClient,
   requestFrame,
   type ServerUnderTest,
   serverWith,
-} from '../../network/server-fixture.js'
+} from '../../../support/network/server-fixture.js'
+import type { Teardown } from '../../../support/teardown.js'
+import { until } from '../../../support/until.js'
 
 const DELAY_MS = 3000
 const SESSION_MS = 60_000

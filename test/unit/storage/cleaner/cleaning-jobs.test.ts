@@ -24,6 +24,13 @@ import { noteKeys } from '../../../../src/storage/cleaner/key-notes.js'
 import { offsetTable } from '../../../../src/storage/cleaner/offset-map.js'
 import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
 import {
+  BACKOFF_MS,
+  copiedRecords,
+  keyed,
+  nextTurn,
+  readCommitted,
+} from '../../../support/storage/cleaner/cleaner-fixture.js'
+import {
   append,
   logConfig,
   ManualClock,
@@ -33,8 +40,7 @@ import {
   START_MS,
   startManager,
   TOPIC_ID,
-} from '../storage-fixture.js'
-import { BACKOFF_MS, copiedRecords, keyed, nextTurn, readCommitted } from './cleaner-fixture.js'
+} from '../../../support/storage/storage-fixture.js'
 
 const random = seededRandom(3)
 /** Large even when it is compressed. */

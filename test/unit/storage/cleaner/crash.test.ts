@@ -9,6 +9,12 @@ import type { LogManager } from '../../../../src/storage/directories/log-manager
 import type { Log } from '../../../../src/storage/log/log.js'
 import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
 import {
+  endTxn,
+  keyed,
+  readCommitted,
+  type Seen,
+} from '../../../support/storage/cleaner/cleaner-fixture.js'
+import {
   append,
   logConfig,
   MEGABYTE,
@@ -16,8 +22,7 @@ import {
   namesIn,
   START_MS,
   TOPIC_ID,
-} from '../storage-fixture.js'
-import { endTxn, keyed, readCommitted, type Seen } from './cleaner-fixture.js'
+} from '../../../support/storage/storage-fixture.js'
 
 /** What a crash leaves of that which wasn't synced is drawn anew for each. */
 const DRAWS = 3

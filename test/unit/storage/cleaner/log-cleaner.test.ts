@@ -12,6 +12,14 @@ import type { Log } from '../../../../src/storage/log/log.js'
 import type { LogConfig } from '../../../../src/storage/log/log-config.js'
 import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
 import {
+  BACKOFF_MS,
+  clean,
+  endTxn,
+  keyed,
+  nextTurn,
+  readCommitted,
+} from '../../../support/storage/cleaner/cleaner-fixture.js'
+import {
   append,
   logConfig,
   ManualClock,
@@ -22,8 +30,7 @@ import {
   START_MS,
   startManager,
   TOPIC_ID,
-} from '../storage-fixture.js'
-import { BACKOFF_MS, clean, endTxn, keyed, nextTurn, readCommitted } from './cleaner-fixture.js'
+} from '../../../support/storage/storage-fixture.js'
 
 const FIRST = '/data/pets-0/00000000000000000000'
 const compact = {

@@ -7,6 +7,15 @@ import type { LogManager } from '../../../../src/storage/directories/log-manager
 import type { Log } from '../../../../src/storage/log/log.js'
 import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
 import {
+  BACKOFF_MS,
+  clean,
+  copyOf,
+  endTxn,
+  keyed,
+  readCommitted,
+  type Seen,
+} from '../../../support/storage/cleaner/cleaner-fixture.js'
+import {
   append,
   logConfig,
   ManualClock,
@@ -16,16 +25,7 @@ import {
   namesIn,
   startManager,
   TOPIC_ID,
-} from '../storage-fixture.js'
-import {
-  BACKOFF_MS,
-  clean,
-  copyOf,
-  endTxn,
-  keyed,
-  readCommitted,
-  type Seen,
-} from './cleaner-fixture.js'
+} from '../../../support/storage/storage-fixture.js'
 
 const SEEDS = 25
 const STEPS = 250

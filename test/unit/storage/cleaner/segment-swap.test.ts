@@ -6,6 +6,14 @@ import type { Log } from '../../../../src/storage/log/log.js'
 import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
 import { completed } from '../../../../src/util/completed.js'
 import {
+  BACKOFF_MS,
+  clean,
+  copyOf,
+  keyed,
+  nextTurn,
+  readCommitted,
+} from '../../../support/storage/cleaner/cleaner-fixture.js'
+import {
   append,
   logConfig,
   ManualClock,
@@ -15,8 +23,7 @@ import {
   namesIn,
   startManager,
   TOPIC_ID,
-} from '../storage-fixture.js'
-import { BACKOFF_MS, clean, copyOf, keyed, nextTurn, readCommitted } from './cleaner-fixture.js'
+} from '../../../support/storage/storage-fixture.js'
 
 const DIRECTORY = '/data/pets-0'
 const config = logConfig({

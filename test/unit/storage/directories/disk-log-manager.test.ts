@@ -5,8 +5,6 @@ import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
 import { NodeDisk } from '../../../../src/env/disk/node-disk.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { openLogManager } from '../../../../src/storage/directories/disk-log-manager.js'
-import { type Teardown, temporaryDirectory } from '../../../support/teardown.js'
-import { until } from '../../../support/until.js'
 import {
   append,
   batchOf,
@@ -20,7 +18,9 @@ import {
   startManager,
   TOPIC_ID,
   valuesOf,
-} from '../storage-fixture.js'
+} from '../../../support/storage/storage-fixture.js'
+import { type Teardown, temporaryDirectory } from '../../../support/teardown.js'
+import { until } from '../../../support/until.js'
 
 /** A disk and an absent directory on it. */
 interface Place {

@@ -4,7 +4,7 @@ import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
 import type { LogManager } from '../../../../src/storage/directories/log-manager.js'
 import { TransactionIndex } from '../../../../src/storage/index/transaction-index.js'
 import type { Log } from '../../../../src/storage/log/log.js'
-import { copyOf, endTxn, keyed } from '../cleaner/cleaner-fixture.js'
+import { copyOf, endTxn, keyed } from '../../../support/storage/cleaner/cleaner-fixture.js'
 import {
   abortedTransactionsOf,
   append,
@@ -14,7 +14,7 @@ import {
   namesIn,
   startManager,
   TOPIC_ID,
-} from '../storage-fixture.js'
+} from '../../../support/storage/storage-fixture.js'
 
 const LOG = '/data/pets-0'
 const config = logConfig({ segmentBytes: 400, indexIntervalBytes: 100, retentionMs: -1 })

@@ -1,7 +1,7 @@
 import t from 'tap'
 import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.js'
 import { CommitQueue } from '../../../../src/storage/log/commit-queue.js'
-import { ManualClock } from '../storage-fixture.js'
+import { ManualClock } from '../../../support/storage/storage-fixture.js'
 
 t.test('a waiter may retry after a timeout, and all waiters share one timer', async (t) => {
   const clock = new ManualClock()

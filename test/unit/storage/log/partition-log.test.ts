@@ -25,7 +25,7 @@ import {
   startManager,
   TOPIC_ID,
   valuesOf,
-} from '../storage-fixture.js'
+} from '../../../support/storage/storage-fixture.js'
 
 const padded = (i: number) => `${i}`.padEnd(100, '.')
 const flush = (log: Log) =>

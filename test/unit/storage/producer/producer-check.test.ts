@@ -4,7 +4,6 @@ import { buildEndTxnMarker, ControlRecordType } from '../../../../src/protocol/r
 import type { LogManagerOptions } from '../../../../src/storage/directories/log-manager.js'
 import { AppendOrigin, type Log, type TransactionContext } from '../../../../src/storage/log/log.js'
 import type { VerificationGuard } from '../../../../src/storage/producer/transaction-verification.js'
-import type { Teardown } from '../../../support/teardown.js'
 import {
   type BatchOptions,
   batchOf,
@@ -15,7 +14,8 @@ import {
   START_MS,
   startManager,
   TOPIC_ID,
-} from '../storage-fixture.js'
+} from '../../../support/storage/storage-fixture.js'
+import type { Teardown } from '../../../support/teardown.js'
 
 const PRODUCER = 5
 const HOUR_MS = 3_600_000

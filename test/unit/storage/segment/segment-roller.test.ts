@@ -4,7 +4,6 @@ import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
 import { buildBatch } from '../../../../src/protocol/records/builder.js'
 import type { Log } from '../../../../src/storage/log/log.js'
 import type { LogConfig } from '../../../../src/storage/log/log-config.js'
-import { until } from '../../../support/until.js'
 import {
   append,
   batchOf,
@@ -19,7 +18,8 @@ import {
   startManager,
   TOPIC_ID,
   valuesOf,
-} from '../storage-fixture.js'
+} from '../../../support/storage/storage-fixture.js'
+import { until } from '../../../support/until.js'
 
 /** As a follower fetches it, at an offset that the leader has given it. */
 function replicate(log: Log, baseOffset: number): Promise<unknown> {

@@ -10,7 +10,7 @@ import {
   MAX_INLINE_PLAIN_RECORDS,
 } from '../../../../src/storage/inline-limits.js'
 import { prepareBatch } from '../../../../src/storage/validation/batch-preparation.js'
-import { batchOf, START_MS } from '../storage-fixture.js'
+import { batchOf, START_MS } from '../../../support/storage/storage-fixture.js'
 
 const CONFIG = {
   maxMessageBytes: 2 * MAX_INLINE_PLAIN_BYTES,

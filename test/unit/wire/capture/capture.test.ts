@@ -7,10 +7,10 @@ import { FetchResponse } from '../../../../src/protocol/schema/fetch.js'
 import { HeartbeatResponse } from '../../../../src/protocol/schema/heartbeat.js'
 import { Capture, type CaptureLimits } from '../../../../src/wire/capture/capture.js'
 import { exchangeMatcher, FilterError } from '../../../../src/wire/capture/filter.js'
+import { newPeer } from '../../../support/broker/data-plane-fixture.js'
+import { requestFrame } from '../../../support/network/server-fixture.js'
+import { ManualClock } from '../../../support/storage/storage-fixture.js'
 import { until } from '../../../support/until.js'
-import { newPeer } from '../../broker/data-plane-fixture.js'
-import { requestFrame } from '../../network/server-fixture.js'
-import { ManualClock } from '../../storage/storage-fixture.js'
 
 const SIZE_BYTES = 4
 const MB = 1024 * 1024

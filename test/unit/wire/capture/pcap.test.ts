@@ -6,9 +6,9 @@ import { Capture } from '../../../../src/wire/capture/capture.js'
 import type { Exchange } from '../../../../src/wire/capture/exchange.js'
 import { CaptureFile, CaptureFileError } from '../../../../src/wire/capture/pcap/capture-file.js'
 import { pcapngOf } from '../../../../src/wire/capture/pcap/write.js'
-import { newPeer } from '../../broker/data-plane-fixture.js'
-import { requestFrame } from '../../network/server-fixture.js'
-import { ManualClock } from '../../storage/storage-fixture.js'
+import { newPeer } from '../../../support/broker/data-plane-fixture.js'
+import { requestFrame } from '../../../support/network/server-fixture.js'
+import { ManualClock } from '../../../support/storage/storage-fixture.js'
 
 const TOPICS = 3000
 

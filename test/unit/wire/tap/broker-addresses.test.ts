@@ -7,8 +7,8 @@ import {
   mayContainBrokerAddresses,
   parseRewritableResponse,
 } from '../../../../src/wire/tap/broker-addresses.js'
-import { randomMessage } from '../../protocol/random-message.js'
-import { sampleMessage } from '../../runtime/faults/sample-message.js'
+import { randomMessage } from '../../../support/protocol/random-message.js'
+import { sampleMessage } from '../../../support/runtime/faults/sample-message.js'
 
 const named = [...apis.values()].filter(({ key, request }) =>
   mayContainBrokerAddresses(key, request.versions.max),

@@ -4,7 +4,7 @@ import { encodeResponseFrame } from '../../../../src/protocol/codec/headers.js'
 import { FindCoordinatorResponse } from '../../../../src/protocol/schema/find-coordinator.js'
 import { HeartbeatResponse } from '../../../../src/protocol/schema/heartbeat.js'
 import { ResponseForwarder } from '../../../../src/wire/tap/response-forwarder.js'
-import { requestFrame, sized } from '../../network/server-fixture.js'
+import { requestFrame, sized } from '../../../support/network/server-fixture.js'
 
 const HEARTBEAT = { groupId: 'g', generationId: 1, memberId: 'm' }
 

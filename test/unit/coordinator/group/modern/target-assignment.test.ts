@@ -12,7 +12,7 @@ import {
 import { TopicHashes } from '../../../../../src/coordinator/group/modern/topic-hashes.js'
 import { silentLogger } from '../../../../../src/env/logger.js'
 import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
-import { ManualClock } from '../../../storage/storage-fixture.js'
+import { ManualClock } from '../../../../support/storage/storage-fixture.js'
 import { idOf, TestTopics } from '../consumer/consumer-fixture.js'
 
 /** A kind of groups with nothing of its own, in which everybody shares everything. */

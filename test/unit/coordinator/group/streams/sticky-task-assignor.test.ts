@@ -1,9 +1,9 @@
 import t from 'tap'
 import { stickyTaskAssignor } from '../../../../../src/coordinator/group/streams/sticky-task-assignor.js'
 import { TaskAssignorError } from '../../../../../src/coordinator/group/streams/task-assignor.js'
-import type { GroupQuestion } from '../../../../compat/streams-tasks/groups.js'
-import { RECORDED_GROUPS, readRecorded } from '../../../../compat/streams-tasks/recorded.js'
-import { assigned } from '../../../../compat/streams-tasks/samsa.js'
+import type { GroupQuestion } from '../../../../support/streams-tasks/groups.js'
+import { RECORDED_GROUPS, readRecorded } from '../../../../support/streams-tasks/recorded.js'
+import { assigned } from '../../../../support/streams-tasks/samsa.js'
 
 t.test('task assignments match Apache Kafka', async (t) => {
   const recorded = readRecorded<GroupQuestion>(RECORDED_GROUPS)

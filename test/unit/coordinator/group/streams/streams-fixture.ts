@@ -3,7 +3,7 @@ import type { StreamsHeartbeatResponse } from '../../../../../src/coordinator/gr
 import type { StreamsTopology } from '../../../../../src/coordinator/group/streams/topology.js'
 import { groupRecords } from '../../../../../src/protocol/record-types.js'
 import type { StreamsGroupHeartbeatRequest } from '../../../../../src/protocol/schema/streams-group-heartbeat.js'
-import { ManualClock } from '../../../storage/storage-fixture.js'
+import { ManualClock } from '../../../../support/storage/storage-fixture.js'
 import { settle } from '../../asked.js'
 import { MemoryCoordinatorLog } from '../../runtime/memory-coordinator-log.js'
 import { TestTopics } from '../consumer/consumer-fixture.js'

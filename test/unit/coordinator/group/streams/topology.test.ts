@@ -1,9 +1,9 @@
 import t from 'tap'
 import { configureTopology } from '../../../../../src/coordinator/group/streams/configure-topology.js'
 import type { Subtopology } from '../../../../../src/coordinator/group/streams/topology.js'
-import { RECORDED_TOPOLOGIES, readRecorded } from '../../../../compat/streams-tasks/recorded.js'
-import { configured } from '../../../../compat/streams-tasks/samsa.js'
-import type { TopologyQuestion } from '../../../../compat/streams-tasks/topologies.js'
+import { RECORDED_TOPOLOGIES, readRecorded } from '../../../../support/streams-tasks/recorded.js'
+import { configured } from '../../../../support/streams-tasks/samsa.js'
+import type { TopologyQuestion } from '../../../../support/streams-tasks/topologies.js'
 
 t.test('configured topologies match Apache Kafka', async (t) => {
   const recorded = readRecorded<TopologyQuestion>(RECORDED_TOPOLOGIES)

@@ -1,0 +1,99 @@
+import { readFileSync } from 'node:fs'
+import { startBroker } from '../../src/index.js'
+import { ApiKey, apiName } from '../../src/protocol/api-keys.js'
+import { readAdvertised } from '../../test/support/requests/advertised.js'
+import { WireClient } from '../../test/support/wire-client.js'
+
+interface Client {
+  readonly name: string
+  /** The version, or the file that pins it. */
+  readonly version:
+    | string
+    | { readonly lock: string; readonly package: string }
+    | { readonly requirements: string; readonly package: string }
+    | { readonly goMod: string; readonly module: string }
+  /** The part in scripts/parts.mjs that runs this client's tests. */
+  readonly part: string
+  readonly run: string
+}
+
+interface AdvertisedVersions {
+  readonly apiKey: number
+  readonly minVersion: number
+  readonly maxVersion: number
+}
+
+function versionOf({ version }: Client): string {
+  if (typeof version === 'string') return version
+  if ('lock' in version) {
+    const { packages } = JSON.parse(readFileSync(version.lock, 'utf8'))
+    return packages[`node_modules/${version.package}`].version
+  }
+  if ('goMod' in version) {
+    const required = readFileSync(version.goMod, 'utf8')
+    return required.match(new RegExp(`^\\s+${version.module} v(\\S+)$`, 'm'))![1]!
+  }
+  const pinned = readFileSync(version.requirements, 'utf8')
+  return pinned.match(new RegExp(`^${version.package}(?:\\[.*\\])?==(.+)$`, 'm'))![1]!
+}
+
+/** Returns the version ranges that a broker advertises, by API key. */
+async function advertised(): Promise<Map<number, string>> {
+  await using broker = await startBroker()
+  const client = WireClient.to(broker.bootstrapServers)
+  const result = await client.send(ApiKey.ApiVersions, 3, {
+    clientSoftwareName: 'samsa',
+    clientSoftwareVersion: '1',
+  })
+  client.close()
+  if (result.kind !== 'response') throw new Error(`ApiVersions: ${result.kind}`)
+  const apis = result.body.apiKeys as AdvertisedVersions[]
+  return new Map(apis.map((api) => [api.apiKey, `${api.minVersion}-${api.maxVersion}`]))
+}
+
+/** Renders COMPATIBILITY.md. The working directory must be the project root. */
+export async function compatibility(): Promise<string> {
+  const ours = await advertised()
+  const theirs = await readAdvertised()
+  const apis = theirs.map(
+    ({ apiKey, minVersion, maxVersion }) =>
+      `| ${apiName(apiKey)} | ${apiKey} | ${ours.get(apiKey)} | ${minVersion}-${maxVersion} |`,
+  )
+  const clients = JSON.parse(readFileSync('test/compat/clients.json', 'utf8')) as Client[]
+  const rows = clients.map(
+    (client) => `| ${client.name} | ${versionOf(client)} | \`${client.part}\` | ${client.run} |`,
+  )
+  return `# Compatibility
+
+This page lists the APIs that samsa supports and the clients that it is tested with. \`npm run compatibility\` generates it
+from a running broker and \`test/compat/clients.json\`.
+
+## APIs
+
+These are the versions that the broker advertises in ApiVersions. The tests compare each of them with Apache Kafka 4.4.0,
+field by field (\`test/oracle\`). [Deviations](docs/deviations.md) lists the deliberate differences.
+
+| API | key | samsa | Apache Kafka 4.4.0 |
+| --- | ---: | --- | --- |
+${apis.join('\n')}
+
+## Clients
+
+The tests run each client unmodified. \`npm test -- PART\` runs the tests of one client.
+
+| client | version | part | tested features |
+| --- | --- | --- | --- |
+${rows.join('\n')}
+
+## Old clients
+
+Clients older than Apache Kafka 2.1 may use API versions that Apache Kafka 4 removed (KIP-896), and the oldest send
+message sets instead of record batches. This setting enables those versions, as Apache Kafka 3.9 served them:
+
+\`\`\`sh
+samsa start --set samsa.legacy.api.versions.enable=true
+\`\`\`
+
+samsa stores message sets as record batches, and down-converts batches for these clients.
+`
+}

@@ -1,0 +1,45 @@
+import t from 'tap'
+import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { ErrorCode } from '../../../src/protocol/errors.js'
+import { COPIER, clientOf, copySteps, READERS } from '../../support/copier.js'
+import { NodeProcesses } from '../../support/node-processes.js'
+import { ask } from '../../support/samsa-command.js'
+import { temporaryDirectory } from '../../support/teardown.js'
+import { until } from '../../support/until.js'
+
+const PROPERTIES = {
+  'offsets.topic.replication.factor': 3,
+  'offsets.topic.num.partitions': 3,
+  'transaction.state.log.replication.factor': 3,
+  'transaction.state.log.min.isr': 2,
+  'transaction.state.log.num.partitions': 3,
+  'group.initial.rebalance.delay.ms': 0,
+  'broker.session.timeout.ms': 2000,
+  'broker.heartbeat.interval.ms': 300,
+}
+const CoordinatorType = { GROUP: 0, TRANSACTION: 1 } as const
+
+t.test('transactions and groups continue when their coordinators are killed', async (t) => {
+  const nodes = await NodeProcesses.in(temporaryDirectory(t), t, {
+    roles: 'broker,controller',
+    properties: PROPERTIES,
+  })
+  await nodes.startAll()
+  const killCoordinator = async (keyType: number, key: string): Promise<void> => {
+    const [port] = nodes.ports.values()
+    const id = await until(async () => {
+      const answer = await ask(port!, ApiKey.FindCoordinator, 3, { key, keyType })
+      return answer.errorCode === ErrorCode.NONE && `${answer.nodeId}`
+    }, 'a coordinator')
+    await nodes.kill(Number(id))
+  }
+  const startKilled = async (): Promise<void> => {
+    for (const id of nodes.ports.keys()) if (!nodes.running.has(id)) await nodes.start(id)
+  }
+
+  await copySteps(t, clientOf(nodes.bootstrap), 30, [
+    { step: 10, happens: () => killCoordinator(CoordinatorType.TRANSACTION, COPIER) },
+    { step: 20, happens: startKilled },
+    { step: 20, happens: () => killCoordinator(CoordinatorType.GROUP, READERS) },
+  ])
+})

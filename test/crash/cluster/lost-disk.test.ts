@@ -1,0 +1,63 @@
+import { existsSync, readdirSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import t from 'tap'
+import { clientOf, copySteps, PARTITIONS, TOPIC } from '../../support/copier.js'
+import { NODES, NodeProcesses } from '../../support/node-processes.js'
+import { sameLog } from '../../support/same-log.js'
+import { temporaryDirectory } from '../../support/teardown.js'
+import { until } from '../../support/until.js'
+
+const PROPERTIES = {
+  'offsets.topic.replication.factor': 3,
+  'offsets.topic.num.partitions': 3,
+  'transaction.state.log.replication.factor': 3,
+  'transaction.state.log.min.isr': 2,
+  'transaction.state.log.num.partitions': 3,
+  'min.insync.replicas': 2,
+  'group.initial.rebalance.delay.ms': 0,
+}
+/** The first one has the metadata log, too. */
+const [METADATA, OTHER] = ['a', 'b']
+
+t.test('a node recovers the data of a lost disk from other replicas', async (t) => {
+  const nodes = await NodeProcesses.in(temporaryDirectory(t), t, {
+    roles: 'broker,controller',
+    properties: PROPERTIES,
+    logDirectories: [METADATA!, OTHER!],
+  })
+  await nodes.startAll()
+  const kafka = clientOf(nodes.bootstrap)
+  const admin = kafka.admin()
+  await admin.connect()
+  t.teardown(() => admin.disconnect())
+  const allInSync = async (): Promise<boolean> => {
+    const { topics } = await admin.fetchTopicMetadata()
+    return topics.every(({ partitions }) => partitions.every(({ isr }) => isr.length === 3))
+  }
+  /** A new disk is in the place of the old one when the node starts. */
+  const loses = async (id: number, ...disks: string[]): Promise<void> => {
+    await until(allInSync, 'all replicas to be in sync', 60_000)
+    await nodes.kill(id)
+    for (const disk of disks) {
+      const path = join(nodes.dataDirectory(id), disk)
+      t.ok(readdirSync(path).length > 1, `node ${id} had something in ${disk}`)
+      rmSync(path, { recursive: true })
+    }
+    await nodes.start(id)
+    await until(allInSync, `node ${id} to have everything again`, 60_000)
+  }
+  await copySteps(t, kafka, 40, [
+    { step: 10, happens: () => loses(1, OTHER!) },
+    { step: 20, happens: () => loses(2, METADATA!) },
+    { step: 30, happens: () => loses(3, METADATA!, OTHER!) },
+  ])
+
+  for (const partition of PARTITIONS) {
+    const name = `${TOPIC}-${partition}`
+    const directories = NODES.map((id) => {
+      const disks = [METADATA!, OTHER!].map((disk) => join(nodes.dataDirectory(id), disk))
+      return disks.find((disk) => existsSync(join(disk, name)))!
+    })
+    t.ok((await sameLog(directories, name)) >= 40, `${name} is the same everywhere`)
+  }
+})

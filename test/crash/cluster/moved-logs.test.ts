@@ -1,0 +1,106 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import t from 'tap'
+import { ApiKey } from '../../../src/protocol/api-keys.js'
+import type { DescribeLogDirsResponse } from '../../../src/protocol/schema/describe-log-dirs.js'
+import { clientOf, copySteps, PARTITIONS, TOPIC } from '../../support/copier.js'
+import { NODES, NodeProcesses } from '../../support/node-processes.js'
+import { sameLog } from '../../support/same-log.js'
+import { ask } from '../../support/samsa-command.js'
+import { temporaryDirectory } from '../../support/teardown.js'
+import { until } from '../../support/until.js'
+
+const DISKS = ['a', 'b']
+const BULK = 'bulk'
+/** It takes some seconds to move. */
+const BULK_BYTES = 5_000_000
+const PROPERTIES = {
+  'offsets.topic.replication.factor': 3,
+  'offsets.topic.num.partitions': 3,
+  'transaction.state.log.replication.factor': 3,
+  'transaction.state.log.num.partitions': 3,
+  'group.initial.rebalance.delay.ms': 0,
+  'replica.alter.log.dirs.io.max.bytes.per.second': 1_000_000,
+}
+const MOVED_WITHIN_MS = 60_000
+const moved = [
+  { name: BULK, partitions: [0] },
+  { name: TOPIC, partitions: PARTITIONS },
+]
+
+t.test('replicas move between disks under load while the node is killed', async (t) => {
+  const nodes = await NodeProcesses.in(temporaryDirectory(t), t, {
+    roles: 'broker,controller',
+    properties: PROPERTIES,
+    logDirectories: DISKS,
+  })
+  await nodes.startAll()
+  const kafka = clientOf(nodes.bootstrap)
+  const producer = kafka.producer()
+  const admin = kafka.admin()
+  await Promise.all([producer.connect(), admin.connect()])
+  t.teardown(() => Promise.all([producer.disconnect(), admin.disconnect()]))
+  await admin.createTopics({
+    topics: [{ topic: BULK, numPartitions: 1, replicationFactor: 3 }],
+    waitForLeaders: true,
+  })
+  for (let sent = 0; sent < BULK_BYTES; sent += 500_000) {
+    await producer.send({ topic: BULK, messages: [{ value: 'x'.repeat(500_000) }] })
+  }
+
+  const [id] = NODES
+  const port = nodes.ports.get(id!)!
+  const disk = (name: string): string => join(nodes.dataDirectory(id!), name)
+  /** Replicas on a disk that are on their way there, or those that are there. */
+  const replicasOn = async (path: string, isFuture: boolean): Promise<string[]> => {
+    const answer = await ask(port, ApiKey.DescribeLogDirs, 4, { topics: null })
+    const { results } = answer as unknown as DescribeLogDirsResponse
+    const { topics } = results.find(({ logDir }) => logDir === path)!
+    return topics.flatMap(({ name, partitions }) =>
+      partitions
+        .filter((each) => each.isFutureKey === isFuture)
+        .map(({ partitionIndex }) => `${name}-${partitionIndex}`),
+    )
+  }
+  const move = async (path: string): Promise<void> => {
+    const topics = moved.map(({ name, partitions }) => ({ name, partitions }))
+    const answer = await ask(port, ApiKey.AlterReplicaLogDirs, 2, { dirs: [{ path, topics }] })
+    t.notMatch(JSON.stringify(answer), /"errorCode":[^0]/)
+  }
+  const areOn = (path: string) => async (): Promise<boolean> => {
+    const there = await replicasOn(path, false)
+    return moved.every(({ name, partitions }) =>
+      partitions.every((partition) => there.includes(`${name}-${partition}`)),
+    )
+  }
+  const [first, second] = DISKS.map(disk) as [string, string]
+  await copySteps(t, kafka, 40, [
+    {
+      step: 10,
+      happens: async () => {
+        const to = existsSync(join(first, `${BULK}-0`)) ? second : first
+        await move(to)
+        t.match(await replicasOn(to, true), [`${BULK}-0`], 'it is under way')
+        await nodes.kill(id!)
+        await nodes.start(id!)
+        await until(areOn(to), 'all to have moved though the node was killed', MOVED_WITHIN_MS)
+      },
+    },
+    { step: 20, happens: () => move(first) },
+    { step: 21, happens: () => move(second) },
+    { step: 22, happens: () => move(first) },
+  ])
+  await until(areOn(first), 'the last word to count', MOVED_WITHIN_MS)
+  t.strictSame([...(await replicasOn(first, true)), ...(await replicasOn(second, true))], [])
+  for (const { name, partitions } of moved) {
+    for (const partition of partitions) {
+      const log = `${name}-${partition}`
+      const directories = NODES.map((node) =>
+        DISKS.map((each) => join(nodes.dataDirectory(node), each)).find((each) =>
+          existsSync(join(each, log)),
+        ),
+      )
+      t.ok((await sameLog(directories as string[], log)) > 0, `${log} is the same everywhere`)
+    }
+  }
+})

@@ -1,0 +1,99 @@
+import { seededRandom } from '../../../src/env/random.js'
+import type { CrashModel } from '../../../src/env/simulated/crash-model.js'
+import type { Clocks } from '../../../src/env/time/clock.js'
+import { ProcessClock, VirtualClock } from '../../../src/env/time/virtual-clock.js'
+import { DEFAULT_CLEANER_CONFIG } from '../../../src/storage/cleaner/cleaner-config.js'
+import { openLogManager } from '../../../src/storage/directories/disk-log-manager.js'
+import type { LogManager } from '../../../src/storage/directories/log-manager.js'
+import type { Log } from '../../../src/storage/log/log.js'
+import type { LogConfig } from '../../../src/storage/log/log-config.js'
+import { managerOptions, START_MS } from '../../support/storage/storage-fixture.js'
+import type { DiskChange, DiskImage } from './disk-image.js'
+import { RecordedDisk } from './recorded-disk.js'
+
+/** The interval of cleaning and checkpointing. */
+export const MAINTENANCE_MS = 60_000
+/** The number of steps after which a wait counts as stuck. */
+const MAX_STEPS = 20_000
+
+/** A machine that runs successive processes on one disk. */
+export class Machine {
+  readonly clock = new VirtualClock(START_MS)
+  #process: ProcessClock | undefined
+  #disk: RecordedDisk | undefined
+
+  constructor(
+    private readonly image: DiskImage,
+    private readonly changed: (change: DiskChange) => void = () => {},
+  ) {}
+
+  /** Starts a new process. The previous one must have been stopped. */
+  start(): { readonly disk: RecordedDisk; readonly clocks: Clocks } {
+    this.#process = new ProcessClock(this.clock)
+    this.#disk = new RecordedDisk(this.image, this.#process, this.changed)
+    return { disk: this.#disk, clocks: { logical: this.#process, pacing: this.#process } }
+  }
+
+  /** Starts a new process and opens its logs. */
+  async boot(defaultConfig: LogConfig, directories = ['/data']): Promise<Booted> {
+    const { disk, clocks } = this.start()
+    const options = managerOptions({
+      disk,
+      clocks,
+      directories,
+      random: seededRandom(1),
+      defaultConfig,
+      recoveryPointCheckpointIntervalMs: MAINTENANCE_MS,
+      logStartCheckpointIntervalMs: MAINTENANCE_MS,
+      cleanerConfig: () => ({ ...DEFAULT_CLEANER_CONFIG, backoffMs: MAINTENANCE_MS }),
+    })
+    const manager = await this.finish(openLogManager(options))
+    await this.finish(manager.start())
+    return { manager, disk, clocks }
+  }
+
+  crash(losses: CrashModel): void {
+    this.#process?.kill()
+    this.#disk?.end()
+    this.image.crash(losses)
+  }
+
+  /** Advances virtual time until the condition holds. */
+  async until(isDone: () => boolean): Promise<void> {
+    for (let step = 0; !isDone(); step++) {
+      if (step === MAX_STEPS) throw new Error('the wait did not finish in virtual time')
+      await new Promise((resolve) => setImmediate(resolve))
+      if (!isDone()) this.clock.runNext()
+    }
+  }
+
+  async finish<T>(promise: Promise<T>): Promise<T> {
+    let ended = false
+    const end = (): void => {
+      ended = true
+    }
+    promise.then(end, end)
+    await this.until(() => ended)
+    return promise
+  }
+
+  async wait(ms: number): Promise<void> {
+    const end = this.clock.now() + ms
+    this.clock.after(ms, () => {})
+    await this.until(() => this.clock.now() >= end)
+  }
+
+  flush(log: Log): Promise<void> {
+    return this.finish(
+      new Promise((resolve, reject) => {
+        log.flush((error) => (error === null ? resolve() : reject(error)))
+      }),
+    )
+  }
+}
+
+export interface Booted {
+  readonly manager: LogManager
+  readonly disk: RecordedDisk
+  readonly clocks: Clocks
+}

@@ -1,0 +1,108 @@
+import type { Partition } from '../../../src/broker/partition.js'
+import { ReplicaManager } from '../../../src/broker/replica-manager.js'
+import { silentLogger } from '../../../src/env/logger.js'
+import type { CrashModel } from '../../../src/env/simulated/crash-model.js'
+import { inlineExecutor } from '../../../src/env/threads/executor.js'
+import { MetadataState } from '../../../src/metadata/metadata-state.js'
+import type { MetadataRecord } from '../../../src/metadata/record.js'
+import { configOf } from '../../support/broker/replication/test-broker.js'
+import { append, batchOf, logConfig, TOPIC_ID } from '../../support/storage/storage-fixture.js'
+import type { Story } from './cuts.js'
+import { checkConsistent, valuesIn } from './log-check.js'
+import type { Machine } from './machine.js'
+
+const DIRECTORIES = ['/data', '/other']
+const VALUES = ['a', 'b', 'c', 'd', 'e', 'f']
+const NODE_ID = 1
+/** Until the directory that the log was in is deleted. */
+const DELETE_DELAY_MS = 60_000
+
+const TOPIC: readonly MetadataRecord[] = [
+  { type: 'TopicRecord', data: { name: 'pets', topicId: TOPIC_ID } },
+  {
+    type: 'PartitionRecord',
+    data: {
+      partitionId: 0,
+      topicId: TOPIC_ID,
+      replicas: [NODE_ID],
+      isr: [NODE_ID],
+      removingReplicas: [],
+      addingReplicas: [],
+      leader: NODE_ID,
+      leaderRecoveryState: 0,
+      leaderEpoch: 1,
+      partitionEpoch: 0,
+      directories: [],
+      eligibleLeaderReplicas: null,
+      lastKnownElr: null,
+    },
+  },
+]
+
+interface Broker {
+  readonly replicas: ReplicaManager
+  readonly partition: Partition
+}
+
+/** A broker whose only partition may be in either directory. */
+async function start(machine: Machine): Promise<Broker> {
+  const { manager: logs, clocks } = await machine.boot(logConfig(), DIRECTORIES)
+  const config = configOf(NODE_ID)
+  const replicas = new ReplicaManager({
+    nodeId: NODE_ID,
+    clocks,
+    executor: inlineExecutor,
+    logger: silentLogger,
+    logs,
+    topicConfig: (overrides) => config.topicConfig(overrides),
+  })
+  const metadata = new MetadataState('cluster')
+  for (const record of TOPIC) metadata.replay(record)
+  replicas.onMetadataUpdate(metadata.takeDelta(), metadata)
+  return { replicas, partition: replicas.partition('pets', 0) }
+}
+
+/** @param promise told how many records are safe */
+async function tell(machine: Machine, promise: (safe: number) => void): Promise<void> {
+  const { replicas, partition } = await start(machine)
+  const add = async (from: number, to: number): Promise<void> => {
+    for (const value of VALUES.slice(from, to)) {
+      await machine.finish(append(partition.log, batchOf([value]), partition.leaderEpoch))
+    }
+  }
+  const flush = async (safe: number): Promise<void> => {
+    await machine.flush(partition.log)
+    promise(safe)
+  }
+  await add(0, 3)
+  await flush(3)
+  await add(3, 4)
+  const home = replicas.logs.directoryOf(partition.log)
+  const other = replicas.logs.directories.find((each) => each !== home)!
+  replicas.moves.begin(partition, other)
+  await machine.until(() => replicas.logs.directoryOf(partition.log) === other)
+  await add(4, 5)
+  await flush(5)
+  await machine.wait(DELETE_DELAY_MS)
+  await add(5, 6)
+}
+
+async function check(machine: Machine, safe: number, losses: CrashModel): Promise<void> {
+  let before: string | undefined
+  for (let life = 0; life < 2; life++) {
+    const { replicas, partition } = await start(machine)
+    // Where it was on its way, it arrives.
+    await machine.until(() => [...replicas.logs.futures.all()].length === 0)
+    const values = valuesIn(await checkConsistent(machine, partition.log)).join()
+    const count = values === '' ? 0 : values.split(',').length
+    if (values !== VALUES.slice(0, count).join()) throw new Error(`there is ${values}`)
+    if (count < safe) throw new Error(`there is ${values}, of ${safe} safe records`)
+    if (before !== undefined && values !== before) throw new Error(`${values}, before ${before}`)
+    before = values
+    await machine.flush(partition.log)
+    machine.crash(losses)
+  }
+}
+
+/** A log goes to another directory. */
+export const moveStory: Story<number> = { name: 'a move to another directory', tell, check }

@@ -1,0 +1,4 @@
+import t from 'tap'
+import { testChaos } from '../chaos/run.js'
+
+testChaos(t, 60 * Number(process.env.SOAK_CHAOS_MINUTES ?? 10))

@@ -1,0 +1,73 @@
+import { readFileSync } from 'node:fs'
+import t from 'tap'
+import { compatibility } from '../../scripts/docs/compatibility.js'
+import { settings } from '../../scripts/docs/settings.js'
+import { runClientCommand } from '../../src/cli/commands/run.js'
+import { COMMAND_NAMES, loadDefinition, parseCommandLine } from '../../src/cli/program.js'
+
+t.test('COMPATIBILITY.md is up to date (npm run compatibility)', async (t) => {
+  t.equal(readFileSync('COMPATIBILITY.md', 'utf8'), await compatibility())
+})
+
+t.test('docs/settings.md is up to date (npm run settings)', (t) => {
+  t.equal(readFileSync('docs/settings.md', 'utf8'), settings())
+  t.end()
+})
+
+t.test('docs/command.md covers every command and option, with valid examples', async (t) => {
+  const page = readFileSync('docs/command.md', 'utf8')
+  const documented = new Set([...page.matchAll(/^\|.*$/gm)].flatMap(([row]) => codeIn(row)))
+  const named = new Set([...page.matchAll(FIRST_CELL)].flatMap(([, cell]) => codeIn(cell!)))
+  const examples = [...page.matchAll(EXAMPLE)].map(([, words]) => wordsOf(words!))
+
+  const definitions = await Promise.all(COMMAND_NAMES.map(loadDefinition))
+  const forms = definitions
+    .flatMap((definition) => definition.forms)
+    .map(({ words, args = [] }) => ['samsa', words, ...args].join(' '))
+  const options = definitions
+    .flatMap(({ forms, common }) => [common, ...forms.map((form) => form.options ?? {})])
+    .flatMap((each) => Object.entries(each))
+    .map(([name, { value = '', preset }]) => `--${name} ${preset ? `[${value}]` : value}`.trim())
+  for (const what of [...forms, ...options]) t.ok(documented.has(what), `${what} is documented`)
+  for (const what of named) {
+    if (what.startsWith('--')) t.ok(options.includes(what), `there is ${what}`)
+    if (what.startsWith('samsa ')) {
+      t.ok(
+        forms.some((form) => form.startsWith(what)),
+        `there is ${what}`,
+      )
+    }
+  }
+
+  const used = new Set(examples.flat())
+  for (const option of options)
+    t.ok(used.has(option.split(/[ [=]/)[0]!), `${option} has an example`)
+  for (const words of examples) {
+    const invocation = await parseCommandLine(words)
+    if (invocation.kind !== 'client' || /--(control|bootstrap)/.test(words.join(' '))) continue
+    if (ASK_NOBODY.includes(words[0]!)) continue
+    const run = runClientCommand(invocation, environment, () => {})
+    if (words[0] === 'status') await t.resolves(run)
+    // Which is asked once everything else is understood.
+    else await t.rejects(run, { message: NOBODY }, words.join(' '))
+  }
+})
+
+/** Commands that ask no broker of their own; other tests run them. */
+const ASK_NOBODY = ['explore', 'lab', 'decode', 'tap', 'format']
+
+/** Everything is understood, but there is nobody to ask. */
+const NOBODY = /^no control API specified|^no address|^no broker is running/
+const environment = { SAMSA_BOOTSTRAP: 'no address', XDG_STATE_HOME: '/nowhere' }
+
+/** Of a shell: perhaps with a variable before it, `&` or a comment behind. */
+const EXAMPLE = /^(?:\w+=\S+ |nohup )?samsa\b(.*?)(?: &)?(?: {2,}#.*)?$/gm
+
+/** Of a row in a table: the others may name commands and options that are told of elsewhere. */
+const FIRST_CELL = /^\|((?:\\\||[^|\n])*)\|/gm
+
+const wordsOf = (text: string): string[] =>
+  (text.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replace(/^'|'$/g, ''))
+
+const codeIn = (text: string): string[] =>
+  [...text.matchAll(/`([^`]+)`/g)].map(([, code]) => code!.replaceAll('\\|', '|'))

@@ -1,0 +1,110 @@
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { Kafka, logLevel } from 'kafkajs'
+import t from 'tap'
+import { isAlive } from '../../../src/env/process/processes.js'
+import { Samsa } from '../../support/samsa-command.js'
+import { temporaryDirectory } from '../../support/teardown.js'
+import { until } from '../../support/until.js'
+
+const CONSOLE = /^its console is at (http:\/\/127\.0\.0\.1:\d+)\/console\/$/m
+
+const consoleOf = (samsa: Samsa) => until(() => CONSOLE.exec(samsa.stdout)?.[1], 'its console')
+
+// biome-ignore lint/suspicious/noExplicitAny: its shape is what the API describes
+async function ask(url: string, method = 'GET', body?: object): Promise<any> {
+  const headers = { 'content-type': 'application/json' }
+  const init = body === undefined ? {} : { headers, body: JSON.stringify(body) }
+  const response = await fetch(url, { method, ...init })
+  if (!response.ok) throw new Error(`${method} ${url}: ${response.status} ${await response.text()}`)
+  return response.json()
+}
+
+t.test('the console shows and controls a running broker', async (t) => {
+  const directory = temporaryDirectory(t)
+  const seed = { topics: { orders: { partitions: 2, records: [{ value: 'seeded' }] } } }
+  writeFileSync(join(directory, 'seed.json'), JSON.stringify(seed))
+  const samsa = new Samsa(t, directory, ['--memory', '--port', '0', '--seed', 'seed.json'])
+  const { port } = await samsa.ready()
+  const url = await consoleOf(samsa)
+  const kafka = new Kafka({ brokers: [`localhost:${port}`], logLevel: logLevel.NOTHING })
+  const producer = kafka.producer()
+  const consumer = kafka.consumer({ groupId: 'readers' })
+  t.teardown(() => Promise.all([producer.disconnect(), consumer.disconnect()]))
+  await producer.connect()
+  await consumer.connect()
+  await consumer.subscribe({ topic: 'orders', fromBeginning: true })
+  const read: string[] = []
+  await consumer.run({
+    eachMessage: async ({ message }) => {
+      read.push(`${message.value}`)
+    },
+  })
+  const send = (value: string) => producer.send({ topic: 'orders', messages: [{ value }] })
+  await send('before')
+  await until(() => read.includes('before'), 'the first record')
+
+  t.match(await ask(`${url}/console/api/about`), { kafka: `127.0.0.1:${port}`, has: ['controls'] })
+  t.strictSame((await ask(`${url}/journal`)).entries, [], 'it begins when somebody looks')
+  await send('seen')
+  await until(() => read.includes('seen'), 'the second record')
+  const { entries } = await ask(`${url}/journal?api=Produce`)
+  t.equal(entries.length, 1)
+
+  await ask(`${url}/faults`, 'POST', {
+    kind: 'error',
+    api: 'Produce',
+    error: 'NOT_LEADER_OR_FOLLOWER',
+    times: 1,
+  })
+  await send('again')
+  const struck = await ask(`${url}/journal?api=Produce&error=NOT_LEADER_OR_FOLLOWER`)
+  t.equal(struck.entries.length, 1, 'the fault has struck')
+  await ask(`${url}/restart`, 'POST')
+  await send('restarted')
+  await until(() => read.includes('restarted'), 'a record after the restart')
+  await ask(`${url}/reset`, 'POST')
+  const { topics } = await ask(`${url}/topics`)
+  t.strictSame(topics, [{ name: 'orders', partitionCount: 2, messageCount: 1 }], 'as it began')
+  // A client that looks for a broker which is gone may do so for long.
+  await Promise.all([producer.disconnect(), consumer.disconnect()])
+  t.equal(await samsa.kill('SIGTERM'), 143)
+})
+
+t.test('samsa console finds the console of a broker by its client port', async (t) => {
+  const directory = temporaryDirectory(t)
+  const environment = { XDG_STATE_HOME: join(directory, 'state'), DISPLAY: '', WAYLAND_DISPLAY: '' }
+  const told = async (...args: string[]) => {
+    const command = new Samsa(t, directory, args, environment)
+    await command.ended()
+    return command
+  }
+  const started = await told('start', '--background', '--memory', '--port', '0', '--user', 'a:b')
+  const [, port] = /ready at \S+:(\d+),/.exec(started.stdout)!
+  const states = readdirSync(join(directory, 'state/samsa'))
+    .map((name) => join(directory, 'state/samsa', name, 'state.json'))
+    .filter(existsSync)
+    .map((file) => readFileSync(file, 'utf8'))
+  const { pid } = JSON.parse(states[0]!)
+  t.teardown(() => isAlive(pid) && process.kill(pid, 'SIGKILL'))
+  t.notMatch(states[0], /token=/, 'files that others can read have no token')
+  const [, url] = /^its console is at (\S+\?token=\S+)$/m.exec(started.stdout)!
+  const found = await told('console', '--bootstrap', `localhost:${port}`)
+  t.equal(found.stdout, `${url}\n`)
+  t.equal((await fetch(url!)).status, 200)
+  t.match(await told('stop'), { exitCode: 0 })
+  const gone = await told('console', '--bootstrap', `localhost:${port}`)
+  t.match(gone, { exitCode: 1, stderr: /^samsa: no samsa broker with a console found at/ })
+  const without = new Samsa(t, directory, ['--memory', '--port', '0', '--no-console'])
+  await without.ready()
+  t.match(without.stdout, /^samsa is ready at localhost:\d+, its data in memory\n$/)
+  const controlled = new Samsa(t, directory, [
+    ...['--memory', '--port', '0', '--no-console', '--control-port', '0'],
+  ])
+  await controlled.ready()
+  // All that it prints has come by then.
+  await controlled.kill('SIGTERM')
+  t.match(controlled.stdout, /^samsa is ready at .+\nits control API is at http:\S+\n$/)
+  const wrong = await told('start', '--control-port', '0', '--console-port', '0')
+  t.match(wrong, { exitCode: 2, stderr: /--console-port cannot be used with --control-port/ })
+})

@@ -1,0 +1,101 @@
+import { once } from 'node:events'
+import { type AddressInfo, createServer } from 'node:net'
+import t from 'tap'
+import { freePorts } from '../../support/ports.js'
+import { run } from '../../support/run.js'
+import { Samsa } from '../../support/samsa-command.js'
+import { temporaryDirectory } from '../../support/teardown.js'
+import { until } from '../../support/until.js'
+
+const IMAGE = 'docker/image/usr/local'
+const SIGTERM_EXIT_CODE = 143
+
+t.test('brokers of ZooKeeper mode form a cluster from a list of voters', async (t) => {
+  const ports = await freePorts(6)
+  const voters = [1, 2, 3].map((id) => `${id}@127.0.0.1:${ports[id + 2]}`).join(',')
+  const start = (id: number) =>
+    new Samsa(t, temporaryDirectory(t), ['--container', '--no-console', '--data-dir', '.'], {
+      KAFKA_BROKER_ID: String(id),
+      KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181',
+      KAFKA_LISTENERS: `PLAINTEXT://127.0.0.1:${ports[id - 1]},CONTROLLER://127.0.0.1:${ports[id + 2]}`,
+      KAFKA_CONTROLLER_QUORUM_VOTERS: voters,
+      KAFKA_CREATE_TOPICS: 'orders:2:3,state:1:1',
+    })
+  const brokers = [start(1), start(2)]
+  for (const broker of brokers) await broker.ready()
+  t.match(brokers[0]!.stderr, /topic orders will be created when the cluster has enough brokers/)
+  brokers.push(start(3))
+  await until(async () => {
+    const describe = ['--bootstrap-server', `127.0.0.1:${ports[0]}`, '--describe']
+    const tool = new Samsa(t, '.', ['tool', 'kafka-topics', ...describe])
+    await tool.ended()
+    return /Topic: orders\t.*PartitionCount: 2\tReplicationFactor: 3/.test(tool.stdout)
+  }, 'the topic with three replicas')
+  await brokers[2]!.ready()
+  for (const broker of brokers) t.equal(await broker.kill('SIGTERM'), SIGTERM_EXIT_CODE)
+  t.match(brokers[2]!.stderr, /Controlled shutdown timed out after 4000 ms/)
+})
+
+t.test('nc and netstat report whether a port is open', async (t) => {
+  const server = createServer((socket) => {
+    socket.on('error', () => {}).once('data', (data) => socket.end(`got ${data}`))
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const { port } = server.address() as AddressInfo
+  const nc = (line: string, input = '') =>
+    run(`${IMAGE}/bin/nc`, line.replace('@', `127.0.0.1 ${port}`).split(' '), { input })
+  const forms = ['-z @', '-z -w 2 @', '-v -z @', '-vzw2 @', '-w 1 @ -zv']
+  for (const form of forms) t.equal((await nc(form)).code, 0, form)
+  t.match(await nc('@', 'ruok'), { code: 0, stdout: 'got ruok' })
+  t.match(await nc('-l @'), { code: 2, stderr: /-l is not supported/ })
+  t.match((await run(`${IMAGE}/bin/netstat`, ['-ltn'])).stdout, ` 127.0.0.1:${port} `)
+  await once(server.close(), 'close')
+  for (const form of forms) t.equal((await nc(form)).code, 1, form)
+})
+
+const sourced = (file: string, script: string, env: Readonly<Record<string, string>>) =>
+  run('bash', ['-ec', `. ${IMAGE}/lib/samsa/${file}; ${script}`], { env })
+
+t.test("in a broker's container, --zookeeper refers to that broker", async (t) => {
+  const script = `replace_zookeeper_option -b --list --zookeeper zk:2181; echo "\${arguments[@]}"`
+  const replaced = async (env: Readonly<Record<string, string>>) =>
+    (await sourced('zookeeper-option.sh', script, env)).stdout.trim()
+  const broker = { KAFKA_ZOOKEEPER_CONNECT: 'zk:2181', KAFKA_ADVERTISED_HOST_NAME: 'kafka' }
+  t.match(await sourced('zookeeper-option.sh', script, { KAFKA_ZOOKEEPER_CONNECT: 'ignored' }), {
+    code: 1,
+    stderr: /Replace --zookeeper with -b/,
+  })
+  t.equal(await replaced(broker), '--list -b localhost:9092')
+  const listeners = {
+    KAFKA_ADVERTISED_LISTENERS: 'OUT://host:1,IN://kafka:2',
+    KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'OUT:SASL_PLAINTEXT, IN:PLAINTEXT',
+  }
+  t.equal(await replaced({ ...broker, ...listeners }), '--list -b localhost:2')
+})
+
+t.test('SCRAM users for ZooKeeper are converted to --add-scram values', async (t) => {
+  const converted = (configs: string) =>
+    sourced(
+      'zookeeper-option.sh',
+      `scram_users --zookeeper zk --alter --add-config '${configs}' --entity-name=a`,
+      {},
+    )
+  t.match(
+    await converted('SCRAM-SHA-256=[iterations=8192,password=b],SCRAM-SHA-512=[password=c]'),
+    {
+      code: 0,
+      stdout:
+        'SCRAM-SHA-256=[name=a,iterations=8192,password=b]\nSCRAM-SHA-512=[name=a,password=c]\n',
+    },
+  )
+  t.equal((await converted('SCRAM-SHA-256=[password=b],producer_byte_rate=1')).code, 1)
+})
+
+t.test('variables are computed by commands', async (t) => {
+  const script = 'echo "$KAFKA_BROKER_ID $KAFKA_LISTENERS"'
+  const env = { BROKER_ID_COMMAND: 'echo 7', KAFKA_LISTENERS: 'A://_{HOSTNAME_COMMAND}:1' }
+  const computed = (HOSTNAME_COMMAND: string) =>
+    sourced('command-variables.sh', script, { ...env, HOSTNAME_COMMAND })
+  t.match(await computed('echo kafka'), { code: 0, stdout: '7 A://kafka:1\n' })
+  t.match(await computed('false'), { code: 1, stderr: /Replace _{HOSTNAME_COMMAND} in KAFKA_LIST/ })
+})

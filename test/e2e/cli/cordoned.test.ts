@@ -1,0 +1,73 @@
+import { join } from 'node:path'
+import t from 'tap'
+import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { type ErrorCode, errorName } from '../../../src/protocol/errors.js'
+import { ask, Samsa } from '../../support/samsa-command.js'
+import { temporaryDirectory } from '../../support/teardown.js'
+import { until } from '../../support/until.js'
+
+const CORDONED = 'cordoned.log.dirs'
+const BROKER = 4
+
+// What Apache Kafka 4.4.0 answers to the same requests.
+t.test('cordoned log directories receive no new partitions', async (t) => {
+  const directory = temporaryDirectory(t)
+  const [a, b] = ['a', 'b'].map((name) => join(directory, name)) as [string, string]
+  const broker = new Samsa(t, directory, ['--port', '0', '--set', `log.dirs=${a},${b}`])
+  const { port } = await broker.ready()
+
+  const cordon = async (value: string, resourceName = '1') => {
+    const configs = [{ name: CORDONED, configOperation: 0, value }]
+    const resources = [{ resourceType: BROKER, resourceName, configs }]
+    const body = { resources, validateOnly: false }
+    const { responses } = await ask(port, ApiKey.IncrementalAlterConfigs, 1, body)
+    const [answer] = responses as [{ errorCode: ErrorCode; errorMessage: string | null }]
+    return answer.errorMessage ?? errorName(answer.errorCode)
+  }
+  const described = async () => {
+    const { results } = await ask(port, ApiKey.DescribeLogDirs, 5, { topics: null })
+    return results as { logDir: string; isCordoned: boolean; topics: { name: string }[] }[]
+  }
+  const areCordoned = (...paths: string[]) =>
+    until(async () => {
+      const cordoned = (await described()).filter(({ isCordoned }) => isCordoned)
+      return `${cordoned.map(({ logDir }) => logDir)}` === `${paths}`
+    }, `${paths} to be cordoned`)
+  const create = async (name: string, assignments: object[] = []) => {
+    const counts = assignments.length > 0 ? -1 : 1
+    const topic = { name, numPartitions: counts, replicationFactor: counts, configs: [] }
+    const body = { topics: [{ ...topic, assignments }], timeoutMs: 30_000, validateOnly: false }
+    const { topics } = await ask(port, ApiKey.CreateTopics, 7, body)
+    return errorName((topics as [{ errorCode: ErrorCode }])[0].errorCode)
+  }
+  const move = async (name: string, path: string) => {
+    const dirs = [{ path, topics: [{ name, partitions: [0] }] }]
+    const { results } = await ask(port, ApiKey.AlterReplicaLogDirs, 2, { dirs })
+    const [{ partitions }] = results as [{ partitions: [{ errorCode: ErrorCode }] }]
+    return errorName(partitions[0].errorCode)
+  }
+
+  t.match(await cordon(`${a},/nowhere`), /must be present in log\.dirs .*: \/nowhere$/)
+  t.match(await cordon(`*,${a}`), /When cordoned\.log\.dirs is set to \*/)
+  t.match(await cordon('*', ''), /^Cannot update these configs at default cluster level/)
+  t.equal(await cordon(a), 'NONE')
+  await areCordoned(a)
+  t.equal(await create('second'), 'NONE')
+  t.equal(await move('second', a), 'INVALID_REPLICA_ASSIGNMENT')
+  const [, there] = await described()
+  t.strictSame(
+    there!.topics.map(({ name }) => name),
+    ['second'],
+  )
+
+  t.equal(await cordon('*'), 'NONE')
+  await areCordoned(a, b)
+  t.equal(await create('third'), 'INVALID_REPLICATION_FACTOR')
+  t.equal(
+    await create('assigned', [{ partitionIndex: 0, brokerIds: [1] }]),
+    'INVALID_REPLICA_ASSIGNMENT',
+  )
+  t.equal(await cordon(''), 'NONE')
+  await areCordoned()
+  t.equal(await create('third'), 'NONE')
+})

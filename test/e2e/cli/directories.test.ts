@@ -1,0 +1,205 @@
+import { once } from 'node:events'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { connect } from 'node:net'
+import { join } from 'node:path'
+import t from 'tap'
+import { encodeRecord, type NewRecord } from '../../../src/metadata/record.js'
+import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { ErrorCode } from '../../../src/protocol/errors.js'
+import { updateChecksum } from '../../../src/protocol/records/batch.js'
+import { buildDataBatch } from '../../../src/raft/records.js'
+import { freePort } from '../../support/ports.js'
+import { ask, Samsa, samsa } from '../../support/samsa-command.js'
+import { batchOf } from '../../support/storage/storage-fixture.js'
+import { temporaryDirectory } from '../../support/teardown.js'
+import { until } from '../../support/until.js'
+
+const CLUSTER_ID = 'IAAAAAAAQACAAAAAAAAAAQ'
+const DIRECTORY_ID = 'EAAAAAAAQACAAAAAAAAAAQ'
+const TOPICS = { apple: 'caWaUYloT4uTfgAAAAADlg', raspberry: 'caWaUYloT4uTfgAAAAAF1A' }
+const UNKNOWN_ID = 'caWaUYloT4uTfgAAAAAAAA'
+const LOG = '00000000000000000000.log'
+
+function partition(topicId: string, partitionId: number): NewRecord {
+  return {
+    type: 'PartitionRecord',
+    version: 1,
+    data: {
+      ...{
+        partitionId,
+        topicId,
+        replicas: [1],
+        isr: [1],
+        removingReplicas: [],
+        addingReplicas: [],
+      },
+      ...{ leader: 1, leaderEpoch: 0, partitionEpoch: 0, directories: [DIRECTORY_ID] },
+    },
+  }
+}
+
+/** A batch of one record, whose number of headers is -1: some take it for an unsigned varint. */
+function withFewerThanNoHeaders(batch: Buffer): Buffer {
+  batch[batch.length - 1] = 1
+  updateChecksum(batch, 0)
+  return batch
+}
+
+/**
+ * A directory as courses make it that teach how to write a broker, for their students' and for Apache
+ * Kafka: no checkpoints or indexes, metadata from offset 1 on, and uuids with padding.
+ */
+function makeCourseDirectory(data: string): void {
+  const topic = (name: keyof typeof TOPICS): NewRecord => {
+    return { type: 'TopicRecord', version: 0, data: { name, topicId: TOPICS[name] } }
+  }
+  const level = { name: 'metadata.version', featureLevel: 20 }
+  const batches: NewRecord[][] = [
+    [{ type: 'FeatureLevelRecord', version: 0, data: level }],
+    [topic('apple'), partition(TOPICS.apple, 0)],
+    [topic('raspberry'), partition(TOPICS.raspberry, 0), partition(TOPICS.raspberry, 1)],
+  ]
+  let baseOffset = 1
+  const metadata = batches.map((records) => {
+    const place = { baseOffset, epoch: 1, timestampMs: 1_726_045_943_832 }
+    baseOffset += records.length
+    return buildDataBatch(records.map(encodeRecord), place)
+  })
+  const write = (log: string, topicId: string, bytes: Buffer): void => {
+    mkdirSync(join(data, log), { recursive: true })
+    writeFileSync(join(data, log, 'partition.metadata'), `version: 0\ntopic_id: ${topicId}`)
+    writeFileSync(join(data, log, LOG), bytes)
+  }
+  write('__cluster_metadata-0', 'AAAAAAAAAAAAAAAAAAAAAQ', Buffer.concat(metadata))
+  write('apple-0', `${TOPICS.apple}==`, withFewerThanNoHeaders(batchOf(['pear'])))
+  write('raspberry-0', `${TOPICS.raspberry}==`, batchOf(['orange']))
+  write('raspberry-1', `${TOPICS.raspberry}==`, Buffer.concat([batchOf(['mango'])]))
+  const properties = [
+    `cluster.id=${CLUSTER_ID}`,
+    `directory.id=${DIRECTORY_ID}==`,
+    ...['node.id=1', 'version=1'],
+  ]
+  writeFileSync(join(data, 'meta.properties'), `#\n${properties.join('\n')}\n`)
+  writeFileSync(join(data, '.kafka_cleanshutdown'), '{"version":0,"brokerEpoch":10}')
+}
+
+const describeTopics = async (port: number, ...names: string[]): Promise<unknown[]> => {
+  const answer = await ask(port, ApiKey.DescribeTopicPartitions, 0, {
+    topics: names.map((name) => ({ name })),
+    responsePartitionLimit: 100,
+    cursor: null,
+  })
+  return (answer.topics as { errorCode: number; topicId: string; partitions: unknown[] }[]).map(
+    ({ errorCode, topicId, partitions }) => [errorCode, topicId, partitions.length],
+  )
+}
+
+/** @returns of each partition its error, its high watermark and its values */
+async function fetch(port: number, ...asked: [topicId: string, partition: number][]) {
+  const { responses } = await ask(port, ApiKey.Fetch, 16, {
+    ...{ maxWaitMs: 500, minBytes: 1, maxBytes: 1e6, isolationLevel: 0 },
+    ...{ sessionId: 0, sessionEpoch: 0, forgottenTopicsData: [], rackId: '' },
+    topics: asked.map(([topicId, partition]) => ({
+      topicId,
+      partitions: [{ partition, fetchOffset: 0, partitionMaxBytes: 1e6 }],
+    })),
+  })
+  type Partition = { errorCode: number; highWatermark: number; records: Buffer | null }
+  return (responses as { partitions: Partition[] }[]).flatMap(({ partitions }) =>
+    partitions.map(({ errorCode, highWatermark, records }) => {
+      const text = Buffer.from(records ?? []).toString('latin1')
+      return [errorCode, highWatermark, text.match(/pear|orange|mango|new/g)]
+    }),
+  )
+}
+
+/** Appends a record to each of the partitions. @returns their errors and offsets */
+async function produce(port: number, name: string, partitions: readonly number[]) {
+  const { responses } = await ask(port, ApiKey.Produce, 11, {
+    ...{ transactionalId: null, acks: -1, timeoutMs: 10_000 },
+    topicData: [
+      { name, partitionData: partitions.map((index) => ({ index, records: batchOf(['new']) })) },
+    ],
+  })
+  type Partition = { errorCode: number; baseOffset: number }
+  return (responses as { partitionResponses: Partition[] }[]).flatMap(({ partitionResponses }) =>
+    partitionResponses.map(({ errorCode, baseOffset }) => [errorCode, baseOffset]),
+  )
+}
+
+t.test('the data directory and requests of a build-your-own-Kafka course are served', async (t) => {
+  const directory = temporaryDirectory(t)
+  const data = join(directory, 'kraft-combined-logs')
+  makeCourseDirectory(data)
+  const controllerPort = await freePort()
+  const lines = [
+    ...['process.roles=broker,controller', 'node.id=1', 'controller.listener.names=CONTROLLER'],
+    ...[`controller.quorum.voters=1@localhost:${controllerPort}`, `log.dirs=${data}`],
+    `listeners=PLAINTEXT://localhost:0,CONTROLLER://localhost:${controllerPort}`,
+  ]
+  const file = join(directory, 'server.properties')
+  writeFileSync(file, lines.join('\n'))
+  const { apple, raspberry } = TOPICS
+  const client = { clientSoftwareName: 'course', clientSoftwareVersion: '1' }
+  for (const [run, args] of [[file], ['start', file]].entries()) {
+    const broker = new Samsa(t, directory, args)
+    const { port } = await broker.ready()
+    t.match(await ask(port, ApiKey.ApiVersions, 4, client), { errorCode: 0 })
+    t.strictSame(await describeTopics(port, 'raspberry', 'nothing', 'apple'), [
+      [0, apple, 1],
+      [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'AAAAAAAAAAAAAAAAAAAAAA', 0],
+      [0, raspberry, 2],
+    ])
+    t.strictSame(await fetch(port), [])
+    const [unknown] = await fetch(port, [UNKNOWN_ID, 0])
+    t.equal(unknown![0], ErrorCode.UNKNOWN_TOPIC_ID)
+    const added = Array.from({ length: run }, () => 'new')
+    t.strictSame(await fetch(port, [apple, 0], [raspberry, 1]), [
+      [0, 1 + run, ['pear', ...added]],
+      [0, 1, ['mango']],
+    ])
+    const shown = await samsa(t, directory, 'records', 'apple', '--bootstrap', `127.0.0.1:${port}`)
+    t.match(shown.stdout, /\bpear\b/)
+    t.strictSame(await produce(port, 'apple', [0, 1]), [
+      [0, 1 + run],
+      [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, -1],
+    ])
+    await broker.kill('SIGTERM')
+  }
+})
+
+t.test(
+  'partitions and clients may exceed the open file limit',
+  { skip: process.platform === 'win32' && 'Windows has no ulimit' },
+  async (t) => {
+    const directory = temporaryDirectory(t)
+    const limited = ['sh', '-c', 'ulimit -n 160 && exec "$0" "$@"', process.execPath]
+    const partitions = Array.from({ length: 200 }, (_, i) => i)
+    const start = () => new Samsa(t, directory, ['--port', '0'], {}, limited)
+    const broker = start()
+    const { host, port } = await broker.ready()
+    const topic = { name: 'many', numPartitions: 200, replicationFactor: 1 }
+    await ask(port, ApiKey.CreateTopics, 7, {
+      topics: [{ ...topic, assignments: [], configs: [] }],
+      timeoutMs: 10_000,
+    })
+    const written = (offset: number) => partitions.map(() => [0, offset])
+    t.strictSame(await produce(port, 'many', partitions), written(0))
+    // More than there is room for: those that are too many wait, or are closed.
+    const sockets = Array.from({ length: 200 }, () => connect(port, host).on('error', () => {}))
+    t.teardown(() => sockets.map((socket) => socket.destroy()))
+    await until(() => /Reached the open file limit/.test(broker.stderr), 'the limit to be reached')
+    await Promise.all(sockets.map((socket) => socket.destroy().closed || once(socket, 'close')))
+    // Until the broker has seen that they are gone, it may close further ones.
+    const client = { clientSoftwareName: 'late', clientSoftwareVersion: '1' }
+    await until(
+      () => ask(port, ApiKey.ApiVersions, 4, client).catch(() => false),
+      'room for a client',
+    )
+    t.strictSame(await produce(port, 'many', partitions), written(1))
+    t.equal(await broker.kill('SIGTERM'), 143)
+    t.notMatch(broker.stderr, /EMFILE|offline/)
+    const again = start()
+    t.strictSame(await produce((await again.ready()).port, 'many', partitions), written(2))
+  },
+)

@@ -1,0 +1,248 @@
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { createServer, type Socket } from 'node:net'
+import { connect as connectTls } from 'node:tls'
+import type { Test as Tap } from 'tap'
+import { systemRandom } from '../../../src/env/random.js'
+import { FrameReader } from '../../../src/network/frame-reader.js'
+import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { apis } from '../../../src/protocol/apis.js'
+import { encode } from '../../../src/protocol/codec/index.js'
+import { Authority } from '../../../src/security/authority/authority.js'
+import { scramClient } from '../../../src/security/sasl/scram/client.js'
+import { saltedPassword } from '../../../src/security/sasl/scram/formulas.js'
+import { ScramMechanism } from '../../../src/security/sasl/scram/mechanism.js'
+import { freePort } from '../../support/ports.js'
+import { until } from '../../support/until.js'
+import { type Answer, WireClient } from '../../support/wire-client.js'
+import { drained, hostile, MEGABYTE, sizeOnly, survive, withHeader } from './hostile.js'
+
+const AT_A_TIME = 200
+const GIANTS = 50
+const GIANT_BYTES = 50 * MEGABYTE
+const DEAF_CLIENTS = 20
+/** Their answers have tens of KB. */
+const DEAF_REQUESTS = 300
+const BROKER = 4
+const SASL_AUTHENTICATION_FAILED = 58
+/** Longer than a broker takes to answer a failed login. */
+const LOGIN_TIMEOUT_MS = 60_000
+
+interface Ports {
+  readonly open: number
+  readonly tls: number
+  readonly login: number
+  readonly safe: number
+}
+
+const LOGIN = 'org.apache.kafka.common.security'
+
+/** A listener of each kind. @returns arguments of the command */
+function listeners({ open, tls, login, safe }: Ports): string[] {
+  const authority = Authority.create()
+  const { key, certificate } = authority.forServer(['127.0.0.1'])
+  const oneLine = (pem: string) => pem.replaceAll('\n', ' ')
+  const all = `PLAINTEXT://127.0.0.1:${open},SSL://127.0.0.1:${tls},SASL_PLAINTEXT://127.0.0.1:${login},SASL_SSL://127.0.0.1:${safe}`
+  const mechanisms = ['sasl_plaintext', 'sasl_ssl'].flatMap((name) => [
+    `listener.name.${name}.plain.sasl.jaas.config=${LOGIN}.plain.PlainLoginModule required user_alice="secret";`,
+    `listener.name.${name}.scram-sha-256.sasl.jaas.config=${LOGIN}.scram.ScramLoginModule required;`,
+  ])
+  return [
+    `listeners=${all}`,
+    `advertised.listeners=${all}`,
+    'ssl.keystore.type=PEM',
+    `ssl.keystore.key=${oneLine(key)}`,
+    `ssl.keystore.certificate.chain=${oneLine(certificate)}`,
+    'sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256',
+    ...mechanisms,
+  ].flatMap((setting) => ['--set', setting])
+}
+
+const MECHANISM = 'SCRAM-SHA-256'
+const PASSWORD = 'secret'
+
+/** Does something so many times, some of them at once. */
+async function repeat(times: number, action: () => Promise<unknown>): Promise<void> {
+  let left = times
+  const work = async () => {
+    while (left-- > 0) await action()
+  }
+  await Promise.all(Array.from({ length: Math.min(times, AT_A_TIME) }, work))
+}
+
+/** What a client of TLS says first. */
+async function clientHello(): Promise<Buffer> {
+  const server = createServer().listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const { port } = server.address() as { port: number }
+  const client = connectTls(port, '127.0.0.1').on('error', () => {})
+  const [socket] = (await once(server, 'connection')) as [Socket]
+  const [hello] = (await once(socket, 'data')) as [Buffer]
+  client.destroy()
+  server.close()
+  return hello
+}
+
+/** Speaks TLS where nobody does, and the other way round. */
+async function wrongProtocol({ tls, safe, open, login }: Ports, times: number): Promise<void> {
+  const hello = await clientHello()
+  const request = withHeader(ApiKey.ApiVersions, 0, Buffer.alloc(0))
+  const wrong = [
+    ...[tls, safe].map((port) => ({ port, bytes: request })),
+    ...[open, login].map((port) => ({ port, bytes: hello })),
+  ]
+  await Promise.all(
+    wrong.map(({ port, bytes }) =>
+      repeat(times, async () => {
+        const socket = await hostile(port)
+        const closed = once(socket, 'close')
+        socket.write(bytes)
+        await closed
+      }),
+    ),
+  )
+}
+
+/** Begins handshakes, some in the middle of a message, and says no more. */
+async function halfHandshakes({ safe }: Ports, times: number): Promise<void> {
+  const hello = await clientHello()
+  const sockets: Socket[] = []
+  await repeat(times, async () => {
+    const socket = await hostile(safe)
+    sockets.push(socket)
+    socket.write(sockets.length % 2 === 0 ? hello : hello.subarray(0, sockets.length % 100))
+  })
+  for (const socket of sockets) socket.destroy()
+}
+
+const send = (client: WireClient, api: number, version: number, body: object): Promise<Answer> =>
+  client.send(api, version, body, { timeoutMs: LOGIN_TIMEOUT_MS })
+
+const handshake = (client: WireClient, mechanism: string) =>
+  send(client, ApiKey.SaslHandshake, 1, { mechanism })
+
+const authenticate = (client: WireClient, authBytes: Buffer) =>
+  send(client, ApiKey.SaslAuthenticate, 2, { authBytes })
+
+const answerOf = (answer: Answer): Record<string, unknown> =>
+  answer.kind === 'response' ? answer.body : { errorCode: answer.kind }
+
+/** Sends much before anybody knows who it is: tokens, and frames that announce even more. */
+async function giants({ login }: Ports, times: number): Promise<void> {
+  const piece = Buffer.alloc(MEGABYTE, 'x')
+  await repeat(times, async () => {
+    const socket = await hostile(login)
+    socket.write(sizeOnly(GIANT_BYTES))
+    for (let sent = 0; sent < GIANT_BYTES && !socket.destroyed; sent += piece.length) {
+      if (!socket.write(piece)) await drained(socket)
+    }
+    socket.destroy()
+  })
+  await repeat(times, async () => {
+    const client = new WireClient('127.0.0.1', login)
+    await handshake(client, 'PLAIN')
+    await authenticate(client, Buffer.alloc(400_000, 'x'))
+    client.close()
+  })
+}
+
+/** Fails to log in, again and again. */
+async function failedLogins({ login }: Ports, times: number): Promise<void> {
+  await repeat(times, async () => {
+    const client = new WireClient('127.0.0.1', login)
+    await handshake(client, 'PLAIN')
+    await authenticate(client, Buffer.from(`\0alice\0${randomBytes(8).toString('hex')}`))
+    client.close()
+  })
+}
+
+/** Makes a user, hears how she logs in, and says the same again. */
+async function replay(t: Tap, { open, login }: Ports): Promise<void> {
+  const admin = new WireClient('127.0.0.1', open)
+  const salt = { salt: randomBytes(16), iterations: 4096 }
+  const upsertion = {
+    ...{ name: 'alice', mechanism: ScramMechanism[MECHANISM].type, ...salt },
+    saltedPassword: await saltedPassword(MECHANISM, PASSWORD, salt),
+  }
+  const users = { deletions: [], upsertions: [upsertion] }
+  await send(admin, ApiKey.AlterUserScramCredentials, 0, users)
+  admin.close()
+
+  const said: Buffer[] = []
+  const alice = new WireClient('127.0.0.1', login)
+  const user = { mechanism: MECHANISM, user: 'alice', password: PASSWORD, isToken: false } as const
+  const exchange = scramClient({ ...user, random: systemRandom })
+  await handshake(alice, MECHANISM)
+  let heard: Buffer | undefined
+  for (;;) {
+    const next = await exchange.next(heard)
+    if (next === undefined) break
+    said.push(next)
+    const answer = answerOf(await authenticate(alice, next))
+    t.equal(answer.errorCode, 0, 'alice logs in')
+    heard = answer.authBytes as Buffer
+  }
+  alice.close()
+
+  const mallory = new WireClient('127.0.0.1', login)
+  await handshake(mallory, MECHANISM)
+  const [first, final] = said as [Buffer, Buffer]
+  t.equal(answerOf(await authenticate(mallory, first)).errorCode, 0)
+  t.equal(answerOf(await authenticate(mallory, final)).errorCode, SASL_AUTHENTICATION_FAILED)
+  mallory.close()
+}
+
+/** Logs in, asks for much, and never reads an answer. */
+async function deafClients({ safe }: Ports, times: number): Promise<void> {
+  const request = (api: number, version: number, body: object) =>
+    withHeader(api, version, Buffer.concat(encode(apis.get(api)!.request, version, body as never)))
+  const asked = request(ApiKey.DescribeConfigs, 1, {
+    resources: [{ resourceType: BROKER, resourceName: '1', configurationKeys: null }],
+    includeSynonyms: true,
+  })
+  const bytes = Buffer.concat([
+    request(ApiKey.SaslHandshake, 1, { mechanism: 'PLAIN' }),
+    request(ApiKey.SaslAuthenticate, 0, { authBytes: Buffer.from(`\0alice\0${PASSWORD}`) }),
+    ...Array.from({ length: DEAF_REQUESTS }, () => asked),
+  ])
+  const come = async () => {
+    const socket = connectTls({ port: safe, host: '127.0.0.1', rejectUnauthorized: false })
+    socket.on('error', () => {})
+    await once(socket, 'secureConnect')
+    socket.pause()
+    socket.write(bytes)
+    return socket
+  }
+  const deaf = await Promise.all(Array.from({ length: times }, come))
+  // Meanwhile, one who reads gets all that he has asked for.
+  const reader = await come()
+  const frames = new FrameReader(MEGABYTE)
+  let answers = 0
+  reader.on('data', (chunk: Buffer) => frames.push(chunk, () => answers++)).resume()
+  // He takes turns with all others, so how long it takes in all depends on how many they are.
+  while (answers < DEAF_REQUESTS + 2) {
+    const before = answers
+    await until(() => answers > before, 'the next answer')
+  }
+  for (const socket of [reader, ...deaf]) socket.destroy()
+}
+
+/** @param scale 1 for some thousand connections */
+export function testHostileClients(t: Tap, scale: number): void {
+  const attacks: Record<string, (ports: Ports, t: Tap) => Promise<void>> = {
+    'TLS on a plaintext listener, and the reverse': (ports) => wrongProtocol(ports, 250 * scale),
+    'aborted handshakes': (ports) => halfHandshakes(ports, 1000 * scale),
+    'oversized tokens and requests of unauthenticated clients': (ports) =>
+      giants(ports, GIANTS * scale),
+    'failed authentications': (ports) => failedLogins(ports, 2000 * scale),
+    'replayed messages of other clients': (ports, t) => replay(t, ports),
+    'clients that authenticate and never read': (ports) => deafClients(ports, DEAF_CLIENTS * scale),
+  }
+  for (const [name, attack] of Object.entries(attacks)) {
+    t.test(name, async (t) => {
+      const [open, tls, login, safe] = await Promise.all([1, 2, 3, 4].map(freePort))
+      const ports = { open: open!, tls: tls!, login: login!, safe: safe! }
+      await survive(t, () => attack(ports, t), listeners(ports))
+    })
+  }
+}

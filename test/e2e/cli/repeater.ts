@@ -1,0 +1,23 @@
+// node repeater.js: runs the command with each list of arguments that its parent sends, and
+// answers with its exit code and what it has printed.
+import { runCommand } from '../../../src/cli/command.js'
+
+const exit = process.exit.bind(process)
+process.on('disconnect', () => exit())
+// Each run adds its own.
+process.setMaxListeners(0)
+for (const stream of [process.stdout, process.stderr]) stream.setMaxListeners(0)
+
+process.on('message', (args: string[]) => {
+  const printed = { stdout: '', stderr: '' }
+  for (const name of ['stdout', 'stderr'] as const) {
+    process[name].write = (text: string | Uint8Array, ...rest: unknown[]) => {
+      printed[name] += text
+      const done = rest.at(-1)
+      if (typeof done === 'function') done()
+      return true
+    }
+  }
+  process.exit = ((exitCode: number) => process.send!({ exitCode, ...printed })) as never
+  runCommand(args)
+})

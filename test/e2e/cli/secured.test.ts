@@ -1,0 +1,99 @@
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import t, { type Test } from 'tap'
+import { runCommand } from '../../../src/cli/commands/run.js'
+import { run } from '../../support/run.js'
+import { MAIN, Samsa } from '../../support/samsa-command.js'
+import { temporaryDirectory } from '../../support/teardown.js'
+import { until } from '../../support/until.js'
+
+/** Nothing that a shell, a properties file or JAAS would leave as it is. */
+const PASSWORD = ` p;="'\\$HOME \`é\`\n#x `
+const DATA = 'samsa-data'
+/** By SIGTERM. */
+const STOPPED = 143
+
+/** A directory to start brokers in, whose user is nobody else's. */
+function place(t: Test) {
+  const directory = temporaryDirectory(t)
+  const environment = { HOME: directory, XDG_STATE_HOME: '', XDG_CONFIG_HOME: '' }
+  const start = (...args: string[]): Samsa =>
+    new Samsa(t, directory, ['start', '--port', '0', '--tls', ...args], environment)
+  const ask = (...args: string[]) =>
+    run(process.execPath, [MAIN, ...args], { cwd: directory, env: environment })
+  const fileOf = (name: string): string => readFileSync(join(directory, DATA, name), 'utf8')
+  return { directory, start, ask, fileOf }
+}
+
+t.test(
+  'the user who starts a secured broker is authenticated automatically, and no other',
+  async (t) => {
+    const { directory, start, ask, fileOf } = place(t)
+    const samsa = start('--user', `zoe:${PASSWORD}`, '--user', 'bob')
+    const { port } = await samsa.ready()
+    const at = ['--bootstrap', `localhost:${port}`]
+    await until(() => /^bob logs in/m.test(samsa.stdout), 'the login lines')
+    t.match(
+      samsa.stdout,
+      'zoe logs in with samsa-data/client.properties\nbob logs in with samsa-data/client-bob.properties',
+    )
+    t.match(await ask('topics', 'create', 'orders', ...at), { code: 0 })
+
+    const config = (name: string) => ['--command-config', join(DATA, name), ...at]
+    t.match(await ask('topics', ...config('client-bob.properties')), { code: 0, stdout: /orders/ })
+    t.match(await ask('tool', 'kafka-topics', '--list', '--bootstrap-server', at[1]!), {
+      stdout: 'orders\n',
+    })
+    t.notMatch(samsa.stdout + samsa.stderr, /HOME/)
+
+    const secrets = readdirSync(join(directory, DATA)).filter((name) =>
+      /^(ca|client|kcat|truststore|passwords)/.test(name),
+    )
+    t.equal(secrets.length, 8)
+    for (const name of secrets)
+      t.equal(statSync(join(directory, DATA, name)).mode & 0o777, 0o600, name)
+
+    const [authority, password] = [fileOf('ca.pem'), fileOf('passwords.properties')]
+    t.equal(await samsa.kill('SIGTERM'), STOPPED)
+    const again = start('--user', 'bob')
+    await again.ready()
+    t.equal(fileOf('ca.pem'), authority)
+    t.equal(fileOf('passwords.properties'), password)
+  },
+)
+
+t.test('the credentials of an in-memory broker are removed when it stops', async (t) => {
+  const { directory, start, ask } = place(t)
+  const samsa = start('--memory')
+  const { port } = await samsa.ready()
+  const login = () => /^clients log in with (.*)$/m.exec(samsa.stdout)
+  const [, file] = await until(login, 'the login to be told')
+  t.match(await ask('brokers', '--bootstrap', `localhost:${port}`), { code: 0 })
+  t.ok(statSync(join(directory, file!)).isFile())
+  await samsa.kill('SIGTERM')
+  t.strictSame(readdirSync(join(directory, '.local/state/samsa')), [])
+})
+
+t.test('authentication failures are explained', async (t) => {
+  const { directory, start, fileOf } = place(t)
+  const { port } = await start('--user', 'alice:secret').ready()
+  const right = fileOf('client.properties')
+  const cases: [content: string, message: RegExp][] = [
+    [right.replace('"secret"', '"wrong"'), /^Authentication failed: Invalid username or password$/],
+    [right.replace(/^ssl.*$/gm, ''), /add the issuing CA to ssl.truststore.location/],
+    [right.replace('SASL_SSL', 'SASL_PLAINTEXT'), /listener may require TLS: try .*=SASL_SSL/],
+    [right.replace('SASL_SSL', 'SSL'), /listener may require SASL: try .*=SASL_SSL/],
+    ['', /listener may require TLS or SASL: configure them with --command-config/],
+    [
+      right.replace('=PLAIN', '=GSSAPI'),
+      /^Unsupported sasl.mechanism GSSAPI: must be one of PLAIN/,
+    ],
+    ['security.protocol=TLS', /^Invalid security.protocol TLS: must be one of PLAINTEXT, SSL/],
+  ]
+  const file = join(directory, 'client.properties')
+  for (const [content, message] of cases) {
+    writeFileSync(file, content)
+    const at = ['--bootstrap', `localhost:${port}`, '--command-config', file]
+    await t.rejects(runCommand('topics', at, {}), { message })
+  }
+})

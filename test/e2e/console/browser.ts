@@ -1,0 +1,57 @@
+import { type Browser, chromium, type Page } from 'playwright-core'
+import tap from 'tap'
+import type { Teardown } from '../../support/teardown.js'
+
+const EXECUTABLE = process.env.SAMSA_TEST_CHROMIUM ?? '/usr/bin/chromium'
+/** Chromium's sandbox does not work as root. */
+const ARGS = process.getuid?.() === 0 ? ['--no-sandbox'] : []
+const SIZE = { width: 1280, height: 800 }
+const TIMEOUT_MS = 60_000
+const FILE_TIMEOUT_MS = 300_000
+
+// A file run directly times out after 30 s, which a busy machine can spend on the first page. Anything a test
+// starts after its timeout is never closed, so the process would not exit.
+if (process.env.TAP_TIMEOUT === undefined) tap.setTimeout(FILE_TIMEOUT_MS)
+
+let browser: Promise<Browser> | undefined
+
+interface Test extends Teardown {
+  fail(message: string): unknown
+}
+
+/**
+ * Opens the console in a new Chromium tab. An uncaught error in the page fails the test.
+ *
+ * @param controlUrl the broker's control URL
+ * @param path for example `groups/billing`
+ */
+export async function openPage(t: Test, controlUrl: string, path = ''): Promise<Page> {
+  browser ??= chromium.launch({ executablePath: EXECUTABLE, args: ARGS })
+  const context = await (await browser).newContext({ viewport: SIZE })
+  t.teardown(() => context.close())
+  const page = await context.newPage()
+  page.setDefaultTimeout(TIMEOUT_MS)
+  page.on('pageerror', (error) => t.fail(`Uncaught error in the page: ${error.stack}`))
+  await page.goto(`${controlUrl}/console/#/${path}`)
+  return page
+}
+
+/** Saves screenshots at several widths, if `SAMSA_TEST_SCREENSHOTS` names a directory. */
+export async function screenshot(
+  page: Page,
+  name: string,
+  widths = [360, SIZE.width],
+): Promise<void> {
+  const directory = process.env.SAMSA_TEST_SCREENSHOTS
+  if (directory === undefined) return
+  for (const width of widths) {
+    await page.setViewportSize({ ...SIZE, width })
+    await page.screenshot({ path: `${directory}/${name}-${width}.png` })
+  }
+}
+
+/** Call once, after all tests in a file. */
+export async function closeBrowser(): Promise<void> {
+  await (await browser)?.close()
+  browser = undefined
+}

@@ -1,0 +1,173 @@
+import { join } from 'node:path'
+import t, { type Test } from 'tap'
+import { type ExploreOptions, type ExploreTrial, explore } from '../../../src/index.js'
+import { caseNamed, optionsOf } from '../../support/explore-cases.js'
+import { temporaryDirectory } from '../../support/teardown.js'
+
+const options = (name: string, variant: 'buggy' | 'correct') => optionsOf(caseNamed(name), variant)
+
+const node = (code: string) => [process.execPath, '--input-type=module', '-e', code]
+
+/** Explores until the first trial that matches, so that no test depends on the budget. */
+function exploreUntil(given: ExploreOptions, isLast: (trial: ExploreTrial) => boolean) {
+  const stop = new AbortController()
+  return explore({ ...given, signal: stop.signal, onTrial: (each) => isLast(each) && stop.abort() })
+}
+
+t.jobs = 2
+
+t.test('finds, confirms and explains a side effect that repeats', async (t) => {
+  const { outcome, failure, trials, untried } = await explore(
+    options('repeated-side-effect', 'buggy'),
+  )
+  t.equal(outcome, 'failed')
+  t.match(failure, {
+    id: /^split:Fetch::3:\d+ms\+kill-before:OffsetCommit::1$|^kill-before:OffsetCommit:orders:1$/,
+    likelyCause: /not idempotent/,
+    evidence: [/^Fetched again from orders/],
+    testOutput: /o1 o1 o2 o2/,
+  })
+  t.ok(failure!.timeline.some(({ event }) => event === 'service killed; restarting it'))
+  t.match(
+    trials.map(({ purpose, result }) => `${purpose} ${result}`).join(),
+    /^baseline passed,(search passed,)+search failed,control passed(,repeat failed)+$/,
+  )
+  t.ok(untried.length > 0)
+
+  const twin = await explore({ ...options('repeated-side-effect', 'correct'), replay: failure!.id })
+  t.match(twin, { outcome: 'passed', trials: [{ purpose: 'replay', result: 'passed' }] })
+})
+
+t.test('an at-least-once service passes each kind of disturbance', async (t) => {
+  for (const replay of [
+    'kill-after:Produce:results:2+kill-before:Produce::1:100ms',
+    'lose-response:Produce:results:1+evict:OffsetCommit:orders:1+error:OffsetCommit:orders:1',
+    'error-after:Produce:results:1+outage:Produce:results:2:200ms',
+    'partitions+hold:orders:0',
+    'tombstone:orders',
+    'aborted:orders',
+  ]) {
+    const { trials, failure } = await explore({ ...options('tombstone', 'correct'), replay })
+    t.match(trials.at(-1), { id: replay, result: 'passed' }, replay, { ...failure })
+  }
+})
+
+t.test('a commit that a client need not repeat is never lost', async (t) => {
+  const given = options('tombstone', 'correct')
+  const test = node("await import('./check.mjs'); process.exit(1)")
+  const { failure } = await explore({ ...given, test, replay: 'error:OffsetCommit:orders:1' })
+  t.match(
+    failure!.timeline.map(({ event }) => event).join('\n'),
+    'OffsetCommit orders-0 at 6 (applied, NOT_COORDINATOR)',
+  )
+
+  const { untried } = await explore({ ...given, budget: '1ms' })
+  const outages = untried.flatMap(({ id }) => /^outage:(\w+)/.exec(id)?.[1] ?? [])
+  t.strictSame([...new Set(outages)].sort(), ['Fetch', 'Produce'])
+})
+
+t.test("only a short transaction timeout is skipped after the service's death", async (t) => {
+  const test =
+    node(`const response = await fetch(process.env.SAMSA_CONTROL_URL + '/wait/messages', {
+      method: 'POST', headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ topic: 'customers', count: 3, timeoutMs: 30000 }) })
+    process.exit(response.ok ? 1 : 0)`)
+  for (const [transactionTimeout, isOpen] of [
+    [10_000, false],
+    [60_000, true],
+  ]) {
+    // Each instance has its own transactional id, and writes one record to customers.
+    const run = node(`import { Kafka } from 'kafkajs'
+      import fs from 'node:fs'
+      const kafka = new Kafka({ brokers: [process.env.KAFKA_BOOTSTRAP_SERVERS] })
+      const [plain, messages] = [kafka.producer(), [{ value: 'a' }]]
+      await plain.connect()
+      const producer = kafka.producer({ transactionalId: 't' + process.pid, transactionTimeout: ${transactionTimeout} })
+      await producer.connect()
+      await plain.send({ topic: 'customers', messages })
+      if (fs.existsSync(process.env.SAMSA_RUN_DIR + '/started')) await new Promise(() => {})
+      fs.writeFileSync(process.env.SAMSA_RUN_DIR + '/started', '')
+      const transaction = await producer.transaction()
+      await transaction.send({ topic: 'results', messages })
+      await transaction.commit()`)
+    const replay = 'kill-before:EndTxn::1'
+    const { failure } = await explore({ ...options('tombstone', 'correct'), run, test, replay })
+    t.equal(failure!.id, replay)
+    t.equal(/Open transactions/.test(failure!.evidence.join()), isOpen)
+  }
+})
+
+t.test('a tombstone precedes the seeded records', async (t) => {
+  const given = { ...options('tombstone', 'buggy'), replay: 'tombstone:orders' }
+  const { failure } = await explore({ ...given, env: { PATIENCE_MS: '5000' } })
+  t.match(failure, { likelyCause: /null value/, serviceOutput: /null/ })
+})
+
+t.test('a failure that does not repeat is not reported', async (t) => {
+  const given = options('tombstone', 'correct')
+  const counter = join(temporaryDirectory(t), 'runs')
+  const failSecondRun = `await import('./check.mjs')
+    const fs = await import('node:fs')
+    fs.appendFileSync(process.env.COUNTER, 'x')
+    process.exit(fs.statSync(process.env.COUNTER).size === 2 ? 1 : 0)`
+  const test = node(failSecondRun)
+  const result = await exploreUntil(
+    { ...given, test, env: { COUNTER: counter } },
+    ({ purpose }) => purpose === 'repeat',
+  )
+  t.match(result, { outcome: 'interrupted', failure: null, unconfirmed: [{ reason: 'flaky' }] })
+})
+
+/** @param firstStartMs delay of the service's start in the undisturbed run */
+async function exploreWithImpatientTest(t: Test, firstStartMs: number) {
+  // The test allows 1 s from the first result to the last, and a restart takes 2 s.
+  const impatient = `const url = process.env.SAMSA_CONTROL_URL + '/wait/messages'
+    const wait = (count, timeoutMs) => fetch(url, { method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ topic: 'results', count, timeoutMs }) })
+    await wait(1, 30000)
+    process.exit((await wait(6, 1000)).ok ? 0 : 1)`
+  const slowRestart = `import fs from 'node:fs'
+    if (!fs.existsSync(process.env.HAS_RUN)) await new Promise((resolve) => setTimeout(resolve, ${firstStartMs}))
+    fs.writeFileSync(process.env.HAS_RUN, '')
+    const marker = process.env.SAMSA_RUN_DIR + '/started'
+    if (fs.existsSync(marker)) await new Promise((resolve) => setTimeout(resolve, 2000))
+    fs.writeFileSync(marker, '')
+    process.argv = ['', '', 'commit-before-processing', 'correct']
+    await import('./kafkajs.mjs')`
+  const result = await exploreUntil(
+    {
+      ...options('commit-before-processing', 'correct'),
+      test: node(impatient),
+      run: node(slowRestart),
+      env: { HAS_RUN: join(temporaryDirectory(t), 'has-run') },
+    },
+    ({ purpose }) => purpose === 'control',
+  )
+  t.match(result.trials.at(-1), { id: /^pause:OffsetCommit/, result: 'failed' })
+  t.match(result, { failure: null, unconfirmed: [{ reason: 'slow' }] })
+}
+
+t.test('a test that is too impatient for a restart does not accuse the service', (t) =>
+  exploreWithImpatientTest(t, 0),
+)
+
+t.test('a slow undisturbed run does not hide that a restart was late', (t) =>
+  exploreWithImpatientTest(t, 5000),
+)
+
+t.test("the test's own clients are disturbed only if there is no service", async (t) => {
+  const produce = `import { Kafka } from 'kafkajs'
+    const producer = new Kafka({ brokers: [process.env.KAFKA_BOOTSTRAP_SERVERS] }).producer()
+    await producer.connect()
+    const [{ baseOffset }] = await producer.send({ topic: 'results', messages: [{ value: 'a' }] })
+    process.exit(Number(baseOffset))`
+  const test = node(produce)
+  const { failure, warnings } = await explore({ test, seed: { topics: { results: null } } })
+  t.match(failure, { id: 'lose-response:Produce:results:1', likelyCause: /enable.idempotence/ })
+  t.match(warnings, [{ kind: 'retry-without-idempotence' }])
+
+  const run = node('setInterval(() => {}, 1000)')
+  const { trials } = await explore({ test, run, replay: failure!.id })
+  t.match(trials, [{ result: 'not-reached' }])
+})

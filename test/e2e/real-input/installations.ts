@@ -1,0 +1,116 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { Kafka, logLevel, type SASLOptions } from 'kafkajs'
+import { freePort } from '../../support/ports.js'
+import { makeStores, PASSWORD, tlsOf } from './stores.js'
+
+/** How somebody logs in. */
+export interface Login {
+  /** Of the listener, as the file has it. */
+  readonly port: number
+  readonly username?: string
+  readonly password?: string
+  /** Whether the listener speaks TLS; the name of a certificate where it wants one. */
+  readonly tls: boolean | string
+}
+
+/** A `server.properties`, and who is to use it. */
+export interface Installation {
+  readonly file: string
+  /** May do everything. */
+  readonly admin: Login
+  /** Others, by the principals that their rules name. */
+  readonly users: Readonly<Record<string, Login>>
+}
+
+const orders = { username: 'orders', password: 'orders=secret;1' }
+
+export const installations: readonly Installation[] = [
+  {
+    file: 'scram-everywhere',
+    admin: { port: 9092, username: 'admin', password: 'admin-secret', tls: true },
+    users: { 'User:orders': { port: 9092, ...orders, tls: true } },
+  },
+  {
+    file: 'mutual-tls',
+    admin: { port: 9092, tls: 'ada' },
+    users: { 'User:orders.app': { port: 9092, tls: 'orders' } },
+  },
+  {
+    file: 'inside-and-outside',
+    admin: { port: 9092, username: 'admin', password: 'admin-secret', tls: false },
+    users: {
+      'User:orders': { port: 9094, ...orders, tls: true },
+      'User:partner-orders.app': { port: 9095, tls: 'orders' },
+    },
+  },
+]
+
+const PORTS = [9092, 9093, 9094, 9095]
+
+/** An installation in a directory: nothing of its file is changed but ports and paths. */
+export class Installed {
+  readonly propertiesFile: string
+
+  private constructor(
+    private readonly directory: string,
+    text: string,
+    private readonly ports: ReadonlyMap<number, number>,
+  ) {
+    this.propertiesFile = join(directory, 'server.properties')
+    writeFileSync(this.propertiesFile, text)
+  }
+
+  static async in(directory: string, file: string): Promise<Installed> {
+    await makeStores(directory)
+    const ports = new Map<number, number>()
+    for (const port of PORTS) ports.set(port, await freePort())
+    const text = readFileSync(`test/e2e/real-input/installations/${file}.properties`, 'utf8')
+      .replaceAll('/etc/kafka/secrets', directory)
+      .replaceAll('/var/lib/kafka', directory)
+      .replace(/(?<=localhost:)\d+/g, (port) => `${ports.get(Number(port))}`)
+    return new Installed(directory, text, ports)
+  }
+
+  bootstrap({ port }: Login): string {
+    return `localhost:${this.ports.get(port)}`
+  }
+
+  client(login: Login): Kafka {
+    const { username, password, tls } = login
+    const sasl: SASLOptions | undefined =
+      username === undefined ? undefined : { mechanism: 'plain', username, password: password! }
+    return new Kafka({
+      brokers: [this.bootstrap(login)],
+      logLevel: logLevel.NOTHING,
+      ...(tls !== false && {
+        ssl: tlsOf(this.directory, typeof tls === 'string' ? tls : undefined),
+      }),
+      ...(sasl && { sasl }),
+    })
+  }
+
+  /** Writes a `client.properties` for Java. @returns its path */
+  clientProperties({ username, password, tls }: Login): string {
+    const file = join(this.directory, 'client.properties')
+    const protocol = `${username === undefined ? '' : 'SASL_'}${tls === false ? 'PLAINTEXT' : 'SSL'}`
+    const store = (kind: string, name: string) => [
+      `ssl.${kind}.location=${join(this.directory, name)}`,
+      `ssl.${kind}.password=${PASSWORD}`,
+    ]
+    const lines = [
+      `security.protocol=${protocol}`,
+      ...store('truststore', 'kafka.server.truststore.jks'),
+      ...(typeof tls === 'string' ? store('keystore', `${tls}.p12`) : []),
+      ...(username === undefined
+        ? []
+        : [
+            'sasl.mechanism=PLAIN',
+            'sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required \\',
+            `  username="${username}" password="${password}";`,
+          ]),
+    ]
+    writeFileSync(file, `${lines.join('\n')}\n`)
+    return file
+  }
+}

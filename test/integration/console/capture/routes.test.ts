@@ -1,0 +1,93 @@
+import t from 'tap'
+import { ApiKey } from '../../../../src/protocol/api-keys.js'
+import { RawClient, requestFrame } from '../../../support/network/server-fixture.js'
+import { ControlFixture } from '../../../support/runtime/control/control-fixture.js'
+import type { Teardown } from '../../../support/teardown.js'
+
+const EXCHANGES = '/console/api/exchanges'
+
+async function started(t: Teardown) {
+  const control = await ControlFixture.start(t, { seed: { topics: { orders: {} } } })
+  const [, port] = control.broker.bootstrapServers.split(':')
+  const client = await RawClient.connect(Number(port))
+  t.teardown(() => client.close())
+  return { control, client }
+}
+
+const metadata = (id: number, topic: string) =>
+  requestFrame(ApiKey.Metadata, 12, id, { topics: [{ name: topic }] })
+
+t.test('streams captured requests and returns their details', async (t) => {
+  const { control, client } = await started(t)
+  client.send(metadata(1, 'orders'))
+  await client.answers(1)
+  const { revision, exchanges } = await control.get(EXCHANGES)
+  t.match(exchanges, [{ correlationId: 1 }], 'requests are captured before the console is opened')
+  const news = control.get(`${EXCHANGES}?after=${revision}&waitMs=20000&filter=topic:orders`)
+  client.send(metadata(2, 'orders'))
+  const [seen] = (await news).exchanges
+  t.match(seen, { api: 'Metadata', correlationId: 2, clientId: 'test', topics: ['orders'] })
+  const { topics } = await control.get(`${EXCHANGES}/${seen.number}`).then(({ body }) => body)
+  t.match(topics, [{ name: 'orders' }])
+  const detail = await control.get(`${EXCHANGES}/${seen.number}`)
+  t.match(detail.request, { explanation: { api: 'Metadata', version: 12 } })
+  t.match(detail.response, { explanation: { headerVersion: 1 } })
+  t.equal(Buffer.from(detail.response.bytes, 'base64').length, detail.responseBytes)
+  await control.broker.restart()
+  const again = await RawClient.connect(Number(control.broker.bootstrapServers.split(':')[1]))
+  t.teardown(() => again.close())
+  again.send(metadata(3, 'orders'))
+  await again.answers(1)
+  t.match((await control.get(`${EXCHANGES}?limit=1`)).exchanges, [{ correlationId: 3 }])
+  await control.ask('DELETE', EXCHANGES)
+  t.strictSame((await control.get(EXCHANGES)).exchanges, [])
+  t.match(await control.ask('GET', `${EXCHANGES}/1`), { status: 404 })
+  t.match(await control.ask('GET', `${EXCHANGES}?filter=colour:red`), {
+    status: 400,
+    body: { error: { message: /NAME:VALUE.*api, client/ } },
+  })
+})
+
+t.test('sends and resends composed requests', async (t) => {
+  const { control } = await started(t)
+  const send = (body: object) => control.ask('POST', '/console/api/requests', body)
+  const asked = { api: 'Metadata', version: 12, body: { topics: [{ name: 'orders' }] } }
+  const { body: answer } = await send(asked)
+  t.match(answer, { outcome: 'answered', clientId: 'samsa-console', errors: [], number: 0 })
+  const { body: same } = await send({ ...asked, body: answer.body })
+  t.equal(same.request.bytes, answer.request.bytes)
+  const { body: bytes } = await send({ bytes: answer.request.bytes })
+  t.equal(bytes.response.length, answer.response.length)
+  const { body: broken } = await send({ bytes: Buffer.from('0003000c00000001').toString('base64') })
+  t.match(broken, { outcome: 'closed', response: null })
+  const cut = Buffer.from(answer.request.bytes, 'base64').subarray(0, -4).toString('base64')
+  t.match((await send({ bytes: cut })).body, { refusal: /Metadata/, response: null })
+  t.match(await send({ ...asked, body: { topicz: [] } }), {
+    status: 400,
+    body: { error: { message: /no field topicz; valid fields: topics/ } },
+  })
+  t.match(await send({ ...asked, version: 99 }), { status: 400 })
+  t.match(await send({ ...asked, broker: 99 }), { status: 409 })
+  const { exchanges } = await control.get(`${EXCHANGES}?filter=client:samsa-console`)
+  t.equal(exchanges.length, 4)
+})
+
+t.test('saves and reopens a capture', async (t) => {
+  const { control, client } = await started(t)
+  await control.get(EXCHANGES)
+  client.send(metadata(1, 'orders'), metadata(2, 'letters'))
+  await client.answers(2)
+  const saved = await fetch(new URL(`${EXCHANGES}.pcapng?filter=topic:letters`, control.url))
+  const base64 = Buffer.from(await saved.arrayBuffer()).toString('base64')
+  const opened = await control.post(`${EXCHANGES}/open`, { base64 })
+  t.match(opened, { exchanges: 1, notes: [] })
+  const { exchanges } = await control.get(`${EXCHANGES}?file=${opened.file}`)
+  t.match(exchanges, [{ correlationId: 2, topics: ['letters'] }])
+  const detail = await control.get(`${EXCHANGES}/1?file=${opened.file}`)
+  t.equal(detail.response.explanation.api, 'Metadata')
+  t.match(await control.ask('POST', `${EXCHANGES}/open`, { base64: 'abcd'.repeat(20) }), {
+    status: 400,
+    body: { error: { message: /neither pcap nor pcapng/ } },
+  })
+  t.match(await control.ask('GET', `${EXCHANGES}?file=99`), { status: 404 })
+})

@@ -1,0 +1,108 @@
+import { Kafka } from 'kafkajs'
+import t from 'tap'
+import { groupsOverview } from '../../../../src/console/groups/overview.js'
+import { planReset, reset } from '../../../../src/console/groups/reset.js'
+import { Admin } from '../../../../src/observe/admin/admin.js'
+import { groupDetail } from '../../../../src/observe/diagnosis/group-detail.js'
+import { startKafka } from '../../../support/client/kafka-fixture.js'
+
+const records = [0, 0, 0, 1].map((partition) => ({ value: 'x', partition, timestamp: 1000 }))
+
+t.test('describes the members, assignment and lag of a group', async (t) => {
+  const { broker, kafka } = await startKafka(t, {
+    seed: {
+      topics: { orders: { partitions: 2, records } },
+      groups: { idle: { offsets: { orders: { 0: 1 } } }, billing: { offsets: { orders: 0 } } },
+    },
+  })
+  const { brokers } = kafka
+  t.match(await groupsOverview(brokers), {
+    total: 2,
+    groups: [
+      { groupId: 'billing', state: 'Empty', members: 0, lag: 4, topics: ['orders'] },
+      { groupId: 'idle', lag: 2 },
+    ],
+  })
+  t.equal((await groupsOverview(brokers, 'bill')).groups.length, 1)
+
+  const consumer = new Kafka(broker.clients.kafkajs('biller')).consumer({
+    groupId: 'billing',
+    maxWaitTimeInMs: 50,
+  })
+  await consumer.connect()
+  t.teardown(() => consumer.disconnect())
+  await consumer.subscribe({ topic: 'orders' })
+  await consumer.run({ eachMessage: async () => {} })
+  await broker.waitForProcessed('billing')
+  const { members, partitions, state } = await groupDetail(brokers, 'billing')
+  const owner = members[0]!.memberId
+  t.equal(state, 'Stable')
+  t.match(members, [{ clientId: 'biller', subscription: ['orders'] }])
+  t.match(partitions, [
+    { topic: 'orders', partition: 0, owner, committed: 3, highWatermark: 3, lag: 0 },
+    { topic: 'orders', partition: 1, owner, committed: 1, highWatermark: 1, lag: 0 },
+  ])
+})
+
+t.test('resets offsets unless the group has members', async (t) => {
+  const { broker, kafka } = await startKafka(t, {
+    seed: {
+      topics: { orders: { partitions: 2, records } },
+      groups: { billing: { offsets: { orders: { 0: 1 } } } },
+    },
+  })
+  const { brokers } = kafka
+  const admin = new Admin(() => brokers)
+  const plan = (...args: [number[] | undefined, Parameters<typeof planReset>[4]]) =>
+    planReset(brokers, 'billing', 'orders', ...args)
+  t.match(await plan(undefined, { kind: 'latest' }), [
+    { partition: 0, from: 1, to: 3 },
+    { partition: 1, from: null, to: 1 },
+  ])
+  t.match(await plan([0], { kind: 'offset', offset: 99 }), [{ to: 3 }])
+  t.match(await plan([0], { kind: 'time', timestampMs: 1000 }), [{ to: 0 }])
+  t.match(await plan([0], { kind: 'time', timestampMs: 1001 }), [{ to: 3 }])
+  await t.rejects(plan([7], { kind: 'earliest' }), { code: 3 })
+  await t.rejects(planReset(brokers, 'billing', 'none', undefined, { kind: 'earliest' }), {
+    code: 3,
+    message: 'there is no topic none',
+  })
+
+  await reset(brokers, admin, 'billing', await plan(undefined, { kind: 'earliest' }))
+  t.match(await broker.group('billing').offsets(), [{ offset: 0 }, { offset: 0 }])
+
+  const consumer = new Kafka(broker.clients.kafkajs('biller')).consumer({
+    groupId: 'billing',
+    maxWaitTimeInMs: 50,
+  })
+  await consumer.connect()
+  t.teardown(() => consumer.disconnect())
+  await consumer.subscribe({ topic: 'orders' })
+  await consumer.run({ eachMessage: async () => {} })
+  await broker.waitForAssignment('billing')
+  const steps = await plan(undefined, { kind: 'latest' })
+  await t.rejects(reset(brokers, admin, 'billing', steps), { code: 25, message: /stop biller/ })
+})
+
+t.test('rejects an unknown group', async (t) => {
+  const { kafka } = await startKafka(t)
+  await t.rejects(groupDetail(kafka.brokers, 'none'), { message: 'there is no group none' })
+})
+
+t.test('a trailing transaction marker does not count as lag', async (t) => {
+  const { broker, kafka } = await startKafka(t, {
+    seed: { topics: { paid: {} }, groups: { g: { offsets: { paid: 0 } } } },
+  })
+  const producer = new Kafka(broker.clients.kafkajs()).producer({ transactionalId: 'tx' })
+  await producer.connect()
+  t.teardown(() => producer.disconnect())
+  const transaction = await producer.transaction()
+  await transaction.send({ topic: 'paid', messages: [{ value: 'a' }] })
+  await transaction.commit()
+  await broker.topic('paid').count()
+  const lag = async () => (await groupDetail(kafka.brokers, 'g')).partitions[0]!.lag
+  t.equal(await lag(), 2)
+  await broker.group('g').commit({ paid: 1 })
+  t.equal(await lag(), 0)
+  t.match(await groupsOverview(kafka.brokers), { groups: [{ lag: 0 }] })
+})

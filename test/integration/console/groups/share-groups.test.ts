@@ -1,0 +1,78 @@
+import t from 'tap'
+import type { ClientsOverview } from '../../../../src/console/clients/clients.js'
+import type { GroupsOverview } from '../../../../src/console/groups/overview.js'
+import type { DiagnosedGroup } from '../../../../src/console/groups/routes.js'
+import { ControlFixture } from '../../../support/runtime/control/control-fixture.js'
+import type { Teardown } from '../../../support/teardown.js'
+import { ShareMember } from '../../testing/share-member.js'
+
+const GROUP = 'workers'
+
+async function start(t: Teardown, reset = 'earliest') {
+  const control = await ControlFixture.start(t, {
+    clock: 'virtual',
+    seed: {
+      topics: { jobs: { partitions: 1, records: [{ value: 'a' }, { value: 'b' }] } },
+      shareGroups: { [GROUP]: { configs: { 'share.auto.offset.reset': reset } } },
+    },
+  })
+  const member = async (name: string) => {
+    const member = new ShareMember(control.fixture.client(name), GROUP, `${name}-id`, ['jobs'])
+    await member.join()
+    return member
+  }
+  const ask = async <T>(path: string): Promise<T> =>
+    (await control.ask('GET', `/console/api/${path}`)).body as T
+  const said = async (name: string) => {
+    const { clients } = await ask<ClientsOverview>('clients')
+    return clients.find((each) => each.name === name)!.findings.map(({ text }) => text)
+  }
+  return { control, member, ask, said }
+}
+
+t.test('lists a share group with its members and record states', async (t) => {
+  const { control, member, ask, said } = await start(t)
+  const [fast, slow] = [await member('fast'), await member('slow')]
+  await slow.fetch()
+  await fast.fetch()
+  await control.broker.clock.advance('12s')
+
+  const { groups } = await ask<GroupsOverview>('groups')
+  t.match(groups, [{ groupId: GROUP, type: 'share', members: 2, topics: ['jobs'] }])
+  t.match(groups[0]!.finding?.text, /^slow has held 2 records for 12 s without acknowledging/)
+  t.match(await said('fast'), [/^fast is idle: all remaining records are acquired by slow/])
+  t.match(await said('slow'), [/^slow has held 2 records.* lock expires in 18 s/])
+
+  await slow.say({ topic: 'jobs', first: 0 })
+  while ((await control.broker.shareGroup(GROUP).lag()) > 0) {
+    await control.broker.faults.expireLocks(GROUP)
+    await fast.fetch()
+  }
+  const group = await ask<DiagnosedGroup>(`groups/${GROUP}`)
+  t.match(group.partitions, [{ topic: 'jobs', partition: 0, committed: 1, lag: 0 }])
+  t.match(group.findings, [{ text: /^One record was delivered 5 times without being accepted/ }])
+  const { records } = await ask<{ records: unknown[] }>(`groups/${GROUP}/records`)
+  t.match(records, [
+    { offset: 1, state: 'archived', deliveryCount: 5, value: 'b' },
+    { offset: 0, state: 'acknowledged', value: 'a' },
+  ])
+})
+
+t.test('explains why a share group that started at the end is idle', async (t) => {
+  const { control, member, ask, said } = await start(t, 'latest')
+  const late = await member('late')
+  await late.fetch()
+  t.match(await said('late'), [/^The group started at the end of `jobs-0`.*share\.auto\.offset/])
+
+  const reset = { topic: 'jobs', to: 'earliest' }
+  const refused = await control.ask('POST', `/console/api/groups/${GROUP}/reset`, reset)
+  t.match(refused.body.error?.message, /stop late first/)
+  await late.leave()
+  const done = await control.ask('POST', `/console/api/groups/${GROUP}/reset`, reset)
+  t.match(done.body, { steps: [{ topic: 'jobs', partition: 0, to: 0 }] })
+  const { partitions, findings } = await ask<DiagnosedGroup>(`groups/${GROUP}`)
+  t.match(partitions, [{ committed: 0, lag: 2 }])
+  t.match(findings, [
+    { text: /^The group has no members, so the remaining 2 records are not being consumed/ },
+  ])
+})

@@ -1,0 +1,57 @@
+import { Kafka } from 'kafkajs'
+import t from 'tap'
+import { abortOpenTransaction } from '../../../../src/console/transactions/abort.js'
+import { Admin } from '../../../../src/observe/admin/admin.js'
+import { transactionsOverview } from '../../../../src/observe/diagnosis/transactions.js'
+import { buildBatch } from '../../../../src/protocol/records/index.js'
+import { Fixture } from '../../../support/broker-fixture.js'
+import { kafkaAt, startKafka } from '../../../support/client/kafka-fixture.js'
+import { until } from '../../../support/until.js'
+
+t.test('lists an open transaction with its blocked partitions and aborts it', async (t) => {
+  const { broker, kafka } = await startKafka(t, { seed: { topics: { paid: {} } } })
+  const { brokers } = kafka
+  const producer = new Kafka(broker.clients.kafkajs()).producer({ transactionalId: 'tx' })
+  await producer.connect()
+  t.teardown(() => producer.disconnect())
+  const transaction = await producer.transaction()
+  await transaction.send({ topic: 'paid', messages: [{ value: 'a' }, { value: 'b' }] })
+
+  const { transactions, producers, heldBack } = await transactionsOverview(brokers)
+  t.match(transactions, [{ transactionalId: 'tx', state: 'Ongoing' }])
+  const open = { transactionalId: 'tx', transactionStart: 0, isHanging: false, lastSequence: 1 }
+  t.match(producers, [open])
+  t.match(heldBack, [{ topic: 'paid', lastStableOffset: 0, highWatermark: 2, by: open }])
+
+  await abortOpenTransaction(new Admin(() => brokers), producers[0]!)
+  await until(async () => (await transactionsOverview(brokers)).heldBack.length === 0)
+  t.equal(await broker.topic('paid').count(), 0)
+  await t.rejects(transaction.commit())
+})
+
+t.test('detects a hanging transaction and aborts it on the partition', async (t) => {
+  const config = { 'transaction.partition.verification.enable': 'false' }
+  const fixture = await Fixture.start(t, { config, seed: { topics: { paid: {} } } })
+  const { brokers } = await kafkaAt(t, fixture.broker.bootstrapServers)
+  const records = buildBatch({
+    timestamp: Date.now(),
+    producerId: 4711,
+    producerEpoch: 0,
+    baseSequence: 0,
+    transactional: true,
+    records: [{ value: Buffer.from('lost') }],
+  })
+  const topicData = [{ name: 'paid', partitionData: [{ index: 0, records }] }]
+  const body = { transactionalId: 'gone', acks: -1, timeoutMs: 10_000, topicData }
+  await fixture.client().ask('Produce', 11, body)
+  const { producers, heldBack } = await transactionsOverview(brokers)
+  t.match(producers, [{ producerId: 4711, isHanging: true, transactionalId: null }])
+  t.equal(heldBack.length, 1)
+  const admin = new Admin(() => brokers)
+  await abortOpenTransaction(admin, producers[0]!)
+  const after = await transactionsOverview(brokers)
+  t.strictSame(after.heldBack, [])
+  await t.rejects(abortOpenTransaction(admin, after.producers[0]!), {
+    message: /has no open transaction in paid-0/,
+  })
+})

@@ -1,0 +1,32 @@
+import t from 'tap'
+import { runCommand } from '../../../src/cli/commands/run.js'
+import { UsageError } from '../../../src/cli/usage.js'
+import { labs } from '../../../src/labs/index.js'
+
+const NO_WAIT = '--no-wait'
+
+t.test('samsa lab lists all labs', async (t) => {
+  const lines = await runCommand('lab', [], {})
+  for (const { name } of labs) {
+    t.ok(
+      lines.some((line) => line.startsWith(`${name} `)),
+      name,
+    )
+  }
+})
+
+t.test('samsa lab NAME narrates a lab or prints its findings as JSON', async (t) => {
+  const told: string[] = []
+  await runCommand('lab', ['order', NO_WAIT], {}, (line) => told.push(line))
+  t.equal(told[0], 'Ordering within and across partitions')
+  t.ok(told.some((line) => /http:\/\/127\.0\.0\.1:\d+\/console\/#\/topics\/by-player/.test(line)))
+  const [json] = await runCommand('lab', ['order', '--json'], {})
+  t.match(JSON.parse(json!), { name: 'order', steps: [{ findings: [{ rows: [{}, {}, {}] }] }] })
+})
+
+t.test('an unknown lab name is rejected with a suggestion', (t) =>
+  t.rejects(
+    runCommand('lab', ['key'], {}),
+    new UsageError("unknown lab 'key'; did you mean keys?", 'lab'),
+  ),
+)

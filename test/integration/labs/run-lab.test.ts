@@ -1,0 +1,65 @@
+import t from 'tap'
+import { plain, terminalNarrator } from '../../../src/cli/lab-narrator.js'
+import { bars, claim, rows, table, text } from '../../../src/labs/finding.js'
+import type { Lab } from '../../../src/labs/lab.js'
+import { LabFailure, runLab } from '../../../src/labs/run-lab.js'
+
+const lab = (holds: boolean): Lab => ({
+  name: 'example',
+  title: 'An example',
+  shows: 'What a lab looks like.',
+  steps: ({ cluster }) => [
+    {
+      says: `${'We produce a record. '.repeat(5)}`.trim(),
+      look: 'topics/greetings',
+      run: async () => {
+        await cluster.topic('greetings').produce('hello')
+        return [
+          rows({ label: 'a', cells: Array(12).fill('a record') }, { label: 'bcd', cells: [] }),
+          bars({ label: 'plain', value: 2000 }, { label: 'zstd', value: 500 }),
+          table(['NAME', 'COUNT'], [['x', 1]]),
+          claim(
+            'There is one record.',
+            holds === ((await cluster.topic('greetings').count()) === 1),
+          ),
+        ]
+      },
+    },
+    { says: 'The end.', run: async () => [text('It is over.')] },
+  ],
+})
+
+async function told(example: Lab): Promise<{ lines: string[]; error: unknown; pauses: number }> {
+  const lines: string[] = []
+  let pauses = 0
+  const enter = async () => {
+    pauses++
+  }
+  const narrator = terminalNarrator({ print: (line) => lines.push(line), paint: plain, enter })
+  const error = await runLab(example, narrator).catch((error: unknown) => error)
+  return { lines, error, pauses }
+}
+
+t.test('a lab prints its steps and findings and pauses after each step', async (t) => {
+  const { lines, error, pauses } = await told(lab(true))
+  t.equal(error, undefined)
+  t.equal(pauses, 2)
+  t.match(lines, ['An example'])
+  t.ok(lines.includes('  ✓ There is one record.'))
+  t.ok(lines.includes('  plain  2,000  ████████████████████████████████████████'))
+  t.ok(lines.includes('  zstd     500  ██████████'))
+  t.ok(lines.includes('2/2 The end.'))
+  t.ok(
+    lines.every((line) => line.length <= 80),
+    'it fits on any terminal',
+  )
+})
+
+t.test('a failed claim stops the lab after that step', async (t) => {
+  const { lines, error, pauses } = await told(lab(false))
+  t.type(error, LabFailure)
+  t.match((error as Error).message, 'lab example: check failed: There is one record.')
+  t.ok(lines.includes('  ✗ There is one record.'))
+  t.notOk(lines.includes('2/2 The end.'))
+  t.equal(pauses, 0)
+})

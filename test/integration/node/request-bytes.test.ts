@@ -1,0 +1,127 @@
+import t from 'tap'
+import type { DiskFile } from '../../../src/env/disk/disk.js'
+import { MemoryDisk } from '../../../src/env/disk/memory-disk.js'
+import { type Random, seededRandom } from '../../../src/env/random.js'
+import { BrokerServer } from '../../../src/node/broker-server.js'
+import { ApiKey } from '../../../src/protocol/api-keys.js'
+import {
+  batchSize,
+  buildBatch,
+  CompressionType,
+  isChecksumValid,
+  recordsOf,
+} from '../../../src/protocol/records/index.js'
+import { BufferPool } from '../../../src/util/buffer-pool.js'
+import { RawClient, requestFrame } from '../../support/network/server-fixture.js'
+import { until } from '../../support/until.js'
+import { WireClient } from '../../support/wire-client.js'
+import { DIRECTORY, optionsOf } from './broker-options.js'
+
+const POISON = 0xdb
+const TOPIC = 'produced'
+const PRODUCERS = 6
+const BATCHES = 40
+/** Of the values: in one read, in several, compressed in another thread. */
+const SIZES = [10, 3000, 5000, 20_000, 90_000, 700_000]
+
+/** Writes each batch later than it was asked to, as it is by then. */
+class SlowDisk extends MemoryDisk {
+  override open(path: string, options?: { readonly create?: boolean }): DiskFile {
+    const file = super.open(path, options)
+    if (!path.includes(`/${TOPIC}-`) || !path.endsWith('.log')) return file
+    const write = file.write.bind(file)
+    file.write = (...args) => void setTimeout(write, 1, ...args)
+    return file
+  }
+}
+
+/** Whoever looks at a request's bytes after they were given back sees poison. */
+function poisonWhatIsGivenBack(): { readonly reused: number; end(): void } {
+  const { allocate, release } = BufferPool.prototype
+  const idle = new Set<ArrayBufferLike>()
+  const seen = { reused: 0, end: () => Object.assign(BufferPool.prototype, { allocate, release }) }
+  BufferPool.prototype.allocate = function (bytes) {
+    const taken = allocate.call(this, bytes)
+    if (idle.delete(taken.buffer)) seen.reused++
+    return taken
+  }
+  BufferPool.prototype.release = function (frame) {
+    if (idle.has(frame.buffer)) throw new Error('given back twice')
+    frame.fill(POISON)
+    const before = this.idleBytes
+    release.call(this, frame)
+    if (this.idleBytes > before) idle.add(frame.buffer)
+  }
+  return seen
+}
+
+const valueBy = (producer: number, index: number, bytes: number): Buffer =>
+  Buffer.alloc(bytes, `${producer}:${index} `)
+
+function produceFrame(random: Random, producer: number, index: number): Buffer {
+  const value = valueBy(producer, index, SIZES[random.int(SIZES.length)]!)
+  const compression = [CompressionType.NONE, CompressionType.NONE, CompressionType.GZIP][
+    random.int(3)
+  ]!
+  return requestFrame(ApiKey.Produce, 9, index, {
+    transactionalId: null,
+    acks: [-1, 1][random.int(2)],
+    timeoutMs: 10_000,
+    topicData: [
+      {
+        name: TOPIC,
+        partitionData: [
+          { index: producer, records: buildBatch({ records: [{ value }], compression }) },
+        ],
+      },
+    ],
+  })
+}
+
+/** The values that are on a log. */
+function writtenTo(disk: MemoryDisk, partition: number): Buffer[] {
+  const log = disk.readFile(`${DIRECTORY}/${TOPIC}-${partition}/${'0'.repeat(20)}.log`)!
+  const values: Buffer[] = []
+  for (let at = 0; at < log.length; at += batchSize(log, at)) {
+    if (!isChecksumValid(log, at)) throw new Error(`a broken batch at ${at}`)
+    for (const { value } of recordsOf(log, at)) values.push(value!)
+  }
+  return values
+}
+
+t.test('a request buffer is reused only after its bytes are in the log', async (t) => {
+  const poison = poisonWhatIsGivenBack()
+  t.teardown(poison.end)
+  const disk = new SlowDisk(2 ** 30)
+  const server = await BrokerServer.start(optionsOf(disk, { 'num.partitions': `${PRODUCERS}` }))
+  t.teardown(() => server.close())
+  const { port } = server.endpoints[0]!
+  const admin = new WireClient('127.0.0.1', port)
+  await admin.send(ApiKey.Metadata, 9, { topics: [{ name: TOPIC }], allowAutoTopicCreation: true })
+  admin.close()
+
+  const random = seededRandom(1)
+  const producers = await Promise.all(
+    Array.from({ length: PRODUCERS }, async (_, producer) => {
+      const client = await RawClient.connect(port)
+      for (let index = 0; index < BATCHES; index++)
+        client.send(produceFrame(random, producer, index))
+      return client
+    }),
+  )
+  const [leaving, ...staying] = producers
+  await until(() => leaving!.frames.length > 5, 'some answers')
+  leaving!.socket.resetAndDestroy()
+  for (const client of staying) await until(() => client.frames.length === BATCHES, 'all answers')
+  for (const client of staying) client.close()
+  await until(() => server.sockets.connectionCount === 0, 'the end')
+
+  for (let producer = 0; producer < PRODUCERS; producer++) {
+    const values = writtenTo(disk, producer)
+    if (producer > 0) t.equal(values.length, BATCHES)
+    const isRight = (value: Buffer, index: number) =>
+      value.equals(valueBy(producer, index, value.length))
+    t.ok(values.every(isRight), `of producer ${producer}, in order`)
+  }
+  t.ok(poison.reused > BATCHES, `memory was used again ${poison.reused} times`)
+})

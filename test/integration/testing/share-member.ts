@@ -1,0 +1,108 @@
+import type { Body, FixtureClient } from '../../support/broker-fixture.js'
+
+const JOIN = 0
+const LEAVE = -1
+const ACCEPT = 1
+
+/** What a member says of records. */
+export interface Said {
+  readonly topic: string
+  readonly partition?: number
+  readonly first: number
+  readonly last?: number
+  /** Of Kafka's `AcknowledgeType`; accepted by default. */
+  readonly type?: number
+}
+
+/** A member of a share group, as Java's share consumer is one, step by step. */
+export class ShareMember {
+  memberEpoch = JOIN
+  #sessionEpoch = 0
+  readonly #topicIds = new Map<string, string>()
+
+  constructor(
+    private readonly client: FixtureClient,
+    private readonly groupId: string,
+    readonly memberId: string,
+    private readonly topics: readonly string[],
+  ) {}
+
+  /** Heartbeats until it has partitions, and says what it has. */
+  async join(): Promise<Body> {
+    await this.client.ask('FindCoordinator', 4, { keyType: 0, coordinatorKeys: [this.groupId] })
+    for (;;) {
+      const answer = await this.heartbeat()
+      if (answer.errorCode !== 0) throw new Error(`${answer.errorCode}: ${answer.errorMessage}`)
+      if (answer.assignment?.topicPartitions.length > 0) return answer.assignment
+    }
+  }
+
+  async heartbeat(memberEpoch = this.memberEpoch): Promise<Body> {
+    const { groupId, memberId, topics } = this
+    const subscribedTopicNames = memberEpoch === LEAVE ? null : topics
+    const body = { groupId, memberId, memberEpoch, rackId: null, subscribedTopicNames }
+    const answer = await this.client.ask('ShareGroupHeartbeat', 1, body)
+    if (answer.errorCode === 0) this.memberEpoch = answer.memberEpoch
+    return answer
+  }
+
+  leave(): Promise<Body> {
+    return this.heartbeat(LEAVE)
+  }
+
+  /** @returns the offsets that it has got */
+  async fetch({ maxWaitMs = 0, maxRecords = 100 } = {}): Promise<number[]> {
+    const names = this.#sessionEpoch === 0 ? this.topics : []
+    const partitions = [{ partitionIndex: 0, acknowledgementBatches: [] }]
+    const topics = []
+    for (const name of names) topics.push({ topicId: await this.#topicId(name), partitions })
+    const limits = {
+      maxWaitMs,
+      minBytes: 1,
+      maxBytes: 1_000_000,
+      maxRecords,
+      batchSize: maxRecords,
+    }
+    const asked = { ...this.#member, ...limits, topics, forgottenTopicsData: [] }
+    const answer = await this.client.ask('ShareFetch', 2, asked)
+    if (answer.errorCode !== 0) throw new Error(`${answer.errorCode}: ${answer.errorMessage}`)
+    this.#sessionEpoch++
+    return answer.responses.flatMap(({ partitions }: Body) =>
+      partitions.flatMap(({ acquiredRecords }: Body) =>
+        acquiredRecords.flatMap(({ firstOffset, lastOffset }: Body) =>
+          Array.from({ length: lastOffset - firstOffset + 1 }, (_, i) => firstOffset + i),
+        ),
+      ),
+    )
+  }
+
+  /** @returns the error code of each */
+  async say(...all: readonly Said[]): Promise<number[]> {
+    const topics = await Promise.all(
+      all.map(async ({ topic, partition = 0, first, last = first, type = ACCEPT }) => {
+        const batch = { firstOffset: first, lastOffset: last, acknowledgeTypes: [type] }
+        const partitions = [{ partitionIndex: partition, acknowledgementBatches: [batch] }]
+        return { topicId: await this.#topicId(topic), partitions }
+      }),
+    )
+    const answer = await this.client.ask('ShareAcknowledge', 2, { ...this.#member, topics })
+    this.#sessionEpoch++
+    return answer.responses.flatMap(({ partitions }: Body) =>
+      partitions.map(({ errorCode }: Body) => errorCode),
+    )
+  }
+
+  get #member() {
+    const { groupId, memberId } = this
+    return { groupId, memberId, shareSessionEpoch: this.#sessionEpoch }
+  }
+
+  async #topicId(name: string): Promise<string> {
+    const known = this.#topicIds.get(name)
+    if (known !== undefined) return known
+    const body = { topics: [{ name }], allowAutoTopicCreation: false }
+    const { topics } = await this.client.ask('Metadata', 12, body)
+    this.#topicIds.set(name, topics[0].topicId)
+    return topics[0].topicId
+  }
+}

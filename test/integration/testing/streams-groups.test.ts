@@ -1,0 +1,46 @@
+import t from 'tap'
+import { type Body, Fixture } from '../../support/broker-fixture.js'
+import { reading, streamsBody } from '../../support/requests/streams-requests.js'
+
+const GROUP = 'word-count'
+const ALL = ['0_0', '0_1']
+
+t.test('a streams group shows its tasks and is recreated after a reset', async (t) => {
+  const seed = {
+    topics: { lines: { partitions: 2, records: [{ value: 'a', partition: 1 }] } },
+    groups: { [GROUP]: { offsets: { lines: 0 } } },
+  }
+  const fixture = await Fixture.start(t, { seed })
+  const { broker } = fixture
+  const client = fixture.client('counter')
+  const beat = async (more: object) => {
+    const body = streamsBody(GROUP, 'm1', more)
+    return client.ask('StreamsGroupHeartbeat', 0, body)
+  }
+  const join = async () => {
+    let answer = await beat({ topology: reading('lines') })
+    while (answer.errorCode === 0 && !(answer.activeTasks?.length > 0)) {
+      answer = await beat({ memberEpoch: answer.memberEpoch })
+    }
+    const { memberEpoch, activeTasks } = answer
+    return beat({ memberEpoch, activeTasks })
+  }
+  const isThere = broker.waitForGroup(GROUP, { members: 1, state: 'Stable' })
+  const { memberEpoch } = await join()
+  const group = await isThere
+  t.match(group, { type: 'streams', members: [{ clientId: 'counter', subscription: ['lines'] }] })
+  t.strictSame(group.members[0]!.tasks, { active: ALL, standby: [], warmup: [] })
+  t.strictSame(group.members[0]!.assignment, [{ topic: 'lines', partitions: [0, 1] }])
+  t.equal(await broker.group(GROUP).lag(), 1)
+
+  await broker.reset()
+  const gone: Body = await beat({
+    memberEpoch,
+    activeTasks: null,
+    standbyTasks: null,
+    warmupTasks: null,
+  })
+  t.equal(gone.errorCode, 25, 'a member that was there joins anew')
+  await join()
+  t.match(await broker.group(GROUP).describe(), { type: 'streams', members: [{}] })
+})

@@ -1,0 +1,205 @@
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import t, { type Test } from 'tap'
+import { temporaryDirectory } from '../../support/teardown.js'
+import { until } from '../../support/until.js'
+import { mustRun } from '../examples/package.js'
+import { Engine } from './engine.js'
+import { secured } from './secured.js'
+import { testcontainers } from './testcontainers.js'
+
+const BUILDING_MS = 300_000
+/** The module of Testcontainers for Node takes only versions for tags. */
+const IMAGE = 'samsa-test:8.0.0'
+const BASE = 'node:24-slim'
+const OWN_BYTES_MAX = 25_000_000
+/** The exit code of what SIGTERM has ended. */
+const STOPPED = '143'
+
+const engine = await Engine.start(t)
+t.teardown(() => engine.run(['rmi', '--force', IMAGE]))
+await mustRun(process.execPath, ['scripts/release.mjs', 'image', '--image', IMAGE], {
+  env: engine.environment,
+  timeoutMs: BUILDING_MS,
+})
+
+/** A container that ends with the test. @returns its id */
+async function started(t: Test, ...args: string[]): Promise<string> {
+  const id = await engine.must(['run', '--detach', ...args])
+  t.teardown(() => engine.run(['rm', '--force', '--volumes', id]))
+  return id
+}
+
+/** As a health check does it: until the command ends well in the container. */
+async function healthy(id: string, ...command: string[]): Promise<void> {
+  await until(
+    async () => (await engine.run(['exec', id, ...command])).code === 0,
+    command.join(' '),
+  )
+}
+
+const variables = (environment: Readonly<Record<string, string>>): string[] =>
+  Object.entries(environment).flatMap(([name, value]) => ['--env', `${name}=${value}`])
+
+t.test('the image is small', async (t) => {
+  const sizeOf = async (image: string) =>
+    Number(await engine.must(['image', 'inspect', '--format', '{{.Size}}', image]))
+  const own = (await sizeOf(IMAGE)) - (await sizeOf(BASE))
+  t.ok(own < OWN_BYTES_MAX, `${own} bytes above ${BASE}`)
+})
+
+t.test('a command runs unchanged, and options go to samsa start', async (t) => {
+  const ran = (...args: string[]) => engine.must(['run', '--rm', IMAGE, ...args])
+  t.equal(await ran('bash', '-c', 'echo hello'), 'hello')
+  t.match(await ran('--version'), /^\d+\.\d+\.\d+$/)
+})
+
+t.test('the console is reachable from outside the container with the token', async (t) => {
+  const id = await started(t, '--publish', '127.0.0.1::9080', IMAGE)
+  const [, path] = await until(
+    async () => /console is at http:\/\/localhost:9080(\S+)/.exec(await engine.must(['logs', id])),
+    'the address of the console',
+  )
+  const port = /:(\d+)$/.exec(await engine.must(['port', id, '9080/tcp']))![1]
+  const url = `http://127.0.0.1:${port}`
+  t.equal((await fetch(`${url}/console/`)).status, 401)
+  const { status, headers } = await fetch(`${url}${path}`, { redirect: 'manual' })
+  t.match([status, headers.get('set-cookie')], [/^[23]/, /./])
+})
+
+const REGISTRIES: Readonly<Record<string, readonly string[]>> = {
+  'an option': [IMAGE, '--schema-registry'],
+  'the variables of its own image': [
+    ...variables({
+      SCHEMA_REGISTRY_HOST_NAME: 'schema-registry',
+      SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS: 'kafka:9092',
+    }),
+    IMAGE,
+  ],
+}
+
+for (const [by, args] of Object.entries(REGISTRIES)) {
+  t.test(
+    `a schema registry enabled by ${by} is reachable from outside the container`,
+    async (t) => {
+      const id = await started(t, '--publish', '127.0.0.1::8081', ...args)
+      await healthy(id, 'nc', '-z', 'localhost', '8081')
+      const port = /:(\d+)$/.exec(await engine.must(['port', id, '8081/tcp']))![1]
+      t.strictSame(await (await fetch(`http://127.0.0.1:${port}/subjects`)).json(), [])
+    },
+  )
+}
+
+/** Variables and health checks as compose files have them, by the image that they are for. */
+const COMPOSED: Readonly<Record<string, readonly [Record<string, string>, readonly string[]]>> = {
+  'apache/kafka': [
+    {
+      KAFKA_NODE_ID: '1',
+      KAFKA_PROCESS_ROLES: 'broker,controller',
+      KAFKA_LISTENERS: 'PLAINTEXT://0.0.0.0:9092,CONTROLLER://0.0.0.0:9093',
+      KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://localhost:9092',
+      KAFKA_CONTROLLER_LISTENER_NAMES: 'CONTROLLER',
+      KAFKA_CONTROLLER_QUORUM_VOTERS: '1@localhost:9093',
+    },
+    ['/opt/kafka/bin/kafka-broker-api-versions.sh', '--bootstrap-server', 'localhost:9092'],
+  ],
+  'confluentinc/cp-kafka with ZooKeeper': [
+    {
+      KAFKA_BROKER_ID: '1',
+      KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181',
+      KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://localhost:29092,PLAINTEXT_HOST://localhost:9092',
+      KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'PLAINTEXT:PLAINTEXT,PLAINTEXT_HOST:PLAINTEXT',
+      KAFKA_INTER_BROKER_LISTENER_NAME: 'PLAINTEXT',
+      KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '1',
+    },
+    ['cub', 'kafka-ready', '-b', 'localhost:29092', '1', '5'],
+  ],
+  'bitnami/kafka': [
+    {
+      KAFKA_CFG_NODE_ID: '0',
+      KAFKA_CFG_PROCESS_ROLES: 'controller,broker',
+      KAFKA_CFG_LISTENERS: 'PLAINTEXT://:9092,CONTROLLER://:9093',
+      KAFKA_CFG_CONTROLLER_QUORUM_VOTERS: '0@localhost:9093',
+      KAFKA_CFG_CONTROLLER_LISTENER_NAMES: 'CONTROLLER',
+    },
+    ['kafka-topics.sh', '--bootstrap-server', 'localhost:9092', '--list'],
+  ],
+  'wurstmeister/kafka': [
+    { KAFKA_ADVERTISED_HOST_NAME: 'localhost', KAFKA_CREATE_TOPICS: 'orders:2:1' },
+    ['nc', '-z', 'localhost', '9092'],
+  ],
+}
+
+for (const [image, [environment, check]] of Object.entries(COMPOSED)) {
+  t.test(`the environment variables and health check of ${image} work`, async (t) => {
+    const id = await started(t, ...variables(environment), IMAGE)
+    await healthy(id, ...check)
+    const servers = ['--bootstrap-server', 'localhost:9092']
+    const create = ['--create', '--if-not-exists', '--topic', 'orders', '--partitions', '2']
+    await engine.must(['exec', id, 'kafka-topics', ...servers, ...create])
+    const told = await engine.must(['exec', id, 'kafka-topics.sh', ...servers, '--describe'])
+    t.match(told, /Topic: orders\t.*\tPartitionCount: 2\t/)
+  })
+}
+
+t.test('a broker that is started by scripts receives the stop signal', async (t) => {
+  const script = join(temporaryDirectory(t), 'start')
+  const steps = ['source bash-config', 'configure', 'ensure', 'launch']
+  writeFileSync(
+    script,
+    steps.map((step) => step.replace(/\S+$/, '/etc/confluent/docker/$&')).join('\n'),
+  )
+  const shell = ['--entrypoint', 'sh', IMAGE, '-c', 'true; bash /start']
+  const id = await started(t, '-v', `${script}:/start`, ...shell)
+  await healthy(id, 'kafka-topics', '--bootstrap-server', 'localhost:9092', '--list')
+  await engine.must(['stop', id])
+  t.equal(await engine.must(['inspect', '--format', '{{.State.ExitCode}}', id]), STOPPED)
+})
+
+t.test('a mounted configuration is used, and a volume outlives its container', async (t) => {
+  const folder = temporaryDirectory(t)
+  const [config, data] = [join(folder, 'config'), join(folder, 'data')]
+  for (const path of [config, data]) mkdirSync(path, { mode: 0o777 })
+  const lines = ['process.roles=broker,controller', 'num.partitions=3', 'log.dirs=/data']
+  writeFileSync(join(config, 'server.properties'), lines.join('\n'))
+  await engine.must([
+    'run',
+    '--rm',
+    '--user=0',
+    '-v',
+    `${data}:/data`,
+    IMAGE,
+    'chown',
+    '1000',
+    '/data',
+  ])
+  const mounts = ['-v', `${config}:/mnt/shared/config`, '-v', `${data}:/data`]
+  const topics = ['kafka-topics', '--bootstrap-server', 'localhost:9092']
+  const first = await started(t, ...mounts, IMAGE)
+  await healthy(first, ...topics, '--create', '--if-not-exists', '--topic', 'orders')
+  await engine.must(['stop', first])
+  const second = await started(t, ...mounts, IMAGE)
+  await healthy(second, ...topics, '--list')
+  t.match(await engine.must(['exec', second, ...topics, '--describe']), /PartitionCount: 3/)
+})
+
+secured(t, engine, IMAGE)
+testcontainers(t, engine, IMAGE)
+
+t.test('a node is formatted from its configuration, and the quorum tools work', async (t) => {
+  const lines = [
+    'process.roles=broker,controller',
+    'controller.quorum.bootstrap.servers=localhost:9093',
+    'listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093',
+    'log.dirs=/tmp/data',
+  ]
+  const config = join(temporaryDirectory(t), 'server.properties')
+  writeFileSync(config, lines.join('\n'))
+  const format = 'kafka-storage.sh format --standalone -t own-cluster -c /server.properties'
+  const script = `${format} && exec kafka-server-start.sh /server.properties`
+  const id = await started(t, '-v', `${config}:/server.properties`, IMAGE, 'bash', '-c', script)
+  const server = ['--bootstrap-server', 'localhost:9092']
+  await healthy(id, 'kafka-features', ...server, 'describe')
+  const status = ['kafka-metadata-quorum.sh', ...server, 'describe', '--status']
+  t.match(await engine.must(['exec', id, ...status]), /^ClusterId: +own-cluster\n/)
+})

@@ -1,0 +1,17 @@
+import { cpSync } from 'node:fs'
+import t from 'tap'
+import { temporaryDirectory } from '../../support/teardown.js'
+import { reportIn, tryExample } from '../examples/example.js'
+import { goTests } from '../examples/report.js'
+import { pathWithSamsa } from './built.js'
+
+t.test('the Go kit', async (t) => {
+  const folder = temporaryDirectory(t)
+  cpSync('kits/go', folder, { recursive: true })
+  await tryExample(t, folder, {
+    command: 'sh',
+    args: ['-c', 'go vet . && go test -json > report.json'],
+    env: { PATH: await pathWithSamsa(t) },
+    report: reportIn('report.json', goTests),
+  })
+})

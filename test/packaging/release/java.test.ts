@@ -1,0 +1,16 @@
+import { cpSync } from 'node:fs'
+import t from 'tap'
+import { temporaryDirectory } from '../../support/teardown.js'
+import { surefireReports, tryExample } from '../examples/example.js'
+import { pathWithSamsa } from './built.js'
+
+t.test('the Java kit', async (t) => {
+  const folder = temporaryDirectory(t)
+  cpSync('kits/java', folder, { recursive: true })
+  await tryExample(t, folder, {
+    command: 'mvn',
+    args: ['-q', '-B', 'test'],
+    env: { PATH: await pathWithSamsa(t) },
+    report: surefireReports,
+  })
+})

@@ -1,0 +1,107 @@
+import { spawn } from 'node:child_process'
+import { readFileSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { gunzipSync } from 'node:zlib'
+import { Kafka, logLevel } from 'kafkajs'
+import t from 'tap'
+import { run } from '../../support/run.js'
+import { until } from '../../support/until.js'
+import { released } from './built.js'
+
+const { LC_SEGMENT_64, loadCommands } = (await import(
+  resolve('scripts/release/macho-file.mjs')
+)) as {
+  LC_SEGMENT_64: number
+  loadCommands(file: Buffer): Iterable<{ command: number; at: number }>
+}
+const LC_DYLD_CHAINED_FIXUPS = 0x80000034
+
+/** What the headers of executables say, and where: a format, and the processor. */
+const HEADERS = {
+  'linux-arm64': [
+    [0, 0x464c457f],
+    [16, 0x00b70002],
+  ],
+  'darwin-x64': [
+    [0, 0xfeedfacf],
+    [4, 0x01000007],
+  ],
+  'darwin-arm64': [
+    [0, 0xfeedfacf],
+    [4, 0x0100000c],
+  ],
+  // The second header of Windows programs is where the first one says.
+  'win32-x64': [
+    [0, 0x00004550],
+    [4, 0x000a8664],
+  ],
+} as const
+const GZIP_MAGIC = Buffer.of(0x1f, 0x8b, 8)
+const BYTES_MAX = 130_000_000
+/** With it, Node runs what was added to it. */
+const FUSE = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2:1'
+
+for (const [platform, headers] of Object.entries(HEADERS)) {
+  t.test(
+    `${platform}: the executable has the platform's format and contains the command`,
+    async (t) => {
+      const file = readFileSync(await released('executable', platform))
+      const start = platform === 'win32-x64' ? file.readUInt32LE(0x3c) : 0
+      for (const [at, value] of headers) t.equal(file.readUInt32LE(start + at), value, `at ${at}`)
+      t.ok(file.includes(FUSE), 'Node looks for the command')
+      const compressed = file.indexOf(GZIP_MAGIC, file.lastIndexOf('command.js.gz'))
+      t.ok(
+        gunzipSync(file.subarray(compressed)).includes('samsa is ready at'),
+        'the command is there',
+      )
+      t.ok(file.length <= BYTES_MAX, `${file.length} bytes`)
+    },
+  )
+}
+
+for (const platform of ['darwin-x64', 'darwin-arm64']) {
+  t.test(`${platform}: macOS finds the fixups of every segment`, async (t) => {
+    const file = readFileSync(await released('executable', platform))
+    const commands = [...loadCommands(file)]
+    const starts = commands
+      .filter(({ command }) => command === LC_SEGMENT_64)
+      .map(({ at }) => file.readBigUInt64LE(at + 24))
+    const { at } = commands.find(({ command }) => command === LC_DYLD_CHAINED_FIXUPS)!
+    const header = file.readUInt32LE(at + 8)
+    const table = header + file.readUInt32LE(header + 4)
+    t.equal(file.readUInt32LE(table), starts.length, 'so many segments')
+    let found = 0
+    for (const [i, start] of starts.entries()) {
+      const entry = file.readUInt32LE(table + 4 + 4 * i)
+      if (entry === 0) continue
+      found++
+      // From the start of the program, which is the second segment.
+      t.equal(file.readBigUInt64LE(table + entry + 8), start - starts[1]!, `segment ${i}`)
+    }
+    t.equal(found, 2, 'those with data have fixups')
+  })
+}
+
+t.test('linux-arm64: a client produces and consumes', async (t) => {
+  const executable = await released('executable', 'linux-arm64')
+  const env = { PATH: process.env.PATH, QEMU_LD_PREFIX: '/usr/aarch64-linux-gnu' }
+  const emulated = ['qemu-aarch64', executable]
+  const options = ['start', '--memory', '--port', '0', '--log-level', 'warn']
+  const child = spawn('env', [...emulated, ...options], { env })
+  t.teardown(() => child.kill('SIGKILL'))
+  let printed = ''
+  child.stdout.on('data', (text) => {
+    printed += text
+  })
+  const [, server] = await until(() => /ready at (\S+:\d+),/.exec(printed), 'samsa to be ready')
+  const kafka = new Kafka({ brokers: [server!], logLevel: logLevel.NOTHING })
+  const producer = kafka.producer()
+  t.teardown(() => producer.disconnect())
+  await producer.connect()
+  await producer.send({ topic: 'greetings', messages: [{ value: 'hello' }] })
+  const asking = [...emulated, 'records', 'greetings', '--bootstrap', server!]
+  t.match(await run('env', asking, { env: env as Record<string, string> }), {
+    code: 0,
+    stdout: /hello/,
+  })
+})

@@ -1,0 +1,100 @@
+// Runs project/scenario.cjs with the packed package under other runtimes, test runners and installers.
+import { cpSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { build } from 'esbuild'
+import t, { type Test } from 'tap'
+import type { RunOptions } from '../../support/run.js'
+import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
+import { installPackages, packedTarball, runWithoutTap } from '../examples/package.js'
+
+const TOOLS = join(process.env.SAMSA_TEST_RUNTIMES!, 'node_modules')
+const TIMEOUT_MS = 180_000
+const ALL_OK = /^(ok .*\n){6}$/
+
+async function createProject(t: Teardown): Promise<string> {
+  const folder = temporaryDirectory(t)
+  cpSync('test/packaging/runtimes/project', folder, { recursive: true })
+  const dependencies = { kafkajs: '2.2.4', samsa: `file:${await packedTarball()}` }
+  writeFileSync(join(folder, 'package.json'), JSON.stringify({ private: true, dependencies }))
+  return folder
+}
+
+const project = await createProject(t)
+await installPackages(project)
+
+/** Expects the output, and that the process exits by itself with 0. */
+async function expectRun(
+  t: Test,
+  [command, ...args]: readonly string[],
+  output: RegExp,
+  options: RunOptions = {},
+): Promise<void> {
+  const { code, stdout, stderr } = await runWithoutTap(command!, args, {
+    cwd: project,
+    timeoutMs: TIMEOUT_MS,
+    env: { NO_COLOR: '1', DO_NOT_TRACK: '1', DENO_NO_UPDATE_CHECK: '1', ...options.env },
+    ...(options.cwd && { cwd: options.cwd }),
+  })
+  t.ok(code === 0 && (output.test(stdout) || output.test(stderr)), args.join(' '), {
+    code,
+    stdout,
+    stderr,
+  })
+}
+
+const tool = (name: string): string => join(TOOLS, '.bin', name)
+
+function expectJest(t: Test, config: object): Promise<void> {
+  const all = {
+    testMatch: ['**/jest.spec.cjs'],
+    transform: {},
+    cache: false,
+    watchman: false,
+    ...config,
+  }
+  return expectRun(t, [tool('jest'), '--config', JSON.stringify(all)], /Tests: +6 passed, 6 total/)
+}
+
+t.test('Jest with jsdom', (t) =>
+  expectJest(t, { testEnvironment: join(TOOLS, 'jest-environment-jsdom') }),
+)
+
+t.test('Jest with global fake timers', (t) =>
+  expectJest(t, { fakeTimers: { enableGlobally: true } }),
+)
+
+t.test('Vitest with global fake timers', (t) =>
+  expectRun(t, [tool('vitest'), 'run', '--globals', 'vitest.spec'], /Tests +6 passed \(6\)/),
+)
+
+t.test("Yarn Plug'n'Play", async (t) => {
+  const registry = (await runWithoutTap('npm', ['config', 'get', 'registry'])).stdout.trim()
+  const env = {
+    YARN_NODE_LINKER: 'pnp',
+    YARN_NPM_REGISTRY_SERVER: registry,
+    YARN_UNSAFE_HTTP_WHITELIST: new URL(registry).hostname,
+    YARN_ENABLE_GLOBAL_CACHE: 'false',
+    YARN_ENABLE_IMMUTABLE_INSTALLS: 'false',
+    YARN_ENABLE_TELEMETRY: 'false',
+    YARN_GLOBAL_FOLDER: temporaryDirectory(t),
+  }
+  const options = { cwd: await createProject(t), env }
+  await expectRun(t, [tool('yarn'), 'install'], /Done/, options)
+  await expectRun(t, [tool('yarn'), 'node', 'main.cjs'], ALL_OK, options)
+})
+
+t.test('an esbuild bundle without node_modules', async (t) => {
+  const cwd = temporaryDirectory(t)
+  await build({
+    entryPoints: [join(project, 'main.cjs')],
+    bundle: true,
+    platform: 'node',
+    outfile: join(cwd, 'bundle.cjs'),
+    logLevel: 'error',
+  })
+  await expectRun(t, [process.execPath, 'bundle.cjs'], ALL_OK, { cwd })
+})
+
+t.test('Bun', (t) => expectRun(t, [tool('bun'), 'main.mjs'], ALL_OK))
+
+t.test('Deno', (t) => expectRun(t, [tool('deno'), 'run', '--allow-all', 'main.mjs'], ALL_OK))

@@ -1,0 +1,14 @@
+// A worker of clusters.test.ts: simulates every n-th seed and reports each result.
+import { parentPort, workerData } from 'node:worker_threads'
+import { simulateCluster } from '../cluster/simulation.js'
+
+export type SeedResult = { readonly failure: string } | { readonly counts: Record<string, number> }
+
+const { from, to, step } = workerData as Record<'from' | 'to' | 'step', number>
+for (let seed = from; seed <= to; seed += step) {
+  const result: SeedResult = await simulateCluster(seed).then(
+    ({ troubles, counters }) => ({ counts: { ...troubles, ...counters } }),
+    (error: Error) => ({ failure: error.message }),
+  )
+  parentPort!.postMessage(result)
+}

@@ -1,4 +1,0 @@
-import t from 'tap'
-import { testHostileClients } from '../command/hostile-security.js'
-
-testHostileClients(t, 5)

@@ -1,0 +1,56 @@
+import { LazyConnections } from '../../../src/cli/commands/connections.js'
+import {
+  type BrokerOptions,
+  type ClusterOptions,
+  type RunningBroker,
+  type RunningCluster,
+  startBroker,
+  startCluster,
+} from '../../../src/index.js'
+import type { KafkaOperations } from '../../../src/runtime/control/kafka-operations.js'
+import type { Teardown } from '../teardown.js'
+import { until } from '../until.js'
+
+/** Starts a broker and a network client for it. */
+export async function startKafka(
+  t: Teardown,
+  options: BrokerOptions = {},
+): Promise<{ readonly broker: RunningBroker; readonly kafka: KafkaOperations }> {
+  const broker = await startBroker(options)
+  t.teardown(() => broker.close())
+  return { broker, kafka: await kafkaAt(t, broker.bootstrapServers) }
+}
+
+/** Starts a cluster and a network client that bootstraps from its first broker. */
+export async function startKafkaCluster(
+  t: Teardown,
+  options: ClusterOptions = {},
+): Promise<{ readonly cluster: RunningCluster; readonly kafka: KafkaOperations }> {
+  const cluster = await startCluster(options)
+  t.teardown(() => cluster.close())
+  return { cluster, kafka: await kafkaAt(t, cluster.bootstrapServers) }
+}
+
+export function kafkaAt(t: Teardown, bootstrap: string): Promise<KafkaOperations> {
+  const asked = new LazyConnections((name) => (name === 'bootstrap' ? bootstrap : undefined), {})
+  t.teardown(() => asked.close())
+  return asked.kafka()
+}
+
+/** Stops a broker, and restarts it once a topic lookup has failed. */
+export async function restartDuringRequest(
+  broker: RunningBroker,
+  { brokers }: KafkaOperations,
+  asking: () => Promise<unknown>,
+): Promise<void> {
+  const topics = brokers.topics.bind(brokers)
+  let failures = 0
+  brokers.topics = (...names) =>
+    topics(...names).catch((error) => {
+      failures++
+      throw error
+    })
+  await broker.stop()
+  await Promise.race([asking(), until(() => failures > 0)])
+  await broker.start()
+}

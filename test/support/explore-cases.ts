@@ -1,0 +1,70 @@
+// Model-written services that each have one bug, and a twin without it. `report` is a public
+// discussion of the same kind of bug, on GitHub.
+import { resolve } from 'node:path'
+import type { ExploreOptions } from '../../src/index.js'
+
+export const SERVICES = resolve('test/e2e/explore/services')
+
+export interface Case {
+  readonly client: 'kafkajs' | 'librdkafka' | 'java'
+  readonly name: string
+  /** The arguments of check.mjs. */
+  readonly check: string
+  readonly report: string
+  readonly varyData?: boolean
+}
+
+const of = (client: Case['client'], rows: readonly (readonly string[])[]): Case[] =>
+  rows.map(([name = '', check = '', report = '', varyData]) => ({
+    ...{ client, name, check, report },
+    varyData: varyData !== undefined,
+  }))
+
+export const CASES: readonly Case[] = [
+  ...of('kafkajs', [
+    ['commit-before-processing', 'at-least-once', 'odpi/egeria#863'],
+    ['repeated-side-effect', 'ledger', 'tulios/kafkajs#192'],
+    ['commit-one-short', 'exactly-once', 'haskell-works/hw-kafka-client#49'],
+    ['tombstone', 'at-least-once', 'mateusjunges/laravel-kafka#346', 'vary'],
+    ['join-before-table', 'at-least-once live', 'lovoo/goka#210'],
+    ['swallowed-send-error', 'at-least-once', 'lukashes/outboxx#110'],
+  ]),
+  ...of('librdkafka', [
+    ['commit-without-flush', 'at-least-once', 'faust-streaming/faust#273'],
+    ['reordering-retry', 'ordered', 'confluentinc/librdkafka#831'],
+    ['auto-commit-with-worker', 'at-least-once', 'confluentinc/confluent-kafka-go#1179'],
+    ['reset-to-latest', 'at-least-once live', 'tulios/kafkajs#590'],
+    ['offsets-outside-transaction', 'exactly-once', 'confluentinc/confluent-kafka-python#943'],
+  ]),
+  ...of('java', [
+    ['read-uncommitted', 'at-least-once', 'risingwavelabs/risingwave#9024', 'vary'],
+    ['commit-whole-poll', 'at-least-once', 'linkedin/kafka-monitor#303'],
+    ['abort-without-seek', 'exactly-once', 'apache/kafka#7653'],
+  ]),
+]
+
+export const caseNamed = (name: string): Case => CASES.find((each) => each.name === name)!
+
+/** @param classPath needed for Java */
+export function optionsOf(
+  each: Case,
+  variant: 'buggy' | 'correct',
+  classPath = '',
+): ExploreOptions {
+  const { client, name, check, varyData } = each
+  const programs = {
+    kafkajs: [process.execPath, 'kafkajs.mjs'],
+    librdkafka: [process.env.SAMSA_TEST_PYTHON ?? 'python3', 'librdkafka.py'],
+    java: ['java', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', classPath, 'Services'],
+  }
+  const ids = check.endsWith('live') ? [] : ['o1', 'o2', 'o3', 'o4', 'o5', 'o6']
+  const records = ids.map((id) => ({ key: id, value: JSON.stringify({ id }) }))
+  const customers = { records: [{ key: 'ada', value: 'Ada' }] }
+  return {
+    run: [...programs[client], name, variant],
+    test: [process.execPath, 'check.mjs', ...check.split(' ')],
+    cwd: SERVICES,
+    seed: { topics: { orders: { records }, customers, results: null } },
+    varyData,
+  }
+}

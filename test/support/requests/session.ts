@@ -1,0 +1,149 @@
+import { apis } from '../../../src/protocol/apis.js'
+import { type Answer, type SendOptions, WireClient } from '../wire-client.js'
+import { comparedToFirst } from './changes.js'
+import { Normalizer } from './normalize.js'
+import { passwordOf } from './secured.js'
+
+/** One exchange of a script, normalized so that it is equal for brokers that behave the same. */
+export interface Exchange {
+  readonly label: string
+  readonly answer: unknown
+  readonly deviation?: string
+}
+
+export interface AskOptions extends SendOptions {
+  /** Whether the arrays of the response have no specified order. */
+  readonly unordered?: boolean
+  /** The name of the connection to use. Each name and user has its own connection. */
+  readonly on?: string
+  /** The user from `secured.ts` who sends the request (default: the script's speaker). */
+  readonly as?: string
+  /** The entry of docs/deviations.md that explains why the responses differ. */
+  readonly deviation?: string
+  /** Repeats the request until the response satisfies this, for state that a broker updates asynchronously. */
+  readonly until?: (body: Body) => boolean
+}
+
+// biome-ignore lint/suspicious/noExplicitAny: scripts pick fields of any message
+export type Body = Record<string, any>
+
+const SETTLE_TIMEOUT_MS = 15_000
+const SETTLE_PAUSE_MS = 50
+
+/** Sends a script's requests to one broker and reports the responses. */
+export class Conversation {
+  /** The label of the last reported exchange. */
+  last = 'its start'
+  /** The ids of the topics that `createTopic` has created, by name. */
+  readonly topicIds = new Map<string, string>()
+  readonly #connections = new Map<string, WireClient>()
+  readonly #normalizer = new Normalizer()
+
+  constructor(
+    private readonly host: string,
+    private readonly port: number,
+    private readonly heard: (exchange: Exchange) => void,
+    /** The default user to authenticate as. Without one, connections do not authenticate. */
+    private readonly speaker?: string,
+  ) {}
+
+  connection(name = 'main', user = this.speaker): WireClient {
+    const key = user === undefined ? name : `${name} of ${user}`
+    let client = this.#connections.get(key)
+    if (!client) {
+      const login = user === undefined ? undefined : { user, password: passwordOf(user) }
+      client = new WireClient(this.host, this.port, login)
+      this.#connections.set(key, client)
+    }
+    return client
+  }
+
+  /** The broker's address. */
+  get address(): { readonly host: string; readonly port: number } {
+    return { host: this.host, port: this.port }
+  }
+
+  /** Sends a request, records the response, and returns its body (empty if there was none). */
+  async ask(
+    label: string,
+    apiKey: number,
+    version: number,
+    body: object,
+    options: AskOptions = {},
+  ): Promise<Body> {
+    const answer = await this.#settled(apiKey, version, body, options)
+    return this.record(`${label}: ${apis.get(apiKey)?.name} v${version}`, answer, options)
+  }
+
+  /** Like {@link ask}, but records nothing. Use it for setup. */
+  async quietly(
+    apiKey: number,
+    version: number,
+    body: object,
+    options: AskOptions = {},
+  ): Promise<Body> {
+    const answer = await this.#settled(apiKey, version, body, options)
+    if (answer.kind !== 'response') throw new Error(`${apis.get(apiKey)?.name}: ${answer.kind}`)
+    return answer.body
+  }
+
+  /**
+   * Sends a request as each user and records one exchange: the first user's response, and the differences for
+   * the users who got another.
+   */
+  async askAs(
+    users: readonly string[],
+    label: string,
+    apiKey: number,
+    version: number,
+    bodyFor: (user: string) => object | Promise<object>,
+    options: AskOptions = {},
+  ): Promise<void> {
+    const answers: [string, unknown][] = []
+    for (const as of users) {
+      const answer = await this.#settled(apiKey, version, await bodyFor(as), { ...options, as })
+      answers.push([as, this.#said(answer, options)])
+    }
+    this.#tell(`${label}: ${apis.get(apiKey)?.name} v${version}`, comparedToFirst(answers), options)
+  }
+
+  record(label: string, answer: Answer, options: AskOptions = {}): Body {
+    this.#tell(label, this.#said(answer, options), options)
+    return answer.kind === 'response' ? answer.body : {}
+  }
+
+  /** Assigns an id its placeholder now, so that it does not depend on the order within a response. */
+  introduce(id: string): void {
+    this.#normalizer.introduce(id)
+  }
+
+  close(): void {
+    for (const client of this.#connections.values()) client.close()
+  }
+
+  #said(answer: Answer, { unordered }: AskOptions): unknown {
+    if (answer.kind !== 'response') return `<${answer.kind}>`
+    return this.#normalizer.normalize(answer.body, unordered)
+  }
+
+  #tell(label: string, answer: unknown, { deviation }: AskOptions): void {
+    this.last = label
+    this.heard({ label, answer, ...(deviation && { deviation }) })
+  }
+
+  async #settled(
+    apiKey: number,
+    version: number,
+    body: object,
+    options: AskOptions,
+  ): Promise<Answer> {
+    const deadline = Date.now() + SETTLE_TIMEOUT_MS
+    for (;;) {
+      const client = this.connection(options.on, options.as)
+      const answer = await client.send(apiKey, version, body, options)
+      const settled = answer.kind !== 'response' || !options.until || options.until(answer.body)
+      if (settled || Date.now() > deadline) return answer
+      await new Promise((resolve) => setTimeout(resolve, SETTLE_PAUSE_MS))
+    }
+  }
+}

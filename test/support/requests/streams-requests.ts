@@ -1,0 +1,150 @@
+import { ApiKey } from '../../../src/protocol/api-keys.js'
+import type { AskOptions, Body, Conversation } from './session.js'
+
+/** The member epochs that mean join and leave. */
+const JOIN = 0
+const LEAVE = -1
+
+/** Disables the initial rebalance delay and the minimum interval between assignments. */
+export const STREAMS_IMMEDIATE_ASSIGNMENT = {
+  'group.streams.initial.rebalance.delay.ms': '0',
+  'group.streams.assignment.interval.ms': '0',
+}
+
+/** Returns a subtopology that is empty except for `more`. */
+export function subtopology(subtopologyId: string, more: object): object {
+  return {
+    subtopologyId,
+    sourceTopics: [],
+    sourceTopicRegex: [],
+    stateChangelogTopics: [],
+    repartitionSinkTopics: [],
+    repartitionSourceTopics: [],
+    copartitionGroups: [],
+    ...more,
+  }
+}
+
+/** Returns an internal topic, which the broker creates. */
+export function internalTopic(name: string, configs: Record<string, string> = {}, partitions = 0) {
+  const topicConfigs = Object.entries(configs).map(([key, value]) => ({ key, value }))
+  return { name, partitions, replicationFactor: 1, topicConfigs }
+}
+
+export const copartitioned = (sourceTopics: number[], repartitionSourceTopics: number[]) => ({
+  sourceTopics,
+  sourceTopicRegex: [],
+  repartitionSourceTopics,
+})
+
+/** Returns a stateless topology, with one task per partition. */
+export const reading = (...sourceTopics: string[]) => ({
+  epoch: 0,
+  subtopologies: [subtopology('0', { sourceTopics })],
+})
+
+/** Returns a stateful topology, whose changelog topic is named after `name`. */
+export const keeping = (name: string, ...sourceTopics: string[]) => ({
+  epoch: 0,
+  subtopologies: [
+    subtopology('0', {
+      sourceTopics,
+      stateChangelogTopics: [internalTopic(`${name}-changelog`, { 'cleanup.policy': 'compact' })],
+    }),
+  ],
+})
+
+/** Returns the full heartbeat of a joining instance. */
+export function streamsBody(groupId: string, memberId: string, more: object = {}): object {
+  return {
+    groupId,
+    memberId,
+    memberEpoch: JOIN,
+    endpointInformationEpoch: -1,
+    rebalanceTimeoutMs: 30_000,
+    activeTasks: [],
+    standbyTasks: [],
+    warmupTasks: [],
+    processId: `process-of-${memberId}`,
+    clientTags: [],
+    ...more,
+  }
+}
+
+/** A well-behaved member of a streams group, which tracks its epochs and tasks. */
+export class StreamsMember {
+  memberEpoch = JOIN
+  endpointInformationEpoch = -1
+  tasks: object = { activeTasks: [], standbyTasks: [], warmupTasks: [] }
+
+  constructor(
+    private readonly t: Conversation,
+    readonly groupId: string,
+    readonly memberId: string,
+    /** The fields that the member sends when it joins, including its topology. */
+    private readonly self: object,
+    private readonly version = 0,
+  ) {}
+
+  join(label: string, more: object = {}, options: AskOptions = {}): Promise<Body> {
+    return this.#ask(label, { ...this.self, memberEpoch: JOIN, ...more }, options)
+  }
+
+  /** Sends a heartbeat with only the epochs and the fields in `more`. */
+  beat(label: string, more: object = {}, options: AskOptions = {}): Promise<Body> {
+    const { memberEpoch, endpointInformationEpoch } = this
+    const nothing = { activeTasks: null, standbyTasks: null, warmupTasks: null }
+    const silent = { processId: null, clientTags: null, rebalanceTimeoutMs: -1, ...nothing }
+    const instance = 'instanceId' in this.self && { instanceId: this.self.instanceId }
+    const body = { memberEpoch, endpointInformationEpoch, ...instance, ...silent, ...more }
+    return this.#ask(label, body, options)
+  }
+
+  /** Acknowledges the assigned tasks. */
+  own(label: string, options: AskOptions = {}): Promise<Body> {
+    return this.beat(label, this.tasks, options)
+  }
+
+  leave(label: string): Promise<Body> {
+    return this.beat(label, { memberEpoch: LEAVE })
+  }
+
+  async #ask(label: string, more: object, options: AskOptions): Promise<Body> {
+    const body = streamsBody(this.groupId, this.memberId, more)
+    const asked = `${this.memberId} ${label}`
+    const answer = await this.t.ask(asked, ApiKey.StreamsGroupHeartbeat, this.version, body, {
+      unordered: true,
+      ...options,
+    })
+    if (answer.errorCode !== 0) return answer
+    this.memberEpoch = answer.memberEpoch
+    this.endpointInformationEpoch = answer.endpointInformationEpoch
+    if (answer.activeTasks !== null) {
+      const { activeTasks, standbyTasks, warmupTasks } = answer
+      this.tasks = { activeTasks, standbyTasks, warmupTasks }
+    }
+    return answer
+  }
+}
+
+/** Has the members acknowledge their assignments in turn, until the group is stable. */
+export async function settleStreams(label: string, ...members: StreamsMember[]): Promise<void> {
+  for (let round = 1; round <= members.length + 1; round++) {
+    for (const member of members) await member.own(`${label}, round ${round}`)
+  }
+}
+
+export function describeStreams(
+  t: Conversation,
+  label: string,
+  groupId: string,
+  options: AskOptions = {},
+  version = 0,
+): Promise<Body> {
+  const body = { groupIds: [groupId], includeAuthorizedOperations: false }
+  const asked = { unordered: true, ...options }
+  return t.ask(label, ApiKey.StreamsGroupDescribe, version, body, asked)
+}
+
+/** Repeats a heartbeat until its response has no status entries. */
+export const withoutStatus: AskOptions = { until: ({ status }) => status?.length === 0 }

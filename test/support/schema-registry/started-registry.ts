@@ -1,0 +1,73 @@
+import type { Brokers } from '../../../src/client/brokers.js'
+import { silentLogger } from '../../../src/env/logger.js'
+import type { Executor } from '../../../src/env/threads/executor.js'
+import { systemClocks } from '../../../src/env/time/clock.js'
+import { BrokerParts } from '../../../src/runtime/broker-parts.js'
+import type { BrokerOptions } from '../../../src/runtime/running-broker.js'
+import type { FormatResult, FormatWork } from '../../../src/schema-registry/format-job.js'
+import { SchemaRegistry } from '../../../src/schema-registry/registry.js'
+import type { Teardown } from '../teardown.js'
+
+/** A minimal schema format for testing the registry: JSON records with named fields. */
+export const plainFormat: Executor = {
+  run: async (_, input) => formatted(input as FormatWork) as never,
+  close: async () => {},
+}
+
+interface Plain {
+  readonly fields?: readonly { readonly name: string; readonly default?: unknown }[]
+}
+
+function formatted({ work }: FormatWork): FormatResult {
+  try {
+    if (work.kind === 'compare') {
+      const [reader, writer] = [work.reader, work.writer].map(
+        ({ schema }): Plain => JSON.parse(schema),
+      )
+      const known = new Set(writer!.fields?.map(({ name }) => name))
+      const missing = (reader!.fields ?? []).filter(
+        (each) => !known.has(each.name) && !('default' in each),
+      )
+      return {
+        incompatibilities: missing.map(({ name }) => ({
+          errorType: 'READER_FIELD_MISSING_DEFAULT_VALUE',
+          description: `The field '${name}' of the {reader} schema is missing in the {writer} schema`,
+          additionalInfo: name,
+        })),
+      }
+    }
+    const parsed = JSON.parse(work.source.schema)
+    if (work.kind === 'present')
+      return { text: work.format === 'upper' ? work.source.schema.toUpperCase() : undefined }
+    const sorted = Object.entries(parsed).sort(([a], [b]) => (a < b ? -1 : 1))
+    return { text: JSON.stringify(work.kind === 'normalise' ? Object.fromEntries(sorted) : parsed) }
+  } catch (error) {
+    return { invalid: (error as Error).message }
+  }
+}
+
+/** Returns a schema with these fields. A name that ends with `?` has a default. */
+export const fields = (...names: string[]): string =>
+  JSON.stringify({
+    type: 'record',
+    name: 'Order',
+    fields: names.map((name) => ({
+      name: name.replace('?', ''),
+      type: 'string',
+      ...(name.endsWith('?') && { default: '' }),
+    })),
+  })
+
+/** Starts a registry on its own broker. */
+export async function startRegistry(
+  t: Teardown,
+  options: BrokerOptions = {},
+): Promise<{ readonly registry: SchemaRegistry; readonly parts: BrokerParts }> {
+  const parts = await BrokerParts.create(options)
+  await parts.start()
+  t.teardown(() => parts.stop())
+  return { registry: registryOn(() => parts.running), parts }
+}
+
+export const registryOn = (brokers: () => Brokers): SchemaRegistry =>
+  new SchemaRegistry({ brokers, clocks: systemClocks, logger: silentLogger, executor: plainFormat })

@@ -1,0 +1,13 @@
+import t from 'tap'
+import { tryForms, tryPairs } from '../../../support/schema-registry/protobuf/pairs.js'
+import { EXCEPTIONS } from '../../../support/schema-registry/protobuf/reading.js'
+
+t.test("compatible schemas read each other's data, except for documented cases", async (t) => {
+  const { wrong, exceptions } = tryPairs(2_000)
+  t.strictSame(wrong.slice(0, 5), [])
+  t.strictSame([...exceptions].sort(), [...EXCEPTIONS].sort(), 'each exception has been seen')
+})
+
+t.test('the text, descriptor and printed forms of a schema are equivalent', async (t) => {
+  for (let seed = 0; seed < 500; seed++) t.strictSame(tryForms(seed), [], `seed ${seed}`)
+})
