@@ -99,11 +99,11 @@ t.test('each metric is listed, with its type, labels and meaning', async (t) => 
   const entity = [{ entityType: 'user', entityName: null }]
   const keys = ['producer_byte_rate', 'consumer_byte_rate', 'request_percentage']
   const ops = keys.map((key) => ({ key, value: 1e9, remove: false }))
-  await client.ask('AlterClientQuotas', 1, { entries: [{ entity, ops }], validateOnly: false })
+  await client.request('AlterClientQuotas', 1, { entries: [{ entity, ops }], validateOnly: false })
   await client.produce({ a: [0] })
   await client.fetch('a')
   await control.broker.faults.fenceProducer('t')
-  const { text } = await control.ask('GET', '/metrics')
+  const { text } = await control.request('GET', '/metrics')
   const found = text.split('# HELP ').slice(1)
   const metrics = found.map((metric) => {
     const [, name, help, type] = /^(\S+) (.*)\n# TYPE \S+ (\w+)\n/.exec(metric)!

@@ -13,7 +13,7 @@ const deviations = new Set(
 )
 
 /** Fails for each exchange whose answers differ, unless docs/deviations.md has the entry it names. */
-export function assertSameAnswers(
+export function assertSameResponses(
   t: Tap,
   ours: readonly Exchange[],
   theirs: readonly Exchange[],

@@ -13,8 +13,8 @@ t.test('new authorization queries get the same decisions as in Apache Kafka', as
   installApacheKafka()
   const seed = systemRandom.int(2 ** 32)
   const sets = questionSets(seed, SETS)
-  const answers = apacheAnswers(sets)
-  const differences = sets.flatMap((set, index) => firstDifference(set, answers[index]!) ?? [])
+  const responses = apacheAnswers(sets)
+  const differences = sets.flatMap((set, index) => firstDifference(set, responses[index]!) ?? [])
   t.strictSame(differences.slice(0, 1), [], `seed ${seed}`)
 })
 

@@ -14,7 +14,7 @@ import {
 import { freePorts } from '../support/ports.js'
 import type { Exchange } from '../support/requests/session.js'
 import { readRecording } from './recordings.js'
-import { hold } from './run-script.js'
+import { runScript } from './run-script.js'
 import type { Script } from './script.js'
 
 /** Runs a script against a fresh broker and returns the exchanges. */
@@ -33,7 +33,7 @@ export const samsa: ScriptRunner = async (script) => {
   if (directory) await format(directory, script.formattedFor)
   const broker = await startBroker({ profile: 'kafka', config, ...(directory && { directory }) })
   try {
-    return await hold(script, controller?.address ?? broker.bootstrapServers)
+    return await runScript(script, controller?.address ?? broker.bootstrapServers)
   } finally {
     await broker.close()
     if (directory) await rm(directory, { recursive: true, force: true })
@@ -58,7 +58,7 @@ async function format(logDirectory: string, version = defaultVersion.name): Prom
 export const apacheKafka: ScriptRunner = (script) =>
   withApacheKafka(
     script.config,
-    (bootstrap, controller) => hold(script, script.isForController ? controller : bootstrap),
+    (bootstrap, controller) => runScript(script, script.isForController ? controller : bootstrap),
     script,
   )
 
@@ -112,6 +112,6 @@ export function scriptRunnerOf(name: string): ScriptRunner {
   if (name === 'samsa') return samsa
   if (name === 'apache-kafka') return apacheKafka
   if (name === 'recordings') return recordings
-  if (/:\d+$/.test(name)) return (script) => hold(script, name)
+  if (/:\d+$/.test(name)) return (script) => runScript(script, name)
   throw new Error(`${name}: neither samsa, apache-kafka, recordings nor HOST:PORT`)
 }

@@ -1,7 +1,7 @@
 import { ApiKey } from '../../src/protocol/api-keys.js'
 import { type Owned, subscription } from '../support/requests/consumer-requests.js'
 import { joinBody } from '../support/requests/group-requests.js'
-import type { AskOptions, Body, Conversation } from '../support/requests/session.js'
+import type { Body, RequestOptions, Session } from '../support/requests/session.js'
 
 /** A classic member that asks with the subscriptions of real consumers. */
 export class Classic {
@@ -11,7 +11,7 @@ export class Classic {
   owned: readonly Owned[] = []
 
   constructor(
-    private readonly t: Conversation,
+    private readonly t: Session,
     readonly groupId: string,
     private readonly name: string,
     private readonly version: number,
@@ -30,28 +30,28 @@ export class Classic {
     })
   }
 
-  async join(label: string, more: object = {}, options: AskOptions = {}): Promise<Body> {
-    const ask = () =>
-      this.t.ask(`${this.name} ${label}`, ApiKey.JoinGroup, this.version, this.body(more), {
+  async join(label: string, more: object = {}, options: RequestOptions = {}): Promise<Body> {
+    const request = () =>
+      this.t.request(`${this.name} ${label}`, ApiKey.JoinGroup, this.version, this.body(more), {
         unordered: true,
         ...options,
       })
-    let answer = await ask()
-    if (answer.errorCode === 79) {
-      this.memberId = answer.memberId
-      answer = await ask()
+    let response = await request()
+    if (response.errorCode === 79) {
+      this.memberId = response.memberId
+      response = await request()
     }
-    if (answer.errorCode === 0) {
-      this.memberId = answer.memberId
-      this.generationId = answer.generationId
-      this.protocolName = answer.protocolName
+    if (response.errorCode === 0) {
+      this.memberId = response.memberId
+      this.generationId = response.generationId
+      this.protocolName = response.protocolName
     }
-    return answer
+    return response
   }
 
   sync(label: string, assignments: readonly object[] = [], more: object = {}): Promise<Body> {
     const { memberId, generationId, protocolName, version } = this
-    return this.t.ask(`${this.name} ${label}`, ApiKey.SyncGroup, Math.min(version, 5), {
+    return this.t.request(`${this.name} ${label}`, ApiKey.SyncGroup, Math.min(version, 5), {
       groupId: this.groupId,
       memberId,
       generationId,
@@ -63,20 +63,20 @@ export class Classic {
     })
   }
 
-  beat(label: string, more: object = {}, options: AskOptions = {}): Promise<Body> {
+  beat(label: string, more: object = {}, options: RequestOptions = {}): Promise<Body> {
     const { groupId, memberId, generationId } = this
     const body = { groupId, memberId, generationId, ...this.instance, ...more }
-    return this.t.ask(`${this.name} ${label}`, ApiKey.Heartbeat, 4, body, options)
+    return this.t.request(`${this.name} ${label}`, ApiKey.Heartbeat, 4, body, options)
   }
 
   leave(label: string): Promise<Body> {
     const { groupId, memberId } = this
     const body = { groupId, members: [{ memberId, ...this.instance }] }
-    return this.t.ask(`${this.name} ${label}`, ApiKey.LeaveGroup, 3, body)
+    return this.t.request(`${this.name} ${label}`, ApiKey.LeaveGroup, 3, body)
   }
 
   commit(label: string, memberEpoch = this.generationId): Promise<Body> {
-    return this.t.ask(`${this.name} ${label}`, ApiKey.OffsetCommit, 7, {
+    return this.t.request(`${this.name} ${label}`, ApiKey.OffsetCommit, 7, {
       groupId: this.groupId,
       memberId: this.memberId,
       generationIdOrMemberEpoch: memberEpoch,

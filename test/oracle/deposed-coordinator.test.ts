@@ -16,7 +16,7 @@ import {
   type Topic,
   transactionalBatch,
 } from '../support/requests/transaction-requests.js'
-import { ask } from '../support/samsa-command.js'
+import { request } from '../support/samsa-command.js'
 import { temporaryDirectory } from '../support/teardown.js'
 import { until } from '../support/until.js'
 
@@ -29,16 +29,16 @@ class Requester {
   constructor(private readonly cluster: Cluster) {}
 
   /** Asks until there is an answer that `isWanted`. */
-  ask(
+  request(
     nodeId: number,
     [apiKey, version]: readonly [number, number],
     body: object,
-    isWanted: (answer: Body) => boolean = () => true,
+    isWanted: (response: Body) => boolean = () => true,
   ): Promise<Body> {
     const attempt = async () => {
       const { port } = this.cluster.brokerAddress(nodeId)
-      const answer = await ask(port, apiKey, version, body).catch(() => undefined)
-      return answer !== undefined && isWanted(answer) ? answer : undefined
+      const response = await request(port, apiKey, version, body).catch(() => undefined)
+      return response !== undefined && isWanted(response) ? response : undefined
     }
     return until(attempt, `node ${nodeId} to answer API ${apiKey}`, WITHIN_MS)
   }
@@ -46,12 +46,15 @@ class Requester {
   /** Who coordinates an id, once that is another node than `not`. */
   async coordinator(key: string, not?: number): Promise<number> {
     const body = { key, keyType: KeyType.TRANSACTION }
-    const isFound = (answer: Body) => isWell(answer) && answer.nodeId !== not
-    return (await this.ask(CONTROLLER, [ApiKey.FindCoordinator, 3], body, isFound)).nodeId
+    const isFound = (response: Body) => isWell(response) && response.nodeId !== not
+    return (await this.request(CONTROLLER, [ApiKey.FindCoordinator, 3], body, isFound)).nodeId
   }
 
   async producer(nodeId: number, id: string): Promise<Producer> {
-    return producerOf(id, await this.ask(nodeId, [ApiKey.InitProducerId, 5], initBody(id), isWell))
+    return producerOf(
+      id,
+      await this.request(nodeId, [ApiKey.InitProducerId, 5], initBody(id), isWell),
+    )
   }
 
   /** A topic that this node alone has. */
@@ -59,18 +62,18 @@ class Requester {
     const name = 'orders'
     const assignments = [{ partitionIndex: 0, brokerIds: [nodeId] }]
     const topics = [{ name, numPartitions: -1, replicationFactor: -1, assignments, configs: [] }]
-    await this.ask(CONTROLLER, [ApiKey.CreateTopics, 7], { topics, timeoutMs: WITHIN_MS })
+    await this.request(CONTROLLER, [ApiKey.CreateTopics, 7], { topics, timeoutMs: WITHIN_MS })
     const body = { topics: [{ name }], allowAutoTopicCreation: false }
     const isLed = ({ topics }: Body) => topics[0].partitions[0]?.leaderId === nodeId
-    return (await this.ask(nodeId, [ApiKey.Metadata, 12], body, isLed)).topics[0]
+    return (await this.request(nodeId, [ApiKey.Metadata, 12], body, isLed)).topics[0]
   }
 
   /** @returns the errors of a write and of a commit */
   async transact(nodeId: number, topic: Topic, producer: Producer): Promise<string[]> {
     const { transactionalId } = producer
     const body = produceBody(12, topic, transactionalBatch(producer, 0), { transactionalId })
-    const { responses } = await this.ask(nodeId, [ApiKey.Produce, 12], body)
-    const end = await this.ask(nodeId, [ApiKey.EndTxn, 5], { ...producer, committed: true })
+    const { responses } = await this.request(nodeId, [ApiKey.Produce, 12], body)
+    const end = await this.request(nodeId, [ApiKey.EndTxn, 5], { ...producer, committed: true })
     return [responses[0].partitionResponses[0], end].map(({ errorCode }) => errorName(errorCode))
   }
 }
@@ -96,7 +99,7 @@ for (const name of ['samsa', 'Apache Kafka']) {
       t.teardown(() => cluster.close())
       await cluster.start()
       const asker = new Requester(cluster)
-      await asker.ask(
+      await asker.request(
         CONTROLLER,
         [ApiKey.Metadata, 12],
         { topics: [] },

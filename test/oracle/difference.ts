@@ -35,8 +35,8 @@ export function differencesOf(ours: readonly Exchange[], theirs: readonly Exchan
 }
 
 /** Recordings are JSON: an absent field and an undefined one are the same there. */
-function asRecorded(answer: unknown): unknown {
-  return answer === undefined ? undefined : JSON.parse(JSON.stringify(answer))
+function asRecorded(response: unknown): unknown {
+  return response === undefined ? undefined : JSON.parse(JSON.stringify(response))
 }
 
 function* fieldsThatDiffer(a: unknown, b: unknown, path: string): Generator<string> {

@@ -1,7 +1,7 @@
 import t from 'tap'
 import { missingForApacheKafka } from '../support/apache-kafka/apache-kafka.js'
 import { ciOrSoak } from '../support/soak.js'
-import { assertSameAnswers } from './assert-responses.js'
+import { assertSameResponses } from './assert-responses.js'
 import { apacheKafka, samsa } from './brokers.js'
 import { differencesOf } from './difference.js'
 import { readRecording } from './recordings.js'
@@ -17,10 +17,10 @@ const MAX_CONVERSATIONS = 3
  */
 async function askApacheKafka(script: Script) {
   const recording = await readRecording(script.name)
-  for (let conversation = 1; ; conversation++) {
+  for (let session = 1; ; session++) {
     const answers = await apacheKafka(script)
     const changed = differencesOf(recording, answers).filter(({ fields }) => fields.length > 0)
-    if (changed.length === 0 || conversation === MAX_CONVERSATIONS) return { answers, changed }
+    if (changed.length === 0 || session === MAX_CONVERSATIONS) return { answers, changed }
   }
 }
 
@@ -30,7 +30,7 @@ const selected = ciOrSoak(scriptsNamed(['api-versions', 'produce', 'transactions
 for (const script of selected) {
   t.test(script.name, { skip: missing && `needs ${missing}` }, async (t) => {
     const { answers, changed } = await askApacheKafka(script)
-    assertSameAnswers(t, await samsa(script), answers)
+    assertSameResponses(t, await samsa(script), answers)
     t.strictSame(changed, [], 'its recording still holds (record.ts makes it anew)')
   })
 }

@@ -10,7 +10,7 @@ import {
   startApacheKafka,
 } from '../support/apache-kafka/apache-kafka.js'
 import { freePorts } from '../support/ports.js'
-import { ask, Samsa } from '../support/samsa-command.js'
+import { request, Samsa } from '../support/samsa-command.js'
 import { temporaryDirectory } from '../support/teardown.js'
 import { until } from '../support/until.js'
 
@@ -28,7 +28,7 @@ type Body = Record<string, unknown>
 async function change(port: number, level: number): Promise<void> {
   const name = `at-${level}`
   const said = [
-    await ask(port, ApiKey.CreateTopics, 7, {
+    await request(port, ApiKey.CreateTopics, 7, {
       topics: [
         {
           name,
@@ -40,11 +40,11 @@ async function change(port: number, level: number): Promise<void> {
       ],
       timeoutMs: 30_000,
     }),
-    await ask(port, ApiKey.CreatePartitions, 3, {
+    await request(port, ApiKey.CreatePartitions, 3, {
       topics: [{ name, count: 2, assignments: [{ brokerIds: [KAFKA, SAMSA] }] }],
       timeoutMs: 30_000,
     }),
-    await ask(port, ApiKey.IncrementalAlterConfigs, 1, {
+    await request(port, ApiKey.IncrementalAlterConfigs, 1, {
       resources: [
         {
           resourceType: BROKER,
@@ -53,7 +53,7 @@ async function change(port: number, level: number): Promise<void> {
         },
       ],
     }),
-    await ask(port, ApiKey.AlterClientQuotas, 1, {
+    await request(port, ApiKey.AlterClientQuotas, 1, {
       entries: [
         {
           entity: [{ entityType: 'user', entityName: name }],
@@ -61,7 +61,7 @@ async function change(port: number, level: number): Promise<void> {
         },
       ],
     }),
-    await ask(port, ApiKey.CreateAcls, 3, {
+    await request(port, ApiKey.CreateAcls, 3, {
       creations: [
         {
           resourceType: TOPIC,
@@ -79,7 +79,9 @@ async function change(port: number, level: number): Promise<void> {
     const credential = { name, mechanism: 1, iterations: 4096 }
     const [salt, saltedPassword] = [Buffer.from('salt'), Buffer.alloc(32, level)]
     const upsertions = [{ ...credential, salt, saltedPassword }]
-    said.push(await ask(port, ApiKey.AlterUserScramCredentials, 0, { deletions: [], upsertions }))
+    said.push(
+      await request(port, ApiKey.AlterUserScramCredentials, 0, { deletions: [], upsertions }),
+    )
   }
   const errors = JSON.stringify(said).match(/"errorCode":[^0][^}]*/g)
   if (errors) throw new Error(`${name}: ${errors}`)
@@ -87,15 +89,18 @@ async function change(port: number, level: number): Promise<void> {
 
 async function upgrade(port: number, level: number): Promise<void> {
   const featureUpdates = [{ feature: 'metadata.version', maxVersionLevel: level }]
-  const answer = await ask(port, ApiKey.UpdateFeatures, 2, { featureUpdates, timeoutMs: 30_000 })
-  if (answer.errorCode !== 0) throw new Error(`${answer.errorMessage}`)
+  const response = await request(port, ApiKey.UpdateFeatures, 2, {
+    featureUpdates,
+    timeoutMs: 30_000,
+  })
+  if (response.errorCode !== 0) throw new Error(`${response.errorMessage}`)
 }
 
 /** What a broker knows of all that {@link change} changes. */
 async function knownTo(port: number): Promise<Body> {
-  const { topics } = await ask(port, ApiKey.Metadata, 12, { topics: null })
+  const { topics } = await request(port, ApiKey.Metadata, 12, { topics: null })
   const names = (topics as Body[]).map(({ name }) => `${name}`).sort()
-  const { results } = await ask(port, ApiKey.DescribeConfigs, 4, {
+  const { results } = await request(port, ApiKey.DescribeConfigs, 4, {
     resources: [
       ...names.map((resourceName) => ({ resourceType: TOPIC, resourceName })),
       { resourceType: BROKER, resourceName: '' },
@@ -104,7 +109,7 @@ async function knownTo(port: number): Promise<Body> {
       configurationKeys: ['retention.ms', 'message.max.bytes'],
     })),
   })
-  const acls = await ask(port, ApiKey.DescribeAcls, 3, {
+  const acls = await request(port, ApiKey.DescribeAcls, 3, {
     resourceTypeFilter: 1,
     patternTypeFilter: 1,
     operation: 1,
@@ -125,11 +130,13 @@ async function knownTo(port: number): Promise<Body> {
       (configs as Body[]).map(({ name, value }) => `${name}=${value}`).sort(),
     ]),
     quotas: JSON.stringify(
-      (await ask(port, ApiKey.DescribeClientQuotas, 1, { components: [], strict: false })).entries,
+      (await request(port, ApiKey.DescribeClientQuotas, 1, { components: [], strict: false }))
+        .entries,
     ).split('},{').length,
     acls: (acls.resources as Body[]).map(({ resourceName }) => resourceName).sort(),
     users: (
-      (await ask(port, ApiKey.DescribeUserScramCredentials, 0, { users: null })).results as Body[]
+      (await request(port, ApiKey.DescribeUserScramCredentials, 0, { users: null }))
+        .results as Body[]
     )
       .map(({ user }) => user)
       .sort(),
@@ -137,7 +144,7 @@ async function knownTo(port: number): Promise<Body> {
 }
 
 async function isInSync(port: number): Promise<boolean> {
-  const { topics } = await ask(port, ApiKey.Metadata, 12, { topics: null })
+  const { topics } = await request(port, ApiKey.Metadata, 12, { topics: null })
   const partitions = (topics as Body[]).flatMap(({ partitions }) => partitions as Body[])
   return partitions.every(({ isrNodes }) => (isrNodes as number[]).length === 2)
 }

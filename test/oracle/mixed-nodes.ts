@@ -3,7 +3,7 @@ import { ApiKey } from '../../src/protocol/api-keys.js'
 import type { DescribeQuorumResponse } from '../../src/protocol/schema/describe-quorum.js'
 import { type ApacheKafka, startApacheKafka } from '../support/apache-kafka/apache-kafka.js'
 import { NODES, NodeProcesses } from '../support/node-processes.js'
-import { ask } from '../support/samsa-command.js'
+import { request as sendRequest } from '../support/samsa-command.js'
 import type { Teardown } from '../support/teardown.js'
 import { until } from '../support/until.js'
 
@@ -84,8 +84,8 @@ export class MixedNodes {
         topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],
       }
       const port = this.nodes.ports.get(asked)!
-      const answer = await ask(port, ApiKey.DescribeQuorum, 0, request)
-      const { topics } = answer as unknown as DescribeQuorumResponse
+      const response = await sendRequest(port, ApiKey.DescribeQuorum, 0, request)
+      const { topics } = response as unknown as DescribeQuorumResponse
       return topics[0]?.partitions[0]?.leaderId
     }, 'an active controller')
   }

@@ -3,7 +3,7 @@ import { ApiKey } from '../../src/protocol/api-keys.js'
 import { encodeRequestFrame } from '../../src/protocol/codec/headers.js'
 import { ProduceRequest } from '../../src/protocol/schema/produce.js'
 import { batchOf, createTopic } from '../support/requests/fixtures.js'
-import { type Body, Conversation } from '../support/requests/session.js'
+import { type Body, Session } from '../support/requests/session.js'
 import { WireClient } from '../support/wire-client.js'
 
 /** With a short window, so that pauses are short. */
@@ -55,28 +55,28 @@ export class Pauses {
 
   async #prepare(): Promise<void> {
     const [host, port] = this.bootstrap.split(':')
-    const conversation = new Conversation(host!, Number(port), () => {})
+    const session = new Session(host!, Number(port), () => {})
     const entries = Object.entries(QUOTAS).map(([clientId, quotas]) => ({
       entity: [{ entityType: 'client-id', entityName: clientId }],
       ops: Object.entries(quotas).map(([key, value]) => ({ key, value, remove: false })),
     }))
-    await conversation.quietly(ApiKey.AlterClientQuotas, 1, { entries, validateOnly: false })
+    await session.requestUnrecorded(ApiKey.AlterClientQuotas, 1, { entries, validateOnly: false })
     // Brokers know the quotas when they know what came after them.
-    await createTopic(conversation, TOPIC, 1)
+    await createTopic(session, TOPIC, 1)
     for (let batch = 0; batch < 30; batch++) {
-      await conversation.quietly(ApiKey.Produce, 9, produce(20_000, 1))
+      await session.requestUnrecorded(ApiKey.Produce, 9, produce(20_000, 1))
     }
-    conversation.close()
+    session.close()
   }
 
   /** Opens more connections than an address may, which are closed after a while. */
   async #connect(): Promise<void> {
     const [host, port] = this.bootstrap.split(':')
-    const conversation = new Conversation(host!, Number(port), () => {})
+    const session = new Session(host!, Number(port), () => {})
     const ops = [{ key: 'connection_creation_rate', value: 5, remove: false }]
     const entries = [{ entity: [{ entityType: 'ip', entityName: host! }], ops }]
-    await conversation.quietly(ApiKey.AlterClientQuotas, 1, { entries, validateOnly: false })
-    await createTopic(conversation, 'after-quotas', 1)
+    await session.requestUnrecorded(ApiKey.AlterClientQuotas, 1, { entries, validateOnly: false })
+    await createTopic(session, 'after-quotas', 1)
     const sockets = Array.from({ length: 15 }, () => connect(Number(port), host))
     let refused = 0
     for (const socket of sockets) {
@@ -87,15 +87,15 @@ export class Pauses {
     await new Promise((resolve) => setTimeout(resolve, 1500))
     this.heard['refused connections'] = `${refused}`
     for (const socket of sockets) socket.destroy()
-    conversation.close()
+    session.close()
   }
 
   async #ask(clientId: string, key: number, version: number, body: object): Promise<Body> {
     const client = this.#clients.get(clientId) ?? WireClient.to(this.bootstrap)
     this.#clients.set(clientId, client)
-    const answer = await client.send(key, version, body, { clientId })
-    if (answer.kind !== 'response') throw new Error(`${clientId}: ${answer.kind}`)
-    return answer.body
+    const response = await client.send(key, version, body, { clientId })
+    if (response.kind !== 'response') throw new Error(`${clientId}: ${response.kind}`)
+    return response.body
   }
 
   /** On a connection of its own, which doesn't wait for the pauses of others. */
@@ -140,8 +140,8 @@ export class Pauses {
 
   async #beBusy(): Promise<void> {
     const metadata = { topics: null, allowAutoTopicCreation: false }
-    const answer = await this.#ask('busy', ApiKey.Metadata, 12, metadata)
-    this.heard['time, pause'] = answer.throttleTimeMs
+    const response = await this.#ask('busy', ApiKey.Metadata, 12, metadata)
+    this.heard['time, pause'] = response.throttleTimeMs
     this.heard['time, felt'] = await this.#next('busy')
   }
 
@@ -187,13 +187,13 @@ export class Pauses {
     const name = `${clientId}-${numPartitions}`
     const topic = { name, numPartitions, replicationFactor: 1, assignments: [], configs: [] }
     const body = { topics: [topic], timeoutMs: 5000, validateOnly: false }
-    const answer = await this.#askAnew(clientId, ApiKey.CreateTopics, version, body)
-    this.#note(label, answer.topics[0], answer, sinceMs)
+    const response = await this.#askAnew(clientId, ApiKey.CreateTopics, version, body)
+    this.#note(label, response.topics[0], response, sinceMs)
   }
 
   /** Debts go down with time, so that what counts is when they end. */
-  #note(label: string, { errorCode, errorMessage }: Body, answer: Body, sinceMs: number): void {
-    const { throttleTimeMs: pauseMs } = answer
+  #note(label: string, { errorCode, errorMessage }: Body, response: Body, sinceMs: number): void {
+    const { throttleTimeMs: pauseMs } = response
     this.heard[label] = `${errorCode} ${errorMessage}`
     const endMs = pauseMs + performance.now() - sinceMs
     this.heard[`${label}, end of the pause`] = pauseMs === 0 ? 'none' : endMs

@@ -47,14 +47,14 @@ t.test(
     t.teardown(() => kafka.stop('SIGKILL'))
     const client = new WireClient('127.0.0.1', port)
     t.teardown(() => client.close())
-    const ask = async (apiKey: number, version: number, body: object): Promise<number> => {
-      const answer = await client.send(apiKey, version, body, { timeoutMs: 30_000 })
-      if (answer.kind !== 'response') throw new Error(`no answer: ${answer.kind}`)
-      const { topics, results, responses } = answer.body as Answers
+    const request = async (apiKey: number, version: number, body: object): Promise<number> => {
+      const response = await client.send(apiKey, version, body, { timeoutMs: 30_000 })
+      if (response.kind !== 'response') throw new Error(`no answer: ${response.kind}`)
+      const { topics, results, responses } = response.body as Answers
       return (topics ?? results ?? responses)![0]!.errorCode
     }
     const isCreated = async (name: string): Promise<boolean> => {
-      const code = await ask(ApiKey.CreateTopics, 7, {
+      const code = await request(ApiKey.CreateTopics, 7, {
         topics: [{ name, numPartitions: 2, replicationFactor: 1, assignments: [], configs: [] }],
         timeoutMs: 20_000,
         validateOnly: false,
@@ -63,18 +63,18 @@ t.test(
       return code === ErrorCode.NONE || code === ErrorCode.TOPIC_ALREADY_EXISTS
     }
     const isLed = async (name: string): Promise<boolean> =>
-      (await ask(ApiKey.Metadata, 12, { topics: [{ name }] })) === ErrorCode.NONE
+      (await request(ApiKey.Metadata, 12, { topics: [{ name }] })) === ErrorCode.NONE
 
     // It is open before it has a place in the cluster.
     await until(() => isCreated('first'), 'the broker to be let in')
     await until(() => isLed('first'), 'the topic to have leaders')
     const grown = { name: 'first', count: 3, assignments: null }
     const more = { topics: [grown], timeoutMs: 20_000, validateOnly: false }
-    t.equal(await ask(ApiKey.CreatePartitions, 3, more), ErrorCode.NONE)
+    t.equal(await request(ApiKey.CreatePartitions, 3, more), ErrorCode.NONE)
     const configs = [{ name: 'retention.ms', configOperation: 0, value: '1000000' }]
     const resource = { resourceType: TOPIC, resourceName: 'first', configs }
     const change = { resources: [resource], validateOnly: false }
-    t.equal(await ask(ApiKey.IncrementalAlterConfigs, 1, change), ErrorCode.NONE)
+    t.equal(await request(ApiKey.IncrementalAlterConfigs, 1, change), ErrorCode.NONE)
 
     const active = await controllers.activeSince(1)
     await controllers.kill(active.id)
@@ -82,6 +82,6 @@ t.test(
     await until(() => isCreated('second'), 'the next controller')
     await until(() => isLed('second'), 'the topic to have leaders')
     const deletion = { topics: [{ name: 'first', topicId: ZERO_UUID }], timeoutMs: 20_000 }
-    t.equal(await ask(ApiKey.DeleteTopics, 6, deletion), ErrorCode.NONE)
+    t.equal(await request(ApiKey.DeleteTopics, 6, deletion), ErrorCode.NONE)
   },
 )

@@ -93,9 +93,9 @@ class MixedQuorum {
   async #leads(id: number): Promise<boolean> {
     const client = new WireClient('127.0.0.1', this.#ports.get(id)!)
     try {
-      const answer = await client.send(ApiKey.DescribeQuorum, 2, { topics: METADATA })
-      if (answer.kind !== 'response') return false
-      const [topic] = answer.body.topics as { partitions: Described[] }[]
+      const response = await client.send(ApiKey.DescribeQuorum, 2, { topics: METADATA })
+      if (response.kind !== 'response') return false
+      const [topic] = response.body.topics as { partitions: Described[] }[]
       const { errorCode, highWatermark, currentVoters } = topic!.partitions[0]!
       if (errorCode !== ErrorCode.NONE) return false
       const following = currentVoters.filter(({ logEndOffset }) => logEndOffset >= highWatermark)

@@ -3,7 +3,7 @@ import { ApiKey, apiName } from '../../src/protocol/api-keys.js'
 import { apis } from '../../src/protocol/apis.js'
 import { bootstrapFor } from '../support/bootstrap.js'
 import { advertisedBy, readAdvertised } from '../support/requests/advertised.js'
-import { assertSameAnswers } from './assert-responses.js'
+import { assertSameResponses } from './assert-responses.js'
 import { samsa } from './brokers.js'
 import { readRecording } from './recordings.js'
 import { versionsOf } from './script.js'
@@ -12,7 +12,7 @@ import { scripts } from './scripts/index.js'
 
 for (const script of scripts) {
   t.test(`${script.name}: samsa's responses match the Apache Kafka recording`, async (t) => {
-    assertSameAnswers(t, await samsa(script), await readRecording(script.name))
+    assertSameResponses(t, await samsa(script), await readRecording(script.name))
   })
 }
 

@@ -135,19 +135,24 @@ t.test(
         configs: [MIN_ISR],
       }
       const request = { topics: [topic], timeoutMs: 20_000, validateOnly: false }
-      const answer = await client.send(
+      const response = await client.send(
         CreateTopicsRequest,
         CreateTopicsResponse,
         LATEST_VERSION,
         request,
       )
-      t.equal(answer.topics[0]!.errorCode, ErrorCode.NONE)
+      t.equal(response.topics[0]!.errorCode, ErrorCode.NONE)
     }
     const partitionOf = (name: string) =>
       until(async () => {
         const request = { topics: [{ name }], allowAutoTopicCreation: false }
-        const answer = await client.send(MetadataRequest, MetadataResponse, LATEST_VERSION, request)
-        const { topicId, partitions } = answer.topics[0]!
+        const response = await client.send(
+          MetadataRequest,
+          MetadataResponse,
+          LATEST_VERSION,
+          request,
+        )
+        const { topicId, partitions } = response.topics[0]!
         return partitions[0] && { ...partitions[0], topicId }
       }, `the topic ${name}`)
     /** Tells the broker of a topic. @returns its id */
@@ -187,8 +192,8 @@ t.test(
         const partitionData = [{ index: 0, records: batchOf(values) }]
         const topicData = [{ name: 'theirs', topicId, partitionData }]
         const request = { transactionalId: null, acks: -1, timeoutMs: 20_000, topicData }
-        const answer = await client.send(ProduceRequest, ProduceResponse, LATEST_VERSION, request)
-        return answer.responses[0]!.partitionResponses[0]!.errorCode
+        const response = await client.send(ProduceRequest, ProduceResponse, LATEST_VERSION, request)
+        return response.responses[0]!.partitionResponses[0]!.errorCode
       }
       t.equal(await produce('a', 'b'), ErrorCode.NONE, 'which it waits for')
       t.equal(await produce('c'), ErrorCode.NONE)
@@ -228,8 +233,8 @@ t.test(
         const wanted = { partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }
         const topics = [{ topicId, partitions: [wanted] }]
         const request = { maxWaitMs: 0, minBytes: 0, topics, forgottenTopicsData: [] }
-        const answer = await client.send(FetchRequest, FetchResponse, LATEST_VERSION, request)
-        const { records } = answer.responses[0]!.partitions[0]!
+        const response = await client.send(FetchRequest, FetchResponse, LATEST_VERSION, request)
+        const { records } = response.responses[0]!.partitions[0]!
         return records && records.length > 0 && valuesIn(records)
       }, "Apache Kafka's replica")
       t.strictSame(read, ['d', 'e'])

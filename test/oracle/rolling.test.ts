@@ -3,7 +3,7 @@ import { ApiKey } from '../../src/protocol/api-keys.js'
 import { installApacheKafka, missingForApacheKafka } from '../support/apache-kafka/apache-kafka.js'
 import { type Kind as Client, Member } from '../support/clients/group-member.js'
 import { NODES } from '../support/node-processes.js'
-import { ask } from '../support/samsa-command.js'
+import { request } from '../support/samsa-command.js'
 import { ciOrSoak } from '../support/soak.js'
 import { temporaryDirectory } from '../support/teardown.js'
 import { until } from '../support/until.js'
@@ -26,7 +26,7 @@ const WITHIN_MS = 90_000
 type Partition = { leaderId: number; isrNodes: number[] }
 
 async function partitionsOf(port: number): Promise<Partition[]> {
-  const { topics } = await ask(port, ApiKey.Metadata, 12, { topics: null })
+  const { topics } = await request(port, ApiKey.Metadata, 12, { topics: null })
   return (topics as { partitions: Partition[] }[]).flatMap(({ partitions }) => partitions)
 }
 
@@ -45,8 +45,8 @@ async function restartEach(t: Test, kinds: readonly Kind[]): Promise<void> {
   const topic = { name: TOPIC, numPartitions: PARTITIONS, replicationFactor: 3 }
   const topics = [{ ...topic, assignments: [], configs: [] }]
   const isCreated = async () => {
-    const answer = await ask(anyPort!, ApiKey.CreateTopics, 7, { topics, timeoutMs: 30_000 })
-    return (answer.topics as { errorCode: number }[])[0]!.errorCode === 0
+    const response = await request(anyPort!, ApiKey.CreateTopics, 7, { topics, timeoutMs: 30_000 })
+    return (response.topics as { errorCode: number }[])[0]!.errorCode === 0
   }
   await until(isCreated, 'three brokers for a topic', WITHIN_MS)
   const writer = new Writer(t, python, bootstrap, TOPIC)

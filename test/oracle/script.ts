@@ -1,6 +1,6 @@
 import { apis } from '../../src/protocol/apis.js'
 import type { secured } from '../support/requests/secured.js'
-import type { Conversation } from '../support/requests/session.js'
+import type { Session } from '../support/requests/session.js'
 
 /** A sequence of requests that runs against each broker. `name` also names its recording. */
 export interface Script {
@@ -11,14 +11,14 @@ export interface Script {
    */
   readonly config?: Readonly<Record<string, string>>
   /** The default user of the requests, for {@link secured} brokers. */
-  readonly speaker?: string
+  readonly defaultUser?: string
   /** Apache Kafka offers client telemetry only if it has a receiver. */
   readonly receivesTelemetry?: boolean
   /** The `metadata.version` to format the directory with (default: that of a new samsa cluster). */
   readonly formattedFor?: string
   /** Whether the script connects to the controller listener instead of the broker. */
   readonly isForController?: boolean
-  run(t: Conversation): Promise<void>
+  run(t: Session): Promise<void>
 }
 
 /** Returns every supported version of an API, in ascending order. */

@@ -1,6 +1,6 @@
 import type { Random } from '../../src/env/random.js'
 import { batchOf, produceTo } from '../support/requests/fixtures.js'
-import type { Conversation } from '../support/requests/session.js'
+import type { Session } from '../support/requests/session.js'
 import {
   AckType,
   beginShare,
@@ -35,7 +35,7 @@ export class ShareHistory {
   #next = 0
 
   constructor(
-    private readonly t: Conversation,
+    private readonly t: Session,
     private readonly random: Random,
     readonly groupId: string,
   ) {

@@ -1,6 +1,6 @@
 import { ApiKey } from '../../src/protocol/api-keys.js'
 import { createTopic } from '../support/requests/fixtures.js'
-import type { AskOptions, Body, Conversation } from '../support/requests/session.js'
+import type { Body, RequestOptions, Session } from '../support/requests/session.js'
 
 /** The acknowledgement types. */
 export const AckType = { GAP: 0, ACCEPT: 1, RELEASE: 2, REJECT: 3, RENEW: 4 } as const
@@ -43,7 +43,7 @@ export class ShareSessionMember {
   epoch = 0
 
   constructor(
-    private readonly t: Conversation,
+    private readonly t: Session,
     readonly groupId: string,
     readonly memberId: string,
     readonly version = 2,
@@ -53,7 +53,7 @@ export class ShareSessionMember {
     label: string,
     parts: readonly Part[] = [],
     more: object = {},
-    options: AskOptions = {},
+    options: RequestOptions = {},
   ): Promise<Body> {
     const limits = { maxWaitMs: PATIENCE_MS, minBytes: 1, maxBytes: 1_000_000 }
     const records = { maxRecords: 500, batchSize: 500, forgottenTopicsData: [] }
@@ -64,7 +64,7 @@ export class ShareSessionMember {
     label: string,
     parts: readonly Part[],
     more: object = {},
-    options: AskOptions = {},
+    options: RequestOptions = {},
   ): Promise<Body> {
     return this.#ask(label, ApiKey.ShareAcknowledge, parts, more, options)
   }
@@ -72,9 +72,9 @@ export class ShareSessionMember {
   /** Closes the session, which releases its records. */
   async leave(label: string, parts: readonly Part[] = []): Promise<Body> {
     this.epoch = FINAL_EPOCH
-    const answer = await this.acknowledge(label, parts)
+    const response = await this.acknowledge(label, parts)
     this.epoch = 0
-    return answer
+    return response
   }
 
   async #ask(
@@ -82,14 +82,17 @@ export class ShareSessionMember {
     api: number,
     parts: readonly Part[],
     more: object,
-    options: AskOptions = {},
+    options: RequestOptions = {},
   ): Promise<Body> {
     const { groupId, memberId, version, epoch: shareSessionEpoch } = this
     const body = { groupId, memberId, shareSessionEpoch, topics: topicsOf(parts), ...more }
     const on = `${groupId} ${memberId}`
-    const answer = await this.t.ask(`${memberId}: ${label}`, api, version, body, { on, ...options })
-    if (GOES_ON.has(answer.errorCode) && this.epoch !== FINAL_EPOCH) this.epoch++
-    return answer
+    const response = await this.t.request(`${memberId}: ${label}`, api, version, body, {
+      on,
+      ...options,
+    })
+    if (GOES_ON.has(response.errorCode) && this.epoch !== FINAL_EPOCH) this.epoch++
+    return response
   }
 }
 
@@ -111,7 +114,7 @@ function topicsOf(parts: readonly Part[]): object[] {
 
 /** Like `createTopic`, and assigns the id's placeholder so that the topic order of responses is irrelevant. */
 export async function createShared(
-  t: Conversation,
+  t: Session,
   name: string,
   partitions = 1,
   configs: Readonly<Record<string, string>> = {},
@@ -123,7 +126,7 @@ export async function createShared(
 
 /** Initializes a group's share partitions, as its coordinator does when a member subscribes. */
 export async function beginShare(
-  t: Conversation,
+  t: Session,
   groupId: string,
   topicId: string,
   partitions = 1,
@@ -139,14 +142,14 @@ export async function beginShare(
       },
     ],
   }
-  await t.quietly(ApiKey.InitializeShareGroupState, 0, body, {
+  await t.requestUnrecorded(ApiKey.InitializeShareGroupState, 0, body, {
     until: ({ results }) => results[0].partitions.every(isDone),
   })
 }
 
 /** Waits until the group's share partitions are loaded. They must still be empty. */
 export async function loadShare(
-  t: Conversation,
+  t: Session,
   groupId: string,
   topicId: string,
   partitions: number,
@@ -155,7 +158,7 @@ export async function loadShare(
   const limits = { maxWaitMs: 20, minBytes: 1, maxBytes: 1, maxRecords: 1, batchSize: 1 }
   const member = { groupId, memberId: 'loader', shareSessionEpoch: 0 }
   const body = { ...member, topics: topicsOf(ids), forgottenTopicsData: [], ...limits }
-  await t.quietly(ApiKey.ShareFetch, 2, body, {
+  await t.requestUnrecorded(ApiKey.ShareFetch, 2, body, {
     on: `${groupId} loader`,
     until: ({ responses }) => responses[0]?.partitions.length === partitions,
   })
@@ -167,15 +170,15 @@ const EVERYWHERE = Array.from({ length: 20 }, (_, partition) => ({ partition, le
 export const FEW_COORDINATORS = { 'share.coordinator.state.topic.num.partitions': '3' }
 
 /** Waits until every partition of the share coordinator's topic is loaded. Returns the id of a test topic. */
-export async function prepareShares(t: Conversation): Promise<string> {
+export async function prepareShares(t: Session): Promise<string> {
   const topicId = await createTopic(t, 'everywhere', EVERYWHERE.length)
-  await t.quietly(
+  await t.requestUnrecorded(
     ApiKey.FindCoordinator,
     6,
     { keyType: SHARE_COORDINATOR, coordinatorKeys: [`any:${topicId}:0`] },
     { until: ({ coordinators }) => coordinators[0].errorCode === 0 },
   )
-  await t.quietly(
+  await t.requestUnrecorded(
     ApiKey.ReadShareGroupStateSummary,
     1,
     { groupId: 'any', topics: [{ topicId, partitions: EVERYWHERE }] },
@@ -186,19 +189,19 @@ export async function prepareShares(t: Conversation): Promise<string> {
 
 /** Sets group configs and waits until the broker has applied them. */
 export async function configureGroup(
-  t: Conversation,
+  t: Session,
   groupId: string,
   configs: Readonly<Record<string, string>>,
 ): Promise<void> {
   const entries = Object.entries(configs)
   const resource = { resourceType: GROUP_RESOURCE, resourceName: groupId }
   const altered = entries.map(([name, value]) => ({ name, configOperation: SET, value }))
-  await t.quietly(ApiKey.IncrementalAlterConfigs, 1, {
+  await t.requestUnrecorded(ApiKey.IncrementalAlterConfigs, 1, {
     resources: [{ ...resource, configs: altered }],
     validateOnly: false,
   })
   const asked = { resources: [{ ...resource, configurationKeys: Object.keys(configs) }] }
-  await t.quietly(ApiKey.DescribeConfigs, 4, asked, {
+  await t.requestUnrecorded(ApiKey.DescribeConfigs, 4, asked, {
     until: ({ results }) =>
       entries.every(([name, value]) =>
         results[0].configs.some((config: Body) => config.name === name && config.value === value),

@@ -2,7 +2,7 @@ import { ApiKey } from '../../src/protocol/api-keys.js'
 import { uuidHashCode } from '../../src/protocol/java/uuid.js'
 import { heartbeatBody, LEAVE } from '../support/requests/consumer-requests.js'
 import { awaitTopic, createTopic } from '../support/requests/fixtures.js'
-import type { Conversation } from '../support/requests/session.js'
+import type { Session } from '../support/requests/session.js'
 
 const MAX_TRIES = 5_000
 /** The size of the hash tables that hold a script's topics. Smaller tables are also powers of two. */
@@ -13,7 +13,7 @@ const TABLE_SIZE = 16
  * assignments depend on that order. Assigns each id its placeholder.
  */
 export async function createTopicsInOrder(
-  t: Conversation,
+  t: Session,
   sizes: Readonly<Record<string, number>>,
 ): Promise<void> {
   const names = Object.keys(sizes)
@@ -27,7 +27,7 @@ export async function createTopicsInOrder(
 
 /** Creates a topic for consumer groups to subscribe to, assigns its placeholder and returns its id. */
 export async function createConsumed(
-  t: Conversation,
+  t: Session,
   name: string,
   numPartitions: number,
 ): Promise<string> {
@@ -41,38 +41,38 @@ export async function createConsumed(
 const PROBES = Array.from({ length: 100 }, (_, index) => `probe-${index + 100}`)
 
 /** Waits until every coordinator shard knows a topic and all earlier ones. Shards update independently. */
-async function knownToGroups(t: Conversation, name: string, size: number): Promise<void> {
+async function knownToGroups(t: Session, name: string, size: number): Promise<void> {
   for (const groupId of PROBES) {
     const body = heartbeatBody(groupId, 'probe', { subscribedTopicNames: [name] })
-    await t.quietly(ApiKey.ConsumerGroupHeartbeat, 0, body, {
+    await t.requestUnrecorded(ApiKey.ConsumerGroupHeartbeat, 0, body, {
       until: ({ assignment }) => assignment?.topicPartitions[0]?.partitions.length === size,
     })
     const left = heartbeatBody(groupId, 'probe', { memberEpoch: LEAVE })
-    await t.quietly(ApiKey.ConsumerGroupHeartbeat, 0, left)
+    await t.requestUnrecorded(ApiKey.ConsumerGroupHeartbeat, 0, left)
   }
-  await t.quietly(ApiKey.DeleteGroups, 2, { groupsNames: PROBES })
+  await t.requestUnrecorded(ApiKey.DeleteGroups, 2, { groupsNames: PROBES })
 }
 
 /** Recreates a topic until its id satisfies `fits`, and returns that id. */
 async function createFitting(
-  t: Conversation,
+  t: Session,
   name: string,
   fits: (id: string) => boolean,
 ): Promise<string> {
   const topic = { name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }
   for (let tries = 0; tries < MAX_TRIES; tries++) {
     const body = { topics: [topic], timeoutMs: 10_000, validateOnly: false }
-    const { topics } = await t.quietly(ApiKey.CreateTopics, 7, body)
+    const { topics } = await t.requestUnrecorded(ApiKey.CreateTopics, 7, body)
     const { topicId } = topics[0]
     if (fits(topicId)) return topicId
     const deleted = { topics: [{ name: null, topicId }], timeoutMs: 10_000 }
-    await t.quietly(ApiKey.DeleteTopics, 6, deleted)
+    await t.requestUnrecorded(ApiKey.DeleteTopics, 6, deleted)
   }
   throw new Error(`${name}: no id that fits in ${MAX_TRIES} tries`)
 }
 
-async function grow(t: Conversation, name: string, count: number): Promise<void> {
-  await t.quietly(ApiKey.CreatePartitions, 3, {
+async function grow(t: Session, name: string, count: number): Promise<void> {
+  await t.requestUnrecorded(ApiKey.CreatePartitions, 3, {
     topics: [{ name, count, assignments: null }],
     timeoutMs: 10_000,
     validateOnly: false,

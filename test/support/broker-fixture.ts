@@ -33,7 +33,7 @@ export class Fixture {
   }
 
   /** The frame that comes back, as it is. */
-  async rawAnswer(
+  async rawResponse(
     api: ApiName,
     version: number,
     body: object,
@@ -48,7 +48,7 @@ export class Fixture {
 
   async createTopic(name: string, numPartitions = 1): Promise<void> {
     const topic = { name, numPartitions, replicationFactor: 1, assignments: [], configs: [] }
-    const { topics } = await this.client().ask('CreateTopics', 7, {
+    const { topics } = await this.client().request('CreateTopics', 7, {
       topics: [topic],
       timeoutMs: 10_000,
       validateOnly: false,
@@ -64,10 +64,10 @@ export class FixtureClient {
   ) {}
 
   /** The body of the answer, which must come. */
-  async ask(api: ApiName, version: number, body: object): Promise<Body> {
-    const answer = await this.send(api, version, body)
-    if (answer.kind === 'response') return answer.body
-    throw new Error(`${api}: ${answer.kind}`)
+  async request(api: ApiName, version: number, body: object): Promise<Body> {
+    const response = await this.send(api, version, body)
+    if (response.kind === 'response') return response.body
+    throw new Error(`${api}: ${response.kind}`)
   }
 
   /** What becomes of a request, silence after `timeoutMs` included. */
@@ -76,13 +76,13 @@ export class FixtureClient {
   }
 
   produce(partitions: Readonly<Record<string, readonly number[]>>, acks = -1): Promise<Body> {
-    return this.ask('Produce', 12, produceBody(partitions, acks))
+    return this.request('Produce', 12, produceBody(partitions, acks))
   }
 
   /** From the beginning, of the first partition, without a session. */
   async fetch(topic: string, options: { readonly maxWaitMs?: number } = {}): Promise<Body> {
     const { maxWaitMs = 0 } = options
-    const { responses } = await this.ask('Fetch', 12, {
+    const { responses } = await this.request('Fetch', 12, {
       maxWaitMs,
       minBytes: 1,
       topics: [

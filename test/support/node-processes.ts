@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ApiKey } from '../../src/protocol/api-keys.js'
 import { freePort } from './ports.js'
-import { ask, Samsa } from './samsa-command.js'
+import { request, Samsa } from './samsa-command.js'
 import type { Teardown } from './teardown.js'
 import { until } from './until.js'
 
@@ -104,7 +104,8 @@ export class NodeProcesses {
       const properties = this.properties.get(id)!
       const isSecured = 'listener.security.protocol.map' in properties
       if (properties['process.roles'] === 'controller' || isSecured) continue
-      const named = async () => (await ask(port, ApiKey.Metadata, 1, { topics: [] })).brokers as []
+      const named = async () =>
+        (await request(port, ApiKey.Metadata, 1, { topics: [] })).brokers as []
       await until(
         async () => (await named()).length >= NODES.length,
         `node ${id} to know the others`,

@@ -96,7 +96,7 @@ export async function samsa(t: Teardown, directory: string, ...args: string[]): 
 }
 
 /** Sends one request to a broker and returns the response body. */
-export async function ask(
+export async function request(
   port: number,
   apiKey: number,
   version: number,
@@ -105,9 +105,9 @@ export async function ask(
 ): Promise<Record<string, unknown>> {
   const client = new WireClient(host, port)
   try {
-    const answer = await client.send(apiKey, version, body)
-    if (answer.kind !== 'response') throw new Error(`no answer: ${answer.kind}`)
-    return answer.body
+    const response = await client.send(apiKey, version, body)
+    if (response.kind !== 'response') throw new Error(`no answer: ${response.kind}`)
+    return response.body
   } finally {
     client.close()
   }

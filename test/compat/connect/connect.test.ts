@@ -45,18 +45,18 @@ async function startWorker(t: Teardown, broker: RunningBroker): Promise<Worker> 
 
 /** What the REST API of a worker says; undefined while it says nothing good. */
 // biome-ignore lint/suspicious/noExplicitAny: answers of any shape
-async function ask(worker: Worker, path: string, config?: object): Promise<any> {
+async function request(worker: Worker, path: string, config?: object): Promise<any> {
   if (worker.process.exitCode !== null) throw new Error(worker.log())
   const body = config && JSON.stringify(config)
   const headers = { 'content-type': 'application/json' }
   const init = config ? { method: 'PUT', headers, body } : {}
-  const answer = await fetch(`http://${worker.id}${path}`, init).catch(() => undefined)
-  return answer?.ok ? answer.json() : undefined
+  const response = await fetch(`http://${worker.id}${path}`, init).catch(() => undefined)
+  return response?.ok ? response.json() : undefined
 }
 
 /** The worker that runs the connector's task. */
 async function runnerOf(workers: readonly Worker[]): Promise<Worker | undefined> {
-  const status = await ask(workers[0]!, `/connectors/${CONNECTOR}/status`)
+  const status = await request(workers[0]!, `/connectors/${CONNECTOR}/status`)
   const [task] = status?.tasks ?? []
   if (task?.state === 'FAILED') throw new Error(task.trace)
   return task?.state === 'RUNNING' ? workers.find(({ id }) => id === task.worker_id) : undefined
@@ -80,7 +80,11 @@ t.test('an exactly-once source writes each line once although its worker is kill
     file,
     topic: TOPIC,
   }
-  await until(() => ask(workers[0]!, `/connectors/${CONNECTOR}/config`, config), 'it', WITHIN_MS)
+  await until(
+    () => request(workers[0]!, `/connectors/${CONNECTOR}/config`, config),
+    'it',
+    WITHIN_MS,
+  )
   await until(() => broker.topic(TOPIC).count(), 'the first lines', WITHIN_MS)
 
   // Its next transaction has records, and is never ended by it.

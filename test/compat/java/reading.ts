@@ -19,7 +19,7 @@ export async function whileReading(
   s: Session,
   tool: Tool,
   args: readonly string[],
-  ask: () => Promise<void>,
+  request: () => Promise<void>,
 ): Promise<void> {
   const consumer = spawnTool(tool, [
     ...['--bootstrap-server', s.subject.bootstrapServers, '--topic', 'a', '--group', 'g'],
@@ -32,7 +32,7 @@ export async function whileReading(
   })
   try {
     await until(() => read.split('\n').length > RECORDS, 'records', 60_000)
-    await ask()
+    await request()
   } finally {
     consumer.kill('SIGTERM')
     await ended

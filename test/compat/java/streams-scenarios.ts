@@ -1,6 +1,6 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { createTopic, prepareGroups } from '../../support/requests/fixtures.js'
-import { Conversation } from '../../support/requests/session.js'
+import { Session as RequestSession } from '../../support/requests/session.js'
 import {
   internalTopic,
   StreamsMember,
@@ -26,9 +26,9 @@ const topology = {
 }
 
 /** Has a streams group of one member that has committed while something is asked about it. */
-async function whileRunning(s: Session, ask: () => Promise<void>): Promise<void> {
+async function whileRunning(s: Session, request: () => Promise<void>): Promise<void> {
   const [host, port] = s.subject.bootstrapServers.split(':')
-  const t = new Conversation(host!, Number(port), () => {})
+  const t = new RequestSession(host!, Number(port), () => {})
   await prepareGroups(t)
   await createTopic(t, 'in', 2)
   await createTopic(t, 'out')
@@ -44,7 +44,7 @@ async function whileRunning(s: Session, ask: () => Promise<void>): Promise<void>
     committedOffset,
     committedLeaderEpoch: 0,
   })
-  await t.quietly(ApiKey.OffsetCommit, 9, {
+  await t.requestUnrecorded(ApiKey.OffsetCommit, 9, {
     groupId: GROUP,
     memberId: 'member',
     generationIdOrMemberEpoch: member.memberEpoch,
@@ -52,7 +52,7 @@ async function whileRunning(s: Session, ask: () => Promise<void>): Promise<void>
   })
   const staying = setInterval(() => member.beat('stays'), STAYING_MS)
   try {
-    await ask()
+    await request()
   } finally {
     clearInterval(staying)
     await member.leave('leaves')

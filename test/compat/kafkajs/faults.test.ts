@@ -65,7 +65,7 @@ const bodyFor = ({ api, version }: Case) => sampleMessage(apis.get(ApiKey[api])!
 
 async function answer(fixture: Fixture, each: Case): Promise<Buffer> {
   const { api, version } = each
-  const { frame } = await fixture.rawAnswer(api, version, bodyFor(each))
+  const { frame } = await fixture.rawResponse(api, version, bodyFor(each))
   return frame.subarray(
     decode(ResponseHeader, responseHeaderVersion(ApiKey[api], version), frame).end,
   )

@@ -75,9 +75,9 @@ t.test('records keep their order per key with any compression and acks', async (
           key: `key-${i % 7}`,
           value: `${round}-${i}`.padEnd(200, '.'),
         }))
-        const answers = await producer.send({ topic, messages, acks, compression })
-        if (acks === 0) t.strictSame(answers, [], 'no answer without acks')
-        else t.ok(answers.every((answer) => answer.errorCode === 0))
+        const responses = await producer.send({ topic, messages, acks, compression })
+        if (acks === 0) t.strictSame(responses, [], 'no answer without acks')
+        else t.ok(responses.every((response) => response.errorCode === 0))
       }
       const received = await readAll(kafka, topic, 150)
       await producer.disconnect()
@@ -101,7 +101,7 @@ t.test('one call can produce to several topics', async (t) => {
   const topics = [await topicOf(kafka), await topicOf(kafka, 2)]
   const producer = producerOf(kafka)
   await producer.connect()
-  const answers = await producer.sendBatch({
+  const responses = await producer.sendBatch({
     topicMessages: [
       { topic: topics[0]!, messages: [{ value: 'a' }] },
       {
@@ -114,7 +114,9 @@ t.test('one call can produce to several topics', async (t) => {
     ],
   })
   t.strictSame(
-    answers.map(({ topicName, partition, errorCode }) => [topicName, partition, errorCode]).sort(),
+    responses
+      .map(({ topicName, partition, errorCode }) => [topicName, partition, errorCode])
+      .sort(),
     [
       [topics[0], 0, 0],
       [topics[1], 0, 0],

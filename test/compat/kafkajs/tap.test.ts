@@ -82,17 +82,23 @@ t.test('clients authenticate through a TLS tap, also after a broker outage', asy
 
   const page = new URL(tap.consoleUrl)
   const headers = { authorization: `Bearer ${page.searchParams.get('token')}` }
-  const ask = async (path: string) => {
-    const answer = await fetch(new URL(`api/${path}`, page), { headers })
-    return answer.text()
+  const request = async (path: string) => {
+    const response = await fetch(new URL(`api/${path}`, page), { headers })
+    return response.text()
   }
-  const { exchanges } = JSON.parse(await ask('exchanges?filter=api:SaslAuthenticate&limit=2000'))
+  const { exchanges } = JSON.parse(
+    await request('exchanges?filter=api:SaslAuthenticate&limit=2000'),
+  )
   t.ok(exchanges.length >= 2)
   const details = await Promise.all(
-    exchanges.map(({ number }: { number: number }) => ask(`exchanges/${number}`)),
+    exchanges.map(({ number }: { number: number }) => request(`exchanges/${number}`)),
   )
   const bytes = details.map((each) => Buffer.from(JSON.parse(each).request.bytes, 'base64'))
   t.notOk(bytes.some((each) => each.includes(PASSWORD)))
-  t.match(await ask('groups'), /groups/, 'the console asks the broker with the login of the tap')
+  t.match(
+    await request('groups'),
+    /groups/,
+    'the console asks the broker with the login of the tap',
+  )
   t.equal((await fetch(new URL('api/groups', page))).status, 401)
 })

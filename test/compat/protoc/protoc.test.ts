@@ -41,8 +41,8 @@ const serialized = (schema: string) => protobuf.present({ schema, references: []
 
 t.test('protoc accepts and rejects the same schemas', async (t) => {
   const texts = [...accepted, ...refused]
-  const answers = protoc(texts)
-  const taken = texts.filter((_, index) => answers[index]!.error === undefined)
+  const responses = protoc(texts)
+  const taken = texts.filter((_, index) => responses[index]!.error === undefined)
   t.strictSame(taken, accepted)
 })
 
@@ -56,9 +56,9 @@ t.test('original and printed schemas have the same descriptors as in protoc', as
   const texts = [...accepted.filter((text) => !text.includes(SOURCE_ONLY)), ...random]
   const printed = texts.map((schema) => protobuf.print({ schema, references: [] }))
   const all = [...texts, ...printed]
-  const differences = protoc(all).flatMap((answer, index) => {
+  const differences = protoc(all).flatMap((response, index) => {
     const schema = all[index]!
-    const [expected, found] = [descriptorOf(answer), serialized(schema)]
+    const [expected, found] = [descriptorOf(response), serialized(schema)]
     return expected === found ? [] : [{ schema, expected, found }]
   })
   t.strictSame(differences.slice(0, 5), [])

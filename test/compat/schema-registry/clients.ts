@@ -36,12 +36,12 @@ export async function registerMoney({ url }: Registry): Promise<string> {
   for (const [subject, schemaType, file] of schemas) {
     const schema = readFileSync(`${SOURCES}/schemas/${file}`, 'utf8')
     const path = `${url}/subjects/${encodeURIComponent(subject)}/versions`
-    const answer = await fetch(path, {
+    const response = await fetch(path, {
       method: 'POST',
       headers: { 'content-type': 'application/vnd.schemaregistry.v1+json' },
       body: JSON.stringify({ schemaType, schema }),
     })
-    if (!answer.ok) throw new Error(await answer.text())
+    if (!response.ok) throw new Error(await response.text())
   }
   return name
 }

@@ -18,27 +18,27 @@ interface Answer {
   readonly body: any
 }
 
-async function ask(
+async function request(
   method: string,
   path: string,
   body?: unknown,
   headers: Record<string, string> = { 'content-type': JSON_OF_REGISTRIES },
 ): Promise<Answer> {
   const text = body === undefined ? undefined : JSON.stringify(body)
-  const answer = await fetch(`${url}${path}`, { method, headers, body: text })
-  return { status: answer.status, body: await answer.json() }
+  const response = await fetch(`${url}${path}`, { method, headers, body: text })
+  return { status: response.status, body: await response.json() }
 }
 
 /** Registers a schema. @returns its id */
 async function register(subject: string, schema: unknown, more: object = {}): Promise<number> {
   const sent = { schema: typeof schema === 'string' ? schema : JSON.stringify(schema), ...more }
-  const { status, body } = await ask('POST', `/subjects/${subject}/versions`, sent)
+  const { status, body } = await request('POST', `/subjects/${subject}/versions`, sent)
   if (status !== 200) throw new Error(`${status}: ${body.message}`)
   return body.id
 }
 
 const versionsOf = async (subject: string) =>
-  (await ask('GET', `/subjects/${subject}/versions`)).body
+  (await request('GET', `/subjects/${subject}/versions`)).body
 
 const field = (name: string, type: unknown, more: object = {}) => ({ name, type, ...more })
 const record = (name: string, fields: readonly object[], more: object = {}) => ({
@@ -75,10 +75,10 @@ t.test('clients send Protobuf as a descriptor and request text or a descriptor',
   })
   const descriptor = Buffer.from(toBinary(FileDescriptorProtoSchema, file)).toString('base64')
   const id = await register('descriptors', descriptor, protobuf)
-  const { schema } = (await ask('GET', `/schemas/ids/${id}`)).body
+  const { schema } = (await request('GET', `/schemas/ids/${id}`)).body
   t.match(schema, /^syntax = "proto3";\s+message User \{\s+string name = 1;\s+\}\s*$/)
   t.equal(await register('texts', schema, protobuf), id, 'both are one schema')
-  const latest = await ask('GET', '/subjects/descriptors/versions/latest?format=serialized')
+  const latest = await request('GET', '/subjects/descriptors/versions/latest?format=serialized')
   t.match(latest.body, { schemaType: 'PROTOBUF' })
   t.match(Buffer.from(latest.body.schema, 'base64').toString('latin1'), 'User')
 })
@@ -98,18 +98,22 @@ t.test('the built-in Google and Confluent imports need no registration', async (
 })
 
 t.test('errors have only the two fields that older Java clients accept', async (t) => {
-  const { status, body } = await ask('GET', '/subjects/nobody/versions')
+  const { status, body } = await request('GET', '/subjects/nobody/versions')
   t.equal(status, 404)
   t.strictSame(Object.keys(body).sort(), ['error_code', 'message'])
 })
 
 t.test('plain JSON is accepted', async (t) => {
   const json = { accept: 'application/json', 'content-type': 'application/json' }
-  const types = await ask('GET', '/schemas/types', undefined, json)
+  const types = await request('GET', '/schemas/types', undefined, json)
   t.strictSame(types.body, ['JSON', 'PROTOBUF', 'AVRO'])
-  const sent = await ask('POST', '/subjects/plain/versions', { schema: '"int"' }, json)
+  const sent = await request('POST', '/subjects/plain/versions', { schema: '"int"' }, json)
   t.equal(sent.status, 200)
-  t.equal((await ask('GET', '/config/')).body.compatibilityLevel, 'BACKWARD', 'a slash at the end')
+  t.equal(
+    (await request('GET', '/config/')).body.compatibilityLevel,
+    'BACKWARD',
+    'a slash at the end',
+  )
 })
 
 t.test("Debezium's envelopes name the type of `before` again in `after`", async (t) => {
@@ -123,9 +127,9 @@ t.test("Debezium's envelopes name the type of `before` again in `after`", async 
     { namespace: 'shop.orders' },
   )
   const id = await register('envelopes', envelope)
-  t.equal((await ask('GET', '/subjects/envelopes/versions/latest')).body.id, id)
+  t.equal((await request('GET', '/subjects/envelopes/versions/latest')).body.id, id)
   t.equal(
-    (await ask('POST', '/subjects/envelopes', { schema: JSON.stringify(envelope) })).body.id,
+    (await request('POST', '/subjects/envelopes', { schema: JSON.stringify(envelope) })).body.id,
     id,
   )
 })
@@ -161,10 +165,10 @@ t.test('a schema is found by its original, returned or normalized text', async (
     const subject = `found-${normalize}`
     const sent = { schema, ...protobuf }
     const path = `/subjects/${subject}/versions?normalize=${normalize}`
-    const { id } = (await ask('POST', path, sent)).body
-    const latest = (await ask('GET', `/subjects/${subject}/versions/latest`)).body
+    const { id } = (await request('POST', path, sent)).body
+    const latest = (await request('GET', `/subjects/${subject}/versions/latest`)).body
     for (const text of [schema, latest.schema]) {
-      const found = await ask('POST', `/subjects/${subject}`, { schema: text, ...protobuf })
+      const found = await request('POST', `/subjects/${subject}`, { schema: text, ...protobuf })
       t.equal(found.body.id, id, `registered with normalize=${normalize}`)
     }
   }
@@ -176,31 +180,31 @@ t.test('a schema has one id for all clients, and ids are not reused', async (t) 
   t.equal(await register('shared-2', first), id)
   for (const permanent of [false, true]) {
     for (const subject of ['shared-1', 'shared-2']) {
-      await ask('DELETE', `/subjects/${subject}?permanent=${permanent}`)
+      await request('DELETE', `/subjects/${subject}?permanent=${permanent}`)
     }
   }
-  t.equal((await ask('GET', `/schemas/ids/${id}`)).status, 404)
+  t.equal((await request('GET', `/schemas/ids/${id}`)).status, 404)
   t.ok((await register('shared-3', record('Other', []))) > id)
 })
 
 t.test('a deleted version can be registered again', async (t) => {
-  await ask('PUT', '/config/again', { compatibility: 'NONE' })
+  await request('PUT', '/config/again', { compatibility: 'NONE' })
   const id = await register('again', '"int"')
   await register('again', '"string"')
-  await ask('DELETE', '/subjects/again/versions/1')
-  await ask('DELETE', '/subjects/again/versions/2')
+  await request('DELETE', '/subjects/again/versions/1')
+  await request('DELETE', '/subjects/again/versions/2')
   t.equal(await register('again', '"int"'), id)
   t.strictSame(await versionsOf('again'), [3])
-  t.equal((await ask('GET', `/schemas/ids/${id}`)).body.schema, '"int"')
+  t.equal((await request('GET', `/schemas/ids/${id}`)).body.schema, '"int"')
 })
 
 t.test('a lookup by id returns references with resolvable versions', async (t) => {
   await register('common%2Fmoney', record('Money', [field('cents', 'long')]))
   const references = [{ name: 'Money', subject: 'common/money', version: -1 }]
   const id = await register('refers', record('Bill', [field('total', 'Money')]), { references })
-  const { body } = await ask('GET', `/schemas/ids/${id}`)
+  const { body } = await request('GET', `/schemas/ids/${id}`)
   t.match(body.references, [{ name: 'Money', subject: 'common/money' }])
   const [{ version }] = body.references
-  t.equal((await ask('GET', `/subjects/common%2Fmoney/versions/${version}`)).status, 200)
-  t.equal((await ask('GET', '/subjects/refers/versions/-1')).body.version, 1)
+  t.equal((await request('GET', `/subjects/common%2Fmoney/versions/${version}`)).status, 200)
+  t.equal((await request('GET', '/subjects/refers/versions/-1')).body.version, 1)
 })

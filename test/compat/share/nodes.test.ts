@@ -4,7 +4,7 @@ import { ErrorCode } from '../../../src/protocol/errors.js'
 import { compileJava, kill, Scenarios } from '../../support/clients/java.js'
 import { NodeProcesses } from '../../support/node-processes.js'
 import type { Body } from '../../support/requests/session.js'
-import { ask } from '../../support/samsa-command.js'
+import { request } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 import { checkWork, RECORDS, SHORT_TIMEOUTS, someMore, startMembers } from './members.js'
@@ -30,7 +30,7 @@ const anyPort = (nodes: NodeProcesses): number => nodes.ports.get([...nodes.runn
 
 /** The node that leads the topic's only partition; undefined while none does. */
 async function leaderOf(nodes: NodeProcesses, topic: string): Promise<number | undefined> {
-  const { topics }: Body = await ask(anyPort(nodes), ApiKey.Metadata, 9, {
+  const { topics }: Body = await request(anyPort(nodes), ApiKey.Metadata, 9, {
     topics: [{ name: topic }],
   })
   const leaderId = topics[0].partitions[0]?.leaderId
@@ -48,7 +48,7 @@ async function killLeader(nodes: NodeProcesses, topic: string): Promise<void> {
 /** To its first replica, as operators have it done after a crash. */
 async function moveBack(nodes: NodeProcesses, topic: string): Promise<void> {
   await until(async () => {
-    const { replicaElectionResults }: Body = await ask(anyPort(nodes), ApiKey.ElectLeaders, 2, {
+    const { replicaElectionResults }: Body = await request(anyPort(nodes), ApiKey.ElectLeaders, 2, {
       electionType: PREFERRED,
       topicPartitions: [{ topic, partitions: [0] }],
       timeoutMs: 10_000,

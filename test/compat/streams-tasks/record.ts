@@ -19,9 +19,9 @@ async function record(file: string, questions: readonly unknown[]): Promise<void
       .filter((each) => JSON.stringify(each).length < maxLength)
       .slice(0, count),
   )
-  const answers = await askApacheKafka(chosen)
+  const responses = await askApacheKafka(chosen)
   const lines = chosen.map((question, index) =>
-    JSON.stringify({ question, answer: answers[index] }),
+    JSON.stringify({ question, answer: responses[index] }),
   )
   writeFileSync(file, `${lines.join('\n')}\n`)
 }

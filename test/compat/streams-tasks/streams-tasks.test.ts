@@ -9,9 +9,9 @@ const SEED = 17
 const COUNT = ciOrSoak(1_000, 5_000)
 
 t.test('topologies resolve as on Apache Kafka', async (t) => {
-  const answers = await compare(t, topologiesOf(SEED, COUNT), configured)
+  const responses = await compare(t, topologiesOf(SEED, COUNT), configured)
   const isReady = (answer: unknown) => !/"(statusCode|errorCode)"/.test(JSON.stringify(answer))
-  t.ok(answers.filter(isReady).length > COUNT / 10, 'some of them can run')
+  t.ok(responses.filter(isReady).length > COUNT / 10, 'some of them can run')
 })
 
 t.test('task assignments match Apache Kafka', async (t) => {

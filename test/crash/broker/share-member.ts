@@ -39,7 +39,7 @@ export class ShareMember {
   async prepare(caller: Caller): Promise<void> {
     const configs = [{ name: 'share.auto.offset.reset', configOperation: SET, value: 'earliest' }]
     const resources = [{ resourceType: GROUP_RESOURCE, resourceName: this.group, configs }]
-    await caller.ask(ApiKey.IncrementalAlterConfigs, 1, { resources, validateOnly: false })
+    await caller.request(ApiKey.IncrementalAlterConfigs, 1, { resources, validateOnly: false })
     await findGroup(caller, this.group)
   }
 
@@ -60,16 +60,16 @@ export class ShareMember {
 
   async heartbeat(caller: Caller, memberEpoch = JOIN_EPOCH): Promise<Body> {
     const subscribedTopicNames = memberEpoch === JOIN_EPOCH ? [LOAD] : null
-    const answer = await caller.ask(
+    const response = await caller.request(
       ApiKey.ShareGroupHeartbeat,
       VERSION,
       { groupId: this.group, memberId: 'member', memberEpoch, subscribedTopicNames },
       ({ errorCode }) => errorCode,
     )
-    if (answer.errorCode !== ErrorCode.NONE) {
-      throw new Error(`${this.group}: ${answer.errorCode} ${answer.errorMessage}`)
+    if (response.errorCode !== ErrorCode.NONE) {
+      throw new Error(`${this.group}: ${response.errorCode} ${response.errorMessage}`)
     }
-    return answer
+    return response
   }
 
   async leave(caller: Caller): Promise<void> {
@@ -82,7 +82,7 @@ export class ShareMember {
     const partitions = everyPartition((partitionIndex) => {
       return { partitionIndex, acknowledgementBatches: [] }
     })
-    const { errorCode, responses } = await caller.ask(ApiKey.ShareFetch, VERSION, {
+    const { errorCode, responses } = await caller.request(ApiKey.ShareFetch, VERSION, {
       ...this.#next(),
       ...FETCH,
       topics: isFirst ? [{ topicId: this.#topicId, partitions }] : [],
@@ -121,9 +121,12 @@ export class ShareMember {
         }),
     })).filter(({ acknowledgementBatches }) => acknowledgementBatches.length > 0)
     const topics = [{ topicId: this.#topicId, partitions }]
-    const answer = await caller.ask(ApiKey.ShareAcknowledge, VERSION, { ...this.#next(), topics })
-    const answers: Body[] = answer.responses.flatMap(({ partitions }: Body) => partitions)
-    const refused = [answer, ...answers].find(({ errorCode }) => errorCode !== ErrorCode.NONE)
+    const response = await caller.request(ApiKey.ShareAcknowledge, VERSION, {
+      ...this.#next(),
+      topics,
+    })
+    const answers: Body[] = response.responses.flatMap(({ partitions }: Body) => partitions)
+    const refused = [response, ...answers].find(({ errorCode }) => errorCode !== ErrorCode.NONE)
     if (refused) throw new Error(`${this.group}: ${refused.errorCode} ${refused.errorMessage}`)
     this.ledger.answered(said)
   }

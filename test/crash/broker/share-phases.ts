@@ -82,7 +82,7 @@ async function moveToStart({ member, caller }: Play): Promise<void> {
     return { partitionIndex, startOffset: 0 }
   })
   const topics = [{ topicName: LOAD, partitions }]
-  const { errorCode } = await caller.ask(
+  const { errorCode } = await caller.request(
     ApiKey.AlterShareGroupOffsets,
     0,
     { groupId: member.group, topics },
@@ -94,7 +94,7 @@ async function moveToStart({ member, caller }: Play): Promise<void> {
 
 async function deleteGroup({ member, caller }: Play): Promise<void> {
   member.ledger.sendReset()
-  const { results } = await caller.ask(
+  const { results } = await caller.request(
     ApiKey.DeleteGroups,
     2,
     { groupsNames: [member.group] },

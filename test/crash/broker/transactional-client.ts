@@ -35,7 +35,7 @@ export class TransactionalClient {
   /** Finds out who it is; whatever its predecessor left open is over by then. */
   async init(caller: Caller): Promise<void> {
     const find = { key: this.id, keyType: 1 }
-    await caller.ask(ApiKey.FindCoordinator, 3, find, ({ errorCode }) => errorCode)
+    await caller.request(ApiKey.FindCoordinator, 3, find, ({ errorCode }) => errorCode)
     const request = { transactionalId: this.id, transactionTimeoutMs: this.timeoutMs }
     const { init } = VERSIONS[this.version]
     this.#become(await this.#ask(caller, ApiKey.InitProducerId, init, request))
@@ -93,11 +93,11 @@ export class TransactionalClient {
 
   async end(caller: Caller, committed: boolean): Promise<void> {
     const request = { ...this.#identity(), committed }
-    const answer = await this.#ask(caller, ApiKey.EndTxn, VERSIONS[this.version].endTxn, request)
+    const response = await this.#ask(caller, ApiKey.EndTxn, VERSIONS[this.version].endTxn, request)
     this.#added.clear()
     if (this.version === 1) return
     // The next transaction has an epoch of its own.
-    this.#become(answer)
+    this.#become(response)
     this.#sequences.clear()
   }
 
@@ -128,16 +128,16 @@ export class TransactionalClient {
   }
 
   async #ask(caller: Caller, apiKey: number, version: number, body: object): Promise<Body> {
-    const answer = await caller.ask(apiKey, version, body, errorOf)
-    const errorCode = errorOf(answer)
+    const response = await caller.request(apiKey, version, body, errorOf)
+    const errorCode = errorOf(response)
     if (errorCode !== ErrorCode.NONE) throw new Error(`${this.id}: API ${apiKey}: ${errorCode}`)
-    return answer
+    return response
   }
 }
 
 /** The first error that an answer to a producer tells of. */
-function errorOf(answer: Body): number {
-  const { errorCode, topics, responses, resultsByTopicV3AndBelow } = answer
+function errorOf(response: Body): number {
+  const { errorCode, topics, responses, resultsByTopicV3AndBelow } = response
   if (errorCode) return errorCode
   const partitions = [
     ...(topics ?? []).flatMap((each: Body) => each.partitions),

@@ -61,8 +61,8 @@ export class Checker {
 
   /** @returns whether all replicas of all topics are in sync */
   async isInSync(): Promise<boolean> {
-    const answer = await this.#client.askAny(MetadataRequest, MetadataResponse, { topics: null })
-    const partitions = answer?.topics.flatMap((topic) => topic.partitions) ?? []
+    const response = await this.#client.askAny(MetadataRequest, MetadataResponse, { topics: null })
+    const partitions = response?.topics.flatMap((topic) => topic.partitions) ?? []
     return (
       partitions.length > 0 &&
       partitions.every(
@@ -74,11 +74,11 @@ export class Checker {
 
   /** Every replica has what was read before, and nothing else. @throws BrokenInvariant */
   async compareReplicas(): Promise<void> {
-    const answer = await this.#client.until(() =>
+    const response = await this.#client.until(() =>
       this.#client.askAny(MetadataRequest, MetadataResponse, { topics: null }),
     )
     for (const partition of this.#partitions) {
-      const topic = answer.topics.find(({ name }) => name === partition.topic)
+      const topic = response.topics.find(({ name }) => name === partition.topic)
       const found = topic?.partitions.find((each) => each.partitionIndex === partition.partition)
       assertInvariant('partitions stay', found !== undefined, () => `${partition.log.name} is gone`)
       for (const nodeId of found!.replicaNodes) await this.#compare(partition, nodeId)
@@ -144,14 +144,14 @@ export class Checker {
   ): Promise<Fetched | undefined> {
     const { id } = await this.#client.topic(topic)
     const partitions = [{ partition, fetchOffset, partitionMaxBytes: FETCH_BYTES }]
-    const answer = await this.#client.ask(nodeId, FetchRequest, FetchResponse, {
+    const response = await this.#client.request(nodeId, FetchRequest, FetchResponse, {
       maxWaitMs: 0,
       minBytes: 0,
       isolationLevel: ISOLATION[isolation],
       topics: [{ topic, topicId: id, partitions }],
       forgottenTopicsData: [],
     })
-    const found = answer?.responses[0]?.partitions[0]
+    const found = response?.responses[0]?.partitions[0]
     if (found?.errorCode !== ErrorCode.NONE) {
       this.#client.forget(topic)
       return undefined

@@ -105,15 +105,15 @@ class Connection {
   }
 
   /** Sets which directions are open. */
-  carry(requests: boolean, answers: boolean): void {
+  carry(requests: boolean, responses: boolean): void {
     if (this.near.destroyed) return
     if (requests) this.#far ??= this.#connect()
     const far = this.#far
     if (far === undefined) return
     if (requests !== this.#carriesRequests) flow(this.near, far, requests)
-    if (answers !== this.#carriesAnswers) flow(far, this.near, answers)
+    if (responses !== this.#carriesAnswers) flow(far, this.near, responses)
     this.#carriesRequests = requests
-    this.#carriesAnswers = answers
+    this.#carriesAnswers = responses
   }
 
   destroy(): void {

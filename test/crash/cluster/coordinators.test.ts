@@ -3,7 +3,7 @@ import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { COPIER, clientOf, copySteps, READERS } from '../../support/copier.js'
 import { NodeProcesses } from '../../support/node-processes.js'
-import { ask } from '../../support/samsa-command.js'
+import { request } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 
@@ -28,8 +28,8 @@ t.test('transactions and groups continue when their coordinators are killed', as
   const killCoordinator = async (keyType: number, key: string): Promise<void> => {
     const [port] = nodes.ports.values()
     const id = await until(async () => {
-      const answer = await ask(port!, ApiKey.FindCoordinator, 3, { key, keyType })
-      return answer.errorCode === ErrorCode.NONE && `${answer.nodeId}`
+      const response = await request(port!, ApiKey.FindCoordinator, 3, { key, keyType })
+      return response.errorCode === ErrorCode.NONE && `${response.nodeId}`
     }, 'a coordinator')
     await nodes.kill(Number(id))
   }

@@ -5,7 +5,7 @@ import { ApiKey } from '../../../src/protocol/api-keys.js'
 import type { CreateTopicsResponse } from '../../../src/protocol/schema/create-topics.js'
 import type { DescribeQuorumResponse } from '../../../src/protocol/schema/describe-quorum.js'
 import { freePorts } from '../../support/ports.js'
-import { ask, Samsa } from '../../support/samsa-command.js'
+import { request, Samsa } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 
@@ -37,8 +37,8 @@ t.test('two nodes join a standalone node and continue without it', async (t) => 
   })
   await Promise.all(nodes.map((node) => node.ready(READY_TIMEOUT_MS)))
   const quorumOf = async (port: number) => {
-    const answer = (await ask(port, ApiKey.DescribeQuorum, 2, QUORUM)) as unknown
-    return (answer as DescribeQuorumResponse).topics[0]!.partitions[0]!
+    const response = (await request(port, ApiKey.DescribeQuorum, 2, QUORUM)) as unknown
+    return (response as DescribeQuorumResponse).topics[0]!.partitions[0]!
   }
   const hasJoined = async () => (await quorumOf(brokerPorts[0]!)).currentVoters.length === 3
   await until(hasJoined, 'three voters')
@@ -51,7 +51,7 @@ t.test('two nodes join a standalone node and continue without it', async (t) => 
 
   await nodes[0]!.kill('SIGKILL')
   const topic = { name: 'a', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }
-  const created = await ask(brokerPorts[1]!, ApiKey.CreateTopics, 7, {
+  const created = await request(brokerPorts[1]!, ApiKey.CreateTopics, 7, {
     ...{ topics: [topic], timeoutMs: 30_000 },
   })
   t.match((created as unknown as CreateTopicsResponse).topics, [{ name: 'a', errorCode: 0 }])

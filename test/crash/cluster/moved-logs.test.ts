@@ -6,7 +6,7 @@ import type { DescribeLogDirsResponse } from '../../../src/protocol/schema/descr
 import { clientOf, copySteps, PARTITIONS, TOPIC } from '../../support/copier.js'
 import { NODES, NodeProcesses } from '../../support/node-processes.js'
 import { sameLog } from '../../support/same-log.js'
-import { ask } from '../../support/samsa-command.js'
+import { request } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 
@@ -53,8 +53,8 @@ t.test('replicas move between disks under load while the node is killed', async 
   const disk = (name: string): string => join(nodes.dataDirectory(id!), name)
   /** Replicas on a disk that are on their way there, or those that are there. */
   const replicasOn = async (path: string, isFuture: boolean): Promise<string[]> => {
-    const answer = await ask(port, ApiKey.DescribeLogDirs, 4, { topics: null })
-    const { results } = answer as unknown as DescribeLogDirsResponse
+    const response = await request(port, ApiKey.DescribeLogDirs, 4, { topics: null })
+    const { results } = response as unknown as DescribeLogDirsResponse
     const { topics } = results.find(({ logDir }) => logDir === path)!
     return topics.flatMap(({ name, partitions }) =>
       partitions
@@ -64,8 +64,10 @@ t.test('replicas move between disks under load while the node is killed', async 
   }
   const move = async (path: string): Promise<void> => {
     const topics = moved.map(({ name, partitions }) => ({ name, partitions }))
-    const answer = await ask(port, ApiKey.AlterReplicaLogDirs, 2, { dirs: [{ path, topics }] })
-    t.notMatch(JSON.stringify(answer), /"errorCode":[^0]/)
+    const response = await request(port, ApiKey.AlterReplicaLogDirs, 2, {
+      dirs: [{ path, topics }],
+    })
+    t.notMatch(JSON.stringify(response), /"errorCode":[^0]/)
   }
   const areOn = (path: string) => async (): Promise<boolean> => {
     const there = await replicasOn(path, false)

@@ -13,7 +13,7 @@ import {
 } from '../../../src/protocol/records/index.js'
 import { type AbortedTransaction, dataOf } from '../../support/requests/partition-log.js'
 import type { Body } from '../../support/requests/session.js'
-import { ask } from '../../support/samsa-command.js'
+import { request } from '../../support/samsa-command.js'
 import type { Cluster } from '../chaos/cluster.js'
 import { type CommittedRead, type PartitionModel, Transaction } from './model.js'
 
@@ -109,7 +109,7 @@ export function tryRequest(
   version: number,
   body: object,
 ): Promise<Body | undefined> {
-  return ask(port, apiKey, version, body).catch(() => undefined)
+  return request(port, apiKey, version, body).catch(() => undefined)
 }
 
 /**

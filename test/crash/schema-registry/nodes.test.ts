@@ -1,7 +1,7 @@
 import t from 'tap'
 import type { MetadataResponse } from '../../../src/protocol/schema/metadata.js'
 import { NODES, NodeProcesses } from '../../support/node-processes.js'
-import { ask } from '../../support/samsa-command.js'
+import { request as sendRequest } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 
@@ -47,7 +47,7 @@ t.test('every node registers schemas, also after the leader is killed', async (t
   }
   await write(NODES, 'a')
   const body = { topics: [{ name: '_schemas' }] }
-  const metadata = await ask(nodes.ports.get(1)!, METADATA, 1, body)
+  const metadata = await sendRequest(nodes.ports.get(1)!, METADATA, 1, body)
   const killed = (metadata as MetadataResponse).topics[0]!.partitions[0]!.leaderId
   const left = NODES.filter((id) => id !== killed)
   const writing = write(left, 'b')

@@ -15,5 +15,5 @@ t.test('10,000 compatible pairs of Protobuf schemas', async (t) => {
 t.test('100,000 random bodies are accepted, or rejected with a reason', async (t) => {
   const registry = await RegistryFixture.start(t)
   t.strictSame(await tryBodies(registry, 100_000), [])
-  t.equal((await registry.ask('GET', '/')).status, 200)
+  t.equal((await registry.request('GET', '/')).status, 200)
 })

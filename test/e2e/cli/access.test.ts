@@ -14,7 +14,7 @@ import t, { type Test } from 'tap'
 import { parseProperties } from '../../../src/protocol/java/properties.js'
 import { freePort, freePorts } from '../../support/ports.js'
 import { run } from '../../support/run.js'
-import { ask, MAIN, Samsa } from '../../support/samsa-command.js'
+import { MAIN, request, Samsa } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 
@@ -84,7 +84,7 @@ for (const [protocol, options] of [
     }
 
     await t.rejects(
-      ask(controller, DELETE_TOPICS, 3, { topicNames: ['orders'], timeoutMs: 5000 }),
+      request(controller, DELETE_TOPICS, 3, { topicNames: ['orders'], timeoutMs: 5000 }),
       /no answer/,
     )
     t.match(await cli(`topics ${at}`), { stdout: /orders/ })

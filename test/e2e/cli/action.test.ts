@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path'
 import t from 'tap'
 import { parse } from 'yaml'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { ask, MAIN } from '../../support/samsa-command.js'
+import { MAIN, request } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 
@@ -62,7 +62,7 @@ t.test('the action starts a broker that the next steps find', async (t) => {
   t.strictSame(Object.keys(found).sort(), Object.keys(outputs).sort())
   t.equal(found['control-url'], SAMSA_CONTROL_URL)
   const port = Number(found['bootstrap-servers']!.split(':').at(-1))
-  const { topics } = await ask(port, ApiKey.Metadata, 9, {
+  const { topics } = await request(port, ApiKey.Metadata, 9, {
     topics: null,
     allowAutoTopicCreation: false,
     includeClusterAuthorizedOperations: false,

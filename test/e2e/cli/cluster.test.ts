@@ -1,7 +1,7 @@
 import t from 'tap'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { childProcesses } from '../../support/child-processes.js'
-import { ask, Samsa } from '../../support/samsa-command.js'
+import { request, Samsa } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 import { CommandLine } from './command-line.js'
@@ -61,7 +61,9 @@ t.test('with --processes, each broker is a process and the data layout is the sa
   const first = new Samsa(t, directory, separate)
   const address = await first.ready()
   t.equal(childProcesses(first.pid).length, 2)
-  t.match(await ask(address.port, ApiKey.Metadata, 1, { topics: [] }), { brokers: { length: 2 } })
+  t.match(await request(address.port, ApiKey.Metadata, 1, { topics: [] }), {
+    brokers: { length: 2 },
+  })
   await run(address, 'topics', 'create', TOPIC, '--partitions', '2')
   const partitions = JSON.parse(await run(address, 'topics', 'describe', TOPIC, '--json'))
   t.match(JSON.stringify(partitions), /"leader\w*":0.*"leader\w*":1|"leader\w*":1.*"leader\w*":0/)

@@ -10,7 +10,7 @@ import { formatMetadataDirectory } from '../../../src/raft/format.js'
 import { LOOPBACK_ADDRESSES } from '../../support/loopback.js'
 import { skipOnWindows } from '../../support/platform.js'
 import { freePort } from '../../support/ports.js'
-import { ask, EXIT_CODES, Samsa, samsa } from '../../support/samsa-command.js'
+import { EXIT_CODES, request, Samsa, samsa } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { CommandLine } from './command-line.js'
 
@@ -20,14 +20,14 @@ const SHUTDOWN_MARK = '.kafka_cleanshutdown'
 
 /** Makes a topic. */
 const createTopic = (port: number, name: string) =>
-  ask(port, ApiKey.CreateTopics, 7, {
+  request(port, ApiKey.CreateTopics, 7, {
     topics: [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }],
     timeoutMs: 10_000,
     validateOnly: false,
   })
 
 async function topicNames(port: number): Promise<unknown[]> {
-  const { topics } = await ask(port, ApiKey.Metadata, 9, {
+  const { topics } = await request(port, ApiKey.Metadata, 9, {
     topics: null,
     allowAutoTopicCreation: false,
     includeClusterAuthorizedOperations: false,
@@ -153,8 +153,8 @@ t.test(
     for (const signal of ['SIGHUP', 'SIGQUIT'] as const) {
       process.kill(broker.pid, signal)
       // The log message about this has no reader.
-      await ask(port, ApiKey.Metadata, 99, {}).catch(() => {})
-      t.match(await ask(port, ApiKey.ApiVersions, 0, {}), { errorCode: 0 }, signal)
+      await request(port, ApiKey.Metadata, 99, {}).catch(() => {})
+      t.match(await request(port, ApiKey.ApiVersions, 0, {}), { errorCode: 0 }, signal)
     }
     // Ctrl-C reaches it from the terminal, and once more from npm.
     process.kill(broker.pid, 'SIGINT')
@@ -172,7 +172,7 @@ t.test('the broker listens on both loopback addresses', async (t) => {
   const broker = new Samsa(t, directory, ['--memory', '--port', '0'])
   const { port } = await broker.ready()
   for (const host of LOOPBACK_ADDRESSES) {
-    t.match(await ask(port, ApiKey.ApiVersions, 0, {}, host), { errorCode: 0 }, host)
+    t.match(await request(port, ApiKey.ApiVersions, 0, {}, host), { errorCode: 0 }, host)
   }
   await broker.kill('SIGTERM')
   t.match(broker.stdout, /, its data in memory\n/)
@@ -233,7 +233,7 @@ t.test('the node id is read from the data directory', async (t) => {
   await first.kill('SIGTERM')
   const second = new Samsa(t, directory, args)
   const { port } = await second.ready()
-  const cluster = await ask(port, ApiKey.DescribeCluster, 1, {
+  const cluster = await request(port, ApiKey.DescribeCluster, 1, {
     includeClusterAuthorizedOperations: false,
     endpointType: 1,
   })
@@ -284,7 +284,7 @@ t.test('a Kafka configuration file is read, and the command line overrides it', 
   const args = ['--config', 'server.properties', '--data-dir', 'data', '--port', '0']
   const first = new Samsa(t, directory, [...args, '--set', 'num.partitions=4'])
   const { port } = await first.ready()
-  await ask(port, ApiKey.Metadata, 9, {
+  await request(port, ApiKey.Metadata, 9, {
     topics: [{ name: 'made-unasked' }],
     allowAutoTopicCreation: true,
     includeClusterAuthorizedOperations: false,

@@ -44,10 +44,10 @@ for (const [name, [shell, setUp]] of Object.entries(SHELLS)) {
       terminal.stdout.on('data', (text) => {
         shown += text
       })
-      const type = async (keys: string, answer: RegExp): Promise<void> => {
+      const type = async (keys: string, response: RegExp): Promise<void> => {
         shown = ''
         terminal.stdin.write(keys)
-        await until(() => answer.test(shown), `${name} to answer ${JSON.stringify(keys)}`)
+        await until(() => response.test(shown), `${name} to answer ${JSON.stringify(keys)}`)
         t.pass(keys)
       }
       await type(`${setUp}; echo set' 'up\r`, /set up/)

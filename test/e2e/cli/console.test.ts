@@ -12,7 +12,7 @@ const CONSOLE = /^its console is at (http:\/\/127\.0\.0\.1:\d+)\/console\/$/m
 const consoleOf = (samsa: Samsa) => until(() => CONSOLE.exec(samsa.stdout)?.[1], 'its console')
 
 // biome-ignore lint/suspicious/noExplicitAny: its shape is what the API describes
-async function ask(url: string, method = 'GET', body?: object): Promise<any> {
+async function request(url: string, method = 'GET', body?: object): Promise<any> {
   const headers = { 'content-type': 'application/json' }
   const init = body === undefined ? {} : { headers, body: JSON.stringify(body) }
   const response = await fetch(url, { method, ...init })
@@ -44,27 +44,30 @@ t.test('the console shows and controls a running broker', async (t) => {
   await send('before')
   await until(() => read.includes('before'), 'the first record')
 
-  t.match(await ask(`${url}/console/api/about`), { kafka: `127.0.0.1:${port}`, has: ['controls'] })
-  t.strictSame((await ask(`${url}/journal`)).entries, [], 'it begins when somebody looks')
+  t.match(await request(`${url}/console/api/about`), {
+    kafka: `127.0.0.1:${port}`,
+    has: ['controls'],
+  })
+  t.strictSame((await request(`${url}/journal`)).entries, [], 'it begins when somebody looks')
   await send('seen')
   await until(() => read.includes('seen'), 'the second record')
-  const { entries } = await ask(`${url}/journal?api=Produce`)
+  const { entries } = await request(`${url}/journal?api=Produce`)
   t.equal(entries.length, 1)
 
-  await ask(`${url}/faults`, 'POST', {
+  await request(`${url}/faults`, 'POST', {
     kind: 'error',
     api: 'Produce',
     error: 'NOT_LEADER_OR_FOLLOWER',
     times: 1,
   })
   await send('again')
-  const struck = await ask(`${url}/journal?api=Produce&error=NOT_LEADER_OR_FOLLOWER`)
+  const struck = await request(`${url}/journal?api=Produce&error=NOT_LEADER_OR_FOLLOWER`)
   t.equal(struck.entries.length, 1, 'the fault has struck')
-  await ask(`${url}/restart`, 'POST')
+  await request(`${url}/restart`, 'POST')
   await send('restarted')
   await until(() => read.includes('restarted'), 'a record after the restart')
-  await ask(`${url}/reset`, 'POST')
-  const { topics } = await ask(`${url}/topics`)
+  await request(`${url}/reset`, 'POST')
+  const { topics } = await request(`${url}/topics`)
   t.strictSame(topics, [{ name: 'orders', partitionCount: 2, messageCount: 1 }], 'as it began')
   // A client that looks for a broker which is gone may do so for long.
   await Promise.all([producer.disconnect(), consumer.disconnect()])

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { ask, Samsa, samsa } from '../../support/samsa-command.js'
+import { request, Samsa, samsa } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 import { CommandLine } from './command-line.js'
@@ -38,9 +38,9 @@ t.test('a broker can start with a seed and faults', async (t) => {
     { name: 'a', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] },
   ]
   const body = { topics, timeoutMs: 10_000, validateOnly: false }
-  t.match(await ask(port, ApiKey.CreateTopics, 7, body), { topics: [{ errorCode: 44 }] })
-  t.match(await ask(port, ApiKey.CreateTopics, 7, body), { topics: [{ errorCode: 0 }] })
-  const { apiKeys } = await ask(port, ApiKey.ApiVersions, 0, {})
+  t.match(await request(port, ApiKey.CreateTopics, 7, body), { topics: [{ errorCode: 44 }] })
+  t.match(await request(port, ApiKey.CreateTopics, 7, body), { topics: [{ errorCode: 0 }] })
+  const { apiKeys } = await request(port, ApiKey.ApiVersions, 0, {})
   const known = (apiKeys as { apiKey: number }[]).map(({ apiKey }) => apiKey)
   t.notOk(known.includes(ApiKey.DescribeTransactions), 'which came with 3.0')
   const advanced = await commandLine.run('clock', 'advance', '45s', ...control)
@@ -101,7 +101,7 @@ t.test(
     const topics = [
       { name: 'b', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] },
     ]
-    ask(port, ApiKey.CreateTopics, 7, { topics, timeoutMs: 10_000, validateOnly: false }).catch(
+    request(port, ApiKey.CreateTopics, 7, { topics, timeoutMs: 10_000, validateOnly: false }).catch(
       () => {},
     )
     t.equal(await broker.ended(), 1)

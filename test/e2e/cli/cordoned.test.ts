@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import t from 'tap'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { type ErrorCode, errorName } from '../../../src/protocol/errors.js'
-import { ask, Samsa } from '../../support/samsa-command.js'
+import { request, Samsa } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 
@@ -20,12 +20,12 @@ t.test('cordoned log directories receive no new partitions', async (t) => {
     const configs = [{ name: CORDONED, configOperation: 0, value }]
     const resources = [{ resourceType: BROKER, resourceName, configs }]
     const body = { resources, validateOnly: false }
-    const { responses } = await ask(port, ApiKey.IncrementalAlterConfigs, 1, body)
-    const [answer] = responses as [{ errorCode: ErrorCode; errorMessage: string | null }]
-    return answer.errorMessage ?? errorName(answer.errorCode)
+    const { responses } = await request(port, ApiKey.IncrementalAlterConfigs, 1, body)
+    const [response] = responses as [{ errorCode: ErrorCode; errorMessage: string | null }]
+    return response.errorMessage ?? errorName(response.errorCode)
   }
   const described = async () => {
-    const { results } = await ask(port, ApiKey.DescribeLogDirs, 5, { topics: null })
+    const { results } = await request(port, ApiKey.DescribeLogDirs, 5, { topics: null })
     return results as { logDir: string; isCordoned: boolean; topics: { name: string }[] }[]
   }
   const areCordoned = (...paths: string[]) =>
@@ -37,12 +37,12 @@ t.test('cordoned log directories receive no new partitions', async (t) => {
     const counts = assignments.length > 0 ? -1 : 1
     const topic = { name, numPartitions: counts, replicationFactor: counts, configs: [] }
     const body = { topics: [{ ...topic, assignments }], timeoutMs: 30_000, validateOnly: false }
-    const { topics } = await ask(port, ApiKey.CreateTopics, 7, body)
+    const { topics } = await request(port, ApiKey.CreateTopics, 7, body)
     return errorName((topics as [{ errorCode: ErrorCode }])[0].errorCode)
   }
   const move = async (name: string, path: string) => {
     const dirs = [{ path, topics: [{ name, partitions: [0] }] }]
-    const { results } = await ask(port, ApiKey.AlterReplicaLogDirs, 2, { dirs })
+    const { results } = await request(port, ApiKey.AlterReplicaLogDirs, 2, { dirs })
     const [{ partitions }] = results as [{ partitions: [{ errorCode: ErrorCode }] }]
     return errorName(partitions[0].errorCode)
   }

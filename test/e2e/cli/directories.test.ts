@@ -9,7 +9,7 @@ import { ErrorCode } from '../../../src/protocol/errors.js'
 import { updateChecksum } from '../../../src/protocol/records/batch.js'
 import { buildDataBatch } from '../../../src/raft/records.js'
 import { freePort } from '../../support/ports.js'
-import { ask, Samsa, samsa } from '../../support/samsa-command.js'
+import { request, Samsa, samsa } from '../../support/samsa-command.js'
 import { batchOf } from '../../support/storage/storage-fixture.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
@@ -84,19 +84,19 @@ function makeCourseDirectory(data: string): void {
 }
 
 const describeTopics = async (port: number, ...names: string[]): Promise<unknown[]> => {
-  const answer = await ask(port, ApiKey.DescribeTopicPartitions, 0, {
+  const response = await request(port, ApiKey.DescribeTopicPartitions, 0, {
     topics: names.map((name) => ({ name })),
     responsePartitionLimit: 100,
     cursor: null,
   })
-  return (answer.topics as { errorCode: number; topicId: string; partitions: unknown[] }[]).map(
+  return (response.topics as { errorCode: number; topicId: string; partitions: unknown[] }[]).map(
     ({ errorCode, topicId, partitions }) => [errorCode, topicId, partitions.length],
   )
 }
 
 /** @returns of each partition its error, its high watermark and its values */
 async function fetch(port: number, ...asked: [topicId: string, partition: number][]) {
-  const { responses } = await ask(port, ApiKey.Fetch, 16, {
+  const { responses } = await request(port, ApiKey.Fetch, 16, {
     ...{ maxWaitMs: 500, minBytes: 1, maxBytes: 1e6, isolationLevel: 0 },
     ...{ sessionId: 0, sessionEpoch: 0, forgottenTopicsData: [], rackId: '' },
     topics: asked.map(([topicId, partition]) => ({
@@ -115,7 +115,7 @@ async function fetch(port: number, ...asked: [topicId: string, partition: number
 
 /** Appends a record to each of the partitions. @returns their errors and offsets */
 async function produce(port: number, name: string, partitions: readonly number[]) {
-  const { responses } = await ask(port, ApiKey.Produce, 11, {
+  const { responses } = await request(port, ApiKey.Produce, 11, {
     ...{ transactionalId: null, acks: -1, timeoutMs: 10_000 },
     topicData: [
       { name, partitionData: partitions.map((index) => ({ index, records: batchOf(['new']) })) },
@@ -144,7 +144,7 @@ t.test('the data directory and requests of a build-your-own-Kafka course are ser
   for (const [run, args] of [[file], ['start', file]].entries()) {
     const broker = new Samsa(t, directory, args)
     const { port } = await broker.ready()
-    t.match(await ask(port, ApiKey.ApiVersions, 4, client), { errorCode: 0 })
+    t.match(await request(port, ApiKey.ApiVersions, 4, client), { errorCode: 0 })
     t.strictSame(await describeTopics(port, 'raspberry', 'nothing', 'apple'), [
       [0, apple, 1],
       [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'AAAAAAAAAAAAAAAAAAAAAA', 0],
@@ -179,7 +179,7 @@ t.test(
     const broker = start()
     const { host, port } = await broker.ready()
     const topic = { name: 'many', numPartitions: 200, replicationFactor: 1 }
-    await ask(port, ApiKey.CreateTopics, 7, {
+    await request(port, ApiKey.CreateTopics, 7, {
       topics: [{ ...topic, assignments: [], configs: [] }],
       timeoutMs: 10_000,
     })
@@ -193,7 +193,7 @@ t.test(
     // Until the broker has seen that they are gone, it may close further ones.
     const client = { clientSoftwareName: 'late', clientSoftwareVersion: '1' }
     await until(
-      () => ask(port, ApiKey.ApiVersions, 4, client).catch(() => false),
+      () => request(port, ApiKey.ApiVersions, 4, client).catch(() => false),
       'room for a client',
     )
     t.strictSame(await produce(port, 'many', partitions), written(1))

@@ -124,8 +124,8 @@ const handshake = (client: WireClient, mechanism: string) =>
 const authenticate = (client: WireClient, authBytes: Buffer) =>
   send(client, ApiKey.SaslAuthenticate, 2, { authBytes })
 
-const answerOf = (answer: Answer): Record<string, unknown> =>
-  answer.kind === 'response' ? answer.body : { errorCode: answer.kind }
+const answerOf = (response: Answer): Record<string, unknown> =>
+  response.kind === 'response' ? response.body : { errorCode: response.kind }
 
 /** Sends much before anybody knows who it is: tokens, and frames that announce even more. */
 async function giants({ login }: Ports, times: number): Promise<void> {
@@ -178,9 +178,9 @@ async function replay(t: Tap, { open, login }: Ports): Promise<void> {
     const next = await exchange.next(heard)
     if (next === undefined) break
     said.push(next)
-    const answer = answerOf(await authenticate(alice, next))
-    t.equal(answer.errorCode, 0, 'alice logs in')
-    heard = answer.authBytes as Buffer
+    const response = answerOf(await authenticate(alice, next))
+    t.equal(response.errorCode, 0, 'alice logs in')
+    heard = response.authBytes as Buffer
   }
   alice.close()
 
@@ -217,12 +217,12 @@ async function deafClients({ safe }: Ports, times: number): Promise<void> {
   // Meanwhile, one who reads gets all that he has asked for.
   const reader = await come()
   const frames = new FrameReader(MEGABYTE)
-  let answers = 0
-  reader.on('data', (chunk: Buffer) => frames.push(chunk, () => answers++)).resume()
+  let responses = 0
+  reader.on('data', (chunk: Buffer) => frames.push(chunk, () => responses++)).resume()
   // He takes turns with all others, so how long it takes in all depends on how many they are.
-  while (answers < DEAF_REQUESTS + 2) {
-    const before = answers
-    await until(() => answers > before, 'the next answer')
+  while (responses < DEAF_REQUESTS + 2) {
+    const before = responses
+    await until(() => responses > before, 'the next answer')
   }
   for (const socket of [reader, ...deaf]) socket.destroy()
 }

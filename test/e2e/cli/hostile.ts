@@ -54,7 +54,7 @@ function neighbour(port: number) {
     while (!isStopped) {
       const askedMs = performance.now()
       const topics = { topics: null, allowAutoTopicCreation: false }
-      const answer = await client.send(
+      const response = await client.send(
         ApiKey.Metadata,
         9,
         {
@@ -64,7 +64,7 @@ function neighbour(port: number) {
         },
         { timeoutMs: PATIENCE_MS },
       )
-      if (answer.kind !== 'response') return answer.kind
+      if (response.kind !== 'response') return response.kind
       latenciesMs.push(performance.now() - askedMs)
       await new Promise((resolve) => setTimeout(resolve, 5))
     }

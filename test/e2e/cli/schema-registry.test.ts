@@ -33,10 +33,10 @@ t.test(
     const everywhere = /^its schema registry is at http:\/\/localhost:(\d+)$/m
     const port = await until(() => everywhere.exec(broker.stdout)?.[1], 'its schema registry')
     const headers = { host: `host.docker.internal:${port}` }
-    const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
       get({ host: '127.0.0.2', port, path: '/subjects', headers }, resolve).on('error', reject)
     })
-    answer.resume()
-    t.equal(answer.statusCode, 200)
+    response.resume()
+    t.equal(response.statusCode, 200)
   },
 )

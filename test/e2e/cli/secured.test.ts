@@ -19,16 +19,16 @@ function place(t: Test) {
   const environment = { HOME: directory, XDG_STATE_HOME: '', XDG_CONFIG_HOME: '' }
   const start = (...args: string[]): Samsa =>
     new Samsa(t, directory, ['start', '--port', '0', '--tls', ...args], environment)
-  const ask = (...args: string[]) =>
+  const request = (...args: string[]) =>
     run(process.execPath, [MAIN, ...args], { cwd: directory, env: environment })
   const fileOf = (name: string): string => readFileSync(join(directory, DATA, name), 'utf8')
-  return { directory, start, ask, fileOf }
+  return { directory, start, request, fileOf }
 }
 
 t.test(
   'the user who starts a secured broker is authenticated automatically, and no other',
   async (t) => {
-    const { directory, start, ask, fileOf } = place(t)
+    const { directory, start, request, fileOf } = place(t)
     const samsa = start('--user', `zoe:${PASSWORD}`, '--user', 'bob')
     const { port } = await samsa.ready()
     const at = ['--bootstrap', `localhost:${port}`]
@@ -37,11 +37,14 @@ t.test(
       samsa.stdout,
       'zoe logs in with samsa-data/client.properties\nbob logs in with samsa-data/client-bob.properties',
     )
-    t.match(await ask('topics', 'create', 'orders', ...at), { code: 0 })
+    t.match(await request('topics', 'create', 'orders', ...at), { code: 0 })
 
     const config = (name: string) => ['--command-config', join(DATA, name), ...at]
-    t.match(await ask('topics', ...config('client-bob.properties')), { code: 0, stdout: /orders/ })
-    t.match(await ask('tool', 'kafka-topics', '--list', '--bootstrap-server', at[1]!), {
+    t.match(await request('topics', ...config('client-bob.properties')), {
+      code: 0,
+      stdout: /orders/,
+    })
+    t.match(await request('tool', 'kafka-topics', '--list', '--bootstrap-server', at[1]!), {
       stdout: 'orders\n',
     })
     t.notMatch(samsa.stdout + samsa.stderr, /HOME/)
@@ -63,12 +66,12 @@ t.test(
 )
 
 t.test('the credentials of an in-memory broker are removed when it stops', async (t) => {
-  const { directory, start, ask } = place(t)
+  const { directory, start, request } = place(t)
   const samsa = start('--memory')
   const { port } = await samsa.ready()
   const login = () => /^clients log in with (.*)$/m.exec(samsa.stdout)
   const [, file] = await until(login, 'the login to be told')
-  t.match(await ask('brokers', '--bootstrap', `localhost:${port}`), { code: 0 })
+  t.match(await request('brokers', '--bootstrap', `localhost:${port}`), { code: 0 })
   t.ok(statSync(join(directory, file!)).isFile())
   await samsa.kill('SIGTERM')
   t.strictSame(readdirSync(join(directory, '.local/state/samsa')), [])

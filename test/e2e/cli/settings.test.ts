@@ -6,7 +6,7 @@ import { parseAddress } from '../../../src/env/net/address-text.js'
 import { type RunningCluster, startBroker, startCluster } from '../../../src/index.js'
 import { TestBroker } from '../../../src/runtime/test-broker.js'
 import { skipOnWindows } from '../../support/platform.js'
-import { ask } from '../../support/samsa-command.js'
+import { request } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 
@@ -104,7 +104,7 @@ t.test(
 
 /** Metadata responses omit fenced brokers. */
 async function isSecondFenced(cluster: RunningCluster): Promise<boolean> {
-  const { brokers } = await ask(parseAddress(cluster.brokers[0]!.address).port, METADATA, 1, {
+  const { brokers } = await request(parseAddress(cluster.brokers[0]!.address).port, METADATA, 1, {
     topics: [],
   })
   return (brokers as unknown[]).length === 1

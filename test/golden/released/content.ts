@@ -44,10 +44,10 @@ async function configsOf(client: WireClient): Promise<unknown> {
   const resources = TOPICS.map((resourceName) => {
     return { resourceType: 2, resourceName, configurationKeys: null }
   })
-  const answer = await client.send(ApiKey.DescribeConfigs, 4, { resources })
-  if (answer.kind !== 'response') throw new Error(`no answer: ${answer.kind}`)
+  const response = await client.send(ApiKey.DescribeConfigs, 4, { resources })
+  if (response.kind !== 'response') throw new Error(`no answer: ${response.kind}`)
   type Config = { name: string; value: string; configSource: number }
-  return (answer.body.results as { configs: Config[] }[]).map(({ configs }) =>
+  return (response.body.results as { configs: Config[] }[]).map(({ configs }) =>
     configs
       .filter(({ configSource }) => configSource === OF_TOPIC)
       .map(({ name, value }) => `${name}=${value}`)

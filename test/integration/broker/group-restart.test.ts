@@ -21,20 +21,20 @@ class Client {
     this.#wire = WireClient.to(bootstrapServers)
   }
 
-  async ask(apiKey: number, version: number, body: object): Promise<Body> {
-    const answer = await this.#wire.send(apiKey, version, body)
-    if (answer.kind !== 'response') throw new Error(answer.kind)
-    return answer.body
+  async request(apiKey: number, version: number, body: object): Promise<Body> {
+    const response = await this.#wire.send(apiKey, version, body)
+    if (response.kind !== 'response') throw new Error(response.kind)
+    return response.body
   }
 
   createTopic(name: string): Promise<Body> {
     const topic = { name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }
     const request = { topics: [topic], timeoutMs: 10_000, validateOnly: false }
-    return this.ask(ApiKey.CreateTopics, 7, request)
+    return this.request(ApiKey.CreateTopics, 7, request)
   }
 
   commit(topics: readonly string[], member: object = {}): Promise<Body> {
-    return this.ask(ApiKey.OffsetCommit, 9, {
+    return this.request(ApiKey.OffsetCommit, 9, {
       groupId: GROUP,
       generationIdOrMemberEpoch: -1,
       memberId: '',
@@ -49,7 +49,7 @@ class Client {
   /** Names of the topics for which there are offsets. */
   async committed(): Promise<string[]> {
     const request = { groups: [{ groupId: GROUP, topics: null }], requireStable: true }
-    const { groups } = await this.ask(ApiKey.OffsetFetch, 8, request)
+    const { groups } = await this.request(ApiKey.OffsetFetch, 8, request)
     if (groups[0].errorCode !== ErrorCode.NONE) return [`error ${groups[0].errorCode}`]
     return groups[0].topics.map(({ name }: Body) => name).sort()
   }
@@ -69,7 +69,7 @@ t.test('a group is usable as soon as its coordinator is found', async (t) => {
     [`error ${ErrorCode.NOT_COORDINATOR}`],
     'there is none before somebody looks for it',
   )
-  const found = await client.ask(ApiKey.FindCoordinator, 4, {
+  const found = await client.request(ApiKey.FindCoordinator, 4, {
     keyType: 0,
     coordinatorKeys: [GROUP, 'other'],
   })
@@ -86,12 +86,12 @@ t.test('members and offsets survive a broker restart', async (t) => {
   const first = await startBroker({ directory, config: CONFIG })
   let client = new Client(first)
   const groupInstanceId = 'static'
-  await client.ask(ApiKey.FindCoordinator, 3, { key: GROUP, keyType: 0 })
+  await client.request(ApiKey.FindCoordinator, 3, { key: GROUP, keyType: 0 })
   await client.createTopic('kept')
   await client.createTopic('deleted')
-  const joined = await client.ask(ApiKey.JoinGroup, 9, joinBody(GROUP, { groupInstanceId }))
+  const joined = await client.request(ApiKey.JoinGroup, 9, joinBody(GROUP, { groupInstanceId }))
   const { memberId, generationId } = joined
-  await client.ask(ApiKey.SyncGroup, 5, syncBody(GROUP, joined, { groupInstanceId }))
+  await client.request(ApiKey.SyncGroup, 5, syncBody(GROUP, joined, { groupInstanceId }))
   const member = { memberId, groupInstanceId, generationIdOrMemberEpoch: generationId }
   await client.commit(['kept', 'deleted'], member)
   t.strictSame(await client.committed(), ['deleted', 'kept'])
@@ -105,8 +105,8 @@ t.test('members and offsets survive a broker restart', async (t) => {
   await until(async () => (await client.committed()).includes('kept'))
   t.strictSame(await client.committed(), ['deleted', 'kept'])
   const alive = { groupId: GROUP, memberId, groupInstanceId, generationId }
-  t.match(await client.ask(ApiKey.Heartbeat, 4, alive), { errorCode: ErrorCode.NONE })
-  const synced = await client.ask(
+  t.match(await client.request(ApiKey.Heartbeat, 4, alive), { errorCode: ErrorCode.NONE })
+  const synced = await client.request(
     ApiKey.SyncGroup,
     5,
     syncBody(GROUP, joined, { groupInstanceId, assignments: [] }),
@@ -114,7 +114,7 @@ t.test('members and offsets survive a broker restart', async (t) => {
   t.match(synced, { errorCode: ErrorCode.NONE, assignment: ASSIGNMENT })
   t.match(await client.commit(['kept'], member), { topics: [{ partitions: [{ errorCode: 0 }] }] })
 
-  await client.ask(ApiKey.DeleteTopics, 4, { topicNames: ['deleted'], timeoutMs: 10_000 })
+  await client.request(ApiKey.DeleteTopics, 4, { topicNames: ['deleted'], timeoutMs: 10_000 })
   await until(async () => (await client.committed()).length === 1)
   t.strictSame(await client.committed(), ['kept'], 'offsets of deleted topics go')
 })

@@ -8,7 +8,7 @@ import {
   prepareEveryGroup,
   prepareTransactions,
 } from '../../support/requests/fixtures.js'
-import { type Body, Conversation } from '../../support/requests/session.js'
+import { type Body, Session } from '../../support/requests/session.js'
 import {
   completed,
   initProducer,
@@ -18,10 +18,10 @@ import {
 import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
 import { splitAddress } from '../../support/wire-client.js'
 
-function talkTo(t: Teardown, { bootstrapServers }: RunningBroker): Conversation {
-  const conversation = new Conversation(...splitAddress(bootstrapServers), () => {})
-  t.teardown(() => conversation.close())
-  return conversation
+function talkTo(t: Teardown, { bootstrapServers }: RunningBroker): Session {
+  const session = new Session(...splitAddress(bootstrapServers), () => {})
+  t.teardown(() => session.close())
+  return session
 }
 
 for (const committed of [true, false]) {
@@ -36,11 +36,15 @@ for (const committed of [true, false]) {
     const producer = await initProducer(to, 'txn')
     const { transactionalId } = producer
     const batch = transactionalBatch(producer, 0)
-    await to.quietly(ApiKey.Produce, 12, produceBody(12, topic, batch, { transactionalId }))
+    await to.requestUnrecorded(
+      ApiKey.Produce,
+      12,
+      produceBody(12, topic, batch, { transactionalId }),
+    )
     const partitions = [{ partitionIndex: 0, committedOffset: 42n, committedMetadata: '' }]
     const offsets = { ...producer, groupId: 'group', topics: [{ name: 'kept', partitions }] }
-    const answer = await to.quietly(ApiKey.TxnOffsetCommit, 5, offsets)
-    t.equal(answer.topics[0].partitions[0].errorCode, ErrorCode.NONE)
+    const response = await to.requestUnrecorded(ApiKey.TxnOffsetCommit, 5, offsets)
+    t.equal(response.topics[0].partitions[0].errorCode, ErrorCode.NONE)
     await first.close()
 
     const second = await startBroker({ directory })
@@ -50,17 +54,22 @@ for (const committed of [true, false]) {
     await prepareEveryGroup(to)
     const read = async (): Promise<Body> => {
       const body = fetchBody(12, { topic: 'kept' }, [{}], { isolationLevel: 1 })
-      return (await to.quietly(ApiKey.Fetch, 12, body)).responses[0].partitions[0]
+      return (await to.requestUnrecorded(ApiKey.Fetch, 12, body)).responses[0].partitions[0]
     }
     const offset = async (): Promise<Body> => {
       const topics = [{ name: 'kept', partitionIndexes: [0] }]
       const groups = [{ groupId: 'group', topics }]
-      const fetched = await to.quietly(ApiKey.OffsetFetch, 8, { groups, requireStable: true })
+      const fetched = await to.requestUnrecorded(ApiKey.OffsetFetch, 8, {
+        groups,
+        requireStable: true,
+      })
       return fetched.groups[0].topics[0].partitions[0]
     }
     t.match(await read(), { highWatermark: 2, lastStableOffset: 0, abortedTransactions: [] })
     t.match(await offset(), { errorCode: ErrorCode.UNSTABLE_OFFSET_COMMIT })
-    t.match(await to.quietly(ApiKey.EndTxn, 5, { ...producer, committed }), { errorCode: 0 })
+    t.match(await to.requestUnrecorded(ApiKey.EndTxn, 5, { ...producer, committed }), {
+      errorCode: 0,
+    })
     await completed(to, 'txn')
     t.match(await read(), {
       lastStableOffset: 3,

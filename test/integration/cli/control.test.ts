@@ -81,7 +81,7 @@ t.test('samsa wait blocks until its condition holds', async (t) => {
   await commands.told('groups', 'commit', 'billing', 'orders=2')
   t.match(await commit, /\norders +0 +2 +0$/)
   t.match(await commands.told('wait', 'group', 'billing', '--state', 'Empty'), /^billing/)
-  await commands.control.fixture.client('shop').ask('Metadata', 9, metadataBody([]))
+  await commands.control.fixture.client('shop').request('Metadata', 9, metadataBody([]))
   t.match(
     await commands.told('wait', 'request', 'Metadata', '--client', '/^sh/'),
     /Metadata v9 +shop/,
@@ -236,7 +236,7 @@ t.test('commands control the clock, metrics, the advertised address and restarts
   const { nowMs } = await commands.json('clock')
   t.match(await commands.told('clock', 'advance', '1.5h'), /^\S+Z, virtual$/)
   t.equal((await commands.json('clock')).nowMs, nowMs + 5_400_000)
-  await commands.control.fixture.client().ask('Metadata', 9, metadataBody([]))
+  await commands.control.fixture.client().request('Metadata', 9, metadataBody([]))
   const metrics = await commands.told('metrics')
   t.match(
     metrics,

@@ -17,8 +17,8 @@ t.test('records are decoded with their schemas from any registry', async (t) => 
   })
   t.teardown(() => broker.close())
   const url = broker.schemaRegistry!.url
-  const answer = await fetch(`${url}/subjects/orders-value/versions/1`)
-  const { guid } = (await answer.json()) as { guid: string }
+  const response = await fetch(`${url}/subjects/orders-value/versions/1`)
+  const { guid } = (await response.json()) as { guid: string }
   const order = avro.encode({ schema: SCHEMA, references: [] }, parseJson('{"total": 7}'))
   const named = Buffer.from(`01${guid.replaceAll('-', '')}`, 'hex')
   await broker

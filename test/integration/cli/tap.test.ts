@@ -22,16 +22,16 @@ async function tapBefore(t: Teardown, ports: readonly number[], advertisedHost?:
     logger: silentLogger,
   })
   t.teardown(() => tap.close())
-  const ask = async (path: string, body?: object) => {
+  const request = async (path: string, body?: object) => {
     const asked = body && {
       method: 'POST',
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify(body),
     }
-    const answer = await fetch(new URL(`api/${path}`, tap.consoleUrl), asked)
-    return JSON.parse(await answer.text())
+    const response = await fetch(new URL(`api/${path}`, tap.consoleUrl), asked)
+    return JSON.parse(await response.text())
   }
-  return { ...tap, ask, client: clientOf(`${HOST}:${tap.address.port}`) }
+  return { ...tap, request, client: clientOf(`${HOST}:${tap.address.port}`) }
 }
 
 const portOf = (bootstrap: string): number => Number(bootstrap.split(',')[0]!.split(':')[1])
@@ -48,23 +48,23 @@ const closed = (socket: net.Socket): Promise<void> =>
 t.test('the console sends a request to the selected broker', async (t) => {
   const cluster = await startCluster({ brokers: 2 })
   t.teardown(() => cluster.close())
-  const { ask } = await tapBefore(t, [portOf(cluster.bootstrapServers)])
-  await until(async () => (await ask('cluster')).brokers?.length === 2, 'the brokers answer')
+  const { request } = await tapBefore(t, [portOf(cluster.bootstrapServers)])
+  await until(async () => (await request('cluster')).brokers?.length === 2, 'the brokers answer')
   const describe = { api: 'DescribeLogDirs', version: 4, body: { topics: [] } }
   for (const broker of [0, 1]) {
-    const { connection, outcome, errors } = await ask('requests', { ...describe, broker })
+    const { connection, outcome, errors } = await request('requests', { ...describe, broker })
     t.match(
       { connection, outcome, errors },
       { connection: { broker }, outcome: 'answered', errors: [] },
     )
   }
-  t.match(await ask('requests', { ...describe, broker: 7 }), {
+  t.match(await request('requests', { ...describe, broker: 7 }), {
     error: { code: 'BROKER_NOT_AVAILABLE', message: 'there is no broker 7' },
   })
   const produce = { api: 'Produce', version: 9, body: WITHOUT_ANSWER }
-  t.match(await ask('requests', produce), { outcome: 'silent', refusal: null })
+  t.match(await request('requests', produce), { outcome: 'silent', refusal: null })
   const unknown = Buffer.from('0003006300000001000161', 'hex').toString('base64')
-  t.match(await ask('requests', { bytes: unknown }), {
+  t.match(await request('requests', { bytes: unknown }), {
     outcome: 'closed',
     refusal: /the API version is unsupported/,
   })
@@ -72,9 +72,9 @@ t.test('the console sends a request to the selected broker', async (t) => {
 
 t.test('a tap can start before its broker and reports why it is unreachable', async (t) => {
   const [away, port] = [await freePort(), await freePort()]
-  const { ask, address, client } = await tapBefore(t, [away, port], 'localhost')
+  const { request, address, client } = await tapBefore(t, [away, port], 'localhost')
   await closed(net.connect(address.port, HOST))
-  const { exchanges } = await ask('exchanges')
+  const { exchanges } = await request('exchanges')
   t.match(exchanges[0], {
     refusal: new RegExp(`cannot connect to the upstream broker at ${HOST}:${away},.*ECONNREFUSED`),
   })
@@ -84,13 +84,16 @@ t.test('a tap can start before its broker and reports why it is unreachable', as
   t.teardown(() => admin.disconnect())
   await admin.connect()
   t.match((await admin.describeCluster()).brokers, [{ host: 'localhost' }])
-  await until(async () => (await ask('topics')).topics?.length === 1, 'the console has the topics')
+  await until(
+    async () => (await request('topics')).topics?.length === 1,
+    'the console has the topics',
+  )
 })
 
 t.test('the console explains connections that do not use the Kafka protocol', async (t) => {
   const broker = await startBroker()
   t.teardown(() => broker.close())
-  const { ask, address } = await tapBefore(t, [portOf(broker.bootstrapServers)])
+  const { request, address } = await tapBefore(t, [portOf(broker.bootstrapServers)])
   for (const [said, reason] of [
     [Buffer.from('160301020001', 'hex'), /a TLS handshake/],
     [Buffer.from('GET / HTTP/1.1\r\n\r\n'), /use the console at/],
@@ -99,7 +102,7 @@ t.test('the console explains connections that do not use the Kafka protocol', as
     const socket = net.connect(address.port, HOST)
     socket.write(said)
     await closed(socket)
-    const { exchanges } = await ask('exchanges?limit=1')
+    const { exchanges } = await request('exchanges?limit=1')
     t.match(exchanges[0], { outcome: 'closed', refusal: reason })
   }
 })

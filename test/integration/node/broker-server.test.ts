@@ -26,14 +26,14 @@ function clientOf(server: BrokerServer): WireClient {
 /** @returns the error code */
 async function produce(client: WireClient, valueBytes: number): Promise<number> {
   const records = buildBatch({ records: [{ key: null, value: Buffer.alloc(valueBytes) }] })
-  const answer = await client.send(ApiKey.Produce, 9, {
+  const response = await client.send(ApiKey.Produce, 9, {
     transactionalId: null,
     acks: -1,
     timeoutMs: 10_000,
     topicData: [{ name: 'full', partitionData: [{ index: 0, records }] }],
   })
-  if (answer.kind !== 'response') throw new Error(answer.kind)
-  const [topic] = answer.body.responses as { partitionResponses: { errorCode: number }[] }[]
+  if (response.kind !== 'response') throw new Error(response.kind)
+  const [topic] = response.body.responses as { partitionResponses: { errorCode: number }[] }[]
   return topic!.partitionResponses[0]!.errorCode
 }
 
@@ -108,9 +108,9 @@ t.test('each listener advertises its own address', async (t) => {
   t.equal(server.endpoints.length, 2)
   for (const { port } of server.endpoints) {
     const client = new WireClient('127.0.0.1', port)
-    const answer = await client.send(ApiKey.Metadata, 9, { topics: [] })
+    const response = await client.send(ApiKey.Metadata, 9, { topics: [] })
     client.close()
-    t.match(answer, { body: { brokers: [{ port }] } })
+    t.match(response, { body: { brokers: [{ port }] } })
   }
 })
 

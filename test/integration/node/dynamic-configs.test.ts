@@ -140,9 +140,9 @@ class Running {
   }
 
   async #ask<T>(apiKey: number, version: number, body: object): Promise<T> {
-    const answer = await this.#client!.send(apiKey, version, body)
-    if (answer.kind !== 'response') throw new Error(answer.kind)
-    return answer.body as T
+    const response = await this.#client!.send(apiKey, version, body)
+    if (response.kind !== 'response') throw new Error(response.kind)
+    return response.body as T
   }
 }
 

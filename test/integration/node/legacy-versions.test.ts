@@ -22,33 +22,43 @@ async function clientFor(t: Teardown, config: Record<string, string> = LEGACY) {
     client.close()
     await broker.close()
   })
-  const ask = async (apiKey: number, version: number, body: object): Promise<Body> => {
-    const answer = await client.send(apiKey, version, body)
-    if (answer.kind !== 'response')
-      throw new Error(`${apiName(apiKey)} v${version}: ${answer.kind}`)
-    return answer.body
+  const sendRequest = async (apiKey: number, version: number, body: object): Promise<Body> => {
+    const response = await client.send(apiKey, version, body)
+    if (response.kind !== 'response')
+      throw new Error(`${apiName(apiKey)} v${version}: ${response.kind}`)
+    return response.body
   }
-  return { client, ask }
+  return { client, request: sendRequest }
 }
 
-type Ask = Awaited<ReturnType<typeof clientFor>>['ask']
+type Requester = Awaited<ReturnType<typeof clientFor>>['request']
 
-const create = (ask: Ask, name: string, version = 0, configs: object[] = []) =>
-  ask(ApiKey.CreateTopics, version, {
+const create = (sendRequest: Requester, name: string, version = 0, configs: object[] = []) =>
+  sendRequest(ApiKey.CreateTopics, version, {
     topics: [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs }],
   })
 
-async function produce(ask: Ask, version: number, records: Buffer, name = 'pets'): Promise<Body> {
-  const answer = await ask(ApiKey.Produce, version, {
+async function produce(
+  sendRequest: Requester,
+  version: number,
+  records: Buffer,
+  name = 'pets',
+): Promise<Body> {
+  const response = await sendRequest(ApiKey.Produce, version, {
     acks: 1,
     timeoutMs: 1000,
     topicData: [{ name, partitionData: [{ index: 0, records }] }],
   })
-  return answer.responses[0].partitionResponses[0]
+  return response.responses[0].partitionResponses[0]
 }
 
-async function fetch(ask: Ask, version: number, more: object = {}, request = {}): Promise<Body> {
-  const { responses } = await ask(ApiKey.Fetch, version, {
+async function fetch(
+  sendRequest: Requester,
+  version: number,
+  more: object = {},
+  request = {},
+): Promise<Body> {
+  const { responses } = await sendRequest(ApiKey.Fetch, version, {
     replicaId: -1,
     maxWaitMs: 0,
     minBytes: 1,
@@ -79,28 +89,28 @@ const flat = (set: Buffer) =>
     String(value),
   ])
 
-async function versionsOf(ask: Ask): Promise<Map<number, number[]>> {
-  const { apiKeys } = await ask(ApiKey.ApiVersions, 0, {})
+async function versionsOf(sendRequest: Requester): Promise<Map<number, number[]>> {
+  const { apiKeys } = await sendRequest(ApiKey.ApiVersions, 0, {})
   return new Map(
     apiKeys.map((it: Body): [number, number[]] => [it.apiKey, [it.minVersion, it.maxVersion]]),
   )
 }
 
 t.test('without the option, versions removed in Kafka 4 close the connection', async (t) => {
-  const { client, ask } = await clientFor(t, {})
-  const versions = await versionsOf(ask)
+  const { client, request: sendRequest } = await clientFor(t, {})
+  const versions = await versionsOf(sendRequest)
   for (const { key, request } of apis.values()) {
     const served = versions.get(key)
     if (served === undefined || request.legacy.max < 0) continue
     t.strictSame(served, [request.advertised.min, request.advertised.max], request.name)
-    const answer = await client.sendBytes(key, request.legacy.max, [Buffer.alloc(8)])
-    t.equal(answer.kind, 'closed', request.name)
+    const response = await client.sendBytes(key, request.legacy.max, [Buffer.alloc(8)])
+    t.equal(response.kind, 'closed', request.name)
   }
 })
 
 t.test('with the option, legacy versions are advertised and served', async (t) => {
-  const { ask } = await clientFor(t)
-  const versions = await versionsOf(ask)
+  const { request: sendRequest } = await clientFor(t)
+  const versions = await versionsOf(sendRequest)
   for (const [key, name, min] of [
     [0, 'Produce', 0],
     [1, 'Fetch', 0],
@@ -121,37 +131,46 @@ t.test('with the option, legacy versions are advertised and served', async (t) =
 t.test(
   'message sets of both formats are stored as batches and fetched in either format',
   async (t) => {
-    const { ask } = await clientFor(t)
-    await create(ask, 'pets')
+    const { request: sendRequest } = await clientFor(t)
+    await create(sendRequest, 'pets')
     const set = (magic: 0 | 1, compression: CompressionType, ...values: string[]) =>
       writeMessageSet(
         { magic, compression, timestampType: CREATE_TIME },
         values.map((value, i) => record(value, i)),
       )
-    t.match(await produce(ask, 0, set(0, NONE, 'a', 'b')), { errorCode: 0, baseOffset: 0 })
-    t.match(await produce(ask, 1, set(0, GZIP, 'c', 'd')), { errorCode: 0, baseOffset: 2 })
-    t.match(await produce(ask, 2, set(1, NONE, 'e')), { baseOffset: 4, logAppendTimeMs: -1 })
-    t.match(await produce(ask, 2, set(1, GZIP, 'f', 'g')), { errorCode: 0, baseOffset: 5 })
+    t.match(await produce(sendRequest, 0, set(0, NONE, 'a', 'b')), { errorCode: 0, baseOffset: 0 })
+    t.match(await produce(sendRequest, 1, set(0, GZIP, 'c', 'd')), { errorCode: 0, baseOffset: 2 })
+    t.match(await produce(sendRequest, 2, set(1, NONE, 'e')), {
+      baseOffset: 4,
+      logAppendTimeMs: -1,
+    })
+    t.match(await produce(sendRequest, 2, set(1, GZIP, 'f', 'g')), { errorCode: 0, baseOffset: 5 })
     const batch = buildBatch({ records: [{ value: Buffer.from('h'), timestamp: TIME }] })
-    t.match(await produce(ask, 2, batch), { errorCode: 0, baseOffset: 7 }, 'a batch, as in 3.9')
+    t.match(
+      await produce(sendRequest, 2, batch),
+      { errorCode: 0, baseOffset: 7 },
+      'a batch, as in 3.9',
+    )
 
     const plain = { fetchOffset: 4, partitionMaxBytes: 80 }
-    t.strictSame(flat((await fetch(ask, 3, plain)).records), [[4, 1, TIME, 'e']])
-    t.strictSame(flat((await fetch(ask, 1, { fetchOffset: 1 })).records).slice(0, 1), [
+    t.strictSame(flat((await fetch(sendRequest, 3, plain)).records), [[4, 1, TIME, 'e']])
+    t.strictSame(flat((await fetch(sendRequest, 1, { fetchOffset: 1 })).records).slice(0, 1), [
       [1, 0, -1, 'b'],
     ])
-    const offsets = [...messagesOf((await fetch(ask, 2)).records)].map(({ offset }) => offset)
+    const offsets = [...messagesOf((await fetch(sendRequest, 2)).records)].map(
+      ({ offset }) => offset,
+    )
     t.strictSame(offsets, [0, 1, 3, 4, 6, 7], 'wrappers have the offset of their last message')
-    const { records } = await fetch(ask, 12)
+    const { records } = await fetch(sendRequest, 12)
     t.equal(records.readInt8(16), 2, 'new versions get batches')
   },
 )
 
 t.test('invalid message sets are rejected, and an empty one appends nothing', async (t) => {
-  const { ask } = await clientFor(t)
-  await create(ask, 'pets', 1, [{ name: 'max.message.bytes', value: '500' }])
+  const { request: sendRequest } = await clientFor(t)
+  await create(sendRequest, 'pets', 1, [{ name: 'max.message.bytes', value: '500' }])
   const format = { magic: 1, compression: NONE, timestampType: CREATE_TIME } as const
-  const codeOf = async (records: Buffer) => (await produce(ask, 2, records)).errorCode
+  const codeOf = async (records: Buffer) => (await produce(sendRequest, 2, records)).errorCode
   const broken = writeMessageSet(format, [record('x')])
   broken[broken.length - 1]! ^= 1
   t.equal(await codeOf(broken), ErrorCode.CORRUPT_MESSAGE)
@@ -161,57 +180,61 @@ t.test('invalid message sets are rejected, and an empty one appends nothing', as
   )
   const late = { ...record('x'), timestamp: TIME + 86_400_000 }
   t.equal(await codeOf(writeMessageSet(format, [late])), ErrorCode.INVALID_TIMESTAMP)
-  t.match(await produce(ask, 2, Buffer.alloc(0)), { errorCode: 0, baseOffset: -1 })
-  t.match(await fetch(ask, 2), { errorCode: 0, highWatermark: 0 })
+  t.match(await produce(sendRequest, 2, Buffer.alloc(0)), { errorCode: 0, baseOffset: -1 })
+  t.match(await fetch(sendRequest, 2), { errorCode: 0, highWatermark: 0 })
 })
 
 t.test('a compacted topic requires keys, and LogAppendTime sets timestamps', async (t) => {
-  const { ask } = await clientFor(t)
-  await create(ask, 'pets', 0, [{ name: 'message.timestamp.type', value: 'LogAppendTime' }])
-  await create(ask, 'kept', 0, [{ name: 'cleanup.policy', value: 'compact' }])
+  const { request: sendRequest } = await clientFor(t)
+  await create(sendRequest, 'pets', 0, [{ name: 'message.timestamp.type', value: 'LogAppendTime' }])
+  await create(sendRequest, 'kept', 0, [{ name: 'cleanup.policy', value: 'compact' }])
   const format = { magic: 0, compression: NONE, timestampType: CREATE_TIME } as const
-  const answer = await produce(ask, 2, writeMessageSet(format, [record('x')]))
-  t.ok(answer.logAppendTimeMs >= TIME)
-  const [message] = [...messagesOf((await fetch(ask, 2)).records)]
+  const response = await produce(sendRequest, 2, writeMessageSet(format, [record('x')]))
+  t.ok(response.logAppendTimeMs >= TIME)
+  const [message] = [...messagesOf((await fetch(sendRequest, 2)).records)]
   t.match(message, {
     timestampType: TimestampType.LOG_APPEND_TIME,
-    timestamp: answer.logAppendTimeMs,
+    timestamp: response.logAppendTimeMs,
   })
   const keyless = writeMessageSet(format, [{ ...record('x'), key: null }])
-  t.match(await produce(ask, 1, keyless, 'kept'), { errorCode: ErrorCode.INVALID_RECORD })
+  t.match(await produce(sendRequest, 1, keyless, 'kept'), { errorCode: ErrorCode.INVALID_RECORD })
 })
 
 t.test('an oversized message is returned partially, so that the client fetches more', async (t) => {
-  const { ask } = await clientFor(t)
-  await create(ask, 'pets')
-  await produce(ask, 3, buildBatch({ records: [{ value: Buffer.alloc(500), timestamp: TIME }] }))
+  const { request: sendRequest } = await clientFor(t)
+  await create(sendRequest, 'pets')
+  await produce(
+    sendRequest,
+    3,
+    buildBatch({ records: [{ value: Buffer.alloc(500), timestamp: TIME }] }),
+  )
   const little = { partitionMaxBytes: 100 }
   for (const version of [0, 1, 2]) {
-    const { records } = await fetch(ask, version, little)
+    const { records } = await fetch(sendRequest, version, little)
     t.equal(records.length, 12)
     t.ok(records.readInt32BE(8) > 500)
   }
-  const whole = await fetch(ask, 3, little, { maxBytes: 100 })
+  const whole = await fetch(sendRequest, 3, little, { maxBytes: 100 })
   t.equal([...messagesOf(whole.records)].length, 1, 'from version 3 on it comes whole')
 })
 
 t.test('zstd batches cannot be sent to legacy clients', async (t) => {
-  const { ask } = await clientFor(t)
-  await create(ask, 'pets')
+  const { request: sendRequest } = await clientFor(t)
+  await create(sendRequest, 'pets')
   const compression = CompressionType.ZSTD
   const zstd = buildBatch({ records: [{ value: Buffer.alloc(500), timestamp: TIME }], compression })
-  await produce(ask, 9, zstd)
-  t.match(await fetch(ask, 3), {
+  await produce(sendRequest, 9, zstd)
+  t.match(await fetch(sendRequest, 3), {
     errorCode: ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
     records: Buffer.alloc(0),
   })
 })
 
 t.test('legacy ListOffsets returns segment offsets', async (t) => {
-  const { ask } = await clientFor(t)
-  await create(ask, 'pets', 0, [{ name: 'segment.bytes', value: '1048576' }])
+  const { request: sendRequest } = await clientFor(t)
+  await create(sendRequest, 'pets', 0, [{ name: 'segment.bytes', value: '1048576' }])
   const list = async (timestamp: bigint, maxNumOffsets: number, name = 'pets') => {
-    const { topics } = await ask(ApiKey.ListOffsets, 0, {
+    const { topics } = await sendRequest(ApiKey.ListOffsets, 0, {
       replicaId: -1,
       topics: [{ name, partitions: [{ partitionIndex: 0, timestamp, maxNumOffsets }] }],
     })
@@ -220,7 +243,7 @@ t.test('legacy ListOffsets returns segment offsets', async (t) => {
   }
   t.strictSame(await list(-1n, 5), [0])
   const large = buildBatch({ records: [{ value: Buffer.alloc(600_000), timestamp: TIME }] })
-  for (let i = 0; i < 3; i++) await produce(ask, 3, large)
+  for (let i = 0; i < 3; i++) await produce(sendRequest, 3, large)
   t.strictSame(await list(-1n, 5), [3, 2, 1, 0])
   t.strictSame(await list(-1n, 1), [3])
   t.strictSame(await list(-1n, 0), [])
@@ -231,10 +254,10 @@ t.test('legacy ListOffsets returns segment offsets', async (t) => {
 })
 
 t.test('legacy versions commit and fetch group offsets', async (t) => {
-  const { ask } = await clientFor(t)
-  await create(ask, 'pets')
+  const { request: sendRequest } = await clientFor(t)
+  await create(sendRequest, 'pets')
   await until(async () => {
-    const { errorCode } = await ask(ApiKey.FindCoordinator, 0, { key: 'g' })
+    const { errorCode } = await sendRequest(ApiKey.FindCoordinator, 0, { key: 'g' })
     return errorCode === 0
   }, 'the coordinator')
   const commit = async (version: number, committedOffset: bigint, more: object = {}) => {
@@ -242,7 +265,7 @@ t.test('legacy versions commit and fetch group offsets', async (t) => {
       { partitionIndex: 0, committedOffset, committedMetadata: `v${version}`, ...more },
     ]
     return until(async () => {
-      const { topics } = await ask(ApiKey.OffsetCommit, version, {
+      const { topics } = await sendRequest(ApiKey.OffsetCommit, version, {
         groupId: 'g',
         topics: [{ name: 'pets', partitions }],
       })
@@ -251,7 +274,7 @@ t.test('legacy versions commit and fetch group offsets', async (t) => {
     })
   }
   const committed = async (version: number) => {
-    const { topics } = await ask(ApiKey.OffsetFetch, version, {
+    const { topics } = await sendRequest(ApiKey.OffsetFetch, version, {
       groupId: 'g',
       topics: [{ name: 'pets', partitionIndexes: [0] }],
     })
@@ -262,7 +285,7 @@ t.test('legacy versions commit and fetch group offsets', async (t) => {
   t.strictSame(await committed(0), [5n, 'v0', 0])
   t.equal(await commit(1, 7n, { commitTimestamp: TIME }), 'code 0')
   t.strictSame(await committed(1), [7n, 'v1', 0])
-  const { topics } = await ask(ApiKey.OffsetFetch, 0, {
+  const { topics } = await sendRequest(ApiKey.OffsetFetch, 0, {
     groupId: 'other',
     topics: [{ name: 'pets', partitionIndexes: [0] }],
   })
@@ -272,30 +295,33 @@ t.test('legacy versions commit and fetch group offsets', async (t) => {
 })
 
 t.test('legacy versions serve topics, configs, directories and epochs', async (t) => {
-  const { ask } = await clientFor(t)
+  const { request: sendRequest } = await clientFor(t)
   for (const version of [0, 1]) {
-    const { topics } = await create(ask, `pets-${version}`, version, [
+    const { topics } = await create(sendRequest, `pets-${version}`, version, [
       { name: 'retention.ms', value: '5' },
     ])
     t.match(topics, [{ name: `pets-${version}`, errorCode: 0 }])
-    t.match((await create(ask, `pets-${version}`, version)).topics, [
+    t.match((await create(sendRequest, `pets-${version}`, version)).topics, [
       { errorCode: ErrorCode.TOPIC_ALREADY_EXISTS },
     ])
   }
-  const { results } = await ask(ApiKey.DescribeConfigs, 0, {
+  const { results } = await sendRequest(ApiKey.DescribeConfigs, 0, {
     resources: [{ resourceType: 2, resourceName: 'pets-0', configurationKeys: null }],
   })
   const configs = new Map<string, Body>(results[0].configs.map((it: Body) => [it.name, it]))
   t.match(configs.get('retention.ms'), { value: '5', isDefault: false })
   t.match(configs.get('retention.bytes'), { value: '-1', isDefault: true })
-  const dirs = await ask(ApiKey.DescribeLogDirs, 0, { topics: null })
+  const dirs = await sendRequest(ApiKey.DescribeLogDirs, 0, { topics: null })
   t.match(dirs.results, [{ errorCode: 0 }])
   for (const version of [0, 1]) {
-    const epochs = await ask(ApiKey.OffsetForLeaderEpoch, version, {
+    const epochs = await sendRequest(ApiKey.OffsetForLeaderEpoch, version, {
       topics: [{ topic: 'pets-0', partitions: [{ partition: 0, leaderEpoch: 0 }] }],
     })
     t.match(epochs.topics[0].partitions, [{ errorCode: 0, endOffset: 0 }])
   }
-  const deleted = await ask(ApiKey.DeleteTopics, 0, { topicNames: ['pets-0'], timeoutMs: 1000 })
+  const deleted = await sendRequest(ApiKey.DeleteTopics, 0, {
+    topicNames: ['pets-0'],
+    timeoutMs: 1000,
+  })
   t.match(deleted.responses, [{ name: 'pets-0', errorCode: 0 }])
 })

@@ -105,14 +105,14 @@ class Broker {
     return metadata.brokers.get(nodeId)!.directories.length
   }
 
-  async ask<T>(apiKey: number, version: number, body: object): Promise<T> {
-    const answer = await this.#client!.send(apiKey, version, body)
-    if (answer.kind !== 'response') throw new Error(answer.kind)
-    return answer.body as T
+  async request<T>(apiKey: number, version: number, body: object): Promise<T> {
+    const response = await this.#client!.send(apiKey, version, body)
+    if (response.kind !== 'response') throw new Error(response.kind)
+    return response.body as T
   }
 
   async partitions(): Promise<PartitionSeen[]> {
-    const { topics } = await this.ask<{ topics: { partitions: PartitionSeen[] }[] }>(
+    const { topics } = await this.request<{ topics: { partitions: PartitionSeen[] }[] }>(
       ApiKey.Metadata,
       9,
       { topics: [{ name: TOPIC }], allowAutoTopicCreation: false },
@@ -122,7 +122,7 @@ class Broker {
 
   async produce(index: number): Promise<number> {
     const records = buildBatch({ records: [{ key: null, value: Buffer.from('v') }] })
-    const { responses } = await this.ask<{
+    const { responses } = await this.request<{
       responses: { partitionResponses: { errorCode: number }[] }[]
     }>(ApiKey.Produce, 9, {
       transactionalId: null,
@@ -135,7 +135,7 @@ class Broker {
 
   /** Where a partition ends; an error code where it can't be told. */
   async endOf(partitionIndex: number): Promise<{ errorCode: number; offset: number }> {
-    const { topics } = await this.ask<{
+    const { topics } = await this.request<{
       topics: { partitions: { errorCode: number; offset: number }[] }[]
     }>(ApiKey.ListOffsets, 5, {
       replicaId: -1,
@@ -156,7 +156,7 @@ class Broker {
 /** A broker with a record in each directory, and which partition is where. */
 async function started(disk: TwoDisks, settings?: Map<string, string>) {
   const broker = await new Broker(disk, settings).start()
-  await broker.ask(ApiKey.CreateTopics, 7, {
+  await broker.request(ApiKey.CreateTopics, 7, {
     topics: [{ name: TOPIC, numPartitions: 2, replicationFactor: 1, assignments: [], configs: [] }],
     timeoutMs: 10_000,
     validateOnly: false,
@@ -214,9 +214,13 @@ t.test('the metadata log can have its own directory', async (t) => {
 
   t.test("the metadata directory is not one of the broker's log directories", async (t) => {
     const { broker, inA } = await startedSo()
-    const { results } = await broker.ask<{ results: DirectorySeen[] }>(ApiKey.DescribeLogDirs, 4, {
-      topics: null,
-    })
+    const { results } = await broker.request<{ results: DirectorySeen[] }>(
+      ApiKey.DescribeLogDirs,
+      4,
+      {
+        topics: null,
+      },
+    )
     t.strictSame(results.map(({ logDir }) => logDir).sort(), ['/a', '/b'])
     t.equal(broker.registeredDirectories, 2)
     t.ok(broker.disk.stat('/meta/__cluster_metadata-0'))

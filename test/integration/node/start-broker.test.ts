@@ -12,19 +12,19 @@ import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { WireClient } from '../../support/wire-client.js'
 
-async function ask(bootstrap: string, apiKey: number, version: number, body: object) {
+async function request(bootstrap: string, apiKey: number, version: number, body: object) {
   const client = WireClient.to(bootstrap)
   try {
-    const answer = await client.send(apiKey, version, body)
-    if (answer.kind !== 'response') throw new Error(answer.kind)
-    return answer.body
+    const response = await client.send(apiKey, version, body)
+    if (response.kind !== 'response') throw new Error(response.kind)
+    return response.body
   } finally {
     client.close()
   }
 }
 
 const createTopic = (bootstrap: string, name: string) =>
-  ask(bootstrap, ApiKey.CreateTopics, 7, {
+  request(bootstrap, ApiKey.CreateTopics, 7, {
     topics: [{ name, numPartitions: -1, replicationFactor: -1, assignments: [], configs: [] }],
     timeoutMs: 10_000,
     validateOnly: false,
@@ -38,7 +38,7 @@ const METADATA = {
 }
 
 async function topicsOf(bootstrap: string): Promise<unknown[]> {
-  const { topics } = await ask(bootstrap, ApiKey.Metadata, 9, METADATA)
+  const { topics } = await request(bootstrap, ApiKey.Metadata, 9, METADATA)
   return (topics as { name: string; partitions: unknown[] }[]).map(
     ({ name, partitions }) => `${name}: ${partitions.length}`,
   )
@@ -108,7 +108,7 @@ t.test("if the host name does not resolve, the connection's address is advertise
   })
   for (const address of [embedded.bootstrapServers, `127.0.0.1:${plain.endpoints[0]!.port}`]) {
     const [host, port] = address.split(':')
-    const { brokers } = await ask(address, ApiKey.Metadata, 9, METADATA)
+    const { brokers } = await request(address, ApiKey.Metadata, 9, METADATA)
     t.match(brokers, [{ host, port: Number(port) }], address)
   }
   await Promise.all([embedded.close(), plain.close()])
@@ -118,16 +118,21 @@ t.test('a started broker advertises its address and is registered and unfenced',
   const broker = await startBroker()
   t.teardown(() => broker.close())
   const [host, port] = broker.bootstrapServers.split(':')
-  const metadata = await ask(broker.bootstrapServers, ApiKey.Metadata, 9, METADATA)
+  const metadata = await request(broker.bootstrapServers, ApiKey.Metadata, 9, METADATA)
   t.match(metadata, {
     brokers: [{ nodeId: broker.nodeId, host, port: Number(port) }],
     clusterId: broker.clusterId,
     controllerId: broker.nodeId,
   })
-  const { apiKeys, finalizedFeatures } = await ask(broker.bootstrapServers, ApiKey.ApiVersions, 3, {
-    clientSoftwareName: 'test',
-    clientSoftwareVersion: '1',
-  })
+  const { apiKeys, finalizedFeatures } = await request(
+    broker.bootstrapServers,
+    ApiKey.ApiVersions,
+    3,
+    {
+      clientSoftwareName: 'test',
+      clientSoftwareVersion: '1',
+    },
+  )
   t.ok((apiKeys as unknown[]).length > 10)
   const levels = finalizedFeatures as { name: string; maxVersionLevel: number }[]
   t.match(
@@ -171,7 +176,12 @@ t.test('a custom node id creates a quorum of that node', async (t) => {
   const broker = await startBroker({ config: { 'node.id': '0' } })
   t.teardown(() => broker.close())
   t.equal(broker.nodeId, 0)
-  const { brokers, controllerId } = await ask(broker.bootstrapServers, ApiKey.Metadata, 9, METADATA)
+  const { brokers, controllerId } = await request(
+    broker.bootstrapServers,
+    ApiKey.Metadata,
+    9,
+    METADATA,
+  )
   t.match(brokers, [{ nodeId: 0 }])
   t.equal(controllerId, 0)
 })

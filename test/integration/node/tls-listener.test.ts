@@ -101,7 +101,7 @@ const clientTls = ({ key, certificate }: Identity): TlsClient => ({
   context: () => createSecureContext({ ca: authority.certificate, key, cert: certificate }),
   checksHost: true,
 })
-const ask = (client: SocketTransport) =>
+const request = (client: SocketTransport) =>
   client.send(MetadataRequest, MetadataResponse, LATEST_VERSION, { topics: [] })
 
 /** Hosts and owner of the certificate that a port shows. */
@@ -126,11 +126,11 @@ t.test('the principal of a client comes from its certificate', async (t) => {
   const [alice, bob, carol] = ['alice', 'bob', 'carol'].map((name) =>
     client('SSL', clientTls(authority.forUser(name))),
   )
-  t.match(await ask(alice!), { clusterId: String })
-  await ask(bob!)
-  await ask(client('SSL', { ...clientTls(authority.forUser('x')), context: () => anybody }))
+  t.match(await request(alice!), { clusterId: String })
+  await request(bob!)
+  await request(client('SSL', { ...clientTls(authority.forUser('x')), context: () => anybody }))
   t.strictSame([...new Set(principals)], ['User:ALICE', 'User:CN=bob', 'User:ANONYMOUS'])
-  await t.rejects(ask(carol!), 'no rule is for her')
+  await t.rejects(request(carol!), 'no rule is for her')
   t.match(logged.join(), /no rule for CN=carol/)
   t.notMatch(logged.join(), /PRIVATE KEY/)
 })
@@ -237,7 +237,7 @@ t.test('non-TLS clients are identified in the log', async (t) => {
     { host: '127.0.0.1', port: portOf('SSL') },
   )
   t.teardown(() => plain.close())
-  await t.rejects(ask(plain))
+  await t.rejects(request(plain))
   await t.rejects(shown(portOf('PLAINTEXT')))
   await until(() => logged.join().includes('a TLS handshake'), 'the second reason')
   t.match(logged.join(), /sent plaintext to a TLS listener/)

@@ -7,15 +7,15 @@ import { ErrorCode } from '../../../src/protocol/errors.js'
 import { CaseInsensitiveDisk } from '../../support/case-insensitive-disk.js'
 import { batchOf, createTopic, produceTo } from '../../support/requests/fixtures.js'
 import { dataOf, readPartition } from '../../support/requests/partition-log.js'
-import { type Body, Conversation } from '../../support/requests/session.js'
+import { type Body, Session } from '../../support/requests/session.js'
 import type { Teardown } from '../../support/teardown.js'
 import { optionsOf } from './broker-options.js'
 
 const { NONE, INVALID_TOPIC_EXCEPTION, KAFKA_STORAGE_ERROR, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode
 
-async function start(t: Teardown, disk: MemoryDisk): Promise<[Conversation, BrokerServer]> {
+async function start(t: Teardown, disk: MemoryDisk): Promise<[Session, BrokerServer]> {
   const server = await BrokerServer.start(optionsOf(disk, { 'log.retention.ms': '-1' }))
-  const client = new Conversation('127.0.0.1', server.endpoints[0]!.port, () => {})
+  const client = new Session('127.0.0.1', server.endpoints[0]!.port, () => {})
   t.teardown(() => {
     client.close()
     return server.close()
@@ -23,21 +23,17 @@ async function start(t: Teardown, disk: MemoryDisk): Promise<[Conversation, Brok
   return [client, server]
 }
 
-async function create(
-  client: Conversation,
-  names: string[],
-  validateOnly = false,
-): Promise<Body[]> {
+async function create(client: Session, names: string[], validateOnly = false): Promise<Body[]> {
   const defaults = { numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }
   const topics = names.map((name) => ({ name, ...defaults }))
   const request = { topics, timeoutMs: 10_000, validateOnly }
-  return (await client.quietly(ApiKey.CreateTopics, 7, request)).topics
+  return (await client.requestUnrecorded(ApiKey.CreateTopics, 7, request)).topics
 }
 
-const remove = (client: Conversation, name: string): Promise<Body> =>
-  client.quietly(ApiKey.DeleteTopics, 5, { topicNames: [name], timeoutMs: 10_000 })
+const remove = (client: Session, name: string): Promise<Body> =>
+  client.requestUnrecorded(ApiKey.DeleteTopics, 5, { topicNames: [name], timeoutMs: 10_000 })
 
-const read = async (client: Conversation, topic: string): Promise<string[]> =>
+const read = async (client: Session, topic: string): Promise<string[]> =>
   [...dataOf(await readPartition(client, topic, 0))].map(({ value }) => `${value}`)
 
 const errorCodes = (topics: Body[]): number[] => topics.map(({ errorCode }) => errorCode)
@@ -70,7 +66,7 @@ t.test('the names of internal topics are reserved before they exist', async (t) 
 t.test('auto-creation reports the collision as a non-retriable error', async (t) => {
   const [client] = await start(t, new CaseInsensitiveDisk())
   await createTopic(client, 'a.b')
-  const { topics } = await client.quietly(ApiKey.Metadata, 12, {
+  const { topics } = await client.requestUnrecorded(ApiKey.Metadata, 12, {
     topics: [{ name: 'orders' }, { name: 'Orders' }, { name: 'a_b' }],
     allowAutoTopicCreation: true,
   })

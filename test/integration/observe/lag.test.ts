@@ -45,7 +45,7 @@ t.test('lag is zero after transactions and deleted records', async (t) => {
   t.not(await group.lag(), 0)
   const { highWatermark: offset } = broker.topic('orders').partitions()[0]!
   const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, offset }] }]
-  await fixture.client().ask('DeleteRecords', 2, { topics, timeoutMs: 10_000 })
+  await fixture.client().request('DeleteRecords', 2, { topics, timeoutMs: 10_000 })
   t.equal(await group.lag(), 0, 'what is deleted is not read')
 })
 

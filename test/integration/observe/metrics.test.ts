@@ -14,7 +14,7 @@ t.test('the broker exposes metrics', async (t) => {
   await client.produce({ orders: [7] })
   await client.produce({ orders: [0] }, -1)
   await client.fetch('orders')
-  const { text, headers } = await control.ask('GET', '/metrics')
+  const { text, headers } = await control.request('GET', '/metrics')
   t.match(headers.get('content-type'), /^text\/plain; version=0\.0\.4/)
   const metrics = new Map<string, number>()
   for (const line of text.trimEnd().split('\n')) {
@@ -57,9 +57,9 @@ t.test('quota usage is exposed per client', async (t) => {
   const client = control.fixture.client()
   const entity = [{ entityType: 'user', entityName: 'ANONYMOUS' }]
   const ops = [{ key: 'request_percentage', value: 0.000_001, remove: false }]
-  await client.ask('AlterClientQuotas', 1, { entries: [{ entity, ops }], validateOnly: false })
-  t.equal((await client.ask('ApiVersions', 3, {})).throttleTimeMs, 1000)
-  const { text } = await control.ask('GET', '/metrics')
+  await client.request('AlterClientQuotas', 1, { entries: [{ entity, ops }], validateOnly: false })
+  t.equal((await client.request('ApiVersions', 3, {})).throttleTimeMs, 1000)
+  const { text } = await control.request('GET', '/metrics')
   const pause =
     'kafka_server_quota_throttle_time{resource="Request",user="ANONYMOUS",clientId=""} 1000'
   t.ok(text.includes(`${pause}\n`))
@@ -75,7 +75,7 @@ t.test('a client that disconnects during a long poll is counted', async (t) => {
   await until(() => broker.journal.entries({ api: 'Fetch' }).length === 1)
   gone.close()
   await broker.waitForRequest('Fetch')
-  const { text } = await control.ask('GET', '/metrics')
+  const { text } = await control.request('GET', '/metrics')
   t.match(text, 'kafka_network_requestmetrics_requests_total{request="Fetch",version="12"} 1')
 })
 

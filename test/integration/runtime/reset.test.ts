@@ -15,7 +15,7 @@ const seed = {
 }
 
 const produce = (client: FixtureClient, topic: string, records: Buffer, more: object = {}) =>
-  client.ask('Produce', 11, {
+  client.request('Produce', 11, {
     acks: -1,
     timeoutMs: 10_000,
     topicData: [{ name: topic, partitionData: [{ index: 0, records }] }],
@@ -25,7 +25,7 @@ const produce = (client: FixtureClient, topic: string, records: Buffer, more: ob
 const errorOf = ({ responses }: Body): number => responses[0].partitionResponses[0].errorCode
 
 async function join(client: FixtureClient, groupId: string, memberId = ''): Promise<Body> {
-  return client.ask('JoinGroup', 9, {
+  return client.request('JoinGroup', 9, {
     groupId,
     sessionTimeoutMs: 30_000,
     rebalanceTimeoutMs: 30_000,
@@ -37,9 +37,9 @@ async function join(client: FixtureClient, groupId: string, memberId = ''): Prom
 
 async function joined(client: FixtureClient, groupId: string): Promise<Body> {
   const { memberId } = await join(client, groupId)
-  const answer = await join(client, groupId, memberId)
-  const { generationId } = answer
-  await client.ask('SyncGroup', 5, {
+  const response = await join(client, groupId, memberId)
+  const { generationId } = response
+  await client.request('SyncGroup', 5, {
     groupId,
     generationId,
     memberId,
@@ -53,11 +53,11 @@ t.test('reset restores the seed and removes everything else', async (t) => {
   const client = fixture.client()
   await fixture.createTopic('b')
   await client.produce({ a: [0, 1] })
-  await client.ask('OffsetCommit', 8, {
+  await client.request('OffsetCommit', 8, {
     groupId: 'h',
     topics: [{ name: 'a', partitions: [{ partitionIndex: 1, committedOffset: 1n }] }],
   })
-  await client.ask('IncrementalAlterConfigs', 1, {
+  await client.request('IncrementalAlterConfigs', 1, {
     resources: [
       {
         resourceType: 4,
@@ -77,7 +77,7 @@ t.test('reset restores the seed and removes everything else', async (t) => {
   t.match(await fixture.broker.group('g').offsets(), [{ topic: 'a', partition: 0, offset: 1 }])
   t.strictSame(fixture.broker.faults.active, [])
   t.strictSame(fixture.broker.journal.entries(), [])
-  const { results } = await client.ask('DescribeConfigs', 4, {
+  const { results } = await client.request('DescribeConfigs', 4, {
     resources: [{ resourceType: 4, resourceName: '1', configurationKeys: ['log.retention.ms'] }],
   })
   t.equal(results[0].configs[0].value, null, 'dynamic configurations are gone')
@@ -90,7 +90,7 @@ t.test(
     const fixture = await Fixture.start(t)
     const client = fixture.client()
     const idOf = async (): Promise<string> => {
-      const { topics } = await client.ask('Metadata', 12, {
+      const { topics } = await client.request('Metadata', 12, {
         topics: [{ topicId: 'AAAAAAAAAAAAAAAAAAAAAA', name: 'a' }],
         allowAutoTopicCreation: false,
       })
@@ -114,7 +114,7 @@ t.test('effects of a reset on connected clients', async (t) => {
     const { memberId, generationId } = await joined(client, 'g')
     await broker.reset()
     const beat = { groupId: 'g', memberId, generationId }
-    const { errorCode } = await client.ask('Heartbeat', 4, beat)
+    const { errorCode } = await client.request('Heartbeat', 4, beat)
     t.equal(errorCode, ErrorCode.UNKNOWN_MEMBER_ID)
     const { generationId: anew } = await joined(client, 'g')
     t.equal(anew, 1, 'a new group')
@@ -134,7 +134,7 @@ t.test('effects of a reset on connected clients', async (t) => {
     const client = fixture.client()
     const memberId = 'AAAAAAAAAAAAAAAAAAAAAQ'
     const beat = (memberEpoch: number) =>
-      client.ask('ConsumerGroupHeartbeat', 1, {
+      client.request('ConsumerGroupHeartbeat', 1, {
         groupId: 'c',
         memberId,
         memberEpoch,
@@ -158,7 +158,7 @@ t.test('effects of a reset on connected clients', async (t) => {
     const client = fixture.client()
     await client.produce({ a: [0] })
     const fetch = (fetchOffset: number, maxWaitMs: number) =>
-      client.ask('Fetch', 12, {
+      client.request('Fetch', 12, {
         maxWaitMs,
         minBytes: 1,
         topics: [
@@ -176,7 +176,7 @@ t.test('effects of a reset on connected clients', async (t) => {
 
   await t.test('an idempotent producer continues; a transactional one is fenced', async (t) => {
     const client = fixture.client()
-    const { producerId, producerEpoch } = await client.ask('InitProducerId', 4, {
+    const { producerId, producerEpoch } = await client.request('InitProducerId', 4, {
       transactionalId: null,
       transactionTimeoutMs: 0,
     })
@@ -188,12 +188,12 @@ t.test('effects of a reset on connected clients', async (t) => {
         baseSequence,
       })
     t.equal(errorOf(await produce(client, 'a', batch(0))), ErrorCode.NONE)
-    await client.ask('FindCoordinator', 4, { keyType: 1, coordinatorKeys: ['t'] })
-    const init = await client.ask('InitProducerId', 4, {
+    await client.request('FindCoordinator', 4, { keyType: 1, coordinatorKeys: ['t'] })
+    const init = await client.request('InitProducerId', 4, {
       transactionalId: 't',
       transactionTimeoutMs: 60_000,
     })
-    const added = await client.ask('AddPartitionsToTxn', 3, {
+    const added = await client.request('AddPartitionsToTxn', 3, {
       v3AndBelowTransactionalId: 't',
       v3AndBelowProducerId: init.producerId,
       v3AndBelowProducerEpoch: init.producerEpoch,
@@ -202,7 +202,7 @@ t.test('effects of a reset on connected clients', async (t) => {
     t.equal(added.resultsByTopicV3AndBelow[0].resultsByPartition[0].partitionErrorCode, 0)
     await broker.reset()
     t.equal(errorOf(await produce(client, 'a', batch(1))), ErrorCode.NONE)
-    const ended = await client.ask('EndTxn', 4, {
+    const ended = await client.request('EndTxn', 4, {
       transactionalId: 't',
       producerId: init.producerId,
       producerEpoch: init.producerEpoch,
@@ -228,13 +228,13 @@ t.test('a snapshot preserves offsets, timestamps, gaps and transaction markers',
   const fixture = await Fixture.start(t)
   const client = fixture.client()
   await fixture.createTopic('a')
-  await client.ask('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] })
+  await client.request('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] })
   for (let i = 0; i < 5; i++) await client.produce({ a: [0] })
-  await client.ask('DeleteRecords', 2, {
+  await client.request('DeleteRecords', 2, {
     topics: [{ name: 'a', partitions: [{ partitionIndex: 0, offset: 2 }] }],
     timeoutMs: 10_000,
   })
-  await client.ask('OffsetCommit', 8, {
+  await client.request('OffsetCommit', 8, {
     groupId: 'g',
     topics: [
       {
@@ -264,7 +264,7 @@ t.test('a snapshot preserves offsets, timestamps, gaps and transaction markers',
   })
 
   await t.test('for an empty log that has had records', async (t) => {
-    await client.ask('DeleteRecords', 2, {
+    await client.request('DeleteRecords', 2, {
       topics: [{ name: 'a', partitions: [{ partitionIndex: 0, offset: -1 }] }],
       timeoutMs: 10_000,
     })
@@ -339,13 +339,13 @@ t.test('data too large to save is still reset, but never lost by an undo', async
   await control.fixture.createTopic('small')
   t.match(await control.post('/reset'), { topics: ['small'], undo: 'kept' })
   await fill()
-  t.match(await control.ask('POST', '/reset/undo'), {
+  t.match(await control.request('POST', '/reset/undo'), {
     status: 409,
     body: { error: { code: 'TOO_MUCH_TO_KEEP' } },
   })
   t.equal(await broker.topic('large').count(), 30)
   t.match(await control.post('/reset'), { undo: 'impossible' })
-  t.match(await control.ask('POST', '/reset/undo'), {
+  t.match(await control.request('POST', '/reset/undo'), {
     status: 409,
     body: { error: { code: 'NOTHING_TO_UNDO' } },
   })

@@ -164,8 +164,8 @@ t.test('a registration waits for a reset in progress and then takes effect', asy
   const broker = await start(t, {})
   await register(broker, 'a', 'first')
   const resets = broker.reset()
-  const answers = await Promise.all(['x', 'y', 'z'].map((each) => register(broker, each, each)))
+  const responses = await Promise.all(['x', 'y', 'z'].map((each) => register(broker, each, each)))
   await resets
-  t.strictSame(answers.map(({ id }) => id).sort(), [1, 2, 3])
+  t.strictSame(responses.map(({ id }) => id).sort(), [1, 2, 3])
   t.strictSame(await asked(broker, '/subjects'), ['x', 'y', 'z'])
 })

@@ -21,9 +21,9 @@ for (const reset of ['all', 'keep-topics', 'none']) {
     await broker.clock.advance('1h')
     await broker.seed({ topics: { extra: { records: [{ value: 'x' }] } } })
     await broker.faults.down()
-    t.equal((await control.ask('DELETE', `/tests/${id}`)).status, 200)
+    t.equal((await control.request('DELETE', `/tests/${id}`)).status, 200)
     t.strictSame([broker.clock.now(), broker.faults.active], [startMs, []])
-    t.equal((await control.ask('DELETE', `/tests/${id}`)).status, 404)
+    t.equal((await control.request('DELETE', `/tests/${id}`)).status, 404)
     await control.post('/tests', { reset })
     t.strictSame(broker.topics(), ['orders'])
     t.strictSame(await valuesIn(broker, 'orders'), ['a', 'b'])
@@ -35,7 +35,7 @@ t.test("a seed between tests does not absorb the previous test's data", async (t
   const { broker } = control
   const { id } = await control.post('/tests', {})
   await broker.topic('orders').produce('leftover')
-  await control.ask('DELETE', `/tests/${id}`)
+  await control.request('DELETE', `/tests/${id}`)
   await broker.seed({ topics: { later: {} } })
   await control.post('/tests', {})
   t.strictSame(

@@ -11,15 +11,15 @@ const SAMPLE = 100
 t.test('random bodies are accepted, or rejected with a reason', async (t) => {
   const registry = await RegistryFixture.start(t)
   t.strictSame(await tryBodies(registry, SAMPLE), [])
-  t.equal((await registry.ask('GET', '/')).status, 200)
+  t.equal((await registry.request('GET', '/')).status, 200)
 })
 
 t.test('oversized or deeply nested schemas are rejected with a reason', async (t) => {
   const registry = await RegistryFixture.start(t)
   const refusal = async (body: unknown) => {
-    const answer = await registry.ask('POST', PATH, body)
-    t.equal(String(answer.status), String(answer.body.error_code).slice(0, 3))
-    return `${answer.body.error_code} ${answer.body.message}`
+    const response = await registry.request('POST', PATH, body)
+    t.equal(String(response.status), String(response.body.error_code).slice(0, 3))
+    return `${response.body.error_code} ${response.body.message}`
   }
   const large = { schema: JSON.stringify({ type: 'string', doc: 'x'.repeat(3 * MEBIBYTE) }) }
   t.match(await refusal(large), /^413 HTTP 413 Request Entity Too Large: .* 2 MiB/)
@@ -55,8 +55,8 @@ t.test('a slow or stalled request body blocks no other client', async (t) => {
   const slow = request(registry.url + PATH, { method: 'POST', headers })
   slow.on('error', () => {})
   slow.write('{')
-  t.equal((await registry.ask('GET', '/subjects')).status, 200)
+  t.equal((await registry.request('GET', '/subjects')).status, 200)
   slow.destroy()
   const gzip = { 'content-encoding': 'gzip' }
-  t.match(await registry.ask('POST', PATH, '{}', gzip), { status: 415 })
+  t.match(await registry.request('POST', PATH, '{}', gzip), { status: 415 })
 })

@@ -19,8 +19,8 @@ t.test('records of an older registry can be permanently deleted', async (t) => {
   const registry = await RegistryFixture.start(t, { seed })
   t.match(await registry.get('/subjects/orders/versions/1'), { id: 1, schema: '"int"' })
   t.match(await registry.get('/config/orders'), { compatibilityLevel: 'NONE' })
-  t.equal((await registry.ask('DELETE', '/subjects/orders')).status, 200)
-  t.equal((await registry.ask('DELETE', '/subjects/orders?permanent=true')).status, 200)
+  t.equal((await registry.request('DELETE', '/subjects/orders')).status, 200)
+  t.equal((await registry.request('DELETE', '/subjects/orders?permanent=true')).status, 200)
 
   const records = await registry.broker.topic('_schemas').records()
   const last = new Map(records.map(({ key, value }) => [key, value]))

@@ -8,5 +8,5 @@ const COUNT = ciOrSoak(2_000, 10_000)
 t.test(`${COUNT} random bodies are accepted, or rejected with a reason`, async (t) => {
   const registry = await RegistryFixture.start(t)
   t.strictSame(await tryBodies(registry, COUNT), [])
-  t.equal((await registry.ask('GET', '/')).status, 200)
+  t.equal((await registry.request('GET', '/')).status, 200)
 })

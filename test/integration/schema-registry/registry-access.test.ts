@@ -28,12 +28,17 @@ t.test('the registry requires the same authentication and users as the broker', 
     users: { alice: 'sec:ret', bob: 'x' },
     config,
   })
-  const ask = (headers: Record<string, string> = {}) => registry.ask('GET', '/', undefined, headers)
+  const sendRequest = (headers: Record<string, string> = {}) =>
+    registry.request('GET', '/', undefined, headers)
   const refused = { status: 401, body: { error_code: 401, message: /^HTTP 401 Unauthorized/ } }
-  t.match(await ask(), refused)
-  t.match(await ask(basic('alice:sec:ret')), { status: 200 })
-  t.match(await ask(basic('alice:sec:ret')), { status: 200 }, 'again on the same connection')
-  t.match(await ask(basic('bob:x')), { status: 200 })
+  t.match(await sendRequest(), refused)
+  t.match(await sendRequest(basic('alice:sec:ret')), { status: 200 })
+  t.match(
+    await sendRequest(basic('alice:sec:ret')),
+    { status: 200 },
+    'again on the same connection',
+  )
+  t.match(await sendRequest(basic('bob:x')), { status: 200 })
   for (const login of [
     'alice:x',
     'alice:',
@@ -43,10 +48,10 @@ t.test('the registry requires the same authentication and users as the broker', 
     'alice:sec:ret\0',
     '',
   ]) {
-    t.match(await ask(basic(login)), refused, JSON.stringify(login))
+    t.match(await sendRequest(basic(login)), refused, JSON.stringify(login))
   }
-  t.match(await ask({ authorization: 'Bearer x' }), refused)
-  t.match(await ask({ authorization: 'x' }), refused)
+  t.match(await sendRequest({ authorization: 'Bearer x' }), refused)
+  t.match(await sendRequest({ authorization: 'x' }), refused)
   const response = await fetch(registry.url)
   t.equal(response.headers.get('www-authenticate'), 'Basic realm="schema registry"')
 })
@@ -57,9 +62,9 @@ t.test('authentication also works with only SCRAM enabled', async (t) => {
     'connection.failed.authentication.delay.ms': '0',
   }
   const registry = await RegistryFixture.start(t, { users: { alice: 'secret' }, config })
-  const ask = (login: string) => registry.ask('GET', '/', undefined, basic(login))
-  t.match(await ask('alice:secret'), { status: 200 })
-  t.match(await ask('alice:other'), { status: 401 })
+  const sendRequest = (login: string) => registry.request('GET', '/', undefined, basic(login))
+  t.match(await sendRequest('alice:secret'), { status: 200 })
+  t.match(await sendRequest('alice:other'), { status: 401 })
 })
 
 t.test('ACLs on the _schemas topic control read and write access', async (t) => {
@@ -72,7 +77,7 @@ t.test('ACLs on the _schemas topic control read and write access', async (t) => 
   })
   const schema = { schema: '"string"' }
   const statusOf = async (login: string, method: string, path: string, body?: object) => {
-    const { body: answer } = await registry.ask(method, path, body, basic(login))
+    const { body: answer } = await registry.request(method, path, body, basic(login))
     return answer?.error_code === 40301 ? answer.message : 'allowed'
   }
   const writing: [string, string, object?][] = [

@@ -15,12 +15,12 @@ t.test('the registry listens as configured and is disabled by default', async (t
   t.equal(broker.schemaRegistry, undefined)
   const first = await RegistryFixture.start(t)
   t.match(first.url, /^http:\/\/127\.0\.0\.1:\d+$/)
-  t.match(await first.ask('GET', '/'), { status: 200, type: V1, text: '{}' })
+  t.match(await first.request('GET', '/'), { status: 200, type: V1, text: '{}' })
   const port = Number(new URL(first.url).port)
   const taken = startBroker({ schemaRegistry: { port } })
   await t.rejects(taken, { message: `cannot start the schema registry: port ${port} is in use` })
   await first.broker.close()
-  await t.rejects(first.ask('GET', '/'))
+  await t.rejects(first.request('GET', '/'))
   const second = await RegistryFixture.start(t, { schemaRegistry: { port } })
   t.equal(second.url, first.url)
   // @ts-expect-error it is a mistake
@@ -51,9 +51,9 @@ t.test('invalid requests get the matching HTTP status', async (t) => {
   const refused = async (
     status: number,
     message: string,
-    ...asked: Parameters<typeof registry.ask>
+    ...asked: Parameters<typeof registry.request>
   ) => {
-    const answer = await registry.ask(...asked)
+    const answer = await registry.request(...asked)
     t.match(answer, { status, body: { error_code: status } }, `${asked}`)
     t.match(answer.body.message, message)
   }
@@ -88,7 +88,7 @@ t.test('invalid requests get the matching HTTP status', async (t) => {
 t.test('a response has the requested media type', async (t) => {
   const registry = await RegistryFixture.start(t)
   const typeFor = async (accept: string) => {
-    return (await registry.ask('GET', '/schemas/types', undefined, { accept })).type
+    return (await registry.request('GET', '/schemas/types', undefined, { accept })).type
   }
   t.equal(await typeFor('*/*'), V1)
   t.equal(await typeFor('application/*'), V1)
@@ -103,7 +103,7 @@ t.test('a response has the requested media type', async (t) => {
 t.test('cross-origin requests are rejected', async (t) => {
   const registry = await RegistryFixture.start(t)
   const headers = { origin: 'http://evil.example' }
-  t.match(await registry.ask('GET', '/subjects', undefined, headers), {
+  t.match(await registry.request('GET', '/subjects', undefined, headers), {
     status: 403,
     body: { error_code: 403 },
   })
@@ -115,7 +115,7 @@ t.test('a broker can close while registry requests are in flight', async (t) => 
   const registry = await RegistryFixture.start(t, { logger })
   const asked = Array.from({ length: 40 }, (_, i) => {
     const body = { schema: JSON.stringify({ type: 'record', name: `r${i}`, fields: [] }) }
-    const answer = registry.ask('POST', `/subjects/s${i % 4}/versions`, body)
+    const answer = registry.request('POST', `/subjects/s${i % 4}/versions`, body)
     return answer.then(
       ({ status }) => status,
       () => 'cut off',

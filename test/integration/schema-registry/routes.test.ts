@@ -29,10 +29,14 @@ type Refusals = readonly (readonly [
 
 async function refuses(t: Test, refusals: Refusals): Promise<void> {
   for (const [code, message, method, path, body] of refusals) {
-    const answer = await registry.ask(method, path, body)
-    t.match(answer, { type: V1, body: { error_code: code } }, `${method} ${path}: ${answer.text}`)
-    t.equal(String(answer.status), String(code).slice(0, 3), `${method} ${path}`)
-    t.match(answer.body.message, message)
+    const response = await registry.request(method, path, body)
+    t.match(
+      response,
+      { type: V1, body: { error_code: code } },
+      `${method} ${path}: ${response.text}`,
+    )
+    t.equal(String(response.status), String(code).slice(0, 3), `${method} ${path}`)
+    t.match(response.body.message, message)
   }
 }
 
@@ -41,7 +45,7 @@ t.test('schemas are registered, and found by id, guid, subject and version', asy
   const get = (path: string) => registry.get(path)
   t.strictSame(await get('/subjects'), [])
   t.strictSame(await get('/schemas'), [])
-  const first = await registry.ask('POST', '/subjects/orders-value/versions', sent(ORDER))
+  const first = await registry.request('POST', '/subjects/orders-value/versions', sent(ORDER))
   const text = JSON.stringify(ORDER)
   t.match(first, { status: 200, type: V1, body: { id: 1, version: 1, schema: text } })
   const { guid } = first.body
@@ -84,7 +88,7 @@ t.test('schemas are registered, and found by id, guid, subject and version', asy
     t.match(await get(`/subjects/orders-value/versions/${name}`), { version: 2 }, name)
   }
   t.strictSame(await get('/subjects/orders-value/versions/latest/schema'), LATER)
-  t.match(await registry.ask('POST', '/subjects/orders-value', sent(ORDER)), { body: version })
+  t.match(await registry.request('POST', '/subjects/orders-value', sent(ORDER)), { body: version })
   t.match(await get('/schemas'), [{ version: 1 }, { version: 2 }, { subject: 'others-value' }])
   t.match(await get('/schemas?subjectPrefix=orders&latestOnly=true'), [{ version: 2 }])
   t.match(await get('/schemas?offset=2&limit=1'), [{ subject: 'others-value' }])
@@ -145,14 +149,14 @@ t.test('invalid registrations are rejected with the cause', async (t) => {
     [400, 'the body.references[0] must be', 'POST', path, sent(ORDER, { references: [null] })],
     [400, 'the body.id must be an integer', 'POST', path, sent(ORDER, { id: 1.5 })],
   ])
-  await registry.ask('PUT', '/mode/orders', { mode: 'READONLY' })
+  await registry.request('PUT', '/mode/orders', { mode: 'READONLY' })
   await refuses(t, [[42205, 'read-only mode', 'POST', path, sent(LATER)]])
   t.equal(await registry.register('orders', ORDER), 1, 'what is there has its id')
 })
 
 t.test('subjects and versions are soft-deleted, then permanently deleted', async (t) => {
   await registry.broker.reset()
-  const remove = async (path: string) => (await registry.ask('DELETE', path)).body
+  const remove = async (path: string) => (await registry.request('DELETE', path)).body
   await registry.register('orders', ORDER)
   await registry.register('orders', LATER)
   await refuses(t, [
@@ -171,7 +175,7 @@ t.test('subjects and versions are soft-deleted, then permanently deleted', async
   t.match(await registry.get('/schemas/ids/1'), { deleted: true }, 'data of it can be read')
   t.strictSame(await registry.get('/schemas/ids/1/subjects'), [])
   t.strictSame(await registry.get('/schemas/ids/1/subjects?deleted=true'), ['orders'])
-  const found = await registry.ask('POST', '/subjects/orders?deleted=true', sent(ORDER))
+  const found = await registry.request('POST', '/subjects/orders?deleted=true', sent(ORDER))
   t.match(found.body, { version: 1 })
   await refuses(t, [
     [40406, 'was soft deleted', 'DELETE', '/subjects/orders/versions/1'],
@@ -208,15 +212,15 @@ t.test('schemas can reference others, which then cannot be deleted', async (t) =
 t.test('compatibility can be checked before registration', async (t) => {
   await registry.broker.reset()
   await registry.register('orders', ORDER)
-  const ask = async (path: string, schema: object) =>
-    (await registry.ask('POST', `/compatibility/subjects/orders/versions${path}`, sent(schema)))
+  const request = async (path: string, schema: object) =>
+    (await registry.request('POST', `/compatibility/subjects/orders/versions${path}`, sent(schema)))
       .body
-  t.strictSame(await ask('/latest', LATER), { is_compatible: true })
-  t.strictSame(await ask('', LATER), { is_compatible: true })
-  t.strictSame(await ask('/', BROKEN), { is_compatible: false })
-  t.strictSame(await ask('/1', BROKEN), { is_compatible: false })
-  t.match(await ask('/1?verbose=true', BROKEN), { is_compatible: false, messages: [/price/] })
-  t.strictSame(await ask('?verbose=true', LATER), { is_compatible: true, messages: [] })
+  t.strictSame(await request('/latest', LATER), { is_compatible: true })
+  t.strictSame(await request('', LATER), { is_compatible: true })
+  t.strictSame(await request('/', BROKEN), { is_compatible: false })
+  t.strictSame(await request('/1', BROKEN), { is_compatible: false })
+  t.match(await request('/1?verbose=true', BROKEN), { is_compatible: false, messages: [/price/] })
+  t.strictSame(await request('?verbose=true', LATER), { is_compatible: true, messages: [] })
   const path = '/compatibility/subjects/orders/versions'
   await refuses(t, [
     [40401, "Subject 'x' not found.", 'POST', '/compatibility/subjects/x/versions/1', sent(ORDER)],
@@ -229,7 +233,7 @@ t.test('compatibility can be checked before registration', async (t) => {
 
 t.test('configs apply globally, to a context or to a subject', async (t) => {
   await registry.broker.reset()
-  const put = async (path: string, body: object) => (await registry.ask('PUT', path, body)).body
+  const put = async (path: string, body: object) => (await registry.request('PUT', path, body)).body
   t.strictSame(await registry.get('/config'), { compatibilityLevel: 'BACKWARD' })
   await refuses(t, [
     [40408, "Subject 'x' does not have subject-level compatibility", 'GET', '/config/x'],
@@ -248,8 +252,8 @@ t.test('configs apply globally, to a context or to a subject', async (t) => {
   }
   t.strictSame(await put('/config/x', kept), kept)
   t.match(await registry.get('/config/x'), { compatibilityLevel: 'NONE', ...kept })
-  t.match((await registry.ask('DELETE', '/config/x')).body, { compatibilityLevel: 'NONE' })
-  t.match((await registry.ask('DELETE', '/config')).body, { compatibilityLevel: 'FULL' })
+  t.match((await registry.request('DELETE', '/config/x')).body, { compatibilityLevel: 'NONE' })
+  t.match((await registry.request('DELETE', '/config')).body, { compatibilityLevel: 'FULL' })
   t.match(await registry.get('/config'), { compatibilityLevel: 'BACKWARD' })
 
   t.strictSame(await registry.get('/mode'), { mode: 'READWRITE' })
@@ -267,8 +271,8 @@ t.test('configs apply globally, to a context or to a subject', async (t) => {
   t.strictSame(await put('/mode/x', { mode: 'READONLY' }), { mode: 'READONLY' })
   t.strictSame(await registry.get('/mode/x'), { mode: 'READONLY' })
   t.strictSame(await registry.get('/mode/y?defaultToGlobal=true'), { mode: 'IMPORT' })
-  t.strictSame((await registry.ask('DELETE', '/mode/x')).body, { mode: 'READONLY' })
-  t.strictSame((await registry.ask('DELETE', '/mode?recursive=true')).body, { mode: 'IMPORT' })
+  t.strictSame((await registry.request('DELETE', '/mode/x')).body, { mode: 'READONLY' })
+  t.strictSame((await registry.request('DELETE', '/mode?recursive=true')).body, { mode: 'IMPORT' })
   await put('/mode', { mode: 'READONLY' })
   await refuses(t, [
     [42205, 'read-only mode', 'DELETE', '/subjects/orders'],
@@ -321,7 +325,7 @@ t.test('subjects may have any name and belong to contexts', async (t) => {
   t.match(await registry.get(`${sales}/schemas`), [{ subject: ':.sales:orders' }])
   t.strictSame(await registry.get('/subjects?subjectPrefix='), [...names].sort())
   t.equal(((await registry.get('/subjects')) as unknown[]).length, names.length + 1)
-  await registry.ask('PUT', `${sales}/config`, { compatibility: 'NONE' })
+  await registry.request('PUT', `${sales}/config`, { compatibility: 'NONE' })
   t.match(await registry.get('/config/:.sales:'), { compatibilityLevel: 'NONE' })
   t.match(await registry.get('/config'), { compatibilityLevel: 'BACKWARD' })
 
@@ -335,8 +339,8 @@ t.test('subjects may have any name and belong to contexts', async (t) => {
 
   await refuses(t, [[42211, 'is not empty', 'DELETE', '/contexts/.sales']])
   for (const subject of ['all', 'orders']) {
-    await registry.ask('DELETE', `${sales}/subjects/${subject}`)
-    await registry.ask('DELETE', `${sales}/subjects/${subject}?permanent=true`)
+    await registry.request('DELETE', `${sales}/subjects/${subject}`)
+    await registry.request('DELETE', `${sales}/subjects/${subject}?permanent=true`)
   }
-  t.match(await registry.ask('DELETE', '/contexts/.sales'), { status: 204, text: '' })
+  t.match(await registry.request('DELETE', '/contexts/.sales'), { status: 204, text: '' })
 })

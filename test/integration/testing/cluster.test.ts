@@ -53,7 +53,7 @@ t.test('stop, start and waitForLeader wait for brokers with delayed metadata', a
   cluster.degrade({ from: 3000, to: late!.nodeId, delayMs: 100 })
   const wire = WireClient.to(late!.address)
   t.teardown(() => wire.close())
-  const told = () => new FixtureClient(wire, 'test').ask('Metadata', 9, metadataBody([TOPIC]))
+  const told = () => new FixtureClient(wire, 'test').request('Metadata', 9, metadataBody([TOPIC]))
   await early!.stop()
   t.equal((await told()).brokers.length, 2)
   await early!.start()

@@ -40,7 +40,7 @@ t.test('the advertised address can be changed after startup', async (t) => {
   const { broker } = fixture
   const client = fixture.client()
   const told = async () => {
-    const { brokers } = await client.ask('Metadata', 9, metadataBody([]))
+    const { brokers } = await client.request('Metadata', 9, metadataBody([]))
     return `${brokers[0].host}:${brokers[0].port}`
   }
   const own = broker.bootstrapServers
@@ -71,15 +71,15 @@ t.test('the profile determines the initial rebalance delay', async (t) => {
   const join = { groupId: 'g', sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 10_000, memberId: '' }
   const protocols = [{ name: 'range', metadata: Buffer.alloc(0) }]
   const client = still.client()
-  await client.ask('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] })
+  await client.request('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] })
   await until(async () => {
-    const answer = await client.ask('JoinGroup', 3, { ...join, protocolType: 'x', protocols })
-    return answer.errorCode === 0
+    const response = await client.request('JoinGroup', 3, { ...join, protocolType: 'x', protocols })
+    return response.errorCode === 0
   }, 'a group of one')
   t.equal(broker.topic('__consumer_offsets').partitions().length, 1)
   t.equal(broker.profile, 'test')
   const fixture = await Fixture.start(t, { profile: 'kafka' })
-  await fixture.client().ask('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] })
+  await fixture.client().request('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] })
   t.equal(fixture.broker.topic('__consumer_offsets').partitions().length, 50)
   await t.rejects(startBroker({ profile: 'prod' as never }), /one of kafka, test, got prod/)
 })
@@ -93,7 +93,7 @@ t.test('a deleted topic can be recreated immediately', async (t) => {
     await fixture.createTopic('orders')
     await client.produce({ orders: [0] })
     t.equal(await broker.topic('orders').count(), 1)
-    const { responses } = await client.ask('DeleteTopics', 5, {
+    const { responses } = await client.request('DeleteTopics', 5, {
       topicNames: ['orders'],
       timeoutMs: 10_000,
     })
@@ -168,11 +168,11 @@ t.test('close releases everything, even with requests held by a fault', async (t
     const client = WireClient.to(broker.bootstrapServers)
     broker.faults.delay('ApiVersions', 3_600_000)
     const drop = broker.faults.drop('Metadata')
-    const answer = client.send(ApiKey.Metadata, 9, metadataBody([]))
+    const response = client.send(ApiKey.Metadata, 9, metadataBody([]))
     await drop.waitForHits()
     const waiting = t.rejects(broker.waitForMessages('none', 1), /The broker was closed/)
     await broker.close()
-    t.match(await answer, { kind: 'closed' })
+    t.match(await response, { kind: 'closed' })
     await waiting
     client.close()
   }
@@ -187,8 +187,8 @@ t.test('close completes pending fetches and joins', async (t) => {
   const { broker } = fixture
   await fixture.createTopic('orders')
   const [reader, member, idle] = [fixture.client(), fixture.client(), fixture.client()]
-  await idle.ask('Metadata', 9, metadataBody([]))
-  await reader.ask('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] })
+  await idle.request('Metadata', 9, metadataBody([]))
+  await reader.request('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] })
   const fetch = reader.send('Fetch', 12, {
     maxWaitMs: 3_600_000,
     minBytes: 1,

@@ -9,10 +9,10 @@ const MINUTE_MS = 60_000
 const CONSUMER_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
 
 /** The answer, once the coordinator has loaded. */
-const answered = (ask: () => Promise<Body>): Promise<Body> =>
+const answered = (request: () => Promise<Body>): Promise<Body> =>
   until(async () => {
-    const answer = await ask()
-    return answer.errorCode === ErrorCode.NONE ? answer : undefined
+    const response = await request()
+    return response.errorCode === ErrorCode.NONE ? response : undefined
   }, 'the coordinator')
 
 t.test('offsets.retention.minutes expires groups of both protocols', async (t) => {
@@ -31,12 +31,12 @@ t.test('offsets.retention.minutes expires groups of both protocols', async (t) =
     const offset = { partitionIndex: 0, committedOffset: 0n, committedMetadata: '' }
     const topics = [{ name: 'orders', partitions: [offset] }]
     const member = { groupId, memberId, generationIdOrMemberEpoch }
-    const answer = await client.ask('OffsetCommit', 9, { ...member, topics })
-    return answer.topics[0].partitions[0].errorCode
+    const response = await client.request('OffsetCommit', 9, { ...member, topics })
+    return response.topics[0].partitions[0].errorCode
   }
-  await client.ask('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['modern', 'simple'] })
+  await client.request('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['modern', 'simple'] })
   const { memberEpoch } = await answered(() =>
-    client.ask('ConsumerGroupHeartbeat', 1, {
+    client.request('ConsumerGroupHeartbeat', 1, {
       groupId: 'modern',
       memberId: CONSUMER_ID,
       memberEpoch: 0,
@@ -66,9 +66,9 @@ t.test('transactional.id.expiration.ms expires idle transactional ids', async (t
   })
   const { broker } = fixture
   const client = fixture.client()
-  await client.ask('FindCoordinator', 4, { keyType: 1, coordinatorKeys: ['payments'] })
+  await client.request('FindCoordinator', 4, { keyType: 1, coordinatorKeys: ['payments'] })
   const init = { transactionalId: 'payments', transactionTimeoutMs: 60_000 }
-  await answered(() => client.ask('InitProducerId', 4, init))
+  await answered(() => client.request('InitProducerId', 4, init))
   await broker.clock.advance('58m')
   t.match(await broker.transactions(), [{ transactionalId: 'payments', state: 'Empty' }])
   await broker.clock.advance('4m')
@@ -93,7 +93,7 @@ t.test("producer.id.expiration.ms expires a partition's producer state", async (
     baseSequence: 0,
     records: [{ key: null, value: Buffer.from('value') }],
   })
-  const { responses } = await client.ask('Produce', 9, {
+  const { responses } = await client.request('Produce', 9, {
     acks: -1,
     timeoutMs: 10_000,
     topicData: [{ name: 'orders', partitionData: [{ index: 0, records }] }],
@@ -101,8 +101,8 @@ t.test("producer.id.expiration.ms expires a partition's producer state", async (
   t.equal(responses[0].partitionResponses[0].errorCode, ErrorCode.NONE)
   const producers = async (): Promise<unknown[]> => {
     const topics = [{ name: 'orders', partitionIndexes: [0] }]
-    const answer = await client.ask('DescribeProducers', 0, { topics })
-    return answer.topics[0].partitions[0].activeProducers
+    const response = await client.request('DescribeProducers', 0, { topics })
+    return response.topics[0].partitions[0].activeProducers
   }
   t.match(await producers(), [{ producerId: 5 }])
   await broker.clock.advance('4m')

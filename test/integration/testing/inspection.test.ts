@@ -130,13 +130,13 @@ t.test('waits for a future or past request', async (t) => {
   const coming = broker.waitForRequest('Metadata', ({ request }) => {
     return (request as { topics: { name: string }[] }).topics[0]?.name === 'second'
   })
-  await client.ask('Metadata', 9, metadataBody(['first']))
-  await client.ask('Metadata', 9, metadataBody(['second']))
+  await client.request('Metadata', 9, metadataBody(['first']))
+  await client.request('Metadata', 9, metadataBody(['second']))
   t.match(await coming, { number: 2, clientId: 'asker', errors: ['UNKNOWN_TOPIC_OR_PARTITION'] })
   t.match(await broker.waitForRequest('Metadata'), { number: 1 })
   const { lastNumber: after } = broker.journal
   const next = broker.waitForRequest('Metadata', undefined, { after })
-  await client.ask('Metadata', 9, metadataBody(['third']))
+  await client.request('Metadata', 9, metadataBody(['third']))
   t.match(await next, { number: 3 })
 })
 
@@ -174,16 +174,16 @@ t.test('a wait detects changes that no request causes', async (t) => {
   const fixture = await Fixture.start(t, { clock: 'virtual' })
   const { broker } = fixture
   const client = fixture.client()
-  await client.ask('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] })
+  await client.request('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] })
   const join = { groupId: 'g', sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 10_000, memberId: '' }
   const protocols = [{ name: 'range', metadata: Buffer.alloc(0) }]
   const joined = await until(async () => {
-    const answer = await client.ask('JoinGroup', 3, { ...join, protocolType: 'x', protocols })
-    return answer.errorCode === 0 ? answer : undefined
+    const response = await client.request('JoinGroup', 3, { ...join, protocolType: 'x', protocols })
+    return response.errorCode === 0 ? response : undefined
   }, 'the coordinator')
   const { memberId, generationId } = joined
   const assignments = [{ memberId, assignment: Buffer.alloc(0) }]
-  await client.ask('SyncGroup', 2, { groupId: 'g', generationId, memberId, assignments })
+  await client.request('SyncGroup', 2, { groupId: 'g', generationId, memberId, assignments })
   await broker.waitForGroup('g', { members: 1, state: 'Stable' })
   const empty = broker.waitForGroup('g', { members: 0, state: 'Empty' })
   await broker.clock.advance('11s')

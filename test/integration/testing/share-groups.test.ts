@@ -202,7 +202,7 @@ t.test('the control API exposes share groups, and metrics use Kafka names', asyn
   t.match(await control.get(`/groups/${GROUP}/offsets`), { offsets: [{ offset: 1 }], lag: 2 })
   t.match(await control.get('/groups'), { groups: [{ groupId: GROUP, type: 'share' }] })
 
-  const { text } = await control.ask('GET', '/metrics')
+  const { text } = await control.request('GET', '/metrics')
   const place = `{group="${GROUP}",topic="jobs",partition="0"}`
   for (const line of [
     'kafka_server_group_coordinator_metrics_group_count{protocol="share"} 1',
@@ -216,7 +216,7 @@ t.test('the control API exposes share groups, and metrics use Kafka names', asyn
     t.ok(text.includes(`\n${line}\n`), line)
   }
   await member.leave()
-  const { body } = await control.ask('PUT', `${at}/offsets`, { offsets: { jobs: 0 } })
+  const { body } = await control.request('PUT', `${at}/offsets`, { offsets: { jobs: 0 } })
   t.match(body, { lag: 3 })
 })
 
@@ -269,18 +269,22 @@ t.test('writes dead letters to a partition on another broker', async (t) => {
   const client = new FixtureClient(connection, 'one')
 
   const featureUpdates = [{ feature: 'share.version', maxVersionLevel: 2, upgradeType: 1 }]
-  await client.ask('UpdateFeatures', 2, { featureUpdates, timeoutMs: 10_000 })
+  await client.request('UpdateFeatures', 2, { featureUpdates, timeoutMs: 10_000 })
   const other = cluster.brokers.find((each) => each !== leader)!
   const topic = {
     ...{ name: 'dlq.jobs', numPartitions: -1, replicationFactor: -1 },
     assignments: [{ partitionIndex: 0, brokerIds: [other.nodeId] }],
     configs: [{ name: 'errors.deadletterqueue.group.enable', value: 'true' }],
   }
-  await client.ask('CreateTopics', 7, { topics: [topic], timeoutMs: 10_000, validateOnly: false })
+  await client.request('CreateTopics', 7, {
+    topics: [topic],
+    timeoutMs: 10_000,
+    validateOnly: false,
+  })
   // A broker that has the topic also has the earlier feature level.
   await until(async () => {
     const body = { topics: [{ name: topic.name }], allowAutoTopicCreation: false }
-    return (await client.ask('Metadata', 12, body)).topics[0].errorCode === 0
+    return (await client.request('Metadata', 12, body)).topics[0].errorCode === 0
   }, 'the topic')
 
   const member = new ShareMember(client, GROUP, 'm1', ['jobs'])

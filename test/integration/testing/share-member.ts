@@ -29,11 +29,12 @@ export class ShareMember {
 
   /** Heartbeats until it has partitions, and says what it has. */
   async join(): Promise<Body> {
-    await this.client.ask('FindCoordinator', 4, { keyType: 0, coordinatorKeys: [this.groupId] })
+    await this.client.request('FindCoordinator', 4, { keyType: 0, coordinatorKeys: [this.groupId] })
     for (;;) {
-      const answer = await this.heartbeat()
-      if (answer.errorCode !== 0) throw new Error(`${answer.errorCode}: ${answer.errorMessage}`)
-      if (answer.assignment?.topicPartitions.length > 0) return answer.assignment
+      const response = await this.heartbeat()
+      if (response.errorCode !== 0)
+        throw new Error(`${response.errorCode}: ${response.errorMessage}`)
+      if (response.assignment?.topicPartitions.length > 0) return response.assignment
     }
   }
 
@@ -41,9 +42,9 @@ export class ShareMember {
     const { groupId, memberId, topics } = this
     const subscribedTopicNames = memberEpoch === LEAVE ? null : topics
     const body = { groupId, memberId, memberEpoch, rackId: null, subscribedTopicNames }
-    const answer = await this.client.ask('ShareGroupHeartbeat', 1, body)
-    if (answer.errorCode === 0) this.memberEpoch = answer.memberEpoch
-    return answer
+    const response = await this.client.request('ShareGroupHeartbeat', 1, body)
+    if (response.errorCode === 0) this.memberEpoch = response.memberEpoch
+    return response
   }
 
   leave(): Promise<Body> {
@@ -64,10 +65,10 @@ export class ShareMember {
       batchSize: maxRecords,
     }
     const asked = { ...this.#member, ...limits, topics, forgottenTopicsData: [] }
-    const answer = await this.client.ask('ShareFetch', 2, asked)
-    if (answer.errorCode !== 0) throw new Error(`${answer.errorCode}: ${answer.errorMessage}`)
+    const response = await this.client.request('ShareFetch', 2, asked)
+    if (response.errorCode !== 0) throw new Error(`${response.errorCode}: ${response.errorMessage}`)
     this.#sessionEpoch++
-    return answer.responses.flatMap(({ partitions }: Body) =>
+    return response.responses.flatMap(({ partitions }: Body) =>
       partitions.flatMap(({ acquiredRecords }: Body) =>
         acquiredRecords.flatMap(({ firstOffset, lastOffset }: Body) =>
           Array.from({ length: lastOffset - firstOffset + 1 }, (_, i) => firstOffset + i),
@@ -85,9 +86,9 @@ export class ShareMember {
         return { topicId: await this.#topicId(topic), partitions }
       }),
     )
-    const answer = await this.client.ask('ShareAcknowledge', 2, { ...this.#member, topics })
+    const response = await this.client.request('ShareAcknowledge', 2, { ...this.#member, topics })
     this.#sessionEpoch++
-    return answer.responses.flatMap(({ partitions }: Body) =>
+    return response.responses.flatMap(({ partitions }: Body) =>
       partitions.map(({ errorCode }: Body) => errorCode),
     )
   }
@@ -101,7 +102,7 @@ export class ShareMember {
     const known = this.#topicIds.get(name)
     if (known !== undefined) return known
     const body = { topics: [{ name }], allowAutoTopicCreation: false }
-    const { topics } = await this.client.ask('Metadata', 12, body)
+    const { topics } = await this.client.request('Metadata', 12, body)
     this.#topicIds.set(name, topics[0].topicId)
     return topics[0].topicId
   }

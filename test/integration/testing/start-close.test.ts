@@ -14,7 +14,7 @@ async function cycle(options: BrokerOptions): Promise<void> {
   const broker = await startBroker(options)
   const connection = WireClient.to(broker.bootstrapServers)
   const client = new FixtureClient(connection, 'test')
-  await client.ask('Metadata', 12, { topics: [{ name: 'a' }], allowAutoTopicCreation: true })
+  await client.request('Metadata', 12, { topics: [{ name: 'a' }], allowAutoTopicCreation: true })
   await client.produce({ a: [0] })
   const { records } = await client.fetch('a')
   if (records.length === 0) throw new Error('there is no record')

@@ -15,14 +15,14 @@ t.test('a streams group shows its tasks and is recreated after a reset', async (
   const client = fixture.client('counter')
   const beat = async (more: object) => {
     const body = streamsBody(GROUP, 'm1', more)
-    return client.ask('StreamsGroupHeartbeat', 0, body)
+    return client.request('StreamsGroupHeartbeat', 0, body)
   }
   const join = async () => {
-    let answer = await beat({ topology: reading('lines') })
-    while (answer.errorCode === 0 && !(answer.activeTasks?.length > 0)) {
-      answer = await beat({ memberEpoch: answer.memberEpoch })
+    let response = await beat({ topology: reading('lines') })
+    while (response.errorCode === 0 && !(response.activeTasks?.length > 0)) {
+      response = await beat({ memberEpoch: response.memberEpoch })
     }
-    const { memberEpoch, activeTasks } = answer
+    const { memberEpoch, activeTasks } = response
     return beat({ memberEpoch, activeTasks })
   }
   const isThere = broker.waitForGroup(GROUP, { members: 1, state: 'Stable' })

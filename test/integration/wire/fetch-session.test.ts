@@ -6,14 +6,14 @@ t.test('looks up a fetch session that started before recording in its broker', a
   const seed = { topics: { orders: { records: [{ value: 'a' }] } } }
   const broker = await startBroker({ controlPort: 0, seed })
   t.teardown(() => broker.close())
-  const ask = async (method: string, path: string, body?: object) => {
+  const request = async (method: string, path: string, body?: object) => {
     const headers = { 'content-type': 'application/json' }
     const sent = body === undefined ? {} : { headers, body: JSON.stringify(body) }
-    const answer = await fetch(`${broker.controlUrl}/console/api/${path}`, { method, ...sent })
-    return (await answer.json()) as ExchangeDetail
+    const response = await fetch(`${broker.controlUrl}/console/api/${path}`, { method, ...sent })
+    return (await response.json()) as ExchangeDetail
   }
   const fetching = (body: object) =>
-    ask('POST', 'requests', {
+    request('POST', 'requests', {
       api: 'Fetch',
       version: 12,
       body: { maxWaitMs: 0, minBytes: 1, topics: [], forgottenTopicsData: [], ...body },
@@ -23,7 +23,7 @@ t.test('looks up a fetch session that started before recording in its broker', a
   const first = await fetching({ sessionEpoch: 0, topics: [{ topic: 'orders', partitions }] })
   const parts = first.response!.explanation!.parts
   const sessionId = parts.find(({ path }) => path === 'sessionId')!.value
-  await ask('DELETE', 'exchanges')
+  await request('DELETE', 'exchanges')
   const next = await fetching({ sessionId, sessionEpoch: 1 })
   t.equal(
     next.story.text,

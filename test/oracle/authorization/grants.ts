@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 
 /** The resource types with their wire codes and the operations that ACLs can allow on them. */
 const GRANTABLE = {
@@ -74,11 +74,11 @@ const LITERAL = 3
 const ALLOW = 3
 
 /** Creates the ACLs encoded in these user names, and waits until the broker has them. */
-export async function grant(t: Conversation, users: readonly string[]): Promise<void> {
+export async function grant(t: Session, users: readonly string[]): Promise<void> {
   const creations = users
     .filter((user) => user !== NOBODY)
     .flatMap((user) => user.split('_and_').map((each) => creation(user, each)))
-  const { results } = await t.quietly(ApiKey.CreateAcls, 3, { creations })
+  const { results } = await t.requestUnrecorded(ApiKey.CreateAcls, 3, { creations })
   for (const { errorCode, errorMessage } of results) {
     if (errorCode !== 0) throw new Error(`ACL refused: ${errorCode} ${errorMessage}`)
   }
@@ -111,8 +111,10 @@ const EVERY_ACL = {
 }
 
 /** Waits until the broker has `count` ACLs. */
-export async function awaitAcls(t: Conversation, count: number): Promise<void> {
+export async function awaitAcls(t: Session, count: number): Promise<void> {
   const known = ({ resources }: { resources?: { acls: unknown[] }[] }) =>
     resources?.reduce((sum, { acls }) => sum + acls.length, 0)
-  await t.quietly(ApiKey.DescribeAcls, 3, EVERY_ACL, { until: (body) => known(body) === count })
+  await t.requestUnrecorded(ApiKey.DescribeAcls, 3, EVERY_ACL, {
+    until: (body) => known(body) === count,
+  })
 }

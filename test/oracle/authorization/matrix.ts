@@ -1,6 +1,6 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { ADMIN } from '../../support/requests/secured.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import { GRANTS, NOBODY, userWith } from './grants.js'
 import type { Question, World } from './question.js'
 
@@ -25,7 +25,7 @@ function combinationsOf<T>(items: readonly T[]): T[][] {
 
 /** Puts each question as everybody whom it may matter to. */
 export async function askEverybody(
-  t: Conversation,
+  t: Session,
   questions: readonly Question[],
   world: World,
 ): Promise<void> {
@@ -33,6 +33,6 @@ export async function askEverybody(
     const { label, api, version, body, unordered = false } = question
     const users = [...SINGLE, ...combined(question), ADMIN]
     const bodyFor = () => (typeof body === 'function' ? body(t, world) : body)
-    await t.askAs(users, label, ApiKey[api], version, bodyFor, { unordered })
+    await t.requestAs(users, label, ApiKey[api], version, bodyFor, { unordered })
   }
 }

@@ -1,5 +1,5 @@
 import type { ApiName } from '../../../src/protocol/api-keys.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import type { Grant } from './grants.js'
 
 /** The resources that exist before the requests. ACLs cover only those named `mine`. */
@@ -16,7 +16,7 @@ export interface Question {
   readonly label: string
   readonly api: ApiName
   readonly version: number
-  readonly body: object | ((t: Conversation, world: World) => object | Promise<object>)
+  readonly body: object | ((t: Session, world: World) => object | Promise<object>)
   /** The ACLs that are required together. Users with combinations of them also send the request. */
   readonly needs?: readonly Grant[]
   readonly unordered?: boolean

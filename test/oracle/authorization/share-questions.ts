@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import type { Question, World } from './question.js'
 import { NAMES } from './topic-questions.js'
 
@@ -56,8 +56,8 @@ const topicsOf = (...topicIds: string[]) =>
   }))
 
 /** Accepts a record in the session that it begins first. */
-async function acknowledgement(t: Conversation, world: World): Promise<object> {
-  await t.quietly(ApiKey.ShareFetch, 2, sessionBody(t, world))
+async function acknowledgement(t: Session, world: World): Promise<object> {
+  await t.requestUnrecorded(ApiKey.ShareFetch, 2, sessionBody(t, world))
   const batch = { firstOffset: 0, lastOffset: 0, acknowledgeTypes: [1] }
   const topics = topicsOf(world.mine, world.other).map(({ topicId }) => ({
     topicId,

@@ -1,6 +1,6 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { batchOf, NO_TOPIC_ID } from '../../support/requests/fixtures.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import type { Question, World } from './question.js'
 
 /** An existing and a missing topic, each with and without a matching ACL. */
@@ -132,10 +132,10 @@ const timeoutMs = 10_000
 const DOOMED = ['mine-doomed', 'other-doomed']
 
 /** Recreates the topics to delete, if the previous user deleted them. Returns their ids. */
-async function doomed(t: Conversation, { created: ids }: World): Promise<string[]> {
+async function doomed(t: Session, { created: ids }: World): Promise<string[]> {
   const topics = DOOMED.map((name) => ({ name, ...created }))
-  const answer = await t.quietly(ApiKey.CreateTopics, 7, { timeoutMs, topics })
-  for (const { name, topicId, errorCode } of answer.topics) {
+  const response = await t.requestUnrecorded(ApiKey.CreateTopics, 7, { timeoutMs, topics })
+  for (const { name, topicId, errorCode } of response.topics) {
     if (errorCode !== 0) continue
     ids.set(name, topicId)
     t.introduce(topicId)

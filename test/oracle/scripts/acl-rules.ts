@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import { type Script, versionsOf } from '../script.js'
 
 const [TOPIC, GROUP, CLUSTER, TRANSACTIONAL_ID, DELEGATION_TOKEN, USER] = [2, 3, 4, 5, 6, 7]
@@ -70,7 +70,7 @@ export const aclRules: Script = {
     }
     const many = Array.from({ length: MOST + 1 }, (_, index) => ({ resourceName: `many-${index}` }))
     const tooMany = creationsOf([...many, { resourceName: '' }])
-    const { results } = await t.quietly(ApiKey.CreateAcls, 3, tooMany, PATIENT)
+    const { results } = await t.requestUnrecorded(ApiKey.CreateAcls, 3, tooMany, PATIENT)
     const ends = { results: [results[0], results.at(-1)] }
     t.record('the first and the last of too many', {
       kind: 'response',
@@ -78,8 +78,8 @@ export const aclRules: Script = {
       bytes: Buffer.alloc(0),
     })
     await describe(t, 'nothing of too many', 3, {})
-    await t.quietly(ApiKey.CreateAcls, 3, creationsOf(many.slice(0, MOST)), PATIENT)
-    await t.quietly(ApiKey.CreateAcls, 3, creationsOf(many.slice(MOST)))
+    await t.requestUnrecorded(ApiKey.CreateAcls, 3, creationsOf(many.slice(0, MOST)), PATIENT)
+    await t.requestUnrecorded(ApiKey.CreateAcls, 3, creationsOf(many.slice(MOST)))
     await known(t, {}, MOST + 1)
     await remove(t, 'too many', 3, { resourceTypeFilter: TOPIC }, { hostFilter: 'none' })
     await remove(t, 'too many by two filters', 3, { resourceNameFilter: 'many-0' }, {})
@@ -161,26 +161,26 @@ const FILTERS = {
   everything: {},
 }
 
-function create(t: Conversation, label: string, version: number, ...changes: object[]) {
-  return t.ask(label, ApiKey.CreateAcls, version, creationsOf(changes))
+function create(t: Session, label: string, version: number, ...changes: object[]) {
+  return t.request(label, ApiKey.CreateAcls, version, creationsOf(changes))
 }
 
 const creationsOf = (changes: readonly object[]) => ({
   creations: changes.map((change) => ({ ...RULE, ...change })),
 })
 
-function describe(t: Conversation, label: string, version: number, filter: object) {
+function describe(t: Session, label: string, version: number, filter: object) {
   const request = { ...EVERYTHING, ...filter }
-  return t.ask(label, ApiKey.DescribeAcls, version, request, { unordered: true })
+  return t.request(label, ApiKey.DescribeAcls, version, request, { unordered: true })
 }
 
 /** Waits until the broker has heard of what the controller has done. */
-function known(t: Conversation, filter: object, resources: number) {
+function known(t: Session, filter: object, resources: number) {
   const until = (body: Body) => body.resources.length === resources
-  return t.quietly(ApiKey.DescribeAcls, 3, { ...EVERYTHING, ...filter }, { until })
+  return t.requestUnrecorded(ApiKey.DescribeAcls, 3, { ...EVERYTHING, ...filter }, { until })
 }
 
-function remove(t: Conversation, label: string, version: number, ...changes: object[]) {
+function remove(t: Session, label: string, version: number, ...changes: object[]) {
   const filters = changes.map((change) => ({ ...EVERYTHING, ...change }))
-  return t.ask(label, ApiKey.DeleteAcls, version, { filters }, { unordered: true })
+  return t.request(label, ApiKey.DeleteAcls, version, { filters }, { unordered: true })
 }

@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import { type Script, versionsOf } from '../script.js'
 
 const TOPIC = 2
@@ -56,7 +56,7 @@ export const acls: Script = {
   },
 }
 
-async function enumerate(t: Conversation): Promise<void> {
+async function enumerate(t: Session): Promise<void> {
   for (const code of RESOURCE_TYPES) {
     await describe(t, `resource type ${code}`, 3, { resourceTypeFilter: code })
     await create(t, `resource type ${code}`, 3, { resourceType: code })
@@ -79,16 +79,16 @@ async function enumerate(t: Conversation): Promise<void> {
   }
 }
 
-function describe(t: Conversation, label: string, version: number, filter: object = {}) {
-  return t.ask(label, ApiKey.DescribeAcls, version, { ...FILTER, ...filter })
+function describe(t: Session, label: string, version: number, filter: object = {}) {
+  return t.request(label, ApiKey.DescribeAcls, version, { ...FILTER, ...filter })
 }
 
-function create(t: Conversation, label: string, version: number, ...changes: object[]) {
+function create(t: Session, label: string, version: number, ...changes: object[]) {
   const creations = changes.map((change) => ({ ...CREATION, ...change }))
-  return t.ask(label, ApiKey.CreateAcls, version, { creations })
+  return t.request(label, ApiKey.CreateAcls, version, { creations })
 }
 
-function remove(t: Conversation, label: string, version: number, ...changes: object[]) {
+function remove(t: Session, label: string, version: number, ...changes: object[]) {
   const filters = changes.map((change) => ({ ...FILTER, ...change }))
-  return t.ask(label, ApiKey.DeleteAcls, version, { filters })
+  return t.request(label, ApiKey.DeleteAcls, version, { filters })
 }

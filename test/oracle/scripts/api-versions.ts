@@ -9,7 +9,7 @@ export const apiVersions: Script = {
   name: 'api-versions',
   async run(t) {
     for (const version of [0, 1, 2, 3, 4, 5]) {
-      const body = await t.quietly(ApiKey.ApiVersions, version, SOFTWARE)
+      const body = await t.requestUnrecorded(ApiKey.ApiVersions, version, SOFTWARE)
       // Which APIs are there is compared by the coverage test: samsa lists only what works.
       const { apiKeys, finalizedFeaturesEpoch, ...rest } = body
       t.record(`features: ApiVersions v${version}`, {
@@ -22,17 +22,19 @@ export const apiVersions: Script = {
       for (const bad of ['', ' x', 'a b', '-a', 'ü']) {
         const name = { ...SOFTWARE, clientSoftwareName: bad }
         const number = { ...SOFTWARE, clientSoftwareVersion: bad }
-        await t.ask(`software name '${bad}'`, ApiKey.ApiVersions, version, name, { on: 'software' })
-        await t.ask(`software version '${bad}'`, ApiKey.ApiVersions, version, number, {
+        await t.request(`software name '${bad}'`, ApiKey.ApiVersions, version, name, {
+          on: 'software',
+        })
+        await t.request(`software version '${bad}'`, ApiKey.ApiVersions, version, number, {
           on: 'software',
         })
       }
     }
-    const { clusterId } = await t.quietly(ApiKey.Metadata, 12, { topics: [] })
+    const { clusterId } = await t.requestUnrecorded(ApiKey.Metadata, 12, { topics: [] })
     for (const [name, id] of Object.entries({ this: clusterId, another: 'other', no: null })) {
       for (const nodeId of [1, 2, -1]) {
         const body = { ...SOFTWARE, clusterId: id, nodeId }
-        await t.ask(`${name} cluster, node ${nodeId}`, ApiKey.ApiVersions, 5, body)
+        await t.request(`${name} cluster, node ${nodeId}`, ApiKey.ApiVersions, 5, body)
       }
     }
     const client = t.connection('newer')
@@ -45,13 +47,13 @@ export const apiVersions: Script = {
     for (const api of apis.values()) {
       if (api.key === ApiKey.ApiVersions) continue
       const version = api.request.versions.max + 90
-      const answer = await t
+      const response = await t
         .connection(`tomorrow ${api.key}`)
         .sendBytes(api.key, api.request.versions.max, [Buffer.alloc(8)], {
           headerApiVersion: version,
           timeoutMs: 5_000,
         })
-      t.record(`a version of tomorrow: ${api.name}`, answer)
+      t.record(`a version of tomorrow: ${api.name}`, response)
     }
   },
 }

@@ -9,7 +9,7 @@ import {
   WITHOUT_RETENTION,
 } from '../../support/requests/fixtures.js'
 import { ADMIN, secured } from '../../support/requests/secured.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import {
   addBody,
   initBody,
@@ -27,7 +27,7 @@ const ALICE = { as: 'alice' }
 /** What somebody may do changes while they do it. */
 export const authorizationChanges: Script = {
   name: 'authorization-changes',
-  speaker: ADMIN,
+  defaultUser: ADMIN,
   config: { ...WITHOUT_RETENTION, ...IMMEDIATE_ASSIGNMENT, ...secured([ALICE.as]) },
   async run(t) {
     await prepareEveryGroup(t)
@@ -49,19 +49,19 @@ export const authorizationChanges: Script = {
 class Rights {
   readonly #has = new Set<string>()
 
-  constructor(private readonly t: Conversation) {}
+  constructor(private readonly t: Session) {}
 
   /** Gives and takes away so that she has these and no other. */
   async set(...names: readonly string[]): Promise<void> {
     const given = names.filter((name) => !this.#has.has(name))
     const taken = [...this.#has].filter((name) => !names.includes(name))
     const creations = given.map((name) => creation(ALICE.as, name))
-    if (given.length > 0) await this.t.quietly(ApiKey.CreateAcls, 3, { creations })
+    if (given.length > 0) await this.t.requestUnrecorded(ApiKey.CreateAcls, 3, { creations })
     for (const name of given) this.#has.add(name)
     await awaitAcls(this.t, this.#has.size)
     if (taken.length === 0) return
     const filters = taken.map((name) => filterOf(creation(ALICE.as, name)))
-    await this.t.quietly(ApiKey.DeleteAcls, 3, { filters })
+    await this.t.requestUnrecorded(ApiKey.DeleteAcls, 3, { filters })
     for (const name of taken) this.#has.delete(name)
     await awaitAcls(this.t, this.#has.size)
   }
@@ -80,7 +80,7 @@ const filterOf = (acl: Body): object => ({
 const REFUSED = 29
 
 /** A topic that is asked for is created only for who may create it. */
-async function autoCreation(t: Conversation, rights: Rights): Promise<void> {
+async function autoCreation(t: Session, rights: Rights): Promise<void> {
   const choices = [
     ['topic_create'],
     ['topic_describe'],
@@ -91,7 +91,7 @@ async function autoCreation(t: Conversation, rights: Rights): Promise<void> {
     await rights.set(...names)
     const topics = [{ name: `mine-by-${names.join('-and-')}` }]
     const body = { topics, allowAutoTopicCreation: true, includeTopicAuthorizedOperations: true }
-    await t.ask(`with ${names.join(' and ')}`, ApiKey.Metadata, 12, body, {
+    await t.request(`with ${names.join(' and ')}`, ApiKey.Metadata, 12, body, {
       ...ALICE,
       until: ({ topics: [{ errorCode }] }) => errorCode === 0 || errorCode === REFUSED,
     })
@@ -105,36 +105,36 @@ const fetchBody = (topicId: string, more: object): object => ({
 })
 
 /** A session remembers what is read, not that it may be. */
-async function fetchSession(t: Conversation, rights: Rights, topicId: string): Promise<void> {
-  const ask = (label: string, more: object) =>
-    t.ask(label, ApiKey.Fetch, 18, fetchBody(topicId, more), ALICE)
+async function fetchSession(t: Session, rights: Rights, topicId: string): Promise<void> {
+  const request = (label: string, more: object) =>
+    t.request(label, ApiKey.Fetch, 18, fetchBody(topicId, more), ALICE)
   await rights.set('topic_read')
-  const { sessionId } = await ask('a session', { sessionEpoch: 0 })
+  const { sessionId } = await request('a session', { sessionEpoch: 0 })
   const next = { sessionId, topics: [] }
   await rights.set()
-  await ask('it may not go on', { ...next, sessionEpoch: 1 })
-  await ask('nor once more', { ...next, sessionEpoch: 2 })
+  await request('it may not go on', { ...next, sessionEpoch: 1 })
+  await request('nor once more', { ...next, sessionEpoch: 2 })
   await rights.set('topic_read')
-  await ask('it may again', { ...next, sessionEpoch: 3 })
+  await request('it may again', { ...next, sessionEpoch: 3 })
   await produceTo(t, 'mine', batchOf(['a']))
-  await ask('it reads', { ...next, sessionEpoch: 4 })
+  await request('it reads', { ...next, sessionEpoch: 4 })
 }
 
 /** Who waits already is answered as if nothing had changed. */
-async function longPoll(t: Conversation, rights: Rights, topicId: string): Promise<void> {
+async function longPoll(t: Session, rights: Rights, topicId: string): Promise<void> {
   const partitions = [{ partition: 0, fetchOffset: 1, partitionMaxBytes: 1000 }]
   const body = fetchBody(topicId, { maxWaitMs: 10_000, topics: [{ topicId, partitions }] })
-  const waiting = t.ask('one who waits', ApiKey.Fetch, 18, body, ALICE)
+  const waiting = t.request('one who waits', ApiKey.Fetch, 18, body, ALICE)
   await rights.set()
   await produceTo(t, 'mine', batchOf(['b']))
   await waiting
-  await t.ask('once more', ApiKey.Fetch, 18, body, ALICE)
+  await t.request('once more', ApiKey.Fetch, 18, body, ALICE)
   // Who waits for no answer hears of it like this.
   const unacknowledged = produceBody(12, { name: 'mine', topicId }, batchOf(['a']), { acks: 0 })
-  await t.ask('without an answer', ApiKey.Produce, 12, unacknowledged, ALICE)
+  await t.request('without an answer', ApiKey.Produce, 12, unacknowledged, ALICE)
 }
 
-async function consumer(t: Conversation, rights: Rights): Promise<void> {
+async function consumer(t: Session, rights: Rights): Promise<void> {
   await rights.set('group_read', 'topic_describe')
   const member = new Member(t, 'mine', 'm', { subscribedTopicNames: ['mine'] })
   const commit = {
@@ -151,17 +151,17 @@ async function consumer(t: Conversation, rights: Rights): Promise<void> {
   await rights.set('group_read')
   await member.beat('may not see the topic any more', {}, ALICE)
   await member.beat('says what it reads', { subscribedTopicNames: ['mine'] }, ALICE)
-  await t.ask('of what may not be read', ApiKey.OffsetCommit, 9, commit, ALICE)
+  await t.request('of what may not be read', ApiKey.OffsetCommit, 9, commit, ALICE)
   await rights.set('topic_read')
   await member.beat('may not use the group any more', {}, ALICE)
-  await t.ask('for a group that is not hers', ApiKey.OffsetCommit, 9, commit, ALICE)
+  await t.request('for a group that is not hers', ApiKey.OffsetCommit, 9, commit, ALICE)
   await rights.set('group_read', 'topic_read')
   await member.beat('may again', {}, ALICE)
-  await t.ask('with all it takes', ApiKey.OffsetCommit, 9, commit, ALICE)
+  await t.request('with all it takes', ApiKey.OffsetCommit, 9, commit, ALICE)
 }
 
 /** An expression matches only what its member may describe. */
-async function expression(t: Conversation, rights: Rights): Promise<void> {
+async function expression(t: Session, rights: Rights): Promise<void> {
   await rights.set('group_read', 'topic_describe')
   const self = { subscribedTopicNames: null, subscribedTopicRegex: 'mine|other' }
   const member = new Member(t, 'mine-by-expression', 'e', self)
@@ -170,26 +170,32 @@ async function expression(t: Conversation, rights: Rights): Promise<void> {
 }
 
 async function transaction(
-  t: Conversation,
+  t: Session,
   rights: Rights,
   topic: { readonly name: string; readonly topicId: string },
 ): Promise<void> {
   await rights.set('transaction_write', 'topic_write')
-  const begun = await t.ask('a producer', ApiKey.InitProducerId, 5, initBody('mine'), ALICE)
+  const begun = await t.request('a producer', ApiKey.InitProducerId, 5, initBody('mine'), ALICE)
   const producer: Producer = producerOf('mine', begun)
   const added = addBody(3, producer, [{ name: 'mine', partitions: [0] }])
   const write = (label: string, sequence: number) => {
     const batch = transactionalBatch(producer, sequence)
     const body = produceBody(11, topic, batch, { transactionalId: 'mine' })
-    return t.ask(label, ApiKey.Produce, 11, body, ALICE)
+    return t.request(label, ApiKey.Produce, 11, body, ALICE)
   }
   const end = (label: string) =>
-    t.ask(label, ApiKey.EndTxn, 4, { ...producer, committed: true }, { ...ALICE, ...onceCompleted })
-  await t.ask('its partition', ApiKey.AddPartitionsToTxn, 3, added, ALICE)
+    t.request(
+      label,
+      ApiKey.EndTxn,
+      4,
+      { ...producer, committed: true },
+      { ...ALICE, ...onceCompleted },
+    )
+  await t.request('its partition', ApiKey.AddPartitionsToTxn, 3, added, ALICE)
   await write('a batch', 0)
   await rights.set('transaction_write')
   await write('to a topic that is not hers', 2)
-  await t.ask('a partition of it', ApiKey.AddPartitionsToTxn, 3, added, ALICE)
+  await t.request('a partition of it', ApiKey.AddPartitionsToTxn, 3, added, ALICE)
   await rights.set('topic_write')
   await write('in a transaction that is not hers', 2)
   await end('a transaction that is not hers')

@@ -10,7 +10,7 @@ import {
   WITHOUT_RETENTION,
 } from '../../support/requests/fixtures.js'
 import { ADMIN, secured } from '../../support/requests/secured.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import {
   reading,
   STREAMS_IMMEDIATE_ASSIGNMENT,
@@ -54,7 +54,7 @@ const STAYING = Object.fromEntries(
 /** Every API is asked by users who each have one ACL, or those few that it takes together. */
 export const authorization: Script = {
   name: 'authorization',
-  speaker: ADMIN,
+  defaultUser: ADMIN,
   config: {
     ...WITHOUT_RETENTION,
     ...secured(USERS),
@@ -72,7 +72,7 @@ export const authorization: Script = {
 }
 
 /** What is there to be asked about, some of it `mine`. */
-async function prepare(t: Conversation): Promise<World> {
+async function prepare(t: Session): Promise<World> {
   await prepareEveryGroup(t)
   await prepareTransactions(t)
   const [mine, other] = [await createTopic(t, 'mine'), await createTopic(t, 'other')]
@@ -93,7 +93,7 @@ async function prepare(t: Conversation): Promise<World> {
 }
 
 /** Two transactions that go on for as long as the questions are put, one of them over both topics. */
-async function begin(t: Conversation): Promise<void> {
+async function begin(t: Session): Promise<void> {
   const timeout = { transactionTimeoutMs: 900_000 }
   const partitions = [0]
   const mine = await initProducer(t, 'mine', timeout)
@@ -104,41 +104,43 @@ async function begin(t: Conversation): Promise<void> {
   await initProducer(t, 'other', timeout)
 }
 
-async function commit(t: Conversation, groupId: string): Promise<void> {
+async function commit(t: Session, groupId: string): Promise<void> {
   const partitions = [{ partitionIndex: 0, committedOffset: 1n, committedMetadata: '' }]
   const topics = ['mine', 'other'].map((name) => ({ name, partitions }))
-  await t.quietly(ApiKey.OffsetCommit, 9, { groupId, memberId: '', topics })
+  await t.requestUnrecorded(ApiKey.OffsetCommit, 9, { groupId, memberId: '', topics })
 }
 
-async function join(t: Conversation, groupId: string, topic: string): Promise<void> {
+async function join(t: Session, groupId: string, topic: string): Promise<void> {
   const body = heartbeatBody(groupId, 'member', { subscribedTopicNames: [topic] })
-  await t.quietly(ApiKey.ConsumerGroupHeartbeat, 1, body, {
+  await t.requestUnrecorded(ApiKey.ConsumerGroupHeartbeat, 1, body, {
     until: ({ errorCode }) => errorCode === 0,
   })
 }
 
 /** A share group with one member, which reads both topics. */
-async function share(t: Conversation, groupId: string): Promise<void> {
+async function share(t: Session, groupId: string): Promise<void> {
   const subscribedTopicNames = ['mine', 'other']
   const body = { groupId, memberId: 'member', memberEpoch: 0, rackId: null, subscribedTopicNames }
-  const joined = await t.quietly(ApiKey.ShareGroupHeartbeat, 1, body)
+  const joined = await t.requestUnrecorded(ApiKey.ShareGroupHeartbeat, 1, body)
   const next = { ...body, memberEpoch: joined.memberEpoch }
   const isAssigned = ({ assignment }: Body) => assignment?.topicPartitions?.length === 2
-  const assigned = await t.quietly(ApiKey.ShareGroupHeartbeat, 1, next, { until: isAssigned })
+  const assigned = await t.requestUnrecorded(ApiKey.ShareGroupHeartbeat, 1, next, {
+    until: isAssigned,
+  })
   if (!isAssigned(assigned)) throw new Error(`${groupId} got no partitions`)
 }
 
 /** A streams group with one member, which reads both topics. */
-async function stream(t: Conversation, groupId: string): Promise<void> {
+async function stream(t: Session, groupId: string): Promise<void> {
   const body = streamsBody(groupId, 'member', { topology: reading('mine', 'other') })
-  await t.quietly(ApiKey.StreamsGroupHeartbeat, 0, body)
+  await t.requestUnrecorded(ApiKey.StreamsGroupHeartbeat, 0, body)
 }
 
-async function makeToken(t: Conversation): Promise<void> {
+async function makeToken(t: Session): Promise<void> {
   const owner = { ownerPrincipalType: 'User', ownerPrincipalName: 'mine' }
   const body = { ...owner, renewers: [], maxLifetimeMs: -1 }
-  await t.quietly(ApiKey.CreateDelegationToken, 3, body)
-  await t.quietly(
+  await t.requestUnrecorded(ApiKey.CreateDelegationToken, 3, body)
+  await t.requestUnrecorded(
     ApiKey.DescribeDelegationToken,
     3,
     { owners: null },

@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
 /** Topics that are asked for before anybody created them, brokers' own among them. */
@@ -17,42 +17,42 @@ export const autoCreation: Script = {
 
 const isThere = (body: Body): boolean => body.topics[0].errorCode === 0
 
-async function create(t: Conversation, version: number): Promise<void> {
+async function create(t: Session, version: number): Promise<void> {
   const name = topicName('auto', version)
   const allow = version >= 4 && { allowAutoTopicCreation: true }
   const body = { topics: [{ name }], ...allow }
-  await t.ask('one that nobody created', ApiKey.Metadata, version, body, {
+  await t.request('one that nobody created', ApiKey.Metadata, version, body, {
     deviation: 'usable-at-once',
   })
-  await t.ask('it a moment later', ApiKey.Metadata, version, body, {
+  await t.request('it a moment later', ApiKey.Metadata, version, body, {
     unordered: true,
     until: isThere,
   })
 }
 
-async function refuse(t: Conversation): Promise<void> {
-  const ask = (label: string, ...names: string[]) =>
-    t.ask(
+async function refuse(t: Session): Promise<void> {
+  const request = (label: string, ...names: string[]) =>
+    t.request(
       label,
       ApiKey.Metadata,
       13,
       { topics: names.map((name) => ({ name })), allowAutoTopicCreation: true },
       { unordered: true },
     )
-  await t.quietly(
+  await t.requestUnrecorded(
     ApiKey.Metadata,
     13,
     { topics: [{ name: 'auto.a_b' }], allowAutoTopicCreation: true },
     { until: isThere },
   )
-  await ask('one that collides with another', 'auto_a.b')
-  await ask('it again', 'auto_a.b')
-  await ask('the metadata log', '__cluster_metadata')
-  await ask('a bad name and an unknown one, not to be created', 'a b')
+  await request('one that collides with another', 'auto_a.b')
+  await request('it again', 'auto_a.b')
+  await request('the metadata log', '__cluster_metadata')
+  await request('a bad name and an unknown one, not to be created', 'a b')
 }
 
-async function createInternal(t: Conversation, name: string): Promise<void> {
-  const { topics } = await t.quietly(
+async function createInternal(t: Session, name: string): Promise<void> {
+  const { topics } = await t.requestUnrecorded(
     ApiKey.Metadata,
     13,
     { topics: [{ name }], allowAutoTopicCreation: true },
@@ -65,7 +65,9 @@ async function createInternal(t: Conversation, name: string): Promise<void> {
     bytes: Buffer.alloc(0),
   })
   const resource = { resourceType: 2, resourceName: name, configurationKeys: null }
-  const { results } = await t.quietly(ApiKey.DescribeConfigs, 4, { resources: [resource] })
+  const { results } = await t.requestUnrecorded(ApiKey.DescribeConfigs, 4, {
+    resources: [resource],
+  })
   const own = results[0].configs.filter((it: Body) => it.configSource === 1)
   t.record(
     `settings of ${name}: DescribeConfigs v4`,

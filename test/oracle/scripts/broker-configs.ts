@@ -1,6 +1,6 @@
 import { brokerConfigs } from '../../../src/metadata/config/broker-configs.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { AskOptions, Conversation } from '../../support/requests/session.js'
+import type { RequestOptions, Session } from '../../support/requests/session.js'
 import { type Script, versionsOf } from '../script.js'
 
 const BROKER = 4
@@ -45,7 +45,7 @@ export const brokerConfigurations: Script = {
 }
 
 async function describe(
-  t: Conversation,
+  t: Session,
   label: string,
   version: number,
   resourceName: string,
@@ -54,7 +54,7 @@ async function describe(
   const configurationKeys = Object.keys(brokerConfigs).filter((name) => !OF_THEIR_OWN.has(name))
   const resources = [{ resourceType: BROKER, resourceName, configurationKeys }]
   const body = { resources, includeSynonyms: true }
-  await t.ask(label, ApiKey.DescribeConfigs, version, body, {
+  await t.request(label, ApiKey.DescribeConfigs, version, body, {
     unordered: true,
     until: ({ results }) =>
       expected.every((value) =>
@@ -66,18 +66,18 @@ async function describe(
 type Op = readonly [operation: number, name: string, value: string | null]
 
 function alter(
-  t: Conversation,
+  t: Session,
   label: string,
   resourceName: string,
   ops: readonly Op[],
-  { validateOnly = true, ...options }: AskOptions & { readonly validateOnly?: boolean } = {},
+  { validateOnly = true, ...options }: RequestOptions & { readonly validateOnly?: boolean } = {},
 ) {
   const configs = ops.map(([configOperation, name, value]) => ({ configOperation, name, value }))
   const resources = [{ resourceType: BROKER, resourceName, configs }]
-  return t.ask(label, ApiKey.IncrementalAlterConfigs, 1, { resources, validateOnly }, options)
+  return t.request(label, ApiKey.IncrementalAlterConfigs, 1, { resources, validateOnly }, options)
 }
 
-async function change(t: Conversation): Promise<void> {
+async function change(t: Session): Promise<void> {
   const ofBroker: Op[] = [
     [SET, 'log.cleaner.threads', '2'],
     [SET, 'log.retention.ms', '123456'],
@@ -145,29 +145,29 @@ const REFUSED: readonly (readonly [name: string, value: string])[] = [
   ['max.connections.per.ip.overrides', '5'],
 ]
 
-async function replaceAll(t: Conversation): Promise<void> {
-  const ask = (label: string, resourceName: string, configs: object[], resourceType = BROKER) =>
-    t.ask(label, ApiKey.AlterConfigs, 2, {
+async function replaceAll(t: Session): Promise<void> {
+  const request = (label: string, resourceName: string, configs: object[], resourceType = BROKER) =>
+    t.request(label, ApiKey.AlterConfigs, 2, {
       resources: [{ resourceType, resourceName, configs }],
       validateOnly: true,
     })
-  await ask('no number', '1', [{ name: 'log.cleaner.threads', value: 'x' }])
-  await ask('a fixed setting', '1', [{ name: 'node.id', value: '1' }])
-  await ask('a setting twice', '1', [
+  await request('no number', '1', [{ name: 'log.cleaner.threads', value: 'x' }])
+  await request('a fixed setting', '1', [{ name: 'node.id', value: '1' }])
+  await request('a setting twice', '1', [
     { name: 'a', value: '1' },
     { name: 'a', value: '1' },
   ])
-  await ask('nothing', '1', [{ name: 'a', value: null }])
-  await ask('loggers', '1', [{ name: 'root', value: 'INFO' }], BROKER_LOGGER)
+  await request('nothing', '1', [{ name: 'a', value: null }])
+  await request('loggers', '1', [{ name: 'root', value: 'INFO' }], BROKER_LOGGER)
 }
 
-async function loggers(t: Conversation): Promise<void> {
+async function loggers(t: Session): Promise<void> {
   const deviation = 'no-loggers'
   const resources = [{ resourceType: BROKER_LOGGER, resourceName: '1', configurationKeys: null }]
-  await t.ask('loggers', ApiKey.DescribeConfigs, 4, { resources }, { deviation })
-  const ask = (label: string, resourceName: string, op?: Op, options = {}) => {
+  await t.request('loggers', ApiKey.DescribeConfigs, 4, { resources }, { deviation })
+  const request = (label: string, resourceName: string, op?: Op, options = {}) => {
     const configs = op ? [{ configOperation: op[0], name: op[1], value: op[2] }] : []
-    return t.ask(
+    return t.request(
       label,
       ApiKey.IncrementalAlterConfigs,
       1,
@@ -175,13 +175,13 @@ async function loggers(t: Conversation): Promise<void> {
       options,
     )
   }
-  await ask('an unknown logger', '1', [SET, 'no.such', 'INFO'])
-  await ask('an unknown logger, deleted', '1', [DELETE, 'no.such', null])
-  await ask('a logger, appended to', '1', [APPEND, 'root', 'INFO'])
-  await ask('a logger, subtracted from', '1', [SUBTRACT, 'root', 'INFO'])
-  await ask('the root logger', '1', [SET, 'root', 'INFO'])
-  await ask('no changes of loggers', '1')
-  await ask('loggers of another broker', '9')
-  await ask('loggers of no broker', '')
-  await ask('loggers of a name that is no number', 'x')
+  await request('an unknown logger', '1', [SET, 'no.such', 'INFO'])
+  await request('an unknown logger, deleted', '1', [DELETE, 'no.such', null])
+  await request('a logger, appended to', '1', [APPEND, 'root', 'INFO'])
+  await request('a logger, subtracted from', '1', [SUBTRACT, 'root', 'INFO'])
+  await request('the root logger', '1', [SET, 'root', 'INFO'])
+  await request('no changes of loggers', '1')
+  await request('loggers of another broker', '9')
+  await request('loggers of no broker', '')
+  await request('loggers of a name that is no number', 'x')
 }

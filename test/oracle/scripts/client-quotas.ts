@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import { type Script, versionsOf } from '../script.js'
 
 type Entity = Readonly<Record<string, string | null>>
@@ -21,7 +21,7 @@ export const clientQuotas: Script = {
 }
 
 function alter(
-  t: Conversation,
+  t: Session,
   label: string,
   entries: readonly (readonly [Entity, Quotas])[],
   { validateOnly = false, version = LATEST } = {},
@@ -37,7 +37,7 @@ function alter(
     })),
     validateOnly,
   }
-  return t.ask(label, ApiKey.AlterClientQuotas, version, body, { unordered: true })
+  return t.request(label, ApiKey.AlterClientQuotas, version, body, { unordered: true })
 }
 
 const entityData = (entity: Entity) =>
@@ -47,7 +47,7 @@ type Component = readonly [entityType: string, matchType: number, match?: string
 
 /** Changes come to a broker a moment later. */
 function describe(
-  t: Conversation,
+  t: Session,
   label: string,
   components: readonly Component[],
   { strict = false, version = LATEST, entries = -1 } = {},
@@ -60,9 +60,9 @@ function describe(
     })),
     strict,
   }
-  const until = (answer: { entries?: unknown[] }) =>
-    entries < 0 || answer.entries?.length === entries
-  return t.ask(label, ApiKey.DescribeClientQuotas, version, body, { unordered: true, until })
+  const until = (response: { entries?: unknown[] }) =>
+    entries < 0 || response.entries?.length === entries
+  return t.request(label, ApiKey.DescribeClientQuotas, version, body, { unordered: true, until })
 }
 
 const LEVELS: readonly Entity[] = [
@@ -76,7 +76,7 @@ const LEVELS: readonly Entity[] = [
   { 'client-id': null },
 ]
 
-async function everyLevel(t: Conversation, version: number): Promise<void> {
+async function everyLevel(t: Session, version: number): Promise<void> {
   const rates = { producer_byte_rate: 1024, consumer_byte_rate: 2048 }
   await alter(
     t,
@@ -126,7 +126,7 @@ async function everyLevel(t: Conversation, version: number): Promise<void> {
   await describe(t, 'nothing', [], { version, entries: 0 })
 }
 
-async function filters(t: Conversation): Promise<void> {
+async function filters(t: Session): Promise<void> {
   await alter(t, 'to be found', [
     ...LEVELS.map((entity) => [entity, { controller_mutation_rate: 0.5 }] as const),
     [{ ip: '127.0.0.1' }, { connection_creation_rate: 5 }],
@@ -134,19 +134,19 @@ async function filters(t: Conversation): Promise<void> {
   ])
   await describe(t, 'all', [], { entries: 10 })
   for (const strict of [false, true]) {
-    const ask = (label: string, ...components: Component[]) =>
+    const request = (label: string, ...components: Component[]) =>
       describe(t, strict ? `${label}, strictly` : label, components, { strict })
-    await ask('no components')
-    await ask('a user', ['user', EXACT, 'alice'])
-    await ask('the default user', ['user', DEFAULT])
-    await ask('any user', ['user', SPECIFIED])
-    await ask('any client', ['client-id', SPECIFIED])
-    await ask('a user and a client', ['user', EXACT, 'alice'], ['client-id', EXACT, 'app'])
-    await ask('a user and any client', ['user', EXACT, 'alice'], ['client-id', SPECIFIED])
-    await ask('the default user and client', ['user', DEFAULT], ['client-id', DEFAULT])
-    await ask('nobody', ['user', EXACT, 'bob'])
-    await ask('an address', ['ip', EXACT, '127.0.0.1'])
-    await ask('any address', ['ip', SPECIFIED])
+    await request('no components')
+    await request('a user', ['user', EXACT, 'alice'])
+    await request('the default user', ['user', DEFAULT])
+    await request('any user', ['user', SPECIFIED])
+    await request('any client', ['client-id', SPECIFIED])
+    await request('a user and a client', ['user', EXACT, 'alice'], ['client-id', EXACT, 'app'])
+    await request('a user and any client', ['user', EXACT, 'alice'], ['client-id', SPECIFIED])
+    await request('the default user and client', ['user', DEFAULT], ['client-id', DEFAULT])
+    await request('nobody', ['user', EXACT, 'bob'])
+    await request('an address', ['ip', EXACT, '127.0.0.1'])
+    await request('any address', ['ip', SPECIFIED])
   }
   await describe(t, 'no type', [['', EXACT, 'x']])
   await describe(t, 'an unknown type', [['group', EXACT, 'x']])
@@ -164,7 +164,7 @@ async function filters(t: Conversation): Promise<void> {
   await describe(t, 'an unknown match', [['user', 3]])
 }
 
-async function refusals(t: Conversation): Promise<void> {
+async function refusals(t: Session): Promise<void> {
   const user = { user: 'carol' }
   const rate = { producer_byte_rate: 1 }
   await alter(t, 'nothing', [])
@@ -194,6 +194,6 @@ async function refusals(t: Conversation): Promise<void> {
   const entity = entityData({ user: 'frank', 'client-id': null })
   const op = { key: 'producer_byte_rate', value: 1, remove: false }
   const twice = { entries: [{ entity, ops: [op, op] }], validateOnly: false }
-  await t.ask('a key twice', ApiKey.AlterClientQuotas, LATEST, twice)
+  await t.request('a key twice', ApiKey.AlterClientQuotas, LATEST, twice)
   await describe(t, 'what has come of it', [['user', SPECIFIED]], { entries: 9 })
 }

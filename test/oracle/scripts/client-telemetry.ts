@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 
 const CLIENT_METRICS = 16
@@ -53,9 +53,9 @@ export const unwantedTelemetry: Script = {
   },
 }
 
-async function questions(t: Conversation): Promise<void> {
+async function questions(t: Session): Promise<void> {
   const clientId = 'some'
-  const { clientInstanceId, errorCode } = await t.quietly(
+  const { clientInstanceId, errorCode } = await t.requestUnrecorded(
     ApiKey.GetTelemetrySubscriptions,
     0,
     { clientInstanceId: NOBODY },
@@ -66,7 +66,7 @@ async function questions(t: Conversation): Promise<void> {
   await subscriptionsOf(t, 'too early', clientInstanceId, { clientId })
 }
 
-async function pushes(t: Conversation): Promise<void> {
+async function pushes(t: Session): Promise<void> {
   const options = { clientId: 'some' }
   await push(t, 'without an id', NOBODY, 1, {}, options)
   await push(t, 'with a reserved id', ONE, 1, {}, options)
@@ -100,17 +100,17 @@ interface Options {
 }
 
 function subscriptionsOf(
-  t: Conversation,
+  t: Session,
   label: string,
   clientInstanceId: string,
   options: Options = {},
 ): Promise<Body> {
   const body = { clientInstanceId }
-  return t.ask(label, ApiKey.GetTelemetrySubscriptions, 0, body, options)
+  return t.request(label, ApiKey.GetTelemetrySubscriptions, 0, body, options)
 }
 
 function push(
-  t: Conversation,
+  t: Session,
   label: string,
   clientInstanceId: string,
   subscriptionId: number,
@@ -119,10 +119,10 @@ function push(
 ): Promise<Body> {
   const nothing = { terminating: false, compressionType: 0, metrics: Buffer.alloc(0) }
   const body = { clientInstanceId, subscriptionId, ...nothing, ...more }
-  return t.ask(label, ApiKey.PushTelemetry, 0, body, options)
+  return t.request(label, ApiKey.PushTelemetry, 0, body, options)
 }
 
-async function subscribe(t: Conversation, name: string, settings: Record<string, string>) {
+async function subscribe(t: Session, name: string, settings: Record<string, string>) {
   const configs = Object.entries(settings).map(([key, value]) => ({
     name: key,
     configOperation: SET,
@@ -130,16 +130,21 @@ async function subscribe(t: Conversation, name: string, settings: Record<string,
   }))
   const resources = [{ resourceType: CLIENT_METRICS, resourceName: name, configs }]
   const request = { resources, validateOnly: false }
-  await t.ask(`the subscription ${name}`, ApiKey.IncrementalAlterConfigs, 1, request)
+  await t.request(`the subscription ${name}`, ApiKey.IncrementalAlterConfigs, 1, request)
   const until = ({ configResources }: Body): boolean =>
     configResources.some(({ resourceName }: Body) => resourceName === name)
-  await t.quietly(ApiKey.ListConfigResources, 1, { resourceTypes: [CLIENT_METRICS] }, { until })
+  await t.requestUnrecorded(
+    ApiKey.ListConfigResources,
+    1,
+    { resourceTypes: [CLIENT_METRICS] },
+    { until },
+  )
 }
 
 /** Whether clients are told that they may push. */
-async function advertised(t: Conversation): Promise<void> {
+async function advertised(t: Session): Promise<void> {
   const body = { clientSoftwareName: 'test', clientSoftwareVersion: '1' }
-  const { apiKeys } = await t.quietly(ApiKey.ApiVersions, 4, body)
+  const { apiKeys } = await t.requestUnrecorded(ApiKey.ApiVersions, 4, body)
   const keys = apiKeys.map(({ apiKey }: Body) => apiKey)
   const asked = [ApiKey.GetTelemetrySubscriptions, ApiKey.PushTelemetry]
   const listed = { listed: asked.filter((key) => keys.includes(key)) }

@@ -9,7 +9,7 @@ import {
 } from '../../../src/protocol/records/index.js'
 import { xxHash32 } from '../../../src/protocol/records/lz4.js'
 import { batchOf, createTopic, WITHOUT_RETENTION } from '../../support/requests/fixtures.js'
-import type { AskOptions, Conversation } from '../../support/requests/session.js'
+import type { RequestOptions, Session } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 
 type Bytes = readonly (number | Buffer)[]
@@ -246,12 +246,12 @@ export const compressed: Script = {
       for (const wanted of ['producer', another]) {
         const topic = `${name}-${wanted}`
         await createTopic(t, topic, 1, { 'compression.type': wanted })
-        const ask = (label: string, payload: Buffer, deviation?: string) => {
+        const request = (label: string, payload: Buffer, deviation?: string) => {
           const title = `${name}, ${label}, for a topic with ${wanted}`
           return produce(t, title, topic, type, payload, deviation ? { deviation } : {})
         }
-        for (const [label, payload] of others) await ask(label, payload)
-        for (const [label, payload] of refused) await ask(label, payload, 'after-gzip')
+        for (const [label, payload] of others) await request(label, payload)
+        for (const [label, payload] of refused) await request(label, payload, 'after-gzip')
       }
     }
   },
@@ -259,12 +259,12 @@ export const compressed: Script = {
 
 /** Sends a batch whose header says that two records are in it. */
 async function produce(
-  t: Conversation,
+  t: Session,
   label: string,
   name: string,
   compression: CompressionType,
   payload: Buffer,
-  options: AskOptions = {},
+  options: RequestOptions = {},
 ): Promise<void> {
   const batch = join(batchOf(['a', 'b'], { compression }).subarray(0, HEADER_SIZE), payload)
   batch.writeInt32BE(batch.length - LOG_OVERHEAD, 8)
@@ -275,5 +275,5 @@ async function produce(
     timeoutMs: 10_000,
     topicData: [{ name, partitionData: [{ index: 0, records: batch }] }],
   }
-  await t.ask(label, ApiKey.Produce, 11, body, options)
+  await t.request(label, ApiKey.Produce, 11, body, options)
 }

@@ -1,6 +1,6 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { createTopic } from '../../support/requests/fixtures.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
 const TOPIC = 2
@@ -28,11 +28,11 @@ export const configs: Script = {
   },
 }
 
-async function describe(t: Conversation, version: number): Promise<void> {
+async function describe(t: Session, version: number): Promise<void> {
   const name = topicName('described', version)
   await createTopic(t, name, 1, { 'retention.ms': '5000' })
-  const ask = (label: string, resources: object[], includeSynonyms = true, options = {}) =>
-    t.ask(
+  const request = (label: string, resources: object[], includeSynonyms = true, options = {}) =>
+    t.request(
       label,
       ApiKey.DescribeConfigs,
       version,
@@ -44,13 +44,13 @@ async function describe(t: Conversation, version: number): Promise<void> {
     resourceName,
     configurationKeys: keys,
   })
-  await ask('a topic', [resource(TOPIC, name)])
-  await ask('a topic without synonyms', [resource(TOPIC, name)], false)
-  await ask('two keys of a topic', [resource(TOPIC, name, ['retention.ms', 'no.such'])])
-  await ask('no keys', [resource(TOPIC, name, [])])
-  await ask('an unknown topic', [resource(TOPIC, `${name}-no`)])
-  await ask('a bad topic name', [resource(TOPIC, 'a b')])
-  await ask('some of the broker', [
+  await request('a topic', [resource(TOPIC, name)])
+  await request('a topic without synonyms', [resource(TOPIC, name)], false)
+  await request('two keys of a topic', [resource(TOPIC, name, ['retention.ms', 'no.such'])])
+  await request('no keys', [resource(TOPIC, name, [])])
+  await request('an unknown topic', [resource(TOPIC, `${name}-no`)])
+  await request('a bad topic name', [resource(TOPIC, 'a b')])
+  await request('some of the broker', [
     resource(BROKER, '1', [
       'num.io.threads',
       'log.retention.ms',
@@ -63,21 +63,21 @@ async function describe(t: Conversation, version: number): Promise<void> {
       'offsets.topic.replication.factor',
     ]),
   ])
-  await ask('the default of all brokers', [resource(BROKER, '')])
-  await ask('another broker', [resource(BROKER, '9')])
-  await ask('a broker that is no number', [resource(BROKER, 'x')])
-  await ask('loggers of another broker', [resource(BROKER_LOGGER, '9')])
-  await ask('loggers of no broker', [resource(BROKER_LOGGER, '')])
-  await ask('client metrics', [resource(CLIENT_METRICS, 'm')])
-  await ask('a group', [resource(GROUP, 'g')])
-  await ask('an unknown type', [resource(77, 'x')], true, { deviation: 'clearer-errors' })
-  await ask('resources without a name', [
+  await request('the default of all brokers', [resource(BROKER, '')])
+  await request('another broker', [resource(BROKER, '9')])
+  await request('a broker that is no number', [resource(BROKER, 'x')])
+  await request('loggers of another broker', [resource(BROKER_LOGGER, '9')])
+  await request('loggers of no broker', [resource(BROKER_LOGGER, '')])
+  await request('client metrics', [resource(CLIENT_METRICS, 'm')])
+  await request('a group', [resource(GROUP, 'g')])
+  await request('an unknown type', [resource(77, 'x')], true, { deviation: 'clearer-errors' })
+  await request('resources without a name', [
     resource(TOPIC, ''),
     resource(CLIENT_METRICS, ''),
     resource(GROUP, ''),
   ])
   if (version >= 3) {
-    await t.ask(
+    await t.request(
       'with documentation',
       ApiKey.DescribeConfigs,
       version,
@@ -88,55 +88,50 @@ async function describe(t: Conversation, version: number): Promise<void> {
       { unordered: true },
     )
   }
-  await ask('the same twice', [
+  await request('the same twice', [
     resource(TOPIC, name, ['retention.ms']),
     resource(TOPIC, name, ['retention.ms']),
   ])
-  await ask('nothing', [])
+  await request('nothing', [])
 }
 
-async function alter(t: Conversation, version: number): Promise<void> {
+async function alter(t: Session, version: number): Promise<void> {
   const name = topicName('altered', version)
   await createTopic(t, name, 1, { 'retention.ms': '5000' })
-  const ask = (label: string, resources: object[], validateOnly = false) =>
-    t.ask(label, ApiKey.AlterConfigs, version, { resources, validateOnly }, { unordered: true })
+  const request = (label: string, resources: object[], validateOnly = false) =>
+    t.request(label, ApiKey.AlterConfigs, version, { resources, validateOnly }, { unordered: true })
   const topic = (configs: object[], resourceName = name) => ({
     resourceType: TOPIC,
     resourceName,
     configs,
   })
-  await ask('only checked', [topic([{ name: 'retention.ms', value: '1' }])], true)
-  await ask('replaces all', [topic([{ name: 'segment.bytes', value: '2000000' }])])
+  await request('only checked', [topic([{ name: 'retention.ms', value: '1' }])], true)
+  await request('replaces all', [topic([{ name: 'segment.bytes', value: '2000000' }])])
   await current(t, name, 'segment.bytes', '2000000')
-  await ask('a bad value', [topic([{ name: 'retention.ms', value: 'soon' }])])
-  await ask('an unknown key', [topic([{ name: 'no.such', value: '1' }])])
-  await ask('a null value', [topic([{ name: 'retention.ms', value: null }])])
-  await ask('an unknown topic', [topic([{ name: 'retention.ms', value: '1' }], `${name}-no`)])
-  await ask('a bad name', [topic([], 'a b')])
-  await ask('another broker', [{ resourceType: BROKER, resourceName: '9', configs: [] }])
-  await ask('an unknown type', [{ resourceType: 77, resourceName: 'x', configs: [] }])
-  await t.ask(
+  await request('a bad value', [topic([{ name: 'retention.ms', value: 'soon' }])])
+  await request('an unknown key', [topic([{ name: 'no.such', value: '1' }])])
+  await request('a null value', [topic([{ name: 'retention.ms', value: null }])])
+  await request('an unknown topic', [topic([{ name: 'retention.ms', value: '1' }], `${name}-no`)])
+  await request('a bad name', [topic([], 'a b')])
+  await request('another broker', [{ resourceType: BROKER, resourceName: '9', configs: [] }])
+  await request('an unknown type', [{ resourceType: 77, resourceName: 'x', configs: [] }])
+  await t.request(
     'twice',
     ApiKey.AlterConfigs,
     version,
     { resources: [topic([]), topic([])], validateOnly: false },
     { on: 'altered twice', timeoutMs: 3_000, deviation: 'unanswered-requests' },
   )
-  await ask('nothing', [])
+  await request('nothing', [])
 }
 
 /** What the topic has now, once `key` has been seen to be `value` (or not to be set, if null). */
-async function current(
-  t: Conversation,
-  name: string,
-  key: string,
-  value: string | null,
-): Promise<void> {
+async function current(t: Session, name: string, key: string, value: string | null): Promise<void> {
   const settled = ({ results }: Body) => {
     const config = results[0].configs.find((each: { name: string }) => each.name === key)
     return value === null ? config.configSource !== TOPIC_CONFIG : config.value === value
   }
-  await t.ask(
+  await t.request(
     'now',
     ApiKey.DescribeConfigs,
     4,
@@ -154,11 +149,11 @@ async function current(
   )
 }
 
-async function incrementally(t: Conversation, version: number): Promise<void> {
+async function incrementally(t: Session, version: number): Promise<void> {
   const name = topicName('incremental', version)
   await createTopic(t, name, 1, { 'retention.ms': '5000' })
-  const ask = (label: string, resources: object[], validateOnly = false) =>
-    t.ask(
+  const request = (label: string, resources: object[], validateOnly = false) =>
+    t.request(
       label,
       ApiKey.IncrementalAlterConfigs,
       version,
@@ -171,21 +166,21 @@ async function incrementally(t: Conversation, version: number): Promise<void> {
     value,
   })
   const topic = (...configs: object[]) => ({ resourceType: TOPIC, resourceName: name, configs })
-  await ask('only checked', [topic(op(SET, 'retention.ms', '9'))], true)
-  await ask('set', [topic(op(SET, 'segment.bytes', '3000000'))])
-  await ask('append', [topic(op(APPEND, 'cleanup.policy', 'compact'))])
+  await request('only checked', [topic(op(SET, 'retention.ms', '9'))], true)
+  await request('set', [topic(op(SET, 'segment.bytes', '3000000'))])
+  await request('append', [topic(op(APPEND, 'cleanup.policy', 'compact'))])
   await current(t, name, 'cleanup.policy', 'delete,compact')
-  await ask('append again', [topic(op(APPEND, 'cleanup.policy', 'compact'))])
-  await ask('subtract', [topic(op(SUBTRACT, 'cleanup.policy', 'delete'))])
+  await request('append again', [topic(op(APPEND, 'cleanup.policy', 'compact'))])
+  await request('subtract', [topic(op(SUBTRACT, 'cleanup.policy', 'delete'))])
   await current(t, name, 'cleanup.policy', 'compact')
-  await ask('delete', [topic(op(DELETE, 'retention.ms', null))])
-  await ask('delete what is not set', [topic(op(DELETE, 'flush.ms', null))])
+  await request('delete', [topic(op(DELETE, 'retention.ms', null))])
+  await request('delete what is not set', [topic(op(DELETE, 'flush.ms', null))])
   await current(t, name, 'retention.ms', null)
-  await ask('append to no list', [topic(op(APPEND, 'retention.ms', '1'))])
-  await ask('subtract from no list', [topic(op(SUBTRACT, 'retention.ms', '1'))])
-  await ask('set null', [topic(op(SET, 'retention.ms', null))])
-  await ask('an unknown operation', [topic(op(9, 'retention.ms', '1'))])
-  await ask('an unknown operation beside a known one', [
+  await request('append to no list', [topic(op(APPEND, 'retention.ms', '1'))])
+  await request('subtract from no list', [topic(op(SUBTRACT, 'retention.ms', '1'))])
+  await request('set null', [topic(op(SET, 'retention.ms', null))])
+  await request('an unknown operation', [topic(op(9, 'retention.ms', '1'))])
+  await request('an unknown operation beside a known one', [
     topic(op(SET, 'retention.ms', '3')),
     {
       resourceType: GROUP,
@@ -194,41 +189,41 @@ async function incrementally(t: Conversation, version: number): Promise<void> {
     },
   ])
   await current(t, name, 'retention.ms', null)
-  await ask('an unknown operation on a logger', [
+  await request('an unknown operation on a logger', [
     { resourceType: BROKER_LOGGER, resourceName: '1', configs: [op(9, 'root', 'INFO')] },
   ])
-  await ask('blanks for a number', [topic(op(SET, 'retention.ms', ' '))])
-  await ask('blanks around what is no truth value', [topic(op(SET, 'preallocate', ' yes '))])
-  await ask('blanks around what is no fraction', [
+  await request('blanks for a number', [topic(op(SET, 'retention.ms', ' '))])
+  await request('blanks around what is no truth value', [topic(op(SET, 'preallocate', ' yes '))])
+  await request('blanks around what is no fraction', [
     topic(op(SET, 'min.cleanable.dirty.ratio', ' x ')),
   ])
-  await ask('a key twice', [topic(op(SET, 'retention.ms', '1'), op(SET, 'retention.ms', '2'))])
-  await ask('an unknown key', [topic(op(SET, 'no.such', '1'))])
-  await ask('a bad value', [topic(op(SET, 'segment.bytes', 'many'))])
-  await ask('out of range', [topic(op(SET, 'segment.bytes', '1'))])
-  await ask('resources twice', [topic(op(SET, 'retention.ms', '1')), topic()])
+  await request('a key twice', [topic(op(SET, 'retention.ms', '1'), op(SET, 'retention.ms', '2'))])
+  await request('an unknown key', [topic(op(SET, 'no.such', '1'))])
+  await request('a bad value', [topic(op(SET, 'segment.bytes', 'many'))])
+  await request('out of range', [topic(op(SET, 'segment.bytes', '1'))])
+  await request('resources twice', [topic(op(SET, 'retention.ms', '1')), topic()])
   const broker = (resourceName: string, ...configs: object[]) => ({
     resourceType: BROKER,
     resourceName,
     configs,
   })
-  await ask('dynamic, of the broker', [broker('1', op(SET, 'log.cleaner.threads', '2'))])
-  await ask('dynamic, of all brokers', [broker('', op(SET, 'message.max.bytes', '2000000'))])
-  await ask('read-only', [broker('1', op(SET, 'node.id', '2'))])
-  await ask('per broker only', [broker('', op(SET, 'listeners', 'PLAINTEXT://:1'))])
-  await ask('another broker', [broker('9', op(SET, 'log.cleaner.threads', '2'))])
-  await ask('undone', [
+  await request('dynamic, of the broker', [broker('1', op(SET, 'log.cleaner.threads', '2'))])
+  await request('dynamic, of all brokers', [broker('', op(SET, 'message.max.bytes', '2000000'))])
+  await request('read-only', [broker('1', op(SET, 'node.id', '2'))])
+  await request('per broker only', [broker('', op(SET, 'listeners', 'PLAINTEXT://:1'))])
+  await request('another broker', [broker('9', op(SET, 'log.cleaner.threads', '2'))])
+  await request('undone', [
     broker('1', op(DELETE, 'log.cleaner.threads', null)),
     broker('', op(DELETE, 'message.max.bytes', null)),
   ])
-  await ask('a group', [
+  await request('a group', [
     {
       resourceType: GROUP,
       resourceName: name,
       configs: [op(SET, 'consumer.session.timeout.ms', '50000')],
     },
   ])
-  await ask('a group, out of range', [
+  await request('a group, out of range', [
     {
       resourceType: GROUP,
       resourceName: name,
@@ -237,13 +232,13 @@ async function incrementally(t: Conversation, version: number): Promise<void> {
   ])
 }
 
-async function list(t: Conversation, version: number): Promise<void> {
-  const ask = (label: string, body: object) =>
-    t.ask(label, ApiKey.ListConfigResources, version, body, { unordered: true })
+async function list(t: Session, version: number): Promise<void> {
+  const request = (label: string, body: object) =>
+    t.request(label, ApiKey.ListConfigResources, version, body, { unordered: true })
   // What was set is listed a moment later.
   const isListed = (name: string) => (body: Body) =>
     body.configResources.some((it: { resourceName: string }) => it.resourceName === name)
-  await t.quietly(ApiKey.IncrementalAlterConfigs, 1, {
+  await t.requestUnrecorded(ApiKey.IncrementalAlterConfigs, 1, {
     resources: [
       {
         resourceType: CLIENT_METRICS,
@@ -255,10 +250,12 @@ async function list(t: Conversation, version: number): Promise<void> {
   })
   const { ListConfigResources } = ApiKey
   const listed = { until: isListed(`metrics-v${version}`) }
-  await t.quietly(ListConfigResources, version, { resourceTypes: [] }, listed)
-  if (version === 0) return void (await ask('client metrics', {}))
+  await t.requestUnrecorded(ListConfigResources, version, { resourceTypes: [] }, listed)
+  if (version === 0) return void (await request('client metrics', {}))
   const body = { resourceTypes: [GROUP] }
-  await t.quietly(ListConfigResources, version, body, { until: isListed('incremental-v1') })
+  await t.requestUnrecorded(ListConfigResources, version, body, {
+    until: isListed('incremental-v1'),
+  })
   for (const resourceTypes of [
     [TOPIC],
     [BROKER],
@@ -272,7 +269,7 @@ async function list(t: Conversation, version: number): Promise<void> {
     [77],
     [TOPIC, 77],
   ]) {
-    await ask(`type ${resourceTypes}`, { resourceTypes })
+    await request(`type ${resourceTypes}`, { resourceTypes })
   }
-  await ask('all', { resourceTypes: [] })
+  await request('all', { resourceTypes: [] })
 }

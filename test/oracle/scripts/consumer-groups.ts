@@ -9,7 +9,7 @@ import {
   Member,
 } from '../../support/requests/consumer-requests.js'
 import { NO_TOPIC_ID, prepareEveryGroup } from '../../support/requests/fixtures.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 import { createConsumed } from '../topic-order.js'
 
@@ -31,47 +31,47 @@ export const consumerGroups: Script = {
 }
 
 /** What is refused of whoever asks, and of who joins. */
-async function refused(t: Conversation, version: number): Promise<void> {
+async function refused(t: Session, version: number): Promise<void> {
   const groupId = topicName('refused', version)
-  const ask = (label: string, more: object) => {
+  const request = (label: string, more: object) => {
     const body = heartbeatBody(groupId, 'm', { subscribedTopicNames: ['heard'], ...more })
-    return t.ask(label, ApiKey.ConsumerGroupHeartbeat, version, body, { unordered: true })
+    return t.request(label, ApiKey.ConsumerGroupHeartbeat, version, body, { unordered: true })
   }
-  await ask('an empty group', { groupId: '' })
-  await ask('a blank group', { groupId: '  ' })
-  await ask('an empty instance', { instanceId: '' })
-  await ask('a blank instance', { instanceId: ' ' })
-  await ask('an empty rack', { rackId: '' })
-  await ask('a negative epoch', { memberEpoch: -3 })
-  await ask('leaving for a while without an instance', { memberEpoch: LEAVE_STATIC })
-  await ask('no timeout', { rebalanceTimeoutMs: -1 })
-  await ask('a timeout of 0', { rebalanceTimeoutMs: 0, groupId: `${groupId}-timeout` })
-  await ask('a negative timeout', { rebalanceTimeoutMs: -5 })
-  await ask('no partitions', { topicPartitions: null })
-  await ask('partitions', { topicPartitions: [{ topicId: NO_TOPIC_ID, partitions: [0] }] })
-  await ask('no topics', { subscribedTopicNames: null })
-  await ask('an unknown assignor', { serverAssignor: 'sticky' })
-  await ask('an empty assignor', { serverAssignor: '' })
-  await ask('an unknown member', { memberEpoch: 3 })
-  await ask('an unknown member leaves', { memberEpoch: LEAVE })
+  await request('an empty group', { groupId: '' })
+  await request('a blank group', { groupId: '  ' })
+  await request('an empty instance', { instanceId: '' })
+  await request('a blank instance', { instanceId: ' ' })
+  await request('an empty rack', { rackId: '' })
+  await request('a negative epoch', { memberEpoch: -3 })
+  await request('leaving for a while without an instance', { memberEpoch: LEAVE_STATIC })
+  await request('no timeout', { rebalanceTimeoutMs: -1 })
+  await request('a timeout of 0', { rebalanceTimeoutMs: 0, groupId: `${groupId}-timeout` })
+  await request('a negative timeout', { rebalanceTimeoutMs: -5 })
+  await request('no partitions', { topicPartitions: null })
+  await request('partitions', { topicPartitions: [{ topicId: NO_TOPIC_ID, partitions: [0] }] })
+  await request('no topics', { subscribedTopicNames: null })
+  await request('an unknown assignor', { serverAssignor: 'sticky' })
+  await request('an empty assignor', { serverAssignor: '' })
+  await request('an unknown member', { memberEpoch: 3 })
+  await request('an unknown member leaves', { memberEpoch: LEAVE })
   const instance = { instanceId: 'i', memberEpoch: LEAVE_STATIC }
-  await ask('an unknown instance leaves for a while', instance)
-  await ask('an unknown instance leaves', { instanceId: 'i', memberEpoch: LEAVE })
-  await ask('an unknown instance', { instanceId: 'i', memberEpoch: 1 })
-  await ask('an empty member with an epoch', { memberId: '', memberEpoch: 1 })
-  await ask('an empty member leaves', { memberId: '', memberEpoch: LEAVE })
+  await request('an unknown instance leaves for a while', instance)
+  await request('an unknown instance leaves', { instanceId: 'i', memberEpoch: LEAVE })
+  await request('an unknown instance', { instanceId: 'i', memberEpoch: 1 })
+  await request('an empty member with an epoch', { memberId: '', memberEpoch: 1 })
+  await request('an empty member leaves', { memberId: '', memberEpoch: LEAVE })
   if (version < 1) return
-  await ask('an empty member', { memberId: '' })
-  await ask('a blank member', { memberId: '  ' })
-  await ask('no topics and no expression', {
+  await request('an empty member', { memberId: '' })
+  await request('a blank member', { memberId: '  ' })
+  await request('no topics and no expression', {
     subscribedTopicNames: null,
     subscribedTopicRegex: null,
   })
-  await ask('a bad expression', { subscribedTopicRegex: '(' })
+  await request('a bad expression', { subscribedTopicRegex: '(' })
 }
 
 /** What is refused of a member that is there, and of those beside it. */
-async function refusedLater(t: Conversation, version: number, topicId: string): Promise<void> {
+async function refusedLater(t: Session, version: number, topicId: string): Promise<void> {
   const groupId = topicName('later', version)
   const self = { subscribedTopicNames: ['heard'] }
   const member = new Member(t, groupId, version === 0 ? '' : 'a', self, version)
@@ -89,18 +89,18 @@ async function refusedLater(t: Conversation, version: number, topicId: string): 
   await member.beat('leaves for a while', { memberEpoch: LEAVE_STATIC })
   await describeConsumers(t, 'after that', groupId)
   const { memberId } = member
-  const ask = (label: string, more: object) => {
+  const request = (label: string, more: object) => {
     const body = heartbeatBody(groupId, memberId, { ...self, ...more })
-    return t.ask(label, ApiKey.ConsumerGroupHeartbeat, version, body, { unordered: true })
+    return t.request(label, ApiKey.ConsumerGroupHeartbeat, version, body, { unordered: true })
   }
-  await ask('joins again', {})
-  await ask('joins again otherwise', { subscribedTopicNames: ['heard', 'unheard'] })
+  await request('joins again', {})
+  await request('joins again otherwise', { subscribedTopicNames: ['heard', 'unheard'] })
   await member.beat('goes on with the old epoch')
   const owned = [{ topicId, partitions: [0, 1, 2] }]
   await member.beat('goes on with the old epoch and what it has', { topicPartitions: owned })
-  await ask('a stranger', { memberId: 'nobody', memberEpoch: 1 })
-  await ask('a stranger leaves', { memberId: 'nobody', memberEpoch: LEAVE })
-  await ask('a stranger with an instance', {
+  await request('a stranger', { memberId: 'nobody', memberEpoch: 1 })
+  await request('a stranger leaves', { memberId: 'nobody', memberEpoch: LEAVE })
+  await request('a stranger with an instance', {
     memberId: 'nobody',
     memberEpoch: 1,
     instanceId: 'j',
@@ -108,7 +108,7 @@ async function refusedLater(t: Conversation, version: number, topicId: string): 
   await describeConsumers(t, 'after all that', groupId)
 }
 
-async function oneMember(t: Conversation, version: number, topicId: string): Promise<void> {
+async function oneMember(t: Session, version: number, topicId: string): Promise<void> {
   const groupId = topicName('one', version)
   const self = { subscribedTopicNames: ['heard'], rackId: 'r', rebalanceTimeoutMs: 20_000 }
   const member = new Member(t, groupId, version === 0 ? '' : 'one', self, version)
@@ -146,7 +146,7 @@ async function oneMember(t: Conversation, version: number, topicId: string): Pro
 }
 
 /** No more members than `group.consumer.max.size`. */
-async function tooMany(t: Conversation, version: number): Promise<void> {
+async function tooMany(t: Session, version: number): Promise<void> {
   const groupId = topicName('many', version)
   const self = { subscribedTopicNames: ['heard'] }
   const members: Member[] = []
@@ -160,7 +160,7 @@ async function tooMany(t: Conversation, version: number): Promise<void> {
   await members[3]!.join('joins then')
 }
 
-async function describe(t: Conversation, version: number): Promise<void> {
+async function describe(t: Session, version: number): Promise<void> {
   const groupId = topicName('described', version)
   const member = new Member(t, groupId, 'd', {
     subscribedTopicNames: ['heard', 'unheard'],
@@ -168,21 +168,21 @@ async function describe(t: Conversation, version: number): Promise<void> {
     rackId: 'rack d',
   })
   await member.join('joins')
-  const ask = (label: string, groupIds: string[], includeAuthorizedOperations = false) =>
-    t.ask(
+  const request = (label: string, groupIds: string[], includeAuthorizedOperations = false) =>
+    t.request(
       label,
       ApiKey.ConsumerGroupDescribe,
       version,
       { groupIds, includeAuthorizedOperations },
       { unordered: true },
     )
-  await ask('one', [groupId])
-  await ask('unknown', ['nobody'])
-  await ask('empty', [''])
-  await ask('known and unknown', ['nobody', groupId, ''])
-  await ask('twice', [groupId, groupId])
-  await ask('none', [])
-  await ask('with what is allowed', [groupId, 'nobody'], true)
+  await request('one', [groupId])
+  await request('unknown', ['nobody'])
+  await request('empty', [''])
+  await request('known and unknown', ['nobody', groupId, ''])
+  await request('twice', [groupId, groupId])
+  await request('none', [])
+  await request('with what is allowed', [groupId, 'nobody'], true)
   const expression = new Member(t, `${groupId}-regex`, 'e', {
     subscribedTopicNames: null,
     subscribedTopicRegex: 'hea.d',
@@ -199,5 +199,5 @@ async function describe(t: Conversation, version: number): Promise<void> {
     },
     { until: resolved },
   )
-  await ask('with an expression', [`${groupId}-regex`])
+  await request('with an expression', [`${groupId}-regex`])
 }

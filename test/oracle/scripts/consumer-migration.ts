@@ -9,7 +9,7 @@ import {
 } from '../../support/requests/consumer-requests.js'
 import { prepareEveryGroup } from '../../support/requests/fixtures.js'
 import { joinBody, PROTOCOL_METADATA, syncBody } from '../../support/requests/group-requests.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import { Classic } from '../classic-member.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 import { createTopicsInOrder } from '../topic-order.js'
@@ -39,14 +39,14 @@ const A = { subscribedTopicNames: ['a'] }
 const all: readonly Owned[] = [{ topic: 'a', partitions: [0, 1, 2, 3] }]
 const half: readonly Owned[] = [{ topic: 'a', partitions: [0, 1] }]
 
-function described(t: Conversation, label: string, groupId: string): Promise<Body> {
+function described(t: Session, label: string, groupId: string): Promise<Body> {
   const body = { groups: [groupId] }
-  return t.ask(label, ApiKey.DescribeGroups, 6, body, { unordered: true })
+  return t.request(label, ApiKey.DescribeGroups, 6, body, { unordered: true })
 }
 
 /** A stable classic group of one member, that has all. */
 async function classicOf(
-  t: Conversation,
+  t: Session,
   groupId: string,
   version: number,
   more: object = {},
@@ -60,7 +60,7 @@ async function classicOf(
 }
 
 /** A newer member joins a classic group, which becomes a consumer group. */
-async function upgrade(t: Conversation, version: number): Promise<void> {
+async function upgrade(t: Session, version: number): Promise<void> {
   const groupId = topicName('upgrade', version)
   const classic = await classicOf(t, groupId, version)
   await classic.commit('commits')
@@ -94,48 +94,48 @@ async function upgrade(t: Conversation, version: number): Promise<void> {
 }
 
 /** Groups that are empty change at once; what they have committed stays. */
-async function emptyGroups(t: Conversation): Promise<void> {
+async function emptyGroups(t: Session): Promise<void> {
   const classic = await classicOf(t, 'empty-classic', 9)
   await classic.commit('commits')
   await classic.leave('leaves')
   const newer = new Member(t, 'empty-classic', 'newer', A)
   await newer.join('joins an empty classic group')
   const fetch = (groupId: string) => ({ groups: [{ groupId, topics: null }] })
-  await t.ask('kept', ApiKey.OffsetFetch, 8, fetch('empty-classic'))
+  await t.request('kept', ApiKey.OffsetFetch, 8, fetch('empty-classic'))
   await describeConsumers(t, 'was classic', 'empty-classic')
   await newer.leave('leaves')
   const back = new Classic(t, 'empty-classic', 'classic', 9)
   await back.join('joins an empty consumer group')
   await described(t, 'is classic again', 'empty-classic')
   await describeConsumers(t, 'is classic again', 'empty-classic')
-  await t.ask('kept still', ApiKey.OffsetFetch, 8, fetch('empty-classic'))
+  await t.request('kept still', ApiKey.OffsetFetch, 8, fetch('empty-classic'))
 }
 
-async function refusedUpgrades(t: Conversation): Promise<void> {
+async function refusedUpgrades(t: Session): Promise<void> {
   // Of the same topic it would get what the classic member's id, which is drawn, leaves it.
   const more = { subscribedTopicNames: ['b'] }
-  const ask = (label: string, groupId: string) =>
-    t.ask(label, ApiKey.ConsumerGroupHeartbeat, 1, heartbeatBody(groupId, 'newer', more))
+  const request = (label: string, groupId: string) =>
+    t.request(label, ApiKey.ConsumerGroupHeartbeat, 1, heartbeatBody(groupId, 'newer', more))
   const connect = { protocolType: 'connect', protocols: [{ name: 'x', metadata: Buffer.alloc(3) }] }
-  await t.ask('connect', ApiKey.JoinGroup, 3, joinBody('connect', connect))
-  await ask('to a group of others', 'connect')
+  await t.request('connect', ApiKey.JoinGroup, 3, joinBody('connect', connect))
+  await request('to a group of others', 'connect')
   const odd = { protocols: [{ name: 'range', metadata: Buffer.alloc(3) }] }
-  await t.ask('odd', ApiKey.JoinGroup, 3, joinBody('odd', odd))
-  await ask('to a group of odd subscriptions', 'odd')
+  await t.request('odd', ApiKey.JoinGroup, 3, joinBody('odd', odd))
+  await request('to a group of odd subscriptions', 'odd')
   const custom = { protocols: [{ name: 'range', metadata: userData() }] }
-  const joined = await t.ask('custom', ApiKey.JoinGroup, 3, joinBody('custom', custom))
-  await t.ask('custom', ApiKey.SyncGroup, 3, syncBody('custom', joined))
-  await ask('to a group with custom data', 'custom')
+  const joined = await t.request('custom', ApiKey.JoinGroup, 3, joinBody('custom', custom))
+  await t.request('custom', ApiKey.SyncGroup, 3, syncBody('custom', joined))
+  await request('to a group with custom data', 'custom')
   const waiting = new Classic(t, 'completing', 'classic', 9)
   await waiting.join('joins')
-  await ask('to a group that completes', 'completing')
+  await request('to a group that completes', 'completing')
   await waiting.beat('is told')
-  await t.ask('leave', ApiKey.ConsumerGroupHeartbeat, 1, {
+  await t.request('leave', ApiKey.ConsumerGroupHeartbeat, 1, {
     ...heartbeatBody('odd', 'newer'),
     memberEpoch: -1,
   })
   const beat = { ...heartbeatBody('odd', 'newer'), memberEpoch: 4 }
-  await t.ask('beat', ApiKey.ConsumerGroupHeartbeat, 1, beat)
+  await t.request('beat', ApiKey.ConsumerGroupHeartbeat, 1, beat)
 }
 
 /** A subscription that its assignor has put something of its own into. */
@@ -149,7 +149,7 @@ function userData(): Buffer {
 }
 
 /** The last newer member leaves a mixed group, which becomes a classic one again. */
-async function downgrade(t: Conversation): Promise<void> {
+async function downgrade(t: Session): Promise<void> {
   for (const version of [5, 9]) {
     const groupId = topicName('downgrade', version)
     const newer = new Member(t, groupId, 'newer', A)
@@ -182,7 +182,7 @@ async function downgrade(t: Conversation): Promise<void> {
 }
 
 /** As {@link downgrade}, where a static classic member takes the place of the newer one. */
-async function staticDowngrade(t: Conversation): Promise<void> {
+async function staticDowngrade(t: Session): Promise<void> {
   const groupId = 'static-downgrade'
   const newer = new Member(t, groupId, 'newer', { ...A, instanceId: 'i' })
   await newer.join('joins')
@@ -201,7 +201,7 @@ async function staticDowngrade(t: Conversation): Promise<void> {
 }
 
 /** A static classic member is replaced by a newer one. */
-async function staticUpgrade(t: Conversation): Promise<void> {
+async function staticUpgrade(t: Session): Promise<void> {
   const groupId = 'static-upgrade'
   const classic = await classicOf(t, groupId, 9, { groupInstanceId: 'i' })
   const newer = new Member(t, groupId, 'newer', { ...A, instanceId: 'i' })
@@ -218,18 +218,20 @@ async function staticUpgrade(t: Conversation): Promise<void> {
 }
 
 /** Classic members that join a group of newer ones, or fail to. */
-async function joinsConsumers(t: Conversation, version: number): Promise<void> {
+async function joinsConsumers(t: Session, version: number): Promise<void> {
   const groupId = topicName('joins', version)
   const newer = new Member(t, groupId, 'newer', A)
   await newer.join('joins')
   await newer.own('owns all')
-  const ask = (label: string, more: object) =>
-    t.ask(label, ApiKey.JoinGroup, version, joinBody(groupId, more), { unordered: true })
-  await ask('others', { protocolType: 'connect' })
-  await ask('an odd subscription', { protocols: [{ name: 'range', metadata: Buffer.alloc(3) }] })
-  await ask('no protocol', { protocols: [] })
-  await ask('no type', { protocolType: '' })
-  await ask('a session too short', { sessionTimeoutMs: 1 })
+  const request = (label: string, more: object) =>
+    t.request(label, ApiKey.JoinGroup, version, joinBody(groupId, more), { unordered: true })
+  await request('others', { protocolType: 'connect' })
+  await request('an odd subscription', {
+    protocols: [{ name: 'range', metadata: Buffer.alloc(3) }],
+  })
+  await request('no protocol', { protocols: [] })
+  await request('no type', { protocolType: '' })
+  await request('a session too short', { sessionTimeoutMs: 1 })
   const classic = new Classic(t, groupId, 'classic', version, {}, ['a', 'b', 'unknown'])
   await classic.join('joins')
   await classic.sync('syncs at once')
@@ -246,7 +248,7 @@ async function joinsConsumers(t: Conversation, version: number): Promise<void> {
 }
 
 /** A classic member with a protocol of its own, and something of its own in its subscription. */
-async function joinsWithOwn(t: Conversation, version: number): Promise<void> {
+async function joinsWithOwn(t: Session, version: number): Promise<void> {
   const groupId = topicName('own', version)
   const newer = new Member(t, groupId, 'newer', A)
   await newer.join('joins')
@@ -267,7 +269,7 @@ async function joinsWithOwn(t: Conversation, version: number): Promise<void> {
 }
 
 /** Members whose ids are known, or not, to the newer protocol only. */
-async function takesOver(t: Conversation, version: number): Promise<void> {
+async function takesOver(t: Session, version: number): Promise<void> {
   const groupId = topicName('takes-over', version)
   const newer = new Member(t, groupId, 'newer', A)
   await newer.join('joins')
@@ -284,7 +286,7 @@ async function takesOver(t: Conversation, version: number): Promise<void> {
 }
 
 /** Requests of the classic protocol for members of the newer one. */
-async function classicRequests(t: Conversation, version: number): Promise<void> {
+async function classicRequests(t: Session, version: number): Promise<void> {
   const groupId = topicName('asked', version)
   const newer = new Member(t, groupId, 'newer', { ...A, instanceId: 'i' })
   await newer.join('joins')
@@ -296,29 +298,29 @@ async function classicRequests(t: Conversation, version: number): Promise<void> 
     ['a stranger', { memberId: 'nobody' }],
     ['another generation', { generationId: 77 }],
   ] as const) {
-    await t.ask(who, ApiKey.Heartbeat, Math.min(version, 4), { ...as, ...more })
+    await t.request(who, ApiKey.Heartbeat, Math.min(version, 4), { ...as, ...more })
     const sync = syncBody(groupId, { ...as, ...more })
-    await t.ask(who, ApiKey.SyncGroup, Math.min(version, 5), sync)
+    await t.request(who, ApiKey.SyncGroup, Math.min(version, 5), sync)
   }
   if (version >= 4) {
     const instance = { groupInstanceId: 'i' }
-    await t.ask('an instance', ApiKey.Heartbeat, 4, { ...as, ...instance })
-    await t.ask('an instance', ApiKey.SyncGroup, 5, syncBody(groupId, as, instance))
+    await t.request('an instance', ApiKey.Heartbeat, 4, { ...as, ...instance })
+    await t.request('an instance', ApiKey.SyncGroup, 5, syncBody(groupId, as, instance))
     const join = joinBody(groupId, { memberId, ...instance })
-    await t.ask('an instance', ApiKey.JoinGroup, 9, join)
-    await t.ask('strangers leave', ApiKey.LeaveGroup, 5, {
+    await t.request('an instance', ApiKey.JoinGroup, 9, join)
+    await t.request('strangers leave', ApiKey.LeaveGroup, 5, {
       groupId,
       members: [{ memberId: 'nobody' }, { memberId: '', groupInstanceId: 'j' }],
     })
-    await t.ask('another of the instance leaves', ApiKey.LeaveGroup, 5, {
+    await t.request('another of the instance leaves', ApiKey.LeaveGroup, 5, {
       groupId,
       members: [{ memberId: 'other', groupInstanceId: 'i' }],
     })
     const members = [{ memberId: '', groupInstanceId: 'i', reason: 'removed' }]
-    await t.ask('the instance leaves', ApiKey.LeaveGroup, 5, { groupId, members })
+    await t.request('the instance leaves', ApiKey.LeaveGroup, 5, { groupId, members })
   } else {
-    await t.ask('a stranger leaves', ApiKey.LeaveGroup, 0, { groupId, memberId: 'nobody' })
-    await t.ask('it leaves', ApiKey.LeaveGroup, 0, { groupId, memberId })
+    await t.request('a stranger leaves', ApiKey.LeaveGroup, 0, { groupId, memberId: 'nobody' })
+    await t.request('it leaves', ApiKey.LeaveGroup, 0, { groupId, memberId })
   }
   await describeConsumers(t, 'left', groupId)
   await newer.beat('was removed')

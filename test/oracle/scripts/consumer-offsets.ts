@@ -10,7 +10,7 @@ import {
   withTopicIds,
 } from '../../support/requests/fixtures.js'
 import { join, joinBody, syncBody } from '../../support/requests/group-requests.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import { endQuietly, initProducer } from '../../support/requests/transaction-requests.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 import { createConsumed } from '../topic-order.js'
@@ -36,7 +36,7 @@ export const consumerOffsets: Script = {
 
 const subscribed = { subscribedTopicNames: ['read'] }
 
-async function memberOf(t: Conversation, groupId: string, more: object = {}): Promise<Member> {
+async function memberOf(t: Session, groupId: string, more: object = {}): Promise<Member> {
   const member = new Member(t, groupId, 'm', { ...subscribed, ...more })
   await member.join('joins')
   await member.own('owns')
@@ -45,12 +45,12 @@ async function memberOf(t: Conversation, groupId: string, more: object = {}): Pr
   return member
 }
 
-async function commit(t: Conversation, version: number, topicId: string): Promise<void> {
+async function commit(t: Session, version: number, topicId: string): Promise<void> {
   const groupId = topicName('commit', version)
   const member = await memberOf(t, groupId)
   const named = version >= 10 ? { topicId } : { name: 'read' }
-  const ask = (label: string, memberId: string, memberEpoch: number, more: object = {}) =>
-    t.ask(label, ApiKey.OffsetCommit, version, {
+  const request = (label: string, memberId: string, memberEpoch: number, more: object = {}) =>
+    t.request(label, ApiKey.OffsetCommit, version, {
       groupId,
       memberId,
       generationIdOrMemberEpoch: memberEpoch,
@@ -63,29 +63,29 @@ async function commit(t: Conversation, version: number, topicId: string): Promis
       ...more,
     })
   const { memberId, memberEpoch } = member
-  await ask('of a member', memberId, memberEpoch)
-  await ask('at the epoch before', memberId, memberEpoch - 1)
-  await ask('at an epoch to come', memberId, memberEpoch + 1)
-  await ask('at the epoch 0', memberId, 0)
-  await ask('at no epoch', memberId, -1)
-  await ask('at the epoch that leaves for a while', memberId, -2)
-  await ask('of nobody', '', -1)
-  await ask('of nobody at an epoch', '', memberEpoch)
-  await ask('of a stranger', 'nobody', memberEpoch)
-  await ask('of a stranger at no epoch', 'nobody', -1)
-  if (version >= 7) await ask('of an instance', memberId, memberEpoch, { groupInstanceId: 'i' })
-  await ask('of an unknown group', 'nobody', 1, { groupId: `${groupId}-no` })
+  await request('of a member', memberId, memberEpoch)
+  await request('at the epoch before', memberId, memberEpoch - 1)
+  await request('at an epoch to come', memberId, memberEpoch + 1)
+  await request('at the epoch 0', memberId, 0)
+  await request('at no epoch', memberId, -1)
+  await request('at the epoch that leaves for a while', memberId, -2)
+  await request('of nobody', '', -1)
+  await request('of nobody at an epoch', '', memberEpoch)
+  await request('of a stranger', 'nobody', memberEpoch)
+  await request('of a stranger at no epoch', 'nobody', -1)
+  if (version >= 7) await request('of an instance', memberId, memberEpoch, { groupInstanceId: 'i' })
+  await request('of an unknown group', 'nobody', 1, { groupId: `${groupId}-no` })
   await member.leave('leaves')
-  await ask('of who has left', memberId, memberEpoch)
-  await ask('of nobody when it is empty', '', -1)
-  await ask('of nobody at an epoch when it is empty', '', memberEpoch)
+  await request('of who has left', memberId, memberEpoch)
+  await request('of nobody when it is empty', '', -1)
+  await request('of nobody at an epoch when it is empty', '', memberEpoch)
 }
 
-async function fetch(t: Conversation, version: number, topicId: string): Promise<void> {
+async function fetch(t: Session, version: number, topicId: string): Promise<void> {
   const groupId = topicName('fetch', version)
   const member = await memberOf(t, groupId)
   const { memberId, memberEpoch } = member
-  await t.quietly(ApiKey.OffsetCommit, 9, {
+  await t.requestUnrecorded(ApiKey.OffsetCommit, 9, {
     groupId,
     memberId,
     generationIdOrMemberEpoch: memberEpoch,
@@ -97,30 +97,30 @@ async function fetch(t: Conversation, version: number, topicId: string): Promise
     ],
   })
   const named = version >= 10 ? { topicId } : { name: 'read' }
-  const ask = (label: string, more: object = {}, all = false) => {
+  const request = (label: string, more: object = {}, all = false) => {
     const topics = all ? null : [{ ...named, partitionIndexes: [0, 1] }]
     const body = version >= 8 ? { groups: [{ groupId, topics, ...more }] } : { groupId, topics }
-    return t.ask(label, ApiKey.OffsetFetch, version, body, {
+    return t.request(label, ApiKey.OffsetFetch, version, body, {
       unordered: true,
     })
   }
-  await ask('of nobody')
-  if (version >= 2) await ask('of nobody, all', {}, true)
+  await request('of nobody')
+  if (version >= 2) await request('of nobody, all', {}, true)
   if (version < 9) return
   for (const all of [false, true]) {
     const what = all ? ', all' : ''
-    await ask(`of a member${what}`, { memberId, memberEpoch }, all)
-    await ask(`at the epoch before${what}`, { memberId, memberEpoch: memberEpoch - 1 }, all)
-    await ask(`at an epoch to come${what}`, { memberId, memberEpoch: memberEpoch + 1 }, all)
-    await ask(`at no epoch${what}`, { memberId, memberEpoch: -1 }, all)
-    await ask(`of a stranger${what}`, { memberId: 'nobody', memberEpoch }, all)
-    await ask(`of a stranger at no epoch${what}`, { memberId: 'nobody', memberEpoch: -1 }, all)
-    await ask(`of nobody at an epoch${what}`, { memberId: null, memberEpoch }, all)
-    await ask(`of an empty member at an epoch${what}`, { memberId: '', memberEpoch }, all)
+    await request(`of a member${what}`, { memberId, memberEpoch }, all)
+    await request(`at the epoch before${what}`, { memberId, memberEpoch: memberEpoch - 1 }, all)
+    await request(`at an epoch to come${what}`, { memberId, memberEpoch: memberEpoch + 1 }, all)
+    await request(`at no epoch${what}`, { memberId, memberEpoch: -1 }, all)
+    await request(`of a stranger${what}`, { memberId: 'nobody', memberEpoch }, all)
+    await request(`of a stranger at no epoch${what}`, { memberId: 'nobody', memberEpoch: -1 }, all)
+    await request(`of nobody at an epoch${what}`, { memberId: null, memberEpoch }, all)
+    await request(`of an empty member at an epoch${what}`, { memberId: '', memberEpoch }, all)
     const unknown = { groupId: `${groupId}-no`, memberId, memberEpoch }
-    await ask(`of an unknown group${what}`, unknown, all)
+    await request(`of an unknown group${what}`, unknown, all)
   }
-  await t.ask('of several', ApiKey.OffsetFetch, version, {
+  await t.request('of several', ApiKey.OffsetFetch, version, {
     groups: [
       { groupId, memberId, memberEpoch, topics: null },
       { groupId, memberId: 'nobody', memberEpoch, topics: null },
@@ -129,18 +129,18 @@ async function fetch(t: Conversation, version: number, topicId: string): Promise
   })
   const joined = await join(t, 4, `${groupId}-classic`)
   const classic = { groupId: `${groupId}-classic`, memberId: joined.memberId }
-  await ask('of a classic member', { ...classic, memberEpoch: joined.generationId })
-  await ask('of a classic member at another epoch', { ...classic, memberEpoch: 77 })
-  await ask('of a classic stranger', { ...classic, memberId: 'nobody', memberEpoch: 1 })
+  await request('of a classic member', { ...classic, memberEpoch: joined.generationId })
+  await request('of a classic member at another epoch', { ...classic, memberEpoch: 77 })
+  await request('of a classic stranger', { ...classic, memberId: 'nobody', memberEpoch: 1 })
 }
 
-async function inTransactions(t: Conversation, version: number): Promise<void> {
+async function inTransactions(t: Session, version: number): Promise<void> {
   const groupId = topicName('txn', version)
   const member = await memberOf(t, groupId)
   const producer = await initProducer(t, groupId)
-  await t.quietly(ApiKey.AddOffsetsToTxn, 3, { ...producer, groupId })
-  const ask = (label: string, more: object = {}) =>
-    t.ask(
+  await t.requestUnrecorded(ApiKey.AddOffsetsToTxn, 3, { ...producer, groupId })
+  const request = (label: string, more: object = {}) =>
+    t.request(
       label,
       ApiKey.TxnOffsetCommit,
       version,
@@ -156,52 +156,52 @@ async function inTransactions(t: Conversation, version: number): Promise<void> {
         ...more,
       }),
     )
-  await ask('of nobody')
+  await request('of nobody')
   if (version >= 3) {
     const { memberId, memberEpoch } = member
-    await ask('of a member', { memberId, generationId: memberEpoch })
-    await ask('at the epoch before', { memberId, generationId: memberEpoch - 1 })
-    await ask('at an epoch to come', { memberId, generationId: memberEpoch + 1 })
-    await ask('at no epoch', { memberId, generationId: -1 })
-    await ask('of a stranger', { memberId: 'nobody', generationId: memberEpoch })
-    await ask('of nobody at an epoch', { memberId: '', generationId: memberEpoch })
+    await request('of a member', { memberId, generationId: memberEpoch })
+    await request('at the epoch before', { memberId, generationId: memberEpoch - 1 })
+    await request('at an epoch to come', { memberId, generationId: memberEpoch + 1 })
+    await request('at no epoch', { memberId, generationId: -1 })
+    await request('of a stranger', { memberId: 'nobody', generationId: memberEpoch })
+    await request('of nobody at an epoch', { memberId: '', generationId: memberEpoch })
   }
   await endQuietly(t, producer, true)
-  await t.ask('committed', ApiKey.OffsetFetch, 8, { groups: [{ groupId, topics: null }] })
+  await t.request('committed', ApiKey.OffsetFetch, 8, { groups: [{ groupId, topics: null }] })
 }
 
-async function remove(t: Conversation): Promise<void> {
+async function remove(t: Session): Promise<void> {
   const groupId = 'remove'
   const member = await memberOf(t, groupId)
-  const ask = (label: string, name: string) =>
-    t.ask(label, ApiKey.OffsetDelete, 0, {
+  const request = (label: string, name: string) =>
+    t.request(label, ApiKey.OffsetDelete, 0, {
       groupId,
       topics: [{ name, partitions: [{ partitionIndex: 0 }, { partitionIndex: 7 }] }],
     })
-  await ask('a topic that is subscribed to', 'read')
-  await ask('another that is subscribed to', 'unread')
-  await ask('an unknown topic', 'no')
+  await request('a topic that is subscribed to', 'read')
+  await request('another that is subscribed to', 'unread')
+  await request('an unknown topic', 'no')
   await member.leave('leaves')
-  await ask('a topic that was subscribed to', 'read')
+  await request('a topic that was subscribed to', 'read')
 }
 
-async function deleteGroups(t: Conversation, version: number): Promise<void> {
+async function deleteGroups(t: Session, version: number): Promise<void> {
   const groupId = topicName('delete', version)
   const member = await memberOf(t, groupId)
-  const ask = (label: string, ...groupsNames: string[]) =>
-    t.ask(label, ApiKey.DeleteGroups, version, { groupsNames }, { unordered: true })
-  await ask('with a member', groupId)
+  const request = (label: string, ...groupsNames: string[]) =>
+    t.request(label, ApiKey.DeleteGroups, version, { groupsNames }, { unordered: true })
+  await request('with a member', groupId)
   await member.leave('leaves')
-  await ask('empty', groupId, 'nobody')
-  await ask('again', groupId)
+  await request('empty', groupId, 'nobody')
+  await request('again', groupId)
   await describeConsumers(t, 'deleted', groupId)
   await member.join('joins again')
   await member.leave('leaves again')
-  await t.quietly(ApiKey.DeleteGroups, 2, { groupsNames: [groupId] })
+  await t.requestUnrecorded(ApiKey.DeleteGroups, 2, { groupsNames: [groupId] })
 }
 
 /** A group of each kind and state, for the lists. */
-async function everyKind(t: Conversation): Promise<void> {
+async function everyKind(t: Session): Promise<void> {
   await memberOf(t, 'kind-stable')
   const empty = await memberOf(t, 'kind-empty')
   await empty.leave('leaves')
@@ -210,11 +210,11 @@ async function everyKind(t: Conversation): Promise<void> {
   await b.join('joins')
   await a.beat('is told')
   const joined = await join(t, 4, 'kind-classic')
-  await t.ask('sync', ApiKey.SyncGroup, 4, syncBody('kind-classic', joined))
+  await t.request('sync', ApiKey.SyncGroup, 4, syncBody('kind-classic', joined))
   await join(t, 4, 'kind-completing')
   const more = { protocolType: 'connect' }
-  await t.ask('connect', ApiKey.JoinGroup, 3, joinBody('kind-connect', more))
-  await t.ask('simple', ApiKey.OffsetCommit, 9, {
+  await t.request('connect', ApiKey.JoinGroup, 3, joinBody('kind-connect', more))
+  await t.request('simple', ApiKey.OffsetCommit, 9, {
     groupId: 'kind-simple',
     memberId: '',
     generationIdOrMemberEpoch: -1,
@@ -227,35 +227,35 @@ async function everyKind(t: Conversation): Promise<void> {
   })
 }
 
-async function list(t: Conversation, version: number): Promise<void> {
-  const ask = async (label: string, statesFilter: string[], typesFilter: string[] = []) => {
+async function list(t: Session, version: number): Promise<void> {
+  const request = async (label: string, statesFilter: string[], typesFilter: string[] = []) => {
     const body = {
       ...(version >= 4 && { statesFilter }),
       ...(version >= 5 && { typesFilter }),
     }
-    await t.ask(label, ApiKey.ListGroups, version, body, { unordered: true })
+    await t.request(label, ApiKey.ListGroups, version, body, { unordered: true })
   }
-  await ask('all', [])
+  await request('all', [])
   if (version < 4) return
   const states = ['Assigning', 'Reconciling', 'reconciling', 'Stable', 'Empty', 'Dead']
   const classic = ['PreparingRebalance', 'CompletingRebalance', 'Unknown', 'NotReady', '']
-  for (const state of [...states, ...classic]) await ask(`in ${state}`, [state])
-  await ask('in either', ['Reconciling', 'CompletingRebalance'])
+  for (const state of [...states, ...classic]) await request(`in ${state}`, [state])
+  await request('in either', ['Reconciling', 'CompletingRebalance'])
   if (version < 5) return
   const types = ['consumer', 'classic', 'CONSUMER', 'share', 'streams', 'unknown', 'nonsense', '']
   for (const type of types) {
-    await ask(`of type ${type}`, [], [type])
-    await ask(`stable, of type ${type}`, ['Stable'], [type])
+    await request(`of type ${type}`, [], [type])
+    await request(`stable, of type ${type}`, ['Stable'], [type])
   }
-  await ask('of either type', [], ['consumer', 'classic'])
+  await request('of either type', [], ['consumer', 'classic'])
 }
 
-async function describe(t: Conversation, version: number): Promise<void> {
-  const ask = (label: string, ...groups: string[]) =>
-    t.ask(label, ApiKey.DescribeGroups, version, { groups }, { unordered: true })
-  await ask('a consumer group', 'kind-stable')
-  await ask('an empty consumer group', 'kind-empty')
-  await ask('several kinds', 'kind-stable', 'kind-classic', 'kind-connect', 'kind-simple')
+async function describe(t: Session, version: number): Promise<void> {
+  const request = (label: string, ...groups: string[]) =>
+    t.request(label, ApiKey.DescribeGroups, version, { groups }, { unordered: true })
+  await request('a consumer group', 'kind-stable')
+  await request('an empty consumer group', 'kind-empty')
+  await request('several kinds', 'kind-stable', 'kind-classic', 'kind-connect', 'kind-simple')
   for (const each of ['kind-classic', 'kind-connect', 'kind-simple', 'kind-completing']) {
     await describeConsumers(t, each, each, version % 2)
   }

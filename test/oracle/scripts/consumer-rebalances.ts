@@ -6,7 +6,7 @@ import {
   settle,
 } from '../../support/requests/consumer-requests.js'
 import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.js'
-import type { AskOptions, Body, Conversation } from '../../support/requests/session.js'
+import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 import { createTopicsInOrder } from '../topic-order.js'
 
@@ -40,7 +40,7 @@ const subscribed = (serverAssignor: string, ...subscribedTopicNames: string[]): 
   subscribedTopicNames,
 })
 
-async function upToFour(t: Conversation, assignor: string): Promise<void> {
+async function upToFour(t: Session, assignor: string): Promise<void> {
   const groupId = `four-${assignor}`
   const members: Member[] = []
   for (const each of ['1', '2', '3', '4']) {
@@ -59,7 +59,7 @@ async function upToFour(t: Conversation, assignor: string): Promise<void> {
   }
 }
 
-async function differentTopics(t: Conversation, assignor: string): Promise<void> {
+async function differentTopics(t: Session, assignor: string): Promise<void> {
   const groupId = `different-${assignor}`
   const a = new Member(t, groupId, 'a', subscribed(assignor, 'six'))
   const b = new Member(t, groupId, 'b', subscribed(assignor, 'six', 'three'))
@@ -78,7 +78,7 @@ async function differentTopics(t: Conversation, assignor: string): Promise<void>
   await describeConsumers(t, 'without b', groupId)
 }
 
-async function changes(t: Conversation, assignor: string): Promise<void> {
+async function changes(t: Session, assignor: string): Promise<void> {
   const groupId = `changes-${assignor}`
   const a = new Member(t, groupId, 'a', subscribed(assignor, 'six'))
   const b = new Member(t, groupId, 'b', subscribed(assignor, 'six'))
@@ -97,7 +97,7 @@ async function changes(t: Conversation, assignor: string): Promise<void> {
 }
 
 /** Each heartbeat of a hand-over, with what members may say too early or too late. */
-async function steps(t: Conversation): Promise<void> {
+async function steps(t: Session): Promise<void> {
   const groupId = 'steps'
   const a = new Member(t, groupId, 'a', subscribed('uniform', 'six'))
   const b = new Member(t, groupId, 'b', subscribed('uniform', 'six'))
@@ -143,7 +143,7 @@ async function steps(t: Conversation): Promise<void> {
 }
 
 /** The assignor that most members want. */
-async function votes(t: Conversation): Promise<void> {
+async function votes(t: Session): Promise<void> {
   const groupId = 'votes'
   const wants = ['range', undefined, 'uniform', 'uniform']
   const members: Member[] = []
@@ -160,10 +160,10 @@ async function votes(t: Conversation): Promise<void> {
   await describeConsumers(t, 'another majority', groupId)
 }
 
-const assignedNow: AskOptions = { until: ({ assignment }: Body) => assignment !== null }
+const assignedNow: RequestOptions = { until: ({ assignment }: Body) => assignment !== null }
 
 /** Topics that are created, that grow and that are deleted while a group is subscribed. */
-async function changingTopics(t: Conversation): Promise<void> {
+async function changingTopics(t: Session): Promise<void> {
   const groupId = 'changing'
   const a = new Member(t, groupId, 'a', subscribed('uniform', 'changing', 'three'))
   await a.join('joins')
@@ -173,7 +173,7 @@ async function changingTopics(t: Conversation): Promise<void> {
   await a.beat('gets the new one', {}, assignedNow)
   await a.own('owns the new one')
   await describeConsumers(t, 'with it', groupId)
-  await t.quietly(ApiKey.CreatePartitions, 3, {
+  await t.requestUnrecorded(ApiKey.CreatePartitions, 3, {
     topics: [{ name: 'changing', count: 4, assignments: null }],
     timeoutMs: 10_000,
     validateOnly: false,
@@ -181,7 +181,7 @@ async function changingTopics(t: Conversation): Promise<void> {
   await a.beat('gets more of it', {}, assignedNow)
   await a.own('owns more of it')
   await describeConsumers(t, 'with more', groupId)
-  await t.quietly(ApiKey.DeleteTopics, 5, { topicNames: ['changing'], timeoutMs: 10_000 })
+  await t.requestUnrecorded(ApiKey.DeleteTopics, 5, { topicNames: ['changing'], timeoutMs: 10_000 })
   await a.beat('loses it', {}, assignedNow)
   await a.own('has lost it')
   await describeConsumers(t, 'deleted', groupId)
@@ -192,7 +192,7 @@ async function changingTopics(t: Conversation): Promise<void> {
 }
 
 /** Who doesn't give up in time is removed. */
-async function slow(t: Conversation): Promise<void> {
+async function slow(t: Session): Promise<void> {
   const groupId = 'slow'
   const self = { ...subscribed('uniform', 'six'), rebalanceTimeoutMs: 300 }
   const a = new Member(t, groupId, 'a', self)
@@ -201,7 +201,7 @@ async function slow(t: Conversation): Promise<void> {
   await a.own('owns all')
   await b.join('joins')
   await a.beat('is told to give up')
-  const gone: AskOptions = { until: ({ errorCode }: Body) => errorCode !== 0 }
+  const gone: RequestOptions = { until: ({ errorCode }: Body) => errorCode !== 0 }
   await a.beat('took too long', {}, gone)
   await describeConsumers(t, 'a was removed', groupId)
   await b.beat('gets all')
@@ -211,9 +211,9 @@ async function slow(t: Conversation): Promise<void> {
 }
 
 /** Who isn't heard of any more is removed. */
-async function silent(t: Conversation): Promise<void> {
+async function silent(t: Session): Promise<void> {
   const groupId = 'silent'
-  await t.quietly(ApiKey.IncrementalAlterConfigs, 1, {
+  await t.requestUnrecorded(ApiKey.IncrementalAlterConfigs, 1, {
     resources: [
       {
         resourceType: 32,
@@ -232,7 +232,7 @@ async function silent(t: Conversation): Promise<void> {
     {},
     { until: ({ heartbeatIntervalMs }: Body) => heartbeatIntervalMs === 500 },
   )
-  await t.ask(
+  await t.request(
     'its session ended',
     ApiKey.ConsumerGroupDescribe,
     1,
@@ -243,7 +243,7 @@ async function silent(t: Conversation): Promise<void> {
 }
 
 /** Who subscribes to nothing joins when somebody has left. */
-async function subscribedToNothing(t: Conversation): Promise<void> {
+async function subscribedToNothing(t: Session): Promise<void> {
   const groupId = 'nothing'
   const a = new Member(t, groupId, 'a', subscribed('uniform', 'six'))
   const b = new Member(t, groupId, 'b', subscribed('uniform', 'six'))

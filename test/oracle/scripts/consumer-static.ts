@@ -7,7 +7,7 @@ import {
   settle,
 } from '../../support/requests/consumer-requests.js'
 import { prepareEveryGroup } from '../../support/requests/fixtures.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 import { createTopicsInOrder } from '../topic-order.js'
 
@@ -34,7 +34,7 @@ const self = (instanceId: string, ...subscribedTopicNames: string[]): object => 
 })
 
 /** A member leaves for a while, comes back as another member, and has what it had. */
-async function restarts(t: Conversation): Promise<void> {
+async function restarts(t: Session): Promise<void> {
   const groupId = 'restarts'
   const a = new Member(t, groupId, 'a', self('i', 'red'))
   const b = new Member(t, groupId, 'b', self('j', 'red'))
@@ -66,7 +66,7 @@ async function restarts(t: Conversation): Promise<void> {
 }
 
 /** A member comes back with another subscription, or another assignor. */
-async function otherwise(t: Conversation): Promise<void> {
+async function otherwise(t: Session): Promise<void> {
   const groupId = 'otherwise'
   const a = new Member(t, groupId, 'a', self('i', 'red'))
   const b = new Member(t, groupId, 'b', self('j', 'red', 'green'))
@@ -90,7 +90,7 @@ async function otherwise(t: Conversation): Promise<void> {
 }
 
 /** An instance that is there can't be joined as. */
-async function inUse(t: Conversation): Promise<void> {
+async function inUse(t: Session): Promise<void> {
   const groupId = 'in-use'
   const a = new Member(t, groupId, 'a', self('i', 'red'))
   await a.join('joins')
@@ -109,7 +109,7 @@ async function inUse(t: Conversation): Promise<void> {
   await describeConsumers(t, 'free again', groupId)
 }
 
-async function becomesStatic(t: Conversation): Promise<void> {
+async function becomesStatic(t: Session): Promise<void> {
   const groupId = 'becomes-static'
   const a = new Member(t, groupId, 'a', { subscribedTopicNames: ['red'] })
   await a.join('joins without an instance')
@@ -125,7 +125,7 @@ const expression = (subscribedTopicRegex: string, ...subscribedTopicNames: strin
   subscribedTopicNames: subscribedTopicNames.length > 0 ? subscribedTopicNames : null,
 })
 
-async function expressions(t: Conversation): Promise<void> {
+async function expressions(t: Session): Promise<void> {
   const groupId = 'expressions'
   const a = new Member(t, groupId, 'a', expression('blue.*'))
   await a.join('joins')
@@ -154,7 +154,7 @@ async function expressions(t: Conversation): Promise<void> {
   await describeConsumers(t, 'nobody', groupId)
 }
 
-async function badExpressions(t: Conversation): Promise<void> {
+async function badExpressions(t: Session): Promise<void> {
   const groupId = 'bad-expressions'
   const bad = [
     '(',
@@ -184,7 +184,7 @@ async function badExpressions(t: Conversation): Promise<void> {
 }
 
 /** What an expression matches is a whole name; internal topics are topics, too. */
-async function oddExpressions(t: Conversation): Promise<void> {
+async function oddExpressions(t: Session): Promise<void> {
   const some = ['red|green', 'RED|(?i)GREEN', '[br].*', '^blue$', 'blue-\\d', '\\bred\\b', 'bl.e']
   for (const each of [...some, '.{3}', '__consumer_offsets|red', '(?s).*d']) {
     const groupId = `odd-${each}`

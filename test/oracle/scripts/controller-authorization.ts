@@ -1,7 +1,7 @@
 import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.js'
 import { NO_TOPIC_ID } from '../../support/requests/fixtures.js'
 import { ADMIN, securedController } from '../../support/requests/secured.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import { clusterQuestions } from '../authorization/cluster-questions.js'
 import { grant } from '../authorization/grants.js'
 import { askEverybody, askersOf } from '../authorization/matrix.js'
@@ -30,7 +30,7 @@ const USERS = askersOf(QUESTIONS)
 /** A controller is asked, by nodes and by those who pass their brokers by (KIP-919). */
 export const controllerAuthorization: Script = {
   name: 'controller-authorization',
-  speaker: ADMIN,
+  defaultUser: ADMIN,
   isForController: true,
   config: securedController(USERS),
   async run(t) {
@@ -40,18 +40,18 @@ export const controllerAuthorization: Script = {
   },
 }
 
-async function prepare(t: Conversation): Promise<World> {
+async function prepare(t: Session): Promise<World> {
   const topics = ['mine', 'other'].map((name) => ({
     ...{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] },
   }))
-  const answer = await t.quietly(
+  const response = await t.requestUnrecorded(
     ApiKey.CreateTopics,
     7,
     { topics, timeoutMs: 10_000 },
     { until: (body) => body.topics[0].errorCode !== 38 },
   )
   const [mine, other] = ['mine', 'other'].map(
-    (name) => answer.topics.find((each: { name: string }) => each.name === name).topicId,
+    (name) => response.topics.find((each: { name: string }) => each.name === name).topicId,
   )
   for (const id of [NO_TOPIC_ID, mine, other]) t.introduce(id)
   return { mine, other, created: new Map() }

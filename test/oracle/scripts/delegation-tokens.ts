@@ -2,7 +2,7 @@ import { systemRandom } from '../../../src/env/random.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { scramClient } from '../../../src/security/sasl/scram/client.js'
 import { ADMIN, passwordOf, secured } from '../../support/requests/secured.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import { type Script, versionsOf } from '../script.js'
 
 const USERS = [ADMIN, 'alice', 'bob', 'carol']
@@ -49,7 +49,7 @@ export const anonymousDelegationTokens: Script = {
   run: (t) => askAll(t, 'nobody'),
 }
 
-async function askAll(t: Conversation, on: string): Promise<void> {
+async function askAll(t: Session, on: string): Promise<void> {
   for (const version of versionsOf(ApiKey.CreateDelegationToken)) {
     await create(t, 'one', on, {}, version)
   }
@@ -64,7 +64,7 @@ async function askAll(t: Conversation, on: string): Promise<void> {
   }
 }
 
-async function ownTokens(t: Conversation, version: number): Promise<void> {
+async function ownTokens(t: Session, version: number): Promise<void> {
   const { hmac } = await create(t, 'one', 'alice', {}, version)
   await known(t, 'alice', hmac)
   await describe(t, 'all', 'alice', null, version)
@@ -82,7 +82,7 @@ async function ownTokens(t: Conversation, version: number): Promise<void> {
   await describe(t, 'none left', 'alice', null, version)
 }
 
-async function othersTokens(t: Conversation): Promise<void> {
+async function othersTokens(t: Session): Promise<void> {
   await create(t, 'for somebody else, unasked', 'alice', owned('bob'))
   await create(t, 'for somebody who is no user', 'admin', owned('bob', 'Group'))
   await create(t, 'for an owner without a name', 'alice', owned(''))
@@ -96,7 +96,7 @@ async function othersTokens(t: Conversation): Promise<void> {
   await gone(t, 'bob', hmac)
 }
 
-async function shared(t: Conversation): Promise<void> {
+async function shared(t: Session): Promise<void> {
   const { hmac } = await create(t, 'with renewers', 'carol', {
     renewers: [principal('alice'), principal('nobody')],
     maxLifetimeMs: DAY_MS / 2,
@@ -114,25 +114,25 @@ async function shared(t: Conversation): Promise<void> {
 const NOT_FOUND = 62
 
 /** The nodes of Apache Kafka hear of a token, and of its end, some time after the answer. */
-async function known(t: Conversation, on: string, hmac: Buffer): Promise<void> {
+async function known(t: Session, on: string, hmac: Buffer): Promise<void> {
   const body = { hmac, renewPeriodMs: -1 }
   const until = ({ errorCode }: Body): boolean => errorCode !== NOT_FOUND
-  await t.quietly(ApiKey.RenewDelegationToken, 2, body, { on, until })
+  await t.requestUnrecorded(ApiKey.RenewDelegationToken, 2, body, { on, until })
   await shown(t, on, hmac, true)
 }
 
 /** To renew it now could bring it back. */
-async function gone(t: Conversation, on: string, hmac: Buffer): Promise<void> {
+async function gone(t: Session, on: string, hmac: Buffer): Promise<void> {
   const body = { hmac, expiryTimePeriodMs: -1 }
   const until = ({ errorCode }: Body): boolean => errorCode === NOT_FOUND
-  await t.quietly(ApiKey.ExpireDelegationToken, 2, body, { on, until })
+  await t.requestUnrecorded(ApiKey.ExpireDelegationToken, 2, body, { on, until })
   await shown(t, on, hmac, false)
 }
 
-async function shown(t: Conversation, on: string, hmac: Buffer, isThere: boolean): Promise<void> {
+async function shown(t: Session, on: string, hmac: Buffer, isThere: boolean): Promise<void> {
   const until = ({ tokens }: Body): boolean =>
     tokens.some((token: Body) => hmac.equals(token.hmac)) === isThere
-  await t.quietly(ApiKey.DescribeDelegationToken, 3, { owners: null }, { on, until })
+  await t.requestUnrecorded(ApiKey.DescribeDelegationToken, 3, { owners: null }, { on, until })
 }
 
 const principal = (principalName: string, principalType = 'User') => ({
@@ -145,14 +145,14 @@ const owned = (name: string, type = 'User') => ({
   ownerPrincipalName: name,
 })
 
-function create(t: Conversation, label: string, on: string, more: object, version = 3) {
+function create(t: Session, label: string, on: string, more: object, version = 3) {
   const owner = version < 3 ? {} : { ownerPrincipalType: '', ownerPrincipalName: '' }
   const body = { ...owner, renewers: [], maxLifetimeMs: -1, ...more }
-  return t.ask(`${label} (${on})`, ApiKey.CreateDelegationToken, version, body, { on })
+  return t.request(`${label} (${on})`, ApiKey.CreateDelegationToken, version, body, { on })
 }
 
 function renew(
-  t: Conversation,
+  t: Session,
   label: string,
   on: string,
   hmac: Buffer,
@@ -160,11 +160,11 @@ function renew(
   version = 2,
 ) {
   const body = { hmac, renewPeriodMs }
-  return t.ask(`${label} (${on})`, ApiKey.RenewDelegationToken, version, body, { on })
+  return t.request(`${label} (${on})`, ApiKey.RenewDelegationToken, version, body, { on })
 }
 
 function expire(
-  t: Conversation,
+  t: Session,
   label: string,
   on: string,
   hmac: Buffer,
@@ -172,22 +172,22 @@ function expire(
   version = 2,
 ) {
   const body = { hmac, expiryTimePeriodMs }
-  return t.ask(`${label} (${on})`, ApiKey.ExpireDelegationToken, version, body, { on })
+  return t.request(`${label} (${on})`, ApiKey.ExpireDelegationToken, version, body, { on })
 }
 
 function describe(
-  t: Conversation,
+  t: Session,
   label: string,
   on: string,
   owners: readonly object[] | null,
   version = 3,
 ) {
   const options = { on, unordered: true }
-  return t.ask(`${label} (${on})`, ApiKey.DescribeDelegationToken, version, { owners }, options)
+  return t.request(`${label} (${on})`, ApiKey.DescribeDelegationToken, version, { owners }, options)
 }
 
 /** Who comes by a token is its owner, but may not ask for tokens. */
-async function loggedInByToken(t: Conversation): Promise<void> {
+async function loggedInByToken(t: Session): Promise<void> {
   const { hmac, tokenId } = await create(t, 'to log in by', 'admin', owned('bob'))
   await known(t, 'bob', hmac)
   await logInByToken(t, 'a token', tokenId, hmac)
@@ -200,26 +200,26 @@ async function loggedInByToken(t: Conversation): Promise<void> {
   await logInByToken(t, 'a token that has ended', tokenId, hmac)
 }
 
-async function logInByToken(t: Conversation, on: string, user: string, hmac: Buffer) {
+async function logInByToken(t: Session, on: string, user: string, hmac: Buffer) {
   const mechanism = 'SCRAM-SHA-256'
   const password = hmac.toString('base64')
   const random = systemRandom
   const { next } = scramClient({ mechanism, user, password, isToken: true, random })
-  await t.quietly(ApiKey.SaslHandshake, 1, { mechanism }, { on })
+  await t.requestUnrecorded(ApiKey.SaslHandshake, 1, { mechanism }, { on })
   const first = { authBytes: await next(undefined) }
-  const answer = await t.quietly(ApiKey.SaslAuthenticate, 2, first, { on })
-  const last = answer.errorCode === 0 ? { authBytes: await next(answer.authBytes) } : undefined
+  const response = await t.requestUnrecorded(ApiKey.SaslAuthenticate, 2, first, { on })
+  const last = response.errorCode === 0 ? { authBytes: await next(response.authBytes) } : undefined
   const { errorCode, errorMessage } = last
-    ? await t.quietly(ApiKey.SaslAuthenticate, 2, last, { on })
-    : answer
+    ? await t.requestUnrecorded(ApiKey.SaslAuthenticate, 2, last, { on })
+    : response
   const body = { errorCode, errorMessage }
   t.record(`the login by ${on}`, { kind: 'response', body, bytes: Buffer.alloc(0) })
 }
 
 /** Has the connection of that name be the user's. */
-async function logIn(t: Conversation, user: string): Promise<Body> {
+async function logIn(t: Session, user: string): Promise<Body> {
   const on = user
-  await t.quietly(ApiKey.SaslHandshake, 1, { mechanism: 'PLAIN' }, { on })
+  await t.requestUnrecorded(ApiKey.SaslHandshake, 1, { mechanism: 'PLAIN' }, { on })
   const authBytes = Buffer.from(`\0${user}\0${passwordOf(user)}`)
-  return t.quietly(ApiKey.SaslAuthenticate, 2, { authBytes }, { on })
+  return t.requestUnrecorded(ApiKey.SaslAuthenticate, 2, { authBytes }, { on })
 }

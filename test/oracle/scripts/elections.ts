@@ -1,6 +1,6 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { createTopic } from '../../support/requests/fixtures.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
 const PREFERRED = 0
@@ -13,12 +13,12 @@ export const elections: Script = {
     for (const version of versionsOf(ApiKey.ElectLeaders)) await electLeaders(t, version)
     for (const version of versionsOf(ApiKey.DescribeQuorum)) await describeQuorum(t, version)
     for (const brokerId of [2, -1]) {
-      await t.ask(`broker ${brokerId}`, ApiKey.UnregisterBroker, 0, { brokerId })
+      await t.request(`broker ${brokerId}`, ApiKey.UnregisterBroker, 0, { brokerId })
     }
   },
 }
 
-async function electLeaders(t: Conversation, version: number): Promise<void> {
+async function electLeaders(t: Session, version: number): Promise<void> {
   const topic = topicName('elect', version)
   await createTopic(t, topic, 2)
   const types = version === 0 ? [PREFERRED] : [PREFERRED, UNCLEAN]
@@ -26,7 +26,7 @@ async function electLeaders(t: Conversation, version: number): Promise<void> {
     const asked = { topicPartitions: [{ topic, partitions: [0] }], timeoutMs: 10_000, ...body }
     const type = version > 0 ? { electionType } : {}
     const unordered = asked.topicPartitions === null
-    return t.ask(label, ApiKey.ElectLeaders, version, { ...asked, ...type }, { unordered })
+    return t.request(label, ApiKey.ElectLeaders, version, { ...asked, ...type }, { unordered })
   }
   for (const type of types) {
     await elect(`type ${type}`, type, {})
@@ -54,9 +54,9 @@ async function electLeaders(t: Conversation, version: number): Promise<void> {
 }
 
 /** The quorum of a single voter is described, without how much has been written. */
-async function describeQuorum(t: Conversation, version: number): Promise<void> {
-  const ask = async (label: string, topics: object[]) => {
-    const body = await t.quietly(ApiKey.DescribeQuorum, version, { topics })
+async function describeQuorum(t: Session, version: number): Promise<void> {
+  const request = async (label: string, topics: object[]) => {
+    const body = await t.requestUnrecorded(ApiKey.DescribeQuorum, version, { topics })
     t.record(`${label}: DescribeQuorum v${version}`, {
       kind: 'response',
       body: withoutProgress(body) as Body,
@@ -64,12 +64,12 @@ async function describeQuorum(t: Conversation, version: number): Promise<void> {
     })
   }
   const metadata = { topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }
-  await ask('the metadata log', [metadata])
-  await ask('nothing', [])
-  await ask('another topic', [{ ...metadata, topicName: 'orders' }])
-  await ask('another partition', [{ ...metadata, partitions: [{ partitionIndex: 1 }] }])
-  await ask('no partition', [{ ...metadata, partitions: [] }])
-  await ask('the log twice', [metadata, metadata])
+  await request('the metadata log', [metadata])
+  await request('nothing', [])
+  await request('another topic', [{ ...metadata, topicName: 'orders' }])
+  await request('another partition', [{ ...metadata, partitions: [{ partitionIndex: 1 }] }])
+  await request('no partition', [{ ...metadata, partitions: [] }])
+  await request('the log twice', [metadata, metadata])
 }
 
 const PROGRESS: ReadonlySet<string> = new Set([

@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 
 const METADATA = 'metadata.version'
@@ -31,7 +31,7 @@ export const featureLevels: Script = {
   formattedFor: '3.3-IV3',
   async run(t) {
     for (let current = LOWEST; current <= HIGHEST; current++) {
-      if (current > LOWEST) await ask(t, [METADATA, current, 'upgrade'])
+      if (current > LOWEST) await request(t, [METADATA, current, 'upgrade'])
       tell(t, `from ${METADATA} ${current}`, await answers(t, METADATA, LOWEST, HIGHEST))
       await downAndUp(t, current)
       if (!ASKED_FOR_OTHERS.includes(current)) continue
@@ -42,13 +42,13 @@ export const featureLevels: Script = {
   },
 }
 
-function tell(t: Conversation, label: string, body: object): void {
+function tell(t: Session, label: string, body: object): void {
   t.record(label, { kind: 'response', body: { ...body }, bytes: Buffer.alloc(0) })
 }
 
-async function ask(t: Conversation, update: Update, validateOnly = false): Promise<string> {
+async function request(t: Session, update: Update, validateOnly = false): Promise<string> {
   const [feature, maxVersionLevel, type] = update
-  const { errorCode, errorMessage } = await t.quietly(ApiKey.UpdateFeatures, 2, {
+  const { errorCode, errorMessage } = await t.requestUnrecorded(ApiKey.UpdateFeatures, 2, {
     featureUpdates: [{ feature, maxVersionLevel, upgradeType: TYPES[type] }],
     timeoutMs: 10_000,
     validateOnly,
@@ -57,16 +57,16 @@ async function ask(t: Conversation, update: Update, validateOnly = false): Promi
 }
 
 /** The levels that get each answer, in which they stand as `N`. */
-async function answers(t: Conversation, feature: string, lowest: number, highest: number) {
+async function answers(t: Session, feature: string, lowest: number, highest: number) {
   const levels: Record<string, string> = {}
   for (const type of Object.keys(TYPES) as Type[]) {
     for (let level = lowest - 1; level <= highest + 1; level++) {
-      const answer = await ask(t, [feature, level, type], true)
+      const response = await request(t, [feature, level, type], true)
       const own = new RegExp(`(version|to) ${level}\\b`, 'g')
-      const key = `${type}: ${answer.replaceAll(own, '$1 N')}`
-      if (levels[key] === undefined && answer !== 'yes') {
-        const inEarnest = await ask(t, [feature, level, type])
-        if (inEarnest !== answer) throw new Error(`${answer}, but in earnest ${inEarnest}`)
+      const key = `${type}: ${response.replaceAll(own, '$1 N')}`
+      if (levels[key] === undefined && response !== 'yes') {
+        const inEarnest = await request(t, [feature, level, type])
+        if (inEarnest !== response) throw new Error(`${response}, but in earnest ${inEarnest}`)
       }
       levels[key] = `${levels[key] ?? ''} ${level}`.trim()
     }
@@ -75,8 +75,8 @@ async function answers(t: Conversation, feature: string, lowest: number, highest
 }
 
 /** Goes down by one in earnest where that is allowed, and up again. */
-async function downAndUp(t: Conversation, current: number): Promise<void> {
+async function downAndUp(t: Session, current: number): Promise<void> {
   if (current === LOWEST) return
-  const answer = await ask(t, [METADATA, current - 1, 'safe'])
-  if (answer === 'yes') await ask(t, [METADATA, current, 'upgrade'])
+  const response = await request(t, [METADATA, current - 1, 'safe'])
+  if (response === 'yes') await request(t, [METADATA, current, 'upgrade'])
 }

@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import { type Script, versionsOf } from '../script.js'
 
 const UPGRADE = 1
@@ -20,50 +20,50 @@ export const features: Script = {
   },
 }
 
-function update(t: Conversation, label: string, version: number, updates: readonly Update[]) {
+function update(t: Session, label: string, version: number, updates: readonly Update[]) {
   const featureUpdates = updates.map(([feature, maxVersionLevel, upgradeType = UPGRADE]) => ({
     feature,
     maxVersionLevel,
     ...(version === 0 ? { allowDowngrade: upgradeType !== UPGRADE } : { upgradeType }),
   }))
-  return t.ask(label, ApiKey.UpdateFeatures, version, { featureUpdates, timeoutMs: 10_000 })
+  return t.request(label, ApiKey.UpdateFeatures, version, { featureUpdates, timeoutMs: 10_000 })
 }
 
-async function refused(t: Conversation, version: number): Promise<void> {
-  const ask = (label: string, ...updates: Update[]) => update(t, label, version, updates)
-  await ask('nothing')
-  await ask('as it is', [METADATA, 30], ['group.version', 1])
-  await ask('an unknown feature', ['no.such', 1])
-  await ask('an unknown feature at level 0', ['no.such', 0])
-  await ask('a level that is none', ['group.version', -1])
-  await ask('a level too high', ['group.version', 9])
-  await ask('metadata.version too high', [METADATA, 99])
-  await ask('metadata.version too low', [METADATA, 1, SAFE])
-  await ask('a downgrade as an upgrade', ['group.version', 0])
-  await ask('a downgrade of metadata.version as an upgrade', [METADATA, 29])
-  await ask('a downgrade of metadata.version that loses something', [METADATA, 29, SAFE])
-  await ask('one good, two bad', ['group.version', 1], ['share.version', 7], ['no.such', 1])
-  await ask('a feature twice', ['group.version', 9], ['group.version', 1])
-  await ask('the level of the quorum', ['kraft.version', 9])
+async function refused(t: Session, version: number): Promise<void> {
+  const request = (label: string, ...updates: Update[]) => update(t, label, version, updates)
+  await request('nothing')
+  await request('as it is', [METADATA, 30], ['group.version', 1])
+  await request('an unknown feature', ['no.such', 1])
+  await request('an unknown feature at level 0', ['no.such', 0])
+  await request('a level that is none', ['group.version', -1])
+  await request('a level too high', ['group.version', 9])
+  await request('metadata.version too high', [METADATA, 99])
+  await request('metadata.version too low', [METADATA, 1, SAFE])
+  await request('a downgrade as an upgrade', ['group.version', 0])
+  await request('a downgrade of metadata.version as an upgrade', [METADATA, 29])
+  await request('a downgrade of metadata.version that loses something', [METADATA, 29, SAFE])
+  await request('one good, two bad', ['group.version', 1], ['share.version', 7], ['no.such', 1])
+  await request('a feature twice', ['group.version', 9], ['group.version', 1])
+  await request('the level of the quorum', ['kraft.version', 9])
   if (version === 0) return
-  await ask('a downgrade at any price', [METADATA, 29, UNSAFE])
-  await ask('a downgrade to what is there', ['group.version', 1, SAFE])
-  await ask('no type of upgrade', ['group.version', 1, 0])
-  await ask('an unknown type of upgrade', ['group.version', 1, 7])
-  await ask('a downgrade of the quorum', ['kraft.version', 0, SAFE])
-  await t.ask('only to see', ApiKey.UpdateFeatures, version, {
+  await request('a downgrade at any price', [METADATA, 29, UNSAFE])
+  await request('a downgrade to what is there', ['group.version', 1, SAFE])
+  await request('no type of upgrade', ['group.version', 1, 0])
+  await request('an unknown type of upgrade', ['group.version', 1, 7])
+  await request('a downgrade of the quorum', ['kraft.version', 0, SAFE])
+  await t.request('only to see', ApiKey.UpdateFeatures, version, {
     featureUpdates: [{ feature: 'group.version', maxVersionLevel: 0, upgradeType: SAFE }],
     validateOnly: true,
   })
 }
 
-async function changed(t: Conversation): Promise<void> {
-  const ask = (label: string, ...updates: Update[]) => update(t, label, 2, updates)
-  await ask('a downgrade', [ELR, 0, SAFE])
-  await ask('a downgrade upwards', [ELR, 1, SAFE])
-  await ask('an upgrade', [ELR, 1])
-  await ask('two downgrades', ['group.version', 0, SAFE], ['share.version', 0, UNSAFE])
-  const { finalizedFeatures } = await t.quietly(ApiKey.ApiVersions, 4, {
+async function changed(t: Session): Promise<void> {
+  const request = (label: string, ...updates: Update[]) => update(t, label, 2, updates)
+  await request('a downgrade', [ELR, 0, SAFE])
+  await request('a downgrade upwards', [ELR, 1, SAFE])
+  await request('an upgrade', [ELR, 1])
+  await request('two downgrades', ['group.version', 0, SAFE], ['share.version', 0, UNSAFE])
+  const { finalizedFeatures } = await t.requestUnrecorded(ApiKey.ApiVersions, 4, {
     clientSoftwareName: 'oracle',
     clientSoftwareVersion: '1.0',
   })

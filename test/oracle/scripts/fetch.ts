@@ -6,7 +6,7 @@ import {
   produceTo,
   WITHOUT_RETENTION,
 } from '../../support/requests/fixtures.js'
-import type { AskOptions, Body, Conversation } from '../../support/requests/session.js'
+import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
 /** Fetch in every version, its sizes, its waits and its sessions. */
@@ -57,100 +57,109 @@ export function fetchBody(
   }
 }
 
-async function eachVersion(t: Conversation, version: number): Promise<void> {
+async function eachVersion(t: Session, version: number): Promise<void> {
   const name = topicName('fetch', version)
   const topicId = await createTopic(t, name, 2)
   await produceTo(t, name, batchOf(['one', 'two', 'three']))
   await produceTo(t, name, batchOf(['four', 'five']))
   const topic = version >= 13 ? { topicId } : { topic: name }
   const unknown = version >= 13 ? { topicId: NO_TOPIC_ID } : { topic: `${name}-no` }
-  const ask = (label: string, wanted: readonly Wanted[], more: object = {}, of: object = topic) =>
-    t.ask(label, ApiKey.Fetch, version, fetchBody(version, of, wanted, more))
-  await ask('from the start', [{}])
-  await ask('from within a batch', [{ fetchOffset: 1 }])
-  await ask('the second batch', [{ fetchOffset: 3 }])
-  await ask('at the end', [{ fetchOffset: 5 }])
-  await ask('past the end', [{ fetchOffset: 6 }])
-  await ask('before the start', [{ fetchOffset: -1 }])
-  await ask('an empty partition', [{ partition: 1 }])
-  await ask('an unknown partition', [{ partition: 9 }])
-  await ask('an unknown topic', [{}], {}, unknown)
-  await ask('both partitions', [{}, { partition: 1 }])
-  await ask('read committed', [{}], { isolationLevel: 1 })
-  await ask('an error with read committed', [{ fetchOffset: 9 }], { isolationLevel: 1 })
-  await ask('an isolation level that is none', [{}], { isolationLevel: 2 })
-  await ask('no topics', [], { topics: [] })
-  await ask('an error between others', [{ partition: 9 }, {}, { partition: 8 }, { partition: 1 }])
-  await ask('a partition twice', [{}, { partition: 1 }, { fetchOffset: 3 }])
-  await ask('a negative size', [{ partitionMaxBytes: -1 }])
-  await ask('a negative size at the end', [{ partitionMaxBytes: -1, fetchOffset: 5 }])
-  await ask('a negative size of all', [{}, { partition: 1 }], { maxBytes: -1 })
-  await ask('nothing wanted', [{}], { minBytes: -1, maxWaitMs: 10_000 })
-  await ask('a giant offset', [{ fetchOffset: Number.MAX_SAFE_INTEGER }])
+  const request = (
+    label: string,
+    wanted: readonly Wanted[],
+    more: object = {},
+    of: object = topic,
+  ) => t.request(label, ApiKey.Fetch, version, fetchBody(version, of, wanted, more))
+  await request('from the start', [{}])
+  await request('from within a batch', [{ fetchOffset: 1 }])
+  await request('the second batch', [{ fetchOffset: 3 }])
+  await request('at the end', [{ fetchOffset: 5 }])
+  await request('past the end', [{ fetchOffset: 6 }])
+  await request('before the start', [{ fetchOffset: -1 }])
+  await request('an empty partition', [{ partition: 1 }])
+  await request('an unknown partition', [{ partition: 9 }])
+  await request('an unknown topic', [{}], {}, unknown)
+  await request('both partitions', [{}, { partition: 1 }])
+  await request('read committed', [{}], { isolationLevel: 1 })
+  await request('an error with read committed', [{ fetchOffset: 9 }], { isolationLevel: 1 })
+  await request('an isolation level that is none', [{}], { isolationLevel: 2 })
+  await request('no topics', [], { topics: [] })
+  await request('an error between others', [
+    { partition: 9 },
+    {},
+    { partition: 8 },
+    { partition: 1 },
+  ])
+  await request('a partition twice', [{}, { partition: 1 }, { fetchOffset: 3 }])
+  await request('a negative size', [{ partitionMaxBytes: -1 }])
+  await request('a negative size at the end', [{ partitionMaxBytes: -1, fetchOffset: 5 }])
+  await request('a negative size of all', [{}, { partition: 1 }], { maxBytes: -1 })
+  await request('nothing wanted', [{}], { minBytes: -1, maxWaitMs: 10_000 })
+  await request('a giant offset', [{ fetchOffset: Number.MAX_SAFE_INTEGER }])
   for (const replicaId of [-3, -2, 0, 5]) {
     const who = version < 15 ? { replicaId } : { replicaState: { replicaId, replicaEpoch: -1 } }
-    await ask(`replica ${replicaId}`, [{}], who)
-    await ask(`replica ${replicaId} of an unknown partition`, [{ partition: 9 }], who)
+    await request(`replica ${replicaId}`, [{}], who)
+    await request(`replica ${replicaId} of an unknown partition`, [{ partition: 9 }], who)
     if (version >= 9)
-      await ask(`replica ${replicaId} with an epoch`, [{ currentLeaderEpoch: 0 }], who)
+      await request(`replica ${replicaId} with an epoch`, [{ currentLeaderEpoch: 0 }], who)
   }
   if (version >= 9) {
-    await ask('the right epoch', [{ currentLeaderEpoch: 0 }])
-    await ask('an epoch to come', [{ currentLeaderEpoch: 5 }])
-    await ask('a negative epoch', [{ currentLeaderEpoch: -7 }])
+    await request('the right epoch', [{ currentLeaderEpoch: 0 }])
+    await request('an epoch to come', [{ currentLeaderEpoch: 5 }])
+    await request('a negative epoch', [{ currentLeaderEpoch: -7 }])
   }
   if (version >= 12) {
-    await ask('a last epoch that is known', [{ fetchOffset: 3, lastFetchedEpoch: 0 }])
-    await ask('a last epoch to come', [{ fetchOffset: 3, lastFetchedEpoch: 4 }])
-    await ask('a last epoch that ended before', [{ fetchOffset: 9, lastFetchedEpoch: 0 }])
+    await request('a last epoch that is known', [{ fetchOffset: 3, lastFetchedEpoch: 0 }])
+    await request('a last epoch to come', [{ fetchOffset: 3, lastFetchedEpoch: 4 }])
+    await request('a last epoch that ended before', [{ fetchOffset: 9, lastFetchedEpoch: 0 }])
     const parted = [{ fetchOffset: 9, lastFetchedEpoch: 0 }]
-    await ask('a last epoch that ended before, read committed', parted, { isolationLevel: 1 })
-    await ask('a negative last epoch', [{ fetchOffset: 3, lastFetchedEpoch: -7 }])
+    await request('a last epoch that ended before, read committed', parted, { isolationLevel: 1 })
+    await request('a negative last epoch', [{ fetchOffset: 3, lastFetchedEpoch: -7 }])
   }
 }
 
-async function sizes(t: Conversation): Promise<void> {
+async function sizes(t: Session): Promise<void> {
   const topicId = await createTopic(t, 'sizes', 2)
   for (const partition of [0, 1]) {
     for (let i = 0; i < 3; i++) await produceTo(t, 'sizes', batchOf(['x'.repeat(500)]), partition)
   }
-  const ask = (label: string, wanted: readonly Wanted[], more: object = {}) =>
-    t.ask(label, ApiKey.Fetch, 17, fetchBody(17, { topicId }, wanted, more))
+  const request = (label: string, wanted: readonly Wanted[], more: object = {}) =>
+    t.request(label, ApiKey.Fetch, 17, fetchBody(17, { topicId }, wanted, more))
   for (const bytes of [0, 1, 100, 580, 700, 1200, 1500]) {
     const limit = { partitionMaxBytes: bytes }
-    await ask(`at most ${bytes} bytes a partition`, [limit, { partition: 1, ...limit }])
-    await ask(`at most ${bytes} bytes`, [{}, { partition: 1 }], { maxBytes: bytes })
+    await request(`at most ${bytes} bytes a partition`, [limit, { partition: 1, ...limit }])
+    await request(`at most ${bytes} bytes`, [{}, { partition: 1 }], { maxBytes: bytes })
     const committed = { maxBytes: bytes, isolationLevel: 1 }
-    await ask(`at most ${bytes} committed bytes`, [{}, { partition: 1 }], committed)
+    await request(`at most ${bytes} committed bytes`, [{}, { partition: 1 }], committed)
   }
-  await ask('a long wait that is satisfied', [{}], { maxWaitMs: 10_000, minBytes: 1000 })
-  await ask('a short wait for more than there is', [{}], { maxWaitMs: 100, minBytes: 100_000 })
-  await ask('a wait at the end', [{ fetchOffset: 3 }], { maxWaitMs: 100 })
+  await request('a long wait that is satisfied', [{}], { maxWaitMs: 10_000, minBytes: 1000 })
+  await request('a short wait for more than there is', [{}], { maxWaitMs: 100, minBytes: 100_000 })
+  await request('a wait at the end', [{ fetchOffset: 3 }], { maxWaitMs: 100 })
 }
 
-async function sessions(t: Conversation): Promise<void> {
+async function sessions(t: Session): Promise<void> {
   const topicId = await createTopic(t, 'sessions', 3)
   await produceTo(t, 'sessions', batchOf(['one']))
   const all = [{}, { partition: 1 }, { partition: 2 }]
-  const ask = (label: string, wanted: readonly Wanted[], more: object) =>
-    t.ask(label, ApiKey.Fetch, 17, fetchBody(17, { topicId }, wanted, more))
-  const { sessionId } = await ask('a full fetch', all, { sessionId: 0, sessionEpoch: 0 })
+  const request = (label: string, wanted: readonly Wanted[], more: object) =>
+    t.request(label, ApiKey.Fetch, 17, fetchBody(17, { topicId }, wanted, more))
+  const { sessionId } = await request('a full fetch', all, { sessionId: 0, sessionEpoch: 0 })
   const none = { topics: [] }
-  await ask('nothing new but what was not taken', [], { ...none, sessionId, sessionEpoch: 1 })
-  await ask('moved on', [{ fetchOffset: 1 }], { sessionId, sessionEpoch: 2 })
-  await ask('nothing', [], { ...none, sessionId, sessionEpoch: 3 })
+  await request('nothing new but what was not taken', [], { ...none, sessionId, sessionEpoch: 1 })
+  await request('moved on', [{ fetchOffset: 1 }], { sessionId, sessionEpoch: 2 })
+  await request('nothing', [], { ...none, sessionId, sessionEpoch: 3 })
   await produceTo(t, 'sessions', batchOf(['two']), 1)
-  await ask('another partition', [], { ...none, sessionId, sessionEpoch: 4 })
-  await ask('an epoch again', [], { ...none, sessionId, sessionEpoch: 4 })
-  await ask('an epoch skipped', [], { ...none, sessionId, sessionEpoch: 9 })
-  await ask('forgotten', [], {
+  await request('another partition', [], { ...none, sessionId, sessionEpoch: 4 })
+  await request('an epoch again', [], { ...none, sessionId, sessionEpoch: 4 })
+  await request('an epoch skipped', [], { ...none, sessionId, sessionEpoch: 9 })
+  await request('forgotten', [], {
     ...none,
     sessionId,
     sessionEpoch: 5,
     forgottenTopicsData: [{ topicId, partitions: [1] }],
   })
-  await ask('an unknown session', [], { ...none, sessionId: 12345, sessionEpoch: 1 })
-  await ask('an unknown topic in it', [], {
+  await request('an unknown session', [], { ...none, sessionId: 12345, sessionEpoch: 1 })
+  await request('an unknown topic in it', [], {
     topics: [
       {
         topicId: NO_TOPIC_ID,
@@ -160,44 +169,44 @@ async function sessions(t: Conversation): Promise<void> {
     sessionId,
     sessionEpoch: 6,
   })
-  await ask('closed', [], { ...none, sessionId, sessionEpoch: -1 })
-  await ask('after it was closed', [], { ...none, sessionId, sessionEpoch: 7 })
+  await request('closed', [], { ...none, sessionId, sessionEpoch: -1 })
+  await request('after it was closed', [], { ...none, sessionId, sessionEpoch: 7 })
   await sessionRules(t, topicId)
 }
 
-async function sessionRules(t: Conversation, topicId: string): Promise<void> {
+async function sessionRules(t: Session, topicId: string): Promise<void> {
   const all = [{}, { partition: 1 }, { partition: 2 }]
   const send = (version: number, label: string, wanted: readonly Wanted[], more: object) => {
     const topic = version >= 13 ? { topicId } : { topic: 'sessions' }
-    return t.ask(label, ApiKey.Fetch, version, fetchBody(version, topic, wanted, more))
+    return t.request(label, ApiKey.Fetch, version, fetchBody(version, topic, wanted, more))
   }
-  const ask = (label: string, wanted: readonly Wanted[], more: object) =>
+  const request = (label: string, wanted: readonly Wanted[], more: object) =>
     send(17, label, wanted, more)
   const none = { topics: [] }
   await produceTo(t, 'sessions', batchOf(['three']), 2)
-  await ask('without partitions', [], { ...none, sessionEpoch: 0 })
-  const first = await ask('a session with an error', [{ partition: 9 }, ...all], {
+  await request('without partitions', [], { ...none, sessionEpoch: 0 })
+  const first = await request('a session with an error', [{ partition: 9 }, ...all], {
     sessionEpoch: 0,
   })
   let sessionId: number = first.sessionId
-  await ask('limited', [], { ...none, sessionId, sessionEpoch: 1, maxBytes: 1 })
-  await ask('limited again', [], { ...none, sessionId, sessionEpoch: 2, maxBytes: 1 })
-  await ask('limited once more', [], { ...none, sessionId, sessionEpoch: 3, maxBytes: 1 })
+  await request('limited', [], { ...none, sessionId, sessionEpoch: 1, maxBytes: 1 })
+  await request('limited again', [], { ...none, sessionId, sessionEpoch: 2, maxBytes: 1 })
+  await request('limited once more', [], { ...none, sessionId, sessionEpoch: 3, maxBytes: 1 })
   await send(12, 'by name', [], { ...none, sessionId, sessionEpoch: 4 })
-  await ask('a giant epoch', [], { ...none, sessionId, sessionEpoch: 0x7fffffff })
-  await ask('a negative epoch', [], { ...none, sessionId, sessionEpoch: -2 })
-  const second = await ask('instead of another', all, { sessionId, sessionEpoch: 0 })
-  await ask('the one before', [], { ...none, sessionId, sessionEpoch: 4 })
+  await request('a giant epoch', [], { ...none, sessionId, sessionEpoch: 0x7fffffff })
+  await request('a negative epoch', [], { ...none, sessionId, sessionEpoch: -2 })
+  const second = await request('instead of another', all, { sessionId, sessionEpoch: 0 })
+  await request('the one before', [], { ...none, sessionId, sessionEpoch: 4 })
   sessionId = second.sessionId
-  await ask('all forgotten', [{ partition: 1, fetchOffset: 1 }], {
+  await request('all forgotten', [{ partition: 1, fetchOffset: 1 }], {
     sessionId,
     sessionEpoch: 1,
     forgottenTopicsData: [{ topicId, partitions: [0, 1, 2] }],
   })
-  await ask('after all was forgotten', [], { ...none, sessionId, sessionEpoch: 2 })
+  await request('after all was forgotten', [], { ...none, sessionId, sessionEpoch: 2 })
   const named = await send(12, 'named', all, { sessionEpoch: 0 })
   sessionId = named.sessionId
-  await ask('by id', [], { ...none, sessionId, sessionEpoch: 1 })
+  await request('by id', [], { ...none, sessionId, sessionEpoch: 1 })
   await send(7, 'by name again', [], { ...none, sessionId, sessionEpoch: 1 })
   await send(11, 'forgotten by name', [], {
     ...none,
@@ -208,40 +217,47 @@ async function sessionRules(t: Conversation, topicId: string): Promise<void> {
 }
 
 /** Tests where a fetch starts and ends in a log of many small segments. */
-async function segments(t: Conversation): Promise<void> {
+async function segments(t: Session): Promise<void> {
   const topicId = await createTopic(t, 'segments', 1, { 'internal.segment.bytes': '500' })
   for (let i = 0; i < 12; i++) {
     await produceTo(t, 'segments', batchOf(['x'.repeat(20 * (i % 5)), 'y', 'z']))
   }
-  const ask = (label: string, wanted: Wanted) =>
-    t.ask(label, ApiKey.Fetch, 17, fetchBody(17, { topicId }, [wanted]))
+  const request = (label: string, wanted: Wanted) =>
+    t.request(label, ApiKey.Fetch, 17, fetchBody(17, { topicId }, [wanted]))
   for (const fetchOffset of [0, 4, 7, 13, 23, 24, 35]) {
     for (const partitionMaxBytes of [1, 130, 600]) {
       const label = `from ${fetchOffset} at most ${partitionMaxBytes} bytes`
-      await ask(label, { fetchOffset, partitionMaxBytes })
+      await request(label, { fetchOffset, partitionMaxBytes })
     }
   }
-  await t.quietly(ApiKey.DeleteRecords, 2, {
+  await t.requestUnrecorded(ApiKey.DeleteRecords, 2, {
     topics: [{ name: 'segments', partitions: [{ partitionIndex: 0, offset: 10 }] }],
     timeoutMs: 10_000,
   })
-  for (const fetchOffset of [9, 10, 11, 12]) await ask(`left from ${fetchOffset}`, { fetchOffset })
+  for (const fetchOffset of [9, 10, 11, 12])
+    await request(`left from ${fetchOffset}`, { fetchOffset })
 }
 
-async function waits(t: Conversation): Promise<void> {
+async function waits(t: Session): Promise<void> {
   const topicId = await createTopic(t, 'waits', 2)
-  const ask = (label: string, wanted: readonly Wanted[], more: object, options: AskOptions = {}) =>
-    t.ask(label, ApiKey.Fetch, 17, fetchBody(17, { topicId }, wanted, more), options)
+  const request = (
+    label: string,
+    wanted: readonly Wanted[],
+    more: object,
+    options: RequestOptions = {},
+  ) => t.request(label, ApiKey.Fetch, 17, fetchBody(17, { topicId }, wanted, more), options)
   const patient = { maxWaitMs: 30_000, minBytes: 1 }
   const both = [{}, { partition: 1 }]
-  const waiting = ask('a wait that a batch ends', both, patient, { on: 'patient' })
+  const waiting = request('a wait that a batch ends', both, patient, { on: 'patient' })
   await produceTo(t, 'waits', batchOf(['one']), 1)
   await waiting
-  const { sessionId } = await ask('a session', both, { sessionEpoch: 0 })
+  const { sessionId } = await request('a session', both, { sessionEpoch: 0 })
   const end = [{ partition: 1, fetchOffset: 1 }]
   const session = { ...patient, sessionId, sessionEpoch: 1 }
-  const overtaken = ask('a wait whose session goes on without it', end, session, { on: 'patient' })
-  await ask('meanwhile', [], { topics: [], sessionId, sessionEpoch: 2 }, { until: hasNoError })
+  const overtaken = request('a wait whose session goes on without it', end, session, {
+    on: 'patient',
+  })
+  await request('meanwhile', [], { topics: [], sessionId, sessionEpoch: 2 }, { until: hasNoError })
   await produceTo(t, 'waits', batchOf(['two']), 1)
   await overtaken
 }
@@ -250,24 +266,24 @@ async function waits(t: Conversation): Promise<void> {
 const hasNoError = (body: Body): boolean => body.errorCode === 0
 
 /** Tests a session whose topic is deleted and recreated. */
-async function changingTopics(t: Conversation, version: number): Promise<void> {
+async function changingTopics(t: Session, version: number): Promise<void> {
   const name = topicName('changing', version)
   const topicId = await createTopic(t, name)
   await produceTo(t, name, batchOf(['one']))
   const topic = version >= 13 ? { topicId } : { topic: name }
-  const ask = (label: string, wanted: readonly Wanted[], more: object) =>
-    t.ask(label, ApiKey.Fetch, version, fetchBody(version, topic, wanted, more))
-  const { sessionId } = await ask('a topic', [{}], { sessionId: 0, sessionEpoch: 0 })
-  await t.quietly(ApiKey.DeleteTopics, 5, { topicNames: [name], timeoutMs: 10_000 })
+  const request = (label: string, wanted: readonly Wanted[], more: object) =>
+    t.request(label, ApiKey.Fetch, version, fetchBody(version, topic, wanted, more))
+  const { sessionId } = await request('a topic', [{}], { sessionId: 0, sessionEpoch: 0 })
+  await t.requestUnrecorded(ApiKey.DeleteTopics, 5, { topicNames: [name], timeoutMs: 10_000 })
   const list = {
     replicaId: -1,
     topics: [{ name, partitions: [{ partitionIndex: 0, timestamp: -1n }] }],
   }
-  await t.quietly(ApiKey.ListOffsets, 1, list, {
+  await t.requestUnrecorded(ApiKey.ListOffsets, 1, list, {
     until: ({ topics }) => topics[0].partitions[0].errorCode === 3,
   })
-  await ask('a deleted topic', [], { topics: [], sessionId, sessionEpoch: 1 })
+  await request('a deleted topic', [], { topics: [], sessionId, sessionEpoch: 1 })
   await createTopic(t, name)
-  await ask('another topic of that name', [], { topics: [], sessionId, sessionEpoch: 2 })
-  await ask('it again', [{}], { sessionId, sessionEpoch: 3 })
+  await request('another topic of that name', [], { topics: [], sessionId, sessionEpoch: 2 })
+  await request('it again', [{}], { sessionId, sessionEpoch: 3 })
 }

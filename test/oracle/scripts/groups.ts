@@ -8,7 +8,7 @@ import {
   PROTOCOL_METADATA,
   syncBody,
 } from '../../support/requests/group-requests.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
 /** Classic groups: joining, syncing, heartbeats, leaving, static members, descriptions. */
@@ -28,47 +28,47 @@ export const groups: Script = {
   },
 }
 
-async function refusedJoins(t: Conversation, version: number): Promise<void> {
+async function refusedJoins(t: Session, version: number): Promise<void> {
   const group = topicName('refused', version)
-  const ask = (label: string, more: object) =>
-    t.ask(label, ApiKey.JoinGroup, version, joinBody(group, more))
-  await t.ask('an empty group id', ApiKey.JoinGroup, version, joinBody(''))
-  await ask('a session too short', { sessionTimeoutMs: 1 })
-  await ask('a session too long', { sessionTimeoutMs: 100_000_000 })
-  await ask('an unknown member', { memberId: 'nobody' })
-  await ask('no protocols', { protocols: [] })
-  await ask('no protocol type', { protocolType: '' })
+  const request = (label: string, more: object) =>
+    t.request(label, ApiKey.JoinGroup, version, joinBody(group, more))
+  await t.request('an empty group id', ApiKey.JoinGroup, version, joinBody(''))
+  await request('a session too short', { sessionTimeoutMs: 1 })
+  await request('a session too long', { sessionTimeoutMs: 100_000_000 })
+  await request('an unknown member', { memberId: 'nobody' })
+  await request('no protocols', { protocols: [] })
+  await request('no protocol type', { protocolType: '' })
   if (version >= 5) {
-    await ask('an empty instance id', { groupInstanceId: '' })
-    await ask('a bad instance id', { groupId: `${group}-bad`, groupInstanceId: 'a b' })
-    await ask('an unknown static member', { groupInstanceId: 'i', memberId: 'nobody' })
+    await request('an empty instance id', { groupInstanceId: '' })
+    await request('a bad instance id', { groupId: `${group}-bad`, groupInstanceId: 'a b' })
+    await request('an unknown static member', { groupInstanceId: 'i', memberId: 'nobody' })
   }
 }
 
-async function oneMember(t: Conversation, version: number): Promise<void> {
+async function oneMember(t: Session, version: number): Promise<void> {
   const groupId = topicName('one', version)
   const joined = await join(t, version, groupId)
   const { memberId, generationId } = joined
-  await t.ask(
+  await t.request(
     'another protocol type',
     ApiKey.JoinGroup,
     version,
     joinBody(groupId, { protocolType: 'connect' }),
   )
-  await t.ask(
+  await t.request(
     'no common protocol',
     ApiKey.JoinGroup,
     version,
     joinBody(groupId, { protocols: [{ name: 'other', metadata: PROTOCOL_METADATA }] }),
   )
   for (const v of versionsOf(ApiKey.SyncGroup)) await refusedSyncs(t, v, groupId, joined)
-  await t.ask('heartbeat before sync', ApiKey.Heartbeat, 4, { groupId, memberId, generationId })
+  await t.request('heartbeat before sync', ApiKey.Heartbeat, 4, { groupId, memberId, generationId })
   const syncVersion = Math.min(version, 5)
-  await t.ask('sync', ApiKey.SyncGroup, syncVersion, syncBody(groupId, joined))
-  await t.ask('sync again', ApiKey.SyncGroup, syncVersion, syncBody(groupId, joined))
+  await t.request('sync', ApiKey.SyncGroup, syncVersion, syncBody(groupId, joined))
+  await t.request('sync again', ApiKey.SyncGroup, syncVersion, syncBody(groupId, joined))
   for (const v of versionsOf(ApiKey.Heartbeat)) {
     const beat = (label: string, more: object) =>
-      t.ask(label, ApiKey.Heartbeat, v, { groupId, memberId, generationId, ...more })
+      t.request(label, ApiKey.Heartbeat, v, { groupId, memberId, generationId, ...more })
     await beat('heartbeat', {})
     await beat('heartbeat of another generation', { generationId: generationId + 1 })
     await beat('heartbeat of an unknown member', { memberId: 'nobody' })
@@ -76,46 +76,46 @@ async function oneMember(t: Conversation, version: number): Promise<void> {
     await beat('heartbeat to an empty group id', { groupId: '' })
     if (v >= 3) await beat('heartbeat of an unknown instance', { groupInstanceId: 'nobody' })
   }
-  await t.ask('rejoin', ApiKey.JoinGroup, version, joinBody(groupId, { memberId }))
+  await t.request('rejoin', ApiKey.JoinGroup, version, joinBody(groupId, { memberId }))
   await leave(t, Math.min(version, 5), groupId, memberId)
 }
 
 async function refusedSyncs(
-  t: Conversation,
+  t: Session,
   version: number,
   groupId: string,
   joined: Body,
 ): Promise<void> {
-  const ask = (label: string, more: object) =>
-    t.ask(label, ApiKey.SyncGroup, version, syncBody(groupId, joined, more))
-  await ask('sync of another generation', { generationId: 77 })
-  await ask('sync of an unknown member', { memberId: 'nobody' })
-  await ask('sync to an unknown group', { groupId: `${groupId}-no` })
-  if (version >= 3) await ask('sync of an unknown instance', { groupInstanceId: 'nobody' })
+  const request = (label: string, more: object) =>
+    t.request(label, ApiKey.SyncGroup, version, syncBody(groupId, joined, more))
+  await request('sync of another generation', { generationId: 77 })
+  await request('sync of an unknown member', { memberId: 'nobody' })
+  await request('sync to an unknown group', { groupId: `${groupId}-no` })
+  if (version >= 3) await request('sync of an unknown instance', { groupInstanceId: 'nobody' })
   if (version >= 5) {
-    await ask('sync with another protocol', { protocolName: 'roundrobin' })
-    await ask('sync with another protocol type', { protocolType: 'connect' })
-    await ask('sync with no protocol', { protocolName: null })
+    await request('sync with another protocol', { protocolName: 'roundrobin' })
+    await request('sync with another protocol type', { protocolType: 'connect' })
+    await request('sync with no protocol', { protocolName: null })
   }
 }
 
 async function leave(
-  t: Conversation,
+  t: Session,
   version: number,
   groupId: string,
   memberId: string,
 ): Promise<void> {
   const body = (id: string) =>
     version >= 3 ? { groupId, members: [{ memberId: id }] } : { groupId, memberId: id }
-  await t.ask('leave of an unknown member', ApiKey.LeaveGroup, version, body('nobody'))
-  await t.ask('leave', ApiKey.LeaveGroup, version, body(memberId))
-  await t.ask('leave again', ApiKey.LeaveGroup, version, body(memberId))
-  await t.ask('leave of an unknown group', ApiKey.LeaveGroup, version, {
+  await t.request('leave of an unknown member', ApiKey.LeaveGroup, version, body('nobody'))
+  await t.request('leave', ApiKey.LeaveGroup, version, body(memberId))
+  await t.request('leave again', ApiKey.LeaveGroup, version, body(memberId))
+  await t.request('leave of an unknown group', ApiKey.LeaveGroup, version, {
     ...body(memberId),
     groupId: `${groupId}-no`,
   })
   if (version < 3) return
-  await t.ask('leave of unknown members of an unknown group', ApiKey.LeaveGroup, version, {
+  await t.request('leave of unknown members of an unknown group', ApiKey.LeaveGroup, version, {
     groupId: `${groupId}-no`,
     members: [
       { memberId: '', groupInstanceId: 'i' },
@@ -125,12 +125,17 @@ async function leave(
   })
 }
 
-async function staticMember(t: Conversation): Promise<void> {
+async function staticMember(t: Session): Promise<void> {
   const groupId = 'static'
   const groupInstanceId = 'instance-1'
-  const joined = await t.ask('static', ApiKey.JoinGroup, 9, joinBody(groupId, { groupInstanceId }))
-  await t.ask('static', ApiKey.SyncGroup, 5, syncBody(groupId, joined, { groupInstanceId }))
-  const again = await t.ask(
+  const joined = await t.request(
+    'static',
+    ApiKey.JoinGroup,
+    9,
+    joinBody(groupId, { groupInstanceId }),
+  )
+  await t.request('static', ApiKey.SyncGroup, 5, syncBody(groupId, joined, { groupInstanceId }))
+  const again = await t.request(
     'restarted',
     ApiKey.JoinGroup,
     9,
@@ -142,23 +147,23 @@ async function staticMember(t: Conversation): Promise<void> {
     memberId: joined.memberId,
     generationId: joined.generationId,
   }
-  await t.ask('fenced', ApiKey.Heartbeat, 4, asOld)
-  await t.ask('fenced', ApiKey.JoinGroup, 9, joinBody(groupId, asOld))
-  await t.ask('fenced', ApiKey.SyncGroup, 5, syncBody(groupId, joined, { groupInstanceId }))
-  await t.ask('fenced', ApiKey.OffsetCommit, 9, {
+  await t.request('fenced', ApiKey.Heartbeat, 4, asOld)
+  await t.request('fenced', ApiKey.JoinGroup, 9, joinBody(groupId, asOld))
+  await t.request('fenced', ApiKey.SyncGroup, 5, syncBody(groupId, joined, { groupInstanceId }))
+  await t.request('fenced', ApiKey.OffsetCommit, 9, {
     groupId,
     groupInstanceId,
     memberId: joined.memberId,
     generationIdOrMemberEpoch: joined.generationId,
     topics: [],
   })
-  await t.ask('the new one', ApiKey.SyncGroup, 5, syncBody(groupId, again, { groupInstanceId }))
-  await t.ask('described', ApiKey.DescribeGroups, 6, { groups: [groupId] })
-  await t.ask('fenced', ApiKey.LeaveGroup, 5, {
+  await t.request('the new one', ApiKey.SyncGroup, 5, syncBody(groupId, again, { groupInstanceId }))
+  await t.request('described', ApiKey.DescribeGroups, 6, { groups: [groupId] })
+  await t.request('fenced', ApiKey.LeaveGroup, 5, {
     groupId,
     members: [{ memberId: joined.memberId, groupInstanceId }],
   })
-  await t.ask('by instance id', ApiKey.LeaveGroup, 5, {
+  await t.request('by instance id', ApiKey.LeaveGroup, 5, {
     groupId,
     members: [
       { memberId: '', groupInstanceId, reason: 'done' },
@@ -168,10 +173,10 @@ async function staticMember(t: Conversation): Promise<void> {
 }
 
 /** Protocols are counted; one that is named twice makes Kafka's count wrong, and nobody is answered. */
-async function protocolTwice(t: Conversation): Promise<void> {
+async function protocolTwice(t: Session): Promise<void> {
   const protocol = { name: 'range', metadata: PROTOCOL_METADATA }
   const body = joinBody('protocol-twice', { protocols: [protocol, protocol] })
-  await t.ask('a protocol twice', ApiKey.JoinGroup, 3, body, {
+  await t.request('a protocol twice', ApiKey.JoinGroup, 3, body, {
     on: 'protocol twice',
     timeoutMs: 2_000,
     deviation: 'unanswered-requests',
@@ -179,44 +184,53 @@ async function protocolTwice(t: Conversation): Promise<void> {
 }
 
 /** A member id that was given to a dynamic member is used by a static one. */
-async function pendingStatic(t: Conversation): Promise<void> {
+async function pendingStatic(t: Session): Promise<void> {
   const groupId = 'pending-static'
-  const { memberId } = await t.ask('pending', ApiKey.JoinGroup, 9, joinBody(groupId))
+  const { memberId } = await t.request('pending', ApiKey.JoinGroup, 9, joinBody(groupId))
   const asStatic = joinBody(groupId, { memberId, groupInstanceId: 'i' })
   for (const version of [5, 9]) {
-    await t.ask('with an instance id', ApiKey.JoinGroup, version, asStatic)
+    await t.request('with an instance id', ApiKey.JoinGroup, version, asStatic)
   }
-  const joined = await t.ask('without', ApiKey.JoinGroup, 9, joinBody(groupId, { memberId }))
-  await t.ask('leave', ApiKey.LeaveGroup, 3, { groupId, members: [{ memberId: joined.memberId }] })
+  const joined = await t.request('without', ApiKey.JoinGroup, 9, joinBody(groupId, { memberId }))
+  await t.request('leave', ApiKey.LeaveGroup, 3, {
+    groupId,
+    members: [{ memberId: joined.memberId }],
+  })
 }
 
-async function twoMembers(t: Conversation): Promise<void> {
+async function twoMembers(t: Session): Promise<void> {
   const groupId = 'two'
   // What the second one says of itself differs, so that the order of the two can be told.
   const protocols = [{ name: 'range', metadata: OTHER_METADATA }]
   const first = await join(t, 9, groupId)
-  await t.ask('first', ApiKey.SyncGroup, 5, syncBody(groupId, first))
-  const required = await t.ask('second', ApiKey.JoinGroup, 9, joinBody(groupId, { protocols }), {
-    on: 'second',
-  })
+  await t.request('first', ApiKey.SyncGroup, 5, syncBody(groupId, first))
+  const required = await t.request(
+    'second',
+    ApiKey.JoinGroup,
+    9,
+    joinBody(groupId, { protocols }),
+    {
+      on: 'second',
+    },
+  )
   const joining = t
     .connection('second')
     .send(ApiKey.JoinGroup, 9, joinBody(groupId, { protocols, memberId: required.memberId }))
-  await t.quietly(
+  await t.requestUnrecorded(
     ApiKey.Heartbeat,
     4,
     { groupId, memberId: first.memberId, generationId: first.generationId },
     { until: (body) => body.errorCode === 27 },
   )
-  await t.ask('while it rebalances', ApiKey.SyncGroup, 5, syncBody(groupId, first))
-  await t.ask(
+  await t.request('while it rebalances', ApiKey.SyncGroup, 5, syncBody(groupId, first))
+  await t.request(
     'while it rebalances',
     ApiKey.DescribeGroups,
     6,
     { groups: [groupId] },
     { unordered: true },
   )
-  const leader = await t.ask(
+  const leader = await t.request(
     'leader',
     ApiKey.JoinGroup,
     9,
@@ -227,7 +241,7 @@ async function twoMembers(t: Conversation): Promise<void> {
   const syncing = t
     .connection('second')
     .send(ApiKey.SyncGroup, 5, syncBody(groupId, follower, { assignments: [] }))
-  await t.ask(
+  await t.request(
     'leader',
     ApiKey.SyncGroup,
     5,
@@ -239,8 +253,8 @@ async function twoMembers(t: Conversation): Promise<void> {
     }),
   )
   t.record('follower: SyncGroup', await syncing)
-  await t.ask('both', ApiKey.DescribeGroups, 6, { groups: [groupId] }, { unordered: true })
-  await t.ask('both', ApiKey.LeaveGroup, 5, {
+  await t.request('both', ApiKey.DescribeGroups, 6, { groups: [groupId] }, { unordered: true })
+  await t.request('both', ApiKey.LeaveGroup, 5, {
     groupId,
     members: [
       { memberId: first.memberId },
@@ -248,36 +262,36 @@ async function twoMembers(t: Conversation): Promise<void> {
       { memberId: required.memberId },
     ],
   })
-  await t.ask('empty', ApiKey.DescribeGroups, 6, { groups: [groupId] })
+  await t.request('empty', ApiKey.DescribeGroups, 6, { groups: [groupId] })
 }
 
-async function describe(t: Conversation, version: number): Promise<void> {
+async function describe(t: Session, version: number): Promise<void> {
   const groupId = topicName('described', version)
   const joined = await join(t, 4, groupId)
-  const ask = (label: string, groups: string[]) =>
-    t.ask(label, ApiKey.DescribeGroups, version, {
+  const request = (label: string, groups: string[]) =>
+    t.request(label, ApiKey.DescribeGroups, version, {
       groups,
       includeAuthorizedOperations: version >= 3,
     })
-  await ask('completing', [groupId])
-  await t.quietly(ApiKey.SyncGroup, 4, syncBody(groupId, joined))
-  await ask('stable', [groupId])
-  await ask('unknown', [`${groupId}-no`])
-  await ask('empty id', [''])
-  await ask('twice', [groupId, groupId])
-  await ask('none', [])
+  await request('completing', [groupId])
+  await t.requestUnrecorded(ApiKey.SyncGroup, 4, syncBody(groupId, joined))
+  await request('stable', [groupId])
+  await request('unknown', [`${groupId}-no`])
+  await request('empty id', [''])
+  await request('twice', [groupId, groupId])
+  await request('none', [])
 }
 
-async function list(t: Conversation, version: number): Promise<void> {
-  const ask = (label: string, body: object) =>
-    t.ask(label, ApiKey.ListGroups, version, body, { unordered: true })
-  await ask('all', {
+async function list(t: Session, version: number): Promise<void> {
+  const request = (label: string, body: object) =>
+    t.request(label, ApiKey.ListGroups, version, body, { unordered: true })
+  await request('all', {
     ...(version >= 4 && { statesFilter: [] }),
     ...(version >= 5 && { typesFilter: [] }),
   })
   if (version >= 4) {
     for (const state of ['Stable', 'stable', 'Empty', 'Dead', 'CompletingRebalance', 'nonsense']) {
-      await ask(`in state ${state}`, {
+      await request(`in state ${state}`, {
         statesFilter: [state],
         ...(version >= 5 && { typesFilter: [] }),
       })
@@ -285,20 +299,20 @@ async function list(t: Conversation, version: number): Promise<void> {
   }
   if (version >= 5) {
     for (const type of ['classic', 'Consumer', 'nonsense']) {
-      await ask(`of type ${type}`, { statesFilter: [], typesFilter: [type] })
+      await request(`of type ${type}`, { statesFilter: [], typesFilter: [type] })
     }
   }
 }
 
-async function remove(t: Conversation, version: number): Promise<void> {
+async function remove(t: Session, version: number): Promise<void> {
   const groupId = topicName('removed', version)
   const joined = await join(t, 4, groupId)
-  await t.quietly(ApiKey.SyncGroup, 4, syncBody(groupId, joined))
-  const ask = (label: string, groupsNames: string[]) =>
-    t.ask(label, ApiKey.DeleteGroups, version, { groupsNames }, { unordered: true })
-  await ask('with a member', [groupId])
-  await t.quietly(ApiKey.LeaveGroup, 2, { groupId, memberId: joined.memberId })
-  await ask('empty and unknown', [groupId, `${groupId}-no`])
-  await ask('again', [groupId])
-  await ask('an empty id', [''])
+  await t.requestUnrecorded(ApiKey.SyncGroup, 4, syncBody(groupId, joined))
+  const request = (label: string, groupsNames: string[]) =>
+    t.request(label, ApiKey.DeleteGroups, version, { groupsNames }, { unordered: true })
+  await request('with a member', [groupId])
+  await t.requestUnrecorded(ApiKey.LeaveGroup, 2, { groupId, memberId: joined.memberId })
+  await request('empty and unknown', [groupId, `${groupId}-no`])
+  await request('again', [groupId])
+  await request('an empty id', [''])
 }

@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 
 const HOSTS = [
@@ -23,19 +23,21 @@ export const latestLevels: Script = {
         ...{ resourceType: 2, resourceName: 'orders', resourcePatternType: 3 },
         ...{ principal: 'User:alice', host, operation: 3, permissionType: 3 },
       }))
-      await t.ask(`hosts at ${level}`, ApiKey.CreateAcls, 3, { creations })
+      await t.request(`hosts at ${level}`, ApiKey.CreateAcls, 3, { creations })
       for (const controllerId of [1, 99, -1]) {
-        await t.ask(`${controllerId} at ${level}`, ApiKey.UnregisterController, 0, { controllerId })
+        await t.request(`${controllerId} at ${level}`, ApiKey.UnregisterController, 0, {
+          controllerId,
+        })
       }
     }
   },
 }
 
-async function upgrade(t: Conversation, level: number): Promise<void> {
+async function upgrade(t: Session, level: number): Promise<void> {
   const featureUpdates = [{ feature: 'metadata.version', maxVersionLevel: level, upgradeType: 1 }]
-  await t.ask(`to ${level}`, ApiKey.UpdateFeatures, 2, { featureUpdates, timeoutMs: 10_000 })
+  await t.request(`to ${level}`, ApiKey.UpdateFeatures, 2, { featureUpdates, timeoutMs: 10_000 })
   const software = { clientSoftwareName: 'oracle', clientSoftwareVersion: '1.0' }
-  await t.quietly(ApiKey.ApiVersions, 4, software, {
+  await t.requestUnrecorded(ApiKey.ApiVersions, 4, software, {
     until: ({ finalizedFeatures }) =>
       finalizedFeatures.some((each: Body) => each.maxVersionLevel === level),
   })

@@ -12,7 +12,7 @@ import {
   prepareEveryGroup,
   WITHOUT_RETENTION,
 } from '../../support/requests/fixtures.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 import { createShared, FEW_COORDINATORS, prepareShares } from '../share-requests.js'
 
@@ -51,7 +51,7 @@ export const limits: Script = {
       count: 6000,
       assignments: null,
     }))
-    await t.ask(
+    await t.request(
       'too many',
       ApiKey.CreatePartitions,
       3,
@@ -61,13 +61,13 @@ export const limits: Script = {
   },
 }
 
-async function recordSizes(t: Conversation): Promise<void> {
+async function recordSizes(t: Session): Promise<void> {
   await createTopic(t, 'small', 1, { 'max.decompressed.message.bytes': '100' })
   for (const compression of [CompressionType.NONE, CompressionType.GZIP]) {
     for (const size of [80, 93, 94, 9000]) {
       const records = batchOf(['x'.repeat(80), 'x'.repeat(size)], { compression })
       const topicData = [{ name: 'small', partitionData: [{ index: 0, records }] }]
-      await t.ask(`${size} bytes, codec ${compression}`, ApiKey.Produce, 12, {
+      await t.request(`${size} bytes, codec ${compression}`, ApiKey.Produce, 12, {
         acks: -1,
         timeoutMs: 10_000,
         topicData,
@@ -76,22 +76,22 @@ async function recordSizes(t: Conversation): Promise<void> {
   }
 }
 
-async function groupConfigs(t: Conversation): Promise<void> {
+async function groupConfigs(t: Session): Promise<void> {
   const resource = { resourceType: GROUP, resourceName: 'configured' }
   for (const [name, value] of GROUP_CONFIGS) {
     const resources = [{ ...resource, configs: [{ name, configOperation: 0, value }] }]
-    await t.ask(`${name}=${value}`, ApiKey.IncrementalAlterConfigs, 1, {
+    await t.request(`${name}=${value}`, ApiKey.IncrementalAlterConfigs, 1, {
       resources,
       validateOnly: false,
     })
   }
   const body = { resources: [{ ...resource, configurationKeys: null }], includeSynonyms: true }
-  await t.ask('configured', ApiKey.DescribeConfigs, 4, body, {
+  await t.request('configured', ApiKey.DescribeConfigs, 4, body, {
     until: ({ results }) => results[0].configs.some(({ value }: Body) => value === 'dead'),
   })
 }
 
-async function fullGroup(t: Conversation): Promise<void> {
+async function fullGroup(t: Session): Promise<void> {
   const member = (memberId: string, instanceId: string) =>
     new Member(t, 'full', memberId, { instanceId, subscribedTopicNames: ['small'] })
   const [a, b] = [member('a', 'one'), member('b', 'two')]
@@ -106,7 +106,7 @@ async function fullGroup(t: Conversation): Promise<void> {
 }
 
 /** A share group reads new partitions of a known topic from their start. */
-async function addedPartitions(t: Conversation): Promise<void> {
+async function addedPartitions(t: Session): Promise<void> {
   const topicId = await createShared(t, 'grows')
   const heartbeat = {
     groupId: 'growing',
@@ -115,12 +115,12 @@ async function addedPartitions(t: Conversation): Promise<void> {
     subscribedTopicNames: ['grows'],
   }
   const assigned = (count: number) =>
-    t.quietly(ApiKey.ShareGroupHeartbeat, 1, heartbeat, {
+    t.requestUnrecorded(ApiKey.ShareGroupHeartbeat, 1, heartbeat, {
       until: ({ assignment }) => assignment?.topicPartitions[0]?.partitions.length === count,
     })
   await assigned(1)
   const grown = [{ name: 'grows', count: 2, assignments: null }]
-  await t.quietly(ApiKey.CreatePartitions, 3, {
+  await t.requestUnrecorded(ApiKey.CreatePartitions, 3, {
     topics: grown,
     timeoutMs: 10_000,
     validateOnly: false,
@@ -129,7 +129,7 @@ async function addedPartitions(t: Conversation): Promise<void> {
   const topics = [
     { topicId, partitions: [0, 1].map((partition) => ({ partition, leaderEpoch: 0 })) },
   ]
-  const { results } = await t.quietly(ApiKey.ReadShareGroupStateSummary, 1, {
+  const { results } = await t.requestUnrecorded(ApiKey.ReadShareGroupStateSummary, 1, {
     groupId: 'growing',
     topics,
   })

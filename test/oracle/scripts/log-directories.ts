@@ -1,6 +1,6 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { createTopic } from '../../support/requests/fixtures.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
 const LATEST_DESCRIBE = 4
@@ -19,61 +19,63 @@ export const logDirectories: Script = {
   },
 }
 
-async function alter(t: Conversation, version: number): Promise<void> {
+async function alter(t: Session, version: number): Promise<void> {
   const name = topicName('moved', version)
   await createTopic(t, name, 2)
   const [first, second] = await pathsOf(t)
-  const ask = (label: string, dirs: object[]) =>
-    t.ask(label, ApiKey.AlterReplicaLogDirs, version, { dirs }, { unordered: true })
+  const request = (label: string, dirs: object[]) =>
+    t.request(label, ApiKey.AlterReplicaLogDirs, version, { dirs }, { unordered: true })
   const to = (path: string, partitions = [0], topic = name): object => ({
     path,
     topics: [{ name: topic, partitions }],
   })
   const [{ path: home }] = await replicasOf(t, name, 0)
   const other = home === first ? second : first
-  await ask('where it is', [to(home)])
-  await ask('to another directory', [to(other)])
+  await request('where it is', [to(home)])
+  await request('to another directory', [to(other)])
   await arrival(t, name, 0, other)
-  await ask('and back', [to(home)])
+  await request('and back', [to(home)])
   await arrival(t, name, 0, home)
-  await ask('to a directory that is not there', [to('/none')])
-  await ask('to one that is none', [to('')])
-  await ask('to its path with a slash behind', [to(`${other}/`)])
-  await ask('a partition that is not there', [to(other, [2])])
-  await ask('a topic that is not there', [to(other, [0], `${name}-none`)])
-  await ask('a topic that is not there to a directory that is not either', [
+  await request('to a directory that is not there', [to('/none')])
+  await request('to one that is none', [to('')])
+  await request('to its path with a slash behind', [to(`${other}/`)])
+  await request('a partition that is not there', [to(other, [2])])
+  await request('a topic that is not there', [to(other, [0], `${name}-none`)])
+  await request('a topic that is not there to a directory that is not either', [
     to('/none', [0], `${name}-none`),
   ])
-  await ask('a topic with no name', [to(other, [0], '')])
-  await ask('a negative partition', [to(other, [-1])])
-  await ask('some good, some bad', [to(home, [0, 1, 2]), to('/none', [3])])
+  await request('a topic with no name', [to(other, [0], '')])
+  await request('a negative partition', [to(other, [-1])])
+  await request('some good, some bad', [to(home, [0, 1, 2]), to('/none', [3])])
   await arrival(t, name, 1, home)
-  await ask('one partition to two directories', [to('/none'), to(home)])
-  await ask('one partition to two directories, the bad one last', [to(home), to('/none')])
-  await ask('one partition twice', [to(home, [0, 0])])
-  await ask('a directory without topics', [{ path: home, topics: [] }])
-  await ask('a topic without partitions', [to(home, [])])
-  await ask('nothing', [])
+  await request('one partition to two directories', [to('/none'), to(home)])
+  await request('one partition to two directories, the bad one last', [to(home), to('/none')])
+  await request('one partition twice', [to(home, [0, 0])])
+  await request('a directory without topics', [{ path: home, topics: [] }])
+  await request('a topic without partitions', [to(home, [])])
+  await request('nothing', [])
   const long = 'n'.repeat(220 - `${version}`.length) + version
   await createTopic(t, long)
-  await ask('a topic whose name leaves no room', [to(other, [0], long)])
-  await ask('the same, to a directory that is not there', [to('/none', [0], long)])
+  await request('a topic whose name leaves no room', [to(other, [0], long)])
+  await request('the same, to a directory that is not there', [to('/none', [0], long)])
 }
 
-async function pathsOf(t: Conversation): Promise<readonly [string, string]> {
-  const { results } = await t.quietly(ApiKey.DescribeLogDirs, LATEST_DESCRIBE, { topics: [] })
+async function pathsOf(t: Session): Promise<readonly [string, string]> {
+  const { results } = await t.requestUnrecorded(ApiKey.DescribeLogDirs, LATEST_DESCRIBE, {
+    topics: [],
+  })
   const [first, second] = results.map(({ logDir }: Body) => logDir)
   return [first, second]
 }
 
 async function replicasOf(
-  t: Conversation,
+  t: Session,
   topic: string,
   partition: number,
 ): Promise<readonly [Replica, ...Replica[]]> {
   const topics = [{ topic, partitions: [partition] }]
-  const answer = await t.quietly(ApiKey.DescribeLogDirs, LATEST_DESCRIBE, { topics })
-  return replicasIn(answer) as [Replica, ...Replica[]]
+  const response = await t.requestUnrecorded(ApiKey.DescribeLogDirs, LATEST_DESCRIBE, { topics })
+  return replicasIn(response) as [Replica, ...Replica[]]
 }
 
 function replicasIn({ results }: Body): Replica[] {
@@ -85,16 +87,11 @@ function replicasIn({ results }: Body): Replica[] {
 }
 
 /** Waits until the partition is in that directory alone. */
-async function arrival(
-  t: Conversation,
-  topic: string,
-  partition: number,
-  path: string,
-): Promise<void> {
+async function arrival(t: Session, topic: string, partition: number, path: string): Promise<void> {
   const topics = [{ topic, partitions: [partition] }]
-  const until = (answer: Body) => {
-    const [replica, ...more] = replicasIn(answer)
+  const until = (response: Body) => {
+    const [replica, ...more] = replicasIn(response)
     return more.length === 0 && replica?.path === path && !replica.isFuture
   }
-  await t.quietly(ApiKey.DescribeLogDirs, LATEST_DESCRIBE, { topics }, { until })
+  await t.requestUnrecorded(ApiKey.DescribeLogDirs, LATEST_DESCRIBE, { topics }, { until })
 }

@@ -1,6 +1,6 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { createTopic, NO_TOPIC_ID, prepareGroups } from '../../support/requests/fixtures.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
 /** Committed offsets: commit, fetch and delete, by simple consumers and by members. */
@@ -31,31 +31,33 @@ function partition(partitionIndex: number, committedOffset: bigint, more: object
   return { partitionIndex, committedOffset, committedMetadata: 'note', ...more }
 }
 
-async function commit(t: Conversation, version: number, topicId: string): Promise<void> {
+async function commit(t: Session, version: number, topicId: string): Promise<void> {
   const groupId = topicName('commit', version)
   const named = version >= 10 ? { topicId } : { name: 'committed' }
   const unknown = version >= 10 ? { topicId: NO_TOPIC_ID } : { name: 'committed-no' }
-  const ask = (label: string, topics: object[], more: object = {}) =>
-    t.ask(label, ApiKey.OffsetCommit, version, commitBody(version, groupId, topics, more))
-  await ask('commit', [{ ...named, partitions: [partition(0, 42n), partition(1, 7n)] }])
-  await ask('a giant offset', [{ ...named, partitions: [partition(2, 2n ** 62n)] }])
-  await ask('a negative offset', [{ ...named, partitions: [partition(2, -5n)] }])
-  await ask('an unknown partition', [{ ...named, partitions: [partition(9, 1n)] }])
-  await ask('an unknown topic', [{ ...unknown, partitions: [partition(0, 1n)] }])
-  await ask('no metadata', [
+  const request = (label: string, topics: object[], more: object = {}) =>
+    t.request(label, ApiKey.OffsetCommit, version, commitBody(version, groupId, topics, more))
+  await request('commit', [{ ...named, partitions: [partition(0, 42n), partition(1, 7n)] }])
+  await request('a giant offset', [{ ...named, partitions: [partition(2, 2n ** 62n)] }])
+  await request('a negative offset', [{ ...named, partitions: [partition(2, -5n)] }])
+  await request('an unknown partition', [{ ...named, partitions: [partition(9, 1n)] }])
+  await request('an unknown topic', [{ ...unknown, partitions: [partition(0, 1n)] }])
+  await request('no metadata', [
     { ...named, partitions: [partition(0, 43n, { committedMetadata: null })] },
   ])
-  await ask('too much metadata', [
+  await request('too much metadata', [
     { ...named, partitions: [partition(0, 44n, { committedMetadata: 'x'.repeat(5000) })] },
   ])
-  await ask('nothing', [])
-  await ask('an unknown member', [{ ...named, partitions: [partition(0, 1n)] }], {
+  await request('nothing', [])
+  await request('an unknown member', [{ ...named, partitions: [partition(0, 1n)] }], {
     memberId: 'nobody',
     generationIdOrMemberEpoch: 1,
   })
-  await ask('an empty group id', [{ ...named, partitions: [partition(0, 1n)] }], { groupId: '' })
+  await request('an empty group id', [{ ...named, partitions: [partition(0, 1n)] }], {
+    groupId: '',
+  })
   if (version >= 7) {
-    await ask('an unknown instance', [{ ...named, partitions: [partition(0, 1n)] }], {
+    await request('an unknown instance', [{ ...named, partitions: [partition(0, 1n)] }], {
       groupInstanceId: 'nobody',
       memberId: 'nobody',
       generationIdOrMemberEpoch: 1,
@@ -63,27 +65,27 @@ async function commit(t: Conversation, version: number, topicId: string): Promis
   }
 }
 
-async function fetch(t: Conversation, version: number, topicId: string): Promise<void> {
+async function fetch(t: Session, version: number, topicId: string): Promise<void> {
   const groupId = topicName('commit', Math.max(2, Math.min(version, 9)))
   const named = version >= 10 ? { topicId } : { name: 'committed' }
   const unknown = version >= 10 ? { topicId: NO_TOPIC_ID } : { name: 'committed-no' }
-  const ask = (label: string, group: string, topics: object[] | null) =>
-    t.ask(
+  const request = (label: string, group: string, topics: object[] | null) =>
+    t.request(
       label,
       ApiKey.OffsetFetch,
       version,
       version >= 8 ? { groups: [{ groupId: group, topics }] } : { groupId: group, topics },
       { unordered: true },
     )
-  await ask('some', groupId, [{ ...named, partitionIndexes: [0, 1, 2, 9] }])
-  await ask('of an unknown topic', groupId, [{ ...unknown, partitionIndexes: [0] }])
-  await ask('none', groupId, [])
-  if (version >= 2) await ask('all', groupId, null)
-  await ask('of an unknown group', `${groupId}-no`, [{ ...named, partitionIndexes: [0] }])
-  if (version >= 2) await ask('all of an unknown group', `${groupId}-no`, null)
-  await ask('of an empty group id', '', [{ ...named, partitionIndexes: [0] }])
+  await request('some', groupId, [{ ...named, partitionIndexes: [0, 1, 2, 9] }])
+  await request('of an unknown topic', groupId, [{ ...unknown, partitionIndexes: [0] }])
+  await request('none', groupId, [])
+  if (version >= 2) await request('all', groupId, null)
+  await request('of an unknown group', `${groupId}-no`, [{ ...named, partitionIndexes: [0] }])
+  if (version >= 2) await request('all of an unknown group', `${groupId}-no`, null)
+  await request('of an empty group id', '', [{ ...named, partitionIndexes: [0] }])
   if (version >= 8) {
-    await t.ask(
+    await t.request(
       'of two groups',
       ApiKey.OffsetFetch,
       version,
@@ -98,7 +100,7 @@ async function fetch(t: Conversation, version: number, topicId: string): Promise
     )
   }
   if (version >= 9) {
-    await t.ask('as an unknown member', ApiKey.OffsetFetch, version, {
+    await t.request('as an unknown member', ApiKey.OffsetFetch, version, {
       groups: [
         {
           groupId,
@@ -111,12 +113,12 @@ async function fetch(t: Conversation, version: number, topicId: string): Promise
   }
 }
 
-async function asMember(t: Conversation): Promise<void> {
+async function asMember(t: Session): Promise<void> {
   const groupId = 'members-commit'
   const protocols = [
     { name: 'range', metadata: Buffer.from('000100000001000161ffffffff00000000', 'hex') },
   ]
-  const joined = await t.ask('member', ApiKey.JoinGroup, 3, {
+  const joined = await t.request('member', ApiKey.JoinGroup, 3, {
     groupId,
     sessionTimeoutMs: 30_000,
     rebalanceTimeoutMs: 30_000,
@@ -126,7 +128,7 @@ async function asMember(t: Conversation): Promise<void> {
   })
   const { memberId, generationId } = joined
   const commitAs = (label: string, more: object) =>
-    t.ask(
+    t.request(
       label,
       ApiKey.OffsetCommit,
       9,
@@ -137,12 +139,17 @@ async function asMember(t: Conversation): Promise<void> {
       }),
     )
   await commitAs('before the sync', {})
-  await t.ask('member', ApiKey.SyncGroup, 3, { groupId, memberId, generationId, assignments: [] })
+  await t.request('member', ApiKey.SyncGroup, 3, {
+    groupId,
+    memberId,
+    generationId,
+    assignments: [],
+  })
   await commitAs('as a member', {})
   await commitAs('of another generation', { generationIdOrMemberEpoch: generationId + 1 })
   await commitAs('of an unknown member', { memberId: 'nobody' })
   await commitAs('as a simple consumer', { memberId: '', generationIdOrMemberEpoch: -1 })
-  await t.quietly(ApiKey.LeaveGroup, 2, { groupId, memberId })
+  await t.requestUnrecorded(ApiKey.LeaveGroup, 2, { groupId, memberId })
   await commitAs('after it left', {})
   await commitAs('as a simple consumer of the empty group', {
     memberId: '',
@@ -150,17 +157,17 @@ async function asMember(t: Conversation): Promise<void> {
   })
 }
 
-async function remove(t: Conversation): Promise<void> {
+async function remove(t: Session): Promise<void> {
   const groupId = topicName('commit', 9)
-  const ask = (label: string, group: string, topics: object[]) =>
-    t.ask(label, ApiKey.OffsetDelete, 0, { groupId: group, topics }, { unordered: true })
+  const request = (label: string, group: string, topics: object[]) =>
+    t.request(label, ApiKey.OffsetDelete, 0, { groupId: group, topics }, { unordered: true })
   const partitions = [{ partitionIndex: 0 }, { partitionIndex: 9 }]
-  await ask('committed and not', groupId, [
+  await request('committed and not', groupId, [
     { name: 'committed', partitions },
     { name: 'committed-no', partitions },
   ])
-  await ask('again', groupId, [{ name: 'committed', partitions }])
-  await ask('of an unknown group', `${groupId}-no`, [{ name: 'committed', partitions }])
-  await ask('of an empty group id', '', [{ name: 'committed', partitions }])
-  await ask('nothing', groupId, [])
+  await request('again', groupId, [{ name: 'committed', partitions }])
+  await request('of an unknown group', `${groupId}-no`, [{ name: 'committed', partitions }])
+  await request('of an empty group id', '', [{ name: 'committed', partitions }])
+  await request('nothing', groupId, [])
 }

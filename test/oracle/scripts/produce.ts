@@ -7,7 +7,7 @@ import {
   RECORD_TIMESTAMP_MS,
   WITHOUT_RETENTION,
 } from '../../support/requests/fixtures.js'
-import type { AskOptions, Conversation } from '../../support/requests/session.js'
+import type { RequestOptions, Session } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
 /** Produce in every version: what is taken, and each reason for which it is refused. */
@@ -28,20 +28,20 @@ export const produce: Script = {
 
 class Producer {
   constructor(
-    private readonly t: Conversation,
+    private readonly t: Session,
     private readonly version: number,
     private readonly name: string,
     private readonly topicId: string,
   ) {}
 
-  ask(
+  request(
     label: string,
     records: Buffer | null,
     more: object = {},
     index = 0,
-    options: AskOptions = {},
+    options: RequestOptions = {},
   ) {
-    return this.t.ask(label, ApiKey.Produce, this.version, this.body(records, more, index), {
+    return this.t.request(label, ApiKey.Produce, this.version, this.body(records, more, index), {
       on: `produce ${label}`,
       ...options,
     })
@@ -67,7 +67,7 @@ function changed(batch: Buffer, change: (copy: Buffer) => void, mend = true): Bu
 }
 
 /** Old librdkafka wants to see versions 0 to 2 in ApiVersions; using them ends the connection. */
-async function advertisedOnly(t: Conversation): Promise<void> {
+async function advertisedOnly(t: Session): Promise<void> {
   for (const version of [0, 1, 2]) {
     const client = t.connection(`produce ${version}`)
     t.record(
@@ -77,102 +77,102 @@ async function advertisedOnly(t: Conversation): Promise<void> {
   }
 }
 
-async function eachVersion(t: Conversation, version: number): Promise<void> {
+async function eachVersion(t: Session, version: number): Promise<void> {
   const name = topicName('produce', version)
   const topicId = await createTopic(t, name, 2)
   const producer = new Producer(t, version, name, topicId)
   const batch = batchOf(['one', 'two', 'three'])
-  await producer.ask('a batch', batch)
-  await producer.ask('another', batch)
-  await producer.ask('an unknown partition', batch, {}, 7)
+  await producer.request('a batch', batch)
+  await producer.request('another', batch)
+  await producer.request('an unknown partition', batch, {}, 7)
   const stranger = new Producer(t, version, `${name}-no`, NO_TOPIC_ID)
-  await stranger.ask('an unknown topic', batch)
+  await stranger.request('an unknown topic', batch)
   const nobody = new Producer(t, version, 'a b', 'AAAAAAAAAAAAAAAAAAAAAA')
-  await nobody.ask('a bad topic', batch)
-  await producer.ask('no records', null, {}, 0, {
+  await nobody.request('a bad topic', batch)
+  await producer.request('no records', null, {}, 0, {
     timeoutMs: 2_000,
     deviation: 'unanswered-requests',
   })
-  await producer.ask('empty records', Buffer.alloc(0))
-  await producer.ask('two batches', Buffer.concat([batch, batch]))
-  await producer.ask(
+  await producer.request('empty records', Buffer.alloc(0))
+  await producer.request('two batches', Buffer.concat([batch, batch]))
+  await producer.request(
     'a bad checksum',
     changed(batch, (b) => b.writeUInt8(b[60]! ^ 1, 60), false),
   )
-  await producer.ask('cut short', batch.subarray(0, batch.length - 4))
-  await producer.ask('only a header', batch.subarray(0, 61))
-  await producer.ask('less than a header', batch.subarray(0, 30))
-  await producer.ask('bytes after it', Buffer.concat([batch, Buffer.alloc(5)]))
-  await producer.ask(
+  await producer.request('cut short', batch.subarray(0, batch.length - 4))
+  await producer.request('only a header', batch.subarray(0, 61))
+  await producer.request('less than a header', batch.subarray(0, 30))
+  await producer.request('bytes after it', Buffer.concat([batch, Buffer.alloc(5)]))
+  await producer.request(
     'a length of 0',
     changed(batch, (b) => b.writeInt32BE(0, 8)),
   )
-  await producer.ask(
+  await producer.request(
     'a giant length',
     changed(batch, (b) => b.writeInt32BE(0x7ffffff0, 8)),
   )
-  await producer.ask(
+  await producer.request(
     'the greatest length',
     changed(batch, (b) => b.writeInt32BE(0x7fffffff, 8)),
   )
-  await producer.ask(
+  await producer.request(
     'a negative length',
     changed(batch, (b) => b.writeInt32BE(-9, 8)),
   )
   for (const magic of [0, 1, 3]) {
-    await producer.ask(
+    await producer.request(
       `magic ${magic}`,
       changed(batch, (b) => b.writeInt8(magic, 16)),
     )
   }
-  await producer.ask(
+  await producer.request(
     'too few records',
     changed(batch, (b) => b.writeInt32BE(2, 57)),
   )
-  await producer.ask(
+  await producer.request(
     'too many records',
     changed(batch, (b) => b.writeInt32BE(4, 57)),
   )
-  await producer.ask(
+  await producer.request(
     'no record',
     changed(batch.subarray(0, 61), (b) => {
       b.writeInt32BE(49, 8)
       b.writeInt32BE(0, 57)
     }),
   )
-  await producer.ask(
+  await producer.request(
     'a wrong last offset',
     changed(batch, (b) => b.writeInt32BE(5, 23)),
   )
-  await producer.ask(
+  await producer.request(
     'a wrong offset of a record',
     changed(batch, (b) => b.writeUInt8(8, 64)),
   )
-  await producer.ask(
+  await producer.request(
     'a record that is too long',
     changed(batch, (b) => b.writeUInt8(120, 61)),
   )
-  await producer.ask(
+  await producer.request(
     'an unknown codec',
     changed(batch, (b) => b.writeInt16BE(7, 21)),
   )
-  await producer.ask('a control batch', batchOf(['x'], { control: true }))
-  await producer.ask(
+  await producer.request('a control batch', batchOf(['x'], { control: true }))
+  await producer.request(
     'marked LogAppendTime',
     changed(batch, (b) => b.writeInt16BE(8, 21)),
   )
-  await producer.ask(
+  await producer.request(
     'a base offset',
     changed(batch, (b) => b.writeBigInt64BE(77n, 0), false),
   )
   for (const [codec, compression] of Object.entries(CompressionType)) {
-    await producer.ask(`compressed with ${codec}`, batchOf(['a', 'b'], { compression }))
+    await producer.request(`compressed with ${codec}`, batchOf(['a', 'b'], { compression }))
   }
-  await producer.ask(
+  await producer.request(
     'gzip that is none',
     changed(batch, (b) => b.writeInt16BE(1, 21)),
   )
-  await t.ask(
+  await t.request(
     'two partitions',
     ApiKey.Produce,
     version,
@@ -193,7 +193,7 @@ async function eachVersion(t: Conversation, version: number): Promise<void> {
     },
     { unordered: true },
   )
-  await t.ask('nothing', ApiKey.Produce, version, {
+  await t.request('nothing', ApiKey.Produce, version, {
     transactionalId: null,
     acks: 1,
     timeoutMs: 10_000,
@@ -201,11 +201,11 @@ async function eachVersion(t: Conversation, version: number): Promise<void> {
   })
 }
 
-async function acks(t: Conversation): Promise<void> {
+async function acks(t: Session): Promise<void> {
   const topicId = await createTopic(t, 'acks')
   const producer = new Producer(t, 11, 'acks', topicId)
   const batch = batchOf(['x'])
-  for (const value of [2, -2, 100]) await producer.ask(`acks ${value}`, batch, { acks: value })
+  for (const value of [2, -2, 100]) await producer.request(`acks ${value}`, batch, { acks: value })
   const silent = t.connection('silent')
   const unanswered = await silent.send(ApiKey.Produce, 11, producer.body(batch, { acks: 0 }), {
     timeoutMs: 500,
@@ -218,15 +218,15 @@ async function acks(t: Conversation): Promise<void> {
   )
 }
 
-async function idempotent(t: Conversation): Promise<void> {
+async function idempotent(t: Session): Promise<void> {
   const topicId = await createTopic(t, 'idempotent')
   const producer = new Producer(t, 11, 'idempotent', topicId)
   const init = { transactionalId: null, transactionTimeoutMs: 60_000 }
-  const { producerId } = await t.quietly(ApiKey.InitProducerId, 4, init, {
+  const { producerId } = await t.requestUnrecorded(ApiKey.InitProducerId, 4, init, {
     until: ({ errorCode }) => errorCode === 0,
   })
   const send = (label: string, baseSequence: number, producerEpoch = 0, values = ['a', 'b']) =>
-    producer.ask(label, batchOf(values, { producerId, producerEpoch, baseSequence }))
+    producer.request(label, batchOf(values, { producerId, producerEpoch, baseSequence }))
   await send('begins past 0', 5)
   await send('first', 0)
   await send('second', 2)
@@ -241,7 +241,7 @@ async function idempotent(t: Conversation): Promise<void> {
   await send('an older epoch', 14, 0)
   await send('a negative sequence', -1, 1)
   await send('a negative epoch', 2, -1)
-  await producer.ask(
+  await producer.request(
     'transactional',
     batchOf(['a'], {
       producerId,
@@ -254,32 +254,32 @@ async function idempotent(t: Conversation): Promise<void> {
   )
 }
 
-async function timestamps(t: Conversation): Promise<void> {
+async function timestamps(t: Session): Promise<void> {
   const batch = batchOf(['x', 'y'])
   const limited = { 'message.timestamp.before.max.ms': '1000' }
   const topicId = await createTopic(t, 'before', 1, limited)
-  await new Producer(t, 11, 'before', topicId).ask('too old', batch)
+  await new Producer(t, 11, 'before', topicId).request('too old', batch)
   const afterId = await createTopic(t, 'after', 1, { 'message.timestamp.after.max.ms': '1000' })
   const tomorrow = batchOf(['x'], {
     records: [{ value: Buffer.from('x'), timestamp: RECORD_TIMESTAMP_MS * 3 }],
   })
-  await new Producer(t, 11, 'after', afterId).ask('too new', tomorrow)
+  await new Producer(t, 11, 'after', afterId).request('too new', tomorrow)
   const none = batchOf([], { records: [{ value: Buffer.from('x'), timestamp: -1 }] })
-  await new Producer(t, 11, 'after', afterId).ask('no timestamp', none)
+  await new Producer(t, 11, 'after', afterId).request('no timestamp', none)
   const appendId = await createTopic(t, 'append-time', 1, {
     'message.timestamp.type': 'LogAppendTime',
   })
-  await new Producer(t, 11, 'append-time', appendId).ask('LogAppendTime', batch)
+  await new Producer(t, 11, 'append-time', appendId).request('LogAppendTime', batch)
 }
 
-async function compacted(t: Conversation): Promise<void> {
+async function compacted(t: Session): Promise<void> {
   const topicId = await createTopic(t, 'compacted', 1, { 'cleanup.policy': 'compact' })
   const producer = new Producer(t, 11, 'compacted', topicId)
   const keyless = { value: Buffer.from('x'), timestamp: RECORD_TIMESTAMP_MS }
   const keyed = { ...keyless, key: Buffer.from('k') }
-  await producer.ask('keyed', batchOf([], { records: [keyed] }))
-  await producer.ask('keyless', batchOf([], { records: [keyed, keyless, keyed, keyless] }))
-  await producer.ask(
+  await producer.request('keyed', batchOf([], { records: [keyed] }))
+  await producer.request('keyless', batchOf([], { records: [keyed, keyless, keyed, keyless] }))
+  await producer.request(
     'keyless, compressed',
     batchOf([], {
       records: [keyless, keyed],
@@ -288,43 +288,46 @@ async function compacted(t: Conversation): Promise<void> {
   )
 }
 
-async function limits(t: Conversation): Promise<void> {
+async function limits(t: Session): Promise<void> {
   const topicId = await createTopic(t, 'small', 1, { 'max.message.bytes': '200' })
   const producer = new Producer(t, 11, 'small', topicId)
-  await producer.ask('too large', batchOf(['x'.repeat(300)]))
-  await producer.ask('small enough', batchOf(['x'.repeat(20)]))
+  await producer.request('too large', batchOf(['x'.repeat(300)]))
+  await producer.request('small enough', batchOf(['x'.repeat(20)]))
   const strictId = await createTopic(t, 'strict', 1, { 'min.insync.replicas': '2' })
   const strict = new Producer(t, 11, 'strict', strictId)
-  await strict.ask('too few in sync', batchOf(['x']))
-  await strict.ask('too few in sync, acks 1', batchOf(['x']), { acks: 1 })
+  await strict.request('too few in sync', batchOf(['x']))
+  await strict.request('too few in sync, acks 1', batchOf(['x']), { acks: 1 })
   const segmentId = await createTopic(t, 'segment', 1, {
     'segment.bytes': '1048576',
     'max.message.bytes': '3000000',
   })
-  await new Producer(t, 11, 'segment', segmentId).ask(
+  await new Producer(t, 11, 'segment', segmentId).request(
     'larger than a segment',
     batchOf(['x'.repeat(1_500_000)]),
   )
 }
 
-async function producerIds(t: Conversation, version: number): Promise<void> {
-  const ask = (label: string, more: object = {}) => {
+async function producerIds(t: Session, version: number): Promise<void> {
+  const request = (label: string, more: object = {}) => {
     const body = { transactionalId: null, transactionTimeoutMs: 60_000, ...more }
-    return t.ask(label, ApiKey.InitProducerId, version, body)
+    return t.request(label, ApiKey.InitProducerId, version, body)
   }
-  await ask('an id')
-  await ask('another')
-  await ask('no timeout', { transactionTimeoutMs: 0 })
+  await request('an id')
+  await request('another')
+  await request('no timeout', { transactionTimeoutMs: 0 })
   if (version >= 3) {
-    await ask('an id that is there', { producerId: 5, producerEpoch: 3 })
-    await ask('an epoch alone', { producerEpoch: 3 })
-    await ask('an id alone', { producerId: 5 })
+    await request('an id that is there', { producerId: 5, producerEpoch: 3 })
+    await request('an epoch alone', { producerEpoch: 3 })
+    await request('an id alone', { producerId: 5 })
   }
-  await ask('an empty transactional id', { transactionalId: '' })
-  await ask('a transaction without a timeout', { transactionalId: 't', transactionTimeoutMs: 0 })
-  await ask('a transaction with a timeout that is too long', {
+  await request('an empty transactional id', { transactionalId: '' })
+  await request('a transaction without a timeout', {
+    transactionalId: 't',
+    transactionTimeoutMs: 0,
+  })
+  await request('a transaction with a timeout that is too long', {
     transactionalId: 't',
     transactionTimeoutMs: 900_001,
   })
-  await ask('a transactional id', { transactionalId: 't' })
+  await request('a transactional id', { transactionalId: 't' })
 }

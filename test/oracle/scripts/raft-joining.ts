@@ -1,7 +1,7 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import type { FetchResponse } from '../../../src/raft/core/messages.js'
 import { fetch } from '../../../src/raft/wire/apis.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 
 const FETCH_VERSION = 17
@@ -16,7 +16,7 @@ export const raftJoining: Script = {
   // Nothing else is to be written.
   config: { 'metadata.max.idle.interval.ms': '0' },
   async run(t) {
-    await t.quietly(ApiKey.UpdateFeatures, 2, {
+    await t.requestUnrecorded(ApiKey.UpdateFeatures, 2, {
       featureUpdates: [{ feature: 'kraft.version', maxVersionLevel: 1, upgradeType: 1 }],
       timeoutMs: 10_000,
     })
@@ -33,13 +33,13 @@ export const raftJoining: Script = {
     replica.follow()
     await replica.caughtUp()
     await describe(t, 'it has moved')
-    await t.ask('it goes', ApiKey.RemoveRaftVoter, 0, KEY)
+    await t.request('it goes', ApiKey.RemoveRaftVoter, 0, KEY)
     await replica.caughtUp()
     await describe(t, 'it only follows')
 
     await replica.pause()
     await add(t, 'it votes again, as soon as that is written', { ackWhenCommitted: false })
-    await t.ask('it goes before that is committed', ApiKey.RemoveRaftVoter, 0, KEY)
+    await t.request('it goes before that is committed', ApiKey.RemoveRaftVoter, 0, KEY)
     replica.follow()
     await replica.caughtUp()
     await describe(t, 'it votes again')
@@ -48,8 +48,10 @@ export const raftJoining: Script = {
 }
 
 /** @returns the leader's epoch */
-async function describe(t: Conversation, label: string): Promise<number> {
-  const { topics, nodes } = await t.quietly(ApiKey.DescribeQuorum, 2, { topics: METADATA })
+async function describe(t: Session, label: string): Promise<number> {
+  const { topics, nodes } = await t.requestUnrecorded(ApiKey.DescribeQuorum, 2, {
+    topics: METADATA,
+  })
   const { currentVoters, observers, leaderId, leaderEpoch } = topics[0].partitions[0]
   type State = { readonly replicaId: number; readonly replicaDirectoryId: string }
   const named = (replicas: readonly State[]) =>
@@ -59,8 +61,8 @@ async function describe(t: Conversation, label: string): Promise<number> {
   return leaderEpoch
 }
 
-const add = (t: Conversation, label: string, change: object) =>
-  t.ask(label, ApiKey.AddRaftVoter, 1, {
+const add = (t: Session, label: string, change: object) =>
+  t.request(label, ApiKey.AddRaftVoter, 1, {
     ...KEY,
     timeoutMs: 5000,
     // It is asked what it can work with: the leader answers itself.
@@ -68,8 +70,8 @@ const add = (t: Conversation, label: string, change: object) =>
     ...change,
   })
 
-const update = (t: Conversation, label: string, currentLeaderEpoch: number, port: number) =>
-  t.ask(label, ApiKey.UpdateRaftVoter, 0, {
+const update = (t: Session, label: string, currentLeaderEpoch: number, port: number) =>
+  t.request(label, ApiKey.UpdateRaftVoter, 0, {
     ...KEY,
     currentLeaderEpoch,
     listeners: [{ name: 'CONTROLLER', host: 'localhost', port }],
@@ -85,7 +87,7 @@ class Replica {
   #following: Promise<void> = Promise.resolve()
 
   constructor(
-    private readonly t: Conversation,
+    private readonly t: Session,
     readonly epoch: number,
   ) {}
 
@@ -102,7 +104,9 @@ class Replica {
   /** Everything there is is committed, and has come here. */
   async caughtUp(): Promise<void> {
     const isBehind = async () => {
-      const { topics } = await this.t.quietly(ApiKey.DescribeQuorum, 2, { topics: METADATA })
+      const { topics } = await this.t.requestUnrecorded(ApiKey.DescribeQuorum, 2, {
+        topics: METADATA,
+      })
       const { highWatermark, currentVoters } = topics[0].partitions[0]
       const end = Math.max(
         ...currentVoters.map((voter: (typeof currentVoters)[0]) => voter.logEndOffset),
@@ -123,8 +127,8 @@ class Replica {
         [],
       )
       const options = { on: 'the replica' }
-      const answer = await this.t.quietly(ApiKey.Fetch, FETCH_VERSION, request, options)
-      const { batches, highWatermark } = fetch.decodeResponse(answer) as FetchResponse
+      const response = await this.t.requestUnrecorded(ApiKey.Fetch, FETCH_VERSION, request, options)
+      const { batches, highWatermark } = fetch.decodeResponse(response) as FetchResponse
       this.#highWatermark = highWatermark
       const last = batches.at(-1)
       if (last === undefined) continue

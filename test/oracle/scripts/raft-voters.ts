@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 
 const ZERO_ID = 'AAAAAAAAAAAAAAAAAAAAAA'
@@ -13,7 +13,9 @@ export const raftVoters: Script = {
   name: 'raft-voters',
   isForController: true,
   async run(t) {
-    const { clusterId } = await t.quietly(ApiKey.DescribeCluster, 1, { endpointType: CONTROLLERS })
+    const { clusterId } = await t.requestUnrecorded(ApiKey.DescribeCluster, 1, {
+      endpointType: CONTROLLERS,
+    })
     t.introduce(clusterId)
     const quorum = await describe(t)
     await updates(t, quorum)
@@ -40,16 +42,16 @@ interface Quorum {
 
 const METADATA = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
 
-async function describe(t: Conversation): Promise<Quorum> {
-  const { topics } = await t.quietly(ApiKey.DescribeQuorum, 2, { topics: METADATA })
+async function describe(t: Session): Promise<Quorum> {
+  const { topics } = await t.requestUnrecorded(ApiKey.DescribeQuorum, 2, { topics: METADATA })
   const { leaderEpoch, currentVoters } = topics[0].partitions[0]
   const directoryId = currentVoters[0].replicaDirectoryId
   if (directoryId !== ZERO_ID) t.introduce(directoryId)
   return { epoch: leaderEpoch, directoryId }
 }
 
-async function shown(t: Conversation): Promise<void> {
-  const { finalizedFeatures } = await t.quietly(ApiKey.ApiVersions, 4, {
+async function shown(t: Session): Promise<void> {
+  const { finalizedFeatures } = await t.requestUnrecorded(ApiKey.ApiVersions, 4, {
     clientSoftwareName: 'oracle',
     clientSoftwareVersion: '1.0',
   })
@@ -57,20 +59,18 @@ async function shown(t: Conversation): Promise<void> {
   t.record('features', now, { unordered: true })
 }
 
-function upgrade(
-  t: Conversation,
-  label: string,
-  level: number,
-  validateOnly: boolean,
-  type = UPGRADE,
-) {
+function upgrade(t: Session, label: string, level: number, validateOnly: boolean, type = UPGRADE) {
   const featureUpdates = [{ feature: 'kraft.version', maxVersionLevel: level, upgradeType: type }]
-  return t.ask(label, ApiKey.UpdateFeatures, 2, { featureUpdates, validateOnly, timeoutMs: 10_000 })
+  return t.request(label, ApiKey.UpdateFeatures, 2, {
+    featureUpdates,
+    validateOnly,
+    timeoutMs: 10_000,
+  })
 }
 
-async function updates(t: Conversation, { epoch, directoryId }: Quorum): Promise<void> {
-  const ask = (label: string, change: object = {}) =>
-    t.ask(label, ApiKey.UpdateRaftVoter, 0, {
+async function updates(t: Session, { epoch, directoryId }: Quorum): Promise<void> {
+  const request = (label: string, change: object = {}) =>
+    t.request(label, ApiKey.UpdateRaftVoter, 0, {
       clusterId: null,
       currentLeaderEpoch: epoch,
       voterId: 1,
@@ -79,13 +79,13 @@ async function updates(t: Conversation, { epoch, directoryId }: Quorum): Promise
       kRaftVersionFeature: { minSupportedVersion: 0, maxSupportedVersion: 1 },
       ...change,
     })
-  await ask('another cluster', { clusterId: 'another' })
-  await ask('an old epoch', { currentLeaderEpoch: epoch - 1 })
-  await ask('an epoch to come', { currentLeaderEpoch: epoch + 1 })
-  await ask('no directory', { voterDirectoryId: ZERO_ID })
-  await ask('no voter', { voterId: -1 })
-  await ask('no listener', { listeners: [] })
-  await ask('another listener', { listeners: [{ name: 'OTHER', host: 'localhost', port: 9 }] })
+  await request('another cluster', { clusterId: 'another' })
+  await request('an old epoch', { currentLeaderEpoch: epoch - 1 })
+  await request('an epoch to come', { currentLeaderEpoch: epoch + 1 })
+  await request('no directory', { voterDirectoryId: ZERO_ID })
+  await request('no voter', { voterId: -1 })
+  await request('no listener', { listeners: [] })
+  await request('another listener', { listeners: [{ name: 'OTHER', host: 'localhost', port: 9 }] })
   for (const [min, max] of [
     [1, 0],
     [-1, 1],
@@ -93,17 +93,17 @@ async function updates(t: Conversation, { epoch, directoryId }: Quorum): Promise
     [0, 0],
   ]) {
     const kRaftVersionFeature = { minSupportedVersion: min, maxSupportedVersion: max }
-    await ask(`versions ${min} to ${max}`, { voterId: 7, kRaftVersionFeature })
+    await request(`versions ${min} to ${max}`, { voterId: 7, kRaftVersionFeature })
   }
-  await ask('a stranger', { voterId: 7 })
+  await request('a stranger', { voterId: 7 })
   // With configured voters, directories don't count yet, and Apache Kafka ends when its leader is updated.
-  if (directoryId !== ZERO_ID) await ask('another directory', { voterDirectoryId: DIRECTORY })
+  if (directoryId !== ZERO_ID) await request('another directory', { voterDirectoryId: DIRECTORY })
 }
 
-async function additions(t: Conversation): Promise<void> {
+async function additions(t: Session): Promise<void> {
   for (const version of [0, 1]) {
-    const ask = (label: string, change: object = {}) =>
-      t.ask(label, ApiKey.AddRaftVoter, version, {
+    const request = (label: string, change: object = {}) =>
+      t.request(label, ApiKey.AddRaftVoter, version, {
         clusterId: null,
         timeoutMs: 5000,
         voterId: 2,
@@ -111,28 +111,30 @@ async function additions(t: Conversation): Promise<void> {
         listeners: [{ name: 'CONTROLLER', ...t.address }],
         ...change,
       })
-    await ask('another cluster', { clusterId: 'another' })
-    await ask('no directory', { voterDirectoryId: ZERO_ID })
-    await ask('no voter', { voterId: -1 })
-    await ask('no listener', { listeners: [] })
-    await ask('another listener', { listeners: [{ name: 'OTHER', host: 'localhost', port: 9 }] })
-    await ask('one that is there', { voterId: 1 })
-    await ask('one that has nothing')
+    await request('another cluster', { clusterId: 'another' })
+    await request('no directory', { voterDirectoryId: ZERO_ID })
+    await request('no voter', { voterId: -1 })
+    await request('no listener', { listeners: [] })
+    await request('another listener', {
+      listeners: [{ name: 'OTHER', host: 'localhost', port: 9 }],
+    })
+    await request('one that is there', { voterId: 1 })
+    await request('one that has nothing')
   }
 }
 
-async function removals(t: Conversation, { directoryId }: Quorum): Promise<void> {
-  const ask = (label: string, change: object = {}) =>
-    t.ask(label, ApiKey.RemoveRaftVoter, 0, {
+async function removals(t: Session, { directoryId }: Quorum): Promise<void> {
+  const request = (label: string, change: object = {}) =>
+    t.request(label, ApiKey.RemoveRaftVoter, 0, {
       clusterId: null,
       voterId: 2,
       voterDirectoryId: DIRECTORY,
       ...change,
     })
-  await ask('another cluster', { clusterId: 'another' })
-  await ask('no directory', { voterDirectoryId: ZERO_ID })
-  await ask('no voter', { voterId: -1 })
-  await ask('a stranger')
-  await ask('another directory', { voterId: 1 })
-  await ask('the only one', { voterId: 1, voterDirectoryId: directoryId })
+  await request('another cluster', { clusterId: 'another' })
+  await request('no directory', { voterDirectoryId: ZERO_ID })
+  await request('no voter', { voterId: -1 })
+  await request('a stranger')
+  await request('another directory', { voterId: 1 })
+  await request('the only one', { voterId: 1, voterDirectoryId: directoryId })
 }

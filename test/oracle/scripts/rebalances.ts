@@ -8,7 +8,7 @@ import {
   PROTOCOL_METADATA,
   syncBody,
 } from '../../support/requests/group-requests.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import { type Script, topicName } from '../script.js'
 
 /** Groups of two: who restarts, changes, leaves, and what protocol they agree on. */
@@ -30,14 +30,14 @@ interface Pair {
 
 /** A stable group of two members. */
 async function pairOf(
-  t: Conversation,
+  t: Session,
   groupId: string,
   leaderMore: object,
   followerMore: object,
 ): Promise<Pair> {
   const alone = await join(t, 5, groupId, leaderMore)
   const { memberId } = alone
-  await t.ask('alone', ApiKey.SyncGroup, 3, syncBody(groupId, alone, instanceOf(leaderMore)))
+  await t.request('alone', ApiKey.SyncGroup, 3, syncBody(groupId, alone, instanceOf(leaderMore)))
   const second = t.connection('second')
   const body = joinBody(groupId, followerMore)
   let joining = second.send(ApiKey.JoinGroup, 5, body)
@@ -46,16 +46,16 @@ async function pairOf(
     joining = second.send(ApiKey.JoinGroup, 5, { ...body, memberId: required.memberId })
   }
   const { generationId } = alone
-  await t.quietly(
+  await t.requestUnrecorded(
     ApiKey.Heartbeat,
     4,
     { groupId, memberId, generationId },
     { until: ({ errorCode }) => errorCode === 27 },
   )
   const again = joinBody(groupId, { ...leaderMore, memberId })
-  const leader = await t.ask('leads', ApiKey.JoinGroup, 5, again, { unordered: true })
+  const leader = await t.request('leads', ApiKey.JoinGroup, 5, again, { unordered: true })
   const follower = t.record('follows', await joining)
-  await t.ask(
+  await t.request(
     'of the leader',
     ApiKey.SyncGroup,
     3,
@@ -68,7 +68,7 @@ async function pairOf(
     }),
   )
   const own = syncBody(groupId, follower, instanceOf(followerMore))
-  await t.ask('of the follower', ApiKey.SyncGroup, 3, own)
+  await t.request('of the follower', ApiKey.SyncGroup, 3, own)
   return { leader, follower }
 }
 
@@ -76,26 +76,26 @@ function instanceOf(more: object): object {
   return 'groupInstanceId' in more ? { groupInstanceId: more.groupInstanceId } : {}
 }
 
-async function staticPair(t: Conversation, version: number): Promise<void> {
+async function staticPair(t: Session, version: number): Promise<void> {
   const groupId = topicName('pair', version)
   const [a, b] = [{ groupInstanceId: 'a' }, { groupInstanceId: 'b' }]
   const { leader } = await pairOf(t, groupId, a, b)
   const again = (label: string, more: object) =>
-    t.ask(label, ApiKey.JoinGroup, version, joinBody(groupId, more), { unordered: true })
+    t.request(label, ApiKey.JoinGroup, version, joinBody(groupId, more), { unordered: true })
   const { memberId, generationId } = leader
   await again('the follower restarts', b)
-  await t.ask('nothing new', ApiKey.Heartbeat, 4, { groupId, memberId, generationId, ...a })
+  await t.request('nothing new', ApiKey.Heartbeat, 4, { groupId, memberId, generationId, ...a })
   const restarted = await again('the leader restarts', a)
   const asLeader = { groupId, generationId, memberId: restarted.memberId, ...a }
-  await t.ask('the leader syncs', ApiKey.SyncGroup, 3, { ...asLeader, assignments: [] })
-  await t.ask('after the restarts', ApiKey.Heartbeat, 4, asLeader)
+  await t.request('the leader syncs', ApiKey.SyncGroup, 3, { ...asLeader, assignments: [] })
+  await t.request('after the restarts', ApiKey.Heartbeat, 4, asLeader)
   await again('the follower restarts with another subscription', {
     ...b,
     protocols: [{ name: 'range', metadata: OTHER_METADATA }],
   })
-  await t.ask('after another subscription', ApiKey.Heartbeat, 4, asLeader)
-  await t.ask('both', ApiKey.DescribeGroups, 6, { groups: [groupId] }, { unordered: true })
-  await t.ask('both', ApiKey.LeaveGroup, 5, {
+  await t.request('after another subscription', ApiKey.Heartbeat, 4, asLeader)
+  await t.request('both', ApiKey.DescribeGroups, 6, { groups: [groupId] }, { unordered: true })
+  await t.request('both', ApiKey.LeaveGroup, 5, {
     groupId,
     members: [
       { memberId: '', ...a },
@@ -104,16 +104,16 @@ async function staticPair(t: Conversation, version: number): Promise<void> {
   })
 }
 
-async function changes(t: Conversation): Promise<void> {
+async function changes(t: Session): Promise<void> {
   const groupId = 'changes'
   const other = { protocols: [{ name: 'range', metadata: OTHER_METADATA }] }
   const { leader, follower } = await pairOf(t, groupId, {}, other)
-  const ask = (label: string, more: object) =>
-    t.ask(label, ApiKey.JoinGroup, 9, joinBody(groupId, more), { unordered: true })
+  const request = (label: string, more: object) =>
+    t.request(label, ApiKey.JoinGroup, 9, joinBody(groupId, more), { unordered: true })
   const asLeader = { groupId, memberId: leader.memberId, generationId: leader.generationId }
-  await ask('a follower says the same', { ...other, memberId: follower.memberId })
-  await t.ask('nothing new', ApiKey.Heartbeat, 4, asLeader)
-  await t.ask('a subscribed topic', ApiKey.OffsetDelete, 0, {
+  await request('a follower says the same', { ...other, memberId: follower.memberId })
+  await t.request('nothing new', ApiKey.Heartbeat, 4, asLeader)
+  await t.request('a subscribed topic', ApiKey.OffsetDelete, 0, {
     groupId,
     topics: [{ name: 'a', partitions: [{ partitionIndex: 0 }] }],
   })
@@ -125,41 +125,48 @@ async function changes(t: Conversation): Promise<void> {
       protocols: [{ name: 'range', metadata: Buffer.concat([OTHER_METADATA, Buffer.alloc(1)]) }],
     }),
   )
-  await t.quietly(ApiKey.Heartbeat, 4, asLeader, { until: ({ errorCode }) => errorCode === 27 })
-  await t.ask('a follower that changes', ApiKey.Heartbeat, 4, asLeader)
-  const rejoined = await ask('the leader follows', { memberId: leader.memberId })
+  await t.requestUnrecorded(ApiKey.Heartbeat, 4, asLeader, {
+    until: ({ errorCode }) => errorCode === 27,
+  })
+  await t.request('a follower that changes', ApiKey.Heartbeat, 4, asLeader)
+  const rejoined = await request('the leader follows', { memberId: leader.memberId })
   t.record('a follower that changed', await changing)
-  await ask('the leader once more', { memberId: leader.memberId })
-  await t.ask('too early', ApiKey.OffsetCommit, 9, {
+  await request('the leader once more', { memberId: leader.memberId })
+  await t.request('too early', ApiKey.OffsetCommit, 9, {
     groupId,
     memberId: leader.memberId,
     generationIdOrMemberEpoch: rejoined.generationId,
     topics: [],
   })
-  await t.ask('the follower leaves', ApiKey.LeaveGroup, 1, {
+  await t.request('the follower leaves', ApiKey.LeaveGroup, 1, {
     groupId,
     memberId: follower.memberId,
   })
-  await t.ask('alone', ApiKey.SyncGroup, 5, syncBody(groupId, rejoined))
-  await t.ask('the leader leaves', ApiKey.LeaveGroup, 1, { groupId, memberId: leader.memberId })
+  await t.request('alone', ApiKey.SyncGroup, 5, syncBody(groupId, rejoined))
+  await t.request('the leader leaves', ApiKey.LeaveGroup, 1, { groupId, memberId: leader.memberId })
 }
 
-async function pendingMember(t: Conversation): Promise<void> {
+async function pendingMember(t: Session): Promise<void> {
   const groupId = 'pending'
-  const { memberId } = await t.ask('an id', ApiKey.JoinGroup, 9, joinBody(groupId))
+  const { memberId } = await t.request('an id', ApiKey.JoinGroup, 9, joinBody(groupId))
   const member = { groupId, memberId, generationId: 0 }
-  await t.ask('not yet', ApiKey.Heartbeat, 4, member)
-  await t.ask('not yet', ApiKey.SyncGroup, 3, { ...member, assignments: [] })
-  await t.ask('not yet', ApiKey.DescribeGroups, 6, { groups: [groupId] })
-  await t.ask('gives up', ApiKey.LeaveGroup, 5, { groupId, members: [{ memberId }] })
-  await t.ask('too late', ApiKey.JoinGroup, 9, joinBody(groupId, { memberId }))
-  await t.ask('twice', ApiKey.DeleteGroups, 2, { groupsNames: [groupId, groupId] })
-  await t.ask('no client id', ApiKey.JoinGroup, 3, joinBody(groupId, { protocolType: 'connect' }))
-  await t.ask('not consumers', ApiKey.OffsetDelete, 0, { groupId, topics: [] })
+  await t.request('not yet', ApiKey.Heartbeat, 4, member)
+  await t.request('not yet', ApiKey.SyncGroup, 3, { ...member, assignments: [] })
+  await t.request('not yet', ApiKey.DescribeGroups, 6, { groups: [groupId] })
+  await t.request('gives up', ApiKey.LeaveGroup, 5, { groupId, members: [{ memberId }] })
+  await t.request('too late', ApiKey.JoinGroup, 9, joinBody(groupId, { memberId }))
+  await t.request('twice', ApiKey.DeleteGroups, 2, { groupsNames: [groupId, groupId] })
+  await t.request(
+    'no client id',
+    ApiKey.JoinGroup,
+    3,
+    joinBody(groupId, { protocolType: 'connect' }),
+  )
+  await t.request('not consumers', ApiKey.OffsetDelete, 0, { groupId, topics: [] })
 }
 
 /** Members that like different protocols best. */
-async function votes(t: Conversation): Promise<void> {
+async function votes(t: Session): Promise<void> {
   const offer = (metadata: Buffer, ...names: string[]) => ({
     protocols: names.map((name) => ({ name, metadata })),
   })
@@ -179,7 +186,7 @@ async function votes(t: Conversation): Promise<void> {
       offer(OTHER_METADATA, second!, first!),
     )
     for (const { memberId } of [leader, follower]) {
-      await t.quietly(ApiKey.LeaveGroup, 1, { groupId, memberId })
+      await t.requestUnrecorded(ApiKey.LeaveGroup, 1, { groupId, memberId })
     }
   }
 }

@@ -11,7 +11,7 @@ import {
   prepareTransactions,
 } from '../../support/requests/fixtures.js'
 import { join, joinBody, syncBody } from '../../support/requests/group-requests.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import {
   addBody,
   addQuietly,
@@ -65,15 +65,15 @@ export const refusedAppends: Script = {
 }
 
 /** Sets a configuration of the coordinators' topics, and sees that it holds. */
-async function alter(t: Conversation, name: string, value: number): Promise<void> {
+async function alter(t: Session, name: string, value: number): Promise<void> {
   const configs = [{ name, configOperation: SET, value: `${value}` }]
   const resources = TOPICS.map((resourceName) => ({ resourceType: TOPIC_RESOURCE, resourceName }))
-  await t.quietly(ApiKey.IncrementalAlterConfigs, 1, {
+  await t.requestUnrecorded(ApiKey.IncrementalAlterConfigs, 1, {
     resources: resources.map((each) => ({ ...each, configs })),
     validateOnly: false,
   })
   const described = resources.map((each) => ({ ...each, configurationKeys: [name] }))
-  await t.quietly(
+  await t.requestUnrecorded(
     ApiKey.DescribeConfigs,
     4,
     { resources: described },
@@ -85,8 +85,8 @@ async function alter(t: Conversation, name: string, value: number): Promise<void
 }
 
 /** In Apache Kafka, a log may hear of a configuration a moment after it is described. */
-async function untilLargeOnesAre(t: Conversation, what: 'refused' | 'taken'): Promise<void> {
-  await t.quietly(ApiKey.OffsetCommit, 9, commitBody('bulky-offsets', 0, {}, LARGE), {
+async function untilLargeOnesAre(t: Session, what: 'refused' | 'taken'): Promise<void> {
+  await t.requestUnrecorded(ApiKey.OffsetCommit, 9, commitBody('bulky-offsets', 0, {}, LARGE), {
     until: ({ topics }) => (topics[0].partitions[0].errorCode === 0) === (what === 'taken'),
   })
 }
@@ -94,15 +94,15 @@ async function untilLargeOnesAre(t: Conversation, what: 'refused' | 'taken'): Pr
 /** A group of each kind and a transaction, which go on whatever happens to others. */
 class Others {
   private constructor(
-    private readonly t: Conversation,
+    private readonly t: Session,
     private readonly classic: Body,
     private readonly consumer: Member,
     private readonly producer: Producer,
   ) {}
 
-  static async begin(t: Conversation): Promise<Others> {
+  static async begin(t: Session): Promise<Others> {
     const classic = await join(t, 7, 'steady')
-    await t.ask('the first syncs', ApiKey.SyncGroup, 5, syncBody('steady', classic))
+    await t.request('the first syncs', ApiKey.SyncGroup, 5, syncBody('steady', classic))
     const member = new Member(t, 'steady-consumers', 'steady-member', {
       subscribedTopicNames: [TOPIC],
     })
@@ -120,7 +120,7 @@ class Others {
     const { t, classic, consumer, producer } = this
     const { memberId, generationId } = classic
     const inGroup = { groupId: 'steady', memberId, generationId }
-    await t.ask(`${when}, a heartbeat`, ApiKey.Heartbeat, 4, inGroup)
+    await t.request(`${when}, a heartbeat`, ApiKey.Heartbeat, 4, inGroup)
     await commit(t, `${when}, a commit`, 'steady', ++this.#commits, {
       memberId,
       generationIdOrMemberEpoch: generationId,
@@ -131,7 +131,7 @@ class Others {
       generationIdOrMemberEpoch: consumer.memberEpoch,
     })
     const added = [{ name: MANY, partitions: [++this.#partition] }]
-    await t.ask(
+    await t.request(
       `${when}, a partition is added`,
       ApiKey.AddPartitionsToTxn,
       3,
@@ -145,12 +145,12 @@ class Others {
     const { t } = this
     for (const groupId of ['steady', 'steady-consumers']) {
       const groups = [{ groupId, topics: null }]
-      await t.ask(`${when}, offsets`, ApiKey.OffsetFetch, 9, { groups, requireStable: false })
+      await t.request(`${when}, offsets`, ApiKey.OffsetFetch, 9, { groups, requireStable: false })
     }
     const groups = { groups: ['steady', 'bulky'], includeAuthorizedOperations: false }
-    await t.ask(`${when}, the groups`, ApiKey.DescribeGroups, 5, groups, { unordered: true })
+    await t.request(`${when}, the groups`, ApiKey.DescribeGroups, 5, groups, { unordered: true })
     const ids = { transactionalIds: ['steady', 'bulky'] }
-    await t.ask(`${when}, the transactions`, ApiKey.DescribeTransactions, 0, ids, {
+    await t.request(`${when}, the transactions`, ApiKey.DescribeTransactions, 0, ids, {
       unordered: true,
     })
   }
@@ -158,18 +158,18 @@ class Others {
   async end(): Promise<void> {
     const { t, producer } = this
     const end = { ...producer, committed: true }
-    await t.ask('the transaction ends', ApiKey.EndTxn, 4, end)
+    await t.request('the transaction ends', ApiKey.EndTxn, 4, end)
     await completed(t, 'steady')
     await this.look('at the end')
   }
 }
 
 async function commit(
-  t: Conversation,
+  t: Session,
   label: string,
   ...what: Parameters<typeof commitBody>
 ): Promise<void> {
-  await t.ask(label, ApiKey.OffsetCommit, 9, commitBody(...what))
+  await t.request(label, ApiKey.OffsetCommit, 9, commitBody(...what))
 }
 
 function commitBody(groupId: string, offset: number, more: object, metadata = ''): object {
@@ -200,56 +200,56 @@ const bulkyJoin = (memberId: string) =>
  *
  * @returns who is a member of the classic group
  */
-async function tooLarge(t: Conversation, others: Others): Promise<string> {
+async function tooLarge(t: Session, others: Others): Promise<string> {
   await commit(t, 'large metadata', 'bulky-offsets', 1, {}, LARGE)
   await others.goOn('after a commit')
 
-  const first = await t.ask('large', ApiKey.JoinGroup, 7, bulkyJoin(''))
-  const joined = await t.ask('large, again', ApiKey.JoinGroup, 7, bulkyJoin(first.memberId))
-  await t.ask('large', ApiKey.SyncGroup, 5, syncBody('bulky', joined))
+  const first = await t.request('large', ApiKey.JoinGroup, 7, bulkyJoin(''))
+  const joined = await t.request('large, again', ApiKey.JoinGroup, 7, bulkyJoin(first.memberId))
+  await t.request('large', ApiKey.SyncGroup, 5, syncBody('bulky', joined))
   await others.goOn('after a sync')
-  await t.ask('large, once more', ApiKey.JoinGroup, 7, bulkyJoin(first.memberId))
+  await t.request('large, once more', ApiKey.JoinGroup, 7, bulkyJoin(first.memberId))
 
   const subscribedTopicNames = Array.from({ length: 10 }, (_, i) => `${i}`.repeat(LARGE_BYTES / 10))
   const heartbeat = heartbeatBody('bulky-consumers', 'bulky-member', { subscribedTopicNames })
-  await t.ask('large subscription', ApiKey.ConsumerGroupHeartbeat, 1, heartbeat)
+  await t.request('large subscription', ApiKey.ConsumerGroupHeartbeat, 1, heartbeat)
   await others.goOn('after a heartbeat')
 
   const bulky = await initProducer(t, 'bulky')
   const request = addBody(3, bulky, [{ name: MANY, partitions: ALL }])
-  await t.ask('many partitions', ApiKey.AddPartitionsToTxn, 3, request, { unordered: true })
+  await t.request('many partitions', ApiKey.AddPartitionsToTxn, 3, request, { unordered: true })
   await others.goOn('after partitions')
   await atOnce(t)
   await others.goOn('after many at once')
   const longId = 'y'.repeat(LARGE_BYTES)
-  await t.ask('a long id', ApiKey.InitProducerId, 5, initBody(longId))
+  await t.request('a long id', ApiKey.InitProducerId, 5, initBody(longId))
   await others.goOn('after an id')
   return first.memberId
 }
 
 /** Many that may come to one batch, every other of which is too large. */
-async function atOnce(t: Conversation): Promise<void> {
-  const answers = Array.from({ length: 10 }, (_, i) => {
+async function atOnce(t: Session): Promise<void> {
+  const responses = Array.from({ length: 10 }, (_, i) => {
     const metadata = i % 2 ? LARGE : `${i}`
     const body = commitBody(`at-once-${i}`, i, {}, metadata)
     return t.connection(`at once ${i}`).send(ApiKey.OffsetCommit, 9, body)
   })
-  for (const [i, answer] of (await Promise.all(answers)).entries()) {
-    t.record(`at once, ${i}`, answer)
+  for (const [i, response] of (await Promise.all(responses)).entries()) {
+    t.record(`at once, ${i}`, response)
   }
 }
 
 /** What was refused is taken once it is allowed. */
-async function allowedAgain(t: Conversation, memberId: string): Promise<void> {
+async function allowedAgain(t: Session, memberId: string): Promise<void> {
   await commit(t, 'large metadata, allowed', 'bulky-offsets', 2, {}, LARGE)
-  const joined = await t.ask('large, allowed', ApiKey.JoinGroup, 7, bulkyJoin(memberId))
-  await t.ask('large, allowed', ApiKey.SyncGroup, 5, syncBody('bulky', joined))
+  const joined = await t.request('large, allowed', ApiKey.JoinGroup, 7, bulkyJoin(memberId))
+  await t.request('large, allowed', ApiKey.SyncGroup, 5, syncBody('bulky', joined))
   const bulky = await initProducer(t, 'bulky')
   const request = addBody(3, bulky, [{ name: MANY, partitions: ALL }])
-  await t.ask('many partitions, allowed', ApiKey.AddPartitionsToTxn, 3, request, {
+  await t.request('many partitions, allowed', ApiKey.AddPartitionsToTxn, 3, request, {
     unordered: true,
   })
   const end = { ...bulky, committed: false }
-  await t.ask('allowed', ApiKey.EndTxn, 4, end, onceCompleted)
+  await t.request('allowed', ApiKey.EndTxn, 4, end, onceCompleted)
   await completed(t, 'bulky')
 }

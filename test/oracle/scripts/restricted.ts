@@ -1,6 +1,6 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { createTopic } from '../../support/requests/fixtures.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import { type Script, versionsOf } from '../script.js'
 
 /** A broker that creates and deletes no topics by itself or for others, and answers in small pages. */
@@ -15,14 +15,14 @@ export const restricted: Script = {
     const topics = [{ name: 'restricted' }]
     for (const version of versionsOf(ApiKey.Metadata)) {
       const allow = version >= 4 && { allowAutoTopicCreation: true }
-      await t.ask('a topic that is not there', ApiKey.Metadata, version, { topics, ...allow })
+      await t.request('a topic that is not there', ApiKey.Metadata, version, { topics, ...allow })
     }
     await createTopic(t, 'restricted', 3)
     for (const version of versionsOf(ApiKey.DeleteTopics)) {
       const names = version >= 6 ? { topics } : { topicNames: ['restricted', 'restricted-no'] }
-      await t.ask('deleted', ApiKey.DeleteTopics, version, { ...names, timeoutMs: 10_000 })
+      await t.request('deleted', ApiKey.DeleteTopics, version, { ...names, timeoutMs: 10_000 })
     }
-    await t.ask('a page', ApiKey.DescribeTopicPartitions, 0, { topics, cursor: null })
+    await t.request('a page', ApiKey.DescribeTopicPartitions, 0, { topics, cursor: null })
   },
 }
 
@@ -34,12 +34,12 @@ export const tooFewBrokers: Script = {
     const topics = [{ name: 'impossible' }]
     for (const version of versionsOf(ApiKey.Metadata)) {
       const allow = version >= 4 && { allowAutoTopicCreation: true }
-      await t.ask('a topic for three brokers', ApiKey.Metadata, version, { topics, ...allow })
+      await t.request('a topic for three brokers', ApiKey.Metadata, version, { topics, ...allow })
     }
     await create(t, 'as the broker would', -1, -1)
     await create(t, 'with one replica', -1, 1)
     await create(t, 'with one partition', 1, -1)
-    await t.ask(
+    await t.request(
       'all settings',
       ApiKey.DescribeConfigs,
       4,
@@ -55,9 +55,9 @@ export const tooFewBrokers: Script = {
   },
 }
 
-function create(t: Conversation, label: string, numPartitions: number, replicationFactor: number) {
+function create(t: Session, label: string, numPartitions: number, replicationFactor: number) {
   const name = label.replaceAll(' ', '-')
   const topic = { name, numPartitions, replicationFactor, assignments: [], configs: [] }
   const body = { topics: [topic], timeoutMs: 10_000, validateOnly: false }
-  return t.ask(label, ApiKey.CreateTopics, 7, body)
+  return t.request(label, ApiKey.CreateTopics, 7, body)
 }

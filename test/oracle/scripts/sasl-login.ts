@@ -2,7 +2,7 @@ import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { clientProof, saltedPassword } from '../../../src/security/sasl/scram/formulas.js'
 import type { ScramMechanismName } from '../../../src/security/sasl/scram/mechanism.js'
 import { parseServerFirst } from '../../../src/security/sasl/scram/messages.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import { type Answer, frame } from '../../support/wire-client.js'
 import type { Script } from '../script.js'
 
@@ -22,49 +22,49 @@ const LONG_MS = 600_000
 /** One connection, from its first byte to its end. */
 class Story {
   constructor(
-    private readonly t: Conversation,
+    private readonly t: Session,
     private readonly name: string,
   ) {}
 
-  async ask(apiKey: number, version: number, body: object): Promise<Buffer> {
+  async request(apiKey: number, version: number, body: object): Promise<Buffer> {
     return this.#tell(await this.t.connection(this.name).send(apiKey, version, body))
   }
 
   shake(mechanism: string, version = 1): Promise<Buffer> {
-    return this.ask(ApiKey.SaslHandshake, version, { mechanism })
+    return this.request(ApiKey.SaslHandshake, version, { mechanism })
   }
 
   /** @returns what the broker says to the token */
   token(token: string | Buffer, version = 2): Promise<Buffer> {
-    return this.ask(ApiKey.SaslAuthenticate, version, { authBytes: Buffer.from(token) })
+    return this.request(ApiKey.SaslAuthenticate, version, { authBytes: Buffer.from(token) })
   }
 
   versions(clientSoftwareName = 'oracle'): Promise<Buffer> {
-    return this.ask(ApiKey.ApiVersions, 4, { clientSoftwareName, clientSoftwareVersion: '1' })
+    return this.request(ApiKey.ApiVersions, 4, { clientSoftwareName, clientSoftwareVersion: '1' })
   }
 
   /** Something that takes a login. */
   groups(): Promise<Buffer> {
-    return this.ask(ApiKey.ListGroups, 4, {})
+    return this.request(ApiKey.ListGroups, 4, {})
   }
 
   async raw(bytes: string): Promise<void> {
     const client = this.t.connection(this.name)
     await client.write(frame([Buffer.from(bytes)]))
-    const answer = await client.readFrame(15_000)
-    const body = Buffer.isBuffer(answer) ? { raw: answer } : undefined
-    this.#tell(body ? { kind: 'response', body, bytes: body.raw } : (answer as Answer))
+    const response = await client.readFrame(15_000)
+    const body = Buffer.isBuffer(response) ? { raw: response } : undefined
+    this.#tell(body ? { kind: 'response', body, bytes: body.raw } : (response as Answer))
   }
 
-  #tell(answer: Answer): Buffer {
-    if (answer.kind !== 'response') {
-      this.t.record(this.name, answer)
+  #tell(response: Answer): Buffer {
+    if (response.kind !== 'response') {
+      this.t.record(this.name, response)
       return Buffer.alloc(0)
     }
-    const { authBytes, sessionLifetimeMs, apiKeys, ...body } = answer.body
+    const { authBytes, sessionLifetimeMs, apiKeys, ...body } = response.body
     const isLong = Number(sessionLifetimeMs) > LONG_MS
     this.t.record(this.name, {
-      ...answer,
+      ...response,
       body: {
         ...body,
         ...(apiKeys === undefined ? {} : { lists: (apiKeys as object[]).length > 0 }),
@@ -304,7 +304,7 @@ const reauthentications: Readonly<Record<string, Tell>> = {
 }
 
 async function tellAll(
-  t: Conversation,
+  t: Session,
   topic: string,
   stories: Readonly<Record<string, Tell>>,
 ): Promise<void> {
@@ -312,10 +312,10 @@ async function tellAll(
 }
 
 /** Gives alice a password for SCRAM. */
-async function addUser(t: Conversation): Promise<void> {
+async function addUser(t: Session): Promise<void> {
   const on = 'admin'
-  await t.quietly(ApiKey.SaslHandshake, 1, { mechanism: 'PLAIN' }, { on })
-  await t.quietly(ApiKey.SaslAuthenticate, 2, { authBytes: Buffer.from(ADMIN) }, { on })
+  await t.requestUnrecorded(ApiKey.SaslHandshake, 1, { mechanism: 'PLAIN' }, { on })
+  await t.requestUnrecorded(ApiKey.SaslAuthenticate, 2, { authBytes: Buffer.from(ADMIN) }, { on })
   for (const [index, name] of (['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const).entries()) {
     const salt = Buffer.from('salt')
     const iterations = 4096
@@ -323,7 +323,12 @@ async function addUser(t: Conversation): Promise<void> {
     const upsertions = [
       { name: 'alice', mechanism: index + 1, iterations, salt, saltedPassword: salted },
     ]
-    await t.quietly(ApiKey.AlterUserScramCredentials, 0, { deletions: [], upsertions }, { on })
+    await t.requestUnrecorded(
+      ApiKey.AlterUserScramCredentials,
+      0,
+      { deletions: [], upsertions },
+      { on },
+    )
   }
 }
 

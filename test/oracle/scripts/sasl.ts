@@ -6,11 +6,11 @@ export const sasl: Script = {
   name: 'sasl',
   async run(t) {
     for (const version of versionsOf(ApiKey.SaslHandshake)) {
-      await t.ask('a mechanism', ApiKey.SaslHandshake, version, { mechanism: 'PLAIN' })
+      await t.request('a mechanism', ApiKey.SaslHandshake, version, { mechanism: 'PLAIN' })
     }
     for (const version of versionsOf(ApiKey.SaslAuthenticate)) {
       const authBytes = Buffer.from('\0user\0password')
-      await t.ask('a password', ApiKey.SaslAuthenticate, version, { authBytes })
+      await t.request('a password', ApiKey.SaslAuthenticate, version, { authBytes })
     }
   },
 }

@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import { type Script, versionsOf } from '../script.js'
 
 const SHA_256 = 1
@@ -44,7 +44,7 @@ export const scramUsers: Script = {
   },
 }
 
-async function refusals(t: Conversation): Promise<void> {
+async function refusals(t: Session): Promise<void> {
   const bad: readonly [string, object][] = [
     ['too few iterations', upsertion('alice', { iterations: 4095 })],
     ['too many iterations', upsertion('alice', { iterations: 16_385 })],
@@ -67,7 +67,7 @@ async function refusals(t: Conversation): Promise<void> {
   })
 }
 
-async function removals(t: Conversation): Promise<void> {
+async function removals(t: Session): Promise<void> {
   await alter(t, 'who is not there', { deletions: [deletion('dave')] })
   await alter(t, 'by another mechanism', { deletions: [deletion('bob', SHA_512)] })
   await alter(t, 'nobody', { deletions: [deletion('')] })
@@ -83,28 +83,23 @@ async function removals(t: Conversation): Promise<void> {
   })
 }
 
-function alter(t: Conversation, label: string, changes: object) {
+function alter(t: Session, label: string, changes: object) {
   const [version] = versionsOf(ApiKey.AlterUserScramCredentials)
   const body = { deletions: [], upsertions: [], ...changes }
-  return t.ask(label, ApiKey.AlterUserScramCredentials, version!, body)
+  return t.request(label, ApiKey.AlterUserScramCredentials, version!, body)
 }
 
 /** The nodes of Apache Kafka hear of a change some time after the answer. */
-async function heard(t: Conversation, user: string, iterations: number): Promise<void> {
+async function heard(t: Session, user: string, iterations: number): Promise<void> {
   const until = ({ results }: Body): boolean =>
     results[0].credentialInfos.some((each: Body) => each.iterations === iterations)
   const body = { users: [{ name: user }] }
-  await t.quietly(ApiKey.DescribeUserScramCredentials, 0, body, { until })
+  await t.requestUnrecorded(ApiKey.DescribeUserScramCredentials, 0, body, { until })
 }
 
 /** @param unordered somebody has several mechanisms, which come in no particular order */
-function describe(
-  t: Conversation,
-  label: string,
-  users: readonly string[] | null,
-  unordered = false,
-) {
+function describe(t: Session, label: string, users: readonly string[] | null, unordered = false) {
   const [version] = versionsOf(ApiKey.DescribeUserScramCredentials)
   const body = { users: users?.map((name) => ({ name })) ?? null }
-  return t.ask(label, ApiKey.DescribeUserScramCredentials, version!, body, { unordered })
+  return t.request(label, ApiKey.DescribeUserScramCredentials, version!, body, { unordered })
 }

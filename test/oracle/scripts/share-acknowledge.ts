@@ -5,7 +5,7 @@ import {
   produceTo,
   WITHOUT_RETENTION,
 } from '../../support/requests/fixtures.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 import {
   AckType,
@@ -48,7 +48,7 @@ export const shareAcknowledge: Script = {
 }
 
 /** A group with a partition that has batches of three records. */
-async function shared(t: Conversation, groupId: string, batches: number): Promise<string> {
+async function shared(t: Session, groupId: string, batches: number): Promise<string> {
   const topicId = await createShared(t, groupId)
   await beginShare(t, groupId, topicId)
   for (let i = 0; i < batches; i++) {
@@ -57,7 +57,7 @@ async function shared(t: Conversation, groupId: string, batches: number): Promis
   return topicId
 }
 
-async function eachVersion(t: Conversation, version: number): Promise<void> {
+async function eachVersion(t: Session, version: number): Promise<void> {
   const groupId = topicName('said', version)
   const topicId = await shared(t, groupId, 2)
   const part = (...said: number[][]) => [{ topicId, said }]
@@ -89,7 +89,7 @@ async function refused(member: ShareSessionMember, topicId: string): Promise<voi
 }
 
 /** What doesn't fit the records that the member has; each time, all of it is refused. */
-async function wrong(t: Conversation): Promise<void> {
+async function wrong(t: Session): Promise<void> {
   const topicId = await shared(t, 'wrong', 4)
   const a = new ShareSessionMember(t, 'wrong', 'a')
   await a.fetch('two batches', [{ topicId }], { maxRecords: 6 })
@@ -145,7 +145,7 @@ async function wrong(t: Conversation): Promise<void> {
 }
 
 /** Records of another member, and of a group that has never read. */
-async function others(t: Conversation): Promise<void> {
+async function others(t: Session): Promise<void> {
   const topicId = await shared(t, 'others', 2)
   const a = new ShareSessionMember(t, 'others', 'a')
   const b = new ShareSessionMember(t, 'others', 'b')
@@ -179,7 +179,7 @@ async function others(t: Conversation): Promise<void> {
 }
 
 /** Acknowledgements that come with the next fetch. */
-async function piggybacked(t: Conversation): Promise<void> {
+async function piggybacked(t: Session): Promise<void> {
   const topicId = await shared(t, 'piggybacked', 3)
   const a = new ShareSessionMember(t, 'piggybacked', 'a')
   await a.fetch('a batch', [{ topicId }], { maxRecords: 1 })
@@ -207,7 +207,7 @@ async function piggybacked(t: Conversation): Promise<void> {
 }
 
 /** Records that come back until they are at their limit. */
-async function deliveries(t: Conversation): Promise<void> {
+async function deliveries(t: Session): Promise<void> {
   for (const limit of [2, 5, 10]) {
     const groupId = `deliveries-${limit}`
     await configureGroup(t, groupId, { 'share.delivery.count.limit': `${limit}` })
@@ -232,7 +232,7 @@ async function deliveries(t: Conversation): Promise<void> {
 }
 
 /** Locks that run out. */
-async function locks(t: Conversation): Promise<void> {
+async function locks(t: Session): Promise<void> {
   await configureGroup(t, 'locks', { 'share.record.lock.duration.ms': '1000' })
   const topicId = await shared(t, 'locks', 2)
   const a = new ShareSessionMember(t, 'locks', 'a')
@@ -244,7 +244,7 @@ async function locks(t: Conversation): Promise<void> {
 }
 
 /** Locks that are renewed, and groups that don't allow it. */
-async function renewals(t: Conversation): Promise<void> {
+async function renewals(t: Session): Promise<void> {
   const topicId = await shared(t, 'renewals', 2)
   const a = new ShareSessionMember(t, 'renewals', 'a')
   await a.fetch('all', [{ topicId }])
@@ -273,7 +273,7 @@ async function renewals(t: Conversation): Promise<void> {
 }
 
 /** Sessions that end, and what becomes of their records. */
-async function ends(t: Conversation): Promise<void> {
+async function ends(t: Session): Promise<void> {
   const topicId = await shared(t, 'ends', 3)
   const a = new ShareSessionMember(t, 'ends', 'a')
   const b = new ShareSessionMember(t, 'ends', 'b')

@@ -8,7 +8,7 @@ import {
   produceTo,
   WITHOUT_RETENTION,
 } from '../../support/requests/fixtures.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 import {
   AckType,
@@ -52,19 +52,19 @@ export const shareDeadLetters: Script = {
   },
 }
 
-async function upgrade(t: Conversation): Promise<void> {
+async function upgrade(t: Session): Promise<void> {
   const featureUpdates = [{ feature: 'share.version', maxVersionLevel: 2, upgradeType: 1 }]
-  await t.ask('upgrade', ApiKey.UpdateFeatures, 2, { featureUpdates, timeoutMs: 10_000 })
+  await t.request('upgrade', ApiKey.UpdateFeatures, 2, { featureUpdates, timeoutMs: 10_000 })
   const isUpgraded = ({ name, maxVersionLevel }: Body) =>
     name === 'share.version' && maxVersionLevel === 2
   const software = { clientSoftwareName: 'oracle', clientSoftwareVersion: '1.0' }
-  await t.quietly(ApiKey.ApiVersions, 4, software, {
+  await t.requestUnrecorded(ApiKey.ApiVersions, 4, software, {
     until: ({ finalizedFeatures }) => finalizedFeatures.some(isUpgraded),
   })
 }
 
 /** Returns a member that holds the records of partition 1 of the group's own topic. */
-async function holder(t: Conversation, groupId: string, configs: Record<string, string>) {
+async function holder(t: Session, groupId: string, configs: Record<string, string>) {
   await configureGroup(t, groupId, configs)
   const topicId = await createShared(t, groupId, 2)
   await beginShare(t, groupId, topicId, 2)
@@ -77,7 +77,7 @@ async function holder(t: Conversation, groupId: string, configs: Record<string, 
 }
 
 async function rejects(
-  t: Conversation,
+  t: Session,
   groupId: string,
   configs: Record<string, string>,
 ): Promise<void> {
@@ -87,7 +87,7 @@ async function rejects(
 }
 
 /** One record is released on its last delivery, and the lock of another one expires. */
-async function deliveryLimit(t: Conversation): Promise<void> {
+async function deliveryLimit(t: Session): Promise<void> {
   const { member, say, topicId } = await holder(t, 'limit', {
     ...{ [TOPIC]: 'dlq.limit', ...COPY },
     ...{ 'share.delivery.count.limit': '2', 'share.record.lock.duration.ms': '2000' },
@@ -105,7 +105,7 @@ async function deliveryLimit(t: Conversation): Promise<void> {
 
 /** Waits until the group has completed its records, and then records the dead letters. */
 async function report(
-  t: Conversation,
+  t: Session,
   groupId: string,
   topicId: string,
   topic: string,
@@ -117,7 +117,12 @@ async function report(
     const [state] = results[0].partitions
     return state.startOffset + state.deliveryCompleteCount === count
   }
-  await t.quietly(ApiKey.ReadShareGroupStateSummary, 1, { groupId, topics }, { until: isComplete })
+  await t.requestUnrecorded(
+    ApiKey.ReadShareGroupStateSummary,
+    1,
+    { groupId, topics },
+    { until: isComplete },
+  )
   await awaitTopic(t, topic, 1)
   const partitions = [0, 1].map((partition) => ({
     partition,
@@ -125,7 +130,7 @@ async function report(
     partitionMaxBytes: 10_000,
   }))
   const fetch = { maxWaitMs: 0, minBytes: 0, topics: [{ topic, partitions }] }
-  const { responses } = await t.quietly(ApiKey.Fetch, 12, fetch)
+  const { responses } = await t.requestUnrecorded(ApiKey.Fetch, 12, fetch)
   // Kafka writes the letters of one acknowledgement in any order.
   const body = {
     partitions: responses[0].partitions.map(({ records }: Body) => lettersIn(records).sort()),

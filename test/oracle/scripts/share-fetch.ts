@@ -7,7 +7,7 @@ import {
   produceTo,
   WITHOUT_RETENTION,
 } from '../../support/requests/fixtures.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 import {
   AckType,
@@ -50,10 +50,10 @@ export const shareFetch: Script = {
 }
 
 /** As clients do it: the group's coordinator gives a member its partitions, which read from then on. */
-async function joined(t: Conversation): Promise<void> {
+async function joined(t: Session): Promise<void> {
   const topicId = await createShared(t, 'joined')
   const self = { groupId: 'joined', memberId: 'm', rackId: null, subscribedTopicNames: ['joined'] }
-  await t.quietly(
+  await t.requestUnrecorded(
     ApiKey.ShareGroupHeartbeat,
     1,
     { ...self, memberEpoch: JOIN },
@@ -66,7 +66,7 @@ async function joined(t: Conversation): Promise<void> {
   await m.leave('accepts and leaves', [{ topicId, said: [[0, 1, AckType.ACCEPT]] }])
 }
 
-async function eachVersion(t: Conversation, version: number): Promise<void> {
+async function eachVersion(t: Session, version: number): Promise<void> {
   const name = topicName('shared', version)
   const topicId = await createShared(t, name, 2)
   const groupId = `group-${version}`
@@ -136,7 +136,7 @@ async function refused(member: ShareSessionMember, topicId: string): Promise<voi
 }
 
 /** Epochs, and the partitions that a session has. */
-async function sessions(t: Conversation): Promise<void> {
+async function sessions(t: Session): Promise<void> {
   const topicId = await createShared(t, 'sessions', 3)
   const other = await createShared(t, 'other', 1)
   await beginShare(t, 'sessions', topicId, 3)
@@ -174,7 +174,7 @@ async function sessions(t: Conversation): Promise<void> {
 }
 
 /** Topics that are deleted while a session has them, and made anew. */
-async function changingTopics(t: Conversation): Promise<void> {
+async function changingTopics(t: Session): Promise<void> {
   const topicId = await createShared(t, 'changing', 1)
   const steady = await createShared(t, 'steady', 1)
   await beginShare(t, 'changing', topicId)
@@ -183,9 +183,9 @@ async function changingTopics(t: Conversation): Promise<void> {
   await produceTo(t, 'changing', batchOf(['one']))
   const a = new ShareSessionMember(t, 'changing', 'a')
   await a.fetch('a topic', [{ topicId }])
-  await t.quietly(ApiKey.DeleteTopics, 5, { topicNames: ['changing'], timeoutMs: 10_000 })
+  await t.requestUnrecorded(ApiKey.DeleteTopics, 5, { topicNames: ['changing'], timeoutMs: 10_000 })
   const list = { name: 'changing', partitions: [{ partitionIndex: 0, timestamp: -1n }] }
-  await t.quietly(
+  await t.requestUnrecorded(
     ApiKey.ListOffsets,
     1,
     { replicaId: -1, topics: [list] },
@@ -204,7 +204,7 @@ async function changingTopics(t: Conversation): Promise<void> {
 }
 
 /** Bytes that may come: of one partition, and of several. */
-async function bytes(t: Conversation): Promise<void> {
+async function bytes(t: Session): Promise<void> {
   const topicId = await createShared(t, 'bytes', 2)
   const limits = [1, 580, 1200, 2400, 100_000]
   for (const groupId of ['bytes', ...limits.map((maxBytes) => `bytes-${maxBytes}`)]) {
@@ -231,7 +231,7 @@ async function bytes(t: Conversation): Promise<void> {
 }
 
 /** Records that may come, in both modes. */
-async function records(t: Conversation): Promise<void> {
+async function records(t: Session): Promise<void> {
   const topicId = await createShared(t, 'records', 1)
   for (let i = 0; i < 5; i++) {
     await produceTo(t, 'records', batchOf(Array.from({ length: 4 }, (_, at) => `${i}.${at}`)))
@@ -261,7 +261,7 @@ async function records(t: Conversation): Promise<void> {
 }
 
 /** Who waits hears of new records, and of those that come back. */
-async function waits(t: Conversation): Promise<void> {
+async function waits(t: Session): Promise<void> {
   const topicId = await createShared(t, 'waits', 1)
   await beginShare(t, 'waits', topicId)
   const part = [{ topicId }]

@@ -1,10 +1,10 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { JOIN, LEAVE } from '../../support/requests/consumer-requests.js'
 import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.js'
-import type { AskOptions, Body, Conversation } from '../../support/requests/session.js'
+import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 
-const UNORDERED: AskOptions = { unordered: true }
+const UNORDERED: RequestOptions = { unordered: true }
 const GROUP = 'shared'
 
 /** Share groups (KIP-932): how members come and go, what is refused, and where groups go on. */
@@ -21,23 +21,18 @@ export const shareGroups: Script = {
   },
 }
 
-function heartbeat(
-  t: Conversation,
-  label: string,
-  more: object,
-  options = UNORDERED,
-): Promise<Body> {
+function heartbeat(t: Session, label: string, more: object, options = UNORDERED): Promise<Body> {
   const body = { groupId: GROUP, memberId: 'a', memberEpoch: JOIN, rackId: null, ...more }
   const request = { subscribedTopicNames: null, ...body }
-  return t.ask(label, ApiKey.ShareGroupHeartbeat, 1, request, options)
+  return t.request(label, ApiKey.ShareGroupHeartbeat, 1, request, options)
 }
 
-function describe(t: Conversation, label: string, ...groupIds: string[]): Promise<Body> {
+function describe(t: Session, label: string, ...groupIds: string[]): Promise<Body> {
   const body = { groupIds, includeAuthorizedOperations: true }
-  return t.ask(label, ApiKey.ShareGroupDescribe, 1, body, UNORDERED)
+  return t.request(label, ApiKey.ShareGroupDescribe, 1, body, UNORDERED)
 }
 
-async function refused(t: Conversation): Promise<void> {
+async function refused(t: Session): Promise<void> {
   const subscribedTopicNames = ['heard']
   await heartbeat(t, 'no member id', { memberId: '', subscribedTopicNames })
   await heartbeat(t, 'a blank member id', { memberId: ' ', subscribedTopicNames })
@@ -52,7 +47,7 @@ async function refused(t: Conversation): Promise<void> {
   await describe(t, 'nothing', 'nothing', '')
 }
 
-async function members(t: Conversation): Promise<void> {
+async function members(t: Session): Promise<void> {
   // Of several partitions, who gets which depends on the topic's id.
   const subscribedTopicNames = ['alone']
   const joined = await heartbeat(t, 'a joins', { subscribedTopicNames })
@@ -78,8 +73,8 @@ async function members(t: Conversation): Promise<void> {
   await heartbeat(t, 'b is unknown elsewhere', { memberId: 'x', memberEpoch: LEAVE })
   await describe(t, 'two members', GROUP)
   const filter = { statesFilter: [], typesFilter: ['share'] }
-  await t.ask('share groups', ApiKey.ListGroups, 5, filter, UNORDERED)
-  await t.ask('with members', ApiKey.DeleteGroups, 2, { groupsNames: [GROUP] }, UNORDERED)
+  await t.request('share groups', ApiKey.ListGroups, 5, filter, UNORDERED)
+  await t.request('with members', ApiKey.DeleteGroups, 2, { groupsNames: [GROUP] }, UNORDERED)
   await alter(t, 'with members', [['heard', 0, 1]])
   await remove(t, 'with members', 'heard')
   await heartbeat(t, 'a leaves', { memberEpoch: LEAVE })
@@ -88,7 +83,7 @@ async function members(t: Conversation): Promise<void> {
 }
 
 function alter(
-  t: Conversation,
+  t: Session,
   label: string,
   offsets: readonly (readonly [topic: string, partition: number, offset: number])[],
   groupId = GROUP,
@@ -97,15 +92,21 @@ function alter(
     topicName,
     partitions: [{ partitionIndex, startOffset }],
   }))
-  return t.ask(`altered ${label}`, ApiKey.AlterShareGroupOffsets, 0, { groupId, topics }, UNORDERED)
+  return t.request(
+    `altered ${label}`,
+    ApiKey.AlterShareGroupOffsets,
+    0,
+    { groupId, topics },
+    UNORDERED,
+  )
 }
 
-function remove(t: Conversation, label: string, topicName: string, groupId = GROUP): Promise<Body> {
+function remove(t: Session, label: string, topicName: string, groupId = GROUP): Promise<Body> {
   const body = { groupId, topics: [{ topicName }] }
-  return t.ask(`deleted ${label}`, ApiKey.DeleteShareGroupOffsets, 0, body, UNORDERED)
+  return t.request(`deleted ${label}`, ApiKey.DeleteShareGroupOffsets, 0, body, UNORDERED)
 }
 
-async function described(t: Conversation, label: string, groupId = GROUP): Promise<void> {
+async function described(t: Session, label: string, groupId = GROUP): Promise<void> {
   const topics = [
     { topicName: 'heard', partitions: [0, 1] },
     { topicName: 'nowhere', partitions: [0] },
@@ -117,11 +118,11 @@ async function described(t: Conversation, label: string, groupId = GROUP): Promi
       { groupId, topics: [] },
     ]
     const key = ApiKey.DescribeShareGroupOffsets
-    await t.ask(`offsets ${label}`, key, version, { groups }, UNORDERED)
+    await t.request(`offsets ${label}`, key, version, { groups }, UNORDERED)
   }
 }
 
-async function offsets(t: Conversation): Promise<void> {
+async function offsets(t: Session): Promise<void> {
   await described(t, 'as they began')
   await described(t, 'of nobody', 'nobody')
   await alter(t, 'to somewhere', [
@@ -140,8 +141,8 @@ async function offsets(t: Conversation): Promise<void> {
   await remove(t, 'of no group', 'heard', '')
   await described(t, 'once deleted')
   const groupsNames = ['new']
-  await t.ask('empty', ApiKey.DeleteGroups, 2, { groupsNames }, UNORDERED)
+  await t.request('empty', ApiKey.DeleteGroups, 2, { groupsNames }, UNORDERED)
   await describe(t, 'a deleted group', 'new')
   const deletable = { ...UNORDERED, deviation: 'undeletable-share-groups' }
-  await t.ask('altered too far', ApiKey.DeleteGroups, 2, { groupsNames: [GROUP] }, deletable)
+  await t.request('altered too far', ApiKey.DeleteGroups, 2, { groupsNames: [GROUP] }, deletable)
 }

@@ -7,7 +7,7 @@ import {
   RECORD_TIMESTAMP_MS,
   WITHOUT_RETENTION,
 } from '../../support/requests/fixtures.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import {
   addQuietly,
   endQuietly,
@@ -54,7 +54,7 @@ export const shareLogs: Script = {
 
 /** Takes what there is and accepts it, until there is no more. */
 async function readAll(
-  t: Conversation,
+  t: Session,
   groupId: string,
   parts: readonly Part[],
   more: object = {},
@@ -84,7 +84,7 @@ const LZ4_BATCH =
   '000202046b31643101001eaf0074000404046b32643201001eaf0074000606046b33643301001eaf00740008' +
   '08046b34643401001a50343434340000000000'
 
-async function compressed(t: Conversation): Promise<void> {
+async function compressed(t: Session): Promise<void> {
   const topicId = await createShared(t, 'compressed')
   const values = Array.from({ length: 5 }, (_, at) => `${at}`.repeat(50))
   await produceTo(t, 'compressed', batchOf(values, { compression: CompressionType.GZIP }))
@@ -97,7 +97,7 @@ async function compressed(t: Conversation): Promise<void> {
 }
 
 /** Batches with holes, and holes where batches were. */
-async function compacted(t: Conversation): Promise<void> {
+async function compacted(t: Session): Promise<void> {
   const topicId = await createShared(t, 'compacted', 1, {
     'cleanup.policy': 'compact',
     'min.cleanable.dirty.ratio': '0.01',
@@ -119,10 +119,10 @@ async function compacted(t: Conversation): Promise<void> {
   const from = (fetchOffset: number) =>
     fetchBody(17, { topicId }, [{ fetchOffset }], { maxBytes: 1e6 })
   // The records from 9 on are the last whose keys come again.
-  await t.quietly(ApiKey.Fetch, 17, from(9), {
+  await t.requestUnrecorded(ApiKey.Fetch, 17, from(9), {
     until: ({ responses }) => responses[0].partitions[0].records.readBigInt64BE(0) > 9n,
   })
-  await t.ask('what is left', ApiKey.Fetch, 17, from(0))
+  await t.request('what is left', ApiKey.Fetch, 17, from(0))
   await before.fetch('what is left of them')
   await readAll(t, early[1]!, [{ topicId }])
   for (const [name, shareAcquireMode] of Object.entries(Mode)) {
@@ -133,7 +133,7 @@ async function compacted(t: Conversation): Promise<void> {
 }
 
 /** Records of transactions, and their markers, for both levels of isolation. */
-async function transactions(t: Conversation): Promise<void> {
+async function transactions(t: Session): Promise<void> {
   const topicId = await createShared(t, 'transactions')
   const levels = ['read_committed', 'read_uncommitted']
   for (const level of levels) {
@@ -147,7 +147,7 @@ async function transactions(t: Conversation): Promise<void> {
     const producer = await initProducer(t, `producer-${index}`)
     await addQuietly(t, producer, added)
     const records = transactionalBatch(producer, 0, [`${isCommitted}`, `${index}`])
-    await t.quietly(ApiKey.Produce, 11, {
+    await t.requestUnrecorded(ApiKey.Produce, 11, {
       transactionalId: producer.transactionalId,
       acks: -1,
       timeoutMs: 10_000,
@@ -167,7 +167,7 @@ async function transactions(t: Conversation): Promise<void> {
 }
 
 /** Where groups begin that have read nothing. */
-async function beginnings(t: Conversation): Promise<void> {
+async function beginnings(t: Session): Promise<void> {
   const topicId = await createShared(t, 'beginnings')
   for (const days of [0, 2, 4]) {
     const record = { value: Buffer.from(`${days}`), timestamp: RECORD_TIMESTAMP_MS + days * DAY_MS }
@@ -204,13 +204,13 @@ async function beginnings(t: Conversation): Promise<void> {
 }
 
 /** The log's start moves on while records are with members. */
-async function deletedRecords(t: Conversation): Promise<void> {
+async function deletedRecords(t: Session): Promise<void> {
   const topicId = await createShared(t, 'deleted')
   await beginShare(t, 'deleted', topicId)
   for (let i = 0; i < 6; i++) await produceTo(t, 'deleted', batchOf([`${i}.0`, `${i}.1`]))
   const deleteUpTo = (offset: number) => {
     const topics = [{ name: 'deleted', partitions: [{ partitionIndex: 0, offset }] }]
-    return t.quietly(ApiKey.DeleteRecords, 2, { topics, timeoutMs: 10_000 })
+    return t.requestUnrecorded(ApiKey.DeleteRecords, 2, { topics, timeoutMs: 10_000 })
   }
   const a = new ShareSessionMember(t, 'deleted', 'a')
   await a.fetch('two batches', [{ topicId }], { maxRecords: 4 })
@@ -227,7 +227,7 @@ async function deletedRecords(t: Conversation): Promise<void> {
 }
 
 /** A partition of which as many records are with members as may be. */
-async function fullPartitions(t: Conversation): Promise<void> {
+async function fullPartitions(t: Session): Promise<void> {
   const topicId = await createShared(t, 'full')
   await configureGroup(t, 'full', { 'share.partition.max.record.locks': '100' })
   await beginShare(t, 'full', topicId)

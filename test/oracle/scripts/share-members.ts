@@ -2,7 +2,7 @@ import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { heartbeatBody, JOIN, LEAVE } from '../../support/requests/consumer-requests.js'
 import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.js'
 import { joinBody } from '../../support/requests/group-requests.js'
-import type { AskOptions, Body, Conversation } from '../../support/requests/session.js'
+import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
 import {
   reading,
   STREAMS_IMMEDIATE_ASSIGNMENT,
@@ -12,7 +12,7 @@ import type { Script } from '../script.js'
 import { createShared, FEW_COORDINATORS, prepareShares } from '../share-requests.js'
 
 const MAX_INT = 2 ** 31 - 1
-const UNORDERED: AskOptions = { unordered: true }
+const UNORDERED: RequestOptions = { unordered: true }
 const isAssigned = ({ assignment }: Body): boolean => assignment?.topicPartitions.length > 0
 
 /** Members of share groups that are late, ahead, too many or twice there, and how their groups look. */
@@ -43,23 +43,23 @@ class Member {
   epoch = JOIN
 
   constructor(
-    private readonly t: Conversation,
+    private readonly t: Session,
     readonly groupId: string,
     readonly memberId = 'a',
   ) {}
 
-  async beat(label: string, more: object = {}, options: AskOptions = {}): Promise<Body> {
+  async beat(label: string, more: object = {}, options: RequestOptions = {}): Promise<Body> {
     const { groupId, memberId, epoch: memberEpoch } = this
     const body = { groupId, memberId, memberEpoch, rackId: null, subscribedTopicNames: null }
-    const answer = await this.t.ask(
+    const response = await this.t.request(
       `${groupId}, ${memberId}: ${label}`,
       ApiKey.ShareGroupHeartbeat,
       1,
       { ...body, ...more },
       { ...UNORDERED, ...options },
     )
-    if (answer.errorCode === 0) this.epoch = answer.memberEpoch
-    return answer
+    if (response.errorCode === 0) this.epoch = response.memberEpoch
+    return response
   }
 
   /** Joins, and waits until it has partitions. */
@@ -69,12 +69,12 @@ class Member {
   }
 }
 
-function describe(t: Conversation, label: string, ...groupIds: string[]): Promise<Body> {
+function describe(t: Session, label: string, ...groupIds: string[]): Promise<Body> {
   const body = { groupIds, includeAuthorizedOperations: false }
-  return t.ask(label, ApiKey.ShareGroupDescribe, 1, body, UNORDERED)
+  return t.request(label, ApiKey.ShareGroupDescribe, 1, body, UNORDERED)
 }
 
-async function epochs(t: Conversation): Promise<void> {
+async function epochs(t: Session): Promise<void> {
   const a = new Member(t, 'epochs')
   await a.join('one')
   const { epoch } = a
@@ -99,7 +99,7 @@ async function epochs(t: Conversation): Promise<void> {
   await describe(t, 'after wrong epochs', 'epochs')
 }
 
-async function subscriptions(t: Conversation): Promise<void> {
+async function subscriptions(t: Session): Promise<void> {
   const a = new Member(t, 'subscriptions')
   await a.beat('joins for an unknown topic', { subscribedTopicNames: ['nowhere'] })
   await describe(t, 'an unknown topic', 'subscriptions')
@@ -119,7 +119,7 @@ async function subscriptions(t: Conversation): Promise<void> {
   await describe(t, 'a topic that came later', 'subscriptions')
 }
 
-async function racks(t: Conversation): Promise<void> {
+async function racks(t: Session): Promise<void> {
   const a = new Member(t, 'racks')
   const subscribedTopicNames = ['one']
   await a.beat('joins with a rack', { rackId: 'r1', subscribedTopicNames })
@@ -132,7 +132,7 @@ async function racks(t: Conversation): Promise<void> {
   await describe(t, 'another rack', 'racks')
 }
 
-async function tooMany(t: Conversation): Promise<void> {
+async function tooMany(t: Session): Promise<void> {
   const [a, b, c] = ['a', 'b', 'c'].map((each) => new Member(t, 'full', each))
   const subscribedTopicNames = ['one']
   await a!.join('one')
@@ -147,7 +147,7 @@ async function tooMany(t: Conversation): Promise<void> {
   await describe(t, 'a full group', 'full')
 }
 
-async function leaving(t: Conversation): Promise<void> {
+async function leaving(t: Session): Promise<void> {
   const a = new Member(t, 'left')
   await a.join('one')
   const { epoch } = a
@@ -159,7 +159,7 @@ async function leaving(t: Conversation): Promise<void> {
   await a.beat('goes on')
   await describe(t, 'a group with a member again', 'left')
   await a.beat('leaves', { memberEpoch: LEAVE })
-  await t.ask('left', ApiKey.DeleteGroups, 2, { groupsNames: ['left'] }, UNORDERED)
+  await t.request('left', ApiKey.DeleteGroups, 2, { groupsNames: ['left'] }, UNORDERED)
   await a.beat('leaves what is deleted', { memberEpoch: LEAVE })
   await a.beat('goes on in what is deleted', { memberEpoch: epoch })
   await describe(t, 'a deleted group', 'left')
@@ -167,13 +167,13 @@ async function leaving(t: Conversation): Promise<void> {
 }
 
 /** Groups of other types, with members: share members neither join, nor stay, nor leave. */
-async function otherTypes(t: Conversation): Promise<void> {
+async function otherTypes(t: Session): Promise<void> {
   const [classic, consumer, streams] = ['a classic group', 'a consumer group', 'a streams group']
-  await t.quietly(ApiKey.JoinGroup, 3, joinBody(classic!))
+  await t.requestUnrecorded(ApiKey.JoinGroup, 3, joinBody(classic!))
   const subscribed = heartbeatBody(consumer!, 'a', { subscribedTopicNames: ['one'] })
-  await t.quietly(ApiKey.ConsumerGroupHeartbeat, 1, subscribed)
+  await t.requestUnrecorded(ApiKey.ConsumerGroupHeartbeat, 1, subscribed)
   const topology = { topology: reading('one') }
-  await t.quietly(ApiKey.StreamsGroupHeartbeat, 0, streamsBody(streams!, 'a', topology))
+  await t.requestUnrecorded(ApiKey.StreamsGroupHeartbeat, 0, streamsBody(streams!, 'a', topology))
   for (const groupId of [classic!, consumer!, streams!]) {
     const a = new Member(t, groupId)
     await a.beat('joins', { subscribedTopicNames: ['one'] })
@@ -183,10 +183,10 @@ async function otherTypes(t: Conversation): Promise<void> {
   await describe(t, 'groups of other types', classic!, consumer!, streams!)
 }
 
-async function descriptions(t: Conversation): Promise<void> {
+async function descriptions(t: Session): Promise<void> {
   await describe(t, 'no groups')
   await describe(t, 'the same group twice', 'racks', 'racks')
   await describe(t, 'known and unknown groups', 'racks', 'nothing', '', ' ', 'g'.repeat(300))
   const body = { groupIds: ['racks', 'nothing', ''], includeAuthorizedOperations: true }
-  await t.ask('what may be done', ApiKey.ShareGroupDescribe, 1, body, UNORDERED)
+  await t.request('what may be done', ApiKey.ShareGroupDescribe, 1, body, UNORDERED)
 }

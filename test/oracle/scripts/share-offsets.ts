@@ -6,11 +6,11 @@ import {
   produceTo,
   WITHOUT_RETENTION,
 } from '../../support/requests/fixtures.js'
-import type { AskOptions, Body, Conversation } from '../../support/requests/session.js'
+import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
 import { type Script, versionsOf } from '../script.js'
 import { createShared, FEW_COORDINATORS, prepareShares } from '../share-requests.js'
 
-const UNORDERED: AskOptions = { unordered: true }
+const UNORDERED: RequestOptions = { unordered: true }
 /** Has two partitions; the first has three records. */
 const READ = 'read'
 /** Has a partition without records. */
@@ -41,7 +41,7 @@ export const shareOffsets: Script = {
 type Partition = readonly [partitionIndex: number, startOffset: number]
 type Altered = readonly [topicName: string, ...partitions: Partition[]]
 
-function alter(t: Conversation, groupId: string, label: string, ...topics: Altered[]) {
+function alter(t: Session, groupId: string, label: string, ...topics: Altered[]) {
   const body = {
     groupId,
     topics: topics.map(([topicName, ...partitions]) => ({
@@ -52,17 +52,17 @@ function alter(t: Conversation, groupId: string, label: string, ...topics: Alter
       })),
     })),
   }
-  return t.ask(`${groupId}: ${label}`, ApiKey.AlterShareGroupOffsets, 0, body, UNORDERED)
+  return t.request(`${groupId}: ${label}`, ApiKey.AlterShareGroupOffsets, 0, body, UNORDERED)
 }
 
-function remove(t: Conversation, groupId: string, label: string, ...names: string[]) {
+function remove(t: Session, groupId: string, label: string, ...names: string[]) {
   const body = { groupId, topics: names.map((topicName) => ({ topicName })) }
-  return t.ask(`${groupId}: ${label}`, ApiKey.DeleteShareGroupOffsets, 0, body, UNORDERED)
+  return t.request(`${groupId}: ${label}`, ApiKey.DeleteShareGroupOffsets, 0, body, UNORDERED)
 }
 
 type Described = readonly [groupId: string, topics: Record<string, number[]> | null]
 
-async function describe(t: Conversation, label: string, ...asked: Described[]): Promise<void> {
+async function describe(t: Session, label: string, ...asked: Described[]): Promise<void> {
   const groups = asked.map(([groupId, topics]) => ({
     groupId,
     topics:
@@ -70,20 +70,20 @@ async function describe(t: Conversation, label: string, ...asked: Described[]): 
       Object.entries(topics).map(([topicName, partitions]) => ({ topicName, partitions })),
   }))
   for (const version of versionsOf(ApiKey.DescribeShareGroupOffsets)) {
-    await t.ask(label, ApiKey.DescribeShareGroupOffsets, version, { groups }, UNORDERED)
+    await t.request(label, ApiKey.DescribeShareGroupOffsets, version, { groups }, UNORDERED)
   }
 }
 
 /** All that a group has, and what it says of both topics. */
-const see = (t: Conversation, groupId: string): Promise<void> =>
+const see = (t: Session, groupId: string): Promise<void> =>
   describe(t, groupId, [groupId, null], [groupId, { [READ]: [0, 1], [EMPTY]: [0] }])
 
-async function withMember(t: Conversation): Promise<void> {
+async function withMember(t: Session): Promise<void> {
   const groupId = 'with a member'
-  const heartbeat = (memberEpoch: number, options: AskOptions = {}): Promise<Body> => {
+  const heartbeat = (memberEpoch: number, options: RequestOptions = {}): Promise<Body> => {
     const subscribedTopicNames = [READ]
     const body = { groupId, memberId: 'a', memberEpoch, rackId: null, subscribedTopicNames }
-    return t.quietly(ApiKey.ShareGroupHeartbeat, 1, body, options)
+    return t.requestUnrecorded(ApiKey.ShareGroupHeartbeat, 1, body, options)
   }
   const { memberEpoch } = await heartbeat(JOIN)
   await heartbeat(memberEpoch, {
@@ -106,7 +106,7 @@ async function withMember(t: Conversation): Promise<void> {
 const IMPOSSIBLE = ['a negative partition', 'possible and impossible partitions']
 
 /** Each by a group that nobody knows yet. */
-async function altered(t: Conversation): Promise<void> {
+async function altered(t: Session): Promise<void> {
   const cases: Record<string, Altered[]> = {
     'no topics': [],
     'no partitions': [[READ]],
@@ -154,14 +154,14 @@ async function altered(t: Conversation): Promise<void> {
     await see(t, groupId)
   }
   const body = { groupIds: Object.keys(cases), includeAuthorizedOperations: false }
-  await t.ask('all of them', ApiKey.ShareGroupDescribe, 1, body, UNORDERED)
+  await t.request('all of them', ApiKey.ShareGroupDescribe, 1, body, UNORDERED)
   const groupsNames = Object.keys(cases).filter((groupId) => !IMPOSSIBLE.includes(groupId))
-  await t.ask('possible ones', ApiKey.DeleteGroups, 2, { groupsNames }, UNORDERED)
+  await t.request('possible ones', ApiKey.DeleteGroups, 2, { groupsNames }, UNORDERED)
   const deletable = { ...UNORDERED, deviation: 'undeletable-share-groups' }
-  await t.ask('impossible ones', ApiKey.DeleteGroups, 2, { groupsNames: IMPOSSIBLE }, deletable)
+  await t.request('impossible ones', ApiKey.DeleteGroups, 2, { groupsNames: IMPOSSIBLE }, deletable)
 }
 
-async function alteredAgain(t: Conversation): Promise<void> {
+async function alteredAgain(t: Session): Promise<void> {
   const groupId = 'again'
   for (const offset of [2, 1, 1, 100, 0]) {
     await alter(t, groupId, `alters to ${offset}`, [READ, [0, offset]])
@@ -172,7 +172,7 @@ async function alteredAgain(t: Conversation): Promise<void> {
   await see(t, groupId)
 }
 
-async function described(t: Conversation): Promise<void> {
+async function described(t: Session): Promise<void> {
   await describe(t, 'no groups')
   await describe(t, 'several groups', ['again', null], ['nobody', null], ['with a member', null])
   await describe(t, 'a group twice', ['again', null], ['again', null])
@@ -189,10 +189,10 @@ async function described(t: Conversation): Promise<void> {
     { topicName: READ, partitions: [1] },
   ]
   const body = { groups: [{ groupId: 'again', topics }] }
-  await t.ask('a topic twice', ApiKey.DescribeShareGroupOffsets, 1, body, UNORDERED)
+  await t.request('a topic twice', ApiKey.DescribeShareGroupOffsets, 1, body, UNORDERED)
 }
 
-async function deleted(t: Conversation): Promise<void> {
+async function deleted(t: Session): Promise<void> {
   const groupId = 'again'
   await remove(t, groupId, 'deletes nothing')
   await remove(t, groupId, 'deletes a topic without a name', '')

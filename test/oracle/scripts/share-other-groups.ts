@@ -6,7 +6,7 @@ import {
   prepareTransactions,
 } from '../../support/requests/fixtures.js'
 import { joinBody } from '../../support/requests/group-requests.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 
 const TOPIC = 'read'
@@ -28,7 +28,7 @@ export const shareOtherGroups: Script = {
     await share(t, 'leaves', 'idle', LEAVE)
     for (const groupId of ['busy', 'idle']) await askAsOthers(t, groupId, topicId)
     await commit(t, 'offsets', topicId)
-    await ask(t, 'a member joins classic', 'ConsumerGroupHeartbeat', 1, consumer('consumers'))
+    await request(t, 'a member joins classic', 'ConsumerGroupHeartbeat', 1, consumer('consumers'))
     for (const groupId of ['offsets', 'consumers']) await askAsShare(t, groupId)
     await seeAll(t)
     await takeNames(t, topicId)
@@ -36,32 +36,32 @@ export const shareOtherGroups: Script = {
   },
 }
 
-function ask(t: Conversation, label: string, api: ApiName, version: number, body: object) {
-  return t.ask(label, ApiKey[api], version, body, { unordered: true })
+function request(t: Session, label: string, api: ApiName, version: number, body: object) {
+  return t.request(label, ApiKey[api], version, body, { unordered: true })
 }
 
-function share(t: Conversation, label: string, groupId: string, memberEpoch: number) {
+function share(t: Session, label: string, groupId: string, memberEpoch: number) {
   const subscribedTopicNames = memberEpoch === LEAVE ? null : [TOPIC]
   const body = { groupId, memberId, memberEpoch, rackId: null, subscribedTopicNames }
-  return ask(t, `${groupId}: a member ${label}`, 'ShareGroupHeartbeat', 1, body)
+  return request(t, `${groupId}: a member ${label}`, 'ShareGroupHeartbeat', 1, body)
 }
 
 const consumer = (groupId: string): object =>
   heartbeatBody(groupId, memberId, { subscribedTopicNames: [TOPIC] })
 
-function commit(t: Conversation, groupId: string, topicId: string, more = {}): Promise<Body> {
+function commit(t: Session, groupId: string, topicId: string, more = {}): Promise<Body> {
   const partitions = [{ partitionIndex: 0, committedOffset: 1n, committedMetadata: '' }]
   const body = {
     ...{ groupId, generationIdOrMemberEpoch: -1, memberId: '' },
     ...{ topics: [{ topicId, partitions }], ...more },
   }
-  return ask(t, `${groupId}: offsets are committed`, 'OffsetCommit', 10, body)
+  return request(t, `${groupId}: offsets are committed`, 'OffsetCommit', 10, body)
 }
 
 /** What classic, consumer and streams groups are asked. */
-async function askAsOthers(t: Conversation, groupId: string, topicId: string): Promise<void> {
+async function askAsOthers(t: Session, groupId: string, topicId: string): Promise<void> {
   const asked = (label: string, api: ApiName, version: number, body: object) =>
-    ask(t, `${groupId}: ${label}`, api, version, body)
+    request(t, `${groupId}: ${label}`, api, version, body)
   await commit(t, groupId, topicId)
   await commit(t, groupId, topicId, { memberId, generationIdOrMemberEpoch: 1 })
   const ofClassic = { groupId, memberId, generationId: 1 }
@@ -101,9 +101,9 @@ async function askAsOthers(t: Conversation, groupId: string, topicId: string): P
 }
 
 /** What share groups are asked. */
-async function askAsShare(t: Conversation, groupId: string): Promise<void> {
+async function askAsShare(t: Session, groupId: string): Promise<void> {
   const asked = (label: string, api: ApiName, version: number, body: object) =>
-    ask(t, `${groupId}: ${label}`, api, version, body)
+    request(t, `${groupId}: ${label}`, api, version, body)
   await share(t, 'goes on', groupId, 1)
   await share(t, 'leaves', groupId, LEAVE)
   await asked('is described', 'ShareGroupDescribe', 1, { groupIds: [groupId] })
@@ -121,27 +121,27 @@ async function askAsShare(t: Conversation, groupId: string): Promise<void> {
   })
 }
 
-async function seeAll(t: Conversation): Promise<void> {
-  for (const version of [0, 3, 4]) await ask(t, 'all groups', 'ListGroups', version, {})
+async function seeAll(t: Session): Promise<void> {
+  for (const version of [0, 3, 4]) await request(t, 'all groups', 'ListGroups', version, {})
   for (const typesFilter of [[], ['Share'], ['share', 'classic'], ['consumer']]) {
     for (const statesFilter of [[], ['empty'], ['Stable', 'Dead']]) {
       const label = `groups of types [${typesFilter}] in states [${statesFilter}]`
-      await ask(t, label, 'ListGroups', 5, { typesFilter, statesFilter })
+      await request(t, label, 'ListGroups', 5, { typesFilter, statesFilter })
     }
   }
 }
 
 /** Groups without members give way to those of another kind, or don't. */
-async function takeNames(t: Conversation, topicId: string): Promise<void> {
+async function takeNames(t: Session, topicId: string): Promise<void> {
   await share(t, 'joins', 'offsets', JOIN)
   await share(t, 'joins', 'consumers', JOIN)
-  await ask(t, 'consumers: the member leaves', 'ConsumerGroupHeartbeat', 1, {
+  await request(t, 'consumers: the member leaves', 'ConsumerGroupHeartbeat', 1, {
     ...{ ...heartbeatBody('consumers', memberId), memberEpoch: LEAVE },
   })
   await share(t, 'joins', 'consumers', JOIN)
   const groupsNames = ['busy', 'idle', 'offsets', 'consumers', 'nothing']
   for (const version of [1, 2]) {
-    await ask(t, 'all are deleted', 'DeleteGroups', version, { groupsNames })
+    await request(t, 'all are deleted', 'DeleteGroups', version, { groupsNames })
   }
   await commit(t, 'idle', topicId)
   await share(t, 'joins', 'consumers', JOIN)

@@ -1,6 +1,6 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { createTopic } from '../../support/requests/fixtures.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
 const SHARE = 2
@@ -51,7 +51,7 @@ function batch(
 /** One partition of a group, whose requests are told. */
 class Share {
   constructor(
-    readonly t: Conversation,
+    readonly t: Session,
     readonly groupId: string,
     readonly topicId: string,
     readonly version = 1,
@@ -94,11 +94,11 @@ class Share {
   #ask(label: string, api: number, version: number, more: object): Promise<Body> {
     const { t, groupId, topicId, partition } = this
     const body = { groupId, topics: [{ topicId, partitions: [{ partition, ...more }] }] }
-    return t.ask(`${groupId}, ${label}`, api, version, body)
+    return t.request(`${groupId}, ${label}`, api, version, body)
   }
 }
 
-async function notThereYet(t: Conversation, topicId: string): Promise<void> {
+async function notThereYet(t: Session, topicId: string): Promise<void> {
   const early = new Share(t, 'early', topicId)
   await early.initialize('before the topic')
   await early.read('before the topic')
@@ -107,27 +107,27 @@ async function notThereYet(t: Conversation, topicId: string): Promise<void> {
   await early.summary('before the topic')
 }
 
-async function find(t: Conversation, topicId: string): Promise<void> {
+async function find(t: Session, topicId: string): Promise<void> {
   const keys = [`g:${topicId}:0`, `a:b:${topicId}:0`, `g:${topicId}:007`, `g:${topicId}:-1`]
   const wrong = ['', 'g', 'g:0', `g:${topicId}`, `:${topicId}:0`, ` :${topicId}:0`, 'g:t:0']
   const odd = [`g:${topicId}:x`, `g:${topicId}:0:`, `g:${topicId}:2147483648`, `g:${NOWHERE}:0`]
   for (const version of versionsOf(ApiKey.FindCoordinator).slice(1)) {
     for (const key of version < 4 ? [keys[0]!, 'g'] : []) {
-      await t.ask('share', ApiKey.FindCoordinator, version, { key, keyType: SHARE })
+      await t.request('share', ApiKey.FindCoordinator, version, { key, keyType: SHARE })
     }
     if (version < 4) continue
     const body = { keyType: SHARE, coordinatorKeys: [...keys, ...wrong, ...odd] }
-    await t.ask('share', ApiKey.FindCoordinator, version, body, {
+    await t.request('share', ApiKey.FindCoordinator, version, body, {
       until: ({ coordinators }) => version < 6 || coordinators[0].errorCode === 0,
     })
   }
 }
 
 /** Waits until every partition of the coordinator's topic is loaded. */
-async function prepareShares(t: Conversation, topicId: string): Promise<void> {
+async function prepareShares(t: Session, topicId: string): Promise<void> {
   const partitions = Array.from({ length: 20 }, (_, partition) => ({ partition, leaderEpoch: 0 }))
   const body = { groupId: 'any', topics: [{ topicId, partitions }] }
-  await t.quietly(ApiKey.ReadShareGroupStateSummary, 1, body, {
+  await t.requestUnrecorded(ApiKey.ReadShareGroupStateSummary, 1, body, {
     until: ({ results }) =>
       results[0].partitions.every(({ errorCode }: { errorCode: number }) => errorCode === 0),
   })
@@ -235,36 +235,36 @@ const APIS = [
   [ApiKey.DeleteShareGroupState, 0, {}],
 ] as const
 
-async function several(t: Conversation, topicId: string): Promise<void> {
+async function several(t: Session, topicId: string): Promise<void> {
   const other = await createTopic(t, 'other', 2)
   for (const [api, version, more] of APIS) {
-    const ask = (label: string, topics: Record<string, number[]>, options = {}) => {
+    const request = (label: string, topics: Record<string, number[]>, options = {}) => {
       const asked = Object.entries(topics).map(([id, partitions]) => ({
         topicId: id,
         partitions: partitions.map((partition) => ({ partition, ...more })),
       }))
-      return t.ask(label, api, version, { groupId: 'several', topics: asked }, options)
+      return t.request(label, api, version, { groupId: 'several', topics: asked }, options)
     }
-    await ask('several partitions', { [topicId]: [19, 1, 18, 0, 17, 2] })
-    await ask('more partitions', { [topicId]: Array.from({ length: 20 }, (_, at) => 19 - at) })
-    await ask('a partition twice', { [topicId]: [1, 0, 1] })
-    await ask('several topics', { [topicId]: [1, 0], [other]: [1, 5, 0] }, { unordered: true })
-    await ask('no partitions', { [topicId]: [] })
-    await ask('some without partitions', { [topicId]: [], [other]: [0] })
-    await ask('nothing', {})
+    await request('several partitions', { [topicId]: [19, 1, 18, 0, 17, 2] })
+    await request('more partitions', { [topicId]: Array.from({ length: 20 }, (_, at) => 19 - at) })
+    await request('a partition twice', { [topicId]: [1, 0, 1] })
+    await request('several topics', { [topicId]: [1, 0], [other]: [1, 5, 0] }, { unordered: true })
+    await request('no partitions', { [topicId]: [] })
+    await request('some without partitions', { [topicId]: [], [other]: [0] })
+    await request('nothing', {})
   }
 }
 
-async function deletedTopic(t: Conversation): Promise<void> {
+async function deletedTopic(t: Session): Promise<void> {
   const topicId = await createTopic(t, 'deleted', 1)
   const share = new Share(t, 'deleted', topicId)
   await share.initialize('begins', 4)
-  await t.quietly(ApiKey.DeleteTopics, 6, {
+  await t.requestUnrecorded(ApiKey.DeleteTopics, 6, {
     topics: [{ name: 'deleted', topicId: NOWHERE }],
     timeoutMs: 10_000,
   })
   const body = { groupId: 'deleted', topics: [{ topicId, partitions: [{ partition: 0 }] }] }
-  await t.quietly(ApiKey.ReadShareGroupStateSummary, 0, body, {
+  await t.requestUnrecorded(ApiKey.ReadShareGroupStateSummary, 0, body, {
     until: ({ results }) => results[0].partitions[0].errorCode !== 0,
   })
   await share.initialize('deleted', 4)

@@ -1,6 +1,6 @@
 import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.js'
 import { createTopic, prepareGroups } from '../../support/requests/fixtures.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import { type Script, versionsOf } from '../script.js'
 
 const SAFE_DOWNGRADE = 2
@@ -16,38 +16,38 @@ export const shareSwitchedOff: Script = {
     const topicId = await createTopic(t, topicName)
     await switchOff(t)
     const member = { groupId, memberId: 'a' }
-    await ask(t, 'ShareGroupHeartbeat', {
+    await request(t, 'ShareGroupHeartbeat', {
       ...{ ...member, memberEpoch: 0, subscribedTopicNames: [topicName] },
     })
-    await ask(t, 'ShareGroupDescribe', { groupIds: [groupId, ''] })
+    await request(t, 'ShareGroupDescribe', { groupIds: [groupId, ''] })
     const groups = [
       { groupId, topics: null },
       { groupId, topics: [{ topicName, partitions: [0] }] },
     ]
-    await ask(t, 'DescribeShareGroupOffsets', { groups })
+    await request(t, 'DescribeShareGroupOffsets', { groups })
     const partitions = [{ partitionIndex: 0, startOffset: 0 }]
-    await ask(t, 'AlterShareGroupOffsets', { groupId, topics: [{ topicName, partitions }] })
-    await ask(t, 'DeleteShareGroupOffsets', { groupId, topics: [{ topicName }] })
+    await request(t, 'AlterShareGroupOffsets', { groupId, topics: [{ topicName, partitions }] })
+    await request(t, 'DeleteShareGroupOffsets', { groupId, topics: [{ topicName }] })
     const topics = [{ topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches: [] }] }]
     const session = { ...member, shareSessionEpoch: 0, topics }
     const limits = { maxWaitMs: 0, minBytes: 0, maxBytes: 1, maxRecords: 1, batchSize: 1 }
-    await ask(t, 'ShareFetch', { ...session, ...limits, forgottenTopicsData: [] })
-    await ask(t, 'ShareAcknowledge', session)
+    await request(t, 'ShareFetch', { ...session, ...limits, forgottenTopicsData: [] })
+    await request(t, 'ShareAcknowledge', session)
   },
 }
 
-async function ask(t: Conversation, api: ApiName, body: object): Promise<void> {
+async function request(t: Session, api: ApiName, body: object): Promise<void> {
   for (const version of versionsOf(ApiKey[api])) {
-    await t.ask('switched off', ApiKey[api], version, body, { unordered: true })
+    await t.request('switched off', ApiKey[api], version, body, { unordered: true })
   }
 }
 
-async function switchOff(t: Conversation): Promise<void> {
+async function switchOff(t: Session): Promise<void> {
   const feature = 'share.version'
   const featureUpdates = [{ feature, maxVersionLevel: 0, upgradeType: SAFE_DOWNGRADE }]
   const body = { timeoutMs: 10_000, featureUpdates, validateOnly: false }
-  await t.ask('switches them off', ApiKey.UpdateFeatures, 2, body)
+  await t.request('switches them off', ApiKey.UpdateFeatures, 2, body)
   const isOff = ({ groups }: { groups?: { errorCode: number }[] }) =>
     groups?.[0]?.errorCode === UNSUPPORTED_VERSION
-  await t.quietly(ApiKey.ShareGroupDescribe, 1, { groupIds: [groupId] }, { until: isOff })
+  await t.requestUnrecorded(ApiKey.ShareGroupDescribe, 1, { groupIds: [groupId] }, { until: isOff })
 }

@@ -1,7 +1,7 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.js'
 import { joinBody } from '../../support/requests/group-requests.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import {
   describeStreams,
   keeping,
@@ -45,8 +45,8 @@ export const streamsGroups: Script = {
   },
 }
 
-async function configure(t: Conversation, group: string, configs: Record<string, string>) {
-  await t.quietly(ApiKey.IncrementalAlterConfigs, 1, {
+async function configure(t: Session, group: string, configs: Record<string, string>) {
+  await t.requestUnrecorded(ApiKey.IncrementalAlterConfigs, 1, {
     resources: [
       {
         resourceType: GROUP,
@@ -63,7 +63,7 @@ async function configure(t: Conversation, group: string, configs: Record<string,
 }
 
 /** What a heartbeat may not say, and who may not ask. */
-async function refused(t: Conversation): Promise<void> {
+async function refused(t: Session): Promise<void> {
   const topology = reading('six')
   const tasks = [{ subtopologyId: '0', partitions: [0] }]
   const withSubtopology = (more: object) => ({
@@ -106,13 +106,13 @@ async function refused(t: Conversation): Promise<void> {
   }
   for (const [at, [label, more]] of Object.entries(refusals).entries()) {
     const body = streamsBody(`refused-${at}`, 'a', { topology, ...more })
-    await t.ask(label, ApiKey.StreamsGroupHeartbeat, 0, body, { unordered: true })
+    await t.request(label, ApiKey.StreamsGroupHeartbeat, 0, body, { unordered: true })
   }
   await describeStreams(t, 'there is none', 'nobody')
 }
 
 /** Members come one by one, a fifth one may not, and then they leave. */
-async function upToFour(t: Conversation): Promise<void> {
+async function upToFour(t: Session): Promise<void> {
   const groupId = 'four'
   const topology = {
     epoch: 0,
@@ -140,7 +140,7 @@ async function upToFour(t: Conversation): Promise<void> {
 }
 
 /** Tasks that keep something have others who keep it too, if the group wants that. */
-async function standbys(t: Conversation): Promise<void> {
+async function standbys(t: Session): Promise<void> {
   const groupId = 'standbys'
   const members = ['a', 'b', 'c'].map(
     (each) => new StreamsMember(t, groupId, each, { topology: keeping(groupId, 'six') }),
@@ -166,7 +166,7 @@ async function standbys(t: Conversation): Promise<void> {
 }
 
 /** What members may say too early, too late, or of others' tasks. */
-async function epochs(t: Conversation): Promise<void> {
+async function epochs(t: Session): Promise<void> {
   const groupId = 'epochs'
   const topology = reading('six')
   const a = new StreamsMember(t, groupId, 'a', { topology })
@@ -206,7 +206,7 @@ async function epochs(t: Conversation): Promise<void> {
 }
 
 /** Who can be asked for what it keeps says where, and is told of the others. */
-async function endpoints(t: Conversation): Promise<void> {
+async function endpoints(t: Session): Promise<void> {
   const groupId = 'endpoints'
   const at = (host: string, port: number) => ({
     topology: keeping(groupId, 'two'),
@@ -232,7 +232,7 @@ async function endpoints(t: Conversation): Promise<void> {
 }
 
 /** Members of one process don't keep the same twice. */
-async function processes(t: Conversation): Promise<void> {
+async function processes(t: Session): Promise<void> {
   const groupId = 'processes'
   await configure(t, groupId, { 'streams.num.standby.replicas': '1' })
   const of = (memberId: string, processId: string) =>
@@ -246,7 +246,7 @@ async function processes(t: Conversation): Promise<void> {
 }
 
 /** One member ends all. */
-async function shutdown(t: Conversation): Promise<void> {
+async function shutdown(t: Session): Promise<void> {
   const groupId = 'shutdown'
   const a = new StreamsMember(t, groupId, 'a', { topology: reading('two') })
   const b = new StreamsMember(t, groupId, 'b', { topology: reading('two') })
@@ -261,7 +261,7 @@ async function shutdown(t: Conversation): Promise<void> {
 }
 
 /** Who doesn't give up in time is removed. */
-async function slow(t: Conversation): Promise<void> {
+async function slow(t: Session): Promise<void> {
   const self = { topology: reading('six'), rebalanceTimeoutMs: 300 }
   const a = new StreamsMember(t, 'slow', 'a', self)
   const b = new StreamsMember(t, 'slow', 'b', self)
@@ -275,7 +275,7 @@ async function slow(t: Conversation): Promise<void> {
 }
 
 /** Who isn't heard of any more is removed. */
-async function silent(t: Conversation): Promise<void> {
+async function silent(t: Session): Promise<void> {
   const groupId = 'silent'
   await configure(t, groupId, {
     'streams.session.timeout.ms': '1500',
@@ -290,7 +290,7 @@ async function silent(t: Conversation): Promise<void> {
 }
 
 /** A new group waits for more to join, and one that was assigned lately for more to change. */
-async function delayed(t: Conversation): Promise<void> {
+async function delayed(t: Session): Promise<void> {
   const groupId = 'delayed'
   await configure(t, groupId, { 'streams.initial.rebalance.delay.ms': '1000' })
   const a = new StreamsMember(t, groupId, 'a', { topology: reading('six') })
@@ -308,41 +308,41 @@ async function delayed(t: Conversation): Promise<void> {
 }
 
 /** Members of other protocols, and what else is asked of groups. */
-async function otherProtocols(t: Conversation): Promise<void> {
+async function otherProtocols(t: Session): Promise<void> {
   const groupId = 'others'
   const a = new StreamsMember(t, groupId, 'a', { topology: reading('two') })
   await a.join('joins')
-  await t.ask('a classic member', ApiKey.JoinGroup, 9, joinBody(groupId))
-  await t.ask('a consumer', ApiKey.ConsumerGroupHeartbeat, 1, {
+  await t.request('a classic member', ApiKey.JoinGroup, 9, joinBody(groupId))
+  await t.request('a consumer', ApiKey.ConsumerGroupHeartbeat, 1, {
     ...{ groupId, memberId: 'c', memberEpoch: 0, rebalanceTimeoutMs: 30_000 },
     ...{ subscribedTopicNames: ['two'], topicPartitions: [] },
   })
   const asked = { groups: [groupId], includeAuthorizedOperations: false }
-  await t.ask('as a classic group', ApiKey.DescribeGroups, 6, asked)
+  await t.request('as a classic group', ApiKey.DescribeGroups, 6, asked)
   const groupIds = { groupIds: [groupId], includeAuthorizedOperations: false }
-  await t.ask('as a consumer group', ApiKey.ConsumerGroupDescribe, 1, groupIds)
+  await t.request('as a consumer group', ApiKey.ConsumerGroupDescribe, 1, groupIds)
   const types = { statesFilter: [], typesFilter: ['Streams'] }
-  await t.ask('all of them', ApiKey.ListGroups, 5, types, { unordered: true })
+  await t.request('all of them', ApiKey.ListGroups, 5, types, { unordered: true })
   const consumer = streamsBody('consumers', 'a', { topology: reading('two') })
-  await t.quietly(ApiKey.ConsumerGroupHeartbeat, 1, {
+  await t.requestUnrecorded(ApiKey.ConsumerGroupHeartbeat, 1, {
     ...{ groupId: 'consumers', memberId: 'c', memberEpoch: 0, rebalanceTimeoutMs: 30_000 },
     ...{ subscribedTopicNames: ['two'], topicPartitions: [] },
   })
-  await t.ask('in a consumer group', ApiKey.StreamsGroupHeartbeat, 0, consumer)
+  await t.request('in a consumer group', ApiKey.StreamsGroupHeartbeat, 0, consumer)
   await describeStreams(t, 'a consumer group', 'consumers')
   await commits(t, a)
 }
 
 /** Offsets are committed by members with their epoch, or by anybody when there are none. */
-async function commits(t: Conversation, a: StreamsMember): Promise<void> {
+async function commits(t: Session, a: StreamsMember): Promise<void> {
   const { groupId } = a
   const commit = (label: string, memberId: string, generationIdOrMemberEpoch: number) =>
-    t.ask(label, ApiKey.OffsetCommit, 9, {
+    t.request(label, ApiKey.OffsetCommit, 9, {
       ...{ groupId, memberId, generationIdOrMemberEpoch },
       topics: [{ name: 'two', partitions: [{ partitionIndex: 0, committedOffset: 0n }] }],
     })
   const fetch = (label: string, memberId: string | null, memberEpoch: number) =>
-    t.ask(label, ApiKey.OffsetFetch, 9, {
+    t.request(label, ApiKey.OffsetFetch, 9, {
       groups: [{ groupId, memberId, memberEpoch, topics: null }],
       requireStable: false,
     })
@@ -356,15 +356,15 @@ async function commits(t: Conversation, a: StreamsMember): Promise<void> {
   await fetch('no member', 'x', 1)
   await fetch('somebody', null, -1)
   const topics = [{ name: 'two', partitions: [{ partitionIndex: 0 }] }]
-  await t.ask('that it reads', ApiKey.OffsetDelete, 0, { groupId, topics })
+  await t.request('that it reads', ApiKey.OffsetDelete, 0, { groupId, topics })
 }
 
-async function deletion(t: Conversation): Promise<void> {
+async function deletion(t: Session): Promise<void> {
   const a = new StreamsMember(t, 'deletion', 'a', { topology: reading('two') })
   await a.join('joins')
-  await t.ask('with members', ApiKey.DeleteGroups, 2, { groupsNames: ['deletion'] })
+  await t.request('with members', ApiKey.DeleteGroups, 2, { groupsNames: ['deletion'] })
   await a.leave('leaves')
   await describeStreams(t, 'empty', 'deletion')
-  await t.ask('empty', ApiKey.DeleteGroups, 2, { groupsNames: ['deletion'] })
+  await t.request('empty', ApiKey.DeleteGroups, 2, { groupsNames: ['deletion'] })
   await describeStreams(t, 'deleted', 'deletion')
 }

@@ -1,7 +1,7 @@
 import { seededRandom } from '../../../src/env/random.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import {
   describeStreams,
   keeping,
@@ -29,7 +29,7 @@ export const streamsHistories: Script = {
   },
 }
 
-async function history(t: Conversation, seed: number): Promise<void> {
+async function history(t: Session, seed: number): Promise<void> {
   const { int: below } = seededRandom(seed)
   const groupId = `history-${seed}`
   await setStandbys(t, groupId, seed % 3)
@@ -66,8 +66,8 @@ async function history(t: Conversation, seed: number): Promise<void> {
   await describeStreams(t, 'in the end', groupId)
 }
 
-async function setStandbys(t: Conversation, groupId: string, count: number): Promise<void> {
+async function setStandbys(t: Session, groupId: string, count: number): Promise<void> {
   const config = { name: 'streams.num.standby.replicas', configOperation: 0, value: `${count}` }
   const resources = [{ resourceType: GROUP_RESOURCE, resourceName: groupId, configs: [config] }]
-  await t.quietly(ApiKey.IncrementalAlterConfigs, 1, { resources, validateOnly: false })
+  await t.requestUnrecorded(ApiKey.IncrementalAlterConfigs, 1, { resources, validateOnly: false })
 }

@@ -2,7 +2,7 @@ import { seededRandom } from '../../../src/env/random.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { LEAVE, LEAVE_STATIC } from '../../support/requests/consumer-requests.js'
 import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import {
   describeStreams,
   keeping,
@@ -36,10 +36,10 @@ export const streamsStatic: Script = {
   },
 }
 
-const memberOf = (t: Conversation, groupId: string, memberId: string, self: object = {}) =>
+const memberOf = (t: Session, groupId: string, memberId: string, self: object = {}) =>
   new StreamsMember(t, groupId, memberId, { topology: reading('six', 'two'), ...self }, 1)
 
-async function restarts(t: Conversation): Promise<void> {
+async function restarts(t: Session): Promise<void> {
   const instance = (memberId: string, instanceId: string, port = 1) =>
     memberOf(t, 'static', memberId, {
       ...{ instanceId, processId: instanceId },
@@ -67,7 +67,7 @@ async function restarts(t: Conversation): Promise<void> {
  * These requests have a group of their own. Kafka 4.4.0 moves a member's cached assignment to the
  * sender before it rejects the request, so later assignments in that group are wrong.
  */
-async function conflicts(t: Conversation): Promise<void> {
+async function conflicts(t: Session): Promise<void> {
   const instance = (memberId: string, instanceId: string) =>
     memberOf(t, 'conflicts', memberId, { instanceId })
   const a = instance('a', 'instance-a')
@@ -84,7 +84,7 @@ const at = (partition: number, offset: number, subtopologyId = '0') => ({
   offset: BigInt(offset),
 })
 
-async function offsets(t: Conversation): Promise<void> {
+async function offsets(t: Session): Promise<void> {
   const [a, b] = ['a', 'b'].map((id) => memberOf(t, 'offsets', id)) as [
     StreamsMember,
     StreamsMember,
@@ -100,7 +100,7 @@ async function offsets(t: Conversation): Promise<void> {
   await describeStreams(t, 'reported', 'offsets', {}, 1)
 }
 
-async function settings(t: Conversation): Promise<void> {
+async function settings(t: Session): Promise<void> {
   await configureGroup(t, 'tags', {
     'streams.rack.aware.assignment.tags': 'zone,rack',
     'streams.task.offset.interval.ms': '20000',
@@ -115,12 +115,12 @@ async function settings(t: Conversation): Promise<void> {
   )
 }
 
-async function descriptions(t: Conversation): Promise<void> {
+async function descriptions(t: Session): Promise<void> {
   const asked = { groupIds: ['tags', 'nobody', ''], includeAuthorizedOperations: false }
   const described = { ...asked, includeTopologyDescription: true }
-  await t.ask('descriptions', ApiKey.StreamsGroupDescribe, 1, described, { unordered: true })
+  await t.request('descriptions', ApiKey.StreamsGroupDescribe, 1, described, { unordered: true })
   for (const groupId of ['tags', 'nobody', '']) {
-    await t.ask(`group '${groupId}'`, ApiKey.StreamsGroupTopologyDescriptionUpdate, 0, {
+    await t.request(`group '${groupId}'`, ApiKey.StreamsGroupTopologyDescriptionUpdate, 0, {
       ...{ groupId, memberId: 'a', topologyEpoch: 0 },
       topologyDescription: { subtopologies: [], globalStores: [] },
     })
@@ -128,7 +128,7 @@ async function descriptions(t: Conversation): Promise<void> {
 }
 
 /** Static members with standby tasks that restart, leave and report offsets at random. */
-async function history(t: Conversation, seed: number): Promise<void> {
+async function history(t: Session, seed: number): Promise<void> {
   const { int: below } = seededRandom(seed)
   const groupId = `history-${seed}`
   await configureGroup(t, groupId, { 'streams.num.standby.replicas': `${seed % 3}` })

@@ -1,6 +1,6 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import {
   copartitioned,
   describeStreams,
@@ -36,18 +36,20 @@ const TOPIC = 2
 const OWN_CONFIGS = 1
 
 /** What the topics are that the broker has made. */
-async function describeTopics(t: Conversation, label: string, ...names: string[]): Promise<void> {
+async function describeTopics(t: Session, label: string, ...names: string[]): Promise<void> {
   const topics = names.map((name) => ({ name }))
   const isThere = ({ topics }: Body) => topics.every((each: Body) => each.errorCode === 0)
   const metadata = { topics, allowAutoTopicCreation: false }
-  const { topics: found } = await t.quietly(ApiKey.Metadata, 9, metadata, { until: isThere })
+  const { topics: found } = await t.requestUnrecorded(ApiKey.Metadata, 9, metadata, {
+    until: isThere,
+  })
   const partitions = found.map((each: Body) => [each.name, each.partitions.length])
   const resources = names.map((resourceName) => ({
     resourceType: TOPIC,
     resourceName,
     configurationKeys: null,
   }))
-  const { results } = await t.quietly(ApiKey.DescribeConfigs, 4, { resources })
+  const { results } = await t.requestUnrecorded(ApiKey.DescribeConfigs, 4, { resources })
   const configs = results.map(({ resourceName, configs }: Body) => {
     const own = configs.filter(({ configSource }: Body) => configSource === OWN_CONFIGS)
     const entries = own.map(({ name, value }: Body): [string, string] => [name, value])
@@ -58,7 +60,7 @@ async function describeTopics(t: Conversation, label: string, ...names: string[]
 }
 
 /** Tasks go by the most partitions that are read, and internal topics by the tasks that write to them. */
-async function internalTopics(t: Conversation): Promise<void> {
+async function internalTopics(t: Session): Promise<void> {
   const compacted = { 'cleanup.policy': 'compact', 'segment.bytes': '1048576' }
   const topology = {
     epoch: 0,
@@ -89,7 +91,7 @@ async function internalTopics(t: Conversation): Promise<void> {
   await describeTopics(t, 'internal topics', ...names)
 }
 
-async function missingSources(t: Conversation): Promise<void> {
+async function missingSources(t: Session): Promise<void> {
   const a = new StreamsMember(t, 'missing', 'a', {
     topology: reading('later-4', 'later-1', 'six', 'later-3', 'later-2'),
   })
@@ -107,20 +109,20 @@ async function missingSources(t: Conversation): Promise<void> {
 }
 
 /** Topics that are joined have as many partitions as each other. */
-async function unequal(t: Conversation): Promise<void> {
-  const ask = async (groupId: string, subtopologies: object[]) => {
+async function unequal(t: Session): Promise<void> {
+  const request = async (groupId: string, subtopologies: object[]) => {
     const member = new StreamsMember(t, groupId, 'a', { topology: { epoch: 0, subtopologies } })
     await member.join('joins')
     await member.beat('is heard again')
     await describeStreams(t, groupId, groupId)
   }
-  await ask('unequal-sources', [
+  await request('unequal-sources', [
     subtopology('0', {
       sourceTopics: ['six', 'two'],
       copartitionGroups: [copartitioned([0, 1], [])],
     }),
   ])
-  await ask('unequal-fixed', [
+  await request('unequal-fixed', [
     subtopology('0', { sourceTopics: ['six'], repartitionSinkTopics: ['unequal-4'] }),
     subtopology('1', {
       sourceTopics: ['two'],
@@ -128,17 +130,17 @@ async function unequal(t: Conversation): Promise<void> {
       copartitionGroups: [copartitioned([0], [0])],
     }),
   ])
-  await ask('two-fixed', [
+  await request('two-fixed', [
     subtopology('0', { sourceTopics: ['six'], repartitionSinkTopics: ['fixed-4', 'fixed-5'] }),
     subtopology('1', {
       repartitionSourceTopics: [internalTopic('fixed-4', {}, 4), internalTopic('fixed-5', {}, 5)],
       copartitionGroups: [copartitioned([], [0, 1])],
     }),
   ])
-  await ask('unknown-source', [
+  await request('unknown-source', [
     subtopology('0', { repartitionSourceTopics: [internalTopic('from-nowhere')] }),
   ])
-  await ask('in-a-circle', [
+  await request('in-a-circle', [
     subtopology('0', {
       repartitionSourceTopics: [internalTopic('left')],
       repartitionSinkTopics: ['right'],
@@ -151,19 +153,19 @@ async function unequal(t: Conversation): Promise<void> {
 }
 
 /** Topics that grow, and that somebody deletes. */
-async function changing(t: Conversation): Promise<void> {
+async function changing(t: Session): Promise<void> {
   await createTopic(t, 'grows', 2)
   const a = new StreamsMember(t, 'changing', 'a', { topology: reading('grows') })
   await a.join('joins')
   await a.own('owns all')
-  await t.quietly(ApiKey.CreatePartitions, 3, {
+  await t.requestUnrecorded(ApiKey.CreatePartitions, 3, {
     topics: [{ name: 'grows', count: 4, assignments: null }],
     timeoutMs: 10_000,
     validateOnly: false,
   })
   await a.beat('gets more', {}, { until: ({ activeTasks }) => activeTasks !== null })
   await a.own('owns more')
-  await t.quietly(ApiKey.DeleteTopics, 5, { topicNames: ['grows'], timeoutMs: 10_000 })
+  await t.requestUnrecorded(ApiKey.DeleteTopics, 5, { topicNames: ['grows'], timeoutMs: 10_000 })
   await a.beat('loses all', {}, { until: ({ status }) => status.length > 0 })
   await describeStreams(t, 'deleted', 'changing')
   await a.own('owns nothing')
@@ -172,7 +174,7 @@ async function changing(t: Conversation): Promise<void> {
 }
 
 /** Internal topics that are there, but with other partitions, or that go. */
-async function notAsExpected(t: Conversation): Promise<void> {
+async function notAsExpected(t: Session): Promise<void> {
   await createTopic(t, 'other-changelog', 5)
   const a = new StreamsMember(t, 'other', 'a', { topology: keeping('other', 'two') })
   await a.join('joins')
@@ -181,14 +183,17 @@ async function notAsExpected(t: Conversation): Promise<void> {
   const b = new StreamsMember(t, 'same', 'b', { topology: keeping('same', 'two') })
   await b.join('joins')
   await b.own('owns all')
-  await t.quietly(ApiKey.DeleteTopics, 5, { topicNames: ['same-changelog'], timeoutMs: 10_000 })
+  await t.requestUnrecorded(ApiKey.DeleteTopics, 5, {
+    topicNames: ['same-changelog'],
+    timeoutMs: 10_000,
+  })
   await b.beat('is told', {}, { until: ({ status }) => status.length > 0 })
   await b.beat('has it again', {}, withoutStatus)
   await describeTopics(t, 'made again', 'same-changelog')
 }
 
 /** Who has an older topology than the others is told, and works. */
-async function stale(t: Conversation): Promise<void> {
+async function stale(t: Session): Promise<void> {
   const a = new StreamsMember(t, 'stale', 'a', { topology: { ...reading('six'), epoch: 3 } })
   const b = new StreamsMember(t, 'stale', 'b', { topology: { ...reading('two'), epoch: 2 } })
   await a.join('joins')

@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
 const NO_ASSIGNMENTS = { assignments: [], configs: [] }
@@ -18,10 +18,10 @@ function topic(name: string, numPartitions = 1, replicationFactor = 1, more: obj
   return { name, numPartitions, replicationFactor, ...NO_ASSIGNMENTS, ...more }
 }
 
-async function createTopics(t: Conversation, version: number): Promise<void> {
+async function createTopics(t: Session, version: number): Promise<void> {
   const name = topicName('create', version)
   const create = (label: string, topics: object[], validateOnly = false) =>
-    t.ask(
+    t.request(
       label,
       ApiKey.CreateTopics,
       version,
@@ -78,7 +78,7 @@ async function createTopics(t: Conversation, version: number): Promise<void> {
   await create('the metadata log', [topic('__cluster_metadata')])
   await create("a topic of the brokers' own", [topic('__share_group_state')], true)
   for (const timeoutMs of [0, -1]) {
-    await t.ask(`within ${timeoutMs} ms`, ApiKey.CreateTopics, version, {
+    await t.request(`within ${timeoutMs} ms`, ApiKey.CreateTopics, version, {
       topics: [topic(`${name}-late`)],
       timeoutMs,
       validateOnly: false,
@@ -120,15 +120,15 @@ const ODD_CONFIGS: readonly (readonly [string, string])[] = [
   ['internal.segment.bytes', '1000'],
 ]
 
-async function createPartitions(t: Conversation, version: number): Promise<void> {
+async function createPartitions(t: Session, version: number): Promise<void> {
   const name = topicName('grow', version)
-  await t.quietly(ApiKey.CreateTopics, 7, {
+  await t.requestUnrecorded(ApiKey.CreateTopics, 7, {
     topics: [topic(name, 2)],
     timeoutMs: 10_000,
     validateOnly: false,
   })
   const grow = (label: string, topics: object[], validateOnly = false) =>
-    t.ask(
+    t.request(
       label,
       ApiKey.CreatePartitions,
       version,
@@ -149,22 +149,22 @@ async function createPartitions(t: Conversation, version: number): Promise<void>
   await grow('too few assignments', [{ name, count: 6, assignments: [{ brokerIds: [1] }] }])
   await grow('an unknown broker', [{ name, count: 5, assignments: [{ brokerIds: [9] }] }])
   await grow('nothing', [])
-  await t.ask('within 0 ms', ApiKey.CreatePartitions, version, {
+  await t.request('within 0 ms', ApiKey.CreatePartitions, version, {
     topics: [{ name, count: 9, assignments: null }],
     timeoutMs: 0,
     validateOnly: false,
   })
 }
 
-async function deleteTopics(t: Conversation, version: number): Promise<void> {
+async function deleteTopics(t: Session, version: number): Promise<void> {
   const name = topicName('delete', version)
-  const created = await t.quietly(ApiKey.CreateTopics, 7, {
+  const created = await t.requestUnrecorded(ApiKey.CreateTopics, 7, {
     topics: [topic(name), topic(`${name}-by-id`)],
     timeoutMs: 10_000,
     validateOnly: false,
   })
   const remove = (label: string, names: string[]) =>
-    t.ask(
+    t.request(
       label,
       ApiKey.DeleteTopics,
       version,
@@ -178,7 +178,7 @@ async function deleteTopics(t: Conversation, version: number): Promise<void> {
   await remove('one twice', [`${name}-no`, `${name}-no`])
   await remove('nothing', [])
   await remove('names that no topic has', ['a b', '', '__cluster_metadata'])
-  await t.ask(
+  await t.request(
     'within 0 ms',
     ApiKey.DeleteTopics,
     version,
@@ -191,7 +191,13 @@ async function deleteTopics(t: Conversation, version: number): Promise<void> {
     (each: { name: string }) => each.name === `${name}-by-id`,
   ).topicId
   const byId = (label: string, topics: object[]) =>
-    t.ask(label, ApiKey.DeleteTopics, version, { topics, timeoutMs: 10_000 }, { unordered: true })
+    t.request(
+      label,
+      ApiKey.DeleteTopics,
+      version,
+      { topics, timeoutMs: 10_000 },
+      { unordered: true },
+    )
   await byId('by id and by name', [{ name: null, topicId }, { name: `${name}-by-id` }])
   await byId('an id twice', [
     { name: null, topicId },

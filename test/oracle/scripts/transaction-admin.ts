@@ -4,7 +4,7 @@ import {
   prepareEveryGroup,
   prepareTransactions,
 } from '../../support/requests/fixtures.js'
-import type { AskOptions, Body, Conversation } from '../../support/requests/session.js'
+import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
 import {
   addQuietly,
   completed,
@@ -28,7 +28,7 @@ export const transactionAdmin: Script = {
 }
 
 /** @returns the producer ids */
-async function inEveryState(t: Conversation): Promise<number[]> {
+async function inEveryState(t: Session): Promise<number[]> {
   const empty = await initProducer(t, 'empty', { transactionTimeoutMs: 12_345 })
   const both = [
     { name: 'listed', partitions: [2, 0] },
@@ -36,7 +36,7 @@ async function inEveryState(t: Conversation): Promise<number[]> {
   ]
   const ongoing = await initProducer(t, 'ongoing one')
   await addQuietly(t, ongoing, both)
-  await t.quietly(ApiKey.AddOffsetsToTxn, 3, { ...ongoing, groupId: 'g' })
+  await t.requestUnrecorded(ApiKey.AddOffsetsToTxn, 3, { ...ongoing, groupId: 'g' })
   const committed = await initProducer(t, 'committed')
   await addQuietly(t, committed, both)
   await endQuietly(t, committed, true)
@@ -45,43 +45,49 @@ async function inEveryState(t: Conversation): Promise<number[]> {
   await endQuietly(t, aborted, false)
   const newer = await initProducer(t, 'newer')
   await addQuietly(t, newer, both)
-  await t.quietly(ApiKey.EndTxn, 5, { ...newer, committed: true })
+  await t.requestUnrecorded(ApiKey.EndTxn, 5, { ...newer, committed: true })
   await completed(t, 'newer')
   return [empty, ongoing, committed, aborted, newer].map(({ producerId }) => producerId)
 }
 
-async function describe(t: Conversation): Promise<void> {
-  const ask = (label: string, transactionalIds: string[]) =>
-    t.ask(label, ApiKey.DescribeTransactions, 0, { transactionalIds }, { unordered: true })
-  await ask('every state', ['empty', 'ongoing one', 'committed', 'aborted', 'newer'])
-  await ask('one', ['empty'])
-  await ask('one unknown', ['nobody', 'empty'])
-  await ask('an empty one', [''])
-  await ask('the same twice', ['empty', 'empty'])
-  await ask('none', [])
+async function describe(t: Session): Promise<void> {
+  const request = (label: string, transactionalIds: string[]) =>
+    t.request(label, ApiKey.DescribeTransactions, 0, { transactionalIds }, { unordered: true })
+  await request('every state', ['empty', 'ongoing one', 'committed', 'aborted', 'newer'])
+  await request('one', ['empty'])
+  await request('one unknown', ['nobody', 'empty'])
+  await request('an empty one', [''])
+  await request('the same twice', ['empty', 'empty'])
+  await request('none', [])
 }
 
-async function list(t: Conversation, version: number, ids: readonly number[]): Promise<void> {
-  const ask = (label: string, more: object = {}, options: AskOptions = {}) => {
+async function list(t: Session, version: number, ids: readonly number[]): Promise<void> {
+  const request = (label: string, more: object = {}, options: RequestOptions = {}) => {
     const body = { stateFilters: [], producerIdFilters: [], ...more }
-    return t.ask(label, ApiKey.ListTransactions, version, body, { unordered: true, ...options })
+    return t.request(label, ApiKey.ListTransactions, version, body, { unordered: true, ...options })
   }
-  await ask('all')
+  await request('all')
   const states = ['Empty', 'Ongoing', 'PrepareCommit', 'PrepareAbort', 'CompleteCommit']
   const others = ['CompleteAbort', 'Dead', 'PrepareEpochFence', 'ongoing', 'nonsense', '']
-  for (const state of [...states, ...others]) await ask(`in ${state}`, { stateFilters: [state] })
-  await ask('in either', { stateFilters: ['Empty', 'CompleteAbort', 'Empty'] })
-  await ask('in one known and two unknown', { stateFilters: ['Ongoing', 'no', 'never'] })
-  await ask('of two producers', { producerIdFilters: [ids[0], ids[1], 99_999] })
-  await ask('of an unknown producer', { producerIdFilters: [99_999] })
-  await ask('of a negative producer', { producerIdFilters: [-1] })
-  await ask('of a state and a producer', { stateFilters: ['Empty'], producerIdFilters: [ids[1]] })
+  for (const state of [...states, ...others])
+    await request(`in ${state}`, { stateFilters: [state] })
+  await request('in either', { stateFilters: ['Empty', 'CompleteAbort', 'Empty'] })
+  await request('in one known and two unknown', { stateFilters: ['Ongoing', 'no', 'never'] })
+  await request('of two producers', { producerIdFilters: [ids[0], ids[1], 99_999] })
+  await request('of an unknown producer', { producerIdFilters: [99_999] })
+  await request('of a negative producer', { producerIdFilters: [-1] })
+  await request('of a state and a producer', {
+    stateFilters: ['Empty'],
+    producerIdFilters: [ids[1]],
+  })
   if (version < 1) return
-  const some: AskOptions = { until: ({ transactionStates }: Body) => transactionStates.length > 4 }
-  await ask('for a while', { durationFilter: 1 }, some)
-  await ask('for some time', { durationFilter: 0 }, some)
-  await ask('for an hour', { durationFilter: 3_600_000 })
-  await ask('for less than no time', { durationFilter: -7 })
+  const some: RequestOptions = {
+    until: ({ transactionStates }: Body) => transactionStates.length > 4,
+  }
+  await request('for a while', { durationFilter: 1 }, some)
+  await request('for some time', { durationFilter: 0 }, some)
+  await request('for an hour', { durationFilter: 3_600_000 })
+  await request('for less than no time', { durationFilter: -7 })
   if (version < 2) return
   const patterns = ['.*', 'e.*', 'empty', 'mpt', '(empty|aborted)', '[a-c].*', 'EMPTY', '(?i)EMPTY']
   const odd = [
@@ -97,7 +103,7 @@ async function list(t: Conversation, version: number, ids: readonly number[]): P
     '^empty$',
   ]
   for (const transactionalIdPattern of [...patterns, ...odd]) {
-    await ask(`like ${transactionalIdPattern}`, { transactionalIdPattern })
+    await request(`like ${transactionalIdPattern}`, { transactionalIdPattern })
   }
-  await ask('like none and in no state', { transactionalIdPattern: '(', stateFilters: ['no'] })
+  await request('like none and in no state', { transactionalIdPattern: '(', stateFilters: ['no'] })
 }

@@ -6,7 +6,7 @@ import {
   withTopicIds,
 } from '../../support/requests/fixtures.js'
 import { join, syncBody } from '../../support/requests/group-requests.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import {
   atEpoch,
   completed,
@@ -59,8 +59,8 @@ function commitBody(
   }
 }
 
-async function addGroup(t: Conversation, producer: Producer, groupId: string): Promise<void> {
-  await t.quietly(
+async function addGroup(t: Session, producer: Producer, groupId: string): Promise<void> {
+  await t.requestUnrecorded(
     ApiKey.AddOffsetsToTxn,
     3,
     { ...producer, groupId },
@@ -73,68 +73,72 @@ const fetchBody = (groupId: string, requireStable = true): object => ({
   requireStable,
 })
 
-async function commit(t: Conversation, version: number): Promise<void> {
+async function commit(t: Session, version: number): Promise<void> {
   const groupId = topicName('txn-group', version)
   let producer = await initProducer(t, topicName('txn-commit', version))
-  const ask = (label: string, partitions: readonly Committed[], more: object = {}) =>
-    t.ask(
+  const request = (label: string, partitions: readonly Committed[], more: object = {}) =>
+    t.request(
       label,
       ApiKey.TxnOffsetCommit,
       version,
       withTopicIds(t, commitBody(version, { ...producer, ...more }, groupId, partitions, more)),
     )
   const one = [{ partitionIndex: 0, committedOffset: 5n }]
-  await ask('not added', one)
+  await request('not added', one)
   if (version < 5) await addGroup(t, producer, groupId)
-  await ask('one', one)
-  await ask('more', [
+  await request('one', one)
+  await request('more', [
     { partitionIndex: 1, committedOffset: 2n ** 40n, committedMetadata: null },
     { partitionIndex: 0, committedOffset: 6n },
   ])
-  await ask('an unknown partition', [{ partitionIndex: 9, committedOffset: 1n }])
+  await request('an unknown partition', [{ partitionIndex: 9, committedOffset: 1n }])
   const elsewhere = [{ name: 'no', partitions: [{ ...one[0], committedMetadata: '' }] }]
-  await ask('an unknown topic', [], { topics: elsewhere })
-  await ask('too much metadata', [{ ...one[0]!, committedMetadata: 'x'.repeat(5000) }])
-  await ask('a negative offset', [{ partitionIndex: 2, committedOffset: -5n }])
-  await ask('nothing', [], { topics: [] })
-  await ask('no partitions', [])
-  await ask('an empty group', one, { groupId: '' })
-  await ask('a group that was not added', one, { groupId: 'other' })
-  await ask('an epoch to come', one, { producerEpoch: 77 })
-  await ask('a negative epoch', one, { producerEpoch: -1 })
-  await ask('another producer', one, { producerId: producer.producerId + 1000 })
-  await ask('an unknown transactional id', one, { transactionalId: 'nobody' })
-  await ask('an empty transactional id', one, { transactionalId: '' })
+  await request('an unknown topic', [], { topics: elsewhere })
+  await request('too much metadata', [{ ...one[0]!, committedMetadata: 'x'.repeat(5000) }])
+  await request('a negative offset', [{ partitionIndex: 2, committedOffset: -5n }])
+  await request('nothing', [], { topics: [] })
+  await request('no partitions', [])
+  await request('an empty group', one, { groupId: '' })
+  await request('a group that was not added', one, { groupId: 'other' })
+  await request('an epoch to come', one, { producerEpoch: 77 })
+  await request('a negative epoch', one, { producerEpoch: -1 })
+  await request('another producer', one, { producerId: producer.producerId + 1000 })
+  await request('an unknown transactional id', one, { transactionalId: 'nobody' })
+  await request('an empty transactional id', one, { transactionalId: '' })
   if (version >= 3) {
-    await ask('an unknown member', one, { memberId: 'nobody', generationId: 1 })
-    await ask('a generation without a member', one, { generationId: 1 })
-    await ask('an unknown instance', one, { groupInstanceId: 'i', memberId: 'm', generationId: 1 })
+    await request('an unknown member', one, { memberId: 'nobody', generationId: 1 })
+    await request('a generation without a member', one, { generationId: 1 })
+    await request('an unknown instance', one, {
+      groupInstanceId: 'i',
+      memberId: 'm',
+      generationId: 1,
+    })
   }
-  await t.ask('pending', ApiKey.OffsetFetch, 8, fetchBody(groupId))
-  await t.ask('pending, any', ApiKey.OffsetFetch, 8, fetchBody(groupId, false))
+  await t.request('pending', ApiKey.OffsetFetch, 8, fetchBody(groupId))
+  await t.request('pending, any', ApiKey.OffsetFetch, 8, fetchBody(groupId, false))
   const endVersion = version >= 5 ? 5 : 4
-  const ended = await t.ask('ends', ApiKey.EndTxn, endVersion, { ...producer, committed: true })
+  const ended = await t.request('ends', ApiKey.EndTxn, endVersion, { ...producer, committed: true })
   await completed(t, producer.transactionalId)
-  await t.ask('committed', ApiKey.OffsetFetch, 8, fetchBody(groupId), { unordered: true })
-  await ask('after the end', one)
+  await t.request('committed', ApiKey.OffsetFetch, 8, fetchBody(groupId), { unordered: true })
+  await request('after the end', one)
   if (version >= 5) producer = producerOf(producer.transactionalId, ended)
-  await ask('after the end, by the next epoch', [{ partitionIndex: 0, committedOffset: 99n }])
-  await ask('by an old epoch', one, atEpoch(producer, producer.producerEpoch - 1))
+  await request('after the end, by the next epoch', [{ partitionIndex: 0, committedOffset: 99n }])
+  await request('by an old epoch', one, atEpoch(producer, producer.producerEpoch - 1))
   const ongoing = version >= 5
-  if (ongoing) await t.ask('aborts', ApiKey.EndTxn, 5, { ...producer, committed: false })
+  if (ongoing) await t.request('aborts', ApiKey.EndTxn, 5, { ...producer, committed: false })
   await completed(t, producer.transactionalId)
-  await t.ask('aborted', ApiKey.OffsetFetch, 8, fetchBody(groupId), { unordered: true })
+  await t.request('aborted', ApiKey.OffsetFetch, 8, fetchBody(groupId), { unordered: true })
 }
 
 /** A member of a classic group commits in its generation only. */
-async function asMember(t: Conversation, version: number): Promise<void> {
+async function asMember(t: Session, version: number): Promise<void> {
   const groupId = topicName('txn-member', version)
   const joined = await join(t, 4, groupId)
   const { memberId, generationId } = joined
   const producer = await initProducer(t, groupId)
   await addGroup(t, producer, groupId)
-  const ask = (label: string, more: object = {}) =>
-    t.ask(
+  const request = (label: string, more: object = {}) =>
+    t.request(
       label,
       ApiKey.TxnOffsetCommit,
       version,
@@ -143,32 +147,32 @@ async function asMember(t: Conversation, version: number): Promise<void> {
         commitBody(version, producer, groupId, [{ partitionIndex: 0, committedOffset: 5n }], more),
       ),
     )
-  await ask('before the sync')
-  if (version >= 3) await ask('a member before the sync', { memberId, generationId })
-  await t.ask('sync', ApiKey.SyncGroup, 4, syncBody(groupId, joined))
-  await ask('without a member')
+  await request('before the sync')
+  if (version >= 3) await request('a member before the sync', { memberId, generationId })
+  await t.request('sync', ApiKey.SyncGroup, 4, syncBody(groupId, joined))
+  await request('without a member')
   if (version < 3) return endQuietly(t, producer, true)
-  await ask('a member', { memberId, generationId })
-  await ask('another generation', { memberId, generationId: generationId + 1 })
-  await ask('no generation', { memberId, generationId: -1 })
-  await ask('another member', { memberId: 'nobody', generationId })
-  await ask('no member', { memberId: '', generationId })
-  await ask('an instance', { memberId, generationId, groupInstanceId: 'i' })
+  await request('a member', { memberId, generationId })
+  await request('another generation', { memberId, generationId: generationId + 1 })
+  await request('no generation', { memberId, generationId: -1 })
+  await request('another member', { memberId: 'nobody', generationId })
+  await request('no member', { memberId: '', generationId })
+  await request('an instance', { memberId, generationId, groupInstanceId: 'i' })
   await endQuietly(t, producer, true)
-  await t.ask('committed', ApiKey.OffsetFetch, 8, fetchBody(groupId))
+  await t.request('committed', ApiKey.OffsetFetch, 8, fetchBody(groupId))
 }
 
 /** What is fetched while a transaction is pending: unstable for those who want stable offsets. */
-async function pending(t: Conversation, version: number, topicId: string): Promise<void> {
+async function pending(t: Session, version: number, topicId: string): Promise<void> {
   const groupId = topicName('pending', version)
   const producer = await initProducer(t, groupId)
   const named = version >= 10 ? { topicId } : { name: 'consumed' }
-  const ask = async (label: string) => {
+  const request = async (label: string) => {
     for (const requireStable of version >= 7 ? [true, false] : [false]) {
       const some = [{ ...named, partitionIndexes: [0, 1, 2] }]
       for (const topics of version >= 2 ? [some, null] : [some]) {
         const body = version >= 8 ? { groups: [{ groupId, topics }] } : { groupId, topics }
-        await t.ask(
+        await t.request(
           `${label}, ${topics ? 'some' : 'all'}${requireStable ? ' stable' : ''}`,
           ApiKey.OffsetFetch,
           version,
@@ -178,7 +182,7 @@ async function pending(t: Conversation, version: number, topicId: string): Promi
       }
     }
   }
-  await t.quietly(ApiKey.OffsetCommit, 9, {
+  await t.requestUnrecorded(ApiKey.OffsetCommit, 9, {
     groupId,
     generationIdOrMemberEpoch: -1,
     memberId: '',
@@ -196,28 +200,28 @@ async function pending(t: Conversation, version: number, topicId: string): Promi
   for (const committed of [false, true]) {
     await addGroup(t, producer, groupId)
     const both = [0, 2].map((partitionIndex) => ({ partitionIndex, committedOffset: 8n }))
-    await t.ask('commit', ApiKey.TxnOffsetCommit, 3, commitBody(3, producer, groupId, both))
-    await ask('pending')
+    await t.request('commit', ApiKey.TxnOffsetCommit, 3, commitBody(3, producer, groupId, both))
+    await request('pending')
     await endQuietly(t, producer, committed)
-    await ask(committed ? 'committed' : 'aborted')
+    await request(committed ? 'committed' : 'aborted')
   }
 }
 
 /** Two producers, and a plain commit, in one group and partition. */
-async function twoAtOnce(t: Conversation): Promise<void> {
+async function twoAtOnce(t: Session): Promise<void> {
   const groupId = 'two-at-once'
   const [a, b] = [await initProducer(t, 'at-once-a'), await initProducer(t, 'at-once-b')]
-  const ask = (label: string, producer: Producer, committedOffset: bigint) => {
+  const request = (label: string, producer: Producer, committedOffset: bigint) => {
     const body = commitBody(3, producer, groupId, [{ partitionIndex: 0, committedOffset }])
-    return t.ask(label, ApiKey.TxnOffsetCommit, 3, body)
+    return t.request(label, ApiKey.TxnOffsetCommit, 3, body)
   }
   await addGroup(t, a, groupId)
   await addGroup(t, b, groupId)
-  await ask('first', a, 10n)
-  await ask('second', b, 20n)
+  await request('first', a, 10n)
+  await request('second', b, 20n)
   await endQuietly(t, b, true)
-  await t.ask('one pending', ApiKey.OffsetFetch, 8, fetchBody(groupId))
-  await t.ask('plain', ApiKey.OffsetCommit, 9, {
+  await t.request('one pending', ApiKey.OffsetFetch, 8, fetchBody(groupId))
+  await t.request('plain', ApiKey.OffsetCommit, 9, {
     groupId,
     generationIdOrMemberEpoch: -1,
     memberId: '',
@@ -228,27 +232,27 @@ async function twoAtOnce(t: Conversation): Promise<void> {
       },
     ],
   })
-  await t.ask('plain, one pending', ApiKey.OffsetFetch, 8, fetchBody(groupId))
-  await t.ask('plain, one pending, any', ApiKey.OffsetFetch, 8, fetchBody(groupId, false))
+  await t.request('plain, one pending', ApiKey.OffsetFetch, 8, fetchBody(groupId))
+  await t.request('plain, one pending, any', ApiKey.OffsetFetch, 8, fetchBody(groupId, false))
   await endQuietly(t, a, true)
-  await t.ask('the newest commit counts', ApiKey.OffsetFetch, 8, fetchBody(groupId))
+  await t.request('the newest commit counts', ApiKey.OffsetFetch, 8, fetchBody(groupId))
 }
 
 /** Groups with pending offsets, as administrators see and delete them. */
-async function deletedMeanwhile(t: Conversation): Promise<void> {
+async function deletedMeanwhile(t: Session): Promise<void> {
   const groupId = 'deleted-meanwhile'
   const producer = await initProducer(t, groupId)
   await addGroup(t, producer, groupId)
   const one = [{ partitionIndex: 0, committedOffset: 1n }]
-  await t.ask('commit', ApiKey.TxnOffsetCommit, 3, commitBody(3, producer, groupId, one))
-  await t.ask('pending', ApiKey.DescribeGroups, 5, { groups: [groupId] })
-  await t.ask('pending', ApiKey.OffsetDelete, 0, {
+  await t.request('commit', ApiKey.TxnOffsetCommit, 3, commitBody(3, producer, groupId, one))
+  await t.request('pending', ApiKey.DescribeGroups, 5, { groups: [groupId] })
+  await t.request('pending', ApiKey.OffsetDelete, 0, {
     groupId,
     topics: [{ name: 'consumed', partitions: [{ partitionIndex: 0 }] }],
   })
-  await t.ask('pending', ApiKey.DeleteGroups, 2, { groupsNames: [groupId] })
-  await t.ask('again', ApiKey.DeleteGroups, 2, { groupsNames: [groupId] })
+  await t.request('pending', ApiKey.DeleteGroups, 2, { groupsNames: [groupId] })
+  await t.request('again', ApiKey.DeleteGroups, 2, { groupsNames: [groupId] })
   await endQuietly(t, producer, true)
-  await t.ask('committed after it', ApiKey.OffsetFetch, 8, fetchBody(groupId))
-  await t.ask('after it', ApiKey.DescribeGroups, 5, { groups: [groupId] })
+  await t.request('committed after it', ApiKey.OffsetFetch, 8, fetchBody(groupId))
+  await t.request('after it', ApiKey.DescribeGroups, 5, { groups: [groupId] })
 }

@@ -8,7 +8,7 @@ import {
   produceTo,
   WITHOUT_RETENTION,
 } from '../../support/requests/fixtures.js'
-import type { AskOptions, Body, Conversation } from '../../support/requests/session.js'
+import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
 import {
   addQuietly,
   atEpoch,
@@ -42,7 +42,7 @@ export const transactionalEdges: Script = {
 }
 
 async function topicOf(
-  t: Conversation,
+  t: Session,
   name: string,
   partitions = 1,
   configs: Readonly<Record<string, string>> = {},
@@ -52,7 +52,7 @@ async function topicOf(
 
 /** Has the partition in the transaction where the version of Produce doesn't see to that. */
 async function join(
-  t: Conversation,
+  t: Session,
   version: number,
   producer: Producer,
   { name }: Topic,
@@ -61,15 +61,15 @@ async function join(
   if (version < 12) await addQuietly(t, producer, [{ name, partitions }])
 }
 
-function writerOf(t: Conversation, version: number, topic: Topic) {
-  return (label: string, records: Buffer, more: object = {}, options: AskOptions = {}) => {
+function writerOf(t: Session, version: number, topic: Topic) {
+  return (label: string, records: Buffer, more: object = {}, options: RequestOptions = {}) => {
     const body = produceBody(version, topic, records, more)
-    return t.ask(label, ApiKey.Produce, version, body, options)
+    return t.request(label, ApiKey.Produce, version, body, options)
   }
 }
 
 /** What is wrong with a request or a batch, transaction or not. */
-async function refused(t: Conversation, version: number): Promise<void> {
+async function refused(t: Session, version: number): Promise<void> {
   const topic = await topicOf(t, `edges-refused-v${version}`, 1, { 'max.message.bytes': '300' })
   const write = writerOf(t, version, topic)
   const id = `${topic.name}-id`
@@ -98,7 +98,7 @@ async function refused(t: Conversation, version: number): Promise<void> {
   if (version < 13) await writerOf(t, version, offsets)('to an internal topic', batch(), txn)
   const state = { name: '__transaction_state', topicId: topic.topicId }
   if (version < 13) await writerOf(t, version, state)('to the transactions', batch(), txn)
-  await t.ask('who', ApiKey.DescribeProducers, 0, {
+  await t.request('who', ApiKey.DescribeProducers, 0, {
     topics: [{ name: topic.name, partitionIndexes: [0] }],
   })
   const other = await initProducer(t, `${id}-0`)
@@ -115,7 +115,7 @@ async function refused(t: Conversation, version: number): Promise<void> {
 }
 
 /** A batch that was refused after its verification doesn't stand in the way of what follows. */
-async function afterRefusal(t: Conversation, version: number): Promise<void> {
+async function afterRefusal(t: Session, version: number): Promise<void> {
   const topic = await topicOf(t, `edges-after-v${version}`, 1, { 'max.message.bytes': '300' })
   const write = writerOf(t, version, topic)
   const id = `${topic.name}-id`
@@ -126,15 +126,15 @@ async function afterRefusal(t: Conversation, version: number): Promise<void> {
   await write('the one after it', transactionalBatch(producer, 1), txn)
   await write('the first again', transactionalBatch(producer, 0, ['x']), txn)
   await write('the one after it again', transactionalBatch(producer, 1), txn)
-  await t.ask('commit', ApiKey.EndTxn, 4, { ...producer, committed: true })
+  await t.request('commit', ApiKey.EndTxn, 4, { ...producer, committed: true })
   await completed(t, id)
   await write('late', transactionalBatch(producer, 3), txn)
   await write('late, of a retry', transactionalBatch(producer, 1), txn)
-  await t.ask('all', ApiKey.Fetch, 12, fetchBody(12, { topic: topic.name }, [{}]))
+  await t.request('all', ApiKey.Fetch, 12, fetchBody(12, { topic: topic.name }, [{}]))
 }
 
 /** Records of a transaction that is open are deleted. */
-async function deleted(t: Conversation, version: number): Promise<void> {
+async function deleted(t: Session, version: number): Promise<void> {
   const topic = await topicOf(t, `edges-deleted-v${version}`)
   const { name } = topic
   const id = `${name}-id`
@@ -145,20 +145,22 @@ async function deleted(t: Conversation, version: number): Promise<void> {
   await write('one', transactionalBatch(producer, 0), txn)
   await write('two', transactionalBatch(producer, 2), txn)
   await produceTo(t, name, batchOf(['plain']))
-  const told = async (label: string, fetchOffset: number, options: AskOptions = {}) => {
+  const told = async (label: string, fetchOffset: number, options: RequestOptions = {}) => {
     const body = fetchBody(12, { topic: name }, [{ fetchOffset }], { isolationLevel: 1 })
-    await t.ask(label, ApiKey.Fetch, 12, body, options)
+    await t.request(label, ApiKey.Fetch, 12, body, options)
     const at = (timestamp: bigint) => ({
       replicaId: -1,
       isolationLevel: 1,
       topics: [{ name, partitions: [{ partitionIndex: 0, timestamp }] }],
     })
-    await t.ask(`${label}, latest`, ApiKey.ListOffsets, 5, at(-1n), options)
-    await t.ask(`${label}, earliest`, ApiKey.ListOffsets, 5, at(-2n))
-    await t.ask(label, ApiKey.DescribeProducers, 0, { topics: [{ name, partitionIndexes: [0] }] })
+    await t.request(`${label}, latest`, ApiKey.ListOffsets, 5, at(-1n), options)
+    await t.request(`${label}, earliest`, ApiKey.ListOffsets, 5, at(-2n))
+    await t.request(label, ApiKey.DescribeProducers, 0, {
+      topics: [{ name, partitionIndexes: [0] }],
+    })
   }
   const remove = (offset: number) =>
-    t.ask(`before ${offset}`, ApiKey.DeleteRecords, 2, {
+    t.request(`before ${offset}`, ApiKey.DeleteRecords, 2, {
       topics: [{ name, partitions: [{ partitionIndex: 0, offset }] }],
       timeoutMs: 5000,
     })
@@ -172,13 +174,13 @@ async function deleted(t: Conversation, version: number): Promise<void> {
   await told('all deleted', 5)
   await write('three', transactionalBatch(producer, 4), txn)
   await told('goes on', 5)
-  await t.ask('abort', ApiKey.EndTxn, 4, { ...producer, committed: false })
+  await t.request('abort', ApiKey.EndTxn, 4, { ...producer, committed: false })
   await completed(t, id)
   await told('aborted', 5)
 }
 
 /** A reader of committed records wants more than the end of a transaction brings by itself. */
-async function waitsForEnough(t: Conversation): Promise<void> {
+async function waitsForEnough(t: Session): Promise<void> {
   const topic = await topicOf(t, 'edges-enough')
   const producer = await initProducer(t, 'edges-enough')
   const other = await initProducer(t, 'edges-enough-other')
@@ -203,7 +205,7 @@ async function waitsForEnough(t: Conversation): Promise<void> {
 }
 
 /** Topics that change batches, or refuse records. */
-async function topicSettings(t: Conversation): Promise<void> {
+async function topicSettings(t: Session): Promise<void> {
   const compact = await topicOf(t, 'edges-compact', 1, { 'cleanup.policy': 'compact' })
   const stamped = await topicOf(t, 'edges-stamped', 1, {
     'message.timestamp.type': 'LogAppendTime',
@@ -229,11 +231,11 @@ async function topicSettings(t: Conversation): Promise<void> {
   await writerOf(t, 12, packed)('packed again', transactionalBatch(producer, 0), txn)
   await endQuietly(t, producer, true)
   const body = (name: string) => fetchBody(12, { topic: name }, [{}], { isolationLevel: 1 })
-  const packedAnswer = await t.quietly(ApiKey.Fetch, 12, body(packed.name))
+  const packedAnswer = await t.requestUnrecorded(ApiKey.Fetch, 12, body(packed.name))
   const { records, ...rest } = packedAnswer.responses[0].partitions[0] as Body
   const [attributes, length] = [records[22] & 0x3f, records.length > 0]
   t.record('packed', { kind: 'response', body: { ...rest, attributes, length }, bytes: records })
-  await t.ask('stamped', ApiKey.ListOffsets, 5, {
+  await t.request('stamped', ApiKey.ListOffsets, 5, {
     replicaId: -1,
     isolationLevel: 1,
     topics: [{ name: stamped.name, partitions: [{ partitionIndex: 0, timestamp: -1n }] }],
@@ -241,12 +243,12 @@ async function topicSettings(t: Conversation): Promise<void> {
 }
 
 /** The last epoch that there is, and the ones around it. */
-async function lastEpochs(t: Conversation): Promise<void> {
+async function lastEpochs(t: Session): Promise<void> {
   const name = 'edges-epochs'
   await topicOf(t, name)
   const { producerId } = await initProducer(t, name)
   const mark = (label: string, producerEpoch: number, transactionVersion: number) =>
-    t.ask(`${label}, version ${transactionVersion}`, ApiKey.WriteTxnMarkers, 2, {
+    t.request(`${label}, version ${transactionVersion}`, ApiKey.WriteTxnMarkers, 2, {
       markers: [
         {
           producerId,
@@ -265,17 +267,17 @@ async function lastEpochs(t: Conversation): Promise<void> {
     await mark('the last but one again', 32_766, version)
   }
   const told = { topics: [{ name, partitionIndexes: [0] }] }
-  await t.ask('the last', ApiKey.DescribeProducers, 0, told)
+  await t.request('the last', ApiKey.DescribeProducers, 0, told)
 }
 
 /** Markers that come by hand decide about offsets, too. */
-async function markersOfOffsets(t: Conversation): Promise<void> {
+async function markersOfOffsets(t: Session): Promise<void> {
   const name = 'edges-offsets'
   const groupId = 'edges-offsets-group'
   await topicOf(t, name, 2)
   const producer = await initProducer(t, name)
   const commit = (label: string, partitionIndex: number, more: object = {}) =>
-    t.ask(label, ApiKey.TxnOffsetCommit, 5, {
+    t.request(label, ApiKey.TxnOffsetCommit, 5, {
       ...producer,
       groupId,
       topics: [
@@ -284,7 +286,7 @@ async function markersOfOffsets(t: Conversation): Promise<void> {
       ...more,
     })
   const fetched = (label: string) =>
-    t.ask(
+    t.request(
       label,
       ApiKey.OffsetFetch,
       8,
@@ -296,7 +298,7 @@ async function markersOfOffsets(t: Conversation): Promise<void> {
   await fetched('pending')
   const everywhere = Array.from({ length: 50 }, (_, index) => index)
   const mark = (label: string, more: object) =>
-    t.ask(
+    t.request(
       label,
       ApiKey.WriteTxnMarkers,
       2,
@@ -323,13 +325,13 @@ async function markersOfOffsets(t: Conversation): Promise<void> {
   })
   await mark('the same epoch, version 2', { transactionVersion: 2 })
   await fetched('at the end')
-  await t.ask('abort', ApiKey.EndTxn, 5, { ...producer, committed: false })
+  await t.request('abort', ApiKey.EndTxn, 5, { ...producer, committed: false })
   await completed(t, name)
   await fetched('aborted')
 }
 
 /** Two transactional ids, and idempotent batches, share a partition. */
-async function writtenBoth(t: Conversation): Promise<void> {
+async function writtenBoth(t: Session): Promise<void> {
   const topic = await topicOf(t, 'edges-both', 2)
   const [a, b] = [await initProducer(t, 'edges-both-a'), await initProducer(t, 'edges-both-b')]
   const of = (each: Producer) => ({ transactionalId: each.transactionalId })
@@ -341,14 +343,14 @@ async function writtenBoth(t: Conversation): Promise<void> {
   const plain = { producerId: a.producerId, producerEpoch: a.producerEpoch, baseSequence: 4 }
   await write('a outside of its transaction', batchOf(['x'], plain), of(a))
   await write('a outside, without an id', batchOf(['x'], plain))
-  await t.ask('commit', ApiKey.EndTxn, 5, { ...a, committed: true })
+  await t.request('commit', ApiKey.EndTxn, 5, { ...a, committed: true })
   await completed(t, a.transactionalId)
   await write('a outside, by its old epoch', batchOf(['x'], plain))
   const next = { ...plain, producerEpoch: a.producerEpoch + 1, baseSequence: 0 }
   await write('a outside, by its next epoch', batchOf(['x'], next))
   await write('a, after that', transactionalBatch(atEpoch(a, next.producerEpoch), 1), of(a))
   await write('a, from the start', transactionalBatch(atEpoch(a, next.producerEpoch), 0), of(a))
-  await t.ask(
+  await t.request(
     'both',
     ApiKey.DescribeProducers,
     0,

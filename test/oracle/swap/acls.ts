@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import type { ReportProblem } from './workload.js'
 
 const [ANY, TOPIC, GROUP, PREFIXED, READ, ALLOW] = [1, 2, 3, 4, 3, 3]
@@ -8,7 +8,7 @@ const [ANY, TOPIC, GROUP, PREFIXED, READ, ALLOW] = [1, 2, 3, 4, 3, 3]
 export class Acls {
   #round = 0
 
-  async round(c: Conversation, complain: ReportProblem): Promise<void> {
+  async round(c: Session, complain: ReportProblem): Promise<void> {
     await this.#expect(c, complain)
     this.#round++
     const rules = [TOPIC, GROUP].map((type) => aclOf(type, this.#round))
@@ -16,9 +16,9 @@ export class Acls {
       ...rest,
       resourcePatternType: patternType,
     }))
-    const { results } = await c.quietly(ApiKey.CreateAcls, 3, { creations })
+    const { results } = await c.requestUnrecorded(ApiKey.CreateAcls, 3, { creations })
     const filters = [filterOf(aclOf(GROUP, this.#round - 1))]
-    const { filterResults } = await c.quietly(ApiKey.DeleteAcls, 3, { filters })
+    const { filterResults } = await c.requestUnrecorded(ApiKey.DeleteAcls, 3, { filters })
     for (const { errorCode, errorMessage } of [...results, ...filterResults]) {
       if (errorCode !== 0) complain(`an ACL can't be changed: ${errorCode}, ${errorMessage}`)
     }
@@ -26,7 +26,7 @@ export class Acls {
   }
 
   /** All of the topics' rules, and the last one of the groups'. */
-  async #expect(c: Conversation, complain: ReportProblem): Promise<void> {
+  async #expect(c: Session, complain: ReportProblem): Promise<void> {
     const rounds = Array.from({ length: this.#round }, (_, index) => index + 1)
     const kept = rounds.map((round) => aclOf(TOPIC, round))
     if (this.#round > 0) kept.push(aclOf(GROUP, this.#round))
@@ -34,7 +34,7 @@ export class Acls {
     const all = filterOf({ resourceType: ANY, resourceName: null, patternType: ANY })
     // A broker hears a little later of what its controller has decided.
     const until = ({ resources }: Body) => sorted(resources.flatMap(aclsOf)) === expected
-    const { resources } = await c.quietly(ApiKey.DescribeAcls, 3, all, { until })
+    const { resources } = await c.requestUnrecorded(ApiKey.DescribeAcls, 3, all, { until })
     const found = sorted(resources.flatMap(aclsOf))
     if (found !== expected) complain(`ACLs: ${found}, not ${expected}`)
   }

@@ -7,7 +7,7 @@ import {
   reachable,
 } from '../../support/apache-kafka/apache-kafka.js'
 import { freePort } from '../../support/ports.js'
-import { Conversation } from '../../support/requests/session.js'
+import { Session } from '../../support/requests/session.js'
 import { Samsa } from '../../support/samsa-command.js'
 import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
 
@@ -86,7 +86,7 @@ export class Directory {
    */
   async start(
     kind: Broker['kind'],
-    hasEnded: (c: Conversation) => Promise<boolean> = async () => true,
+    hasEnded: (c: Session) => Promise<boolean> = async () => true,
   ): Promise<Broker> {
     if (kind === 'samsa') return this.#startSamsa()
     const said = this.#serverLog()
@@ -105,12 +105,12 @@ export class Directory {
   }
 
   /** Runs requests against the current broker. */
-  async talk<T>(use: (c: Conversation) => Promise<T>): Promise<T> {
-    const conversation = new Conversation('127.0.0.1', this.options.port, () => {})
+  async talk<T>(use: (c: Session) => Promise<T>): Promise<T> {
+    const session = new Session('127.0.0.1', this.options.port, () => {})
     try {
-      return await use(conversation)
+      return await use(session)
     } finally {
-      conversation.close()
+      session.close()
     }
   }
 

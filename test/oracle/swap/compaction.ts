@@ -1,6 +1,6 @@
 import { recordsOf } from '../../../src/protocol/records/index.js'
 import { readPartition } from '../../support/requests/partition-log.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import { until } from '../../support/until.js'
 import { type Ledger, textOf } from './ledger.js'
 import { COMPACTED } from './names.js'
@@ -21,7 +21,7 @@ export class Compaction {
 
   constructor(private readonly ledger: Ledger) {}
 
-  async write(c: Conversation): Promise<void> {
+  async write(c: Session): Promise<void> {
     for (let i = 0; i < BATCHES; i++) {
       const records = Array.from({ length: RECORDS_A_BATCH }, () => this.#next())
       const base = await this.ledger.produce(c, COMPACTED, 0, this.ledger.batchOf(records))
@@ -39,14 +39,14 @@ export class Compaction {
   }
 
   /** Waits until each key is there once, but for what is in the segment that is written to. */
-  async waitUntilCompacted(c: Conversation): Promise<void> {
+  async waitUntilCompacted(c: Session): Promise<void> {
     await until(
       async () => (await this.#recordsIn(c)).length <= KEYS + RECORDS_A_BATCH,
       'the log to be compacted',
     )
   }
 
-  async check(c: Conversation, complain: ReportProblem): Promise<void> {
+  async check(c: Session, complain: ReportProblem): Promise<void> {
     const left = new Map<string, string | null>()
     for (const { offset, key, value } of await this.#recordsIn(c)) {
       if (this.#written.get(offset) !== `${key} ${value}`) {
@@ -59,7 +59,7 @@ export class Compaction {
     }
   }
 
-  async #recordsIn(c: Conversation) {
+  async #recordsIn(c: Session) {
     const { batches } = await readPartition(c, COMPACTED, 0)
     return batches.flatMap((batch) => [...recordsOf(batch, 0)])
   }

@@ -1,7 +1,7 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { baseTimestamp } from '../../../src/protocol/records/index.js'
 import { contentOfLog, lookUp, readPartition } from '../../support/requests/partition-log.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import {
   COMPACTED,
   CONFIGURED_GROUP,
@@ -31,7 +31,7 @@ export interface Content {
   readonly configs: object
 }
 
-export async function contentOf(c: Conversation): Promise<Content> {
+export async function contentOf(c: Session): Promise<Content> {
   return {
     cluster: await cluster(c),
     logs: await logs(c),
@@ -40,14 +40,14 @@ export async function contentOf(c: Conversation): Promise<Content> {
   }
 }
 
-async function cluster(c: Conversation): Promise<object> {
-  const { clusterId, topics } = await c.quietly(
+async function cluster(c: Session): Promise<object> {
+  const { clusterId, topics } = await c.requestUnrecorded(
     ApiKey.Metadata,
     12,
     { topics: null, allowAutoTopicCreation: false },
     { until: (body) => body.topics.length > 0 && body.topics.every(isWhole) },
   )
-  const versions = await c.quietly(ApiKey.ApiVersions, 3, {
+  const versions = await c.requestUnrecorded(ApiKey.ApiVersions, 3, {
     clientSoftwareName: 'samsa',
     clientSoftwareVersion: '1',
   })
@@ -68,7 +68,7 @@ async function cluster(c: Conversation): Promise<object> {
 const isWhole = ({ errorCode, partitions }: Body): boolean =>
   errorCode === 0 && partitions.every((each: Body) => each.errorCode === 0)
 
-async function logs(c: Conversation): Promise<Record<string, object>> {
+async function logs(c: Session): Promise<Record<string, object>> {
   const found: Record<string, object> = {}
   for (const [topic, { partitions }] of Object.entries(TOPICS)) {
     // The progress of compaction depends on the broker.
@@ -89,7 +89,7 @@ async function logs(c: Conversation): Promise<Record<string, object>> {
   return found
 }
 
-async function groups(c: Conversation): Promise<object> {
+async function groups(c: Session): Promise<object> {
   const offsets: Record<string, unknown> = {}
   for (const requireStable of [false, true]) {
     for (const groupId of GROUPS) {
@@ -100,15 +100,17 @@ async function groups(c: Conversation): Promise<object> {
       )
     }
   }
-  const listed = await c.quietly(
+  const listed = await c.requestUnrecorded(
     ApiKey.ListGroups,
     5,
     { statesFilter: [], typesFilter: [] },
     { until: (body) => body.errorCode === 0 },
   )
-  const described = await c.quietly(ApiKey.DescribeGroups, 5, { groups: [MEMBERS] })
-  const consumers = await c.quietly(ApiKey.ConsumerGroupDescribe, 1, { groupIds: [CONSUMERS] })
-  const streams = await c.quietly(ApiKey.StreamsGroupDescribe, 0, { groupIds: [STREAMS] })
+  const described = await c.requestUnrecorded(ApiKey.DescribeGroups, 5, { groups: [MEMBERS] })
+  const consumers = await c.requestUnrecorded(ApiKey.ConsumerGroupDescribe, 1, {
+    groupIds: [CONSUMERS],
+  })
+  const streams = await c.requestUnrecorded(ApiKey.StreamsGroupDescribe, 0, { groupIds: [STREAMS] })
   return {
     offsets,
     listed: sorted(
@@ -122,11 +124,11 @@ async function groups(c: Conversation): Promise<object> {
 
 /** Returns a group's committed offset, leader epoch, metadata and error for each `TOPIC-PARTITION`. */
 export async function committedOffsets(
-  c: Conversation,
+  c: Session,
   groupId: string,
   requireStable: boolean,
 ): Promise<Record<string, string>> {
-  const { groups } = await c.quietly(
+  const { groups } = await c.requestUnrecorded(
     ApiKey.OffsetFetch,
     8,
     { groups: [{ groupId, topics: null }], requireStable },
@@ -142,8 +144,8 @@ export async function committedOffsets(
   return Object.fromEntries(lines.sort())
 }
 
-async function configs(c: Conversation): Promise<object> {
-  const { results } = await c.quietly(ApiKey.DescribeConfigs, 4, {
+async function configs(c: Session): Promise<object> {
+  const { results } = await c.requestUnrecorded(ApiKey.DescribeConfigs, 4, {
     resources: RESOURCES.map((resource) => ({ ...resource, configurationKeys: null })),
   })
   return results.map(({ errorCode, resourceName, configs }: Body) => ({

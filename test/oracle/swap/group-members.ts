@@ -1,4 +1,4 @@
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import { until } from '../../support/until.js'
 import { type AssignedMember, ConsumerMember } from '../../support/workload/group-members.js'
 import { StreamsMember } from '../../support/workload/streams-member.js'
@@ -29,10 +29,11 @@ export class GroupMembers {
   ) {}
 
   /** They go on where they were; one leaves, comes back, and both have their share again. */
-  async round(c: Conversation, complain: ReportProblem): Promise<void> {
+  async round(c: Session, complain: ReportProblem): Promise<void> {
     await ready(c, this.group)
-    const ask = (apiKey: number, version: number, body: object) => c.quietly(apiKey, version, body)
-    const caller = { ask }
+    const request = (apiKey: number, version: number, body: object) =>
+      c.requestUnrecorded(apiKey, version, body)
+    const caller = { request }
     const [first, second] = this.members as [AssignedMember, AssignedMember]
     if (this.#round > 0) {
       for (const member of this.members) {

@@ -7,7 +7,7 @@ import {
   setBaseOffset,
 } from '../../../src/protocol/records/index.js'
 import { identityOf } from '../../support/requests/partition-log.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 
 /** Timestamps start this far in the past and increase with each batch. */
 const BEGIN_BEFORE_MS = 50 * 60 * 1000
@@ -31,7 +31,7 @@ export class Ledger {
 
   /** Produces a batch and returns its base offset. Throws if it is rejected. */
   async produce(
-    c: Conversation,
+    c: Session,
     topic: string,
     partition: number,
     batch: Buffer,
@@ -51,19 +51,19 @@ export class Ledger {
 
 /** Sends a batch and returns the response for its partition. */
 export async function send(
-  c: Conversation,
+  c: Session,
   name: string,
   index: number,
   records: Buffer,
   transactionalId: string | null = null,
 ): Promise<{ readonly errorCode: number; readonly baseOffset: number }> {
-  const answer = await c.quietly(ApiKey.Produce, 9, {
+  const response = await c.requestUnrecorded(ApiKey.Produce, 9, {
     transactionalId,
     acks: -1,
     timeoutMs: 10_000,
     topicData: [{ name, partitionData: [{ index, records }] }],
   })
-  return answer.responses[0].partitionResponses[0]
+  return response.responses[0].partitionResponses[0]
 }
 
 /** Returns barely compressible text, determined by the seed. */

@@ -5,7 +5,7 @@ import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { batchSize } from '../../../src/protocol/records/index.js'
 import { createTopic } from '../../support/requests/fixtures.js'
 import { dataOf, readPartition } from '../../support/requests/partition-log.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import { until } from '../../support/until.js'
 import { logSize, spinUntil, transactionsIn } from '../../support/workload/on-disk.js'
 import { STATE_PARTITIONS } from './brokers.js'
@@ -42,7 +42,7 @@ export class Prepared {
   constructor(private readonly ledger: Ledger) {}
 
   /** A transaction that the broker ends itself. */
-  async round(c: Conversation): Promise<void> {
+  async round(c: Session): Promise<void> {
     if (this.#round === 0) await createTopic(c, TOPIC, PARTITIONS)
     const { transaction, pending } = await this.#begin(c)
     await transaction.end(c, pending.state)
@@ -50,7 +50,7 @@ export class Prepared {
   }
 
   /** Has the broker decide on the end of a transaction, and killed. */
-  async leave(c: Conversation, data: string, kill: () => Promise<void>): Promise<void> {
+  async leave(c: Session, data: string, kill: () => Promise<void>): Promise<void> {
     const { transaction, pending } = await this.#begin(c)
     const partition = partitionForKey(ID, STATE_PARTITIONS)
     const before = logSize(data, '__transaction_state', partition)
@@ -70,7 +70,7 @@ export class Prepared {
    * @returns whether it has ended in all partitions, also in that of its group: the broker that was killed may
    *   have told just the others
    */
-  async hasEnded(c: Conversation): Promise<boolean> {
+  async hasEnded(c: Session): Promise<boolean> {
     if (!this.#pending) return true
     await this.#stateAtTheEnd(c)
     for (let partition = 0; partition < PARTITIONS; partition++) {
@@ -82,7 +82,7 @@ export class Prepared {
     return !offsets[`${TOPIC}-0`]?.endsWith(` ${UNSTABLE_OFFSET_COMMIT}`)
   }
 
-  async check(c: Conversation, complain: ReportProblem): Promise<void> {
+  async check(c: Session, complain: ReportProblem): Promise<void> {
     if (this.#round === 0) return
     if (this.#pending) {
       const transactionState = await this.#stateAtTheEnd(c)
@@ -105,8 +105,8 @@ export class Prepared {
     if (said !== this.#offset?.toString()) complain(`${GROUP} is at ${said}, not ${this.#offset}`)
   }
 
-  async #stateAtTheEnd(c: Conversation): Promise<string> {
-    const { transactionStates } = await c.quietly(
+  async #stateAtTheEnd(c: Session): Promise<string> {
+    const { transactionStates } = await c.requestUnrecorded(
       ApiKey.DescribeTransactions,
       0,
       { transactionalIds: [ID] },
@@ -115,7 +115,7 @@ export class Prepared {
     return transactionStates[0].transactionState
   }
 
-  async #begin(c: Conversation) {
+  async #begin(c: Session) {
     const number = ++this.#round
     const transaction = await Transaction.begin(c, ID, { [TOPIC]: PARTITIONS })
     const values: string[] = []

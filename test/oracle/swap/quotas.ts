@@ -1,12 +1,12 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import type { ReportProblem } from './workload.js'
 
 /** Quotas that one broker sets, and the next one finds, changes and removes. */
 export class Quotas {
   #round = 0
 
-  async round(c: Conversation, complain: ReportProblem): Promise<void> {
+  async round(c: Session, complain: ReportProblem): Promise<void> {
     const found = await this.#describe(c)
     const expected = JSON.stringify(this.#round === 0 ? [] : quotasOf(this.#round))
     if (found !== expected) complain(`quotas: ${found}, not ${expected}`)
@@ -17,15 +17,18 @@ export class Quotas {
       { key: 'request_percentage', value: this.#round + 0.5, remove: false },
     ]
     const entries = ENTITIES.map((entity) => ({ entity, ops }))
-    const altered = await c.quietly(ApiKey.AlterClientQuotas, 1, { entries, validateOnly: false })
+    const altered = await c.requestUnrecorded(ApiKey.AlterClientQuotas, 1, {
+      entries,
+      validateOnly: false,
+    })
     for (const { errorCode, errorMessage } of altered.entries) {
       if (errorCode !== 0) complain(`a quota can't be set: ${errorCode}, ${errorMessage}`)
     }
   }
 
-  async #describe(c: Conversation): Promise<string> {
+  async #describe(c: Session): Promise<string> {
     const all = { components: [], strict: false }
-    const { entries } = await c.quietly(ApiKey.DescribeClientQuotas, 1, all)
+    const { entries } = await c.requestUnrecorded(ApiKey.DescribeClientQuotas, 1, all)
     return JSON.stringify(
       (entries as { entity: object; values: { key: string }[] }[])
         .map(({ entity, values }) => ({ entity, values: values.sort(byKey) }))

@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import type { ReportProblem } from './workload.js'
 
 const MECHANISMS = [1, 2]
@@ -9,8 +9,10 @@ const LEAST_ITERATIONS = 4096
 export class ScramUsers {
   #round = 0
 
-  async round(c: Conversation, complain: ReportProblem): Promise<void> {
-    const { results } = await c.quietly(ApiKey.DescribeUserScramCredentials, 0, { users: null })
+  async round(c: Session, complain: ReportProblem): Promise<void> {
+    const { results } = await c.requestUnrecorded(ApiKey.DescribeUserScramCredentials, 0, {
+      users: null,
+    })
     const found = results.map(({ user, credentialInfos }: ScramUser) => [user, credentialInfos])
     const expected = this.#round === 0 ? [] : [[userOf(this.#round), this.#infos()]]
     if (JSON.stringify(found) !== JSON.stringify(expected)) {
@@ -26,7 +28,7 @@ export class ScramUsers {
       saltedPassword: Buffer.alloc(64, this.#round),
     }
     const changes = { deletions, upsertions: [upsertion] }
-    const altered = await c.quietly(ApiKey.AlterUserScramCredentials, 0, changes)
+    const altered = await c.requestUnrecorded(ApiKey.AlterUserScramCredentials, 0, changes)
     for (const { user, errorCode, errorMessage } of altered.results) {
       if (errorCode !== 0) complain(`${user} can't be changed: ${errorCode}, ${errorMessage}`)
     }

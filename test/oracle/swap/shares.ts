@@ -1,7 +1,7 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { JOIN, LEAVE } from '../../support/requests/consumer-requests.js'
 import { batchOf, createTopic, prepareGroups, produceTo } from '../../support/requests/fixtures.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import { until } from '../../support/until.js'
 import { AckType, configureGroup, SHORT_WAIT, ShareSessionMember } from '../share-requests.js'
 import type { ReportProblem } from './workload.js'
@@ -23,7 +23,7 @@ export class Shares {
   /** How often each record was delivered that isn't done; twice, if it isn't known what was written. */
   readonly #left = new Map<number, readonly number[]>()
 
-  async round(c: Conversation, complain: ReportProblem): Promise<void> {
+  async round(c: Session, complain: ReportProblem): Promise<void> {
     await prepareGroups(c)
     if (this.#round === 0) {
       this.#topicId = await createTopic(c, TOPIC)
@@ -35,7 +35,7 @@ export class Shares {
     await this.#join(c, memberId)
     for (let batch = 0; batch < BATCHES; batch++) await this.#produce(c)
     await this.#read(new ShareSessionMember(c, GROUP, memberId), complain)
-    await c.quietly(ApiKey.ShareGroupHeartbeat, 1, this.#heartbeat(memberId, LEAVE))
+    await c.requestUnrecorded(ApiKey.ShareGroupHeartbeat, 1, this.#heartbeat(memberId, LEAVE))
     this.#round++
   }
 
@@ -43,13 +43,13 @@ export class Shares {
     return { groupId: GROUP, memberId, memberEpoch, rackId: null, subscribedTopicNames: [TOPIC] }
   }
 
-  async #join(c: Conversation, memberId: string): Promise<void> {
-    await c.quietly(ApiKey.ShareGroupHeartbeat, 1, this.#heartbeat(memberId, JOIN), {
+  async #join(c: Session, memberId: string): Promise<void> {
+    await c.requestUnrecorded(ApiKey.ShareGroupHeartbeat, 1, this.#heartbeat(memberId, JOIN), {
       until: ({ assignment }) => assignment?.topicPartitions.length > 0,
     })
   }
 
-  async #produce(c: Conversation): Promise<void> {
+  async #produce(c: Session): Promise<void> {
     await produceTo(c, TOPIC, batchOf(Array.from({ length: RECORDS_A_BATCH }, () => TOPIC)))
     for (let i = 0; i < RECORDS_A_BATCH; i++) this.#left.set(this.#next++, [0])
   }

@@ -4,7 +4,7 @@ import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { dumpLog } from '../../support/apache-kafka/dump-log.js'
 import { createTopic } from '../../support/requests/fixtures.js'
 import { joinBody, syncBody } from '../../support/requests/group-requests.js'
-import type { Conversation } from '../../support/requests/session.js'
+import type { Session } from '../../support/requests/session.js'
 import { consumerMembers, streamsMembers } from './group-members.js'
 import { Ledger } from './ledger.js'
 import { MEMBERS, PLAIN, TOPICS, TRANSACTIONS } from './names.js'
@@ -15,7 +15,7 @@ import { commit, type ReportProblem, ready } from './workload.js'
 const MEMBER_ID_REQUIRED = 79
 
 /** Has a broker write records of every kind to `__consumer_offsets` and `__transaction_state`. */
-export async function useCoordinators(c: Conversation, complain: ReportProblem): Promise<void> {
+export async function useCoordinators(c: Session, complain: ReportProblem): Promise<void> {
   for (const topic of [PLAIN, TRANSACTIONS]) {
     await createTopic(c, topic, TOPICS[topic]!.partitions)
   }
@@ -32,17 +32,18 @@ export async function useCoordinators(c: Conversation, complain: ReportProblem):
 }
 
 /** A classic member joins, commits and leaves; offsets are deleted. */
-async function comeAndGo(c: Conversation): Promise<void> {
+async function comeAndGo(c: Session): Promise<void> {
   await ready(c, MEMBERS)
-  const join = (memberId: string) => c.quietly(ApiKey.JoinGroup, 7, joinBody(MEMBERS, { memberId }))
+  const join = (memberId: string) =>
+    c.requestUnrecorded(ApiKey.JoinGroup, 7, joinBody(MEMBERS, { memberId }))
   const first = await join('')
   if (first.errorCode !== MEMBER_ID_REQUIRED) throw new Error(`join: ${first.errorCode}`)
   const joined = await join(first.memberId)
-  await c.quietly(ApiKey.SyncGroup, 5, syncBody(MEMBERS, joined))
+  await c.requestUnrecorded(ApiKey.SyncGroup, 5, syncBody(MEMBERS, joined))
   const { memberId, generationId } = joined
   await commit(c, { groupId: MEMBERS, memberId, generationIdOrMemberEpoch: generationId }, 1)
-  await c.quietly(ApiKey.LeaveGroup, 5, { groupId: MEMBERS, members: [{ memberId }] })
-  await c.quietly(ApiKey.OffsetDelete, 0, {
+  await c.requestUnrecorded(ApiKey.LeaveGroup, 5, { groupId: MEMBERS, members: [{ memberId }] })
+  await c.requestUnrecorded(ApiKey.OffsetDelete, 0, {
     groupId: MEMBERS,
     topics: [{ name: PLAIN, partitions: [{ partitionIndex: 0 }] }],
   })

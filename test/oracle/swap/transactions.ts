@@ -1,6 +1,6 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { dataOf, readPartition } from '../../support/requests/partition-log.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import { committedOffsets } from './content.js'
 import type { Ledger } from './ledger.js'
 import { TOPICS, TRANSACTIONAL, TRANSACTIONS } from './names.js'
@@ -33,14 +33,19 @@ export class Transaction {
 
   /** @param topics the partition count of each topic; all partitions are added */
   static async begin(
-    c: Conversation,
+    c: Session,
     id: string,
     topics: Readonly<Record<string, number>> = { [TRANSACTIONS]: PARTITIONS },
   ): Promise<Transaction> {
     const taken = { until: (body: Body) => body.errorCode === 0 }
-    await c.quietly(ApiKey.FindCoordinator, 3, { key: id, keyType: 1 }, taken)
+    await c.requestUnrecorded(ApiKey.FindCoordinator, 3, { key: id, keyType: 1 }, taken)
     const init = { transactionalId: id, transactionTimeoutMs: TRANSACTION_TIMEOUT_MS }
-    const { producerId, producerEpoch } = await c.quietly(ApiKey.InitProducerId, 4, init, taken)
+    const { producerId, producerEpoch } = await c.requestUnrecorded(
+      ApiKey.InitProducerId,
+      4,
+      init,
+      taken,
+    )
     const transaction = new Transaction(id, producerId, producerEpoch)
     await transaction.#ask(c, ApiKey.AddPartitionsToTxn, 3, {
       v3AndBelowTransactionalId: id,
@@ -66,7 +71,7 @@ export class Transaction {
 
   /** Commits the offset of partition 0. */
   async commitOffset(
-    c: Conversation,
+    c: Session,
     offset: bigint,
     groupId: string = TRANSACTIONAL,
     name: string = TRANSACTIONS,
@@ -80,9 +85,9 @@ export class Transaction {
   }
 
   /** Ends the transaction and waits until all its markers are written. */
-  async end(c: Conversation, state: 'committed' | 'aborted'): Promise<void> {
+  async end(c: Session, state: 'committed' | 'aborted'): Promise<void> {
     await this.endWithoutWaiting(c, state)
-    await c.quietly(
+    await c.requestUnrecorded(
       ApiKey.DescribeTransactions,
       0,
       { transactionalIds: [this.id] },
@@ -92,7 +97,7 @@ export class Transaction {
   }
 
   /** Ends the transaction without waiting for its markers. */
-  async endWithoutWaiting(c: Conversation, state: 'committed' | 'aborted'): Promise<void> {
+  async endWithoutWaiting(c: Session, state: 'committed' | 'aborted'): Promise<void> {
     const request = { ...this.#identity(), committed: state === 'committed' }
     await this.#ask(c, ApiKey.EndTxn, 3, request)
   }
@@ -102,10 +107,10 @@ export class Transaction {
     return { transactionalId: id, producerId, producerEpoch }
   }
 
-  async #ask(c: Conversation, apiKey: number, version: number, body: object): Promise<void> {
-    const isTaken = (answer: Body) => errorCodesOf(answer).every((errorCode) => errorCode === 0)
-    const answer = await c.quietly(apiKey, version, body, { until: isTaken })
-    if (!isTaken(answer)) throw new Error(`${this.id}, API ${apiKey}: ${errorCodesOf(answer)}`)
+  async #ask(c: Session, apiKey: number, version: number, body: object): Promise<void> {
+    const isTaken = (response: Body) => errorCodesOf(response).every((errorCode) => errorCode === 0)
+    const response = await c.requestUnrecorded(apiKey, version, body, { until: isTaken })
+    if (!isTaken(response)) throw new Error(`${this.id}, API ${apiKey}: ${errorCodesOf(response)}`)
   }
 }
 
@@ -130,7 +135,7 @@ export class Transactions {
   constructor(private readonly ledger: Ledger) {}
 
   /** Writes non-transactional records. */
-  async writePlain(c: Conversation): Promise<void> {
+  async writePlain(c: Session): Promise<void> {
     for (let partition = 0; partition < PARTITIONS; partition++) {
       const value = `plain ${this.#written[partition]!.length}`
       const batch = this.ledger.batchOf([{ value: Buffer.from(value) }])
@@ -139,7 +144,7 @@ export class Transactions {
   }
 
   /** Ends the open transaction, commits one, aborts one, and leaves a new one open with others after it. */
-  async round(c: Conversation): Promise<void> {
+  async round(c: Session): Promise<void> {
     await this.#endOpen(c)
     const round = this.#round++
     const committed = await Transaction.begin(c, `committed ${round}`)
@@ -167,7 +172,7 @@ export class Transactions {
     await this.#writeTo(c, this.#open)
   }
 
-  async #endOpen(c: Conversation): Promise<void> {
+  async #endOpen(c: Session): Promise<void> {
     if (this.#open === undefined) return
     // Alternate between commit and abort.
     const state = this.#round % 2 ? 'committed' : 'aborted'
@@ -177,7 +182,7 @@ export class Transactions {
     this.#open = undefined
   }
 
-  async #writeTo(c: Conversation, transaction: Transaction): Promise<void> {
+  async #writeTo(c: Session, transaction: Transaction): Promise<void> {
     for (let partition = 0; partition < PARTITIONS; partition++) {
       const value = `${transaction.id} ${this.#written[partition]!.length}`
       const batch = transaction.next(TRANSACTIONS, partition, value, this.ledger)
@@ -185,13 +190,13 @@ export class Transactions {
     }
   }
 
-  async #write(c: Conversation, partition: number, value: string, batch: Buffer, owner: Owner) {
+  async #write(c: Session, partition: number, value: string, batch: Buffer, owner: Owner) {
     const id = owner?.id ?? null
     const offset = await this.ledger.produce(c, TRANSACTIONS, partition, batch, id)
     this.#written[partition]!.push({ offset, value, owner })
   }
 
-  async check(c: Conversation, complain: ReportProblem): Promise<void> {
+  async check(c: Session, complain: ReportProblem): Promise<void> {
     for (let partition = 0; partition < PARTITIONS; partition++) {
       const written = this.#written[partition]!
       const firstOpen = written.find(({ owner }) => owner?.state === 'open')
@@ -210,7 +215,7 @@ export class Transactions {
     await this.#checkOffsets(c, complain)
   }
 
-  async #checkOffsets(c: Conversation, complain: ReportProblem): Promise<void> {
+  async #checkOffsets(c: Session, complain: ReportProblem): Promise<void> {
     await ready(c, TRANSACTIONAL)
     for (const requireStable of [false, true]) {
       const offsets = await committedOffsets(c, TRANSACTIONAL, requireStable)

@@ -2,7 +2,7 @@ import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { CompressionType, type RecordInput } from '../../../src/protocol/records/index.js'
 import { createTopic } from '../../support/requests/fixtures.js'
 import { joinBody, syncBody } from '../../support/requests/group-requests.js'
-import type { Body, Conversation } from '../../support/requests/session.js'
+import type { Body, Session } from '../../support/requests/session.js'
 import { type Ledger, send, textOf } from './ledger.js'
 import {
   APPEND_TIME,
@@ -46,14 +46,14 @@ export class Workload {
   constructor(private readonly ledger: Ledger) {}
 
   /** Creates the topics. */
-  async prepare(c: Conversation): Promise<void> {
+  async prepare(c: Session): Promise<void> {
     for (const [name, { partitions, configs }] of Object.entries(TOPICS)) {
       await createTopic(c, name, partitions, configs)
     }
   }
 
   /** @param stopsCleanly whether the broker will be shut down cleanly */
-  async round(c: Conversation, complain: ReportProblem, stopsCleanly: boolean): Promise<void> {
+  async round(c: Session, complain: ReportProblem, stopsCleanly: boolean): Promise<void> {
     await this.#records(c)
     await this.#appendTime(c)
     await this.#idempotence(c, complain)
@@ -65,7 +65,7 @@ export class Workload {
     this.#round++
   }
 
-  async #records(c: Conversation): Promise<void> {
+  async #records(c: Session): Promise<void> {
     const batches = this.#round === 0 ? BATCHES_AT_FIRST : BATCHES_LATER
     for (let i = 0; i < batches; i++) {
       for (let partition = 0; partition < TOPICS[PLAIN]!.partitions; partition++) {
@@ -86,7 +86,7 @@ export class Workload {
     }))
   }
 
-  async #appendTime(c: Conversation): Promise<void> {
+  async #appendTime(c: Session): Promise<void> {
     for (const compression of [CompressionType.NONE, CompressionType.ZSTD]) {
       const batch = this.ledger.batchOf(this.#texts(0), { compression })
       const { errorCode } = await send(c, APPEND_TIME, 0, batch)
@@ -95,7 +95,7 @@ export class Workload {
   }
 
   /** Checks that producer state survives: duplicates are recognized and sequence gaps are rejected. */
-  async #idempotence(c: Conversation, complain: ReportProblem): Promise<void> {
+  async #idempotence(c: Session, complain: ReportProblem): Promise<void> {
     for (const producer of this.#producers) {
       const { batch, baseOffset } = producer.last
       const repeated = await send(c, IDEMPOTENT, 0, batch)
@@ -106,7 +106,7 @@ export class Workload {
       const { errorCode } = await send(c, IDEMPOTENT, 0, gap)
       if (errorCode !== OUT_OF_ORDER_SEQUENCE_NUMBER) complain(`a gap was taken: ${errorCode}`)
     }
-    const { producerId } = await c.quietly(
+    const { producerId } = await c.requestUnrecorded(
       ApiKey.InitProducerId,
       4,
       { transactionalId: null, transactionTimeoutMs: 0 },
@@ -122,7 +122,7 @@ export class Workload {
     }
   }
 
-  async #continue(c: Conversation, producer: Producer): Promise<void> {
+  async #continue(c: Session, producer: Producer): Promise<void> {
     const batch = this.#numbered(producer, producer.sequence)
     const baseOffset = await this.ledger.produce(c, IDEMPOTENT, 0, batch)
     producer.sequence += 2
@@ -134,7 +134,7 @@ export class Workload {
     return this.ledger.batchOf(records, { producerId, producerEpoch: 0, baseSequence })
   }
 
-  async #trimmed(c: Conversation, complain: ReportProblem, stopsCleanly: boolean): Promise<void> {
+  async #trimmed(c: Session, complain: ReportProblem, stopsCleanly: boolean): Promise<void> {
     const value = (bytes: number) => [{ value: textOf('trimmed', bytes) }]
     let offset = 0
     for (let i = 0; i < 4; i++) {
@@ -144,7 +144,7 @@ export class Workload {
     if (errorCode !== MESSAGE_TOO_LARGE) complain(`too large a batch was taken: ${errorCode}`)
     // A crash may lose the new log start offset.
     if (!stopsCleanly) return
-    const { topics } = await c.quietly(ApiKey.DeleteRecords, 2, {
+    const { topics } = await c.requestUnrecorded(ApiKey.DeleteRecords, 2, {
       topics: [{ name: TRIMMED, partitions: [{ partitionIndex: 0, offset: offset - 1 }] }],
       timeoutMs: 10_000,
     })
@@ -153,36 +153,36 @@ export class Workload {
   }
 
   /** Creates and deletes a topic before the next broker starts. */
-  async #deletion(c: Conversation): Promise<void> {
+  async #deletion(c: Session): Promise<void> {
     const name = `gone-${this.#round}`
     await createTopic(c, name)
     await this.ledger.produce(c, name, 0, this.ledger.batchOf(this.#texts(0)))
-    const { responses } = await c.quietly(ApiKey.DeleteTopics, 5, {
+    const { responses } = await c.requestUnrecorded(ApiKey.DeleteTopics, 5, {
       topicNames: [name],
       timeoutMs: 10_000,
     })
     if (responses[0].errorCode !== 0) throw new Error(`delete ${name}: ${responses[0].errorCode}`)
   }
 
-  async #offsets(c: Conversation): Promise<void> {
+  async #offsets(c: Session): Promise<void> {
     await ready(c, SIMPLE)
     await commit(c, { groupId: SIMPLE, generationIdOrMemberEpoch: -1, memberId: '' }, this.#round)
   }
 
   /** Checks that the member from the previous broker is still known, and starts a new generation. */
-  async #membership(c: Conversation, complain: ReportProblem): Promise<void> {
+  async #membership(c: Session, complain: ReportProblem): Promise<void> {
     await ready(c, MEMBERS)
     if (this.#member) {
       const { memberId, generationId } = this.#member
       const request = { groupId: MEMBERS, generationId, memberId }
-      const { errorCode } = await c.quietly(ApiKey.Heartbeat, 4, request)
+      const { errorCode } = await c.requestUnrecorded(ApiKey.Heartbeat, 4, request)
       if (errorCode !== 0) complain(`the member isn't known: ${errorCode}`)
     }
     const memberId = this.#member?.memberId ?? ''
     let joined = await join(c, memberId)
     if (joined.errorCode === MEMBER_ID_REQUIRED) joined = await join(c, joined.memberId)
     if (joined.errorCode !== 0) throw new Error(`join: ${joined.errorCode}`)
-    const synced = await c.quietly(ApiKey.SyncGroup, 5, syncBody(MEMBERS, joined))
+    const synced = await c.requestUnrecorded(ApiKey.SyncGroup, 5, syncBody(MEMBERS, joined))
     if (synced.errorCode !== 0) throw new Error(`sync: ${synced.errorCode}`)
     if (this.#member && joined.generationId <= this.#member.generationId) {
       complain(`generation ${joined.generationId} after ${this.#member.generationId}`)
@@ -193,14 +193,14 @@ export class Workload {
     await commit(c, member, this.#round)
   }
 
-  async #configs(c: Conversation): Promise<void> {
+  async #configs(c: Session): Promise<void> {
     const round = this.#round
     const set = (resourceType: number, resourceName: string, name: string, value: number) => ({
       resourceType,
       resourceName,
       configs: [{ name, configOperation: 0, value: `${value + round}` }],
     })
-    const { responses } = await c.quietly(ApiKey.IncrementalAlterConfigs, 1, {
+    const { responses } = await c.requestUnrecorded(ApiKey.IncrementalAlterConfigs, 1, {
       resources: [
         set(2, PLAIN, 'max.message.bytes', 1_500_000),
         set(4, '1', 'message.max.bytes', 1_400_000),
@@ -215,22 +215,22 @@ export class Workload {
   }
 }
 
-const join = (c: Conversation, memberId: string): Promise<Body> =>
-  c.quietly(
+const join = (c: Session, memberId: string): Promise<Body> =>
+  c.requestUnrecorded(
     ApiKey.JoinGroup,
     7,
     joinBody(MEMBERS, { memberId, sessionTimeoutMs: SESSION_TIMEOUT_MS }),
   )
 
 /** Waits until a group can be used. */
-export async function ready(c: Conversation, groupId: string): Promise<void> {
-  await c.quietly(
+export async function ready(c: Session, groupId: string): Promise<void> {
+  await c.requestUnrecorded(
     ApiKey.FindCoordinator,
     3,
     { key: groupId, keyType: 0 },
     { until: (body) => body.errorCode === 0 },
   )
-  await c.quietly(
+  await c.requestUnrecorded(
     ApiKey.OffsetFetch,
     7,
     { groupId, topics: [] },
@@ -239,7 +239,7 @@ export async function ready(c: Conversation, groupId: string): Promise<void> {
 }
 
 /** Commits two offsets of {@link PLAIN}. */
-export async function commit(c: Conversation, member: object, round: number): Promise<void> {
+export async function commit(c: Session, member: object, round: number): Promise<void> {
   const partitions = [
     { partitionIndex: 0, committedOffset: BigInt(round), committedMetadata: `round ${round}` },
     {
@@ -250,8 +250,8 @@ export async function commit(c: Conversation, member: object, round: number): Pr
     },
   ]
   const topics = [{ name: PLAIN, partitions }]
-  const answer = await c.quietly(ApiKey.OffsetCommit, 9, { ...member, topics })
-  for (const { errorCode } of answer.topics[0].partitions) {
+  const response = await c.requestUnrecorded(ApiKey.OffsetCommit, 9, { ...member, topics })
+  for (const { errorCode } of response.topics[0].partitions) {
     if (errorCode !== 0) throw new Error(`commit: ${errorCode}`)
   }
 }

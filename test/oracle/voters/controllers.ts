@@ -160,8 +160,8 @@ export class Controllers {
     return until(
       async () => {
         for (const leader of this.running.values()) {
-          const answer = await ask(leader, ApiKey.DescribeQuorum, 2, { topics: METADATA })
-          const described = answer as DescribeQuorumResponse | undefined
+          const response = await request(leader, ApiKey.DescribeQuorum, 2, { topics: METADATA })
+          const described = response as DescribeQuorumResponse | undefined
           const partition = described?.topics[0]?.partitions[0]
           if (partition?.errorCode !== ErrorCode.NONE) continue
           const quorum = { ...partition, leader }
@@ -178,24 +178,24 @@ export class Controllers {
   /** Upgrades to a dynamic quorum (`kraft.version` 1). */
   async upgrade(): Promise<Quorum> {
     const featureUpdates = [{ feature: 'kraft.version', maxVersionLevel: 1 }]
-    let answer: Record<string, unknown> | undefined
+    let response: Record<string, unknown> | undefined
     const isUpgraded = async (): Promise<Quorum | undefined> => {
       const quorum = await this.quorum(({ highWatermark }) => highWatermark > 0, 'a leader')
-      answer = await ask(quorum.leader, ApiKey.UpdateFeatures, 2, { featureUpdates })
-      if (answer?.errorCode === ErrorCode.NONE) return quorum
+      response = await request(quorum.leader, ApiKey.UpdateFeatures, 2, { featureUpdates })
+      if (response?.errorCode === ErrorCode.NONE) return quorum
       await setTimeout(PAUSE_MS)
       return undefined
     }
     // The voters must first report their supported versions, which they do periodically.
     return until(isUpgraded, 'the upgrade', PATIENCE_MS).catch((error: Error) => {
-      throw new Error(`${error.message}: ${answer?.errorMessage}`, { cause: error })
+      throw new Error(`${error.message}: ${response?.errorMessage}`, { cause: error })
     })
   }
 
   /** Promotes an observer to a voter. */
   add(controller: NodeProcess): Promise<VoterChange> {
     return this.#change('add', controller, (leader) =>
-      ask(leader, ApiKey.AddRaftVoter, 1, {
+      request(leader, ApiKey.AddRaftVoter, 1, {
         clusterId: CLUSTER_ID,
         timeoutMs: 10_000,
         voterId: controller.id,
@@ -208,7 +208,7 @@ export class Controllers {
   /** Demotes a voter to an observer. */
   remove(controller: NodeProcess): Promise<VoterChange> {
     return this.#change('remove', controller, (leader) =>
-      ask(leader, ApiKey.RemoveRaftVoter, 0, {
+      request(leader, ApiKey.RemoveRaftVoter, 0, {
         clusterId: CLUSTER_ID,
         voterId: controller.id,
         voterDirectoryId: controller.directoryId,
@@ -231,11 +231,11 @@ export class Controllers {
         // The response may have been lost in a leader change.
         if (leader !== undefined && isDone(quorum)) return { type, of, leader }
         leader = quorum.leader
-        const answer = await send(leader)
-        seen.push(answer)
-        if (answer?.errorCode === ErrorCode.NONE) return { type, of, leader }
-        if (answer !== undefined && !PASSING.includes(answer.errorCode as number)) {
-          throw new Error(`can't ${type} ${of.id}: ${answer.errorCode} ${answer.errorMessage}`)
+        const response = await send(leader)
+        seen.push(response)
+        if (response?.errorCode === ErrorCode.NONE) return { type, of, leader }
+        if (response !== undefined && !PASSING.includes(response.errorCode as number)) {
+          throw new Error(`can't ${type} ${of.id}: ${response.errorCode} ${response.errorMessage}`)
         }
         await setTimeout(PAUSE_MS)
         return undefined
@@ -249,7 +249,7 @@ export class Controllers {
 }
 
 /** Sends a request. Returns undefined if there is no response. */
-async function ask(
+async function request(
   { port }: NodeProcess,
   apiKey: number,
   version: number,
@@ -257,8 +257,8 @@ async function ask(
 ): Promise<Record<string, unknown> | undefined> {
   const client = new WireClient(HOST, port)
   try {
-    const answer = await client.send(apiKey, version, body)
-    return answer.kind === 'response' ? answer.body : undefined
+    const response = await client.send(apiKey, version, body)
+    return response.kind === 'response' ? response.body : undefined
   } catch {
     // The node is down.
     return undefined

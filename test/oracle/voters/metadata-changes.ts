@@ -95,9 +95,9 @@ async function outcomeOf(
 ): Promise<Outcome> {
   const options = { timeoutMs: TIMEOUT_MS + 5000 }
   const closed = (): Answer => ({ kind: 'closed' })
-  const answer = await client.send(apiKey, version, body, options).catch(closed)
-  if (answer.kind !== 'response') return 'unknown'
-  const { topics, results, responses } = answer.body as Errors
+  const response = await client.send(apiKey, version, body, options).catch(closed)
+  if (response.kind !== 'response') return 'unknown'
+  const { topics, results, responses } = response.body as Errors
   const { errorCode } = (topics ?? results ?? responses)![0]!
   if (errorCode === ErrorCode.NONE) return 'done'
   return REFUSED.includes(errorCode) ? 'refused' : 'unknown'

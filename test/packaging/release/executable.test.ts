@@ -67,8 +67,8 @@ t.test('a client produces and consumes, and the broker supports every codec', as
   const value = 'the same again, '.repeat(20_000)
   for (const topic of codecs) {
     await producer.send({ topic, messages: [{ value }] })
-    const answer = await fetch(`${controlUrl}/topics/${topic}/records`)
-    const { records } = (await answer.json()) as { records: { value: string }[] }
+    const response = await fetch(`${controlUrl}/topics/${topic}/records`)
+    const { records } = (await response.json()) as { records: { value: string }[] }
     t.ok(records[0]?.value === value, topic)
   }
   // kafkajs knows no other by itself.

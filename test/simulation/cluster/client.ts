@@ -58,7 +58,7 @@ export class Client {
   }
 
   /** Sends a request to one node. Returns undefined if there is no response. */
-  async ask<V, I, RV, RI>(
+  async request<V, I, RV, RI>(
     nodeId: number,
     request: Message<V, I>,
     response: Message<RV, RI>,
@@ -80,7 +80,7 @@ export class Client {
     body: I,
   ): Promise<RV | undefined> {
     const { brokerIds } = this.surroundings
-    return this.ask(brokerIds[this.random.int(brokerIds.length)]!, request, response, body)
+    return this.request(brokerIds[this.random.int(brokerIds.length)]!, request, response, body)
   }
 
   tell(text: string): void {

@@ -27,7 +27,7 @@ export class Coordinator {
    * Sends a request. Returns undefined if there is no response or the node is not the coordinator.
    * @param errorOf extracts the error code from a response
    */
-  async ask<V, I, RV, RI>(
+  async request<V, I, RV, RI>(
     request: Message<V, I>,
     response: Message<RV, RI>,
     body: I,
@@ -35,7 +35,7 @@ export class Coordinator {
   ): Promise<RV | undefined> {
     this.#nodeId ??= await this.#find()
     if (this.#nodeId === undefined) return undefined
-    const answer = await this.client.ask(this.#nodeId, request, response, body)
+    const answer = await this.client.request(this.#nodeId, request, response, body)
     const errorCode = answer && errorOf(answer)
     if (errorCode !== undefined && !ELSEWHERE.has(errorCode)) return answer
     this.#nodeId = undefined

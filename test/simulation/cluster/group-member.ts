@@ -33,7 +33,7 @@ export class GroupMember {
   async join(): Promise<Membership | undefined> {
     const { groupId } = this
     const { timeoutMs } = this.client
-    const joined = await this.coordinator.ask(
+    const joined = await this.coordinator.request(
       JoinGroupRequest,
       JoinGroupResponse,
       {
@@ -54,7 +54,7 @@ export class GroupMember {
     if (errorCode !== ErrorCode.NONE) return undefined
     const isLeader = joined.leader === memberId
     const members = isLeader ? joined.members.map((member) => member.memberId).sort() : []
-    const synced = await this.coordinator.ask(
+    const synced = await this.coordinator.request(
       SyncGroupRequest,
       SyncGroupResponse,
       { groupId, memberId, generationId, ...PROTOCOL, assignments: this.#deal(members) },
@@ -68,7 +68,7 @@ export class GroupMember {
 
   /** Sends a heartbeat. Returns false if the generation has ended. */
   async remains({ groupId, memberId, generationId }: Membership): Promise<boolean> {
-    const answer = await this.coordinator.ask(
+    const answer = await this.coordinator.request(
       HeartbeatRequest,
       HeartbeatResponse,
       { groupId, memberId, generationId },

@@ -105,7 +105,7 @@ export class Mover {
     const { from } = this.options
     const { groupId } = membership
     const { id } = await this.options.client.topic(from)
-    const answer = await this.#member.coordinator.ask(
+    const answer = await this.#member.coordinator.request(
       OffsetFetchRequest,
       OffsetFetchResponse,
       {
@@ -124,7 +124,7 @@ export class Mover {
     const { client, from } = this.options
     const { id, leaders } = await client.topic(from)
     const partitions = [{ partition, fetchOffset: position, partitionMaxBytes: 100_000 }]
-    const answer = await client.ask(leaders.get(partition)!, FetchRequest, FetchResponse, {
+    const answer = await client.request(leaders.get(partition)!, FetchRequest, FetchResponse, {
       maxWaitMs: MAX_WAIT_MS,
       minBytes: 1,
       isolationLevel: READ_COMMITTED,

@@ -93,7 +93,7 @@ export class Producer {
     const leader = leaders.get(partition)!
     const what = `writes ${values.length} from ${first} to ${topic}-${partition} on ${leader}`
     client.tell(what)
-    const answer = await client.ask(leader, ProduceRequest, ProduceResponse, {
+    const answer = await client.request(leader, ProduceRequest, ProduceResponse, {
       acks,
       timeoutMs: client.timeoutMs / 2,
       topicData: [{ name: topic, topicId: id, partitionData: [{ index: partition, records }] }],

@@ -116,7 +116,7 @@ export class Transactions {
   }
 
   async #identify(): Promise<ProducerState | undefined> {
-    const answer = await this.#coordinator.ask(
+    const answer = await this.#coordinator.request(
       InitProducerIdRequest,
       InitProducerIdResponse,
       { transactionalId: this.#transactionalId, transactionTimeoutMs: TRANSACTION_TIMEOUT_MS },
@@ -144,7 +144,7 @@ export class Transactions {
       baseSequence: 0,
       transactional: true,
     })
-    const answer = await client.ask(leaders.get(index)!, ProduceRequest, ProduceResponse, {
+    const answer = await client.request(leaders.get(index)!, ProduceRequest, ProduceResponse, {
       transactionalId: this.#transactionalId,
       acks: -1,
       timeoutMs: client.timeoutMs / 2,
@@ -169,7 +169,7 @@ export class Transactions {
     const { id: topicId } = await this.client.topic(name)
     const errorOf = (response: TxnOffsetCommitResponse): number | undefined =>
       response.topics[0]?.partitions[0]?.errorCode
-    const answer = await group.ask(
+    const answer = await group.request(
       TxnOffsetCommitRequest,
       TxnOffsetCommitResponse,
       {
@@ -186,7 +186,7 @@ export class Transactions {
   }
 
   async #end(producer: ProducerState): Promise<number | undefined> {
-    const answer = await this.#coordinator.ask(
+    const answer = await this.#coordinator.request(
       EndTxnRequest,
       EndTxnResponse,
       { transactionalId: this.#transactionalId, ...producer, committed: true },

@@ -38,12 +38,12 @@ export function samsaAnswers({ settings, acls, questions }: QuestionSet): string
     onDenial: () => {},
     onNotReady: () => {},
   })
-  const answers = questions.map(({ operation, type, name, ...subject }) =>
+  const responses = questions.map(({ operation, type, name, ...subject }) =>
     name === null
       ? authorizer.authorizeByResourceType(subject, operation, type)
       : authorizer.isAllowed(subject, operation, type, name),
   )
-  return answers.map(Number).join('')
+  return responses.map(Number).join('')
 }
 
 /** Returns the first query with different decisions, with its ACLs, or undefined. */

@@ -40,7 +40,7 @@ import {
   verify,
 } from '../storage/storage-fixture.js'
 import type { Teardown } from '../teardown.js'
-import { ToldTransactions } from './fake-transaction-coordinator.js'
+import { FakeTransactionCoordinator } from './fake-transaction-coordinator.js'
 
 export const NODE_ID = 1
 const LISTENER = 'PLAINTEXT'
@@ -101,7 +101,7 @@ export class DataPlane {
   /** The test starts this with a controller of its choice. */
   readonly isrChanges: AlterPartitionManager
   readonly config: DynamicBrokerConfig
-  readonly transactions = new ToldTransactions()
+  readonly transactions = new FakeTransactionCoordinator()
   /** Called when a partition is in another directory than the metadata specifies. */
   onPlaced: (placed: DirectoryAssignment) => void = () => {}
   readonly partitionsToTxn: AddPartitionsToTxnManager
@@ -273,7 +273,7 @@ export class DataPlane {
   }
 
   /** Calls a handler, encoding and decoding the request and the response as a client would. */
-  async ask(
+  async request(
     handler: Handler,
     version: number,
     body: object,

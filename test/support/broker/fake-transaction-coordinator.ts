@@ -7,7 +7,7 @@ import type {
 } from '../../../src/protocol/schema/add-partitions-to-txn.js'
 
 /** A transaction coordinator that answers what it is told to. */
-export class ToldTransactions implements TransactionPartitions {
+export class FakeTransactionCoordinator implements TransactionPartitions {
   /** Of every partition that is asked about. */
   errorCode: ErrorCode = ErrorCode.NONE
   /** What was asked, in order. */

@@ -47,7 +47,7 @@ export function bodyOf(wanted: readonly Wanted[], more: object = {}): object {
 export interface Rig {
   readonly plane: DataPlane
   readonly handler: Handler
-  ask(wanted: readonly Wanted[], more?: object, version?: number): Promise<Body>
+  request(wanted: readonly Wanted[], more?: object, version?: number): Promise<Body>
 }
 
 export async function rigFor(
@@ -59,14 +59,14 @@ export async function rigFor(
   return {
     plane,
     handler,
-    ask: async (wanted, more, version = VERSION) =>
-      (await plane.ask(handler, version, bodyOf(wanted, more))) as Body,
+    request: async (wanted, more, version = VERSION) =>
+      (await plane.request(handler, version, bodyOf(wanted, more))) as Body,
   }
 }
 
 /** Returns `[index, error, values]` for each partition of a response. */
-export function summary(answer: Body): unknown[] {
-  return answer.responses.flatMap((topic: Body) =>
+export function summary(response: Body): unknown[] {
+  return response.responses.flatMap((topic: Body) =>
     topic.partitions.map((each: Body) => [
       each.partitionIndex,
       each.errorCode,

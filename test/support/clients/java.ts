@@ -86,7 +86,7 @@ export async function kill(child: ChildProcess): Promise<void> {
 /** A Java program that runs scenarios: Main.java or an extension of it. */
 export class Scenarios {
   readonly #child: ChildProcess
-  readonly #waiting = new Map<string, (answer: string) => void>()
+  readonly #waiting = new Map<string, (response: string) => void>()
   readonly #otherLines: string[] = []
   #asked = 0
   #ended = false
@@ -128,9 +128,9 @@ export class Scenarios {
     const id = `${++this.#asked}`
     const answered = new Promise<string>((resolve) => this.#waiting.set(id, resolve))
     this.#child.stdin!.write(`${`${id} ${scenario} ${name} ${bootstrap}`.trimEnd()}\n`)
-    const answer = await answered
-    if (answer.startsWith('failed:')) throw new Error(`${scenario} ${answer}`)
-    return JSON.parse(answer)
+    const response = await answered
+    if (response.startsWith('failed:')) throw new Error(`${scenario} ${response}`)
+    return JSON.parse(response)
   }
 
   /** Kills the program. */

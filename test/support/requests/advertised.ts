@@ -15,12 +15,12 @@ const RECORDING = new URL('../../oracle/recordings/advertised.golden.json', impo
 export async function advertisedBy(bootstrap: string): Promise<Advertised[]> {
   const client = WireClient.to(bootstrap)
   try {
-    const answer = await client.send(ApiKey.ApiVersions, 4, {
+    const response = await client.send(ApiKey.ApiVersions, 4, {
       clientSoftwareName: 'oracle',
       clientSoftwareVersion: '1.0',
     })
-    if (answer.kind !== 'response') throw new Error(`ApiVersions: ${answer.kind}`)
-    return answer.body.apiKeys as Advertised[]
+    if (response.kind !== 'response') throw new Error(`ApiVersions: ${response.kind}`)
+    return response.body.apiKeys as Advertised[]
   } finally {
     client.close()
   }

@@ -5,17 +5,17 @@ import { isDeepStrictEqual } from 'node:util'
  * paths. Those who were answered the same as the first are left out; those as another are told so.
  */
 export function comparedToFirst(
-  answers: readonly (readonly [string, unknown])[],
+  responses: readonly (readonly [string, unknown])[],
 ): Record<string, unknown> {
-  const [[first, base] = ['', undefined], ...others] = answers
+  const [[first, base] = ['', undefined], ...others] = responses
   const told: Record<string, unknown> = { [first]: base }
   const known = new Map<string, string>()
-  for (const [name, answer] of others) {
-    if (isDeepStrictEqual(answer, base)) continue
-    const text = JSON.stringify(answer)
+  for (const [name, response] of others) {
+    if (isDeepStrictEqual(response, base)) continue
+    const text = JSON.stringify(response)
     const same = known.get(text)
     if (same === undefined) known.set(text, name)
-    told[name] = same === undefined ? Object.fromEntries(changes(base, answer, '')) : `as ${same}`
+    told[name] = same === undefined ? Object.fromEntries(changes(base, response, '')) : `as ${same}`
   }
   return told
 }

@@ -4,7 +4,7 @@ import {
   ConsumerProtocolAssignment,
   ConsumerProtocolSubscription,
 } from '../../../src/protocol/schema/consumer-protocol.js'
-import type { AskOptions, Body, Conversation } from './session.js'
+import type { Body, RequestOptions, Session } from './session.js'
 
 /** The member epochs that mean join and leave. */
 export const JOIN = 0
@@ -40,7 +40,7 @@ export class Member {
   assigned: readonly TopicPartitions[] = []
 
   constructor(
-    private readonly t: Conversation,
+    private readonly t: Session,
     readonly groupId: string,
     public memberId: string,
     /** The fields that the member sends when it joins. */
@@ -52,12 +52,12 @@ export class Member {
   }
 
   /** Sends a full heartbeat with epoch 0. */
-  join(label: string, more: object = {}, options: AskOptions = {}): Promise<Body> {
+  join(label: string, more: object = {}, options: RequestOptions = {}): Promise<Body> {
     return this.#ask(label, { ...this.self, memberEpoch: JOIN, ...more }, options)
   }
 
   /** Sends a heartbeat with only the epoch and the fields in `more`. */
-  beat(label: string, more: object = {}, options: AskOptions = {}): Promise<Body> {
+  beat(label: string, more: object = {}, options: RequestOptions = {}): Promise<Body> {
     const { memberEpoch } = this
     const body = {
       memberEpoch,
@@ -71,7 +71,7 @@ export class Member {
   }
 
   /** Acknowledges the current assignment. */
-  own(label: string, options: AskOptions = {}): Promise<Body> {
+  own(label: string, options: RequestOptions = {}): Promise<Body> {
     return this.beat(label, { topicPartitions: this.assigned }, options)
   }
 
@@ -83,20 +83,20 @@ export class Member {
     return 'instanceId' in this.self ? { instanceId: this.self.instanceId } : {}
   }
 
-  async #ask(label: string, more: object, options: AskOptions): Promise<Body> {
+  async #ask(label: string, more: object, options: RequestOptions): Promise<Body> {
     const body = heartbeatBody(this.groupId, this.memberId, more)
-    const answer = await this.t.ask(
+    const response = await this.t.request(
       `${this.name} ${label}`,
       ApiKey.ConsumerGroupHeartbeat,
       this.version,
       body,
       { unordered: true, ...options },
     )
-    if (answer.errorCode !== 0) return answer
-    this.memberId = answer.memberId ?? this.memberId
-    this.memberEpoch = answer.memberEpoch
-    this.assigned = answer.assignment?.topicPartitions ?? this.assigned
-    return answer
+    if (response.errorCode !== 0) return response
+    this.memberId = response.memberId ?? this.memberId
+    this.memberEpoch = response.memberEpoch
+    this.assigned = response.assignment?.topicPartitions ?? this.assigned
+    return response
   }
 }
 
@@ -108,15 +108,15 @@ export async function settle(label: string, ...members: readonly Member[]): Prom
 }
 
 export function describeConsumers(
-  t: Conversation,
+  t: Session,
   label: string,
   groupId: string,
   version = 1,
-  options: AskOptions = {},
+  options: RequestOptions = {},
 ): Promise<Body> {
   const body = { groupIds: [groupId], includeAuthorizedOperations: false }
   const asked = { unordered: true, ...options }
-  return t.ask(label, ApiKey.ConsumerGroupDescribe, version, body, asked)
+  return t.request(label, ApiKey.ConsumerGroupDescribe, version, body, asked)
 }
 
 export interface Owned {

@@ -4,7 +4,7 @@ import {
   buildBatch,
   type RecordInput,
 } from '../../../src/protocol/records/index.js'
-import type { Body, Conversation } from './session.js'
+import type { Body, Session } from './session.js'
 
 /** An id that no topic has. */
 export const NO_TOPIC_ID = 'ESIzRFVmd4iZqrvM3e7_EA'
@@ -17,12 +17,12 @@ export const WITHOUT_RETENTION = { 'log.initial.task.delay.ms': '3600000' }
 
 /** Creates a topic, waits until it is usable, and returns its id. */
 export async function createTopic(
-  t: Conversation,
+  t: Session,
   name: string,
   numPartitions = 1,
   configs: Readonly<Record<string, string>> = {},
 ): Promise<string> {
-  const answer = await t.quietly(ApiKey.CreateTopics, 7, {
+  const response = await t.requestUnrecorded(ApiKey.CreateTopics, 7, {
     topics: [
       {
         name,
@@ -35,14 +35,15 @@ export async function createTopic(
     timeoutMs: 10_000,
     validateOnly: false,
   })
-  if (answer.topics[0].errorCode !== 0) throw new Error(`${name}: ${answer.topics[0].errorMessage}`)
+  if (response.topics[0].errorCode !== 0)
+    throw new Error(`${name}: ${response.topics[0].errorMessage}`)
   await awaitTopic(t, name, numPartitions)
-  t.topicIds.set(name, answer.topics[0].topicId)
-  return answer.topics[0].topicId
+  t.topicIds.set(name, response.topics[0].topicId)
+  return response.topics[0].topicId
 }
 
 /** Adds the ids to a request's topics, so that it suits the versions with names and those with ids. */
-export function withTopicIds(t: Conversation, body: Body): Body {
+export function withTopicIds(t: Session, body: Body): Body {
   const topics = body.topics.map((topic: Body) => ({
     ...topic,
     topicId: t.topicIds.get(topic.name) ?? NO_TOPIC_ID,
@@ -51,19 +52,15 @@ export function withTopicIds(t: Conversation, body: Body): Body {
 }
 
 /** Waits until a topic can be used. */
-export async function awaitTopic(
-  t: Conversation,
-  name: string,
-  numPartitions: number,
-): Promise<void> {
-  await t.quietly(
+export async function awaitTopic(t: Session, name: string, numPartitions: number): Promise<void> {
+  await t.requestUnrecorded(
     ApiKey.Metadata,
     12,
     { topics: [{ name }], allowAutoTopicCreation: false },
     { until: (body) => body.topics[0].errorCode === 0 },
   )
   // A broker becomes leader shortly after the metadata names it.
-  await t.quietly(
+  await t.requestUnrecorded(
     ApiKey.ListOffsets,
     1,
     {
@@ -86,14 +83,14 @@ export async function awaitTopic(
 }
 
 /** Waits until groups are usable. The first coordinator lookup creates the offsets topic. */
-export async function prepareGroups(t: Conversation): Promise<void> {
-  await t.quietly(
+export async function prepareGroups(t: Session): Promise<void> {
+  await t.requestUnrecorded(
     ApiKey.FindCoordinator,
     3,
     { key: 'any', keyType: 0 },
     { until: (body) => body.errorCode === 0 },
   )
-  await t.quietly(
+  await t.requestUnrecorded(
     ApiKey.OffsetFetch,
     7,
     { groupId: 'any', topics: [] },
@@ -109,9 +106,9 @@ const isLoaded = ({ errorCode }: Body): boolean => !COORDINATOR_ERRORS.includes(
 export const COORDINATOR_ERRORS: readonly number[] = [14, 15, 16]
 
 /** Like {@link prepareGroups}, and waits until every coordinator partition is loaded. */
-export async function prepareEveryGroup(t: Conversation): Promise<void> {
+export async function prepareEveryGroup(t: Session): Promise<void> {
   await prepareGroups(t)
-  await t.quietly(
+  await t.requestUnrecorded(
     ApiKey.DescribeGroups,
     5,
     { groups: EVERYWHERE, includeAuthorizedOperations: false },
@@ -120,21 +117,21 @@ export async function prepareEveryGroup(t: Conversation): Promise<void> {
 }
 
 /** Waits until every transactional id is usable. The first lookup creates the state topic. */
-export async function prepareTransactions(t: Conversation): Promise<void> {
-  await t.quietly(
+export async function prepareTransactions(t: Session): Promise<void> {
+  await t.requestUnrecorded(
     ApiKey.FindCoordinator,
     3,
     { key: 'any', keyType: 1 },
     { until: (body) => body.errorCode === 0 },
   )
-  await t.quietly(
+  await t.requestUnrecorded(
     ApiKey.DescribeTransactions,
     0,
     { transactionalIds: EVERYWHERE },
     { until: ({ transactionStates }) => transactionStates.every(isLoaded) },
   )
   // The first request for a producer id fetches a block from the controller.
-  await t.quietly(
+  await t.requestUnrecorded(
     ApiKey.InitProducerId,
     4,
     { transactionalId: null, transactionTimeoutMs: 60_000 },
@@ -156,17 +153,17 @@ export function batchOf(values: readonly string[], more: Partial<BatchInput> = {
 
 /** Produces a batch and throws if it is rejected. */
 export async function produceTo(
-  t: Conversation,
+  t: Session,
   name: string,
   records: Buffer,
   index = 0,
 ): Promise<void> {
-  const answer = await t.quietly(ApiKey.Produce, 9, {
+  const response = await t.requestUnrecorded(ApiKey.Produce, 9, {
     transactionalId: null,
     acks: -1,
     timeoutMs: 10_000,
     topicData: [{ name, partitionData: [{ index, records }] }],
   })
-  const { errorCode } = answer.responses[0].partitionResponses[0]
+  const { errorCode } = response.responses[0].partitionResponses[0]
   if (errorCode !== 0) throw new Error(`produce to ${name}: ${errorCode}`)
 }

@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { Body, Conversation } from './session.js'
+import type { Body, Session } from './session.js'
 
 /** A consumer's subscription to the topic `a`. */
 export const PROTOCOL_METADATA = Buffer.from('000100000001000161ffffffff00000000', 'hex')
@@ -25,14 +25,14 @@ export function joinBody(groupId: string, more: object = {}): object {
 
 /** Joins as a client does, handling MEMBER_ID_REQUIRED. */
 export async function join(
-  t: Conversation,
+  t: Session,
   version: number,
   groupId: string,
   more: object = {},
 ): Promise<Body> {
-  const first = await t.ask('join', ApiKey.JoinGroup, version, joinBody(groupId, more))
+  const first = await t.request('join', ApiKey.JoinGroup, version, joinBody(groupId, more))
   if (first.errorCode !== 79) return first
-  return t.ask(
+  return t.request(
     'join with the member id',
     ApiKey.JoinGroup,
     version,

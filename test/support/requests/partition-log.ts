@@ -16,7 +16,7 @@ import {
   producerId,
   recordsOf,
 } from '../../../src/protocol/records/index.js'
-import type { Body, Conversation } from './session.js'
+import type { Body, Session } from './session.js'
 
 const EARLIEST = -2n
 /** From this position on, a batch is as its producer built it. The offset, size and epoch precede it. */
@@ -41,7 +41,7 @@ export interface PartitionLog {
 
 /** Reads a partition from its start to the end that is visible at the isolation level. */
 export async function readPartition(
-  c: Conversation,
+  c: Session,
   topic: string,
   partition: number,
   isolation: 'read_uncommitted' | 'read_committed' = 'read_uncommitted',
@@ -51,10 +51,10 @@ export async function readPartition(
   const aborted = new Map<string, AbortedTransaction>()
   let { offset } = await lookUp(c, topic, partition, EARLIEST)
   for (;;) {
-    const answer = await fetchFrom(c, topic, partition, offset, readCommitted)
-    const { highWatermark, lastStableOffset, logStartOffset } = answer
-    const records: Buffer = answer.records ?? Buffer.alloc(0)
-    for (const each of answer.abortedTransactions ?? []) {
+    const response = await fetchFrom(c, topic, partition, offset, readCommitted)
+    const { highWatermark, lastStableOffset, logStartOffset } = response
+    const records: Buffer = response.records ?? Buffer.alloc(0)
+    for (const each of response.abortedTransactions ?? []) {
       aborted.set(`${each.producerId} ${each.firstOffset}`, each)
     }
     for (const at of batchesOf(records)) {
@@ -71,33 +71,33 @@ export async function readPartition(
 }
 
 async function fetchFrom(
-  c: Conversation,
+  c: Session,
   topic: string,
   partition: number,
   fetchOffset: number,
   readCommitted: boolean,
 ): Promise<Body> {
   const partitions = [{ partition, fetchOffset, partitionMaxBytes: MAX_FETCH_BYTES }]
-  const { responses } = await c.quietly(ApiKey.Fetch, 12, {
+  const { responses } = await c.requestUnrecorded(ApiKey.Fetch, 12, {
     maxWaitMs: 0,
     minBytes: 0,
     isolationLevel: readCommitted ? 1 : 0,
     topics: [{ topic, partitions }],
     forgottenTopicsData: [],
   })
-  const answer = responses[0].partitions[0]
-  if (answer.errorCode !== 0) throw new Error(`${topic}-${partition}: ${answer.errorCode}`)
-  return answer
+  const response = responses[0].partitions[0]
+  if (response.errorCode !== 0) throw new Error(`${topic}-${partition}: ${response.errorCode}`)
+  return response
 }
 
 /** Looks up the offset for a timestamp, once the partition has a leader. */
 export async function lookUp(
-  c: Conversation,
+  c: Session,
   topic: string,
   partition: number,
   timestamp: bigint,
 ): Promise<{ readonly offset: number; readonly timestamp: bigint; readonly leaderEpoch: number }> {
-  const { topics } = await c.quietly(
+  const { topics } = await c.requestUnrecorded(
     ApiKey.ListOffsets,
     8,
     {

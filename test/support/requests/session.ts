@@ -11,7 +11,7 @@ export interface Exchange {
   readonly deviation?: string
 }
 
-export interface AskOptions extends SendOptions {
+export interface RequestOptions extends SendOptions {
   /** Whether the arrays of the response have no specified order. */
   readonly unordered?: boolean
   /** The name of the connection to use. Each name and user has its own connection. */
@@ -31,7 +31,7 @@ const SETTLE_TIMEOUT_MS = 15_000
 const SETTLE_PAUSE_MS = 50
 
 /** Sends a script's requests to one broker and reports the responses. */
-export class Conversation {
+export class Session {
   /** The label of the last reported exchange. */
   last = 'its start'
   /** The ids of the topics that `createTopic` has created, by name. */
@@ -44,10 +44,10 @@ export class Conversation {
     private readonly port: number,
     private readonly heard: (exchange: Exchange) => void,
     /** The default user to authenticate as. Without one, connections do not authenticate. */
-    private readonly speaker?: string,
+    private readonly defaultUser?: string,
   ) {}
 
-  connection(name = 'main', user = this.speaker): WireClient {
+  connection(name = 'main', user = this.defaultUser): WireClient {
     const key = user === undefined ? name : `${name} of ${user}`
     let client = this.#connections.get(key)
     if (!client) {
@@ -64,23 +64,23 @@ export class Conversation {
   }
 
   /** Sends a request, records the response, and returns its body (empty if there was none). */
-  async ask(
+  async request(
     label: string,
     apiKey: number,
     version: number,
     body: object,
-    options: AskOptions = {},
+    options: RequestOptions = {},
   ): Promise<Body> {
     const answer = await this.#settled(apiKey, version, body, options)
     return this.record(`${label}: ${apis.get(apiKey)?.name} v${version}`, answer, options)
   }
 
   /** Like {@link ask}, but records nothing. Use it for setup. */
-  async quietly(
+  async requestUnrecorded(
     apiKey: number,
     version: number,
     body: object,
-    options: AskOptions = {},
+    options: RequestOptions = {},
   ): Promise<Body> {
     const answer = await this.#settled(apiKey, version, body, options)
     if (answer.kind !== 'response') throw new Error(`${apis.get(apiKey)?.name}: ${answer.kind}`)
@@ -91,23 +91,27 @@ export class Conversation {
    * Sends a request as each user and records one exchange: the first user's response, and the differences for
    * the users who got another.
    */
-  async askAs(
+  async requestAs(
     users: readonly string[],
     label: string,
     apiKey: number,
     version: number,
     bodyFor: (user: string) => object | Promise<object>,
-    options: AskOptions = {},
+    options: RequestOptions = {},
   ): Promise<void> {
-    const answers: [string, unknown][] = []
+    const responses: [string, unknown][] = []
     for (const as of users) {
       const answer = await this.#settled(apiKey, version, await bodyFor(as), { ...options, as })
-      answers.push([as, this.#said(answer, options)])
+      responses.push([as, this.#said(answer, options)])
     }
-    this.#tell(`${label}: ${apis.get(apiKey)?.name} v${version}`, comparedToFirst(answers), options)
+    this.#tell(
+      `${label}: ${apis.get(apiKey)?.name} v${version}`,
+      comparedToFirst(responses),
+      options,
+    )
   }
 
-  record(label: string, answer: Answer, options: AskOptions = {}): Body {
+  record(label: string, answer: Answer, options: RequestOptions = {}): Body {
     this.#tell(label, this.#said(answer, options), options)
     return answer.kind === 'response' ? answer.body : {}
   }
@@ -121,12 +125,12 @@ export class Conversation {
     for (const client of this.#connections.values()) client.close()
   }
 
-  #said(answer: Answer, { unordered }: AskOptions): unknown {
+  #said(answer: Answer, { unordered }: RequestOptions): unknown {
     if (answer.kind !== 'response') return `<${answer.kind}>`
     return this.#normalizer.normalize(answer.body, unordered)
   }
 
-  #tell(label: string, answer: unknown, { deviation }: AskOptions): void {
+  #tell(label: string, answer: unknown, { deviation }: RequestOptions): void {
     this.last = label
     this.heard({ label, answer, ...(deviation && { deviation }) })
   }
@@ -135,7 +139,7 @@ export class Conversation {
     apiKey: number,
     version: number,
     body: object,
-    options: AskOptions,
+    options: RequestOptions,
   ): Promise<Answer> {
     const deadline = Date.now() + SETTLE_TIMEOUT_MS
     for (;;) {

@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import type { AskOptions, Body, Conversation } from './session.js'
+import type { Body, RequestOptions, Session } from './session.js'
 
 /** The member epochs that mean join and leave. */
 const JOIN = 0
@@ -78,7 +78,7 @@ export class StreamsMember {
   tasks: object = { activeTasks: [], standbyTasks: [], warmupTasks: [] }
 
   constructor(
-    private readonly t: Conversation,
+    private readonly t: Session,
     readonly groupId: string,
     readonly memberId: string,
     /** The fields that the member sends when it joins, including its topology. */
@@ -86,12 +86,12 @@ export class StreamsMember {
     private readonly version = 0,
   ) {}
 
-  join(label: string, more: object = {}, options: AskOptions = {}): Promise<Body> {
+  join(label: string, more: object = {}, options: RequestOptions = {}): Promise<Body> {
     return this.#ask(label, { ...this.self, memberEpoch: JOIN, ...more }, options)
   }
 
   /** Sends a heartbeat with only the epochs and the fields in `more`. */
-  beat(label: string, more: object = {}, options: AskOptions = {}): Promise<Body> {
+  beat(label: string, more: object = {}, options: RequestOptions = {}): Promise<Body> {
     const { memberEpoch, endpointInformationEpoch } = this
     const nothing = { activeTasks: null, standbyTasks: null, warmupTasks: null }
     const silent = { processId: null, clientTags: null, rebalanceTimeoutMs: -1, ...nothing }
@@ -101,7 +101,7 @@ export class StreamsMember {
   }
 
   /** Acknowledges the assigned tasks. */
-  own(label: string, options: AskOptions = {}): Promise<Body> {
+  own(label: string, options: RequestOptions = {}): Promise<Body> {
     return this.beat(label, this.tasks, options)
   }
 
@@ -109,21 +109,21 @@ export class StreamsMember {
     return this.beat(label, { memberEpoch: LEAVE })
   }
 
-  async #ask(label: string, more: object, options: AskOptions): Promise<Body> {
+  async #ask(label: string, more: object, options: RequestOptions): Promise<Body> {
     const body = streamsBody(this.groupId, this.memberId, more)
     const asked = `${this.memberId} ${label}`
-    const answer = await this.t.ask(asked, ApiKey.StreamsGroupHeartbeat, this.version, body, {
+    const response = await this.t.request(asked, ApiKey.StreamsGroupHeartbeat, this.version, body, {
       unordered: true,
       ...options,
     })
-    if (answer.errorCode !== 0) return answer
-    this.memberEpoch = answer.memberEpoch
-    this.endpointInformationEpoch = answer.endpointInformationEpoch
-    if (answer.activeTasks !== null) {
-      const { activeTasks, standbyTasks, warmupTasks } = answer
+    if (response.errorCode !== 0) return response
+    this.memberEpoch = response.memberEpoch
+    this.endpointInformationEpoch = response.endpointInformationEpoch
+    if (response.activeTasks !== null) {
+      const { activeTasks, standbyTasks, warmupTasks } = response
       this.tasks = { activeTasks, standbyTasks, warmupTasks }
     }
-    return answer
+    return response
   }
 }
 
@@ -135,16 +135,16 @@ export async function settleStreams(label: string, ...members: StreamsMember[]):
 }
 
 export function describeStreams(
-  t: Conversation,
+  t: Session,
   label: string,
   groupId: string,
-  options: AskOptions = {},
+  options: RequestOptions = {},
   version = 0,
 ): Promise<Body> {
   const body = { groupIds: [groupId], includeAuthorizedOperations: false }
   const asked = { unordered: true, ...options }
-  return t.ask(label, ApiKey.StreamsGroupDescribe, version, body, asked)
+  return t.request(label, ApiKey.StreamsGroupDescribe, version, body, asked)
 }
 
 /** Repeats a heartbeat until its response has no status entries. */
-export const withoutStatus: AskOptions = { until: ({ status }) => status?.length === 0 }
+export const withoutStatus: RequestOptions = { until: ({ status }) => status?.length === 0 }

@@ -1,6 +1,6 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { batchOf } from './fixtures.js'
-import type { AskOptions, Body, Conversation } from './session.js'
+import type { Body, RequestOptions, Session } from './session.js'
 
 const CONCURRENT_TRANSACTIONS = 51
 
@@ -18,7 +18,7 @@ export interface Topic {
 }
 
 /** Retries while the markers of the previous transaction are being written. */
-export const onceCompleted: AskOptions = {
+export const onceCompleted: RequestOptions = {
   until: ({ errorCode }) => errorCode !== CONCURRENT_TRANSACTIONS,
 }
 
@@ -28,18 +28,23 @@ export function initBody(transactionalId: string | null, more: object = {}): obj
 
 /** Initializes the producer of a transactional id, retrying until it succeeds. */
 export async function initProducer(
-  t: Conversation,
+  t: Session,
   transactionalId: string,
   more: object = {},
 ): Promise<Producer> {
-  const answer = await t.quietly(ApiKey.InitProducerId, 5, initBody(transactionalId, more), {
-    until: ({ errorCode }) => errorCode === 0,
-  })
-  return producerOf(transactionalId, answer)
+  const response = await t.requestUnrecorded(
+    ApiKey.InitProducerId,
+    5,
+    initBody(transactionalId, more),
+    {
+      until: ({ errorCode }) => errorCode === 0,
+    },
+  )
+  return producerOf(transactionalId, response)
 }
 
-export function producerOf(transactionalId: string, answer: Body): Producer {
-  const { producerId, producerEpoch } = answer
+export function producerOf(transactionalId: string, response: Body): Producer {
+  const { producerId, producerEpoch } = response
   return { transactionalId, producerId, producerEpoch }
 }
 
@@ -65,15 +70,20 @@ export function addBody(version: number, producer: Producer, topics: readonly Ad
 
 /** Adds partitions as a pre-KIP-890 producer does. */
 export async function addQuietly(
-  t: Conversation,
+  t: Session,
   producer: Producer,
   topics: readonly Added[],
 ): Promise<void> {
-  const answer = await t.quietly(ApiKey.AddPartitionsToTxn, 3, addBody(3, producer, topics), {
-    until: ({ resultsByTopicV3AndBelow: [topic] }) =>
-      topic.resultsByPartition[0].partitionErrorCode !== CONCURRENT_TRANSACTIONS,
-  })
-  for (const { resultsByPartition } of answer.resultsByTopicV3AndBelow) {
+  const response = await t.requestUnrecorded(
+    ApiKey.AddPartitionsToTxn,
+    3,
+    addBody(3, producer, topics),
+    {
+      until: ({ resultsByTopicV3AndBelow: [topic] }) =>
+        topic.resultsByPartition[0].partitionErrorCode !== CONCURRENT_TRANSACTIONS,
+    },
+  )
+  for (const { resultsByPartition } of response.resultsByTopicV3AndBelow) {
     for (const { partitionErrorCode } of resultsByPartition) {
       if (partitionErrorCode !== 0) throw new Error(`adding partitions: ${partitionErrorCode}`)
     }
@@ -111,8 +121,8 @@ export function produceBody(
 }
 
 /** Waits until the id has no ongoing or completing transaction. */
-export async function completed(t: Conversation, transactionalId: string): Promise<void> {
-  await t.quietly(
+export async function completed(t: Session, transactionalId: string): Promise<void> {
+  await t.requestUnrecorded(
     ApiKey.DescribeTransactions,
     0,
     { transactionalIds: [transactionalId] },
@@ -125,11 +135,11 @@ export async function completed(t: Conversation, transactionalId: string): Promi
 
 /** Ends a transaction as a pre-KIP-890 producer does, and waits for its completion. */
 export async function endQuietly(
-  t: Conversation,
+  t: Session,
   producer: Producer,
   committed: boolean,
 ): Promise<void> {
-  const answer = await t.quietly(ApiKey.EndTxn, 4, { ...producer, committed })
-  if (answer.errorCode !== 0) throw new Error(`ending a transaction: ${answer.errorCode}`)
+  const response = await t.requestUnrecorded(ApiKey.EndTxn, 4, { ...producer, committed })
+  if (response.errorCode !== 0) throw new Error(`ending a transaction: ${response.errorCode}`)
   await completed(t, producer.transactionalId)
 }

@@ -61,14 +61,14 @@ export function undeclared(
   method: string,
   path: string,
   status: number,
-  answer: unknown,
+  response: unknown,
 ): readonly string[] {
-  if (status >= 400) return unknownIn(failure, answer, '')
+  if (status >= 400) return unknownIn(failure, response, '')
   const bare = path.replace(/\?.*/, '').replace(/^\/contexts\/[^/]+(?=\/)/, '')
   const route = `${method} ${bare.replace(/(?<=.)\/$/, '')}`
   const known = ANSWERS.find(([pattern]) => pattern.test(route))
   if (known === undefined) throw new Error(`${route} is on no list`)
-  return known[1] === undefined ? [] : unknownIn(known[1], answer, '')
+  return known[1] === undefined ? [] : unknownIn(known[1], response, '')
 }
 
 function unknownIn(field: Field, value: unknown, at: string): readonly string[] {

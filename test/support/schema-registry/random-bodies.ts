@@ -50,9 +50,9 @@ class RandomBodies {
   async try(registry: RegistryFixture): Promise<string | undefined> {
     const [method, path] = this.#one(ROUTES)
     const body = this.#body()
-    const { status, body: answer } = await registry.ask(method, path, body)
-    if (status === 200 || (status >= 400 && status < 500 && answer?.message.length > 0)) return
-    return `${method} ${path} ${JSON.stringify(body.toString())}: ${status} ${JSON.stringify(answer)}`
+    const { status, body: response } = await registry.request(method, path, body)
+    if (status === 200 || (status >= 400 && status < 500 && response?.message.length > 0)) return
+    return `${method} ${path} ${JSON.stringify(body.toString())}: ${status} ${JSON.stringify(response)}`
   }
 
   #body(): string | Buffer {

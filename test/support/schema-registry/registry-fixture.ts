@@ -34,7 +34,7 @@ export class RegistryFixture {
   }
 
   /** @param body sent as JSON, unless it is text or bytes */
-  async ask(
+  async request(
     method: string,
     path: string,
     body?: unknown,
@@ -58,7 +58,7 @@ export class RegistryFixture {
 
   /** Returns the body of a successful GET, or throws. */
   async get(path: string): Promise<unknown> {
-    const { status, text, body } = await this.ask('GET', path)
+    const { status, text, body } = await this.request('GET', path)
     if (status !== 200) throw new Error(`GET ${path}: ${status} ${text}`)
     return body
   }
@@ -67,7 +67,7 @@ export class RegistryFixture {
   async register(subject: string, schema: unknown, more: object = {}): Promise<number> {
     const text = typeof schema === 'string' ? schema : JSON.stringify(schema)
     const path = `/subjects/${encodeURIComponent(subject)}/versions`
-    const answer = await this.ask('POST', path, { schema: text, ...more })
+    const answer = await this.request('POST', path, { schema: text, ...more })
     if (answer.status !== 200) throw new Error(`${subject}: ${answer.status} ${answer.text}`)
     return answer.body.id
   }

@@ -58,7 +58,7 @@ abstract class Committing {
       committedMetadata: memberId,
     }
     const errorOf = ({ topics }: Body) => topics[0].partitions[0].errorCode
-    const answer = await caller.ask(
+    const response = await caller.request(
       ApiKey.OffsetCommit,
       9,
       {
@@ -69,7 +69,7 @@ abstract class Committing {
       },
       errorOf,
     )
-    const errorCode = errorOf(answer)
+    const errorCode = errorOf(response)
     if (errorCode === ErrorCode.NONE) {
       this.acknowledged = this.sent
       return true
@@ -139,7 +139,7 @@ export class ClassicPair extends Committing implements Pair {
   }
 
   async #heartbeat(caller: Caller, { memberId, generationId }: ClassicMember): Promise<number> {
-    const { errorCode } = await caller.ask(
+    const { errorCode } = await caller.request(
       ApiKey.Heartbeat,
       4,
       { groupId: this.group, generationId, memberId },
@@ -153,7 +153,7 @@ export class ClassicPair extends Committing implements Pair {
   /** Retries until the member has a generation. */
   async join(caller: Caller, member: ClassicMember): Promise<void> {
     for (;;) {
-      const answer = await caller.ask(
+      const response = await caller.request(
         ApiKey.JoinGroup,
         7,
         {
@@ -166,7 +166,7 @@ export class ClassicPair extends Committing implements Pair {
         },
         ({ errorCode }) => errorCode,
       )
-      const { errorCode, memberId, generationId, leader } = answer
+      const { errorCode, memberId, generationId, leader } = response
       if (errorCode === ErrorCode.NONE) {
         Object.assign(member, { memberId, generationId, isLeader: leader === memberId })
         return
@@ -183,7 +183,7 @@ export class ClassicPair extends Committing implements Pair {
       memberId: each.memberId,
       assignment: ASSIGNMENT,
     }))
-    const { errorCode } = await caller.ask(
+    const { errorCode } = await caller.request(
       ApiKey.SyncGroup,
       5,
       {
@@ -211,7 +211,12 @@ const newMember = (): ClassicMember => ({
 
 /** The request method of {@link Caller}. */
 export interface Requester {
-  ask(apiKey: number, version: number, body: object, errorOf: (body: Body) => number): Promise<Body>
+  request(
+    apiKey: number,
+    version: number,
+    body: object,
+    errorOf: (body: Body) => number,
+  ): Promise<Body>
 }
 
 /** A member of a group with server-side assignment. */
@@ -246,7 +251,7 @@ export class ConsumerMember implements AssignedMember {
 
   async heartbeat(caller: Requester): Promise<boolean> {
     const joins = this.epoch === 0
-    const answer = await this.#beat(caller, {
+    const response = await this.#beat(caller, {
       ...(joins && {
         rebalanceTimeoutMs: REBALANCE_TIMEOUT_MS,
         subscribedTopicNames: [this.topic],
@@ -254,7 +259,7 @@ export class ConsumerMember implements AssignedMember {
       }),
       ...(joins || this.#isTold ? { topicPartitions: this.owned } : {}),
     })
-    const { errorCode, errorMessage, memberEpoch, assignment } = answer
+    const { errorCode, errorMessage, memberEpoch, assignment } = response
     if (LOST.includes(errorCode)) {
       this.epoch = 0
       this.owned = []
@@ -281,7 +286,7 @@ export class ConsumerMember implements AssignedMember {
   #beat(caller: Requester, more: object): Promise<Body> {
     const { group: groupId, memberId, epoch: memberEpoch } = this
     const request = { groupId, memberId, memberEpoch, ...more }
-    return caller.ask(ApiKey.ConsumerGroupHeartbeat, 1, request, ({ errorCode }) => errorCode)
+    return caller.request(ApiKey.ConsumerGroupHeartbeat, 1, request, ({ errorCode }) => errorCode)
   }
 }
 

@@ -35,18 +35,18 @@ export class StreamsMember implements AssignedMember {
 
   async heartbeat(caller: Requester): Promise<boolean> {
     const joins = this.epoch === 0
-    const answer = await this.#beat(caller, {
+    const response = await this.#beat(caller, {
       ...(joins && this.#self()),
       ...(joins || this.#isTold ? this.owned : {}),
     })
-    const { errorCode, errorMessage, memberEpoch } = answer
+    const { errorCode, errorMessage, memberEpoch } = response
     if (LOST.includes(errorCode)) {
       this.#forget()
       return false
     }
     if (errorCode !== ErrorCode.NONE) throw new Error(`${this.group}: ${errorCode} ${errorMessage}`)
     this.epoch = memberEpoch
-    const { activeTasks, standbyTasks, warmupTasks } = answer
+    const { activeTasks, standbyTasks, warmupTasks } = response
     this.#isTold = activeTasks !== null
     if (this.#isTold) this.owned = { activeTasks, standbyTasks, warmupTasks }
     return true
@@ -82,7 +82,7 @@ export class StreamsMember implements AssignedMember {
     const { group: groupId, memberId, epoch: memberEpoch } = this
     const request = { groupId, memberId, memberEpoch, endpointInformationEpoch: 0, ...more }
     const errorOf = ({ errorCode }: Body) => errorCode
-    return caller.ask(ApiKey.StreamsGroupHeartbeat, 0, request, errorOf)
+    return caller.request(ApiKey.StreamsGroupHeartbeat, 0, request, errorOf)
   }
 }
 

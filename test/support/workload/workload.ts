@@ -49,19 +49,19 @@ export class Caller {
   }
 
   /** Sends a request. `errorOf` extracts the error code that decides whether to retry. */
-  async ask(
+  async request(
     apiKey: number,
     version: number,
     body: object,
     errorOf: (body: Body) => number = () => 0,
   ): Promise<Body> {
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      const answer = await this.#client.send(apiKey, version, body).catch((error) => {
+      const response = await this.#client.send(apiKey, version, body).catch((error) => {
         throw new BrokerGoneError(String(error))
       })
-      if (answer.kind === 'closed') throw new BrokerGoneError('closed')
-      if (answer.kind === 'silence') throw new Error(`no answer to ${apiKey}`)
-      if (!PASSING.includes(errorOf(answer.body))) return answer.body
+      if (response.kind === 'closed') throw new BrokerGoneError('closed')
+      if (response.kind === 'silence') throw new Error(`no answer to ${apiKey}`)
+      if (!PASSING.includes(errorOf(response.body))) return response.body
       await new Promise((resolve) => setTimeout(resolve, RETRY_PAUSE_MS))
     }
     throw new Error(`${apiKey} was refused ${MAX_ATTEMPTS} times`)
@@ -88,7 +88,7 @@ export class Writer {
   /** Writes a batch of `count` records, or resends the pending batch. */
   async write(caller: Caller, count: number): Promise<void> {
     this.#producerId ??= (
-      await caller.ask(
+      await caller.request(
         ApiKey.InitProducerId,
         4,
         { transactionalId: null, transactionTimeoutMs: 60_000 },
@@ -118,7 +118,7 @@ export class Writer {
       baseSequence: this.acknowledged,
     })
     const partitionOf = ({ responses }: Body) => responses[0].partitionResponses[0]
-    const answer = await caller.ask(
+    const response = await caller.request(
       ApiKey.Produce,
       9,
       {
@@ -129,7 +129,7 @@ export class Writer {
       },
       (body) => partitionOf(body).errorCode,
     )
-    return partitionOf(answer)
+    return partitionOf(response)
   }
 }
 
@@ -140,7 +140,7 @@ export class Committer {
 
   async commit(caller: Caller): Promise<void> {
     this.sent++
-    const { topics } = await caller.ask(
+    const { topics } = await caller.request(
       ApiKey.OffsetCommit,
       8,
       {
@@ -187,7 +187,7 @@ export class Configurer {
   async alter(caller: Caller): Promise<void> {
     this.sent++
     const configs = [{ name: RETENTION_MS, configOperation: SET, value: String(this.sent) }]
-    const { responses } = await caller.ask(ApiKey.IncrementalAlterConfigs, 1, {
+    const { responses } = await caller.request(ApiKey.IncrementalAlterConfigs, 1, {
       resources: [{ resourceType: TOPIC_RESOURCE, resourceName: LOAD, configs }],
       validateOnly: false,
     })
@@ -203,7 +203,7 @@ export async function createTopic(
   name: string,
   numPartitions: number,
 ): Promise<number> {
-  const { topics } = await caller.ask(ApiKey.CreateTopics, 7, {
+  const { topics } = await caller.request(ApiKey.CreateTopics, 7, {
     topics: [{ name, numPartitions, replicationFactor: 1, assignments: [], configs: [] }],
     timeoutMs: 10_000,
     validateOnly: false,
@@ -221,7 +221,7 @@ export async function prepare(caller: Caller): Promise<void> {
 /** Finds a group's coordinator, which creates the offsets topic if necessary. */
 export async function findGroup(caller: Caller, groupId: string): Promise<void> {
   const body = { key: groupId, keyType: 0 }
-  await caller.ask(ApiKey.FindCoordinator, 3, body, ({ errorCode }) => errorCode)
+  await caller.request(ApiKey.FindCoordinator, 3, body, ({ errorCode }) => errorCode)
 }
 
 /** The content of a partition as consumers see it. */
@@ -243,7 +243,7 @@ export async function readFrom(
   const batches: Buffer[] = []
   const aborted = new Map<string, AbortedTransaction>()
   for (let fetchOffset = from; ; ) {
-    const { responses } = await caller.ask(
+    const { responses } = await caller.request(
       ApiKey.Fetch,
       12,
       {
@@ -259,17 +259,17 @@ export async function readFrom(
       },
       ({ responses }) => responses[0].partitions[0].errorCode,
     )
-    const { errorCode, records, ...answer } = responses[0].partitions[0]
+    const { errorCode, records, ...response } = responses[0].partitions[0]
     if (errorCode !== ErrorCode.NONE)
       throw new Error(`fetch of ${topic}-${partition}: ${errorCode}`)
-    for (const each of answer.abortedTransactions ?? []) {
+    for (const each of response.abortedTransactions ?? []) {
       aborted.set(`${each.producerId} ${each.firstOffset}`, each)
     }
     for (const at of batchesOf(records ?? Buffer.alloc(0))) {
       batches.push(records.subarray(at, at + batchSize(records, at)))
       fetchOffset = nextOffset(records, at)
     }
-    const { highWatermark, lastStableOffset } = answer
+    const { highWatermark, lastStableOffset } = response
     if (fetchOffset < (isolationLevel === 1 ? lastStableOffset : highWatermark)) continue
     const inOrder = [...aborted.values()].sort((a, b) => a.firstOffset - b.firstOffset)
     // A fetch returns whole batches, even for an offset inside one.
@@ -293,7 +293,7 @@ export async function readCommittedOffset(
   partition: number,
 ): Promise<number> {
   await findGroup(caller, groupId)
-  const { topics } = await caller.ask(
+  const { topics } = await caller.request(
     ApiKey.OffsetFetch,
     7,
     { groupId, topics: [{ name, partitionIndexes: [partition] }], requireStable: true },
@@ -310,12 +310,12 @@ export function readCommitted(caller: Caller): Promise<number> {
 }
 
 export async function readTopics(caller: Caller): Promise<string[]> {
-  const { topics } = await caller.ask(ApiKey.Metadata, 9, { topics: null })
+  const { topics } = await caller.request(ApiKey.Metadata, 9, { topics: null })
   return topics.map(({ name }: { name: string }) => name)
 }
 
 export async function readRetentionMs(caller: Caller): Promise<number> {
-  const { results } = await caller.ask(ApiKey.DescribeConfigs, 4, {
+  const { results } = await caller.request(ApiKey.DescribeConfigs, 4, {
     resources: [
       { resourceType: TOPIC_RESOURCE, resourceName: LOAD, configurationKeys: [RETENTION_MS] },
     ],

@@ -198,7 +198,7 @@ export const peer: Peer = {
  * Sends an encoded request through the dispatcher and decodes the response.
  * @param others additional handlers for the dispatcher
  */
-export async function ask(
+export async function request(
   handler: Handler,
   version: number,
   body: object,

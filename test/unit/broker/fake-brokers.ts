@@ -12,10 +12,15 @@ export class FakeBrokers<Request, Response> implements OtherBrokers {
   ) {}
 
   to(brokerId: number): RequestClient {
-    const ask = async (_request: unknown, _response: unknown, _version: number, body: unknown) => {
+    const sendRequest = async (
+      _request: unknown,
+      _response: unknown,
+      _version: number,
+      body: unknown,
+    ) => {
       this.asked.push([brokerId, body as Request])
       return this.answer(body as Request, brokerId)
     }
-    return { send: ask as RequestClient['send'] }
+    return { send: sendRequest as RequestClient['send'] }
   }
 }

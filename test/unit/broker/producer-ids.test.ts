@@ -98,18 +98,22 @@ t.test('InitProducerId', async (t) => {
   })
   t.teardown(() => transactions.close())
   const handler = initProducerId({ ...plane, transactions })
-  const ask = async (more: object = {}) => {
+  const sendRequest = async (more: object = {}) => {
     const body = { transactionalId: null, transactionTimeoutMs: 1000, ...more }
-    const answer = (await plane.ask(handler, 5, body)) as Body
-    return [answer.errorCode, answer.producerId, answer.producerEpoch]
+    const response = (await plane.request(handler, 5, body)) as Body
+    return [response.errorCode, response.producerId, response.producerEpoch]
   }
-  t.strictSame(await ask(), [0, 5, 0])
-  t.strictSame(await ask({ producerId: 5, producerEpoch: 3 }), [0, 6, 0], 'always a new one')
-  t.strictSame(await ask({ producerId: 5 }), [ErrorCode.INVALID_REQUEST, -1, -1])
-  t.strictSame(await ask({ producerEpoch: 0 }), [ErrorCode.INVALID_REQUEST, -1, -1])
-  const transactional = (more: object) => ask({ transactionalId: 'orders', ...more })
+  t.strictSame(await sendRequest(), [0, 5, 0])
+  t.strictSame(
+    await sendRequest({ producerId: 5, producerEpoch: 3 }),
+    [0, 6, 0],
+    'always a new one',
+  )
+  t.strictSame(await sendRequest({ producerId: 5 }), [ErrorCode.INVALID_REQUEST, -1, -1])
+  t.strictSame(await sendRequest({ producerEpoch: 0 }), [ErrorCode.INVALID_REQUEST, -1, -1])
+  const transactional = (more: object) => sendRequest({ transactionalId: 'orders', ...more })
   t.strictSame(await transactional({}), [ErrorCode.NOT_COORDINATOR, -1, -1])
   t.strictSame(await transactional({ transactionTimeoutMs: 0 }), [50, -1, -1])
   t.strictSame(await transactional({ transactionTimeoutMs: 900_001 }), [50, -1, -1])
-  t.strictSame(await ask({ transactionalId: '' }), [ErrorCode.INVALID_REQUEST, -1, -1])
+  t.strictSame(await sendRequest({ transactionalId: '' }), [ErrorCode.INVALID_REQUEST, -1, -1])
 })

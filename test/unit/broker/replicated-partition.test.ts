@@ -29,12 +29,12 @@ async function rigFor(t: Teardown, configs: Readonly<Record<string, string>> = {
   const send = async (acks = -1) => {
     const partitionData = [{ index: 0, records: batchOf(['a', 'b']) }]
     const body = { acks, timeoutMs: 1000, topicData: [{ name: 'pets', partitionData }] }
-    return producedOf(await plane.ask(producing, 12, body))
+    return producedOf(await plane.request(producing, 12, body))
   }
   const deleteUpTo = async (offset: number) => {
     const topics = [{ name: 'pets', partitions: [{ partitionIndex: 0, offset }] }]
-    const answer = (await plane.ask(deleting, 2, { topics, timeoutMs: 1000 })) as Body
-    const { lowWatermark, errorCode } = answer.topics[0].partitions[0]
+    const response = (await plane.request(deleting, 2, { topics, timeoutMs: 1000 })) as Body
+    const { lowWatermark, errorCode } = response.topics[0].partitions[0]
     return [errorCode, lowWatermark]
   }
   const fetching = fetch(plane)
@@ -43,8 +43,8 @@ async function rigFor(t: Teardown, configs: Readonly<Record<string, string>> = {
     const replicaState = { replicaId: 2, replicaEpoch: BROKER_EPOCH }
     const wanted = { topicId, fetchOffset, currentLeaderEpoch: 0, logStartOffset: 0, ...more }
     const body = bodyOf([wanted], { replicaState, ...request })
-    const answer = (await plane.ask(fetching, VERSION, body)) as Body
-    return answer.responses[0].partitions[0] as Body
+    const response = (await plane.request(fetching, VERSION, body)) as Body
+    return response.responses[0].partitions[0] as Body
   }
   const partition = plane.replicas.partition('pets', 0)
   return { plane, topicId, send, deleteUpTo, follow, partition }
@@ -69,27 +69,27 @@ t.test('acks=all waits for the followers until the request timeout', async (t) =
   const { plane, send, partition } = await rigFor(t)
   t.strictSame(await send(1), [ErrorCode.NONE, 0])
   t.equal(partition.highWatermark, 0)
-  const answer = send()
+  const response = send()
   await new Promise(setImmediate)
   t.equal(plane.replicas.purgatory.size, 1)
   plane.clock.advance(1000)
-  t.strictSame(await answer, [ErrorCode.REQUEST_TIMED_OUT, 2])
+  t.strictSame(await response, [ErrorCode.REQUEST_TIMED_OUT, 2])
 })
 
 t.test('a produce that waits for followers is notified of a leader change', async (t) => {
   const { plane, topicId, send, deleteUpTo } = await rigFor(t)
-  const answer = send()
+  const response = send()
   const deleted = deleteUpTo(0)
   await new Promise(setImmediate)
   t.equal(plane.replicas.purgatory.size, 2)
   plane.electLeader(topicId, 0, 2)
-  t.strictSame(await answer, [ErrorCode.NOT_LEADER_OR_FOLLOWER, 0])
+  t.strictSame(await response, [ErrorCode.NOT_LEADER_OR_FOLLOWER, 0])
   t.strictSame(await deleted, [ErrorCode.NOT_LEADER_OR_FOLLOWER, -1])
 })
 
 t.test('a follower reads uncommitted records, and its fetches commit them', async (t) => {
   const { send, follow, partition } = await rigFor(t)
-  const answer = send()
+  const response = send()
   await new Promise(setImmediate)
   const first = await follow(0)
   t.strictSame([valuesIn(first.records), first.highWatermark], [['a', 'b'], 0])
@@ -97,7 +97,7 @@ t.test('a follower reads uncommitted records, and its fetches commit them', asyn
   const second = await follow(2)
   t.strictSame([valuesIn(second.records), second.highWatermark], [[], 0])
   t.equal(partition.highWatermark, 2)
-  t.strictSame(await answer, [ErrorCode.NONE, 0])
+  t.strictSame(await response, [ErrorCode.NONE, 0])
   t.equal((await follow(2)).highWatermark, 2)
 })
 
@@ -170,12 +170,12 @@ t.test('an unresponsive follower leaves the ISR and later rejoins', async (t) =>
 t.test('acks=all checks min.insync.replicas before and after the append', async (t) => {
   const { plane, topicId, send } = await rigFor(t, { 'min.insync.replicas': '2' })
   startController(plane)
-  const answer = send()
+  const response = send()
   await new Promise(setImmediate)
   plane.clock.advance(900)
   plane.electLeader(topicId, 0, NODE_ID, [NODE_ID, 2], [NODE_ID])
   plane.clock.advance(100)
-  t.strictSame(await answer, [ErrorCode.REQUEST_TIMED_OUT, 0], 'nothing more is committed')
+  t.strictSame(await response, [ErrorCode.REQUEST_TIMED_OUT, 0], 'nothing more is committed')
   t.strictSame(await send(), [ErrorCode.NOT_ENOUGH_REPLICAS, -1])
   t.strictSame(await send(1), [ErrorCode.NONE, 2])
   const { leadership } = plane.replicas.partition('pets', 0)
@@ -190,15 +190,15 @@ t.test(
     const consuming = fetch(plane)
     const consume = async (fetchOffset: number) => {
       const body = bodyOf([{ topicId, fetchOffset }])
-      const answer = (await plane.ask(consuming, VERSION, body)) as Body
-      const { errorCode, records } = answer.responses[0].partitions[0]
+      const response = (await plane.request(consuming, VERSION, body)) as Body
+      const { errorCode, records } = response.responses[0].partitions[0]
       return [errorCode, valuesIn(records)]
     }
     const latest = async () => {
       const partitions = [{ partitionIndex: 0, timestamp: -1n }]
       const body = { replicaId: -1, isolationLevel: 0, topics: [{ name: 'pets', partitions }] }
-      const answer = (await plane.ask(listOffsets(plane), 7, body)) as Body
-      const { errorCode, offset } = answer.topics[0].partitions[0]
+      const response = (await plane.request(listOffsets(plane), 7, body)) as Body
+      const { errorCode, offset } = response.topics[0].partitions[0]
       return [errorCode, offset]
     }
     await send(1)

@@ -74,7 +74,7 @@ function worldWith(options: Partial<SocketTransportOptions> = {}) {
     },
     { host: 'there', port: 9093 },
   )
-  const ask = (generationId: number, groupId = 'g') =>
+  const request = (generationId: number, groupId = 'g') =>
     client
       .send(HeartbeatRequest, HeartbeatResponse, LATEST_VERSION, {
         groupId,
@@ -82,23 +82,23 @@ function worldWith(options: Partial<SocketTransportOptions> = {}) {
         memberId: 'm',
       })
       .then(({ errorCode }) => errorCode)
-  return { world, client, ask }
+  return { world, client, request }
 }
 
 t.test('responses are matched to requests, in a negotiated version', async (t) => {
-  const { world, ask } = worldWith()
+  const { world, request } = worldWith()
   const api = versions(3)
   const other = heartbeats()
   const server = await world.serve('there', 9093, [api.answering, other.answering])
-  t.strictSame(await world.run(Promise.all([ask(1), ask(2), ask(3)])), [1, 2, 3])
-  t.equal(await world.run(ask(4)), 4)
+  t.strictSame(await world.run(Promise.all([request(1), request(2), request(3)])), [1, 2, 3])
+  t.equal(await world.run(request(4)), 4)
   t.strictSame(other.versions, [3, 3, 3, 3])
   t.equal(api.asked.length, 1, 'once a connection')
   t.equal(server.connectionCount, 1)
 })
 
 t.test('a request that the peer does not support is rejected locally', async (t) => {
-  const { world, client, ask } = worldWith()
+  const { world, client, request } = worldWith()
   const other = heartbeats()
   await world.serve('there', 9093, [versions().answering, other.answering])
   const vote = client.send(VoteRequest, VoteResponse, LATEST_VERSION, { topics: [] })
@@ -106,40 +106,40 @@ t.test('a request that the peer does not support is rejected locally', async (t)
     code: ErrorCode.UNSUPPORTED_VERSION,
     message: 'the remote node supports no version of Vote; this client supports 0 to 2',
   })
-  t.equal(await world.run(ask(1)), 1, 'and nothing else is')
+  t.equal(await world.run(request(1)), 1, 'and nothing else is')
 })
 
 t.test('ApiVersions falls back to version 0 for an older peer', async (t) => {
-  const { world, ask } = worldWith()
+  const { world, request } = worldWith()
   const { asked, answering } = versions()
   const old = { ...answering.request, versions: { min: 0, max: 2 }, advertised: { min: 0, max: 2 } }
   await world.serve('there', 9093, [{ ...answering, request: old }, heartbeats().answering])
-  t.equal(await world.run(ask(5)), 5)
+  t.equal(await world.run(request(5)), 5)
   t.strictSame(asked, [0])
 })
 
 t.test('a request timeout closes the connection and fails the later requests', async (t) => {
-  const { world, ask } = worldWith()
+  const { world, request } = worldWith()
   const other = heartbeats()
   const server = await world.serve('there', 9093, [versions().answering, other.answering])
-  const hanging = ask(1, 'hang')
+  const hanging = request(1, 'hang')
   await world.pass(TIMEOUT_MS / 2)
-  const behind = ask(2)
+  const behind = request(2)
   t.match(await world.run(Promise.allSettled([hanging, behind])), [
     { reason: { name: 'NetworkError', code: 'ETIMEDOUT' } },
     { reason: { name: 'NetworkError', code: 'ETIMEDOUT' } },
   ])
   t.equal(world.passedMs, TIMEOUT_MS)
-  t.equal(await world.run(ask(3)), 3, 'over another connection')
+  t.equal(await world.run(request(3)), 3, 'over another connection')
   t.ok(server.connectionCount <= 2)
 })
 
 t.test('a lost connection is reestablished with increasing backoff', async (t) => {
-  const { world, ask } = worldWith({ reconnectBackoffMaxMs: 400 })
+  const { world, request } = worldWith({ reconnectBackoffMaxMs: 400 })
   const waits: number[] = []
   for (let i = 0; i < 6; i++) {
     const before = world.passedMs
-    await t.rejects(world.run(ask(i)), { name: 'NetworkError', code: 'ECONNREFUSED' })
+    await t.rejects(world.run(request(i)), { name: 'NetworkError', code: 'ECONNREFUSED' })
     waits.push(world.passedMs - before)
   }
   const expected = [0, 50, 100, 200, 400, 400]
@@ -147,65 +147,65 @@ t.test('a lost connection is reestablished with increasing backoff', async (t) =
     t.ok(Math.abs(waitedMs - expected[i]!) <= 0.2 * expected[i]! + 3, `${waitedMs} ms`)
   }
   await world.serve('there', 9093, [versions().answering, heartbeats().answering])
-  t.equal(await world.run(ask(1)), 1)
-  await t.rejects(world.run(ask(2, 'close')), { code: 'ECONNRESET' })
+  t.equal(await world.run(request(1)), 1)
+  await t.rejects(world.run(request(2, 'close')), { code: 'ECONNRESET' })
   const before = world.passedMs
-  t.equal(await world.run(ask(3)), 3)
+  t.equal(await world.run(request(3)), 3)
   t.ok(world.passedMs - before < 70, 'a connection that was good begins anew')
 })
 
 t.test('a malformed response fails its request', async (t) => {
-  const { world, ask } = worldWith()
+  const { world, request } = worldWith()
   // Whoever listens there answers everything with the same frame.
   await world.network.machine('there').listen('', 9093, (socket) => {
-    const answer = Buffer.from([0, 0, 0, 6, 0, 0, 0, 99, 0, 0])
-    const onData = () => socket.write([answer])
+    const response = Buffer.from([0, 0, 0, 6, 0, 0, 0, 99, 0, 0])
+    const onData = () => socket.write([response])
     socket.start({ onData, onDrain: () => {}, onEnd: () => socket.end(), onClose: () => {} })
   })
-  await t.rejects(world.run(ask(1)), { code: 'EPROTO' })
+  await t.rejects(world.run(request(1)), { code: 'EPROTO' })
   t.ok(world.passedMs < 100, 'at once')
 })
 
 t.test('no memory is allocated for the apparent frame size of another protocol', async (t) => {
-  const { world, ask } = worldWith()
+  const { world, request } = worldWith()
   await world.network.machine('there').listen('', 9093, (socket) => {
     const onData = () => socket.write([Buffer.from('HTTP/1.1 400 Bad Request')])
     socket.start({ onData, onDrain: () => {}, onEnd: () => socket.end(), onClose: () => {} })
   })
   const before = process.memoryUsage().arrayBuffers
-  const asked = ask(1)
+  const asked = request(1)
   await world.pass(1000)
   t.ok(process.memoryUsage().arrayBuffers - before < 1_000_000)
   await t.rejects(world.run(asked), { code: 'ETIMEDOUT' })
 })
 
 t.test('an unreachable node costs only one timeout', async (t) => {
-  const { world, ask } = worldWith({ setupTimeoutMs: 5_000 })
+  const { world, request } = worldWith({ setupTimeoutMs: 5_000 })
   await world.serve('there', 9093, [versions().answering, heartbeats().answering])
   world.network.cut('here', 'there')
-  await t.rejects(world.run(ask(1)), { code: 'ETIMEDOUT' })
+  await t.rejects(world.run(request(1)), { code: 'ETIMEDOUT' })
   t.equal(world.passedMs, TIMEOUT_MS)
   await world.pass(5_000)
   world.network.heal()
-  t.equal(await world.run(ask(2)), 2)
+  t.equal(await world.run(request(2)), 2)
 })
 
 t.test('the request queue is bounded', async (t) => {
-  const { world, ask } = worldWith({ maxInFlight: 2 })
+  const { world, request } = worldWith({ maxInFlight: 2 })
   await world.serve('there', 9093, [versions().answering, heartbeats().answering])
-  const two = [ask(1), ask(2)]
-  await t.rejects(ask(3), { code: 'EBUSY' })
+  const two = [request(1), request(2)]
+  await t.rejects(request(3), { code: 'EBUSY' })
   t.strictSame(await world.run(Promise.all(two)), [1, 2])
-  t.equal(await world.run(ask(4)), 4)
+  t.equal(await world.run(request(4)), 4)
 })
 
 t.test('a closed client releases its resources', async (t) => {
-  const { world, client, ask } = worldWith()
-  await t.rejects(world.run(ask(0)), { code: 'ECONNREFUSED' })
-  const waiting = ask(1)
+  const { world, client, request } = worldWith()
+  await t.rejects(world.run(request(0)), { code: 'ECONNREFUSED' })
+  const waiting = request(1)
   client.close()
   await t.rejects(waiting, { code: 'ECANCELED' })
-  await t.rejects(ask(2), { code: 'ECANCELED' })
+  await t.rejects(request(2), { code: 'ECANCELED' })
   t.equal(world.clock.nextDueMs, undefined, 'no timer')
 
   const other = worldWith()
@@ -213,8 +213,8 @@ t.test('a closed client releases its resources', async (t) => {
     versions().answering,
     heartbeats().answering,
   ])
-  await other.world.run(other.ask(1))
-  const hanging = other.ask(1, 'hang')
+  await other.world.run(other.request(1))
+  const hanging = other.request(1, 'hang')
   await other.world.pass(10)
   other.client.close()
   await t.rejects(hanging, { code: 'ECANCELED' })
@@ -252,13 +252,13 @@ t.test('the transport works over real sockets', async (t) => {
     { host: '127.0.0.1', port },
   )
   t.teardown(() => client.close())
-  const ask = (generationId: number, groupId = 'g') =>
+  const request = (generationId: number, groupId = 'g') =>
     client.send(HeartbeatRequest, HeartbeatResponse, LATEST_VERSION, {
       groupId,
       generationId,
       memberId: 'm',
     })
-  t.match(await Promise.all([ask(1), ask(2)]), [{ errorCode: 1 }, { errorCode: 2 }])
-  await t.rejects(ask(1, 'close'), { code: 'ECONNRESET' })
-  t.match(await ask(3), { errorCode: 3 })
+  t.match(await Promise.all([request(1), request(2)]), [{ errorCode: 1 }, { errorCode: 2 }])
+  await t.rejects(request(1, 'close'), { code: 'ECONNRESET' })
+  t.match(await request(3), { errorCode: 3 })
 })

@@ -83,7 +83,7 @@ t.test('an unknown broker or a wrong epoch gets STALE_BROKER_EPOCH', async (t) =
   const stale = { errorCode: ErrorCode.STALE_BROKER_EPOCH, isFenced: true, isCaughtUp: false }
   t.match(cluster.heartbeat(9).response, stale)
   t.match(cluster.heartbeat(1, { brokerEpoch: 1 }).response, stale)
-  t.match(cluster.ask('AllocateProducerIds', { brokerId: 1, brokerEpoch: 1 }).response, {
+  t.match(cluster.request('AllocateProducerIds', { brokerId: 1, brokerEpoch: 1 }).response, {
     errorCode: ErrorCode.STALE_BROKER_EPOCH,
     producerIdLen: 0,
   })
@@ -148,7 +148,7 @@ t.test('after an unclean shutdown the last known leader is elected and recovers'
   t.match(cluster.partition('orders'), { leader: 1, isr: [1], leaderRecoveryState: 1 })
 
   const { leaderEpoch, partitionEpoch } = cluster.partition('orders')
-  const { response } = cluster.ask('AlterPartition', {
+  const { response } = cluster.request('AlterPartition', {
     brokerId: 1,
     brokerEpoch: cluster.state.brokers.get(1)!.epoch,
     topics: [
@@ -245,7 +245,7 @@ t.test('AlterPartition updates the ISR', async (t) => {
   cluster.assign('orders', 1, 2, 3)
   const alter = (partition: object, brokerId = 1, version = 3) => {
     const { leaderEpoch, partitionEpoch } = cluster.partition('orders')
-    const { response } = cluster.ask(
+    const { response } = cluster.request(
       'AlterPartition',
       {
         brokerId,
@@ -302,7 +302,7 @@ t.test('AlterPartition updates the ISR', async (t) => {
 t.test('producer ids are allocated in blocks of 1000', async (t) => {
   const cluster = brokers(1)
   const { epoch: brokerEpoch } = cluster.state.brokers.get(1)!
-  const next = () => cluster.ask('AllocateProducerIds', { brokerId: 1, brokerEpoch })
+  const next = () => cluster.request('AllocateProducerIds', { brokerId: 1, brokerEpoch })
   t.match(next().response, { errorCode: 0, producerIdStart: 0, producerIdLen: 1000 })
   const { response, records } = next()
   t.match(response, { producerIdStart: 1000, producerIdLen: 1000 })
@@ -318,7 +318,7 @@ t.test('producer ids are allocated in blocks of 1000', async (t) => {
 t.test('a controller registers', async (t) => {
   const cluster = new Cluster()
   const listeners = [{ name: 'CONTROLLER', host: 'localhost', port: 9093, securityProtocol: 0 }]
-  cluster.ask('ControllerRegistration', {
+  cluster.request('ControllerRegistration', {
     controllerId: 1,
     incarnationId: uuid('run 1'),
     zkMigrationReady: false,

@@ -101,7 +101,7 @@ export class Cluster {
   }
 
   /** Asks, and takes the decision over. */
-  ask<A extends DecidedApi>(
+  request<A extends DecidedApi>(
     api: A,
     body: object,
     version?: number,
@@ -124,7 +124,7 @@ export class Cluster {
   }
 
   register(id: number, more: object = {}): Said<'BrokerRegistration'> {
-    return this.ask('BrokerRegistration', {
+    return this.request('BrokerRegistration', {
       brokerId: id,
       clusterId: CLUSTER_ID,
       incarnationId: uuid(`run ${id}`),
@@ -139,7 +139,7 @@ export class Cluster {
   heartbeat(id: number, more: object = {}): Said<'BrokerHeartbeat'> {
     const brokerEpoch = this.state.brokers.get(id)?.epoch ?? -1
     const currentMetadataOffset = this.#nextOffset - 1
-    const said = this.ask('BrokerHeartbeat', {
+    const said = this.request('BrokerHeartbeat', {
       brokerId: id,
       brokerEpoch,
       currentMetadataOffset,
@@ -153,7 +153,7 @@ export class Cluster {
 
   create(name: string, numPartitions = 1, replicationFactor = 1, more: object = {}) {
     const topic = { name, numPartitions, replicationFactor, assignments: [], configs: [], ...more }
-    const { response, records } = this.ask('CreateTopics', { topics: [topic] })
+    const { response, records } = this.request('CreateTopics', { topics: [topic] })
     return { ...response.topics[0]!, records }
   }
 

@@ -25,7 +25,7 @@ function alter(cluster: Cluster, resourceType: number, resourceName: string, ...
     name,
     value,
   }))
-  const { response, records } = cluster.ask('IncrementalAlterConfigs', {
+  const { response, records } = cluster.request('IncrementalAlterConfigs', {
     resources: [{ resourceType, resourceName, configs }],
   })
   const { errorCode, errorMessage } = response.responses[0]!
@@ -34,7 +34,7 @@ function alter(cluster: Cluster, resourceType: number, resourceName: string, ...
 
 function replace(cluster: Cluster, resourceType: number, resourceName: string, settings: object) {
   const configs = Object.entries(settings).map(([name, value]) => ({ name, value }))
-  const { response, records } = cluster.ask('AlterConfigs', {
+  const { response, records } = cluster.request('AlterConfigs', {
     resources: [{ resourceType, resourceName, configs }],
   })
   const { errorCode, errorMessage } = response.responses[0]!
@@ -131,7 +131,7 @@ t.test('validateOnly writes no records', async (t) => {
   const configs = [{ name: 'retention.ms', value: '1', configOperation: SET }]
   const resources = [{ resourceType: TOPIC, resourceName: 'orders', configs }]
   for (const api of ['AlterConfigs', 'IncrementalAlterConfigs'] as const) {
-    const { response, records } = cluster.ask(api, { resources, validateOnly: true })
+    const { response, records } = cluster.request(api, { resources, validateOnly: true })
     t.equal(response.responses[0]!.errorCode, 0)
     t.strictSame(records, [])
   }
@@ -178,7 +178,7 @@ t.test('a duplicated resource is not altered', async (t) => {
   const cluster = setUp()
   const configs = [{ name: 'retention.ms', value: '1', configOperation: SET }]
   const resource = { resourceType: TOPIC, resourceName: 'orders', configs }
-  const { response, records } = cluster.ask('IncrementalAlterConfigs', {
+  const { response, records } = cluster.request('IncrementalAlterConfigs', {
     resources: [resource, resource],
   })
   t.strictSame(response.responses, [

@@ -19,7 +19,7 @@ const upsertion = (name: string, more: object = {}) => ({
 })
 
 function alter(cluster: Cluster, upsertions: object[], deletions: object[] = []) {
-  return cluster.ask('AlterUserScramCredentials', { upsertions, deletions })
+  return cluster.request('AlterUserScramCredentials', { upsertions, deletions })
 }
 
 t.test('the log stores the derived SCRAM keys, not the password', async (t) => {

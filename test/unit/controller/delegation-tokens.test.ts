@@ -17,14 +17,14 @@ function clusterWithTokens(): Cluster {
 function create(cluster: Cluster, principal = ALICE, more: object = {}) {
   const owner = { ownerPrincipalType: '', ownerPrincipalName: '' }
   const body = { ...owner, renewers: [], maxLifetimeMs: -1, ...more }
-  return cluster.ask('CreateDelegationToken', body, 3, principal).response
+  return cluster.request('CreateDelegationToken', body, 3, principal).response
 }
 
 const renew = (cluster: Cluster, hmac: Buffer, renewPeriodMs = -1, principal = ALICE) =>
-  cluster.ask('RenewDelegationToken', { hmac, renewPeriodMs }, 2, principal).response
+  cluster.request('RenewDelegationToken', { hmac, renewPeriodMs }, 2, principal).response
 
 const expire = (cluster: Cluster, hmac: Buffer, expiryTimePeriodMs: number, principal = ALICE) =>
-  cluster.ask('ExpireDelegationToken', { hmac, expiryTimePeriodMs }, 2, principal)
+  cluster.request('ExpireDelegationToken', { hmac, expiryTimePeriodMs }, 2, principal)
 
 const refusal = (code: ErrorCode) => new KafkaError(code)
 

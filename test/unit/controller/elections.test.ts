@@ -25,7 +25,7 @@ function join(cluster: Cluster, topic: string, ...newIsr: number[]): void {
   const { id: topicId } = cluster.state.topicsByName.get(topic)!
   const newIsrWithEpochs = newIsr.map((brokerId) => ({ brokerId, brokerEpoch: -1 }))
   const partition = { partitionIndex: 0, leaderEpoch, newIsrWithEpochs, partitionEpoch }
-  cluster.ask('AlterPartition', {
+  cluster.request('AlterPartition', {
     brokerId: leader,
     brokerEpoch: cluster.state.brokers.get(leader)!.epoch,
     topics: [{ topicId, partitions: [partition] }],
@@ -35,7 +35,7 @@ function join(cluster: Cluster, topic: string, ...newIsr: number[]): void {
 /** Error codes by topic, of first partitions only. */
 function elect(cluster: Cluster, electionType: number, topics: readonly string[] | null) {
   const topicPartitions = topics?.map((topic) => ({ topic, partitions: [0] })) ?? null
-  const { response } = cluster.ask('ElectLeaders', { electionType, topicPartitions })
+  const { response } = cluster.request('ElectLeaders', { electionType, topicPartitions })
   return Object.fromEntries(
     response.replicaElectionResults.map(({ topic, partitionResult }) => [
       topic,
@@ -93,12 +93,12 @@ t.test('an election for all partitions reports only those that needed one', asyn
 
 t.test('an unregistered broker loses its leaderships', async (t) => {
   const cluster = pair('orders')
-  const { response, records } = cluster.ask('UnregisterBroker', { brokerId: 1 })
+  const { response, records } = cluster.request('UnregisterBroker', { brokerId: 1 })
   t.strictSame(response, { errorCode: 0, errorMessage: null })
   t.strictSame(typesOf(records), ['PartitionChangeRecord', 'UnregisterBrokerRecord'])
   t.match(cluster.partition('orders'), { leader: 2, isr: [2] })
   t.strictSame([...cluster.state.brokers.keys()], [2])
-  t.throws(() => cluster.ask('UnregisterBroker', { brokerId: 1 }), {
+  t.throws(() => cluster.request('UnregisterBroker', { brokerId: 1 }), {
     code: ErrorCode.BROKER_ID_NOT_REGISTERED,
   })
 })

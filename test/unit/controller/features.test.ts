@@ -18,7 +18,7 @@ function update(cluster: Cluster, ...updates: Update[]): string | readonly NewRe
     maxVersionLevel,
     upgradeType,
   }))
-  const { response, records } = cluster.ask('UpdateFeatures', { featureUpdates })
+  const { response, records } = cluster.request('UpdateFeatures', { featureUpdates })
   if (response.errorCode === ErrorCode.NONE) return records
   return response.errorMessage!.slice(BECAUSE.length)
 }
@@ -68,7 +68,7 @@ t.test('every node must support a feature level', async (t) => {
   const cluster = new Cluster({ 'controller.quorum.voters': voters })
   t.match(update(cluster, ['share.version', 1]), /controller 2 has not registered/)
   const register = (ranges: object[]) =>
-    cluster.ask('ControllerRegistration', {
+    cluster.request('ControllerRegistration', {
       controllerId: 2,
       incarnationId: uuid('run'),
       listeners: [{ name: 'CONTROLLER', host: 'localhost', port: 9094, securityProtocol: 0 }],
@@ -82,13 +82,13 @@ t.test('every node must support a feature level', async (t) => {
 
 t.test('an unregistered controller no longer limits feature levels', async (t) => {
   const cluster = new Cluster()
-  cluster.ask('ControllerRegistration', {
+  cluster.request('ControllerRegistration', {
     controllerId: 2,
     incarnationId: uuid('run'),
     listeners: [{ name: 'CONTROLLER', host: 'localhost', port: 9094, securityProtocol: 0 }],
     features: features.filter(({ name }) => name !== 'share.version'),
   })
-  const unregister = () => cluster.ask('UnregisterController', { controllerId: 2 })
+  const unregister = () => cluster.request('UnregisterController', { controllerId: 2 })
   t.throws(unregister, { code: ErrorCode.UNSUPPORTED_VERSION }, 'Kafka 4.3 cannot read the record')
   t.equal(update(cluster, ['metadata.version', 33]).length, 1)
   t.match(update(cluster, ['share.version', 2]), /Controller 2 does not support this feature\.$/)

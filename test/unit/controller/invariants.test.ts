@@ -70,7 +70,7 @@ function catchUp(cluster: Cluster, random: Random): string {
   const { leader, leaderEpoch, partitionEpoch, replicas } = topic.partitions.get(0)!
   if (leader === -1) return 'nothing'
   const isr = replicas.filter((id) => isActive(cluster.state, id))
-  const { response } = cluster.ask('AlterPartition', {
+  const { response } = cluster.request('AlterPartition', {
     brokerId: leader,
     brokerEpoch: cluster.state.brokers.get(leader)!.epoch,
     topics: [

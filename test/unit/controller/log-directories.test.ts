@@ -28,7 +28,7 @@ t.test('a broker assigns replicas to directories (KIP-858)', async (t) => {
   cluster.assign('orders', 1, 2)
   const { id: topicId } = cluster.state.topicsByName.get('orders')!
   const assign = (partitionIndex: number, id: string, topic = topicId, more: object = {}) =>
-    cluster.ask('AssignReplicasToDirs', {
+    cluster.request('AssignReplicasToDirs', {
       brokerId: 1,
       brokerEpoch,
       directories: [{ id, topics: [{ topicId: topic, partitions: [{ partitionIndex }] }] }],
@@ -65,6 +65,6 @@ t.test('directories are not recorded below metadata.version 3.7-IV2', async (t) 
   const cluster = new Cluster()
   const data = { name: 'metadata.version', featureLevel: 16 }
   cluster.apply([{ type: 'FeatureLevelRecord', version: 0, data }])
-  const { response, records } = cluster.ask('AssignReplicasToDirs', { directories: [] })
+  const { response, records } = cluster.request('AssignReplicasToDirs', { directories: [] })
   t.strictSame([response.errorCode, records], [ErrorCode.UNSUPPORTED_VERSION, []])
 })

@@ -8,8 +8,8 @@ t.test('partition changes that exceed one batch are split into several', async (
   await world.register('run 1')
   await world.heartbeat()
   const topic = { numPartitions: 9_990, replicationFactor: 1, assignments: [], configs: [] }
-  await world.long(world.ask('CreateTopics', { topics: [{ ...topic, name: 'many' }] }))
-  await world.long(world.ask('CreateTopics', { topics: [{ ...topic, name: 'more' }] }))
+  await world.long(world.request('CreateTopics', { topics: [{ ...topic, name: 'many' }] }))
+  await world.long(world.request('CreateTopics', { topics: [{ ...topic, name: 'more' }] }))
   const before = world.raft.appended.length
   world.pass(SESSION_MS)
   t.strictSame(
@@ -27,7 +27,7 @@ t.test(
     await world.heartbeat()
     const large = { numPartitions: 1000, replicationFactor: 1, assignments: [], configs: [] }
     const topics = [{ ...large, name: 'large' }]
-    const created = world.long(world.ask('CreateTopics', { topics }))
+    const created = world.long(world.request('CreateTopics', { topics }))
     await world.create('small')
     t.strictSame([...world.loader.image.topicsByName.keys()], ['small'])
     t.equal((await created).topics[0]!.errorCode, ErrorCode.NONE)
@@ -41,13 +41,13 @@ t.test('a large decision accounts for concurrent decisions', async (t) => {
   await world.register('run 1')
   await world.heartbeat()
   const topic = { numPartitions: 1000, replicationFactor: 1, assignments: [], configs: [] }
-  const late = world.long(world.ask('CreateTopics', { topics: [{ ...topic, name: 'orders' }] }))
+  const late = world.long(world.request('CreateTopics', { topics: [{ ...topic, name: 'orders' }] }))
   t.equal((await world.create('orders')).topics[0]!.errorCode, ErrorCode.NONE)
   t.equal((await late).topics[0]!.errorCode, ErrorCode.TOPIC_ALREADY_EXISTS)
   t.equal(world.loader.image.topicsByName.get('orders')!.partitions.size, 1)
 
   const lost = codeOf(
-    world.long(world.ask('CreateTopics', { topics: [{ ...topic, name: 'lost' }] })),
+    world.long(world.request('CreateTopics', { topics: [{ ...topic, name: 'lost' }] })),
   )
   world.raft.lose()
   t.equal(await lost, ErrorCode.NOT_CONTROLLER)

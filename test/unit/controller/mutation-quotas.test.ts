@@ -16,20 +16,20 @@ async function setUp() {
   await world.heartbeat()
   const entity = [{ entityType: 'client-id', entityName: 'app' }]
   const ops = [{ key: 'controller_mutation_rate', value: 1, remove: false }]
-  await world.ask('AlterClientQuotas', { entries: [{ entity, ops }] })
+  await world.request('AlterClientQuotas', { entries: [{ entity, ops }] })
   /** @returns the codes, and how long the client has to pause */
-  const ask = async (api: ControllerApi, apiVersion: number, body: object) => {
+  const request = async (api: ControllerApi, apiVersion: number, body: object) => {
     const client: ControllerRequestContext = { principal: 'User:ANONYMOUS', clientId: 'app' }
-    const answer = await world.controller.request(
+    const response = await world.controller.request(
       api,
       apiVersion,
       requestOf(api, body, apiVersion),
       client,
     )
-    const [results] = Object.values(answer) as unknown as { errorCode: number }[][]
+    const [results] = Object.values(response) as unknown as { errorCode: number }[][]
     return [...results!.map(({ errorCode }) => errorCode), client.throttleTimeMs ?? 0]
   }
-  return { world, ask }
+  return { world, request }
 }
 
 const topics = (...partitions: number[]) => ({
@@ -40,21 +40,24 @@ const topics = (...partitions: number[]) => ({
 })
 
 t.test('strict quota clients are rejected until the quota recovers', async (t) => {
-  const { world, ask } = await setUp()
-  t.strictSame(await ask('CreateTopics', 7, topics(14, 1)), [0, REFUSED, 3000])
+  const { world, request } = await setUp()
+  t.strictSame(await request('CreateTopics', 7, topics(14, 1)), [0, REFUSED, 3000])
   const more = { topics: [{ name: 'topic-0-14', count: 15, assignments: null }] }
-  t.strictSame(await ask('CreatePartitions', 3, more), [REFUSED, 3000])
-  t.strictSame(await ask('DeleteTopics', 6, { topics: [{ name: 'topic-0-14' }] }), [REFUSED, 3000])
+  t.strictSame(await request('CreatePartitions', 3, more), [REFUSED, 3000])
+  t.strictSame(await request('DeleteTopics', 6, { topics: [{ name: 'topic-0-14' }] }), [
+    REFUSED,
+    3000,
+  ])
   t.equal(world.loader.image.topicsByName.get('topic-0-14')?.partitions.size, 14)
   world.pass(3000)
-  t.strictSame(await ask('CreatePartitions', 3, more), [0, 0])
+  t.strictSame(await request('CreatePartitions', 3, more), [0, 0])
 })
 
 t.test('older clients are throttled instead of rejected', async (t) => {
-  const { world, ask } = await setUp()
-  t.strictSame(await ask('CreateTopics', 5, topics(14, 1)), [0, 0, 4000])
+  const { world, request } = await setUp()
+  t.strictSame(await request('CreateTopics', 5, topics(14, 1)), [0, 0, 4000])
   const more = { topics: [{ name: 'topic-0-14', count: 16, assignments: null }] }
-  t.strictSame(await ask('CreatePartitions', 2, more), [0, 6000])
-  t.strictSame(await ask('DeleteTopics', 4, { topicNames: ['topic-0-14'] }), [0, 22_000])
+  t.strictSame(await request('CreatePartitions', 2, more), [0, 6000])
+  t.strictSame(await request('DeleteTopics', 4, { topicNames: ['topic-0-14'] }), [0, 22_000])
   t.equal(world.loader.image.topicsByName.size, 1)
 })

@@ -73,7 +73,7 @@ const alterIsr = (cluster: Cluster, ...isr: number[]) => {
   const topicId = cluster.state.topicsByName.get('orders')!.id
   const brokerEpoch = cluster.state.brokers.get(leader)!.epoch
   const topics = [{ topicId, partitions: [partition] }]
-  const { response } = cluster.ask('AlterPartition', { brokerId: leader, brokerEpoch, topics })
+  const { response } = cluster.request('AlterPartition', { brokerId: leader, brokerEpoch, topics })
   return response.topics[0]!.partitions[0]!.errorCode
 }
 

@@ -35,14 +35,14 @@ function create(world: World<FakeRaft>, name: string, partitions = 1, configs: o
     brokerIds: [1, 2],
   }))
   const topic = { name, numPartitions: -1, replicationFactor: -1, assignments, configs }
-  return world.long(world.ask('CreateTopics', { topics: [topic] }))
+  return world.long(world.request('CreateTopics', { topics: [topic] }))
 }
 
 /** Broker 1 is in sync again with what broker 2 leads. */
 async function rejoin(world: World<FakeRaft>, name: string): Promise<void> {
   const { id: topicId, partitions } = world.loader.image.topicsByName.get(name)!
   const newIsrWithEpochs = [2, 1].map((brokerId) => ({ brokerId, brokerEpoch: -1 }))
-  const altered = world.ask('AlterPartition', {
+  const altered = world.request('AlterPartition', {
     brokerId: 2,
     brokerEpoch: world.loader.image.brokers.get(2)!.epoch,
     topics: [
@@ -100,7 +100,7 @@ t.test('enabling unclean elections immediately elects an out-of-sync replica', a
   await start(world, 2, 'run 2')
   const configs = [{ ...unclean, configOperation: 0, value: 'true' }]
   const resources = [{ resourceType: 2, resourceName: 'careless', configs }]
-  await world.ask('IncrementalAlterConfigs', { resources })
+  await world.request('IncrementalAlterConfigs', { resources })
   t.strictSame(leadersOf(world, 'careless'), [-1])
   world.pass(0)
   t.strictSame(leadersOf(world, 'careless'), [2])

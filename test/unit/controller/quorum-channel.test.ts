@@ -32,15 +32,15 @@ t.test('a request to a dead controller fails fast and can move on to the next on
     },
     progress: new MetadataProgress(clock),
   })
-  const ask = () => channel.request('BrokerHeartbeat', VERSION, heartbeat, OWN_REQUEST)
+  const request = () => channel.request('BrokerHeartbeat', VERSION, heartbeat, OWN_REQUEST)
   // The wait for another connection grows each time.
   for (let index = 0; index < 10; index++) {
-    await t.rejects(world.run(ask()), { code: ErrorCode.NOT_CONTROLLER })
+    await t.rejects(world.run(request()), { code: ErrorCode.NOT_CONTROLLER })
     await world.pass(2000)
   }
-  await t.rejects(world.run(ask()), { code: ErrorCode.NOT_CONTROLLER })
+  await t.rejects(world.run(request()), { code: ErrorCode.NOT_CONTROLLER })
   const before = world.passedMs
-  await t.rejects(world.run(ask()), { code: ErrorCode.NOT_CONTROLLER })
+  await t.rejects(world.run(request()), { code: ErrorCode.NOT_CONTROLLER })
   t.equal(world.passedMs, before)
   channel.close()
 })
@@ -67,10 +67,10 @@ t.test(
       progress: new MetadataProgress(clock),
     })
     const asked = channel.request('BrokerHeartbeat', VERSION, heartbeat, OWN_REQUEST)
-    const answer = t.rejects(asked, { code: ErrorCode.NOT_CONTROLLER })
+    const response = t.rejects(asked, { code: ErrorCode.NOT_CONTROLLER })
     await world.pass(100)
     channel.onControllerChange({ leaderId: 2, epoch: 2 })
-    await answer
+    await response
     t.equal(world.passedMs, 100)
     channel.close()
   },

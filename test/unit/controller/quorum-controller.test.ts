@@ -73,29 +73,29 @@ t.test('decisions see uncommitted records, and even error responses wait for the
   await world.register('run 1')
   await world.heartbeat()
   world.raft.commitsAtOnce = false
-  const answers: string[] = []
-  const first = world.create('orders').then(() => answers.push('created'))
+  const responses: string[] = []
+  const first = world.create('orders').then(() => responses.push('created'))
   const second = world.create('orders').then(({ topics }) => {
     t.equal(topics[0]!.errorCode, ErrorCode.TOPIC_ALREADY_EXISTS)
-    answers.push('refused')
+    responses.push('refused')
   })
   await new Promise((resolve) => setImmediate(resolve))
-  t.strictSame(answers, [])
+  t.strictSame(responses, [])
   world.raft.commit()
   await Promise.all([first, second])
-  t.strictSame(answers, ['created', 'refused'])
+  t.strictSame(responses, ['created', 'refused'])
 })
 
 t.test('a metadata listener can send a request from within a commit', async (t) => {
   const world = new World(new FakeRaft())
   world.raft.commitsAtOnce = true
-  const answers: Promise<unknown>[] = []
+  const responses: Promise<unknown>[] = []
   world.loader.install({
     onMetadataUpdate: ({ createdTopics }) => {
       const names = createdTopics.map(({ name }) => name)
       if (!names.includes('orders')) return
       world.raft.commitsAtOnce = false
-      answers.push(world.create('more'), world.create('more'))
+      responses.push(world.create('more'), world.create('more'))
     },
   })
   world.raft.elect()
@@ -103,7 +103,7 @@ t.test('a metadata listener can send a request from within a commit', async (t) 
   await world.heartbeat()
   await world.create('orders')
   world.raft.commit()
-  t.match(await Promise.all(answers), [
+  t.match(await Promise.all(responses), [
     { topics: [{ errorCode: 0 }] },
     { topics: [{ errorCode: ErrorCode.TOPIC_ALREADY_EXISTS }] },
   ])
@@ -152,7 +152,7 @@ t.test('a non-empty log is not bootstrapped again', async (t) => {
   world.raft.elect()
   t.strictSame(world.raft.appended, [])
   t.equal(world.controller.isActive, true)
-  const { errorCode } = await world.ask('AllocateProducerIds', { brokerId: 1, brokerEpoch: 1 })
+  const { errorCode } = await world.request('AllocateProducerIds', { brokerId: 1, brokerEpoch: 1 })
   t.equal(errorCode, ErrorCode.STALE_BROKER_EPOCH, 'nothing to wait for')
 })
 

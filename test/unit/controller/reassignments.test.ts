@@ -23,7 +23,7 @@ t.test('reassignments match Apache Kafka', async (t) => {
   for (const line of lines) {
     const { before, request, response, after }: GoldenDecision = JSON.parse(line)
     cluster.apply(before)
-    const said = cluster.ask('AlterPartitionReassignments', request)
+    const said = cluster.request('AlterPartitionReassignments', request)
     const name = JSON.stringify(request)
     t.strictSame({ throttleTimeMs: 0, ...said.response }, response, name)
     t.strictSame(written(said.records), written(after), `${name}: records`)

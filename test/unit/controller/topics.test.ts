@@ -80,7 +80,10 @@ t.test('validateOnly returns the same response and writes no records', async (t)
     assignments: [],
     configs: [],
   }
-  const { response, records } = cluster.ask('CreateTopics', { topics: [topic], validateOnly: true })
+  const { response, records } = cluster.request('CreateTopics', {
+    topics: [topic],
+    validateOnly: true,
+  })
   t.match(response.topics[0], { errorCode: 0, numPartitions: 2 })
   t.strictSame(records, [])
   t.notOk(cluster.state.topicsByName.has('orders'))
@@ -156,7 +159,7 @@ t.test('an invalid topic does not affect the others in the request', async (t) =
     assignments: [],
     configs: [],
   }
-  const { response } = cluster.ask('CreateTopics', { topics: [good, { ...good, name: 'a b' }] })
+  const { response } = cluster.request('CreateTopics', { topics: [good, { ...good, name: 'a b' }] })
   t.strictSame(
     response.topics.map(({ errorCode }) => errorCode),
     [0, 17],
@@ -172,7 +175,7 @@ t.test('a duplicated topic is not created', async (t) => {
     assignments: [],
     configs: [],
   }
-  const { response, records } = cluster.ask('CreateTopics', { topics: [topic, topic] })
+  const { response, records } = cluster.request('CreateTopics', { topics: [topic, topic] })
   t.equal(response.topics.length, 1)
   t.match(response.topics[0], { errorCode: 42, errorMessage: 'Duplicate topic name.' })
   t.strictSame(records, [])
@@ -187,7 +190,7 @@ t.test('one request creates at most 10,000 partitions', async (t) => {
   })
   cluster.create('grows')
   const topics = [{ name: 'grows', count: 10_002, assignments: null }]
-  t.throws(() => cluster.ask('CreatePartitions', { topics }), {
+  t.throws(() => cluster.request('CreatePartitions', { topics }), {
     code: ErrorCode.POLICY_VIOLATION,
     message: 'Excessively large number of additional partitions per request.',
   })
@@ -288,7 +291,7 @@ t.test('CreatePartitions adds partitions', async (t) => {
   const cluster = threeBrokers()
   cluster.create('grows', 2, 2)
   const grow = (count: number, assignments: object[] | null = null, name = 'grows') => {
-    const { response, records } = cluster.ask('CreatePartitions', {
+    const { response, records } = cluster.request('CreatePartitions', {
       topics: [{ name, count, assignments }],
     })
     return { ...response.results[0]!, records }
@@ -309,7 +312,7 @@ t.test('CreatePartitions adds partitions', async (t) => {
   })
   grow(5, [{ brokerIds: [3, 1] }])
   t.match(cluster.partition('grows', 4), { replicas: [3, 1], leader: 3 })
-  const twice = cluster.ask('CreatePartitions', {
+  const twice = cluster.request('CreatePartitions', {
     topics: [
       { name: 'grows', count: 6, assignments: null },
       { name: 'grows', count: 7, assignments: null },
@@ -324,7 +327,7 @@ t.test('topics are deleted by name or id, along with their configs', async (t) =
   const cluster = oneBroker()
   cluster.create('by-name', 1, 1, { configs: [{ name: 'retention.ms', value: '1' }] })
   const { topicId } = cluster.create('by-id')
-  const { response, records } = cluster.ask('DeleteTopics', {
+  const { response, records } = cluster.request('DeleteTopics', {
     topics: [{ name: 'by-name' }, { name: null, topicId }, { name: 'no' }, { name: null }],
   })
   t.strictSame(
@@ -339,7 +342,7 @@ t.test('topics are deleted by name or id, along with their configs', async (t) =
   t.strictSame(typesOf(records), ['RemoveTopicRecord', 'RemoveTopicRecord'])
   t.equal(cluster.state.topicsById.size, 0)
   t.strictSame(cluster.topicConfigs('by-name'), {})
-  const again = cluster.ask('DeleteTopics', { topics: [{ name: null, topicId }] })
+  const again = cluster.request('DeleteTopics', { topics: [{ name: null, topicId }] })
   t.match(again.response.responses[0], {
     name: null,
     topicId,
@@ -352,7 +355,7 @@ t.test('a duplicated topic is not deleted', async (t) => {
   const cluster = oneBroker()
   const { topicId } = cluster.create('kept')
   const errors = (topics: object[]) => {
-    const { response, records } = cluster.ask('DeleteTopics', { topics })
+    const { response, records } = cluster.request('DeleteTopics', { topics })
     t.strictSame(records, [])
     return response.responses.map(({ errorMessage }) => errorMessage)
   }
@@ -375,8 +378,8 @@ t.test('a duplicated topic is not deleted', async (t) => {
 t.test('topic deletion can be disabled', async (t) => {
   const cluster = oneBroker({ 'delete.topic.enable': 'false' })
   cluster.create('kept')
-  const { response } = cluster.ask('DeleteTopics', { topics: [{ name: 'kept' }] })
+  const { response } = cluster.request('DeleteTopics', { topics: [{ name: 'kept' }] })
   t.equal(response.responses[0]!.errorCode, ErrorCode.TOPIC_DELETION_DISABLED)
-  const old = cluster.ask('DeleteTopics', { topicNames: ['kept'] }, 2)
+  const old = cluster.request('DeleteTopics', { topicNames: ['kept'] }, 2)
   t.equal(old.response.responses[0]!.errorCode, ErrorCode.INVALID_REQUEST)
 })

@@ -46,31 +46,31 @@ export class World<R extends RaftClient> {
     this.controller.start()
   }
 
-  ask<A extends ControllerApi>(api: A, body: object): Promise<ControllerResponse<A>> {
+  request<A extends ControllerApi>(api: A, body: object): Promise<ControllerResponse<A>> {
     return this.controller.request(api, 0, requestOf(api, body), CONTEXT)
   }
 
   /** Waits for an answer that is so much work that the controller takes several turns for it. */
-  async long<Answer>(answer: Promise<Answer>): Promise<Answer> {
+  async long<Answer>(response: Promise<Answer>): Promise<Answer> {
     let isAnswered = false
     const end = (): void => {
       isAnswered = true
     }
-    answer.then(end, end)
+    response.then(end, end)
     while (!isAnswered) {
       this.pass(0)
       await Promise.resolve()
     }
-    return answer
+    return response
   }
 
   create(name: string) {
     const topic = { name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }
-    return this.ask('CreateTopics', { topics: [topic] })
+    return this.request('CreateTopics', { topics: [topic] })
   }
 
   register(run: string, brokerId = 1) {
-    return this.ask('BrokerRegistration', {
+    return this.request('BrokerRegistration', {
       brokerId,
       clusterId: CLUSTER_ID,
       incarnationId: uuid(run),
@@ -82,7 +82,7 @@ export class World<R extends RaftClient> {
   }
 
   heartbeat(brokerId = 1, more: object = {}) {
-    return this.ask('BrokerHeartbeat', {
+    return this.request('BrokerHeartbeat', {
       brokerId,
       brokerEpoch: this.loader.image.brokers.get(brokerId)?.epoch ?? -1,
       currentMetadataOffset: this.loader.image.provenance.offset,

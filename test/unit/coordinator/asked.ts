@@ -8,8 +8,8 @@ export class Asked<Answer> {
 
   constructor(promise: Promise<Answer>) {
     promise.then(
-      (answer) => {
-        this.answer = answer
+      (response) => {
+        this.answer = response
         this.isSettled = true
       },
       (error: unknown) => {

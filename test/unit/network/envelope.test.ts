@@ -82,7 +82,12 @@ t.test("a request is forwarded with the client's identity", async (t) => {
   const node = {
     send: (_: unknown, __: unknown, _version: number, body: object) => pass(body),
   } as unknown as RequestClient
-  const ask = (clientAddress: string, version = 3, memberId = 'm', tokenAuthenticated = false) =>
+  const request = (
+    clientAddress: string,
+    version = 3,
+    memberId = 'm',
+    tokenAuthenticated = false,
+  ) =>
     sendEnveloped(
       node,
       HeartbeatRequest,
@@ -91,11 +96,11 @@ t.test("a request is forwarded with the client's identity", async (t) => {
       { groupId: 'g', generationId: 1, memberId },
       { principal: 'User:a:b', tokenAuthenticated, clientId: null, clientAddress },
     )
-  t.equal((await ask('10.0.0.7')).errorCode, ErrorCode.UNKNOWN_MEMBER_ID)
-  t.equal((await ask('::1', 4)).errorCode, ErrorCode.REBALANCE_IN_PROGRESS)
-  await ask('fe80::a:1%eth0')
-  await ask('::ffff:10.0.0.7')
-  await ask('10.0.0.7', 3, 'm', true)
+  t.equal((await request('10.0.0.7')).errorCode, ErrorCode.UNKNOWN_MEMBER_ID)
+  t.equal((await request('::1', 4)).errorCode, ErrorCode.REBALANCE_IN_PROGRESS)
+  await request('fe80::a:1%eth0')
+  await request('::ffff:10.0.0.7')
+  await request('10.0.0.7', 3, 'm', true)
   t.strictSame(seen, [
     'null: User:a:b at 10.0.0.7',
     'null: User:a:b at 0000:0000:0000:0000:0000:0000:0000:0001',
@@ -103,5 +108,9 @@ t.test("a request is forwarded with the client's identity", async (t) => {
     'null: User:a:b at 0000:0000:0000:0000:0000:ffff:0a00:0007',
     'null: User:a:b by token at 10.0.0.7',
   ])
-  await t.rejects(ask('::1', 3, 'late'), { code: ErrorCode.NOT_CONTROLLER }, 'it has stepped down')
+  await t.rejects(
+    request('::1', 3, 'late'),
+    { code: ErrorCode.NOT_CONTROLLER },
+    'it has stepped down',
+  )
 })

@@ -20,7 +20,7 @@ export class Script {
   readonly begun: string[] = []
   /** The sender of the last heartbeat. */
   peer: Peer | undefined
-  readonly #settle = new Map<string, (answer: HandlerResponse<object>) => void>()
+  readonly #settle = new Map<string, (response: HandlerResponse<object>) => void>()
 
   readonly heartbeat = handler(HeartbeatRequest, HeartbeatResponse, {
     handle: ({ peer }, { groupId }) => {
@@ -49,14 +49,14 @@ export class Script {
   }
 
   /** Completes a request, with its default response or with `answer`. */
-  settle(name: string, answer?: HandlerResponse<object>): void {
-    this.#settle.get(name)!(answer as object)
+  settle(name: string, response?: HandlerResponse<object>): void {
+    this.#settle.get(name)!(response as object)
   }
 
-  #begin<R>(name: string, answer: R): Promise<HandlerResponse<R>> {
+  #begin<R>(name: string, response: R): Promise<HandlerResponse<R>> {
     this.begun.push(name)
     return new Promise((resolve) => {
-      this.#settle.set(name, (instead) => resolve((instead ?? answer) as HandlerResponse<R>))
+      this.#settle.set(name, (instead) => resolve((instead ?? response) as HandlerResponse<R>))
     })
   }
 }

@@ -93,14 +93,14 @@ t.test('a broker registers with its full description', async (t) => {
 
 t.test('registration is retried until it succeeds', async (t) => {
   const controller = new FakeController()
-  const answers = [
+  const responses = [
     () => {
       throw new KafkaError(ErrorCode.NOT_CONTROLLER)
     },
     () => ({ errorCode: ErrorCode.DUPLICATE_BROKER_REGISTRATION, brokerEpoch: -1 }),
     () => ({ errorCode: 0, brokerEpoch: 5 }),
   ]
-  controller.registration = () => answers.shift()!()
+  controller.registration = () => responses.shift()!()
   const { clock, lifecycle } = brokerWith(controller)
   await pass(clock, lifecycle.register())
   t.equal(lifecycle.brokerEpoch, 5)

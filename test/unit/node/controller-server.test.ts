@@ -92,8 +92,8 @@ t.test('the leader reports replica progress and learns replica endpoints', async
     const asked = controllers
       .clientOf(id)
       .send(DescribeQuorumRequest, DescribeQuorumResponse, LATEST_VERSION, { topics })
-    const answer = await controllers.world.run(asked)
-    return { ...answer, ...answer.topics[0]!.partitions[0]! }
+    const response = await controllers.world.run(asked)
+    return { ...response, ...response.topics[0]!.partitions[0]! }
   }
   t.match(await describe(other), { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, nodes: [] })
   const described = await describe(leaderId)

@@ -27,13 +27,13 @@ t.test('slow clients get the right records while others read or disconnect', asy
       const body = bodyOf([wanted], { maxBytes: MEGABYTE })
       return requestFrame(ApiKey.Fetch, VERSION, id, body)
     })
-    return { c, first, ask: () => c.send(...requests) }
+    return { c, first, request: () => c.send(...requests) }
   }
   const slow = await Promise.all([0, 1, 2, 3].map(begin))
   const gone = await Promise.all([4, 5].map(begin))
   const quick = await Promise.all([6, 7, 8].map(begin))
   for (const { c } of [...slow, ...gone]) c.socket.pause()
-  for (const { ask } of [...slow, ...gone, ...quick]) ask()
+  for (const { request } of [...slow, ...gone, ...quick]) request()
   const check = async ({ c, first }: (typeof slow)[number]) => {
     await c.answers(PIPELINED.length)
     for (const [id, frame] of c.frames.entries()) {

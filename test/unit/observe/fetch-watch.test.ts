@@ -16,7 +16,7 @@ class Client {
     readonly clientId: string,
   ) {}
 
-  ask(api: ApiName, request: object): void {
+  request(api: ApiName, request: object): void {
     const context = { peer: this.#peer, apiKey: ApiKey[api], clientId: this.clientId }
     const exchange = { context: context as RequestContext, request } as Exchange
     this.watch.intercept(exchange, () => ({}))
@@ -29,7 +29,7 @@ class Client {
     fetchOffset = 0,
   ) {
     const named = { topic: '', topicId: TOPIC_ID }
-    this.ask('Fetch', {
+    this.request('Fetch', {
       sessionEpoch,
       topics: [
         { ...named, partitions: partitions.map((partition) => ({ partition, fetchOffset })) },
@@ -52,14 +52,14 @@ t.test('a member counts as fetching once it has requested a partition after join
   const watch = new FetchWatch()
   const client = new Client(watch, 'c')
   client.fetch(-1, [0])
-  client.ask('SyncGroup', { groupId: 'g', memberId: 'm' })
+  client.request('SyncGroup', { groupId: 'g', memberId: 'm' })
   t.notOk(isFetching(watch, 0), 'that was before')
   client.fetch(-1, [0])
   t.ok(isFetching(watch, 0))
   t.notOk(isFetching(watch, 1))
-  client.ask('SyncGroup', { groupId: 'g', memberId: 'm' })
+  client.request('SyncGroup', { groupId: 'g', memberId: 'm' })
   t.ok(isFetching(watch, 0), 'it goes on through rebalances')
-  client.ask('ConsumerGroupHeartbeat', { groupId: 'g', memberId: 'm', memberEpoch: 0 })
+  client.request('ConsumerGroupHeartbeat', { groupId: 'g', memberId: 'm', memberEpoch: 0 })
   t.notOk(isFetching(watch, 0), 'it has joined anew')
 })
 
@@ -67,7 +67,7 @@ t.test('fetches by topic name are tracked too', async (t) => {
   const watch = new FetchWatch()
   const partitions = [{ partition: 0 }]
   const topics = [{ topic: 'orders', topicId: ZERO_UUID, partitions }]
-  new Client(watch, 'c').ask('Fetch', { sessionEpoch: -1, topics, forgottenTopicsData: [] })
+  new Client(watch, 'c').request('Fetch', { sessionEpoch: -1, topics, forgottenTopicsData: [] })
   t.ok(isFetching(watch, 0))
 })
 
@@ -75,13 +75,13 @@ t.test('partitions of a fetch session count without being repeated', async (t) =
   const watch = new FetchWatch()
   const [coordinator, leader] = [new Client(watch, 'c'), new Client(watch, 'c')]
   leader.fetch(0, [0, 1])
-  coordinator.ask('SyncGroup', { groupId: 'g', memberId: 'm' })
+  coordinator.request('SyncGroup', { groupId: 'g', memberId: 'm' })
   t.notOk(isFetching(watch, 0))
   leader.fetch(1, [], [1])
   t.ok(isFetching(watch, 0))
   t.notOk(isFetching(watch, 1), 'forgotten')
   leader.fetch(0, [2])
-  coordinator.ask('ConsumerGroupHeartbeat', { groupId: 'g', memberId: 'm', memberEpoch: 0 })
+  coordinator.request('ConsumerGroupHeartbeat', { groupId: 'g', memberId: 'm', memberEpoch: 0 })
   leader.fetch(1, [])
   t.ok(isFetching(watch, 2))
   t.notOk(isFetching(watch, 0), 'another session')
@@ -91,7 +91,7 @@ t.test('other clients, other groups and closed connections do not count', async 
   const watch = new FetchWatch()
   new Client(watch, 'other').fetch(-1, [0])
   const client = new Client(watch, 'c')
-  client.ask('SyncGroup', { groupId: 'h', memberId: 'n' })
+  client.request('SyncGroup', { groupId: 'h', memberId: 'n' })
   client.fetch(-1, [0])
   t.notOk(isFetching(watch, 0))
   t.ok(
@@ -117,12 +117,12 @@ t.test('the start offset of each member is tracked', async (t) => {
   const client = new Client(watch, 'c')
   const start = (memberId: string) =>
     watch.startOffset('g', { memberId, clientId: 'c' }, { ...partition, partition: 0 })
-  client.ask('SyncGroup', { groupId: 'g', memberId: 'm' })
+  client.request('SyncGroup', { groupId: 'g', memberId: 'm' })
   t.equal(start('m'), undefined)
   client.fetch(0, [0], [], 5)
   client.fetch(1, [0], [], 9)
   t.equal(start('m'), 5)
-  client.ask('SyncGroup', { groupId: 'g', memberId: 'n' })
+  client.request('SyncGroup', { groupId: 'g', memberId: 'n' })
   t.equal(start('n'), undefined)
   client.fetch(2, [])
   client.fetch(3, [0], [], 12)
@@ -136,7 +136,7 @@ t.test('a session that predates the watch may fetch any partition', async (t) =>
   client.fetch(7, [])
   t.ok(isFetching(watch, 0))
   client.fetch(0, [1])
-  client.ask('SyncGroup', { groupId: 'g', memberId: 'm' })
+  client.request('SyncGroup', { groupId: 'g', memberId: 'm' })
   client.fetch(1, [])
   t.notOk(isFetching(watch, 0), 'the next one is known')
   t.ok(isFetching(watch, 1))

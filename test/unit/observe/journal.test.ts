@@ -16,18 +16,19 @@ function journalWith(options: { maxEntries?: number; maxBytes?: number } = {}) {
   const clock = new ManualClock()
   const journal = new RequestJournal({ clock, ...options })
   const dispatcher = dispatcherWith(journal)
-  const ask = (body: object = heartbeat) => dispatcher.dispatch(frameOf(body), newPeer())
-  return { clock, journal, ask }
+  const sendRequest = (body: object = heartbeat) => dispatcher.dispatch(frameOf(body), newPeer())
+  return { clock, journal, request: sendRequest }
 }
 
 t.test('the journal records requests and their outcomes', async (t) => {
-  const { journal, ask } = journalWith()
+  const { journal, request: sendRequest } = journalWith()
   const told: string[] = []
   const stop = journal.listen(({ number, outcome }) => told.push(`${number} ${outcome}`))
-  await ask()
-  for (const memberId of ['thrower', 'silent', 'closer']) await ask({ ...heartbeat, memberId })
+  await sendRequest()
+  for (const memberId of ['thrower', 'silent', 'closer'])
+    await sendRequest({ ...heartbeat, memberId })
   stop()
-  await ask()
+  await sendRequest()
   t.match(journal.entries(), [
     {
       number: 1,
@@ -68,16 +69,16 @@ t.test('the journal records requests and their outcomes', async (t) => {
 t.test('the journal is bounded by entries and by bytes', async (t) => {
   const numbers = (journal: RequestJournal) => journal.entries().map(({ number }) => number)
   const few = journalWith({ maxEntries: 3 })
-  for (let n = 0; n < 20; n++) await few.ask()
+  for (let n = 0; n < 20; n++) await few.request()
   t.strictSame(numbers(few.journal), [18, 19, 20])
   const [{ requestBytes, responseBytes }] = few.journal.entries() as never as [
     { requestBytes: number; responseBytes: number },
   ]
   const small = journalWith({ maxBytes: 2 * (requestBytes + responseBytes) })
-  for (let n = 0; n < 9; n++) await small.ask()
+  for (let n = 0; n < 9; n++) await small.request()
   t.strictSame(numbers(small.journal), [8, 9])
   const none = journalWith({ maxEntries: 0 })
-  await none.ask()
+  await none.request()
   t.strictSame(numbers(none.journal), [])
 })
 

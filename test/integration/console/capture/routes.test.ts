@@ -39,10 +39,10 @@ t.test('streams captured requests and returns their details', async (t) => {
   again.send(metadata(3, 'orders'))
   await again.answers(1)
   t.match((await control.get(`${EXCHANGES}?limit=1`)).exchanges, [{ correlationId: 3 }])
-  await control.ask('DELETE', EXCHANGES)
+  await control.request('DELETE', EXCHANGES)
   t.strictSame((await control.get(EXCHANGES)).exchanges, [])
-  t.match(await control.ask('GET', `${EXCHANGES}/1`), { status: 404 })
-  t.match(await control.ask('GET', `${EXCHANGES}?filter=colour:red`), {
+  t.match(await control.request('GET', `${EXCHANGES}/1`), { status: 404 })
+  t.match(await control.request('GET', `${EXCHANGES}?filter=colour:red`), {
     status: 400,
     body: { error: { message: /NAME:VALUE.*api, client/ } },
   })
@@ -50,17 +50,17 @@ t.test('streams captured requests and returns their details', async (t) => {
 
 t.test('sends and resends composed requests', async (t) => {
   const { control } = await started(t)
-  const send = (body: object) => control.ask('POST', '/console/api/requests', body)
+  const send = (body: object) => control.request('POST', '/console/api/requests', body)
   const asked = { api: 'Metadata', version: 12, body: { topics: [{ name: 'orders' }] } }
-  const { body: answer } = await send(asked)
-  t.match(answer, { outcome: 'answered', clientId: 'samsa-console', errors: [], number: 0 })
-  const { body: same } = await send({ ...asked, body: answer.body })
-  t.equal(same.request.bytes, answer.request.bytes)
-  const { body: bytes } = await send({ bytes: answer.request.bytes })
-  t.equal(bytes.response.length, answer.response.length)
+  const { body: response } = await send(asked)
+  t.match(response, { outcome: 'answered', clientId: 'samsa-console', errors: [], number: 0 })
+  const { body: same } = await send({ ...asked, body: response.body })
+  t.equal(same.request.bytes, response.request.bytes)
+  const { body: bytes } = await send({ bytes: response.request.bytes })
+  t.equal(bytes.response.length, response.response.length)
   const { body: broken } = await send({ bytes: Buffer.from('0003000c00000001').toString('base64') })
   t.match(broken, { outcome: 'closed', response: null })
-  const cut = Buffer.from(answer.request.bytes, 'base64').subarray(0, -4).toString('base64')
+  const cut = Buffer.from(response.request.bytes, 'base64').subarray(0, -4).toString('base64')
   t.match((await send({ bytes: cut })).body, { refusal: /Metadata/, response: null })
   t.match(await send({ ...asked, body: { topicz: [] } }), {
     status: 400,
@@ -85,9 +85,9 @@ t.test('saves and reopens a capture', async (t) => {
   t.match(exchanges, [{ correlationId: 2, topics: ['letters'] }])
   const detail = await control.get(`${EXCHANGES}/1?file=${opened.file}`)
   t.equal(detail.response.explanation.api, 'Metadata')
-  t.match(await control.ask('POST', `${EXCHANGES}/open`, { base64: 'abcd'.repeat(20) }), {
+  t.match(await control.request('POST', `${EXCHANGES}/open`, { base64: 'abcd'.repeat(20) }), {
     status: 400,
     body: { error: { message: /neither pcap nor pcapng/ } },
   })
-  t.match(await control.ask('GET', `${EXCHANGES}?file=99`), { status: 404 })
+  t.match(await control.request('GET', `${EXCHANGES}?file=99`), { status: 404 })
 })

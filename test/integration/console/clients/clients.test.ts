@@ -25,7 +25,7 @@ async function start(t: Teardown): Promise<RunningBroker> {
   return broker
 }
 
-const ask = async <T>(broker: RunningBroker, path: string): Promise<T> =>
+const request = async <T>(broker: RunningBroker, path: string): Promise<T> =>
   (await fetch(`${broker.controlUrl}/console/api/${path}`)).json() as Promise<T>
 
 async function read(
@@ -50,7 +50,7 @@ async function read(
 async function said(broker: RunningBroker, name: string, text: RegExp): Promise<ClientSummary> {
   let found: ClientSummary | undefined
   await until(async () => {
-    const { clients } = await ask<ClientsOverview>(broker, 'clients')
+    const { clients } = await request<ClientsOverview>(broker, 'clients')
     found = clients.find((each) => each.name === name)
     return found?.findings.some((each) => text.test(each.text)) ?? false
   })
@@ -59,7 +59,7 @@ async function said(broker: RunningBroker, name: string, text: RegExp): Promise<
 
 t.test('diagnoses why consumers receive no records', async (t) => {
   const broker = await start(t)
-  const { left } = await ask<ClientsOverview>(broker, 'clients')
+  const { left } = await request<ClientsOverview>(broker, 'clients')
   t.match(left, [
     {
       groupId: 'left',
@@ -92,7 +92,7 @@ t.test('diagnoses why consumers receive no records', async (t) => {
     ),
   )
 
-  const why = await ask(broker, `exchanges/${late.exchange}/why-empty`)
+  const why = await request(broker, `exchanges/${late.exchange}/why-empty`)
   t.match(why, { findings: [{ text: /^The client started at the end/ }] })
 })
 
@@ -101,7 +101,7 @@ t.test('diagnoses open and aborted transactions', async (t) => {
   const producer = new Kafka(broker.clients.kafkajs('shop')).producer({ transactionalId: 'tx' })
   t.teardown(() => producer.disconnect())
   await producer.connect()
-  await ask(broker, 'clients')
+  await request(broker, 'clients')
   await read(t, broker, 'billing', 'paid')
   const transaction = await producer.transaction()
   await transaction.send({ topic: 'paid', messages: [{ value: 'a' }] })
@@ -112,7 +112,7 @@ t.test('diagnoses open and aborted transactions', async (t) => {
 
 t.test('attributes errors to injected faults', async (t) => {
   const broker = await start(t)
-  await ask(broker, 'clients')
+  await request(broker, 'clients')
   broker.faults.error('Fetch', 'KAFKA_STORAGE_ERROR')
   await read(t, broker, 'billing', 'orders')
   const { findings } = await said(

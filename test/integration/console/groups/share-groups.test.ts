@@ -21,23 +21,23 @@ async function start(t: Teardown, reset = 'earliest') {
     await member.join()
     return member
   }
-  const ask = async <T>(path: string): Promise<T> =>
-    (await control.ask('GET', `/console/api/${path}`)).body as T
+  const request = async <T>(path: string): Promise<T> =>
+    (await control.request('GET', `/console/api/${path}`)).body as T
   const said = async (name: string) => {
-    const { clients } = await ask<ClientsOverview>('clients')
+    const { clients } = await request<ClientsOverview>('clients')
     return clients.find((each) => each.name === name)!.findings.map(({ text }) => text)
   }
-  return { control, member, ask, said }
+  return { control, member, request, said }
 }
 
 t.test('lists a share group with its members and record states', async (t) => {
-  const { control, member, ask, said } = await start(t)
+  const { control, member, request, said } = await start(t)
   const [fast, slow] = [await member('fast'), await member('slow')]
   await slow.fetch()
   await fast.fetch()
   await control.broker.clock.advance('12s')
 
-  const { groups } = await ask<GroupsOverview>('groups')
+  const { groups } = await request<GroupsOverview>('groups')
   t.match(groups, [{ groupId: GROUP, type: 'share', members: 2, topics: ['jobs'] }])
   t.match(groups[0]!.finding?.text, /^slow has held 2 records for 12 s without acknowledging/)
   t.match(await said('fast'), [/^fast is idle: all remaining records are acquired by slow/])
@@ -48,10 +48,10 @@ t.test('lists a share group with its members and record states', async (t) => {
     await control.broker.faults.expireLocks(GROUP)
     await fast.fetch()
   }
-  const group = await ask<DiagnosedGroup>(`groups/${GROUP}`)
+  const group = await request<DiagnosedGroup>(`groups/${GROUP}`)
   t.match(group.partitions, [{ topic: 'jobs', partition: 0, committed: 1, lag: 0 }])
   t.match(group.findings, [{ text: /^One record was delivered 5 times without being accepted/ }])
-  const { records } = await ask<{ records: unknown[] }>(`groups/${GROUP}/records`)
+  const { records } = await request<{ records: unknown[] }>(`groups/${GROUP}/records`)
   t.match(records, [
     { offset: 1, state: 'archived', deliveryCount: 5, value: 'b' },
     { offset: 0, state: 'acknowledged', value: 'a' },
@@ -59,18 +59,18 @@ t.test('lists a share group with its members and record states', async (t) => {
 })
 
 t.test('explains why a share group that started at the end is idle', async (t) => {
-  const { control, member, ask, said } = await start(t, 'latest')
+  const { control, member, request, said } = await start(t, 'latest')
   const late = await member('late')
   await late.fetch()
   t.match(await said('late'), [/^The group started at the end of `jobs-0`.*share\.auto\.offset/])
 
   const reset = { topic: 'jobs', to: 'earliest' }
-  const refused = await control.ask('POST', `/console/api/groups/${GROUP}/reset`, reset)
+  const refused = await control.request('POST', `/console/api/groups/${GROUP}/reset`, reset)
   t.match(refused.body.error?.message, /stop late first/)
   await late.leave()
-  const done = await control.ask('POST', `/console/api/groups/${GROUP}/reset`, reset)
+  const done = await control.request('POST', `/console/api/groups/${GROUP}/reset`, reset)
   t.match(done.body, { steps: [{ topic: 'jobs', partition: 0, to: 0 }] })
-  const { partitions, findings } = await ask<DiagnosedGroup>(`groups/${GROUP}`)
+  const { partitions, findings } = await request<DiagnosedGroup>(`groups/${GROUP}`)
   t.match(partitions, [{ committed: 0, lag: 2 }])
   t.match(findings, [
     { text: /^The group has no members, so the remaining 2 records are not being consumed/ },

@@ -5,7 +5,7 @@ t.test('serves the console alongside the control API', async (t) => {
   const control = await ControlFixture.start(t)
   const about = await control.get('/console/api/about')
   t.match(about, { kafka: control.broker.bootstrapServers, has: ['controls'] })
-  t.equal((await control.ask('GET', '/console/api/nothing')).status, 404)
+  t.equal((await control.request('GET', '/console/api/nothing')).status, 404)
   t.equal((await control.get('/health')).status, 'ok')
   const { paths } = await control.get('/openapi.json')
   t.notOk(Object.keys(paths).some((path) => path.startsWith('/console')))
@@ -14,5 +14,5 @@ t.test('serves the console alongside the control API', async (t) => {
 t.test('rejects cross-origin API requests', async (t) => {
   const control = await ControlFixture.start(t)
   const foreign = { origin: 'http://evil.example' }
-  t.equal((await control.ask('GET', '/console/api/about', undefined, foreign)).status, 403)
+  t.equal((await control.request('GET', '/console/api/about', undefined, foreign)).status, 403)
 })

@@ -43,7 +43,7 @@ t.test('detects a hanging transaction and aborts it on the partition', async (t)
   })
   const topicData = [{ name: 'paid', partitionData: [{ index: 0, records }] }]
   const body = { transactionalId: 'gone', acks: -1, timeoutMs: 10_000, topicData }
-  await fixture.client().ask('Produce', 11, body)
+  await fixture.client().request('Produce', 11, body)
   const { producers, heldBack } = await transactionsOverview(brokers)
   t.match(producers, [{ producerId: 4711, isHanging: true, transactionalId: null }])
   t.equal(heldBack.length, 1)

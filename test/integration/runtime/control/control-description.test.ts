@@ -19,14 +19,14 @@ t.test('the OpenAPI document lists exactly the routes that exist', async (t) => 
       t.strictSame(named, inPath, path)
       const needsBody = operation.requestBody !== undefined
       if (!needsBody) continue
-      const { status, body } = await control.ask(method.toUpperCase(), at, {})
+      const { status, body } = await control.request(method.toUpperCase(), at, {})
       t.not(status, 405, `${method} ${path}`)
       t.not(body.error?.code, 'NOT_FOUND', `${method} ${path} is there`)
     }
     const known = Object.keys(operations).map((each) => each.toUpperCase())
     for (const method of ['GET', 'POST', 'PUT', 'DELETE', 'PATCH', 'OPTIONS']) {
       if (known.includes(method)) continue
-      const { status, headers } = await control.ask(method, at)
+      const { status, headers } = await control.request(method, at)
       t.equal(status, 405, `${method} ${path}`)
       t.strictSame(headers.get('allow')!.split(', ').sort(), known.sort())
     }
@@ -46,8 +46,8 @@ t.test(
     t.match(content['application/json'].schema, { type: 'object', properties: { topics: {} } })
     t.match(content['text/csv'].schema, { type: 'string' })
     const told = async (method: string, path: string, body: unknown) => {
-      const { status, body: answer } = await control.ask(method, path, body)
-      return [status, answer.error?.message]
+      const { status, body: response } = await control.request(method, path, body)
+      return [status, response.error?.message]
     }
     t.match(await told('POST', '/topics', { name: 'a', configs: { 'retention.ms': {} } }), [
       400,

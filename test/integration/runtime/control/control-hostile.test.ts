@@ -50,14 +50,16 @@ t.test('rejects DNS rebinding and cross-origin requests', async (t) => {
   ]
   for (const headers of refused) t.equal(await status(...headers), 403, headers.join())
   t.equal(await status(), 400, 'no Host at all')
-  const answer = await control.ask('GET', '/health')
+  const answer = await control.request('GET', '/health')
   t.notOk(answer.headers.has('access-control-allow-origin'))
 })
 
 t.test('HTML form submissions have no effect', async (t) => {
   const control = await ControlFixture.start(t)
   for (const type of ['text/plain', 'application/x-www-form-urlencoded', 'multipart/form-data']) {
-    const answer = await control.ask('POST', '/faults', '{"kind":"down"}', { 'content-type': type })
+    const answer = await control.request('POST', '/faults', '{"kind":"down"}', {
+      'content-type': type,
+    })
     t.match(answer, { status: 415, body: { error: { code: 'UNSUPPORTED_MEDIA_TYPE' } } })
   }
   t.strictSame(control.broker.faults.active, [])
@@ -67,17 +69,17 @@ t.test('rejects malformed bodies', async (t) => {
   const control = await ControlFixture.start(t)
   const json = { 'content-type': 'application/json' }
   for (const text of ['{', '[]', 'null', '"x"', '{"kind"', `${'['.repeat(100_000)}`, '\0']) {
-    const answer = await control.ask('POST', '/faults', text, json)
+    const answer = await control.request('POST', '/faults', text, json)
     t.match(answer, { status: 400, body: { error: { code: 'BAD_REQUEST' } } }, text.slice(0, 10))
   }
-  t.match(await control.ask('POST', '/faults'), { status: 400 })
-  t.match(await control.ask('POST', '/clock', { advance: '1s', further: 1 }), { status: 400 })
-  t.match(await control.ask('POST', '/topics', { name: 1 }), { status: 400 })
-  t.match(await control.ask('GET', '/journal?nope=1'), { status: 400 })
-  t.match(await control.ask('GET', '/journal?after=1&after=2'), { status: 400 })
-  t.match(await control.ask('GET', '/topics/x/records?partition=-1'), { status: 400 })
-  t.match(await control.ask('GET', '/topics/x/records?partition=1.5'), { status: 400 })
-  t.match(await control.ask('GET', '/topics/x/records?__proto__=1'), { status: 400 })
+  t.match(await control.request('POST', '/faults'), { status: 400 })
+  t.match(await control.request('POST', '/clock', { advance: '1s', further: 1 }), { status: 400 })
+  t.match(await control.request('POST', '/topics', { name: 1 }), { status: 400 })
+  t.match(await control.request('GET', '/journal?nope=1'), { status: 400 })
+  t.match(await control.request('GET', '/journal?after=1&after=2'), { status: 400 })
+  t.match(await control.request('GET', '/topics/x/records?partition=-1'), { status: 400 })
+  t.match(await control.request('GET', '/topics/x/records?partition=1.5'), { status: 400 })
+  t.match(await control.request('GET', '/topics/x/records?__proto__=1'), { status: 400 })
 })
 
 t.test('rejects other charsets and content encodings instead of altering the text', async (t) => {
@@ -128,7 +130,7 @@ t.test('HTTP-level rejections are JSON too', async (t) => {
 t.test('a seed body is never treated as a path', async (t) => {
   const control = await ControlFixture.start(t)
   const seed = (type: string, text: string, query = '') =>
-    control.ask('POST', `/seed${query}`, text, { 'content-type': type })
+    control.request('POST', `/seed${query}`, text, { 'content-type': type })
   const cases: [type: string, text: string, query?: string][] = [
     ['application/json', '"/etc/passwd"'],
     ['application/yaml', '/etc/passwd'],

@@ -17,7 +17,7 @@ t.test('a failed broker rejects changes, and a reset recovers it', async (t) => 
   ]
   for (const [method, path, body] of changes) {
     t.match(
-      await control.ask(method, path, body),
+      await control.request(method, path, body),
       { status: 503, body: { error: { code: 'BROKER_FAILED' } } },
       `${method} ${path}`,
     )
@@ -32,7 +32,7 @@ t.test('health reports an outage', async (t) => {
   const control = await ControlFixture.start(t)
   for (const kind of ['down', 'fenceBroker']) {
     const { id } = await control.post('/faults', { kind })
-    t.match(await control.ask('GET', '/health'), {
+    t.match(await control.request('GET', '/health'), {
       status: 503,
       body: {
         error: {
@@ -41,7 +41,7 @@ t.test('health reports an outage', async (t) => {
         },
       },
     })
-    await control.ask('DELETE', `/faults/${id}`)
+    await control.request('DELETE', `/faults/${id}`)
     t.match(await control.get('/health'), { status: 'ok' })
   }
 })

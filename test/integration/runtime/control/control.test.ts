@@ -23,12 +23,12 @@ t.test('health, and a failed broker', async (t) => {
   broker.faults.diskFull({ path: '/orders-0/' })
   await control.fixture.client().produce({ orders: [0] })
   const { status, body } = await until(async () => {
-    const answer = await control.ask('GET', '/health')
-    return answer.status === 200 ? undefined : answer
+    const response = await control.request('GET', '/health')
+    return response.status === 200 ? undefined : response
   }, 'the failure')
   t.match({ status, body }, { status: 503, body: { error: { code: 'BROKER_FAILED' } } })
   t.match(await control.post('/restart'), { done: true })
-  t.equal((await control.ask('GET', '/health')).status, 200)
+  t.equal((await control.request('GET', '/health')).status, 200)
 })
 
 t.test('topics and records', async (t) => {
@@ -73,13 +73,13 @@ t.test('topics and records', async (t) => {
   })
   await control.post('/topics/new/records', { records: [{ value: 'made as for a producer' }] })
   t.match(await control.get('/topics/new'), { name: 'new' })
-  t.match(await control.ask('POST', '/topics', { name: 'orders' }), {
+  t.match(await control.request('POST', '/topics', { name: 'orders' }), {
     status: 409,
     body: { error: { code: 'TOPIC_ALREADY_EXISTS' } },
   })
-  t.match(await control.ask('DELETE', '/topics/orders'), { status: 200 })
+  t.match(await control.request('DELETE', '/topics/orders'), { status: 200 })
   for (const path of ['/topics/orders', '/topics/orders/records', '/topics/toString']) {
-    t.match(await control.ask('GET', path), {
+    t.match(await control.request('GET', path), {
       status: 404,
       body: { error: { code: 'UNKNOWN_TOPIC_OR_PARTITION' } },
     })
@@ -89,26 +89,30 @@ t.test('topics and records', async (t) => {
 t.test('producing requires an existing topic when auto-creation is off', async (t) => {
   const config = { 'auto.create.topics.enable': 'false' }
   const control = await ControlFixture.start(t, { config })
-  const answer = await control.ask('POST', '/topics/new/records', { records: [{ value: 'x' }] })
-  t.match(answer, { status: 404, body: { error: { code: 'UNKNOWN_TOPIC_OR_PARTITION' } } })
+  const response = await control.request('POST', '/topics/new/records', {
+    records: [{ value: 'x' }],
+  })
+  t.match(response, { status: 404, body: { error: { code: 'UNKNOWN_TOPIC_OR_PARTITION' } } })
 })
 
 t.test('groups and committed offsets', async (t) => {
   const control = await ControlFixture.start(t)
   await control.post('/topics/orders/records', { records: [{ value: 'a' }, { value: 'b' }] })
-  t.match(await control.ask('GET', '/groups/billing'), {
+  t.match(await control.request('GET', '/groups/billing'), {
     status: 404,
     body: { error: { code: 'GROUP_ID_NOT_FOUND' } },
   })
-  const put = await control.ask('PUT', '/groups/a%2Fb/offsets', { offsets: { orders: { 0: 1 } } })
+  const put = await control.request('PUT', '/groups/a%2Fb/offsets', {
+    offsets: { orders: { 0: 1 } },
+  })
   t.match(put, { status: 200, body: { lag: 1, offsets: [{ topic: 'orders', offset: 1, lag: 1 }] } })
   t.match(await control.get('/groups'), { groups: [{ groupId: 'a/b', state: 'Empty' }] })
   t.match(await control.get('/groups/a%2Fb'), { groupId: 'a/b', members: [] })
   t.match(await control.get('/groups/a%2Fb/offsets?topic=other'), { offsets: [], lag: 0 })
-  t.match(await control.ask('PUT', '/groups/x/offsets', { offsets: { orders: -1 } }), {
+  t.match(await control.request('PUT', '/groups/x/offsets', { offsets: { orders: -1 } }), {
     status: 400,
   })
-  t.match(await control.ask('DELETE', '/groups/a%2Fb'), { status: 200 })
+  t.match(await control.request('DELETE', '/groups/a%2Fb'), { status: 200 })
   t.strictSame(await control.get('/groups'), { groups: [] })
 })
 
@@ -125,8 +129,8 @@ t.test('transactions and producer fencing', async (t) => {
 t.test('the journal', async (t) => {
   const control = await ControlFixture.start(t)
   const client = control.fixture.client('shop')
-  await client.ask('Metadata', 9, metadataBody(['none']))
-  await client.ask('ApiVersions', 0, {})
+  await client.request('Metadata', 9, metadataBody(['none']))
+  await client.request('ApiVersions', 0, {})
   const { entries, lastNumber } = await control.get('/journal')
   t.equal(lastNumber, 2)
   t.match(entries, [
@@ -141,9 +145,9 @@ t.test('the journal', async (t) => {
   t.strictSame(await filtered('max=1'), [2])
   t.strictSame(await filtered('clientId=%2F%5Esh%2F'), [1, 2])
   t.strictSame(await filtered('error=UNKNOWN_TOPIC_OR_PARTITION'), [1])
-  t.match(await control.ask('GET', '/journal?api=Nope'), { status: 400 })
-  t.match(await control.ask('GET', '/journal?clientId=%2F(%2F'), { status: 400 })
-  t.match(await control.ask('DELETE', '/journal'), { status: 200 })
+  t.match(await control.request('GET', '/journal?api=Nope'), { status: 400 })
+  t.match(await control.request('GET', '/journal?clientId=%2F(%2F'), { status: 400 })
+  t.match(await control.request('DELETE', '/journal'), { status: 200 })
   t.strictSame(await filtered(''), [])
 })
 
@@ -159,16 +163,16 @@ t.test('faults', async (t) => {
   t.match(await control.get('/faults/1'), { id: 1, calls: 1, hits: 1, isActive: false })
   control.broker.faults.blackhole(/nobody/)
   t.match(await control.get('/faults'), { faults: [{ id: 2, spec: { clientId: '/nobody/' } }] })
-  t.match(await control.ask('DELETE', '/faults/2'), { status: 200, body: { isActive: false } })
+  t.match(await control.request('DELETE', '/faults/2'), { status: 200, body: { isActive: false } })
   t.match(await control.get('/faults/2'), { id: 2, hits: 0 }, 'it is known once it was stopped')
   t.match(await control.post('/wait/fault', { id: 1 }), { id: 1, hits: 1 })
-  t.match(await control.ask('POST', '/wait/fault', { id: 1, hits: 2, timeoutMs: 1 }), {
+  t.match(await control.request('POST', '/wait/fault', { id: 1, hits: 2, timeoutMs: 1 }), {
     status: 408,
     body: { error: { message: /fired 1 of 2 times .*recent requests: .*Produce/ } },
   })
   await control.post('/faults', { kind: 'down' })
   t.match(await client.send('Metadata', 9, metadataBody([])), { kind: 'closed' })
-  t.match(await control.ask('DELETE', '/faults'), { status: 200 })
+  t.match(await control.request('DELETE', '/faults'), { status: 200 })
   await control.fixture.client().produce({ orders: [0] })
   for (const [wrong, message] of [
     [{}, /requires kind/],
@@ -179,11 +183,11 @@ t.test('faults', async (t) => {
     [{ kind: 'drop', api: '*', topic: '/(/' }, /./],
     [{ kind: 'drop', api: '*', constructor: 1 }, /constructor/],
   ] as const) {
-    const { status, body } = await control.ask('POST', '/faults', wrong)
+    const { status, body } = await control.request('POST', '/faults', wrong)
     t.match({ status, body }, { status: 400, body: { error: { message } } }, JSON.stringify(wrong))
   }
-  t.match(await control.ask('GET', '/faults/9'), { status: 404 })
-  t.match(await control.ask('GET', '/faults/x'), { status: 400 })
+  t.match(await control.request('GET', '/faults/9'), { status: 404 })
+  t.match(await control.request('GET', '/faults/x'), { status: 400 })
 })
 
 t.test('the clock', async (t) => {
@@ -194,14 +198,18 @@ t.test('the clock', async (t) => {
     nowMs: nowMs + 45_000,
   })
   t.match(await control.post('/clock', { advance: 500 }), { nowMs: nowMs + 45_500 })
-  t.match(await control.ask('POST', '/clock', { advance: 'soon' }), { status: 400 })
-  t.match(await control.ask('POST', '/clock', { advance: null }), { status: 400 })
+  t.match(await control.request('POST', '/clock', { advance: 'soon' }), { status: 400 })
+  t.match(await control.request('POST', '/clock', { advance: null }), { status: 400 })
   for (const advance of ['36526d', Number.MAX_VALUE, {}]) {
-    t.match(await control.ask('POST', '/clock', { advance }), { status: 400 }, 'no end in sight')
+    t.match(
+      await control.request('POST', '/clock', { advance }),
+      { status: 400 },
+      'no end in sight',
+    )
   }
   const real = await ControlFixture.start(t)
   t.match(await real.get('/clock'), { isVirtual: false })
-  t.match(await real.ask('POST', '/clock', { advance: 1 }), {
+  t.match(await real.request('POST', '/clock', { advance: 1 }), {
     status: 409,
     body: { error: { code: 'CLOCK_NOT_VIRTUAL' } },
   })
@@ -214,19 +222,19 @@ t.test('waits', async (t) => {
   await control.post('/topics/orders/records', { records: [{ value: 'b' }] })
   t.match((await waiting).records, [{ value: 'a' }, { value: 'b' }])
   const commit = control.post('/wait/commit', { groupId: 'g', topic: 'orders', offset: 1 })
-  await control.ask('PUT', '/groups/g/offsets', { offsets: { orders: 2 } })
+  await control.request('PUT', '/groups/g/offsets', { offsets: { orders: 2 } })
   t.match(await commit, { topic: 'orders', partition: 0, offset: 2, lag: 0 })
   t.match(await control.post('/wait/group', { groupId: 'g', members: 0 }), { state: 'Empty' })
   const request = control.post('/wait/request', { api: 'Metadata', clientId: 'late' })
-  await control.fixture.client('early').ask('Metadata', 9, metadataBody([]))
-  await control.fixture.client('late').ask('Metadata', 9, metadataBody([]))
+  await control.fixture.client('early').request('Metadata', 9, metadataBody([]))
+  await control.fixture.client('late').request('Metadata', 9, metadataBody([]))
   t.match(await request, { api: 'Metadata', clientId: 'late', outcome: 'answered' })
 })
 
 t.test('a timed-out wait reports the observed state', async (t) => {
   const control = await ControlFixture.start(t)
   await control.post('/topics/orders/records', { records: [{ value: 'a' }] })
-  await control.fixture.client('shop').ask('Metadata', 9, metadataBody([]))
+  await control.fixture.client('shop').request('Metadata', 9, metadataBody([]))
   const cases: [path: string, body: object, message: RegExp, saw: unknown][] = [
     ['messages', { topic: 'orders', count: 2 }, /for 2 messages in orders.*a$/, [{ value: 'a' }]],
     ['messages', { topic: 'none', count: 1 }, /the topic does not exist/, null],
@@ -236,10 +244,14 @@ t.test('a timed-out wait reports the observed state', async (t) => {
     ['request', { api: 'Produce' }, /Metadata from shop/, [{ api: 'Metadata' }]],
   ]
   for (const [what, body, message, saw] of cases) {
-    const answer = await control.ask('POST', `/wait/${what}`, { ...body, timeoutMs: 30 })
-    t.match(answer, { status: 408, body: { error: { code: 'WAIT_TIMEOUT', message, saw } } }, what)
+    const response = await control.request('POST', `/wait/${what}`, { ...body, timeoutMs: 30 })
+    t.match(
+      response,
+      { status: 408, body: { error: { code: 'WAIT_TIMEOUT', message, saw } } },
+      what,
+    )
   }
-  t.match(await control.ask('POST', '/wait/group', { groupId: 'g', timeoutMs: 1e9 }), {
+  t.match(await control.request('POST', '/wait/group', { groupId: 'g', timeoutMs: 1e9 }), {
     status: 400,
   })
 })
@@ -248,7 +260,7 @@ t.test('an assignment wait includes fetching unless that is disabled', async (t)
   const control = await ControlFixture.start(t)
   await control.fixture.createTopic('orders')
   const paused = control.fixture.client('paused')
-  await paused.ask('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] })
+  await paused.request('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] })
   const joining = {
     groupId: 'g',
     memberId: 'm',
@@ -258,7 +270,7 @@ t.test('an assignment wait includes fetching unless that is disabled', async (t)
     topicPartitions: [],
   }
   await until(async () => {
-    const { errorCode } = await paused.ask('ConsumerGroupHeartbeat', 1, joining)
+    const { errorCode } = await paused.request('ConsumerGroupHeartbeat', 1, joining)
     return errorCode === 0 || undefined
   }, 'a member')
   const assigned = [{ clientId: 'paused', assignment: [{ topic: 'orders', partitions: [0] }] }]
@@ -266,7 +278,7 @@ t.test('an assignment wait includes fetching unless that is disabled', async (t)
   t.match(await control.post('/wait/assignment', waiting), { members: assigned })
   const message = /not yet fetching from orders-0$/
   const over = { status: 408, body: { error: { code: 'WAIT_TIMEOUT', message } } }
-  t.match(await control.ask('POST', '/wait/assignment', { groupId: 'g', timeoutMs: 30 }), over)
+  t.match(await control.request('POST', '/wait/assignment', { groupId: 'g', timeoutMs: 30 }), over)
   const url = control.broker.controlUrl!
   const told = await runCommand('wait', ['assignment', 'g', '--assigned', '--control', url], {})
   t.match(told.join('\n'), /paused .*orders-\[0\]/)
@@ -300,7 +312,7 @@ t.test('a wait ends when its client disconnects or the broker closes', async (t)
 t.test('seeds in every format, resets and snapshots', async (t) => {
   const control = await ControlFixture.start(t)
   const seed = (type: string, text: string, query = '') =>
-    control.ask('POST', `/seed${query}`, text, { 'content-type': type })
+    control.request('POST', `/seed${query}`, text, { 'content-type': type })
   const values = async (topic: string) =>
     (await control.get(`/topics/${topic}/records`)).records.map((r: { value: string }) => r.value)
   await seed('application/json', '{"topics":{"a":{"partitions":2,"records":[{"value":"json"}]}}}')
@@ -324,19 +336,19 @@ t.test('seeds in every format, resets and snapshots', async (t) => {
   t.match(await control.post(`/snapshots/${snapshot.id}/restore`), { id: snapshot.id })
   t.strictSame(await values('a'), ['json', 'later'])
   t.match(await control.get('/snapshots'), { snapshots: [{ id: snapshot.id }] })
-  t.match(await control.ask('DELETE', `/snapshots/${snapshot.id}`), { status: 200 })
-  t.match(await control.ask('POST', `/snapshots/${snapshot.id}/restore`), { status: 404 })
+  t.match(await control.request('DELETE', `/snapshots/${snapshot.id}`), { status: 200 })
+  t.match(await control.request('POST', `/snapshots/${snapshot.id}/restore`), { status: 404 })
 })
 
 t.test('concurrent changes run one at a time', async (t) => {
   const control = await ControlFixture.start(t)
-  const seed = (n: number) => control.ask('POST', '/seed', { topics: { [`t${n}`]: null } })
+  const seed = (n: number) => control.request('POST', '/seed', { topics: { [`t${n}`]: null } })
   const answers = await Promise.all([
     ...[1, 2, 3, 4].map(seed),
-    control.ask('POST', '/snapshots'),
-    control.ask('POST', '/restart'),
-    control.ask('POST', '/restart'),
-    control.ask('POST', '/reset'),
+    control.request('POST', '/snapshots'),
+    control.request('POST', '/restart'),
+    control.request('POST', '/restart'),
+    control.request('POST', '/reset'),
   ])
   t.ok(
     answers.every(({ status }) => status === 200),
@@ -348,15 +360,15 @@ t.test('concurrent changes run one at a time', async (t) => {
 t.test('sets the advertised address', async (t) => {
   const control = await ControlFixture.start(t)
   const told = async () =>
-    (await control.fixture.client().ask('Metadata', 9, metadataBody([]))).brokers[0]
-  t.match(await control.ask('PUT', '/advertised-listeners', { address: 'kafka.test:19092' }), {
+    (await control.fixture.client().request('Metadata', 9, metadataBody([]))).brokers[0]
+  t.match(await control.request('PUT', '/advertised-listeners', { address: 'kafka.test:19092' }), {
     status: 200,
   })
   t.equal((await control.get('/health')).bootstrapServers, 'kafka.test:19092')
-  t.match(await control.ask('PUT', '/advertised-listeners', { address: 'nonsense' }), {
+  t.match(await control.request('PUT', '/advertised-listeners', { address: 'nonsense' }), {
     status: 400,
   })
-  await control.ask('PUT', '/advertised-listeners', { address: null })
+  await control.request('PUT', '/advertised-listeners', { address: null })
   t.match(await told(), { host: '127.0.0.1' })
 })
 

@@ -10,37 +10,37 @@ const guard = new TokenGuard(inside, TOKEN, (path) => path === '/health')
 
 const client = { address: '127.0.0.1', certificate: undefined }
 
-const ask = (target: string, headers: HttpHead['headers'] = {}): HttpResponse =>
+const request = (target: string, headers: HttpHead['headers'] = {}): HttpResponse =>
   guard.admit({ method: 'GET', target, headers: { host: 'localhost:21001', ...headers }, client })!
 
 t.test('a token in the URL sets a cookie that grants access', async (t) => {
-  const first = ask(`/console/?token=${TOKEN}`)
+  const first = request(`/console/?token=${TOKEN}`)
   t.equal(first.status, 200)
   t.not(first.body, 'inside')
   t.match(first.body, 'url=/console/"', 'the browser goes on without the token')
   const [cookie, ...attributes] = first.headers['set-cookie']!.split('; ')
   t.strictSame(attributes, ['Path=/', 'HttpOnly', 'SameSite=Strict'])
   for (const target of ['/console/', '/console/api/about', '/faults']) {
-    t.equal(ask(target, { cookie: `other=1; ${cookie}` }).body, 'inside', target)
+    t.equal(request(target, { cookie: `other=1; ${cookie}` }).body, 'inside', target)
   }
-  t.equal(ask('/faults', { authorization: `Bearer ${TOKEN}` }).body, 'inside')
+  t.equal(request('/faults', { authorization: `Bearer ${TOKEN}` }).body, 'inside')
   const elsewhere = { cookie, host: 'localhost:21002' }
-  t.equal(ask('/console/', elsewhere).status, 401, 'that of another broker on this machine')
+  t.equal(request('/console/', elsewhere).status, 401, 'that of another broker on this machine')
 })
 
 t.test('without a token, the response only explains how to get one', async (t) => {
-  const page = ask('/console/')
+  const page = request('/console/')
   t.match(page, { status: 401, headers: { 'content-type': /^text\/html/ }, body: /samsa console/ })
-  t.match(ask('/console/api/about'), { status: 401, headers: { 'content-type': /json/ } })
-  t.equal(ask('/faults').status, 401)
-  t.equal(ask('/health').body, 'inside')
+  t.match(request('/console/api/about'), { status: 401, headers: { 'content-type': /json/ } })
+  t.equal(request('/faults').status, 401)
+  t.equal(request('/health').body, 'inside')
   for (const wrong of ['', 'x', `${TOKEN}x`, TOKEN.slice(1)]) {
-    t.equal(ask(`/console/?token=${wrong}`).status, 401, `token ${wrong}`)
-    t.equal(ask('/console/', { cookie: `samsa-console-21001=${wrong}` }).status, 401)
-    t.equal(ask('/console/', { authorization: `Bearer ${wrong}` }).status, 401)
+    t.equal(request(`/console/?token=${wrong}`).status, 401, `token ${wrong}`)
+    t.equal(request('/console/', { cookie: `samsa-console-21001=${wrong}` }).status, 401)
+    t.equal(request('/console/', { authorization: `Bearer ${wrong}` }).status, 401)
   }
-  t.equal(ask(`/faults?token=${TOKEN}`).status, 401, 'only the page takes it from its address')
-  const foreign = ask(`/console/?token=${TOKEN}`, { host: '<b>evil</b>' })
+  t.equal(request(`/faults?token=${TOKEN}`).status, 401, 'only the page takes it from its address')
+  const foreign = request(`/console/?token=${TOKEN}`, { host: '<b>evil</b>' })
   t.equal(foreign.status, 403)
   t.notMatch(foreign.body, /<b>/)
 })

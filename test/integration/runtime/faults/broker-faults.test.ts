@@ -15,7 +15,7 @@ t.test('down closes connections and refuses new ones until up', async (t) => {
   const address = broker.bootstrapServers
   const down = await broker.faults.down()
   t.match(await client.send('Metadata', 9, metadataBody([])), { kind: 'closed' })
-  await t.rejects(fixture.client().ask('Metadata', 9, metadataBody([])), /ECONNREFUSED/)
+  await t.rejects(fixture.client().request('Metadata', 9, metadataBody([])), /ECONNREFUSED/)
   t.equal(await broker.topic('orders').count(), 1, 'one can still look')
   t.ok(down.isActive)
   await broker.faults.up()
@@ -31,10 +31,10 @@ t.test('a fenced broker leads no partitions until it is unfenced', async (t) => 
   await fixture.createTopic('orders')
   const client = fixture.client()
   const fault = await broker.faults.fenceBroker()
-  const fenced = await client.ask('Metadata', 9, metadataBody(['orders']))
+  const fenced = await client.request('Metadata', 9, metadataBody(['orders']))
   t.match(fenced, { brokers: { length: 0 }, topics: [{ partitions: [{ leaderId: -1 }] }] })
   await fault.stop()
-  const { topics } = await client.ask('Metadata', 9, metadataBody(['orders']))
+  const { topics } = await client.request('Metadata', 9, metadataBody(['orders']))
   t.match(topics, [{ partitions: [{ leaderId: broker.nodeId, leaderEpoch: 2 }] }])
   await client.produce({ orders: [0] })
   t.equal(await broker.topic('orders').count(), 1)
@@ -43,38 +43,42 @@ t.test('a fenced broker leads no partitions until it is unfenced', async (t) => 
 t.test('down and fenceBroker faults survive a restart', async (t) => {
   const fixture = await Fixture.start(t)
   const { broker } = fixture
-  const refused = () => fixture.client().ask('Metadata', 9, metadataBody([]))
+  const refused = () => fixture.client().request('Metadata', 9, metadataBody([]))
   const down = await broker.faults.down()
   await broker.restart()
   await t.rejects(refused(), /ECONNREFUSED/)
   await down.stop()
   const fenced = await broker.faults.fenceBroker()
   await broker.restart()
-  t.match(await fixture.client().ask('Metadata', 9, metadataBody([])), { brokers: { length: 0 } })
+  t.match(await fixture.client().request('Metadata', 9, metadataBody([])), {
+    brokers: { length: 0 },
+  })
   await fenced.stop()
-  t.match(await fixture.client().ask('Metadata', 9, metadataBody([])), { brokers: { length: 1 } })
+  t.match(await fixture.client().request('Metadata', 9, metadataBody([])), {
+    brokers: { length: 1 },
+  })
 })
 
 t.test('fences a producer', async (t) => {
   const fixture = await Fixture.start(t)
   const client = fixture.client()
   await fixture.createTopic('orders')
-  await client.ask('FindCoordinator', 4, { keyType: 1, coordinatorKeys: ['payer'] })
-  const ask = { transactionalId: 'payer', transactionTimeoutMs: 10_000 }
+  await client.request('FindCoordinator', 4, { keyType: 1, coordinatorKeys: ['payer'] })
+  const request = { transactionalId: 'payer', transactionTimeoutMs: 10_000 }
   const { producerId, producerEpoch } = await until(async () => {
-    const answer = await client.ask('InitProducerId', 2, ask)
-    return answer.errorCode === ErrorCode.NONE ? answer : undefined
+    const response = await client.request('InitProducerId', 2, request)
+    return response.errorCode === ErrorCode.NONE ? response : undefined
   }, 'the coordinator')
   const fencing = await fixture.broker.faults.fenceProducer('payer')
   t.equal(fencing.producerId, producerId)
   t.ok(fencing.producerEpoch > producerEpoch)
-  const answer = await client.ask('AddPartitionsToTxn', 2, {
+  const response = await client.request('AddPartitionsToTxn', 2, {
     v3AndBelowTransactionalId: 'payer',
     v3AndBelowProducerId: producerId,
     v3AndBelowProducerEpoch: producerEpoch,
     v3AndBelowTopics: [{ name: 'orders', partitions: [0] }],
   })
-  t.match(answer.resultsByTopicV3AndBelow[0].resultsByPartition, [
+  t.match(response.resultsByTopicV3AndBelow[0].resultsByPartition, [
     { partitionErrorCode: ErrorCode.PRODUCER_FENCED },
   ])
 })

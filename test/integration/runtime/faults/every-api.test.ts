@@ -20,7 +20,7 @@ interface Api {
 
 const fixture = await Fixture.start(t)
 const { faults, journal } = fixture.broker
-const { apiKeys } = await fixture.client().ask('ApiVersions', 3, SOFTWARE)
+const { apiKeys } = await fixture.client().request('ApiVersions', 3, SOFTWARE)
 const advertised: Api[] = apiKeys.map(({ apiKey, minVersion, maxVersion }: Body) => ({
   api: apiName(apiKey)!,
   // Of Produce more are advertised than there are (KIP-896).
@@ -113,7 +113,7 @@ atEach('throttling is told in every version that can, and heeded', async (t, eac
     const { body } = got as { readonly body: Body }
     t.equal(body.throttleTimeMs ?? 0, isTold ? THROTTLE_MS : 0, what)
     if (version < max) continue
-    await client.ask('ApiVersions', 0, {})
+    await client.request('ApiVersions', 0, {})
     t.ok(Date.now() - startedMs >= THROTTLE_MS - 1, `${what}: the connection is muted`)
   }
 })
@@ -125,7 +125,7 @@ atEach('every API can be capped, and taken away', async (t, { api, min, max }) =
   const body = sampleMessage(apis.get(ApiKey[api])!.request, max)
   for (const cap of max > min ? [max - 1, -1] : [-1]) {
     const fault = faults.capVersions(api, cap)
-    const { apiKeys } = await client.ask('ApiVersions', 3, SOFTWARE)
+    const { apiKeys } = await client.request('ApiVersions', 3, SOFTWARE)
     const left = apiKeys.find(({ apiKey }: Body) => apiKey === ApiKey[api])
     const expected = { maxVersion: cap }
     if (cap === -1) t.equal(left, undefined, `${api} isn't there`)

@@ -72,7 +72,7 @@ t.test('Metadata lists the brokers even when every topic has an error', async (t
   const client = fixture.client()
   const { faults } = fixture.broker
   const all = faults.error('Metadata', 'LEADER_NOT_AVAILABLE')
-  const failed = await client.ask('Metadata', 9, metadataBody(null))
+  const failed = await client.request('Metadata', 9, metadataBody(null))
   t.equal(failed.brokers.length, 1)
   t.strictSame(
     failed.topics.map((topic: Body) => [topic.name, topic.errorCode]),
@@ -84,7 +84,7 @@ t.test('Metadata lists the brokers even when every topic has an error', async (t
   await all.stop()
   const some = faults.error('Metadata', 'LEADER_NOT_AVAILABLE', { topic: /^ORD/i, partition: 1 })
   t.match(some.spec, { topic: '/^ORD/i' })
-  const { topics } = await client.ask('Metadata', 9, metadataBody(null))
+  const { topics } = await client.request('Metadata', 9, metadataBody(null))
   const orders = topics.find(({ name }: Body) => name === 'orders')
   t.equal(orders.errorCode, NONE)
   t.match(
@@ -111,12 +111,12 @@ t.test('fails a fetch session partition that the request omits', async (t) => {
     ],
     forgottenTopicsData: [],
   }
-  const { sessionId } = await client.ask('Fetch', 12, body)
+  const { sessionId } = await client.request('Fetch', 12, body)
   t.not(sessionId, 0)
   const { faults } = fixture.broker
   const fault = faults.error('Fetch', 'KAFKA_STORAGE_ERROR', { topic: 'orders' }).once()
   const next = { ...body, sessionId, sessionEpoch: 1, topics: [] }
-  const { responses } = await client.ask('Fetch', 12, next)
+  const { responses } = await client.request('Fetch', 12, next)
   t.match(responses, [{ partitions: [{ errorCode: ErrorCode.KAFKA_STORAGE_ERROR }] }])
   t.equal(fault.hits, 1)
   const other = faults.disconnect('Fetch', 'before', { topic: 'payments' })
@@ -172,9 +172,9 @@ t.test('drop withholds the response until the fault stops or the client disconne
   t.equal(await broker.topic('orders').count(), 0, 'and nothing has happened')
   t.equal(drop.hits, 1)
   const hole = broker.faults.blackhole('victim')
-  const late = fixture.client('victim').ask('Metadata', 9, metadataBody([]))
+  const late = fixture.client('victim').request('Metadata', 9, metadataBody([]))
   await hole.waitForHits()
-  t.match(await fixture.client('other').ask('Metadata', 9, metadataBody([])), { topics: [] })
+  t.match(await fixture.client('other').request('Metadata', 9, metadataBody([])), { topics: [] })
   await hole.stop()
   t.match(await late, { topics: [] })
 })
@@ -243,7 +243,10 @@ t.test('selectors: transactional id, group, connection, broker', async (t) => {
   const { broker } = fixture
   const client = fixture.client()
   const find = async (keyType: number, ...coordinatorKeys: string[]) => {
-    const { coordinators } = await client.ask('FindCoordinator', 4, { keyType, coordinatorKeys })
+    const { coordinators } = await client.request('FindCoordinator', 4, {
+      keyType,
+      coordinatorKeys,
+    })
     return Object.fromEntries(coordinators.map((each: Body) => [each.key, each.errorCode]))
   }
   const { COORDINATOR_LOAD_IN_PROGRESS: LOADING } = ErrorCode
@@ -255,15 +258,15 @@ t.test('selectors: transactional id, group, connection, broker', async (t) => {
   await broker.faults.clear()
   const { connection } = broker.journal.entries({ api: 'FindCoordinator' })[0]!
   const fault = broker.faults.error('Metadata', 'UNKNOWN_SERVER_ERROR', { connection })
-  await fixture.client().ask('Metadata', 9, metadataBody([]))
+  await fixture.client().request('Metadata', 9, metadataBody([]))
   t.equal(fault.calls, 0)
-  await client.ask('Metadata', 9, metadataBody([]))
+  await client.request('Metadata', 9, metadataBody([]))
   t.equal(fault.calls, 1)
   const elsewhere = broker.faults.error('*', 'UNKNOWN_SERVER_ERROR', { broker: 99 })
-  await client.ask('Metadata', 9, metadataBody([]))
+  await client.request('Metadata', 9, metadataBody([]))
   t.equal(elsewhere.calls, 0)
   const here = broker.faults.error('*', 'UNKNOWN_SERVER_ERROR', { broker: broker.nodeId })
-  await client.ask('Metadata', 9, metadataBody([]))
+  await client.request('Metadata', 9, metadataBody([]))
   t.match(here, { calls: 1, hits: 1 })
 })
 
@@ -274,7 +277,7 @@ t.test('triggers: the nth call, a probability from a seed, until', async (t) => 
   const strikes = async (n: number) => {
     const struck: number[] = []
     for (let call = 1; call <= n; call++) {
-      const { errorCode } = await client.ask('ListGroups', 4, { statesFilter: [] })
+      const { errorCode } = await client.request('ListGroups', 4, { statesFilter: [] })
       if (errorCode !== NONE) struck.push(call)
     }
     return struck
@@ -314,7 +317,7 @@ t.test('triggers: the nth call, a probability from a seed, until', async (t) => 
 t.test('waiting for a fault that never fires reports the recent requests', async (t) => {
   const fixture = await Fixture.start(t)
   const fault = fixture.broker.faults.error('EndTxn', 'INVALID_TXN_STATE').once()
-  await fixture.client('tester').ask('Metadata', 9, metadataBody([]))
+  await fixture.client('tester').request('Metadata', 9, metadataBody([]))
   await t.rejects(fault.waitForHits(1, { timeoutMs: 20 }), {
     name: 'WaitTimeoutError',
     message:

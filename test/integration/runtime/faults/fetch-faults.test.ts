@@ -20,7 +20,7 @@ async function start(t: Teardown) {
 
 /** Fetches partition 0 of each topic, and returns its values or its error code. */
 async function fetchAll(client: FixtureClient, maxWaitMs = 0, offsets: Body = {}) {
-  const { responses } = await client.ask('Fetch', 12, {
+  const { responses } = await client.request('Fetch', 12, {
     ...{ maxWaitMs, minBytes: 1, forgottenTopicsData: [] },
     topics: TOPICS.map((topic) => ({
       topic,
@@ -100,7 +100,7 @@ t.test('a delay for one topic lets another topic overtake it', async (t) => {
 t.test('a group selector applies only to the fetches of its members', async (t) => {
   const { fixture, broker, warnings } = await start(t)
   const heartbeat = (clientId: string, groupId: string) =>
-    fixture.client(clientId).ask('Heartbeat', 4, { groupId, generationId: 1, memberId: 'm' })
+    fixture.client(clientId).request('Heartbeat', 4, { groupId, generationId: 1, memberId: 'm' })
   await heartbeat('biller', 'billing')
   await heartbeat('shipper', 'shipping')
   await heartbeat('shared', 'billing')
@@ -131,7 +131,7 @@ t.test('record selectors fail only the partitions of a Produce request that matc
     })
   const produce = async (selectors: object, when: 'before' | 'after' = 'before') => {
     await using _ = broker.faults.error('Produce', 'INVALID_RECORD', { ...selectors, when })
-    const { responses } = await client.ask('Produce', 12, {
+    const { responses } = await client.request('Produce', 12, {
       ...{ acks: -1, timeoutMs: 10_000 },
       topicData: [
         {

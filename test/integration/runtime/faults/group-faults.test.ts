@@ -59,11 +59,11 @@ t.test('consumer group (KIP-848)', async (t) => {
   const fixture = await Fixture.start(t, { seed })
   const { broker } = fixture
   const client = fixture.client()
-  await client.ask('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['billing'] })
+  await client.request('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['billing'] })
   const member = { memberEpoch: 0, topicPartitions: [] as Body[] }
   /** Sends a heartbeat that acknowledges the last assignment, and returns the partitions or the error. */
   const heartbeat = async (): Promise<number[] | number> => {
-    const response = await client.ask('ConsumerGroupHeartbeat', 1, {
+    const response = await client.request('ConsumerGroupHeartbeat', 1, {
       ...{ groupId: 'billing', memberId: 'm', rebalanceTimeoutMs: 60_000 },
       ...{ subscribedTopicNames: ['orders'], ...member },
     })

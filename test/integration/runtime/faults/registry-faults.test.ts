@@ -7,7 +7,7 @@ async function start(t: Teardown) {
   const broker = await startBroker({ schemaRegistry: true, controlPort: 0 })
   t.teardown(() => broker.close())
   const { url } = broker.schemaRegistry!
-  const ask = async (method: string, path: string, body?: object) => {
+  const request = async (method: string, path: string, body?: object) => {
     const response = await fetch(`${url}${path}`, {
       method,
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
@@ -15,53 +15,53 @@ async function start(t: Teardown) {
     })
     return { status: response.status, body: await response.json() }
   }
-  return { broker, ask }
+  return { broker, request }
 }
 
 const VERSIONS = '/subjects/orders-value/versions'
-const types = (ask: (method: string, path: string) => Promise<{ status: number }>) =>
-  ask('GET', '/schemas/types')
+const types = (request: (method: string, path: string) => Promise<{ status: number }>) =>
+  request('GET', '/schemas/types')
 
 t.test('fails only the next registration', async (t) => {
-  const { broker, ask } = await start(t)
+  const { broker, request } = await start(t)
   const fault = broker.faults.error('POST /subjects/*/versions', 42201).once()
-  t.equal((await types(ask)).status, 200)
-  t.strictSame(await ask('POST', VERSIONS, { schema: '"string"' }), {
+  t.equal((await types(request)).status, 200)
+  t.strictSame(await request('POST', VERSIONS, { schema: '"string"' }), {
     status: 422,
     body: { error_code: 42201, message: 'Injected fault' },
   })
   await fault.waitForHits()
   broker.faults.error('/**', 503, { message: 'not today', times: 1 })
-  t.match(await types(ask), { status: 503, body: { error_code: 503, message: 'not today' } })
-  t.equal((await types(ask)).status, 200)
+  t.match(await types(request), { status: 503, body: { error_code: 503, message: 'not today' } })
+  t.equal((await types(request)).status, 200)
   t.strictSame(broker.faults.active, [])
 })
 
 t.test('delays and drops registry responses', async (t) => {
-  const { broker, ask } = await start(t)
+  const { broker, request } = await start(t)
   const delay = broker.faults.delay('GET /schemas/types', 150)
   const beganMs = performance.now()
-  t.equal((await types(ask)).status, 200)
+  t.equal((await types(request)).status, 200)
   t.ok(performance.now() - beganMs >= 149)
   await delay.stop()
 
   for (const when of ['before', 'after'] as const) {
     await using _ = broker.faults.disconnect('GET /schemas/types', when)
-    await t.rejects(types(ask), when)
+    await t.rejects(types(request), when)
   }
   const drop = broker.faults.drop('/schemas/**')
-  const dropped = types(ask)
+  const dropped = types(request)
   await drop.waitForHits()
   await drop.stop()
   t.equal((await dropped).status, 200, 'it is answered when the fault is stopped')
 
   broker.faults.drop('/**')
-  const lost = types(ask)
+  const lost = types(request)
   lost.catch(() => {})
   await broker.faults.active[0]!.waitForHits()
   await broker.reset()
   await t.rejects(lost, 'a reset closes what is held back')
-  t.equal((await types(ask)).status, 200)
+  t.equal((await types(request)).status, 200)
 })
 
 t.test('rejects faults that the registry does not support', async (t) => {
@@ -79,7 +79,7 @@ t.test('rejects faults that the registry does not support', async (t) => {
 })
 
 t.test('the control API injects registry faults and finds registry requests', async (t) => {
-  const { broker, ask } = await start(t)
+  const { broker, request } = await start(t)
   const control = async (path: string, body?: object) => {
     const response = await fetch(`${broker.controlUrl}${path}`, {
       ...(body && { method: 'POST', body: JSON.stringify(body) }),
@@ -88,7 +88,7 @@ t.test('the control API injects registry faults and finds registry requests', as
     return response.json()
   }
   await control('/faults', { kind: 'error', api: 'GET /schemas/*', error: 50001, once: true })
-  t.equal((await types(ask)).status, 500)
+  t.equal((await types(request)).status, 500)
   const entry = { api: 'GET /schemas/types', errors: ['50001'], response: { status: 500 } }
   for (const query of ['api=/schemas/**', 'error=50001']) {
     t.match(await control(`/journal?${query}`), { entries: [entry] }, query)
@@ -98,11 +98,11 @@ t.test('the control API injects registry faults and finds registry requests', as
 })
 
 t.test('the journal includes registry requests', async (t) => {
-  const { broker, ask } = await start(t)
-  await types(ask)
+  const { broker, request } = await start(t)
+  await types(request)
   broker.faults.error('POST /subjects/*/versions', 42201)
   const metadata = { properties: { owner: 'a', pin: '1234' }, sensitive: ['pin'] }
-  await ask('POST', `${VERSIONS}?normalize=true`, { schema: '"string"', metadata })
+  await request('POST', `${VERSIONS}?normalize=true`, { schema: '"string"', metadata })
   const [entry] = broker.journal.entries({ api: 'POST /subjects/**' })
   t.match(entry, {
     broker: -1,

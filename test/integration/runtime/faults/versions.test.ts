@@ -15,7 +15,7 @@ import { readAdvertised } from '../../../support/requests/advertised.js'
 const SOFTWARE = { clientSoftwareName: 'test', clientSoftwareVersion: '1' }
 
 async function advertised(client: FixtureClient, version = 2): Promise<Map<number, string>> {
-  const { apiKeys } = await client.ask('ApiVersions', version, version < 3 ? {} : SOFTWARE)
+  const { apiKeys } = await client.request('ApiVersions', version, version < 3 ? {} : SOFTWARE)
   return new Map(apiKeys.map((k: Body) => [k.apiKey, `${k.minVersion}-${k.maxVersion}`]))
 }
 
@@ -84,8 +84,8 @@ t.test('features are hidden with the API versions that they need', async (t) => 
   const { faults } = fixture.broker
   const client = fixture.client()
   const features = async () => {
-    const answer = await client.ask('ApiVersions', 3, SOFTWARE)
-    const finalized = answer.finalizedFeatures.map(({ name }: Body) => name)
+    const response = await client.request('ApiVersions', 3, SOFTWARE)
+    const finalized = response.finalizedFeatures.map(({ name }: Body) => name)
     return ['group.version', 'transaction.version'].filter((name) => finalized.includes(name))
   }
   t.strictSame(await features(), ['group.version', 'transaction.version'])
@@ -104,7 +104,7 @@ t.test('ApiVersions above the cap returns the supported range (KIP-511)', async 
   fixture.broker.faults.capVersions('ApiVersions', 2)
   const { clientSoftwareName, clientSoftwareVersion } = SOFTWARE
   const body = { clientSoftwareName, clientSoftwareVersion }
-  const { frame } = await fixture.rawAnswer('ApiVersions', 4, body)
+  const { frame } = await fixture.rawResponse('ApiVersions', 4, body)
   // Version 0: the error, and one API.
   t.equal(frame.readInt16BE(4), ErrorCode.UNSUPPORTED_VERSION)
   t.equal(frame.readInt32BE(6), 1)

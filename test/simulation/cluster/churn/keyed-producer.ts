@@ -46,7 +46,7 @@ export class KeyedProducer {
     transaction?: { readonly id: string; readonly expectedErrors: () => number[] },
   ): Promise<number | undefined> {
     const { client } = this
-    const response = await client.ask(leader, ProduceRequest, ProduceResponse, {
+    const response = await client.request(leader, ProduceRequest, ProduceResponse, {
       transactionalId: transaction?.id ?? null,
       acks,
       timeoutMs: client.timeoutMs / 2,

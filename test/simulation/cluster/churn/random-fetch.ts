@@ -32,7 +32,7 @@ export async function randomFetch(
   const partitions = [
     { partition: 0, fetchOffset: from, partitionMaxBytes: client.pick([200, 2_000, 2_000]) },
   ]
-  const response = await client.ask(nodeId, FetchRequest, FetchResponse, {
+  const response = await client.request(nodeId, FetchRequest, FetchResponse, {
     maxWaitMs: 100,
     minBytes: 1,
     isolationLevel: READ_COMMITTED,

@@ -102,7 +102,7 @@ export class TopicAdmin {
     if (deletableEnd === endOffset) return
     const offset = endOffset - client.random.int(endOffset - deletableEnd)
     history.requestedStarts.add(offset)
-    const response = await client.ask(leader, DeleteRecordsRequest, DeleteRecordsResponse, {
+    const response = await client.request(leader, DeleteRecordsRequest, DeleteRecordsResponse, {
       topics: [{ name: topic, partitions: [{ partitionIndex: 0, offset }] }],
       timeoutMs: client.timeoutMs / 2,
     })

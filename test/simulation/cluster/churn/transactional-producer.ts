@@ -91,7 +91,7 @@ export class TransactionalProducer {
   }
 
   async #initProducerId(): Promise<Identity | undefined> {
-    const response = await this.#coordinator.ask(
+    const response = await this.#coordinator.request(
       InitProducerIdRequest,
       InitProducerIdResponse,
       { transactionalId: this.client.name, transactionTimeoutMs: TRANSACTION_TIMEOUT_MS },
@@ -104,7 +104,7 @@ export class TransactionalProducer {
 
   /** Returns the identity for the next transaction, or undefined if the request failed. */
   async #end(identity: Identity, outcome: TransactionOutcome): Promise<Identity | undefined> {
-    const response = await this.#coordinator.ask(
+    const response = await this.#coordinator.request(
       EndTxnRequest,
       EndTxnResponse,
       { transactionalId: this.client.name, ...identity, committed: outcome === 'committed' },

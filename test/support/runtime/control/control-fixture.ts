@@ -35,7 +35,7 @@ export class ControlFixture {
   }
 
   /** @param body sent as JSON, or as it is with a media type of its own */
-  async ask(
+  async request(
     method: string,
     path: string,
     body?: unknown,
@@ -56,11 +56,11 @@ export class ControlFixture {
 
   /** The body of an answer, which must be a success. */
   async get(path: string): Promise<Body> {
-    return this.#done('GET', path, await this.ask('GET', path))
+    return this.#done('GET', path, await this.request('GET', path))
   }
 
   async post(path: string, body?: unknown): Promise<Body> {
-    return this.#done('POST', path, await this.ask('POST', path, body))
+    return this.#done('POST', path, await this.request('POST', path, body))
   }
 
   #done(method: string, path: string, { status, text, body }: ControlAnswer): Body {

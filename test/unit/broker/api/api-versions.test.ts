@@ -4,7 +4,14 @@ import { describeCluster } from '../../../../src/broker/api/describe-cluster.js'
 import { metadata } from '../../../../src/broker/api/metadata.js'
 import type { Handler } from '../../../../src/network/handler.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
-import { ask, type Body, feature, peer, servicesOf, stateOf } from '../admin-fixtures.js'
+import {
+  type Body,
+  feature,
+  peer,
+  request as sendRequest,
+  servicesOf,
+  stateOf,
+} from '../admin-fixtures.js'
 
 const SOFTWARE = { clientSoftwareName: 'test', clientSoftwareVersion: '1.0' }
 
@@ -18,7 +25,7 @@ t.test("ApiVersions lists the dispatcher's APIs in key order", async (t) => {
   const others = [metadata(servicesOf()), describeCluster(servicesOf())]
   for (const version of [0, 1, 2, 3, 4]) {
     const request = version < 3 ? {} : SOFTWARE
-    const { errorCode, apiKeys } = await ask(handlerOf(), version, request, others)
+    const { errorCode, apiKeys } = await sendRequest(handlerOf(), version, request, others)
     t.strictSame(
       [errorCode, apiKeys.map((it: Body) => ({ ...it }))],
       [
@@ -35,28 +42,28 @@ t.test("ApiVersions lists the dispatcher's APIs in key order", async (t) => {
 
 t.test("ApiVersions returns the cluster's features", async (t) => {
   const names = (features: Body[]) => features.map(({ name }) => name)
-  const body = await ask(handlerOf(), 4, SOFTWARE)
+  const body = await sendRequest(handlerOf(), 4, SOFTWARE)
   t.equal(body.finalizedFeaturesEpoch, 42)
   t.match(body.finalizedFeatures, [
     { name: 'group.version', minVersionLevel: 1, maxVersionLevel: 1 },
     { name: 'metadata.version', minVersionLevel: 30, maxVersionLevel: 30 },
   ])
   t.ok(names(body.supportedFeatures).includes('group.version'))
-  const dynamic = await ask(handlerOf(1), 4, SOFTWARE)
+  const dynamic = await sendRequest(handlerOf(1), 4, SOFTWARE)
   t.ok(names(dynamic.finalizedFeatures).includes('kraft.version'), 'of a dynamic quorum')
-  const older = await ask(handlerOf(), 3, SOFTWARE)
+  const older = await sendRequest(handlerOf(), 3, SOFTWARE)
   t.strictSame(names(older.supportedFeatures), ['metadata.version'], 'none from level 0 on')
 })
 
 t.test('ApiVersions records the client software', async (t) => {
-  await ask(handlerOf(), 3, SOFTWARE)
+  await sendRequest(handlerOf(), 3, SOFTWARE)
   t.match(peer, SOFTWARE)
   for (const [key, bad] of [
     ['clientSoftwareName', ''],
     ['clientSoftwareName', '-x'],
     ['clientSoftwareVersion', 'a b'],
   ] as const) {
-    const body = await ask(handlerOf(), 3, { ...SOFTWARE, [key]: bad })
+    const body = await sendRequest(handlerOf(), 3, { ...SOFTWARE, [key]: bad })
     t.match(body, { errorCode: ErrorCode.INVALID_REQUEST, apiKeys: [] })
   }
 })
@@ -67,7 +74,7 @@ t.test('features are in hash table order, as in Apache Kafka', async (t) => {
       ...names.map((name) => feature(name, name === 'metadata.version' ? 30 : 1)),
     )
     const handler = apiVersions({ metadata: state, quorum: { kraftVersion } })
-    const { finalizedFeatures } = await ask(handler, 4, SOFTWARE)
+    const { finalizedFeatures } = await sendRequest(handler, 4, SOFTWARE)
     return finalizedFeatures.map(({ name }: Body) => name)
   }
   const six = [

@@ -6,12 +6,12 @@ import { listConfigResources } from '../../../../src/broker/api/list-config-reso
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { AclOperation } from '../../../../src/security/authorizer.js'
 import {
-  ask,
   type Body,
   broker,
   configOf,
   denyingAuthorizer,
   ScriptedController,
+  request as sendRequest,
   servicesOf,
   setting,
   stateOf,
@@ -59,7 +59,7 @@ t.test('DescribeConfigs', async (t) => {
   const describe = async (resourceType: number, resourceName: string, keys?: string[]) => {
     const resource = { resourceType, resourceName, configurationKeys: keys ?? null }
     const request = { resources: [resource], includeSynonyms: true }
-    const { results } = await ask(describeConfigs(running()), 4, request)
+    const { results } = await sendRequest(describeConfigs(running()), 4, request)
     return results[0] as Body
   }
 
@@ -132,7 +132,7 @@ t.test('DescribeConfigs', async (t) => {
     ] as const) {
       const resource = { resourceType, resourceName, configurationKeys: null }
       const request = { resources: [resource], includeDocumentation: true }
-      const { results } = await ask(describeConfigs(running()), 4, request)
+      const { results } = await sendRequest(describeConfigs(running()), 4, request)
       const { configs } = results[0]
       const silent = configs.filter(({ documentation }: Body) => !documentation)
       t.ok(configs.length > 0)
@@ -148,7 +148,7 @@ t.test('DescribeConfigs', async (t) => {
     ]
     const resource = { resourceType: BROKER, resourceName: '1', configurationKeys: keys }
     const request = { resources: [resource], includeDocumentation: true }
-    const { results } = await ask(describeConfigs(running()), 4, request)
+    const { results } = await sendRequest(describeConfigs(running()), 4, request)
     t.match(results[0].configs, [
       { documentation: /Minimum allowed value of the group setting consumer.session.timeout.ms/ },
       { documentation: /Default for the topic setting retention.ms/ },
@@ -219,7 +219,7 @@ t.test('DescribeConfigs', async (t) => {
       resourceName: resourceType === BROKER ? '1' : 'a',
       configurationKeys: null,
     }))
-    const { results } = await ask(describeConfigs(services), 1, { resources })
+    const { results } = await sendRequest(describeConfigs(services), 1, { resources })
     t.match(results, [
       { errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED },
       { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED },
@@ -246,7 +246,7 @@ const wrong = (message: string) => [INVALID_REQUEST, message]
 t.test('IncrementalAlterConfigs', async (t) => {
   const alter = async (resources: object[], services = running()) => {
     const handler = incrementalAlterConfigs(services)
-    const body = await ask(handler, 1, { resources, validateOnly: false })
+    const body = await sendRequest(handler, 1, { resources, validateOnly: false })
     return { outcomes: outcomes(body), asked: services.controller.asked }
   }
 
@@ -345,7 +345,7 @@ t.test('AlterConfigs', async (t) => {
     of(BROKER_LOGGER, '1'),
     of(77, 'x'),
   ]
-  const body = await ask(alterConfigs(services), 2, { resources, validateOnly: true })
+  const body = await sendRequest(alterConfigs(services), 2, { resources, validateOnly: true })
   t.strictSame(outcomes(body), [
     OK,
     wrong('Invalid value -1 for configuration num.io.threads: Value must be at least 1'),
@@ -359,7 +359,11 @@ t.test('AlterConfigs', async (t) => {
 
 t.test('ListConfigResources', async (t) => {
   const list = async (version: number, body: object) => {
-    const { errorCode, configResources } = await ask(listConfigResources(running()), version, body)
+    const { errorCode, configResources } = await sendRequest(
+      listConfigResources(running()),
+      version,
+      body,
+    )
     return [errorCode, ...configResources.map((it: Body) => [it.resourceType, it.resourceName])]
   }
   t.strictSame(await list(0, {}), [0, [CLIENT_METRICS, 'm']])

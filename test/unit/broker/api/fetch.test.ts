@@ -17,30 +17,30 @@ import { MEGABYTE } from '../../../support/storage/storage-fixture.js'
 const UNKNOWN_ID = 'ESIzRFVmd4iZqrvM3e7_EA'
 
 t.test('a fetch starts at the batch that contains the offset', async (t) => {
-  const { plane, ask } = await rigFor(t)
+  const { plane, request: sendRequest } = await rigFor(t)
   const topicId = plane.createTopic('pets', 2)
   await plane.append('pets', batchOf('cat', 'dog'))
   await plane.append('pets', batchOf('cow'))
-  const whole = await ask([{ topicId, fetchOffset: 1 }])
+  const whole = await sendRequest([{ topicId, fetchOffset: 1 }])
   t.strictSame(summary(whole), [[0, 0, ['cat', 'dog', 'cow']]])
   const { highWatermark, lastStableOffset, logStartOffset } = whole.responses[0].partitions[0]
   t.strictSame([highWatermark, lastStableOffset, logStartOffset], [3, 3, 0])
-  t.strictSame(summary(await ask([{ topicId, fetchOffset: 2 }])), [[0, 0, ['cow']]])
-  t.strictSame(summary(await ask([{ topicId, fetchOffset: 3 }])), [[0, 0, []]])
-  const outside = await ask([{ topicId, fetchOffset: 4 }])
+  t.strictSame(summary(await sendRequest([{ topicId, fetchOffset: 2 }])), [[0, 0, ['cow']]])
+  t.strictSame(summary(await sendRequest([{ topicId, fetchOffset: 3 }])), [[0, 0, []]])
+  const outside = await sendRequest([{ topicId, fetchOffset: 4 }])
   t.strictSame(summary(outside), [[0, ErrorCode.OFFSET_OUT_OF_RANGE, []]])
   t.equal(outside.responses[0].partitions[0].highWatermark, -1)
 })
 
 t.test('the first batch is returned whole, and later ones are limited by size', async (t) => {
-  const { plane, ask } = await rigFor(t)
+  const { plane, request: sendRequest } = await rigFor(t)
   const topicId = plane.createTopic('sizes', 2)
   const batch = batchOf('x'.repeat(500))
   for (const partition of [0, 1, 0, 1]) await plane.append('sizes', Buffer.from(batch), partition)
   const lengths = async (partitionMaxBytes: number, maxBytes: number) => {
     const wanted = [0, 1].map((partition) => ({ topicId, partition, partitionMaxBytes }))
-    const answer = await ask(wanted, { maxBytes })
-    return answer.responses[0].partitions.map((each: Body) => each.records.length)
+    const response = await sendRequest(wanted, { maxBytes })
+    return response.responses[0].partitions.map((each: Body) => each.records.length)
   }
   const size = batch.length
   t.strictSame(await lengths(1, 1_000_000), [size, 0])
@@ -50,11 +50,11 @@ t.test('the first batch is returned whole, and later ones are limited by size', 
 })
 
 t.test('errors are reported per partition', async (t) => {
-  const { plane, ask } = await rigFor(t)
+  const { plane, request: sendRequest } = await rigFor(t)
   const topicId = plane.createTopic('here')
   const elsewhere = plane.createTopic('elsewhere', 1, {}, 2)
   plane.registerOther(2, 9192)
-  const answer = await ask([
+  const response = await sendRequest([
     { topicId: UNKNOWN_ID },
     { topicId: elsewhere },
     { topicId, partition: 7 },
@@ -62,7 +62,7 @@ t.test('errors are reported per partition', async (t) => {
     { topicId, currentLeaderEpoch: 3 },
   ])
   t.strictSame(
-    answer.responses.map((topic: Body) => topic.partitions.map((each: Body) => each.errorCode)),
+    response.responses.map((topic: Body) => topic.partitions.map((each: Body) => each.errorCode)),
     [
       [ErrorCode.NOT_LEADER_OR_FOLLOWER],
       [ErrorCode.UNKNOWN_LEADER_EPOCH],
@@ -70,62 +70,62 @@ t.test('errors are reported per partition', async (t) => {
       [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
     ],
   )
-  t.strictSame(answer.responses[0].partitions[0].currentLeader, { leaderId: 2, leaderEpoch: 0 })
-  t.match(answer.nodeEndpoints, [{ nodeId: 2, host: '127.0.0.1', port: 9192, rack: null }])
-  t.equal(answer.nodeEndpoints.length, 1)
+  t.strictSame(response.responses[0].partitions[0].currentLeader, { leaderId: 2, leaderEpoch: 0 })
+  t.match(response.nodeEndpoints, [{ nodeId: 2, host: '127.0.0.1', port: 9192, rack: null }])
+  t.equal(response.nodeEndpoints.length, 1)
 })
 
 t.test('a waiting fetch learns the new leader and its address', async (t) => {
-  const { plane, ask } = await rigFor(t)
+  const { plane, request: sendRequest } = await rigFor(t)
   plane.registerOther(2, 9192)
   const topicId = plane.createTopic('pets')
-  const heard = ask([{ topicId, currentLeaderEpoch: 0 }], { maxWaitMs: 500 })
+  const heard = sendRequest([{ topicId, currentLeaderEpoch: 0 }], { maxWaitMs: 500 })
   await new Promise(setImmediate)
   plane.electLeader(topicId, 0, 2)
-  const answer = await heard
-  const [{ errorCode, currentLeader }] = answer.responses[0].partitions
+  const response = await heard
+  const [{ errorCode, currentLeader }] = response.responses[0].partitions
   t.equal(errorCode, ErrorCode.FENCED_LEADER_EPOCH)
   t.strictSame(currentLeader, { leaderId: 2, leaderEpoch: 1 })
-  t.match(answer.nodeEndpoints, [{ nodeId: 2, port: 9192 }])
+  t.match(response.nodeEndpoints, [{ nodeId: 2, port: 9192 }])
 })
 
 t.test('a fenced leader is reported without its address', async (t) => {
-  const { plane, ask } = await rigFor(t)
+  const { plane, request: sendRequest } = await rigFor(t)
   plane.registerOther(2, 9192)
   const topicId = plane.createTopic('elsewhere', 1, {}, 2)
   plane.replay({ type: 'FenceBrokerRecord', data: { id: 2, epoch: 5 } })
-  const answer = await ask([{ topicId }])
-  const [{ errorCode, currentLeader }] = answer.responses[0].partitions
+  const response = await sendRequest([{ topicId }])
+  const [{ errorCode, currentLeader }] = response.responses[0].partitions
   t.equal(errorCode, ErrorCode.NOT_LEADER_OR_FOLLOWER)
   t.strictSame(currentLeader, { leaderId: 2, leaderEpoch: 0 })
-  t.strictSame(answer.nodeEndpoints, [])
+  t.strictSame(response.nodeEndpoints, [])
 })
 
 t.test('a follower that is not a replica is rejected', async (t) => {
-  const { plane, ask } = await rigFor(t)
+  const { plane, request: sendRequest } = await rigFor(t)
   const topicId = plane.createTopic('pets')
   const replicaState = { replicaId: 5, replicaEpoch: 1 }
   const codes = async (more: object) => {
-    const answer = await ask([{ topicId, ...more }], { replicaState })
-    return answer.responses[0].partitions[0].errorCode
+    const response = await sendRequest([{ topicId, ...more }], { replicaState })
+    return response.responses[0].partitions[0].errorCode
   }
   t.equal(await codes({}), ErrorCode.NOT_LEADER_OR_FOLLOWER)
   t.equal(await codes({ currentLeaderEpoch: 0 }), ErrorCode.UNKNOWN_LEADER_EPOCH)
 })
 
 t.test('a client with a diverged log gets the diverging epoch (KIP-595)', async (t) => {
-  const { plane, ask } = await rigFor(t)
+  const { plane, request: sendRequest } = await rigFor(t)
   const topicId = plane.createTopic('pets')
   await plane.append('pets', batchOf('a', 'b', 'c'))
   plane.electLeader(topicId, 0, plane.nodeId)
   await plane.append('pets', batchOf('d'))
-  const diverging = await ask([{ topicId, fetchOffset: 4, lastFetchedEpoch: 0 }])
+  const diverging = await sendRequest([{ topicId, fetchOffset: 4, lastFetchedEpoch: 0 }])
   const [partition] = diverging.responses[0].partitions
   t.strictSame(partition.divergingEpoch, { epoch: 0, endOffset: 3 })
   t.equal(partition.records.length, 0)
-  const agreeing = await ask([{ topicId, fetchOffset: 3, lastFetchedEpoch: 0 }])
+  const agreeing = await sendRequest([{ topicId, fetchOffset: 3, lastFetchedEpoch: 0 }])
   t.strictSame(summary(agreeing), [[0, 0, ['d']]])
-  const later = await ask([{ topicId, fetchOffset: 3, lastFetchedEpoch: 8 }])
+  const later = await sendRequest([{ topicId, fetchOffset: 3, lastFetchedEpoch: 8 }])
   t.strictSame(summary(later), [[0, ErrorCode.OFFSET_OUT_OF_RANGE, []]])
 })
 
@@ -137,7 +137,7 @@ t.test('a fetch waits without holding records in memory', async (t) => {
   const begin = (more: object, wanted: object = {}) => {
     const heard: HandlerOutcome[] = []
     const body = bodyOf([{ topicId, ...wanted }], { maxWaitMs: 10_000, ...more })
-    void plane.ask(handler, VERSION, body, peer).then((answer) => heard.push(answer))
+    void plane.request(handler, VERSION, body, peer).then((response) => heard.push(response))
     return heard
   }
   const settle = () => new Promise((resolve) => setImmediate(resolve))
@@ -205,11 +205,11 @@ t.test('a fetch waits without holding records in memory', async (t) => {
 })
 
 t.test('a duplicate partition is read once, from the last requested offset', async (t) => {
-  const { plane, ask } = await rigFor(t)
+  const { plane, request: sendRequest } = await rigFor(t)
   const topicId = plane.createTopic('pets')
   await plane.append('pets', batchOf('cat'))
-  const answer = await ask([{ topicId }, { topicId, fetchOffset: 1 }])
-  t.strictSame(summary(answer), [[0, 0, []]])
+  const response = await sendRequest([{ topicId }, { topicId, fetchOffset: 1 }])
+  t.strictSame(summary(response), [[0, 0, []]])
 })
 
 t.test('uncached data is read off the event loop', async (t) => {
@@ -221,13 +221,13 @@ t.test('uncached data is read off the event loop', async (t) => {
     await plane.append('pets', batchOf(value), partition)
   }
   const wanted = [0, 1, 2].map((partition) => ({ topicId, partition }))
-  const ask = (more: object = {}) => plane.ask(handler, VERSION, bodyOf(wanted, more))
-  t.strictSame(summary((await ask()) as Body), [
+  const sendRequest = (more: object = {}) => plane.request(handler, VERSION, bodyOf(wanted, more))
+  t.strictSame(summary((await sendRequest()) as Body), [
     [0, 0, ['cat']],
     [1, 0, ['dog']],
     [2, 0, ['cow']],
   ])
-  t.strictSame(summary((await ask({ maxBytes: 1 })) as Body), [
+  t.strictSame(summary((await sendRequest({ maxBytes: 1 })) as Body), [
     [0, 0, ['cat']],
     [1, 0, []],
     [2, 0, []],
@@ -236,7 +236,7 @@ t.test('uncached data is read off the event loop', async (t) => {
     suffix: 'pets-1/00000000000000000000.log',
     error: new DiskError('EIO', 'the disk is broken'),
   }
-  t.strictSame(summary((await ask()) as Body), [
+  t.strictSame(summary((await sendRequest()) as Body), [
     [0, 0, ['cat']],
     [1, ErrorCode.KAFKA_STORAGE_ERROR, []],
     [2, ErrorCode.KAFKA_STORAGE_ERROR, []],
@@ -244,11 +244,11 @@ t.test('uncached data is read off the event loop', async (t) => {
 })
 
 t.test('memory for unsent records is bounded', async (t) => {
-  const { plane, ask } = await rigFor(t)
+  const { plane, request: sendRequest } = await rigFor(t)
   const topicId = plane.createTopic('pets')
   for (let i = 0; i < 4; i++) await plane.append('pets', batchOf('x'.repeat(1000)))
-  const answer = await ask([{ topicId }])
-  const [{ records }] = answer.responses[0].partitions
+  const response = await sendRequest([{ topicId }])
+  const [{ records }] = response.responses[0].partitions
   const memory = new FetchMemory(1500)
   const request = {
     topic: 'pets',
@@ -300,21 +300,21 @@ t.test('a large fetch yields to the event loop', async (t) => {
     othersHadTurn = true
   })
   const body = bodyOf(wanted.map((each) => ({ ...each, partitionMaxBytes: 2_000_000 })))
-  const asked = plane.ask(handler, VERSION, body)
+  const asked = plane.request(handler, VERSION, body)
   t.notOk(othersHadTurn)
-  const answer = (await asked) as Body
+  const response = (await asked) as Body
   t.ok(othersHadTurn)
-  t.equal(summary(answer).length, 10)
-  for (const [, , values] of summary(answer) as [number, number, string[]][]) {
+  t.equal(summary(response).length, 10)
+  for (const [, , values] of summary(response) as [number, number, string[]][]) {
     t.strictSame(values, [value])
   }
 })
 
 t.test('a fetch of many partitions yields and misses no concurrent appends', async (t) => {
-  const { plane, ask } = await rigFor(t)
+  const { plane, request: sendRequest } = await rigFor(t)
   const topicId = plane.createTopic('pets', 1000)
   const wanted = Array.from({ length: 1000 }, (_, partition) => ({ topicId, partition }))
-  const asked = ask(wanted, { maxWaitMs: 60_000 })
+  const asked = sendRequest(wanted, { maxWaitMs: 60_000 })
   const opened = (): number => [...plane.logs.logs()].length
   await new Promise(setImmediate)
   t.ok(opened() > 0 && opened() < 1000, 'not all are opened at once')

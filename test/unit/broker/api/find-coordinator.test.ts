@@ -7,7 +7,7 @@ import type {
 } from '../../../../src/controller/channel.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { AclOperation } from '../../../../src/security/authorizer.js'
-import { ask, denyingAuthorizer, servicesOf } from '../admin-fixtures.js'
+import { denyingAuthorizer, request, servicesOf } from '../admin-fixtures.js'
 
 t.test('a coordinator topic is created as the broker, not as the requesting client', async (t) => {
   const askers: ControllerRequestContext[] = []
@@ -20,7 +20,7 @@ t.test('a coordinator topic is created as the broker, not as the requesting clie
   const authorizer = denyingAuthorizer((operation) => operation === AclOperation.CREATE)
   const services = { ...servicesOf({ controller, authorizer }), groups: {}, transactions: {} }
 
-  const found = await ask(findCoordinator(services as never), 4, {
+  const found = await request(findCoordinator(services as never), 4, {
     keyType: 0,
     coordinatorKeys: ['a'],
   })
@@ -28,7 +28,7 @@ t.test('a coordinator topic is created as the broker, not as the requesting clie
   t.equal(askers.length, 1)
   t.equal(askers[0]!.clientAddress, undefined)
 
-  const { topics } = await ask(metadata(services as never), 12, {
+  const { topics } = await request(metadata(services as never), 12, {
     topics: [{ name: '__consumer_offsets' }],
     allowAutoTopicCreation: true,
   })

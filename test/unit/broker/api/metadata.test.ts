@@ -6,7 +6,6 @@ import { ZERO_UUID } from '../../../../src/protocol/codec/index.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { AclOperation, ResourceType } from '../../../../src/security/authorizer.js'
 import {
-  ask,
   type Body,
   broker,
   configOf,
@@ -14,6 +13,7 @@ import {
   peer,
   replay,
   ScriptedController,
+  request as sendRequest,
   servicesOf,
   stateOf,
   TOPIC_A,
@@ -37,7 +37,7 @@ t.test('Metadata', async (t) => {
 
   t.test('returns the leader, or the reason why none is available', async (t) => {
     const handler = metadata(servicesOf({ state: state() }))
-    const body = await ask(handler, 13, { topics: [{ name: 'a' }] })
+    const body = await sendRequest(handler, 13, { topics: [{ name: 'a' }] })
     t.match(body, {
       brokers: [{ nodeId: 1, host: 'host-1', port: 9092, rack: null }],
       clusterId: 'cluster-of-the-tests-A',
@@ -56,12 +56,16 @@ t.test('Metadata', async (t) => {
   })
 
   t.test('does not report a missing listener before version 6', async (t) => {
-    const body = await ask(metadata(servicesOf({ state: state() })), 5, { topics: [{ name: 'a' }] })
+    const body = await sendRequest(metadata(servicesOf({ state: state() })), 5, {
+      topics: [{ name: 'a' }],
+    })
     t.equal(body.topics[0].partitions[2].errorCode, ErrorCode.LEADER_NOT_AVAILABLE)
   })
 
   t.test('omits unavailable replicas in version 0', async (t) => {
-    const body = await ask(metadata(servicesOf({ state: state() })), 0, { topics: [{ name: 'a' }] })
+    const body = await sendRequest(metadata(servicesOf({ state: state() })), 0, {
+      topics: [{ name: 'a' }],
+    })
     t.match(body.topics[0].partitions[1], {
       errorCode: ErrorCode.REPLICA_NOT_AVAILABLE,
       replicaNodes: [1],
@@ -77,7 +81,7 @@ t.test('Metadata', async (t) => {
       [1, [], []],
       [13, null, ['a', 'b']],
     ] as const) {
-      const body = await ask(handler, version, { topics })
+      const body = await sendRequest(handler, version, { topics })
       t.strictSame(
         body.topics.map((it: Body) => it.name),
         expected,
@@ -89,16 +93,16 @@ t.test('Metadata', async (t) => {
     const handler = metadata(servicesOf({ state: state() }))
     const byId = (topicId: string) => ({ topicId, name: null })
     const topics = [byId(TOPIC_B), byId('dddddddddddddddddddddA'), { name: 'a' }]
-    t.strictSame(outcomes(await ask(handler, 12, { topics })), [
+    t.strictSame(outcomes(await sendRequest(handler, 12, { topics })), [
       [null, ErrorCode.UNKNOWN_TOPIC_ID],
       ['b', 0],
     ])
-    t.match(await ask(handler, 10, { topics: [byId(TOPIC_B)] }), {
+    t.match(await sendRequest(handler, 10, { topics: [byId(TOPIC_B)] }), {
       brokers: [],
       clusterId: null,
       topics: [{ name: '', topicId: TOPIC_B, errorCode: ErrorCode.INVALID_REQUEST }],
     })
-    t.match(await ask(handler, 13, { topics: [{ name: null }] }), {
+    t.match(await sendRequest(handler, 13, { topics: [{ name: null }] }), {
       topics: [{ name: '', errorCode: ErrorCode.UNKNOWN_SERVER_ERROR }],
       errorCode: ErrorCode.UNKNOWN_SERVER_ERROR,
     })
@@ -111,7 +115,7 @@ t.test('Metadata', async (t) => {
       includeTopicAuthorizedOperations: true,
       includeClusterAuthorizedOperations: true,
     }
-    const body = await ask(handler, 10, { topics: [{ name: 'a' }], ...options })
+    const body = await sendRequest(handler, 10, { topics: [{ name: 'a' }], ...options })
     t.equal(body.topics[0].topicAuthorizedOperations, 3576 - (1 << AclOperation.WRITE))
     t.equal(body.clusterAuthorizedOperations, 8096)
   })
@@ -122,11 +126,11 @@ t.test('Metadata', async (t) => {
         operation === AclOperation.DESCRIBE && type === ResourceType.TOPIC && name === 'a',
     )
     const handler = metadata(servicesOf({ state: state(), authorizer }))
-    t.strictSame(outcomes(await ask(handler, 13, { topics: null })), [['b', 0]])
-    t.match(await ask(handler, 13, { topics: [{ name: 'a' }] }), {
+    t.strictSame(outcomes(await sendRequest(handler, 13, { topics: null })), [['b', 0]])
+    t.match(await sendRequest(handler, 13, { topics: [{ name: 'a' }] }), {
       topics: [{ name: 'a', topicId: ZERO_UUID, errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED }],
     })
-    t.match(await ask(handler, 13, { topics: [{ name: null, topicId: TOPIC_A }] }), {
+    t.match(await sendRequest(handler, 13, { topics: [{ name: null, topicId: TOPIC_A }] }), {
       topics: [{ name: null, topicId: TOPIC_A, errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED }],
     })
   })
@@ -156,7 +160,7 @@ t.test('a requested topic that does not exist', async (t) => {
     ] as const) {
       const { state, controller } = creating()
       const handler = metadata(servicesOf({ state, controller, config: configOf(set) }))
-      await ask(handler, 4, { topics: [{ name: 'new' }], allowAutoTopicCreation: true })
+      await sendRequest(handler, 4, { topics: [{ name: 'new' }], allowAutoTopicCreation: true })
       t.match(controller.asked, [{ request: { topics: [{ name: 'new', ...expected }] } }])
     }
   })
@@ -165,7 +169,10 @@ t.test('a requested topic that does not exist', async (t) => {
     const { state, controller } = creating()
     const config = configOf({ 'num.partitions': '4' })
     const handler = metadata(servicesOf({ state, controller, config }))
-    const body = await ask(handler, 4, { topics: [{ name: 'new' }], allowAutoTopicCreation: true })
+    const body = await sendRequest(handler, 4, {
+      topics: [{ name: 'new' }],
+      allowAutoTopicCreation: true,
+    })
     t.match(body.topics, [{ name: 'new', errorCode: 0, partitions: [{ leaderId: 1 }] }])
     t.match(controller.asked, [
       {
@@ -180,7 +187,10 @@ t.test('a requested topic that does not exist', async (t) => {
     const { state, controller } = creating()
     const handler = metadata(servicesOf({ state, controller }))
     const topics = [{ name: 'new' }]
-    const bodies = await Promise.all([ask(handler, 13, { topics }), ask(handler, 13, { topics })])
+    const bodies = await Promise.all([
+      sendRequest(handler, 13, { topics }),
+      sendRequest(handler, 13, { topics }),
+    ])
     for (const body of bodies) t.strictSame(outcomes(body), [['new', 0]])
     t.equal(controller.asked.length, 1)
   })
@@ -190,18 +200,18 @@ t.test('a requested topic that does not exist', async (t) => {
     const services = servicesOf({ state, controller })
     services.deletedTopics.add(peer, 'new')
     const [handler, topics] = [metadata(services), [{ name: 'new' }]]
-    t.strictSame(outcomes(await ask(handler, 13, { topics })), [['new', UNKNOWN]])
+    t.strictSame(outcomes(await sendRequest(handler, 13, { topics })), [['new', UNKNOWN]])
     t.equal(controller.asked.length, 1, 'it is created all the same')
-    t.strictSame(outcomes(await ask(handler, 13, { topics })), [['new', 0]])
+    t.strictSame(outcomes(await sendRequest(handler, 13, { topics })), [['new', 0]])
   })
 
   t.test('is unknown if it cannot be created', async (t) => {
     const { state, controller } = creating()
     const handler = metadata(servicesOf({ state, controller }))
-    t.strictSame(outcomes(await ask(handler, 13, { topics: [{ name: 'refused' }] })), [
+    t.strictSame(outcomes(await sendRequest(handler, 13, { topics: [{ name: 'refused' }] })), [
       ['refused', UNKNOWN],
     ])
-    t.strictSame(outcomes(await ask(handler, 13, { topics: [{ name: 'not legal' }] })), [
+    t.strictSame(outcomes(await sendRequest(handler, 13, { topics: [{ name: 'not legal' }] })), [
       ['not legal', ErrorCode.INVALID_TOPIC_EXCEPTION],
     ])
     t.equal(controller.asked.length, 1, 'an illegal name is not asked for')
@@ -218,7 +228,7 @@ t.test('a requested topic that does not exist', async (t) => {
       [metadata(servicesOf({ state, controller, config: off })), true, UNKNOWN],
       [forbidden, true, ErrorCode.TOPIC_AUTHORIZATION_FAILED],
     ] as const) {
-      const body = await ask(handler, 13, { topics, allowAutoTopicCreation })
+      const body = await sendRequest(handler, 13, { topics, allowAutoTopicCreation })
       t.strictSame(outcomes(body), [['new', code]])
     }
     t.equal(controller.asked.length, 0)
@@ -227,7 +237,7 @@ t.test('a requested topic that does not exist', async (t) => {
   t.test('gets dedicated settings if it is internal', async (t) => {
     const { state, controller } = creating()
     const handler = metadata(servicesOf({ state, controller }))
-    const body = await ask(handler, 13, { topics: [{ name: '__consumer_offsets' }] })
+    const body = await sendRequest(handler, 13, { topics: [{ name: '__consumer_offsets' }] })
     t.match(body.topics, [{ isInternal: true, errorCode: 0 }])
     const { request } = controller.asked[0]!
     t.match(request.topics, [{ numPartitions: 50, replicationFactor: 1 }])
@@ -247,7 +257,7 @@ t.test('DescribeTopicPartitions', async (t) => {
   )
   const page = async (body: object, authorizer = denyingAuthorizer(() => false)) => {
     const handler = describeTopicPartitions(servicesOf({ state, authorizer }))
-    const { topics, nextCursor } = await ask(handler, 0, body)
+    const { topics, nextCursor } = await sendRequest(handler, 0, body)
     const indexes = topics.map(({ name, partitions }: Body) => [
       name,
       ...partitions.map(({ partitionIndex }: Body) => partitionIndex),
@@ -309,12 +319,12 @@ t.test('DescribeCluster', async (t) => {
   const state = stateOf(broker(1), broker(2, true), broker(3, false, 'OTHER'))
   const handler = describeCluster(servicesOf({ state }))
   const ids = ({ brokers }: Body) => brokers.map((it: Body) => [it.brokerId, it.isFenced])
-  const body = await ask(handler, 2, { includeClusterAuthorizedOperations: true })
+  const body = await sendRequest(handler, 2, { includeClusterAuthorizedOperations: true })
   t.match(body, { errorCode: 0, endpointType: 1, controllerId: 1 })
   t.equal(body.clusterAuthorizedOperations, 8096)
   t.strictSame(ids(body), [[1, false]])
   const all = { includeClusterAuthorizedOperations: false, includeFencedBrokers: true }
-  t.strictSame(ids(await ask(handler, 2, all)), [
+  t.strictSame(ids(await sendRequest(handler, 2, all)), [
     [1, false],
     [2, true],
   ])
@@ -323,6 +333,6 @@ t.test('DescribeCluster', async (t) => {
     [9, ErrorCode.UNSUPPORTED_ENDPOINT_TYPE],
   ]) {
     const wrong = { includeClusterAuthorizedOperations: false, endpointType }
-    t.match(await ask(handler, 1, wrong), { errorCode, brokers: [], clusterId: '' })
+    t.match(await sendRequest(handler, 1, wrong), { errorCode, brokers: [], clusterId: '' })
   }
 })

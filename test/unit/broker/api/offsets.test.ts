@@ -21,12 +21,12 @@ async function offsetsOf(plane: DataPlane, version = 11) {
   return async (timestamp: bigint, more: object = {}, request: object = {}): Promise<unknown> => {
     const partitions = [{ partitionIndex: 0, timestamp, ...more }]
     const topics = [{ name: 'pets', partitions }]
-    const answer = (await plane.ask(handler, version, {
+    const response = (await plane.request(handler, version, {
       replicaId: -1,
       topics,
       ...request,
     })) as Body
-    const [found] = answer.topics[0].partitions
+    const [found] = response.topics[0].partitions
     if (found.errorCode !== 0) return found.errorCode
     return [found.timestamp, found.offset, found.leaderEpoch]
   }
@@ -93,7 +93,7 @@ t.test('an open transaction hides later offsets from read_committed', async (t) 
   t.strictSame(await find(LATEST), [-1n, 3, 0])
   t.strictSame(await find(LATEST, {}, { isolationLevel: 1 }), [-1n, 1, 0])
   const read = (isolationLevel: number) =>
-    plane.ask(fetch(plane), 12, {
+    plane.request(fetch(plane), 12, {
       maxWaitMs: 0,
       minBytes: 1,
       isolationLevel,
@@ -130,8 +130,8 @@ t.test('epoch end offsets are returned', async (t) => {
   const endOf = async (leaderEpoch: number, more: object = {}) => {
     const partitions = [{ partition: 0, leaderEpoch, ...more }]
     const topics = [{ topic: 'pets', partitions }]
-    const answer = (await plane.ask(handler, 4, { replicaId: -1, topics })) as Body
-    const [end] = answer.topics[0].partitions
+    const response = (await plane.request(handler, 4, { replicaId: -1, topics })) as Body
+    const [end] = response.topics[0].partitions
     return end.errorCode === 0 ? [end.leaderEpoch, end.endOffset] : end.errorCode
   }
   t.strictSame(await endOf(0), [0, 2])
@@ -150,8 +150,8 @@ t.test('records before an offset are deleted', async (t) => {
   const handler = deleteRecords(plane)
   const deleteUpTo = async (offset: number, name = 'pets') => {
     const topics = [{ name, partitions: [{ partitionIndex: 0, offset }] }]
-    const answer = (await plane.ask(handler, 2, { topics, timeoutMs: 1000 })) as Body
-    const [{ lowWatermark, errorCode }] = answer.topics[0].partitions
+    const response = (await plane.request(handler, 2, { topics, timeoutMs: 1000 })) as Body
+    const [{ lowWatermark, errorCode }] = response.topics[0].partitions
     return errorCode === 0 ? lowWatermark : [errorCode]
   }
   t.equal(await deleteUpTo(2), 2)
@@ -174,9 +174,9 @@ t.test('log directories are described, with partitions that have no files yet', 
   await plane.append('pets', batch, 1)
   const handler = describeLogDirs(plane)
   const describe = async (topics: object[] | null) => {
-    const answer = (await plane.ask(handler, 5, { topics })) as Body
-    t.equal(answer.results.length, 1)
-    return answer.results[0]
+    const response = (await plane.request(handler, 5, { topics })) as Body
+    t.equal(response.results.length, 1)
+    return response.results[0]
   }
   const all = await describe(null)
   t.equal(all.logDir, '/data')
@@ -202,12 +202,12 @@ t.test('an offset lookup for many partitions yields to the event loop', async (t
   })
   const opened = (): number => [...plane.logs.logs()].length
   const body = { replicaId: -1, topics: [{ name: 'pets', partitions }] }
-  const asked = plane.ask(listOffsets(plane), 11, body)
+  const asked = plane.request(listOffsets(plane), 11, body)
   await new Promise(setImmediate)
   t.ok(opened() > 1 && opened() < 1000)
-  const answer = (await asked) as Body
+  const response = (await asked) as Body
   t.strictSame(
-    answer.topics[0].partitions.map(({ offset }: Body) => offset),
+    response.topics[0].partitions.map(({ offset }: Body) => offset),
     [...Array(999).fill(0), 2],
   )
 })
@@ -225,7 +225,7 @@ t.test('other requests also open many partitions incrementally', async (t) => {
     const plane = await DataPlane.start(t)
     plane.createTopic('pets', 1000)
     await plane.append('pets', batchOf(['a', 'b']), 999)
-    const asked = plane.ask(api(plane), version, { topics: [topic], timeoutMs: 1000 })
+    const asked = plane.request(api(plane), version, { topics: [topic], timeoutMs: 1000 })
     await new Promise(setImmediate)
     t.ok([...plane.logs.logs()].length < 1000, api.name)
     const { partitions } = ((await asked) as Body).topics[0]

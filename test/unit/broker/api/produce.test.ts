@@ -23,7 +23,7 @@ async function rigFor(t: Teardown) {
     more: object = {},
     index = 0,
   ): Promise<HandlerOutcome> =>
-    plane.ask(handler, VERSION, {
+    plane.request(handler, VERSION, {
       acks: -1,
       timeoutMs: 1000,
       topicData: [{ name, partitionData: [{ index, records }] }],
@@ -63,7 +63,7 @@ t.test('batches are appended in arrival order', async (t) => {
     ['a', 'b', 'c'].map((value) => send('pets', batchOf([value, `${value}2`]))),
   )
   t.strictSame(
-    answers.map((answer) => partitionOf(answer).baseOffset),
+    answers.map((response) => partitionOf(response).baseOffset),
     [0, 2, 4],
   )
   const { log } = plane.replicas.partition('pets', 0)
@@ -90,11 +90,11 @@ t.test('a batch that is slow to validate keeps its position', async (t) => {
         name,
         partitionData: [{ index: 0, records: idempotent(sequence, value) }],
       }))
-      return plane.ask(handler, VERSION, { acks: -1, timeoutMs: 1000, topicData }, peer)
+      return plane.request(handler, VERSION, { acks: -1, timeoutMs: 1000, topicData }, peer)
     }),
   )
   t.strictSame(
-    answers.map((answer) => partitionOf(answer).baseOffset),
+    answers.map((response) => partitionOf(response).baseOffset),
     [0, 1, 2, 3],
   )
   const { log } = plane.replicas.partition('pets', 0)
@@ -109,8 +109,8 @@ t.test('a batch may decompress to much more than its size', async (t) => {
   plane.createTopic('pets', 1, { 'max.message.bytes': '10000000' })
   const value = 'x'.repeat(65 * MEGABYTE)
   for (const compression of [CompressionType.GZIP, CompressionType.ZSTD]) {
-    const answer = partitionOf(await send('pets', batchOf(['a', value, 'b'], { compression })))
-    t.equal(answer.errorCode, ErrorCode.NONE)
+    const response = partitionOf(await send('pets', batchOf(['a', value, 'b'], { compression })))
+    t.equal(response.errorCode, ErrorCode.NONE)
   }
   t.equal(plane.replicas.partition('pets', 0).log.logEndOffset, 6)
   const bomb = partitionOf(await send('pets', zstdBomb(3000)))
@@ -123,7 +123,7 @@ t.test('each partition gets its own result', async (t) => {
   plane.createTopic('pets')
   plane.createTopic('elsewhere', 1, {}, 2)
   plane.registerOther(2, 9192)
-  const answer = (await plane.ask(handler, VERSION, {
+  const response = (await plane.request(handler, VERSION, {
     acks: 1,
     timeoutMs: 1000,
     topicData: [
@@ -139,7 +139,7 @@ t.test('each partition gets its own result', async (t) => {
     ],
   })) as Body
   t.strictSame(
-    answer.responses.map(({ partitionResponses }: Body) =>
+    response.responses.map(({ partitionResponses }: Body) =>
       partitionResponses.map(({ errorCode }: Body) => errorCode),
     ),
     [
@@ -148,8 +148,11 @@ t.test('each partition gets its own result', async (t) => {
       [0, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
     ],
   )
-  t.match(answer.responses[1].partitionResponses[0].currentLeader, { leaderId: 2, leaderEpoch: 0 })
-  t.match(answer.nodeEndpoints, [{ nodeId: 2, port: 9192 }])
+  t.match(response.responses[1].partitionResponses[0].currentLeader, {
+    leaderId: 2,
+    leaderEpoch: 0,
+  })
+  t.match(response.nodeEndpoints, [{ nodeId: 2, port: 9192 }])
 })
 
 t.test('acks determines the response', async (t) => {
@@ -183,7 +186,7 @@ t.test('a duplicate idempotent batch gets the original response', async (t) => {
     [from(0), from(2), from(0)].map((batch) => send('pets', batch)),
   )
   t.strictSame(
-    [first, second, again].map((answer) => partitionOf(answer!).baseOffset),
+    [first, second, again].map((response) => partitionOf(response!).baseOffset),
     [0, 2, 0],
   )
   t.equal(await codeOf('pets', from(9)), ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)
@@ -194,8 +197,8 @@ t.test('LogAppendTime stamps records with the append time', async (t) => {
   const { plane, send } = await rigFor(t)
   plane.createTopic('pets', 1, { 'message.timestamp.type': 'LogAppendTime' })
   plane.clock.advance(500)
-  const answer = partitionOf(await send('pets', batchOf(['a'], { timestamp: 1 })))
-  t.equal(answer.logAppendTimeMs, START_MS + 500)
+  const response = partitionOf(await send('pets', batchOf(['a'], { timestamp: 1 })))
+  t.equal(response.logAppendTimeMs, START_MS + 500)
 })
 
 t.test('the old id of a recreated topic is unknown', async (t) => {
@@ -203,19 +206,19 @@ t.test('the old id of a recreated topic is unknown', async (t) => {
   const old = plane.createTopic('pets')
   plane.deleteTopic(old)
   plane.createTopic('pets')
-  const answer = await plane.ask(handler, 13, {
+  const response = await plane.request(handler, 13, {
     acks: -1,
     timeoutMs: 1000,
     topicData: [{ topicId: old, partitionData: [{ index: 0, records: batchOf(['a']) }] }],
   })
-  t.equal(partitionOf(answer).errorCode, ErrorCode.UNKNOWN_TOPIC_ID)
+  t.equal(partitionOf(response).errorCode, ErrorCode.UNKNOWN_TOPIC_ID)
 })
 
 /** One connection to a topic of so many partitions. `send` gives what `pick` takes of each one's answer. */
 async function producerOfMany<T>(
   t: Parameters<typeof rigFor>[0],
   partitions: number,
-  pick: (answer: Body) => T,
+  pick: (response: Body) => T,
 ) {
   const { plane, handler } = await rigFor(t)
   plane.createTopic('pets', partitions)
@@ -223,7 +226,7 @@ async function producerOfMany<T>(
   const send = async (indexes: number[]): Promise<T[]> => {
     const partitionData = indexes.map((index) => ({ index, records: batchOf(['a']) }))
     const body = { acks: -1, timeoutMs: 1000, topicData: [{ name: 'pets', partitionData }] }
-    const { responses } = (await plane.ask(handler, VERSION, body, peer)) as Body
+    const { responses } = (await plane.request(handler, VERSION, body, peer)) as Body
     return responses[0].partitionResponses.map(pick)
   }
   return { plane, send }

@@ -1,11 +1,11 @@
 import t from 'tap'
 import { describeConfigs } from '../../../../src/broker/api/describe-configs.js'
 import {
-  ask,
   type Body,
   broker,
   configOf,
   denyingAuthorizer,
+  request,
   ScriptedController,
   servicesOf,
   setting,
@@ -28,7 +28,7 @@ function describing(state: State): (resource: object, more?: object) => Promise<
   })
   return async (resource, more) => {
     const resources = [{ resourceType: BROKER, ...resource }]
-    const { results } = await ask(describeConfigs(services), 4, { resources, ...more })
+    const { results } = await request(describeConfigs(services), 4, { resources, ...more })
     return results[0].configs
   }
 }

@@ -9,10 +9,10 @@ t.test('a request for very many users does not block other clients', async (t) =
   const services = { metadata: new MetadataState('cluster'), authorizer: allowEverything }
   // A quadratic search for duplicates would not finish before the test times out.
   const names = Array.from({ length: 300_000 }, (_, index) => ({ name: `user-${index}` }))
-  const answer = await describeUserScramCredentials(services).handle({} as RequestContext, {
+  const response = await describeUserScramCredentials(services).handle({} as RequestContext, {
     users: [...names, names[0]],
   })
-  const { results } = answer as DescribeUserScramCredentialsResponse
+  const { results } = response as DescribeUserScramCredentialsResponse
   t.equal(results.length, names.length)
   const twice = results.filter(({ errorMessage }) => errorMessage?.includes('twice'))
   t.strictSame(

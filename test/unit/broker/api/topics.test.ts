@@ -6,13 +6,13 @@ import { ZERO_UUID } from '../../../../src/protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.js'
 import { AclOperation, ResourceType } from '../../../../src/security/authorizer.js'
 import {
-  ask,
   type Body,
   broker,
   configOf,
   denyingAuthorizer,
   peer,
   ScriptedController,
+  request as sendRequest,
   servicesOf,
   stateOf,
   TOPIC_A,
@@ -55,7 +55,7 @@ const creator = () =>
 t.test('CreateTopics', async (t) => {
   t.test('forwards valid requests to the controller', async (t) => {
     const controller = creator()
-    const body = await ask(createTopics(servicesOf({ controller })), 7, creation(['a']))
+    const body = await sendRequest(createTopics(servicesOf({ controller })), 7, creation(['a']))
     t.match(body.topics, [
       { name: 'a', topicId: TOPIC_A, errorCode: 0, numPartitions: 2, configs: [{ value: '1' }] },
     ])
@@ -65,7 +65,7 @@ t.test('CreateTopics', async (t) => {
   t.test('rejects duplicate names and the metadata topic', async (t) => {
     const controller = creator()
     const request = creation(['twice', 'a', '__cluster_metadata', 'twice'])
-    const body = await ask(createTopics(servicesOf({ controller })), 7, request)
+    const body = await sendRequest(createTopics(servicesOf({ controller })), 7, request)
     t.match(byName(body.topics), [
       {
         name: '__cluster_metadata',
@@ -80,7 +80,7 @@ t.test('CreateTopics', async (t) => {
 
   t.test('requires CREATE on the topic or the cluster', async (t) => {
     const creates = (isForbidden: Parameters<typeof denyingAuthorizer>[0]) =>
-      ask(
+      sendRequest(
         createTopics(
           servicesOf({ controller: creator(), authorizer: denyingAuthorizer(isForbidden) }),
         ),
@@ -98,7 +98,7 @@ t.test('CreateTopics', async (t) => {
   t.test('hides configs from unauthorized clients', async (t) => {
     const authorizer = denyingAuthorizer((operation) => operation === DESCRIBE_CONFIGS)
     const services = servicesOf({ controller: creator(), authorizer })
-    t.match((await ask(createTopics(services), 7, creation(['a']))).topics, [
+    t.match((await sendRequest(createTopics(services), 7, creation(['a']))).topics, [
       {
         errorCode: 0,
         topicConfigErrorCode: TOPIC_AUTHORIZATION_FAILED,
@@ -119,14 +119,14 @@ t.test('a request for the controller', async (t) => {
       return ScriptedController.prototype.request.apply(controller, given) as never
     }
     const services = servicesOf({ controller: { request } })
-    const { topics } = await ask(createTopics(services), 7, creation(['a']))
+    const { topics } = await sendRequest(createTopics(services), 7, creation(['a']))
     t.match(topics, [{ errorCode: 0 }])
   })
 
   t.test('times out if no controller becomes active', async (t) => {
     const request = () => Promise.reject(new KafkaError(ErrorCode.NOT_CONTROLLER))
     const services = servicesOf({ controller: { request } })
-    const { topics } = await ask(createTopics(services), 7, creation(['a'], 500))
+    const { topics } = await sendRequest(createTopics(services), 7, creation(['a'], 500))
     t.match(topics, [{ errorCode: REQUEST_TIMED_OUT, errorMessage: null }])
     t.equal(services.clocks.pacing.now(), 500)
   })
@@ -137,7 +137,7 @@ t.test('a request for the controller', async (t) => {
       return Promise.reject(new KafkaError(ErrorCode.NOT_CONTROLLER))
     }
     const services = servicesOf({ controller: { request } })
-    await ask(createTopics(services), 7, creation(['a'], 500))
+    await sendRequest(createTopics(services), 7, creation(['a'], 500))
     t.ok(services.clocks.pacing.now() < 500)
     t.equal(peer.endListeners.size, 0)
   })
@@ -146,7 +146,7 @@ t.test('a request for the controller', async (t) => {
     const controller = creator()
     for (const timeoutMs of [0, -1]) {
       const services = servicesOf({ controller })
-      const { topics } = await ask(createTopics(services), 7, creation(['a'], timeoutMs))
+      const { topics } = await sendRequest(createTopics(services), 7, creation(['a'], timeoutMs))
       t.match(topics, [{ errorCode: REQUEST_TIMED_OUT }])
     }
     t.equal(controller.asked.length, 0)
@@ -155,7 +155,7 @@ t.test('a request for the controller', async (t) => {
   t.test("fails with the controller's error", async (t) => {
     const request = () => Promise.reject(new Error('broken'))
     const services = servicesOf({ controller: { request } })
-    const { topics } = await ask(createTopics(services), 7, creation(['a']))
+    const { topics } = await sendRequest(createTopics(services), 7, creation(['a']))
     t.match(topics, [{ name: 'a', errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: null }])
   })
 })
@@ -167,7 +167,11 @@ t.test('CreatePartitions', async (t) => {
   const authorizer = denyingAuthorizer((operation, _, name) => operation === ALTER && name === 'b')
   const topics = ['a', 'b', 'c', 'c'].map((name) => ({ name, count: 3, assignments: null }))
   const request = { topics, timeoutMs: 1000, validateOnly: true }
-  const body = await ask(createPartitions(servicesOf({ controller, authorizer })), 3, request)
+  const body = await sendRequest(
+    createPartitions(servicesOf({ controller, authorizer })),
+    3,
+    request,
+  )
   t.match(byName(body.results), [
     { name: 'a', errorCode: 0 },
     { name: 'b', errorCode: TOPIC_AUTHORIZATION_FAILED },
@@ -190,7 +194,7 @@ t.test('DeleteTopics', async (t) => {
     const controller = deleter()
     const handler = deleteTopics(servicesOf({ state, controller, authorizer }))
     const request = { topics, timeoutMs: 1000 }
-    const { responses } = await ask(handler, 6, request)
+    const { responses } = await sendRequest(handler, 6, request)
     return { responses, asked: controller.asked.flatMap(({ request }) => request.topics) }
   }
   const named = (name: string) => ({ name, topicId: ZERO_UUID })
@@ -207,7 +211,10 @@ t.test('DeleteTopics', async (t) => {
 
   t.test('remembers which topics a client has deleted', async (t) => {
     const services = servicesOf({ state, controller: deleter() })
-    await ask(deleteTopics(services), 6, { topics: [named('a'), named('no')], timeoutMs: 1000 })
+    await sendRequest(deleteTopics(services), 6, {
+      topics: [named('a'), named('no')],
+      timeoutMs: 1000,
+    })
     const { deletedTopics } = services
     t.notOk(deletedTopics.take(peer, 'no'))
     t.notOk(deletedTopics.take({ ...peer }, 'a'), 'nobody else')
@@ -221,7 +228,10 @@ t.test('DeleteTopics', async (t) => {
   t.test('accepts and forwards only names before version 6', async (t) => {
     const controller = deleter()
     const handler = deleteTopics(servicesOf({ state, controller }))
-    const { responses } = await ask(handler, 5, { topicNames: ['a', 'no'], timeoutMs: 1000 })
+    const { responses } = await sendRequest(handler, 5, {
+      topicNames: ['a', 'no'],
+      timeoutMs: 1000,
+    })
     t.match(byName(responses), [
       { name: 'a', errorCode: 0, errorMessage: null },
       { name: 'no', errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION },
@@ -273,7 +283,10 @@ t.test('DeleteTopics', async (t) => {
       [2, INVALID_REQUEST],
       [3, ErrorCode.TOPIC_DELETION_DISABLED],
     ] as const) {
-      const { responses } = await ask(handler, version, { topicNames: ['a'], timeoutMs: 1000 })
+      const { responses } = await sendRequest(handler, version, {
+        topicNames: ['a'],
+        timeoutMs: 1000,
+      })
       t.match(responses, [{ name: 'a', errorCode }])
     }
   })

@@ -29,7 +29,7 @@ async function rigFor(t: Teardown, properties: Record<string, string> = {}) {
     const partitionData = records.map((batch, index) => ({ index, records: batch }))
     const body = { transactionalId: 'txn', acks: -1, timeoutMs: 1000, ...more }
     const topicData = [{ name, partitionData }]
-    return (await plane.ask(handler, version, { ...body, topicData }, peer)) as Body
+    return (await plane.request(handler, version, { ...body, topicData }, peer)) as Body
   }
   const sendOne = async (batch: Buffer, version = ADDS_PARTITION, more: object = {}) =>
     partitionsOf(await send([batch], version, more))[0]!
@@ -48,8 +48,8 @@ async function rigFor(t: Teardown, properties: Record<string, string> = {}) {
   return { plane, send, sendOne, end, log: plane.replicas.partition('pets', 0).log }
 }
 
-function partitionsOf(answer: Body): Body[] {
-  return answer.responses[0].partitionResponses
+function partitionsOf(response: Body): Body[] {
+  return response.responses[0].partitionResponses
 }
 
 function txnBatch(baseSequence: number, more: BatchOptions = {}): Buffer {
@@ -111,9 +111,9 @@ t.test('coordinator errors are mapped for each Produce version', async (t) => {
   for (const [code, codes] of expected) {
     plane.transactions.errorCode = code
     for (const [i, version] of [VERIFIES, KNOWS_ABORTABLE, ADDS_PARTITION].entries()) {
-      const answer = await sendOne(txnBatch(0), version)
-      t.equal(answer.errorCode, codes[i], `${code} in version ${version}`)
-      t.equal(answer.logStartOffset, -1)
+      const response = await sendOne(txnBatch(0), version)
+      t.equal(response.errorCode, codes[i], `${code} in version ${version}`)
+      t.equal(response.logStartOffset, -1)
     }
   }
   t.equal(log.nextOffset, 0)
@@ -126,23 +126,23 @@ t.test('verification fails when the transaction state topic does not exist', asy
   plane.createTopic('pets')
   const body = { transactionalId: 'txn', acks: 1, timeoutMs: 1000 }
   const partitionData = [{ index: 0, records: txnBatch(0) }]
-  const answer = (await plane.ask(produce(plane), ADDS_PARTITION, {
+  const response = (await plane.request(produce(plane), ADDS_PARTITION, {
     ...body,
     topicData: [{ name: 'pets', partitionData }],
   })) as Body
-  t.match(partitionsOf(answer), [{ errorCode: ErrorCode.NOT_ENOUGH_REPLICAS }])
+  t.match(partitionsOf(response), [{ errorCode: ErrorCode.NOT_ENOUGH_REPLICAS }])
 })
 
 t.test('a transaction waits briefly for the markers of the previous one', async (t) => {
   const { plane, sendOne } = await rigFor(t)
   plane.transactions.errorCode = ErrorCode.CONCURRENT_TRANSACTIONS
-  const answer = sendOne(txnBatch(0))
+  const response = sendOne(txnBatch(0))
   await settle()
   plane.clock.advance(20)
   await settle()
   plane.transactions.errorCode = ErrorCode.NONE
   plane.clock.advance(20)
-  t.match(await answer, { errorCode: ErrorCode.NONE })
+  t.match(await response, { errorCode: ErrorCode.NONE })
   t.equal(plane.transactions.asked.length, 3)
   t.equal(plane.transactions.waiting.size, 0)
 })
@@ -150,11 +150,11 @@ t.test('a transaction waits briefly for the markers of the previous one', async 
 t.test('a transaction proceeds as soon as the previous one has ended', async (t) => {
   const { plane, sendOne } = await rigFor(t)
   plane.transactions.errorCode = ErrorCode.CONCURRENT_TRANSACTIONS
-  const answer = sendOne(txnBatch(0))
+  const response = sendOne(txnBatch(0))
   await settle()
   plane.transactions.errorCode = ErrorCode.NONE
   for (const ended of plane.transactions.waiting) ended()
-  t.match(await answer, { errorCode: ErrorCode.NONE })
+  t.match(await response, { errorCode: ErrorCode.NONE })
   t.equal(plane.transactions.asked.length, 2)
 })
 
@@ -164,11 +164,11 @@ t.test('a connection keeps its order while one of its batches is verified', asyn
   plane.transactions.hold = new Promise((resolve) => {
     release = resolve
   })
-  const answers = [sendOne(txnBatch(0)), sendOne(txnBatch(1)), sendOne(batchOf(['plain']))]
+  const responses = [sendOne(txnBatch(0)), sendOne(txnBatch(1)), sendOne(batchOf(['plain']))]
   await settle()
   t.equal(log.nextOffset, 0)
   release()
-  t.match(await Promise.all(answers), [{ baseOffset: 0 }, { baseOffset: 1 }, { baseOffset: 2 }])
+  t.match(await Promise.all(responses), [{ baseOffset: 0 }, { baseOffset: 1 }, { baseOffset: 2 }])
   t.equal(plane.transactions.asked.length, 1)
 })
 
@@ -178,11 +178,11 @@ t.test('a verification from before a marker admits no batch after it', async (t)
   plane.transactions.hold = new Promise((resolve) => {
     release = resolve
   })
-  const answer = sendOne(txnBatch(0), KNOWS_ABORTABLE)
+  const response = sendOne(txnBatch(0), KNOWS_ABORTABLE)
   await settle()
   await end(0, 'ABORT')
   release()
-  t.match(await answer, { errorCode: ErrorCode.INVALID_TXN_STATE })
+  t.match(await response, { errorCode: ErrorCode.INVALID_TXN_STATE })
 })
 
 t.test('transactional epochs and sequences are validated', async (t) => {
@@ -224,7 +224,7 @@ t.test('a read_committed fetch waits for transactions to end', async (t) => {
   const read = (minBytes: number) => {
     const partition = { partition: 0, fetchOffset: 0, partitionMaxBytes: 9999 }
     return new Asked(
-      plane.ask(fetch(plane), 12, {
+      plane.request(fetch(plane), 12, {
         maxWaitMs: 1000,
         minBytes,
         isolationLevel: 1,

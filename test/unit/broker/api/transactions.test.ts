@@ -68,19 +68,19 @@ class Broker {
     this.topicId = this.plane.createTopic(TRANSACTION_STATE_TOPIC, partitions)
   }
 
-  ask(
-    handler: (services: Services) => Parameters<DataPlane['ask']>[0],
+  request(
+    handler: (services: Services) => Parameters<DataPlane['request']>[0],
     version: number,
     body: object,
   ): Promise<Body> {
     const { transactions, groups, authorizer } = this
     const { metadata } = this.plane
     const made = handler({ transactions, groups, authorizer, metadata })
-    return this.plane.ask(made, version, body) as Promise<Body>
+    return this.plane.request(made, version, body) as Promise<Body>
   }
 
   async init(version = 5): Promise<Body> {
-    return await this.ask(initProducerId, version, {
+    return await this.request(initProducerId, version, {
       transactionalId: ID,
       transactionTimeoutMs: 60_000,
     })
@@ -99,11 +99,11 @@ class Broker {
             v3AndBelowProducerEpoch: 0,
             v3AndBelowTopics: named,
           }
-    const answer = await this.ask(addPartitionsToTxn, version, body)
+    const response = await this.request(addPartitionsToTxn, version, body)
     const results: Body[] =
       version >= 4
-        ? answer.resultsByTransaction.flatMap(({ topicResults }: Body) => topicResults)
-        : answer.resultsByTopicV3AndBelow
+        ? response.resultsByTransaction.flatMap(({ topicResults }: Body) => topicResults)
+        : response.resultsByTopicV3AndBelow
     return Object.fromEntries(
       results.flatMap(({ name, resultsByPartition }) =>
         resultsByPartition.map(({ partitionIndex, partitionErrorCode }: Body) => [
@@ -162,7 +162,7 @@ t.test('markers carry the epoch of the coordinator', async (t) => {
   broker.plane.electLeader(broker.topicId, partition, NODE_ID)
   await settle()
   const producer = { transactionalId: ID, producerId: 1000, producerEpoch: 0, committed: true }
-  t.match(await broker.ask(endTxn, 4, producer), { errorCode: NONE })
+  t.match(await broker.request(endTxn, 4, producer), { errorCode: NONE })
   t.match(broker.markers.sent, [{ coordinatorEpoch: 2, transactionResult: true }])
 })
 
@@ -201,15 +201,15 @@ t.test('transaction requests require authorization', async (t) => {
   const refused = TRANSACTIONAL_ID_AUTHORIZATION_FAILED
   t.equal((await broker.init()).errorCode, refused)
   t.strictSame(await broker.add(3, { events: [0] }), { 'events-0': refused })
-  t.equal((await broker.ask(addOffsetsToTxn, 4, ofGroup)).errorCode, refused)
-  t.equal((await broker.ask(endTxn, 5, { ...producer, committed: true })).errorCode, refused)
-  const hidden = await broker.ask(describeTransactions, 0, { transactionalIds: [ID] })
+  t.equal((await broker.request(addOffsetsToTxn, 4, ofGroup)).errorCode, refused)
+  t.equal((await broker.request(endTxn, 5, { ...producer, committed: true })).errorCode, refused)
+  const hidden = await broker.request(describeTransactions, 0, { transactionalIds: [ID] })
   t.equal(hidden.transactionStates[0].errorCode, refused)
   const filter = { stateFilters: [], producerIdFilters: [] }
-  t.strictSame((await broker.ask(listTransactions, 2, filter)).transactionStates, [])
+  t.strictSame((await broker.request(listTransactions, 2, filter)).transactionStates, [])
 
   broker.authorizer = denyingAuthorizer((_, type) => type === ResourceType.GROUP)
-  t.equal((await broker.ask(addOffsetsToTxn, 4, ofGroup)).errorCode, GROUP_AUTHORIZATION_FAILED)
+  t.equal((await broker.request(addOffsetsToTxn, 4, ofGroup)).errorCode, GROUP_AUTHORIZATION_FAILED)
 
   broker.authorizer = denyingAuthorizer((_, type, name) => {
     return type === ResourceType.TOPIC && name === 'secrets'
@@ -218,7 +218,7 @@ t.test('transaction requests require authorization', async (t) => {
     'events-0': OPERATION_NOT_ATTEMPTED,
     'secrets-0': TOPIC_AUTHORIZATION_FAILED,
   })
-  const described = await broker.ask(describeTransactions, 0, { transactionalIds: [ID] })
+  const described = await broker.request(describeTransactions, 0, { transactionalIds: [ID] })
   t.strictSame(
     described.transactionStates[0].topics.map(({ topic }: Body) => topic),
     ['events'],
@@ -226,14 +226,14 @@ t.test('transaction requests require authorization', async (t) => {
 
   broker.authorizer = denyingAuthorizer((operation) => operation === AclOperation.CLUSTER_ACTION)
   const transactions = [{ ...producer, topics: [{ name: 'events', partitions: [0] }] }]
-  const fromClient = await broker.ask(addPartitionsToTxn, 4, { transactions })
+  const fromClient = await broker.request(addPartitionsToTxn, 4, { transactions })
   t.equal(fromClient.errorCode, CLUSTER_AUTHORIZATION_FAILED)
   t.strictSame(await broker.add(3, { events: [0] }), { 'events-0': NONE })
 
   broker.authorizer = denyingAuthorizer((operation) => operation === AclOperation.TWO_PHASE_COMMIT)
   const twoPhase = { transactionalId: ID, transactionTimeoutMs: 60_000, enable2Pc: true }
-  t.equal((await broker.ask(initProducerId, 6, twoPhase)).errorCode, refused)
+  t.equal((await broker.request(initProducerId, 6, twoPhase)).errorCode, refused)
 
   broker.authorizer = allowed
-  t.equal((await broker.ask(addOffsetsToTxn, 4, ofGroup)).errorCode, NONE)
+  t.equal((await broker.request(addOffsetsToTxn, 4, ofGroup)).errorCode, NONE)
 })

@@ -21,16 +21,16 @@ import {
 import { ManualClock } from '../../../support/storage/storage-fixture.js'
 
 t.test('incremental requests and responses contain only changes (KIP-227)', async (t) => {
-  const { plane, ask } = await rigFor(t)
+  const { plane, request: sendRequest } = await rigFor(t)
   const topicId = plane.createTopic('pets', 3)
   await plane.append('pets', batchOf('cat'))
   const all = [0, 1, 2].map((partition) => ({ topicId, partition }))
-  const { sessionId, responses } = await ask(all, { sessionEpoch: 0 })
+  const { sessionId, responses } = await sendRequest(all, { sessionEpoch: 0 })
   t.ok(sessionId > 0)
   t.equal(responses[0].partitions.length, 3)
   const go = async (sessionEpoch: number, wanted: readonly Wanted[] = [], more: object = {}) => {
-    const answer = await ask(wanted, { sessionId, sessionEpoch, ...more })
-    return answer.errorCode === 0 ? summary(answer) : answer.errorCode
+    const response = await sendRequest(wanted, { sessionId, sessionEpoch, ...more })
+    return response.errorCode === 0 ? summary(response) : response.errorCode
   }
   t.strictSame(await go(1), [[0, 0, ['cat']]], 'what was not taken comes again')
   t.strictSame(await go(2, [{ topicId, fetchOffset: 1 }]), [])
@@ -49,22 +49,22 @@ t.test('incremental requests and responses contain only changes (KIP-227)', asyn
   )
   const forgottenTopicsData = [{ topicId, partitions: [1, 2] }]
   t.strictSame(await go(5, [], { forgottenTopicsData }), [])
-  t.equal((await ask([], { sessionId: 99, sessionEpoch: 1 })).errorCode, 70)
+  t.equal((await sendRequest([], { sessionId: 99, sessionEpoch: 1 })).errorCode, 70)
   const other = fetch({ ...plane, fetchSessions: newFetchSessions(plane) })
-  const named = await plane.ask(other, 12, { ...bodyOf([]), sessionId, sessionEpoch: 6 })
+  const named = await plane.request(other, 12, { ...bodyOf([]), sessionId, sessionEpoch: 6 })
   t.equal((named as Body).errorCode, ErrorCode.FETCH_SESSION_ID_NOT_FOUND, 'of another cache')
   t.equal(
-    (await ask([], { sessionId, sessionEpoch: 6 }, 12)).errorCode,
+    (await sendRequest([], { sessionId, sessionEpoch: 6 }, 12)).errorCode,
     ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR,
   )
-  t.equal((await ask([], { sessionId, sessionEpoch: -1 })).errorCode, 0, 'closes it')
+  t.equal((await sendRequest([], { sessionId, sessionEpoch: -1 })).errorCode, 0, 'closes it')
   t.equal(await go(6), ErrorCode.FETCH_SESSION_ID_NOT_FOUND)
 })
 
 t.test('a throttled client gets an empty response and misses no records', async (t) => {
-  const { plane, handler, ask } = await rigFor(t)
+  const { plane, handler, request: sendRequest } = await rigFor(t)
   const topicId = plane.createTopic('pets')
-  const { sessionId } = await ask([{ topicId }], { sessionEpoch: 0 })
+  const { sessionId } = await sendRequest([{ topicId }], { sessionEpoch: 0 })
   await plane.append('pets', batchOf('cat'))
   const sizes: number[] = []
   const fetchQuota = { maxBytes: 1000, allows: (bytes: number) => sizes.push(bytes) > 1 }
@@ -73,23 +73,23 @@ t.test('a throttled client gets an empty response and misses no records', async 
     handle: (context, request) => handler.handle(Object.assign(context, { fetchQuota }), request),
   }
   const body = (sessionEpoch: number) => ({ ...bodyOf([]), sessionId, sessionEpoch })
-  const refused = (await plane.ask(limited, VERSION, body(1))) as Body
+  const refused = (await plane.request(limited, VERSION, body(1))) as Body
   t.match(refused, { errorCode: 0, sessionId, responses: [] })
-  t.strictSame(summary((await plane.ask(limited, VERSION, body(2))) as Body), [[0, 0, ['cat']]])
+  t.strictSame(summary((await plane.request(limited, VERSION, body(2))) as Body), [[0, 0, ['cat']]])
   t.equal(sizes[0], sizes[1])
   t.ok(sizes[0]! > batchOf('cat').length)
 })
 
 t.test('a session keeps reporting an error for a deleted topic', async (t) => {
-  const { plane, ask } = await rigFor(t)
+  const { plane, request: sendRequest } = await rigFor(t)
   const topicId = plane.createTopic('pets')
-  const { sessionId } = await ask([{ topicId }], { sessionEpoch: 0 })
+  const { sessionId } = await sendRequest([{ topicId }], { sessionEpoch: 0 })
   plane.deleteTopic(topicId)
   const gone = [[0, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, []]]
-  t.strictSame(summary(await ask([], { sessionId, sessionEpoch: 1 })), gone)
+  t.strictSame(summary(await sendRequest([], { sessionId, sessionEpoch: 1 })), gone)
   plane.createTopic('pets')
   const other = [[0, ErrorCode.INCONSISTENT_TOPIC_ID, []]]
-  t.strictSame(summary(await ask([], { sessionId, sessionEpoch: 2 })), other)
+  t.strictSame(summary(await sendRequest([], { sessionId, sessionEpoch: 2 })), other)
 })
 
 t.test('the session cache is bounded', async (t) => {

@@ -32,7 +32,7 @@ async function idleSession(t: Teardown, more: object = {}) {
   const all = Array.from({ length: PARTITIONS }, (_, partition) => {
     return { topicId, partition, fetchOffset: partition === 0 ? 1 : 0 }
   })
-  const { sessionId } = (await plane.ask(
+  const { sessionId } = (await plane.request(
     handler,
     VERSION,
     bodyOf(all, { sessionEpoch: 0 }),
@@ -45,7 +45,7 @@ async function idleSession(t: Teardown, more: object = {}) {
     through: Handler = handler,
   ) => {
     const body = bodyOf(wanted, { sessionId, sessionEpoch: sessionEpoch++, ...more, ...options })
-    return (await plane.ask(through, VERSION, body, peer)) as Body
+    return (await plane.request(through, VERSION, body, peer)) as Body
   }
   await next()
   const session = plane.fetchSessions.get(sessionId)!

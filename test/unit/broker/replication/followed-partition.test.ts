@@ -30,8 +30,8 @@ function batchAt(offset: number, epoch: number, ...values: string[]): Buffer {
 }
 
 function answerOf(...batches: Buffer[]): LeaderResponse {
-  const answer = { ...emptyPartition(0), highWatermark: 2, logStartOffset: 0 }
-  return { ...answer, records: Buffer.concat(batches) } as unknown as LeaderResponse
+  const response = { ...emptyPartition(0), highWatermark: 2, logStartOffset: 0 }
+  return { ...response, records: Buffer.concat(batches) } as unknown as LeaderResponse
 }
 
 t.test('records from a later epoch than the requested one are rejected', async (t) => {

@@ -65,12 +65,12 @@ async function rigFor(t: Teardown, disk = new MemoryDisk(64 * MEGABYTE)) {
   const describing = describeLogDirs(plane)
   const move = async (path: string, topic = 'pets', partition = 0) => {
     const dirs = [{ path, topics: [{ name: topic, partitions: [partition] }] }]
-    const answer = (await plane.ask(altering, 2, { dirs })) as Body
-    return answer.results[0].partitions[0].errorCode
+    const response = (await plane.request(altering, 2, { dirs })) as Body
+    return response.results[0].partitions[0].errorCode
   }
   const describe = async () => {
-    const answer = (await plane.ask(describing, 4, { topics: null })) as Body
-    return answer.results.flatMap(({ logDir, topics }: Body) =>
+    const response = (await plane.request(describing, 4, { topics: null })) as Body
+    return response.results.flatMap(({ logDir, topics }: Body) =>
       topics.flatMap(({ partitions }: Body) =>
         partitions.map((each: Body) => [logDir, each.offsetLag, each.isFutureKey]),
       ),
@@ -143,8 +143,8 @@ t.test('a move does not affect producers', async (t) => {
     while (!isOver) {
       const partitionData = [{ index: 0, records: batchOf('x') }]
       const body = { acks: -1, timeoutMs: 1000, topicData: [{ name: 'pets', partitionData }] }
-      const answer = (await plane.ask(producing, 12, body)) as Body
-      const { errorCode, baseOffset } = answer.responses[0].partitionResponses[0]
+      const response = (await plane.request(producing, 12, body)) as Body
+      const { errorCode, baseOffset } = response.responses[0].partitionResponses[0]
       if (errorCode !== ErrorCode.NONE) t.equal(errorCode, ErrorCode.NONE)
       offsets.push(baseOffset)
     }

@@ -20,21 +20,21 @@ async function rigFor(t: Teardown, selector = RACK_AWARE_SELECTOR) {
   const topicId = plane.createTopic('pets', 1, {}, NODE_ID, replicas)
   for (const value of ['x', 'y', 'z']) await plane.append('pets', batchOf(value))
   const handler = fetch(plane)
-  const ask = async (wanted: object, request: object, version = VERSION) => {
+  const sendRequest = async (wanted: object, request: object, version = VERSION) => {
     const body = bodyOf([{ topicId, ...wanted }], request)
-    return (await plane.ask(handler, version, body)) as Body
+    return (await plane.request(handler, version, body)) as Body
   }
   const follow = (id: number, fetchOffset: number, logStartOffset = 0) =>
-    ask(
+    sendRequest(
       { fetchOffset, logStartOffset },
       { replicaState: { replicaId: id, replicaEpoch: BROKER_EPOCH } },
     )
   const consume = async (rackId: string, fetchOffset = 0, request: object = {}) => {
-    const answer = await ask({ fetchOffset }, { rackId, ...request })
-    const { preferredReadReplica, records } = answer.responses[0].partitions[0]
+    const response = await sendRequest({ fetchOffset }, { rackId, ...request })
+    const { preferredReadReplica, records } = response.responses[0].partitions[0]
     return [preferredReadReplica, valuesIn(records)]
   }
-  return { plane, topicId, replicas, ask, follow, consume }
+  return { plane, topicId, replicas, request: sendRequest, follow, consume }
 }
 
 t.test('a consumer is directed to the most up-to-date replica in its rack', async (t) => {
@@ -72,19 +72,19 @@ t.test('a replica that lacks the fetch offset, or soon may, is not selected', as
 })
 
 t.test('a waiting fetch is redirected immediately, also within a session', async (t) => {
-  const { ask, follow } = await rigFor(t)
+  const { request: sendRequest, follow } = await rigFor(t)
   for (const id of [2, 3, 4]) await follow(id, 3)
-  const begun = await ask({ fetchOffset: 3 }, { sessionEpoch: 0 })
+  const begun = await sendRequest({ fetchOffset: 3 }, { sessionEpoch: 0 })
   const { sessionId } = begun
   const request = { sessionId, sessionEpoch: 1, rackId: 'b', maxWaitMs: 500 }
-  const answer = await ask({ fetchOffset: 3 }, request)
-  t.equal(answer.responses[0].partitions[0].preferredReadReplica, 3)
+  const response = await sendRequest({ fetchOffset: 3 }, request)
+  t.equal(response.responses[0].partitions[0].preferredReadReplica, 3)
 })
 
 t.test('without a selector, all consumers read from the leader', async (t) => {
-  const { ask, follow } = await rigFor(t, '')
+  const { request: sendRequest, follow } = await rigFor(t, '')
   for (const id of [2, 3, 4]) await follow(id, 3)
-  const answer = await ask({}, { rackId: 'b' })
-  const { preferredReadReplica, records } = answer.responses[0].partitions[0]
+  const response = await sendRequest({}, { rackId: 'b' })
+  const { preferredReadReplica, records } = response.responses[0].partitions[0]
   t.strictSame([preferredReadReplica, valuesIn(records)], [NOBODY, ['x', 'y', 'z']])
 })

@@ -163,8 +163,8 @@ t.test('consumers can read committed records from a follower', async (t) => {
       { topicId: TOPIC_ID, partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 1000 }] },
     ]
     const body = { maxWaitMs: 5000, minBytes: 1, topics, forgottenTopicsData: [] }
-    const answer = await client.send(FetchRequest, FetchResponse, LATEST_VERSION, body)
-    return answer.responses[0]!.partitions[0]!
+    const response = await client.send(FetchRequest, FetchResponse, LATEST_VERSION, body)
+    return response.responses[0]!.partitions[0]!
   }
   await append(first, 'a')
   await committed(first, 1)

@@ -43,7 +43,7 @@ function rig({ hasStates = true } = {}) {
   const own: Request[] = []
   const created: string[] = []
   const clock = new ManualClock()
-  const ask = async (request: Request) => {
+  const sendRequest = async (request: Request) => {
     own.push(request)
     return answer(request)
   }
@@ -52,7 +52,13 @@ function rig({ hasStates = true } = {}) {
     metadata,
     own: {
       partitionFor: (key: string) => Number(key.split(':').at(-1)),
-      ...{ initialize: ask, read: ask, write: ask, delete: ask, readSummary: ask },
+      ...{
+        initialize: sendRequest,
+        read: sendRequest,
+        write: sendRequest,
+        delete: sendRequest,
+        readSummary: sendRequest,
+      },
     } as never,
     brokers,
     createTopic: async () => {
@@ -87,8 +93,8 @@ t.test('the request for each partition goes to its coordinator', async (t) => {
 
 t.test('the first request creates the state topic', async (t) => {
   const { created, write } = rig({ hasStates: false })
-  const answers = await Promise.all([write(0), write(1)])
-  t.match(answers, [[{ errorCode: NONE }], [{ errorCode: NONE }]])
+  const responses = await Promise.all([write(0), write(1)])
+  t.match(responses, [[{ errorCode: NONE }], [{ errorCode: NONE }]])
   t.equal(created.length, 1)
 })
 

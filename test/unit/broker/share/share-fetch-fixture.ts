@@ -21,13 +21,13 @@ class MemoryPersisters {
   readonly #partitions = new Map<string, MemoryPersister>()
 
   async read(groupId: string, partitions: readonly ShareStateToRead[]) {
-    const answers = partitions.map((each) => this.of(each).read(groupId, [each]))
-    return (await Promise.all(answers)).flat()
+    const responses = partitions.map((each) => this.of(each).read(groupId, [each]))
+    return (await Promise.all(responses)).flat()
   }
 
   async write(groupId: string, partitions: readonly ShareStateToWrite[]) {
-    const answers = partitions.map((each) => this.of(each).write(groupId, [each]))
-    return (await Promise.all(answers)).flat()
+    const responses = partitions.map((each) => this.of(each).write(groupId, [each]))
+    return (await Promise.all(responses)).flat()
   }
 
   of({ topicId, partition }: { topicId: string; partition: number }): MemoryPersister {
@@ -50,7 +50,7 @@ export class Member {
 
   /** @param topics as in the request */
   async fetch(topics: readonly object[] = [], more: object = {}): Promise<Body> {
-    const answering = this.rig.plane.ask(
+    const answering = this.rig.plane.request(
       this.rig.fetch,
       VERSION,
       this.#request(topics, {
@@ -66,16 +66,16 @@ export class Member {
     )
     // Time stands still in these tests, but who doesn't wait is to get an answer.
     setImmediate(() => this.rig.plane.clock.advance(0))
-    const answer = (await answering) as Body
-    if (answer.errorCode === 0) this.epoch++
-    return answer
+    const response = (await answering) as Body
+    if (response.errorCode === 0) this.epoch++
+    return response
   }
 
   async acknowledge(topics: readonly object[], more: object = {}): Promise<Body> {
     const request = this.#request(topics, more)
-    const answer = await this.rig.plane.ask(this.rig.acknowledge, VERSION, request, this.peer)
+    const response = await this.rig.plane.request(this.rig.acknowledge, VERSION, request, this.peer)
     this.epoch++
-    return answer as Body
+    return response as Body
   }
 
   disconnect(): void {
@@ -151,8 +151,8 @@ export const part = (topicId: string, partitionIndex = 0, ...said: readonly numb
 })
 
 /** Partitions of an answer: `[index, error, [[first, last, count], …], values]`. */
-export const shared = (answer: Body): unknown[] =>
-  answer.responses.flatMap((topic: Body) =>
+export const shared = (response: Body): unknown[] =>
+  response.responses.flatMap((topic: Body) =>
     topic.partitions.map((each: Body) => [
       each.partitionIndex,
       each.errorCode,

@@ -34,7 +34,7 @@ export class MemoryPersister implements Pick<SharePersister, 'read' | 'write'> {
   readonly #kept = new Map<number, Kept>()
 
   async read(_groupId: string, partitions: readonly ShareStateToRead[]) {
-    const answer = partitions.map(({ topicId, partition, leaderEpoch }) => {
+    const response = partitions.map(({ topicId, partition, leaderEpoch }) => {
       this.leaderEpoch = leaderEpoch
       const { errorCode, startOffset } = this
       const stateBatches = this.#batches()
@@ -42,17 +42,17 @@ export class MemoryPersister implements Pick<SharePersister, 'read' | 'write'> {
       return { topicId, partition, errorCode, errorMessage: null, ...state }
     })
     await this.hold
-    return answer
+    return response
   }
 
   async write(_groupId: string, partitions: readonly ShareStateToWrite[]) {
-    const answer = partitions.map((written) => {
+    const response = partitions.map((written) => {
       const { topicId, partition } = written
       const errorCode = this.#write(written)
       return { topicId, partition, errorCode, errorMessage: null }
     })
     await this.hold
-    return answer
+    return response
   }
 
   #write(written: ShareStateToWrite): ErrorCode {

@@ -65,8 +65,8 @@ function rig() {
     logger: silentLogger,
   })
   const write = async (marker: TransactionMarker) => {
-    const answers = await Promise.all(router.writeMarker(marker))
-    return answers
+    const responses = await Promise.all(router.writeMarker(marker))
+    return responses
       .flatMap(({ topics }) => topics.flatMap(({ partitions }) => partitions))
       .map(({ partitionIndex, errorCode }) => [partitionIndex, errorCode])
   }

@@ -41,7 +41,7 @@ async function rigFor(t: Parameters<typeof DataPlane.start>[0]) {
       })),
       ...more,
     }
-    return (await plane.ask(handler, VERSION, { markers: [marker] })) as Body
+    return (await plane.request(handler, VERSION, { markers: [marker] })) as Body
   }
   return { plane, ended, write }
 }
@@ -98,8 +98,8 @@ t.test('each partition gets its own error code', async (t) => {
 
 t.test('the group coordinator completes transactions on the offsets topic', async (t) => {
   const { plane, ended, write } = await rigFor(t)
-  const answer = await write({ __consumer_offsets: [1, 2, 7] }, { transactionVersion: 2 })
-  t.strictSame(codesOf(answer), [
+  const response = await write({ __consumer_offsets: [1, 2, 7] }, { transactionVersion: 2 })
+  t.strictSame(codesOf(response), [
     0,
     ErrorCode.NOT_LEADER_OR_FOLLOWER,
     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -122,8 +122,10 @@ t.test('producers are described', async (t) => {
   await begin(plane, 0)
   const handler = describeProducers(plane)
   const describe = async (name: string, partitionIndexes: number[]) => {
-    const answer = (await plane.ask(handler, 0, { topics: [{ name, partitionIndexes }] })) as Body
-    return answer.topics[0].partitions as Body[]
+    const response = (await plane.request(handler, 0, {
+      topics: [{ name, partitionIndexes }],
+    })) as Body
+    return response.topics[0].partitions as Body[]
   }
   const producer = { producerId: 5, producerEpoch: 0, lastSequence: 0 }
   t.match(await describe('pets', [0, 1, 9]), [
@@ -148,8 +150,8 @@ t.test('a follower describes producers, too', async (t) => {
   plane.electLeader(topicId, 0, 2)
   plane.createTopic('elsewhere', 1, {}, 2)
   const topics = ['toys', 'elsewhere'].map((name) => ({ name, partitionIndexes: [0] }))
-  const answer = (await plane.ask(describeProducers(plane), 0, { topics })) as Body
-  t.match(answer.topics, [
+  const response = (await plane.request(describeProducers(plane), 0, { topics })) as Body
+  t.match(response.topics, [
     { partitions: [{ errorCode: 0, activeProducers: [{ producerId: 5 }] }] },
     { partitions: [{ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, activeProducers: [] }] },
   ])

@@ -103,10 +103,10 @@ t.test('detects a client that keeps looking for a missing partition', async (t) 
     controllerId: 1,
     topics: [{ errorCode: 0, name: 'orders', isInternal: false, partitions }],
   }
-  const ask = () => say('Metadata', 5, { topics: [{ name: 'orders' }] }, answer)
-  ask()
+  const sendRequest = () => say('Metadata', 5, { topics: [{ name: 'orders' }] }, answer)
+  sendRequest()
   t.strictSame(metadataLoopFindings(client(), topics), [])
   clock.advance(10_000)
-  ask()
+  sendRequest()
   t.match(metadataLoopFindings(client(), topics), [{ text: /the topic has only `orders-0`\.$/ }])
 })

@@ -101,16 +101,16 @@ t.test('reconstructs consumer protocol rebalances from heartbeats', async (t) =>
       topicPartitions: partitions && (partitions.length ? [{ topicId, partitions }] : []),
     }
     const options = { clientId: memberId, timeoutMs: 5000 }
-    const answer = await client.send(ApiKey.ConsumerGroupHeartbeat, 1, body, options)
-    if (answer.kind !== 'response') throw new Error(answer.kind)
+    const response = await client.send(ApiKey.ConsumerGroupHeartbeat, 1, body, options)
+    if (response.kind !== 'response') throw new Error(response.kind)
     // biome-ignore lint/suspicious/noExplicitAny: a message of any shape
-    return answer.body as any
+    return response.body as any
   }
   // FindCoordinator creates the offsets topic.
   await client.send(ApiKey.FindCoordinator, 4, { keyType: 0, coordinatorKeys: ['billing'] })
   const { memberEpoch: first } = await until(async () => {
-    const answer = await beat('a', 0, [])
-    return answer.errorCode === 0 && answer
+    const response = await beat('a', 0, [])
+    return response.errorCode === 0 && response
   })
   await beat('a', first, [0, 1, 2, 3])
   const { memberEpoch: second } = await beat('b', 0, [])

@@ -12,7 +12,7 @@ const server = new PageServer('/console', async () => {
   ])
 })
 
-async function ask(
+async function request(
   target: string,
   headers: HttpHead['headers'] = {},
   method = 'GET',
@@ -24,17 +24,17 @@ async function ask(
 }
 
 t.test('serves gzip only to clients that accept it', async (t) => {
-  const compressed = await ask('/console/', { 'accept-encoding': 'gzip, deflate, br' })
+  const compressed = await request('/console/', { 'accept-encoding': 'gzip, deflate, br' })
   t.equal(compressed.headers['content-encoding'], 'gzip')
   t.strictSame(compressed.body, gzipSync(HTML))
-  const plain = await ask('/console/main.js?again=1')
+  const plain = await request('/console/main.js?again=1')
   t.match(plain, { status: 200, headers: { 'content-type': 'text/javascript; charset=utf-8' } })
   t.equal(plain.headers['content-encoding'], undefined)
   t.equal(plain.body.toString(), 'start()')
 })
 
 t.test('the content security policy forbids foreign scripts and framing', async (t) => {
-  const { headers } = await ask('/console/')
+  const { headers } = await request('/console/')
   const policy = headers['content-security-policy']!.split('; ')
   t.ok(policy.includes("default-src 'none'"))
   t.ok(policy.includes("script-src 'self'"))
@@ -43,14 +43,14 @@ t.test('the content security policy forbids foreign scripts and framing', async 
 })
 
 t.test('redirects the root and rejects invalid paths, methods and hosts', async (t) => {
-  t.match(await ask('/console'), { status: 308, headers: { location: '/console/' } })
-  t.match(await ask('/console/../package.json'), { status: 404 })
-  t.match(await ask('/console/', {}, 'POST'), { status: 405, headers: { allow: 'GET, HEAD' } })
-  t.match(await ask('/console/', { host: 'evil.example' }), { status: 403 })
-  t.match(await ask('/console/', { host: undefined }), { status: 400 })
+  t.match(await request('/console'), { status: 308, headers: { location: '/console/' } })
+  t.match(await request('/console/../package.json'), { status: 404 })
+  t.match(await request('/console/', {}, 'POST'), { status: 405, headers: { allow: 'GET, HEAD' } })
+  t.match(await request('/console/', { host: 'evil.example' }), { status: 403 })
+  t.match(await request('/console/', { host: undefined }), { status: 400 })
 })
 
 t.test('allows cross-site navigation to the page', async (t) => {
-  const { status } = await ask('/console/', { 'sec-fetch-site': 'cross-site' })
+  const { status } = await request('/console/', { 'sec-fetch-site': 'cross-site' })
   t.equal(status, 200)
 })

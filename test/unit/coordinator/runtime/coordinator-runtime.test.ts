@@ -174,9 +174,9 @@ t.test('timers', async (t) => {
 t.test('operations are rejected while too many await their commit', async (t) => {
   const { log, runtime, journal } = start()
   log.holdsCommits = true
-  const ask = () => new Asked(runtime.run(0, (machine) => machine.write('a')))
-  const waiting = Array.from({ length: MAX_WAITING_FOR_COMMIT }, ask)
-  const refused = ask()
+  const request = () => new Asked(runtime.run(0, (machine) => machine.write('a')))
+  const waiting = Array.from({ length: MAX_WAITING_FOR_COMMIT }, request)
+  const refused = request()
   journal().context.schedule('own', 'its own', () => ({
     ...journal().write('own'),
     response: undefined,
@@ -194,7 +194,7 @@ t.test('operations are rejected while too many await their commit', async (t) =>
     waiting.every(({ isSettled }) => isSettled),
     true,
   )
-  const welcome = ask()
+  const welcome = request()
   log.commit()
   await settle()
   t.equal(welcome.errorCode, undefined)

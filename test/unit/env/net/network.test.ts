@@ -124,9 +124,9 @@ t.test('end() flushes queued data, and each side reports the end once', async (t
 
 t.test('a half-closed peer can still receive data', async (t) => {
   const both = await pair(t)
-  let answer = ''
+  let response = ''
   both.client.on('data', (bytes) => {
-    answer += bytes
+    response += bytes
   })
   both.client.end('question')
   await until(() => both.heard.length > 0)
@@ -134,7 +134,7 @@ t.test('a half-closed peer can still receive data', async (t) => {
   both.socket.write([Buffer.from('answer')])
   both.socket.end()
   await until(() => both.heard.length > 1)
-  t.equal(answer, 'answer')
+  t.equal(response, 'answer')
   t.strictSame(both.heard, ['end', 'close'])
 })
 

@@ -56,8 +56,8 @@ async function port(t: Teardown, clientAuth: ClientAuth = 'none') {
 t.test('data reaches the peer until both sides have closed', async (t) => {
   const { sockets, heard, client, text } = await port(t)
   const socket = client()
-  const answers: Buffer[] = []
-  socket.on('data', (bytes) => answers.push(bytes))
+  const responses: Buffer[] = []
+  socket.on('data', (bytes) => responses.push(bytes))
   socket.write('ping')
   await until(() => text() === 'ping', 'the request')
   const order: string[] = []
@@ -67,7 +67,7 @@ t.test('data reaches the peer until both sides have closed', async (t) => {
   t.equal(sockets[0]!.queuedBytes, 3)
   sockets[0]!.end()
   await until(() => heard.includes('close'), 'the end')
-  t.equal(answers.join(''), 'abc')
+  t.equal(responses.join(''), 'abc')
   t.strictSame(order, ['nothing', 'first', 'second'])
   t.strictSame(heard, ['secured', 'end', 'close'])
   t.equal(sockets[0]!.remote.host, '127.0.0.1')
@@ -76,8 +76,8 @@ t.test('data reaches the peer until both sides have closed', async (t) => {
 t.test('a half-closed client still gets its response', async (t) => {
   const { sockets, heard, client, text } = await port(t)
   const socket = client()
-  const answers: Buffer[] = []
-  socket.on('data', (bytes) => answers.push(bytes))
+  const responses: Buffer[] = []
+  socket.on('data', (bytes) => responses.push(bytes))
   await once(socket, 'secureConnect')
   socket.end('ping')
   await until(() => heard.includes('end'), 'its end')
@@ -85,7 +85,7 @@ t.test('a half-closed client still gets its response', async (t) => {
   sockets[0]!.write([Buffer.from('pong')])
   sockets[0]!.end()
   await once(socket, 'close')
-  t.equal(answers.join(''), 'pong')
+  t.equal(responses.join(''), 'pong')
 })
 
 t.test('a large response is encrypted at the pace of its reader', async (t) => {
@@ -182,12 +182,12 @@ t.test('client certificates are rejected if the runtime cannot verify them', asy
 t.test('plaintext and aborted handshakes close only their own connection', async (t) => {
   const { port: number, heard, client } = await port(t)
   const plain = connectPlain(number, '127.0.0.1')
-  const answer = once(plain, 'data')
+  const response = once(plain, 'data')
   plain.on('error', () => {}).write('GET / HTTP/1.1\r\n\r\n')
   await until(() => heard.includes('close'), 'the refusal')
   t.equal(heard[0], 'ERR_SSL_HTTP_REQUEST')
   // The alert of Apache Kafka, by which some clients know that the port speaks TLS.
-  t.equal((await answer)[0].toString('hex'), '15030300020250')
+  t.equal((await response)[0].toString('hex'), '15030300020250')
   plain.destroy()
   heard.length = 0
   const half = connectPlain(number, '127.0.0.1', () => {

@@ -134,7 +134,7 @@ t.test('a client that keeps rejoining is reported', async (t) => {
       protocols: [],
     }
     listener.requested(peer, requestFrame(ApiKey.JoinGroup, 5, id, request).subarray(4))
-    const answer = {
+    const response = {
       errorCode: 0,
       protocolName: 'range',
       generationId: id,
@@ -142,7 +142,7 @@ t.test('a client that keeps rejoining is reported', async (t) => {
       memberId: `m${id}`,
       members: [],
     }
-    listener.responded(peer, encodeResponseFrame(JoinGroupResponse, 5, id, answer))
+    listener.responded(peer, encodeResponseFrame(JoinGroupResponse, 5, id, response))
   }
   const [{ clientId }] = capture.exchanges as [Exchange]
   const elsewhere = exchange('JoinGroup', NOW_MS - 30_000, { groups: ['shipping'] })

@@ -61,8 +61,8 @@ t.test(
 t.test('a voter without pre-vote support is asked for a real vote immediately', async (t) => {
   const replica = new TestReplica()
   const [preVote] = replica.becomeProspective()
-  const answer = vote({ epoch: 0, granted: false })
-  const effects = replica.respond(preVote!, { ...answer, error: ErrorCode.UNSUPPORTED_VERSION })
+  const response = vote({ epoch: 0, granted: false })
+  const effects = replica.respond(preVote!, { ...response, error: ErrorCode.UNSUPPORTED_VERSION })
   t.equal(replica.stateName, 'candidate')
   t.match(
     effects.filter(({ type }) => type === 'send'),
@@ -154,12 +154,12 @@ t.test('a vote survives a restart', async (t) => {
 
 t.test('a voter rejects a candidate with a less complete log', async (t) => {
   const log = { epochs: [{ epoch: 2, startOffset: 0 }], endOffset: 10 }
-  const ask = (lastEpoch: number, lastOffset: number) =>
+  const sendRequest = (lastEpoch: number, lastOffset: number) =>
     new TestReplica(log).answerTo(voteRequest({ epoch: 4, lastEpoch, lastOffset }))
-  t.match(ask(2, 9), { granted: false }, 'shorter')
-  t.match(ask(1, 50), { granted: false }, 'longer, but of an older epoch')
-  t.match(ask(2, 10), { granted: true })
-  t.match(ask(3, 1), { granted: true }, 'shorter, but of a later epoch')
+  t.match(sendRequest(2, 9), { granted: false }, 'shorter')
+  t.match(sendRequest(1, 50), { granted: false }, 'longer, but of an older epoch')
+  t.match(sendRequest(2, 10), { granted: true })
+  t.match(sendRequest(3, 1), { granted: true }, 'shorter, but of a later epoch')
 })
 
 t.test('a granted pre-vote does not bind the voter', async (t) => {
@@ -177,13 +177,13 @@ t.test('a granted pre-vote does not bind the voter', async (t) => {
 })
 
 t.test('a follower with a live leader rejects pre-votes', async (t) => {
-  const ask = voteRequest({ epoch: 1, candidateId: 3, preVote: true })
+  const sendRequest = voteRequest({ epoch: 1, candidateId: 3, preVote: true })
   const replica = new TestReplica()
   const fetch = replica.followAndFetch(2, 1)
-  t.match(replica.answerTo(ask), { granted: true }, 'it has only heard of the leader')
+  t.match(replica.answerTo(sendRequest), { granted: true }, 'it has only heard of the leader')
   replica.respond(fetch, fetched({ batches: [batch(0, 1, 1)] }))
   replica.completeAppends()
-  t.match(replica.answerTo({ ...ask, lastEpoch: 1, lastOffset: 1 }), {
+  t.match(replica.answerTo({ ...sendRequest, lastEpoch: 1, lastOffset: 1 }), {
     granted: false,
     leaderId: 2,
   })
@@ -259,9 +259,9 @@ t.test('a voter that acknowledged a resignation is not notified again', async (t
   replica.take()
   replica.core.resign(1, replica.nowMs)
   const [toTwo, toThree] = replica.sent()
-  const answer = { type: 'EndQuorumEpoch', error: ErrorCode.NONE, epoch: 1 } as const
-  t.strictSame(replica.respond(toTwo!, { ...answer, leaderId: 1 }), [])
-  t.strictSame(replica.respond(toThree!, { ...answer, leaderId: -1 }), [])
+  const response = { type: 'EndQuorumEpoch', error: ErrorCode.NONE, epoch: 1 } as const
+  t.strictSame(replica.respond(toTwo!, { ...response, leaderId: 1 }), [])
+  t.strictSame(replica.respond(toThree!, { ...response, leaderId: -1 }), [])
   t.equal(replica.stateName, 'resigned')
 })
 

@@ -329,8 +329,13 @@ t.test('the fetch wait is shorter than the fetch and request timeouts', async (t
 
 t.test('an empty replica receives the snapshot even if the log is complete', async (t) => {
   const replica = leader({ voters: [1, 2, 3] })
-  const ask = fetchRequest({ replicaId: 3, fetchOffset: 0, lastFetchedEpoch: 0, highWatermark: 9 })
-  t.match(replica.receive(ask), [{ type: 'replyWithEntries' }])
+  const sendRequest = fetchRequest({
+    replicaId: 3,
+    fetchOffset: 0,
+    lastFetchedEpoch: 0,
+    highWatermark: 9,
+  })
+  t.match(replica.receive(sendRequest), [{ type: 'replyWithEntries' }])
   replica.core.snapshotCreated({ offset: 1, epoch: 1 })
-  t.match(replica.answerTo(ask), { snapshotId: { offset: 1, epoch: 1 } })
+  t.match(replica.answerTo(sendRequest), { snapshotId: { offset: 1, epoch: 1 } })
 })

@@ -17,7 +17,7 @@ const complete = {
 t.test('DescribeQuorum works in every version', async (t) => {
   const handler = describeQuorum(() => complete)
   for (const apiVersion of [0, 1, 2]) {
-    const answer = await handler.handle({ apiVersion } as RequestContext, { topics: [] })
-    t.ok(encodeToBuffer(DescribeQuorumResponse, apiVersion, answer as never), `${apiVersion}`)
+    const response = await handler.handle({ apiVersion } as RequestContext, { topics: [] })
+    t.ok(encodeToBuffer(DescribeQuorumResponse, apiVersion, response as never), `${apiVersion}`)
   }
 })

@@ -151,8 +151,8 @@ t.test('a stopped voter responds with an error', async (t) => {
   const voters = await quorum(t)
   const { leaderAndEpoch } = await voters.leader()
   voters.raft(1).stop()
-  const answer = await voters.world.run(voters.askForVote(1, leaderAndEpoch.epoch))
-  t.match(answer, { errorCode: ErrorCode.BROKER_NOT_AVAILABLE, topics: [] })
+  const response = await voters.world.run(voters.askForVote(1, leaderAndEpoch.epoch))
+  t.match(response, { errorCode: ErrorCode.BROKER_NOT_AVAILABLE, topics: [] })
 })
 
 t.test('voters of another cluster are rejected', async (t) => {

@@ -33,7 +33,7 @@ class Rig {
   }
 
   /** @returns how long the client has to pause */
-  async ask(
+  async request(
     apiKey: ApiKey,
     {
       bytes = 0,
@@ -56,28 +56,28 @@ class Rig {
 t.test('throttles a producer over its quota, even with acks=0', async (t) => {
   const rig = new Rig({ producer_byte_rate: 1000 })
   const acked = { bytes: 10_000, request: { acks: 1 } }
-  t.equal(await rig.ask(ApiKey.Produce, acked), 0, 'ten seconds of it may come at once')
-  t.equal(await rig.ask(ApiKey.Produce, acked), 10_000)
+  t.equal(await rig.request(ApiKey.Produce, acked), 0, 'ten seconds of it may come at once')
+  t.equal(await rig.request(ApiKey.Produce, acked), 10_000)
   rig.clock.advance(20_000)
-  t.equal(await rig.ask(ApiKey.Produce, acked), 0)
+  t.equal(await rig.request(ApiKey.Produce, acked), 0)
   const unheard = { bytes: 1000, request: { acks: 0 }, handle: () => NO_RESPONSE }
-  t.equal(await rig.ask(ApiKey.Produce, unheard), 1000)
+  t.equal(await rig.request(ApiKey.Produce, unheard), 1000)
 })
 
 t.test('the request quota throttles for at most one second', async (t) => {
   const rig = new Rig({ request_percentage: 1 })
-  t.equal(await rig.ask(ApiKey.Metadata, { takesMs: 100 }), 0)
-  t.equal(await rig.ask(ApiKey.Metadata, { takesMs: 5 }), 500)
-  t.equal(await rig.ask(ApiKey.Metadata, { takesMs: 500 }), 1000)
+  t.equal(await rig.request(ApiKey.Metadata, { takesMs: 100 }), 0)
+  t.equal(await rig.request(ApiKey.Metadata, { takesMs: 5 }), 500)
+  t.equal(await rig.request(ApiKey.Metadata, { takesMs: 500 }), 1000)
   const unheard = { takesMs: 500, request: { acks: 0 } }
-  t.equal(await rig.ask(ApiKey.Produce, unheard), 0, 'not for what is not answered')
+  t.equal(await rig.request(ApiKey.Produce, unheard), 0, 'not for what is not answered')
 })
 
 t.test('the longest throttle time applies', async (t) => {
   const rig = new Rig({ request_percentage: 1, producer_byte_rate: 1000 })
   const busy = { bytes: 10_100, takesMs: 150, request: { acks: 1 } }
-  t.equal(await rig.ask(ApiKey.Produce, busy), 1000)
-  t.equal(await rig.ask(ApiKey.Produce, { ...busy, bytes: 1900 }), 2000)
+  t.equal(await rig.request(ApiKey.Produce, busy), 1000)
+  t.equal(await rig.request(ApiKey.Produce, { ...busy, bytes: 1900 }), 2000)
 })
 
 t.test('a throttled fetch returns nothing and uses no quota', async (t) => {
@@ -89,7 +89,7 @@ t.test('a throttled fetch returns nothing and uses no quota', async (t) => {
       return {}
     }
     const request = { replicaId: -1, replicaState: { replicaId: -1 } }
-    return [...told, await rig.ask(ApiKey.Fetch, { handle, request }), ...told]
+    return [...told, await rig.request(ApiKey.Fetch, { handle, request }), ...told]
   }
   t.strictSame(await fetch(9000), [0, 10_000, true])
   t.strictSame(await fetch(3000), [2000, 10_000, false])
@@ -103,8 +103,8 @@ t.test('inter-broker requests are exempt', async (t) => {
     return {}
   }
   const request = { replicaId: 2, replicaState: { replicaId: -1 } }
-  t.equal(await rig.ask(ApiKey.Fetch, { handle, request, takesMs: 100 }), 0)
-  t.equal(await rig.ask(ApiKey.WriteTxnMarkers, { takesMs: 100 }), 0)
+  t.equal(await rig.request(ApiKey.Fetch, { handle, request, takesMs: 100 }), 0)
+  t.equal(await rig.request(ApiKey.WriteTxnMarkers, { takesMs: 100 }), 0)
 })
 
 t.test('nothing is measured without quotas', async (t) => {
@@ -126,9 +126,9 @@ t.test('a fetch is measured only if the client has a quota for that', async (t) 
     return {}
   }
   const request = { replicaId: -1, replicaState: { replicaId: -1 } }
-  await rig.ask(ApiKey.Fetch, { handle, request })
+  await rig.request(ApiKey.Fetch, { handle, request })
   rig.set('request_percentage', 1)
-  await rig.ask(ApiKey.Fetch, { handle, request })
+  await rig.request(ApiKey.Fetch, { handle, request })
   t.equal(seen[0], undefined)
   t.ok(seen[1], 'it may have to pause for the time that requests take')
 })

@@ -97,7 +97,7 @@ async function nodeWith(t: Teardown, clock: Clock) {
   }
 }
 
-const ask = (client: SocketTransport) =>
+const request = (client: SocketTransport) =>
   client.send(ApiVersionsRequest, ApiVersionsResponse, LATEST_VERSION, {
     clientSoftwareName: 'test',
     clientSoftwareVersion: '1',
@@ -122,7 +122,7 @@ t.test('a node authenticates with each mechanism', async (t) => {
     ],
   ]
   for (const [mechanism, options, principal] of logins) {
-    await ask(clientWith(mechanism, options))
+    await request(clientWith(mechanism, options))
     t.equal(asked.at(-1), principal, `${mechanism}: ${principal}`)
   }
 })
@@ -130,11 +130,11 @@ t.test('a node authenticates with each mechanism', async (t) => {
 t.test('a node reports why authentication failed', async (t) => {
   const clientWith = await nodeWith(t, new VirtualClock(1_000_000))
   const wrong = { username: USER, password: 'wrong' }
-  await t.rejects(ask(clientWith('PLAIN', wrong)), /Invalid username or password/)
-  await t.rejects(ask(clientWith('SCRAM-SHA-512', wrong)), /invalid credentials/)
-  await t.rejects(ask(clientWith('PLAIN', {})), /missing the username option/)
-  await t.rejects(ask(clientWith('OAUTHBEARER', {})), /unsecuredLoginStringClaim_sub/)
-  await t.rejects(ask(clientWith('GSSAPI', wrong)), /GSSAPI is not enabled/)
+  await t.rejects(request(clientWith('PLAIN', wrong)), /Invalid username or password/)
+  await t.rejects(request(clientWith('SCRAM-SHA-512', wrong)), /invalid credentials/)
+  await t.rejects(request(clientWith('PLAIN', {})), /missing the username option/)
+  await t.rejects(request(clientWith('OAUTHBEARER', {})), /unsecuredLoginStringClaim_sub/)
+  await t.rejects(request(clientWith('GSSAPI', wrong)), /GSSAPI is not enabled/)
 })
 
 t.test('a node re-authenticates before its session expires', async (t) => {
@@ -142,9 +142,9 @@ t.test('a node re-authenticates before its session expires', async (t) => {
   const clientWith = await nodeWith(t, clock)
   const client = clientWith('SCRAM-SHA-256', { username: USER, password: PASSWORD })
   for (let session = 0; session < 3; session++) {
-    await Promise.all([ask(client), ask(client)])
+    await Promise.all([request(client), request(client)])
     clock.advanceTo(clock.now() + 0.9 * SESSION_MS)
   }
-  await ask(client)
+  await request(client)
   t.equal(asked.at(-1), `User:${USER}`)
 })

@@ -24,9 +24,9 @@ function answers() {
       }),
     send: (pieces) => sent.push(...pieces),
   })
-  const ask = (key: number, version: number, id: number, body: object) =>
+  const request = (key: number, version: number, id: number, body: object) =>
     all.expect(requestFrame(key, version, id, body).subarray(4))
-  return { all, ask, text: () => Buffer.concat(sent).toString('latin1'), open: () => opened!() }
+  return { all, request, text: () => Buffer.concat(sent).toString('latin1'), open: () => opened!() }
 }
 
 const beat = (id: number) =>
@@ -44,10 +44,10 @@ const coordinator = (id: number, host: string) =>
   )
 
 t.test('holds later responses while a proxy port is being opened', async (t) => {
-  const { all, ask, text, open } = answers()
-  ask(ApiKey.Heartbeat, 4, 1, HEARTBEAT)
-  ask(ApiKey.FindCoordinator, 1, 2, { key: 'g', keyType: 0 })
-  ask(ApiKey.Heartbeat, 4, 3, HEARTBEAT)
+  const { all, request, text, open } = answers()
+  request(ApiKey.Heartbeat, 4, 1, HEARTBEAT)
+  request(ApiKey.FindCoordinator, 1, 2, { key: 'g', keyType: 0 })
+  request(ApiKey.Heartbeat, 4, 3, HEARTBEAT)
   const bytes = Buffer.concat([beat(1), coordinator(2, 'kafka1'), beat(3)])
   for (const byte of bytes) all.push(Buffer.from([byte]))
   t.equal(text(), beat(1).toString('latin1'))
@@ -60,12 +60,12 @@ t.test('holds later responses while a proxy port is being opened', async (t) => 
 })
 
 t.test('forwards unmatched responses unchanged', async (t) => {
-  const { all, ask, text } = answers()
+  const { all, request, text } = answers()
   const empty = sized(Buffer.alloc(0))
   const token = sized(Buffer.from('r=nonce,s=salt,i=4096'))
   const foreign = Buffer.from('HTTP/1.1 400 Bad Request\r\n\r\n')
-  ask(ApiKey.Produce, 9, 5, { acks: 0, timeoutMs: 1, topicData: [] })
-  ask(ApiKey.Heartbeat, 4, 6, HEARTBEAT)
+  request(ApiKey.Produce, 9, 5, { acks: 0, timeoutMs: 1, topicData: [] })
+  request(ApiKey.Heartbeat, 4, 6, HEARTBEAT)
   const bytes = Buffer.concat([token, empty, beat(6), beat(99), foreign])
   for (let at = 0; at < bytes.length; at += 7) all.push(bytes.subarray(at, at + 7))
   all.end()

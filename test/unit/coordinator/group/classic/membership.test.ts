@@ -163,11 +163,11 @@ t.test('groups are listed by state and type', async (t) => {
   groups.join({ groupId: 'empty' })
   await settle()
   const list = async (statesFilter: string[], typesFilter: string[] = []) => {
-    const answer = await groups.coordinator.listGroups(groups.context, {
+    const response = await groups.coordinator.listGroups(groups.context, {
       statesFilter,
       typesFilter,
     })
-    return answer.groups.map(({ groupId }) => groupId)
+    return response.groups.map(({ groupId }) => groupId)
   }
   t.strictSame(await list([]), ['empty', GROUP])
   t.strictSame(await list(['STABLE']), [GROUP])

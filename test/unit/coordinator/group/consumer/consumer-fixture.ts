@@ -109,11 +109,11 @@ export class TestMember {
 
   async #beat(more: Partial<ConsumerGroupHeartbeatRequest>): Promise<ConsumerHeartbeatResponse> {
     const { memberId, epoch: memberEpoch } = this
-    const answer = await this.groups.heartbeat({ memberId, memberEpoch, ...more })
-    if (answer.errorCode !== 0) return answer
-    this.epoch = answer.memberEpoch
-    if (answer.assignment) this.assigned = this.groups.partitionsOf(answer.assignment)
-    return answer
+    const response = await this.groups.heartbeat({ memberId, memberEpoch, ...more })
+    if (response.errorCode !== 0) return response
+    this.epoch = response.memberEpoch
+    if (response.assignment) this.assigned = this.groups.partitionsOf(response.assignment)
+    return response
   }
 }
 
@@ -167,7 +167,7 @@ export class TestConsumerGroups {
     return this.groups.coordinator.consumerGroupHeartbeat(context, request, () => true)
   }
 
-  ask(more: Partial<ConsumerGroupHeartbeatRequest>): Asked<ConsumerHeartbeatResponse> {
+  request(more: Partial<ConsumerGroupHeartbeatRequest>): Asked<ConsumerHeartbeatResponse> {
     return new Asked(this.heartbeat(more))
   }
 

@@ -23,8 +23,8 @@ const {
 t.test('a single member receives all partitions', async (t) => {
   const groups = new TestConsumerGroups()
   const a = groups.member('a')
-  const answer = await a.join()
-  t.strictSame(answer, {
+  const response = await a.join()
+  t.strictSame(response, {
     errorCode: NONE,
     memberId: 'a',
     memberEpoch: 2,

@@ -79,7 +79,7 @@ t.test('a new coordinator restarts the rebalance timeout', async (t) => {
 t.test('a heartbeat awaiting its commit fails when leadership is lost', async (t) => {
   const groups = new TestConsumerGroups()
   groups.log.holdsCommits = true
-  const joining = groups.ask({
+  const joining = groups.request({
     memberId: 'a',
     rebalanceTimeoutMs: 1,
     subscribedTopicNames: ['topic'],

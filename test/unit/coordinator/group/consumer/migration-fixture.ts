@@ -84,7 +84,7 @@ export class Migration extends TestGroups {
   /** What it joins with; then what it owns. */
   async beat(member: NewMember, owned: readonly number[] | null = member.partitions) {
     const isJoining = member.epoch === 0
-    const answer = await this.coordinator.consumerGroupHeartbeat(
+    const response = await this.coordinator.consumerGroupHeartbeat(
       { ...this.context, apiVersion: 1 },
       {
         groupId: GROUP,
@@ -105,12 +105,12 @@ export class Migration extends TestGroups {
       },
       () => true,
     )
-    if (answer.errorCode !== NONE) return answer
-    member.epoch = answer.memberEpoch
-    if (answer.assignment) {
-      member.partitions = answer.assignment.topicPartitions.flatMap((each) => each.partitions)
+    if (response.errorCode !== NONE) return response
+    member.epoch = response.memberEpoch
+    if (response.assignment) {
+      member.partitions = response.assignment.topicPartitions.flatMap((each) => each.partitions)
     }
-    return answer
+    return response
   }
 
   /** A classic member joins again with what it has, and fetches what it is to have. */

@@ -30,7 +30,7 @@ const {
   UNKNOWN_MEMBER_ID,
 } = ErrorCode
 
-const ofMember = (answer: JoinAnswer | undefined) => answer?.errorCode
+const ofMember = (response: JoinAnswer | undefined) => response?.errorCode
 
 t.test('a classic group is upgraded online when a consumer protocol member joins', async (t) => {
   const groups = new Migration()
@@ -266,7 +266,7 @@ t.test('SyncGroup and Heartbeat validate the generation and protocol', async (t)
   const member = memberOf(joining.answer!)
   const stale = { ...member, generationId: member.generationId - 1 }
   t.equal(await groups.heartbeat(stale), ILLEGAL_GENERATION)
-  const ask = async (protocolType: string | null, protocolName: string | null, of = member) => {
+  const request = async (protocolType: string | null, protocolName: string | null, of = member) => {
     const { errorCode } = await groups.coordinator.syncGroup(groups.context, {
       groupId: GROUP,
       ...of,
@@ -276,12 +276,12 @@ t.test('SyncGroup and Heartbeat validate the generation and protocol', async (t)
     })
     return errorCode
   }
-  t.equal(await ask('consumer', 'range', stale), ILLEGAL_GENERATION)
-  t.equal(await ask('connect', 'range'), INCONSISTENT_GROUP_PROTOCOL)
-  t.equal(await ask('consumer', 'sticky'), INCONSISTENT_GROUP_PROTOCOL)
-  t.equal(await ask('consumer', 'range'), NONE)
+  t.equal(await request('consumer', 'range', stale), ILLEGAL_GENERATION)
+  t.equal(await request('connect', 'range'), INCONSISTENT_GROUP_PROTOCOL)
+  t.equal(await request('consumer', 'sticky'), INCONSISTENT_GROUP_PROTOCOL)
+  t.equal(await request('consumer', 'range'), NONE)
   await groups.beat(newMember('another'))
-  t.equal(await ask('consumer', 'range'), REBALANCE_IN_PROGRESS)
+  t.equal(await request('consumer', 'range'), REBALANCE_IN_PROGRESS)
 })
 
 t.test('a static member switches protocol and back', async (t) => {

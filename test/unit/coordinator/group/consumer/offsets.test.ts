@@ -116,7 +116,7 @@ t.test(
     let apiVersion = 5
     const committed = async (memberId: string, generationId: number, topic = 'topic') => {
       const versioned = { ...context, apiVersion }
-      const answer = await coordinator.txnOffsetCommit(versioned, {
+      const response = await coordinator.txnOffsetCommit(versioned, {
         transactionalId: 'id',
         groupId: GROUP,
         producerId: 1,
@@ -139,7 +139,7 @@ t.test(
           },
         ],
       })
-      return answer.topics[0]!.partitions[0]!.errorCode
+      return response.topics[0]!.partitions[0]!.errorCode
     }
     t.equal(await committed('a', 2), NONE)
     t.equal(await committed('a', 1), ILLEGAL_GENERATION)
@@ -159,11 +159,11 @@ t.test('offsets of subscribed topics cannot be deleted', async (t) => {
   await commit(groups, 'a', 2)
   const { coordinator, context } = groups.groups
   const remove = async (name: string) => {
-    const answer = await coordinator.offsetDelete(context, {
+    const response = await coordinator.offsetDelete(context, {
       groupId: GROUP,
       topics: [{ name, partitions: [{ partitionIndex: 0 }] }],
     })
-    return answer.topics[0]!.partitions[0]!.errorCode
+    return response.topics[0]!.partitions[0]!.errorCode
   }
   t.equal(await remove('topic'), GROUP_SUBSCRIBED_TO_TOPIC)
   t.equal(await remove('other'), NONE)
@@ -179,8 +179,8 @@ t.test('an offset does not apply to a recreated topic', async (t) => {
   const fetched = async (topicId: string) => {
     const topics = [{ name: 'topic', topicId, partitionIndexes: [0] }]
     const asked = { groupId: GROUP, memberId: null, memberEpoch: -1, topics }
-    const answer = await coordinator.offsetFetch(context, asked, false)
-    return answer.topics[0]!.partitions[0]!.committedOffset
+    const response = await coordinator.offsetFetch(context, asked, false)
+    return response.topics[0]!.partitions[0]!.committedOffset
   }
   t.equal(await fetched(idOf('topic')), 7n)
   t.equal(await fetched(idOf('anew')), -1n)
@@ -239,8 +239,8 @@ t.test('groups are listed by type and state', async (t) => {
   await groups.member('a').join()
   await groups.groups.commit({ topic: 1n }, {})
   const listed = async (statesFilter: string[], typesFilter: string[]) => {
-    const answer = await coordinator.listGroups(context, { statesFilter, typesFilter })
-    return answer.groups
+    const response = await coordinator.listGroups(context, { statesFilter, typesFilter })
+    return response.groups
   }
   const consumer = {
     groupId: GROUP,

@@ -37,11 +37,13 @@ const {
 const TOPIC_ID = 'x4F7s0OMRcy58h37UYyRYA'
 
 async function deleteOffsets(groups: TestGroups, topic: string) {
-  const answer = await groups.coordinator.offsetDelete(groups.context, {
+  const response = await groups.coordinator.offsetDelete(groups.context, {
     groupId: GROUP,
     topics: [{ name: topic, partitions: [{ partitionIndex: 0 }] }],
   })
-  return answer.errorCode === NONE ? answer.topics[0]!.partitions[0]!.errorCode : answer.errorCode
+  return response.errorCode === NONE
+    ? response.topics[0]!.partitions[0]!.errorCode
+    : response.errorCode
 }
 
 /** Lets so much time pass that expired offsets are gone. */

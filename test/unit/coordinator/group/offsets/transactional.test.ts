@@ -36,7 +36,7 @@ async function txnCommit(
   offsets: Record<string, bigint>,
   more: TxnCommitOptions = {},
 ): Promise<number[]> {
-  const answer = await groups.coordinator.txnOffsetCommit(
+  const response = await groups.coordinator.txnOffsetCommit(
     { ...groups.context, apiVersion: more.apiVersion ?? 5 },
     {
       transactionalId: 'txn',
@@ -60,7 +60,7 @@ async function txnCommit(
       })),
     },
   )
-  return answer.topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode))
+  return response.topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode))
 }
 
 function end(groups: TestGroups, committed: boolean, producer = PRODUCER): Promise<void> {

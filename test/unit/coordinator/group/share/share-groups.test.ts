@@ -55,12 +55,12 @@ class TestShareGroups {
     more: Partial<ShareGroupHeartbeatRequest> = {},
   ): Promise<ShareHeartbeatResponse> {
     const request = { groupId: GROUP, memberId, memberEpoch, rackId: null, ...more }
-    const answer = await this.share.heartbeat(this.groups.context, {
+    const response = await this.share.heartbeat(this.groups.context, {
       subscribedTopicNames: null,
       ...request,
     })
     await settle()
-    return answer
+    return response
   }
 
   join(memberId: string, ...topics: string[]): Promise<ShareHeartbeatResponse> {

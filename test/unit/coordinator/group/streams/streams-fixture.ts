@@ -85,7 +85,7 @@ export class TestStreamsMember {
   }
 
   async #beat(more: Partial<StreamsGroupHeartbeatRequest>): Promise<StreamsHeartbeatResponse> {
-    const answer = await this.groups.heartbeat({
+    const response = await this.groups.heartbeat({
       memberId: this.memberId,
       memberEpoch: this.epoch,
       endpointInformationEpoch: this.endpointEpoch,
@@ -94,14 +94,14 @@ export class TestStreamsMember {
       warmupTasks: [],
       ...more,
     })
-    if (answer.errorCode !== 0) return answer
-    this.epoch = answer.memberEpoch
-    this.endpointEpoch = answer.endpointInformationEpoch
-    const { activeTasks, standbyTasks } = answer
+    if (response.errorCode !== 0) return response
+    this.epoch = response.memberEpoch
+    this.endpointEpoch = response.endpointInformationEpoch
+    const { activeTasks, standbyTasks } = response
     if (activeTasks && standbyTasks) {
       this.assigned = { active: tasksOf(activeTasks), standby: tasksOf(standbyTasks) }
     }
-    return answer
+    return response
   }
 }
 
@@ -138,7 +138,7 @@ export class TestStreamsGroups {
   }
 
   async heartbeat(more: Partial<StreamsGroupHeartbeatRequest>): Promise<StreamsHeartbeatResponse> {
-    const { response: answer } = await this.groups.coordinator.streams.heartbeat(
+    const { response: response } = await this.groups.coordinator.streams.heartbeat(
       this.groups.context,
       {
         groupId: GROUP,
@@ -162,7 +162,7 @@ export class TestStreamsGroups {
       },
     )
     await settle()
-    return answer
+    return response
   }
 
   async describe() {

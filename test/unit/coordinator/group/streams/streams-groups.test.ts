@@ -284,8 +284,8 @@ t.test('a rejected append changes nothing', async (t) => {
   const a = groups.member('a')
   await a.join()
   groups.log.refusal = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
-  const answer = await groups.member('b').join()
-  t.match(answer, { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, memberId: '', status: [] })
+  const response = await groups.member('b').join()
+  t.match(response, { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, memberId: '', status: [] })
   groups.log.refusal = undefined
   t.match(await a.acknowledge(), { errorCode: NONE, memberEpoch: 2 })
   t.match(await groups.describe(), { groupState: 'Stable', groupEpoch: 2 })
