@@ -88,11 +88,11 @@ export async function startBrokerProcesses(
 async function waitForMetadata(address: string, brokers: number): Promise<void> {
   const clock = systemClock
   const options = { network: systemNetwork, clock, random: systemRandom, clientId: 'samsa' }
-  const deadlineMs = clock.now() + METADATA_TIMEOUT_MS
+  const deadlineMs = clock.monotonicMs() + METADATA_TIMEOUT_MS
   let client: ClusterClient | undefined
   try {
     client = await ClusterClient.connect(bootstrapAddresses(address), options)
-    while (client.addresses.length < brokers && clock.now() < deadlineMs) {
+    while (client.addresses.length < brokers && clock.monotonicMs() < deadlineMs) {
       await pause(clock, METADATA_POLL_MS)
       await client.topics([])
     }

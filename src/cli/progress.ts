@@ -13,15 +13,15 @@ export class Progress {
   #isShown = false
 
   constructor(
-    private readonly clock: Pick<Clock, 'now'>,
+    private readonly clock: Pick<Clock, 'monotonicMs'>,
     private readonly isTerminal: boolean = isStderrTerminal(),
     private readonly write: (text: string) => void = writeStderr,
   ) {
-    this.#nextMs = clock.now() + DELAY_MS
+    this.#nextMs = clock.monotonicMs() + DELAY_MS
   }
 
   update(text: string): void {
-    const now = this.clock.now()
+    const now = this.clock.monotonicMs()
     if (now < this.#nextMs) return
     this.#nextMs = now + (this.isTerminal ? TERMINAL_INTERVAL_MS : LOG_INTERVAL_MS)
     this.#isShown = this.isTerminal

@@ -36,7 +36,7 @@ export class Signals {
     // SIGHUP means that the terminal closed. nohup would ignore it, but Node resets the disposition.
     if (name === 'SIGHUP' && !isOnTerminal()) return
     if (!this.isReady) process.exit(EXIT_CODES[name])
-    const nowMs = systemClock.now()
+    const nowMs = systemClock.monotonicMs()
     if (this.#stoppedMs === undefined) {
       this.#stoppedMs = nowMs
       this.logger.info({ signal: name }, 'stopping')
@@ -53,8 +53,8 @@ export function onStopSignal(listener: (exitCode: number) => void): void {
   let stoppedMs: number | undefined
   for (const name of ['SIGINT', 'SIGTERM'] as const) {
     process.on(name, () => {
-      stoppedMs ??= systemClock.now()
-      if (systemClock.now() - stoppedMs > SAME_SIGNAL_MS) process.exit(EXIT_CODES[name])
+      stoppedMs ??= systemClock.monotonicMs()
+      if (systemClock.monotonicMs() - stoppedMs > SAME_SIGNAL_MS) process.exit(EXIT_CODES[name])
       listener(EXIT_CODES[name])
     })
   }

@@ -52,7 +52,7 @@ export class SaslSession {
 
   /** The re-authentication to await before sending a request; undefined if none is due. */
   get renewal(): Promise<void> | undefined {
-    if (this.#renewal === undefined && this.clock.now() >= this.#renewAtMs) {
+    if (this.#renewal === undefined && this.clock.monotonicMs() >= this.#renewAtMs) {
       this.#renewal = this.begin().finally(() => {
         this.#renewal = undefined
       })
@@ -87,7 +87,7 @@ export class SaslSession {
     }
     this.#renewAtMs =
       sessionLifetimeMs > 0
-        ? this.clock.now() + REAUTHENTICATE_AFTER * sessionLifetimeMs
+        ? this.clock.monotonicMs() + REAUTHENTICATE_AFTER * sessionLifetimeMs
         : Number.POSITIVE_INFINITY
   }
 }

@@ -230,11 +230,11 @@ export class ClusterClient implements Brokers {
     const nodes = [this.first, ...others].sort(
       (a, b) => Number(a.isBackingOff) - Number(b.isBackingOff),
     )
-    const deadlineMs = this.#clock.now() + RETRY_TIMEOUT_MS
+    const deadlineMs = this.#clock.monotonicMs() + RETRY_TIMEOUT_MS
     let failure: NetworkError | undefined
     for (const node of nodes) {
       // If one broker timed out, for example without a controller, the others will time out too.
-      if (this.#clock.now() > deadlineMs) break
+      if (this.#clock.monotonicMs() > deadlineMs) break
       try {
         return await node.send(...request)
       } catch (error) {

@@ -39,12 +39,12 @@ export async function retry<T>(
   shouldRetry: ErrorTest,
   { clock, timeoutMs, backoffMs }: RetryPolicy,
 ): Promise<T> {
-  const deadlineMs = clock.now() + timeoutMs
+  const deadlineMs = clock.monotonicMs() + timeoutMs
   for (;;) {
     try {
       return await attempt()
     } catch (error) {
-      if (!shouldRetry(error) || clock.now() >= deadlineMs) throw error
+      if (!shouldRetry(error) || clock.monotonicMs() >= deadlineMs) throw error
     }
     await pause(clock, backoffMs)
   }

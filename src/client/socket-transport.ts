@@ -70,7 +70,7 @@ export class SocketTransport implements NodeClient {
 
   /** Whether a request would have to wait for the reconnect backoff. */
   get isBackingOff(): boolean {
-    return this.#options.clock.now() < this.#reconnectAtMs
+    return this.#options.clock.monotonicMs() < this.#reconnectAtMs
   }
 
   /**
@@ -147,13 +147,13 @@ export class SocketTransport implements NodeClient {
   #reconnect(): SocketConnection {
     const { clock } = this.#options
     return this.#connect({
-      delayMs: this.#reconnectAtMs - clock.now(),
+      delayMs: this.#reconnectAtMs - clock.monotonicMs(),
       onReady: () => {
         this.#failures = 0
       },
       onClose: () => {
         this.#connection = undefined
-        this.#reconnectAtMs = clock.now() + this.#backoffMs(this.#failures++)
+        this.#reconnectAtMs = clock.monotonicMs() + this.#backoffMs(this.#failures++)
       },
     })
   }

@@ -34,7 +34,7 @@ function consoleContext(context: ControlContext): ConsoleContext {
       const node = running().find(({ nodeId }) => nodeId === broker)
       return node && sessionIn(node.running.services, id)
     },
-    sharing: (group) => shareStateOf(context.deliveries, group, context.nowMs()),
+    sharing: (group) => shareStateOf(context.deliveries, group),
     shareRecords: (groupId, query) => context.broker.shareGroup(groupId).records(query),
     findBroker: async (wanted) => {
       const node = running().find(({ nodeId }) => wanted === undefined || nodeId === wanted)

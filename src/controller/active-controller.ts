@@ -1,4 +1,5 @@
 import type { Random } from '../env/random.js'
+import type { Clock } from '../env/time/clock.js'
 import { firstRecords } from '../metadata/bootstrap.js'
 import type { BrokerRegistration } from '../metadata/cluster.js'
 import type { BrokerConfig } from '../metadata/config/broker-config.js'
@@ -96,11 +97,20 @@ export class ActiveController {
     return this.#lastOffset
   }
 
-  context(nowMs: number): DecisionContext {
+  context(clock: Clock): DecisionContext {
     const { config, random, raft, quorum } = this.#options
     const { liveness } = this
     const nextOffset = raft.logEndOffset
-    return { image: this.#state, config, liveness, quorum, random, nowMs, nextOffset }
+    return {
+      image: this.#state,
+      config,
+      liveness,
+      quorum,
+      random,
+      nowMs: clock.now(),
+      monotonicMs: clock.monotonicMs(),
+      nextOffset,
+    }
   }
 
   /**

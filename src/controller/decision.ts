@@ -33,7 +33,10 @@ export interface DecisionContext {
   /** True if topic names that differ only in case would share a directory on this node. */
   readonly hasCaseInsensitiveStorage?: boolean | undefined
   readonly random: Random
+  /** The wall time, for timestamps in records. */
   readonly nowMs: number
+  /** The monotonic time, for broker sessions. */
+  readonly monotonicMs: number
   /** The offset that the decision's first record will have. */
   readonly nextOffset: number
 }

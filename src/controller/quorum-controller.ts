@@ -142,7 +142,7 @@ export class QuorumController implements ControllerChannel, MetadataPublisher {
     const { hasCaseInsensitiveStorage } = this.#options
     const decideNow = () =>
       decide(
-        { ...active.context(this.#now()), mutations, hasCaseInsensitiveStorage },
+        { ...active.context(this.#options.clock), mutations, hasCaseInsensitiveStorage },
         request,
         version,
         principal,
@@ -189,8 +189,8 @@ export class QuorumController implements ControllerChannel, MetadataPublisher {
     if (leaderId === this.#options.raft.nodeId) this.#activate(epoch)
   }
 
-  #now(): number {
-    return this.#options.clock.now()
+  #monotonicMs(): number {
+    return this.#options.clock.monotonicMs()
   }
 
   #activate(epoch: number): void {
@@ -198,7 +198,7 @@ export class QuorumController implements ControllerChannel, MetadataPublisher {
     const { bootstrap = bootstrapRecords() } = this.#options
     const state = loader.copyState()
     const options = { raft, quorum, loader, config, random, epoch, state }
-    const active = new ActiveController(options, this.#now())
+    const active = new ActiveController(options, this.#monotonicMs())
     this.#active = active
     logger.info({ epoch }, 'became the active controller')
     const first = activationRecords(active.image, loader.inTransaction, bootstrap, config)
@@ -207,7 +207,7 @@ export class QuorumController implements ControllerChannel, MetadataPublisher {
     if (this.#active !== active) return
     this.#watchSessions(active)
     this.#periodicTasks = new PeriodicTasks(config, this.#options.clock, (decide) => {
-      const { records, isIncomplete } = decide(active.context(this.#now()))
+      const { records, isIncomplete } = decide(active.context(this.#options.clock))
       return records.length > 0 && this.#appendInternal(active, records) && isIncomplete
     })
   }
@@ -262,11 +262,11 @@ export class QuorumController implements ControllerChannel, MetadataPublisher {
     const { errorCode } = response as { errorCode?: number }
     if (errorCode !== ErrorCode.NONE) return
     if (api === 'BrokerRegistration') {
-      active.onRegistration(request as ControllerRequest<'BrokerRegistration'>, this.#now())
+      active.onRegistration(request as ControllerRequest<'BrokerRegistration'>, this.#monotonicMs())
     } else if (api === 'BrokerHeartbeat') {
       const { shouldShutDown } = response as ControllerResponse<'BrokerHeartbeat'>
       const heartbeat = request as ControllerRequest<'BrokerHeartbeat'>
-      active.onHeartbeat(heartbeat, shouldShutDown, this.#now())
+      active.onHeartbeat(heartbeat, shouldShutDown, this.#monotonicMs())
     } else return
     this.#watchSessions(active)
   }
@@ -284,14 +284,14 @@ export class QuorumController implements ControllerChannel, MetadataPublisher {
     const expiryMs = active.nextSessionExpiryMs()
     if (expiryMs === undefined || this.#active !== active) return
     const { clock } = this.#options
-    this.#sessionTimer = clock.after(Math.max(0, expiryMs - clock.now()), () => {
+    this.#sessionTimer = clock.after(Math.max(0, expiryMs - clock.monotonicMs()), () => {
       this.#onSessionExpiry(active, expiryMs)
     })
   }
 
   #onSessionExpiry(active: ActiveController, expiryMs: number): void {
     const { clock } = this.#options
-    const nowMs = clock.now()
+    const nowMs = clock.monotonicMs()
     if (nowMs - expiryMs > MAX_LATENESS_MS) {
       // No heartbeat could be received while the process was suspended or in a debugger.
       active.liveness.renewAll(nowMs)
@@ -311,11 +311,11 @@ export class QuorumController implements ControllerChannel, MetadataPublisher {
 
   /** Fences one broker at a time, so that each decision sees the effects of the previous one. */
   #fenceStaleBroker(active: ActiveController): void {
-    const broker = active.findStaleBroker(this.#now())
+    const broker = active.findStaleBroker(this.#monotonicMs())
     if (!broker) return
     const { logger } = this.#options
     logger.warn({ brokerId: broker.id }, 'fencing a broker whose session has timed out')
-    this.#appendInternal(active, fence(active.context(this.#now()), broker))
+    this.#appendInternal(active, fence(active.context(this.#options.clock), broker))
   }
 
   #fault(error: unknown): void {

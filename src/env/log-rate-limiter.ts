@@ -30,7 +30,7 @@ export class LogRateLimiter {
    */
   next(textOf: () => string): AllowedMessage | undefined {
     const { periodMs, maxMessages } = this.limits
-    const nowMs = this.clock.now()
+    const nowMs = this.clock.monotonicMs()
     if (nowMs - this.#periodStartMs >= periodMs) {
       this.#logged.clear()
       this.#periodStartMs = nowMs

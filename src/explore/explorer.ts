@@ -60,7 +60,7 @@ const failedWhenDisturbed = ({ status, firedMs, isClientStuck }: TrialRecord): b
   status !== 0 && firedMs !== undefined && !isClientStuck
 
 class Explorer {
-  readonly #startMs = systemClock.now()
+  readonly #startMs = systemClock.monotonicMs()
   readonly #budgetMs: number
   readonly #trials: ExploreTrial[] = []
   readonly #unconfirmed: Exploration['unconfirmed'][number][] = []
@@ -77,7 +77,7 @@ class Explorer {
   }
 
   get #elapsedMs(): number {
-    return systemClock.now() - this.#startMs
+    return systemClock.monotonicMs() - this.#startMs
   }
 
   async run(): Promise<Exploration> {

@@ -14,14 +14,14 @@ export class TrialClock {
   /** The time at which each disturbance took effect. */
   readonly fired = new Map<Disturbance, number>()
   isOver = false
-  #startMs = systemClock.now()
+  #startMs = systemClock.monotonicMs()
   readonly #waits = new Map<Timer, () => void>()
 
   /** Returns the ms since the commands were started. */
-  readonly nowMs = (): number => systemClock.now() - this.#startMs
+  readonly nowMs = (): number => systemClock.monotonicMs() - this.#startMs
 
   start(): void {
-    this.#startMs = systemClock.now()
+    this.#startMs = systemClock.monotonicMs()
   }
 
   note(event: string): void {

@@ -78,11 +78,11 @@ export class Stage {
 
   /** Polls `probe` until it returns a value other than undefined. @throws Error on timeout */
   async until<T>(what: string, probe: () => T | undefined | Promise<T | undefined>): Promise<T> {
-    const deadlineMs = systemClock.now() + TIMEOUT_MS
+    const deadlineMs = systemClock.monotonicMs() + TIMEOUT_MS
     for (;;) {
       const found = await probe()
       if (found !== undefined) return found
-      if (systemClock.now() > deadlineMs)
+      if (systemClock.monotonicMs() > deadlineMs)
         throw new Error(`Timed out after ${TIMEOUT_MS} ms waiting for ${what}`)
       await pause(systemClock, POLL_MS)
     }

@@ -117,7 +117,7 @@ export class ConnectionAdmission {
     const { maxConnectionRate, rateWindow } = this.options.limits()
     const limits: [SampledRate, number][] = [[queue.rate, this.#limitsOf(queue).maxConnectionRate]]
     if (!this.#isProtected(queue)) limits.push([this.#rate, maxConnectionRate])
-    const nowMs = this.options.clock.now()
+    const nowMs = this.options.clock.monotonicMs()
     let pauseMs = 0
     for (const [rate, limit] of limits) {
       if (limit === Number.POSITIVE_INFINITY) continue

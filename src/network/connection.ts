@@ -26,7 +26,7 @@ export interface ConnectionOwner {
   readonly frameListener: FrameListener | undefined
   /** Limits how long the requests of all connections block the event loop. */
   readonly scheduler: Scheduler
-  now(): number
+  monotonicMs(): number
   after(delayMs: number, action: () => void): Timer
   /** Reports a completed TLS handshake, before any data. The certificate is in DER. */
   secured(connection: Connection, certificate: Buffer | undefined): void
@@ -96,7 +96,7 @@ export class Connection implements SocketListener, LargeRequestReader {
     private readonly owner: ConnectionOwner,
     sasl?: SaslAuthenticator,
   ) {
-    this.lastActiveMs = owner.now()
+    this.lastActiveMs = owner.monotonicMs()
     const { requestMaxBytes } = owner.limits
     const maxBytes = sasl?.maxReceiveBytes ?? requestMaxBytes
     this.#frames = new FrameReader(maxBytes, owner.memory)
@@ -126,7 +126,7 @@ export class Connection implements SocketListener, LargeRequestReader {
 
   onData(bytes: Buffer): void {
     if (this.#isEnding) return
-    this.lastActiveMs = this.owner.now()
+    this.lastActiveMs = this.owner.monotonicMs()
     try {
       this.#frames.push(bytes, this.#onFrame)
       this.#enterIfLarge()
@@ -139,7 +139,7 @@ export class Connection implements SocketListener, LargeRequestReader {
   }
 
   onDrain(): void {
-    this.lastActiveMs = this.owner.now()
+    this.lastActiveMs = this.owner.monotonicMs()
     this.advance()
   }
 
@@ -182,7 +182,7 @@ export class Connection implements SocketListener, LargeRequestReader {
     const { queuedBytes, sentBytes } = this.socket
     if (queuedBytes === 0 || sentBytes === this.#sentBytes) return true
     this.#sentBytes = sentBytes
-    this.lastActiveMs = this.owner.now()
+    this.lastActiveMs = this.owner.monotonicMs()
     return false
   }
 
@@ -222,7 +222,7 @@ export class Connection implements SocketListener, LargeRequestReader {
 
   admitted(): void {
     this.#isWaitingForMemory = false
-    this.lastActiveMs = this.owner.now()
+    this.lastActiveMs = this.owner.monotonicMs()
     this.advance()
   }
 
@@ -328,7 +328,7 @@ export class Connection implements SocketListener, LargeRequestReader {
     }
     if (!close || frame.length > 0) {
       this.owner.frameListener?.responded(this.peer, frame)
-      this.lastActiveMs = this.owner.now()
+      this.lastActiveMs = this.owner.monotonicMs()
       this.socket.write(frame, release)
     }
     if (close) {

@@ -19,7 +19,7 @@ export class Handshakes {
   constructor(private readonly clock: Clock) {}
 
   begin(connection: Connection): void {
-    this.#startTimes.set(connection, this.clock.now())
+    this.#startTimes.set(connection, this.clock.monotonicMs())
     this.#timer ??= this.clock.after(MAX_HANDSHAKE_MS, () => this.#closeExpired())
   }
 
@@ -33,13 +33,13 @@ export class Handshakes {
   /** Frees a connection slot by closing the oldest handshake, if it has exceeded the shorter timeout. */
   closeOldest(): void {
     const [oldest] = this.#startTimes
-    if (oldest !== undefined && this.clock.now() - oldest[1] >= CONTENDED_HANDSHAKE_MS)
+    if (oldest !== undefined && this.clock.monotonicMs() - oldest[1] >= CONTENDED_HANDSHAKE_MS)
       oldest[0].close()
   }
 
   #closeExpired(): void {
     this.#timer = undefined
-    const now = this.clock.now()
+    const now = this.clock.monotonicMs()
     for (const [connection, startMs] of [...this.#startTimes]) {
       const remainingMs = startMs + MAX_HANDSHAKE_MS - now
       if (remainingMs > 0) {

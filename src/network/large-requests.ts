@@ -91,7 +91,7 @@ export class LargeRequests {
   #watchStalled(): void {
     this.#stallTimer ??= this.clock.after(MAX_STALL_MS, () => {
       this.#stallTimer = undefined
-      const deadline = this.clock.now() - MAX_STALL_MS
+      const deadline = this.clock.monotonicMs() - MAX_STALL_MS
       for (const reader of [...this.#reading.keys()]) {
         if (this.#waiting.length > 0 && reader.lastActiveMs <= deadline) reader.stalled()
       }

@@ -175,8 +175,8 @@ export class SocketServer implements ConnectionOwner {
     })
   }
 
-  now(): number {
-    return this.#options.clock.now()
+  monotonicMs(): number {
+    return this.#options.clock.monotonicMs()
   }
 
   after(delayMs: number, action: () => void): Timer {
@@ -280,7 +280,7 @@ export class SocketServer implements ConnectionOwner {
   /** Keeps a timer running for the connection that will reach its idle timeout first. */
   #watchIdle(): void {
     if (this.#idleTimer !== undefined || this.#limits.maxIdleMs < 0) return
-    const now = this.now()
+    const now = this.monotonicMs()
     let oldest = now
     for (const { lastActiveMs } of this.#connections) oldest = Math.min(oldest, lastActiveMs)
     const delayMs = Math.max(MIN_IDLE_CHECK_MS, oldest + this.#limits.maxIdleMs - now)
@@ -289,7 +289,7 @@ export class SocketServer implements ConnectionOwner {
 
   #closeIdle(): void {
     this.#idleTimer = undefined
-    const deadline = this.now() - this.#limits.maxIdleMs
+    const deadline = this.monotonicMs() - this.#limits.maxIdleMs
     for (const connection of [...this.#connections]) {
       if (connection.isIdleSince(deadline)) connection.close()
     }

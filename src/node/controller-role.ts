@@ -149,7 +149,7 @@ function listenerHandlers(
     ...forwardedHandlers(services),
     describeQuorum((request, context) => {
       requireDescribeQuorum(authorizer, context)
-      return quorumDescription(raft, request, clocks.pacing.now())
+      return quorumDescription(raft, request, clocks.pacing)
     }),
   ]
   const enveloped = [...forwarded, ...tokenHandlers({ ...services, isEnveloped: true })]

@@ -52,7 +52,7 @@ export function openQuorumVoters(
     get kraftVersion() {
       return raft.core.kraftVersion
     },
-    describe: (request) => quorumDescription(raft, request, clocks.pacing.now()),
+    describe: (request) => quorumDescription(raft, request, clocks.pacing),
     requireUpgradable: () => raft.checkVoterChange({ type: 'upgrade' }),
     upgrade: () => void raft.changeVoters({ type: 'upgrade' }),
     voterHandlers: {

@@ -40,6 +40,8 @@ export interface JournalEntry {
   readonly requestBytes: number
   /** Arrival time in milliseconds since the Unix epoch, by the system clock. */
   readonly atMs: number
+  /** The same moment in ms from an arbitrary origin, unaffected by changes to the system time. */
+  readonly monotonicMs: number
   /** Undefined while the request is in flight. */
   readonly outcome: JournalOutcome | undefined
   /** The decoded response, in the same form as {@link request}; undefined if there is none. */

@@ -64,6 +64,7 @@ class Entry implements JournalEntry {
     readonly number: number,
     head: JournalHead,
     readonly atMs: number,
+    readonly monotonicMs: number,
     private readonly errorsOf: (response: Body) => readonly JournalError[],
   ) {
     this.broker = head.broker
@@ -209,14 +210,20 @@ export class RequestJournal implements Journal, RequestInterceptor {
   }
 
   #begin(head: JournalHead, errorsOf: (response: Body) => readonly JournalError[]): Entry {
-    const entry = new Entry(++this.lastNumber, head, this.#clock.now(), errorsOf)
+    const entry = new Entry(
+      ++this.lastNumber,
+      head,
+      this.#clock.now(),
+      this.#clock.monotonicMs(),
+      errorsOf,
+    )
     this.#retain(entry)
     this.#notify(entry)
     return entry
   }
 
   #end(entry: Entry, outcome: JournalOutcome, response?: Body, bytes = 0): void {
-    entry.durationMs = this.#clock.now() - entry.atMs
+    entry.durationMs = this.#clock.monotonicMs() - entry.monotonicMs
     entry.outcome = outcome
     entry.response = response
     entry.responseBytes = bytes

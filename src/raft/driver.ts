@@ -122,7 +122,7 @@ export class RaftDriver implements RaftClient {
         config: options.config ?? defaultRaftConfig,
         random: options.random,
       },
-      this.#now(),
+      this.#monotonicMs(),
     )
     this.#afterEvent()
   }
@@ -212,7 +212,7 @@ export class RaftDriver implements RaftClient {
 
   scheduleAppend(epoch: number, records: readonly Buffer[]): number {
     requireOneBatch(records)
-    const lastOffset = this.#core.append(epoch, records, this.#now())
+    const lastOffset = this.#core.append(epoch, records, this.#monotonicMs())
     this.#afterEvent()
     return lastOffset
   }
@@ -223,7 +223,7 @@ export class RaftDriver implements RaftClient {
    * @throws KafkaError with Kafka's code and message
    */
   checkVoterChange(change: VoterChange): void {
-    this.#core.checkVoterChange(change, this.#now())
+    this.#core.checkVoterChange(change, this.#monotonicMs())
   }
 
   /**
@@ -240,7 +240,7 @@ export class RaftDriver implements RaftClient {
   } {
     if (this.#stopped) throw new KafkaError(ErrorCode.NOT_LEADER_OR_FOLLOWER)
     const { requestTimeoutMs } = this.#options.config ?? defaultRaftConfig
-    const offset = this.#core.changeVoters(change, this.#now())
+    const offset = this.#core.changeVoters(change, this.#monotonicMs())
     const committed =
       offset === undefined ? Promise.resolve() : this.#commitWaits.until(offset, requestTimeoutMs)
     this.#afterEvent()
@@ -343,13 +343,13 @@ export class RaftDriver implements RaftClient {
     this.#options.transport.close()
   }
 
-  #now(): number {
-    return this.#options.clocks.pacing.now()
+  #monotonicMs(): number {
+    return this.#options.clocks.pacing.monotonicMs()
   }
 
   #event(event: (nowMs: number) => void): void {
     if (this.#stopped) return
-    this.#orFault(() => event(this.#now()), undefined)
+    this.#orFault(() => event(this.#monotonicMs()), undefined)
     if (!this.#stopped) this.#afterEvent()
   }
 
@@ -411,7 +411,7 @@ class WakeUp {
     if (timeMs >= this.#dueMs) return
     this.#timer?.cancel()
     this.#dueMs = timeMs
-    this.#timer = this.clock.after(Math.max(0, timeMs - this.clock.now()), () => {
+    this.#timer = this.clock.after(Math.max(0, timeMs - this.clock.monotonicMs()), () => {
       this.#dueMs = Number.POSITIVE_INFINITY
       this.callback()
     })

@@ -70,6 +70,7 @@ export function virtualClocks(turnEnd: (task: () => void) => void): MovableClock
   const logical = new VirtualClock(systemClock.now())
   let rewoundMs = 0
   const now = (): number => logical.now() - rewoundMs
+  const monotonicMs = (): number => logical.monotonicMs()
   const inFlight = new Set<Promise<unknown>>()
   const waitFor = (work: Promise<unknown>): void => {
     const ended = (): boolean => inFlight.delete(work)
@@ -94,7 +95,10 @@ export function virtualClocks(turnEnd: (task: () => void) => void): MovableClock
     await settled()
   }
   return {
-    clocks: { logical: { ...immediateTimers(logical), now, waitFor }, pacing: systemClock },
+    clocks: {
+      logical: { ...immediateTimers(logical), now, monotonicMs, waitFor },
+      pacing: systemClock,
+    },
     rewindTo: async (timeMs) => {
       await moving
       rewoundMs += Math.max(0, now() - timeMs)

@@ -283,7 +283,7 @@ export class ConditionWaiter {
     if (!(timeoutMs >= 0)) {
       throw new TypeError(`timeoutMs must be a non-negative number, got ${String(timeoutMs)}`)
     }
-    const deadlineMs = this.#clock.now() + timeoutMs
+    const deadlineMs = this.#clock.monotonicMs() + timeoutMs
     const traffic = new RequestSignal(this.#clock, this.#options.journal)
     const abort = (): void => traffic.wake()
     this.#aborts.add(abort)
@@ -292,7 +292,7 @@ export class ConditionWaiter {
       for (;;) {
         signal?.throwIfAborted()
         if (this.#isClosed) throw new Error(`The broker was closed while waiting for ${what}`)
-        const leftMs = deadlineMs - this.#clock.now()
+        const leftMs = deadlineMs - this.#clock.monotonicMs()
         const { found, saw, summary } = await check(leftMs <= 0)
         if (found !== undefined) return found
         if (leftMs <= 0) {

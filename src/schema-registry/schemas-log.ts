@@ -58,7 +58,7 @@ const FETCH_BYTES = 32 * 1024
 /**
  * Maximum time between reading the log and appending. The leader expires a producer after
  * `producer.id.expiration.ms` (a day by default) and then accepts any sequence, even one that another
- * registry has used.
+ * registry has used. Like that expiration, this limit uses wall time, which includes system sleep.
  */
 const MAX_DECISION_MS = 60_000
 /** Keeps a batch below `max.message.bytes`. */
@@ -146,8 +146,8 @@ export class SchemasLog {
 
   async #recoverSequence(): Promise<void> {
     const { sequence, end } = await this.#withRetries(() => this.#queryLeader(), isPassingOrNew)
-    const deadlineMs = this.#clock.now() + TIMEOUT_MS
-    while (this.#position < end && this.#clock.now() < deadlineMs) {
+    const deadlineMs = this.#clock.monotonicMs() + TIMEOUT_MS
+    while (this.#position < end && this.#clock.monotonicMs() < deadlineMs) {
       await pause(this.#clock, BACKOFF_MS)
       await this.catchUp()
     }

@@ -83,12 +83,12 @@ export class BrokerLifecycle {
    */
   async register(): Promise<void> {
     const { clock, registrationTimeoutMs, logger, nodeId } = this.options
-    const deadlineMs = clock.now() + registrationTimeoutMs
+    const deadlineMs = clock.monotonicMs() + registrationTimeoutMs
     let loggedError: ErrorCode = ErrorCode.NONE
     for (;;) {
       const error = await this.#tryToRegister()
       if (error === ErrorCode.NONE) return
-      if (this.#closed || clock.now() >= deadlineMs) {
+      if (this.#closed || clock.monotonicMs() >= deadlineMs) {
         throw new KafkaError(
           error,
           `Controller rejected the registration of broker ${nodeId}: ${errorName(error)}`,

@@ -41,7 +41,7 @@ export async function forward<A extends ControllerApi>(
   context: ForwardingContext,
   timeoutMs = RETRY_TIMEOUT_MS,
 ): Promise<ControllerResponse<A>> {
-  const deadlineMs = pacing.now() + Math.min(timeoutMs, RETRY_TIMEOUT_MS)
+  const deadlineMs = pacing.monotonicMs() + Math.min(timeoutMs, RETRY_TIMEOUT_MS)
   const client = new WaitingClient(context.peer)
   try {
     while (timeoutMs > 0 && !client.isDisconnected) {
@@ -52,7 +52,7 @@ export async function forward<A extends ControllerApi>(
           error instanceof KafkaError && error.code === ErrorCode.NOT_CONTROLLER
         if (!isNotController || isForwarded) throw error
       }
-      if (pacing.now() + RETRY_BACKOFF_MS > deadlineMs) break
+      if (pacing.monotonicMs() + RETRY_BACKOFF_MS > deadlineMs) break
       await client.pause(pacing, RETRY_BACKOFF_MS)
     }
   } finally {

@@ -78,7 +78,7 @@ export class FetchSessionCache {
       session.close()
       return false
     }
-    session.lastUsedMs = this.#options.clock.now()
+    session.lastUsedMs = this.#options.clock.monotonicMs()
     this.#add(session)
     return true
   }
@@ -90,7 +90,7 @@ export class FetchSessionCache {
     isFollower = false,
   ): FetchSession | undefined {
     const { clock, maxSessions } = this.#options
-    const now = clock.now()
+    const now = clock.monotonicMs()
     if (this.#partitions + partitions.length > this.#maxPartitions) return undefined
     const priority = { isFollower, size: partitions.length }
     if (this.#sessions.size >= maxSessions && !this.#evict(priority, now)) return undefined

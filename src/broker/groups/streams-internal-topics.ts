@@ -42,7 +42,7 @@ export class StreamsInternalTopics {
   failureOf(name: string): string | undefined {
     const failure = this.#failures.get(name)
     if (failure === undefined) return undefined
-    if (failure.untilMs > this.services.clocks.pacing.now()) return failure.message
+    if (failure.untilMs > this.services.clocks.pacing.monotonicMs()) return failure.message
     this.#failures.delete(name)
     return undefined
   }
@@ -72,7 +72,7 @@ export class StreamsInternalTopics {
     const { logger, clocks } = this.services
     logger.warn({ topic, reason: message }, 'Failed to create an internal topic of a streams group')
     this.#failures.delete(topic)
-    this.#failures.set(topic, { message, untilMs: clocks.pacing.now() + backoffMs })
+    this.#failures.set(topic, { message, untilMs: clocks.pacing.monotonicMs() + backoffMs })
     if (this.#failures.size <= MAX_FAILURES) return
     const [oldest] = this.#failures.keys()
     this.#failures.delete(oldest!)

@@ -82,7 +82,7 @@ export class Leadership implements IsrOwner {
   /** The offset up to which the log may be committed, or undefined if nothing can be committed. */
   get committedOffset(): number | undefined {
     const { log, settings } = this.#replica
-    const nowMs = this.#options.clock.now()
+    const nowMs = this.#options.clock.monotonicMs()
     return this.#replicas.committedOffset(log.logEndOffset, settings.minInsyncReplicas, nowMs)
   }
 
@@ -102,7 +102,7 @@ export class Leadership implements IsrOwner {
 
   /** Applies the partition's latest metadata. */
   update(image: PartitionImage): void {
-    this.#replicas.update(image, this.#replica.log.nextOffset, this.#options.clock.now())
+    this.#replicas.update(image, this.#replica.log.nextOffset, this.#options.clock.monotonicMs())
   }
 
   /** @throws KafkaError NOT_ENOUGH_REPLICAS if the ISR is too small for `acks=all` */
@@ -145,7 +145,7 @@ export class Leadership implements IsrOwner {
     }
     if (this.#replicas.isOutdated(id, brokerEpoch)) throw new KafkaError(NOT_LEADER_OR_FOLLOWER)
     const leaderEndOffset = this.#replica.log.logEndOffset
-    const nowMs = this.#options.clock.now()
+    const nowMs = this.#options.clock.monotonicMs()
     return () => {
       // A late request from an earlier session moves the follower back. Its idle session must correct that.
       const isLate = fetchOffset < leaderEndOffset && this.#replicas.isInSyncAt(id, leaderEndOffset)
@@ -171,7 +171,7 @@ export class Leadership implements IsrOwner {
 
   /** Removes lagging followers from the ISR. */
   shrinkIsr(): void {
-    const nowMs = this.#options.clock.now()
+    const nowMs = this.#options.clock.monotonicMs()
     this.#submitIsrChange(this.#replicas.shrinkIsr(this.#replica.log.logEndOffset, nowMs))
   }
 

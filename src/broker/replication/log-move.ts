@@ -151,8 +151,8 @@ export class LogMove {
     await completed((done) => copy.flush(done))
     const resume = partition.pause.begin()
     try {
-      const untilMs = options.clock.now() + MAX_PAUSE_MS
-      while (!this.#isCancelled && options.clock.now() < untilMs) {
+      const untilMs = options.clock.monotonicMs() + MAX_PAUSE_MS
+      while (!this.#isCancelled && options.clock.monotonicMs() < untilMs) {
         if (await this.#copyMore()) continue
         await completed((done) => copy.flush(done))
         const { log } = partition

@@ -43,7 +43,7 @@ export class ReplicationQuota {
   /** @returns the current time */
   #dropOld(): number {
     const { samples, sampleMs } = this.limits()
-    const nowMs = this.clock.now()
+    const nowMs = this.clock.monotonicMs()
     while (this.#samples.length > 0 && nowMs - this.#samples[0]!.sinceMs >= samples * sampleMs) {
       this.#samples.shift()
     }

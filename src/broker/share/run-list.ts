@@ -19,7 +19,7 @@ export interface OffsetRange {
 export class Run implements OffsetRange {
   /** The member that holds the lock, or an empty string. */
   memberId = ''
-  /** Expiry of the acquisition lock. */
+  /** Expiry of the acquisition lock, in monotonic time. */
   lockedUntilMs = 0
   /** Whether a state transition is being persisted and could still be rolled back. */
   isChanging = false

@@ -152,11 +152,11 @@ export class ShareCoordinators implements SharePersister {
 
   async #persist(key: string, call: StateCall): Promise<SharePersisted> {
     const { clock, logger } = this.options
-    const deadlineMs = clock.now() + RETRY_TIMEOUT_MS
+    const deadlineMs = clock.monotonicMs() + RETRY_TIMEOUT_MS
     for (let backoffMs = FIRST_BACKOFF_MS; ; backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS)) {
       const result = await this.#try(key, call)
       if (!this.#isRetriable(result) || this.#isClosed) return result
-      if (clock.now() + backoffMs > deadlineMs) {
+      if (clock.monotonicMs() + backoffMs > deadlineMs) {
         const { errorMessage } = result
         logger.warn({ key, reason: errorMessage }, 'Share group state request failed after retries')
         return result

@@ -76,9 +76,9 @@ export class ShareFetch implements DelayedOperation<Partition> {
     if (maxRecords <= 0 || maxBytes <= 0) return { partitions: [], release: () => {} }
     for (const id of partitions) this.#open(id)
     const { clock } = this.services
-    const dueMs = clock.now() + maxWaitMs
+    const dueMs = clock.monotonicMs() + maxWaitMs
     for (let reads = 0; ; ) {
-      await this.#wait(dueMs - clock.now())
+      await this.#wait(dueMs - clock.monotonicMs())
       // Acquire nothing for a disconnected client: the records would stay locked.
       if (this.context.peer.hasEnded) return { partitions: [], release: () => {} }
       this.#isExpired ||= this.context.fetchControl?.mustRespond === true

@@ -130,7 +130,7 @@ export class SharePartition {
   acquire(request: AcquireRequest): AcquiredRecords[] {
     if (!this.#isActive) return []
     const { maxDeliveryCount, maxRecordLocks, recordLockMs } = this.options.settings
-    const lockedUntilMs = this.options.clock.now() + recordLockMs
+    const lockedUntilMs = this.options.clock.monotonicMs() + recordLockMs
     const terms = { ...request, lockedUntilMs, maxDeliveryCount }
     let acquired = this.#records.acquire(terms, maxRecordLocks)
     for (const range of request.aborted ?? []) {
@@ -148,7 +148,7 @@ export class SharePartition {
    */
   async acknowledge(memberId: string, batches: readonly AcknowledgedBatch[]): Promise<void> {
     const { maxDeliveryCount, deadLetterTopic, recordLockMs, mayRenew } = this.options.settings
-    const renewedUntilMs = mayRenew ? this.options.clock.now() + recordLockMs : undefined
+    const renewedUntilMs = mayRenew ? this.options.clock.monotonicMs() + recordLockMs : undefined
     const terms = { maxDeliveryCount, deadLetterTopic, renewedUntilMs }
     await this.#writeAndSettle(this.#records.acknowledge(memberId, batches, terms))
   }
@@ -258,7 +258,7 @@ export class SharePartition {
     this.#lockTimer?.cancel()
     this.#locksUntilMs = lockedUntilMs
     const { clock } = this.options
-    this.#lockTimer = clock.after(Math.max(0, lockedUntilMs - clock.now()), () =>
+    this.#lockTimer = clock.after(Math.max(0, lockedUntilMs - clock.monotonicMs()), () =>
       this.#expireLocks(),
     )
   }
@@ -266,7 +266,7 @@ export class SharePartition {
   #expireLocks(): void {
     this.#locksUntilMs = Number.POSITIVE_INFINITY
     const { clock, settings, onChange } = this.options
-    const expired = this.#records.expire(clock.now(), settings)
+    const expired = this.#records.expire(clock.monotonicMs(), settings)
     this.#watchLocks()
     if (expired.length === 0) return
     for (const { length } of expired) this.#expiredCount += length

@@ -63,7 +63,7 @@ export class ClientTelemetry {
     const { random, maxBytes, clock } = this.options
     const clientInstanceId = requestedId === ZERO_UUID ? randomUuid(random) : requestedId
     const instance = this.#instance(context, clientInstanceId)
-    if (!instance.acceptSubscriptionRequest(clock.now()))
+    if (!instance.acceptSubscriptionRequest(clock.monotonicMs()))
       throw new KafkaError(ErrorCode.THROTTLING_QUOTA_EXCEEDED)
     return {
       errorCode: ErrorCode.NONE,
@@ -82,7 +82,7 @@ export class ClientTelemetry {
     if (RESERVED_IDS.has(clientInstanceId)) throw new KafkaError(ErrorCode.INVALID_REQUEST)
     const instance = this.#instance(context, clientInstanceId)
     const { clock, maxBytes, pushed } = this.options
-    instance.accept(request, clock.now(), maxBytes)
+    instance.accept(request, clock.monotonicMs(), maxBytes)
     if (metrics.length === 0) return
     try {
       const bytes = decompress(compressionType, metrics, maxBytes * MAX_EXPANSION)
@@ -97,7 +97,7 @@ export class ClientTelemetry {
   /** Returns the client instance, updated to the current subscriptions. */
   #instance(context: RequestContext, id: string): ClientInstance {
     const { subscriptions, clock } = this.options
-    const nowMs = clock.now()
+    const nowMs = clock.monotonicMs()
     const { current } = subscriptions
     let instance = this.#instances.get(id)
     if (instance?.isExpired(nowMs)) instance = undefined

@@ -49,7 +49,8 @@ export class PushedMetrics {
     const points = [...otlpPoints(metrics)]
     this.#evictExpired()
     const client = this.#clients.get(clientInstanceId) ?? { series: new Map(), endMs: 0 }
-    client.endMs = this.clock.now() + Math.max(MIN_RETENTION_MS, RETENTION_INTERVALS * intervalMs)
+    client.endMs =
+      this.clock.monotonicMs() + Math.max(MIN_RETENTION_MS, RETENTION_INTERVALS * intervalMs)
     const count = [...this.#clients.values()].reduce((sum, { series }) => sum + series.size, 0)
     let capacity = Math.min(MAX_SERIES_OF_CLIENT - client.series.size, MAX_SERIES - count)
     for (const { name, isCounter, isDelta, value, attributes } of points) {
@@ -71,7 +72,7 @@ export class PushedMetrics {
   }
 
   #evictExpired(): void {
-    const nowMs = this.clock.now()
+    const nowMs = this.clock.monotonicMs()
     for (const [id, { endMs }] of this.#clients) if (endMs <= nowMs) this.#clients.delete(id)
   }
 }

@@ -79,9 +79,9 @@ async function retry(
     current.get('add.partitions.to.txn.retry.backoff.max.ms'),
     current.get('request.timeout.ms'),
   )
-  const endMs = clock.now() + maxMs
+  const endMs = clock.monotonicMs() + maxMs
   let verified = first
-  while (isConcurrent(verified) && clock.now() < endMs) {
+  while (isConcurrent(verified) && clock.monotonicMs() < endMs) {
     await partitionsToTxn.waitForCompletion(writer, clock, backoffMs)
     verified = await partitionsToTxn.verify(writer, partitions)
   }

@@ -44,11 +44,11 @@ export const backgroundCommands: readonly CommandForm[] = [
     run: async (call) => {
       const broker = await selectBroker(call)
       const { pid, addresses } = broker.state!
-      const deadlineMs = systemClock.now() + STOP_TIMEOUT_MS
+      const deadlineMs = systemClock.monotonicMs() + STOP_TIMEOUT_MS
       const isRunning = await broker.isRunning()
       if (isRunning) broker.requestStop()
       while ((await broker.isRunning()) || (isRunning && isAlive(pid))) {
-        if (systemClock.now() > deadlineMs)
+        if (systemClock.monotonicMs() > deadlineMs)
           throw new Error(`process ${pid} did not exit within ${STOP_TIMEOUT_MS} ms`)
         await pause(systemClock, POLL_MS)
       }

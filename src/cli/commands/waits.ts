@@ -27,13 +27,13 @@ export const waitCommands: readonly CommandForm[] = [
     help: 'Wait until the broker is ready; it need not have started yet',
     options: { timeout: { value: 'TIME', help: 'Fail after this time (default: 30s)' } },
     run: async (call) => {
-      const deadlineMs = systemClock.now() + (parseTimeout(call) ?? DEFAULT_READY_MS)
+      const deadlineMs = systemClock.monotonicMs() + (parseTimeout(call) ?? DEFAULT_READY_MS)
       for (;;) {
         try {
           return healthOutput(await call.api.get('/health'))
         } catch (error) {
           const isRetriable = error instanceof ControlApiError && error.code !== 'UNAUTHORIZED'
-          if (!isRetriable || systemClock.now() >= deadlineMs) throw error
+          if (!isRetriable || systemClock.monotonicMs() >= deadlineMs) throw error
         }
         await pause(systemClock, READY_POLL_MS)
       }

@@ -55,7 +55,7 @@ export class ToolConnections {
 
   /** Retries while the cluster is unreachable, because the tool may start before the broker. */
   async #connect(open: Open, timeoutMs: number): Promise<LazyConnections> {
-    const startMs = systemClock.now()
+    const startMs = systemClock.monotonicMs()
     const deadlineMs = startMs + timeoutMs
     let hasReported = false
     for (;;) {
@@ -64,7 +64,7 @@ export class ToolConnections {
         await open(brokers)
         return brokers
       } catch (error) {
-        const nowMs = systemClock.now()
+        const nowMs = systemClock.monotonicMs()
         const mayRetry = error instanceof UnreachableError && nowMs < deadlineMs && !this.#isClosed
         if (!mayRetry) throw error
         if (!hasReported && nowMs - startMs >= RETRY_NOTICE_MS) {

@@ -47,13 +47,13 @@ export const kafkaReadyTool: Tool = {
     if (!minBrokers || !seconds) {
       throw new ToolError('usage: cub kafka-ready -b HOST:PORT BROKERS SECONDS')
     }
-    const deadlineMs = systemClock.now() + seconds * 1000
+    const deadlineMs = systemClock.monotonicMs() + seconds * 1000
     const { brokers } = await kafka(seconds * 1000)
     for (;;) {
       await brokers.topics([])
       const found = brokers.addresses.length
       if (found >= minBrokers) return
-      if (systemClock.now() >= deadlineMs) {
+      if (systemClock.monotonicMs() >= deadlineMs) {
         throw new ToolError(`Expected ${minBrokers} brokers but found only ${found}.`)
       }
       await pause(systemClock, POLL_MS)

@@ -88,8 +88,8 @@ export async function messagePage<R extends Row>(
     query.max,
     Math.max(MIN_PER_PARTITION, Math.ceil((2 * query.max) / readers.length)),
   )
-  const untilMs = clock.now() + budget.ms
-  const isOver = (bytes: number) => bytes >= share || clock.now() >= untilMs
+  const untilMs = clock.monotonicMs() + budget.ms
+  const isOver = (bytes: number) => bytes >= share || clock.monotonicMs() >= untilMs
   const parts: PartitionScan<R>[] = []
   for (let i = 0; i < readers.length; i += MAX_CONCURRENT_READS) {
     const some = readers.slice(i, i + MAX_CONCURRENT_READS).map((reader) => {

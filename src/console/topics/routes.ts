@@ -293,11 +293,11 @@ async function pollForRecords<R extends Row>(
   waitMs: number,
   isAbandoned: () => boolean,
 ): Promise<MessagePage<R>> {
-  const untilMs = clock.now() + Math.min(waitMs, MAX_WAIT_MS)
+  const untilMs = clock.monotonicMs() + Math.min(waitMs, MAX_WAIT_MS)
   for (;;) {
     const page = await read()
     const isNew = Object.entries(page.after).some(([each, offset]) => offset > page.before[+each]!)
-    if (isNew || isAbandoned() || clock.now() >= untilMs) return page
+    if (isNew || isAbandoned() || clock.monotonicMs() >= untilMs) return page
     await pause(clock, POLL_MS)
   }
 }

@@ -88,7 +88,7 @@ function decide(
 }
 
 function validateRegistration(context: DecisionContext, request: BrokerRegistrationRequest): void {
-  const { image, liveness, nowMs } = context
+  const { image, liveness, monotonicMs } = context
   if (request.clusterId !== image.clusterId) {
     throw new KafkaError(
       ErrorCode.INCONSISTENT_CLUSTER_ID,
@@ -100,7 +100,7 @@ function validateRegistration(context: DecisionContext, request: BrokerRegistrat
     known !== undefined &&
     known.incarnationId !== request.incarnationId &&
     !known.inControlledShutdown &&
-    liveness.hasSession(known.id, nowMs)
+    liveness.hasSession(known.id, monotonicMs)
   ) {
     throw new KafkaError(
       ErrorCode.DUPLICATE_BROKER_REGISTRATION,

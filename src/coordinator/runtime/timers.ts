@@ -27,7 +27,7 @@ interface Entry extends TimerId {
  * @returns false if the clock timer has fired, uses another clock or would fire too late
  */
 function extendDeadline(entry: Entry, clock: Clock, delayMs: number): boolean {
-  const dueMs = clock.now() + delayMs
+  const dueMs = clock.monotonicMs() + delayMs
   if (entry.timer === undefined || entry.clock !== clock || dueMs < entry.armedMs) return false
   entry.delayMs = delayMs
   entry.dueMs = dueMs
@@ -51,7 +51,7 @@ export class PartitionTimers implements CoordinatorTimers {
       known.operation = operation
       return
     }
-    const dueMs = clock.now() + delayMs
+    const dueMs = clock.monotonicMs() + delayMs
     const { kind, name, key, memberId } = id
     const entry = {
       kind,
@@ -100,7 +100,7 @@ export class PartitionTimers implements CoordinatorTimers {
     if (entry.dueMs > entry.armedMs) {
       // The clock may have been advanced since the timer was armed.
       const remainingMs = Math.min(entry.dueMs - entry.armedMs, entry.delayMs)
-      entry.armedMs = entry.clock.now() + remainingMs
+      entry.armedMs = entry.clock.monotonicMs() + remainingMs
       this.#arm(entry, remainingMs)
       return
     }

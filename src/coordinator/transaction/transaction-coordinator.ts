@@ -117,7 +117,7 @@ export class TransactionCoordinator {
           context,
           markers,
           transactionVersion,
-          transactions: new TransactionStore(),
+          transactions: new TransactionStore(clocks.logical),
         }),
     })
     this.#cleanups = new TransactionCleanups({

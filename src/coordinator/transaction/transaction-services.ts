@@ -1,5 +1,5 @@
 import type { Logger } from '../../env/logger.js'
-import type { Clocks } from '../../env/time/clock.js'
+import type { Clock, Clocks } from '../../env/time/clock.js'
 import type { Input } from '../../protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type {
@@ -7,7 +7,7 @@ import type {
   WriteTxnMarkersResponse,
 } from '../../protocol/schema/write-txn-markers.js'
 import type { StateMachineContext } from '../runtime/state-machine.js'
-import type { Transaction } from './transaction.js'
+import { NO_TIMEOUT_MS, type Transaction } from './transaction.js'
 import type { TransactionCoordinatorConfig } from './transaction-config.js'
 import { TransactionState } from './transaction-state.js'
 
@@ -46,8 +46,10 @@ export interface TransactionMarkerChannel {
 /** The transactional ids of one partition. */
 export class TransactionStore {
   readonly #transactions = new Map<string, Transaction>()
-  /** The ids with an ongoing transaction, usually a small subset. */
-  readonly #ongoing = new Set<string>()
+  /** The monotonic start times of the ongoing transactions, usually a small subset. */
+  readonly #ongoing = new Map<string, number>()
+
+  constructor(private readonly clock: Clock) {}
 
   get(transactionalId: string): Transaction | undefined {
     return this.#transactions.get(transactionalId)
@@ -61,10 +63,21 @@ export class TransactionStore {
   }
 
   set(transaction: Transaction): void {
-    const { transactionalId, state } = transaction
+    const { transactionalId, state, startTimestampMs } = transaction
+    const isSameStart = this.get(transactionalId)?.startTimestampMs === startTimestampMs
     this.#transactions.set(transactionalId, transaction)
-    if (state === TransactionState.ONGOING) this.#ongoing.add(transactionalId)
-    else this.#ongoing.delete(transactionalId)
+    if (state !== TransactionState.ONGOING) this.#ongoing.delete(transactionalId)
+    else if (!isSameStart || !this.#ongoing.has(transactionalId)) {
+      // Only the stored wall time gives the age of a transaction that is loaded from the log.
+      const ageMs = Math.max(0, this.clock.now() - startTimestampMs)
+      this.#ongoing.set(transactionalId, this.clock.monotonicMs() - ageMs)
+    }
+  }
+
+  hasTimedOut({ transactionalId, timeoutMs }: Transaction): boolean {
+    const startMs = this.#ongoing.get(transactionalId)
+    if (startMs === undefined || timeoutMs === NO_TIMEOUT_MS) return false
+    return this.clock.monotonicMs() - startMs > timeoutMs
   }
 
   delete(transactionalId: string): void {
@@ -73,7 +86,8 @@ export class TransactionStore {
   }
 
   *ongoing(): Generator<Transaction> {
-    for (const transactionalId of this.#ongoing) yield this.#transactions.get(transactionalId)!
+    for (const transactionalId of this.#ongoing.keys())
+      yield this.#transactions.get(transactionalId)!
   }
 
   all(): IterableIterator<Transaction> {

@@ -18,7 +18,6 @@ import {
 import { MarkerSender } from './marker-sender.js'
 import type { TopicPartitions } from './topic-partitions.js'
 import {
-  hasTimedOut,
   newTransaction,
   type Transaction,
   transactionOf,
@@ -146,8 +145,7 @@ export class TransactionStateMachine implements StateMachine {
 
   /** Returns the transactional ids whose transactions have timed out. */
   timedOut(): string[] {
-    const nowMs = this.#now()
-    return idsOf(this.#transactions.ongoing(), (each) => hasTimedOut(each, nowMs))
+    return idsOf(this.#transactions.ongoing(), (each) => this.#transactions.hasTimedOut(each))
   }
 
   /** Aborts a timed-out transaction and fences its producer. */
@@ -157,7 +155,7 @@ export class TransactionStateMachine implements StateMachine {
   ): MaybeNeedsProducerId<void> {
     const inputs = this.#inputs(newProducerId)
     const current = this.#transactions.get(transactionalId)
-    if (current === undefined || !hasTimedOut(current, inputs.nowMs)) return EMPTY_OUTCOME
+    if (current === undefined || !this.#transactions.hasTimedOut(current)) return EMPTY_OUTCOME
     const { producerId, timeoutMs } = current
     const details = { transactionalId, producerId, timeoutMs }
     this.services.logger.info(details, 'aborting a timed-out transaction')

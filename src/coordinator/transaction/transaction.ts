@@ -85,17 +85,6 @@ export function isLastEpoch(epoch: number): boolean {
   return epoch >= MAX_EPOCH
 }
 
-export function hasTimedOut(
-  { state, timeoutMs, startTimestampMs }: Transaction,
-  nowMs: number,
-): boolean {
-  return (
-    state === TransactionState.ONGOING &&
-    timeoutMs !== NO_TIMEOUT_MS &&
-    startTimestampMs + timeoutMs < nowMs
-  )
-}
-
 /**
  * @param transactionVersion the cluster's level, which determines the record version
  * @throws KafkaError UNSUPPORTED_VERSION if the client uses a higher level than the cluster

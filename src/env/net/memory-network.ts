@@ -189,7 +189,7 @@ class Link {
 
   send(arrive: () => void): void {
     this.#inFlight.push(arrive)
-    const nowMs = this.clock.now()
+    const nowMs = this.clock.monotonicMs()
     this.#lastDueMs = Math.max(this.#lastDueMs, nowMs + this.network.latencyMs(this.from, this.to))
     this.clock.after(this.#lastDueMs - nowMs, () => {
       this.#due++

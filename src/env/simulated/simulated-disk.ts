@@ -110,7 +110,7 @@ class SimulatedProcessDisk implements Disk {
     private readonly machine: SimulatedDisk,
   ) {
     const isWindows = machine.platform === 'windows'
-    const nowMs = (): number => clock.now() + this.#blockedMs
+    const nowMs = (): number => clock.monotonicMs() + this.#blockedMs
     this.rules = isWindows ? new WindowsRules(nowMs) : undefined
     this.#host = {
       isWindows,
@@ -137,7 +137,7 @@ class SimulatedProcessDisk implements Disk {
     const { slowestMs, failure } = behaviour
     const flushMs = isSync && platform === 'macos' ? FULL_SYNC_MS : 0
     const delayMs = this.random.fraction() * (slowestMs + flushMs)
-    const now = this.clock.now()
+    const now = this.clock.monotonicMs()
     const at = Math.max(this.#busyUntilMs.get(key) ?? now, now + delayMs)
     this.#busyUntilMs.set(key, at)
     const failed = failure > 0 && this.random.fraction() < failure

@@ -6,10 +6,19 @@ export interface Timer {
   cancel(): void
 }
 
-/** Provides the time in milliseconds since the Unix epoch, and timers based on it. */
+/** Provides wall time, monotonic time and timers. */
 export interface Clock {
+  /**
+   * Returns the wall time in ms since the Unix epoch. It can step in either direction, so use it
+   * only for timestamps that are stored or shown, and to compare with such timestamps.
+   */
   now(): number
-  /** Calls `callback` once, after at least `delayMs` on this clock. */
+  /**
+   * Returns a time in ms that never steps, for delays, back-offs and timeouts. It has no meaning
+   * outside this process. Its origin is in the distant past, so 0 can represent "long ago".
+   */
+  monotonicMs(): number
+  /** Calls `callback` once, after at least `delayMs` of monotonic time. */
   after(delayMs: number, callback: () => void): Timer
   /**
    * Keeps a virtual clock from advancing until `work` settles, so that a test sees its effects.
@@ -30,6 +39,8 @@ export interface Clocks {
 }
 
 const MAX_DELAY_MS = 2 ** 31 - 1
+/** The monotonic time at process start. It is far from the wall time, so mixing the two fails tests. */
+const MONOTONIC_START_MS = 1e11
 
 class SystemTimer implements Timer {
   #handle: NodeJS.Timeout | undefined
@@ -39,7 +50,7 @@ class SystemTimer implements Timer {
     delayMs: number,
     private readonly callback: () => void,
   ) {
-    this.#dueMs = wallClockMs() + delayMs
+    this.#dueMs = monotonicMs() + delayMs
     this.#arm(delayMs)
   }
 
@@ -51,7 +62,7 @@ class SystemTimer implements Timer {
   #arm(delayMs: number): void {
     this.#handle = setTimeout(
       () => {
-        const leftMs = this.#dueMs - wallClockMs()
+        const leftMs = this.#dueMs - monotonicMs()
         if (delayMs > MAX_DELAY_MS && leftMs > 0) this.#arm(leftMs)
         else this.callback()
       },
@@ -66,14 +77,19 @@ export const pause = (clock: Clock, ms: number): Promise<void> =>
     clock.after(ms, resolve)
   })
 
+/** Converts a monotonic time to the wall time, for display. */
+export const toWallTime = (clock: Clock, timeMs: number): number =>
+  clock.now() + (timeMs - clock.monotonicMs())
+
 export const systemClock: Clock = {
   now: () => wallClockMs(),
+  monotonicMs: () => MONOTONIC_START_MS + Math.floor(monotonicMs()),
   after: (delayMs, callback) => new SystemTimer(Math.max(0, delayMs), callback),
 }
 
 /** The system clock, except that a zero delay fires in the next event-loop iteration. */
 export const promptClock: Clock = {
-  now: systemClock.now,
+  ...systemClock,
   after(delayMs, callback) {
     if (delayMs > 0) return systemClock.after(delayMs, callback)
     let isCancelled = false

@@ -30,13 +30,13 @@ export const SLICE_MS = 10
 
 export interface SchedulerOptions {
   /** Measures the time that tasks take. Without it, only their estimated costs count. */
-  readonly clock?: Pick<Clock, 'now'>
+  readonly clock?: Pick<Clock, 'monotonicMs'>
   readonly loop?: EventLoop
 }
 
 /** Runs tasks in FIFO order, for at most one time slice per event-loop iteration. */
 export class Scheduler {
-  readonly #clock: Pick<Clock, 'now'> | undefined
+  readonly #clock: Pick<Clock, 'monotonicMs'> | undefined
   readonly #loop: EventLoop
   /** Bounded by the callers, which queue at most one task per connection, request or log. */
   readonly #queue = new Queue<{ readonly task: () => void; readonly costMs: number }>()
@@ -80,12 +80,12 @@ export class Scheduler {
   }
 
   #startSlice(): void {
-    this.#sliceStartMs = this.#clock?.now() ?? 0
+    this.#sliceStartMs = this.#clock?.monotonicMs() ?? 0
     this.#reservedMs = 0
   }
 
   #remainingMs(): number {
-    const elapsedMs = (this.#clock?.now() ?? 0) - this.#sliceStartMs
+    const elapsedMs = (this.#clock?.monotonicMs() ?? 0) - this.#sliceStartMs
     return SLICE_MS - this.#reservedMs - elapsedMs
   }
 

@@ -25,6 +25,10 @@ export class VirtualClock implements Clock {
     return this.#nowMs
   }
 
+  monotonicMs(): number {
+    return this.#nowMs
+  }
+
   after(delayMs: number, callback: () => void): Timer {
     const order = ++this.#lastOrder
     const entry: Entry = { dueMs: this.#nowMs + Math.max(0, delayMs), order, callback }
@@ -105,6 +109,7 @@ export interface Skew {
 export class ProcessClock implements Clock {
   readonly #timers = new Set<Timer>()
   #killed = false
+  #wallStepsMs = 0
 
   constructor(
     private readonly clock: VirtualClock,
@@ -112,6 +117,15 @@ export class ProcessClock implements Clock {
   ) {}
 
   now(): number {
+    return this.monotonicMs() + this.#wallStepsMs
+  }
+
+  /** Steps the wall time, backward if `byMs` is negative. Timers and monotonic time are unaffected. */
+  stepWallTime(byMs: number): void {
+    this.#wallStepsMs += Math.round(byMs)
+  }
+
+  monotonicMs(): number {
     const { startMs } = this.clock
     const { rate, offsetMs } = this.skew
     return Math.floor(startMs + (this.clock.now() - startMs) * rate + offsetMs)

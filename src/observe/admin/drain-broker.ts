@@ -156,7 +156,7 @@ async function waitForReassignments(
   assignments: readonly Assignment[],
   onProgress: (completed: number, offline: readonly number[]) => void,
 ): Promise<void> {
-  let lastSeenMs = clock.now()
+  let lastSeenMs = clock.monotonicMs()
   let lastProgress = ''
   for (;;) {
     const moving = await ongoingReassignments(brokers)
@@ -177,8 +177,8 @@ async function waitForReassignments(
     lastProgress = progress
     if (left.length === 0) return
     if (left.some(({ topic, partition }) => moving.has(`${topic}-${partition}`))) {
-      lastSeenMs = clock.now()
-    } else if (clock.now() - lastSeenMs > METADATA_TIMEOUT_MS) {
+      lastSeenMs = clock.monotonicMs()
+    } else if (clock.monotonicMs() - lastSeenMs > METADATA_TIMEOUT_MS) {
       const [{ topic, partition }] = left as [Assignment]
       const message = `the reassignment of ${topic}-${partition} was cancelled`
       throw new KafkaError(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, message)

@@ -85,7 +85,7 @@ function* retriesWithoutIdempotence(events: Events): Iterable<ClientWarning> {
     const hasTimedOut =
       earlier.entry.connection !== entry.connection &&
       checksum(earlier.batch, 0) === checksum(batch, 0) &&
-      earlier.entry.atMs + (earlier.entry.durationMs ?? 0) > entry.atMs
+      earlier.entry.monotonicMs + (earlier.entry.durationMs ?? 0) > entry.monotonicMs
     const hasFailed = earlier.baseOffset === undefined && earlier.entry.outcome !== undefined
     if (!hasFailed && !hasTimedOut) continue
     yield {
@@ -171,10 +171,10 @@ function* commitsOneShort(
   events: Events,
   entries: readonly JournalEntry[],
 ): Iterable<ClientWarning> {
-  const endMs = entries.at(-1)?.atMs ?? 0
+  const endMs = entries.at(-1)?.monotonicMs ?? 0
   const leftMs = new Map<unknown, number>()
-  for (const { api, request, atMs } of entries) {
-    if (api === 'LeaveGroup' || request.memberEpoch === -1) leftMs.set(request.groupId, atMs)
+  for (const { api, request, monotonicMs } of entries) {
+    if (api === 'LeaveGroup' || request.memberEpoch === -1) leftMs.set(request.groupId, monotonicMs)
   }
   for (const own of groupBy(events, ({ place }) => place)) {
     const deliveries = own.filter((each) => each.type === 'delivery')

@@ -76,7 +76,7 @@ export function journalEvents(
 }
 
 export const timeOf = ({ type, entry }: JournalEvent): number =>
-  entry.atMs + (type === 'delivery' ? (entry.durationMs ?? 0) : 0)
+  entry.monotonicMs + (type === 'delivery' ? (entry.durationMs ?? 0) : 0)
 
 function writes({ request, response }: JournalEntry, locate: Locate): readonly Write[] {
   const { topicData, transactionalId } = request as ProduceRequest

@@ -25,11 +25,9 @@ export interface ShareState {
   readonly passedOver: readonly TopicPartition[]
 }
 
-/** @param nowMs the current time by the clock that acquisition locks use */
 export async function shareStateOf(
   deliveries: ShareDeliveries,
   group: GroupDescription,
-  nowMs: number,
 ): Promise<ShareState> {
   const holdings = new Map<string, AcquiredRecords>()
   const passedOver: TopicPartition[] = []
@@ -48,7 +46,7 @@ export async function shareStateOf(
       if (state === RecordState.AVAILABLE) available += length
       if (state === RecordState.ARCHIVED && deliveryCount >= maxDeliveries) givenUp += length
       if (state !== RecordState.ACQUIRED) continue
-      const leftMs = Math.max(0, lockedUntilMs - nowMs)
+      const leftMs = Math.max(0, lockedUntilMs - leader.clocks.logical.monotonicMs())
       const known = holdings.get(memberId)
       holdings.set(memberId, {
         memberId,

@@ -132,12 +132,10 @@ function subjectOf({ request }: JournalEntry): string {
 }
 
 async function groups(source: ReportSource): Promise<readonly string[]> {
-  const { deliveries, clocks, capture } = source
+  const { deliveries, capture } = source
   const running = source.running()
   const ids = (await groupIds(running)).slice(0, MAX_GROUPS)
-  const details = await groupDetails(running, ids, (group) =>
-    shareStateOf(deliveries, group, clocks.logical.now()),
-  )
+  const details = await groupDetails(running, ids, (group) => shareStateOf(deliveries, group))
   const traffic = new GroupTraffic(capture.exchanges, capture.nowMs)
   return details
     .map((group) => ({ group, findings: diagnoseGroup(group, traffic).map(({ text }) => text) }))

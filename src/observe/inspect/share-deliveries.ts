@@ -2,7 +2,7 @@ import type { BrokerServices } from '../../broker/services.js'
 import type { ShareProgress } from '../../broker/share/in-flight-records.js'
 import { RecordState } from '../../broker/share/run-list.js'
 import type { TopicIdPartition } from '../../broker/share/share-partitions.js'
-import type { Clock } from '../../env/time/clock.js'
+import { type Clock, toWallTime } from '../../env/time/clock.js'
 import type { Running } from '../running-server.js'
 import type { CompleteRun, ShareHistory } from '../share-history.js'
 import type {
@@ -182,7 +182,9 @@ export class ShareDeliveries {
       all.push({
         ...{ firstOffset, lastOffset, state, deliveryCount },
         memberId: isAcquired ? run.memberId : null,
-        lockedUntilMs: isAcquired ? run.lockedUntilMs : null,
+        lockedUntilMs: isAcquired
+          ? toWallTime(shared.leader.clocks.logical, run.lockedUntilMs)
+          : null,
       })
       end = lastOffset + 1
     }

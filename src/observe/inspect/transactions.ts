@@ -60,8 +60,8 @@ export async function waitForMarkers(
   topics: readonly string[],
   clock: Clock,
 ): Promise<void> {
-  const deadlineMs = clock.now() + MARKER_TIMEOUT_MS
-  while (clock.now() < deadlineMs) {
+  const deadlineMs = clock.monotonicMs() + MARKER_TIMEOUT_MS
+  while (clock.monotonicMs() < deadlineMs) {
     const views = await transactionViews(brokers())
     const isOpen = views.some(
       ({ state, partitions }) =>

@@ -70,7 +70,7 @@ export class RequestMetrics implements RequestInterceptor {
     { context }: Exchange,
     proceed: Proceed,
   ): HandlerResponse<unknown> | Promise<HandlerResponse<unknown>> {
-    this.#arrivals.set(context, this.clock.now())
+    this.#arrivals.set(context, this.clock.monotonicMs())
     this.#trackConnection(context.peer)
     return proceed()
   }
@@ -101,7 +101,7 @@ export class RequestMetrics implements RequestInterceptor {
     count(inner(this.requests, name), context.apiVersion)
     const times = this.totalTimes.get(name) ?? new Histogram()
     this.totalTimes.set(name, times)
-    const nowMs = this.clock.now()
+    const nowMs = this.clock.monotonicMs()
     times.add(nowMs - (this.#arrivals.get(context) ?? nowMs))
   }
 

@@ -1,3 +1,4 @@
+import type { Clock } from '../../env/time/clock.js'
 import { type Handler, handler, type RequestContext } from '../../network/handler.js'
 import { ZERO_UUID } from '../../protocol/codec/index.js'
 import { ErrorCode } from '../../protocol/errors.js'
@@ -65,13 +66,13 @@ function withoutDirectories(response: DescribeQuorumResponse): DescribeQuorumRes
 export function quorumDescription(
   raft: RaftDriver,
   { topics }: DescribeQuorumRequest,
-  nowMs: number,
+  clock: Clock,
 ): DescribeQuorumResponse {
   const requested = topics.flatMap(({ topicName, partitions }) =>
     partitions.map(({ partitionIndex }) => `${topicName}-${partitionIndex}`),
   )
   const isKnown = topics.length === 1 && requested.join() === METADATA_PARTITION
-  const described = isKnown ? describe(raft, nowMs) : UNKNOWN
+  const described = isKnown ? describe(raft, clock) : UNKNOWN
   return {
     errorCode: ErrorCode.NONE,
     errorMessage: '',
@@ -104,7 +105,7 @@ const UNKNOWN = partitionError(
   'This server does not host this topic-partition.',
 )
 
-function describe({ core, voters, nodeId }: RaftDriver, nowMs: number): Partition {
+function describe({ core, voters, nodeId }: RaftDriver, clock: Clock): Partition {
   const { state, log, highWatermark } = core
   if (state.name !== 'leader') {
     return partitionError(
@@ -112,15 +113,19 @@ function describe({ core, voters, nodeId }: RaftDriver, nowMs: number): Partitio
       'This node is not the leader of the metadata quorum.',
     )
   }
+  const nowMs = clock.now()
+  const wallOffsetMs = nowMs - clock.monotonicMs()
+  const timestampOf = (timeMs = Number.NEGATIVE_INFINITY): number =>
+    Math.max(-1, timeMs + wallOffsetMs)
   const describeReplica = (key: ReplicaKey, progress?: ReplicaProgress): ReplicaState => {
     const isLeader = key.id === nodeId
-    const { endOffset = -1, lastFetchMs = -1, lastCaughtUpMs = -1 } = progress ?? {}
+    const { endOffset = -1, lastFetchMs, lastCaughtUpMs } = progress ?? {}
     return {
       replicaId: key.id,
       replicaDirectoryId: key.directoryId,
       logEndOffset: isLeader ? log.durableEndOffset : endOffset,
-      lastFetchTimestamp: isLeader ? nowMs : Math.max(-1, lastFetchMs),
-      lastCaughtUpTimestamp: isLeader ? nowMs : Math.max(-1, lastCaughtUpMs),
+      lastFetchTimestamp: isLeader ? nowMs : timestampOf(lastFetchMs),
+      lastCaughtUpTimestamp: isLeader ? nowMs : timestampOf(lastCaughtUpMs),
     }
   }
   const replicas = [...state.replicas.values()]

@@ -133,8 +133,8 @@ export class NetworkTransport implements RaftTransport {
   /** Warns only once, because the request is retried continuously. */
   #warnIfUnreachable(to: number, error: NetworkError): void {
     const { clock, logger } = this.#options
-    const sinceMs = this.#unreachableSinceMs.get(to) ?? clock.now()
-    const isOverdue = clock.now() - sinceMs >= UNREACHABLE_WARNING_MS
+    const sinceMs = this.#unreachableSinceMs.get(to) ?? clock.monotonicMs()
+    const isOverdue = clock.monotonicMs() - sinceMs >= UNREACHABLE_WARNING_MS
     this.#unreachableSinceMs.set(to, isOverdue ? Number.POSITIVE_INFINITY : sinceMs)
     if (!isOverdue) return
     logger.warn({ ...this.#logFields(to), reason: error.message }, 'controller is unreachable')

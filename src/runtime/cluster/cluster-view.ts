@@ -76,8 +76,8 @@ export class ClusterView implements Running {
   async waitForMetadata(): Promise<void> {
     const { controllerOffset, minBrokerOffset, clock } = this.options
     const offset = controllerOffset()
-    const deadlineMs = clock.now() + METADATA_TIMEOUT_MS
-    while (minBrokerOffset() < offset && clock.now() < deadlineMs)
+    const deadlineMs = clock.monotonicMs() + METADATA_TIMEOUT_MS
+    while (minBrokerOffset() < offset && clock.monotonicMs() < deadlineMs)
       await pause(clock, METADATA_POLL_MS)
   }
 

@@ -71,12 +71,12 @@ export class RegistryAccess {
     const { authorization = '' } = headers
     const { clock } = sasl.options
     const known = this.#sessions.get(client)
-    if (known !== undefined && known.endsAtMs > clock.now()) {
+    if (known !== undefined && known.endsAtMs > clock.monotonicMs()) {
       if (isSameSecret(known.authorization, authorization)) return known.principal
     }
     const { name, lifetimeMs = Infinity } = await this.#authenticate(sasl, client, authorization)
     const principal = userPrincipal(name)
-    const endsAtMs = clock.now() + lifetimeMs
+    const endsAtMs = clock.monotonicMs() + lifetimeMs
     this.#sessions.set(client, { authorization, principal, endsAtMs })
     return principal
   }

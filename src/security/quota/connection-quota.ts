@@ -43,7 +43,7 @@ export class ConnectionQuota {
   open(address: string): number {
     const limit = this.#limits.get(address) ?? this.#default
     if (limit === undefined) return 0
-    const nowMs = this.clock.now()
+    const nowMs = this.clock.monotonicMs()
     const rate = this.#usage.of(address, nowMs)
     rate.record(1, nowMs, this.window)
     const throttleMs = Math.min(rate.excessMs(limit, nowMs, this.window), this.window.sampleMs)

@@ -33,7 +33,7 @@ export class MutationQuota {
   of(client: QuotaClient, isStrict: boolean): Mutations | undefined {
     const limit = this.limits.of(client)
     if (limit === undefined) return undefined
-    const bucket = this.#usage.of(quotaKeyOf(limit), this.clock.now())
+    const bucket = this.#usage.of(quotaKeyOf(limit), this.clock.monotonicMs())
     return new ClientMutations(bucket, limit, this.clock, this.window, isStrict)
   }
 }
@@ -50,13 +50,13 @@ class ClientMutations implements Mutations {
   ) {}
 
   get pauseMs(): number {
-    return Math.max(0, this.#throttledUntilMs - this.clock.now())
+    return Math.max(0, this.#throttledUntilMs - this.clock.monotonicMs())
   }
 
   change(partitions: number): void {
     const { bucket, window, isStrict } = this
     const { perSecond } = this.limit
-    const nowMs = this.clock.now()
+    const nowMs = this.clock.monotonicMs()
     if (!isStrict) bucket.take(partitions, perSecond, nowMs, window)
     const debtMs = bucket.debtMs(perSecond, nowMs, window)
     if (debtMs > 0) this.#throttledUntilMs = nowMs + debtMs

@@ -58,7 +58,7 @@ export class RateQuota {
   use(client: QuotaClient, amount: number): number {
     const limit = this.limits.of(client)
     if (limit === undefined) return 0
-    const nowMs = this.clock.now()
+    const nowMs = this.clock.monotonicMs()
     const { used } = this.#measureOf(limit, nowMs)
     used.record(amount, nowMs, this.window)
     return Math.min(used.excessMs(limit.perSecond, nowMs, this.window), this.maxThrottleMs)
@@ -68,7 +68,7 @@ export class RateQuota {
   unrecord(client: QuotaClient, amount: number): void {
     const limit = this.limits.of(client)
     if (limit === undefined) return
-    const nowMs = this.clock.now()
+    const nowMs = this.clock.monotonicMs()
     this.#measureOf(limit, nowMs).used.record(-amount, nowMs, this.window)
   }
 
@@ -76,7 +76,7 @@ export class RateQuota {
   recordThrottle(client: QuotaClient, ms: number): void {
     const limit = this.limits.of(client)
     if (limit === undefined) return
-    const nowMs = this.clock.now()
+    const nowMs = this.clock.monotonicMs()
     this.#measureOf(limit, nowMs).recordThrottle(ms, nowMs)
   }
 
@@ -89,7 +89,7 @@ export class RateQuota {
   }
 
   usages(): QuotaUsage[] {
-    const nowMs = this.clock.now()
+    const nowMs = this.clock.monotonicMs()
     return [...this.#usage.entries(nowMs)].map(([key, measure]) => ({
       ...parseQuotaKey(key),
       perSecond: measure.used.perSecond(nowMs, this.window),

@@ -169,7 +169,7 @@ export class SaslAuthenticator implements PeerLogin {
     if (this.#stage === 'authenticated') {
       if (this.#expiresAtMs === undefined) return this.dispatcher().dispatch(frame, peer)
       if (!this.#startsReauthentication(frame)) {
-        const isExpired = this.server.options.clock.now() > this.#expiresAtMs
+        const isExpired = this.server.options.clock.monotonicMs() > this.#expiresAtMs
         return isExpired ? CLOSE : this.dispatcher().dispatch(frame, peer)
       }
     }
@@ -221,7 +221,7 @@ export class SaslAuthenticator implements PeerLogin {
   /** Starts re-authentication if the frame is a permitted SaslHandshake, and returns whether it did. */
   #startsReauthentication(frame: Buffer): boolean {
     if (keyOf(frame) !== ApiKey.SaslHandshake) return false
-    const now = this.server.options.clock.now()
+    const now = this.server.options.clock.monotonicMs()
     if (now - this.#lastReauthMs < MIN_REAUTH_MS) return false
     this.#lastReauthMs = now
     this.#stage = 'versions'
@@ -309,7 +309,7 @@ export class SaslAuthenticator implements PeerLogin {
     )
     const sessionLifetimeMs =
       ends.length === 0 ? 0 : Math.max(0, Math.min(...ends, MAX_SESSION_LIFETIME_MS))
-    this.#expiresAtMs = ends.length === 0 ? undefined : clock.now() + sessionLifetimeMs
+    this.#expiresAtMs = ends.length === 0 ? undefined : clock.monotonicMs() + sessionLifetimeMs
     if (isFirst) this.onAuthenticated()
     return sessionLifetimeMs
   }

@@ -26,7 +26,7 @@ export class CleanerThrottler {
     private readonly clock: Clock,
     private readonly config: () => CleanerConfig,
   ) {
-    this.#periodStartMs = clock.now()
+    this.#periodStartMs = clock.monotonicMs()
   }
 
   get isStopped(): boolean {
@@ -46,14 +46,14 @@ export class CleanerThrottler {
    */
   async afterBytes(bytes: number): Promise<void> {
     this.#periodBytes += bytes
-    const elapsedMs = this.clock.now() - this.#periodStartMs
+    const elapsedMs = this.clock.monotonicMs() - this.#periodStartMs
     if (elapsedMs >= THROTTLE_CHECK_MS) {
       const dueMs = (this.#periodBytes * 1000) / this.config().maxIoBytesPerSecond
       this.#periodBytes = 0
       if (dueMs > elapsedMs) {
         await this.#wait(Math.ceil(dueMs - elapsedMs))
       }
-      this.#periodStartMs = this.clock.now()
+      this.#periodStartMs = this.clock.monotonicMs()
     }
     await yieldToEventLoop(this.disk)
     if (this.#isStopped) throw new CleaningAborted()

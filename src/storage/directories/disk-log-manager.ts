@@ -200,7 +200,7 @@ class DiskLogManager implements LogManager {
         await loadDirectory(directory, {
           context: this.#context,
           configOf: (topic) => configOf?.(topic) ?? defaultConfig,
-          nowMs: () => clocks.pacing.now(),
+          nowMs: () => clocks.pacing.monotonicMs(),
           isCancelled: () => this.#closed !== undefined || directory.offline,
           onLoaded: (_, log, isFuture) => this.#addLoaded(directory, log, isFuture),
         })

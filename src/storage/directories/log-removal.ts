@@ -171,12 +171,12 @@ export class LogRemoval {
 
   async #renameLater(key: string, log: PartitionLog, directory: DataDirectory): Promise<void> {
     const { clock, context, takeOffline } = this.options
-    const startMs = clock.now()
+    const startMs = clock.monotonicMs()
     while (true) {
-      await pause(clock, backoffMs(clock.now() - startMs))
+      await pause(clock, backoffMs(clock.monotonicMs() - startMs))
       const inUse = directory.offline ? undefined : this.#rename(log, directory)
       if (inUse === undefined) break
-      if (clock.now() - startMs >= SHARING_TIMEOUT_MS) takeOffline(directory, inUse)
+      if (clock.monotonicMs() - startMs >= SHARING_TIMEOUT_MS) takeOffline(directory, inUse)
     }
     if (!directory.offline)
       this.#attempt(directory, () => context.disk.syncDirectory(directory.path))

@@ -46,7 +46,11 @@ export class CommitQueue {
   /** @param offset must not be lower than any earlier offset */
   add(offset: number, done: CommitCallback): void {
     const { timeout } = this
-    this.#waiting.push({ offset, done, dueMs: timeout ? timeout.clock.now() + timeout.ms : 0 })
+    this.#waiting.push({
+      offset,
+      done,
+      dueMs: timeout ? timeout.clock.monotonicMs() + timeout.ms : 0,
+    })
     if (timeout && this.#timer === undefined) this.#arm(timeout, timeout.ms)
   }
 
@@ -69,7 +73,7 @@ export class CommitQueue {
     this.#timer?.cancel()
     this.#timer = timeout.clock.after(delayMs, () => {
       this.#timer = undefined
-      const nowMs = timeout.clock.now()
+      const nowMs = timeout.clock.monotonicMs()
       const waiting = this.#waiting
       while (waiting.size > 0 && waiting.first!.dueMs <= nowMs) {
         waiting.shift()!.done(new KafkaError(ErrorCode.REQUEST_TIMED_OUT))

@@ -26,7 +26,7 @@ interface Ports {
 /** Node processes that communicate only through a network that can be partitioned. */
 export class Cluster implements ClientEnvironment {
   readonly clock: Clock = {
-    now: systemClock.now,
+    ...systemClock,
     after: (delayMs, callback) =>
       systemClock.after(delayMs, () => {
         if (!this.#isClosed) callback()

@@ -183,7 +183,7 @@ test('an import checks everything first, and counts the records if writing fails
 test('progress appears only for long tasks', async (t) => {
   const shown = (isTerminal: boolean): string => {
     let [now, text] = [0, '']
-    const progress = new Progress({ now: () => now }, isTerminal, (more) => {
+    const progress = new Progress({ monotonicMs: () => now }, isTerminal, (more) => {
       text += more
     })
     for (now of [999, 1000, 1100, 1200]) progress.update(`at ${now}`)

@@ -35,10 +35,20 @@ export const START_MS = 1_700_000_000_000
 /** A clock that advances only on request. */
 export class ManualClock implements Clock {
   #nowMs = START_MS
+  #wallStepsMs = 0
   readonly #timers = new Set<{ dueMs: number; callback: () => void }>()
 
   now(): number {
+    return this.#nowMs + this.#wallStepsMs
+  }
+
+  monotonicMs(): number {
     return this.#nowMs
+  }
+
+  /** Steps the wall time, backward if `byMs` is negative. */
+  stepWallTime(byMs: number): void {
+    this.#wallStepsMs += byMs
   }
 
   after(delayMs: number, callback: () => void): Timer {

@@ -112,6 +112,9 @@ export class InstantClock implements Clock {
   now(): number {
     return this.#nowMs
   }
+  monotonicMs(): number {
+    return this.#nowMs
+  }
   after(delayMs: number, callback: () => void) {
     this.#nowMs += delayMs
     queueMicrotask(callback)

@@ -87,7 +87,7 @@ export class Cluster {
   get context(): DecisionContext {
     const { state: image, config, liveness, nowMs } = this
     const given = { quorum: unknownQuorum, random: this.#random, nextOffset: this.#nextOffset }
-    return { image, config, liveness, nowMs, ...given }
+    return { image, config, liveness, nowMs, monotonicMs: nowMs, ...given }
   }
 
   get nextOffset(): number {

@@ -200,7 +200,8 @@ t.test('a suspended controller renews broker sessions instead of fencing', async
   const clock = new VirtualClock(1_000_000)
   let sleptMs = 0
   const sleepy = {
-    now: () => clock.now() + sleptMs,
+    now: () => clock.now(),
+    monotonicMs: () => clock.monotonicMs() + sleptMs,
     after: (delayMs: number, callback: () => void) => clock.after(delayMs, callback),
   }
   const properties = { 'metadata.max.idle.interval.ms': '0' }
@@ -220,7 +221,8 @@ t.test('a stalled controller processes queued heartbeats before fencing', async 
   const clock = new VirtualClock(1_000_000)
   let heldUpMs = 0
   const busy = {
-    now: () => clock.now() + heldUpMs,
+    now: () => clock.now(),
+    monotonicMs: () => clock.monotonicMs() + heldUpMs,
     after: (delayMs: number, callback: () => void) => clock.after(delayMs, callback),
   }
   const properties = { 'metadata.max.idle.interval.ms': '0' }

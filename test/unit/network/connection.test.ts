@@ -76,7 +76,8 @@ t.test('a client with many pipelined requests does not starve others', async (t)
   let spentMs = 0
   const timers = new ManualClock()
   const clock: Clock = {
-    now: () => spentMs,
+    now: () => timers.now(),
+    monotonicMs: () => spentMs,
     after: (delayMs, callback) => timers.after(delayMs, callback),
   }
   const begun: string[] = []
@@ -230,7 +231,8 @@ t.test('simultaneous disconnects are processed over several iterations', async (
   let nowMs = 0
   const timers = new ManualClock()
   const clock: Clock = {
-    now: () => nowMs++,
+    now: () => timers.now(),
+    monotonicMs: () => nowMs++,
     after: (delayMs, callback) => timers.after(delayMs, callback),
   }
   const { server, client } = await serverWith(t, new Script().all, {}, clock)

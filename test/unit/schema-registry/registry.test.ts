@@ -181,7 +181,7 @@ t.test('without a leader, reads use cached state and only the first one waits', 
     throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE)
   }
   let passedMs = 0
-  const pacing = { ...systemClocks.pacing, now: () => (passedMs += 1000) }
+  const pacing = { ...systemClocks.pacing, monotonicMs: () => (passedMs += 1000) }
   const clocks = { ...systemClocks, pacing }
   const options = { brokers, clocks, logger: silentLogger, executor: plainFormat }
   const registry = new SchemaRegistry(options)

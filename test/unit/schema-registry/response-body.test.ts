@@ -10,6 +10,7 @@ function* schemas(count: number, length: number) {
 class CountingClock implements Clock {
   turns = 0
   readonly now = promptClock.now
+  readonly monotonicMs = promptClock.monotonicMs
   after(...timer: Parameters<Clock['after']>) {
     this.turns++
     return promptClock.after(...timer)

@@ -120,17 +120,17 @@ async function consume(
     isStopped = true
     interrupt()
   })
-  let deadlineMs = systemClock.now() + timeoutMs
+  let deadlineMs = systemClock.monotonicMs() + timeoutMs
   while (!isStopped && !printer.isDone) {
-    const timer = systemClock.after(deadlineMs - systemClock.now(), () => interrupt())
+    const timer = systemClock.after(deadlineMs - systemClock.monotonicMs(), () => interrupt())
     const fetched = await new Promise<readonly Fetched[] | undefined>((resolve, reject) => {
       interrupt = () => resolve(undefined)
       consumer.poll().then(resolve, reject)
     }).finally(() => timer.cancel())
     const before = printer.count
     for (const each of fetched ?? []) if (!isStopped) await printer.print(each)
-    if (printer.count > before) deadlineMs = systemClock.now() + timeoutMs
-    else if (!isStopped && (fetched === undefined || systemClock.now() >= deadlineMs)) {
+    if (printer.count > before) deadlineMs = systemClock.monotonicMs() + timeoutMs
+    else if (!isStopped && (fetched === undefined || systemClock.monotonicMs() >= deadlineMs)) {
       call.printStderr(`TimeoutException: no record arrived within ${timeoutMs} ms`)
       return
     }

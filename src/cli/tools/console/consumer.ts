@@ -85,7 +85,7 @@ export class TopicConsumer {
   /** Fetches once from every leader. The result may be empty. @throws KafkaError */
   async poll(): Promise<readonly Fetched[]> {
     try {
-      if (systemClock.now() >= this.#metadataDueMs) await this.#refreshMetadata()
+      if (systemClock.monotonicMs() >= this.#metadataDueMs) await this.#refreshMetadata()
       if (!(await this.#keepMembership())) return []
       await this.#lookUpOffsets()
       return await this.#fetch()
@@ -113,7 +113,7 @@ export class TopicConsumer {
           )
     const isFirst = this.#topics === undefined
     this.#topics = found.map(({ name }) => name!).sort()
-    this.#metadataDueMs = systemClock.now() + METADATA_MAX_AGE_MS
+    this.#metadataDueMs = systemClock.monotonicMs() + METADATA_MAX_AGE_MS
     for (const { name, errorCode } of found) {
       if (errorCode === ErrorCode.NONE) continue
       // A topic that is being created is no reason for a warning.
@@ -149,7 +149,7 @@ export class TopicConsumer {
     if (group === undefined) return true
     const { id, member } = group
     await member.heartbeat()
-    if (member.mustJoin || systemClock.now() >= this.#commitDueMs) await this.#commit()
+    if (member.mustJoin || systemClock.monotonicMs() >= this.#commitDueMs) await this.#commit()
     if (member.mustJoin) {
       // Without commits, the partitions that the member keeps continue at their positions.
       const before = this.settings.commitIntervalMs === undefined ? this.#positions : undefined
@@ -177,7 +177,7 @@ export class TopicConsumer {
   async #commit(): Promise<void> {
     const { group, commitIntervalMs } = this.settings
     if (group === undefined || commitIntervalMs === undefined) return
-    this.#commitDueMs = systemClock.now() + commitIntervalMs
+    this.#commitDueMs = systemClock.monotonicMs() + commitIntervalMs
     const offsets = [...this.#positions.values()].flatMap(({ offset, ...position }) =>
       offset === undefined ? [] : { ...position, offset },
     )

@@ -103,11 +103,11 @@ export class GroupMember {
 
   /** Sends a heartbeat if one is due. */
   async heartbeat(): Promise<void> {
-    if (this.#mustJoin || systemClock.now() < this.#heartbeatDueMs) return
+    if (this.#mustJoin || systemClock.monotonicMs() < this.#heartbeatDueMs) return
     const { errorCode } = await this.brokers
       .coordinator('group', this.settings.groupId)
       .send(HeartbeatRequest, HeartbeatResponse, HEARTBEAT_VERSION, this.#identity)
-    this.#heartbeatDueMs = systemClock.now() + this.settings.heartbeatIntervalMs
+    this.#heartbeatDueMs = systemClock.monotonicMs() + this.settings.heartbeatIntervalMs
     this.#succeeded(errorCode)
   }
 

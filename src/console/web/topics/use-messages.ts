@@ -93,9 +93,9 @@ export function useMessages(
     searching.current = run
     setSearching(true)
     const { count } = run
-    const untilMs = Date.now() + SEARCH_MS
+    const untilMs = performance.now() + SEARCH_MS
     const isWanted = () =>
-      searching.current === run && run.count < count + ENOUGH_ROWS && Date.now() < untilMs
+      searching.current === run && run.count < count + ENOUGH_ROWS && performance.now() < untilMs
     while (isWanted() && !run.isAt(direction) && (await run.search(direction)));
     if (searching.current === run) stop()
   }

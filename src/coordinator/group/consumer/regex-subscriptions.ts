@@ -85,7 +85,9 @@ export class RegexSubscriptions {
     if (this.#resolving.has(groupId)) return
     const nowMs = this.services.clocks.logical.now()
     const [anyResolved] = resolvedRegularExpressions.values()
-    const sinceMs = anyResolved === undefined ? undefined : nowMs - anyResolved.timestampMs
+    // A timestamp in the future means that the wall clock was set back, so the age is unknown.
+    const isAgeKnown = anyResolved !== undefined && anyResolved.timestampMs <= nowMs
+    const sinceMs = isAgeKnown ? nowMs - anyResolved.timestampMs : undefined
     if (sinceMs !== undefined && sinceMs <= MIN_REFRESH_INTERVAL_MS) return
     const regexes = regexesAfter(group, formerRegex, regex)
     const isNeeded =
@@ -142,7 +144,7 @@ export class RegexSubscriptions {
     if (isBumped || metadataHash !== group.metadataHash) {
       const groupEpoch = group.groupEpoch + 1
       records.push(groupEpochRecord(groupId, groupEpoch, metadataHash))
-      const nowMs = this.services.clocks.logical.now()
+      const nowMs = this.services.clocks.logical.monotonicMs()
       group.setMetadataRefreshed(nowMs, groupEpoch)
     }
     return { records, response: undefined }

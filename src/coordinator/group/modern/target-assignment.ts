@@ -95,7 +95,7 @@ export class TargetAssignments<
   /** Bumps the group epoch if the subscription or a subscribed topic has changed. */
   bumpEpoch(group: Group, before: Member, updated: Member, hasChanged: boolean): Epoch {
     const { groupId, groupEpoch } = group
-    const nowMs = this.services.clocks.logical.now()
+    const nowMs = this.services.clocks.logical.monotonicMs()
     if (!hasChanged && !group.hasMetadataExpired(nowMs)) {
       // The member may still be new. Apache Kafka computes the type without it.
       const subscriptionType = () =>
@@ -211,10 +211,9 @@ export function mayAssign(
   intervalMs: number,
   nowMs: number,
 ): boolean {
-  // Without an interval, a clock that has moved backwards must not delay the assignment.
-  return (
-    intervalMs === 0 || assignmentTimestampMs === 0 || nowMs >= assignmentTimestampMs + intervalMs
-  )
+  // The timestamp is stored, so it is wall time. A backward step must not delay the assignment.
+  const elapsedMs = nowMs - assignmentTimestampMs
+  return assignmentTimestampMs === 0 || elapsedMs < 0 || elapsedMs >= intervalMs
 }
 
 /**

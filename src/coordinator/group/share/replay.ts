@@ -31,7 +31,7 @@ export function shareGroupReplay(store: GroupStore, clock: Clock, onMemberRemove
     _,
     value: ShareGroupStatePartitionMetadataValue | null,
   ) => {
-    group.recordedState = value === null ? undefined : statePartitionsOf(value, clock.now())
+    group.recordedState = value === null ? undefined : statePartitionsOf(value, clock.monotonicMs())
   }
   return new GroupReplay(
     {

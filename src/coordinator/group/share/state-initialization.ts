@@ -45,7 +45,7 @@ export class StateInitialization {
   missing(group: ShareGroup, topicNames: Iterable<string>): StateTopics {
     const { clocks, config, metadata } = this.services
     const retryMs = config.shareGroupInitializeRetryIntervalMs
-    const nowMs = clocks.logical.now()
+    const nowMs = clocks.logical.monotonicMs()
     return uninitialized(group.statePartitions, topicNames, metadata, nowMs, retryMs)
   }
 

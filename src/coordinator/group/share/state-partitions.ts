@@ -18,8 +18,8 @@ export type StateTopics = ReadonlyMap<string, StateTopic>
 export interface StatePartitions {
   /** Partitions whose initialization was requested and is not yet confirmed. */
   readonly initializing: StateTopics
-  /** Time of replay in ms since the Unix epoch. Used to retry unconfirmed initializations. */
-  readonly timestampMs: number
+  /** Monotonic time of replay in ms. Used to retry unconfirmed initializations. */
+  readonly replayedMs: number
   readonly initialized: StateTopics
   /** Ids of topics whose state is being deleted. */
   readonly deleting: ReadonlySet<string>
@@ -27,7 +27,7 @@ export interface StatePartitions {
 
 export const NO_STATE: StatePartitions = {
   initializing: new Map(),
-  timestampMs: 0,
+  replayedMs: 0,
   initialized: new Map(),
   deleting: new Set(),
 }
@@ -37,7 +37,7 @@ export const UNKNOWN_TOPIC = '<UNKNOWN>'
 
 export function statePartitionsOf(
   value: ShareGroupStatePartitionMetadataValue,
-  timestampMs: number,
+  replayedMs: number,
 ): StatePartitions {
   const topics = (infos: ShareGroupStatePartitionMetadataValue['initializingTopics']) =>
     new Map(
@@ -48,7 +48,7 @@ export function statePartitionsOf(
     )
   return {
     initializing: topics(value.initializingTopics),
-    timestampMs,
+    replayedMs,
     initialized: topics(value.initializedTopics),
     deleting: new Set(value.deletingTopics.map(({ topicId }) => topicId)),
   }
@@ -113,7 +113,7 @@ export function uninitialized(
   nowMs: number,
   retryMs: number,
 ): StateTopics {
-  const isInFlight = nowMs - state.timestampMs < retryMs
+  const isInFlight = nowMs - state.replayedMs < retryMs
   const known = isInFlight ? union(state.initialized, state.initializing) : state.initialized
   const subscribed = new Map<string, StateTopic>()
   for (const name of topicNames) {

@@ -147,7 +147,7 @@ export class StreamsGroupHeartbeat {
     if (isBumped) {
       const written = { metadataHash, validatedTopologyEpoch, assignmentConfigs: configs }
       records.push(groupEpochRecord(group, { epoch: groupEpoch, ...written }))
-      group.setMetadataRefreshed(this.services.clocks.logical.now(), groupEpoch)
+      group.setMetadataRefreshed(this.services.clocks.logical.monotonicMs(), groupEpoch)
     }
     return { groupEpoch, topology: configured, configs }
   }

@@ -51,7 +51,7 @@ export function currentTopology(
   { clocks, metadata, topicHashes }: Pick<GroupServices, 'clocks' | 'metadata' | 'topicHashes'>,
 ): CurrentTopology {
   const { configured, metadataHash: formerHash, groupEpoch } = group
-  const nowMs = clocks.logical.now()
+  const nowMs = clocks.logical.monotonicMs()
   if (
     group.topology !== undefined &&
     configured !== undefined &&

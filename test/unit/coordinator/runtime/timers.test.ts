@@ -76,6 +76,7 @@ test('clock lateness does not accumulate', async (t) => {
   // As on a machine that is busy.
   const late = {
     now: () => clock.now(),
+    monotonicMs: () => clock.monotonicMs(),
     after: (delayMs: number, callback: () => void) => clock.after(delayMs + 10, callback),
   }
   const timers = new PartitionTimers((_key, _name, operation) => operation())

@@ -26,7 +26,7 @@ class ManualLoop implements EventLoop {
 function timedTasks() {
   let nowMs = 0
   const loop = new ManualLoop()
-  const scheduler = new Scheduler({ loop, clock: { now: () => nowMs } })
+  const scheduler = new Scheduler({ loop, clock: { monotonicMs: () => nowMs } })
   const ran: string[] = []
   const add = (name: string): void => {
     if (!scheduler.tryReserve()) {
