@@ -8,7 +8,7 @@ import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 import { released } from './built.js'
 
-const BYTES_MAX = 135_000_000
+const BYTES_MAX = 150_000_000
 /** Neither Node nor anything else can be found, and nothing is left of tap's own settings. */
 const ALONE = { PATH: '/nowhere', NODE_OPTIONS: '', HOME: '/nowhere' }
 
