@@ -6,14 +6,13 @@ import type { TopicConfig } from '../metadata/config/topic-config.js'
 import type { MetadataDelta, PartitionChange } from '../metadata/delta.js'
 import type { MetadataImage } from '../metadata/image.js'
 import type { MetadataPublisher } from '../metadata/loader.js'
-import { DirectoryId } from '../metadata/partition-record.js'
-import type { PartitionImage, TopicImage } from '../metadata/topic.js'
+import type { TopicImage } from '../metadata/topic.js'
 import { ErrorCode, errorName, KafkaError } from '../protocol/errors.js'
 import type { LogManager } from '../storage/directories/log-manager.js'
-import type { Log } from '../storage/log/log.js'
 import type { LogConfig } from '../storage/log/log-config.js'
 import type { DirectoryAssignment } from './cluster/directory-assignments.js'
 import { type TopicSettings, topicSettings } from './config/topic-settings.js'
+import { assignedDirectory, assignedReplica, LogPlacement } from './log-placement.js'
 import { Partition } from './partition.js'
 import { type DelayedOperation, Purgatory } from './purgatory.js'
 import { type LeadershipOptions, ReplicationCounts } from './replication/leadership.js'
@@ -54,8 +53,8 @@ export interface ReplicaManagerOptions {
  * Manages this broker's partitions (Kafka's `ReplicaManager`). Install it as a metadata publisher
  * before any publisher that uses its partitions.
  *
- * A partition with a single replica is opened on first use, or at startup if its log exists. Until
- * then it uses no resources.
+ * On a broker with one log directory, a partition with a single replica is opened on first use, or at
+ * startup if its log exists. Until then it uses no resources.
  */
 export class ReplicaManager implements MetadataPublisher {
   /** Delayed requests, keyed by the partitions they wait for. */
@@ -64,7 +63,7 @@ export class ReplicaManager implements MetadataPublisher {
   /** Moves of replicas between log directories. */
   readonly moves: LogMoves
   readonly counts = new ReplicationCounts()
-  readonly #placement: LogPlacement
+  readonly placement: LogPlacement
   readonly #options: ReplicaManagerOptions
   readonly #replication: ReplicationOptions
   readonly #partitions = new Map<string, Map<number, Partition>>()
@@ -90,11 +89,10 @@ export class ReplicaManager implements MetadataPublisher {
       onPlaced: options.onPlaced,
       expectedDirectory: ({ topic, partition }) => {
         const image = this.#image?.topicsByName.get(topic)?.partitions.get(partition)
-        return image && this.#expectedDirectory(image)
+        return image && assignedDirectory(image, options.nodeId)
       },
     })
-    const { logs, onPlaced } = options
-    this.#placement = { logs, moves: this.moves, onPlaced }
+    this.placement = new LogPlacement(options.nodeId, options.logs, options.onPlaced)
     this.purgatory = new Purgatory(options.clocks.pacing)
   }
 
@@ -241,12 +239,7 @@ export class ReplicaManager implements MetadataPublisher {
       nodeId: this.#options.nodeId,
       image,
       settings,
-      log: openReplicaLog(this.#placement, {
-        topic: topicImage,
-        partition,
-        assigned: this.#expectedDirectory(image),
-        config: settings.log,
-      }),
+      log: this.placement.open(topicImage, partition, settings.log),
       executor: this.#options.executor,
       clock: this.#options.clocks.pacing,
       maxLagMs: this.#replication.maxLagMs,
@@ -260,11 +253,6 @@ export class ReplicaManager implements MetadataPublisher {
     else siblings.set(partition, opened)
     this.#replication.fetchers?.update(opened)
     return opened
-  }
-
-  /** Returns the directory that the metadata log assigns to the local replica. */
-  #expectedDirectory({ replicas, directories }: PartitionImage): string | undefined {
-    return directories[replicas.indexOf(this.#options.nodeId)]
   }
 
   #settingsOf(topic: string): TopicSettings {
@@ -308,10 +296,7 @@ export class ReplicaManager implements MetadataPublisher {
   }
 
   #deleteTopic({ name, partitions }: TopicImage): void {
-    for (const partition of partitions.keys()) {
-      this.#remove(name, partition)
-      this.moves.takePreferred(name, partition)
-    }
+    for (const partition of partitions.keys()) this.#remove(name, partition)
     this.#partitions.delete(name)
     this.#settings.delete(name)
     this.#removeCaseVariant(name)
@@ -322,6 +307,7 @@ export class ReplicaManager implements MetadataPublisher {
     const siblings = this.#partitions.get(topic)
     const opened = siblings?.get(partition)
     siblings?.delete(partition)
+    this.placement.remove(topic, partition)
     this.logs.deleteLog(topic, partition)
     this.logs.futures.delete(topic, partition)
     if (opened === undefined) return
@@ -340,9 +326,9 @@ export class ReplicaManager implements MetadataPublisher {
     this.#addCaseVariant(topicName)
     const opened = this.#partitions.get(topicName)?.get(partition)
     const hasVariants = this.#openCaseVariants(topicName, partition)
-    // A replicated partition must start replication before any client uses it.
-    if (opened === undefined && after.replicas.length > 1 && !hasVariants)
-      this.#tryOpen(topicName, partition)
+    // Replication and the directory assignment must not wait for a client.
+    const isLazy = after.replicas.length === 1 && this.placement.isSettled(after)
+    if (opened === undefined && !isLazy && !hasVariants) this.#tryOpen(topicName, partition)
     if (opened?.topicId !== topicId) return
     opened.update(after)
     this.#replication.fetchers?.update(opened)
@@ -393,27 +379,21 @@ export class ReplicaManager implements MetadataPublisher {
   }
 
   /**
-   * Opens the logs found at startup, and deletes those whose replica was removed while this broker
-   * was down.
+   * Opens the logs found at startup. The log manager has set the stray ones aside, so a log without a
+   * replica was deleted in the metadata while the logs were loading.
    */
   #openExistingLogs(image: MetadataImage): void {
     const { futures } = this.logs
+    this.placement.start(image)
     for (const log of [...this.logs.logs(), ...futures.all()]) {
-      const topic = image.topicsByName.get(log.topic)
-      const replicas = topic?.partitions.get(log.partition)?.replicas
-      const isSame = log.topicId === undefined || log.topicId === topic?.id
-      if (isSame && replicas?.includes(this.#options.nodeId)) {
-        const known = this.#partitions.get(log.topic)?.get(log.partition)
-        const opened = known ?? this.#tryOpen(log.topic, log.partition)
-        if (opened !== undefined) this.moves.resume(opened)
-      } else {
-        this.#options.logger.warn(
-          { directory: log.directory, topicId: log.topicId },
-          'Deleting stray log: the partition is no longer assigned to this broker',
-        )
-        if (futures.log(log.topic, log.partition) === log) futures.delete(log.topic, log.partition)
-        else this.logs.deleteLog(log.topic, log.partition)
+      const replica = assignedReplica(image, this.#options.nodeId, log)
+      if (replica === undefined || (log.topicId ?? replica.topicId) !== replica.topicId) {
+        this.#remove(log.topic, log.partition)
+        continue
       }
+      const known = this.#partitions.get(log.topic)?.get(log.partition)
+      const opened = known ?? this.#tryOpen(log.topic, log.partition)
+      if (opened !== undefined) this.moves.resume(opened)
     }
   }
 }
@@ -447,62 +427,4 @@ class DelayedReplication implements DelayedOperation {
   onExpiration(): void {
     this.done(new KafkaError(ErrorCode.REQUEST_TIMED_OUT))
   }
-}
-
-interface LogPlacement {
-  readonly logs: LogManager
-  readonly moves: LogMoves
-  /** Reports a directory assignment to the controller. */
-  readonly onPlaced: ((placed: DirectoryAssignment) => void) | undefined
-}
-
-interface PlacedReplica {
-  readonly topic: TopicImage
-  readonly partition: number
-  /** Id of the log directory assigned in the metadata log. */
-  readonly assigned: string | undefined
-  readonly config: LogConfig
-}
-
-/**
- * Returns the log of a local replica, creating it in the appropriate directory if necessary.
- *
- * @throws KafkaError KAFKA_STORAGE_ERROR if its directory is offline
- */
-function openReplicaLog(
-  { logs, moves, onPlaced }: LogPlacement,
-  { topic, partition, assigned, config }: PlacedReplica,
-): Log {
-  const { directories, futures } = logs
-  const isLocal = directories.some(({ directoryId }) => directoryId === assigned)
-  const isRemote = assigned !== undefined && !isLocal && !isAnyDirectory(assigned)
-  const isNew = logs.log(topic.name, partition) === undefined
-  if (isNew && isRemote && directories.some(({ offline }) => offline)) {
-    // Recreating the log in another directory would lose the records in the offline one.
-    throw new KafkaError(
-      ErrorCode.KAFKA_STORAGE_ERROR,
-      `Log directory ${assigned} of ${topic.name}-${partition} is offline`,
-    )
-  }
-  // The broker stopped just before the future log replaced the current one.
-  if (isNew && futures.log(topic.name, partition) && !futures.promote(topic.name, partition)) {
-    const message = `A deleted log of ${topic.name}-${partition} is still in use`
-    throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, message)
-  }
-  const preferred = moves.takePreferred(topic.name, partition)?.directoryId
-  const directoryId = preferred ?? (isLocal ? assigned : undefined)
-  const log = logs.getOrCreateLog(
-    { topic: topic.name, partition },
-    { topicId: topic.id, config, ...(directoryId === undefined ? {} : { directoryId }) },
-  )
-  const directory = logs.directoryOf(log)
-  if (directory.directoryId !== assigned && !directory.offline) {
-    onPlaced?.({ topicId: topic.id, partition, directoryId: directory.directoryId })
-  }
-  return log
-}
-
-/** Returns whether the metadata log leaves the choice of directory to the broker. */
-function isAnyDirectory(directoryId: string): boolean {
-  return directoryId === DirectoryId.UNASSIGNED || directoryId === DirectoryId.MIGRATING
 }

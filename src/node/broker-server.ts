@@ -5,6 +5,7 @@ import { DirectoryAssignments } from '../broker/cluster/directory-assignments.js
 import { LiveMetadata } from '../broker/cluster/live-metadata.js'
 import { type OtherBrokers, RegisteredBrokers } from '../broker/cluster/other-brokers.js'
 import { newFetchSessions } from '../broker/fetch/fetch-session-cache.js'
+import { assignedReplica, hasMissingReplicas } from '../broker/log-placement.js'
 import { ReplicaManager } from '../broker/replica-manager.js'
 import { moveLimits } from '../broker/replication/log-moves.js'
 import type { BrokerServices } from '../broker/services.js'
@@ -27,6 +28,7 @@ import type { Handler } from '../network/handler.js'
 import type { RequestInterceptor } from '../network/interceptor.js'
 import type { SocketServer } from '../network/socket-server.js'
 import type { ClientQuotas } from '../security/quota/client-quotas.js'
+import { UNKNOWN_BROKER_EPOCH } from '../storage/directories/clean-shutdown.js'
 import type { Log } from '../storage/log/log.js'
 import { reportConfig } from './config-report.js'
 import { ControllerRole } from './controller-role.js'
@@ -214,10 +216,10 @@ export class BrokerServer {
       `broker-${nodeId}-to-controller`,
       this.#controller,
     )
-    // Logs that no partition refers to are deleted at startup, so the metadata must first include this registration.
+    // Logs that no partition refers to become stray at startup, so the metadata must first include this registration.
     const lifecycle = await this.#register(log, controller)
     await shared.failure.race(offsetLoaded(loader, lifecycle.brokerEpoch))
-    await logs.start()
+    await logs.start((id) => assignedReplica(loader.image, nodeId, id))
     const metadata = new LiveMetadata(() => loader.image)
     const { replicas, join } = this.#openReplicas(log, metadata)
     const producerIds = new ProducerIdManager({ nodeId, metadata, controller, logger })
@@ -339,7 +341,10 @@ export class BrokerServer {
         logs.directories.flatMap(({ path, directoryId }) =>
           config.current.isCordoned(path) ? directoryId : [],
         ),
-      previousEpoch: logs.previousBrokerEpoch,
+      // A broker that has lost a directory must leave the ELRs, even after a clean shutdown.
+      previousEpoch: hasMissingReplicas(loader.image, logs)
+        ? UNKNOWN_BROKER_EPOCH
+        : logs.previousBrokerEpoch,
       channel,
       clock: clocks.pacing,
       logger,

@@ -201,7 +201,7 @@ function requireOnlyMetadataLog(disk: Disk, { directories, metadataDirectory }: 
 
 /**
  * Rejects partitions without a metadata log. A single voter cannot recover that log from other nodes, and would
- * delete every partition that its new metadata does not list.
+ * mark every partition as stray.
  *
  * @throws Error with a message for the user
  */

@@ -28,11 +28,11 @@ export const CLEANER_OFFSET_FILE = 'cleaner-offset-checkpoint'
 export const CLEAN_SHUTDOWN_FILE = '.kafka_cleanshutdown'
 
 /** The directory of a deleted log, until its files are deleted. */
-export const DELETE_DIRECTORY_SUFFIX = '-delete'
+const DELETE_DIRECTORY_SUFFIX = '-delete'
 /** A replica that is moving to another log directory. */
 const FUTURE_DIRECTORY_SUFFIX = '-future'
-/** Future replicas, and stray replicas that belong to no topic. */
-const OTHER_DIRECTORY_SUFFIXES = [FUTURE_DIRECTORY_SUFFIX, '-stray']
+/** A log that the metadata does not explain. It stays until an operator deletes it. */
+export const STRAY_DIRECTORY_SUFFIX = '-stray'
 /** Maximum file name length on common file systems. */
 const MAX_NAME_LENGTH = 255
 const UNIQUE_ID_BYTES = 16
@@ -56,7 +56,6 @@ export function logDirectoryName(topic: string, partition: number): string {
 export function parseLogDirectoryName(
   name: string,
 ): { readonly topic: string; readonly partition: number } | undefined {
-  if (OTHER_DIRECTORY_SUFFIXES.some((suffix) => name.endsWith(suffix))) return undefined
   const match = /^(.+)-(\d+)$/.exec(name)
   if (match === null) return undefined
   return { topic: match[1]!, partition: Number(match[2]) }
@@ -72,7 +71,19 @@ export function uniqueId(random: Random): string {
  * `LocalLog.logDeleteDirName`).
  */
 export function deletedDirectoryName(topic: string, partition: number, uniqueId: string): string {
-  const suffix = `-${partition}.${uniqueId}${DELETE_DIRECTORY_SUFFIX}`
+  return withSuffix(topic, `-${partition}.${uniqueId}${DELETE_DIRECTORY_SUFFIX}`)
+}
+
+export function isDeletedDirectoryName(name: string): boolean {
+  return /^\S+-\d+\.[^.]+-delete$/.test(name)
+}
+
+/** Returns `topic-partition.uniqueId-stray`, shortened likewise (Kafka's `LocalLog.logStrayDirName`). */
+export function strayDirectoryName(topic: string, partition: number, uniqueId: string): string {
+  return withSuffix(topic, `-${partition}.${uniqueId}${STRAY_DIRECTORY_SUFFIX}`)
+}
+
+function withSuffix(topic: string, suffix: string): string {
   return topic.slice(0, MAX_NAME_LENGTH - suffix.length) + suffix
 }
 

@@ -108,9 +108,13 @@ function alter(
   if (config.current.isCordoned(path)) {
     throw new KafkaError(ErrorCode.INVALID_REPLICA_ASSIGNMENT, 'The log directory is cordoned')
   }
+  if (!replicas.exists(topic, partition)) {
+    replicas.placement.prefer(topic, partition, directory)
+    throw new KafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+  }
   if (replicas.isRemote(topic, partition)) {
     // The replica may be about to be reassigned to this broker. Tools retry until it arrives.
-    replicas.moves.prefer(topic, partition, directory)
+    replicas.placement.prefer(topic, partition, directory)
     throw new KafkaError(ErrorCode.REPLICA_NOT_AVAILABLE)
   }
   replicas.moves.begin(replicas.partition(topic, partition), directory)

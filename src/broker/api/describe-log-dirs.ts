@@ -108,7 +108,8 @@ function* replicasIn(
 ): Iterable<Partition> {
   const { logs } = services
   const log = logs.log(topic, partition)
-  if (directoryOf(services, topic, partition) === directory) {
+  // Only a broker with one directory has online replicas without a log.
+  if (log ? logs.directoryOf(log) === directory : logs.directories.length === 1) {
     const offsetLag = log === undefined ? 0 : Math.max(log.highWatermark - log.logEndOffset, 0)
     const partitionSize = log?.size ?? 0
     yield { partitionIndex: partition, partitionSize, offsetLag, isFutureKey: false }
@@ -117,24 +118,6 @@ function* replicasIn(
   if (future === undefined || logs.directoryOf(future) !== directory) return
   const offsetLag = log === undefined ? UNKNOWN_LAG : log.logEndOffset - future.logEndOffset
   yield { partitionIndex: partition, partitionSize: future.size, offsetLag, isFutureKey: true }
-}
-
-/** Returns the directory that holds the log, or that would hold it if it were created. */
-function directoryOf(
-  services: DescribeLogDirsServices,
-  topic: string,
-  partition: number,
-): LogDirectory | undefined {
-  const { logs, metadata, nodeId } = services
-  const log = logs.log(topic, partition)
-  if (log !== undefined) return logs.directoryOf(log)
-  const image = metadata.topicsByName.get(topic)?.partitions.get(partition)
-  const id = image?.directories[image.replicas.indexOf(nodeId)]
-  return (
-    logs.directories.find(({ directoryId }) => directoryId === id) ??
-    logs.directories.find((directory) => !isCordoned(services, directory)) ??
-    logs.directories[0]
-  )
 }
 
 function spaceOf({ disk, logger }: DescribeLogDirsServices, path: string): DiskSpace {

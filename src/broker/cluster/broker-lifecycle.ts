@@ -58,6 +58,8 @@ export class BrokerLifecycle {
   #backoffMs = FIRST_BACKOFF_MS
   #pause: { readonly timer: Timer; readonly end: () => void } | undefined
   readonly #offlineDirectories = new Set<string>()
+  /** Number of offline directories that the controller has acknowledged. */
+  #reportedOfflineCount = 0
   #heartbeats: Promise<void> | undefined
   /** Error of the last heartbeat. */
   #heartbeatError: number = ErrorCode.NONE
@@ -268,6 +270,9 @@ export class BrokerLifecycle {
     const { options } = this
     this.#reportedOffset = options.metadataOffset()
     this.#reportedCordoned = [...options.cordonedDirectories()]
+    const offlineLogDirs = [...this.#offlineDirectories]
+    // A heartbeat that also unfenced the broker would elect the replicas in the failed directory.
+    const staysFenced = this.#isFenced && offlineLogDirs.length > this.#reportedOfflineCount
     try {
       const response = await options.channel.request(
         'BrokerHeartbeat',
@@ -276,15 +281,16 @@ export class BrokerLifecycle {
           brokerId: options.nodeId,
           brokerEpoch: this.#epoch,
           currentMetadataOffset: this.#reportedOffset,
-          wantFence: this.#wantFence,
+          wantFence: this.#wantFence || staysFenced,
           wantShutDown: this.#wantShutDown,
-          offlineLogDirs: [...this.#offlineDirectories],
+          offlineLogDirs,
           cordonedLogDirs: this.#reportedCordoned,
         },
         OWN_REQUEST,
       )
       if (response.errorCode === ErrorCode.NONE) {
         this.#heartbeatError = ErrorCode.NONE
+        this.#reportedOfflineCount = offlineLogDirs.length
         return response
       }
       this.#logHeartbeatError(response.errorCode, 'Controller rejected the broker heartbeat')

@@ -1,4 +1,5 @@
 import type { Clock } from '../../env/time/clock.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type { Log, LogSlice } from '../../storage/log/log.js'
 import { completed } from '../../util/completed.js'
 import type { Partition } from '../partition.js'
@@ -70,19 +71,29 @@ export class LogMove {
    * @throws KafkaError if either log fails
    */
   async run(): Promise<boolean> {
-    const { limits, onCaughtUp, isExpected } = this.options
+    const { limits, isExpected } = this.options
     while (!this.#isCancelled) {
+      const failed = [this.partition.log, this.copy].find(({ offline }) => offline)
+      if (failed)
+        throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, `${failed.directory} is offline`)
       const isThrottled = limits.quota?.isExceeded === true
       const isCopying = !isThrottled && (await this.#copyMore())
       // Under continuous writes there is always a remainder, which is copied during the switch.
       if (this.#bytesLeft <= (isThrottled ? 0 : limits.copyBytes)) {
-        if (!this.#hasCaughtUp) onCaughtUp()
-        this.#hasCaughtUp = true
+        if (!this.#hasCaughtUp) await this.#reportCaughtUp()
         if (isExpected() && (await this.#switchToCopy())) return true
       } else if (isCopying) continue
       await this.#sleep(CHECK_MS)
     }
     return false
+  }
+
+  /** Flushes first: after a power loss, an assigned directory without a log looks like an unused partition. */
+  async #reportCaughtUp(): Promise<void> {
+    await completed((done) => this.copy.flush(done))
+    if (this.#isCancelled) return
+    this.#hasCaughtUp = true
+    this.options.onCaughtUp()
   }
 
   get #bytesLeft(): number {
@@ -157,7 +168,7 @@ export class LogMove {
         await completed((done) => copy.flush(done))
         const { log } = partition
         const isReady = log.isQuiet && copy.isQuiet && copy.nextOffset === log.nextOffset
-        const promoted = isReady ? options.promote() : undefined
+        const promoted = isReady && !this.#isCancelled ? options.promote() : undefined
         if (promoted !== undefined) {
           partition.moveTo(promoted)
           return true

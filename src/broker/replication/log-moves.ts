@@ -1,8 +1,8 @@
 import type { Logger } from '../../env/logger.js'
 import type { Clock } from '../../env/time/clock.js'
+import { DirectoryId } from '../../metadata/partition-record.js'
 import type { FutureLogs } from '../../storage/directories/future-logs.js'
 import type { LogManager } from '../../storage/directories/log-manager.js'
-import { logDirectoryName } from '../../storage/file-names.js'
 import type { Log, LogDirectory } from '../../storage/log/log.js'
 import type { DirectoryAssignment } from '../cluster/directory-assignments.js'
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.js'
@@ -43,11 +43,6 @@ export class LogMoves {
   readonly #options: LogMovesOptions
   readonly #limits: MoveLimits
   readonly #futures: FutureLogs
-  /**
-   * Preferred directories of partitions that are not on this broker yet. Bounded by the cluster's
-   * partition count.
-   */
-  readonly #preferred = new Map<string, LogDirectory>()
   #isClosed = false
 
   constructor(options: LogMovesOptions) {
@@ -75,19 +70,6 @@ export class LogMoves {
     this.#add(partition, this.#futures.create(id, directory, { topicId, config: settings.log }))
   }
 
-  /** Sets the directory for an existing partition that may be assigned to this broker later. */
-  prefer(topic: string, partition: number, directory: LogDirectory): void {
-    this.#preferred.set(logDirectoryName(topic, partition), directory)
-  }
-
-  /** Removes and returns the partition's preferred directory. */
-  takePreferred(topic: string, partition: number): LogDirectory | undefined {
-    const name = logDirectoryName(topic, partition)
-    const directory = this.#preferred.get(name)
-    this.#preferred.delete(name)
-    return directory
-  }
-
   /** Resumes a move that a restart interrupted. */
   resume(partition: Partition): void {
     const future = this.#futures.log(partition.topic, partition.partition)
@@ -96,7 +78,13 @@ export class LogMoves {
 
   /** Handles a change in the partition's metadata. */
   update(partition: Partition): void {
-    this.#moves.get(partition)?.wake()
+    const move = this.#moves.get(partition)
+    move?.wake()
+    if (partition.log.offline) return
+    // A delayed request or a reassignment may have overwritten the reported directory.
+    const future = move?.hasCaughtUp && this.#futures.log(partition.topic, partition.partition)
+    const log = future || partition.log
+    if (!this.#isExpected(partition, log)) this.#reportDirectory(partition, log)
   }
 
   /** Cancels the partition's move and keeps the current directory. */
@@ -160,6 +148,7 @@ export class LogMoves {
           'Failed to move replica to another log directory',
         )
         if (!partition.log.offline) this.cancelMove(partition)
+        else if (move.hasCaughtUp) this.#reportLost(partition)
       }
     }
     this.#running.delete(move)
@@ -167,10 +156,15 @@ export class LogMoves {
     this.#runNext()
   }
 
-  #isExpected(partition: Partition, future: Log): boolean {
+  /** Reports that a replica is offline, although the directory in the metadata is online. */
+  #reportLost({ topicId, partition }: Partition): void {
+    this.#options.onPlaced?.({ topicId, partition, directoryId: DirectoryId.LOST })
+  }
+
+  #isExpected(partition: Partition, log: Log): boolean {
     const { logs, expectedDirectory, onPlaced } = this.#options
     if (onPlaced === undefined) return true
-    return expectedDirectory(partition) === logs.directoryOf(future).directoryId
+    return expectedDirectory(partition) === logs.directoryOf(log).directoryId
   }
 
   #reportDirectory({ topicId, partition, log: current }: Partition, log = current): void {

@@ -1,17 +1,12 @@
-import { type DiskEntry, DiskError } from '../../env/disk/disk.js'
+import { DiskError } from '../../env/disk/disk.js'
 import { yieldToEventLoop } from '../../env/time/scheduler.js'
-import { METADATA_TOPIC } from '../../protocol/metadata-topic.js'
-import {
-  DELETE_DIRECTORY_SUFFIX,
-  logDirectoryName,
-  parseFutureDirectoryName,
-  parseLogDirectoryName,
-} from '../file-names.js'
+import { logDirectoryName } from '../file-names.js'
 import type { LogConfig } from '../log/log-config.js'
 import type { LogContext } from '../log/log-context.js'
 import { type LogOrigin, openPartitionLog } from '../log/open-partition-log.js'
 import type { PartitionLog } from '../log/partition-log.js'
 import type { DataDirectory } from './data-directory.js'
+import type { FoundLog } from './found-logs.js'
 
 /** Interval in ms between progress messages. */
 const PROGRESS_INTERVAL_MS = 5000
@@ -26,29 +21,23 @@ export interface LoadOptions {
   readonly onLoaded: (directory: DataDirectory, log: PartitionLog, isFuture: boolean) => void
 }
 
-interface FoundLog {
-  readonly name: string
-  readonly topic: string
-  readonly partition: number
-  readonly isFuture: boolean
-}
-
 /** Offsets by log directory name. A future replica is listed under its final name. */
 type Offsets = ReadonlyMap<string, number>
 
 /**
- * Opens all logs in a directory, yielding between them. After an unclean shutdown, recovers each from its
- * recovery point. Removes the directories of deleted logs.
+ * Opens the logs found in a directory, yielding between them. After an unclean shutdown, recovers each from its
+ * recovery point.
  *
  * @throws DiskError
  */
-export async function loadDirectory(directory: DataDirectory, options: LoadOptions): Promise<void> {
+export async function loadDirectory(
+  directory: DataDirectory,
+  found: readonly FoundLog[],
+  options: LoadOptions,
+): Promise<void> {
   const { context, isCancelled, nowMs } = options
-  const { disk, logger } = context
+  const { logger } = context
   const { path, hadCleanShutdown } = directory
-  if (hadCleanShutdown) directory.cleanShutdown.remove()
-  const entries = (disk.list(path) ?? []).filter(({ isDirectory }) => isDirectory)
-  const found = await sweep(directory, entries, context)
   const { files } = directory.checkpoints
   const recoveryPoints = readOffsets(files.recoveryPoint, context)
   const logStarts = readOffsets(files.logStartOffset, context)
@@ -59,7 +48,7 @@ export async function loadDirectory(directory: DataDirectory, options: LoadOptio
   let done = 0
   const flushes: Promise<void>[] = []
   const endOffsets = new Map<string, number>()
-  for (const { name, topic, partition, isFuture } of found) {
+  for (const { path: logPath, topic, partition, isFuture } of found) {
     if (isCancelled()) break
     const key = logDirectoryName(topic, partition)
     const origin: LogOrigin = {
@@ -71,7 +60,7 @@ export async function loadDirectory(directory: DataDirectory, options: LoadOptio
       recoveryPoint: recoveryPoints.get(key) ?? 0,
       hadCleanShutdown,
     }
-    const log = await openPartitionLog(context, origin, `${path}/${name}`)
+    const log = await openPartitionLog(context, origin, logPath)
     log.updateHighWatermark(highWatermarks.get(key) ?? 0)
     const cleanedTo = cleanedOffsets.get(key)
     if (cleanedTo !== undefined && cleanedTo <= log.logEndOffset) log.cleanedTo = cleanedTo
@@ -103,32 +92,6 @@ export async function loadDirectory(directory: DataDirectory, options: LoadOptio
 function isAhead(offsets: Offsets, endOffsets: Offsets): boolean {
   for (const [key, offset] of offsets) if (offset > (endOffsets.get(key) ?? 0)) return true
   return false
-}
-
-/** Removes deleted logs and returns the partition directories. */
-async function sweep(
-  { path }: DataDirectory,
-  entries: readonly DiskEntry[],
-  context: LogContext,
-): Promise<FoundLog[]> {
-  const found: FoundLog[] = []
-  for (const { name } of entries) {
-    const parsed = parseLogDirectoryName(name)
-    const future = parseFutureDirectoryName(name)
-    if (future !== undefined) found.push({ name, ...future, isFuture: true })
-    else if (parsed !== undefined && parsed.topic !== METADATA_TOPIC) {
-      found.push({ name, ...parsed, isFuture: false })
-    } else if (name.endsWith(DELETE_DIRECTORY_SUFFIX)) {
-      context.disk.remove(`${path}/${name}`)
-      await yieldToEventLoop(context.disk)
-    } else if (parsed === undefined && name !== 'lost+found') {
-      context.logger.warn(
-        { directory: `${path}/${name}` },
-        'Ignoring a directory that is not a partition log',
-      )
-    }
-  }
-  return found
 }
 
 /** Reads a checkpoint. Ignoring a malformed one is safe: it only causes extra recovery work. */

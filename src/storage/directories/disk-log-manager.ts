@@ -21,12 +21,14 @@ import type { CheckpointKind } from './checkpoints.js'
 import { UNKNOWN_BROKER_EPOCH } from './clean-shutdown.js'
 import type { DataDirectory } from './data-directory.js'
 import { loadDirectory } from './directory-loader.js'
+import { type FoundLog, findLogs } from './found-logs.js'
 import { FutureLogs } from './future-logs.js'
 import { type MaintenanceTask, visitLogs } from './log-maintenance.js'
 import type { LogManager, LogManagerOptions, OpenLogManager } from './log-manager.js'
 import { LogRemoval } from './log-removal.js'
 import { MemoryQuota } from './memory-quota.js'
 import { type OpenedDirectories, openDirectories } from './open-directories.js'
+import { findStrays, type ReplicaLookup, setAside } from './stray-logs.js'
 
 const DEFAULT_PRODUCER_STATE: ProducerStateConfig = {
   expirationMs: 24 * 60 * 60 * 1000,
@@ -118,8 +120,8 @@ class DiskLogManager implements LogManager {
     })
   }
 
-  start(): Promise<void> {
-    this.#started ??= this.#loadAll().then(() => this.#startMaintenance())
+  start(replicaOf?: ReplicaLookup): Promise<void> {
+    this.#started ??= this.#loadAll(replicaOf).then(() => this.#startMaintenance())
     return this.#started
   }
 
@@ -192,24 +194,41 @@ class DiskLogManager implements LogManager {
     return this.#closed
   }
 
-  async #loadAll(): Promise<void> {
+  async #loadAll(replicaOf: ReplicaLookup | undefined): Promise<void> {
     const { defaultConfig, configOf, clocks } = this.#options
-    const load = async (directory: DataDirectory): Promise<void> => {
-      if (directory.offline) return
+    const context = this.#context
+    const found = new Map<DataDirectory, FoundLog[]>()
+    await this.#inOnlineDirectories(async (directory) => {
+      if (directory.hadCleanShutdown) directory.cleanShutdown.remove()
+      found.set(directory, await findLogs(directory, context))
+    })
+    const strays = replicaOf
+      ? findStrays([...found.values()].flat(), this.directories, replicaOf)
+      : new Map<FoundLog, string>()
+    await this.#inOnlineDirectories(async (directory) => {
+      await setAside(directory, strays, context)
+      const logs = found.get(directory)!.filter((log) => !strays.has(log))
+      await loadDirectory(directory, logs, {
+        context,
+        configOf: (topic) => configOf?.(topic) ?? defaultConfig,
+        nowMs: () => clocks.pacing.monotonicMs(),
+        isCancelled: () => this.#closed !== undefined || directory.offline,
+        onLoaded: (_, log, isFuture) => this.#addLoaded(directory, log, isFuture),
+      })
+    })
+  }
+
+  /** Runs `task` for each online directory concurrently. A disk failure takes its directory offline. */
+  async #inOnlineDirectories(task: (directory: DataDirectory) => Promise<void>): Promise<void> {
+    const run = async (directory: DataDirectory): Promise<void> => {
       try {
-        await loadDirectory(directory, {
-          context: this.#context,
-          configOf: (topic) => configOf?.(topic) ?? defaultConfig,
-          nowMs: () => clocks.pacing.monotonicMs(),
-          isCancelled: () => this.#closed !== undefined || directory.offline,
-          onLoaded: (_, log, isFuture) => this.#addLoaded(directory, log, isFuture),
-        })
+        if (!directory.offline) await task(directory)
       } catch (error) {
         if (!(error instanceof DiskError)) throw error
         this.#takeOffline(directory, error)
       }
     }
-    await Promise.all(this.directories.map(load))
+    await Promise.all(this.directories.map(run))
   }
 
   #addLoaded(directory: DataDirectory, log: PartitionLog, isFuture: boolean): void {
@@ -217,7 +236,8 @@ class DiskLogManager implements LogManager {
     const twin = isFuture ? this.futures.log(log.topic, log.partition) : this.#logs.get(name)
     if (twin !== undefined) {
       throw new Error(
-        `${twin.directory} and ${log.directory} are duplicate log directories for one partition`,
+        `${twin.directory} and ${log.directory} are duplicate log directories for one partition. ` +
+          'Move the obsolete one out of its log directory.',
       )
     }
     if (isFuture) this.futures.add(log)

@@ -8,6 +8,7 @@ import type { Log, LogDirectory, NewLogOptions, TopicPartition } from '../log/lo
 import type { LogConfig } from '../log/log-config.js'
 import type { ProducerStateConfig } from '../producer/producer-state.js'
 import type { FutureLogs } from './future-logs.js'
+import type { ReplicaLookup } from './stray-logs.js'
 
 export interface LogManagerOptions {
   readonly disk: Disk
@@ -59,8 +60,12 @@ export interface LogManager {
   readonly metadataDirectory: LogDirectory
   /** The broker epoch at the last clean shutdown, for broker registration (KIP-966). -1 after an unclean one. */
   readonly previousBrokerEpoch: number
-  /** Opens all logs, recovering them after an unclean shutdown, and then starts retention and checkpointing. */
-  start(): Promise<void>
+  /**
+   * Opens all logs, recovering them after an unclean shutdown, and then starts retention and checkpointing.
+   *
+   * @param replicaOf identifies stray logs, which are renamed instead (default: no log is stray)
+   */
+  start(replicaOf?: ReplicaLookup): Promise<void>
   /** Returns the log if it was found at startup or has been created since. */
   log(topic: string, partition: number): Log | undefined
   /**

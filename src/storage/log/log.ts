@@ -23,7 +23,7 @@ export interface LogDirectory {
 export interface NewLogOptions {
   readonly topicId: string
   readonly config: LogConfig
-  /** The directory for a new log (default: the one with the fewest logs). */
+  /** The directory for a new log. If omitted or unknown, the one with the fewest logs. */
   readonly directoryId?: string
 }
 

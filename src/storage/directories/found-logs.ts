@@ -1,0 +1,58 @@
+import { yieldToEventLoop } from '../../env/time/scheduler.js'
+import { METADATA_TOPIC } from '../../protocol/metadata-topic.js'
+import {
+  isDeletedDirectoryName,
+  PARTITION_METADATA_FILE,
+  parseFutureDirectoryName,
+  parseLogDirectoryName,
+  STRAY_DIRECTORY_SUFFIX,
+} from '../file-names.js'
+import type { TopicPartition } from '../log/log.js'
+import type { LogContext } from '../log/log-context.js'
+import { decodePartitionMetadata } from '../log/log-files.js'
+import type { DataDirectory } from './data-directory.js'
+
+/** Number of logs to identify between two yields to the event loop. */
+const LOGS_PER_TURN = 64
+
+/** A log on disk that has not been opened. */
+export interface FoundLog extends TopicPartition {
+  readonly directory: DataDirectory
+  readonly path: string
+  /** Undefined if `partition.metadata` is missing or malformed. */
+  readonly topicId: string | undefined
+  /** Whether the log is a future replica that is moving to this directory. */
+  readonly isFuture: boolean
+}
+
+/**
+ * Lists the partition logs in a directory, and removes the directories of deleted logs.
+ *
+ * @throws DiskError
+ */
+export async function findLogs(
+  directory: DataDirectory,
+  { disk, logger }: LogContext,
+): Promise<FoundLog[]> {
+  const found: FoundLog[] = []
+  for (const { name, isDirectory } of disk.list(directory.path) ?? []) {
+    const path = `${directory.path}/${name}`
+    const future = parseFutureDirectoryName(name)
+    const id = future ?? parseLogDirectoryName(name)
+    if (!isDirectory || id?.topic === METADATA_TOPIC) continue
+    if (id !== undefined) {
+      const metadata = disk.readFile(`${path}/${PARTITION_METADATA_FILE}`)
+      const topicId = metadata && decodePartitionMetadata(metadata)
+      found.push({ ...id, directory, path, topicId, isFuture: future !== undefined })
+      if (found.length % LOGS_PER_TURN === 0) await yieldToEventLoop(disk)
+    } else if (isDeletedDirectoryName(name)) {
+      disk.remove(path)
+      await yieldToEventLoop(disk)
+    } else if (name.endsWith(STRAY_DIRECTORY_SUFFIX)) {
+      logger.warn({ directory: path }, 'Found a stray log; delete it if its records are not needed')
+    } else if (name !== 'lost+found') {
+      logger.warn({ directory: path }, 'Ignoring a directory that is not a partition log')
+    }
+  }
+  return found
+}
