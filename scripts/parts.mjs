@@ -282,7 +282,7 @@ export const parts = [
     without: slowIntegration,
     quick: true,
   },
-  { name: 'recordings', files: ['oracle/recordings'], quick: true },
+  { name: 'recordings', files: ['oracle/recordings', 'oracle/deviations'], quick: true },
   {
     name: 'unit',
     files: ['unit'],

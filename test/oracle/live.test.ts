@@ -4,7 +4,7 @@ import { ciOrSoak } from '../support/soak.js'
 import { assertSameResponses } from './assert-responses.js'
 import { apacheKafka, samsa } from './brokers.js'
 import { differencesOf } from './difference.js'
-import { readRecording } from './recordings.js'
+import { readDeviations, readRecording } from './recordings.js'
 import type { Script } from './script.js'
 import { scripts, scriptsNamed } from './scripts/index.js'
 
@@ -30,7 +30,7 @@ const selected = ciOrSoak(scriptsNamed(['api-versions', 'produce', 'transactions
 for (const script of selected) {
   t.test(script.name, { skip: missing && `needs ${missing}` }, async (t) => {
     const { answers, changed } = await askApacheKafka(script)
-    assertSameResponses(t, await samsa(script), answers)
+    assertSameResponses(t, await samsa(script), answers, await readDeviations(script.name))
     t.strictSame(changed, [], 'its recording still holds (record.ts makes it anew)')
   })
 }

@@ -5,14 +5,19 @@ import { bootstrapFor } from '../support/bootstrap.js'
 import { advertisedBy, readAdvertised } from '../support/requests/advertised.js'
 import { assertSameResponses } from './assert-responses.js'
 import { samsa } from './brokers.js'
-import { readRecording } from './recordings.js'
+import { readDeviations, readRecording } from './recordings.js'
 import { versionsOf } from './script.js'
 import { authorization } from './scripts/authorization.js'
 import { scripts } from './scripts/index.js'
 
 for (const script of scripts) {
   t.test(`${script.name}: samsa's responses match the Apache Kafka recording`, async (t) => {
-    assertSameResponses(t, await samsa(script), await readRecording(script.name))
+    assertSameResponses(
+      t,
+      await samsa(script),
+      await readRecording(script.name),
+      await readDeviations(script.name),
+    )
   })
 }
 

@@ -1,21 +1,38 @@
-import { readFile, writeFile } from 'node:fs/promises'
-import { fileURLToPath } from 'node:url'
+// `recordings/` holds Apache Kafka's responses to each script. `deviations/` holds the responses expected from
+// samsa where it deliberately differs.
+import { existsSync } from 'node:fs'
+import { readFile, rm, writeFile } from 'node:fs/promises'
 import type { Exchange } from '../support/requests/session.js'
 
-function fileOf(script: string): string {
-  return fileURLToPath(new URL(`./recordings/${script}.golden.json`, import.meta.url))
+function fileOf(folder: 'recordings' | 'deviations', script: string): URL {
+  return new URL(`./${folder}/${script}.golden.json`, import.meta.url)
 }
 
-/** Reads Apache Kafka's recorded responses to a script. */
-export async function readRecording(script: string): Promise<Exchange[]> {
-  return JSON.parse(await readFile(fileOf(script), 'utf8'))
+export function readRecording(script: string): Promise<Exchange[]> {
+  return readExchanges(fileOf('recordings', script))
 }
 
-/** Writes the responses, one exchange per line, to keep diffs small. */
-export async function writeRecording(
-  script: string,
-  exchanges: readonly Exchange[],
-): Promise<void> {
+export function writeRecording(script: string, exchanges: readonly Exchange[]): Promise<void> {
+  return writeExchanges(fileOf('recordings', script), exchanges)
+}
+
+/** Reads samsa's expected responses. A script without deviations has no file. */
+export async function readDeviations(script: string): Promise<Exchange[]> {
+  const file = fileOf('deviations', script)
+  return existsSync(file) ? readExchanges(file) : []
+}
+
+export function writeDeviations(script: string, exchanges: readonly Exchange[]): Promise<void> {
+  const file = fileOf('deviations', script)
+  return exchanges.length > 0 ? writeExchanges(file, exchanges) : rm(file, { force: true })
+}
+
+async function readExchanges(file: URL): Promise<Exchange[]> {
+  return JSON.parse(await readFile(file, 'utf8'))
+}
+
+/** Writes one exchange per line, to keep diffs small. */
+function writeExchanges(file: URL, exchanges: readonly Exchange[]): Promise<void> {
   const lines = exchanges.map((exchange) => JSON.stringify(exchange))
-  await writeFile(fileOf(script), `[\n${lines.join(',\n')}\n]\n`)
+  return writeFile(file, `[\n${lines.join(',\n')}\n]\n`)
 }
