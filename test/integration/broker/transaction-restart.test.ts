@@ -2,7 +2,7 @@ import t from 'tap'
 import { type RunningBroker, startBroker } from '../../../src/index.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
-import { fetchBody } from '../../oracle/scripts/fetch.js'
+import { fetchBody } from '../../support/requests/fetch-requests.js'
 import {
   createTopic,
   prepareEveryGroup,

@@ -1,4 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { fetchBody, type Wanted } from '../../support/requests/fetch-requests.js'
 import {
   batchOf,
   createTopic,
@@ -21,40 +22,6 @@ export const fetch: Script = {
     await waits(t)
     for (const version of [7, 12, 13, 18]) await changingTopics(t, version)
   },
-}
-
-export interface Wanted {
-  readonly partition?: number
-  readonly fetchOffset?: number
-  readonly [field: string]: unknown
-}
-
-export function fetchBody(
-  version: number,
-  topic: object,
-  wanted: readonly Wanted[],
-  more: object = {},
-): object {
-  return {
-    ...(version < 15 && { replicaId: -1 }),
-    maxWaitMs: 0,
-    minBytes: 1,
-    maxBytes: 0x7fffffff,
-    topics: [
-      {
-        ...topic,
-        partitions: wanted.map((each) => ({
-          partition: 0,
-          fetchOffset: 0,
-          partitionMaxBytes: 1_000_000,
-          ...each,
-        })),
-      },
-    ],
-    forgottenTopicsData: [],
-    ...(version >= 7 && { sessionId: 0, sessionEpoch: -1 }),
-    ...more,
-  }
 }
 
 async function eachVersion(t: Session, version: number): Promise<void> {

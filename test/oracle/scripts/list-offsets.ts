@@ -1,5 +1,6 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { CompressionType } from '../../../src/protocol/records/index.js'
+import { fetchBody } from '../../support/requests/fetch-requests.js'
 import {
   batchOf,
   createTopic,
@@ -9,7 +10,6 @@ import {
 } from '../../support/requests/fixtures.js'
 import type { Session } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
-import { fetchBody } from './fetch.js'
 
 /** Where to fetch from, what epochs ended where, what is deleted, and what takes up space. */
 export const listOffsets: Script = {

@@ -1,5 +1,6 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { CompressionType } from '../../../src/protocol/records/index.js'
+import { fetchBody } from '../../support/requests/fetch-requests.js'
 import {
   batchOf,
   prepareTransactions,
@@ -29,7 +30,6 @@ import {
   SHORT_WAIT,
   ShareSessionMember,
 } from '../share-requests.js'
-import { fetchBody } from './fetch.js'
 
 const { ACCEPT, RELEASE } = AckType
 const DAY_MS = 86_400_000

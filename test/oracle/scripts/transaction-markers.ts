@@ -1,4 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { fetchBody } from '../../support/requests/fetch-requests.js'
 import {
   batchOf,
   createTopic,
@@ -19,7 +20,6 @@ import {
   transactionalBatch,
 } from '../../support/requests/transaction-requests.js'
 import { type Script, topicName, versionsOf } from '../script.js'
-import { fetchBody } from './fetch.js'
 
 /** Markers that are written by hand, and what a partition's leader tells of its producers. */
 export const transactionMarkers: Script = {

@@ -1,4 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { fetchBody } from '../../support/requests/fetch-requests.js'
 import {
   createTopic,
   prepareEveryGroup,
@@ -21,7 +22,6 @@ import {
   transactionalBatch,
 } from '../../support/requests/transaction-requests.js'
 import type { Script } from '../script.js'
-import { fetchBody } from './fetch.js'
 
 /** Transactions that time out, and those that can't be ended for a while. */
 export const transactionTimeouts: Script = {

@@ -1,5 +1,6 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { TimestampType } from '../../../src/protocol/records/index.js'
+import { fetchBody } from '../../support/requests/fetch-requests.js'
 import {
   batchOf,
   createTopic,
@@ -21,7 +22,6 @@ import {
   transactionalBatch,
 } from '../../support/requests/transaction-requests.js'
 import type { Script } from '../script.js'
-import { fetchBody } from './fetch.js'
 
 /** Where transactions meet what else there is to a partition: limits, deletions, last epochs. */
 export const transactionalEdges: Script = {

@@ -1,4 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { fetchBody, type Wanted } from '../../support/requests/fetch-requests.js'
 import {
   batchOf,
   createTopic,
@@ -24,7 +25,6 @@ import {
 } from '../../support/requests/transaction-requests.js'
 import { until } from '../../support/until.js'
 import { type Script, topicName, versionsOf } from '../script.js'
-import { fetchBody, type Wanted } from './fetch.js'
 
 /** Transactional batches: which are taken, and what of them readers of committed records see. */
 export const transactionalProduce: Script = {
