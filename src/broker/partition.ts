@@ -303,7 +303,7 @@ export class Partition {
    */
   deleteRecords(offset: number): number {
     const log = this.leaderLog()
-    if (!log.config.delete) throw new KafkaError(ErrorCode.POLICY_VIOLATION)
+    if (log.config.compact && !log.config.delete) throw new KafkaError(ErrorCode.POLICY_VIOLATION)
     const before = offset === UP_TO_HIGH_WATERMARK ? log.highWatermark : offset
     if (before < 0) throw new KafkaError(ErrorCode.OFFSET_OUT_OF_RANGE)
     log.advanceLogStartOffset(before)

@@ -3,7 +3,7 @@ import { MAX_PORT } from '../env/net/address-text.js'
 import type { NewRecord } from '../metadata/record.js'
 import { isAlone, type NodeConfiguration } from '../node/node-properties.js'
 import { parseProperties } from '../protocol/java/properties.js'
-import { META_PROPERTIES_FILE } from '../storage/file-names.js'
+import { isAnyFormatted } from '../storage/directories/meta-properties.js'
 import { LOG_LEVELS, type LogLevel } from './arguments.js'
 import { DEFAULT_PORT, DEFAULT_REGISTRY_PORT } from './default-address.js'
 import type { Environment } from './environment.js'
@@ -137,7 +137,7 @@ export function selectClusterId(
   disk: Disk,
 ): string | undefined {
   const paths = [...directories, properties.get('metadata.log.dir') ?? []].flat()
-  if (paths.some((path) => disk.stat(`${path}/${META_PROPERTIES_FILE}`))) {
+  if (isAnyFormatted(disk, paths)) {
     return environment.CLUSTER_ID || undefined
   }
   const canBeJoined = opensControllerListeners || !isAlone(properties)

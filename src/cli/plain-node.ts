@@ -1,5 +1,6 @@
 import { loadConsole } from '../console/load-console.js'
 import type { Disk } from '../env/disk/disk.js'
+import { isDirectoryRemoved } from '../env/disk/disk.js'
 import type { Logger } from '../env/logger.js'
 import { machineName } from '../env/net/host.js'
 import { systemNetwork } from '../env/net/node-network.js'
@@ -73,9 +74,9 @@ export async function startPlainBroker(options: PlainBrokerOptions): Promise<Pla
     network: () => systemNetwork,
     clusterId: () => clusterId,
     followsLoopback: false,
-    onFailure: () => {
+    onFailure: (error) => {
       // Keep running after an injected failure, so that the user can inspect and restart the broker.
-      if (broker === undefined || broker.faults.active.length === 0) onFailure()
+      if (!broker?.faults.active.length || isDirectoryRemoved(error)) onFailure()
     },
   })
   let broker: TestBroker | undefined

@@ -1,5 +1,6 @@
 import { loadConsole } from '../console/load-console.js'
 import { absolutePath } from '../env/disk/absolute-path.js'
+import { isDirectoryRemoved } from '../env/disk/disk.js'
 import { MemoryStore } from '../env/disk/memory-disk.js'
 import { NodeDisk } from '../env/disk/node-disk.js'
 import { type Logger, withFields } from '../env/logger.js'
@@ -63,9 +64,9 @@ export async function start(given: StartArguments, onStarted: () => void): Promi
     if (!signals.isReady) exitProcess(0)
     return 0
   })
-  const onFailure = (): void => {
+  const onFailure = (error?: Error): void => {
     // With the control API, a test can restart the broker, for example after a disk-full fault.
-    if (args.controlPort === undefined) fail(FAILED)
+    if (args.controlPort === undefined || isDirectoryRemoved(error)) fail(FAILED)
   }
   const started = await (args.brokers === undefined
     ? startNode(args, logger, onFailure)
@@ -109,7 +110,7 @@ function withContainerOptions(args: StartArguments): StartArguments {
 async function startNode(
   args: StartArguments,
   logger: Logger,
-  onFailure: () => void,
+  onFailure: (error?: Error) => void,
 ): Promise<Running> {
   const files = new NodeDisk()
   const disk = args.memory ? new MemoryStore(DEFAULT_MEMORY_BYTES) : files
@@ -184,7 +185,7 @@ async function startBrokers(
   args: StartArguments,
   brokers: number,
   logger: Logger,
-  onFailure: () => void,
+  onFailure: (error?: Error) => void,
 ): Promise<Running> {
   const { port = DEFAULT_PORT, dataDir = DEFAULT_CLUSTER_DIR, memory } = args
   if (args.separateProcesses) {
@@ -211,6 +212,7 @@ async function startBrokers(
       faults,
       ports,
       security,
+      onFailure,
     })
     return {
       addresses: cluster.bootstrapServers,
@@ -229,7 +231,7 @@ async function startTestBroker(
   args: StartArguments,
   node: Omit<CliNodeOptions, 'faults'>,
   logger: Logger,
-  onFailure: () => void,
+  onFailure: (error?: Error) => void,
 ): Promise<RunningNode> {
   const { TestBroker } = await import('../runtime/test-broker.js')
   const { profile, clock, asVersion, faults } = args

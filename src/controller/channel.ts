@@ -143,6 +143,8 @@ export interface ControllerRequestContext {
   readonly clientId: string | null
   /** The client's IP address. Absent for a node's own requests. */
   readonly clientAddress?: string
+  /** Whether the client sent the request to a controller listener, so that no broker has validated it. */
+  readonly isDirect?: boolean
   /** The client's throttle time in ms. The controller may increase it. */
   throttleTimeMs?: number
 }

@@ -32,6 +32,8 @@ export interface DecisionContext {
   readonly mutations?: Mutations | undefined
   /** True if topic names that differ only in case would share a directory on this node. */
   readonly hasCaseInsensitiveStorage?: boolean | undefined
+  /** See `ControllerRequestContext`. */
+  readonly isDirect?: boolean | undefined
   readonly random: Random
   /** The wall time, for timestamps in records. */
   readonly nowMs: number

@@ -138,11 +138,11 @@ export class QuorumController implements ControllerChannel, MetadataPublisher {
     }
     const decide = decisions[api as DecidedApi] as unknown as DecideApi<A>
     const mutations = mutationsOf(this.#options.mutations, client, api, version)
-    const { principal, clientId } = client
+    const { principal, clientId, isDirect } = client
     const { hasCaseInsensitiveStorage } = this.#options
     const decideNow = () =>
       decide(
-        { ...active.context(this.#options.clock), mutations, hasCaseInsensitiveStorage },
+        { ...active.context(this.#options.clock), mutations, hasCaseInsensitiveStorage, isDirect },
         request,
         version,
         principal,

@@ -22,7 +22,7 @@ import type { VoterChanges } from '../raft/wire/voter-changes.js'
 import { updateRaftVoter } from '../raft/wire/voter-changes.js'
 import { ControllerRegistration, configuredEndpoints } from './controller-registration.js'
 import { openListeners } from './endpoints.js'
-import { forwardedHandlers, tokenHandlers } from './forwarded-apis.js'
+import { configHandlers, forwardedHandlers, tokenHandlers } from './forwarded-apis.js'
 import { openQuorumVoters } from './quorum-voters.js'
 import { type ClusterLog, DRAIN_MS, type SharedServer } from './shared-server.js'
 
@@ -152,7 +152,11 @@ function listenerHandlers(
       return quorumDescription(raft, request, clocks.pacing)
     }),
   ]
-  const enveloped = [...forwarded, ...tokenHandlers({ ...services, isEnveloped: true })]
+  const enveloped = [
+    ...forwarded,
+    ...configHandlers(services, false),
+    ...tokenHandlers({ ...services, isEnveloped: true }),
+  ]
   const interNode = [
     ...quorumHandlers({
       clusterId,
@@ -176,6 +180,7 @@ function listenerHandlers(
     describeConfigs({ config, metadata, authorizer }),
     describeControllers({ metadata, authorizer, leaderId: () => raft.leaderAndEpoch.leaderId }),
     ...forwarded,
+    ...configHandlers(services, true),
     ...tokenHandlers(services),
   ]
 }

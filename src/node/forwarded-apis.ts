@@ -52,8 +52,12 @@ export const forwardedHandlers = (
   unregisterController(services),
   updateFeatures(services),
   listPartitionReassignments(services),
-  alterConfigsHandler('AlterConfigs', services),
-  alterConfigsHandler('IncrementalAlterConfigs', services),
+]
+
+/** Lists the handlers of config changes, which are stricter if no broker has validated the request. */
+export const configHandlers = (services: DeleteTopicsServices, isDirect: boolean): Handler[] => [
+  alterConfigsHandler('AlterConfigs', services, isDirect),
+  alterConfigsHandler('IncrementalAlterConfigs', services, isDirect),
 ]
 
 /** Lists the delegation token handlers, whose result depends on how and to which node the client connected. */
@@ -63,10 +67,11 @@ export const tokenHandlers = (services: TokenServices): Handler[] => [
   expireDelegationToken(services),
 ]
 
-/** Handles a config change on the controller. The forwarding broker has already run the broker-side validation. */
+/** Handles a config change on the controller. A forwarding broker has already run the broker-side validation. */
 function alterConfigsHandler(
   api: 'AlterConfigs' | 'IncrementalAlterConfigs',
   { controller, authorizer, config }: DeleteTopicsServices,
+  isDirect: boolean,
 ): Handler {
   type Request = AlterConfigsRequest & IncrementalAlterConfigsRequest
   const { request, response } = apis.get(ApiKey[api])!
@@ -91,7 +96,13 @@ function alterConfigsHandler(
           if (!body.validateOnly) apply()
           return true
         },
-        (resources) => controller.request(api, context.apiVersion, { ...body, resources }, context),
+        (resources) =>
+          controller.request(
+            api,
+            context.apiVersion,
+            { ...body, resources },
+            { ...context, isDirect },
+          ),
       ),
     }),
     refuse: ({ resources }: Request, error) => ({

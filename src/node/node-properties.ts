@@ -1,4 +1,4 @@
-import type { Disk } from '../env/disk/disk.js'
+import { type Disk, DiskError } from '../env/disk/disk.js'
 import { isKnownHost, machineName } from '../env/net/host.js'
 import { singleNodeProperties } from '../metadata/config/defaults.js'
 import type { NewRecord } from '../metadata/record.js'
@@ -153,7 +153,15 @@ function portOf(listener: string | undefined): number | undefined {
 }
 
 function storedNodeId({ disk, directories }: NodePropertiesOptions): string | undefined {
-  const path = `${directories[0]}/${META_PROPERTIES_FILE}`
-  const content = disk.readFile(path)
-  return content && String(decodeMetaProperties(content, path).nodeId)
+  for (const directory of directories) {
+    const path = `${directory}/${META_PROPERTIES_FILE}`
+    try {
+      const content = disk.readFile(path)
+      if (content) return String(decodeMetaProperties(content, path).nodeId)
+    } catch (error) {
+      // The log manager reports a failed disk.
+      if (!(error instanceof DiskError)) throw error
+    }
+  }
+  return undefined
 }

@@ -37,7 +37,7 @@ import { metadataCredentials } from '../security/sasl/credentials.js'
 import { passwordCredentials } from '../security/sasl/password-credentials.js'
 import { openLogManager } from '../storage/directories/disk-log-manager.js'
 import type { LogManager } from '../storage/directories/log-manager.js'
-import { META_PROPERTIES_FILE } from '../storage/file-names.js'
+import { isAnyFormatted } from '../storage/directories/meta-properties.js'
 import type { LogDirectory } from '../storage/log/log.js'
 import type { LogConfig } from '../storage/log/log-config.js'
 import { reportDynamicConfig } from './config-report.js'
@@ -161,10 +161,8 @@ export class SharedServer {
    */
   requireClusterId(): void {
     const { disk, clusterId, directories = this.startConfig.logDirs } = this.options
-    const isFormatted = [...directories, this.startConfig.get('metadata.log.dir') ?? []]
-      .flat()
-      .some((path) => disk.stat(`${path}/${META_PROPERTIES_FILE}`))
-    if (isFormatted || clusterId !== undefined) return
+    const paths = [...directories, this.startConfig.get('metadata.log.dir') ?? []].flat()
+    if (clusterId !== undefined || isAnyFormatted(disk, paths)) return
     throw new Error(
       `${directories.join(', ')} is not formatted, and a multi-node cluster needs a cluster ID: start ` +
         'all nodes with the same --cluster-id (samsa tool kafka-metadata-quorum --bootstrap-server HOST:PORT ' +

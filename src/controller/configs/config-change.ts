@@ -42,6 +42,7 @@ export function validateChanges(
   return errorOf(() => {
     if (isElrEnabled(image.features)) requireClusterMinIsr(resource, changes)
     if (changes.has(CORDONED)) requireCordonSupport(context)
+    if (context.isDirect) requireNoNewCordon(context, resource, changes)
     validateConfigs(resource.resourceType, resource.resourceName, settings, config)
     if (!isNew) requireExisting(context, resource)
   })
@@ -72,6 +73,25 @@ function requireCordonSupport({ image }: DecisionContext): void {
   throw new KafkaError(
     ErrorCode.INVALID_CONFIG,
     `${CORDONED} can only be changed with metadata.version 4.3-IV0 or later.`,
+  )
+}
+
+/** Only the broker knows its paths, so a request that bypasses it can only uncordon directories. */
+function requireNoNewCordon(
+  context: DecisionContext,
+  resource: ConfigResource,
+  changes: ConfigChanges,
+): void {
+  const requested = changes.get(CORDONED)?.trim()
+  if (resource.resourceType !== ConfigResourceType.BROKER || !requested) return
+  const pathsOf = (list: string): string[] => list.split(',').map((path) => path.trim())
+  const current = currentConfigs(context, resource).get(CORDONED)
+  const cordoned = new Set(current ? pathsOf(current) : [])
+  if (pathsOf(requested).every((path) => cordoned.has(path))) return
+  throw new KafkaError(
+    ErrorCode.INVALID_CONFIG,
+    `Through a controller, ${CORDONED} can only become a subset of its current value. ` +
+      'Send the request to the broker to cordon a directory.',
   )
 }
 

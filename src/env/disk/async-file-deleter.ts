@@ -36,7 +36,11 @@ export class AsyncFileDeleter {
       this.#next()
       next.done(error)
     }
-    this.openFiles.attemptAsync(() => remove(next.path)).then(() => ended(null), ended)
+    const removeNext = (): Promise<void> => {
+      this.openFiles.guards.require(next.path)
+      return remove(next.path)
+    }
+    this.openFiles.attemptAsync(removeNext).then(() => ended(null), ended)
   }
 }
 

@@ -1,13 +1,15 @@
 import fs from 'node:fs'
 import net from 'node:net'
 import { join } from 'node:path'
-import { DiskError, type DiskLock } from './disk.js'
+import { attempt, DiskError, type DiskLock } from './disk.js'
 
 /** The file that Apache Kafka locks (java.nio `FileChannel.lock`). */
 const KAFKA_LOCK_FILE = '.lock'
 const SOCKET_FILE = '.samsa.sock'
 /** Maximum length of a Unix socket path, with a margin for platforms that have a lower limit. */
 const MAX_SOCKET_PATH_BYTES = 100
+/** Time in ms that a lock's holder has to send its process ID. */
+const HOLDER_TIMEOUT_MS = 1000
 /** `O_EXLOCK` on macOS, and libuv's `UV_FS_O_EXLOCK` (no sharing) on Windows. */
 const EXCLUSIVE_LOCK = { darwin: 0x20, win32: 0x10000000 } as const
 
@@ -102,7 +104,10 @@ function listen(path: string): Promise<net.Server | undefined> {
   })
 }
 
-/** Returns the ID of the process that listens on the socket, or undefined if there is none. */
+/**
+ * Returns the ID of the process that listens on the socket, an empty string if it does not respond, or
+ * undefined if there is none.
+ */
 function holderOf(path: string): Promise<string | undefined> {
   return new Promise((resolve) => {
     let pid = ''
@@ -110,24 +115,28 @@ function holderOf(path: string): Promise<string | undefined> {
     socket.on('data', (data) => {
       pid += data.toString('latin1').slice(0, 20)
     })
-    socket.on('error', () => resolve(undefined))
+    socket.setTimeout(HOLDER_TIMEOUT_MS, () => socket.destroy())
+    // EAGAIN means that the holder's backlog is full.
+    socket.on('error', ({ code }: NodeJS.ErrnoException) =>
+      resolve(code === 'EAGAIN' ? '' : undefined),
+    )
     socket.on('close', () => resolve(pid))
   })
 }
 
 async function lockedError(path: string, socketPath: string): Promise<DiskError> {
   const pid = await holderOf(socketPath)
-  return new DiskError(
-    'ELOCKED',
-    `${path} is in use by another samsa (process ${pid || 'unknown'})`,
-  )
+  const holder = pid ? `process ${pid}` : 'its process does not respond, and may be suspended'
+  return new DiskError('ELOCKED', `${path} is in use by another samsa (${holder})`)
 }
 
 async function lockBySocketFile(path: string): Promise<DiskLock> {
   let socketPath = join(path, SOCKET_FILE)
   let directory: number | undefined
-  if (Buffer.byteLength(socketPath) > MAX_SOCKET_PATH_BYTES) {
-    directory = fs.openSync(path, 'r')
+  // Closing a socket unlinks its path. A path through the descriptor is short, and cannot reach the lock
+  // of a directory that has replaced this one.
+  if (fs.existsSync('/proc/self/fd') || Buffer.byteLength(socketPath) > MAX_SOCKET_PATH_BYTES) {
+    directory = attempt(() => fs.openSync(path, 'r'))
     socketPath = `/proc/self/fd/${directory}/${SOCKET_FILE}`
   }
   const closeDirectory = (): void => {

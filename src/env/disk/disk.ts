@@ -20,6 +20,15 @@ export class DiskError extends Error {
   }
 }
 
+/** The code of a {@link DiskError} for a directory that was removed or replaced while it was locked. */
+export const DIRECTORY_REMOVED = 'EREMOVED'
+
+/** Returns whether the error or one of its causes has the code {@link DIRECTORY_REMOVED}. */
+export function isDirectoryRemoved(error: unknown): boolean {
+  if (error instanceof DiskError) return error.code === DIRECTORY_REMOVED
+  return error instanceof Error && isDirectoryRemoved(error.cause)
+}
+
 /**
  * An open file. Positions and lengths are in bytes. Writes and syncs complete in submission order, so a
  * caller may submit several without waiting. Data is durable only after {@link DiskFile.sync}.
@@ -81,6 +90,14 @@ export interface DiskSpace {
 /** A directory lock, held until it is released or the process exits. */
 export interface DiskLock {
   release(): void
+  /**
+   * Ties the lock to a file that stays in the directory. Once that file is removed or replaced, opening or
+   * changing a path in the directory fails, and `onLost` is called within a second. Not implemented by disks
+   * that other processes cannot change.
+   *
+   * @throws DiskError
+   */
+  guard?(fileName: string, onLost: (error: DiskError) => void): void
 }
 
 export interface RenameOptions {

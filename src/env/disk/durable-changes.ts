@@ -175,6 +175,7 @@ export class DurableChanges {
     }
     // Under heavy write load, a rename can take 100 ms.
     const rename = async (): Promise<void> => {
+      this.openFiles.guards.require(path)
       if (!replacement.isLost) await renameAsync(temporary, path)
     }
     const failure = error ?? (await retryWhileInUseAsync(rename).then(() => null, diskError))
@@ -197,6 +198,7 @@ export class DurableChanges {
     use: (descriptor: number) => Promise<void>,
   ): Promise<DiskError | null> {
     try {
+      this.openFiles.guards.require(path)
       const descriptor = await this.openFiles.attemptAsync(async () =>
         flags === 'w' && this.#inFlight > MAX_SYNC_OPENS
           ? openAsync(path, flags)

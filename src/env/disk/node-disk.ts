@@ -72,7 +72,7 @@ export class NodeDisk implements Disk {
   }
 
   writeFile(path: string, content: Buffer): void {
-    this.#openFiles.attempt(() => fs.writeFileSync(path, content))
+    this.#openFiles.attemptAt(path, () => fs.writeFileSync(path, content))
   }
 
   replaceFile(path: string, content: Buffer, done: DiskCallback): void {
@@ -81,7 +81,7 @@ export class NodeDisk implements Disk {
 
   replaceFileSync(path: string, content: Buffer): void {
     const temporary = `${path}.tmp`
-    this.#openFiles.attempt(() => {
+    this.#openFiles.attemptAt(path, () => {
       const fd = fs.openSync(temporary, 'w')
       try {
         fs.writeFileSync(fd, content)
@@ -90,12 +90,12 @@ export class NodeDisk implements Disk {
         fs.closeSync(fd)
       }
     })
-    this.#openFiles.attempt(() => fs.renameSync(temporary, path))
+    this.#openFiles.attemptAt(path, () => fs.renameSync(temporary, path))
     this.syncDirectory(dirname(path))
   }
 
   makePrivate(path: string, options: { readonly create?: boolean } = {}): void {
-    this.#openFiles.attempt(() =>
+    this.#openFiles.attemptAt(path, () =>
       options.create ? writePrivateFile(path, '') : restrictToOwner(path),
     )
   }
@@ -121,15 +121,18 @@ export class NodeDisk implements Disk {
   }
 
   makeDirectory(path: string): void {
+    this.#openFiles.guards.require(path)
     attempt(() => makeDirectories(path))
   }
 
   rename(from: string, to: string, options?: RenameOptions): void {
+    this.#openFiles.guards.require(from)
     attempt(() => this.#sharing.rename(from, to, options))
     this.#durable.directoryLost(from)
   }
 
   remove(path: string): void {
+    this.#openFiles.guards.require(path)
     this.#durable.directoryLost(path)
     if (attempt(() => this.#sharing.deferDeletion(path))) return
     this.#openFiles.attempt(() => fs.rmSync(path, RM_OPTIONS))
@@ -139,6 +142,7 @@ export class NodeDisk implements Disk {
     this.#durable.directoryLost(path)
     let isDeferred: boolean
     try {
+      this.#openFiles.guards.require(path)
       isDeferred = this.#sharing.deferDeletion(path)
     } catch (error) {
       done(diskError(error))
@@ -158,11 +162,14 @@ export class NodeDisk implements Disk {
 
   async lock(path: string): Promise<DiskLock> {
     const lock = await lockDirectory(path)
-    if (!IS_WINDOWS) return lock
-    const unregister = this.#durable.addLockFile(path, lock.descriptor!)
+    const files = this.#openFiles
+    const cleanups = IS_WINDOWS ? [this.#durable.addLockFile(path, lock.descriptor!)] : []
     return {
+      guard: (fileName, onLost) => {
+        cleanups.push(files.attempt(() => files.guards.add(path, fileName, onLost)))
+      },
       release: () => {
-        unregister()
+        for (const cleanup of cleanups) cleanup()
         lock.release()
       },
     }

@@ -78,7 +78,7 @@ export class NodeFile implements DiskFile, Evictable {
   ) {
     this.#number = pageCache.addFile()
     const flags = fs.constants.O_RDWR | (create ? fs.constants.O_CREAT : 0)
-    this.#fd = openFiles.attempt(() => fs.openSync(path, flags))
+    this.#fd = openFiles.attemptAt(path, () => fs.openSync(path, flags))
     this.length = attempt(() => fs.fstatSync(this.#fd!).size)
     openFiles.add(this)
   }
@@ -306,7 +306,9 @@ export class NodeFile implements DiskFile, Evictable {
     this.wasUsed = true
     if (this.#fd !== undefined) return this.#fd
     if (this.#isClosing) throw new DiskError('EBADF', `${this.path} is closed`)
-    this.#fd = this.openFiles.attempt(() => fs.openSync(this.path, fs.constants.O_RDWR))
+    this.#fd = this.openFiles.attemptAt(this.path, () =>
+      fs.openSync(this.path, fs.constants.O_RDWR),
+    )
     this.openFiles.add(this)
     return this.#fd
   }

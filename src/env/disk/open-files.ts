@@ -1,6 +1,7 @@
 import { dirname } from 'node:path'
 import { maxOpenFiles } from '../process/open-file-limit.js'
 import { setTimeout } from '../time/machine-time.js'
+import { DirectoryGuards } from './directory-guards.js'
 import { diskError } from './disk.js'
 import { retryWhileInUse, retryWhileInUseAsync } from './sharing-retry.js'
 
@@ -36,6 +37,7 @@ export interface Evictable {
  * Files are evicted by the second-chance algorithm. Pinned files stay open even above the limit.
  */
 export class OpenFiles {
+  readonly guards = new DirectoryGuards()
   /** In scan order. */
   readonly #files = new Set<Evictable>()
   readonly #byDirectory = new Map<string, Set<Evictable>>()
@@ -130,6 +132,12 @@ export class OpenFiles {
         if (!this.#evictsAfter(error)) throw diskError(error)
       }
     }
+  }
+
+  /** Like {@link attempt}, for an operation that may change `path`. Fails if its directory was lost. */
+  attemptAt<T>(path: string, operation: () => T): T {
+    this.guards.require(path)
+    return this.attempt(operation)
   }
 
   /**

@@ -41,6 +41,9 @@ export class ClusterParts implements Instrumented {
   readonly isolated = new Set<number>()
   /** A combined view of all reachable brokers. */
   readonly view: ClusterView
+  /** Called when all brokers or all controllers have failed. A stopped node has not failed. */
+  onFailure: (error: Error) => void = () => {}
+  readonly #failedControllers = new Set<number>()
   readonly #options: ClusterOptions
   readonly #settings: ClusterSettings
   readonly #clocks: MovableClocks
@@ -116,6 +119,7 @@ export class ClusterParts implements Instrumented {
   /** Starts all nodes that are not running. @throws Error with a user-facing message */
   async start(): Promise<void> {
     if (this.#controllers.length === 0) {
+      this.#failedControllers.clear()
       const ids = [...this.#controllerDisks.keys()]
       this.#controllers = await Promise.all(ids.map((id) => this.#startController(id)))
     }
@@ -157,7 +161,9 @@ export class ClusterParts implements Instrumented {
       innerListener: INTER_BROKER_LISTENER,
       security: this.security,
       followsLoopback: true,
-      onFailure: () => {},
+      onFailure: (error) => {
+        if (this.nodes.every(({ failure }) => failure !== undefined)) this.onFailure(error)
+      },
     })
   }
 
@@ -179,7 +185,11 @@ export class ClusterParts implements Instrumented {
       executor: openExecutor(),
       logger,
       hostName: machineOf(nodeId),
-      onFault: (error) => logger.error({ err: error }, 'Fatal error in the controller'),
+      onFault: (error) => {
+        logger.error({ err: error }, 'Fatal error in the controller')
+        this.#failedControllers.add(nodeId)
+        if (this.#failedControllers.size === this.#controllerDisks.size) this.onFailure(error)
+      },
     })
     // An existing directory keeps its cluster id.
     this.#clusterId = controller.clusterId

@@ -1,3 +1,4 @@
+import { isDirectoryRemoved } from '../../env/disk/disk.js'
 import { addressText } from '../../env/net/address-text.js'
 import type { Log } from '../../storage/log/log.js'
 import { BrokersUnderTest, seedsOf } from '../brokers-under-test.js'
@@ -29,6 +30,8 @@ export interface CliClusterOptions {
   readonly faults?: readonly FaultSpec[]
   /** Default: derived from the options. */
   readonly security?: BrokerSecurity
+  /** Called when all brokers or all controllers have failed, unless an injected fault may be the cause. */
+  readonly onFailure?: (error: Error) => void
 }
 
 /** An in-process cluster. */
@@ -51,6 +54,9 @@ export class TestCluster extends BrokersUnderTest implements ManagedCluster {
     const parts = new ClusterParts(options, security, setting?.clusterId, setting?.ports)
     parts.instruments.begin(setting !== undefined, options)
     let cluster: TestCluster | undefined
+    parts.onFailure = (error) => {
+      if (!cluster?.faults.active.length || isDirectoryRemoved(error)) setting?.onFailure?.(error)
+    }
     try {
       await parts.start()
       cluster = new TestCluster(options, parts)

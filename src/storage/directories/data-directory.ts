@@ -1,5 +1,5 @@
 import type { Disk, DiskLock } from '../../env/disk/disk.js'
-import { logDirectoryName } from '../file-names.js'
+import { logDirectoryName, META_PROPERTIES_FILE } from '../file-names.js'
 import type { LogDirectory, TopicPartition } from '../log/log.js'
 import type { PartitionLog } from '../log/partition-log.js'
 import { Checkpoints } from './checkpoints.js'
@@ -19,6 +19,8 @@ export class DataDirectory implements LogDirectory {
   readonly #logsByLowercaseName = new Map<string, PartitionLog[]>()
   /** Logs that do not belong to a partition, such as the metadata log. */
   readonly otherLogs = new Set<PartitionLog>()
+  /** Called if the directory is removed or replaced while it is locked. */
+  onLost: (error: Error) => void = () => {}
   readonly cleanShutdown: CleanShutdownFile
   readonly checkpoints: Checkpoints
 
@@ -32,6 +34,7 @@ export class DataDirectory implements LogDirectory {
   ) {
     this.cleanShutdown = new CleanShutdownFile(disk, path)
     this.checkpoints = new Checkpoints(disk, path, this.logs)
+    lock?.guard?.(META_PROPERTIES_FILE, (error) => this.onLost(error))
   }
 
   get logs(): ReadonlySet<PartitionLog> {

@@ -14,7 +14,7 @@ const PROGRESS_INTERVAL_MS = 5000
 export interface LoadOptions {
   readonly context: LogContext
   readonly configOf: (topic: string) => LogConfig
-  /** Returns the wall-clock time in ms, for progress messages. */
+  /** Returns the monotonic time in ms, for progress messages. */
   readonly nowMs: () => number
   readonly isCancelled: () => boolean
   /** @param isFuture whether the log is a future replica that is moving to this directory */

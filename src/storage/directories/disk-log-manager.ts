@@ -73,6 +73,7 @@ class DiskLogManager implements LogManager {
     this.directories = directories
     this.metadataDirectory = metadataDirectory
     this.#held = [...new Set([...directories, metadataDirectory])]
+    for (const each of this.#held) each.onLost = (error) => this.#takeOffline(each, error)
     this.previousBrokerEpoch = commonBrokerEpoch(directories)
     this.#options = options
     // One callback writes all logs, so that their responses can share socket writes.

@@ -39,7 +39,9 @@ export async function findLogs(
     const path = `${directory.path}/${name}`
     const future = parseFutureDirectoryName(name)
     const id = future ?? parseLogDirectoryName(name)
-    if (!isDirectory || id?.topic === METADATA_TOPIC) continue
+    if (id?.topic === METADATA_TOPIC) continue
+    // A log's directory can be a symbolic link to another disk.
+    if (!isDirectory && !(id && disk.stat(path)?.isDirectory)) continue
     if (id !== undefined) {
       const metadata = disk.readFile(`${path}/${PARTITION_METADATA_FILE}`)
       const topicId = metadata && decodePartitionMetadata(metadata)

@@ -1,6 +1,8 @@
+import type { Disk } from '../../env/disk/disk.js'
 import { parseUuid } from '../../protocol/codec/uuid.js'
 import { parseProperties } from '../../protocol/java/properties.js'
 import { textOrLatin1 } from '../../util/text.js'
+import { META_PROPERTIES_FILE } from '../file-names.js'
 
 /** The content of a directory's `meta.properties` (KIP-858; Kafka's `MetaProperties`). */
 export interface MetaProperties {
@@ -12,6 +14,24 @@ export interface MetaProperties {
 
 const VERSION = 1
 const ZOOKEEPER_VERSION = '0'
+
+/**
+ * Returns whether any of the directories has a `meta.properties`.
+ *
+ * @throws DiskError only if a failed disk leaves the result unknown
+ */
+export function isAnyFormatted(disk: Disk, directories: readonly string[]): boolean {
+  let failure: unknown
+  for (const directory of directories) {
+    try {
+      if (disk.stat(`${directory}/${META_PROPERTIES_FILE}`)) return true
+    } catch (error) {
+      failure ??= error
+    }
+  }
+  if (failure !== undefined) throw failure
+  return false
+}
 
 /**
  * Encodes a `meta.properties` file.

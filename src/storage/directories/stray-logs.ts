@@ -1,7 +1,8 @@
 import { yieldToEventLoop } from '../../env/time/scheduler.js'
-import { logDirectoryName, strayDirectoryName, uniqueId } from '../file-names.js'
+import { logDirectoryName } from '../file-names.js'
 import type { LogDirectory, TopicPartition } from '../log/log.js'
 import type { LogContext } from '../log/log-context.js'
+import { markStray } from '../log/stray-directory.js'
 import type { FoundLog } from './found-logs.js'
 
 /** A replica that the metadata assigns to this broker. */
@@ -70,24 +71,21 @@ function* obsoleteCopies(
 }
 
 /**
- * Renames a directory's stray logs durably with the suffix `-stray`, and leaves their files unchanged.
+ * Renames a directory's stray logs durably.
  *
  * @throws DiskError
  */
 export async function setAside(
   directory: LogDirectory,
   strays: ReadonlyMap<FoundLog, string>,
-  { disk, logger, random }: LogContext,
+  context: LogContext,
 ): Promise<void> {
+  const { disk } = context
   const own = [...strays].filter(([log]) => log.directory === directory)
-  for (const [{ path, topic, partition, topicId }, reason] of own) {
+  for (const [log, reason] of own) {
     // An operator could neither restore nor delete a stray log in memory.
-    if (disk.isMemoryStore) disk.remove(path)
-    else {
-      const renamedTo = `${directory.path}/${strayDirectoryName(topic, partition, uniqueId(random))}`
-      disk.rename(path, renamedTo)
-      logger.warn({ directory: path, topicId, renamedTo, reason }, 'Log marked stray and renamed')
-    }
+    if (disk.isMemoryStore) disk.remove(log.path)
+    else markStray(context, log, log.path, reason)
     await yieldToEventLoop(disk)
   }
   if (own.length > 0) disk.syncDirectory(directory.path)

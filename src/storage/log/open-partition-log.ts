@@ -1,12 +1,12 @@
-import type { Disk } from '../../env/disk/disk.js'
 import { runInSlices } from '../../env/time/scheduler.js'
 import type { DataDirectory } from '../directories/data-directory.js'
-import { LOG_SUFFIX, PARTITION_METADATA_FILE } from '../file-names.js'
+import { PARTITION_METADATA_FILE } from '../file-names.js'
 import type { LogConfig } from './log-config.js'
 import type { LogContext } from './log-context.js'
 import { decodePartitionMetadata } from './log-files.js'
 import { loadLog } from './log-loader.js'
 import { PartitionLog } from './partition-log.js'
+import { hasBatches } from './stray-directory.js'
 
 /** The state of a log that is stored outside its directory. */
 export interface LogOrigin {
@@ -57,10 +57,4 @@ export async function openPartitionLog(
   )
   if (topicId === undefined && origin.topicId !== undefined) log.assignTopicId(origin.topicId)
   return log
-}
-
-function hasBatches(disk: Disk, path: string): boolean {
-  return (disk.list(path) ?? []).some(({ name }) => {
-    return name.endsWith(LOG_SUFFIX) && disk.stat(`${path}/${name}`)?.size !== 0
-  })
 }

@@ -51,16 +51,21 @@ export function deletableSegments(
     rules.push([
       'retention.bytes',
       (segment) => {
-        if (excess < segment.size) return false
         excess -= segment.size
-        return true
+        return excess >= 0
       },
     ])
   }
   rules.push(['retention.ms', (segment) => isExpired(segment, config, nowMs)])
   const reasons: DeletionReason[] = []
   for (const [reason, rule] of rules) {
-    const count = countFirst(segments, bounds, rule)
+    // Each rule continues after the segments that the earlier rules delete.
+    const keptFrom = segments.at(reasons.length)?.baseOffset ?? Number.POSITIVE_INFINITY
+    const count = countFirst(
+      segments,
+      bounds,
+      (segment, next) => rule(segment, next) || segment.baseOffset < keptFrom,
+    )
     while (reasons.length < count) reasons.push(reason)
   }
   let bytesLeft = segments.size

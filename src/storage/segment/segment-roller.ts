@@ -7,6 +7,7 @@ import type { LogContext, LogLocation } from '../log/log-context.js'
 import type { LoadedLog, LogOffsets } from '../log/log-files.js'
 import { encodePartitionMetadata } from '../log/log-files.js'
 import type { LogFlusher } from '../log/log-flusher.js'
+import { hasBatches, markStray } from '../log/stray-directory.js'
 import type { BatchAnalysis } from '../validation/batch-analysis.js'
 import { type RollMarker, rollMarkerPath } from './roll-marker.js'
 import { LogSegment } from './segment.js'
@@ -61,8 +62,12 @@ export class SegmentRoller {
   /** Creates the first segment and, if necessary, the log's directory. */
   startAt(baseOffset: number): LogSegment {
     const { directory } = this.log
-    if (this.context.disk.stat(directory) === undefined) {
-      this.context.disk.makeDirectory(directory)
+    const { disk } = this.context
+    if (disk.stat(directory) !== undefined && hasBatches(disk, directory)) {
+      markStray(this.context, this.log, directory, 'it appeared while the broker was running')
+    }
+    if (disk.stat(directory) === undefined) {
+      disk.makeDirectory(directory)
       this.flusher.directoryCreated()
       this.writeMetadata()
       this.log.availability.requireOnline()

@@ -1,0 +1,92 @@
+import fs from 'node:fs'
+import { clearInterval, setInterval } from '../time/machine-time.js'
+import { DIRECTORY_REMOVED, DiskError, diskError } from './disk.js'
+import { retryWhileInUse } from './sharing-retry.js'
+
+const CHECK_INTERVAL_MS = 1000
+
+/**
+ * Detects that a directory was removed, emptied or replaced, by the identity of one file in it. That file
+ * stays open, so that no other file can get its inode number.
+ */
+class DirectoryGuard {
+  readonly #path: string
+  readonly #descriptor: number
+  readonly #original: fs.BigIntStats
+  #failure: DiskError | undefined
+
+  constructor(
+    readonly directory: string,
+    private readonly fileName: string,
+  ) {
+    this.#path = `${directory}/${fileName}`
+    this.#original = fs.statSync(this.#path, { bigint: true })
+    this.#descriptor = fs.openSync(this.#path, 'r')
+  }
+
+  /** Returns the reason why the directory must no longer be used. A failure is permanent. */
+  check(): DiskError | undefined {
+    if (this.#failure !== undefined) return this.#failure
+    try {
+      if (!this.#isSameFile()) this.#failure = this.#removedError('a different file')
+    } catch (error) {
+      const failure = diskError(error)
+      const isMissing = failure.code === 'ENOENT' || failure.code === 'ENOTDIR'
+      this.#failure = isMissing ? this.#removedError('missing') : failure
+    }
+    return this.#failure
+  }
+
+  close(): void {
+    try {
+      fs.closeSync(this.#descriptor)
+    } catch {
+      // A failed disk can report an error here. The file was only read, and the descriptor is released.
+    }
+  }
+
+  #isSameFile(): boolean {
+    const found = retryWhileInUse(() => fs.statSync(this.#path, { bigint: true }))
+    const isFound = ({ dev, ino }: fs.BigIntStats): boolean =>
+      dev === found.dev && ino === found.ino
+    // Some file systems, such as FAT, can renumber a file.
+    return isFound(this.#original) || isFound(fs.fstatSync(this.#descriptor, { bigint: true }))
+  }
+
+  #removedError(state: string): DiskError {
+    return new DiskError(
+      DIRECTORY_REMOVED,
+      `The data in ${this.directory} was removed or replaced while the node was running ` +
+        `(${this.fileName} is ${state}). Stop the node before deleting or moving its data.`,
+    )
+  }
+}
+
+/** Prevents changes to directories whose path may now belong to another process. See `DiskLock.guard`. */
+export class DirectoryGuards {
+  readonly #guards = new Set<DirectoryGuard>()
+
+  /** @returns a function that removes the guard */
+  add(directory: string, fileName: string, onLost: (error: DiskError) => void): () => void {
+    const guard = new DirectoryGuard(directory, fileName)
+    this.#guards.add(guard)
+    const timer = setInterval(() => {
+      const failure = guard.check()
+      if (failure === undefined) return
+      clearInterval(timer)
+      onLost(failure)
+    }, CHECK_INTERVAL_MS).unref()
+    return () => {
+      clearInterval(timer)
+      if (this.#guards.delete(guard)) guard.close()
+    }
+  }
+
+  /** @throws DiskError if the path is in a guarded directory that was lost */
+  require(path: string): void {
+    for (const guard of this.#guards) {
+      const failure = `${path}/`.startsWith(`${guard.directory}/`) ? guard.check() : undefined
+      if (failure !== undefined) throw failure
+    }
+  }
+}
