@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import t from 'tap'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { type ErrorCode, errorName } from '../../../src/protocol/errors.js'
+import { freePort } from '../../support/ports.js'
 import { request, Samsa } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
@@ -13,14 +14,22 @@ const BROKER = 4
 t.test('cordoned log directories receive no new partitions', async (t) => {
   const directory = temporaryDirectory(t)
   const [a, b] = ['a', 'b'].map((name) => join(directory, name)) as [string, string]
-  const broker = new Samsa(t, directory, ['--port', '0', '--set', `log.dirs=${a},${b}`])
+  const controllerPort = await freePort()
+  const broker = new Samsa(t, directory, [
+    '--port',
+    '0',
+    '--controller-port',
+    `${controllerPort}`,
+    '--set',
+    `log.dirs=${a},${b}`,
+  ])
   const { port } = await broker.ready()
 
-  const cordon = async (value: string, resourceName = '1') => {
+  const cordon = async (value: string, resourceName = '1', to = port) => {
     const configs = [{ name: CORDONED, configOperation: 0, value }]
     const resources = [{ resourceType: BROKER, resourceName, configs }]
     const body = { resources, validateOnly: false }
-    const { responses } = await request(port, ApiKey.IncrementalAlterConfigs, 1, body)
+    const { responses } = await request(to, ApiKey.IncrementalAlterConfigs, 1, body)
     const [response] = responses as [{ errorCode: ErrorCode; errorMessage: string | null }]
     return response.errorMessage ?? errorName(response.errorCode)
   }
@@ -50,7 +59,9 @@ t.test('cordoned log directories receive no new partitions', async (t) => {
   t.match(await cordon(`${a},/nowhere`), /must be present in log\.dirs .*: \/nowhere$/)
   t.match(await cordon(`*,${a}`), /When cordoned\.log\.dirs is set to \*/)
   t.match(await cordon('*', ''), /^Cannot update these configs at default cluster level/)
-  t.equal(await cordon(a), 'NONE')
+  t.match(await cordon(a, '1', controllerPort), /can only become a subset/)
+  t.equal(await cordon(`${a},${b}`), 'NONE')
+  t.equal(await cordon(a, '1', controllerPort), 'NONE')
   await areCordoned(a)
   t.equal(await create('second'), 'NONE')
   t.equal(await move('second', a), 'INVALID_REPLICA_ASSIGNMENT')

@@ -11,6 +11,7 @@ import { nodeProperties } from '../../../src/node/node-properties.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { buildBatch } from '../../../src/protocol/records/builder.js'
+import type { Teardown } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 import { WireClient } from '../../support/wire-client.js'
 
@@ -31,6 +32,17 @@ class TwoDisks extends MemoryDisk {
   override readFile(path: string) {
     this.#check(path)
     return super.readFile(path)
+  }
+
+  override stat(path: string) {
+    this.#check(path)
+    return super.stat(path)
+  }
+
+  copyLog(from: string, to: string): void {
+    this.makeDirectory(to)
+    for (const { name } of this.list(from)!)
+      this.writeFile(`${to}/${name}`, this.readFile(`${from}/${name}`)!)
   }
 
   override open(path: string, options?: { readonly create?: boolean }): DiskFile {
@@ -145,6 +157,52 @@ class Broker {
     return topics[0]!.partitions[0]!
   }
 
+  async createTopic(numPartitions: number): Promise<void> {
+    await this.request(ApiKey.CreateTopics, 7, {
+      topics: [{ name: TOPIC, numPartitions, replicationFactor: 1, assignments: [], configs: [] }],
+      timeoutMs: 10_000,
+      validateOnly: false,
+    })
+  }
+
+  async move(partition: number, path: string): Promise<number> {
+    const { results } = await this.request<{ results: { partitions: PartitionSeen[] }[] }>(
+      ApiKey.AlterReplicaLogDirs,
+      2,
+      { dirs: [{ path, topics: [{ name: TOPIC, partitions: [partition] }] }] },
+    )
+    return results[0]!.partitions[0]!.errorCode
+  }
+
+  /** Returns the partitions in each directory, according to DescribeLogDirs. */
+  async placement(): Promise<number[][]> {
+    const { results } = await this.request<{
+      results: { topics: { partitions: PartitionSeen[] }[] }[]
+    }>(ApiKey.DescribeLogDirs, 4, { topics: null })
+    return results.map(
+      ({ topics }) => topics[0]?.partitions.map((each) => each.partitionIndex) ?? [],
+    )
+  }
+
+  /** Returns the path of each partition's directory, according to the metadata. */
+  get assignedPaths(): (string | undefined)[] {
+    const { metadata, logs } = this.#server!.services
+    return [...metadata.topicsByName.get(TOPIC)!.partitions.values()].map(
+      ({ directories }) =>
+        logs.directories.find(({ directoryId }) => directoryId === directories[0])?.path,
+    )
+  }
+
+  /** Waits until the partition has a leader, and returns its end offset. */
+  async servedEndOf(partition: number): Promise<number> {
+    await until(async () => (await this.endOf(partition)).errorCode === 0, 'a leader')
+    return (await this.endOf(partition)).offset
+  }
+
+  countIn(directory: string, suffix: string): number {
+    return this.disk.list(directory)!.filter(({ name }) => name.endsWith(suffix)).length
+  }
+
   /** The partition that has its log in the directory. */
   partitionIn(directory: string): number {
     const entries = this.disk.list(directory) ?? []
@@ -156,11 +214,7 @@ class Broker {
 /** A broker with a record in each directory, and which partition is where. */
 async function started(disk: TwoDisks, settings?: Map<string, string>) {
   const broker = await new Broker(disk, settings).start()
-  await broker.request(ApiKey.CreateTopics, 7, {
-    topics: [{ name: TOPIC, numPartitions: 2, replicationFactor: 1, assignments: [], configs: [] }],
-    timeoutMs: 10_000,
-    validateOnly: false,
-  })
+  await broker.createTopic(2)
   for (const index of [0, 1]) t.equal(await broker.produce(index), ErrorCode.NONE)
   return { broker, inA: broker.partitionIn('/a'), inB: broker.partitionIn('/b') }
 }
@@ -207,6 +261,113 @@ t.test('a directory that returns empty is a new directory without the old logs',
   t.equal(await broker.produce(inB), ErrorCode.NONE)
   t.equal(await broker.produce(inA), ErrorCode.NONE)
   await broker.close()
+})
+
+t.test('a new partition gets its directory before its first use', async (t) => {
+  const broker = await new Broker(new TwoDisks(64 * 1024 * 1024)).start()
+  t.teardown(() => broker.close())
+  t.equal(await broker.move(0, '/b'), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+  await broker.createTopic(4)
+  const expected = [
+    [1, 2],
+    [0, 3],
+  ]
+  t.strictSame(await broker.placement(), expected)
+  await until(() => broker.assignedPaths.join() === '/b,/a,/a,/b', 'the assignments')
+  await broker.close()
+  await broker.start()
+  for (const partition of [3, 2, 1, 0]) await broker.produce(partition)
+  t.strictSame(await broker.placement(), expected)
+})
+
+/** Returns a stopped broker whose partition 1 has two records in `/b`, and `/old` with a copy of the first. */
+async function withOldCopy(t: Teardown): Promise<Broker> {
+  const { broker } = await started(new TwoDisks(64 * 1024 * 1024))
+  t.teardown(() => broker.close())
+  broker.disk.copyLog('/b/spread-1', '/old')
+  await broker.produce(1)
+  await broker.close()
+  return broker
+}
+
+for (const file of ['meta.properties', 'spread-1/partition.metadata', 'spread-1/leader-epoch']) {
+  t.test(`an unfinished move does not replace a log with an unreadable ${file}`, async (t) => {
+    const broker = await withOldCopy(t)
+    broker.disk.copyLog('/old', '/a/spread-1.0123-future')
+    broker.disk.failing = `/b/${file}`
+    await broker.start()
+    t.ok(isOffline((await broker.partitions())[1]!))
+    t.equal(await broker.produce(1), ErrorCode.KAFKA_STORAGE_ERROR)
+    t.equal(broker.countIn('/a', '-future'), 1)
+    await broker.close()
+    broker.disk.failing = undefined
+    await broker.start()
+    t.equal(await broker.servedEndOf(1), 2)
+  })
+}
+
+t.test('a copy in the assigned directory waits for its offline source', async (t) => {
+  const { broker } = await started(new TwoDisks(64 * 1024 * 1024))
+  t.teardown(() => broker.close())
+  broker.disk.copyLog('/a/spread-0', '/a/spread-0.0123-future')
+  await broker.produce(0)
+  await broker.close()
+  broker.disk.copyLog('/a/spread-0', '/b/spread-0')
+  broker.disk.remove('/a/spread-0')
+  broker.disk.failing = '/b'
+  await broker.start()
+  await until(async () => isOffline((await broker.partitions())[0]!), 'the replica to be offline')
+  await broker.close()
+  broker.disk.failing = undefined
+  await broker.start()
+  t.equal(await broker.servedEndOf(0), 2)
+})
+
+t.test('an unfinished copy from a replaced disk becomes stray', async (t) => {
+  const broker = await withOldCopy(t)
+  broker.disk.copyLog('/old', '/a/spread-1.0123-future')
+  broker.disk.remove('/b')
+  await broker.start()
+  t.equal(await broker.servedEndOf(1), 0)
+  t.equal(broker.countIn('/a', '-stray'), 1)
+})
+
+t.test('unknown and duplicate logs are kept as stray logs', async (t) => {
+  const broker = await withOldCopy(t)
+  for (const name of ['spread-1', 'spread-7', 'unknown-0', 'do-not-delete']) {
+    broker.disk.copyLog('/old', `/a/${name}`)
+  }
+  for (let starts = 0; starts < 2; starts++) {
+    await broker.start()
+    t.equal(await broker.servedEndOf(1), 2)
+    await broker.close()
+    t.equal(broker.countIn('/a', '-stray'), 3)
+    t.equal(broker.countIn('/a', 'do-not-delete'), 1)
+  }
+})
+
+t.test('a returning directory may hold a topic that has been recreated', async (t) => {
+  const broker = await withOldCopy(t)
+  broker.disk.failing = '/b'
+  await broker.start()
+  await broker.request(ApiKey.DeleteTopics, 5, { topicNames: [TOPIC], timeoutMs: 10_000 })
+  await broker.createTopic(2)
+  await broker.produce(1)
+  await broker.close()
+  broker.disk.failing = undefined
+  await broker.start()
+  t.equal(await broker.servedEndOf(1), 1)
+  t.equal(broker.countIn('/b', '-stray'), 1)
+})
+
+t.test('the first append does not overwrite a log that was copied to its path', async (t) => {
+  const broker = await new Broker(new TwoDisks(64 * 1024 * 1024)).start()
+  t.teardown(() => broker.close())
+  await broker.createTopic(2)
+  await broker.produce(0)
+  broker.disk.copyLog('/a/spread-0', '/b/spread-1')
+  t.equal(await broker.produce(1), ErrorCode.NONE)
+  t.equal(broker.countIn('/b', '-stray'), 1)
 })
 
 t.test('the metadata log can have its own directory', async (t) => {

@@ -159,6 +159,8 @@ t.test('records before an offset are deleted', async (t) => {
   t.strictSame(await deleteUpTo(4), [ErrorCode.OFFSET_OUT_OF_RANGE])
   t.strictSame(await deleteUpTo(-2), [ErrorCode.OFFSET_OUT_OF_RANGE])
   t.strictSame(await deleteUpTo(0, 'kept'), [ErrorCode.POLICY_VIOLATION])
+  plane.createTopic('unlimited', 1, { 'cleanup.policy': '' })
+  t.equal(await deleteUpTo(0, 'unlimited'), 0, 'an empty policy allows it')
   t.strictSame(await deleteUpTo(0, '__consumer_offsets'), [ErrorCode.INVALID_TOPIC_EXCEPTION])
   t.strictSame(await deleteUpTo(0, 'none'), [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION])
   t.equal(await deleteUpTo(-1), 3)

@@ -1,0 +1,75 @@
+import fs from 'node:fs'
+import { join } from 'node:path'
+import t from 'tap'
+import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { skipOnWindows } from '../../support/platform.js'
+import { request, Samsa, samsa } from '../../support/samsa-command.js'
+import { batchOf } from '../../support/storage/storage-fixture.js'
+import { temporaryDirectory } from '../../support/teardown.js'
+import { until } from '../../support/until.js'
+
+const START = ['start', '--port', '0', '--no-console', '--data-dir', 'data']
+const POSIX = skipOnWindows('needs signals, symbolic links and the removal of open files')
+
+/** Appends a record to a topic that is created automatically, and returns its offset. */
+async function produce(port: number): Promise<number> {
+  const topicData = [{ name: 'pets', partitionData: [{ index: 0, records: batchOf(['cat']) }] }]
+  const { baseOffset } = await until(async () => {
+    await request(port, ApiKey.Metadata, 1, { topics: [{ name: 'pets' }] })
+    const body = { transactionalId: null, acks: -1, timeoutMs: 10_000, topicData }
+    const { responses } = await request(port, ApiKey.Produce, 9, body)
+    const [{ partitionResponses }] = responses as [
+      { partitionResponses: { errorCode: number; baseOffset: number }[] },
+    ]
+    return partitionResponses.find(({ errorCode }) => errorCode === 0)
+  }, 'an acknowledgement')
+  return baseOffset
+}
+
+for (const options of [[], ['--control-port', '0'], ['--brokers', '3']]) {
+  t.test(`exits when its data is removed, with the options [${options}]`, POSIX, async (t) => {
+    const directory = temporaryDirectory(t)
+    const broker = new Samsa(t, directory, [...START, ...options])
+    await broker.ready()
+    const data = join(directory, 'data')
+    for (const name of fs.readdirSync(data).filter((name) => !name.startsWith('.'))) {
+      fs.rmSync(join(data, name), { recursive: true, force: true, maxRetries: 3 })
+    }
+    t.equal(await broker.ended(), 1)
+    t.match(broker.stderr, /was removed or replaced while the node was running/)
+    t.strictSame(
+      fs.readdirSync(data).filter((name) => name !== '.lock'),
+      [],
+    )
+  })
+}
+
+t.test(
+  'a suspended broker keeps its lock, but not a directory that replaces it',
+  POSIX,
+  async (t) => {
+    const directory = temporaryDirectory(t)
+    const first = new Samsa(t, directory, START)
+    await produce((await first.ready()).port)
+    process.kill(first.pid, 'SIGSTOP')
+    t.match(await samsa(t, directory, ...START), { exitCode: 1, stderr: /is in use by another/ })
+
+    fs.rmSync(join(directory, 'data'), { recursive: true })
+    const second = new Samsa(t, directory, START)
+    const { port } = await second.ready()
+    for (const offset of [0, 1]) t.equal(await produce(port), offset)
+    t.equal(await first.kill('SIGCONT'), 1)
+    await second.kill('SIGTERM')
+    t.equal(await produce((await new Samsa(t, directory, START).ready()).port), 2)
+  },
+)
+
+t.test('a partition directory can be a symbolic link', POSIX, async (t) => {
+  const directory = temporaryDirectory(t)
+  const first = new Samsa(t, directory, START)
+  await produce((await first.ready()).port)
+  await first.kill('SIGTERM')
+  fs.renameSync(join(directory, 'data/pets-0'), join(directory, 'elsewhere'))
+  fs.symlinkSync(join(directory, 'elsewhere'), join(directory, 'data/pets-0'))
+  t.equal(await produce((await new Samsa(t, directory, START).ready()).port), 1)
+})

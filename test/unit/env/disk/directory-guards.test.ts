@@ -1,0 +1,52 @@
+import fs from 'node:fs'
+import t from 'tap'
+import { DIRECTORY_REMOVED } from '../../../../src/env/disk/disk.js'
+import { NodeDisk } from '../../../../src/env/disk/node-disk.js'
+import { completed } from '../../../../src/util/completed.js'
+import { skipOnWindows } from '../../../support/platform.js'
+import { temporaryDirectory } from '../../../support/teardown.js'
+
+const OLD = Buffer.from('old')
+
+t.test(
+  'a replaced directory is never changed',
+  skipOnWindows('a locked directory cannot be removed'),
+  async (t) => {
+    const root = `${temporaryDirectory(t)}/data`
+    const path = `${root}/log`
+    const create = (disk: NodeDisk) => {
+      fs.mkdirSync(root)
+      for (const name of ['id', 'log']) fs.writeFileSync(`${root}/${name}`, 'new')
+      return disk.lock(root)
+    }
+    const disk = new NodeDisk(1)
+    const lock = await create(disk)
+    lock.guard!('id', () => {})
+    const evicted = disk.open(path)
+    disk.open(`${root}/id`).close()
+    fs.rmSync(root, { recursive: true })
+    const nextLock = await create(new NodeDisk())
+    const names = fs.readdirSync(root)
+
+    const changes = {
+      open: () => disk.open(`${root}/other`, { create: true }),
+      reopen: () => completed((done) => evicted.write([OLD], 0, done)),
+      writeFile: () => disk.writeFile(path, OLD),
+      replaceFile: () => completed((done) => disk.replaceFile(path, OLD, done)),
+      replaceFileSync: () => disk.replaceFileSync(path, OLD),
+      makePrivate: () => disk.makePrivate(path, { create: true }),
+      makeDirectory: () => disk.makeDirectory(`${root}/other`),
+      rename: () => disk.rename(path, `${root}/other`),
+      remove: () => disk.remove(path),
+      discard: () => completed((done) => disk.discard(path, done)),
+    }
+    for (const [name, change] of Object.entries(changes)) {
+      await t.rejects(async () => change(), { code: DIRECTORY_REMOVED }, name)
+    }
+    t.doesNotThrow(() => disk.makeDirectory(`${root}2`), 'a sibling is not affected')
+    lock.release()
+    t.strictSame(fs.readdirSync(root), names, 'the files and the lock of the next owner remain')
+    t.equal(fs.readFileSync(path, 'utf8'), 'new')
+    nextLock.release()
+  },
+)
