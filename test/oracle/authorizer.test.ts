@@ -2,9 +2,9 @@ import t from 'tap'
 import { systemRandom } from '../../src/env/random.js'
 import { startBroker } from '../../src/index.js'
 import { installApacheKafka } from '../support/apache-kafka/apache-kafka.js'
-import { apacheAnswers, firstDifference } from '../support/authorizer/answers.js'
-import { questionSets } from '../support/authorizer/questions.js'
-import { printedBy } from './authorizer/commands.js'
+import { apacheKafkaDecisions, firstDifference } from '../support/authorizer/decisions.js'
+import { querySets } from '../support/authorizer/queries.js'
+import { runAclCommands } from './authorizer/commands.js'
 import { withApacheKafka } from './brokers.js'
 
 const SETS = 1000
@@ -12,9 +12,9 @@ const SETS = 1000
 t.test('new authorization queries get the same decisions as in Apache Kafka', async (t) => {
   installApacheKafka()
   const seed = systemRandom.int(2 ** 32)
-  const sets = questionSets(seed, SETS)
-  const responses = apacheAnswers(sets)
-  const differences = sets.flatMap((set, index) => firstDifference(set, responses[index]!) ?? [])
+  const sets = querySets(seed, SETS)
+  const decisions = apacheKafkaDecisions(sets)
+  const differences = sets.flatMap((set, index) => firstDifference(set, decisions[index]!) ?? [])
   t.strictSame(differences.slice(0, 1), [], `seed ${seed}`)
 })
 
@@ -25,7 +25,7 @@ t.test('kafka-acls.sh prints the same output', async (t) => {
   }
   const broker = await startBroker({ config })
   t.teardown(() => broker.close())
-  const ours = await printedBy(broker.bootstrapServers)
-  t.strictSame(ours, await withApacheKafka(config, printedBy))
-  t.equal(ours['--list']!.length, 11, 'the exit code, and what is left of the rules')
+  const ours = await runAclCommands(broker.bootstrapServers)
+  t.strictSame(ours, await withApacheKafka(config, runAclCommands))
+  t.equal(ours['--list']!.length, 11, 'the exit code and the remaining ACLs')
 })

@@ -92,7 +92,10 @@ export async function withApacheKafka<T>(
   const javaOptions = receivesTelemetry ? [telemetryReceiver(directory)] : []
   const [port, controllerPort] = await freePorts(2)
   const options = {
-    ...{ directory, port: port!, controllerPort: controllerPort!, properties },
+    directory,
+    port: port!,
+    controllerPort: controllerPort!,
+    properties,
     release: formattedFor ?? defaultVersion.name,
   }
   const kafka = await startApacheKafka({ ...options, heap: '512m', javaOptions })

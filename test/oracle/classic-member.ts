@@ -1,14 +1,14 @@
 import { ApiKey } from '../../src/protocol/api-keys.js'
-import { type Owned, subscription } from '../support/requests/consumer-requests.js'
+import { type OwnedPartitions, subscription } from '../support/requests/consumer-requests.js'
 import { joinBody } from '../support/requests/group-requests.js'
 import type { Body, RequestOptions, Session } from '../support/requests/session.js'
 
-/** A classic member that asks with the subscriptions of real consumers. */
-export class Classic {
+/** A member of a classic group, which encodes its subscription as a real consumer does. */
+export class ClassicMember {
   memberId = ''
   generationId = -1
   protocolName = 'range'
-  owned: readonly Owned[] = []
+  owned: readonly OwnedPartitions[] = []
 
   constructor(
     private readonly t: Session,
@@ -63,7 +63,7 @@ export class Classic {
     })
   }
 
-  beat(label: string, more: object = {}, options: RequestOptions = {}): Promise<Body> {
+  heartbeat(label: string, more: object = {}, options: RequestOptions = {}): Promise<Body> {
     const { groupId, memberId, generationId } = this
     const body = { groupId, memberId, generationId, ...this.instance, ...more }
     return this.t.request(`${this.name} ${label}`, ApiKey.Heartbeat, 4, body, options)

@@ -24,11 +24,11 @@ const missing = missingForApacheKafka()
 const CONTROLLER = 1
 const WITHIN_MS = 120_000
 
-/** Asks the nodes of a cluster as a transactional producer does. */
+/** Sends a transactional producer's requests to specific nodes. */
 class Requester {
   constructor(private readonly cluster: Cluster) {}
 
-  /** Asks until there is an answer that `isWanted`. */
+  /** Retries the request until the response satisfies `isWanted`. */
   request(
     nodeId: number,
     [apiKey, version]: readonly [number, number],
@@ -40,35 +40,35 @@ class Requester {
       const response = await request(port, apiKey, version, body).catch(() => undefined)
       return response !== undefined && isWanted(response) ? response : undefined
     }
-    return until(attempt, `node ${nodeId} to answer API ${apiKey}`, WITHIN_MS)
+    return until(attempt, `node ${nodeId} to respond to API ${apiKey}`, WITHIN_MS)
   }
 
-  /** Who coordinates an id, once that is another node than `not`. */
-  async coordinator(key: string, not?: number): Promise<number> {
+  /** Returns the coordinator of a transactional id, once it is a node other than `excluded`. */
+  async coordinator(key: string, excluded?: number): Promise<number> {
     const body = { key, keyType: KeyType.TRANSACTION }
-    const isFound = (response: Body) => isWell(response) && response.nodeId !== not
+    const isFound = (response: Body) => isSuccess(response) && response.nodeId !== excluded
     return (await this.request(CONTROLLER, [ApiKey.FindCoordinator, 3], body, isFound)).nodeId
   }
 
   async producer(nodeId: number, id: string): Promise<Producer> {
     return producerOf(
       id,
-      await this.request(nodeId, [ApiKey.InitProducerId, 5], initBody(id), isWell),
+      await this.request(nodeId, [ApiKey.InitProducerId, 5], initBody(id), isSuccess),
     )
   }
 
-  /** A topic that this node alone has. */
+  /** Creates a topic whose only replica is on the given node. */
   async topicOn(nodeId: number): Promise<Topic> {
     const name = 'orders'
     const assignments = [{ partitionIndex: 0, brokerIds: [nodeId] }]
     const topics = [{ name, numPartitions: -1, replicationFactor: -1, assignments, configs: [] }]
     await this.request(CONTROLLER, [ApiKey.CreateTopics, 7], { topics, timeoutMs: WITHIN_MS })
     const body = { topics: [{ name }], allowAutoTopicCreation: false }
-    const isLed = ({ topics }: Body) => topics[0].partitions[0]?.leaderId === nodeId
-    return (await this.request(nodeId, [ApiKey.Metadata, 12], body, isLed)).topics[0]
+    const hasLeader = ({ topics }: Body) => topics[0].partitions[0]?.leaderId === nodeId
+    return (await this.request(nodeId, [ApiKey.Metadata, 12], body, hasLeader)).topics[0]
   }
 
-  /** @returns the errors of a write and of a commit */
+  /** Produces and commits, and returns the error name of each response. */
   async transact(nodeId: number, topic: Topic, producer: Producer): Promise<string[]> {
     const { transactionalId } = producer
     const body = produceBody(12, topic, transactionalBatch(producer, 0), { transactionalId })
@@ -78,7 +78,7 @@ class Requester {
   }
 }
 
-const isWell = ({ errorCode }: Body): boolean => errorCode === ErrorCode.NONE
+const isSuccess = ({ errorCode }: Body): boolean => errorCode === ErrorCode.NONE
 
 for (const name of ['samsa', 'Apache Kafka']) {
   const isApacheKafka = name !== 'samsa'
@@ -98,26 +98,27 @@ for (const name of ['samsa', 'Apache Kafka']) {
       })
       t.teardown(() => cluster.close())
       await cluster.start()
-      const asker = new Requester(cluster)
-      await asker.request(
+      const requester = new Requester(cluster)
+      await requester.request(
         CONTROLLER,
         [ApiKey.Metadata, 12],
         { topics: [] },
         ({ brokers }) => brokers.length === cluster.nodes.length,
       )
-      // Each pair is in one of the two partitions, which have different leaders.
+      // Each pair of ids maps to one of the two transaction state partitions, which have different
+      // leaders.
       const [known, unknown] =
-        (await asker.coordinator('a')) === CONTROLLER
+        (await requester.coordinator('a')) === CONTROLLER
           ? (['b', 'd'] as const)
           : (['a', 'c'] as const)
-      const deposed = await asker.coordinator(known)
-      const topic = await asker.topicOn(deposed)
-      await asker.producer(deposed, known)
+      const deposed = await requester.coordinator(known)
+      const topic = await requester.topicOn(deposed)
+      await requester.producer(deposed, known)
 
       cluster.network.cut(nodeName(deposed), nodeName(CONTROLLER))
-      const successor = await asker.coordinator(known, deposed)
+      const successor = await requester.coordinator(known, deposed)
       const errorsOf = async (id: string) =>
-        asker.transact(deposed, topic, await asker.producer(successor, id))
+        requester.transact(deposed, topic, await requester.producer(successor, id))
       t.strictSame(await errorsOf(unknown), [
         'INVALID_PRODUCER_ID_MAPPING',
         'INVALID_PRODUCER_ID_MAPPING',

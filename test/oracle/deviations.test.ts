@@ -9,7 +9,7 @@ import { scripts } from './scripts/index.js'
 /** Returns the labels of the exchanges that fail the comparison. */
 function failures(actual: Exchange[], kafka: Exchange[], expected: Exchange[]): unknown[] {
   const labels: unknown[] = []
-  const fail = (label?: unknown): boolean => {
+  const fail = (...[label]: unknown[]): boolean => {
     labels.push(label)
     return false
   }
@@ -22,7 +22,7 @@ t.test('every recorded deviation accepts its expected response and rejects garba
   for (const { name } of scripts) {
     const kafka = deviationsIn(await readRecording(name))
     const expected = await readDeviations(name)
-    const garbage = kafka.map((exchange) => ({ ...exchange, answer: 'garbage' }))
+    const garbage = kafka.map((exchange) => ({ ...exchange, response: 'garbage' }))
     const labels = kafka.map(({ label }) => label)
     t.strictSame(failures(expected, kafka, expected), [], `${name}: expected responses`)
     t.strictSame(failures(garbage, kafka, expected), labels, `${name}: garbage`)
@@ -32,8 +32,8 @@ t.test('every recorded deviation accepts its expected response and rejects garba
 })
 
 t.test('a deviation must be marked, documented, recorded and still present', async (t) => {
-  const kafka = { label: 'request', answer: { errorCode: 3 } }
-  const unmarked = { label: 'request', answer: { errorCode: 0 } }
+  const kafka = { label: 'request', response: { errorCode: 3 } }
+  const unmarked = { label: 'request', response: { errorCode: 0 } }
   const marked = { ...unmarked, deviation: 'usable-at-once' }
   const undocumented = { ...unmarked, deviation: 'no-such-entry' }
   t.strictSame(failures([marked], [kafka], [marked]), [], 'valid deviation')

@@ -23,11 +23,11 @@ export function differencesOf(ours: readonly Exchange[], theirs: readonly Exchan
   for (let at = 0; at < length; at++) {
     const [a, b] = [ours[at], theirs[at]]
     if (a === undefined || b === undefined || a.label !== b.label) {
-      const turned = `asked "${a?.label ?? 'nothing'}" ≠ "${b?.label ?? 'nothing'}"`
-      differences.push({ label: `exchange ${at + 1}`, fields: [turned] })
+      const mismatch = `request "${a?.label ?? 'nothing'}" ≠ "${b?.label ?? 'nothing'}"`
+      differences.push({ label: `exchange ${at + 1}`, fields: [mismatch] })
       break
     }
-    const fields = [...fieldsThatDiffer(asRecorded(a.answer), asRecorded(b.answer), '')]
+    const fields = [...fieldsThatDiffer(asRecorded(a.response), asRecorded(b.response), '')]
     if (fields.length === 0 && a.deviation === undefined) continue
     differences.push({ label: a.label, fields, ...(a.deviation && { deviation: a.deviation }) })
   }
@@ -42,7 +42,7 @@ function asRecorded(response: unknown): unknown {
 function* fieldsThatDiffer(a: unknown, b: unknown, path: string): Generator<string> {
   if (isDeepStrictEqual(a, b)) return
   if (!isTree(a) || !isTree(b) || Array.isArray(a) !== Array.isArray(b)) {
-    yield `${path || 'answer'}: ${shown(a)} ≠ ${shown(b)}`
+    yield `${path || 'response'}: ${formatValue(a)} ≠ ${formatValue(b)}`
     return
   }
   for (const name of new Set([...Object.keys(a), ...Object.keys(b)])) {
@@ -57,7 +57,7 @@ function valueAt(tree: object, name: string): unknown {
   return name in tree ? (tree as Record<string, unknown>)[name] : ABSENT
 }
 
-function shown(value: unknown): string {
+function formatValue(value: unknown): string {
   const text = value === ABSENT ? 'nothing' : JSON.stringify(value)
   return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : text
 }

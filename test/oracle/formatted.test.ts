@@ -1,3 +1,4 @@
+// Checks that `samsa format` and `kafka-storage.sh format` create directories that the other broker can use.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
@@ -25,7 +26,7 @@ const LOGIN = 'org.apache.kafka.common.security.scram.ScramLoginModule required'
 
 type Kind = 'samsa' | 'Apache Kafka'
 
-/** Has directories formatted by one kind and used by the other. */
+/** Formats directories with one implementation, and starts the other on them. */
 class Nodes {
   constructor(
     private readonly t: Teardown,
@@ -37,7 +38,8 @@ class Nodes {
     const { propertiesFile: file } = await configureApacheKafka(options)
     const all = ['--config', file, '--cluster-id', CLUSTER_ID, ...args]
     const { code, stdout, stderr } = await this.#format(options, all)
-    if (code !== 0) throw new Error(`${this.formatter} formats nothing: ${stdout}${stderr}`)
+    if (code !== 0)
+      throw new Error(`${this.formatter} failed to format the directory: ${stdout}${stderr}`)
     if (this.starter === 'samsa') {
       const node = new Samsa(this.t, options.directory, ['start', '--no-console', '--config', file])
       await node.ready()
@@ -57,13 +59,16 @@ class Nodes {
 
 async function quorumTool(...args: string[]): Promise<string> {
   const lines: string[] = []
-  const say = (line: string) => void lines.push(line)
-  const code = await runOwnTool('kafka-metadata-quorum', args, { print: say, printStderr: say })
+  const collect = (line: string) => void lines.push(line)
+  const code = await runOwnTool('kafka-metadata-quorum', args, {
+    print: collect,
+    printStderr: collect,
+  })
   if (code !== 0) throw new Error(lines.join('\n'))
   return lines.join('\n')
 }
 
-async function begun(t: Test, nodes: Nodes, mode: 'standalone' | 'initial-controllers') {
+async function startQuorum(t: Test, nodes: Nodes, mode: 'standalone' | 'initial-controllers') {
   const directory = temporaryDirectory(t)
   const [port, sasl, controllerPort, second] = (await freePorts(4)) as [
     number,
@@ -73,7 +78,7 @@ async function begun(t: Test, nodes: Nodes, mode: 'standalone' | 'initial-contro
   ]
   const quorum = { 'controller.quorum.bootstrap.servers': `127.0.0.1:${controllerPort}` }
   const listeners = `PLAINTEXT://127.0.0.1:${port},SASL://127.0.0.1:${sasl}`
-  const logins = Object.values(USERS).map((mechanism) => [
+  const jaasConfigs = Object.values(USERS).map((mechanism) => [
     `listener.name.sasl.${mechanism.toLowerCase()}.sasl.jaas.config`,
     `${LOGIN};`,
   ])
@@ -86,7 +91,7 @@ async function begun(t: Test, nodes: Nodes, mode: 'standalone' | 'initial-contro
     'listener.security.protocol.map':
       'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SASL:SASL_PLAINTEXT',
     'sasl.enabled.mechanisms': Object.values(USERS).join(),
-    ...Object.fromEntries(logins),
+    ...Object.fromEntries(jaasConfigs),
   }
   const users = Object.entries(USERS).flatMap(([name, mechanism]) => [
     '--add-scram',
@@ -124,40 +129,44 @@ const CASES = [
 ] as const
 
 for (const [mode, formatter, starter] of CASES.slice(0, ciOrSoak(2, CASES.length))) {
-  t.test(`--${mode} of ${formatter} starts ${starter}`, { skip: missing }, async (t) => {
-    installApacheKafka()
-    const nodes = new Nodes(t, formatter, starter)
-    const { directory, file, server, sasl } = await begun(t, nodes, mode)
-    const status = () => quorumTool(...server, 'describe', '--status')
-    const found = await until(
-      async () => /CurrentObservers: .*"id": 2, "directoryId": "(\S{22})"/.exec(await status()),
-      'the second node',
-    )
-    const voter = mode === 'standalone' ? '\\S{22}' : DIRECTORY_ID
-    t.match(found.input, new RegExp(`ClusterId: +${CLUSTER_ID}\n`))
-    t.match(found.input, new RegExp(`CurrentVoters: +\\[{"id": 1, "directoryId": "${voter}", `))
-
-    for (const [name, mechanism] of Object.entries(USERS)) {
-      const config = join(directory, `${name}.properties`)
-      const jaas = `${LOGIN} username="${name}" password="${name}-secret";`
-      writeFileSync(
-        config,
-        `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=${mechanism}\nsasl.jaas.config=${jaas}\n`,
+  t.test(
+    `${starter} starts on a directory that ${formatter} formatted with --${mode}`,
+    { skip: missing },
+    async (t) => {
+      installApacheKafka()
+      const nodes = new Nodes(t, formatter, starter)
+      const { directory, file, server, sasl } = await startQuorum(t, nodes, mode)
+      const status = () => quorumTool(...server, 'describe', '--status')
+      const found = await until(
+        async () => /CurrentObservers: .*"id": 2, "directoryId": "(\S{22})"/.exec(await status()),
+        'the second node',
       )
-      const at = ['--bootstrap', `127.0.0.1:${sasl}`, '--command-config', config]
-      await t.resolves(runCommand('topics', ['create', `of-${name}`, ...at], {}))
-    }
+      const voter = mode === 'standalone' ? '\\S{22}' : DIRECTORY_ID
+      t.match(found.input, new RegExp(`ClusterId: +${CLUSTER_ID}\n`))
+      t.match(found.input, new RegExp(`CurrentVoters: +\\[{"id": 1, "directoryId": "${voter}", `))
 
-    t.match(
-      await quorumTool(...server, '--command-config', file, 'add-controller'),
-      `Added controller 2 with directory id ${found[1]} and endpoints: CONTROLLER://127.0.0.1:`,
-    )
-    const replication = () => quorumTool(...server, 'describe', '--replication')
-    await until(async () => /^2 .*Follower/m.test(await replication()), 'the second voter')
-    const removed = ['remove-controller', '-i', '2', '-d', found[1]!]
-    t.equal(
-      await quorumTool(...server, ...removed),
-      `Removed  KRaft controller 2 with directory id ${found[1]}`,
-    )
-  })
+      for (const [name, mechanism] of Object.entries(USERS)) {
+        const config = join(directory, `${name}.properties`)
+        const jaas = `${LOGIN} username="${name}" password="${name}-secret";`
+        writeFileSync(
+          config,
+          `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=${mechanism}\nsasl.jaas.config=${jaas}\n`,
+        )
+        const at = ['--bootstrap', `127.0.0.1:${sasl}`, '--command-config', config]
+        await t.resolves(runCommand('topics', ['create', `of-${name}`, ...at], {}))
+      }
+
+      t.match(
+        await quorumTool(...server, '--command-config', file, 'add-controller'),
+        `Added controller 2 with directory id ${found[1]} and endpoints: CONTROLLER://127.0.0.1:`,
+      )
+      const replication = () => quorumTool(...server, 'describe', '--replication')
+      await until(async () => /^2 .*Follower/m.test(await replication()), 'the second voter')
+      const removed = ['remove-controller', '-i', '2', '-d', found[1]!]
+      t.equal(
+        await quorumTool(...server, ...removed),
+        `Removed  KRaft controller 2 with directory id ${found[1]}`,
+      )
+    },
+  )
 }

@@ -1,3 +1,4 @@
+// Runs the commands of the migration guide, from samsa to Apache Kafka and back, while clients keep working.
 import { readFileSync } from 'node:fs'
 import t from 'tap'
 import { installApacheKafka, missingForApacheKafka } from '../support/apache-kafka/apache-kafka.js'
@@ -9,30 +10,30 @@ import { Machines } from './hand-over/machines.js'
 
 const missing = missingForApacheKafka()
 const PAGE = 'docs/moving-to-apache-kafka.md'
-/** The nodes of the page. */
+/** The node ids that the page uses. */
 const [SAMSA, APACHE_KAFKA, LAST, LAPTOP] = [1, [2, 3, 4], 4, 5]
 
-/** The snippets below a heading. */
-function under(heading: string): readonly Snippet[] {
+/** Returns the snippets below a heading. */
+function snippetsUnder(heading: string): readonly Snippet[] {
   const [, section] = readFileSync(PAGE, 'utf8').split(new RegExp(`^#+ ${heading}$`, 'm'))
   if (section === undefined) throw new Error(`${PAGE} has no ${heading}`)
   return snippetsOf(`${PAGE}, ${heading}`, section.split(/^#+ /m)[0]!)
 }
 
-/** What another node has in the place of the second. */
-const ofNode = (node: number, snippet: Snippet): Snippet => ({
+/** Adapts the snippet for node 2 to another node. */
+const forNode = (node: number, snippet: Snippet): Snippet => ({
   ...snippet,
   code: snippet.code
     .replace('node.id=2', `node.id=${node}`)
     .replace(/^listeners=.*$/m, (line) => line.replaceAll('node2', `node${node}`)),
 })
 
-/** What `describe --status` says of them. */
+/** Matches the output of `describe --status` for these voters. */
 const votersAre = (...nodes: readonly number[]) =>
   new RegExp(`^CurrentVoters: .*${nodes.map((node) => `"id": ${node},.*`).join('')}$`, 'm')
 
-/** What `samsa transactions` says then. */
-const NOTHING_UNDER_WAY = /^(?!.*(Ongoing|Prepare))/s
+/** Matches the output of `samsa transactions` when no transaction is in progress. */
+const NO_OPEN_TRANSACTIONS = /^(?!.*(Ongoing|Prepare))/s
 
 t.test(
   'clients keep working during the documented migration to Apache Kafka and back',
@@ -43,47 +44,55 @@ t.test(
     const machines = await Machines.create(t, temporaryDirectory(t), LAPTOP)
     const [, port] = machines.client(SAMSA).split(':')
     await machines.run(SAMSA, `samsa start --background --port ${port}`)
-    machines.name('CLUSTER_ID', machines.identity(SAMSA, 'cluster.id'))
+    machines.name('CLUSTER_ID', machines.metaProperty(SAMSA, 'cluster.id'))
     const addresses = [SAMSA, ...APACHE_KAFKA, LAPTOP].map((node) => machines.client(node))
     const clients = await Clients.start(t, addresses, classes)
-    const goOn = async (what: string) => {
-      t.strictSame(await clients.goOn(), [], `${what}: groups go on where they were`)
+    const checkProgress = async (stage: string) => {
+      t.strictSame(
+        await clients.checkProgress(),
+        [],
+        `${stage}: groups resume at their committed offsets`,
+      )
     }
-    await goOn('at first')
+    await checkProgress('before the migration')
 
-    const [transactions, stop, file, back] = under('The same data directory')
-    const areOver = () => machines.untilSaid(SAMSA, transactions!.code, NOTHING_UNDER_WAY)
-    await machines.follow(SAMSA, file!)
-    await clients.pauseFor(areOver, () => machines.follow(SAMSA, stop!))
-    await goOn('Apache Kafka has the directory')
-    await clients.pauseFor(areOver, () => machines.follow(SAMSA, back!))
-    await goOn('samsa has it again')
+    const [transactions, stop, file, back] = snippetsUnder('The same data directory')
+    const awaitTransactions = () =>
+      machines.awaitOutput(SAMSA, transactions!.code, NO_OPEN_TRANSACTIONS)
+    await machines.applySnippet(SAMSA, file!)
+    await clients.pauseFor(awaitTransactions, () => machines.applySnippet(SAMSA, stop!))
+    await checkProgress('Apache Kafka runs on the directory')
+    await clients.pauseFor(awaitTransactions, () => machines.applySnippet(SAMSA, back!))
+    await checkProgress('samsa runs on the directory again')
 
-    for (const snippet of under('Open samsa to other nodes')) await machines.follow(SAMSA, snippet)
-    const [properties, start, status] = under('Add Apache Kafka')
+    for (const snippet of snippetsUnder('Open samsa to other nodes'))
+      await machines.applySnippet(SAMSA, snippet)
+    const [properties, start, status] = snippetsUnder('Add Apache Kafka')
     for (const node of APACHE_KAFKA) {
-      await machines.follow(node, ofNode(node, properties!))
-      await machines.follow(node, start!)
+      await machines.applySnippet(node, forNode(node, properties!))
+      await machines.applySnippet(node, start!)
     }
-    await machines.untilSaid(SAMSA, status!.code, votersAre(SAMSA, ...APACHE_KAFKA))
-    await goOn('Apache Kafka has joined')
-    for (const snippet of under('Move the data')) await machines.follow(SAMSA, snippet)
-    await goOn('Apache Kafka has the data')
-    for (const snippet of under('Take samsa out')) await machines.follow(SAMSA, snippet)
-    await goOn('there is only Apache Kafka')
+    await machines.awaitOutput(SAMSA, status!.code, votersAre(SAMSA, ...APACHE_KAFKA))
+    await checkProgress('Apache Kafka has joined')
+    for (const snippet of snippetsUnder('Move the data'))
+      await machines.applySnippet(SAMSA, snippet)
+    await checkProgress('Apache Kafka has the data')
+    for (const snippet of snippetsUnder('Take samsa out'))
+      await machines.applySnippet(SAMSA, snippet)
+    await checkProgress('only Apache Kafka remains')
 
-    const [laptop, join, remove, removeLast] = under('Back to samsa')
-    await machines.follow(LAPTOP, laptop!)
-    await machines.follow(LAPTOP, join!)
+    const [laptop, join, remove, removeLast] = snippetsUnder('Back to samsa')
+    await machines.applySnippet(LAPTOP, laptop!)
+    await machines.applySnippet(LAPTOP, join!)
     const statusThere = status!.code.replace('node1', 'node5')
-    await machines.untilSaid(LAPTOP, statusThere, votersAre(...APACHE_KAFKA, LAPTOP))
-    await goOn('samsa has the data')
+    await machines.awaitOutput(LAPTOP, statusThere, votersAre(...APACHE_KAFKA, LAPTOP))
+    await checkProgress('samsa has the data')
     for (const node of APACHE_KAFKA.filter((each) => each !== LAST)) {
       await machines.run(node, remove!.code.replace('remove 2', `remove ${node}`))
     }
-    await machines.follow(LAST, removeLast!)
+    await machines.applySnippet(LAST, removeLast!)
     t.match(await machines.run(LAPTOP, statusThere), /^CurrentVoters: +\[\{"id": 5,[^{]*$/m)
-    await goOn('there is only samsa')
+    await checkProgress('only samsa remains')
 
     const committed = async (topic: string): Promise<number[]> => {
       const printed = await machines.run(LAPTOP, `samsa records ${topic} --json --max 1000000`)
@@ -91,8 +100,8 @@ t.test(
       return records.map(({ value }) => Number(value))
     }
     for (const { topic, found, expected } of await clients.finish(committed)) {
-      t.strictSame(found, expected, `${topic}: nothing is lost, and nothing is there twice`)
+      t.strictSame(found, expected, `${topic}: no record is lost or duplicated`)
     }
-    t.strictSame(clients.unusualErrors, [], 'errors that applications see')
+    t.strictSame(clients.unexpectedErrors, [], 'applications see no unexpected errors')
   },
 )

@@ -9,18 +9,19 @@ import type { Script } from './script.js'
 import { scripts, scriptsNamed } from './scripts/index.js'
 
 const missing = missingForApacheKafka()
-const MAX_CONVERSATIONS = 3
+const MAX_ATTEMPTS = 3
 
 /**
- * What Apache Kafka answers, and how that differs from the recording. On a busy machine its coordinators hear
- * late of a topic that it has just made, and sessions end, so a difference has to show each time.
+ * Runs a script against Apache Kafka, and returns its exchanges and their differences from the recording.
+ * On a busy machine, coordinators learn of new topics late and sessions expire, so a run that differs is
+ * retried.
  */
-async function askApacheKafka(script: Script) {
+async function runOnApacheKafka(script: Script) {
   const recording = await readRecording(script.name)
-  for (let session = 1; ; session++) {
-    const answers = await apacheKafka(script)
-    const changed = differencesOf(recording, answers).filter(({ fields }) => fields.length > 0)
-    if (changed.length === 0 || session === MAX_CONVERSATIONS) return { answers, changed }
+  for (let attempt = 1; ; attempt++) {
+    const exchanges = await apacheKafka(script)
+    const changed = differencesOf(recording, exchanges).filter(({ fields }) => fields.length > 0)
+    if (changed.length === 0 || attempt === MAX_ATTEMPTS) return { exchanges, changed }
   }
 }
 
@@ -29,8 +30,8 @@ const selected = ciOrSoak(scriptsNamed(['api-versions', 'produce', 'transactions
 
 for (const script of selected) {
   t.test(script.name, { skip: missing && `needs ${missing}` }, async (t) => {
-    const { answers, changed } = await askApacheKafka(script)
-    assertSameResponses(t, await samsa(script), answers, await readDeviations(script.name))
-    t.strictSame(changed, [], 'its recording still holds (record.ts makes it anew)')
+    const { exchanges, changed } = await runOnApacheKafka(script)
+    assertSameResponses(t, await samsa(script), exchanges, await readDeviations(script.name))
+    t.strictSame(changed, [], 'the recording is up to date (record.ts regenerates it)')
   })
 }

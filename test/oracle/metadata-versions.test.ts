@@ -18,16 +18,16 @@ const missing = missingForApacheKafka()
 const [SAMSA, KAFKA] = [1, 2]
 const BROKER = 4
 const TOPIC = 2
-/** Each `metadata.version` that brought records or fields, from that of Kafka 3.3 on, and one between. */
+/** Each `metadata.version` since Kafka 3.3 that added records or fields, and one that did not. */
 const LEVELS = [7, 8, 11, 13, 14, 15, 17, 20, 23, 30, 33]
 const WITH_SCRAM = 11
 
 type Body = Record<string, unknown>
 
-/** A change of everything that the metadata log keeps, at one `metadata.version`. */
+/** Changes topics, configs, quotas, ACLs and SCRAM users at one `metadata.version`. */
 async function change(port: number, level: number): Promise<void> {
   const name = `at-${level}`
-  const said = [
+  const responses = [
     await request(port, ApiKey.CreateTopics, 7, {
       topics: [
         {
@@ -79,11 +79,11 @@ async function change(port: number, level: number): Promise<void> {
     const credential = { name, mechanism: 1, iterations: 4096 }
     const [salt, saltedPassword] = [Buffer.from('salt'), Buffer.alloc(32, level)]
     const upsertions = [{ ...credential, salt, saltedPassword }]
-    said.push(
+    responses.push(
       await request(port, ApiKey.AlterUserScramCredentials, 0, { deletions: [], upsertions }),
     )
   }
-  const errors = JSON.stringify(said).match(/"errorCode":[^0][^}]*/g)
+  const errors = JSON.stringify(responses).match(/"errorCode":[^0][^}]*/g)
   if (errors) throw new Error(`${name}: ${errors}`)
 }
 
@@ -96,8 +96,8 @@ async function upgrade(port: number, level: number): Promise<void> {
   if (response.errorCode !== 0) throw new Error(`${response.errorMessage}`)
 }
 
-/** What a broker knows of all that {@link change} changes. */
-async function knownTo(port: number): Promise<Body> {
+/** Returns a broker's view of the metadata that {@link change} modifies. */
+async function describeMetadata(port: number): Promise<Body> {
   const { topics } = await request(port, ApiKey.Metadata, 12, { topics: null })
   const names = (topics as Body[]).map(({ name }) => `${name}`).sort()
   const { results } = await request(port, ApiKey.DescribeConfigs, 4, {
@@ -196,13 +196,14 @@ t.test(
     for (const level of LEVELS) {
       if (level > LEVELS[0]!) await upgrade(port, level)
       await change(port, level)
-      await until(() => isInSync(port), `both to have what was made at ${level}`, 60_000)
-      const known = JSON.stringify(await knownTo(port))
-      const isKnown = async () => JSON.stringify(await knownTo(otherPort)) === known
-      await until(isKnown, `Apache Kafka to know what samsa does at ${level}`, 60_000)
-      t.match(known, `at-${level}`)
+      await until(() => isInSync(port), `both replicas to be in sync at level ${level}`, 60_000)
+      const metadata = JSON.stringify(await describeMetadata(port))
+      const isPropagated = async () =>
+        JSON.stringify(await describeMetadata(otherPort)) === metadata
+      await until(isPropagated, `Apache Kafka to report samsa's metadata at level ${level}`, 60_000)
+      t.match(metadata, `at-${level}`)
     }
-    const known = await knownTo(port)
+    const metadata = await describeMetadata(port)
     await kafka.stop()
     await samsa.kill('SIGTERM')
 
@@ -214,6 +215,6 @@ t.test(
       properties,
     })
     t.teardown(() => successor.stop('SIGKILL'))
-    t.strictSame(await knownTo(port), known)
+    t.strictSame(await describeMetadata(port), metadata)
   },
 )

@@ -3,7 +3,7 @@ import { ApiKey } from '../../src/protocol/api-keys.js'
 import type { DescribeQuorumResponse } from '../../src/protocol/schema/describe-quorum.js'
 import { type ApacheKafka, startApacheKafka } from '../support/apache-kafka/apache-kafka.js'
 import { NODES, NodeProcesses } from '../support/node-processes.js'
-import { request as sendRequest } from '../support/samsa-command.js'
+import { request } from '../support/samsa-command.js'
 import type { Teardown } from '../support/teardown.js'
 import { until } from '../support/until.js'
 
@@ -77,14 +77,14 @@ export class MixedNodes {
     else await this.#apache.get(id)!.stop(signal)
   }
 
-  /** Returns the id of the active controller according to node `asked`. */
-  controller(asked: number): Promise<number> {
+  /** Returns the id of the active controller according to the given node. */
+  controller(nodeId: number): Promise<number> {
     return until(async () => {
-      const request = {
+      const body = {
         topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],
       }
-      const port = this.nodes.ports.get(asked)!
-      const response = await sendRequest(port, ApiKey.DescribeQuorum, 0, request)
+      const port = this.nodes.ports.get(nodeId)!
+      const response = await request(port, ApiKey.DescribeQuorum, 0, body)
       const { topics } = response as unknown as DescribeQuorumResponse
       return topics[0]?.partitions[0]?.leaderId
     }, 'an active controller')

@@ -14,7 +14,7 @@ const JAAS =
   'org.apache.kafka.common.security.plain.PlainLoginModule required ' +
   'username="node" password="node-secret" user_node="node-secret";'
 
-/** Nobody gets anywhere without a login, nor may do anything then, but for these nodes. */
+/** Every listener requires SASL, and only the nodes' own user is authorized. */
 const PROPERTIES = {
   'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT',
   'inter.broker.listener.name': 'PLAINTEXT',
@@ -61,7 +61,10 @@ t.test(
     }
     const directories = [1, 2, 3].map((id) => nodes.dataDirectory(id))
     for (const partition of [0, 1, 2]) {
-      t.ok((await sameLog(directories, `${TOPIC}-${partition}`)) >= records, 'the same replicas')
+      t.ok(
+        (await sameLog(directories, `${TOPIC}-${partition}`)) >= records,
+        'the replicas are identical',
+      )
     }
   },
 )

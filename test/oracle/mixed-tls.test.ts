@@ -56,8 +56,11 @@ t.test(
     }
     const directories = NODES.map((id) => nodes.dataDirectory(id))
     for (const id of NODES) {
-      t.ok((await sameLog(directories, `${TOPIC}-${id - 1}`)) >= RECORDS, 'the same replicas')
+      t.ok(
+        (await sameLog(directories, `${TOPIC}-${id - 1}`)) >= RECORDS,
+        'the replicas are identical',
+      )
     }
-    t.ok((await sameLog(directories)) > 0, 'the same metadata log')
+    t.ok((await sameLog(directories)) > 0, 'the metadata logs are identical')
   },
 )

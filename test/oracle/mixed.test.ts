@@ -33,7 +33,7 @@ for (const kinds of ciOrSoak(clusters.slice(1), clusters)) {
     async (t) => {
       installApacheKafka()
       const nodes = await MixedNodes.start(temporaryDirectory(t), t, kinds, PROPERTIES)
-      // Whoever decides comes first each time, so that each kind takes over from the other.
+      // Prefer the active controller, so that each implementation takes over from the other.
       const left = new Set(NODES)
       const killNext = async (): Promise<void> => {
         const controller = await nodes.controller([...left][0]!)
@@ -53,10 +53,13 @@ for (const kinds of ciOrSoak(clusters.slice(1), clusters)) {
 
       const directories = NODES.map((id) => nodes.dataDirectory(id))
       for (const partition of PARTITIONS) {
-        t.ok((await sameLog(directories, `${TOPIC}-${partition}`)) >= steps, 'the same replicas')
+        t.ok(
+          (await sameLog(directories, `${TOPIC}-${partition}`)) >= steps,
+          'the replicas are identical',
+        )
         await sameLog(directories, `__transaction_state-${partition}`)
       }
-      t.ok((await sameLog(directories)) > 0, 'the same metadata log')
+      t.ok((await sameLog(directories)) > 0, 'the metadata logs are identical')
     },
   )
 }

@@ -1,4 +1,4 @@
-// Prints what a broker answers to the scripts, a JSON line an exchange:
+// Prints a broker's responses to the scripts, one JSON line per exchange:
 //   npx tsx test/oracle/print.ts HOST:PORT [SCRIPT ...]
 import { runScript } from './run-script.js'
 import { scriptsNamed } from './scripts/index.js'

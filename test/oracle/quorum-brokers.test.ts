@@ -18,7 +18,7 @@ const missing = missingForApacheKafka()
 const BROKER = 11
 const TOPIC = 2
 
-interface Answers {
+interface ResponseBody {
   readonly topics?: readonly { readonly errorCode: number }[]
   readonly results?: readonly { readonly errorCode: number }[]
   readonly responses?: readonly { readonly errorCode: number }[]
@@ -49,8 +49,8 @@ t.test(
     t.teardown(() => client.close())
     const request = async (apiKey: number, version: number, body: object): Promise<number> => {
       const response = await client.send(apiKey, version, body, { timeoutMs: 30_000 })
-      if (response.kind !== 'response') throw new Error(`no answer: ${response.kind}`)
-      const { topics, results, responses } = response.body as Answers
+      if (response.kind !== 'response') throw new Error(`no response: ${response.kind}`)
+      const { topics, results, responses } = response.body as ResponseBody
       return (topics ?? results ?? responses)![0]!.errorCode
     }
     const isCreated = async (name: string): Promise<boolean> => {
@@ -59,15 +59,15 @@ t.test(
         timeoutMs: 20_000,
         validateOnly: false,
       })
-      // An answer can be lost with the controller that gave it.
+      // The response to an earlier attempt may have been lost when the controller was killed.
       return code === ErrorCode.NONE || code === ErrorCode.TOPIC_ALREADY_EXISTS
     }
-    const isLed = async (name: string): Promise<boolean> =>
+    const hasLeaders = async (name: string): Promise<boolean> =>
       (await request(ApiKey.Metadata, 12, { topics: [{ name }] })) === ErrorCode.NONE
 
-    // It is open before it has a place in the cluster.
-    await until(() => isCreated('first'), 'the broker to be let in')
-    await until(() => isLed('first'), 'the topic to have leaders')
+    // The broker opens its port before it is registered.
+    await until(() => isCreated('first'), 'the broker to register')
+    await until(() => hasLeaders('first'), 'the topic to have leaders')
     const grown = { name: 'first', count: 3, assignments: null }
     const more = { topics: [grown], timeoutMs: 20_000, validateOnly: false }
     t.equal(await request(ApiKey.CreatePartitions, 3, more), ErrorCode.NONE)
@@ -80,7 +80,7 @@ t.test(
     await controllers.kill(active.id)
     await controllers.activeSince(active.epoch + 1)
     await until(() => isCreated('second'), 'the next controller')
-    await until(() => isLed('second'), 'the topic to have leaders')
+    await until(() => hasLeaders('second'), 'the topic to have leaders')
     const deletion = { topics: [{ name: 'first', topicId: ZERO_UUID }], timeoutMs: 20_000 }
     t.equal(await request(ApiKey.DeleteTopics, 6, deletion), ErrorCode.NONE)
   },

@@ -24,18 +24,18 @@ import { type Teardown, temporaryDirectory } from '../support/teardown.js'
 import { until } from '../support/until.js'
 
 const missing = missingForApacheKafka()
-/** The one that Apache Kafka's directories are formatted for. */
+/** The cluster id with which Apache Kafka's directories are formatted. */
 const CLUSTER_ID = 'c2Ftc2EtdGVzdC1jbHVzdA'
 const [FIRST, SECOND, BROKER] = [1, 2, 11]
-/** How soon a follower hears of what is committed. */
-const HEARD_WITHIN_MS = 20_000
+/** The time within which an observer must learn of a commit. */
+const PROPAGATION_TIMEOUT_MS = 20_000
 
 async function runOrThrow(...args: Parameters<typeof runTool>): Promise<void> {
   const { code, stdout, stderr } = await runTool(...args)
   if (code !== 0) throw new Error(`${args[1].join(' ')}: ${stdout}${stderr}`)
 }
 
-/** A broker's replica of the metadata log, in a directory that may be formatted already. */
+/** Starts a broker's replica of the metadata log. The directory may already be formatted. */
 async function observe(t: Teardown, directory: string, config: string): Promise<RaftDriver> {
   const lines = config.split('\n').map((line): [string, string] => {
     const at = line.indexOf('=')
@@ -104,9 +104,9 @@ t.test(
       await observe(t, ours, config(ours)),
       await observe(t, theirs, config(theirs)),
     ]
-    const areTold = (isSo: (raft: RaftDriver) => boolean, what: string) =>
-      until(() => replicas.every(isSo), what, HEARD_WITHIN_MS)
-    await areTold(({ highWatermark = 0 }) => highWatermark > 10, 'the log')
+    const awaitReplicas = (condition: (raft: RaftDriver) => boolean, what: string) =>
+      until(() => replicas.every(condition), what, PROPAGATION_TIMEOUT_MS)
+    await awaitReplicas(({ highWatermark = 0 }) => highWatermark > 10, 'the log')
     for (const raft of replicas) {
       t.strictSame(raft.voters.ids(), [FIRST])
       t.equal(raft.leaderAndEpoch.leaderId, FIRST)
@@ -132,16 +132,27 @@ t.test(
     await runOrThrow('storage', format)
     const second = await startApacheKafka(joining)
     t.teardown(() => second.stop('SIGKILL'))
-    await areTold(({ voters }) => voters.size === 2, 'the second voter')
+    await awaitReplicas(({ voters }) => voters.size === 2, 'the second voter')
 
     const { directoryId } = replicas[0]!.voters.get(FIRST)!
     await runOrThrow('metadata-quorum', [
-      ...['--bootstrap-controller', `127.0.0.1:${secondPort}`, 'remove-controller'],
-      ...['--controller-id', `${FIRST}`, '--controller-directory-id', directoryId],
+      '--bootstrap-controller',
+      `127.0.0.1:${secondPort}`,
+      'remove-controller',
+      '--controller-id',
+      `${FIRST}`,
+      '--controller-directory-id',
+      directoryId,
     ])
-    await areTold(({ leaderAndEpoch }) => leaderAndEpoch.leaderId === SECOND, 'the second leader')
-    await areTold(({ voters }) => voters.size === 1, 'the first to go')
+    await awaitReplicas(
+      ({ leaderAndEpoch }) => leaderAndEpoch.leaderId === SECOND,
+      'the second leader',
+    )
+    await awaitReplicas(({ voters }) => voters.size === 1, 'the first voter to be removed')
     const { highWatermark = 0 } = replicas[0]!
-    await areTold((raft) => raft.highWatermark! > highWatermark, 'what the second one commits')
+    await awaitReplicas(
+      (raft) => raft.highWatermark! > highWatermark,
+      'a commit by the second leader',
+    )
   },
 )

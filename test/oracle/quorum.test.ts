@@ -21,17 +21,17 @@ const missing = missingForApacheKafka()
 const SAMSA = 1
 const KAFKAS = [2, 3]
 const IDS = [SAMSA, ...KAFKAS]
-/** The one that Apache Kafka's directories are formatted for. */
+/** The cluster id with which Apache Kafka's directories are formatted. */
 const CLUSTER_ID = 'c2Ftc2EtdGVzdC1jbHVzdA'
 const METADATA_DIRECTORY = '__cluster_metadata-0'
 const SNAPSHOT = /^\d+-\d+\.checkpoint$/
-const COMPLAINT =
+const UNEXPECTED_ERROR =
   /IllegalState|fatal|[Uu]nsupported|does not support|ERROR .*\b(raft|QuorumController)\b/
-/** Elections until samsa wins one. */
+/** The maximum number of elections until samsa wins one. */
 const MAX_ROUNDS = 6
 const METADATA = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
 
-/** A controller of samsa's and two nodes of Apache Kafka's that elect together. */
+/** A quorum of one samsa controller and two Apache Kafka nodes. */
 class MixedQuorum {
   readonly #ports = new Map<number, number>()
   readonly #running = new Map<number, { kill(): Promise<unknown>; stop(): Promise<unknown> }>()
@@ -51,10 +51,10 @@ class MixedQuorum {
     return join(this.directory, String(id), 'data')
   }
 
-  /** What a node of Apache Kafka's has logged that can't come of others being killed. */
-  complaintsOf(id: number): string[] {
+  /** Returns the errors in an Apache Kafka node's log that killing other nodes does not explain. */
+  errorsOf(id: number): string[] {
     const log = readFileSync(join(this.directory, String(id), 'server.log'), 'utf8')
-    return log.split('\n').filter((line) => COMPLAINT.test(line))
+    return log.split('\n').filter((line) => UNEXPECTED_ERROR.test(line))
   }
 
   async choosePorts(): Promise<void> {
@@ -73,18 +73,18 @@ class MixedQuorum {
   }
 
   async stop(): Promise<void> {
-    // The last two can't agree on who goes first.
+    // The last node has no quorum for a controlled shutdown, so kill it.
     for (const [id, node] of this.#running) {
       this.#running.delete(id)
       await (this.#running.size > 0 ? node.stop() : node.kill())
     }
   }
 
-  /** Who leads, as it says itself, with all that run following it. */
-  leader(isMeant: (id: number) => boolean = () => true): Promise<number> {
+  /** Waits for a node that reports itself as leader with all running nodes caught up, and returns its id. */
+  leader(isWanted: (id: number) => boolean = () => true): Promise<number> {
     return until(async () => {
       for (const id of this.#running.keys()) {
-        if (isMeant(id) && (await this.#leads(id))) return id
+        if (isWanted(id) && (await this.#leads(id))) return id
       }
       return undefined
     }, 'a leader')
@@ -95,7 +95,7 @@ class MixedQuorum {
     try {
       const response = await client.send(ApiKey.DescribeQuorum, 2, { topics: METADATA })
       if (response.kind !== 'response') return false
-      const [topic] = response.body.topics as { partitions: Described[] }[]
+      const [topic] = response.body.topics as { partitions: QuorumPartition[] }[]
       const { errorCode, highWatermark, currentVoters } = topic!.partitions[0]!
       if (errorCode !== ErrorCode.NONE) return false
       const following = currentVoters.filter(({ logEndOffset }) => logEndOffset >= highWatermark)
@@ -113,13 +113,12 @@ class MixedQuorum {
     const directory = join(this.directory, String(SAMSA))
     mkdirSync(directory, { recursive: true })
     const lines = [
-      ...[
-        'process.roles=controller',
-        `node.id=${SAMSA}`,
-        `controller.quorum.voters=${this.#voters}`,
-      ],
+      'process.roles=controller',
+      `node.id=${SAMSA}`,
+      `controller.quorum.voters=${this.#voters}`,
       `listeners=CONTROLLER://127.0.0.1:${this.#ports.get(SAMSA)}`,
-      ...['controller.listener.names=CONTROLLER', `log.dirs=${join(directory, 'data')}`],
+      'controller.listener.names=CONTROLLER',
+      `log.dirs=${join(directory, 'data')}`,
     ]
     writeFileSync(join(directory, 'server.properties'), lines.join('\n'))
     const args = ['start', '--config', 'server.properties', '--cluster-id', CLUSTER_ID]
@@ -139,7 +138,7 @@ class MixedQuorum {
       properties: {
         'node.id': id,
         'controller.quorum.voters': this.#voters,
-        // Who misses the leader first finds nobody to agree, and agrees with samsa when that follows.
+        // Favour samsa: Kafka times out first and loses its pre-vote, and then grants samsa's.
         'controller.quorum.fetch.timeout.ms': 1000,
         'metadata.log.max.snapshot.interval.ms': 5000,
       },
@@ -151,7 +150,7 @@ class MixedQuorum {
 const snapshotsIn = (dataDirectory: string): string[] =>
   readdirSync(join(dataDirectory, METADATA_DIRECTORY)).filter((name) => SNAPSHOT.test(name))
 
-interface Described {
+interface QuorumPartition {
   readonly errorCode: number
   readonly highWatermark: number
   readonly currentVoters: readonly { readonly logEndOffset: number }[]
@@ -169,7 +168,7 @@ t.test(
     await Promise.all(IDS.map((id) => quorum.start(id)))
 
     const isKafka = (id: number): boolean => KAFKAS.includes(id)
-    // Whoever is left may win, until it is samsa.
+    // Kill the leader until samsa wins an election.
     let leader = await quorum.leader()
     for (let round = 0; isKafka(leader) && round < MAX_ROUNDS; round++) {
       await quorum.kill(leader)
@@ -188,23 +187,23 @@ t.test(
     t.ok(await sameLog([...quorum.dataDirectories].reverse()))
 
     const haveSnapshots = () => KAFKAS.every((id) => snapshotsIn(quorum.directoryOf(id)).length > 0)
-    await until(haveSnapshots, 'a snapshot of whoever may lead')
+    await until(haveSnapshots, 'a snapshot on both Apache Kafka nodes')
     await quorum.kill(SAMSA)
     rmSync(quorum.directoryOf(SAMSA), { recursive: true })
     await quorum.start(SAMSA)
-    const giver = await quorum.leader(isKafka)
-    // The leader may still take it for as far as it was.
+    const snapshotSource = await quorum.leader(isKafka)
+    // The leader may still report samsa's old log end offset, so wait for the file.
     const fetched = await until(
       () => snapshotsIn(quorum.directoryOf(SAMSA))[0],
-      'the snapshot for who has lost its disk',
+      'samsa to fetch a snapshot after losing its disk',
     )
-    const [own, theirs] = [SAMSA, giver].map((id) =>
+    const [own, theirs] = [SAMSA, snapshotSource].map((id) =>
       readFileSync(join(quorum.directoryOf(id), METADATA_DIRECTORY, fetched)),
     )
     t.ok(own!.equals(theirs!))
 
     await quorum.stop()
-    for (const id of KAFKAS) t.strictSame(quorum.complaintsOf(id), [])
+    for (const id of KAFKAS) t.strictSame(quorum.errorsOf(id), [])
     for (const directory of quorum.dataDirectories) {
       t.strictSame((await dumpDataDirectory(directory)).problems, [])
     }

@@ -2,9 +2,9 @@ import t from 'tap'
 import { startBroker } from '../../src/index.js'
 import { missingForApacheKafka } from '../support/apache-kafka/apache-kafka.js'
 import { withApacheKafka } from './brokers.js'
-import { Pauses, WINDOWS } from './pauses.js'
+import { ThrottlingProbe, WINDOWS } from './throttling-probe.js'
 
-/** Apache Kafka differs by so much from itself on a busy machine: it counts from when a request comes in. */
+/** Apache Kafka's own variation on a busy machine, because it measures from the arrival of a request. */
 const TOLERANCE_MS = 500
 
 const missing = missingForApacheKafka()
@@ -15,16 +15,16 @@ t.test(
   async (t) => {
     const broker = await startBroker({ profile: 'kafka', config: WINDOWS })
     t.teardown(() => broker.close())
-    const ours = await Pauses.of(broker.bootstrapServers)
-    const theirs = await withApacheKafka(WINDOWS, (bootstrap) => Pauses.of(bootstrap))
+    const ours = await ThrottlingProbe.run(broker.bootstrapServers)
+    const theirs = await withApacheKafka(WINDOWS, (bootstrap) => ThrottlingProbe.run(bootstrap))
     t.strictSame(Object.keys(ours).sort(), Object.keys(theirs).sort())
-    for (const [what, expected] of Object.entries(theirs)) {
-      const found = ours[what]!
+    for (const [label, expected] of Object.entries(theirs)) {
+      const found = ours[label]!
       const isSame =
         typeof found === 'number' && typeof expected === 'number'
           ? Math.abs(found - expected) <= TOLERANCE_MS
           : found === expected
-      t.ok(isSame, `${what}: ${found}, Apache Kafka ${expected}`)
+      t.ok(isSame, `${label}: ${found}, Apache Kafka ${expected}`)
     }
   },
 )

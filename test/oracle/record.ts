@@ -1,4 +1,4 @@
-// Asks Apache Kafka (a new one for each script) and keeps its answers in recordings/:
+// Runs each script against a new Apache Kafka, and stores the responses in recordings/:
 //   npx tsx test/oracle/record.ts [SCRIPT ...]
 import { advertisedBy, writeAdvertised } from '../support/requests/advertised.js'
 import { apacheKafka, withApacheKafka } from './brokers.js'

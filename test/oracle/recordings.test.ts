@@ -27,24 +27,24 @@ t.test('the advertised APIs and versions match Apache Kafka', async (t) => {
 
 t.test('every advertised version is requested', async (t) => {
   const recorded = await Promise.all(scripts.map((script) => readRecording(script.name)))
-  const asked = new Set(recorded.flat().map(({ label }) => /[A-Z]\w+ v\d+$/.exec(label)?.[0]))
+  const requested = new Set(recorded.flat().map(({ label }) => /[A-Z]\w+ v\d+$/.exec(label)?.[0]))
   for (const { apiKey } of await advertisedBy(await bootstrapFor(t))) {
     const name = apis.get(apiKey)?.name ?? `${apiKey}`
-    const missing = versionsOf(apiKey).filter((version) => !asked.has(`${name} v${version}`))
+    const missing = versionsOf(apiKey).filter((version) => !requested.has(`${name} v${version}`))
     t.strictSame(missing, [], name)
   }
-  t.ok(asked.has(`${apis.get(ApiKey.ApiVersions)?.name} v99`))
+  t.ok(requested.has(`${apis.get(ApiKey.ApiVersions)?.name} v99`))
 })
 
-/** Whoever reaches a broker may ask these. */
+/** The APIs that need no ACL. */
 const OPEN: ReadonlySet<string> = new Set(['ApiVersions', 'SaslHandshake', 'SaslAuthenticate'])
 
 t.test('every API that needs an ACL is requested with and without it', async (t) => {
   const recorded = await readRecording(authorization.name)
-  const asked = new Set(recorded.map(({ label }) => /(\w+) v\d+$/.exec(label)?.[1]))
+  const requested = new Set(recorded.map(({ label }) => /(\w+) v\d+$/.exec(label)?.[1]))
   const served = (await advertisedBy(await bootstrapFor(t))).map(({ apiKey }) => apiName(apiKey)!)
   t.strictSame(
-    served.filter((name) => !asked.has(name) && !OPEN.has(name)),
+    served.filter((name) => !requested.has(name) && !OPEN.has(name)),
     [],
   )
 })

@@ -47,7 +47,7 @@ const CLUSTER_ID = 'c2Ftc2EtdGVzdC1jbHVzdA'
 const [KAFKA, SAMSA] = [1, 2]
 const HOST = '127.0.0.1'
 const MIN_ISR = { name: 'min.insync.replicas', value: '2' }
-/** The controller is told that everything is known; the test says what there is to know. */
+/** A metadata offset that makes the controller consider the broker caught up. */
 const ALL_METADATA = 1_000_000_000
 
 t.test(
@@ -80,7 +80,7 @@ t.test(
       },
     } as unknown as ControllerChannel
 
-    // A broker that has its place in the cluster, and is told by the test what the metadata log says.
+    // A registered broker that gets its metadata records from the test instead of the metadata log.
     const disk = new MemoryDisk(64 * MEGABYTE)
     const clocks = { logical: systemClock, pacing: systemClock }
     const logs = await startManager(
@@ -155,8 +155,8 @@ t.test(
         const { topicId, partitions } = response.topics[0]!
         return partitions[0] && { ...partitions[0], topicId }
       }, `the topic ${name}`)
-    /** Tells the broker of a topic. @returns its id */
-    const tell = async (name: string): Promise<string> => {
+    /** Replays a topic's metadata records on the samsa broker, and returns the topic id. */
+    const replayTopic = async (name: string): Promise<string> => {
       const { topicId, leaderId, leaderEpoch, replicaNodes, isrNodes } = await partitionOf(name)
       const data = {
         partitionId: 0,
@@ -187,7 +187,7 @@ t.test(
 
     await t.test('samsa as a follower', async (t) => {
       await create('theirs', [KAFKA, SAMSA])
-      const topicId = await tell('theirs')
+      const topicId = await replayTopic('theirs')
       const produce = async (...values: string[]): Promise<number> => {
         const partitionData = [{ index: 0, records: batchOf(values) }]
         const topicData = [{ name: 'theirs', topicId, partitionData }]
@@ -195,7 +195,7 @@ t.test(
         const response = await client.send(ProduceRequest, ProduceResponse, LATEST_VERSION, request)
         return response.responses[0]!.partitionResponses[0]!.errorCode
       }
-      t.equal(await produce('a', 'b'), ErrorCode.NONE, 'which it waits for')
+      t.equal(await produce('a', 'b'), ErrorCode.NONE, 'acks=all succeeds with samsa in the ISR')
       t.equal(await produce('c'), ErrorCode.NONE)
       const { log } = broker.replicas.partition('theirs', 0)
       t.equal(log.logEndOffset, 3)
@@ -204,15 +204,23 @@ t.test(
 
     await t.test('samsa as the leader', async (t) => {
       await create('pets', [SAMSA, KAFKA])
-      const topicId = await tell('pets')
+      const topicId = await replayTopic('pets')
       const { partition } = broker
       await broker.append('d', 'e')
       const isr = async () => (await partitionOf('pets')).isrNodes
-      await until(async () => (await isr()).length === 1, 'a follower that cannot fetch to be out')
-      t.equal(partition.highWatermark, 0, 'fewer are in sync than there have to be')
+      await until(
+        async () => (await isr()).length === 1,
+        'the follower that cannot fetch to leave the ISR',
+      )
+      t.equal(
+        partition.highWatermark,
+        0,
+        'the high watermark does not advance below min.insync.replicas',
+      )
 
-      // With its first fetch it says its epoch, which the metadata log would have told.
-      const knowsKafka = (handler: Handler): Handler => ({
+      // Take Kafka's broker epoch from its first fetch, because this broker does not read the metadata
+      // log.
+      const withKafkaRegistration = (handler: Handler): Handler => ({
         ...handler,
         handle: (context, request) => {
           const { replicaState } = request as FetchRequest
@@ -224,10 +232,13 @@ t.test(
         },
       })
       const handlers = broker.handlers.map((handler) =>
-        handler.request.key === ApiKey.Fetch ? knowsKafka(handler) : handler,
+        handler.request.key === ApiKey.Fetch ? withKafkaRegistration(handler) : handler,
       )
       server.enableRequests(dispatchers(handlers))
-      await until(async () => (await isr()).length === 2, 'a follower that has caught up to be in')
+      await until(
+        async () => (await isr()).length === 2,
+        'the follower to catch up and rejoin the ISR',
+      )
       await until(() => partition.highWatermark === 2, 'the high watermark')
       const read = await until(async () => {
         const wanted = { partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }

@@ -33,7 +33,10 @@ async function partitionsOf(port: number): Promise<Partition[]> {
 const memberOf = (bootstrap: string, protocol: string): Client => ({
   command: python,
   args: [
-    ...['test/compat/confluent/member.py', bootstrap, `${protocol} readers`, TOPIC],
+    'test/compat/confluent/member.py',
+    bootstrap,
+    `${protocol} readers`,
+    TOPIC,
     `group.protocol=${protocol}`,
   ],
 })
@@ -66,9 +69,9 @@ async function restartEach(t: Test, kinds: readonly Kind[]): Promise<void> {
     const other = NODES.find((each) => each !== id)!
     t.notOk(
       (await partitionsOf(nodes.port(other))).some(({ leaderId }) => leaderId === id),
-      `node ${id} has handed over what it led`,
+      `node ${id} no longer leads any partition`,
     )
-    t.comment(`node ${id} (${nodes.kindOf(id)}) has ended after ${Date.now() - startedMs} ms`)
+    t.comment(`node ${id} (${nodes.kindOf(id)}) stopped after ${Date.now() - startedMs} ms`)
     await nodes.start(id)
     const inSync = async () =>
       (await partitionsOf(nodes.port(id))).every(({ isrNodes }) => isrNodes.length === 3)
@@ -86,7 +89,7 @@ async function restartEach(t: Test, kinds: readonly Kind[]): Promise<void> {
       for (const member of group) member.check()
       return new Set(read()).size >= count
     }
-    await until(hasAll, 'the groups to have read all', WITHIN_MS).catch((error) => {
+    await until(hasAll, 'the groups to read all records', WITHIN_MS).catch((error) => {
       const seen = new Set(read())
       const missed = expected.filter((value) => !seen.has(value))
       const each = group.map(({ name, assigned }) => `${name} (${assigned.join()})`)

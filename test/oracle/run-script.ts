@@ -2,11 +2,11 @@ import { type Exchange, Session } from '../support/requests/session.js'
 import { splitAddress } from '../support/wire-client.js'
 import type { Script } from './script.js'
 
-/** Holds a script's conversation with the broker at `host:port`, telling `heard` each answer. */
+/** Runs a script against the broker at `host:port`, and passes each exchange to `onExchange`. */
 export async function runScript(
   script: Script,
   bootstrap: string,
-  heard: (exchange: Exchange) => void = () => {},
+  onExchange: (exchange: Exchange) => void = () => {},
 ): Promise<Exchange[]> {
   const [host, port] = splitAddress(bootstrap)
   const exchanges: Exchange[] = []
@@ -15,14 +15,14 @@ export async function runScript(
     port,
     (exchange) => {
       exchanges.push(exchange)
-      heard(exchange)
+      onExchange(exchange)
     },
     script.defaultUser,
   )
   try {
     await script.run(session)
   } catch (error) {
-    throw new Error(`${script.name} broke off after "${session.last}"`, { cause: error })
+    throw new Error(`${script.name} failed after "${session.lastLabel}"`, { cause: error })
   } finally {
     session.close()
   }

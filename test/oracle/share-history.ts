@@ -3,14 +3,14 @@ import { batchOf, produceTo } from '../support/requests/fixtures.js'
 import type { Session } from '../support/requests/session.js'
 import {
   AckType,
-  beginShare,
+  awaitShareLoaded,
   configureGroup,
-  createShared,
-  loadShare,
+  createShareTopic,
+  initializeShareState,
   Mode,
-  type Part,
   REDELIVERY_WAIT,
   SHORT_WAIT,
+  type SharePartition,
   ShareSessionMember,
 } from './share-requests.js'
 
@@ -18,16 +18,16 @@ const MEMBERS = ['a', 'b', 'c']
 const FINAL_KINDS: readonly number[] = [AckType.ACCEPT, AckType.REJECT, AckType.GAP]
 const KINDS = [...FINAL_KINDS, AckType.ACCEPT, AckType.RELEASE, AckType.RELEASE, AckType.RELEASE]
 const MODES = Object.values(Mode)
-const MOST_IN_A_BATCH = 8
-const MOST_WANTED = 20
-const MOST_IN_PIECE = 10
+const MAX_PRODUCED_RECORDS = 8
+const MAX_FETCHED_RECORDS = 20
+const MAX_BATCH_SIZE = 10
 
-/** Members of a share group who do anything that they may, drawn by chance. */
+/** Runs a random sequence of valid operations by the members of a share group. */
 export class ShareHistory {
   readonly #members: readonly ShareSessionMember[]
-  /** Who has which offsets, by what was answered. */
+  /** The member that has acquired each offset, according to the responses. */
   readonly #held = new Map<number, ShareSessionMember>()
-  /** How often each was delivered; those that are done aren't in it any more. */
+  /** The delivery count of each offset that is not yet acknowledged or archived. */
   readonly #counts = new Map<number, number>()
   readonly #maxDeliveryCount: number
   #topicId = ''
@@ -46,9 +46,9 @@ export class ShareHistory {
   async play(steps: number): Promise<void> {
     const { t, groupId } = this
     await configureGroup(t, groupId, { 'share.delivery.count.limit': `${this.#maxDeliveryCount}` })
-    this.#topicId = await createShared(t, groupId)
-    await beginShare(t, groupId, this.#topicId)
-    await loadShare(t, groupId, this.#topicId, 1)
+    this.#topicId = await createShareTopic(t, groupId)
+    await initializeShareState(t, groupId, this.#topicId)
+    await awaitShareLoaded(t, groupId, this.#topicId, 1)
     for (let i = 0; i < 3; i++) await this.#produce()
     for (let step = 0; step < steps; step++) {
       const member = this.#members[this.random.int(MEMBERS.length)]!
@@ -61,7 +61,10 @@ export class ShareHistory {
   }
 
   async #produce(): Promise<void> {
-    const values = Array.from({ length: 1 + this.random.int(MOST_IN_A_BATCH) }, (_, at) => `${at}`)
+    const values = Array.from(
+      { length: 1 + this.random.int(MAX_PRODUCED_RECORDS) },
+      (_, at) => `${at}`,
+    )
     const first = this.#next
     await produceTo(this.t, this.groupId, batchOf(values))
     for (const at of values.keys()) this.#counts.set(first + at, 0)
@@ -71,18 +74,19 @@ export class ShareHistory {
   async #fetch(member: ShareSessionMember, step: number): Promise<void> {
     const { random } = this
     const limits = {
-      maxRecords: 1 + random.int(MOST_WANTED),
-      batchSize: 1 + random.int(MOST_IN_PIECE),
+      maxRecords: 1 + random.int(MAX_FETCHED_RECORDS),
+      batchSize: 1 + random.int(MAX_BATCH_SIZE),
       shareAcquireMode: MODES[random.int(MODES.length)]!,
     }
     const isFirst = member.epoch === 0
-    // What is given back with a fetch may or may not be in its answer.
-    const said = isFirst || random.int(3) > 0 ? [] : this.#said(member, FINAL_KINDS)
-    const isAny = [...this.#counts.keys()].some((offset) => !this.#held.has(offset))
-    const parts: Part[] = isFirst || said.length > 0 ? [{ topicId: this.#topicId, said }] : []
+    // Do not release in a fetch, because the response may or may not contain the released records.
+    const acks = isFirst || random.int(3) > 0 ? [] : this.#chooseAcks(member, FINAL_KINDS)
+    const hasAvailable = [...this.#counts.keys()].some((offset) => !this.#held.has(offset))
+    const parts: SharePartition[] =
+      isFirst || acks.length > 0 ? [{ topicId: this.#topicId, acks }] : []
     const { maxRecords, batchSize, shareAcquireMode } = limits
-    const label = `${step}: ${maxRecords} in ${batchSize}, mode ${shareAcquireMode}`
-    const wait = isAny ? REDELIVERY_WAIT : SHORT_WAIT
+    const label = `${step}: maxRecords ${maxRecords}, batchSize ${batchSize}, mode ${shareAcquireMode}`
+    const wait = hasAvailable ? REDELIVERY_WAIT : SHORT_WAIT
     const { responses } = await member.fetch(label, parts, { ...limits, ...wait })
     for (const acquired of responses[0]?.partitions[0].acquiredRecords ?? []) {
       const { firstOffset, lastOffset, deliveryCount } = acquired
@@ -94,36 +98,43 @@ export class ShareHistory {
   }
 
   async #acknowledge(member: ShareSessionMember, step: number): Promise<void> {
-    const said = this.#said(member)
-    if (said.length === 0) return
-    await member.acknowledge(`${step}: ${said.join(' ')}`, [{ topicId: this.#topicId, said }])
+    const acks = this.#chooseAcks(member)
+    if (acks.length === 0) return
+    await member.acknowledge(`${step}: ${acks.join(' ')}`, [{ topicId: this.#topicId, acks }])
   }
 
-  /** What a member says of some of the records that it has, as clients put it: neighbours together. */
-  #said(member: ShareSessionMember, kinds: readonly number[] = KINDS, isAll = false): number[][] {
-    const said: number[][] = []
+  /** Chooses acknowledgements for a member's records, and merges adjacent offsets as clients do. */
+  #chooseAcks(
+    member: ShareSessionMember,
+    kinds: readonly number[] = KINDS,
+    isAll = false,
+  ): number[][] {
+    const acks: number[][] = []
     for (const [offset] of [...this.#held].sort(([one], [other]) => one - other)) {
       if (this.#held.get(offset) !== member || (!isAll && this.random.int(3) === 0)) continue
       const type = kinds[this.random.int(kinds.length)]!
       this.#held.delete(offset)
-      const isOver = this.#counts.get(offset)! >= this.#maxDeliveryCount
-      if (type !== AckType.RELEASE || isOver) this.#counts.delete(offset)
-      const last = said.at(-1)
+      const isAtLimit = this.#counts.get(offset)! >= this.#maxDeliveryCount
+      if (type !== AckType.RELEASE || isAtLimit) this.#counts.delete(offset)
+      const last = acks.at(-1)
       if (last?.[1] === offset - 1) {
         last[1] = offset
         last.push(type)
       } else {
-        said.push([offset, offset, type])
+        acks.push([offset, offset, type])
       }
     }
-    return said
+    return acks
   }
 
-  /** It says something of all that it has: what it says nothing of may come back a moment later. */
+  /**
+   * Acknowledges all of a member's records and closes its session. An implicit release would be
+   * asynchronous.
+   */
   async #leave(member: ShareSessionMember, step: number): Promise<void> {
     if (member.epoch === 0) return
-    const said = this.#said(member, KINDS, true)
-    const parts = said.length > 0 ? [{ topicId: this.#topicId, said }] : []
-    await member.leave(`${step}: leaves, ${said.join(' ')}`, parts)
+    const acks = this.#chooseAcks(member, KINDS, true)
+    const parts = acks.length > 0 ? [{ topicId: this.#topicId, acks }] : []
+    await member.leave(`${step}: leaves, ${acks.join(' ')}`, parts)
   }
 }

@@ -10,18 +10,18 @@ export const Mode = { BATCH_OPTIMIZED: 0, RECORD_LIMIT: 1 } as const
 export const FINAL_EPOCH = -1
 
 /** The error codes after which the session epoch has advanced, even if the request failed later. */
-const GOES_ON: ReadonlySet<number> = new Set([0, -1])
+const EPOCH_ADVANCING_CODES: ReadonlySet<number> = new Set([0, -1])
 const GROUP_RESOURCE = 32
 const SET = 0
 const SHARE_COORDINATOR = 2
 /** Long enough to fetch available records on a busy machine. */
-const PATIENCE_MS = 10_000
+const MAX_WAIT_MS = 10_000
 
 /** A partition in a request, with `[first, last, ...types]` for each acknowledged batch. */
-export interface Part {
+export interface SharePartition {
   readonly topicId: string
   readonly partition?: number
-  readonly said?: readonly (readonly number[])[]
+  readonly acks?: readonly (readonly number[])[]
 }
 
 /** A renewal must not request records. */
@@ -51,36 +51,36 @@ export class ShareSessionMember {
 
   async fetch(
     label: string,
-    parts: readonly Part[] = [],
+    parts: readonly SharePartition[] = [],
     more: object = {},
     options: RequestOptions = {},
   ): Promise<Body> {
-    const limits = { maxWaitMs: PATIENCE_MS, minBytes: 1, maxBytes: 1_000_000 }
+    const limits = { maxWaitMs: MAX_WAIT_MS, minBytes: 1, maxBytes: 1_000_000 }
     const records = { maxRecords: 500, batchSize: 500, forgottenTopicsData: [] }
-    return this.#ask(label, ApiKey.ShareFetch, parts, { ...limits, ...records, ...more }, options)
+    return this.#send(label, ApiKey.ShareFetch, parts, { ...limits, ...records, ...more }, options)
   }
 
   acknowledge(
     label: string,
-    parts: readonly Part[],
+    parts: readonly SharePartition[],
     more: object = {},
     options: RequestOptions = {},
   ): Promise<Body> {
-    return this.#ask(label, ApiKey.ShareAcknowledge, parts, more, options)
+    return this.#send(label, ApiKey.ShareAcknowledge, parts, more, options)
   }
 
   /** Closes the session, which releases its records. */
-  async leave(label: string, parts: readonly Part[] = []): Promise<Body> {
+  async leave(label: string, parts: readonly SharePartition[] = []): Promise<Body> {
     this.epoch = FINAL_EPOCH
     const response = await this.acknowledge(label, parts)
     this.epoch = 0
     return response
   }
 
-  async #ask(
+  async #send(
     label: string,
     api: number,
-    parts: readonly Part[],
+    parts: readonly SharePartition[],
     more: object,
     options: RequestOptions = {},
   ): Promise<Body> {
@@ -91,18 +91,18 @@ export class ShareSessionMember {
       on,
       ...options,
     })
-    if (GOES_ON.has(response.errorCode) && this.epoch !== FINAL_EPOCH) this.epoch++
+    if (EPOCH_ADVANCING_CODES.has(response.errorCode) && this.epoch !== FINAL_EPOCH) this.epoch++
     return response
   }
 }
 
-const isDone = ({ errorCode }: Body): boolean => errorCode === 0
+const isSuccess = ({ errorCode }: Body): boolean => errorCode === 0
 
-function topicsOf(parts: readonly Part[]): object[] {
+function topicsOf(parts: readonly SharePartition[]): object[] {
   const topics = new Map<string, object[]>()
-  for (const { topicId, partition = 0, said = [] } of parts) {
+  for (const { topicId, partition = 0, acks = [] } of parts) {
     const partitions = topics.get(topicId) ?? []
-    const acknowledgementBatches = said.map(([firstOffset, lastOffset, ...acknowledgeTypes]) => ({
+    const acknowledgementBatches = acks.map(([firstOffset, lastOffset, ...acknowledgeTypes]) => ({
       firstOffset,
       lastOffset,
       acknowledgeTypes,
@@ -113,19 +113,19 @@ function topicsOf(parts: readonly Part[]): object[] {
 }
 
 /** Like `createTopic`, and assigns the id's placeholder so that the topic order of responses is irrelevant. */
-export async function createShared(
+export async function createShareTopic(
   t: Session,
   name: string,
   partitions = 1,
   configs: Readonly<Record<string, string>> = {},
 ): Promise<string> {
   const topicId = await createTopic(t, name, partitions, configs)
-  t.introduce(topicId)
+  t.registerId(topicId)
   return topicId
 }
 
 /** Initializes a group's share partitions, as its coordinator does when a member subscribes. */
-export async function beginShare(
+export async function initializeShareState(
   t: Session,
   groupId: string,
   topicId: string,
@@ -143,12 +143,12 @@ export async function beginShare(
     ],
   }
   await t.requestUnrecorded(ApiKey.InitializeShareGroupState, 0, body, {
-    until: ({ results }) => results[0].partitions.every(isDone),
+    until: ({ results }) => results[0].partitions.every(isSuccess),
   })
 }
 
 /** Waits until the group's share partitions are loaded. They must still be empty. */
-export async function loadShare(
+export async function awaitShareLoaded(
   t: Session,
   groupId: string,
   topicId: string,
@@ -165,13 +165,16 @@ export async function loadShare(
 }
 
 /** Enough partitions to cover every partition of the coordinator's topic. */
-const EVERYWHERE = Array.from({ length: 20 }, (_, partition) => ({ partition, leaderEpoch: 0 }))
+const PROBE_PARTITIONS = Array.from({ length: 20 }, (_, partition) => ({
+  partition,
+  leaderEpoch: 0,
+}))
 /** A small state topic, which loads quickly. */
 export const FEW_COORDINATORS = { 'share.coordinator.state.topic.num.partitions': '3' }
 
 /** Waits until every partition of the share coordinator's topic is loaded. Returns the id of a test topic. */
 export async function prepareShares(t: Session): Promise<string> {
-  const topicId = await createTopic(t, 'everywhere', EVERYWHERE.length)
+  const topicId = await createTopic(t, 'everywhere', PROBE_PARTITIONS.length)
   await t.requestUnrecorded(
     ApiKey.FindCoordinator,
     6,
@@ -181,8 +184,8 @@ export async function prepareShares(t: Session): Promise<string> {
   await t.requestUnrecorded(
     ApiKey.ReadShareGroupStateSummary,
     1,
-    { groupId: 'any', topics: [{ topicId, partitions: EVERYWHERE }] },
-    { until: ({ results }) => results[0].partitions.every(isDone) },
+    { groupId: 'any', topics: [{ topicId, partitions: PROBE_PARTITIONS }] },
+    { until: ({ results }) => results[0].partitions.every(isSuccess) },
   )
   return topicId
 }
@@ -200,8 +203,8 @@ export async function configureGroup(
     resources: [{ ...resource, configs: altered }],
     validateOnly: false,
   })
-  const asked = { resources: [{ ...resource, configurationKeys: Object.keys(configs) }] }
-  await t.requestUnrecorded(ApiKey.DescribeConfigs, 4, asked, {
+  const body = { resources: [{ ...resource, configurationKeys: Object.keys(configs) }] }
+  await t.requestUnrecorded(ApiKey.DescribeConfigs, 4, body, {
     until: ({ results }) =>
       entries.every(([name, value]) =>
         results[0].configs.some((config: Body) => config.name === name && config.value === value),

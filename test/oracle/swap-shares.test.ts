@@ -10,7 +10,7 @@ import { Shares } from './swap/shares.js'
 const missing = missingForApacheKafka()
 
 /** The first broker formats the directory: the latest release with `share.version` 2, samsa with 1. */
-const TURNS = {
+const RUNS = {
   [RELEASES.latest]: [
     ['Apache Kafka', 'killed'],
     ['samsa', 'killed'],
@@ -24,7 +24,7 @@ const TURNS = {
   ],
 } as const
 
-for (const [release, turns] of Object.entries(TURNS)) {
+for (const [release, runs] of Object.entries(RUNS)) {
   t.test(
     `a share group resumes as samsa and Apache Kafka ${release} alternate`,
     { skip: missing && `needs ${missing}` },
@@ -32,12 +32,14 @@ for (const [release, turns] of Object.entries(TURNS)) {
       useApacheKafka(t, release)
       const directory = await Directory.create(t, false)
       const shares = new Shares()
-      for (const [kind, ends] of turns) {
+      for (const [kind, exit] of runs) {
         const broker = await directory.start(kind)
-        const complaints: string[] = []
-        await directory.talk((c) => shares.round(c, (what) => complaints.push(what)))
-        t.strictSame(complaints, [], kind)
-        await broker.stop(ends)
+        const problems: string[] = []
+        await directory.withSession((session) =>
+          shares.round(session, (label) => problems.push(label)),
+        )
+        t.strictSame(problems, [], kind)
+        await broker.stop(exit)
       }
     },
   )

@@ -1,3 +1,5 @@
+// Runs samsa and Apache Kafka alternately on one data directory, with clean shutdowns and kills. Each broker
+// must serve everything that the previous one acknowledged. The workloads are in swap/.
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
@@ -14,6 +16,7 @@ import { Acls } from './swap/acls.js'
 import { type Broker, Directory, MarkersSkippedError } from './swap/brokers.js'
 import { Compaction } from './swap/compaction.js'
 import { type Content, contentOf } from './swap/content.js'
+import { dumpCoordinatorRecords, useCoordinators } from './swap/coordinator-records.js'
 import { consumerMembers, streamsMembers } from './swap/group-members.js'
 import { Ledger } from './swap/ledger.js'
 import {
@@ -25,43 +28,42 @@ import {
   TOPICS,
   TRANSACTIONS,
 } from './swap/names.js'
-import { Prepared } from './swap/prepared.js'
+import { PreparedTransactions } from './swap/prepared.js'
 import { Quotas } from './swap/quotas.js'
 import { ScramUsers } from './swap/scram-users.js'
-import { shownRecords, useCoordinators } from './swap/shown.js'
 import { Transactions } from './swap/transactions.js'
 import { Workload } from './swap/workload.js'
 
 const missing = missingForApacheKafka()
 
-/** Topics whose batches stay as they were sent, from the first to the last. */
+/** Topics that must contain every batch exactly as it was produced. */
 const UNCHANGED = [PLAIN, CODECS, IDEMPOTENT]
 
 const SEGMENTS = /^\d+\.log$/
-/** What is in the directories at the end: which files, and at least how many. */
-const FILES: readonly [directory: string, kind: RegExp, least: number][] = [
+/** The minimum number of files of each kind at the end of the test. */
+const FILES: readonly [directory: string, kind: RegExp, minCount: number][] = [
   ...SEGMENTED.map((directory) => [directory, SEGMENTS, 2] as [string, RegExp, number]),
   [`${IDEMPOTENT}-0`, /^\d+\.snapshot$/, 1],
   [`${TRANSACTIONS}-0`, /^\d+\.txnindex$/, 1],
   ['__cluster_metadata-0', /^\d+-\d+\.checkpoint$/, 1],
 ]
 
-/** Apache Kafka's fault comes in one of five directories, and in two on a busy machine. */
+/** {@link MarkersSkippedError} affects one run in five, and two in five on a busy machine. */
 const MAX_ATTEMPTS = 12
 
-/** A broker of the row, and how it ends. */
-interface Turn {
+/** One run of a broker on the shared directory, and how the broker exits. */
+interface BrokerRun {
   readonly kind: Broker['kind']
-  readonly ends: 'stopped' | 'killed'
+  readonly exit: 'stopped' | 'killed'
 }
 
-/** What one broker after the other serves, and adds to, on the same directory. */
-class Row {
+/** Runs brokers on one directory in sequence. Each must serve the previous broker's data, and adds more. */
+class SwapTest {
   readonly #ledger = new Ledger()
   readonly #workload = new Workload(this.#ledger)
   readonly #compaction = new Compaction(this.#ledger)
   readonly #transactions = new Transactions(this.#ledger)
-  readonly #prepared = new Prepared(this.#ledger)
+  readonly #prepared = new PreparedTransactions(this.#ledger)
   readonly #groups = [consumerMembers(), streamsMembers()]
   readonly #quotas = new Quotas()
   readonly #users = new ScramUsers()
@@ -73,109 +75,111 @@ class Row {
     private readonly directory: Directory,
   ) {}
 
-  async take({ kind, ends }: Turn): Promise<void> {
+  async runBroker({ kind, exit }: BrokerRun): Promise<void> {
     const { t, directory } = this
-    const broker = await directory.start(kind, (c) => this.#prepared.hasEnded(c))
+    const broker = await directory.start(kind, (session) => this.#prepared.awaitCompletion(session))
     if (kind === 'Apache Kafka' && process.platform === 'linux') {
-      t.match(await directory.refusal(), /is in use by Apache Kafka \(process \d+\)/)
+      t.match(await directory.startConflictingSamsa(), /is in use by Apache Kafka \(process \d+\)/)
     }
-    await this.#compare(`${kind} finds what was there`)
-    await this.#write(broker, ends)
-    this.#content = await directory.talk(contentOf)
-    if (ends === 'killed') {
+    await this.#compare(`${kind} serves the previous broker's data`)
+    await this.#write(broker, exit)
+    this.#content = await directory.withSession(contentOf)
+    if (exit === 'killed') {
       const kill = () => broker.stop('killed')
-      await directory.talk((c) => this.#prepared.leave(c, directory.data, kill))
-    } else await broker.stop(ends)
+      await directory.withSession((session) =>
+        this.#prepared.prepareAndKill(session, directory.data, kill),
+      )
+    } else await broker.stop(exit)
   }
 
-  async #compare(what: string): Promise<void> {
+  async #compare(label: string): Promise<void> {
     if (this.#content === undefined) return
-    const content = await this.directory.talk(contentOf)
+    const content = await this.directory.withSession(contentOf)
     for (const part of ['cluster', 'groups', 'configs', 'logs'] as const) {
-      this.t.strictSame(content[part], this.#content[part], `${what}: ${part}`)
+      this.t.strictSame(content[part], this.#content[part], `${label}: ${part}`)
     }
-    await this.#check(what)
+    await this.#check(label)
   }
 
-  async #write({ kind }: Broker, ends: Turn['ends']): Promise<void> {
-    const complaints: string[] = []
-    const complain = (what: string) => complaints.push(what)
-    await this.directory.talk(async (c) => {
-      if (this.#content === undefined) await this.#workload.prepare(c)
-      await this.#workload.round(c, complain, ends === 'stopped')
-      await this.#compaction.write(c)
-      await this.#transactions.writePlain(c)
-      await this.#quotas.round(c, complain)
-      await this.#users.round(c, complain)
-      await this.#acls.round(c, complain)
-      for (const group of this.#groups) await group.round(c, complain)
-      await this.#transactions.round(c)
-      await this.#prepared.round(c)
-      await this.#compaction.waitUntilCompacted(c)
+  async #write({ kind }: Broker, exit: BrokerRun['exit']): Promise<void> {
+    const problems: string[] = []
+    const reportProblem = (label: string) => problems.push(label)
+    await this.directory.withSession(async (session) => {
+      if (this.#content === undefined) await this.#workload.prepare(session)
+      await this.#workload.round(session, reportProblem, exit === 'stopped')
+      await this.#compaction.write(session)
+      await this.#transactions.writePlain(session)
+      await this.#quotas.round(session, reportProblem)
+      await this.#users.round(session, reportProblem)
+      await this.#acls.round(session, reportProblem)
+      for (const group of this.#groups) await group.round(session, reportProblem)
+      await this.#transactions.round(session)
+      await this.#prepared.round(session)
+      await this.#compaction.waitUntilCompacted(session)
     })
-    this.t.strictSame(complaints, [], `${kind} goes on`)
-    await this.#check(`what ${kind} wrote`)
+    this.t.strictSame(problems, [], `${kind} continues the workload`)
+    await this.#check(`data written by ${kind}`)
   }
 
-  /** Holds what is read to what was acknowledged. */
-  async #check(what: string): Promise<void> {
-    const complaints: string[] = []
-    const complain = (what: string) => complaints.push(what)
-    await this.directory.talk(async (c) => {
+  /** Checks that the fetched data equals the acknowledged writes. */
+  async #check(label: string): Promise<void> {
+    const problems: string[] = []
+    const reportProblem = (label: string) => problems.push(label)
+    await this.directory.withSession(async (session) => {
       for (const topic of UNCHANGED) {
         for (let partition = 0; partition < TOPICS[topic]!.partitions; partition++) {
-          const { batches } = await readPartition(c, topic, partition)
+          const { batches } = await readPartition(session, topic, partition)
           const written = this.#ledger.writtenTo(topic, partition)
-          this.t.strictSame(batches.map(identityOf), written, `${what}: ${topic}-${partition}`)
+          this.t.strictSame(batches.map(identityOf), written, `${label}: ${topic}-${partition}`)
         }
       }
-      await this.#compaction.check(c, complain)
-      await this.#transactions.check(c, complain)
-      await this.#prepared.check(c, complain)
+      await this.#compaction.check(session, reportProblem)
+      await this.#transactions.check(session, reportProblem)
+      await this.#prepared.check(session, reportProblem)
     })
-    this.t.strictSame(complaints, [], `${what}: compacted, and in transactions`)
+    this.t.strictSame(problems, [], `${label}: compaction and transactions`)
   }
 }
 
-/** Files of every kind are there, and `dump-log` finds nothing wrong in what a stopped samsa left. */
+/** Checks that every kind of file exists, and that `dump-log` finds no problem after samsa has stopped. */
 async function checkFiles(t: Test, data: string): Promise<void> {
-  for (const [directory, kind, least] of FILES) {
+  for (const [directory, kind, minCount] of FILES) {
     const files = readdirSync(join(data, directory)).filter((name) => kind.test(name))
-    t.ok(files.length >= least, `${directory}: ${files}`)
+    t.ok(files.length >= minCount, `${directory}: ${files}`)
   }
   const { problems, records } = await dumpDataDirectory(data, { compacted: [COMPACTED] })
   t.strictSame(problems, [], 'dump-log')
   t.ok(records > 1000)
 }
 
-const swaps: Readonly<Record<string, { standalone: boolean; turns: readonly Turn[] }>> = {
-  'voters in the configuration': {
+const swaps: Readonly<Record<string, { standalone: boolean; runs: readonly BrokerRun[] }>> = {
+  'static quorum': {
     standalone: false,
-    turns: [
-      { kind: 'samsa', ends: 'stopped' },
-      { kind: 'Apache Kafka', ends: 'stopped' },
-      { kind: 'samsa', ends: 'killed' },
-      { kind: 'Apache Kafka', ends: 'killed' },
-      { kind: 'samsa', ends: 'stopped' },
+    runs: [
+      { kind: 'samsa', exit: 'stopped' },
+      { kind: 'Apache Kafka', exit: 'stopped' },
+      { kind: 'samsa', exit: 'killed' },
+      { kind: 'Apache Kafka', exit: 'killed' },
+      { kind: 'samsa', exit: 'stopped' },
     ],
   },
-  'voters in the log': {
+  'dynamic quorum': {
     standalone: true,
-    turns: [
-      { kind: 'Apache Kafka', ends: 'killed' },
-      { kind: 'samsa', ends: 'killed' },
-      { kind: 'Apache Kafka', ends: 'stopped' },
-      { kind: 'samsa', ends: 'stopped' },
+    runs: [
+      { kind: 'Apache Kafka', exit: 'killed' },
+      { kind: 'samsa', exit: 'killed' },
+      { kind: 'Apache Kafka', exit: 'stopped' },
+      { kind: 'samsa', exit: 'stopped' },
     ],
   },
 }
 
-async function takeTurns(t: Test, standalone: boolean, turns: readonly Turn[]): Promise<void> {
+async function runSwaps(t: Test, standalone: boolean, runs: readonly BrokerRun[]): Promise<void> {
   const directory = await Directory.create(t, standalone)
-  const row = new Row(t, directory)
-  for (const turn of turns) await row.take(turn)
+  const swapTest = new SwapTest(t, directory)
+  for (const run of runs) await swapTest.runBroker(run)
   await checkFiles(t, directory.data)
-  await row.take({ kind: 'Apache Kafka', ends: 'stopped' })
+  await swapTest.runBroker({ kind: 'Apache Kafka', exit: 'stopped' })
 }
 
 /**
@@ -183,14 +187,14 @@ async function takeTurns(t: Test, standalone: boolean, turns: readonly Turn[]): 
  * feature levels, which samsa must read.
  */
 const CASES = [
-  ['voters in the configuration', RELEASES.previous],
-  ['voters in the log', RELEASES.latest],
-  ['voters in the configuration', RELEASES.latest],
-  ['voters in the log', RELEASES.previous],
+  ['static quorum', RELEASES.previous],
+  ['dynamic quorum', RELEASES.latest],
+  ['static quorum', RELEASES.latest],
+  ['dynamic quorum', RELEASES.previous],
 ] as const
 
 for (const [name, release] of CASES.slice(0, ciOrSoak(2, CASES.length))) {
-  const { standalone, turns } = swaps[name]!
+  const { standalone, runs } = swaps[name]!
   t.test(
     `samsa and Apache Kafka ${release} alternate on one directory, ${name}`,
     {
@@ -200,7 +204,7 @@ for (const [name, release] of CASES.slice(0, ciOrSoak(2, CASES.length))) {
       useApacheKafka(t, release)
       for (let attempts = 1; ; attempts++) {
         try {
-          return await takeTurns(t, standalone, turns)
+          return await runSwaps(t, standalone, runs)
         } catch (error) {
           if (!(error instanceof MarkersSkippedError) || attempts === MAX_ATTEMPTS) throw error
           t.comment(error.message)
@@ -215,21 +219,27 @@ t.test(
   { skip: missing && `needs ${missing}` },
   async (t) => {
     installApacheKafka()
-    const shown: Record<string, Record<string, string[]>>[] = []
+    const dumped: Record<string, Record<string, string[]>>[] = []
     for (const kind of ['samsa', 'Apache Kafka'] as const) {
       const directory = await Directory.create(t, false)
       const broker = await directory.start(kind)
-      const complaints: string[] = []
-      await directory.talk((c) => useCoordinators(c, (what) => complaints.push(what)))
-      t.strictSame(complaints, [], kind)
+      const problems: string[] = []
+      await directory.withSession((session) =>
+        useCoordinators(session, (label) => problems.push(label)),
+      )
+      t.strictSame(problems, [], kind)
       await broker.stop('stopped')
       const { data } = directory
-      shown.push({
-        groups: await shownRecords(data, '__consumer_offsets', '--offsets-decoder'),
-        transactions: await shownRecords(data, '__transaction_state', '--transaction-log-decoder'),
+      dumped.push({
+        groups: await dumpCoordinatorRecords(data, '__consumer_offsets', '--offsets-decoder'),
+        transactions: await dumpCoordinatorRecords(
+          data,
+          '__transaction_state',
+          '--transaction-log-decoder',
+        ),
       })
     }
-    const [ours, theirs] = shown
+    const [ours, theirs] = dumped
     t.ok(Object.keys(theirs!.groups!).length > 8 && Object.keys(theirs!.transactions!).length > 8)
     t.strictSame(ours, theirs)
   },

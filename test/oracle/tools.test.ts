@@ -156,7 +156,8 @@ t.test("samsa's consumer shares a group with Kafka's", async (t) => {
     ...['', ' --members', ' --members --verbose', ' --state'].map(
       (rest) => `--describe --group mixed${rest}`,
     ),
-    ...['--delete --group mixed', '--delete-offsets --group mixed --topic orders'],
+    '--delete --group mixed',
+    '--delete-offsets --group mixed --topic orders',
     '--reset-offsets --group mixed --topic orders --to-earliest --execute',
   ]) {
     await compare(t, `consumer-groups ${command}`, '', theirs)

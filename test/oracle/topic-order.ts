@@ -19,21 +19,21 @@ export async function createTopicsInOrder(
   const names = Object.keys(sizes)
   for (const [at, name] of names.entries()) {
     const fits = (id: string) => bucketOf(id) === at && bandOf(id, names.length) === at
-    t.introduce(await createFitting(t, name, fits))
+    t.registerId(await createFitting(t, name, fits))
     await grow(t, name, sizes[name]!)
   }
-  await knownToGroups(t, names.at(-1)!, sizes[names.at(-1)!]!)
+  await awaitCoordinators(t, names.at(-1)!, sizes[names.at(-1)!]!)
 }
 
 /** Creates a topic for consumer groups to subscribe to, assigns its placeholder and returns its id. */
-export async function createConsumed(
+export async function createGroupTopic(
   t: Session,
   name: string,
   numPartitions: number,
 ): Promise<string> {
   const topicId = await createTopic(t, name, numPartitions)
-  t.introduce(topicId)
-  await knownToGroups(t, name, numPartitions)
+  t.registerId(topicId)
+  await awaitCoordinators(t, name, numPartitions)
   return topicId
 }
 
@@ -41,7 +41,7 @@ export async function createConsumed(
 const PROBES = Array.from({ length: 100 }, (_, index) => `probe-${index + 100}`)
 
 /** Waits until every coordinator shard knows a topic and all earlier ones. Shards update independently. */
-async function knownToGroups(t: Session, name: string, size: number): Promise<void> {
+async function awaitCoordinators(t: Session, name: string, size: number): Promise<void> {
   for (const groupId of PROBES) {
     const body = heartbeatBody(groupId, 'probe', { subscribedTopicNames: [name] })
     await t.requestUnrecorded(ApiKey.ConsumerGroupHeartbeat, 0, body, {
@@ -68,7 +68,7 @@ async function createFitting(
     const deleted = { topics: [{ name: null, topicId }], timeoutMs: 10_000 }
     await t.requestUnrecorded(ApiKey.DeleteTopics, 6, deleted)
   }
-  throw new Error(`${name}: no id that fits in ${MAX_TRIES} tries`)
+  throw new Error(`${name}: no suitable topic id in ${MAX_TRIES} attempts`)
 }
 
 async function grow(t: Session, name: string, count: number): Promise<void> {

@@ -37,8 +37,8 @@ async function whileRunning(s: Session, request: () => Promise<void>): Promise<v
   await s.use('console-producer', ['--topic', 'in', ...parsed], { input: lines })
   const member = new StreamsMember(t, GROUP, 'member', { topology, processId: 'process' })
   await member.join('joins')
-  await member.beat('is assigned', {}, { until: ({ activeTasks }) => activeTasks?.length > 0 })
-  await member.own('owns all')
+  await member.heartbeat('is assigned', {}, { until: ({ activeTasks }) => activeTasks?.length > 0 })
+  await member.acknowledge('owns all')
   const committed = (partitionIndex: number, committedOffset: bigint) => ({
     partitionIndex,
     committedOffset,
@@ -50,7 +50,7 @@ async function whileRunning(s: Session, request: () => Promise<void>): Promise<v
     generationIdOrMemberEpoch: member.memberEpoch,
     topics: [{ name: 'in', partitions: [committed(0, 4n), committed(1, 5n)] }],
   })
-  const staying = setInterval(() => member.beat('stays'), STAYING_MS)
+  const staying = setInterval(() => member.heartbeat('stays'), STAYING_MS)
   try {
     await request()
   } finally {

@@ -10,7 +10,7 @@ import {
 } from '../../support/requests/fixtures.js'
 import { type Body, Session } from '../../support/requests/session.js'
 import {
-  completed,
+  awaitCompleted,
   initProducer,
   produceBody,
   transactionalBatch,
@@ -70,7 +70,7 @@ for (const committed of [true, false]) {
     t.match(await to.requestUnrecorded(ApiKey.EndTxn, 5, { ...producer, committed }), {
       errorCode: 0,
     })
-    await completed(to, 'txn')
+    await awaitCompleted(to, 'txn')
     t.match(await read(), {
       lastStableOffset: 3,
       abortedTransactions: committed ? [] : [{ firstOffset: 0 }],

@@ -1,6 +1,6 @@
 import t from 'tap'
 import { type Body, Fixture } from '../../support/broker-fixture.js'
-import { reading, streamsBody } from '../../support/requests/streams-requests.js'
+import { statelessTopology, streamsBody } from '../../support/requests/streams-requests.js'
 
 const GROUP = 'word-count'
 const ALL = ['0_0', '0_1']
@@ -18,7 +18,7 @@ t.test('a streams group shows its tasks and is recreated after a reset', async (
     return client.request('StreamsGroupHeartbeat', 0, body)
   }
   const join = async () => {
-    let response = await beat({ topology: reading('lines') })
+    let response = await beat({ topology: statelessTopology('lines') })
     while (response.errorCode === 0 && !(response.activeTasks?.length > 0)) {
       response = await beat({ memberEpoch: response.memberEpoch })
     }

@@ -64,10 +64,11 @@ export const GRANTS = Object.entries(GRANTABLE).flatMap(([resource, { operations
 )
 
 /** The user without ACLs. */
-export const NOBODY = 'nobody'
+export const USER_WITHOUT_ACLS = 'nobody'
 
 /** Returns the name of the user who has exactly these ACLs. */
-export const userWith = (...grants: readonly Grant[]): string => grants.join('_and_') || NOBODY
+export const userWith = (...grants: readonly Grant[]): string =>
+  grants.join('_and_') || USER_WITHOUT_ACLS
 
 const PREFIXED = 4
 const LITERAL = 3
@@ -76,7 +77,7 @@ const ALLOW = 3
 /** Creates the ACLs encoded in these user names, and waits until the broker has them. */
 export async function grant(t: Session, users: readonly string[]): Promise<void> {
   const creations = users
-    .filter((user) => user !== NOBODY)
+    .filter((user) => user !== USER_WITHOUT_ACLS)
     .flatMap((user) => user.split('_and_').map((each) => creation(user, each)))
   const { results } = await t.requestUnrecorded(ApiKey.CreateAcls, 3, { creations })
   for (const { errorCode, errorMessage } of results) {
@@ -98,23 +99,30 @@ export function creation(user: string, name: string): object {
   const [resourcePatternType, resourceName] = PATTERNS[resource] ?? [PREFIXED, 'mine']
   return {
     resourceType: GRANTABLE[resource].code,
-    ...{ resourceName, resourcePatternType },
-    ...{ principal: `User:${user}`, host: '*' },
+    resourceName,
+    resourcePatternType,
+    principal: `User:${user}`,
+    host: '*',
     operation: OPERATIONS[operation],
     permissionType: ALLOW,
   }
 }
 
 const EVERY_ACL = {
-  ...{ resourceTypeFilter: 1, resourceNameFilter: null, patternTypeFilter: 1 },
-  ...{ principalFilter: null, hostFilter: null, operation: 1, permissionType: 1 },
+  resourceTypeFilter: 1,
+  resourceNameFilter: null,
+  patternTypeFilter: 1,
+  principalFilter: null,
+  hostFilter: null,
+  operation: 1,
+  permissionType: 1,
 }
 
 /** Waits until the broker has `count` ACLs. */
 export async function awaitAcls(t: Session, count: number): Promise<void> {
-  const known = ({ resources }: { resources?: { acls: unknown[] }[] }) =>
+  const countAcls = ({ resources }: { resources?: { acls: unknown[] }[] }) =>
     resources?.reduce((sum, { acls }) => sum + acls.length, 0)
   await t.requestUnrecorded(ApiKey.DescribeAcls, 3, EVERY_ACL, {
-    until: (body) => known(body) === count,
+    until: (body) => countAcls(body) === count,
   })
 }

@@ -1,38 +1,38 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { ADMIN } from '../../support/requests/secured.js'
 import type { Session } from '../../support/requests/session.js'
-import { GRANTS, NOBODY, userWith } from './grants.js'
-import type { Question, World } from './question.js'
+import type { AuthorizationCase, Resources } from './case.js'
+import { GRANTS, USER_WITHOUT_ACLS, userWith } from './grants.js'
 
-/** Nobody, and everybody with one ACL. */
-const SINGLE = [NOBODY, ...GRANTS.map((each) => userWith(each))]
+/** The user without ACLs, and one user for each single ACL. */
+const BASE_USERS = [USER_WITHOUT_ACLS, ...GRANTS.map((each) => userWith(each))]
 
-/** All who ask some of these questions. */
-export const askersOf = (questions: readonly Question[]): string[] => [
-  ...new Set([...SINGLE, ...questions.flatMap(combined)]),
+/** Returns all users that these cases need. */
+export const usersOf = (cases: readonly AuthorizationCase[]): string[] => [
+  ...new Set([...BASE_USERS, ...cases.flatMap(combinedUsers)]),
 ]
 
-/** Who may be allowed what it takes several ACLs for. */
-const combined = ({ needs = [] }: Question): string[] =>
+/** Returns a user for each combination of the ACLs that a request requires. */
+const combinedUsers = ({ needs = [] }: AuthorizationCase): string[] =>
   combinationsOf(needs).map((grants) => userWith(...grants))
 
-/** Every choice of two or more. */
+/** Returns every subset with at least two items. */
 function combinationsOf<T>(items: readonly T[]): T[][] {
   const choices: T[][] = [[]]
   for (const item of items) choices.push(...choices.map((each) => [...each, item]))
   return choices.filter(({ length }) => length > 1)
 }
 
-/** Puts each question as everybody whom it may matter to. */
-export async function askEverybody(
+/** Sends each request as every relevant user, and records the responses. */
+export async function requestAsEveryUser(
   t: Session,
-  questions: readonly Question[],
-  world: World,
+  cases: readonly AuthorizationCase[],
+  resources: Resources,
 ): Promise<void> {
-  for (const question of questions) {
-    const { label, api, version, body, unordered = false } = question
-    const users = [...SINGLE, ...combined(question), ADMIN]
-    const bodyFor = () => (typeof body === 'function' ? body(t, world) : body)
+  for (const testCase of cases) {
+    const { label, api, version, body, unordered = false } = testCase
+    const users = [...BASE_USERS, ...combinedUsers(testCase), ADMIN]
+    const bodyFor = () => (typeof body === 'function' ? body(t, resources) : body)
     await t.requestAs(users, label, ApiKey[api], version, bodyFor, { unordered })
   }
 }

@@ -1,6 +1,6 @@
 import { runTool } from '../../support/apache-kafka/apache-kafka.js'
 
-/** What people do with `kafka-acls.sh`, right and wrong. */
+/** Valid and invalid `kafka-acls.sh` arguments. */
 const COMMANDS = [
   '--add --allow-principal User:alice --operation Read --operation Write --topic a --topic b --allow-host 10.0.0.1',
   '--add --allow-principal User:bob --producer --topic a --transactional-id tx --idempotent',
@@ -16,19 +16,19 @@ const COMMANDS = [
 
 const HEADING = /^\s*(Current )?ACLs? .*`ResourcePattern/
 
-/** What each prints, with what a hash table orders in order. */
-export async function printedBy(bootstrap: string): Promise<Record<string, string[]>> {
+/** Runs the commands, and returns the exit code and sorted output of each. */
+export async function runAclCommands(bootstrap: string): Promise<Record<string, string[]>> {
   const printed: Record<string, string[]> = {}
   for (const command of COMMANDS) {
     const args = ['--bootstrap-server', bootstrap, ...command.split(' ')]
     const { code, stdout, stderr } = await runTool('acls', args)
-    printed[command] = [`exit code ${code}`, ...inOrder(`${stdout}${stderr}`)]
+    printed[command] = [`exit code ${code}`, ...sortedLines(`${stdout}${stderr}`)]
   }
   return printed
 }
 
-/** Every rule with the resource that it is about in front. */
-function inOrder(text: string): string[] {
+/** Prefixes each ACL with its resource and sorts the lines, because Kafka prints them in hash table order. */
+function sortedLines(text: string): string[] {
   let heading = ''
   return text
     .split('\n')

@@ -1,12 +1,12 @@
-// Asks Apache Kafka's authorizer 10,000 questions, and keeps what it says:
+// Records the decisions of Apache Kafka's authorizer for 10,000 queries:
 //   npx tsx test/oracle/authorizer/record.ts
 import { writeFileSync } from 'node:fs'
-import { apacheAnswers } from '../../support/authorizer/answers.js'
-import { questionSets } from '../../support/authorizer/questions.js'
+import { apacheKafkaDecisions } from '../../support/authorizer/decisions.js'
+import { querySets } from '../../support/authorizer/queries.js'
 
 const SEED = 4310
 const SETS = 100
 
-const answers = apacheAnswers(questionSets(SEED, SETS))
-const text = JSON.stringify({ seed: SEED, answers }, undefined, 2)
+const decisions = apacheKafkaDecisions(querySets(SEED, SETS))
+const text = JSON.stringify({ seed: SEED, answers: decisions }, undefined, 2)
 writeFileSync('test/golden/acl-decisions.json', `${text}\n`)

@@ -7,31 +7,31 @@ import { javaCommand, kill } from '../../support/clients/java.js'
 import { Copier, clientOf, PARTITIONS, TOPIC as STEPS } from '../../support/copier.js'
 import type { Teardown } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
-import { PATIENCE_MS, Sequence } from './sequence.js'
+import { Sequence, TIMEOUT_MS } from './sequence.js'
 
-/** What librdkafka writes, and Java's clients copy. */
+/** librdkafka produces to this topic, and the Java client copies it to {@link COPIED}. */
 const NUMBERS = 'numbers'
 const COPIED = 'copied'
 
 const PYTHON = process.env.SAMSA_TEST_PYTHON ?? 'python3'
 const WRITE_EVERY_MS = 200
-/** Who has lost its place in a classic group waits so long for it. */
+/** The session timeout, which limits how long a classic group waits for a lost member. */
 const SESSION_MS = 6000
 
-/** Where a test has failed and no broker is left, kafkajs would look for one for many minutes first. */
-const leave = (disconnected: Promise<void> | undefined) =>
+/** Limits the wait for a disconnect. If a failed test leaves no broker, kafkajs retries for many minutes. */
+const withTimeout = (disconnected: Promise<void> | undefined) =>
   Promise.race([disconnected, after(SESSION_MS, undefined, { ref: false })])
 
-/** Errors by which applications go on as they would when Apache Kafka alone is restarted node by node. */
-const ORDINARY: ReadonlyMap<string, RegExp> = new Map([
-  // It gives up what others try again.
-  ['kafkajs writes', /./],
+/** The errors that each client also sees during a rolling restart of a pure Apache Kafka cluster. */
+const EXPECTED_ERRORS: ReadonlyMap<string, RegExp> = new Map([
+  // kafkajs fails on errors that other clients retry.
+  ['kafkajs producer', /./],
   // Returned by a coordinator that does not know yet that it has been deposed.
-  ['Java copies', /^InvalidTxnStateException: /],
+  ['Java copier', /^InvalidTxnStateException: /],
 ])
 
 /** An error that the user of a client would see. */
-interface Seen {
+interface ClientError {
   readonly client: string
   readonly error: string
 }
@@ -42,19 +42,20 @@ interface Program {
 }
 
 /**
- * Clients that go on whatever happens to their cluster: kafkajs writes in transactions and reads in a
- * classic group; librdkafka writes as an idempotent producer and reads in a consumer group; Java's copy
- * exactly once, in a consumer group, and read in a classic one.
+ * Clients that run throughout the migration:
+ * - kafkajs produces in transactions, and consumes in a classic group.
+ * - librdkafka produces idempotently, and consumes with the consumer protocol.
+ * - Java copies records exactly once with the consumer protocol, and consumes in a classic group.
  */
 export class Clients {
-  readonly #errors: Seen[] = []
+  readonly #errors: ClientError[] = []
   readonly #sequences: Sequence[] = []
   readonly #programs: Program[] = []
   #written = 0
   #steps = 0
   #isWriting = true
   #isPaused = false
-  /** What everybody has read; what came before the next ones is committed. */
+  /** The last numbers that all consumers have read. They count as committed once later ones have been read. */
   #last = { written: -1, steps: -1 }
   #copying: Promise<void> = Promise.resolve()
   #step: Promise<void> = Promise.resolve()
@@ -65,11 +66,11 @@ export class Clients {
     private readonly kafka: kafkajs.Kafka,
   ) {}
 
-  /** @param classes the folder of Java's programs */
+  /** @param classes the directory of the compiled Java programs */
   static async start(t: Teardown, bootstrap: readonly string[], classes: string): Promise<Clients> {
     const kafka = clientOf([...bootstrap])
     const admin = kafka.admin()
-    t.teardown(() => leave(admin.disconnect()))
+    t.teardown(() => withTimeout(admin.disconnect()))
     await admin.connect()
     const topics = [STEPS, NUMBERS, COPIED].map((topic) => ({
       topic,
@@ -84,18 +85,26 @@ export class Clients {
 
   async #startAll(classes: string): Promise<void> {
     const at = this.bootstrap.join()
-    const writer = this.#run('librdkafka writes', PYTHON, [
-      ...['test/compat/confluent/writer.py', at, NUMBERS],
+    const writer = this.#run('librdkafka producer', PYTHON, [
+      'test/compat/confluent/writer.py',
+      at,
+      NUMBERS,
     ])
     const copy = javaCommand(classes, 'SteadyCopy', [at, 'java', NUMBERS, COPIED])
-    this.#run('Java copies', copy.command, copy.args)
+    this.#run('Java copier', copy.command, copy.args)
     const classic = javaCommand(classes, 'GroupMember', [
-      ...[at, 'java-readers', COPIED],
-      ...['isolation.level=read_committed', `session.timeout.ms=${SESSION_MS}`],
+      at,
+      'java-readers',
+      COPIED,
+      'isolation.level=read_committed',
+      `session.timeout.ms=${SESSION_MS}`,
     ])
-    this.#read('Java reads', classic.command, classic.args)
-    this.#read('librdkafka reads', PYTHON, [
-      ...['test/compat/confluent/reader.py', at, 'librdkafka-readers', COPIED],
+    this.#read('Java consumer', classic.command, classic.args)
+    this.#read('librdkafka consumer', PYTHON, [
+      'test/compat/confluent/reader.py',
+      at,
+      'librdkafka-readers',
+      COPIED,
     ])
     await this.#readSteps()
     this.#copying = this.#copySteps()
@@ -108,16 +117,16 @@ export class Clients {
     })
   }
 
-  #run(name: string, command: string, args: readonly string[], hear?: (line: string) => void) {
+  #run(name: string, command: string, args: readonly string[], receive?: (line: string) => void) {
     const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'pipe'] })
     child.stdin.on('error', () => {})
     createInterface({ input: child.stdout }).on('line', (line) => {
-      if (line.startsWith('error ')) this.#saw(name, line.slice('error '.length))
-      else hear?.(line)
+      if (line.startsWith('error ')) this.#recordError(name, line.slice('error '.length))
+      else receive?.(line)
     })
     createInterface({ input: child.stderr }).on('line', (line) => {
-      // Of what librdkafka logs, a program sees nothing.
-      if (/^[\w.]*(Exception|Error)\b/.test(line)) this.#saw(name, line)
+      // Ignore librdkafka's log lines, which an application does not see as errors.
+      if (/^[\w.]*(Exception|Error)\b/.test(line)) this.#recordError(name, line)
     })
     this.#programs.push({ name, process: child })
     this.t.teardown(() => kill(child))
@@ -127,7 +136,7 @@ export class Clients {
   #read(name: string, command: string, args: readonly string[]): void {
     const sequence = this.#sequence(name)
     this.#run(name, command, args, (line) => {
-      if (line.startsWith('read ')) sequence.hear(Number(line.slice('read '.length)))
+      if (line.startsWith('read ')) sequence.receive(Number(line.slice('read '.length)))
     })
   }
 
@@ -138,25 +147,27 @@ export class Clients {
   }
 
   async #readSteps(): Promise<void> {
-    const sequences = PARTITIONS.map((partition) => this.#sequence(`kafkajs reads ${partition}`))
+    const sequences = PARTITIONS.map((partition) =>
+      this.#sequence(`kafkajs consumer of partition ${partition}`),
+    )
     const consumer = this.kafka.consumer({ groupId: 'kafkajs-readers', sessionTimeout: SESSION_MS })
-    this.t.teardown(() => leave(consumer.disconnect()))
+    this.t.teardown(() => withTimeout(consumer.disconnect()))
     consumer.on('consumer.crash', ({ payload: { error, restart } }) => {
-      // Otherwise it goes on by itself.
-      if (!restart) this.#saw('kafkajs reads', `${error}`)
+      // A consumer that restarts recovers without the application.
+      if (!restart) this.#recordError('kafkajs consumer', `${error}`)
     })
     await consumer.connect()
     await consumer.subscribe({ topic: STEPS, fromBeginning: true })
     await consumer.run({
       eachMessage: async ({ partition, message }) => {
-        sequences[partition]!.hear(Number(message.value))
+        sequences[partition]!.receive(Number(message.value))
       },
     })
   }
 
   async #copySteps(): Promise<void> {
     const copier = new Copier(this.kafka)
-    this.t.teardown(() => leave(copier.close()))
+    this.t.teardown(() => withTimeout(copier.close()))
     let isStarted = false
     while (this.#isWriting) {
       try {
@@ -169,78 +180,78 @@ export class Clients {
         }
         await new Promise((resolve) => setTimeout(resolve, WRITE_EVERY_MS))
       } catch (error) {
-        this.#saw('kafkajs writes', `${error}`)
+        this.#recordError('kafkajs producer', `${error}`)
         isStarted = false
       }
     }
     await copier.close()
   }
 
-  #saw(client: string, error: string): void {
+  #recordError(client: string, error: string): void {
     this.#errors.push({ client, error })
   }
 
-  /** What a rolling restart wouldn't show applications. */
-  get unusualErrors(): readonly Seen[] {
-    return this.#errors.filter(({ client, error }) => !ORDINARY.get(client)?.test(error))
+  /** The errors that a rolling restart would not cause. */
+  get unexpectedErrors(): readonly ClientError[] {
+    return this.#errors.filter(({ client, error }) => !EXPECTED_ERRORS.get(client)?.test(error))
   }
 
   /**
-   * Has nobody begin anything while something happens.
+   * Pauses the producers while `action` runs.
    *
-   * @param settle waits until the last transactions are over
+   * @param settle waits until the last transactions have completed
    */
-  async pauseFor(settle: () => Promise<unknown>, happens: () => Promise<void>): Promise<void> {
+  async pauseFor(settle: () => Promise<unknown>, action: () => Promise<void>): Promise<void> {
     this.#isPaused = true
     await this.#step.catch(() => {})
     await this.#readAll()
     await settle()
-    await happens()
+    await action()
     this.#isPaused = false
   }
 
-  #check(): void {
+  #checkRunning(): void {
     for (const { name, process } of this.#programs) {
       if (process.exitCode === null && process.signalCode === null) continue
       const errors = this.#errors.filter(({ client }) => client === name).map(({ error }) => error)
-      throw new Error(`${name} has ended with ${process.exitCode}: ${errors.join('\n')}`)
+      throw new Error(`${name} exited with code ${process.exitCode}: ${errors.join('\n')}`)
     }
   }
 
   /**
-   * Waits until everybody has written and read more.
+   * Waits until every client has made progress.
    *
-   * @returns who has read again what it had committed before
+   * @returns the consumers that received committed records again
    */
-  async goOn(): Promise<readonly string[]> {
+  async checkProgress(): Promise<readonly string[]> {
     const committed = this.#last
-    this.#last = await this.#readWhatIsWritten()
+    this.#last = await this.#awaitNewRecords()
     return this.#sequences.flatMap((sequence) => {
-      const again = sequence.settle(this.#lastOf(sequence, committed))
-      return again.length > 0 ? [`${sequence.name}: ${again}`] : []
+      const repeated = sequence.settle(this.#lastOf(sequence, committed))
+      return repeated.length > 0 ? [`${sequence.name}: ${repeated}`] : []
     })
   }
 
-  async #readWhatIsWritten() {
+  async #awaitNewRecords() {
     const last = { written: this.#written, steps: this.#steps }
     const { written, steps } = last
     await until(
       () => this.#written > written && this.#steps > steps,
-      'more to be written',
-      PATIENCE_MS,
+      'the producers to make progress',
+      TIMEOUT_MS,
     ).catch((error: Error) => {
       const seen = this.#errors.slice(-3).map(({ client, error }) => `${client}: ${error}`)
       throw new Error(`${error.message}, the last errors were ${seen.join('; ')}`, { cause: error })
     })
-    this.#check()
-    await Promise.all(this.#sequences.map((each) => each.reach(this.#lastOf(each, last))))
-    this.#check()
+    this.#checkRunning()
+    await Promise.all(this.#sequences.map((each) => each.awaitNumber(this.#lastOf(each, last))))
+    this.#checkRunning()
     return last
   }
 
   async #readAll(): Promise<void> {
     const last = { written: this.#written - 1, steps: this.#steps - 1 }
-    await Promise.all(this.#sequences.map((each) => each.reach(this.#lastOf(each, last))))
+    await Promise.all(this.#sequences.map((each) => each.awaitNumber(this.#lastOf(each, last))))
   }
 
   #lastOf({ name }: Sequence, { written, steps }: { written: number; steps: number }): number {
@@ -248,10 +259,10 @@ export class Clients {
   }
 
   /**
-   * Ends the writers, and the readers once they have read all.
+   * Stops the producers, and then the consumers once they have read everything.
    *
-   * @param read the numbers that are committed in a topic
-   * @returns them, sorted, and what they have to be
+   * @param read returns the committed numbers of a topic
+   * @returns the actual and expected numbers of each topic, sorted
    */
   async finish(
     read: (topic: string) => Promise<number[]>,
@@ -265,7 +276,7 @@ export class Clients {
       const ended = once(process, 'exit')
       process.stdin!.end()
       const [code] = await ended
-      if (code !== 0) this.#saw(name, `it ended with ${code}`)
+      if (code !== 0) this.#recordError(name, `exited with code ${code}`)
     }
     const topics = [
       { topic: NUMBERS, written: this.#written, copies: 1 },

@@ -6,18 +6,18 @@ import { freePorts } from '../../support/ports.js'
 import { run } from '../../support/run.js'
 import type { Teardown } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
-import { commandsIn } from './scripts.js'
+import { createCommands } from './scripts.js'
 
 const COMMAND_TIMEOUT_MS = 240_000
 const ADDRESS = /\b(localhost|node\d):(9092|9093)\b/g
-/** How samsa is told the same addresses. */
+/** samsa's flags for the same addresses. */
 const HOST = /--host (node\d)\b/g
 const CONTROLLER_PORT = /--controller-port 9093\b/g
-/** Others may use these ports of this machine. */
+/** Kafka's default ports, which other programs on this machine may be using. */
 const DEFAULT_PORT = /:909\d\b/
-const PATH_OF_DATA = '/var/lib/kafka'
+const DATA_PATH = '/var/lib/kafka'
 
-/** The machines that a page tells of, `node1` and so on, as folders and ports of this one. */
+/** Simulates the machines in the documentation (`node1` and so on) with local folders and ports. */
 export class Machines {
   readonly #names = new Map<string, string>()
 
@@ -34,7 +34,7 @@ export class Machines {
       return [name, `127.0.0.1:${port}`] as const
     })
     const pids = join(directory, 'pids')
-    const machines = new Machines(directory, commandsIn(directory, pids), new Map(addresses))
+    const machines = new Machines(directory, createCommands(directory, pids), new Map(addresses))
     for (let node = 1; node <= count; node++) mkdirSync(machines.folder(node))
     t.teardown(async () => {
       const servers = existsSync(pids) ? readFileSync(pids, 'utf8').trim().split('\n') : []
@@ -44,7 +44,7 @@ export class Machines {
     return machines
   }
 
-  /** Where a node is to clients. */
+  /** Returns a node's address for clients. */
   client(node: number): string {
     return this.addresses.get(`node${node}:9092`)!
   }
@@ -53,28 +53,28 @@ export class Machines {
     return join(this.directory, `node${node}`)
   }
 
-  /** Says what stands for a name in capitals. */
+  /** Defines the value of a placeholder such as `CLUSTER_ID`. */
   name(name: string, text: string): void {
     this.#names.set(name, text)
   }
 
-  /** A line of a node's `meta.properties`. */
-  identity(node: number, name: 'cluster.id' | 'directory.id'): string {
+  /** Reads a value from a node's `meta.properties`. */
+  metaProperty(node: number, name: 'cluster.id' | 'directory.id'): string {
     const data = ['samsa-data', 'data'].find((each) => existsSync(join(this.folder(node), each)))!
     const file = join(this.folder(node), data, 'meta.properties')
     return new RegExp(`^${name}=(.*)$`, 'm').exec(readFileSync(file, 'utf8'))![1]!
   }
 
-  /** Does what a snippet says on a machine: writes the file, or runs the commands. */
-  async follow(node: number, { at, language, info, code }: Snippet): Promise<void> {
+  /** Applies a snippet to a machine: writes the file, or runs the commands. */
+  async applySnippet(node: number, { at, language, info, code }: Snippet): Promise<void> {
     if (language === 'properties')
-      writeFileSync(join(this.folder(node), info), this.#here(node, code))
+      writeFileSync(join(this.folder(node), info), this.#localize(node, code))
     else await this.run(node, code, at)
   }
 
-  /** @throws Error with what the commands say when one of them fails */
+  /** Runs a shell script and returns its stdout. Throws if a command fails. */
   async run(node: number, script: string, at = script): Promise<string> {
-    const { code, stdout, stderr } = await run('bash', ['-ec', this.#here(node, script)], {
+    const { code, stdout, stderr } = await run('bash', ['-ec', this.#localize(node, script)], {
       cwd: this.folder(node),
       timeoutMs: COMMAND_TIMEOUT_MS,
       env: {
@@ -84,30 +84,35 @@ export class Machines {
       },
     })
     if (code === 0) return stdout
-    throw new Error(`${at} on node ${node} ended with ${code}: ${stdout}${stderr}`)
+    throw new Error(`${at} on node ${node} exited with code ${code}: ${stdout}${stderr}`)
   }
 
-  /** Runs commands until they print what is awaited. */
-  untilSaid(node: number, script: string, said: RegExp): Promise<boolean> {
-    return until(async () => said.test(await this.run(node, script)), `${script}: ${said}`, 120_000)
+  /** Repeats a shell script until its output matches. */
+  awaitOutput(node: number, script: string, pattern: RegExp): Promise<boolean> {
+    return until(
+      async () => pattern.test(await this.run(node, script)),
+      `${script}: ${pattern}`,
+      120_000,
+    )
   }
 
   #port(address: string): string {
     return this.addresses.get(address)!.split(':')[1]!
   }
 
-  /** @throws Error for an address that would be that of somebody else here */
-  #here(node: number, text: string): string {
-    const named = [...this.#names].reduce((all, [name, is]) => all.replaceAll(name, is), text)
-    const here = named
+  /** Substitutes local addresses, paths and placeholder values. Throws if a default port remains. */
+  #localize(node: number, text: string): string {
+    const named = [...this.#names].reduce((all, [name, value]) => all.replaceAll(name, value), text)
+    const localized = named
       .replace(ADDRESS, (_, host, port) => {
         const name = host === 'localhost' ? `node${node}` : host
         return this.addresses.get(`${name}:${port}`)!
       })
       .replace(HOST, (_, name) => `--host 127.0.0.1 --port ${this.#port(`${name}:9092`)}`)
       .replace(CONTROLLER_PORT, `--controller-port ${this.#port(`node${node}:9093`)}`)
-      .replaceAll(PATH_OF_DATA, join(this.folder(node), 'data'))
-    if (DEFAULT_PORT.test(here)) throw new Error(`it has a default port: ${here}`)
-    return here
+      .replaceAll(DATA_PATH, join(this.folder(node), 'data'))
+    if (DEFAULT_PORT.test(localized))
+      throw new Error(`the snippet still contains a default port: ${localized}`)
+    return localized
   }
 }

@@ -1,7 +1,7 @@
 """Writes numbers to a topic: python producer.py BOOTSTRAP TOPIC.
 
-It goes on until its standard input ends. Then it prints how many there are, and which errors it was told
-of. `slow MS` says that a record took longer than any before.
+Runs until standard input is closed, then prints the record count and the client's errors.
+A line `slow MS` reports a new maximum delivery latency.
 """
 
 import sys
@@ -10,7 +10,7 @@ import time
 
 from confluent_kafka import KafkaError, Producer
 
-# Not faster than its readers are, who commit each record, on a machine that has much else to do.
+# Slow enough for consumers that commit every record on a busy machine.
 PAUSE_S = 0.05
 SLOW_MS = 1000
 
@@ -18,8 +18,8 @@ bootstrap, topic = sys.argv[1:]
 errors = []
 
 
-def heard(error):
-    # The client asks any broker for metadata, also one that is down just then, and goes on to the next.
+def on_error(error):
+    # Transport errors are expected: the client may request metadata from a stopped broker, and tries another.
     if error.code() != KafkaError._TRANSPORT:
         errors.append(error.name())
 
@@ -29,7 +29,7 @@ producer = Producer(
         "bootstrap.servers": bootstrap,
         "enable.idempotence": True,
         "linger.ms": 0,
-        "error_cb": heard,
+        "error_cb": on_error,
     }
 )
 ended = threading.Event()
@@ -43,15 +43,15 @@ def await_end():
 slowest = SLOW_MS
 
 
-def delivery_of(sent):
+def delivery_callback(sent):
     def delivered(error, _):
         global slowest
         if error:
             errors.append(f"{error.name()} for a record")
-        taken = round((time.monotonic() - sent) * 1000)
-        if taken > slowest:
-            slowest = taken
-            print("slow", taken, flush=True)
+        latency = round((time.monotonic() - sent) * 1000)
+        if latency > slowest:
+            slowest = latency
+            print("slow", latency, flush=True)
 
     return delivered
 
@@ -59,7 +59,7 @@ def delivery_of(sent):
 threading.Thread(target=await_end, daemon=True).start()
 count = 0
 while not ended.is_set():
-    producer.produce(topic, str(count), on_delivery=delivery_of(time.monotonic()))
+    producer.produce(topic, str(count), on_delivery=delivery_callback(time.monotonic()))
     count += 1
     producer.poll(PAUSE_S)
     time.sleep(PAUSE_S)

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import type { Teardown } from '../../support/teardown.js'
 
-/** `producer.py`, an idempotent producer that writes numbers from 0 on. */
+/** Runs `producer.py`, an idempotent producer that writes 0, 1, 2 and so on. */
 export class Writer {
   readonly #child: ChildProcess
   #output = ''
@@ -18,13 +18,13 @@ export class Writer {
     t.teardown(() => this.#child.kill('SIGKILL'))
   }
 
-  /** Stops when all is acknowledged, or has failed. @returns also the errors that the client told of */
+  /** Flushes and stops the producer, and returns its record count, errors and highest latency. */
   async end(): Promise<{ count: number; errors: string[]; slowestMs: number }> {
     const closed = once(this.#child, 'close')
     this.#child.stdin!.end()
     await closed
     const sent = /^sent (\d+)(.*)$/m.exec(this.#output)
-    if (!sent) throw new Error(`the producer ended: ${this.#output}`)
+    if (!sent) throw new Error(`the producer exited without a summary: ${this.#output}`)
     const slow = [...this.#output.matchAll(/^slow (\d+)$/gm)].map(([, ms]) => Number(ms))
     const errors = sent[2]!.split(' ').filter((word) => word !== '')
     return { count: Number(sent[1]), errors, slowestMs: slow.at(-1) ?? 0 }

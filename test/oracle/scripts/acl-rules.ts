@@ -6,10 +6,10 @@ const [TOPIC, GROUP, CLUSTER, TRANSACTIONAL_ID, DELEGATION_TOKEN, USER] = [2, 3,
 const [ANY, MATCH, LITERAL, PREFIXED] = [1, 2, 3, 4]
 const [ALL, READ, WRITE, CREATE_TOKENS] = [2, 3, 4, 13]
 const [DENY, ALLOW] = [2, 3]
-/** A code that none of the enumerations has. */
+/** A code that is not valid in any of the enumerations. */
 const UNKNOWN = 99
-/** So many one request may add or remove. */
-const MOST = 10_000
+/** The maximum number of ACLs that one request may create or delete. */
+const MAX_ACLS = 10_000
 
 const RULE = {
   resourceType: TOPIC,
@@ -30,7 +30,7 @@ const EVERYTHING = {
   permissionType: ANY,
 }
 
-/** A broker with an authorizer keeps ACLs, finds and removes them. */
+/** Creating, describing and deleting ACLs on a broker with an authorizer. */
 export const aclRules: Script = {
   name: 'acl-rules',
   config: {
@@ -41,17 +41,24 @@ export const aclRules: Script = {
     for (const version of versionsOf(ApiKey.CreateAcls)) {
       const name = { resourceName: `orders-v${version}` }
       await create(t, 'none', version)
-      await create(t, 'one, and the same twice', version, name, { ...name, operation: WRITE }, name)
-      await create(t, 'one that is there', version, name)
+      await create(
+        t,
+        'two ACLs and a duplicate',
+        version,
+        name,
+        { ...name, operation: WRITE },
+        name,
+      )
+      await create(t, 'an existing ACL', version, name)
     }
-    await create(t, 'of every kind', 3, ...KINDS)
-    await create(t, 'odd, but taken', 3, ...ODD)
-    await create(t, 'refused, one that is not', 3, ...REFUSED, { resourceName: 'beside' })
-    for (const wrong of FOR_FILTERS) {
-      const label = `${JSON.stringify(wrong)} beside a right one`
+    await create(t, 'every resource type', 3, ...KINDS)
+    await create(t, 'unusual but valid ACLs', 3, ...UNUSUAL)
+    await create(t, 'invalid ACLs and a valid one', 3, ...INVALID, { resourceName: 'beside' })
+    for (const wrong of FILTER_ONLY) {
+      const label = `${JSON.stringify(wrong)} and a valid ACL`
       await create(t, label, 3, wrong, { resourceName: 'beside nonsense' })
     }
-    await known(t, { resourceNameFilter: 'beside' }, 1)
+    await awaitResources(t, { resourceNameFilter: 'beside' }, 1)
     for (const version of versionsOf(ApiKey.DescribeAcls)) {
       await describe(t, 'everything', version, {})
       await describe(t, 'by topic', version, { resourceTypeFilter: TOPIC })
@@ -60,35 +67,45 @@ export const aclRules: Script = {
     for (const version of versionsOf(ApiKey.DeleteAcls)) {
       const ofVersion = { resourceNameFilter: `orders-v${version}` }
       await remove(t, 'no filter', version)
-      await remove(t, 'two filters for one', version, ofVersion, { ...ofVersion, operation: WRITE })
-      await remove(t, 'what is gone', version, ofVersion)
+      await remove(t, 'two filters that match the same ACL', version, ofVersion, {
+        ...ofVersion,
+        operation: WRITE,
+      })
+      await remove(t, 'already deleted', version, ofVersion)
     }
     for (const [label, filter] of Object.entries(FILTERS)) {
       await remove(t, label, 3, filter)
-      await known(t, filter, 0)
-      await describe(t, `left after ${label}`, 3, {})
+      await awaitResources(t, filter, 0)
+      await describe(t, `remaining after ${label}`, 3, {})
     }
-    const many = Array.from({ length: MOST + 1 }, (_, index) => ({ resourceName: `many-${index}` }))
+    const many = Array.from({ length: MAX_ACLS + 1 }, (_, index) => ({
+      resourceName: `many-${index}`,
+    }))
     const tooMany = creationsOf([...many, { resourceName: '' }])
-    const { results } = await t.requestUnrecorded(ApiKey.CreateAcls, 3, tooMany, PATIENT)
+    const { results } = await t.requestUnrecorded(ApiKey.CreateAcls, 3, tooMany, LONG_TIMEOUT)
     const ends = { results: [results[0], results.at(-1)] }
-    t.record('the first and the last of too many', {
+    t.record('first and last result of an oversized request', {
       kind: 'response',
       body: ends,
       bytes: Buffer.alloc(0),
     })
-    await describe(t, 'nothing of too many', 3, {})
-    await t.requestUnrecorded(ApiKey.CreateAcls, 3, creationsOf(many.slice(0, MOST)), PATIENT)
-    await t.requestUnrecorded(ApiKey.CreateAcls, 3, creationsOf(many.slice(MOST)))
-    await known(t, {}, MOST + 1)
+    await describe(t, 'the oversized request created nothing', 3, {})
+    await t.requestUnrecorded(
+      ApiKey.CreateAcls,
+      3,
+      creationsOf(many.slice(0, MAX_ACLS)),
+      LONG_TIMEOUT,
+    )
+    await t.requestUnrecorded(ApiKey.CreateAcls, 3, creationsOf(many.slice(MAX_ACLS)))
+    await awaitResources(t, {}, MAX_ACLS + 1)
     await remove(t, 'too many', 3, { resourceTypeFilter: TOPIC }, { hostFilter: 'none' })
     await remove(t, 'too many by two filters', 3, { resourceNameFilter: 'many-0' }, {})
-    await describe(t, 'one that is left', 3, { resourceNameFilter: 'many-0' })
+    await describe(t, 'an ACL that was not deleted', 3, { resourceNameFilter: 'many-0' })
   },
 }
 
 /** Kafka needs many seconds for 10,000 ACLs on a busy machine. */
-const PATIENT = { timeoutMs: 120_000 }
+const LONG_TIMEOUT = { timeoutMs: 120_000 }
 
 const KINDS = [
   { resourceName: '*' },
@@ -101,7 +118,7 @@ const KINDS = [
   { resourceType: USER, resourceName: 'User:bob', operation: CREATE_TOKENS },
 ]
 
-const ODD = [
+const UNUSUAL = [
   { principal: 'User:CN=Alice Doe,O=A:B' },
   { principal: ':' },
   { principal: 'alice:' },
@@ -116,7 +133,7 @@ const ODD = [
   { resourceType: CLUSTER, resourceName: 'kafka-cluster', resourcePatternType: PREFIXED },
 ]
 
-const REFUSED = [
+const INVALID = [
   { principal: 'alice' },
   { principal: '' },
   { resourceName: '' },
@@ -129,8 +146,8 @@ const REFUSED = [
   { permissionType: UNKNOWN, principal: 'alice' },
 ]
 
-/** What no ACL can be made of. */
-const FOR_FILTERS = [
+/** Values that are valid only in filters. */
+const FILTER_ONLY = [
   { resourceType: ANY },
   { resourcePatternType: ANY },
   { resourcePatternType: MATCH },
@@ -140,9 +157,9 @@ const FOR_FILTERS = [
 ]
 
 const FILTERS = {
-  'a name, whole': { resourceNameFilter: 'orders', patternTypeFilter: LITERAL },
+  'a literal name': { resourceNameFilter: 'orders', patternTypeFilter: LITERAL },
   'a prefix': { resourceNameFilter: 'ord', patternTypeFilter: PREFIXED },
-  'a name, both ways': { resourceNameFilter: 'ord' },
+  'a name with any pattern type': { resourceNameFilter: 'ord' },
   'all prefixes': { patternTypeFilter: PREFIXED },
   'an unknown type': { resourceTypeFilter: UNKNOWN },
   'an unknown pattern': { patternTypeFilter: UNKNOWN },
@@ -152,12 +169,12 @@ const FILTERS = {
   'a principal': { principalFilter: 'User:*' },
   'an empty name': { resourceNameFilter: '' },
   denials: { permissionType: DENY },
-  'all that is about a topic': {
+  'all ACLs that match a topic': {
     resourceTypeFilter: TOPIC,
     resourceNameFilter: 'orders-v2',
     patternTypeFilter: MATCH,
   },
-  'a match of nothing': { resourceTypeFilter: CLUSTER, patternTypeFilter: MATCH },
+  'MATCH without a name': { resourceTypeFilter: CLUSTER, patternTypeFilter: MATCH },
   everything: {},
 }
 
@@ -174,8 +191,8 @@ function describe(t: Session, label: string, version: number, filter: object) {
   return t.request(label, ApiKey.DescribeAcls, version, request, { unordered: true })
 }
 
-/** Waits until the broker has heard of what the controller has done. */
-function known(t: Session, filter: object, resources: number) {
+/** Waits until the broker reports the given number of resources for a filter. */
+function awaitResources(t: Session, filter: object, resources: number) {
   const until = (body: Body) => body.resources.length === resources
   return t.requestUnrecorded(ApiKey.DescribeAcls, 3, { ...EVERYTHING, ...filter }, { until })
 }

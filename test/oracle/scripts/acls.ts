@@ -26,31 +26,46 @@ const CREATION = {
   permissionType: ALLOW,
 }
 
-/** What each enumeration says of its entries: 0 is UNKNOWN, 1 ANY, the highest the last one known. */
+/** Boundary values of each enumeration. 0 is UNKNOWN and 1 is ANY. */
 const RESOURCE_TYPES = [-1, 0, 1, 7, 8]
 const PATTERN_TYPES = [0, 1, 2, 4, 5]
 const OPERATIONS = [0, 1, 15, 16]
 const PERMISSIONS = [0, 1, 2, 4]
 
-/** A broker without an authorizer is asked for ACLs. */
+/** ACL requests to a broker without an authorizer. */
 export const acls: Script = {
   name: 'acls',
   async run(t) {
     for (const version of versionsOf(ApiKey.DescribeAcls)) {
       await describe(t, 'a topic', version)
       await describe(t, 'everything', version, {
-        ...{ resourceTypeFilter: 1, resourceNameFilter: null, patternTypeFilter: 1 },
-        ...{ operation: 1, permissionType: 1 },
+        resourceTypeFilter: 1,
+        resourceNameFilter: null,
+        patternTypeFilter: 1,
+        operation: 1,
+        permissionType: 1,
       })
     }
     for (const version of versionsOf(ApiKey.CreateAcls)) {
       await create(t, 'nothing', version)
       await create(t, 'one', version, {})
-      await create(t, 'two, one with a principal that is none', version, {}, { principal: 'alice' })
+      await create(
+        t,
+        'two ACLs, one with an invalid principal',
+        version,
+        {},
+        { principal: 'alice' },
+      )
     }
     for (const version of versionsOf(ApiKey.DeleteAcls)) {
       await remove(t, 'nothing', version)
-      await remove(t, 'two, one of them of everything', version, {}, { resourceTypeFilter: 1 })
+      await remove(
+        t,
+        'two filters, one for any resource type',
+        version,
+        {},
+        { resourceTypeFilter: 1 },
+      )
     }
     await enumerate(t)
   },

@@ -4,13 +4,13 @@ import type { Script } from '../script.js'
 
 const SOFTWARE = { clientSoftwareName: 'oracle', clientSoftwareVersion: '1.0' }
 
-/** Version negotiation, and what asking for a version that nobody serves comes to. */
+/** Version negotiation, and requests with unsupported versions. */
 export const apiVersions: Script = {
   name: 'api-versions',
   async run(t) {
     for (const version of [0, 1, 2, 3, 4, 5]) {
       const body = await t.requestUnrecorded(ApiKey.ApiVersions, version, SOFTWARE)
-      // Which APIs are there is compared by the coverage test: samsa lists only what works.
+      // recordings.test.ts compares the list of APIs.
       const { apiKeys, finalizedFeaturesEpoch, ...rest } = body
       t.record(`features: ApiVersions v${version}`, {
         kind: 'response',
@@ -39,7 +39,7 @@ export const apiVersions: Script = {
     }
     const client = t.connection('newer')
     t.record(
-      'a version of tomorrow: ApiVersions v99',
+      'a future version: ApiVersions v99',
       await client.sendBytes(ApiKey.ApiVersions, 3, [Buffer.from([1, 1, 0])], {
         headerApiVersion: 99,
       }),
@@ -48,12 +48,12 @@ export const apiVersions: Script = {
       if (api.key === ApiKey.ApiVersions) continue
       const version = api.request.versions.max + 90
       const response = await t
-        .connection(`tomorrow ${api.key}`)
+        .connection(`future ${api.key}`)
         .sendBytes(api.key, api.request.versions.max, [Buffer.alloc(8)], {
           headerApiVersion: version,
           timeoutMs: 5_000,
         })
-      t.record(`a version of tomorrow: ${api.name}`, response)
+      t.record(`a future version: ${api.name}`, response)
     }
   },
 }

@@ -24,7 +24,7 @@ import type { Script } from '../script.js'
 
 const ALICE = { as: 'alice' }
 
-/** What somebody may do changes while they do it. */
+/** ACLs that change while a client is fetching, in a group or in a transaction. */
 export const authorizationChanges: Script = {
   name: 'authorization-changes',
   defaultUser: ADMIN,
@@ -34,36 +34,36 @@ export const authorizationChanges: Script = {
     await prepareTransactions(t)
     const mine = { name: 'mine', topicId: await createTopic(t, 'mine') }
     const other = await createTopic(t, 'other')
-    for (const id of [mine.topicId, other]) t.introduce(id)
-    const rights = new Rights(t)
-    await autoCreation(t, rights)
-    await fetchSession(t, rights, mine.topicId)
-    await longPoll(t, rights, mine.topicId)
-    await consumer(t, rights)
-    await expression(t, rights)
-    await transaction(t, rights, mine)
+    for (const id of [mine.topicId, other]) t.registerId(id)
+    const acls = new UserAcls(t)
+    await autoCreation(t, acls)
+    await fetchSession(t, acls, mine.topicId)
+    await longPoll(t, acls, mine.topicId)
+    await consumer(t, acls)
+    await regexSubscription(t, acls)
+    await transaction(t, acls, mine)
   },
 }
 
-/** The ACLs that alice has. */
-class Rights {
-  readonly #has = new Set<string>()
+/** The ACLs of the user alice. */
+class UserAcls {
+  readonly #grants = new Set<string>()
 
   constructor(private readonly t: Session) {}
 
-  /** Gives and takes away so that she has these and no other. */
+  /** Creates and deletes ACLs so that the user has exactly these. */
   async set(...names: readonly string[]): Promise<void> {
-    const given = names.filter((name) => !this.#has.has(name))
-    const taken = [...this.#has].filter((name) => !names.includes(name))
-    const creations = given.map((name) => creation(ALICE.as, name))
-    if (given.length > 0) await this.t.requestUnrecorded(ApiKey.CreateAcls, 3, { creations })
-    for (const name of given) this.#has.add(name)
-    await awaitAcls(this.t, this.#has.size)
-    if (taken.length === 0) return
-    const filters = taken.map((name) => filterOf(creation(ALICE.as, name)))
+    const granted = names.filter((name) => !this.#grants.has(name))
+    const revoked = [...this.#grants].filter((name) => !names.includes(name))
+    const creations = granted.map((name) => creation(ALICE.as, name))
+    if (granted.length > 0) await this.t.requestUnrecorded(ApiKey.CreateAcls, 3, { creations })
+    for (const name of granted) this.#grants.add(name)
+    await awaitAcls(this.t, this.#grants.size)
+    if (revoked.length === 0) return
+    const filters = revoked.map((name) => filterOf(creation(ALICE.as, name)))
     await this.t.requestUnrecorded(ApiKey.DeleteAcls, 3, { filters })
-    for (const name of taken) this.#has.delete(name)
-    await awaitAcls(this.t, this.#has.size)
+    for (const name of revoked) this.#grants.delete(name)
+    await awaitAcls(this.t, this.#grants.size)
   }
 }
 
@@ -77,10 +77,10 @@ const filterOf = (acl: Body): object => ({
   permissionType: acl.permissionType,
 })
 
-const REFUSED = 29
+const TOPIC_AUTHORIZATION_FAILED = 29
 
-/** A topic that is asked for is created only for who may create it. */
-async function autoCreation(t: Session, rights: Rights): Promise<void> {
+/** A topic is auto-created only for a user who is authorized to create it. */
+async function autoCreation(t: Session, acls: UserAcls): Promise<void> {
   const choices = [
     ['topic_create'],
     ['topic_describe'],
@@ -88,57 +88,64 @@ async function autoCreation(t: Session, rights: Rights): Promise<void> {
     ['cluster_create', 'topic_describe'],
   ]
   for (const names of choices) {
-    await rights.set(...names)
+    await acls.set(...names)
     const topics = [{ name: `mine-by-${names.join('-and-')}` }]
     const body = { topics, allowAutoTopicCreation: true, includeTopicAuthorizedOperations: true }
     await t.request(`with ${names.join(' and ')}`, ApiKey.Metadata, 12, body, {
       ...ALICE,
-      until: ({ topics: [{ errorCode }] }) => errorCode === 0 || errorCode === REFUSED,
+      until: ({ topics: [{ errorCode }] }) =>
+        errorCode === 0 || errorCode === TOPIC_AUTHORIZATION_FAILED,
     })
   }
 }
 
 const fetchBody = (topicId: string, more: object): object => ({
-  ...{ maxWaitMs: 0, minBytes: 1, sessionId: 0, sessionEpoch: -1, forgottenTopicsData: [] },
+  maxWaitMs: 0,
+  minBytes: 1,
+  sessionId: 0,
+  sessionEpoch: -1,
+  forgottenTopicsData: [],
   topics: [{ topicId, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }] }],
   ...more,
 })
 
-/** A session remembers what is read, not that it may be. */
-async function fetchSession(t: Session, rights: Rights, topicId: string): Promise<void> {
+/** A fetch session caches partitions, but not their authorization. */
+async function fetchSession(t: Session, acls: UserAcls, topicId: string): Promise<void> {
   const request = (label: string, more: object) =>
     t.request(label, ApiKey.Fetch, 18, fetchBody(topicId, more), ALICE)
-  await rights.set('topic_read')
+  await acls.set('topic_read')
   const { sessionId } = await request('a session', { sessionEpoch: 0 })
   const next = { sessionId, topics: [] }
-  await rights.set()
-  await request('it may not go on', { ...next, sessionEpoch: 1 })
-  await request('nor once more', { ...next, sessionEpoch: 2 })
-  await rights.set('topic_read')
-  await request('it may again', { ...next, sessionEpoch: 3 })
+  await acls.set()
+  await request('after the ACL is deleted', { ...next, sessionEpoch: 1 })
+  await request('still without the ACL', { ...next, sessionEpoch: 2 })
+  await acls.set('topic_read')
+  await request('after the ACL is restored', { ...next, sessionEpoch: 3 })
   await produceTo(t, 'mine', batchOf(['a']))
-  await request('it reads', { ...next, sessionEpoch: 4 })
+  await request('a new record', { ...next, sessionEpoch: 4 })
 }
 
-/** Who waits already is answered as if nothing had changed. */
-async function longPoll(t: Session, rights: Rights, topicId: string): Promise<void> {
+/** A fetch that is already waiting is not affected by an ACL change. */
+async function longPoll(t: Session, acls: UserAcls, topicId: string): Promise<void> {
   const partitions = [{ partition: 0, fetchOffset: 1, partitionMaxBytes: 1000 }]
   const body = fetchBody(topicId, { maxWaitMs: 10_000, topics: [{ topicId, partitions }] })
-  const waiting = t.request('one who waits', ApiKey.Fetch, 18, body, ALICE)
-  await rights.set()
+  const waiting = t.request('a waiting fetch', ApiKey.Fetch, 18, body, ALICE)
+  await acls.set()
   await produceTo(t, 'mine', batchOf(['b']))
   await waiting
-  await t.request('once more', ApiKey.Fetch, 18, body, ALICE)
-  // Who waits for no answer hears of it like this.
+  await t.request('repeated', ApiKey.Fetch, 18, body, ALICE)
+  // With acks=0, the broker reports the error by closing the connection.
   const unacknowledged = produceBody(12, { name: 'mine', topicId }, batchOf(['a']), { acks: 0 })
-  await t.request('without an answer', ApiKey.Produce, 12, unacknowledged, ALICE)
+  await t.request('acks=0', ApiKey.Produce, 12, unacknowledged, ALICE)
 }
 
-async function consumer(t: Session, rights: Rights): Promise<void> {
-  await rights.set('group_read', 'topic_describe')
+async function consumer(t: Session, acls: UserAcls): Promise<void> {
+  await acls.set('group_read', 'topic_describe')
   const member = new Member(t, 'mine', 'm', { subscribedTopicNames: ['mine'] })
   const commit = {
-    ...{ groupId: 'mine', memberId: 'm', generationIdOrMemberEpoch: 2 },
+    groupId: 'mine',
+    memberId: 'm',
+    generationIdOrMemberEpoch: 2,
     topics: [
       {
         name: 'mine',
@@ -147,36 +154,42 @@ async function consumer(t: Session, rights: Rights): Promise<void> {
     ],
   }
   await member.join('joins', {}, ALICE)
-  await member.own('has its partition', ALICE)
-  await rights.set('group_read')
-  await member.beat('may not see the topic any more', {}, ALICE)
-  await member.beat('says what it reads', { subscribedTopicNames: ['mine'] }, ALICE)
-  await t.request('of what may not be read', ApiKey.OffsetCommit, 9, commit, ALICE)
-  await rights.set('topic_read')
-  await member.beat('may not use the group any more', {}, ALICE)
-  await t.request('for a group that is not hers', ApiKey.OffsetCommit, 9, commit, ALICE)
-  await rights.set('group_read', 'topic_read')
-  await member.beat('may again', {}, ALICE)
-  await t.request('with all it takes', ApiKey.OffsetCommit, 9, commit, ALICE)
+  await member.acknowledge('acknowledges its partition', ALICE)
+  await acls.set('group_read')
+  await member.heartbeat('heartbeats without topic access', {}, ALICE)
+  await member.heartbeat('resends its subscription', { subscribedTopicNames: ['mine'] }, ALICE)
+  await t.request('without topic access', ApiKey.OffsetCommit, 9, commit, ALICE)
+  await acls.set('topic_read')
+  await member.heartbeat('heartbeats without group access', {}, ALICE)
+  await t.request('without group access', ApiKey.OffsetCommit, 9, commit, ALICE)
+  await acls.set('group_read', 'topic_read')
+  await member.heartbeat('heartbeats with access restored', {}, ALICE)
+  await t.request('with all required ACLs', ApiKey.OffsetCommit, 9, commit, ALICE)
 }
 
-/** An expression matches only what its member may describe. */
-async function expression(t: Session, rights: Rights): Promise<void> {
-  await rights.set('group_read', 'topic_describe')
-  const self = { subscribedTopicNames: null, subscribedTopicRegex: 'mine|other' }
-  const member = new Member(t, 'mine-by-expression', 'e', self)
+/** A regex subscription matches only the topics that the member may describe. */
+async function regexSubscription(t: Session, acls: UserAcls): Promise<void> {
+  await acls.set('group_read', 'topic_describe')
+  const joinFields = { subscribedTopicNames: null, subscribedTopicRegex: 'mine|other' }
+  const member = new Member(t, 'mine-by-expression', 'e', joinFields)
   const isAssigned = ({ assignment }: Body) => assignment?.topicPartitions.length > 0
   await member.join('joins', {}, { ...ALICE, until: isAssigned })
 }
 
 async function transaction(
   t: Session,
-  rights: Rights,
+  acls: UserAcls,
   topic: { readonly name: string; readonly topicId: string },
 ): Promise<void> {
-  await rights.set('transaction_write', 'topic_write')
-  const begun = await t.request('a producer', ApiKey.InitProducerId, 5, initBody('mine'), ALICE)
-  const producer: Producer = producerOf('mine', begun)
+  await acls.set('transaction_write', 'topic_write')
+  const initialized = await t.request(
+    'a producer',
+    ApiKey.InitProducerId,
+    5,
+    initBody('mine'),
+    ALICE,
+  )
+  const producer: Producer = producerOf('mine', initialized)
   const added = addBody(3, producer, [{ name: 'mine', partitions: [0] }])
   const write = (label: string, sequence: number) => {
     const batch = transactionalBatch(producer, sequence)
@@ -191,14 +204,14 @@ async function transaction(
       { ...producer, committed: true },
       { ...ALICE, ...onceCompleted },
     )
-  await t.request('its partition', ApiKey.AddPartitionsToTxn, 3, added, ALICE)
+  await t.request('an authorized partition', ApiKey.AddPartitionsToTxn, 3, added, ALICE)
   await write('a batch', 0)
-  await rights.set('transaction_write')
-  await write('to a topic that is not hers', 2)
-  await t.request('a partition of it', ApiKey.AddPartitionsToTxn, 3, added, ALICE)
-  await rights.set('topic_write')
-  await write('in a transaction that is not hers', 2)
-  await end('a transaction that is not hers')
-  await rights.set('transaction_write')
-  await end('hers')
+  await acls.set('transaction_write')
+  await write('an unauthorized topic', 2)
+  await t.request('an unauthorized partition', ApiKey.AddPartitionsToTxn, 3, added, ALICE)
+  await acls.set('topic_write')
+  await write('an unauthorized transactional id', 2)
+  await end('an unauthorized transactional id')
+  await acls.set('transaction_write')
+  await end('an authorized transactional id')
 }

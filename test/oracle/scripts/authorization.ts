@@ -12,46 +12,46 @@ import {
 import { ADMIN, secured } from '../../support/requests/secured.js'
 import type { Body, Session } from '../../support/requests/session.js'
 import {
-  reading,
   STREAMS_IMMEDIATE_ASSIGNMENT,
+  statelessTopology,
   streamsBody,
 } from '../../support/requests/streams-requests.js'
-import { addQuietly, initProducer } from '../../support/requests/transaction-requests.js'
-import { clusterQuestions } from '../authorization/cluster-questions.js'
+import { addPartitions, initProducer } from '../../support/requests/transaction-requests.js'
+import type { Resources } from '../authorization/case.js'
+import { clusterCases } from '../authorization/cluster-cases.js'
 import { grant } from '../authorization/grants.js'
-import { groupQuestions } from '../authorization/group-questions.js'
-import { askEverybody, askersOf } from '../authorization/matrix.js'
-import { mistakeQuestions } from '../authorization/mistake-questions.js'
-import type { World } from '../authorization/question.js'
-import { securityQuestions } from '../authorization/security-questions.js'
-import { shareQuestions } from '../authorization/share-questions.js'
-import { streamsQuestions } from '../authorization/streams-questions.js'
-import { topicQuestions } from '../authorization/topic-questions.js'
-import { transactionQuestions } from '../authorization/transaction-questions.js'
+import { groupCases } from '../authorization/group-cases.js'
+import { invalidCases } from '../authorization/invalid-cases.js'
+import { requestAsEveryUser, usersOf } from '../authorization/matrix.js'
+import { securityCases } from '../authorization/security-cases.js'
+import { shareCases } from '../authorization/share-cases.js'
+import { streamsCases } from '../authorization/streams-cases.js'
+import { topicCases } from '../authorization/topic-cases.js'
+import { transactionCases } from '../authorization/transaction-cases.js'
 import type { Script } from '../script.js'
 
-const QUESTIONS = [
-  ...topicQuestions,
-  ...groupQuestions,
-  ...transactionQuestions,
-  ...shareQuestions,
-  ...streamsQuestions,
-  ...clusterQuestions,
-  ...securityQuestions,
-  ...mistakeQuestions,
+const CASES = [
+  ...topicCases,
+  ...groupCases,
+  ...transactionCases,
+  ...shareCases,
+  ...streamsCases,
+  ...clusterCases,
+  ...securityCases,
+  ...invalidCases,
 ]
 
-const USERS = askersOf(QUESTIONS)
+const USERS = usersOf(CASES)
 
-/** Members are there until everybody has asked. */
-const STAYING = Object.fromEntries(
+/** Session timeouts that outlast the script. */
+const LONG_SESSIONS = Object.fromEntries(
   ['group.consumer', 'group.share', 'group.streams'].flatMap((kind) => [
     [`${kind}.session.timeout.ms`, '900000'],
     [`${kind}.max.session.timeout.ms`, '900000'],
   ]),
 )
 
-/** Every API is asked by users who each have one ACL, or those few that it takes together. */
+/** Sends every API as users who each have one ACL, or a combination that the API requires. */
 export const authorization: Script = {
   name: 'authorization',
   defaultUser: ADMIN,
@@ -59,24 +59,25 @@ export const authorization: Script = {
     ...WITHOUT_RETENTION,
     ...secured(USERS),
     'delegation.token.secret.key': 'a secret',
-    ...{ 'offsets.topic.num.partitions': '1', 'transaction.state.log.num.partitions': '1' },
+    'offsets.topic.num.partitions': '1',
+    'transaction.state.log.num.partitions': '1',
     'share.coordinator.state.topic.num.partitions': '1',
-    ...STAYING,
+    ...LONG_SESSIONS,
     ...STREAMS_IMMEDIATE_ASSIGNMENT,
   },
   async run(t) {
-    const world = await prepare(t)
+    const resources = await prepare(t)
     await grant(t, USERS)
-    await askEverybody(t, QUESTIONS, world)
+    await requestAsEveryUser(t, CASES, resources)
   },
 }
 
-/** What is there to be asked about, some of it `mine`. */
-async function prepare(t: Session): Promise<World> {
+/** Creates the resources that the requests refer to. The ACLs cover those named `mine`. */
+async function prepare(t: Session): Promise<Resources> {
   await prepareEveryGroup(t)
   await prepareTransactions(t)
   const [mine, other] = [await createTopic(t, 'mine'), await createTopic(t, 'other')]
-  for (const id of [NO_TOPIC_ID, mine, other]) t.introduce(id)
+  for (const id of [NO_TOPIC_ID, mine, other]) t.registerId(id)
   for (const name of ['mine', 'other']) {
     await produceTo(t, name, batchOf(['a']))
     await commit(t, name)
@@ -88,16 +89,16 @@ async function prepare(t: Session): Promise<World> {
   await share(t, 'other-shared')
   await stream(t, 'mine-streams')
   await stream(t, 'other-streams')
-  await makeToken(t)
+  await createToken(t)
   return { mine, other, created: new Map() }
 }
 
-/** Two transactions that go on for as long as the questions are put, one of them over both topics. */
+/** Initializes two transactional ids, and opens a transaction on both topics that outlasts the script. */
 async function begin(t: Session): Promise<void> {
   const timeout = { transactionTimeoutMs: 900_000 }
   const partitions = [0]
   const mine = await initProducer(t, 'mine', timeout)
-  await addQuietly(t, mine, [
+  await addPartitions(t, mine, [
     { name: 'mine', partitions },
     { name: 'other', partitions },
   ])
@@ -117,7 +118,7 @@ async function join(t: Session, groupId: string, topic: string): Promise<void> {
   })
 }
 
-/** A share group with one member, which reads both topics. */
+/** Creates a share group with one member, which subscribes to both topics. */
 async function share(t: Session, groupId: string): Promise<void> {
   const subscribedTopicNames = ['mine', 'other']
   const body = { groupId, memberId: 'member', memberEpoch: 0, rackId: null, subscribedTopicNames }
@@ -130,13 +131,13 @@ async function share(t: Session, groupId: string): Promise<void> {
   if (!isAssigned(assigned)) throw new Error(`${groupId} got no partitions`)
 }
 
-/** A streams group with one member, which reads both topics. */
+/** Creates a streams group with one member, which reads both topics. */
 async function stream(t: Session, groupId: string): Promise<void> {
-  const body = streamsBody(groupId, 'member', { topology: reading('mine', 'other') })
+  const body = streamsBody(groupId, 'member', { topology: statelessTopology('mine', 'other') })
   await t.requestUnrecorded(ApiKey.StreamsGroupHeartbeat, 0, body)
 }
 
-async function makeToken(t: Session): Promise<void> {
+async function createToken(t: Session): Promise<void> {
   const owner = { ownerPrincipalType: 'User', ownerPrincipalName: 'mine' }
   const body = { ...owner, renewers: [], maxLifetimeMs: -1 }
   await t.requestUnrecorded(ApiKey.CreateDelegationToken, 3, body)

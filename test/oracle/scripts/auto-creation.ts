@@ -2,35 +2,35 @@ import { ApiKey } from '../../../src/protocol/api-keys.js'
 import type { Body, Session } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
-/** Topics that are asked for before anybody created them, brokers' own among them. */
+/** Automatic topic creation by Metadata requests, including internal topics. */
 export const autoCreation: Script = {
   name: 'auto-creation',
   config: { 'num.partitions': '2' },
   async run(t) {
     for (const version of versionsOf(ApiKey.Metadata)) await create(t, version)
-    await refuse(t)
+    await invalidNames(t)
     for (const name of ['__consumer_offsets', '__transaction_state', '__share_group_state']) {
       await createInternal(t, name)
     }
   },
 }
 
-const isThere = (body: Body): boolean => body.topics[0].errorCode === 0
+const topicExists = (body: Body): boolean => body.topics[0].errorCode === 0
 
 async function create(t: Session, version: number): Promise<void> {
   const name = topicName('auto', version)
   const allow = version >= 4 && { allowAutoTopicCreation: true }
   const body = { topics: [{ name }], ...allow }
-  await t.request('one that nobody created', ApiKey.Metadata, version, body, {
+  await t.request('a missing topic', ApiKey.Metadata, version, body, {
     deviation: 'usable-at-once',
   })
-  await t.request('it a moment later', ApiKey.Metadata, version, body, {
+  await t.request('after its creation', ApiKey.Metadata, version, body, {
     unordered: true,
-    until: isThere,
+    until: topicExists,
   })
 }
 
-async function refuse(t: Session): Promise<void> {
+async function invalidNames(t: Session): Promise<void> {
   const request = (label: string, ...names: string[]) =>
     t.request(
       label,
@@ -43,12 +43,12 @@ async function refuse(t: Session): Promise<void> {
     ApiKey.Metadata,
     13,
     { topics: [{ name: 'auto.a_b' }], allowAutoTopicCreation: true },
-    { until: isThere },
+    { until: topicExists },
   )
-  await request('one that collides with another', 'auto_a.b')
-  await request('it again', 'auto_a.b')
+  await request('a colliding topic name', 'auto_a.b')
+  await request('repeated', 'auto_a.b')
   await request('the metadata log', '__cluster_metadata')
-  await request('a bad name and an unknown one, not to be created', 'a b')
+  await request('an invalid topic name', 'a b')
 }
 
 async function createInternal(t: Session, name: string): Promise<void> {
@@ -56,7 +56,7 @@ async function createInternal(t: Session, name: string): Promise<void> {
     ApiKey.Metadata,
     13,
     { topics: [{ name }], allowAutoTopicCreation: true },
-    { until: isThere },
+    { until: topicExists },
   )
   const { isInternal, partitions } = topics[0]
   t.record(`${name}: Metadata v13`, {

@@ -10,8 +10,8 @@ const DELETE = 1
 const APPEND = 2
 const SUBTRACT = 3
 
-/** What the two brokers that are compared don't have in common. */
-const OF_THEIR_OWN = new Set([
+/** Settings whose values differ between the two test brokers. */
+const INSTANCE_SPECIFIC = new Set([
   'advertised.listeners',
   'controller.quorum.voters',
   'inter.broker.listener.name',
@@ -20,7 +20,7 @@ const OF_THEIR_OWN = new Set([
   'log.dirs',
 ])
 
-/** All settings of a broker, and what it says to other ones. */
+/** Describing all broker settings, and valid and invalid dynamic changes. */
 export const brokerConfigurations: Script = {
   name: 'broker-configs',
   async run(t) {
@@ -30,8 +30,8 @@ export const brokerConfigurations: Script = {
     await change(t)
     for (const [label, name, ...configs] of CHANGES) await alter(t, label, name, configs)
     const deviation = 'clearer-errors'
-    await alter(t, 'a contradiction', '1', [[SET, 'log.roll.ms', '0']], { deviation })
-    for (const [key, value] of REFUSED) {
+    await alter(t, 'a value below the minimum', '1', [[SET, 'log.roll.ms', '0']], { deviation })
+    for (const [key, value] of REJECTED) {
       await alter(t, `${key}=${value}`, '', [[SET, key, value]], { deviation })
     }
     for (const threads of ['1', '100']) {
@@ -51,7 +51,9 @@ async function describe(
   resourceName: string,
   expected: readonly string[] = [],
 ): Promise<void> {
-  const configurationKeys = Object.keys(brokerConfigs).filter((name) => !OF_THEIR_OWN.has(name))
+  const configurationKeys = Object.keys(brokerConfigs).filter(
+    (name) => !INSTANCE_SPECIFIC.has(name),
+  )
   const resources = [{ resourceType: BROKER, resourceName, configurationKeys }]
   const body = { resources, includeSynonyms: true }
   await t.request(label, ApiKey.DescribeConfigs, version, body, {
@@ -78,65 +80,65 @@ function alter(
 }
 
 async function change(t: Session): Promise<void> {
-  const ofBroker: Op[] = [
+  const brokerOps: Op[] = [
     [SET, 'log.cleaner.threads', '2'],
     [SET, 'log.retention.ms', '123456'],
     [SET, 'sasl.jaas.config', 'secret'],
     [SET, 'no.such', 'setting'],
     [SET, 'listener.name.plaintext.max.connections', '10'],
   ]
-  const ofAll: Op[] = [
+  const clusterOps: Op[] = [
     [SET, 'message.max.bytes', '2000000'],
     [SET, 'log.retention.ms', '654321'],
     [APPEND, 'log.cleanup.policy', 'compact'],
   ]
-  await alter(t, 'this broker', '1', ofBroker, { validateOnly: false })
-  await alter(t, 'all brokers', '', ofAll, { validateOnly: false })
-  await describe(t, 'what is set for this broker', 4, '1', ['2', '123456', '2000000'])
-  await describe(t, 'what is set for all brokers', 4, '', ['2000000', '654321'])
+  await alter(t, 'this broker', '1', brokerOps, { validateOnly: false })
+  await alter(t, 'all brokers', '', clusterOps, { validateOnly: false })
+  await describe(t, 'dynamic configs of this broker', 4, '1', ['2', '123456', '2000000'])
+  await describe(t, 'dynamic cluster defaults', 4, '', ['2000000', '654321'])
   const undo = (ops: Op[]): Op[] => ops.map(([, name]) => [DELETE, name, null])
-  await alter(t, 'this broker, undone', '1', undo(ofBroker), { validateOnly: false })
-  await alter(t, 'all brokers, undone', '', undo(ofAll), { validateOnly: false })
+  await alter(t, 'this broker, undone', '1', undo(brokerOps), { validateOnly: false })
+  await alter(t, 'all brokers, undone', '', undo(clusterOps), { validateOnly: false })
 }
 
 const CHANGES: readonly (readonly [label: string, name: string, ...ops: Op[]])[] = [
-  ['no number', '1', [SET, 'log.cleaner.threads', 'x']],
+  ['a non-numeric value', '1', [SET, 'log.cleaner.threads', 'x']],
   ['out of range', '1', [SET, 'log.cleaner.threads', '-1']],
   ['an unknown setting', '1', [SET, 'no.such', 'x']],
   ['an unknown setting of a listener', '1', [SET, 'listener.name.plaintext.no.such', 'x']],
-  ['a list, appended to', '1', [APPEND, 'log.cleanup.policy', 'compact']],
-  ['a list, subtracted from', '1', [SUBTRACT, 'log.cleanup.policy', 'delete']],
-  ['no list, appended to', '1', [APPEND, 'num.io.threads', '1']],
-  ['no list, subtracted from', '1', [SUBTRACT, 'num.io.threads', '1']],
-  ['an unknown setting, appended to', '1', [APPEND, 'no.such', '1']],
+  ['append to a list', '1', [APPEND, 'log.cleanup.policy', 'compact']],
+  ['subtract from a list', '1', [SUBTRACT, 'log.cleanup.policy', 'delete']],
+  ['append to a non-list', '1', [APPEND, 'num.io.threads', '1']],
+  ['subtract from a non-list', '1', [SUBTRACT, 'num.io.threads', '1']],
+  ['append to an unknown setting', '1', [APPEND, 'no.such', '1']],
   ['an unknown operation', '1', [9, 'num.io.threads', '1']],
-  ['a fixed setting', '1', [SET, 'node.id', '1']],
-  ['a fixed setting, deleted', '1', [DELETE, 'node.id', null]],
+  ['a read-only setting', '1', [SET, 'node.id', '1']],
+  ['delete a read-only setting', '1', [DELETE, 'node.id', null]],
   ['TLS without a listener', '1', [SET, 'ssl.keystore.password', 'x']],
   [
-    'TLS of a listener of all brokers',
+    'listener TLS as a cluster default',
     '',
     [SET, 'listener.name.plaintext.ssl.keystore.password', 'x'],
   ],
   ['TLS of a listener', '1', [SET, 'listener.name.plaintext.ssl.keystore.location', 'x']],
   [
-    'a bound of a listener of all brokers',
+    'a listener connection limit as a cluster default',
     '',
     [SET, 'listener.name.plaintext.max.connections', '9'],
   ],
-  ['no number, of a listener', '1', [SET, 'listener.name.plaintext.max.connections', 'x']],
-  ['nothing', '1', [SET, 'log.roll.ms', null]],
+  ['a non-numeric listener setting', '1', [SET, 'listener.name.plaintext.max.connections', 'x']],
+  ['a null value', '1', [SET, 'log.roll.ms', null]],
   ['min.insync.replicas', '1', [SET, 'min.insync.replicas', '2']],
   ['min.insync.replicas of all brokers', '', [SET, 'min.insync.replicas', '2']],
   ['min.insync.replicas of all brokers, deleted', '', [DELETE, 'min.insync.replicas', null]],
-  ['a name that is no number', 'x', [SET, 'num.io.threads', '8']],
+  ['a non-numeric broker id', 'x', [SET, 'num.io.threads', '8']],
   ...['consumer', 'share', 'streams'].map(
     (kind) => [kind, '', [SET, `group.${kind}.assignment.interval.ms`, '15001']] as const,
   ),
 ]
 
-/** Refused, each in its own words. */
-const REFUSED: readonly (readonly [name: string, value: string])[] = [
+/** Values that both brokers reject, with different messages. */
+const REJECTED: readonly (readonly [name: string, value: string])[] = [
   ['log.cleaner.threads', '0'],
   ['log.local.retention.ms', '-1'],
   ['log.local.retention.ms', '604800001'],
@@ -151,13 +153,13 @@ async function replaceAll(t: Session): Promise<void> {
       resources: [{ resourceType, resourceName, configs }],
       validateOnly: true,
     })
-  await request('no number', '1', [{ name: 'log.cleaner.threads', value: 'x' }])
-  await request('a fixed setting', '1', [{ name: 'node.id', value: '1' }])
+  await request('a non-numeric value', '1', [{ name: 'log.cleaner.threads', value: 'x' }])
+  await request('a read-only setting', '1', [{ name: 'node.id', value: '1' }])
   await request('a setting twice', '1', [
     { name: 'a', value: '1' },
     { name: 'a', value: '1' },
   ])
-  await request('nothing', '1', [{ name: 'a', value: null }])
+  await request('a null value', '1', [{ name: 'a', value: null }])
   await request('loggers', '1', [{ name: 'root', value: 'INFO' }], BROKER_LOGGER)
 }
 
@@ -177,11 +179,11 @@ async function loggers(t: Session): Promise<void> {
   }
   await request('an unknown logger', '1', [SET, 'no.such', 'INFO'])
   await request('an unknown logger, deleted', '1', [DELETE, 'no.such', null])
-  await request('a logger, appended to', '1', [APPEND, 'root', 'INFO'])
-  await request('a logger, subtracted from', '1', [SUBTRACT, 'root', 'INFO'])
+  await request('append to a logger', '1', [APPEND, 'root', 'INFO'])
+  await request('subtract from a logger', '1', [SUBTRACT, 'root', 'INFO'])
   await request('the root logger', '1', [SET, 'root', 'INFO'])
   await request('no changes of loggers', '1')
   await request('loggers of another broker', '9')
-  await request('loggers of no broker', '')
-  await request('loggers of a name that is no number', 'x')
+  await request('loggers of an empty broker id', '')
+  await request('loggers of a non-numeric broker id', 'x')
 }

@@ -10,13 +10,13 @@ const DEFAULT = 1
 const SPECIFIED = 2
 const LATEST = 1
 
-/** Quotas of clients: set, found, changed, removed, refused. */
+/** Setting, describing, changing and removing client quotas, and invalid requests. */
 export const clientQuotas: Script = {
   name: 'client-quotas',
   async run(t) {
     for (const version of versionsOf(ApiKey.AlterClientQuotas)) await everyLevel(t, version)
     await filters(t)
-    await refusals(t)
+    await invalidAlterations(t)
   },
 }
 
@@ -45,7 +45,7 @@ const entityData = (entity: Entity) =>
 
 type Component = readonly [entityType: string, matchType: number, match?: string | null]
 
-/** Changes come to a broker a moment later. */
+/** Describes quotas. With `entries`, waits for that many, because changes apply asynchronously. */
 function describe(
   t: Session,
   label: string,
@@ -93,13 +93,13 @@ async function everyLevel(t: Session, version: number): Promise<void> {
     { version },
   )
   await describe(t, 'everything', [], { version, entries: 11 })
-  await alter(t, 'one more, one changed, one gone', [
+  await alter(t, 'add, change and remove a quota', [
     [
       { user: 'alice' },
       { request_percentage: 12.5, producer_byte_rate: 1, consumer_byte_rate: null },
     ],
   ])
-  await alter(t, 'not yet', [[{ user: 'bob' }, rates]], { version, validateOnly: true })
+  await alter(t, 'validate only', [[{ user: 'bob' }, rates]], { version, validateOnly: true })
   const none = { producer_byte_rate: null, consumer_byte_rate: null }
   await alter(
     t,
@@ -107,12 +107,12 @@ async function everyLevel(t: Session, version: number): Promise<void> {
     LEVELS.slice(3).map((entity) => [entity, none]),
     { version },
   )
-  await alter(t, 'removal of what is not there', [[{ user: 'bob' }, none]], { version })
-  await describe(t, 'what is left', [], { version, entries: 6 })
+  await alter(t, 'remove a missing quota', [[{ user: 'bob' }, none]], { version })
+  await describe(t, 'remaining quotas', [], { version, entries: 6 })
   const rest = { ...none, request_percentage: null }
   await alter(
     t,
-    'the rest',
+    'remove the remaining quotas',
     LEVELS.slice(0, 3).map((entity) => [entity, rest]),
     { version },
   )
@@ -127,7 +127,7 @@ async function everyLevel(t: Session, version: number): Promise<void> {
 }
 
 async function filters(t: Session): Promise<void> {
-  await alter(t, 'to be found', [
+  await alter(t, 'quotas for the filters', [
     ...LEVELS.map((entity) => [entity, { controller_mutation_rate: 0.5 }] as const),
     [{ ip: '127.0.0.1' }, { connection_creation_rate: 5 }],
     [{ ip: null }, { connection_creation_rate: 5 }],
@@ -135,7 +135,7 @@ async function filters(t: Session): Promise<void> {
   await describe(t, 'all', [], { entries: 10 })
   for (const strict of [false, true]) {
     const request = (label: string, ...components: Component[]) =>
-      describe(t, strict ? `${label}, strictly` : label, components, { strict })
+      describe(t, strict ? `${label}, strict` : label, components, { strict })
     await request('no components')
     await request('a user', ['user', EXACT, 'alice'])
     await request('the default user', ['user', DEFAULT])
@@ -144,7 +144,7 @@ async function filters(t: Session): Promise<void> {
     await request('a user and a client', ['user', EXACT, 'alice'], ['client-id', EXACT, 'app'])
     await request('a user and any client', ['user', EXACT, 'alice'], ['client-id', SPECIFIED])
     await request('the default user and client', ['user', DEFAULT], ['client-id', DEFAULT])
-    await request('nobody', ['user', EXACT, 'bob'])
+    await request('an unknown user', ['user', EXACT, 'bob'])
     await request('an address', ['ip', EXACT, '127.0.0.1'])
     await request('any address', ['ip', SPECIFIED])
   }
@@ -158,13 +158,13 @@ async function filters(t: Session): Promise<void> {
     ['ip', SPECIFIED],
     ['user', SPECIFIED],
   ])
-  await describe(t, 'exactly nothing', [['user', EXACT]])
+  await describe(t, 'an exact match without a name', [['user', EXACT]])
   await describe(t, 'a default with a name', [['user', DEFAULT, 'x']])
   await describe(t, 'any with a name', [['user', SPECIFIED, 'x']])
-  await describe(t, 'an unknown match', [['user', 3]])
+  await describe(t, 'an unknown match type', [['user', 3]])
 }
 
-async function refusals(t: Session): Promise<void> {
+async function invalidAlterations(t: Session): Promise<void> {
   const user = { user: 'carol' }
   const rate = { producer_byte_rate: 1 }
   await alter(t, 'nothing', [])
@@ -172,13 +172,13 @@ async function refusals(t: Session): Promise<void> {
   await alter(t, 'an unknown type', [[{ group: 'g' }, rate]])
   await alter(t, 'an empty name', [[{ user: '' }, rate]])
   await alter(t, 'a user at an address', [[{ user: 'u', ip: '127.0.0.1' }, rate]])
-  await alter(t, 'no address', [[{ ip: 'a..b' }, { connection_creation_rate: 1 }]])
+  await alter(t, 'an invalid address', [[{ ip: 'a..b' }, { connection_creation_rate: 1 }]])
   await alter(t, 'an unknown key', [[user, { no_such_rate: 1 }]])
   await alter(t, 'removal of an unknown key', [[user, { no_such_rate: null }]])
-  await alter(t, 'a key for addresses', [[user, { connection_creation_rate: 1 }]])
-  await alter(t, 'a key for users', [[{ ip: '127.0.0.1' }, rate]])
+  await alter(t, 'an IP quota for a user', [[user, { connection_creation_rate: 1 }]])
+  await alter(t, 'a user quota for an IP', [[{ ip: '127.0.0.1' }, rate]])
   await alter(t, 'zero', [[user, { producer_byte_rate: 0 }]])
-  await alter(t, 'less than nothing', [[user, { request_percentage: -1 }]])
+  await alter(t, 'a negative value', [[user, { request_percentage: -1 }]])
   await alter(t, 'a fraction of a byte', [[user, { producer_byte_rate: 1.5 }]])
   await alter(t, 'nearly a whole byte', [[user, { producer_byte_rate: 1.0000001 }]])
   await alter(t, 'too many bytes', [[user, { consumer_byte_rate: 1e19 }]])
@@ -195,5 +195,5 @@ async function refusals(t: Session): Promise<void> {
   const op = { key: 'producer_byte_rate', value: 1, remove: false }
   const twice = { entries: [{ entity, ops: [op, op] }], validateOnly: false }
   await t.request('a key twice', ApiKey.AlterClientQuotas, LATEST, twice)
-  await describe(t, 'what has come of it', [['user', SPECIFIED]], { entries: 9 })
+  await describe(t, 'resulting quotas', [['user', SPECIFIED]], { entries: 9 })
 }

@@ -4,23 +4,23 @@ import type { Script } from '../script.js'
 
 const CLIENT_METRICS = 16
 const SET = 0
-const NOBODY = 'AAAAAAAAAAAAAAAAAAAAAA'
-const ONE = 'AAAAAAAAAAAAAAAAAAAAAQ'
-/** An id that is as long as a uuid. */
+const ZERO_ID = 'AAAAAAAAAAAAAAAAAAAAAA'
+const RESERVED_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
+/** Derives a client instance id from a label. Changing such a label changes the recorded responses. */
 const idOf = (name: string): string =>
   Buffer.from(name.slice(-16).padEnd(16, '.')).toString('base64url')
 const LZ4 = 3
 const MAX_BYTES = 1000
 
-/** Clients ask which of their metrics are wanted, and push them (KIP-714). */
+/** Telemetry subscriptions and metric pushes (KIP-714). */
 export const clientTelemetry: Script = {
   name: 'client-telemetry',
   config: { 'telemetry.max.bytes': `${MAX_BYTES}` },
   receivesTelemetry: true,
   async run(t) {
-    await subscriptionsOf(t, 'nothing is wanted', idOf('first'))
-    await subscriptionsOf(t, 'nothing is wanted, once more', idOf('first'))
-    await push(t, 'nothing is wanted', idOf('first'), 1)
+    await subscriptionsOf(t, 'no subscription', idOf('first'))
+    await subscriptionsOf(t, 'no subscription, repeated', idOf('first'))
+    await push(t, 'no subscription', idOf('first'), 1)
     await subscribe(t, 'all', { 'interval.ms': '100', metrics: '*', match: 'client_id=all' })
     await subscribe(t, 'some', {
       'interval.ms': '60000',
@@ -33,45 +33,47 @@ export const clientTelemetry: Script = {
       metrics: 'slow',
       match: 'client_id=slow',
     })
-    await advertised(t)
+    await recordAdvertised(t)
     for (const clientId of ['all', 'some', 'something', 'none', 'slow', null]) {
       const label = `the client ${clientId}`
       await subscriptionsOf(t, label, idOf(label), { clientId, on: label })
     }
-    await questions(t)
+    await instanceIds(t)
     await pushes(t)
   },
 }
 
-/** Nobody takes what clients push, or wants any of it. */
+/** Telemetry requests to a broker without a metrics receiver. */
 export const unwantedTelemetry: Script = {
   name: 'unwanted-telemetry',
   async run(t) {
-    await advertised(t)
-    await subscriptionsOf(t, 'nothing is wanted', idOf('first'))
-    await push(t, 'nothing is wanted', idOf('first'), 1)
+    await recordAdvertised(t)
+    await subscriptionsOf(t, 'no subscription', idOf('first'))
+    await push(t, 'no subscription', idOf('first'), 1)
   },
 }
 
-async function questions(t: Session): Promise<void> {
+async function instanceIds(t: Session): Promise<void> {
   const clientId = 'some'
   const { clientInstanceId, errorCode } = await t.requestUnrecorded(
     ApiKey.GetTelemetrySubscriptions,
     0,
-    { clientInstanceId: NOBODY },
+    { clientInstanceId: ZERO_ID },
     { clientId },
   )
-  if (errorCode !== 0 || clientInstanceId === NOBODY) throw new Error('no id was given')
-  await subscriptionsOf(t, 'a reserved id', ONE, { clientId })
+  if (errorCode !== 0 || clientInstanceId === ZERO_ID)
+    throw new Error('the broker assigned no client instance id')
+  await subscriptionsOf(t, 'a reserved id', RESERVED_ID, { clientId })
   await subscriptionsOf(t, 'too early', clientInstanceId, { clientId })
 }
 
 async function pushes(t: Session): Promise<void> {
   const options = { clientId: 'some' }
-  await push(t, 'without an id', NOBODY, 1, {}, options)
-  await push(t, 'with a reserved id', ONE, 1, {}, options)
-  await push(t, 'unasked', idOf('second'), 1, {}, options)
+  await push(t, 'without an id', ZERO_ID, 1, {}, options)
+  await push(t, 'with a reserved id', RESERVED_ID, 1, {}, options)
+  await push(t, 'without a subscription request', idOf('second'), 1, {}, options)
   await subscriptionsOf(t, 'after an unknown subscription', idOf('second'), options)
+  // Each label is also the source of a client instance id.
   const cases: readonly [string, object][] = [
     ['nothing', {}],
     ['too much', { metrics: Buffer.alloc(MAX_BYTES + 1) }],
@@ -83,14 +85,21 @@ async function pushes(t: Session): Promise<void> {
     const id = idOf(label)
     const { subscriptionId } = await subscriptionsOf(t, label, id, options)
     await push(t, label, id, subscriptionId, body, options)
-    await push(t, `${label}, once more`, id, subscriptionId, body, options)
-    await push(t, `${label}, the last`, id, subscriptionId, { ...body, terminating: true }, options)
-    await push(t, `${label}, after the last`, id, subscriptionId, body, options)
-    await subscriptionsOf(t, `${label}, after the last`, id, options)
+    await push(t, `${label}, repeated`, id, subscriptionId, body, options)
+    await push(
+      t,
+      `${label}, terminating`,
+      id,
+      subscriptionId,
+      { ...body, terminating: true },
+      options,
+    )
+    await push(t, `${label}, after terminating`, id, subscriptionId, body, options)
+    await subscriptionsOf(t, `${label}, after terminating`, id, options)
   }
 }
 
-/** An unknown field of OTLP's message, three bytes before its own. */
+/** Builds an OTLP message of the maximum size: one unknown field with a three-byte header. */
 const largeMetrics = (): Buffer =>
   Buffer.concat([Buffer.from([0x7a, 0xe5, 0x07]), Buffer.alloc(MAX_BYTES - 3)])
 
@@ -117,8 +126,8 @@ function push(
   more: object = {},
   options: Options = {},
 ): Promise<Body> {
-  const nothing = { terminating: false, compressionType: 0, metrics: Buffer.alloc(0) }
-  const body = { clientInstanceId, subscriptionId, ...nothing, ...more }
+  const defaults = { terminating: false, compressionType: 0, metrics: Buffer.alloc(0) }
+  const body = { clientInstanceId, subscriptionId, ...defaults, ...more }
   return t.request(label, ApiKey.PushTelemetry, 0, body, options)
 }
 
@@ -141,12 +150,12 @@ async function subscribe(t: Session, name: string, settings: Record<string, stri
   )
 }
 
-/** Whether clients are told that they may push. */
-async function advertised(t: Session): Promise<void> {
+/** Records whether ApiVersions lists the telemetry APIs. */
+async function recordAdvertised(t: Session): Promise<void> {
   const body = { clientSoftwareName: 'test', clientSoftwareVersion: '1' }
   const { apiKeys } = await t.requestUnrecorded(ApiKey.ApiVersions, 4, body)
   const keys = apiKeys.map(({ apiKey }: Body) => apiKey)
-  const asked = [ApiKey.GetTelemetrySubscriptions, ApiKey.PushTelemetry]
-  const listed = { listed: asked.filter((key) => keys.includes(key)) }
-  t.record('what is advertised', { kind: 'response', body: listed, bytes: Buffer.alloc(0) })
+  const telemetryKeys = [ApiKey.GetTelemetrySubscriptions, ApiKey.PushTelemetry]
+  const listed = { listed: telemetryKeys.filter((key) => keys.includes(key)) }
+  t.record('advertised APIs', { kind: 'response', body: listed, bytes: Buffer.alloc(0) })
 }

@@ -14,11 +14,11 @@ import type { Script } from '../script.js'
 
 type Bytes = readonly (number | Buffer)[]
 
-/** Numbers are single bytes. */
+/** Concatenates buffers and single bytes. */
 const join = (...parts: Bytes): Buffer =>
   Buffer.concat(parts.map((part) => (typeof part === 'number' ? Buffer.from([part]) : part)))
 
-function changed(bytes: Buffer, at: number, ...values: number[]): Buffer {
+function withBytes(bytes: Buffer, at: number, ...values: number[]): Buffer {
   const copy = Buffer.from(bytes)
   copy.set(values, at < 0 ? bytes.length + at : at)
   return copy
@@ -28,24 +28,24 @@ function changed(bytes: Buffer, at: number, ...values: number[]): Buffer {
 const RECORDS = batchOf(['a', 'b']).subarray(HEADER_SIZE)
 const SECOND = 10
 
-/** Records that aren't what their batch's header says, or what a record is. */
+/** Uncompressed payloads. All but the first are unusual, malformed, or contradict the batch header. */
 const records: Readonly<Record<string, Buffer>> = {
-  'sound records': RECORDS,
-  'a size that is too small': changed(RECORDS, 0, 0x10),
-  'a size that is too large': changed(RECORDS, 0, 0x14),
-  'a last size that is too small': changed(RECORDS, SECOND, 0x10),
-  'a last size that is too large': changed(RECORDS, SECOND, 0x14),
+  'valid records': RECORDS,
+  'a size that is too small': withBytes(RECORDS, 0, 0x10),
+  'a size that is too large': withBytes(RECORDS, 0, 0x14),
+  'a last size that is too small': withBytes(RECORDS, SECOND, 0x10),
+  'a last size that is too large': withBytes(RECORDS, SECOND, 0x14),
   'a size beyond the end': join(0x7e, RECORDS.subarray(1)),
-  'a negative size': changed(RECORDS, 0, 0x01),
-  'a size of 0': changed(RECORDS, 0, 0),
-  attributes: changed(RECORDS, 1, 0xff),
-  'an offset that skips one': changed(RECORDS, SECOND + 3, 0x04),
-  'a key beyond the end': changed(RECORDS, 4, 0x7e),
-  'a key size of -5': changed(RECORDS, 4, 0x09),
-  'a value beyond the end': changed(RECORDS, SECOND + 7, 0x7e),
+  'a negative size': withBytes(RECORDS, 0, 0x01),
+  'a size of 0': withBytes(RECORDS, 0, 0),
+  attributes: withBytes(RECORDS, 1, 0xff),
+  'an offset that skips one': withBytes(RECORDS, SECOND + 3, 0x04),
+  'a key beyond the end': withBytes(RECORDS, 4, 0x7e),
+  'a key size of -5': withBytes(RECORDS, 4, 0x09),
+  'a value beyond the end': withBytes(RECORDS, SECOND + 7, 0x7e),
   'a value size of -5': join(0x10, RECORDS.subarray(1, 7), 0x09, RECORDS.subarray(9)),
-  'a negative number of headers': changed(RECORDS, 9, 0x01),
-  'a header that is not there': changed(RECORDS, -1, 0x02),
+  'a negative number of headers': withBytes(RECORDS, 9, 0x01),
+  'a missing header': withBytes(RECORDS, -1, 0x02),
   'a header without a key': join(0x16, RECORDS.subarray(1, 9), 2, 1, 1, RECORDS.subarray(SECOND)),
   'an offset of 6 bytes': join(RECORDS.subarray(0, 3), Buffer.alloc(5, 0x80), RECORDS.subarray(3)),
   'a timestamp of 11 bytes': join(
@@ -60,36 +60,36 @@ const records: Readonly<Record<string, Buffer>> = {
   'no bytes at all': Buffer.alloc(0),
 }
 
-/** What follows a stream, or stands before it, and what a stream is without its end. */
-function streams(whole: Buffer): Readonly<Record<string, Buffer>> {
+/** Returns variants of a compressed stream with trailing, missing or corrupt bytes. */
+function damagedStreams(stream: Buffer): Readonly<Record<string, Buffer>> {
   return {
-    'a byte after the stream': join(whole, 0),
-    'eight bytes after the stream': join(whole, Buffer.alloc(8)),
-    'text after the stream': join(whole, Buffer.from('not compressed at all')),
-    'the stream twice': join(whole, whole),
+    'a byte after the stream': join(stream, 0),
+    'eight bytes after the stream': join(stream, Buffer.alloc(8)),
+    'text after the stream': join(stream, Buffer.from('not compressed at all')),
+    'the stream twice': join(stream, stream),
     'no stream': Buffer.alloc(0),
     'text instead of a stream': Buffer.from('this has never been compressed'),
-    'without its last byte': whole.subarray(0, -1),
-    'without its last 4 bytes': whole.subarray(0, -4),
-    'without its last 8 bytes': whole.subarray(0, -8),
-    'half of it': whole.subarray(0, whole.length >> 1),
-    'another first byte': changed(whole, 0, whole[0]! ^ 1),
-    'another last byte': changed(whole, -1, whole.at(-1)! ^ 1),
-    'another byte 8 before the end': changed(whole, -8, whole.at(-8)! ^ 1),
+    'without its last byte': stream.subarray(0, -1),
+    'without its last 4 bytes': stream.subarray(0, -4),
+    'without its last 8 bytes': stream.subarray(0, -8),
+    'half of the stream': stream.subarray(0, stream.length >> 1),
+    'a corrupt first byte': withBytes(stream, 0, stream[0]! ^ 1),
+    'a corrupt last byte': withBytes(stream, -1, stream.at(-1)! ^ 1),
+    'a corrupt eighth byte from the end': withBytes(stream, -8, stream.at(-8)! ^ 1),
   }
 }
 
 const GZIPPED = gzipSync(RECORDS)
 const gzip = {
-  'a member without content after it': join(GZIPPED, gzipSync('')),
+  'a trailing empty member': join(GZIPPED, gzipSync('')),
   'in two members': join(gzipSync(RECORDS.subarray(0, 9)), gzipSync(RECORDS.subarray(9))),
   'with a file name': join(
-    changed(GZIPPED.subarray(0, 10), 3, 8),
+    withBytes(GZIPPED.subarray(0, 10), 3, 8),
     Buffer.from('name\0'),
     GZIPPED.subarray(10),
   ),
-  'a reserved flag': changed(GZIPPED, 3, 0x80),
-  'another method': changed(GZIPPED, 2, 7),
+  'a reserved flag': withBytes(GZIPPED, 3, 0x80),
+  'an unknown compression method': withBytes(GZIPPED, 2, 7),
 }
 
 const int32 = (value: number): Buffer => {
@@ -99,7 +99,7 @@ const int32 = (value: number): Buffer => {
 }
 const bigEndian = (value: number): Buffer => int32(value).reverse()
 
-/** Snappy's raw format, all literal. */
+/** Encodes bytes as one literal in Snappy's raw format. */
 const rawSnappy = (bytes: Buffer): Buffer => join(bytes.length, (bytes.length - 1) << 2, bytes)
 const xerial = (...chunks: Buffer[]): Buffer =>
   join(
@@ -110,8 +110,8 @@ const xerial = (...chunks: Buffer[]): Buffer =>
   )
 const snappy = {
   'the raw format': rawSnappy(RECORDS),
-  'a raw length that is too small': changed(rawSnappy(RECORDS), 0, RECORDS.length - 1),
-  'a raw length that is too large': changed(rawSnappy(RECORDS), 0, RECORDS.length + 1),
+  'a raw length that is too small': withBytes(rawSnappy(RECORDS), 0, RECORDS.length - 1),
+  'a raw length that is too large': withBytes(rawSnappy(RECORDS), 0, RECORDS.length + 1),
   'two chunks': xerial(rawSnappy(RECORDS.subarray(0, 9)), rawSnappy(RECORDS.subarray(9))),
   'a chunk without content first': xerial(Buffer.from([0]), rawSnappy(RECORDS)),
   'a chunk without content last': xerial(rawSnappy(RECORDS), Buffer.from([0])),
@@ -119,18 +119,18 @@ const snappy = {
   'a chunk of a negative size': join(xerial(rawSnappy(RECORDS)), int32(-1)),
   'a damaged chunk last': xerial(rawSnappy(RECORDS), Buffer.from([9, 9, 9])),
   'a header alone': xerial(),
-  'another version': changed(xerial(rawSnappy(RECORDS)), 11, 2),
-  'a newer compatible version': changed(xerial(rawSnappy(RECORDS)), 15, 2),
+  'another version': withBytes(xerial(rawSnappy(RECORDS)), 11, 2),
+  'a newer compatible version': withBytes(xerial(rawSnappy(RECORDS)), 15, 2),
   'a copy from before the beginning': xerial(Buffer.from([16, 0x3d, 1])),
 }
 
 interface Lz4Options {
   readonly flags?: number
   readonly descriptor?: number
-  /** After the descriptor, and part of its checksum. */
+  /** Optional header fields after the descriptor, which the header checksum covers. */
   readonly extra?: Buffer
   readonly headerChecksum?: number
-  /** After the blocks. */
+  /** The bytes after the blocks (default: the end mark). */
   readonly end?: Buffer
 }
 const storedBlock = (bytes: Buffer): Buffer => join(int32(0x80000000 | bytes.length), bytes)
@@ -157,7 +157,7 @@ const lz4 = {
     flags: 0x64,
     end: join(int32(0), int32(1)),
   }),
-  'no content checksum where one is due': lz4Frame(storedBlock(RECORDS), { flags: 0x64 }),
+  'a missing content checksum': lz4Frame(storedBlock(RECORDS), { flags: 0x64 }),
   'a block checksum': lz4Frame(join(storedBlock(RECORDS), hashOf(RECORDS)), { flags: 0x70 }),
   'a wrong block checksum': lz4Frame(join(storedBlock(RECORDS), int32(1)), { flags: 0x70 }),
   'a content size': lz4Frame(storedBlock(RECORDS), {
@@ -175,7 +175,7 @@ const lz4 = {
   'a reserved block size': lz4Frame(storedBlock(RECORDS), { descriptor: 0x30 }),
   'reserved bits of the descriptor': lz4Frame(storedBlock(RECORDS), { descriptor: 0x41 }),
   'a block that is too large': lz4Frame(storedBlock(Buffer.alloc(65_537))),
-  'a block of nothing but a token': lz4Frame(join(int32(1), 0)),
+  'a block with only a token': lz4Frame(join(int32(1), 0)),
   'a block that begins with a match': lz4Frame(join(int32(4), 0, 1, 0, 0)),
   'without an end mark': lz4Frame(storedBlock(RECORDS), { end: Buffer.alloc(0) }),
   'a skippable frame first': join(SKIPPABLE, lz4Frame(storedBlock(RECORDS))),
@@ -186,11 +186,11 @@ const lz4 = {
   ),
 }
 
-/** A raw block of zstd; the last one of its frame, unless it isn't. */
+/** Encodes a raw zstd block. Pass 0 as `last` if more blocks follow. */
 const rawBlock = (bytes: Buffer, last = 1): Buffer =>
   join(int32((bytes.length << 3) | last).subarray(0, 3), bytes)
 const ZSTD_MAGIC = int32(0xfd2fb528)
-/** With a window of 2 MiB and no content size, as streaming encoders write it. */
+/** Encodes a zstd frame, by default with a 2 MiB window and no content size, as streaming encoders do. */
 const zstdFrame = (blocks: Buffer, descriptor = 0, header: Bytes = [0x58]): Buffer =>
   join(ZSTD_MAGIC, descriptor, ...header, blocks)
 const zstd = {
@@ -219,45 +219,47 @@ const zstd = {
 }
 
 const CODECS = [
-  { name: 'gzip', type: CompressionType.GZIP, own: gzip, another: 'lz4' },
-  { name: 'snappy', type: CompressionType.SNAPPY, own: snappy, another: 'gzip' },
-  { name: 'lz4', type: CompressionType.LZ4, own: lz4, another: 'snappy' },
-  { name: 'zstd', type: CompressionType.ZSTD, own: zstd, another: 'uncompressed' },
+  { name: 'gzip', type: CompressionType.GZIP, cases: gzip, otherCodec: 'lz4' },
+  { name: 'snappy', type: CompressionType.SNAPPY, cases: snappy, otherCodec: 'gzip' },
+  { name: 'lz4', type: CompressionType.LZ4, cases: lz4, otherCodec: 'snappy' },
+  { name: 'zstd', type: CompressionType.ZSTD, cases: zstd, otherCodec: 'uncompressed' },
 ]
 
 const { GZIP } = CompressionType
-/** Of the batches with gzip, those that only Apache Kafka takes. */
-const REFUSED = ['text after the stream', 'a reserved flag']
+/** The gzip cases that Apache Kafka accepts and samsa rejects. */
+const REJECTED_BY_SAMSA = ['text after the stream', 'a reserved flag']
 
-/** Compressed batches: what a broker refuses of them, and what it takes although it is wrong. */
+/** Which malformed compressed batches a broker rejects, and which it accepts. */
 export const compressed: Script = {
   name: 'compressed',
   config: WITHOUT_RETENTION,
   async run(t) {
-    for (const { name, type, own, another } of CODECS) {
-      const whole = compress(type, RECORDS)
+    for (const { name, type, cases, otherCodec } of CODECS) {
+      const stream = compress(type, RECORDS)
       const contents = Object.entries(records).map(
         ([label, bytes]) => [label, compress(type, bytes)] as const,
       )
-      const payloads = [...contents, ...Object.entries({ ...streams(whole), ...own })]
-      // Last, since the offsets that follow depend on whether a broker takes them.
-      const refused = payloads.filter(([label]) => type === GZIP && REFUSED.includes(label))
-      const others = payloads.filter((payload) => !refused.includes(payload))
-      for (const wanted of ['producer', another]) {
-        const topic = `${name}-${wanted}`
-        await createTopic(t, topic, 1, { 'compression.type': wanted })
+      const payloads = [...contents, ...Object.entries({ ...damagedStreams(stream), ...cases })]
+      // Send these last, because later offsets depend on whether the broker accepts them.
+      const rejected = payloads.filter(
+        ([label]) => type === GZIP && REJECTED_BY_SAMSA.includes(label),
+      )
+      const others = payloads.filter((payload) => !rejected.includes(payload))
+      for (const topicCodec of ['producer', otherCodec]) {
+        const topic = `${name}-${topicCodec}`
+        await createTopic(t, topic, 1, { 'compression.type': topicCodec })
         const request = (label: string, payload: Buffer, deviation?: string) => {
-          const title = `${name}, ${label}, for a topic with ${wanted}`
+          const title = `${name}, ${label}, compression.type=${topicCodec}`
           return produce(t, title, topic, type, payload, deviation ? { deviation } : {})
         }
         for (const [label, payload] of others) await request(label, payload)
-        for (const [label, payload] of refused) await request(label, payload, 'after-gzip')
+        for (const [label, payload] of rejected) await request(label, payload, 'after-gzip')
       }
     }
   },
 }
 
-/** Sends a batch whose header says that two records are in it. */
+/** Produces a payload under a batch header that declares two records. */
 async function produce(
   t: Session,
   label: string,

@@ -12,17 +12,17 @@ const SET = 0
 const DELETE = 1
 const APPEND = 2
 const SUBTRACT = 3
-/** ConfigSource of a value that the topic itself has. */
+/** The ConfigSource of a topic-level override. */
 const TOPIC_CONFIG = 1
 
-/** Configurations of topics, brokers and groups: described, set, altered, refused. */
+/** Describing and altering the configs of topics, brokers and groups, including invalid requests. */
 export const configs: Script = {
   name: 'configs',
   async run(t) {
     for (const version of versionsOf(ApiKey.DescribeConfigs)) await describe(t, version)
     for (const version of versionsOf(ApiKey.AlterConfigs)) await alter(t, version)
     for (const version of versionsOf(ApiKey.IncrementalAlterConfigs)) {
-      await incrementally(t, version)
+      await alterIncrementally(t, version)
     }
     for (const version of versionsOf(ApiKey.ListConfigResources)) await list(t, version)
   },
@@ -50,7 +50,7 @@ async function describe(t: Session, version: number): Promise<void> {
   await request('no keys', [resource(TOPIC, name, [])])
   await request('an unknown topic', [resource(TOPIC, `${name}-no`)])
   await request('a bad topic name', [resource(TOPIC, 'a b')])
-  await request('some of the broker', [
+  await request('selected broker configs', [
     resource(BROKER, '1', [
       'num.io.threads',
       'log.retention.ms',
@@ -65,9 +65,9 @@ async function describe(t: Session, version: number): Promise<void> {
   ])
   await request('the default of all brokers', [resource(BROKER, '')])
   await request('another broker', [resource(BROKER, '9')])
-  await request('a broker that is no number', [resource(BROKER, 'x')])
+  await request('a non-numeric broker id', [resource(BROKER, 'x')])
   await request('loggers of another broker', [resource(BROKER_LOGGER, '9')])
-  await request('loggers of no broker', [resource(BROKER_LOGGER, '')])
+  await request('loggers of an empty broker id', [resource(BROKER_LOGGER, '')])
   await request('client metrics', [resource(CLIENT_METRICS, 'm')])
   await request('a group', [resource(GROUP, 'g')])
   await request('an unknown type', [resource(77, 'x')], true, { deviation: 'clearer-errors' })
@@ -88,11 +88,11 @@ async function describe(t: Session, version: number): Promise<void> {
       { unordered: true },
     )
   }
-  await request('the same twice', [
+  await request('a duplicate entry', [
     resource(TOPIC, name, ['retention.ms']),
     resource(TOPIC, name, ['retention.ms']),
   ])
-  await request('nothing', [])
+  await request('an empty request', [])
 }
 
 async function alter(t: Session, version: number): Promise<void> {
@@ -105,9 +105,9 @@ async function alter(t: Session, version: number): Promise<void> {
     resourceName,
     configs,
   })
-  await request('only checked', [topic([{ name: 'retention.ms', value: '1' }])], true)
+  await request('validate only', [topic([{ name: 'retention.ms', value: '1' }])], true)
   await request('replaces all', [topic([{ name: 'segment.bytes', value: '2000000' }])])
-  await current(t, name, 'segment.bytes', '2000000')
+  await recordConfigs(t, name, 'segment.bytes', '2000000')
   await request('a bad value', [topic([{ name: 'retention.ms', value: 'soon' }])])
   await request('an unknown key', [topic([{ name: 'no.such', value: '1' }])])
   await request('a null value', [topic([{ name: 'retention.ms', value: null }])])
@@ -122,11 +122,16 @@ async function alter(t: Session, version: number): Promise<void> {
     { resources: [topic([]), topic([])], validateOnly: false },
     { on: 'altered twice', timeoutMs: 3_000, deviation: 'unanswered-requests' },
   )
-  await request('nothing', [])
+  await request('an empty request', [])
 }
 
-/** What the topic has now, once `key` has been seen to be `value` (or not to be set, if null). */
-async function current(t: Session, name: string, key: string, value: string | null): Promise<void> {
+/** Records the topic's configs once `key` equals `value`, or is unset if `value` is null. */
+async function recordConfigs(
+  t: Session,
+  name: string,
+  key: string,
+  value: string | null,
+): Promise<void> {
   const settled = ({ results }: Body) => {
     const config = results[0].configs.find((each: { name: string }) => each.name === key)
     return value === null ? config.configSource !== TOPIC_CONFIG : config.value === value
@@ -149,7 +154,7 @@ async function current(t: Session, name: string, key: string, value: string | nu
   )
 }
 
-async function incrementally(t: Session, version: number): Promise<void> {
+async function alterIncrementally(t: Session, version: number): Promise<void> {
   const name = topicName('incremental', version)
   await createTopic(t, name, 1, { 'retention.ms': '5000' })
   const request = (label: string, resources: object[], validateOnly = false) =>
@@ -166,21 +171,21 @@ async function incrementally(t: Session, version: number): Promise<void> {
     value,
   })
   const topic = (...configs: object[]) => ({ resourceType: TOPIC, resourceName: name, configs })
-  await request('only checked', [topic(op(SET, 'retention.ms', '9'))], true)
+  await request('validate only', [topic(op(SET, 'retention.ms', '9'))], true)
   await request('set', [topic(op(SET, 'segment.bytes', '3000000'))])
   await request('append', [topic(op(APPEND, 'cleanup.policy', 'compact'))])
-  await current(t, name, 'cleanup.policy', 'delete,compact')
+  await recordConfigs(t, name, 'cleanup.policy', 'delete,compact')
   await request('append again', [topic(op(APPEND, 'cleanup.policy', 'compact'))])
   await request('subtract', [topic(op(SUBTRACT, 'cleanup.policy', 'delete'))])
-  await current(t, name, 'cleanup.policy', 'compact')
+  await recordConfigs(t, name, 'cleanup.policy', 'compact')
   await request('delete', [topic(op(DELETE, 'retention.ms', null))])
-  await request('delete what is not set', [topic(op(DELETE, 'flush.ms', null))])
-  await current(t, name, 'retention.ms', null)
-  await request('append to no list', [topic(op(APPEND, 'retention.ms', '1'))])
-  await request('subtract from no list', [topic(op(SUBTRACT, 'retention.ms', '1'))])
+  await request('delete an unset key', [topic(op(DELETE, 'flush.ms', null))])
+  await recordConfigs(t, name, 'retention.ms', null)
+  await request('append to a non-list', [topic(op(APPEND, 'retention.ms', '1'))])
+  await request('subtract from a non-list', [topic(op(SUBTRACT, 'retention.ms', '1'))])
   await request('set null', [topic(op(SET, 'retention.ms', null))])
   await request('an unknown operation', [topic(op(9, 'retention.ms', '1'))])
-  await request('an unknown operation beside a known one', [
+  await request('a valid and an unknown operation', [
     topic(op(SET, 'retention.ms', '3')),
     {
       resourceType: GROUP,
@@ -188,13 +193,13 @@ async function incrementally(t: Session, version: number): Promise<void> {
       configs: [op(9, 'consumer.session.timeout.ms', '1')],
     },
   ])
-  await current(t, name, 'retention.ms', null)
+  await recordConfigs(t, name, 'retention.ms', null)
   await request('an unknown operation on a logger', [
     { resourceType: BROKER_LOGGER, resourceName: '1', configs: [op(9, 'root', 'INFO')] },
   ])
-  await request('blanks for a number', [topic(op(SET, 'retention.ms', ' '))])
-  await request('blanks around what is no truth value', [topic(op(SET, 'preallocate', ' yes '))])
-  await request('blanks around what is no fraction', [
+  await request('whitespace as a number', [topic(op(SET, 'retention.ms', ' '))])
+  await request('an invalid boolean with whitespace', [topic(op(SET, 'preallocate', ' yes '))])
+  await request('an invalid double with whitespace', [
     topic(op(SET, 'min.cleanable.dirty.ratio', ' x ')),
   ])
   await request('a key twice', [topic(op(SET, 'retention.ms', '1'), op(SET, 'retention.ms', '2'))])
@@ -207,8 +212,8 @@ async function incrementally(t: Session, version: number): Promise<void> {
     resourceName,
     configs,
   })
-  await request('dynamic, of the broker', [broker('1', op(SET, 'log.cleaner.threads', '2'))])
-  await request('dynamic, of all brokers', [broker('', op(SET, 'message.max.bytes', '2000000'))])
+  await request('a dynamic broker config', [broker('1', op(SET, 'log.cleaner.threads', '2'))])
+  await request('a dynamic cluster default', [broker('', op(SET, 'message.max.bytes', '2000000'))])
   await request('read-only', [broker('1', op(SET, 'node.id', '2'))])
   await request('per broker only', [broker('', op(SET, 'listeners', 'PLAINTEXT://:1'))])
   await request('another broker', [broker('9', op(SET, 'log.cleaner.threads', '2'))])
@@ -235,7 +240,7 @@ async function incrementally(t: Session, version: number): Promise<void> {
 async function list(t: Session, version: number): Promise<void> {
   const request = (label: string, body: object) =>
     t.request(label, ApiKey.ListConfigResources, version, body, { unordered: true })
-  // What was set is listed a moment later.
+  // The broker applies config changes asynchronously.
   const isListed = (name: string) => (body: Body) =>
     body.configResources.some((it: { resourceName: string }) => it.resourceName === name)
   await t.requestUnrecorded(ApiKey.IncrementalAlterConfigs, 1, {

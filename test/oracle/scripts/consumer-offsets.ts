@@ -7,28 +7,29 @@ import {
 import {
   prepareEveryGroup,
   prepareTransactions,
+  UNKNOWN_ID,
   withTopicIds,
 } from '../../support/requests/fixtures.js'
 import { join, joinBody, syncBody } from '../../support/requests/group-requests.js'
 import type { Session } from '../../support/requests/session.js'
-import { endQuietly, initProducer } from '../../support/requests/transaction-requests.js'
+import { endTransaction, initProducer } from '../../support/requests/transaction-requests.js'
 import { type Script, topicName, versionsOf } from '../script.js'
-import { createConsumed } from '../topic-order.js'
+import { createGroupTopic } from '../topic-order.js'
 
-/** Offsets of consumer groups, and what administrators ask of groups of both kinds. */
+/** Offsets of consumer groups, and admin requests for classic and consumer groups. */
 export const consumerOffsets: Script = {
   name: 'consumer-offsets',
   config: IMMEDIATE_ASSIGNMENT,
   async run(t) {
     await prepareEveryGroup(t)
     await prepareTransactions(t)
-    const topicId = await createConsumed(t, 'read', 3)
+    const topicId = await createGroupTopic(t, 'read', 3)
     for (const version of versionsOf(ApiKey.OffsetCommit)) await commit(t, version, topicId)
     for (const version of versionsOf(ApiKey.OffsetFetch)) await fetch(t, version, topicId)
     for (const version of versionsOf(ApiKey.TxnOffsetCommit)) await inTransactions(t, version)
     await remove(t)
     for (const version of versionsOf(ApiKey.DeleteGroups)) await deleteGroups(t, version)
-    await everyKind(t)
+    await createGroups(t)
     for (const version of versionsOf(ApiKey.ListGroups)) await list(t, version)
     for (const version of versionsOf(ApiKey.DescribeGroups)) await describe(t, version)
   },
@@ -39,9 +40,9 @@ const subscribed = { subscribedTopicNames: ['read'] }
 async function memberOf(t: Session, groupId: string, more: object = {}): Promise<Member> {
   const member = new Member(t, groupId, 'm', { ...subscribed, ...more })
   await member.join('joins')
-  await member.own('owns')
-  // The epoch moves on, so that there is one of before.
-  await member.beat('changes', { subscribedTopicNames: ['read', 'unread'] })
+  await member.acknowledge('owns')
+  // Bump the epoch, so that the member has a previous one.
+  await member.heartbeat('changes', { subscribedTopicNames: ['read', 'unread'] })
   return member
 }
 
@@ -63,22 +64,23 @@ async function commit(t: Session, version: number, topicId: string): Promise<voi
       ...more,
     })
   const { memberId, memberEpoch } = member
-  await request('of a member', memberId, memberEpoch)
-  await request('at the epoch before', memberId, memberEpoch - 1)
-  await request('at an epoch to come', memberId, memberEpoch + 1)
-  await request('at the epoch 0', memberId, 0)
-  await request('at no epoch', memberId, -1)
-  await request('at the epoch that leaves for a while', memberId, -2)
-  await request('of nobody', '', -1)
-  await request('of nobody at an epoch', '', memberEpoch)
-  await request('of a stranger', 'nobody', memberEpoch)
-  await request('of a stranger at no epoch', 'nobody', -1)
-  if (version >= 7) await request('of an instance', memberId, memberEpoch, { groupInstanceId: 'i' })
-  await request('of an unknown group', 'nobody', 1, { groupId: `${groupId}-no` })
+  await request('from a member', memberId, memberEpoch)
+  await request('at the previous epoch', memberId, memberEpoch - 1)
+  await request('at a future epoch', memberId, memberEpoch + 1)
+  await request('at epoch 0', memberId, 0)
+  await request('without an epoch', memberId, -1)
+  await request('at the static leave epoch', memberId, -2)
+  await request('without a member id', '', -1)
+  await request('an epoch without a member id', '', memberEpoch)
+  await request('an unknown member', UNKNOWN_ID, memberEpoch)
+  await request('an unknown member without an epoch', UNKNOWN_ID, -1)
+  if (version >= 7)
+    await request('with an instance id', memberId, memberEpoch, { groupInstanceId: 'i' })
+  await request('an unknown group', UNKNOWN_ID, 1, { groupId: `${groupId}-no` })
   await member.leave('leaves')
-  await request('of who has left', memberId, memberEpoch)
-  await request('of nobody when it is empty', '', -1)
-  await request('of nobody at an epoch when it is empty', '', memberEpoch)
+  await request('from a member that has left', memberId, memberEpoch)
+  await request('empty group, without a member id', '', -1)
+  await request('empty group, an epoch without a member id', '', memberEpoch)
 }
 
 async function fetch(t: Session, version: number, topicId: string): Promise<void> {
@@ -104,34 +106,38 @@ async function fetch(t: Session, version: number, topicId: string): Promise<void
       unordered: true,
     })
   }
-  await request('of nobody')
-  if (version >= 2) await request('of nobody, all', {}, true)
+  await request('without a member id')
+  if (version >= 2) await request('without a member id, all topics', {}, true)
   if (version < 9) return
   for (const all of [false, true]) {
-    const what = all ? ', all' : ''
-    await request(`of a member${what}`, { memberId, memberEpoch }, all)
-    await request(`at the epoch before${what}`, { memberId, memberEpoch: memberEpoch - 1 }, all)
-    await request(`at an epoch to come${what}`, { memberId, memberEpoch: memberEpoch + 1 }, all)
-    await request(`at no epoch${what}`, { memberId, memberEpoch: -1 }, all)
-    await request(`of a stranger${what}`, { memberId: 'nobody', memberEpoch }, all)
-    await request(`of a stranger at no epoch${what}`, { memberId: 'nobody', memberEpoch: -1 }, all)
-    await request(`of nobody at an epoch${what}`, { memberId: null, memberEpoch }, all)
-    await request(`of an empty member at an epoch${what}`, { memberId: '', memberEpoch }, all)
+    const suffix = all ? ', all topics' : ''
+    await request(`from a member${suffix}`, { memberId, memberEpoch }, all)
+    await request(`at the previous epoch${suffix}`, { memberId, memberEpoch: memberEpoch - 1 }, all)
+    await request(`at a future epoch${suffix}`, { memberId, memberEpoch: memberEpoch + 1 }, all)
+    await request(`without an epoch${suffix}`, { memberId, memberEpoch: -1 }, all)
+    await request(`an unknown member${suffix}`, { memberId: UNKNOWN_ID, memberEpoch }, all)
+    await request(
+      `an unknown member without an epoch${suffix}`,
+      { memberId: UNKNOWN_ID, memberEpoch: -1 },
+      all,
+    )
+    await request(`an epoch with a null member id${suffix}`, { memberId: null, memberEpoch }, all)
+    await request(`an epoch with an empty member id${suffix}`, { memberId: '', memberEpoch }, all)
     const unknown = { groupId: `${groupId}-no`, memberId, memberEpoch }
-    await request(`of an unknown group${what}`, unknown, all)
+    await request(`an unknown group${suffix}`, unknown, all)
   }
-  await t.request('of several', ApiKey.OffsetFetch, version, {
+  await t.request('several groups', ApiKey.OffsetFetch, version, {
     groups: [
       { groupId, memberId, memberEpoch, topics: null },
-      { groupId, memberId: 'nobody', memberEpoch, topics: null },
-      { groupId: 'unknown', memberId: 'nobody', memberEpoch: 2, topics: null },
+      { groupId, memberId: UNKNOWN_ID, memberEpoch, topics: null },
+      { groupId: 'unknown', memberId: UNKNOWN_ID, memberEpoch: 2, topics: null },
     ],
   })
   const joined = await join(t, 4, `${groupId}-classic`)
   const classic = { groupId: `${groupId}-classic`, memberId: joined.memberId }
-  await request('of a classic member', { ...classic, memberEpoch: joined.generationId })
-  await request('of a classic member at another epoch', { ...classic, memberEpoch: 77 })
-  await request('of a classic stranger', { ...classic, memberId: 'nobody', memberEpoch: 1 })
+  await request('a classic member', { ...classic, memberEpoch: joined.generationId })
+  await request('a classic member at another epoch', { ...classic, memberEpoch: 77 })
+  await request('an unknown classic member', { ...classic, memberId: UNKNOWN_ID, memberEpoch: 1 })
 }
 
 async function inTransactions(t: Session, version: number): Promise<void> {
@@ -156,17 +162,17 @@ async function inTransactions(t: Session, version: number): Promise<void> {
         ...more,
       }),
     )
-  await request('of nobody')
+  await request('without a member id')
   if (version >= 3) {
     const { memberId, memberEpoch } = member
-    await request('of a member', { memberId, generationId: memberEpoch })
-    await request('at the epoch before', { memberId, generationId: memberEpoch - 1 })
-    await request('at an epoch to come', { memberId, generationId: memberEpoch + 1 })
-    await request('at no epoch', { memberId, generationId: -1 })
-    await request('of a stranger', { memberId: 'nobody', generationId: memberEpoch })
-    await request('of nobody at an epoch', { memberId: '', generationId: memberEpoch })
+    await request('from a member', { memberId, generationId: memberEpoch })
+    await request('at the previous epoch', { memberId, generationId: memberEpoch - 1 })
+    await request('at a future epoch', { memberId, generationId: memberEpoch + 1 })
+    await request('without an epoch', { memberId, generationId: -1 })
+    await request('an unknown member', { memberId: UNKNOWN_ID, generationId: memberEpoch })
+    await request('an epoch without a member id', { memberId: '', generationId: memberEpoch })
   }
-  await endQuietly(t, producer, true)
+  await endTransaction(t, producer, true)
   await t.request('committed', ApiKey.OffsetFetch, 8, { groups: [{ groupId, topics: null }] })
 }
 
@@ -178,8 +184,8 @@ async function remove(t: Session): Promise<void> {
       groupId,
       topics: [{ name, partitions: [{ partitionIndex: 0 }, { partitionIndex: 7 }] }],
     })
-  await request('a topic that is subscribed to', 'read')
-  await request('another that is subscribed to', 'unread')
+  await request('a subscribed topic', 'read')
+  await request('a subscribed topic that does not exist', 'unread')
   await request('an unknown topic', 'no')
   await member.leave('leaves')
   await request('a topic that was subscribed to', 'read')
@@ -192,7 +198,7 @@ async function deleteGroups(t: Session, version: number): Promise<void> {
     t.request(label, ApiKey.DeleteGroups, version, { groupsNames }, { unordered: true })
   await request('with a member', groupId)
   await member.leave('leaves')
-  await request('empty', groupId, 'nobody')
+  await request('empty', groupId, UNKNOWN_ID)
   await request('again', groupId)
   await describeConsumers(t, 'deleted', groupId)
   await member.join('joins again')
@@ -200,15 +206,15 @@ async function deleteGroups(t: Session, version: number): Promise<void> {
   await t.requestUnrecorded(ApiKey.DeleteGroups, 2, { groupsNames: [groupId] })
 }
 
-/** A group of each kind and state, for the lists. */
-async function everyKind(t: Session): Promise<void> {
+/** Creates a group of each type and state, for ListGroups and DescribeGroups. */
+async function createGroups(t: Session): Promise<void> {
   await memberOf(t, 'kind-stable')
   const empty = await memberOf(t, 'kind-empty')
   await empty.leave('leaves')
   const a = await memberOf(t, 'kind-reconciling')
   const b = new Member(t, 'kind-reconciling', 'b', subscribed)
   await b.join('joins')
-  await a.beat('is told')
+  await a.heartbeat('is notified')
   const joined = await join(t, 4, 'kind-classic')
   await t.request('sync', ApiKey.SyncGroup, 4, syncBody('kind-classic', joined))
   await join(t, 4, 'kind-completing')
@@ -240,7 +246,7 @@ async function list(t: Session, version: number): Promise<void> {
   const states = ['Assigning', 'Reconciling', 'reconciling', 'Stable', 'Empty', 'Dead']
   const classic = ['PreparingRebalance', 'CompletingRebalance', 'Unknown', 'NotReady', '']
   for (const state of [...states, ...classic]) await request(`in ${state}`, [state])
-  await request('in either', ['Reconciling', 'CompletingRebalance'])
+  await request('in either state', ['Reconciling', 'CompletingRebalance'])
   if (version < 5) return
   const types = ['consumer', 'classic', 'CONSUMER', 'share', 'streams', 'unknown', 'nonsense', '']
   for (const type of types) {

@@ -10,7 +10,7 @@ import type { Body, RequestOptions, Session } from '../../support/requests/sessi
 import type { Script } from '../script.js'
 import { createTopicsInOrder } from '../topic-order.js'
 
-/** Consumer groups of several members: who gives what up, and who gets it when. */
+/** Revocation and assignment in consumer groups with several members. */
 export const consumerRebalances: Script = {
   name: 'consumer-rebalances',
   config: {
@@ -29,8 +29,8 @@ export const consumerRebalances: Script = {
     await steps(t)
     await votes(t)
     await changingTopics(t)
-    await slow(t)
-    await silent(t)
+    await rebalanceTimeout(t)
+    await sessionTimeout(t)
     await subscribedToNothing(t)
   },
 }
@@ -85,78 +85,83 @@ async function changes(t: Session, assignor: string): Promise<void> {
   await a.join('joins')
   await b.join('joins')
   await settle('both', a, b)
-  await a.beat('subscribes to another', { subscribedTopicNames: ['four'] })
+  await a.heartbeat('subscribes to another topic', { subscribedTopicNames: ['four'] })
   await describeConsumers(t, 'a subscribed', groupId)
   await settle('another', a, b)
   await describeConsumers(t, 'another', groupId)
-  await b.beat('subscribes to both', { subscribedTopicNames: ['four', 'six'] })
+  await b.heartbeat('subscribes to both', { subscribedTopicNames: ['four', 'six'] })
   await settle('both topics', a, b)
-  await a.beat('subscribes to both', { subscribedTopicNames: ['six', 'four'] })
-  await settle('all the same', a, b)
-  await describeConsumers(t, 'all the same', groupId)
+  await a.heartbeat('subscribes to both', { subscribedTopicNames: ['six', 'four'] })
+  await settle('equal subscriptions', a, b)
+  await describeConsumers(t, 'equal subscriptions', groupId)
 }
 
-/** Each heartbeat of a hand-over, with what members may say too early or too late. */
+/** Each heartbeat of a reconciliation, including early and late acknowledgements. */
 async function steps(t: Session): Promise<void> {
   const groupId = 'steps'
   const a = new Member(t, groupId, 'a', subscribed('uniform', 'six'))
   const b = new Member(t, groupId, 'b', subscribed('uniform', 'six'))
-  const told = (label: string) => describeConsumers(t, label, groupId)
-  const had = async () => (await told('now')) && a.assigned
+  const describe = (label: string) => describeConsumers(t, label, groupId)
+  const currentAssignment = async () => (await describe('now')) && a.assigned
   await a.join('joins')
-  await a.own('owns all')
-  const all = await had()
+  await a.acknowledge('owns all partitions')
+  const all = await currentAssignment()
   const before = a.memberEpoch
   await b.join('joins')
-  await told('b joined')
-  await b.beat('waits')
-  await b.own('waits, owning nothing')
-  await a.beat('is told to give up')
-  await told('a was told')
-  await a.beat('still has all', { topicPartitions: all })
-  await b.beat('still waits')
-  await a.beat('has too little', { topicPartitions: [{ ...all[0], partitions: [5] }] })
-  await told('a has too little')
-  await b.beat('gets some')
-  await told('b got some')
-  await a.beat('is at the epoch of before', { memberEpoch: before })
-  await a.beat('is at the epoch of before with what it has', {
+  await describe('b joined')
+  await b.heartbeat('waits')
+  await b.acknowledge('waits, owning nothing')
+  await a.heartbeat('receives a revocation')
+  await describe('after the revocation for a')
+  await a.heartbeat('still reports its old assignment', { topicPartitions: all })
+  await b.heartbeat('still waits')
+  await a.heartbeat('reports too few partitions', {
+    topicPartitions: [{ ...all[0], partitions: [5] }],
+  })
+  await describe('a reported too few partitions')
+  await b.heartbeat('gets some partitions')
+  await describe('b got some partitions')
+  await a.heartbeat('sends the previous epoch', { memberEpoch: before })
+  await a.heartbeat('sends the previous epoch and its partitions', {
     memberEpoch: before,
     topicPartitions: a.assigned,
   })
-  await a.own('owns what is left')
-  await b.beat('has not said that it owns')
-  await b.own('owns it')
-  await told('done')
+  await a.acknowledge('acknowledges the remaining partitions')
+  await b.heartbeat('heartbeats without acknowledging')
+  await b.acknowledge('acknowledges the assignment')
+  await describe('done')
   await b.leave('leaves')
-  await told('b left')
-  await a.beat('gets all again')
-  await told('a got all')
+  await describe('b left')
+  await a.heartbeat('gets all again')
+  await describe('a got all')
   await b.join('joins again')
   await a.leave('leaves meanwhile')
-  await told('a left')
-  await b.beat('gets all')
-  await b.own('owns all')
-  await told('b alone')
+  await describe('a left')
+  await b.heartbeat('gets all partitions')
+  await b.acknowledge('owns all partitions')
+  await describe('b alone')
   await b.leave('leaves too')
-  await told('empty')
+  await describe('empty')
 }
 
-/** The assignor that most members want. */
+/** The group uses the assignor that most members request. */
 async function votes(t: Session): Promise<void> {
   const groupId = 'votes'
   const wants = ['range', undefined, 'uniform', 'uniform']
   const members: Member[] = []
   for (const [at, serverAssignor] of wants.entries()) {
-    const self = { subscribedTopicNames: ['three'], ...(serverAssignor && { serverAssignor }) }
-    const member = new Member(t, groupId, `v${at}`, self)
+    const joinFields = {
+      subscribedTopicNames: ['three'],
+      ...(serverAssignor && { serverAssignor }),
+    }
+    const member = new Member(t, groupId, `v${at}`, joinFields)
     members.push(member)
     await member.join('joins')
     await describeConsumers(t, `${at + 1} votes`, groupId)
   }
-  await members[1]!.beat('votes', { serverAssignor: 'range' })
+  await members[1]!.heartbeat('votes', { serverAssignor: 'range' })
   await describeConsumers(t, 'a tie', groupId)
-  await members[2]!.beat('changes its mind', { serverAssignor: 'range' })
+  await members[2]!.heartbeat('changes its assignor', { serverAssignor: 'range' })
   await describeConsumers(t, 'another majority', groupId)
 }
 
@@ -167,51 +172,51 @@ async function changingTopics(t: Session): Promise<void> {
   const groupId = 'changing'
   const a = new Member(t, groupId, 'a', subscribed('uniform', 'changing', 'three'))
   await a.join('joins')
-  await a.own('owns the other')
-  await describeConsumers(t, 'without it', groupId)
-  t.introduce(await createTopic(t, 'changing', 2))
-  await a.beat('gets the new one', {}, assignedNow)
-  await a.own('owns the new one')
-  await describeConsumers(t, 'with it', groupId)
+  await a.acknowledge('owns the existing topic')
+  await describeConsumers(t, 'before the topic exists', groupId)
+  t.registerId(await createTopic(t, 'changing', 2))
+  await a.heartbeat('gets the new topic', {}, assignedNow)
+  await a.acknowledge('owns the new topic')
+  await describeConsumers(t, 'with the new topic', groupId)
   await t.requestUnrecorded(ApiKey.CreatePartitions, 3, {
     topics: [{ name: 'changing', count: 4, assignments: null }],
     timeoutMs: 10_000,
     validateOnly: false,
   })
-  await a.beat('gets more of it', {}, assignedNow)
-  await a.own('owns more of it')
-  await describeConsumers(t, 'with more', groupId)
+  await a.heartbeat('gets the added partitions', {}, assignedNow)
+  await a.acknowledge('owns the added partitions')
+  await describeConsumers(t, 'with added partitions', groupId)
   await t.requestUnrecorded(ApiKey.DeleteTopics, 5, { topicNames: ['changing'], timeoutMs: 10_000 })
-  await a.beat('loses it', {}, assignedNow)
-  await a.own('has lost it')
+  await a.heartbeat('loses the deleted topic', {}, assignedNow)
+  await a.acknowledge('acknowledges the revocation')
   await describeConsumers(t, 'deleted', groupId)
-  t.introduce(await createTopic(t, 'changing', 1))
-  await a.beat('gets another of that name', {}, assignedNow)
-  await a.own('owns another of that name')
-  await describeConsumers(t, 'another of that name', groupId)
+  t.registerId(await createTopic(t, 'changing', 1))
+  await a.heartbeat('gets the recreated topic', {}, assignedNow)
+  await a.acknowledge('owns the recreated topic')
+  await describeConsumers(t, 'with the recreated topic', groupId)
 }
 
-/** Who doesn't give up in time is removed. */
-async function slow(t: Session): Promise<void> {
+/** A member that does not acknowledge a revocation within the rebalance timeout is removed. */
+async function rebalanceTimeout(t: Session): Promise<void> {
   const groupId = 'slow'
-  const self = { ...subscribed('uniform', 'six'), rebalanceTimeoutMs: 300 }
-  const a = new Member(t, groupId, 'a', self)
-  const b = new Member(t, groupId, 'b', self)
+  const joinFields = { ...subscribed('uniform', 'six'), rebalanceTimeoutMs: 300 }
+  const a = new Member(t, groupId, 'a', joinFields)
+  const b = new Member(t, groupId, 'b', joinFields)
   await a.join('joins')
-  await a.own('owns all')
+  await a.acknowledge('owns all partitions')
   await b.join('joins')
-  await a.beat('is told to give up')
+  await a.heartbeat('receives a revocation')
   const gone: RequestOptions = { until: ({ errorCode }: Body) => errorCode !== 0 }
-  await a.beat('took too long', {}, gone)
+  await a.heartbeat('exceeds the rebalance timeout', {}, gone)
   await describeConsumers(t, 'a was removed', groupId)
-  await b.beat('gets all')
+  await b.heartbeat('gets all partitions')
   await a.join('joins again')
-  await b.beat('is told to give up')
-  await b.beat('took too long', {}, gone)
+  await b.heartbeat('receives a revocation')
+  await b.heartbeat('exceeds the rebalance timeout', {}, gone)
 }
 
-/** Who isn't heard of any more is removed. */
-async function silent(t: Session): Promise<void> {
+/** A member that stops sending heartbeats is removed. */
+async function sessionTimeout(t: Session): Promise<void> {
   const groupId = 'silent'
   await t.requestUnrecorded(ApiKey.IncrementalAlterConfigs, 1, {
     resources: [
@@ -233,16 +238,16 @@ async function silent(t: Session): Promise<void> {
     { until: ({ heartbeatIntervalMs }: Body) => heartbeatIntervalMs === 500 },
   )
   await t.request(
-    'its session ended',
+    'after the session timeout',
     ApiKey.ConsumerGroupDescribe,
     1,
     { groupIds: [groupId], includeAuthorizedOperations: false },
     { until: ({ groups }: Body) => groups[0].members.length === 0 },
   )
-  await a.beat('is heard again')
+  await a.heartbeat('heartbeats again')
 }
 
-/** Who subscribes to nothing joins when somebody has left. */
+/** A member with an empty subscription joins after another member has left. */
 async function subscribedToNothing(t: Session): Promise<void> {
   const groupId = 'nothing'
   const a = new Member(t, groupId, 'a', subscribed('uniform', 'six'))

@@ -19,7 +19,7 @@ export const consumerStatic: Script = {
     await prepareEveryGroup(t)
     await createTopicsInOrder(t, { red: 4, green: 4, blue: 4, 'blue-2': 4 })
     await restarts(t)
-    await otherwise(t)
+    await changedOnRejoin(t)
     await inUse(t)
     await becomesStatic(t)
     await expressions(t)
@@ -28,84 +28,87 @@ export const consumerStatic: Script = {
   },
 }
 
-const self = (instanceId: string, ...subscribedTopicNames: string[]): object => ({
+const joinFields = (instanceId: string, ...subscribedTopicNames: string[]): object => ({
   instanceId,
   subscribedTopicNames,
 })
 
-/** A member leaves for a while, comes back as another member, and has what it had. */
+/** A static member leaves temporarily, rejoins with a new member id, and retains its assignment. */
 async function restarts(t: Session): Promise<void> {
   const groupId = 'restarts'
-  const a = new Member(t, groupId, 'a', self('i', 'red'))
-  const b = new Member(t, groupId, 'b', self('j', 'red'))
+  const a = new Member(t, groupId, 'a', joinFields('i', 'red'))
+  const b = new Member(t, groupId, 'b', joinFields('j', 'red'))
   await a.join('joins')
   await b.join('joins')
   await settle('both', a, b)
-  await a.leave('leaves for a while', LEAVE_STATIC)
+  await a.leave('leaves temporarily', LEAVE_STATIC)
   await describeConsumers(t, 'a is away', groupId)
-  await b.own('goes on')
-  await a.beat('is heard while it is away')
-  await a.leave('leaves for a while again', LEAVE_STATIC)
-  const again = new Member(t, groupId, 'a2', self('i', 'red'))
-  await again.join('comes back as another')
+  await b.acknowledge('heartbeats')
+  await a.heartbeat('heartbeats after leaving temporarily')
+  await a.leave('leaves temporarily again', LEAVE_STATIC)
+  const rejoined = new Member(t, groupId, 'a2', joinFields('i', 'red'))
+  await rejoined.join('rejoins with a new member id')
   await describeConsumers(t, 'a is back', groupId)
-  await again.own('owns what it had')
-  await b.own('has noticed nothing')
-  await a.beat('was replaced')
-  await a.own('was replaced, and owns')
+  await rejoined.acknowledge('owns its previous partitions')
+  await b.acknowledge('is unaffected')
+  await a.heartbeat('was replaced')
+  await a.acknowledge('was replaced, and acknowledges')
   await a.join('was replaced, and joins')
   await a.leave('was replaced, and leaves')
-  await a.leave('was replaced, and leaves for a while', LEAVE_STATIC)
-  await again.leave('leaves for good', LEAVE)
-  await b.own('gets all')
+  await a.leave('was replaced, and leaves temporarily', LEAVE_STATIC)
+  await rejoined.leave('leaves permanently', LEAVE)
+  await b.acknowledge('gets all partitions')
   await describeConsumers(t, 'a has left', groupId)
-  await b.leave('leaves for a while', LEAVE_STATIC)
+  await b.leave('leaves temporarily', LEAVE_STATIC)
   await describeConsumers(t, 'b is away', groupId)
-  await b.join('comes back as itself')
+  await b.join('rejoins with the same member id')
   await describeConsumers(t, 'b is back', groupId)
 }
 
-/** A member comes back with another subscription, or another assignor. */
-async function otherwise(t: Session): Promise<void> {
+/** A static member rejoins with another subscription or assignor. */
+async function changedOnRejoin(t: Session): Promise<void> {
   const groupId = 'otherwise'
-  const a = new Member(t, groupId, 'a', self('i', 'red'))
-  const b = new Member(t, groupId, 'b', self('j', 'red', 'green'))
+  const a = new Member(t, groupId, 'a', joinFields('i', 'red'))
+  const b = new Member(t, groupId, 'b', joinFields('j', 'red', 'green'))
   await a.join('joins')
   await b.join('joins')
   await settle('both', a, b)
-  await a.leave('leaves for a while', LEAVE_STATIC)
-  const again = new Member(t, groupId, 'a2', { ...self('i', 'green'), serverAssignor: 'range' })
-  await again.join('comes back with another topic')
+  await a.leave('leaves temporarily', LEAVE_STATIC)
+  const rejoined = new Member(t, groupId, 'a2', {
+    ...joinFields('i', 'green'),
+    serverAssignor: 'range',
+  })
+  await rejoined.join('rejoins with another topic')
   await describeConsumers(t, 'another topic', groupId)
-  await settle('another topic', again, b)
+  await settle('another topic', rejoined, b)
   await describeConsumers(t, 'another topic, settled', groupId)
-  await again.leave('leaves for a while', LEAVE_STATIC)
-  await b.beat('changes meanwhile', { subscribedTopicNames: ['green'] })
-  await b.own('goes on')
+  await rejoined.leave('leaves temporarily', LEAVE_STATIC)
+  await b.heartbeat('changes meanwhile', { subscribedTopicNames: ['green'] })
+  await b.acknowledge('heartbeats')
   await describeConsumers(t, 'changed meanwhile', groupId)
-  const third = new Member(t, groupId, 'a3', self('i', 'green'))
-  await third.join('comes back to a group that has changed')
-  await settle('at last', third, b)
-  await describeConsumers(t, 'at last', groupId)
+  const third = new Member(t, groupId, 'a3', joinFields('i', 'green'))
+  await third.join('rejoins a changed group')
+  await settle('final state', third, b)
+  await describeConsumers(t, 'final state', groupId)
 }
 
-/** An instance that is there can't be joined as. */
+/** An instance id that is in use is not available to another member. */
 async function inUse(t: Session): Promise<void> {
   const groupId = 'in-use'
-  const a = new Member(t, groupId, 'a', self('i', 'red'))
+  const a = new Member(t, groupId, 'a', joinFields('i', 'red'))
   await a.join('joins')
-  const rival = new Member(t, groupId, 'rival', self('i', 'red'))
+  const rival = new Member(t, groupId, 'rival', joinFields('i', 'red'))
   await rival.join('joins as the same instance')
-  await rival.beat('beats as the same instance', { memberEpoch: a.memberEpoch })
+  await rival.heartbeat('heartbeats as the same instance', { memberEpoch: a.memberEpoch })
   await rival.leave('leaves as the same instance')
-  await rival.leave('leaves as the same instance for a while', LEAVE_STATIC)
+  await rival.leave('leaves temporarily as the same instance', LEAVE_STATIC)
   await a.join('joins again')
-  await a.beat('is another instance', { instanceId: 'k' })
-  await a.beat('is no instance', { instanceId: null })
-  await a.join('is no instance when it joins', { instanceId: null })
+  await a.heartbeat('sends another instance id', { instanceId: 'k' })
+  await a.heartbeat('omits its instance id', { instanceId: null })
+  await a.join('joins without its instance id', { instanceId: null })
   await describeConsumers(t, 'in use', groupId)
   await a.leave('leaves')
-  await rival.join('joins then')
+  await rival.join('retries the join')
   await describeConsumers(t, 'free again', groupId)
 }
 
@@ -113,11 +116,11 @@ async function becomesStatic(t: Session): Promise<void> {
   const groupId = 'becomes-static'
   const a = new Member(t, groupId, 'a', { subscribedTopicNames: ['red'] })
   await a.join('joins without an instance')
-  await a.join('joins with one', { instanceId: 'i' })
-  await describeConsumers(t, 'with or without', groupId)
+  await a.join('joins with an instance id', { instanceId: 'i' })
+  await describeConsumers(t, 'after both joins', groupId)
 }
 
-/** An expression is resolved a moment after it is heard of. */
+/** Waits for an assignment, because a regex is resolved asynchronously. */
 const assigned = { until: ({ assignment }: Body) => (assignment?.topicPartitions.length ?? 0) > 0 }
 
 const expression = (subscribedTopicRegex: string, ...subscribedTopicNames: string[]): object => ({
@@ -130,28 +133,28 @@ async function expressions(t: Session): Promise<void> {
   const a = new Member(t, groupId, 'a', expression('blue.*'))
   await a.join('joins')
   await a.join('is assigned', {}, assigned)
-  await a.own('owns')
-  await describeConsumers(t, 'one expression', groupId)
+  await a.acknowledge('owns')
+  await describeConsumers(t, 'one regex', groupId)
   const b = new Member(t, groupId, 'b', expression('blue.*'))
-  await b.join('joins with the same')
+  await b.join('joins with the same regex')
   await settle('both', a, b)
-  await describeConsumers(t, 'the same expression', groupId)
+  await describeConsumers(t, 'the same regex', groupId)
   const c = new Member(t, groupId, 'c', expression('gr..n', 'red', 'blue'))
-  await c.join('joins with topics, too')
+  await c.join('joins with a regex and topic names')
   await c.join('is assigned', {}, assigned)
   await settle('three', a, b, c)
   await describeConsumers(t, 'three', groupId)
-  await a.beat('says the same', { subscribedTopicRegex: 'blue.*' })
-  await a.beat('takes names besides', { subscribedTopicNames: ['green'] })
-  await a.beat('gives up its expression', { subscribedTopicRegex: '' })
+  await a.heartbeat('repeats its subscription', { subscribedTopicRegex: 'blue.*' })
+  await a.heartbeat('adds topic names', { subscribedTopicNames: ['green'] })
+  await a.heartbeat('clears its regex', { subscribedTopicRegex: '' })
   await settle('names', a, b, c)
   await describeConsumers(t, 'names', groupId)
-  await a.beat('subscribes to nothing', { subscribedTopicNames: [] })
+  await a.heartbeat('subscribes to nothing', { subscribedTopicNames: [] })
   await settle('nothing', a, b, c)
   await c.leave('leaves')
   await b.leave('leaves')
   await a.leave('leaves')
-  await describeConsumers(t, 'nobody', groupId)
+  await describeConsumers(t, 'no members', groupId)
 }
 
 async function badExpressions(t: Session): Promise<void> {
@@ -178,12 +181,12 @@ async function badExpressions(t: Session): Promise<void> {
   const a = new Member(t, groupId, 'a', expression('blue'))
   await a.join('joins')
   await a.join('is assigned', {}, assigned)
-  await a.beat('takes a bad one', { subscribedTopicRegex: '(' })
-  await a.own('goes on')
-  await describeConsumers(t, 'a bad one', groupId)
+  await a.heartbeat('switches to an invalid regex', { subscribedTopicRegex: '(' })
+  await a.acknowledge('heartbeats')
+  await describeConsumers(t, 'after the invalid regex', groupId)
 }
 
-/** What an expression matches is a whole name; internal topics are topics, too. */
+/** A regex must match the whole topic name, and can match internal topics. */
 async function oddExpressions(t: Session): Promise<void> {
   const some = ['red|green', 'RED|(?i)GREEN', '[br].*', '^blue$', 'blue-\\d', '\\bred\\b', 'bl.e']
   for (const each of [...some, '.{3}', '__consumer_offsets|red', '(?s).*d']) {
@@ -194,6 +197,6 @@ async function oddExpressions(t: Session): Promise<void> {
     await a.leave('leaves')
   }
   const a = new Member(t, 'none', 'a', expression('e|lu', 'red'))
-  await a.join('joins with names and a part of one')
-  await a.own('goes on')
+  await a.join('joins with a name and a regex that matches only substrings')
+  await a.acknowledge('heartbeats')
 }

@@ -2,47 +2,61 @@ import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.js'
 import { NO_TOPIC_ID } from '../../support/requests/fixtures.js'
 import { ADMIN, securedController } from '../../support/requests/secured.js'
 import type { Session } from '../../support/requests/session.js'
-import { clusterQuestions } from '../authorization/cluster-questions.js'
+import type { Resources } from '../authorization/case.js'
+import { clusterCases } from '../authorization/cluster-cases.js'
 import { grant } from '../authorization/grants.js'
-import { askEverybody, askersOf } from '../authorization/matrix.js'
-import { nodeQuestions } from '../authorization/node-questions.js'
-import type { World } from '../authorization/question.js'
-import { securityQuestions } from '../authorization/security-questions.js'
-import { topicQuestions } from '../authorization/topic-questions.js'
+import { requestAsEveryUser, usersOf } from '../authorization/matrix.js'
+import { nodeCases } from '../authorization/node-cases.js'
+import { securityCases } from '../authorization/security-cases.js'
+import { topicCases } from '../authorization/topic-cases.js'
 import type { Script } from '../script.js'
 
-/** What controllers answer differently, or not at all. */
-const ELSEWHERE: ReadonlySet<ApiName> = new Set([
-  ...['Produce', 'Fetch', 'ListOffsets', 'OffsetForLeaderEpoch', 'DeleteRecords'],
-  ...['DescribeProducers', 'Metadata', 'DescribeTopicPartitions', 'AlterReplicaLogDirs'],
-  ...['DescribeLogDirs', 'ListConfigResources', 'DescribeClientQuotas'],
-  ...['DescribeUserScramCredentials', 'DescribeDelegationToken'],
+/** The APIs that a controller does not serve, or serves differently. */
+const EXCLUDED_APIS: ReadonlySet<ApiName> = new Set([
+  'Produce',
+  'Fetch',
+  'ListOffsets',
+  'OffsetForLeaderEpoch',
+  'DeleteRecords',
+  'DescribeProducers',
+  'Metadata',
+  'DescribeTopicPartitions',
+  'AlterReplicaLogDirs',
+  'DescribeLogDirs',
+  'ListConfigResources',
+  'DescribeClientQuotas',
+  'DescribeUserScramCredentials',
+  'DescribeDelegationToken',
 ] as ApiName[])
 
-const QUESTIONS = [
-  ...nodeQuestions,
-  ...[...topicQuestions, ...clusterQuestions, ...securityQuestions].filter(
-    ({ api }) => !ELSEWHERE.has(api),
+const CASES = [
+  ...nodeCases,
+  ...[...topicCases, ...clusterCases, ...securityCases].filter(
+    ({ api }) => !EXCLUDED_APIS.has(api),
   ),
 ]
-const USERS = askersOf(QUESTIONS)
+const USERS = usersOf(CASES)
 
-/** A controller is asked, by nodes and by those who pass their brokers by (KIP-919). */
+/** Authorization on the controller listener, for other nodes and for admin clients (KIP-919). */
 export const controllerAuthorization: Script = {
   name: 'controller-authorization',
   defaultUser: ADMIN,
   isForController: true,
   config: securedController(USERS),
   async run(t) {
-    const world = await prepare(t)
+    const resources = await prepare(t)
     await grant(t, USERS)
-    await askEverybody(t, QUESTIONS, world)
+    await requestAsEveryUser(t, CASES, resources)
   },
 }
 
-async function prepare(t: Session): Promise<World> {
+async function prepare(t: Session): Promise<Resources> {
   const topics = ['mine', 'other'].map((name) => ({
-    ...{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] },
+    name,
+    numPartitions: 1,
+    replicationFactor: 1,
+    assignments: [],
+    configs: [],
   }))
   const response = await t.requestUnrecorded(
     ApiKey.CreateTopics,
@@ -53,6 +67,6 @@ async function prepare(t: Session): Promise<World> {
   const [mine, other] = ['mine', 'other'].map(
     (name) => response.topics.find((each: { name: string }) => each.name === name).topicId,
   )
-  for (const id of [NO_TOPIC_ID, mine, other]) t.introduce(id)
+  for (const id of [NO_TOPIC_ID, mine, other]) t.registerId(id)
   return { mine, other, created: new Map() }
 }

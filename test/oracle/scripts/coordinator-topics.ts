@@ -4,13 +4,14 @@ import {
   createTopic,
   prepareEveryGroup,
   prepareTransactions,
+  UNKNOWN_ID,
   withTopicIds,
 } from '../../support/requests/fixtures.js'
 import { join, joinBody, syncBody } from '../../support/requests/group-requests.js'
 import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
 import {
   addBody,
-  completed,
+  awaitCompleted,
   initBody,
   initProducer,
   onceCompleted,
@@ -20,22 +21,22 @@ import {
   transactionalBatch,
 } from '../../support/requests/transaction-requests.js'
 import { type Script, versionsOf } from '../script.js'
-import { createConsumed } from '../topic-order.js'
+import { createGroupTopic } from '../topic-order.js'
 
 const OFFSETS = '__consumer_offsets'
 const STATE = '__transaction_state'
 const NOT_COORDINATOR = 16
 
-/** The topics of coordinators: not there yet, with more partitions than before, deleted. */
+/** The coordinators' internal topics: before their creation, after adding partitions, and after deletion. */
 export const coordinatorTopics: Script = {
   name: 'coordinator-topics',
   config: IMMEDIATE_ASSIGNMENT,
   async run(t) {
     const topic = { name: 'used', topicId: await createTopic(t, 'used', 2) }
-    await notThereYet(t)
+    await beforeCreation(t)
     await prepareEveryGroup(t)
     await prepareTransactions(t)
-    await createConsumed(t, 'a', 2)
+    await createGroupTopic(t, 'a', 2)
     await withMorePartitions(t, topic)
     await groupsDeleted(t, topic)
     await transactionsDeleted(t, topic)
@@ -53,45 +54,45 @@ function commitBody(groupId: string, more: object = {}): object {
   }
 }
 
-async function notThereYet(t: Session): Promise<void> {
-  const nobody: Producer = { transactionalId: 'nobody', producerId: 7, producerEpoch: 0 }
+async function beforeCreation(t: Session): Promise<void> {
+  const unknownProducer: Producer = { transactionalId: UNKNOWN_ID, producerId: 7, producerEpoch: 0 }
   for (const version of versionsOf(ApiKey.TxnOffsetCommit)) {
     const request = (label: string, groupId: string) => {
-      const body = withTopicIds(t, { ...commitBody(groupId), ...nobody })
+      const body = withTopicIds(t, { ...commitBody(groupId), ...unknownProducer })
       return t.request(label, ApiKey.TxnOffsetCommit, version, body)
     }
     await request('before', 'g')
-    await request('before, of no group', '')
+    await request('before, with an empty group id', '')
   }
   await t.request('before', ApiKey.OffsetCommit, 8, commitBody('g'))
   await t.request('before', ApiKey.JoinGroup, 3, joinBody('g'))
 }
 
-const SOME = Array.from({ length: 8 }, (_, index) => `some-${index}`)
+const IDS = Array.from({ length: 8 }, (_, index) => `some-${index}`)
 
-/** Everybody stays where they are until the broker starts anew, wherever their names would lead now. */
+/** After partitions are added, ids still map to their old partitions until the broker restarts. */
 async function withMorePartitions(t: Session, topic: Topic): Promise<void> {
-  for (const id of SOME) await t.request('commit', ApiKey.OffsetCommit, 8, commitBody(id))
+  for (const id of IDS) await t.request('commit', ApiKey.OffsetCommit, 8, commitBody(id))
   const producers: Producer[] = []
-  for (const id of SOME) producers.push(await initProducer(t, id))
+  for (const id of IDS) producers.push(await initProducer(t, id))
   for (const each of producers) await write(t, 'open', topic, each)
   const joined = await join(t, 3, 'classic')
   await t.request('classic', ApiKey.SyncGroup, 3, syncBody('classic', joined))
   const member = new Member(t, 'consumer', 'm', { subscribedTopicNames: ['a'] })
   await member.join('joins')
   for (const name of [OFFSETS, STATE]) await grow(t, name, 60)
-  for (const id of SOME) {
-    await t.request('kept', ApiKey.OffsetFetch, 8, { groups: [{ groupId: id, topics: null }] })
+  for (const id of IDS) {
+    await t.request('retained', ApiKey.OffsetFetch, 8, { groups: [{ groupId: id, topics: null }] })
     await t.request('commit', ApiKey.OffsetCommit, 8, commitBody(id))
   }
   const { memberId, generationId } = joined
   await t.request('classic', ApiKey.Heartbeat, 3, { groupId: 'classic', memberId, generationId })
-  await member.own('goes on')
+  await member.acknowledge('heartbeats')
   for (const each of producers) {
-    await t.request('kept', ApiKey.EndTxn, 5, { ...each, committed: true }, onceCompleted)
-    await completed(t, each.transactionalId)
+    await t.request('retained', ApiKey.EndTxn, 5, { ...each, committed: true }, onceCompleted)
+    await awaitCompleted(t, each.transactionalId)
     const body = initBody(each.transactionalId)
-    await t.request('kept', ApiKey.InitProducerId, 5, body, onceCompleted)
+    await t.request('retained', ApiKey.InitProducerId, 5, body, onceCompleted)
   }
 }
 
@@ -123,7 +124,7 @@ async function remove(t: Session, name: string): Promise<void> {
   await t.request('remove', ApiKey.DeleteTopics, 6, { topics: [{ name }], timeoutMs: 10_000 })
 }
 
-/** Their coordinator has nothing then; the topic comes back with whoever looks for one. */
+/** Deleting the offsets topic unloads all groups. The next FindCoordinator recreates it. */
 async function groupsDeleted(t: Session, topic: Topic): Promise<void> {
   const groupId = 'deleted'
   const joined = await join(t, 3, groupId)
@@ -138,48 +139,54 @@ async function groupsDeleted(t: Session, topic: Topic): Promise<void> {
   }
   await inTransaction('pending')
   await remove(t, OFFSETS)
-  const beat = { groupId, memberId, generationId }
-  const gone: RequestOptions = { until: ({ errorCode }) => errorCode === NOT_COORDINATOR }
-  await t.request('gone', ApiKey.Heartbeat, 3, beat, gone)
-  await member.beat('finds nobody', {}, gone)
-  await t.request('gone', ApiKey.JoinGroup, 3, joinBody(groupId, { memberId }))
-  await t.request('gone', ApiKey.OffsetCommit, 8, commitBody(groupId))
-  await t.request('gone', ApiKey.OffsetFetch, 8, { groups: [{ groupId, topics: null }] })
-  await t.request('gone', ApiKey.DescribeGroups, 6, { groups: [groupId] })
-  await t.request('gone', ApiKey.DeleteGroups, 2, { groupsNames: [groupId] })
-  await inTransaction('gone')
-  await t.request('gone', ApiKey.EndTxn, 5, { ...producer, committed: true })
-  await completed(t, producer.transactionalId)
+  const heartbeat = { groupId, memberId, generationId }
+  const untilUnloaded: RequestOptions = { until: ({ errorCode }) => errorCode === NOT_COORDINATOR }
+  await t.request('topic deleted', ApiKey.Heartbeat, 3, heartbeat, untilUnloaded)
+  await member.heartbeat('has no coordinator', {}, untilUnloaded)
+  await t.request('topic deleted', ApiKey.JoinGroup, 3, joinBody(groupId, { memberId }))
+  await t.request('topic deleted', ApiKey.OffsetCommit, 8, commitBody(groupId))
+  await t.request('topic deleted', ApiKey.OffsetFetch, 8, { groups: [{ groupId, topics: null }] })
+  await t.request('topic deleted', ApiKey.DescribeGroups, 6, { groups: [groupId] })
+  await t.request('topic deleted', ApiKey.DeleteGroups, 2, { groupsNames: [groupId] })
+  await inTransaction('topic deleted')
+  await t.request('topic deleted', ApiKey.EndTxn, 5, { ...producer, committed: true })
+  await awaitCompleted(t, producer.transactionalId)
   await prepareEveryGroup(t)
-  await t.request('back', ApiKey.Heartbeat, 3, beat)
-  await member.beat('is nobody')
-  await t.request('back', ApiKey.OffsetFetch, 8, { groups: [{ groupId: 'some-0', topics: null }] })
-  await t.request('back', ApiKey.OffsetCommit, 8, commitBody(groupId))
+  await t.request('topic recreated', ApiKey.Heartbeat, 3, heartbeat)
+  await member.heartbeat('is unknown')
+  await t.request('topic recreated', ApiKey.OffsetFetch, 8, {
+    groups: [{ groupId: 'some-0', topics: null }],
+  })
+  await t.request('topic recreated', ApiKey.OffsetCommit, 8, commitBody(groupId))
 }
 
-/** What was open stays so in its partition, until somebody ends it by hand. */
+/** Deleting the transaction state topic leaves open transactions hanging until they are aborted manually. */
 async function transactionsDeleted(t: Session, topic: Topic): Promise<void> {
   const id = 'deleted-transactions'
   const producer = await initProducer(t, id)
   await write(t, 'open', topic, producer)
   await remove(t, STATE)
   const describe = { transactionalIds: [id] }
-  await t.request('gone', ApiKey.DescribeTransactions, 0, describe, {
+  await t.request('topic deleted', ApiKey.DescribeTransactions, 0, describe, {
     until: ({ transactionStates: [{ errorCode }] }) => errorCode === NOT_COORDINATOR,
   })
-  await t.request('gone', ApiKey.InitProducerId, 5, initBody(id))
-  await t.request('gone', ApiKey.EndTxn, 5, { ...producer, committed: true })
+  await t.request('topic deleted', ApiKey.InitProducerId, 5, initBody(id))
+  await t.request('topic deleted', ApiKey.EndTxn, 5, { ...producer, committed: true })
   const added = [{ name: topic.name, partitions: [1] }]
-  await t.request('gone', ApiKey.AddPartitionsToTxn, 3, addBody(3, producer, added))
-  await write(t, 'gone', topic, producer, 2)
+  await t.request('topic deleted', ApiKey.AddPartitionsToTxn, 3, addBody(3, producer, added))
+  await write(t, 'topic deleted', topic, producer, 2)
   await prepareTransactions(t)
-  await t.request('back', ApiKey.DescribeTransactions, 0, describe)
-  await t.request('back', ApiKey.EndTxn, 5, { ...producer, committed: true })
-  await t.request('back', ApiKey.InitProducerId, 5, initBody(id))
-  const told = { topics: [{ name: topic.name, partitionIndexes: [0] }] }
-  await t.request('hangs', ApiKey.DescribeProducers, 0, told, { unordered: true })
+  await t.request('topic recreated', ApiKey.DescribeTransactions, 0, describe)
+  await t.request('topic recreated', ApiKey.EndTxn, 5, { ...producer, committed: true })
+  await t.request('topic recreated', ApiKey.InitProducerId, 5, initBody(id))
+  const producersRequest = { topics: [{ name: topic.name, partitionIndexes: [0] }] }
+  await t.request('a hanging transaction', ApiKey.DescribeProducers, 0, producersRequest, {
+    unordered: true,
+  })
   const topics = [{ name: topic.name, partitionIndexes: [0] }]
   const marker = { ...producer, transactionResult: false, coordinatorEpoch: 0, topics }
-  await t.request('by hand', ApiKey.WriteTxnMarkers, 1, { markers: [marker] })
-  await t.request('hangs no more', ApiKey.DescribeProducers, 0, told, { unordered: true })
+  await t.request('manual abort', ApiKey.WriteTxnMarkers, 1, { markers: [marker] })
+  await t.request('after the manual abort', ApiKey.DescribeProducers, 0, producersRequest, {
+    unordered: true,
+  })
 }

@@ -1,6 +1,7 @@
 import { systemRandom } from '../../../src/env/random.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { scramClient } from '../../../src/security/sasl/scram/client.js'
+import { UNKNOWN_ID } from '../../support/requests/fixtures.js'
 import { ADMIN, passwordOf, secured } from '../../support/requests/secured.js'
 import type { Body, Session } from '../../support/requests/session.js'
 import { type Script, versionsOf } from '../script.js'
@@ -8,7 +9,7 @@ import { type Script, versionsOf } from '../script.js'
 const USERS = [ADMIN, 'alice', 'bob', 'carol']
 const DAY_MS = 86_400_000
 
-/** Clients have to log in, and only `admin` may do what isn't allowed to everybody. */
+/** Clients must authenticate, and `admin` is the super user. */
 const SECURED = {
   ...secured(USERS),
   'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256',
@@ -19,42 +20,42 @@ const SECURED = {
 const WITH_TOKENS = { 'delegation.token.secret.key': 'a secret of all nodes' }
 const NO_HMAC = Buffer.alloc(64, 1)
 
-/** Tokens by which clients log in are made, renewed, shown and ended (KIP-48). */
+/** Creating, renewing, describing and expiring delegation tokens (KIP-48). */
 export const delegationTokens: Script = {
   name: 'delegation-tokens',
   config: { ...SECURED, ...WITH_TOKENS },
   async run(t) {
-    for (const user of USERS) await logIn(t, user)
+    for (const user of USERS) await authenticate(t, user)
     for (const version of versionsOf(ApiKey.CreateDelegationToken)) await ownTokens(t, version)
     await othersTokens(t)
-    await shared(t)
-    await loggedInByToken(t)
+    await withRenewers(t)
+    await tokenAuthentication(t)
   },
 }
 
-/** The same questions where there are none. */
+/** Token requests to a broker that has tokens disabled. */
 export const noDelegationTokens: Script = {
   name: 'no-delegation-tokens',
   config: SECURED,
   async run(t) {
-    await logIn(t, 'alice')
-    await askAll(t, 'alice')
+    await authenticate(t, 'alice')
+    await sendTokenRequests(t, 'alice')
   },
 }
 
-/** The same questions by somebody who hasn't proved who they are. */
+/** Token requests from an unauthenticated client. */
 export const anonymousDelegationTokens: Script = {
   name: 'anonymous-delegation-tokens',
   config: WITH_TOKENS,
-  run: (t) => askAll(t, 'nobody'),
+  run: (t) => sendTokenRequests(t, 'anonymous'),
 }
 
-async function askAll(t: Session, on: string): Promise<void> {
+async function sendTokenRequests(t: Session, on: string): Promise<void> {
   for (const version of versionsOf(ApiKey.CreateDelegationToken)) {
     await create(t, 'one', on, {}, version)
   }
-  await create(t, 'with a renewer that is no user', on, { renewers: [principal('x', 'Group')] })
-  await create(t, 'for somebody else', on, owned('bob'))
+  await create(t, 'a renewer of type Group', on, { renewers: [principal('x', 'Group')] })
+  await create(t, 'for another user', on, ownedBy('bob'))
   for (const version of versionsOf(ApiKey.RenewDelegationToken)) {
     await renew(t, 'one', on, NO_HMAC, 1, version)
     await expire(t, 'one', on, NO_HMAC, 1, version)
@@ -66,72 +67,77 @@ async function askAll(t: Session, on: string): Promise<void> {
 
 async function ownTokens(t: Session, version: number): Promise<void> {
   const { hmac } = await create(t, 'one', 'alice', {}, version)
-  await known(t, 'alice', hmac)
+  await awaitToken(t, 'alice', hmac)
   await describe(t, 'all', 'alice', null, version)
-  await describe(t, 'nobody’s', 'alice', [], version)
+  await describe(t, 'no owners', 'alice', [], version)
   const other = Math.min(version, 2)
   await renew(t, 'by its owner', 'alice', hmac, -1, other)
-  await renew(t, 'by somebody else', 'bob', hmac, -1, other)
-  await renew(t, 'one that is none', 'alice', NO_HMAC, -1, other)
-  await expire(t, 'by somebody else', 'bob', hmac, -1, other)
-  await expire(t, 'one that is none', 'alice', Buffer.alloc(0), -1, other)
+  await renew(t, 'by another user', 'bob', hmac, -1, other)
+  await renew(t, 'an unknown token', 'alice', NO_HMAC, -1, other)
+  await expire(t, 'by another user', 'bob', hmac, -1, other)
+  await expire(t, 'an unknown token', 'alice', Buffer.alloc(0), -1, other)
   await expire(t, 'later', 'alice', hmac, DAY_MS, other)
-  await expire(t, 'at once', 'alice', hmac, -1, other)
-  await gone(t, 'alice', hmac)
-  await expire(t, 'once more', 'alice', hmac, -1, other)
+  await expire(t, 'immediately', 'alice', hmac, -1, other)
+  await awaitTokenRemoved(t, 'alice', hmac)
+  await expire(t, 'repeated', 'alice', hmac, -1, other)
   await describe(t, 'none left', 'alice', null, version)
 }
 
 async function othersTokens(t: Session): Promise<void> {
-  await create(t, 'for somebody else, unasked', 'alice', owned('bob'))
-  await create(t, 'for somebody who is no user', 'admin', owned('bob', 'Group'))
-  await create(t, 'for an owner without a name', 'alice', owned(''))
-  await create(t, 'for themselves by name', 'alice', owned('alice'))
-  await create(t, 'renewed by no user', 'alice', { renewers: [principal('x', 'Group')] })
-  const { hmac } = await create(t, 'for somebody else', 'admin', owned('bob'))
-  await known(t, 'bob', hmac)
+  await create(t, 'for another user, unauthorized', 'alice', ownedBy('bob'))
+  await create(t, 'an owner of type Group', 'admin', ownedBy('bob', 'Group'))
+  await create(t, 'for an owner without a name', 'alice', ownedBy(''))
+  await create(t, 'the requester as explicit owner', 'alice', ownedBy('alice'))
+  await create(t, 'a renewer of type Group', 'alice', { renewers: [principal('x', 'Group')] })
+  const { hmac } = await create(t, 'for another user', 'admin', ownedBy('bob'))
+  await awaitToken(t, 'bob', hmac)
   await renew(t, 'by its owner', 'bob', hmac, DAY_MS)
-  await renew(t, 'by who has asked for it', 'admin', hmac, DAY_MS)
+  await renew(t, 'by its requester', 'admin', hmac, DAY_MS)
   await expire(t, 'by its owner', 'bob', hmac, -1)
-  await gone(t, 'bob', hmac)
+  await awaitTokenRemoved(t, 'bob', hmac)
 }
 
-async function shared(t: Session): Promise<void> {
+async function withRenewers(t: Session): Promise<void> {
   const { hmac } = await create(t, 'with renewers', 'carol', {
-    renewers: [principal('alice'), principal('nobody')],
+    renewers: [principal('alice'), principal(UNKNOWN_ID)],
     maxLifetimeMs: DAY_MS / 2,
   })
-  await known(t, 'carol', hmac)
+  await awaitToken(t, 'carol', hmac)
   await renew(t, 'by a renewer', 'alice', hmac, 1000)
   for (const user of ['carol', 'alice', 'bob', 'admin']) {
     await describe(t, `as ${user} sees it`, user, [principal('carol')])
   }
   await describe(t, 'of two owners', 'admin', [principal('carol'), principal('bob')])
-  await describe(t, 'of a renewer', 'admin', [principal('nobody')])
+  await describe(t, 'of a renewer', 'admin', [principal(UNKNOWN_ID)])
   await expire(t, 'by a renewer', 'alice', hmac, -1)
 }
 
 const NOT_FOUND = 62
 
-/** The nodes of Apache Kafka hear of a token, and of its end, some time after the answer. */
-async function known(t: Session, on: string, hmac: Buffer): Promise<void> {
+/** Waits until the broker knows a token. Apache Kafka applies token changes after it responds. */
+async function awaitToken(t: Session, on: string, hmac: Buffer): Promise<void> {
   const body = { hmac, renewPeriodMs: -1 }
   const until = ({ errorCode }: Body): boolean => errorCode !== NOT_FOUND
   await t.requestUnrecorded(ApiKey.RenewDelegationToken, 2, body, { on, until })
-  await shown(t, on, hmac, true)
+  await awaitDescribed(t, on, hmac, true)
 }
 
-/** To renew it now could bring it back. */
-async function gone(t: Session, on: string, hmac: Buffer): Promise<void> {
+/** Waits until a token is removed. Polls by expiring it, because a renewal could restore it. */
+async function awaitTokenRemoved(t: Session, on: string, hmac: Buffer): Promise<void> {
   const body = { hmac, expiryTimePeriodMs: -1 }
   const until = ({ errorCode }: Body): boolean => errorCode === NOT_FOUND
   await t.requestUnrecorded(ApiKey.ExpireDelegationToken, 2, body, { on, until })
-  await shown(t, on, hmac, false)
+  await awaitDescribed(t, on, hmac, false)
 }
 
-async function shown(t: Session, on: string, hmac: Buffer, isThere: boolean): Promise<void> {
+async function awaitDescribed(
+  t: Session,
+  on: string,
+  hmac: Buffer,
+  exists: boolean,
+): Promise<void> {
   const until = ({ tokens }: Body): boolean =>
-    tokens.some((token: Body) => hmac.equals(token.hmac)) === isThere
+    tokens.some((token: Body) => hmac.equals(token.hmac)) === exists
   await t.requestUnrecorded(ApiKey.DescribeDelegationToken, 3, { owners: null }, { on, until })
 }
 
@@ -140,7 +146,7 @@ const principal = (principalName: string, principalType = 'User') => ({
   principalName,
 })
 
-const owned = (name: string, type = 'User') => ({
+const ownedBy = (name: string, type = 'User') => ({
   ownerPrincipalType: type,
   ownerPrincipalName: name,
 })
@@ -186,21 +192,21 @@ function describe(
   return t.request(`${label} (${on})`, ApiKey.DescribeDelegationToken, version, { owners }, options)
 }
 
-/** Who comes by a token is its owner, but may not ask for tokens. */
-async function loggedInByToken(t: Session): Promise<void> {
-  const { hmac, tokenId } = await create(t, 'to log in by', 'admin', owned('bob'))
-  await known(t, 'bob', hmac)
-  await logInByToken(t, 'a token', tokenId, hmac)
-  await create(t, 'by a token', 'a token', {})
-  await renew(t, 'by a token', 'a token', hmac, -1)
-  await expire(t, 'by a token', 'a token', hmac, -1)
-  await describe(t, 'by a token', 'a token', null)
-  await expire(t, 'the one that somebody is logged in by', 'bob', hmac, -1)
-  await gone(t, 'bob', hmac)
-  await logInByToken(t, 'a token that has ended', tokenId, hmac)
+/** A client that authenticates with a token acts as its owner, but may not send token requests. */
+async function tokenAuthentication(t: Session): Promise<void> {
+  const { hmac, tokenId } = await create(t, 'a token for authentication', 'admin', ownedBy('bob'))
+  await awaitToken(t, 'bob', hmac)
+  await authenticateWithToken(t, 'a token', tokenId, hmac)
+  await create(t, 'authenticated with a token', 'a token', {})
+  await renew(t, 'authenticated with a token', 'a token', hmac, -1)
+  await expire(t, 'authenticated with a token', 'a token', hmac, -1)
+  await describe(t, 'authenticated with a token', 'a token', null)
+  await expire(t, 'a token that is in use', 'bob', hmac, -1)
+  await awaitTokenRemoved(t, 'bob', hmac)
+  await authenticateWithToken(t, 'an expired token', tokenId, hmac)
 }
 
-async function logInByToken(t: Session, on: string, user: string, hmac: Buffer) {
+async function authenticateWithToken(t: Session, on: string, user: string, hmac: Buffer) {
   const mechanism = 'SCRAM-SHA-256'
   const password = hmac.toString('base64')
   const random = systemRandom
@@ -213,11 +219,11 @@ async function logInByToken(t: Session, on: string, user: string, hmac: Buffer) 
     ? await t.requestUnrecorded(ApiKey.SaslAuthenticate, 2, last, { on })
     : response
   const body = { errorCode, errorMessage }
-  t.record(`the login by ${on}`, { kind: 'response', body, bytes: Buffer.alloc(0) })
+  t.record(`authentication with ${on}`, { kind: 'response', body, bytes: Buffer.alloc(0) })
 }
 
-/** Has the connection of that name be the user's. */
-async function logIn(t: Session, user: string): Promise<Body> {
+/** Authenticates the connection that is named after the user. */
+async function authenticate(t: Session, user: string): Promise<Body> {
   const on = user
   await t.requestUnrecorded(ApiKey.SaslHandshake, 1, { mechanism: 'PLAIN' }, { on })
   const authBytes = Buffer.from(`\0${user}\0${passwordOf(user)}`)

@@ -6,7 +6,7 @@ import { type Script, topicName, versionsOf } from '../script.js'
 const PREFERRED = 0
 const UNCLEAN = 1
 
-/** The only node of its cluster is asked for other leaders, for its quorum, and to forget brokers. */
+/** ElectLeaders, DescribeQuorum and UnregisterBroker on a single-node cluster. */
 export const elections: Script = {
   name: 'elections',
   async run(t) {
@@ -23,37 +23,37 @@ async function electLeaders(t: Session, version: number): Promise<void> {
   await createTopic(t, topic, 2)
   const types = version === 0 ? [PREFERRED] : [PREFERRED, UNCLEAN]
   const elect = (label: string, electionType: number, body: object) => {
-    const asked = { topicPartitions: [{ topic, partitions: [0] }], timeoutMs: 10_000, ...body }
+    const request = { topicPartitions: [{ topic, partitions: [0] }], timeoutMs: 10_000, ...body }
     const type = version > 0 ? { electionType } : {}
-    const unordered = asked.topicPartitions === null
-    return t.request(label, ApiKey.ElectLeaders, version, { ...asked, ...type }, { unordered })
+    const unordered = request.topicPartitions === null
+    return t.request(label, ApiKey.ElectLeaders, version, { ...request, ...type }, { unordered })
   }
   for (const type of types) {
     await elect(`type ${type}`, type, {})
-    await elect(`type ${type}, everywhere`, type, { topicPartitions: null })
-    await elect(`type ${type}, nowhere`, type, { topicPartitions: [] })
-    await elect(`type ${type}, what is not there`, type, {
+    await elect(`type ${type}, all partitions`, type, { topicPartitions: null })
+    await elect(`type ${type}, no partitions`, type, { topicPartitions: [] })
+    await elect(`type ${type}, unknown partitions`, type, {
       topicPartitions: [
         { topic, partitions: [1, 2, -1] },
         { topic: `${topic}-no`, partitions: [0] },
         { topic: 'a b', partitions: [] },
       ],
     })
-    await elect(`type ${type}, twice the same`, type, {
+    await elect(`type ${type}, duplicate partitions`, type, {
       topicPartitions: [
         { topic, partitions: [0, 0] },
         { topic, partitions: [0] },
       ],
     })
   }
-  await elect('within 0 ms', PREFERRED, { timeoutMs: 0 })
-  await elect('within -1 ms', PREFERRED, { timeoutMs: -1 })
+  await elect('timeout 0', PREFERRED, { timeoutMs: 0 })
+  await elect('timeout -1', PREFERRED, { timeoutMs: -1 })
   if (version === 0) return
   for (const type of [2, -1]) await elect(`type ${type}`, type, {})
-  await elect('an unknown type, everywhere', 2, { topicPartitions: null })
+  await elect('an unknown type, all partitions', 2, { topicPartitions: null })
 }
 
-/** The quorum of a single voter is described, without how much has been written. */
+/** Describes a single-voter quorum, ignoring offsets and timestamps. */
 async function describeQuorum(t: Session, version: number): Promise<void> {
   const request = async (label: string, topics: object[]) => {
     const body = await t.requestUnrecorded(ApiKey.DescribeQuorum, version, { topics })
@@ -65,7 +65,7 @@ async function describeQuorum(t: Session, version: number): Promise<void> {
   }
   const metadata = { topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }
   await request('the metadata log', [metadata])
-  await request('nothing', [])
+  await request('an empty request', [])
   await request('another topic', [{ ...metadata, topicName: 'orders' }])
   await request('another partition', [{ ...metadata, partitions: [{ partitionIndex: 1 }] }])
   await request('no partition', [{ ...metadata, partitions: [] }])
@@ -80,7 +80,7 @@ const PROGRESS: ReadonlySet<string> = new Set([
   'lastCaughtUpTimestamp',
 ])
 
-/** What has been written, and when, only shows as having happened. */
+/** Replaces positive offsets, epochs and timestamps with a placeholder. */
 function withoutProgress(value: unknown): unknown {
   return JSON.parse(
     JSON.stringify(value, (name, item) => {

@@ -8,8 +8,8 @@ const HIGHEST = 33
 /** `FeatureUpdate.UpgradeType` */
 const TYPES = { upgrade: 1, safe: 2, unsafe: 3 } as const
 type Type = keyof typeof TYPES
-/** And their highest levels. */
-const OTHERS = [
+/** The other features, with their highest levels. */
+const OTHER_FEATURES = [
   ['eligible.leader.replicas.version', 1],
   ['group.version', 1],
   ['share.version', 2],
@@ -19,12 +19,12 @@ const OTHERS = [
 
 type Update = readonly [feature: string, level: number, type: Type]
 
-/** The first levels, and those around the one with room for eligible leader replicas. */
-const ASKED_FOR_OTHERS = [LOWEST, 22, 23, HIGHEST]
+/** The levels at which the other features are tested: both ends, and around the introduction of ELR. */
+const LEVELS_FOR_OTHER_FEATURES = [LOWEST, 22, 23, HIGHEST]
 
 /**
- * What an operator can do at each `metadata.version`: go to each other one, and change the other
- * features. It is asked with `validateOnly`, and each kind of refusal once more without it.
+ * Tries every upgrade and downgrade from each `metadata.version`, and changes of the other features. The
+ * requests use `validateOnly`, and each kind of rejection is repeated without it.
  */
 export const featureLevels: Script = {
   name: 'feature-levels',
@@ -32,17 +32,17 @@ export const featureLevels: Script = {
   async run(t) {
     for (let current = LOWEST; current <= HIGHEST; current++) {
       if (current > LOWEST) await request(t, [METADATA, current, 'upgrade'])
-      tell(t, `from ${METADATA} ${current}`, await answers(t, METADATA, LOWEST, HIGHEST))
+      record(t, `from ${METADATA} ${current}`, await levelsByResult(t, METADATA, LOWEST, HIGHEST))
       await downAndUp(t, current)
-      if (!ASKED_FOR_OTHERS.includes(current)) continue
-      for (const [feature, highest] of OTHERS) {
-        tell(t, `${feature} at ${current}`, await answers(t, feature, 0, highest))
+      if (!LEVELS_FOR_OTHER_FEATURES.includes(current)) continue
+      for (const [feature, highest] of OTHER_FEATURES) {
+        record(t, `${feature} at ${current}`, await levelsByResult(t, feature, 0, highest))
       }
     }
   },
 }
 
-function tell(t: Session, label: string, body: object): void {
+function record(t: Session, label: string, body: object): void {
   t.record(label, { kind: 'response', body: { ...body }, bytes: Buffer.alloc(0) })
 }
 
@@ -56,17 +56,18 @@ async function request(t: Session, update: Update, validateOnly = false): Promis
   return errorCode === 0 ? 'yes' : `${errorCode}: ${errorMessage}`
 }
 
-/** The levels that get each answer, in which they stand as `N`. */
-async function answers(t: Session, feature: string, lowest: number, highest: number) {
+/** Groups the target levels by their result. In a message, the level is replaced with `N`. */
+async function levelsByResult(t: Session, feature: string, lowest: number, highest: number) {
   const levels: Record<string, string> = {}
   for (const type of Object.keys(TYPES) as Type[]) {
     for (let level = lowest - 1; level <= highest + 1; level++) {
       const response = await request(t, [feature, level, type], true)
-      const own = new RegExp(`(version|to) ${level}\\b`, 'g')
-      const key = `${type}: ${response.replaceAll(own, '$1 N')}`
+      const levelPattern = new RegExp(`(version|to) ${level}\\b`, 'g')
+      const key = `${type}: ${response.replaceAll(levelPattern, '$1 N')}`
       if (levels[key] === undefined && response !== 'yes') {
-        const inEarnest = await request(t, [feature, level, type])
-        if (inEarnest !== response) throw new Error(`${response}, but in earnest ${inEarnest}`)
+        const withoutValidateOnly = await request(t, [feature, level, type])
+        if (withoutValidateOnly !== response)
+          throw new Error(`${response} with validateOnly, but ${withoutValidateOnly} without`)
       }
       levels[key] = `${levels[key] ?? ''} ${level}`.trim()
     }
@@ -74,7 +75,7 @@ async function answers(t: Session, feature: string, lowest: number, highest: num
   return levels
 }
 
-/** Goes down by one in earnest where that is allowed, and up again. */
+/** Downgrades by one level if that is allowed, and upgrades again. */
 async function downAndUp(t: Session, current: number): Promise<void> {
   if (current === LOWEST) return
   const response = await request(t, [METADATA, current - 1, 'safe'])

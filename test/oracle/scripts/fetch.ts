@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { fetchBody, type Wanted } from '../../support/requests/fetch-requests.js'
+import { type FetchPartition, fetchBody } from '../../support/requests/fetch-requests.js'
 import {
   batchOf,
   createTopic,
@@ -10,7 +10,7 @@ import {
 import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
-/** Fetch in every version, its sizes, its waits and its sessions. */
+/** Fetch in every version: size limits, long polling and sessions. */
 export const fetch: Script = {
   name: 'fetch',
   config: WITHOUT_RETENTION,
@@ -33,10 +33,10 @@ async function eachVersion(t: Session, version: number): Promise<void> {
   const unknown = version >= 13 ? { topicId: NO_TOPIC_ID } : { topic: `${name}-no` }
   const request = (
     label: string,
-    wanted: readonly Wanted[],
+    partitions: readonly FetchPartition[],
     more: object = {},
-    of: object = topic,
-  ) => t.request(label, ApiKey.Fetch, version, fetchBody(version, of, wanted, more))
+    target: object = topic,
+  ) => t.request(label, ApiKey.Fetch, version, fetchBody(version, target, partitions, more))
   await request('from the start', [{}])
   await request('from within a batch', [{ fetchOffset: 1 }])
   await request('the second batch', [{ fetchOffset: 3 }])
@@ -49,9 +49,9 @@ async function eachVersion(t: Session, version: number): Promise<void> {
   await request('both partitions', [{}, { partition: 1 }])
   await request('read committed', [{}], { isolationLevel: 1 })
   await request('an error with read committed', [{ fetchOffset: 9 }], { isolationLevel: 1 })
-  await request('an isolation level that is none', [{}], { isolationLevel: 2 })
+  await request('an invalid isolation level', [{}], { isolationLevel: 2 })
   await request('no topics', [], { topics: [] })
-  await request('an error between others', [
+  await request('valid and unknown partitions', [
     { partition: 9 },
     {},
     { partition: 8 },
@@ -60,27 +60,27 @@ async function eachVersion(t: Session, version: number): Promise<void> {
   await request('a partition twice', [{}, { partition: 1 }, { fetchOffset: 3 }])
   await request('a negative size', [{ partitionMaxBytes: -1 }])
   await request('a negative size at the end', [{ partitionMaxBytes: -1, fetchOffset: 5 }])
-  await request('a negative size of all', [{}, { partition: 1 }], { maxBytes: -1 })
-  await request('nothing wanted', [{}], { minBytes: -1, maxWaitMs: 10_000 })
-  await request('a giant offset', [{ fetchOffset: Number.MAX_SAFE_INTEGER }])
+  await request('negative maxBytes', [{}, { partition: 1 }], { maxBytes: -1 })
+  await request('negative minBytes', [{}], { minBytes: -1, maxWaitMs: 10_000 })
+  await request('a very large offset', [{ fetchOffset: Number.MAX_SAFE_INTEGER }])
   for (const replicaId of [-3, -2, 0, 5]) {
-    const who = version < 15 ? { replicaId } : { replicaState: { replicaId, replicaEpoch: -1 } }
-    await request(`replica ${replicaId}`, [{}], who)
-    await request(`replica ${replicaId} of an unknown partition`, [{ partition: 9 }], who)
+    const replica = version < 15 ? { replicaId } : { replicaState: { replicaId, replicaEpoch: -1 } }
+    await request(`replica ${replicaId}`, [{}], replica)
+    await request(`replica ${replicaId} of an unknown partition`, [{ partition: 9 }], replica)
     if (version >= 9)
-      await request(`replica ${replicaId} with an epoch`, [{ currentLeaderEpoch: 0 }], who)
+      await request(`replica ${replicaId} with an epoch`, [{ currentLeaderEpoch: 0 }], replica)
   }
   if (version >= 9) {
-    await request('the right epoch', [{ currentLeaderEpoch: 0 }])
-    await request('an epoch to come', [{ currentLeaderEpoch: 5 }])
+    await request('the current epoch', [{ currentLeaderEpoch: 0 }])
+    await request('a future epoch', [{ currentLeaderEpoch: 5 }])
     await request('a negative epoch', [{ currentLeaderEpoch: -7 }])
   }
   if (version >= 12) {
-    await request('a last epoch that is known', [{ fetchOffset: 3, lastFetchedEpoch: 0 }])
-    await request('a last epoch to come', [{ fetchOffset: 3, lastFetchedEpoch: 4 }])
-    await request('a last epoch that ended before', [{ fetchOffset: 9, lastFetchedEpoch: 0 }])
-    const parted = [{ fetchOffset: 9, lastFetchedEpoch: 0 }]
-    await request('a last epoch that ended before, read committed', parted, { isolationLevel: 1 })
+    await request('a known last fetched epoch', [{ fetchOffset: 3, lastFetchedEpoch: 0 }])
+    await request('a future last fetched epoch', [{ fetchOffset: 3, lastFetchedEpoch: 4 }])
+    await request('a diverging epoch', [{ fetchOffset: 9, lastFetchedEpoch: 0 }])
+    const diverged = [{ fetchOffset: 9, lastFetchedEpoch: 0 }]
+    await request('a diverging epoch, read committed', diverged, { isolationLevel: 1 })
     await request('a negative last epoch', [{ fetchOffset: 3, lastFetchedEpoch: -7 }])
   }
 }
@@ -90,17 +90,20 @@ async function sizes(t: Session): Promise<void> {
   for (const partition of [0, 1]) {
     for (let i = 0; i < 3; i++) await produceTo(t, 'sizes', batchOf(['x'.repeat(500)]), partition)
   }
-  const request = (label: string, wanted: readonly Wanted[], more: object = {}) =>
-    t.request(label, ApiKey.Fetch, 17, fetchBody(17, { topicId }, wanted, more))
+  const request = (label: string, partitions: readonly FetchPartition[], more: object = {}) =>
+    t.request(label, ApiKey.Fetch, 17, fetchBody(17, { topicId }, partitions, more))
   for (const bytes of [0, 1, 100, 580, 700, 1200, 1500]) {
     const limit = { partitionMaxBytes: bytes }
-    await request(`at most ${bytes} bytes a partition`, [limit, { partition: 1, ...limit }])
+    await request(`at most ${bytes} bytes per partition`, [limit, { partition: 1, ...limit }])
     await request(`at most ${bytes} bytes`, [{}, { partition: 1 }], { maxBytes: bytes })
     const committed = { maxBytes: bytes, isolationLevel: 1 }
     await request(`at most ${bytes} committed bytes`, [{}, { partition: 1 }], committed)
   }
   await request('a long wait that is satisfied', [{}], { maxWaitMs: 10_000, minBytes: 1000 })
-  await request('a short wait for more than there is', [{}], { maxWaitMs: 100, minBytes: 100_000 })
+  await request('a short wait with minBytes not reached', [{}], {
+    maxWaitMs: 100,
+    minBytes: 100_000,
+  })
   await request('a wait at the end', [{ fetchOffset: 3 }], { maxWaitMs: 100 })
 }
 
@@ -108,17 +111,17 @@ async function sessions(t: Session): Promise<void> {
   const topicId = await createTopic(t, 'sessions', 3)
   await produceTo(t, 'sessions', batchOf(['one']))
   const all = [{}, { partition: 1 }, { partition: 2 }]
-  const request = (label: string, wanted: readonly Wanted[], more: object) =>
-    t.request(label, ApiKey.Fetch, 17, fetchBody(17, { topicId }, wanted, more))
+  const request = (label: string, partitions: readonly FetchPartition[], more: object) =>
+    t.request(label, ApiKey.Fetch, 17, fetchBody(17, { topicId }, partitions, more))
   const { sessionId } = await request('a full fetch', all, { sessionId: 0, sessionEpoch: 0 })
   const none = { topics: [] }
-  await request('nothing new but what was not taken', [], { ...none, sessionId, sessionEpoch: 1 })
-  await request('moved on', [{ fetchOffset: 1 }], { sessionId, sessionEpoch: 2 })
-  await request('nothing', [], { ...none, sessionId, sessionEpoch: 3 })
+  await request('unchanged fetch offsets', [], { ...none, sessionId, sessionEpoch: 1 })
+  await request('an advanced fetch offset', [{ fetchOffset: 1 }], { sessionId, sessionEpoch: 2 })
+  await request('an empty request', [], { ...none, sessionId, sessionEpoch: 3 })
   await produceTo(t, 'sessions', batchOf(['two']), 1)
   await request('another partition', [], { ...none, sessionId, sessionEpoch: 4 })
-  await request('an epoch again', [], { ...none, sessionId, sessionEpoch: 4 })
-  await request('an epoch skipped', [], { ...none, sessionId, sessionEpoch: 9 })
+  await request('a repeated epoch', [], { ...none, sessionId, sessionEpoch: 4 })
+  await request('a skipped epoch', [], { ...none, sessionId, sessionEpoch: 9 })
   await request('forgotten', [], {
     ...none,
     sessionId,
@@ -126,7 +129,7 @@ async function sessions(t: Session): Promise<void> {
     forgottenTopicsData: [{ topicId, partitions: [1] }],
   })
   await request('an unknown session', [], { ...none, sessionId: 12345, sessionEpoch: 1 })
-  await request('an unknown topic in it', [], {
+  await request('an unknown topic in the session', [], {
     topics: [
       {
         topicId: NO_TOPIC_ID,
@@ -143,12 +146,17 @@ async function sessions(t: Session): Promise<void> {
 
 async function sessionRules(t: Session, topicId: string): Promise<void> {
   const all = [{}, { partition: 1 }, { partition: 2 }]
-  const send = (version: number, label: string, wanted: readonly Wanted[], more: object) => {
+  const send = (
+    version: number,
+    label: string,
+    partitions: readonly FetchPartition[],
+    more: object,
+  ) => {
     const topic = version >= 13 ? { topicId } : { topic: 'sessions' }
-    return t.request(label, ApiKey.Fetch, version, fetchBody(version, topic, wanted, more))
+    return t.request(label, ApiKey.Fetch, version, fetchBody(version, topic, partitions, more))
   }
-  const request = (label: string, wanted: readonly Wanted[], more: object) =>
-    send(17, label, wanted, more)
+  const request = (label: string, partitions: readonly FetchPartition[], more: object) =>
+    send(17, label, partitions, more)
   const none = { topics: [] }
   await produceTo(t, 'sessions', batchOf(['three']), 2)
   await request('without partitions', [], { ...none, sessionEpoch: 0 })
@@ -160,10 +168,10 @@ async function sessionRules(t: Session, topicId: string): Promise<void> {
   await request('limited again', [], { ...none, sessionId, sessionEpoch: 2, maxBytes: 1 })
   await request('limited once more', [], { ...none, sessionId, sessionEpoch: 3, maxBytes: 1 })
   await send(12, 'by name', [], { ...none, sessionId, sessionEpoch: 4 })
-  await request('a giant epoch', [], { ...none, sessionId, sessionEpoch: 0x7fffffff })
+  await request('the maximum epoch', [], { ...none, sessionId, sessionEpoch: 0x7fffffff })
   await request('a negative epoch', [], { ...none, sessionId, sessionEpoch: -2 })
-  const second = await request('instead of another', all, { sessionId, sessionEpoch: 0 })
-  await request('the one before', [], { ...none, sessionId, sessionEpoch: 4 })
+  const second = await request('replacing a session', all, { sessionId, sessionEpoch: 0 })
+  await request('the replaced session', [], { ...none, sessionId, sessionEpoch: 4 })
   sessionId = second.sessionId
   await request('all forgotten', [{ partition: 1, fetchOffset: 1 }], {
     sessionId,
@@ -189,8 +197,8 @@ async function segments(t: Session): Promise<void> {
   for (let i = 0; i < 12; i++) {
     await produceTo(t, 'segments', batchOf(['x'.repeat(20 * (i % 5)), 'y', 'z']))
   }
-  const request = (label: string, wanted: Wanted) =>
-    t.request(label, ApiKey.Fetch, 17, fetchBody(17, { topicId }, [wanted]))
+  const request = (label: string, partitions: FetchPartition) =>
+    t.request(label, ApiKey.Fetch, 17, fetchBody(17, { topicId }, [partitions]))
   for (const fetchOffset of [0, 4, 7, 13, 23, 24, 35]) {
     for (const partitionMaxBytes of [1, 130, 600]) {
       const label = `from ${fetchOffset} at most ${partitionMaxBytes} bytes`
@@ -202,26 +210,26 @@ async function segments(t: Session): Promise<void> {
     timeoutMs: 10_000,
   })
   for (const fetchOffset of [9, 10, 11, 12])
-    await request(`left from ${fetchOffset}`, { fetchOffset })
+    await request(`from ${fetchOffset} after DeleteRecords`, { fetchOffset })
 }
 
 async function waits(t: Session): Promise<void> {
   const topicId = await createTopic(t, 'waits', 2)
   const request = (
     label: string,
-    wanted: readonly Wanted[],
+    partitions: readonly FetchPartition[],
     more: object,
     options: RequestOptions = {},
-  ) => t.request(label, ApiKey.Fetch, 17, fetchBody(17, { topicId }, wanted, more), options)
-  const patient = { maxWaitMs: 30_000, minBytes: 1 }
+  ) => t.request(label, ApiKey.Fetch, 17, fetchBody(17, { topicId }, partitions, more), options)
+  const longPoll = { maxWaitMs: 30_000, minBytes: 1 }
   const both = [{}, { partition: 1 }]
-  const waiting = request('a wait that a batch ends', both, patient, { on: 'patient' })
+  const waiting = request('a wait that a produce completes', both, longPoll, { on: 'patient' })
   await produceTo(t, 'waits', batchOf(['one']), 1)
   await waiting
   const { sessionId } = await request('a session', both, { sessionEpoch: 0 })
   const end = [{ partition: 1, fetchOffset: 1 }]
-  const session = { ...patient, sessionId, sessionEpoch: 1 }
-  const overtaken = request('a wait whose session goes on without it', end, session, {
+  const session = { ...longPoll, sessionId, sessionEpoch: 1 }
+  const overtaken = request('a wait while the session advances', end, session, {
     on: 'patient',
   })
   await request('meanwhile', [], { topics: [], sessionId, sessionEpoch: 2 }, { until: hasNoError })
@@ -238,8 +246,8 @@ async function changingTopics(t: Session, version: number): Promise<void> {
   const topicId = await createTopic(t, name)
   await produceTo(t, name, batchOf(['one']))
   const topic = version >= 13 ? { topicId } : { topic: name }
-  const request = (label: string, wanted: readonly Wanted[], more: object) =>
-    t.request(label, ApiKey.Fetch, version, fetchBody(version, topic, wanted, more))
+  const request = (label: string, partitions: readonly FetchPartition[], more: object) =>
+    t.request(label, ApiKey.Fetch, version, fetchBody(version, topic, partitions, more))
   const { sessionId } = await request('a topic', [{}], { sessionId: 0, sessionEpoch: 0 })
   await t.requestUnrecorded(ApiKey.DeleteTopics, 5, { topicNames: [name], timeoutMs: 10_000 })
   const list = {
@@ -251,6 +259,6 @@ async function changingTopics(t: Session, version: number): Promise<void> {
   })
   await request('a deleted topic', [], { topics: [], sessionId, sessionEpoch: 1 })
   await createTopic(t, name)
-  await request('another topic of that name', [], { topics: [], sessionId, sessionEpoch: 2 })
-  await request('it again', [{}], { sessionId, sessionEpoch: 3 })
+  await request('the recreated topic', [], { topics: [], sessionId, sessionEpoch: 2 })
+  await request('repeated', [{}], { sessionId, sessionEpoch: 3 })
 }

@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { prepareGroups } from '../../support/requests/fixtures.js'
+import { prepareGroups, UNKNOWN_ID } from '../../support/requests/fixtures.js'
 import {
   ASSIGNMENT,
   join,
@@ -16,7 +16,7 @@ export const groups: Script = {
   name: 'groups',
   async run(t) {
     await prepareGroups(t)
-    for (const version of versionsOf(ApiKey.JoinGroup)) await refusedJoins(t, version)
+    for (const version of versionsOf(ApiKey.JoinGroup)) await invalidJoins(t, version)
     for (const version of versionsOf(ApiKey.JoinGroup)) await oneMember(t, version)
     await staticMember(t)
     await pendingStatic(t)
@@ -28,20 +28,20 @@ export const groups: Script = {
   },
 }
 
-async function refusedJoins(t: Session, version: number): Promise<void> {
+async function invalidJoins(t: Session, version: number): Promise<void> {
   const group = topicName('refused', version)
   const request = (label: string, more: object) =>
     t.request(label, ApiKey.JoinGroup, version, joinBody(group, more))
   await t.request('an empty group id', ApiKey.JoinGroup, version, joinBody(''))
-  await request('a session too short', { sessionTimeoutMs: 1 })
-  await request('a session too long', { sessionTimeoutMs: 100_000_000 })
-  await request('an unknown member', { memberId: 'nobody' })
+  await request('too short a session timeout', { sessionTimeoutMs: 1 })
+  await request('too long a session timeout', { sessionTimeoutMs: 100_000_000 })
+  await request('an unknown member', { memberId: UNKNOWN_ID })
   await request('no protocols', { protocols: [] })
   await request('no protocol type', { protocolType: '' })
   if (version >= 5) {
     await request('an empty instance id', { groupInstanceId: '' })
     await request('a bad instance id', { groupId: `${group}-bad`, groupInstanceId: 'a b' })
-    await request('an unknown static member', { groupInstanceId: 'i', memberId: 'nobody' })
+    await request('an unknown static member', { groupInstanceId: 'i', memberId: UNKNOWN_ID })
   }
 }
 
@@ -61,26 +61,26 @@ async function oneMember(t: Session, version: number): Promise<void> {
     version,
     joinBody(groupId, { protocols: [{ name: 'other', metadata: PROTOCOL_METADATA }] }),
   )
-  for (const v of versionsOf(ApiKey.SyncGroup)) await refusedSyncs(t, v, groupId, joined)
+  for (const v of versionsOf(ApiKey.SyncGroup)) await invalidSyncs(t, v, groupId, joined)
   await t.request('heartbeat before sync', ApiKey.Heartbeat, 4, { groupId, memberId, generationId })
   const syncVersion = Math.min(version, 5)
   await t.request('sync', ApiKey.SyncGroup, syncVersion, syncBody(groupId, joined))
   await t.request('sync again', ApiKey.SyncGroup, syncVersion, syncBody(groupId, joined))
   for (const v of versionsOf(ApiKey.Heartbeat)) {
-    const beat = (label: string, more: object) =>
+    const heartbeat = (label: string, more: object) =>
       t.request(label, ApiKey.Heartbeat, v, { groupId, memberId, generationId, ...more })
-    await beat('heartbeat', {})
-    await beat('heartbeat of another generation', { generationId: generationId + 1 })
-    await beat('heartbeat of an unknown member', { memberId: 'nobody' })
-    await beat('heartbeat to an unknown group', { groupId: `${groupId}-no` })
-    await beat('heartbeat to an empty group id', { groupId: '' })
-    if (v >= 3) await beat('heartbeat of an unknown instance', { groupInstanceId: 'nobody' })
+    await heartbeat('heartbeat', {})
+    await heartbeat('heartbeat of another generation', { generationId: generationId + 1 })
+    await heartbeat('heartbeat of an unknown member', { memberId: UNKNOWN_ID })
+    await heartbeat('heartbeat to an unknown group', { groupId: `${groupId}-no` })
+    await heartbeat('heartbeat to an empty group id', { groupId: '' })
+    if (v >= 3) await heartbeat('heartbeat of an unknown instance', { groupInstanceId: UNKNOWN_ID })
   }
   await t.request('rejoin', ApiKey.JoinGroup, version, joinBody(groupId, { memberId }))
   await leave(t, Math.min(version, 5), groupId, memberId)
 }
 
-async function refusedSyncs(
+async function invalidSyncs(
   t: Session,
   version: number,
   groupId: string,
@@ -89,9 +89,9 @@ async function refusedSyncs(
   const request = (label: string, more: object) =>
     t.request(label, ApiKey.SyncGroup, version, syncBody(groupId, joined, more))
   await request('sync of another generation', { generationId: 77 })
-  await request('sync of an unknown member', { memberId: 'nobody' })
+  await request('sync of an unknown member', { memberId: UNKNOWN_ID })
   await request('sync to an unknown group', { groupId: `${groupId}-no` })
-  if (version >= 3) await request('sync of an unknown instance', { groupInstanceId: 'nobody' })
+  if (version >= 3) await request('sync of an unknown instance', { groupInstanceId: UNKNOWN_ID })
   if (version >= 5) {
     await request('sync with another protocol', { protocolName: 'roundrobin' })
     await request('sync with another protocol type', { protocolType: 'connect' })
@@ -107,7 +107,7 @@ async function leave(
 ): Promise<void> {
   const body = (id: string) =>
     version >= 3 ? { groupId, members: [{ memberId: id }] } : { groupId, memberId: id }
-  await t.request('leave of an unknown member', ApiKey.LeaveGroup, version, body('nobody'))
+  await t.request('leave of an unknown member', ApiKey.LeaveGroup, version, body(UNKNOWN_ID))
   await t.request('leave', ApiKey.LeaveGroup, version, body(memberId))
   await t.request('leave again', ApiKey.LeaveGroup, version, body(memberId))
   await t.request('leave of an unknown group', ApiKey.LeaveGroup, version, {
@@ -157,7 +157,12 @@ async function staticMember(t: Session): Promise<void> {
     generationIdOrMemberEpoch: joined.generationId,
     topics: [],
   })
-  await t.request('the new one', ApiKey.SyncGroup, 5, syncBody(groupId, again, { groupInstanceId }))
+  await t.request(
+    'the new member',
+    ApiKey.SyncGroup,
+    5,
+    syncBody(groupId, again, { groupInstanceId }),
+  )
   await t.request('described', ApiKey.DescribeGroups, 6, { groups: [groupId] })
   await t.request('fenced', ApiKey.LeaveGroup, 5, {
     groupId,
@@ -172,7 +177,7 @@ async function staticMember(t: Session): Promise<void> {
   })
 }
 
-/** Protocols are counted; one that is named twice makes Kafka's count wrong, and nobody is answered. */
+/** A duplicate protocol corrupts Kafka's count of supported protocols, and no member gets a response. */
 async function protocolTwice(t: Session): Promise<void> {
   const protocol = { name: 'range', metadata: PROTOCOL_METADATA }
   const body = joinBody('protocol-twice', { protocols: [protocol, protocol] })
@@ -200,7 +205,7 @@ async function pendingStatic(t: Session): Promise<void> {
 
 async function twoMembers(t: Session): Promise<void> {
   const groupId = 'two'
-  // What the second one says of itself differs, so that the order of the two can be told.
+  // Give the second member different metadata, so that the two can be sorted.
   const protocols = [{ name: 'range', metadata: OTHER_METADATA }]
   const first = await join(t, 9, groupId)
   await t.request('first', ApiKey.SyncGroup, 5, syncBody(groupId, first))
@@ -222,9 +227,9 @@ async function twoMembers(t: Session): Promise<void> {
     { groupId, memberId: first.memberId, generationId: first.generationId },
     { until: (body) => body.errorCode === 27 },
   )
-  await t.request('while it rebalances', ApiKey.SyncGroup, 5, syncBody(groupId, first))
+  await t.request('during the rebalance', ApiKey.SyncGroup, 5, syncBody(groupId, first))
   await t.request(
-    'while it rebalances',
+    'during the rebalance',
     ApiKey.DescribeGroups,
     6,
     { groups: [groupId] },
@@ -258,7 +263,7 @@ async function twoMembers(t: Session): Promise<void> {
     groupId,
     members: [
       { memberId: first.memberId },
-      { memberId: 'nobody' },
+      { memberId: UNKNOWN_ID },
       { memberId: required.memberId },
     ],
   })

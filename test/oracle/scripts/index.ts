@@ -42,7 +42,7 @@ import { rebalances } from './rebalances.js'
 import { refusedAppends } from './refused-appends.js'
 import { restricted, tooFewBrokers } from './restricted.js'
 import { sasl } from './sasl.js'
-import { saslAgain, saslLogin } from './sasl-login.js'
+import { saslLogin, saslReauthentication } from './sasl-login.js'
 import { scramUsers } from './scram-users.js'
 import { shareAcknowledge } from './share-acknowledge.js'
 import { shareDeadLetters } from './share-dead-letters.js'
@@ -91,7 +91,7 @@ export const scripts: readonly Script[] = [
   restricted,
   sasl,
   saslLogin,
-  saslAgain,
+  saslReauthentication,
   scramUsers,
   clientTelemetry,
   unwantedTelemetry,
@@ -144,6 +144,6 @@ export const scripts: readonly Script[] = [
 /** Returns the named scripts, or all if `names` is empty. */
 export function scriptsNamed(names: readonly string[]): readonly Script[] {
   const unknown = names.find((name) => !scripts.some((script) => script.name === name))
-  if (unknown !== undefined) throw new Error(`there is no script ${unknown}`)
+  if (unknown !== undefined) throw new Error(`unknown script ${unknown}`)
   return scripts.filter((script) => names.length === 0 || names.includes(script.name))
 }

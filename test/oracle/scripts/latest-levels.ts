@@ -3,10 +3,32 @@ import type { Body, Session } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 
 const HOSTS = [
-  ...['', '*', 'example.org', '10.0.0.0/8', '10.1.2.3/32', '0.0.0.0/0', '010.0.0.1/08'],
-  ...['10.0.0.0/33', '10.0.0.256/8', '10.0.0/8', '10.0.0.0/', '/', '10.0.0.0/8/8', 'a/b'],
-  ...['fd00::/8', '::/0', '::1/128', '[fd00::]/8', '::1/129', '::1/-1', '::1/x', '::1/'],
-  ...['fd00:::/8', '1:2/8', '::ffff:10.0.0.0/104', '::10.0.0.0/104'],
+  '',
+  '*',
+  'example.org',
+  '10.0.0.0/8',
+  '10.1.2.3/32',
+  '0.0.0.0/0',
+  '010.0.0.1/08',
+  '10.0.0.0/33',
+  '10.0.0.256/8',
+  '10.0.0/8',
+  '10.0.0.0/',
+  '/',
+  '10.0.0.0/8/8',
+  'a/b',
+  'fd00::/8',
+  '::/0',
+  '::1/128',
+  '[fd00::]/8',
+  '::1/129',
+  '::1/-1',
+  '::1/x',
+  '::1/',
+  'fd00:::/8',
+  '1:2/8',
+  '::ffff:10.0.0.0/104',
+  '::10.0.0.0/104',
 ]
 
 /** The requests that need `metadata.version` 4.4-IV1 or 4.4-IV2, at each level from 4.3-IV0 on. */
@@ -20,8 +42,13 @@ export const latestLevels: Script = {
     for (const level of [30, 31, 32, 33]) {
       await upgrade(t, level)
       const creations = HOSTS.map((host) => ({
-        ...{ resourceType: 2, resourceName: 'orders', resourcePatternType: 3 },
-        ...{ principal: 'User:alice', host, operation: 3, permissionType: 3 },
+        resourceType: 2,
+        resourceName: 'orders',
+        resourcePatternType: 3,
+        principal: 'User:alice',
+        host,
+        operation: 3,
+        permissionType: 3,
       }))
       await t.request(`hosts at ${level}`, ApiKey.CreateAcls, 3, { creations })
       for (const controllerId of [1, 99, -1]) {

@@ -14,7 +14,7 @@ import {
 } from '../../support/requests/fixtures.js'
 import type { Body, Session } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
-import { createShared, FEW_COORDINATORS, prepareShares } from '../share-requests.js'
+import { createShareTopic, FEW_COORDINATORS, prepareShares } from '../share-requests.js'
 
 const GROUP = 32
 const GROUP_CONFIGS = [
@@ -36,8 +36,11 @@ const GROUP_CONFIGS = [
 export const limits: Script = {
   name: 'limits',
   config: {
-    ...{ ...WITHOUT_RETENTION, ...IMMEDIATE_ASSIGNMENT, ...FEW_COORDINATORS },
-    ...{ 'group.consumer.max.size': '2', 'group.share.assignment.interval.ms': '0' },
+    ...WITHOUT_RETENTION,
+    ...IMMEDIATE_ASSIGNMENT,
+    ...FEW_COORDINATORS,
+    'group.consumer.max.size': '2',
+    'group.share.assignment.interval.ms': '0',
   },
   async run(t) {
     await prepareEveryGroup(t)
@@ -97,35 +100,35 @@ async function fullGroup(t: Session): Promise<void> {
   const [a, b] = [member('a', 'one'), member('b', 'two')]
   await a.join('joins')
   await b.join('joins')
-  await member('c', 'three').join('is one too many')
+  await member('c', 'three').join('exceeds the group size')
   await b.leave('pauses', LEAVE_STATIC)
   await member('b2', 'two').join('replaces a static member')
-  await a.beat('names the default assignor', { serverAssignor: 'uniform' })
-  await a.beat('names another assignor', { serverAssignor: 'range' })
+  await a.heartbeat('requests the default assignor', { serverAssignor: 'uniform' })
+  await a.heartbeat('requests another assignor', { serverAssignor: 'range' })
   await describeConsumers(t, 'full', 'full')
 }
 
 /** A share group reads new partitions of a known topic from their start. */
 async function addedPartitions(t: Session): Promise<void> {
-  const topicId = await createShared(t, 'grows')
+  const topicId = await createShareTopic(t, 'grows')
   const heartbeat = {
     groupId: 'growing',
     memberId: 'a',
     memberEpoch: 0,
     subscribedTopicNames: ['grows'],
   }
-  const assigned = (count: number) =>
+  const awaitAssignment = (count: number) =>
     t.requestUnrecorded(ApiKey.ShareGroupHeartbeat, 1, heartbeat, {
       until: ({ assignment }) => assignment?.topicPartitions[0]?.partitions.length === count,
     })
-  await assigned(1)
+  await awaitAssignment(1)
   const grown = [{ name: 'grows', count: 2, assignments: null }]
   await t.requestUnrecorded(ApiKey.CreatePartitions, 3, {
     topics: grown,
     timeoutMs: 10_000,
     validateOnly: false,
   })
-  await assigned(2)
+  await awaitAssignment(2)
   const topics = [
     { topicId, partitions: [0, 1].map((partition) => ({ partition, leaderEpoch: 0 })) },
   ]

@@ -11,7 +11,7 @@ import {
 import type { Session } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
-/** Where to fetch from, what epochs ended where, what is deleted, and what takes up space. */
+/** ListOffsets, OffsetForLeaderEpoch, DeleteRecords and DescribeLogDirs. */
 export const listOffsets: Script = {
   name: 'list-offsets',
   config: WITHOUT_RETENTION,
@@ -20,7 +20,7 @@ export const listOffsets: Script = {
     for (const version of versionsOf(ApiKey.OffsetForLeaderEpoch)) await epochs(t, version)
     for (const version of versionsOf(ApiKey.DeleteRecords)) await deleteRecords(t, version)
     for (const version of versionsOf(ApiKey.DescribeLogDirs)) await logDirs(t, version)
-    await times(t)
+    await unorderedTimestamps(t)
   },
 }
 
@@ -54,8 +54,8 @@ async function listOffsetsOf(t: Session, version: number): Promise<void> {
   for (const delta of [-1, 0, 1, 2, 10, 11, 20, 21, 22]) {
     await request(`timestamp + ${delta}`, BigInt(RECORD_TIMESTAMP_MS + delta))
   }
-  await request('the end of time', 2n ** 63n - 1n)
-  await request('the beginning of time', -(2n ** 63n))
+  await request('the largest int64 timestamp', 2n ** 63n - 1n)
+  await request('the smallest int64 timestamp', -(2n ** 63n))
   for (const replicaId of [-2, 0, 5]) {
     for (const timestamp of [-1n, -2n, BigInt(RECORD_TIMESTAMP_MS)]) {
       await t.request(`replica ${replicaId} at ${timestamp}`, ApiKey.ListOffsets, version, {
@@ -72,7 +72,7 @@ async function listOffsetsOf(t: Session, version: number): Promise<void> {
       isolationLevel: 1,
       topics: [{ name, partitions: [{ partitionIndex: 0, timestamp: -1n }] }],
     })
-    await t.request('an isolation level that there is not', ApiKey.ListOffsets, version, {
+    await t.request('an invalid isolation level', ApiKey.ListOffsets, version, {
       replicaId: -1,
       isolationLevel: 2,
       topics: [
@@ -82,11 +82,11 @@ async function listOffsetsOf(t: Session, version: number): Promise<void> {
     })
   }
   if (version >= 4) {
-    await request('the right epoch', -1n, 0, name, { currentLeaderEpoch: 0 })
-    await request('an epoch to come', -1n, 0, name, { currentLeaderEpoch: 3 })
+    await request('the current epoch', -1n, 0, name, { currentLeaderEpoch: 0 })
+    await request('a future epoch', -1n, 0, name, { currentLeaderEpoch: 3 })
     await request('a negative epoch', -1n, 0, name, { currentLeaderEpoch: -7 })
   }
-  await t.request('twice the same', ApiKey.ListOffsets, version, {
+  await t.request('a duplicate entry', ApiKey.ListOffsets, version, {
     replicaId: -1,
     topics: [
       {
@@ -112,11 +112,11 @@ async function epochs(t: Session, version: number): Promise<void> {
       ],
     })
   for (const epoch of [0, 1, 5, -1]) await request(`epoch ${epoch}`, epoch)
-  await request('of an empty log', 0, { partition: 1 })
+  await request('an empty log', 0, { partition: 1 })
   await request('an unknown partition', 0, { partition: 9 })
   await request('an unknown topic', 0, {}, `${name}-no`)
   await request('the right current epoch', 0, { currentLeaderEpoch: 0 })
-  await request('a current epoch to come', 0, { currentLeaderEpoch: 4 })
+  await request('a future current epoch', 0, { currentLeaderEpoch: 4 })
   await request('a negative current epoch', 0, { currentLeaderEpoch: -7 })
   await request('a negative epoch', -7)
 }
@@ -133,36 +133,36 @@ async function deleteRecords(t: Session, version: number): Promise<void> {
     })
   await request('up to 2', 2)
   await request('again', 2)
-  await request('back', 1)
+  await request('a lower offset', 1)
   await request('past the end', 9)
   await request('negative', -5)
-  await request('giant', Number.MAX_SAFE_INTEGER)
+  await request('very large', Number.MAX_SAFE_INTEGER)
   await request('an unknown partition', 1, name, 7)
   await request('an unknown topic', 1, `${name}-no`)
-  const fetched = (label: string, fetchOffset: number) =>
+  const fetch = (label: string, fetchOffset: number) =>
     t.request(label, ApiKey.Fetch, 12, fetchBody(12, { topic: name }, [{ fetchOffset }]))
-  await fetched('what is gone', 0)
-  await fetched('what is left', 2)
+  await fetch('already deleted', 0)
+  await fetch('remaining records', 2)
   await t.request('the earliest', ApiKey.ListOffsets, 7, {
     replicaId: -1,
     topics: [{ name, partitions: [{ partitionIndex: 0, timestamp: -2n }] }],
   })
   await request('all', -1)
-  await request('all that is left', -1)
-  await fetched('at the end', 4)
+  await request('all remaining records', -1)
+  await fetch('at the end', 4)
   const list = (label: string, timestamp: bigint) =>
     t.request(label, ApiKey.ListOffsets, 7, {
       replicaId: -1,
       topics: [{ name, partitions: [{ partitionIndex: 0, timestamp }] }],
     })
-  await list('the youngest of what is gone', -3n)
-  await list('a time of what is gone', BigInt(RECORD_TIMESTAMP_MS))
+  await list('max timestamp after deleting all records', -3n)
+  await list('the timestamp of a deleted record', BigInt(RECORD_TIMESTAMP_MS))
   for (const policy of ['compact', 'compact,delete']) {
     const other = `${name}-${policy.replace(',', '-')}`
     await createTopic(t, other, 1, { 'cleanup.policy': policy })
-    await request(`of a topic with policy ${policy}`, 0, other)
+    await request(`a topic with policy ${policy}`, 0, other)
   }
-  await t.request('of no topic', ApiKey.DeleteRecords, version, { topics: [], timeoutMs: 10_000 })
+  await t.request('no topics', ApiKey.DeleteRecords, version, { topics: [], timeoutMs: 10_000 })
 }
 
 async function logDirs(t: Session, version: number): Promise<void> {
@@ -173,7 +173,7 @@ async function logDirs(t: Session, version: number): Promise<void> {
     t.request(label, ApiKey.DescribeLogDirs, version, { topics }, { unordered: true })
   await request('one topic', [{ topic: name, partitions: [0] }])
   await request('an unknown topic', [{ topic: `${name}-no`, partitions: [0] }])
-  await request('nothing', [])
+  await request('an empty request', [])
   await request('no partitions', [{ topic: name, partitions: [] }])
   await request('an unknown partition', [{ topic: name, partitions: [1, 7] }])
   await request('a topic twice', [
@@ -183,8 +183,8 @@ async function logDirs(t: Session, version: number): Promise<void> {
   await t.request('all', ApiKey.DescribeLogDirs, version, { topics: null }, { unordered: true })
 }
 
-/** Which record a time stands for where records aren't in the order of their times. */
-async function times(t: Session): Promise<void> {
+/** Timestamp lookups in logs whose timestamps are out of order. */
+async function unorderedTimestamps(t: Session): Promise<void> {
   const request = async (name: string, label: string, timestamp: bigint) =>
     t.request(`${label} of ${name}`, ApiKey.ListOffsets, 11, {
       replicaId: -1,
@@ -213,13 +213,13 @@ async function times(t: Session): Promise<void> {
   for (const [name, compression, configs] of topics) {
     await createTopic(t, name, 1, configs)
     for (const batch of batches(compression)) await produceTo(t, name, batch)
-    await request(name, 'the youngest', -3n)
+    await request(name, 'max timestamp', -3n)
     for (let delta = 0; delta <= 10; delta++)
       await request(name, `+ ${delta}`, BigInt(RECORD_TIMESTAMP_MS + delta))
-    await request(name, 'the beginning', 0n)
+    await request(name, 'timestamp 0', 0n)
   }
   await createTopic(t, 'timeless')
   await produceTo(t, 'timeless', batches(CompressionType.NONE)[3]!)
-  await request('timeless', 'the youngest', -3n)
-  await request('timeless', 'the beginning', 0n)
+  await request('timeless', 'max timestamp', -3n)
+  await request('timeless', 'timestamp 0', 0n)
 }

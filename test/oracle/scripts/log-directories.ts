@@ -10,7 +10,7 @@ interface Replica {
   readonly isFuture: boolean
 }
 
-/** AlterReplicaLogDirs with two log directories, as far as answers tell. */
+/** The responses to AlterReplicaLogDirs on a broker with two log directories. */
 export const logDirectories: Script = {
   name: 'log-directories',
   config: { 'log.dirs': '/first,/second' },
@@ -31,33 +31,31 @@ async function alter(t: Session, version: number): Promise<void> {
   })
   const [{ path: home }] = await replicasOf(t, name, 0)
   const other = home === first ? second : first
-  await request('where it is', [to(home)])
+  await request('to the current directory', [to(home)])
   await request('to another directory', [to(other)])
-  await arrival(t, name, 0, other)
-  await request('and back', [to(home)])
-  await arrival(t, name, 0, home)
-  await request('to a directory that is not there', [to('/none')])
-  await request('to one that is none', [to('')])
-  await request('to its path with a slash behind', [to(`${other}/`)])
-  await request('a partition that is not there', [to(other, [2])])
-  await request('a topic that is not there', [to(other, [0], `${name}-none`)])
-  await request('a topic that is not there to a directory that is not either', [
-    to('/none', [0], `${name}-none`),
-  ])
+  await awaitMove(t, name, 0, other)
+  await request('back to the first directory', [to(home)])
+  await awaitMove(t, name, 0, home)
+  await request('to an unknown directory', [to('/none')])
+  await request('to an empty path', [to('')])
+  await request('to a path with a trailing slash', [to(`${other}/`)])
+  await request('an unknown partition', [to(other, [2])])
+  await request('an unknown topic', [to(other, [0], `${name}-none`)])
+  await request('an unknown topic to an unknown directory', [to('/none', [0], `${name}-none`)])
   await request('a topic with no name', [to(other, [0], '')])
   await request('a negative partition', [to(other, [-1])])
-  await request('some good, some bad', [to(home, [0, 1, 2]), to('/none', [3])])
-  await arrival(t, name, 1, home)
+  await request('valid and invalid entries', [to(home, [0, 1, 2]), to('/none', [3])])
+  await awaitMove(t, name, 1, home)
   await request('one partition to two directories', [to('/none'), to(home)])
   await request('one partition to two directories, the bad one last', [to(home), to('/none')])
   await request('one partition twice', [to(home, [0, 0])])
   await request('a directory without topics', [{ path: home, topics: [] }])
   await request('a topic without partitions', [to(home, [])])
-  await request('nothing', [])
+  await request('an empty request', [])
   const long = 'n'.repeat(220 - `${version}`.length) + version
   await createTopic(t, long)
-  await request('a topic whose name leaves no room', [to(other, [0], long)])
-  await request('the same, to a directory that is not there', [to('/none', [0], long)])
+  await request('a topic name too long for the future directory', [to(other, [0], long)])
+  await request('the long name to an unknown directory', [to('/none', [0], long)])
 }
 
 async function pathsOf(t: Session): Promise<readonly [string, string]> {
@@ -86,8 +84,13 @@ function replicasIn({ results }: Body): Replica[] {
   )
 }
 
-/** Waits until the partition is in that directory alone. */
-async function arrival(t: Session, topic: string, partition: number, path: string): Promise<void> {
+/** Waits until the partition exists only in the given directory. */
+async function awaitMove(
+  t: Session,
+  topic: string,
+  partition: number,
+  path: string,
+): Promise<void> {
   const topics = [{ topic, partitions: [partition] }]
   const until = (response: Body) => {
     const [replica, ...more] = replicasIn(response)

@@ -3,7 +3,7 @@ import { createTopic, NO_TOPIC_ID } from '../../support/requests/fixtures.js'
 import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
-/** What a client asks first: ApiVersions, Metadata, DescribeCluster, topics and coordinators. */
+/** Discovery requests: DescribeCluster, Metadata, DescribeTopicPartitions and FindCoordinator. */
 export const metadata: Script = {
   name: 'metadata',
   async run(t) {
@@ -46,7 +46,7 @@ async function topicMetadata(t: Session, version: number): Promise<void> {
       { unordered: true },
     )
   await request('a topic', { topics: [{ name }] })
-  await request('twice the same', { topics: [{ name }, { name }] })
+  await request('a duplicate entry', { topics: [{ name }, { name }] })
   if (version >= 1) await request('no topics', { topics: [] })
   if ([0, 1, 13].includes(version)) {
     await request('all topics', { topics: version === 0 ? [] : null })
@@ -58,7 +58,7 @@ async function topicMetadata(t: Session, version: number): Promise<void> {
     })
   }
   if (version >= 4) {
-    await request('an unknown one, not to be created', {
+    await request('an unknown topic without auto-creation', {
       topics: [{ name: `${name}-no` }],
     })
   }
@@ -86,7 +86,7 @@ async function topicMetadata(t: Session, version: number): Promise<void> {
     topics: [{ topicId: NO_TOPIC_ID, name: null }, { name }, { topicId: NO_TOPIC_ID, name: null }],
     includeTopicAuthorizedOperations: true,
   })
-  await request('authorized operations of topics that are not there', {
+  await request('authorized operations of unknown topics', {
     topics: [{ name: 'a b' }, { name: `${name}-no` }],
     includeTopicAuthorizedOperations: true,
   })
@@ -109,7 +109,7 @@ async function describeTopicPartitions(t: Session): Promise<void> {
     topics,
     cursor: { topicName: 'described-b', partitionIndex: 9 },
   })
-  await request('a cursor before it all', {
+  await request('a cursor before the first topic', {
     topics,
     cursor: { topicName: 'a', partitionIndex: 0 },
   })

@@ -1,5 +1,10 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { createTopic, NO_TOPIC_ID, prepareGroups } from '../../support/requests/fixtures.js'
+import {
+  createTopic,
+  NO_TOPIC_ID,
+  prepareGroups,
+  UNKNOWN_ID,
+} from '../../support/requests/fixtures.js'
 import type { Session } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
@@ -38,7 +43,7 @@ async function commit(t: Session, version: number, topicId: string): Promise<voi
   const request = (label: string, topics: object[], more: object = {}) =>
     t.request(label, ApiKey.OffsetCommit, version, commitBody(version, groupId, topics, more))
   await request('commit', [{ ...named, partitions: [partition(0, 42n), partition(1, 7n)] }])
-  await request('a giant offset', [{ ...named, partitions: [partition(2, 2n ** 62n)] }])
+  await request('a very large offset', [{ ...named, partitions: [partition(2, 2n ** 62n)] }])
   await request('a negative offset', [{ ...named, partitions: [partition(2, -5n)] }])
   await request('an unknown partition', [{ ...named, partitions: [partition(9, 1n)] }])
   await request('an unknown topic', [{ ...unknown, partitions: [partition(0, 1n)] }])
@@ -48,9 +53,9 @@ async function commit(t: Session, version: number, topicId: string): Promise<voi
   await request('too much metadata', [
     { ...named, partitions: [partition(0, 44n, { committedMetadata: 'x'.repeat(5000) })] },
   ])
-  await request('nothing', [])
+  await request('an empty request', [])
   await request('an unknown member', [{ ...named, partitions: [partition(0, 1n)] }], {
-    memberId: 'nobody',
+    memberId: UNKNOWN_ID,
     generationIdOrMemberEpoch: 1,
   })
   await request('an empty group id', [{ ...named, partitions: [partition(0, 1n)] }], {
@@ -58,8 +63,8 @@ async function commit(t: Session, version: number, topicId: string): Promise<voi
   })
   if (version >= 7) {
     await request('an unknown instance', [{ ...named, partitions: [partition(0, 1n)] }], {
-      groupInstanceId: 'nobody',
-      memberId: 'nobody',
+      groupInstanceId: UNKNOWN_ID,
+      memberId: UNKNOWN_ID,
       generationIdOrMemberEpoch: 1,
     })
   }
@@ -78,15 +83,15 @@ async function fetch(t: Session, version: number, topicId: string): Promise<void
       { unordered: true },
     )
   await request('some', groupId, [{ ...named, partitionIndexes: [0, 1, 2, 9] }])
-  await request('of an unknown topic', groupId, [{ ...unknown, partitionIndexes: [0] }])
+  await request('an unknown topic', groupId, [{ ...unknown, partitionIndexes: [0] }])
   await request('none', groupId, [])
   if (version >= 2) await request('all', groupId, null)
-  await request('of an unknown group', `${groupId}-no`, [{ ...named, partitionIndexes: [0] }])
-  if (version >= 2) await request('all of an unknown group', `${groupId}-no`, null)
-  await request('of an empty group id', '', [{ ...named, partitionIndexes: [0] }])
+  await request('an unknown group', `${groupId}-no`, [{ ...named, partitionIndexes: [0] }])
+  if (version >= 2) await request('all offsets of an unknown group', `${groupId}-no`, null)
+  await request('an empty group id', '', [{ ...named, partitionIndexes: [0] }])
   if (version >= 8) {
     await t.request(
-      'of two groups',
+      'two groups',
       ApiKey.OffsetFetch,
       version,
       {
@@ -104,7 +109,7 @@ async function fetch(t: Session, version: number, topicId: string): Promise<void
       groups: [
         {
           groupId,
-          memberId: 'nobody',
+          memberId: UNKNOWN_ID,
           memberEpoch: 3,
           topics: [{ ...named, partitionIndexes: [0] }],
         },
@@ -146,11 +151,11 @@ async function asMember(t: Session): Promise<void> {
     assignments: [],
   })
   await commitAs('as a member', {})
-  await commitAs('of another generation', { generationIdOrMemberEpoch: generationId + 1 })
-  await commitAs('of an unknown member', { memberId: 'nobody' })
+  await commitAs('with another generation', { generationIdOrMemberEpoch: generationId + 1 })
+  await commitAs('an unknown member', { memberId: UNKNOWN_ID })
   await commitAs('as a simple consumer', { memberId: '', generationIdOrMemberEpoch: -1 })
   await t.requestUnrecorded(ApiKey.LeaveGroup, 2, { groupId, memberId })
-  await commitAs('after it left', {})
+  await commitAs('after the member left', {})
   await commitAs('as a simple consumer of the empty group', {
     memberId: '',
     generationIdOrMemberEpoch: -1,
@@ -162,12 +167,12 @@ async function remove(t: Session): Promise<void> {
   const request = (label: string, group: string, topics: object[]) =>
     t.request(label, ApiKey.OffsetDelete, 0, { groupId: group, topics }, { unordered: true })
   const partitions = [{ partitionIndex: 0 }, { partitionIndex: 9 }]
-  await request('committed and not', groupId, [
+  await request('known and unknown partitions', groupId, [
     { name: 'committed', partitions },
     { name: 'committed-no', partitions },
   ])
   await request('again', groupId, [{ name: 'committed', partitions }])
-  await request('of an unknown group', `${groupId}-no`, [{ name: 'committed', partitions }])
-  await request('of an empty group id', '', [{ name: 'committed', partitions }])
-  await request('nothing', groupId, [])
+  await request('an unknown group', `${groupId}-no`, [{ name: 'committed', partitions }])
+  await request('an empty group id', '', [{ name: 'committed', partitions }])
+  await request('an empty request', groupId, [])
 }

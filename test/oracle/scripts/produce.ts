@@ -10,7 +10,7 @@ import {
 import type { RequestOptions, Session } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
-/** Produce in every version: what is taken, and each reason for which it is refused. */
+/** Produce in every version: valid batches, and each reason for a rejection. */
 export const produce: Script = {
   name: 'produce',
   config: WITHOUT_RETENTION,
@@ -59,14 +59,14 @@ class Producer {
   }
 }
 
-function changed(batch: Buffer, change: (copy: Buffer) => void, mend = true): Buffer {
+function modified(batch: Buffer, change: (copy: Buffer) => void, fixChecksum = true): Buffer {
   const copy = Buffer.from(batch)
   change(copy)
-  if (mend) copy.writeUInt32BE(crc32c(copy, 21, copy.length) >>> 0, 17)
+  if (fixChecksum) copy.writeUInt32BE(crc32c(copy, 21, copy.length) >>> 0, 17)
   return copy
 }
 
-/** Old librdkafka wants to see versions 0 to 2 in ApiVersions; using them ends the connection. */
+/** ApiVersions lists versions 0 to 2 for old librdkafka releases, but using them closes the connection. */
 async function advertisedOnly(t: Session): Promise<void> {
   for (const version of [0, 1, 2]) {
     const client = t.connection(`produce ${version}`)
@@ -85,10 +85,10 @@ async function eachVersion(t: Session, version: number): Promise<void> {
   await producer.request('a batch', batch)
   await producer.request('another', batch)
   await producer.request('an unknown partition', batch, {}, 7)
-  const stranger = new Producer(t, version, `${name}-no`, NO_TOPIC_ID)
-  await stranger.request('an unknown topic', batch)
-  const nobody = new Producer(t, version, 'a b', 'AAAAAAAAAAAAAAAAAAAAAA')
-  await nobody.request('a bad topic', batch)
+  const unknownTopic = new Producer(t, version, `${name}-no`, NO_TOPIC_ID)
+  await unknownTopic.request('an unknown topic', batch)
+  const invalidTopic = new Producer(t, version, 'a b', 'AAAAAAAAAAAAAAAAAAAAAA')
+  await invalidTopic.request('a bad topic', batch)
   await producer.request('no records', null, {}, 0, {
     timeoutMs: 2_000,
     deviation: 'unanswered-requests',
@@ -97,80 +97,80 @@ async function eachVersion(t: Session, version: number): Promise<void> {
   await producer.request('two batches', Buffer.concat([batch, batch]))
   await producer.request(
     'a bad checksum',
-    changed(batch, (b) => b.writeUInt8(b[60]! ^ 1, 60), false),
+    modified(batch, (b) => b.writeUInt8(b[60]! ^ 1, 60), false),
   )
-  await producer.request('cut short', batch.subarray(0, batch.length - 4))
+  await producer.request('a truncated batch', batch.subarray(0, batch.length - 4))
   await producer.request('only a header', batch.subarray(0, 61))
   await producer.request('less than a header', batch.subarray(0, 30))
-  await producer.request('bytes after it', Buffer.concat([batch, Buffer.alloc(5)]))
+  await producer.request('trailing bytes', Buffer.concat([batch, Buffer.alloc(5)]))
   await producer.request(
     'a length of 0',
-    changed(batch, (b) => b.writeInt32BE(0, 8)),
+    modified(batch, (b) => b.writeInt32BE(0, 8)),
   )
   await producer.request(
-    'a giant length',
-    changed(batch, (b) => b.writeInt32BE(0x7ffffff0, 8)),
+    'a very large length',
+    modified(batch, (b) => b.writeInt32BE(0x7ffffff0, 8)),
   )
   await producer.request(
-    'the greatest length',
-    changed(batch, (b) => b.writeInt32BE(0x7fffffff, 8)),
+    'the maximum length',
+    modified(batch, (b) => b.writeInt32BE(0x7fffffff, 8)),
   )
   await producer.request(
     'a negative length',
-    changed(batch, (b) => b.writeInt32BE(-9, 8)),
+    modified(batch, (b) => b.writeInt32BE(-9, 8)),
   )
   for (const magic of [0, 1, 3]) {
     await producer.request(
       `magic ${magic}`,
-      changed(batch, (b) => b.writeInt8(magic, 16)),
+      modified(batch, (b) => b.writeInt8(magic, 16)),
     )
   }
   await producer.request(
     'too few records',
-    changed(batch, (b) => b.writeInt32BE(2, 57)),
+    modified(batch, (b) => b.writeInt32BE(2, 57)),
   )
   await producer.request(
     'too many records',
-    changed(batch, (b) => b.writeInt32BE(4, 57)),
+    modified(batch, (b) => b.writeInt32BE(4, 57)),
   )
   await producer.request(
     'no record',
-    changed(batch.subarray(0, 61), (b) => {
+    modified(batch.subarray(0, 61), (b) => {
       b.writeInt32BE(49, 8)
       b.writeInt32BE(0, 57)
     }),
   )
   await producer.request(
     'a wrong last offset',
-    changed(batch, (b) => b.writeInt32BE(5, 23)),
+    modified(batch, (b) => b.writeInt32BE(5, 23)),
   )
   await producer.request(
     'a wrong offset of a record',
-    changed(batch, (b) => b.writeUInt8(8, 64)),
+    modified(batch, (b) => b.writeUInt8(8, 64)),
   )
   await producer.request(
     'a record that is too long',
-    changed(batch, (b) => b.writeUInt8(120, 61)),
+    modified(batch, (b) => b.writeUInt8(120, 61)),
   )
   await producer.request(
     'an unknown codec',
-    changed(batch, (b) => b.writeInt16BE(7, 21)),
+    modified(batch, (b) => b.writeInt16BE(7, 21)),
   )
   await producer.request('a control batch', batchOf(['x'], { control: true }))
   await producer.request(
     'marked LogAppendTime',
-    changed(batch, (b) => b.writeInt16BE(8, 21)),
+    modified(batch, (b) => b.writeInt16BE(8, 21)),
   )
   await producer.request(
     'a base offset',
-    changed(batch, (b) => b.writeBigInt64BE(77n, 0), false),
+    modified(batch, (b) => b.writeBigInt64BE(77n, 0), false),
   )
   for (const [codec, compression] of Object.entries(CompressionType)) {
     await producer.request(`compressed with ${codec}`, batchOf(['a', 'b'], { compression }))
   }
   await producer.request(
-    'gzip that is none',
-    changed(batch, (b) => b.writeInt16BE(1, 21)),
+    'invalid gzip data',
+    modified(batch, (b) => b.writeInt16BE(1, 21)),
   )
   await t.request(
     'two partitions',
@@ -193,7 +193,7 @@ async function eachVersion(t: Session, version: number): Promise<void> {
     },
     { unordered: true },
   )
-  await t.request('nothing', ApiKey.Produce, version, {
+  await t.request('an empty request', ApiKey.Produce, version, {
     transactionalId: null,
     acks: 1,
     timeoutMs: 10_000,
@@ -207,10 +207,10 @@ async function acks(t: Session): Promise<void> {
   const batch = batchOf(['x'])
   for (const value of [2, -2, 100]) await producer.request(`acks ${value}`, batch, { acks: value })
   const silent = t.connection('silent')
-  const unanswered = await silent.send(ApiKey.Produce, 11, producer.body(batch, { acks: 0 }), {
+  const result = await silent.send(ApiKey.Produce, 11, producer.body(batch, { acks: 0 }), {
     timeoutMs: 500,
   })
-  t.record('acks 0 says nothing', unanswered)
+  t.record('acks 0 has no response', result)
   const failing = new Producer(t, 11, 'acks-no', NO_TOPIC_ID)
   t.record(
     'acks 0 and an error',
@@ -227,16 +227,16 @@ async function idempotent(t: Session): Promise<void> {
   })
   const send = (label: string, baseSequence: number, producerEpoch = 0, values = ['a', 'b']) =>
     producer.request(label, batchOf(values, { producerId, producerEpoch, baseSequence }))
-  await send('begins past 0', 5)
+  await send('a first sequence above 0', 5)
   await send('first', 0)
   await send('second', 2)
   await send('second again', 2)
   await send('first again', 0)
   await send('a gap', 9)
   for (const sequence of [4, 6, 8, 10, 12]) await send(`sequence ${sequence}`, sequence)
-  await send('one long past', 0)
-  await send('within a known one', 12, 0, ['a'])
-  await send('a newer epoch past 0', 3, 1)
+  await send('a duplicate older than the last five batches', 0)
+  await send('part of a previous batch', 12, 0, ['a'])
+  await send('a newer epoch with a sequence above 0', 3, 1)
   await send('a newer epoch', 0, 1)
   await send('an older epoch', 14, 0)
   await send('a negative sequence', -1, 1)
@@ -260,10 +260,10 @@ async function timestamps(t: Session): Promise<void> {
   const topicId = await createTopic(t, 'before', 1, limited)
   await new Producer(t, 11, 'before', topicId).request('too old', batch)
   const afterId = await createTopic(t, 'after', 1, { 'message.timestamp.after.max.ms': '1000' })
-  const tomorrow = batchOf(['x'], {
+  const future = batchOf(['x'], {
     records: [{ value: Buffer.from('x'), timestamp: RECORD_TIMESTAMP_MS * 3 }],
   })
-  await new Producer(t, 11, 'after', afterId).request('too new', tomorrow)
+  await new Producer(t, 11, 'after', afterId).request('too new', future)
   const none = batchOf([], { records: [{ value: Buffer.from('x'), timestamp: -1 }] })
   await new Producer(t, 11, 'after', afterId).request('no timestamp', none)
   const appendId = await createTopic(t, 'append-time', 1, {
@@ -316,9 +316,9 @@ async function producerIds(t: Session, version: number): Promise<void> {
   await request('another')
   await request('no timeout', { transactionTimeoutMs: 0 })
   if (version >= 3) {
-    await request('an id that is there', { producerId: 5, producerEpoch: 3 })
-    await request('an epoch alone', { producerEpoch: 3 })
-    await request('an id alone', { producerId: 5 })
+    await request('an existing producer id', { producerId: 5, producerEpoch: 3 })
+    await request('an epoch without a producer id', { producerEpoch: 3 })
+    await request('a producer id without an epoch', { producerId: 5 })
   }
   await request('an empty transactional id', { transactionalId: '' })
   await request('a transaction without a timeout', {

@@ -9,11 +9,14 @@ const DIRECTORY = 'c2Ftc2EtZGlyZWN0b3J5MQ'
 const KEY = { clusterId: null, voterId: 2, voterDirectoryId: DIRECTORY }
 const METADATA = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
 
-/** A replica follows, votes, moves and goes; the script itself is that replica. */
+/**
+ * The script acts as a replica that observes the quorum, becomes a voter, changes its endpoint and is
+ * removed.
+ */
 export const raftJoining: Script = {
   name: 'raft-joining',
   isForController: true,
-  // Nothing else is to be written.
+  // Disable no-op records, so that the log grows only by the script's changes.
   config: { 'metadata.max.idle.interval.ms': '0' },
   async run(t) {
     await t.requestUnrecorded(ApiKey.UpdateFeatures, 2, {
@@ -22,42 +25,42 @@ export const raftJoining: Script = {
     })
     const replica = new Replica(t, await describe(t, 'before'))
     replica.follow()
-    await replica.caughtUp()
-    await describe(t, 'it follows')
-    await add(t, 'it votes', { ackWhenCommitted: true })
-    await describe(t, 'it votes')
+    await replica.awaitCaughtUp()
+    await describe(t, 'observing')
+    await add(t, 'voter added', { ackWhenCommitted: true })
+    await describe(t, 'voter added')
 
     await replica.pause()
-    await update(t, 'it moves', replica.epoch, 7)
-    await update(t, 'it moves again, before that is committed', replica.epoch, 8)
+    await update(t, 'endpoint update', replica.epoch, 7)
+    await update(t, 'second update before the first is committed', replica.epoch, 8)
     replica.follow()
-    await replica.caughtUp()
-    await describe(t, 'it has moved')
-    await t.request('it goes', ApiKey.RemoveRaftVoter, 0, KEY)
-    await replica.caughtUp()
-    await describe(t, 'it only follows')
+    await replica.awaitCaughtUp()
+    await describe(t, 'endpoint updated')
+    await t.request('voter removed', ApiKey.RemoveRaftVoter, 0, KEY)
+    await replica.awaitCaughtUp()
+    await describe(t, 'observing again')
 
     await replica.pause()
-    await add(t, 'it votes again, as soon as that is written', { ackWhenCommitted: false })
-    await t.request('it goes before that is committed', ApiKey.RemoveRaftVoter, 0, KEY)
+    await add(t, 'voter added without waiting for the commit', { ackWhenCommitted: false })
+    await t.request('removal before the addition is committed', ApiKey.RemoveRaftVoter, 0, KEY)
     replica.follow()
-    await replica.caughtUp()
-    await describe(t, 'it votes again')
+    await replica.awaitCaughtUp()
+    await describe(t, 'voter added again')
     await replica.pause()
   },
 }
 
-/** @returns the leader's epoch */
+/** Records the voters and observers, and returns the leader epoch. */
 async function describe(t: Session, label: string): Promise<number> {
   const { topics, nodes } = await t.requestUnrecorded(ApiKey.DescribeQuorum, 2, {
     topics: METADATA,
   })
   const { currentVoters, observers, leaderId, leaderEpoch } = topics[0].partitions[0]
   type State = { readonly replicaId: number; readonly replicaDirectoryId: string }
-  const named = (replicas: readonly State[]) =>
+  const keysOf = (replicas: readonly State[]) =>
     replicas.map(({ replicaId, replicaDirectoryId: directoryId }) => ({ replicaId, directoryId }))
-  const body = { leaderId, voters: named(currentVoters), observers: named(observers), nodes }
-  t.record(`described when ${label}`, { kind: 'response', body, bytes: Buffer.alloc(0) })
+  const body = { leaderId, voters: keysOf(currentVoters), observers: keysOf(observers), nodes }
+  t.record(`quorum, ${label}`, { kind: 'response', body, bytes: Buffer.alloc(0) })
   return leaderEpoch
 }
 
@@ -65,7 +68,8 @@ const add = (t: Session, label: string, change: object) =>
   t.request(label, ApiKey.AddRaftVoter, 1, {
     ...KEY,
     timeoutMs: 5000,
-    // It is asked what it can work with: the leader answers itself.
+    // The leader sends ApiVersions to a new voter. Use the leader's own address, so that it gets a
+    // response.
     listeners: [{ name: 'CONTROLLER', ...t.address }],
     ...change,
   })
@@ -78,7 +82,7 @@ const update = (t: Session, label: string, currentLeaderEpoch: number, port: num
     kRaftVersionFeature: { minSupportedVersion: 0, maxSupportedVersion: 1 },
   })
 
-/** Fetches the metadata log as a replica would, and keeps nothing. */
+/** Fetches the metadata log like a replica, and discards the records. */
 class Replica {
   #offset = 0
   #lastEpoch = 0
@@ -101,8 +105,8 @@ class Replica {
     await this.#following
   }
 
-  /** Everything there is is committed, and has come here. */
-  async caughtUp(): Promise<void> {
+  /** Waits until the whole log is committed and this replica has fetched it. */
+  async awaitCaughtUp(): Promise<void> {
     const isBehind = async () => {
       const { topics } = await this.t.requestUnrecorded(ApiKey.DescribeQuorum, 2, {
         topics: METADATA,
@@ -120,9 +124,15 @@ class Replica {
     while (this.#isFollowing) {
       const request = fetch.encodeRequest(
         {
-          ...{ type: 'Fetch', epoch: this.epoch, replicaId: 2, replicaDirectoryId: DIRECTORY },
-          ...{ fetchOffset: this.#offset, lastFetchedEpoch: this.#lastEpoch },
-          ...{ maxWaitMs: 100, maxBytes: 1_000_000, highWatermark: this.#highWatermark },
+          type: 'Fetch',
+          epoch: this.epoch,
+          replicaId: 2,
+          replicaDirectoryId: DIRECTORY,
+          fetchOffset: this.#offset,
+          lastFetchedEpoch: this.#lastEpoch,
+          maxWaitMs: 100,
+          maxBytes: 1_000_000,
+          highWatermark: this.#highWatermark,
         },
         [],
       )

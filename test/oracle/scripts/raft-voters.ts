@@ -8,7 +8,7 @@ const UPGRADE = 1
 /** `endpointType` of DescribeCluster. */
 const CONTROLLERS = 2
 
-/** Who votes is changed by requests to a controller (KIP-853), first in a quorum with configured voters. */
+/** Voter changes (KIP-853), in a static quorum and after its upgrade to a dynamic one. */
 export const raftVoters: Script = {
   name: 'raft-voters',
   isForController: true,
@@ -16,18 +16,18 @@ export const raftVoters: Script = {
     const { clusterId } = await t.requestUnrecorded(ApiKey.DescribeCluster, 1, {
       endpointType: CONTROLLERS,
     })
-    t.introduce(clusterId)
+    t.registerId(clusterId)
     const quorum = await describe(t)
     await updates(t, quorum)
     await additions(t)
     await removals(t, quorum)
-    await upgrade(t, 'no level', 2, false)
-    await upgrade(t, 'only to see', 1, true)
+    await upgrade(t, 'an unsupported level', 2, false)
+    await upgrade(t, 'validate only', 1, true)
     await upgrade(t, 'the upgrade', 1, false)
     await upgrade(t, 'the upgrade again', 1, false)
     await upgrade(t, 'back', 0, false, 2)
-    await upgrade(t, 'back at any price', 0, false, 3)
-    await shown(t)
+    await upgrade(t, 'an unsafe downgrade', 0, false, 3)
+    await recordFeatures(t)
     const dynamic = await describe(t)
     await updates(t, dynamic)
     await additions(t)
@@ -46,11 +46,11 @@ async function describe(t: Session): Promise<Quorum> {
   const { topics } = await t.requestUnrecorded(ApiKey.DescribeQuorum, 2, { topics: METADATA })
   const { leaderEpoch, currentVoters } = topics[0].partitions[0]
   const directoryId = currentVoters[0].replicaDirectoryId
-  if (directoryId !== ZERO_ID) t.introduce(directoryId)
+  if (directoryId !== ZERO_ID) t.registerId(directoryId)
   return { epoch: leaderEpoch, directoryId }
 }
 
-async function shown(t: Session): Promise<void> {
+async function recordFeatures(t: Session): Promise<void> {
   const { finalizedFeatures } = await t.requestUnrecorded(ApiKey.ApiVersions, 4, {
     clientSoftwareName: 'oracle',
     clientSoftwareVersion: '1.0',
@@ -81,7 +81,7 @@ async function updates(t: Session, { epoch, directoryId }: Quorum): Promise<void
     })
   await request('another cluster', { clusterId: 'another' })
   await request('an old epoch', { currentLeaderEpoch: epoch - 1 })
-  await request('an epoch to come', { currentLeaderEpoch: epoch + 1 })
+  await request('a future epoch', { currentLeaderEpoch: epoch + 1 })
   await request('no directory', { voterDirectoryId: ZERO_ID })
   await request('no voter', { voterId: -1 })
   await request('no listener', { listeners: [] })
@@ -95,8 +95,8 @@ async function updates(t: Session, { epoch, directoryId }: Quorum): Promise<void
     const kRaftVersionFeature = { minSupportedVersion: min, maxSupportedVersion: max }
     await request(`versions ${min} to ${max}`, { voterId: 7, kRaftVersionFeature })
   }
-  await request('a stranger', { voterId: 7 })
-  // With configured voters, directories don't count yet, and Apache Kafka ends when its leader is updated.
+  await request('an unknown node', { voterId: 7 })
+  // A static quorum ignores directory ids, so this would update the leader, which makes Apache Kafka exit.
   if (directoryId !== ZERO_ID) await request('another directory', { voterDirectoryId: DIRECTORY })
 }
 
@@ -118,8 +118,8 @@ async function additions(t: Session): Promise<void> {
     await request('another listener', {
       listeners: [{ name: 'OTHER', host: 'localhost', port: 9 }],
     })
-    await request('one that is there', { voterId: 1 })
-    await request('one that has nothing')
+    await request('an existing voter', { voterId: 1 })
+    await request('a replica that has not caught up')
   }
 }
 
@@ -134,7 +134,7 @@ async function removals(t: Session, { directoryId }: Quorum): Promise<void> {
   await request('another cluster', { clusterId: 'another' })
   await request('no directory', { voterDirectoryId: ZERO_ID })
   await request('no voter', { voterId: -1 })
-  await request('a stranger')
+  await request('an unknown node')
   await request('another directory', { voterId: 1 })
-  await request('the only one', { voterId: 1, voterDirectoryId: directoryId })
+  await request('the only voter', { voterId: 1, voterDirectoryId: directoryId })
 }

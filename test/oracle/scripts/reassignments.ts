@@ -3,7 +3,7 @@ import { createTopic } from '../../support/requests/fixtures.js'
 import type { Session } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
-/** AlterPartitionReassignments and ListPartitionReassignments, as far as one broker goes. */
+/** AlterPartitionReassignments and ListPartitionReassignments on a single broker. */
 export const reassignments: Script = {
   name: 'reassignments',
   async run(t) {
@@ -24,14 +24,14 @@ async function alter(t: Session, version: number): Promise<void> {
   const one = (replicas: number[] | null, partitionIndex = 0, topic = name): object[] => [
     { name: topic, partitions: [{ partitionIndex, replicas }] },
   ]
-  await request('where it is', one([1]))
-  await request('to nobody', one([]))
-  await request('to a broker that is not there', one([2]))
+  await request('to the current replicas', one([1]))
+  await request('an empty replica list', one([]))
+  await request('to an unknown broker', one([2]))
   await request('to one broker twice', one([1, 1]))
-  await request('call off what was not begun', one(null))
-  await request('a partition that is not there', one([1], 2))
-  await request('a topic that is not there', one([1], 0, `${name}-none`))
-  await request('some good, some bad', [
+  await request('cancel without a reassignment', one(null))
+  await request('an unknown partition', one([1], 2))
+  await request('an unknown topic', one([1], 0, `${name}-none`))
+  await request('valid and invalid entries', [
     {
       name,
       partitions: [
@@ -42,13 +42,13 @@ async function alter(t: Session, version: number): Promise<void> {
     ...one(null, 0, ''),
   ])
   await request('a topic without partitions', [{ name, partitions: [] }])
-  await request('nothing', [])
-  await request('without time', one([1]), { timeoutMs: 0 })
+  await request('an empty request', [])
+  await request('timeout 0', one([1]), { timeoutMs: 0 })
   if (version < 1) return
   const fixed = { allowReplicationFactorChange: false }
-  await request('with as many replicas as before', one([1]), fixed)
+  await request('the same replication factor', one([1]), fixed)
   await request('with more replicas, which is not allowed', one([1, 2]), fixed)
-  await request('nothing, with as many replicas as before', [], fixed)
+  await request('no topics, with a fixed replication factor', [], fixed)
 }
 
 async function list(t: Session, version: number): Promise<void> {
@@ -56,9 +56,9 @@ async function list(t: Session, version: number): Promise<void> {
   await createTopic(t, name, 2)
   const request = (label: string, topics: object[] | null, timeoutMs = 10_000) =>
     t.request(label, ApiKey.ListPartitionReassignments, version, { timeoutMs, topics })
-  await request('of all topics', null)
-  await request('of no topic', [])
-  await request('of one topic', [{ name, partitionIndexes: [0, 1, 2] }])
-  await request('of a topic that is not there', [{ name: `${name}-none`, partitionIndexes: [0] }])
-  await request('without time', null, 0)
+  await request('all topics', null)
+  await request('no topics', [])
+  await request('one topic', [{ name, partitionIndexes: [0, 1, 2] }])
+  await request('an unknown topic', [{ name: `${name}-none`, partitionIndexes: [0] }])
+  await request('timeout 0', null, 0)
 }

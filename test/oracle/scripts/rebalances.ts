@@ -11,7 +11,7 @@ import {
 import type { Body, Session } from '../../support/requests/session.js'
 import { type Script, topicName } from '../script.js'
 
-/** Groups of two: who restarts, changes, leaves, and what protocol they agree on. */
+/** Classic groups of two members: restarts, subscription changes, leaving and protocol selection. */
 export const rebalances: Script = {
   name: 'rebalances',
   async run(t) {
@@ -28,20 +28,20 @@ interface Pair {
   readonly follower: Body
 }
 
-/** A stable group of two members. */
+/** Creates a stable group of two members. */
 async function pairOf(
   t: Session,
   groupId: string,
-  leaderMore: object,
-  followerMore: object,
+  leaderFields: object,
+  followerFields: object,
 ): Promise<Pair> {
-  const alone = await join(t, 5, groupId, leaderMore)
+  const alone = await join(t, 5, groupId, leaderFields)
   const { memberId } = alone
-  await t.request('alone', ApiKey.SyncGroup, 3, syncBody(groupId, alone, instanceOf(leaderMore)))
+  await t.request('alone', ApiKey.SyncGroup, 3, syncBody(groupId, alone, instanceOf(leaderFields)))
   const second = t.connection('second')
-  const body = joinBody(groupId, followerMore)
+  const body = joinBody(groupId, followerFields)
   let joining = second.send(ApiKey.JoinGroup, 5, body)
-  if (!('groupInstanceId' in followerMore)) {
+  if (!('groupInstanceId' in followerFields)) {
     const required = t.record('second', await joining)
     joining = second.send(ApiKey.JoinGroup, 5, { ...body, memberId: required.memberId })
   }
@@ -52,23 +52,23 @@ async function pairOf(
     { groupId, memberId, generationId },
     { until: ({ errorCode }) => errorCode === 27 },
   )
-  const again = joinBody(groupId, { ...leaderMore, memberId })
-  const leader = await t.request('leads', ApiKey.JoinGroup, 5, again, { unordered: true })
+  const rejoin = joinBody(groupId, { ...leaderFields, memberId })
+  const leader = await t.request('leads', ApiKey.JoinGroup, 5, rejoin, { unordered: true })
   const follower = t.record('follows', await joining)
   await t.request(
-    'of the leader',
+    'the leader',
     ApiKey.SyncGroup,
     3,
     syncBody(groupId, leader, {
-      ...instanceOf(leaderMore),
+      ...instanceOf(leaderFields),
       assignments: [
         { memberId, assignment: ASSIGNMENT },
         { memberId: follower.memberId, assignment: ASSIGNMENT },
       ],
     }),
   )
-  const own = syncBody(groupId, follower, instanceOf(followerMore))
-  await t.request('of the follower', ApiKey.SyncGroup, 3, own)
+  const followerSync = syncBody(groupId, follower, instanceOf(followerFields))
+  await t.request('the follower', ApiKey.SyncGroup, 3, followerSync)
   return { leader, follower }
 }
 
@@ -80,16 +80,16 @@ async function staticPair(t: Session, version: number): Promise<void> {
   const groupId = topicName('pair', version)
   const [a, b] = [{ groupInstanceId: 'a' }, { groupInstanceId: 'b' }]
   const { leader } = await pairOf(t, groupId, a, b)
-  const again = (label: string, more: object) =>
+  const rejoin = (label: string, more: object) =>
     t.request(label, ApiKey.JoinGroup, version, joinBody(groupId, more), { unordered: true })
   const { memberId, generationId } = leader
-  await again('the follower restarts', b)
+  await rejoin('the follower restarts', b)
   await t.request('nothing new', ApiKey.Heartbeat, 4, { groupId, memberId, generationId, ...a })
-  const restarted = await again('the leader restarts', a)
+  const restarted = await rejoin('the leader restarts', a)
   const asLeader = { groupId, generationId, memberId: restarted.memberId, ...a }
   await t.request('the leader syncs', ApiKey.SyncGroup, 3, { ...asLeader, assignments: [] })
   await t.request('after the restarts', ApiKey.Heartbeat, 4, asLeader)
-  await again('the follower restarts with another subscription', {
+  await rejoin('the follower restarts with another subscription', {
     ...b,
     protocols: [{ name: 'range', metadata: OTHER_METADATA }],
   })
@@ -111,7 +111,7 @@ async function changes(t: Session): Promise<void> {
   const request = (label: string, more: object) =>
     t.request(label, ApiKey.JoinGroup, 9, joinBody(groupId, more), { unordered: true })
   const asLeader = { groupId, memberId: leader.memberId, generationId: leader.generationId }
-  await request('a follower says the same', { ...other, memberId: follower.memberId })
+  await request('the follower rejoins unchanged', { ...other, memberId: follower.memberId })
   await t.request('nothing new', ApiKey.Heartbeat, 4, asLeader)
   await t.request('a subscribed topic', ApiKey.OffsetDelete, 0, {
     groupId,
@@ -128,9 +128,9 @@ async function changes(t: Session): Promise<void> {
   await t.requestUnrecorded(ApiKey.Heartbeat, 4, asLeader, {
     until: ({ errorCode }) => errorCode === 27,
   })
-  await t.request('a follower that changes', ApiKey.Heartbeat, 4, asLeader)
-  const rejoined = await request('the leader follows', { memberId: leader.memberId })
-  t.record('a follower that changed', await changing)
+  await t.request('while the follower changes its subscription', ApiKey.Heartbeat, 4, asLeader)
+  const rejoined = await request('the leader rejoins', { memberId: leader.memberId })
+  t.record('the follower with its new subscription', await changing)
   await request('the leader once more', { memberId: leader.memberId })
   await t.request('too early', ApiKey.OffsetCommit, 9, {
     groupId,
@@ -150,22 +150,25 @@ async function pendingMember(t: Session): Promise<void> {
   const groupId = 'pending'
   const { memberId } = await t.request('an id', ApiKey.JoinGroup, 9, joinBody(groupId))
   const member = { groupId, memberId, generationId: 0 }
-  await t.request('not yet', ApiKey.Heartbeat, 4, member)
-  await t.request('not yet', ApiKey.SyncGroup, 3, { ...member, assignments: [] })
-  await t.request('not yet', ApiKey.DescribeGroups, 6, { groups: [groupId] })
-  await t.request('gives up', ApiKey.LeaveGroup, 5, { groupId, members: [{ memberId }] })
+  await t.request('a pending member', ApiKey.Heartbeat, 4, member)
+  await t.request('a pending member', ApiKey.SyncGroup, 3, { ...member, assignments: [] })
+  await t.request('a pending member', ApiKey.DescribeGroups, 6, { groups: [groupId] })
+  await t.request('the pending member leaves', ApiKey.LeaveGroup, 5, {
+    groupId,
+    members: [{ memberId }],
+  })
   await t.request('too late', ApiKey.JoinGroup, 9, joinBody(groupId, { memberId }))
   await t.request('twice', ApiKey.DeleteGroups, 2, { groupsNames: [groupId, groupId] })
   await t.request(
-    'no client id',
+    'a Connect member',
     ApiKey.JoinGroup,
     3,
     joinBody(groupId, { protocolType: 'connect' }),
   )
-  await t.request('not consumers', ApiKey.OffsetDelete, 0, { groupId, topics: [] })
+  await t.request('a Connect group', ApiKey.OffsetDelete, 0, { groupId, topics: [] })
 }
 
-/** Members that like different protocols best. */
+/** Protocol selection when the members prefer different protocols. */
 async function votes(t: Session): Promise<void> {
   const offer = (metadata: Buffer, ...names: string[]) => ({
     protocols: names.map((name) => ({ name, metadata })),

@@ -14,8 +14,8 @@ import { join, joinBody, syncBody } from '../../support/requests/group-requests.
 import type { Body, Session } from '../../support/requests/session.js'
 import {
   addBody,
-  addQuietly,
-  completed,
+  addPartitions,
+  awaitCompleted,
   initBody,
   initProducer,
   onceCompleted,
@@ -34,8 +34,8 @@ const LARGE_BYTES = 2000
 const TOPICS = ['__consumer_offsets', '__transaction_state'] as const
 
 /**
- * What one client's refused append does to itself, and that it does nothing to those who share the
- * partition: each of the coordinators' topics has only one.
+ * A coordinator write that is too large fails only for the client that caused it. Each internal topic has
+ * one partition, which all clients share.
  */
 export const refusedAppends: Script = {
   name: 'refused-appends',
@@ -49,22 +49,22 @@ export const refusedAppends: Script = {
     await createTopic(t, MANY, PARTITIONS)
     await prepareEveryGroup(t)
     await prepareTransactions(t)
-    const others = await Others.begin(t)
+    const bystanders = await Bystanders.begin(t)
     await alter(t, 'max.message.bytes', SMALL_BYTES)
-    await untilLargeOnesAre(t, 'refused')
-    const memberId = await tooLarge(t, others)
+    await awaitLargeCommits(t, 'rejected')
+    const memberId = await tooLarge(t, bystanders)
     await alter(t, 'max.message.bytes', DEFAULT_BYTES)
-    await untilLargeOnesAre(t, 'taken')
+    await awaitLargeCommits(t, 'accepted')
     await allowedAgain(t, memberId)
-    await others.goOn('at last')
-    // More than there can be are as many as there are: nothing is refused.
+    await bystanders.exercise('final state')
+    // min.insync.replicas is capped at the replication factor, so writes still succeed.
     await alter(t, 'min.insync.replicas', 2)
-    await others.goOn('with one replica of two')
-    await others.end()
+    await bystanders.exercise('with min.insync.replicas=2')
+    await bystanders.end()
   },
 }
 
-/** Sets a configuration of the coordinators' topics, and sees that it holds. */
+/** Sets a config of both internal topics, and waits until the broker reports it. */
 async function alter(t: Session, name: string, value: number): Promise<void> {
   const configs = [{ name, configOperation: SET, value: `${value}` }]
   const resources = TOPICS.map((resourceName) => ({ resourceType: TOPIC_RESOURCE, resourceName }))
@@ -84,15 +84,15 @@ async function alter(t: Session, name: string, value: number): Promise<void> {
   )
 }
 
-/** In Apache Kafka, a log may hear of a configuration a moment after it is described. */
-async function untilLargeOnesAre(t: Session, what: 'refused' | 'taken'): Promise<void> {
+/** Waits until large commits have this outcome. Apache Kafka can report a config before the log applies it. */
+async function awaitLargeCommits(t: Session, outcome: 'rejected' | 'accepted'): Promise<void> {
   await t.requestUnrecorded(ApiKey.OffsetCommit, 9, commitBody('bulky-offsets', 0, {}, LARGE), {
-    until: ({ topics }) => (topics[0].partitions[0].errorCode === 0) === (what === 'taken'),
+    until: ({ topics }) => (topics[0].partitions[0].errorCode === 0) === (outcome === 'accepted'),
   })
 }
 
-/** A group of each kind and a transaction, which go on whatever happens to others. */
-class Others {
+/** A classic group, a consumer group and a transaction, which other clients' failures must not affect. */
+class Bystanders {
   private constructor(
     private readonly t: Session,
     private readonly classic: Body,
@@ -100,57 +100,57 @@ class Others {
     private readonly producer: Producer,
   ) {}
 
-  static async begin(t: Session): Promise<Others> {
+  static async begin(t: Session): Promise<Bystanders> {
     const classic = await join(t, 7, 'steady')
     await t.request('the first syncs', ApiKey.SyncGroup, 5, syncBody('steady', classic))
     const member = new Member(t, 'steady-consumers', 'steady-member', {
       subscribedTopicNames: [TOPIC],
     })
     await member.join('joins')
-    await member.own('has its share')
+    await member.acknowledge('acknowledges its assignment')
     const producer = await initProducer(t, 'steady')
-    await addQuietly(t, producer, [{ name: MANY, partitions: [0] }])
-    return new Others(t, classic, member, producer)
+    await addPartitions(t, producer, [{ name: MANY, partitions: [0] }])
+    return new Bystanders(t, classic, member, producer)
   }
 
   #commits = 0
   #partition = 0
 
-  async goOn(when: string): Promise<void> {
+  async exercise(stage: string): Promise<void> {
     const { t, classic, consumer, producer } = this
     const { memberId, generationId } = classic
     const inGroup = { groupId: 'steady', memberId, generationId }
-    await t.request(`${when}, a heartbeat`, ApiKey.Heartbeat, 4, inGroup)
-    await commit(t, `${when}, a commit`, 'steady', ++this.#commits, {
+    await t.request(`${stage}, a heartbeat`, ApiKey.Heartbeat, 4, inGroup)
+    await commit(t, `${stage}, a commit`, 'steady', ++this.#commits, {
       memberId,
       generationIdOrMemberEpoch: generationId,
     })
-    await consumer.beat(`${when}, a heartbeat`)
-    await commit(t, `${when}, a member's commit`, 'steady-consumers', this.#commits, {
+    await consumer.heartbeat(`${stage}, a heartbeat`)
+    await commit(t, `${stage}, a member's commit`, 'steady-consumers', this.#commits, {
       memberId: consumer.memberId,
       generationIdOrMemberEpoch: consumer.memberEpoch,
     })
     const added = [{ name: MANY, partitions: [++this.#partition] }]
     await t.request(
-      `${when}, a partition is added`,
+      `${stage}, a partition is added`,
       ApiKey.AddPartitionsToTxn,
       3,
       addBody(3, producer, added),
     )
-    await this.look(when)
+    await this.recordState(stage)
   }
 
-  /** What is read needs no append. */
-  async look(when: string): Promise<void> {
+  /** Records the offsets, groups and transactions, which requires no write. */
+  async recordState(stage: string): Promise<void> {
     const { t } = this
     for (const groupId of ['steady', 'steady-consumers']) {
       const groups = [{ groupId, topics: null }]
-      await t.request(`${when}, offsets`, ApiKey.OffsetFetch, 9, { groups, requireStable: false })
+      await t.request(`${stage}, offsets`, ApiKey.OffsetFetch, 9, { groups, requireStable: false })
     }
     const groups = { groups: ['steady', 'bulky'], includeAuthorizedOperations: false }
-    await t.request(`${when}, the groups`, ApiKey.DescribeGroups, 5, groups, { unordered: true })
+    await t.request(`${stage}, the groups`, ApiKey.DescribeGroups, 5, groups, { unordered: true })
     const ids = { transactionalIds: ['steady', 'bulky'] }
-    await t.request(`${when}, the transactions`, ApiKey.DescribeTransactions, 0, ids, {
+    await t.request(`${stage}, the transactions`, ApiKey.DescribeTransactions, 0, ids, {
       unordered: true,
     })
   }
@@ -159,17 +159,17 @@ class Others {
     const { t, producer } = this
     const end = { ...producer, committed: true }
     await t.request('the transaction ends', ApiKey.EndTxn, 4, end)
-    await completed(t, 'steady')
-    await this.look('at the end')
+    await awaitCompleted(t, 'steady')
+    await this.recordState('at the end')
   }
 }
 
 async function commit(
   t: Session,
   label: string,
-  ...what: Parameters<typeof commitBody>
+  ...args: Parameters<typeof commitBody>
 ): Promise<void> {
-  await t.request(label, ApiKey.OffsetCommit, 9, commitBody(...what))
+  await t.request(label, ApiKey.OffsetCommit, 9, commitBody(...args))
 }
 
 function commitBody(groupId: string, offset: number, more: object, metadata = ''): object {
@@ -196,50 +196,50 @@ const bulkyJoin = (memberId: string) =>
   })
 
 /**
- * Each of them is too large for a batch; those who share the partition don't notice.
+ * Sends requests whose records exceed the batch size limit, and checks the bystanders after each.
  *
- * @returns who is a member of the classic group
+ * @returns the member id in the oversized classic group
  */
-async function tooLarge(t: Session, others: Others): Promise<string> {
+async function tooLarge(t: Session, bystanders: Bystanders): Promise<string> {
   await commit(t, 'large metadata', 'bulky-offsets', 1, {}, LARGE)
-  await others.goOn('after a commit')
+  await bystanders.exercise('after a commit')
 
   const first = await t.request('large', ApiKey.JoinGroup, 7, bulkyJoin(''))
   const joined = await t.request('large, again', ApiKey.JoinGroup, 7, bulkyJoin(first.memberId))
   await t.request('large', ApiKey.SyncGroup, 5, syncBody('bulky', joined))
-  await others.goOn('after a sync')
+  await bystanders.exercise('after a sync')
   await t.request('large, once more', ApiKey.JoinGroup, 7, bulkyJoin(first.memberId))
 
   const subscribedTopicNames = Array.from({ length: 10 }, (_, i) => `${i}`.repeat(LARGE_BYTES / 10))
   const heartbeat = heartbeatBody('bulky-consumers', 'bulky-member', { subscribedTopicNames })
   await t.request('large subscription', ApiKey.ConsumerGroupHeartbeat, 1, heartbeat)
-  await others.goOn('after a heartbeat')
+  await bystanders.exercise('after a heartbeat')
 
   const bulky = await initProducer(t, 'bulky')
   const request = addBody(3, bulky, [{ name: MANY, partitions: ALL }])
   await t.request('many partitions', ApiKey.AddPartitionsToTxn, 3, request, { unordered: true })
-  await others.goOn('after partitions')
-  await atOnce(t)
-  await others.goOn('after many at once')
+  await bystanders.exercise('after partitions')
+  await concurrentCommits(t)
+  await bystanders.exercise('after concurrent commits')
   const longId = 'y'.repeat(LARGE_BYTES)
   await t.request('a long id', ApiKey.InitProducerId, 5, initBody(longId))
-  await others.goOn('after an id')
+  await bystanders.exercise('after an id')
   return first.memberId
 }
 
-/** Many that may come to one batch, every other of which is too large. */
-async function atOnce(t: Session): Promise<void> {
+/** Sends concurrent commits that may share a batch. Every second one is too large. */
+async function concurrentCommits(t: Session): Promise<void> {
   const responses = Array.from({ length: 10 }, (_, i) => {
     const metadata = i % 2 ? LARGE : `${i}`
     const body = commitBody(`at-once-${i}`, i, {}, metadata)
-    return t.connection(`at once ${i}`).send(ApiKey.OffsetCommit, 9, body)
+    return t.connection(`concurrent ${i}`).send(ApiKey.OffsetCommit, 9, body)
   })
   for (const [i, response] of (await Promise.all(responses)).entries()) {
-    t.record(`at once, ${i}`, response)
+    t.record(`concurrent commit ${i}`, response)
   }
 }
 
-/** What was refused is taken once it is allowed. */
+/** The rejected requests succeed after the limit is raised. */
 async function allowedAgain(t: Session, memberId: string): Promise<void> {
   await commit(t, 'large metadata, allowed', 'bulky-offsets', 2, {}, LARGE)
   const joined = await t.request('large, allowed', ApiKey.JoinGroup, 7, bulkyJoin(memberId))
@@ -251,5 +251,5 @@ async function allowedAgain(t: Session, memberId: string): Promise<void> {
   })
   const end = { ...bulky, committed: false }
   await t.request('allowed', ApiKey.EndTxn, 4, end, onceCompleted)
-  await completed(t, 'bulky')
+  await awaitCompleted(t, 'bulky')
 }

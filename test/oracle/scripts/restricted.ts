@@ -3,7 +3,7 @@ import { createTopic } from '../../support/requests/fixtures.js'
 import type { Session } from '../../support/requests/session.js'
 import { type Script, versionsOf } from '../script.js'
 
-/** A broker that creates and deletes no topics by itself or for others, and answers in small pages. */
+/** A broker with topic auto-creation and deletion disabled, and a small DescribeTopicPartitions page size. */
 export const restricted: Script = {
   name: 'restricted',
   config: {
@@ -15,7 +15,7 @@ export const restricted: Script = {
     const topics = [{ name: 'restricted' }]
     for (const version of versionsOf(ApiKey.Metadata)) {
       const allow = version >= 4 && { allowAutoTopicCreation: true }
-      await t.request('a topic that is not there', ApiKey.Metadata, version, { topics, ...allow })
+      await t.request('an unknown topic', ApiKey.Metadata, version, { topics, ...allow })
     }
     await createTopic(t, 'restricted', 3)
     for (const version of versionsOf(ApiKey.DeleteTopics)) {
@@ -26,7 +26,7 @@ export const restricted: Script = {
   },
 }
 
-/** A broker that can't create topics as it is told to: there are too few brokers. */
+/** A single broker whose default replication factor is 3. */
 export const tooFewBrokers: Script = {
   name: 'too-few-brokers',
   config: { 'default.replication.factor': '3', 'num.partitions': '4', 'min.insync.replicas': '2' },

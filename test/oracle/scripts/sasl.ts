@@ -1,7 +1,7 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { type Script, versionsOf } from '../script.js'
 
-/** A client that would authenticate where nobody asks it to. */
+/** SASL requests on a listener without SASL. */
 export const sasl: Script = {
   name: 'sasl',
   async run(t) {

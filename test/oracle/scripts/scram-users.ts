@@ -16,35 +16,35 @@ const upsertion = (name: string, more: object = {}) => ({
 
 const deletion = (name: string, mechanism = SHA_256) => ({ name, mechanism })
 
-/** Users' SCRAM credentials are set, described and removed (KIP-554). */
+/** Setting, describing and deleting SCRAM credentials (KIP-554). */
 export const scramUsers: Script = {
   name: 'scram-users',
   async run(t) {
-    await describe(t, 'nobody is there', null)
-    await describe(t, 'nobody is asked for', [])
-    await describe(t, 'somebody who is not there', ['alice'])
+    await describe(t, 'no users exist', null)
+    await describe(t, 'no users requested', [])
+    await describe(t, 'an unknown user', ['alice'])
     await alter(t, 'nothing', {})
-    await refusals(t)
+    await invalidUpsertions(t)
     await alter(t, 'three users', {
       upsertions: ['alice', 'bob', 'carol'].map((it) => upsertion(it)),
     })
-    await heard(t, 'carol', 4096)
+    await awaitCredential(t, 'carol', 4096)
     await describe(t, 'three', null)
     const sha512 = { mechanism: SHA_512, iterations: 16_384, saltedPassword: Buffer.alloc(64, 9) }
     await alter(t, 'another mechanism', { upsertions: [upsertion('alice', sha512)] })
     await alter(t, 'other iterations', { upsertions: [upsertion('bob', { iterations: 8192 })] })
-    await heard(t, 'bob', 8192)
+    await awaitCredential(t, 'bob', 8192)
     await describe(t, 'all', null, true)
     await describe(t, 'an empty list', [], true)
-    await describe(t, 'some, one of them not there', ['bob', 'dave', 'alice'], true)
-    await describe(t, 'one twice', ['alice', 'bob', 'alice'])
+    await describe(t, 'known and unknown users', ['bob', 'dave', 'alice'], true)
+    await describe(t, 'a duplicate name', ['alice', 'bob', 'alice'])
     await removals(t)
-    await heard(t, 'bob', 5000)
-    await describe(t, 'who is left', null, true)
+    await awaitCredential(t, 'bob', 5000)
+    await describe(t, 'remaining users', null, true)
   },
 }
 
-async function refusals(t: Session): Promise<void> {
+async function invalidUpsertions(t: Session): Promise<void> {
   const bad: readonly [string, object][] = [
     ['too few iterations', upsertion('alice', { iterations: 4095 })],
     ['too many iterations', upsertion('alice', { iterations: 16_385 })],
@@ -55,7 +55,7 @@ async function refusals(t: Session): Promise<void> {
     ['no salted password', upsertion('alice', { saltedPassword: Buffer.alloc(0) })],
   ]
   for (const [label, each] of bad) await alter(t, label, { upsertions: [each] })
-  await alter(t, 'one good, two bad', {
+  await alter(t, 'one valid and two invalid updates', {
     upsertions: [upsertion('zoe'), upsertion('yann', { iterations: 1 }), upsertion('')],
   })
   await alter(t, 'one user twice', { upsertions: [upsertion('xavi'), upsertion('xavi')] })
@@ -68,16 +68,16 @@ async function refusals(t: Session): Promise<void> {
 }
 
 async function removals(t: Session): Promise<void> {
-  await alter(t, 'who is not there', { deletions: [deletion('dave')] })
-  await alter(t, 'by another mechanism', { deletions: [deletion('bob', SHA_512)] })
-  await alter(t, 'nobody', { deletions: [deletion('')] })
-  await alter(t, 'by no such mechanism', { deletions: [deletion('bob', 7)] })
-  await alter(t, 'one twice', { deletions: [deletion('bob'), deletion('bob')] })
-  await alter(t, 'one removed and set', {
+  await alter(t, 'delete an unknown user', { deletions: [deletion('dave')] })
+  await alter(t, 'delete another mechanism', { deletions: [deletion('bob', SHA_512)] })
+  await alter(t, 'delete an empty name', { deletions: [deletion('')] })
+  await alter(t, 'delete an unknown mechanism', { deletions: [deletion('bob', 7)] })
+  await alter(t, 'a duplicate name', { deletions: [deletion('bob'), deletion('bob')] })
+  await alter(t, 'delete and upsert one user', {
     deletions: [deletion('bob')],
     upsertions: [upsertion('bob')],
   })
-  await alter(t, 'some removed, some set, some neither', {
+  await alter(t, 'deletions, upsertions and invalid entries', {
     deletions: [deletion('zoe'), deletion('carol'), deletion('dave')],
     upsertions: [upsertion('erin'), upsertion('bob', { iterations: 5000 }), upsertion('')],
   })
@@ -89,15 +89,15 @@ function alter(t: Session, label: string, changes: object) {
   return t.request(label, ApiKey.AlterUserScramCredentials, version!, body)
 }
 
-/** The nodes of Apache Kafka hear of a change some time after the answer. */
-async function heard(t: Session, user: string, iterations: number): Promise<void> {
+/** Waits until the broker reports a credential. Apache Kafka applies changes after it responds. */
+async function awaitCredential(t: Session, user: string, iterations: number): Promise<void> {
   const until = ({ results }: Body): boolean =>
     results[0].credentialInfos.some((each: Body) => each.iterations === iterations)
   const body = { users: [{ name: user }] }
   await t.requestUnrecorded(ApiKey.DescribeUserScramCredentials, 0, body, { until })
 }
 
-/** @param unordered somebody has several mechanisms, which come in no particular order */
+/** @param unordered whether a user has several mechanisms, whose order is unspecified */
 function describe(t: Session, label: string, users: readonly string[] | null, unordered = false) {
   const [version] = versionsOf(ApiKey.DescribeUserScramCredentials)
   const body = { users: users?.map((name) => ({ name })) ?? null }

@@ -12,10 +12,10 @@ import type { Body, Session } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 import {
   AckType,
-  beginShare,
   configureGroup,
-  createShared,
+  createShareTopic,
   FEW_COORDINATORS,
+  initializeShareState,
   prepareShares,
   REDELIVERY_WAIT,
   ShareSessionMember,
@@ -64,16 +64,17 @@ async function upgrade(t: Session): Promise<void> {
 }
 
 /** Returns a member that holds the records of partition 1 of the group's own topic. */
-async function holder(t: Session, groupId: string, configs: Record<string, string>) {
+async function acquireRecords(t: Session, groupId: string, configs: Record<string, string>) {
   await configureGroup(t, groupId, configs)
-  const topicId = await createShared(t, groupId, 2)
-  await beginShare(t, groupId, topicId, 2)
+  const topicId = await createShareTopic(t, groupId, 2)
+  await initializeShareState(t, groupId, topicId, 2)
   await produceTo(t, groupId, batchOf(['a', 'b']), 1)
   await produceTo(t, groupId, batchOf(['c', 'd'], { compression: CompressionType.GZIP }), 1)
   const member = new ShareSessionMember(t, groupId, groupId)
   await member.fetch('fetches', [{ topicId, partition: 1 }])
-  const say = (...said: number[][]) => member.acknowledge('says', [{ topicId, partition: 1, said }])
-  return { member, say, topicId }
+  const acknowledge = (...acks: number[][]) =>
+    member.acknowledge('acknowledges', [{ topicId, partition: 1, acks }])
+  return { member, acknowledge, topicId }
 }
 
 async function rejects(
@@ -81,24 +82,26 @@ async function rejects(
   groupId: string,
   configs: Record<string, string>,
 ): Promise<void> {
-  const { say, topicId } = await holder(t, groupId, configs)
-  await say([0, 0, ACCEPT], [1, 2, REJECT], [3, 3, ACCEPT])
+  const { acknowledge, topicId } = await acquireRecords(t, groupId, configs)
+  await acknowledge([0, 0, ACCEPT], [1, 2, REJECT], [3, 3, ACCEPT])
   await report(t, groupId, topicId, configs[TOPIC]!)
 }
 
 /** One record is released on its last delivery, and the lock of another one expires. */
 async function deliveryLimit(t: Session): Promise<void> {
-  const { member, say, topicId } = await holder(t, 'limit', {
-    ...{ [TOPIC]: 'dlq.limit', ...COPY },
-    ...{ 'share.delivery.count.limit': '2', 'share.record.lock.duration.ms': '2000' },
+  const { member, acknowledge, topicId } = await acquireRecords(t, 'limit', {
+    [TOPIC]: 'dlq.limit',
+    ...COPY,
+    'share.delivery.count.limit': '2',
+    'share.record.lock.duration.ms': '2000',
   })
-  await say([0, 0, RELEASE], [1, 3, ACCEPT])
+  await acknowledge([0, 0, RELEASE], [1, 3, ACCEPT])
   await member.fetch('fetches again', [], REDELIVERY_WAIT)
-  await say([0, 0, RELEASE])
+  await acknowledge([0, 0, RELEASE])
   await report(t, 'limit', topicId, 'dlq.limit')
   await produceTo(t, 'limit', batchOf(['e']), 1)
   await member.fetch('fetches another')
-  await say([4, 4, RELEASE])
+  await acknowledge([4, 4, RELEASE])
   await member.fetch('fetches it again', [], REDELIVERY_WAIT)
   await report(t, 'limit', topicId, 'dlq.limit', RECORDS + 1)
 }

@@ -1,13 +1,13 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { JOIN, LEAVE } from '../../support/requests/consumer-requests.js'
-import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.js'
+import { createTopic, prepareEveryGroup, UNKNOWN_ID } from '../../support/requests/fixtures.js'
 import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
 import type { Script } from '../script.js'
 
 const UNORDERED: RequestOptions = { unordered: true }
 const GROUP = 'shared'
 
-/** Share groups (KIP-932): how members come and go, what is refused, and where groups go on. */
+/** Share groups (KIP-932): heartbeat validation, membership and start offsets. */
 export const shareGroups: Script = {
   name: 'share-groups',
   config: { 'group.share.assignment.interval.ms': '0', 'group.share.max.size': '2' },
@@ -15,7 +15,7 @@ export const shareGroups: Script = {
     await prepareEveryGroup(t)
     await createTopic(t, 'heard', 3)
     await createTopic(t, 'alone', 1)
-    await refused(t)
+    await invalidRequests(t)
     await members(t)
     await offsets(t)
   },
@@ -32,7 +32,7 @@ function describe(t: Session, label: string, ...groupIds: string[]): Promise<Bod
   return t.request(label, ApiKey.ShareGroupDescribe, 1, body, UNORDERED)
 }
 
-async function refused(t: Session): Promise<void> {
+async function invalidRequests(t: Session): Promise<void> {
   const subscribedTopicNames = ['heard']
   await heartbeat(t, 'no member id', { memberId: '', subscribedTopicNames })
   await heartbeat(t, 'a blank member id', { memberId: ' ', subscribedTopicNames })
@@ -48,7 +48,7 @@ async function refused(t: Session): Promise<void> {
 }
 
 async function members(t: Session): Promise<void> {
-  // Of several partitions, who gets which depends on the topic's id.
+  // Use one partition, because the assignment of several depends on the random topic id.
   const subscribedTopicNames = ['alone']
   const joined = await heartbeat(t, 'a joins', { subscribedTopicNames })
   const isAssigned = (body: Body) => body.assignment?.topicPartitions?.length > 0
@@ -58,19 +58,19 @@ async function members(t: Session): Promise<void> {
     until: isAssigned,
   })
   const { memberEpoch } = assigned
-  await heartbeat(t, 'a goes on', { memberEpoch })
-  await heartbeat(t, 'a is ahead', { memberEpoch: 99 })
-  await heartbeat(t, 'a is behind', { memberEpoch: memberEpoch - 2 })
+  await heartbeat(t, 'a heartbeats', { memberEpoch })
+  await heartbeat(t, 'a sends a future epoch', { memberEpoch: 99 })
+  await heartbeat(t, 'a sends a stale epoch', { memberEpoch: memberEpoch - 2 })
   await describe(t, 'one member', GROUP)
   const b = await heartbeat(t, 'b joins', { memberId: 'b', subscribedTopicNames })
-  await heartbeat(t, 'c is one too many', { memberId: 'c', subscribedTopicNames })
-  await heartbeat(t, 'a shares', { memberEpoch })
-  await heartbeat(t, 'b hears nothing more', {
+  await heartbeat(t, 'c exceeds the group size', { memberId: 'c', subscribedTopicNames })
+  await heartbeat(t, 'a shares the partition', { memberEpoch })
+  await heartbeat(t, 'b subscribes to an unknown topic', {
     memberId: 'b',
     memberEpoch: b.memberEpoch,
     subscribedTopicNames: ['unheard'],
   })
-  await heartbeat(t, 'b is unknown elsewhere', { memberId: 'x', memberEpoch: LEAVE })
+  await heartbeat(t, 'an unknown member leaves', { memberId: 'x', memberEpoch: LEAVE })
   await describe(t, 'two members', GROUP)
   const filter = { statesFilter: [], typesFilter: ['share'] }
   await t.request('share groups', ApiKey.ListGroups, 5, filter, UNORDERED)
@@ -106,7 +106,7 @@ function remove(t: Session, label: string, topicName: string, groupId = GROUP): 
   return t.request(`deleted ${label}`, ApiKey.DeleteShareGroupOffsets, 0, body, UNORDERED)
 }
 
-async function described(t: Session, label: string, groupId = GROUP): Promise<void> {
+async function describeOffsets(t: Session, label: string, groupId = GROUP): Promise<void> {
   const topics = [
     { topicName: 'heard', partitions: [0, 1] },
     { topicName: 'nowhere', partitions: [0] },
@@ -123,26 +123,32 @@ async function described(t: Session, label: string, groupId = GROUP): Promise<vo
 }
 
 async function offsets(t: Session): Promise<void> {
-  await described(t, 'as they began')
-  await described(t, 'of nobody', 'nobody')
-  await alter(t, 'to somewhere', [
+  await describeOffsets(t, 'initially')
+  await describeOffsets(t, 'for an unknown group', UNKNOWN_ID)
+  await alter(t, 'for a known and an unknown topic', [
     ['heard', 0, 0],
     ['nowhere', 0, 0],
   ])
-  await alter(t, 'beyond the topic', [['heard', 9, 0]])
-  await alter(t, 'of no group', [['heard', 0, 0]], '')
-  await alter(t, 'of a new group', [['heard', 1, 0]], 'new')
-  await described(t, 'once altered')
+  await alter(t, 'for an unknown partition', [['heard', 9, 0]])
+  await alter(t, 'for an empty group id', [['heard', 0, 0]], '')
+  await alter(t, 'for a new group', [['heard', 1, 0]], 'new')
+  await describeOffsets(t, 'after altering')
   await describe(t, 'a new group', 'new')
-  await remove(t, 'for good', 'heard')
+  await remove(t, 'for a known topic', 'heard')
   await remove(t, 'again', 'heard')
-  await remove(t, 'of nothing', 'nowhere')
-  await remove(t, 'of nobody', 'heard', 'nobody')
-  await remove(t, 'of no group', 'heard', '')
-  await described(t, 'once deleted')
+  await remove(t, 'for an unknown topic', 'nowhere')
+  await remove(t, 'for an unknown group', 'heard', UNKNOWN_ID)
+  await remove(t, 'for an empty group id', 'heard', '')
+  await describeOffsets(t, 'after deleting')
   const groupsNames = ['new']
   await t.request('empty', ApiKey.DeleteGroups, 2, { groupsNames }, UNORDERED)
   await describe(t, 'a deleted group', 'new')
   const deletable = { ...UNORDERED, deviation: 'undeletable-share-groups' }
-  await t.request('altered too far', ApiKey.DeleteGroups, 2, { groupsNames: [GROUP] }, deletable)
+  await t.request(
+    'after altering an unknown partition',
+    ApiKey.DeleteGroups,
+    2,
+    { groupsNames: [GROUP] },
+    deletable,
+  )
 }

@@ -7,7 +7,7 @@ import { FEW_COORDINATORS, prepareShares } from '../share-requests.js'
 const HISTORIES = 6
 const STEPS = 50
 
-/** Random histories of share groups: each member does what it may, and hears the same. */
+/** Seeded random sequences of valid share group operations. */
 export const shareHistories: Script = {
   name: 'share-histories',
   config: { ...WITHOUT_RETENTION, ...FEW_COORDINATORS },

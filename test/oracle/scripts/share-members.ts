@@ -4,18 +4,18 @@ import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.
 import { joinBody } from '../../support/requests/group-requests.js'
 import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
 import {
-  reading,
   STREAMS_IMMEDIATE_ASSIGNMENT,
+  statelessTopology,
   streamsBody,
 } from '../../support/requests/streams-requests.js'
 import type { Script } from '../script.js'
-import { createShared, FEW_COORDINATORS, prepareShares } from '../share-requests.js'
+import { createShareTopic, FEW_COORDINATORS, prepareShares } from '../share-requests.js'
 
 const MAX_INT = 2 ** 31 - 1
 const UNORDERED: RequestOptions = { unordered: true }
 const isAssigned = ({ assignment }: Body): boolean => assignment?.topicPartitions.length > 0
 
-/** Members of share groups that are late, ahead, too many or twice there, and how their groups look. */
+/** Share group membership: epochs, subscriptions, racks, the size limit and descriptions. */
 export const shareMembers: Script = {
   name: 'share-members',
   config: {
@@ -27,7 +27,7 @@ export const shareMembers: Script = {
   async run(t) {
     await prepareEveryGroup(t)
     await prepareShares(t)
-    for (const topic of ['one', 'two']) await createShared(t, topic)
+    for (const topic of ['one', 'two']) await createShareTopic(t, topic)
     await epochs(t)
     await subscriptions(t)
     await racks(t)
@@ -38,7 +38,7 @@ export const shareMembers: Script = {
   },
 }
 
-/** A member that says what it is told to, and keeps the epoch that it was answered. */
+/** A share group member that tracks the epoch of its last successful heartbeat. */
 class Member {
   epoch = JOIN
 
@@ -48,7 +48,7 @@ class Member {
     readonly memberId = 'a',
   ) {}
 
-  async beat(label: string, more: object = {}, options: RequestOptions = {}): Promise<Body> {
+  async heartbeat(label: string, more: object = {}, options: RequestOptions = {}): Promise<Body> {
     const { groupId, memberId, epoch: memberEpoch } = this
     const body = { groupId, memberId, memberEpoch, rackId: null, subscribedTopicNames: null }
     const response = await this.t.request(
@@ -64,8 +64,8 @@ class Member {
 
   /** Joins, and waits until it has partitions. */
   async join(...subscribedTopicNames: string[]): Promise<void> {
-    await this.beat('joins', { memberEpoch: JOIN, subscribedTopicNames })
-    await this.beat('has partitions', { subscribedTopicNames }, { until: isAssigned })
+    await this.heartbeat('joins', { memberEpoch: JOIN, subscribedTopicNames })
+    await this.heartbeat('has partitions', { subscribedTopicNames }, { until: isAssigned })
   }
 }
 
@@ -79,56 +79,75 @@ async function epochs(t: Session): Promise<void> {
   await a.join('one')
   const { epoch } = a
   const subscribedTopicNames = ['one']
-  await a.beat('the previous epoch', { memberEpoch: epoch - 1 })
-  await a.beat('the previous epoch, in full', { memberEpoch: epoch - 1, subscribedTopicNames })
-  await a.beat('an older epoch', { memberEpoch: epoch - 2 })
-  await a.beat('the next epoch', { memberEpoch: epoch + 1 })
-  await a.beat('the last epoch', { memberEpoch: MAX_INT })
-  await a.beat('epoch -2', { memberEpoch: -2 })
-  await a.beat('the lowest epoch', { memberEpoch: -MAX_INT - 1 })
-  await a.beat('joins again', { memberEpoch: JOIN, subscribedTopicNames })
-  await a.beat('joins again without topics', { memberEpoch: JOIN })
-  await a.beat('joins again with another topic', {
-    ...{ memberEpoch: JOIN, subscribedTopicNames: ['two'] },
+  await a.heartbeat('the previous epoch', { memberEpoch: epoch - 1 })
+  await a.heartbeat('the previous epoch in a full heartbeat', {
+    memberEpoch: epoch - 1,
+    subscribedTopicNames,
   })
-  await a.beat('has it', { subscribedTopicNames: ['two'] }, { until: isAssigned })
+  await a.heartbeat('an older epoch', { memberEpoch: epoch - 2 })
+  await a.heartbeat('the next epoch', { memberEpoch: epoch + 1 })
+  await a.heartbeat('the maximum epoch', { memberEpoch: MAX_INT })
+  await a.heartbeat('epoch -2', { memberEpoch: -2 })
+  await a.heartbeat('the lowest epoch', { memberEpoch: -MAX_INT - 1 })
+  await a.heartbeat('joins again', { memberEpoch: JOIN, subscribedTopicNames })
+  await a.heartbeat('joins again without topics', { memberEpoch: JOIN })
+  await a.heartbeat('joins again with another topic', {
+    memberEpoch: JOIN,
+    subscribedTopicNames: ['two'],
+  })
+  await a.heartbeat(
+    'is assigned the topic',
+    { subscribedTopicNames: ['two'] },
+    { until: isAssigned },
+  )
   const x = new Member(t, 'epochs', 'x')
-  await x.beat('is unknown', { memberEpoch: 1 })
-  await x.beat('is unknown, in full', { memberEpoch: a.epoch, subscribedTopicNames })
-  await x.beat('is unknown and leaves', { memberEpoch: LEAVE })
+  await x.heartbeat('is unknown', { memberEpoch: 1 })
+  await x.heartbeat('is unknown and sends a full heartbeat', {
+    memberEpoch: a.epoch,
+    subscribedTopicNames,
+  })
+  await x.heartbeat('is unknown and leaves', { memberEpoch: LEAVE })
   await describe(t, 'after wrong epochs', 'epochs')
 }
 
 async function subscriptions(t: Session): Promise<void> {
   const a = new Member(t, 'subscriptions')
-  await a.beat('joins for an unknown topic', { subscribedTopicNames: ['nowhere'] })
+  await a.heartbeat('joins for an unknown topic', { subscribedTopicNames: ['nowhere'] })
   await describe(t, 'an unknown topic', 'subscriptions')
-  await a.beat('wants a known one, too', { subscribedTopicNames: ['nowhere', 'one'] })
-  await a.beat('has it', { subscribedTopicNames: ['nowhere', 'one'] }, { until: isAssigned })
-  await a.beat('says the same in another order', { subscribedTopicNames: ['one', 'nowhere'] })
-  await a.beat('says one twice', { subscribedTopicNames: ['one', 'one'] })
+  await a.heartbeat('adds a known topic', { subscribedTopicNames: ['nowhere', 'one'] })
+  await a.heartbeat(
+    'is assigned the topic',
+    { subscribedTopicNames: ['nowhere', 'one'] },
+    { until: isAssigned },
+  )
+  await a.heartbeat('reorders its subscription', { subscribedTopicNames: ['one', 'nowhere'] })
+  await a.heartbeat('lists a topic twice', { subscribedTopicNames: ['one', 'one'] })
   await describe(t, 'the same topic twice', 'subscriptions')
-  await a.beat('says nothing')
-  await a.beat('wants none', { subscribedTopicNames: [] })
-  await a.beat('goes on without')
+  await a.heartbeat('sends an empty request')
+  await a.heartbeat('unsubscribes', { subscribedTopicNames: [] })
+  await a.heartbeat('heartbeats without a subscription')
   await describe(t, 'no topic', 'subscriptions')
-  await a.beat('wants an impossible one', { subscribedTopicNames: ['', 'a b', '..'] })
-  await a.beat('wants one that is to come', { subscribedTopicNames: ['later'] })
+  await a.heartbeat('subscribes to invalid names', { subscribedTopicNames: ['', 'a b', '..'] })
+  await a.heartbeat('subscribes before the topic exists', { subscribedTopicNames: ['later'] })
   await createTopic(t, 'later')
-  await a.beat('has it', { subscribedTopicNames: ['later'] }, { until: isAssigned })
-  await describe(t, 'a topic that came later', 'subscriptions')
+  await a.heartbeat(
+    'is assigned the topic',
+    { subscribedTopicNames: ['later'] },
+    { until: isAssigned },
+  )
+  await describe(t, 'a topic created later', 'subscriptions')
 }
 
 async function racks(t: Session): Promise<void> {
   const a = new Member(t, 'racks')
   const subscribedTopicNames = ['one']
-  await a.beat('joins with a rack', { rackId: 'r1', subscribedTopicNames })
-  await a.beat('has partitions', { subscribedTopicNames }, { until: isAssigned })
+  await a.heartbeat('joins with a rack', { rackId: 'r1', subscribedTopicNames })
+  await a.heartbeat('has partitions', { subscribedTopicNames }, { until: isAssigned })
   await describe(t, 'a rack', 'racks')
-  await a.beat('moves', { rackId: 'r2' })
-  await a.beat('moves to a rack without a name', { rackId: '' })
-  await a.beat('moves to a blank rack', { rackId: ' ' })
-  await a.beat('joins again without one', { memberEpoch: JOIN, subscribedTopicNames })
+  await a.heartbeat('moves', { rackId: 'r2' })
+  await a.heartbeat('moves to a rack without a name', { rackId: '' })
+  await a.heartbeat('moves to a blank rack', { rackId: ' ' })
+  await a.heartbeat('rejoins without a rack', { memberEpoch: JOIN, subscribedTopicNames })
   await describe(t, 'another rack', 'racks')
 }
 
@@ -136,14 +155,14 @@ async function tooMany(t: Session): Promise<void> {
   const [a, b, c] = ['a', 'b', 'c'].map((each) => new Member(t, 'full', each))
   const subscribedTopicNames = ['one']
   await a!.join('one')
-  await b!.beat('joins', { subscribedTopicNames })
-  await c!.beat('is one too many', { subscribedTopicNames })
-  await c!.beat('is one too many, and has an epoch', { memberEpoch: 1 })
-  await c!.beat('is one too many, and leaves', { memberEpoch: LEAVE })
-  await a!.beat('joins again', { memberEpoch: JOIN, subscribedTopicNames })
-  await b!.beat('leaves', { memberEpoch: LEAVE })
-  await c!.beat('takes its place', { subscribedTopicNames })
-  await b!.beat('comes too late', { memberEpoch: JOIN, subscribedTopicNames })
+  await b!.heartbeat('joins', { subscribedTopicNames })
+  await c!.heartbeat('exceeds the group size', { subscribedTopicNames })
+  await c!.heartbeat('exceeds the group size, with an epoch', { memberEpoch: 1 })
+  await c!.heartbeat('exceeds the group size, and leaves', { memberEpoch: LEAVE })
+  await a!.heartbeat('joins again', { memberEpoch: JOIN, subscribedTopicNames })
+  await b!.heartbeat('leaves', { memberEpoch: LEAVE })
+  await c!.heartbeat('takes the free slot', { subscribedTopicNames })
+  await b!.heartbeat('rejoins the full group', { memberEpoch: JOIN, subscribedTopicNames })
   await describe(t, 'a full group', 'full')
 }
 
@@ -151,34 +170,34 @@ async function leaving(t: Session): Promise<void> {
   const a = new Member(t, 'left')
   await a.join('one')
   const { epoch } = a
-  await a.beat('leaves with topics', { memberEpoch: LEAVE, subscribedTopicNames: ['two'] })
-  await a.beat('leaves twice', { memberEpoch: LEAVE })
-  await a.beat('goes on after it has left', { memberEpoch: epoch })
-  await describe(t, 'a group that was left', 'left')
-  await a.beat('comes back', { memberEpoch: JOIN, subscribedTopicNames: ['one'] })
-  await a.beat('goes on')
+  await a.heartbeat('leaves with topics', { memberEpoch: LEAVE, subscribedTopicNames: ['two'] })
+  await a.heartbeat('leaves twice', { memberEpoch: LEAVE })
+  await a.heartbeat('heartbeats after leaving', { memberEpoch: epoch })
+  await describe(t, 'after the member left', 'left')
+  await a.heartbeat('rejoins', { memberEpoch: JOIN, subscribedTopicNames: ['one'] })
+  await a.heartbeat('heartbeats')
   await describe(t, 'a group with a member again', 'left')
-  await a.beat('leaves', { memberEpoch: LEAVE })
+  await a.heartbeat('leaves', { memberEpoch: LEAVE })
   await t.request('left', ApiKey.DeleteGroups, 2, { groupsNames: ['left'] }, UNORDERED)
-  await a.beat('leaves what is deleted', { memberEpoch: LEAVE })
-  await a.beat('goes on in what is deleted', { memberEpoch: epoch })
+  await a.heartbeat('leaves the deleted group', { memberEpoch: LEAVE })
+  await a.heartbeat('heartbeats to the deleted group', { memberEpoch: epoch })
   await describe(t, 'a deleted group', 'left')
-  await a.beat('begins anew', { memberEpoch: JOIN, subscribedTopicNames: ['one'] })
+  await a.heartbeat('starts again', { memberEpoch: JOIN, subscribedTopicNames: ['one'] })
 }
 
-/** Groups of other types, with members: share members neither join, nor stay, nor leave. */
+/** Share group heartbeats to non-empty groups of other types are rejected. */
 async function otherTypes(t: Session): Promise<void> {
   const [classic, consumer, streams] = ['a classic group', 'a consumer group', 'a streams group']
   await t.requestUnrecorded(ApiKey.JoinGroup, 3, joinBody(classic!))
   const subscribed = heartbeatBody(consumer!, 'a', { subscribedTopicNames: ['one'] })
   await t.requestUnrecorded(ApiKey.ConsumerGroupHeartbeat, 1, subscribed)
-  const topology = { topology: reading('one') }
+  const topology = { topology: statelessTopology('one') }
   await t.requestUnrecorded(ApiKey.StreamsGroupHeartbeat, 0, streamsBody(streams!, 'a', topology))
   for (const groupId of [classic!, consumer!, streams!]) {
     const a = new Member(t, groupId)
-    await a.beat('joins', { subscribedTopicNames: ['one'] })
-    await a.beat('goes on', { memberEpoch: 1 })
-    await a.beat('leaves', { memberEpoch: LEAVE })
+    await a.heartbeat('joins', { subscribedTopicNames: ['one'] })
+    await a.heartbeat('heartbeats', { memberEpoch: 1 })
+    await a.heartbeat('leaves', { memberEpoch: LEAVE })
   }
   await describe(t, 'groups of other types', classic!, consumer!, streams!)
 }
@@ -188,5 +207,5 @@ async function descriptions(t: Session): Promise<void> {
   await describe(t, 'the same group twice', 'racks', 'racks')
   await describe(t, 'known and unknown groups', 'racks', 'nothing', '', ' ', 'g'.repeat(300))
   const body = { groupIds: ['racks', 'nothing', ''], includeAuthorizedOperations: true }
-  await t.request('what may be done', ApiKey.ShareGroupDescribe, 1, body, UNORDERED)
+  await t.request('authorized operations', ApiKey.ShareGroupDescribe, 1, body, UNORDERED)
 }

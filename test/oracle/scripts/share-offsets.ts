@@ -4,19 +4,20 @@ import {
   batchOf,
   prepareEveryGroup,
   produceTo,
+  UNKNOWN_ID,
   WITHOUT_RETENTION,
 } from '../../support/requests/fixtures.js'
 import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
 import { type Script, versionsOf } from '../script.js'
-import { createShared, FEW_COORDINATORS, prepareShares } from '../share-requests.js'
+import { createShareTopic, FEW_COORDINATORS, prepareShares } from '../share-requests.js'
 
 const UNORDERED: RequestOptions = { unordered: true }
-/** Has two partitions; the first has three records. */
+/** A topic with two partitions, the first of which has three records. */
 const READ = 'read'
-/** Has a partition without records. */
+/** A topic with one empty partition. */
 const EMPTY = 'empty'
 
-/** Where share groups begin: told, set and forgotten, with all that can be wrong about it. */
+/** Describing, altering and deleting the start offsets of share groups, including invalid requests. */
 export const shareOffsets: Script = {
   name: 'share-offsets',
   config: {
@@ -27,21 +28,21 @@ export const shareOffsets: Script = {
   async run(t) {
     await prepareEveryGroup(t)
     await prepareShares(t)
-    await createShared(t, READ, 2)
-    await createShared(t, EMPTY)
+    await createShareTopic(t, READ, 2)
+    await createShareTopic(t, EMPTY)
     await produceTo(t, READ, batchOf(['a', 'b', 'c']))
     await withMember(t)
-    await altered(t)
-    await alteredAgain(t)
-    await described(t)
-    await deleted(t)
+    await alterCases(t)
+    await repeatedAlterations(t)
+    await describeCases(t)
+    await deleteCases(t)
   },
 }
 
 type Partition = readonly [partitionIndex: number, startOffset: number]
-type Altered = readonly [topicName: string, ...partitions: Partition[]]
+type TopicOffsets = readonly [topicName: string, ...partitions: Partition[]]
 
-function alter(t: Session, groupId: string, label: string, ...topics: Altered[]) {
+function alter(t: Session, groupId: string, label: string, ...topics: TopicOffsets[]) {
   const body = {
     groupId,
     topics: topics.map(([topicName, ...partitions]) => ({
@@ -60,10 +61,10 @@ function remove(t: Session, groupId: string, label: string, ...names: string[]) 
   return t.request(`${groupId}: ${label}`, ApiKey.DeleteShareGroupOffsets, 0, body, UNORDERED)
 }
 
-type Described = readonly [groupId: string, topics: Record<string, number[]> | null]
+type GroupQuery = readonly [groupId: string, topics: Record<string, number[]> | null]
 
-async function describe(t: Session, label: string, ...asked: Described[]): Promise<void> {
-  const groups = asked.map(([groupId, topics]) => ({
+async function describe(t: Session, label: string, ...requested: GroupQuery[]): Promise<void> {
+  const groups = requested.map(([groupId, topics]) => ({
     groupId,
     topics:
       topics &&
@@ -74,8 +75,8 @@ async function describe(t: Session, label: string, ...asked: Described[]): Promi
   }
 }
 
-/** All that a group has, and what it says of both topics. */
-const see = (t: Session, groupId: string): Promise<void> =>
+/** Describes all offsets of a group, and those of both topics by name. */
+const describeGroup = (t: Session, groupId: string): Promise<void> =>
   describe(t, groupId, [groupId, null], [groupId, { [READ]: [0, 1], [EMPTY]: [0] }])
 
 async function withMember(t: Session): Promise<void> {
@@ -89,25 +90,25 @@ async function withMember(t: Session): Promise<void> {
   await heartbeat(memberEpoch, {
     until: ({ assignment }) => assignment?.topicPartitions.length > 0,
   })
-  await see(t, groupId)
+  await describeGroup(t, groupId)
   await alter(t, groupId, 'alters', [READ, [0, 1]])
   await alter(t, groupId, 'alters nothing')
   await alter(t, groupId, 'alters an unknown topic', ['nowhere', [0, 1]])
   await remove(t, groupId, 'deletes', READ)
   await remove(t, groupId, 'deletes nothing')
   await remove(t, groupId, 'deletes an unknown topic', 'nowhere')
-  await see(t, groupId)
+  await describeGroup(t, groupId)
   await heartbeat(LEAVE)
-  await alter(t, groupId, 'alters without it', [READ, [0, 1]])
-  await see(t, groupId)
+  await alter(t, groupId, 'alters after the member left', [READ, [0, 1]])
+  await describeGroup(t, groupId)
 }
 
-/** Who names one of a topic's partitions -1. */
-const IMPOSSIBLE = ['a negative partition', 'possible and impossible partitions']
+/** The groups whose request includes partition -1. */
+const WITH_NEGATIVE_PARTITION = ['a negative partition', 'possible and impossible partitions']
 
-/** Each by a group that nobody knows yet. */
-async function altered(t: Session): Promise<void> {
-  const cases: Record<string, Altered[]> = {
+/** Runs each case on a new group, whose id is the name of the case. */
+async function alterCases(t: Session): Promise<void> {
+  const cases: Record<string, TopicOffsets[]> = {
     'no topics': [],
     'no partitions': [[READ]],
     'the beginning': [[READ, [0, 0]]],
@@ -151,30 +152,44 @@ async function altered(t: Session): Promise<void> {
   }
   for (const [groupId, topics] of Object.entries(cases)) {
     await alter(t, groupId, 'alters', ...topics)
-    await see(t, groupId)
+    await describeGroup(t, groupId)
   }
   const body = { groupIds: Object.keys(cases), includeAuthorizedOperations: false }
-  await t.request('all of them', ApiKey.ShareGroupDescribe, 1, body, UNORDERED)
-  const groupsNames = Object.keys(cases).filter((groupId) => !IMPOSSIBLE.includes(groupId))
-  await t.request('possible ones', ApiKey.DeleteGroups, 2, { groupsNames }, UNORDERED)
+  await t.request('all groups', ApiKey.ShareGroupDescribe, 1, body, UNORDERED)
+  const groupsNames = Object.keys(cases).filter(
+    (groupId) => !WITH_NEGATIVE_PARTITION.includes(groupId),
+  )
+  await t.request(
+    'groups without a negative partition',
+    ApiKey.DeleteGroups,
+    2,
+    { groupsNames },
+    UNORDERED,
+  )
   const deletable = { ...UNORDERED, deviation: 'undeletable-share-groups' }
-  await t.request('impossible ones', ApiKey.DeleteGroups, 2, { groupsNames: IMPOSSIBLE }, deletable)
+  await t.request(
+    'groups with a negative partition',
+    ApiKey.DeleteGroups,
+    2,
+    { groupsNames: WITH_NEGATIVE_PARTITION },
+    deletable,
+  )
 }
 
-async function alteredAgain(t: Session): Promise<void> {
+async function repeatedAlterations(t: Session): Promise<void> {
   const groupId = 'again'
   for (const offset of [2, 1, 1, 100, 0]) {
     await alter(t, groupId, `alters to ${offset}`, [READ, [0, offset]])
-    await see(t, groupId)
+    await describeGroup(t, groupId)
   }
   await alter(t, groupId, 'alters another partition', [READ, [1, 0]])
   await alter(t, groupId, 'alters another topic', [EMPTY, [0, 0]])
-  await see(t, groupId)
+  await describeGroup(t, groupId)
 }
 
-async function described(t: Session): Promise<void> {
+async function describeCases(t: Session): Promise<void> {
   await describe(t, 'no groups')
-  await describe(t, 'several groups', ['again', null], ['nobody', null], ['with a member', null])
+  await describe(t, 'several groups', ['again', null], [UNKNOWN_ID, null], ['with a member', null])
   await describe(t, 'a group twice', ['again', null], ['again', null])
   await describe(t, 'a group without a name', ['', null], ['', { [READ]: [0] }])
   await describe(t, 'no topics', ['again', {}])
@@ -192,18 +207,18 @@ async function described(t: Session): Promise<void> {
   await t.request('a topic twice', ApiKey.DescribeShareGroupOffsets, 1, body, UNORDERED)
 }
 
-async function deleted(t: Session): Promise<void> {
+async function deleteCases(t: Session): Promise<void> {
   const groupId = 'again'
   await remove(t, groupId, 'deletes nothing')
   await remove(t, groupId, 'deletes a topic without a name', '')
   await remove(t, groupId, 'deletes known and unknown topics', READ, 'nowhere')
-  await see(t, groupId)
+  await describeGroup(t, groupId)
   await remove(t, groupId, 'deletes a topic twice', EMPTY, EMPTY)
-  await see(t, groupId)
-  await remove(t, groupId, 'deletes what is gone', READ, EMPTY)
-  await alter(t, groupId, 'alters what is gone', [READ, [0, 2]])
-  await see(t, groupId)
-  await remove(t, 'no topics', 'deletes what it never had', READ)
-  await remove(t, 'nobody', 'deletes', READ)
-  await remove(t, 'nobody', 'deletes nothing')
+  await describeGroup(t, groupId)
+  await remove(t, groupId, 'deletes already deleted offsets', READ, EMPTY)
+  await alter(t, groupId, 'alters deleted offsets', [READ, [0, 2]])
+  await describeGroup(t, groupId)
+  await remove(t, 'no topics', 'deletes a topic without offsets', READ)
+  await remove(t, UNKNOWN_ID, 'deletes', READ)
+  await remove(t, UNKNOWN_ID, 'deletes nothing')
 }

@@ -13,8 +13,8 @@ const TOPIC = 'read'
 const memberId = 'm'
 
 /**
- * The APIs of other groups are asked about share groups, and those of share groups about others; then
- * groups of each kind take the names of others.
+ * Sends other group types' requests to share groups and vice versa, and then reuses group ids across
+ * types.
  */
 export const shareOtherGroups: Script = {
   name: 'share-other-groups',
@@ -23,16 +23,22 @@ export const shareOtherGroups: Script = {
     await prepareEveryGroup(t)
     await prepareTransactions(t)
     const topicId = await createTopic(t, TOPIC)
-    await share(t, 'joins', 'busy', JOIN)
-    await share(t, 'joins', 'idle', JOIN)
-    await share(t, 'leaves', 'idle', LEAVE)
-    for (const groupId of ['busy', 'idle']) await askAsOthers(t, groupId, topicId)
+    await shareHeartbeat(t, 'joins', 'busy', JOIN)
+    await shareHeartbeat(t, 'joins', 'idle', JOIN)
+    await shareHeartbeat(t, 'leaves', 'idle', LEAVE)
+    for (const groupId of ['busy', 'idle']) await sendNonShareRequests(t, groupId, topicId)
     await commit(t, 'offsets', topicId)
-    await request(t, 'a member joins classic', 'ConsumerGroupHeartbeat', 1, consumer('consumers'))
-    for (const groupId of ['offsets', 'consumers']) await askAsShare(t, groupId)
-    await seeAll(t)
-    await takeNames(t, topicId)
-    await seeAll(t)
+    await request(
+      t,
+      'a member joins a consumer group',
+      'ConsumerGroupHeartbeat',
+      1,
+      consumer('consumers'),
+    )
+    for (const groupId of ['offsets', 'consumers']) await sendShareRequests(t, groupId)
+    await listGroups(t)
+    await reuseGroupIds(t, topicId)
+    await listGroups(t)
   },
 }
 
@@ -40,7 +46,7 @@ function request(t: Session, label: string, api: ApiName, version: number, body:
   return t.request(label, ApiKey[api], version, body, { unordered: true })
 }
 
-function share(t: Session, label: string, groupId: string, memberEpoch: number) {
+function shareHeartbeat(t: Session, label: string, groupId: string, memberEpoch: number) {
   const subscribedTopicNames = memberEpoch === LEAVE ? null : [TOPIC]
   const body = { groupId, memberId, memberEpoch, rackId: null, subscribedTopicNames }
   return request(t, `${groupId}: a member ${label}`, 'ShareGroupHeartbeat', 1, body)
@@ -52,76 +58,87 @@ const consumer = (groupId: string): object =>
 function commit(t: Session, groupId: string, topicId: string, more = {}): Promise<Body> {
   const partitions = [{ partitionIndex: 0, committedOffset: 1n, committedMetadata: '' }]
   const body = {
-    ...{ groupId, generationIdOrMemberEpoch: -1, memberId: '' },
-    ...{ topics: [{ topicId, partitions }], ...more },
+    groupId,
+    generationIdOrMemberEpoch: -1,
+    memberId: '',
+    topics: [{ topicId, partitions }],
+    ...more,
   }
   return request(t, `${groupId}: offsets are committed`, 'OffsetCommit', 10, body)
 }
 
-/** What classic, consumer and streams groups are asked. */
-async function askAsOthers(t: Session, groupId: string, topicId: string): Promise<void> {
-  const asked = (label: string, api: ApiName, version: number, body: object) =>
+/** Sends the requests of classic, consumer and streams groups. */
+async function sendNonShareRequests(t: Session, groupId: string, topicId: string): Promise<void> {
+  const send = (label: string, api: ApiName, version: number, body: object) =>
     request(t, `${groupId}: ${label}`, api, version, body)
   await commit(t, groupId, topicId)
   await commit(t, groupId, topicId, { memberId, generationIdOrMemberEpoch: 1 })
-  const ofClassic = { groupId, memberId, generationId: 1 }
-  await asked('offsets of a transaction', 'TxnOffsetCommit', 3, {
-    ...{ transactionalId: 't', producerId: 1, producerEpoch: 0, ...ofClassic },
+  const classicMember = { groupId, memberId, generationId: 1 }
+  await send('offsets of a transaction', 'TxnOffsetCommit', 3, {
+    transactionalId: 't',
+    producerId: 1,
+    producerEpoch: 0,
+    ...classicMember,
     topics: [{ name: TOPIC, partitions: [{ partitionIndex: 0, committedOffset: 1n }] }],
   })
   const partitionIndexes = [0]
-  await asked('offsets', 'OffsetFetch', 7, {
-    ...{ groupId, topics: [{ name: TOPIC, partitionIndexes }] },
+  await send('offsets', 'OffsetFetch', 7, {
+    groupId,
+    topics: [{ name: TOPIC, partitionIndexes }],
   })
-  await asked('all offsets', 'OffsetFetch', 7, { groupId, topics: null })
+  await send('all offsets', 'OffsetFetch', 7, { groupId, topics: null })
   const topics = [{ topicId, partitionIndexes }]
   const groups = [
     { groupId, topics: null },
     { groupId, topics },
     { groupId, topics, memberId, memberEpoch: 1 },
   ]
-  await asked('offsets', 'OffsetFetch', 10, { groups })
-  await asked('deletes offsets', 'OffsetDelete', 0, {
+  await send('offsets', 'OffsetFetch', 10, { groups })
+  await send('deletes offsets', 'OffsetDelete', 0, {
     groupId,
     topics: [{ name: TOPIC, partitions: [{ partitionIndex: 0 }] }],
   })
-  await asked('joins', 'JoinGroup', 9, joinBody(groupId, { memberId }))
-  await asked('syncs', 'SyncGroup', 5, {
-    ...{ ...ofClassic, protocolType: 'consumer', protocolName: 'range', assignments: [] },
+  await send('joins', 'JoinGroup', 9, joinBody(groupId, { memberId }))
+  await send('syncs', 'SyncGroup', 5, {
+    ...classicMember,
+    protocolType: 'consumer',
+    protocolName: 'range',
+    assignments: [],
   })
-  await asked('goes on', 'Heartbeat', 4, ofClassic)
-  await asked('leaves', 'LeaveGroup', 5, { groupId, members: [{ memberId }] })
-  await asked('joins', 'ConsumerGroupHeartbeat', 1, consumer(groupId))
-  await asked('goes on', 'ConsumerGroupHeartbeat', 1, { ...consumer(groupId), memberEpoch: 1 })
+  await send('heartbeats', 'Heartbeat', 4, classicMember)
+  await send('leaves', 'LeaveGroup', 5, { groupId, members: [{ memberId }] })
+  await send('joins', 'ConsumerGroupHeartbeat', 1, consumer(groupId))
+  await send('heartbeats', 'ConsumerGroupHeartbeat', 1, { ...consumer(groupId), memberEpoch: 1 })
   for (const version of [5, 6]) {
-    await asked('is described', 'DescribeGroups', version, { groups: [groupId] })
+    await send('is described', 'DescribeGroups', version, { groups: [groupId] })
   }
-  await asked('is described', 'ConsumerGroupDescribe', 1, { groupIds: [groupId] })
-  await asked('is described', 'StreamsGroupDescribe', 0, { groupIds: [groupId] })
+  await send('is described', 'ConsumerGroupDescribe', 1, { groupIds: [groupId] })
+  await send('is described', 'StreamsGroupDescribe', 0, { groupIds: [groupId] })
 }
 
-/** What share groups are asked. */
-async function askAsShare(t: Session, groupId: string): Promise<void> {
-  const asked = (label: string, api: ApiName, version: number, body: object) =>
+/** Sends the requests of share groups. */
+async function sendShareRequests(t: Session, groupId: string): Promise<void> {
+  const send = (label: string, api: ApiName, version: number, body: object) =>
     request(t, `${groupId}: ${label}`, api, version, body)
-  await share(t, 'goes on', groupId, 1)
-  await share(t, 'leaves', groupId, LEAVE)
-  await asked('is described', 'ShareGroupDescribe', 1, { groupIds: [groupId] })
+  await shareHeartbeat(t, 'heartbeats', groupId, 1)
+  await shareHeartbeat(t, 'leaves', groupId, LEAVE)
+  await send('is described', 'ShareGroupDescribe', 1, { groupIds: [groupId] })
   const groups = [
     { groupId, topics: null },
     { groupId, topics: [{ topicName: TOPIC, partitions: [0] }] },
   ]
-  await asked('offsets', 'DescribeShareGroupOffsets', 1, { groups })
-  await asked('alters offsets', 'AlterShareGroupOffsets', 0, {
+  await send('offsets', 'DescribeShareGroupOffsets', 1, { groups })
+  await send('alters offsets', 'AlterShareGroupOffsets', 0, {
     groupId,
     topics: [{ topicName: TOPIC, partitions: [{ partitionIndex: 0, startOffset: 0 }] }],
   })
-  await asked('deletes offsets', 'DeleteShareGroupOffsets', 0, {
-    ...{ groupId, topics: [{ topicName: TOPIC }] },
+  await send('deletes offsets', 'DeleteShareGroupOffsets', 0, {
+    groupId,
+    topics: [{ topicName: TOPIC }],
   })
 }
 
-async function seeAll(t: Session): Promise<void> {
+async function listGroups(t: Session): Promise<void> {
   for (const version of [0, 3, 4]) await request(t, 'all groups', 'ListGroups', version, {})
   for (const typesFilter of [[], ['Share'], ['share', 'classic'], ['consumer']]) {
     for (const statesFilter of [[], ['empty'], ['Stable', 'Dead']]) {
@@ -131,18 +148,19 @@ async function seeAll(t: Session): Promise<void> {
   }
 }
 
-/** Groups without members give way to those of another kind, or don't. */
-async function takeNames(t: Session, topicId: string): Promise<void> {
-  await share(t, 'joins', 'offsets', JOIN)
-  await share(t, 'joins', 'consumers', JOIN)
+/** Tests whether a group of another type can reuse the id of an empty or deleted group. */
+async function reuseGroupIds(t: Session, topicId: string): Promise<void> {
+  await shareHeartbeat(t, 'joins', 'offsets', JOIN)
+  await shareHeartbeat(t, 'joins', 'consumers', JOIN)
   await request(t, 'consumers: the member leaves', 'ConsumerGroupHeartbeat', 1, {
-    ...{ ...heartbeatBody('consumers', memberId), memberEpoch: LEAVE },
+    ...heartbeatBody('consumers', memberId),
+    memberEpoch: LEAVE,
   })
-  await share(t, 'joins', 'consumers', JOIN)
+  await shareHeartbeat(t, 'joins', 'consumers', JOIN)
   const groupsNames = ['busy', 'idle', 'offsets', 'consumers', 'nothing']
   for (const version of [1, 2]) {
     await request(t, 'all are deleted', 'DeleteGroups', version, { groupsNames })
   }
   await commit(t, 'idle', topicId)
-  await share(t, 'joins', 'consumers', JOIN)
+  await shareHeartbeat(t, 'joins', 'consumers', JOIN)
 }

@@ -4,10 +4,10 @@ import type { Body, Session } from '../../support/requests/session.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
 const SHARE = 2
-const NOWHERE = 'AAAAAAAAAAAAAAAAAAAAAA'
+const ZERO_ID = 'AAAAAAAAAAAAAAAAAAAAAA'
 const UPDATES_PER_SNAPSHOT = 3
 
-/** How far share groups are in partitions, as brokers ask the share coordinator. */
+/** The inter-broker APIs of the share coordinator, which stores the state of share partitions. */
 export const shareState: Script = {
   name: 'share-state',
   config: {
@@ -16,16 +16,16 @@ export const shareState: Script = {
   },
   async run(t) {
     const topicId = await createTopic(t, 'read', 20)
-    await notThereYet(t, topicId)
+    await beforeStateTopic(t, topicId)
     await find(t, topicId)
     await prepareShares(t, topicId)
     for (const version of versionsOf(ApiKey.WriteShareGroupState)) {
       const id = await createTopic(t, topicName('shared', version), 3)
-      const share = new Share(t, `group-${version}`, id, version)
-      await lifeOf(share)
-      await epochs(new Share(t, `epochs-${version}`, id, version))
-      await batches(new Share(t, `batches-${version}`, id, version))
-      await invalid(new Share(t, `invalid-${version}`, id, version))
+      const share = new ShareStateClient(t, `group-${version}`, id, version)
+      await lifecycle(share)
+      await epochs(new ShareStateClient(t, `epochs-${version}`, id, version))
+      await batches(new ShareStateClient(t, `batches-${version}`, id, version))
+      await invalid(new ShareStateClient(t, `invalid-${version}`, id, version))
     }
     await several(t, topicId)
     await deletedTopic(t)
@@ -48,8 +48,8 @@ function batch(
   return { firstOffset, lastOffset, deliveryState, deliveryCount }
 }
 
-/** One partition of a group, whose requests are told. */
-class Share {
+/** Sends and records the state requests for one partition of a group. */
+class ShareStateClient {
   constructor(
     readonly t: Session,
     readonly groupId: string,
@@ -58,21 +58,21 @@ class Share {
     readonly partition = 0,
   ) {}
 
-  at(partition: number): Share {
-    return new Share(this.t, this.groupId, this.topicId, this.version, partition)
+  at(partition: number): ShareStateClient {
+    return new ShareStateClient(this.t, this.groupId, this.topicId, this.version, partition)
   }
 
   initialize(label: string, stateEpoch = 0, startOffset = -1): Promise<Body> {
-    return this.#ask(label, ApiKey.InitializeShareGroupState, 0, { stateEpoch, startOffset })
+    return this.#send(label, ApiKey.InitializeShareGroupState, 0, { stateEpoch, startOffset })
   }
 
   read(label: string, leaderEpoch = 0): Promise<Body> {
-    return this.#ask(label, ApiKey.ReadShareGroupState, 0, { leaderEpoch })
+    return this.#send(label, ApiKey.ReadShareGroupState, 0, { leaderEpoch })
   }
 
   write(label: string, stateBatches: readonly Batch[], more: object = {}): Promise<Body> {
     const count = this.version === 0 ? {} : { deliveryCompleteCount: 2 }
-    return this.#ask(label, ApiKey.WriteShareGroupState, this.version, {
+    return this.#send(label, ApiKey.WriteShareGroupState, this.version, {
       stateEpoch: 0,
       leaderEpoch: 0,
       startOffset: -1,
@@ -83,34 +83,34 @@ class Share {
   }
 
   remove(label: string): Promise<Body> {
-    return this.#ask(label, ApiKey.DeleteShareGroupState, 0, {})
+    return this.#send(label, ApiKey.DeleteShareGroupState, 0, {})
   }
 
   summary(label: string): Promise<Body> {
     const api = ApiKey.ReadShareGroupStateSummary
-    return this.#ask(label, api, this.version, { leaderEpoch: 0 })
+    return this.#send(label, api, this.version, { leaderEpoch: 0 })
   }
 
-  #ask(label: string, api: number, version: number, more: object): Promise<Body> {
+  #send(label: string, api: number, version: number, more: object): Promise<Body> {
     const { t, groupId, topicId, partition } = this
     const body = { groupId, topics: [{ topicId, partitions: [{ partition, ...more }] }] }
     return t.request(`${groupId}, ${label}`, api, version, body)
   }
 }
 
-async function notThereYet(t: Session, topicId: string): Promise<void> {
-  const early = new Share(t, 'early', topicId)
-  await early.initialize('before the topic')
-  await early.read('before the topic')
-  await early.write('before the topic', [])
-  await early.remove('before the topic')
-  await early.summary('before the topic')
+async function beforeStateTopic(t: Session, topicId: string): Promise<void> {
+  const early = new ShareStateClient(t, 'early', topicId)
+  await early.initialize('before the state topic exists')
+  await early.read('before the state topic exists')
+  await early.write('before the state topic exists', [])
+  await early.remove('before the state topic exists')
+  await early.summary('before the state topic exists')
 }
 
 async function find(t: Session, topicId: string): Promise<void> {
   const keys = [`g:${topicId}:0`, `a:b:${topicId}:0`, `g:${topicId}:007`, `g:${topicId}:-1`]
   const wrong = ['', 'g', 'g:0', `g:${topicId}`, `:${topicId}:0`, ` :${topicId}:0`, 'g:t:0']
-  const odd = [`g:${topicId}:x`, `g:${topicId}:0:`, `g:${topicId}:2147483648`, `g:${NOWHERE}:0`]
+  const odd = [`g:${topicId}:x`, `g:${topicId}:0:`, `g:${topicId}:2147483648`, `g:${ZERO_ID}:0`]
   for (const version of versionsOf(ApiKey.FindCoordinator).slice(1)) {
     for (const key of version < 4 ? [keys[0]!, 'g'] : []) {
       await t.request('share', ApiKey.FindCoordinator, version, { key, keyType: SHARE })
@@ -133,87 +133,93 @@ async function prepareShares(t: Session, topicId: string): Promise<void> {
   })
 }
 
-async function lifeOf(share: Share): Promise<void> {
-  await share.summary('not begun')
-  await share.read('not begun')
-  await share.write('not begun', [batch(0, 1, 2)])
-  await share.remove('not begun')
-  await share.initialize('begins')
-  await share.summary('begun')
-  await share.read('begun')
+async function lifecycle(share: ShareStateClient): Promise<void> {
+  await share.summary('uninitialized')
+  await share.read('uninitialized')
+  await share.write('uninitialized', [batch(0, 1, 2)])
+  await share.remove('uninitialized')
+  await share.initialize('initial state')
+  await share.summary('initialized')
+  await share.read('initialized')
   await share.write('acknowledges', [batch(0, 4, 2), batch(5, 5, 0)], { startOffset: 0 })
-  await share.read('sees it')
-  await share.summary('sees it')
+  await share.read('after the write')
+  await share.summary('after the write')
   for (let offset = 6; offset < 6 + 2 * UPDATES_PER_SNAPSHOT; offset++) {
     await share.write(`archives ${offset}`, [batch(offset, offset, 4, 5)], { startOffset: 5 })
     await share.summary(`after ${offset}`)
   }
-  await share.read('sees all')
-  await share.initialize('begins anew', 1, 100)
-  await share.read('begun anew')
-  await share.summary('begun anew')
-  await share.remove('ends')
-  await share.remove('ends again')
-  await share.read('ended')
-  await share.summary('ended')
-  await share.initialize('is back', 0, 7)
-  await share.read('is back')
+  await share.read('after all writes')
+  await share.initialize('starts again', 1, 100)
+  await share.read('reinitialized')
+  await share.summary('reinitialized')
+  await share.remove('delete')
+  await share.remove('deleted again')
+  await share.read('after the deletion')
+  await share.summary('after the deletion')
+  await share.initialize('recreated', 0, 7)
+  await share.read('recreated')
 }
 
-async function epochs(share: Share): Promise<void> {
-  await share.initialize('begins', 3)
+async function epochs(share: ShareStateClient): Promise<void> {
+  await share.initialize('initial state', 3)
   await share.read('a leader', 5)
   await share.summary('a leader')
   await share.read('an earlier leader', 4)
-  await share.read('of no epoch', -1)
+  await share.read('without an epoch', -1)
   await share.write('an earlier leader', [], { stateEpoch: 3, leaderEpoch: 4 })
   await share.write('a later leader', [batch(0, 0, 2)], { stateEpoch: 3, leaderEpoch: 9 })
   await share.read('the same leader', 5)
-  await share.write('an earlier state', [], { stateEpoch: 2, leaderEpoch: 5 })
-  await share.write('both earlier', [], { stateEpoch: 2, leaderEpoch: 4 })
-  await share.write('a later state', [batch(1, 1, 2)], { stateEpoch: 4, leaderEpoch: 5 })
-  await share.write('of no epochs', [batch(2, 2, 2)], { stateEpoch: -1, leaderEpoch: -1 })
+  await share.write('an earlier state epoch', [], { stateEpoch: 2, leaderEpoch: 5 })
+  await share.write('both epochs earlier', [], { stateEpoch: 2, leaderEpoch: 4 })
+  await share.write('a later state epoch', [batch(1, 1, 2)], { stateEpoch: 4, leaderEpoch: 5 })
+  await share.write('without epochs', [batch(2, 2, 2)], { stateEpoch: -1, leaderEpoch: -1 })
   await share.read('the next leader', 6)
   await share.initialize('earlier', 2)
   await share.initialize('the same', 3, 5)
   await share.summary('the same')
-  await share.read('an earlier leader after that', 5)
-  await share.write('the leader after that', [], { stateEpoch: 3, leaderEpoch: 6 })
+  await share.read('an earlier leader after reinitialization', 5)
+  await share.write('the leader after reinitialization', [], { stateEpoch: 3, leaderEpoch: 6 })
   await share.summary('written')
-  await share.initialize('of no epoch', -1, 6)
-  await share.read('of no epoch', 6)
-  await share.write('an earlier state after that', [], { stateEpoch: 2, leaderEpoch: 6 })
+  await share.initialize('without an epoch', -1, 6)
+  await share.read('without an epoch', 6)
+  await share.write('an earlier state epoch after reinitialization', [], {
+    stateEpoch: 2,
+    leaderEpoch: 6,
+  })
 }
 
-async function batches(share: Share): Promise<void> {
+async function batches(share: ShareStateClient): Promise<void> {
   const cases: [string, Batch[]][] = [
     ['overlaps', [batch(0, 9, 0, 1), batch(5, 14, 2, 1), batch(3, 4, 0, 2)]],
-    ['is lower', [batch(0, 20, 0, 1)]],
-    ['is within', [batch(16, 17, 2, 1)]],
-    ['touches', [batch(18, 18, 2, 1), batch(21, 30, 0, 1)]],
-    ['comes twice', [batch(40, 41, 2, 3), batch(40, 41, 2, 3), batch(40, 41, 0, 3)]],
-    ['is not in order', [batch(60, 61, 2), batch(50, 55, 0), batch(52, 60, 0)]],
-    ['leaves two that touch', [batch(70, 74, 0, 2), batch(75, 80, 0, 1), batch(75, 82, 0, 2)]],
+    ['a lower delivery state', [batch(0, 20, 0, 1)]],
+    ['a contained batch', [batch(16, 17, 2, 1)]],
+    ['adjacent batches', [batch(18, 18, 2, 1), batch(21, 30, 0, 1)]],
+    ['duplicate batches', [batch(40, 41, 2, 3), batch(40, 41, 2, 3), batch(40, 41, 0, 3)]],
+    ['unordered batches', [batch(60, 61, 2), batch(50, 55, 0), batch(52, 60, 0)]],
+    [
+      'adjacent batches after merging',
+      [batch(70, 74, 0, 2), batch(75, 80, 0, 1), batch(75, 82, 0, 2)],
+    ],
   ]
-  await share.initialize('begins', 0, 0)
+  await share.initialize('initial state', 0, 0)
   for (const [label, stateBatches] of cases) {
     await share.write(label, stateBatches)
     await share.read(label)
   }
-  await share.write('moves on', [], { startOffset: 53 })
-  await share.read('moves on')
-  await share.write('moves on with more', [batch(50, 72, 4, 9)], { startOffset: 71 })
-  await share.read('moves on with more')
-  await share.write('goes back', [], { startOffset: 1 })
-  await share.read('goes back')
+  await share.write('a higher start offset', [], { startOffset: 53 })
+  await share.read('a higher start offset')
+  await share.write('a higher start offset and a batch', [batch(50, 72, 4, 9)], { startOffset: 71 })
+  await share.read('a higher start offset and a batch')
+  await share.write('a lower start offset', [], { startOffset: 1 })
+  await share.read('a lower start offset')
 }
 
-async function invalid(share: Share): Promise<void> {
+async function invalid(share: ShareStateClient): Promise<void> {
   for (const [label, wrong] of [
     ['a negative partition', share.at(-1)],
-    ['a partition that is not there', share.at(3)],
-    ['no topic', new Share(share.t, share.groupId, NOWHERE, share.version)],
-    ['no group', new Share(share.t, '', share.topicId, share.version)],
+    ['an unknown partition', share.at(3)],
+    ['no topic', new ShareStateClient(share.t, share.groupId, ZERO_ID, share.version)],
+    ['no group', new ShareStateClient(share.t, '', share.topicId, share.version)],
   ] as const) {
     await wrong.initialize(label)
     await wrong.read(label)
@@ -239,11 +245,11 @@ async function several(t: Session, topicId: string): Promise<void> {
   const other = await createTopic(t, 'other', 2)
   for (const [api, version, more] of APIS) {
     const request = (label: string, topics: Record<string, number[]>, options = {}) => {
-      const asked = Object.entries(topics).map(([id, partitions]) => ({
+      const requested = Object.entries(topics).map(([id, partitions]) => ({
         topicId: id,
         partitions: partitions.map((partition) => ({ partition, ...more })),
       }))
-      return t.request(label, api, version, { groupId: 'several', topics: asked }, options)
+      return t.request(label, api, version, { groupId: 'several', topics: requested }, options)
     }
     await request('several partitions', { [topicId]: [19, 1, 18, 0, 17, 2] })
     await request('more partitions', { [topicId]: Array.from({ length: 20 }, (_, at) => 19 - at) })
@@ -251,16 +257,16 @@ async function several(t: Session, topicId: string): Promise<void> {
     await request('several topics', { [topicId]: [1, 0], [other]: [1, 5, 0] }, { unordered: true })
     await request('no partitions', { [topicId]: [] })
     await request('some without partitions', { [topicId]: [], [other]: [0] })
-    await request('nothing', {})
+    await request('an empty request', {})
   }
 }
 
 async function deletedTopic(t: Session): Promise<void> {
   const topicId = await createTopic(t, 'deleted', 1)
-  const share = new Share(t, 'deleted', topicId)
-  await share.initialize('begins', 4)
+  const share = new ShareStateClient(t, 'deleted', topicId)
+  await share.initialize('initial state', 4)
   await t.requestUnrecorded(ApiKey.DeleteTopics, 6, {
-    topics: [{ name: 'deleted', topicId: NOWHERE }],
+    topics: [{ name: 'deleted', topicId: ZERO_ID }],
     timeoutMs: 10_000,
   })
   const body = { groupId: 'deleted', topics: [{ topicId, partitions: [{ partition: 0 }] }] }

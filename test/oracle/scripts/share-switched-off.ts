@@ -8,7 +8,7 @@ const UNSUPPORTED_VERSION = 35
 const groupId = 'group'
 const topicName = 'topic'
 
-/** What share groups are answered in a cluster whose `share.version` is 0. */
+/** Share group requests to a cluster whose `share.version` is 0. */
 export const shareSwitchedOff: Script = {
   name: 'share-switched-off',
   async run(t) {
@@ -17,7 +17,9 @@ export const shareSwitchedOff: Script = {
     await switchOff(t)
     const member = { groupId, memberId: 'a' }
     await request(t, 'ShareGroupHeartbeat', {
-      ...{ ...member, memberEpoch: 0, subscribedTopicNames: [topicName] },
+      ...member,
+      memberEpoch: 0,
+      subscribedTopicNames: [topicName],
     })
     await request(t, 'ShareGroupDescribe', { groupIds: [groupId, ''] })
     const groups = [
@@ -38,7 +40,7 @@ export const shareSwitchedOff: Script = {
 
 async function request(t: Session, api: ApiName, body: object): Promise<void> {
   for (const version of versionsOf(ApiKey[api])) {
-    await t.request('switched off', ApiKey[api], version, body, { unordered: true })
+    await t.request('share groups disabled', ApiKey[api], version, body, { unordered: true })
   }
 }
 
@@ -46,7 +48,7 @@ async function switchOff(t: Session): Promise<void> {
   const feature = 'share.version'
   const featureUpdates = [{ feature, maxVersionLevel: 0, upgradeType: SAFE_DOWNGRADE }]
   const body = { timeoutMs: 10_000, featureUpdates, validateOnly: false }
-  await t.request('switches them off', ApiKey.UpdateFeatures, 2, body)
+  await t.request('disable share groups', ApiKey.UpdateFeatures, 2, body)
   const isOff = ({ groups }: { groups?: { errorCode: number }[] }) =>
     groups?.[0]?.errorCode === UNSUPPORTED_VERSION
   await t.requestUnrecorded(ApiKey.ShareGroupDescribe, 1, { groupIds: [groupId] }, { until: isOff })

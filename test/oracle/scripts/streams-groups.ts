@@ -1,14 +1,14 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.js'
+import { createTopic, prepareEveryGroup, UNKNOWN_ID } from '../../support/requests/fixtures.js'
 import { joinBody } from '../../support/requests/group-requests.js'
 import type { Session } from '../../support/requests/session.js'
 import {
   describeStreams,
-  keeping,
-  reading,
   STREAMS_IMMEDIATE_ASSIGNMENT,
   StreamsMember,
   settleStreams,
+  statefulTopology,
+  statelessTopology,
   streamsBody,
   subtopology,
   withoutStatus,
@@ -17,7 +17,7 @@ import type { Script } from '../script.js'
 
 const GROUP = 32
 
-/** Groups of Kafka Streams' own protocol: who has which tasks, and what is refused. */
+/** Streams groups (KIP-1071): heartbeat validation and task assignment. */
 export const streamsGroups: Script = {
   name: 'streams-groups',
   config: {
@@ -30,15 +30,15 @@ export const streamsGroups: Script = {
     await prepareEveryGroup(t)
     await createTopic(t, 'six', 6)
     await createTopic(t, 'two', 2)
-    await refused(t)
+    await invalidRequests(t)
     await upToFour(t)
     await standbys(t)
     await epochs(t)
     await endpoints(t)
     await processes(t)
     await shutdown(t)
-    await slow(t)
-    await silent(t)
+    await rebalanceTimeout(t)
+    await sessionTimeout(t)
     await delayed(t)
     await otherProtocols(t)
     await deletion(t)
@@ -62,14 +62,14 @@ async function configure(t: Session, group: string, configs: Record<string, stri
   })
 }
 
-/** What a heartbeat may not say, and who may not ask. */
-async function refused(t: Session): Promise<void> {
-  const topology = reading('six')
+/** Invalid and unusual first heartbeats. */
+async function invalidRequests(t: Session): Promise<void> {
+  const topology = statelessTopology('six')
   const tasks = [{ subtopologyId: '0', partitions: [0] }]
   const withSubtopology = (more: object) => ({
     topology: { epoch: 0, subtopologies: [subtopology('0', { sourceTopics: ['six'], ...more })] },
   })
-  const refusals: Record<string, object> = {
+  const cases: Record<string, object> = {
     'no group': { groupId: '' },
     'no member': { memberId: '' },
     'an empty rack': { rackId: '' },
@@ -84,34 +84,34 @@ async function refused(t: Session): Promise<void> {
     'no list of standby tasks': { standbyTasks: null },
     'task offsets': { taskOffsets: [] },
     'task end offsets': { taskEndOffsets: [] },
-    'away for a while': { memberEpoch: -2, topology: null },
-    'an epoch that there is none': { memberEpoch: -3, topology: null },
-    'a topology later on': { memberEpoch: 1 },
-    'nobody of that group': { memberEpoch: 1, topology: null },
-    'leaves no group': { memberEpoch: -1, topology: null },
+    'a temporary leave': { memberEpoch: -2, topology: null },
+    'an invalid epoch': { memberEpoch: -3, topology: null },
+    'a topology after joining': { memberEpoch: 1 },
+    'an unknown group': { memberEpoch: 1, topology: null },
+    'leaves an unknown group': { memberEpoch: -1, topology: null },
     'a regular expression': withSubtopology({ sourceTopicRegex: ['s.*'] }),
     'a changelog with partitions': withSubtopology({
       stateChangelogTopics: [{ name: 'c', partitions: 3, replicationFactor: 1, topicConfigs: [] }],
     }),
-    'topic of no name': withSubtopology({ sourceTopics: ['a b'] }),
+    'an invalid topic name': withSubtopology({ sourceTopics: ['a b'] }),
     'a topology without an epoch': { topology: { epoch: -1, subtopologies: [] } },
-    'a topology of nothing': { topology: { epoch: 0, subtopologies: [] } },
+    'an empty topology': { topology: { epoch: 0, subtopologies: [] } },
     'a subtopology that reads nothing': withSubtopology({ sourceTopics: [] }),
-    'two of the same name': {
+    'duplicate subtopology ids': {
       topology: {
         epoch: 0,
         subtopologies: ['six', 'two'].map((topic) => subtopology('0', { sourceTopics: [topic] })),
       },
     },
   }
-  for (const [at, [label, more]] of Object.entries(refusals).entries()) {
+  for (const [at, [label, more]] of Object.entries(cases).entries()) {
     const body = streamsBody(`refused-${at}`, 'a', { topology, ...more })
     await t.request(label, ApiKey.StreamsGroupHeartbeat, 0, body, { unordered: true })
   }
-  await describeStreams(t, 'there is none', 'nobody')
+  await describeStreams(t, 'an unknown group', UNKNOWN_ID)
 }
 
-/** Members come one by one, a fifth one may not, and then they leave. */
+/** Four members join one by one, a fifth is rejected, and then all leave. */
 async function upToFour(t: Session): Promise<void> {
   const groupId = 'four'
   const topology = {
@@ -130,7 +130,7 @@ async function upToFour(t: Session): Promise<void> {
     await settleStreams(`after ${each}`, ...members)
     await describeStreams(t, `${each} settled`, groupId)
   }
-  await new StreamsMember(t, groupId, 'e', { topology }).join('is one too many')
+  await new StreamsMember(t, groupId, 'e', { topology }).join('exceeds the group size')
   for (const at of [1, 0, 1, 0]) {
     const [gone] = members.splice(at, 1)
     await gone!.leave('leaves')
@@ -139,20 +139,24 @@ async function upToFour(t: Session): Promise<void> {
   }
 }
 
-/** Tasks that keep something have others who keep it too, if the group wants that. */
+/** Stateful tasks get standby replicas if the group is configured for them. */
 async function standbys(t: Session): Promise<void> {
   const groupId = 'standbys'
   const members = ['a', 'b', 'c'].map(
-    (each) => new StreamsMember(t, groupId, each, { topology: keeping(groupId, 'six') }),
+    (each) => new StreamsMember(t, groupId, each, { topology: statefulTopology(groupId, 'six') }),
   )
   const [a, b, c] = members as [StreamsMember, StreamsMember, StreamsMember]
   await a.join('joins')
-  await a.beat('waits for the topic', {}, withoutStatus)
-  await a.own('owns all')
+  await a.heartbeat('waits for the topic', {}, withoutStatus)
+  await a.acknowledge('owns all tasks')
   await b.join('joins')
   await settleStreams('without standbys', a, b)
   await configure(t, groupId, { 'streams.num.standby.replicas': '1' })
-  await b.beat('gets standby tasks', {}, { until: ({ standbyTasks }) => standbyTasks !== null })
+  await b.heartbeat(
+    'gets standby tasks',
+    {},
+    { until: ({ standbyTasks }) => standbyTasks !== null },
+  )
   await settleStreams('with standbys', a, b)
   await describeStreams(t, 'with standbys', groupId)
   await c.join('joins')
@@ -161,14 +165,18 @@ async function standbys(t: Session): Promise<void> {
   await settleStreams('without a', b, c)
   await describeStreams(t, 'without a', groupId)
   await configure(t, groupId, { 'streams.num.standby.replicas': '0' })
-  await b.beat('loses standby tasks', {}, { until: ({ standbyTasks }) => standbyTasks !== null })
+  await b.heartbeat(
+    'loses standby tasks',
+    {},
+    { until: ({ standbyTasks }) => standbyTasks !== null },
+  )
   await settleStreams('without standbys again', b, c)
 }
 
-/** What members may say too early, too late, or of others' tasks. */
+/** Heartbeats with stale or future epochs, and with tasks that the member is not assigned. */
 async function epochs(t: Session): Promise<void> {
   const groupId = 'epochs'
-  const topology = reading('six')
+  const topology = statelessTopology('six')
   const a = new StreamsMember(t, groupId, 'a', { topology })
   const b = new StreamsMember(t, groupId, 'b', { topology })
   const tasks = (subtopologyId: string, ...partitions: number[]) => ({
@@ -177,168 +185,194 @@ async function epochs(t: Session): Promise<void> {
     warmupTasks: [],
   })
   await a.join('joins')
-  await a.own('owns all')
+  await a.acknowledge('owns all tasks')
   const before = a.memberEpoch
   await b.join('joins')
-  await b.beat('waits')
-  await a.beat('is told to give up')
-  const toldAgain = { deviation: 'missed-tasks' }
-  await a.beat('still has all', tasks('0', 0, 1, 2, 3, 4, 5), toldAgain)
-  await describeStreams(t, 'a gives up', groupId)
-  await a.own('has given up')
-  await describeStreams(t, 'a has given up', groupId)
-  await a.beat('is at the epoch of before', { memberEpoch: before })
-  await a.beat('is at the epoch of before with what it has', { memberEpoch: before, ...a.tasks })
-  await a.beat('is at an epoch to come', { memberEpoch: 99 })
-  await a.beat('has a task of another', tasks('0', 5), toldAgain)
-  await a.beat('has a task that there is none', tasks('0', 6))
-  await a.beat('has a task of no subtopology', tasks('1', 0))
-  await b.beat('gets the rest')
-  await b.beat('has not heard of it', tasks('0'), toldAgain)
+  await b.heartbeat('waits')
+  await a.heartbeat('receives a revocation')
+  const resendsTasks = { deviation: 'missed-tasks' }
+  await a.heartbeat('still reports its old assignment', tasks('0', 0, 1, 2, 3, 4, 5), resendsTasks)
+  await describeStreams(t, 'a is revoking', groupId)
+  await a.acknowledge('acknowledges the revocation')
+  await describeStreams(t, 'a has revoked', groupId)
+  await a.heartbeat('sends the previous epoch', { memberEpoch: before })
+  await a.heartbeat('sends the previous epoch and its tasks', { memberEpoch: before, ...a.tasks })
+  await a.heartbeat('sends a future epoch', { memberEpoch: 99 })
+  await a.heartbeat("reports another member's task", tasks('0', 5), resendsTasks)
+  await a.heartbeat('reports an unknown task', tasks('0', 6))
+  await a.heartbeat('reports a task of an unknown subtopology', tasks('1', 0))
+  await b.heartbeat('gets the rest')
+  await b.heartbeat('missed its assignment', tasks('0'), resendsTasks)
   await b.join('joins again')
-  await b.own('owns the rest')
-  await new StreamsMember(t, groupId, 'c', {}).beat('is no member', { memberEpoch: 1 })
-  await b.join('comes with another topology', { topology: reading('two') })
-  await b.join('comes with a newer topology', { topology: { ...topology, epoch: 1 } })
-  await b.join('has changed', { processId: 'another', clientTags: [{ key: 'k', value: 'v' }] })
-  await settleStreams('in the end', a, b)
-  await describeStreams(t, 'in the end', groupId)
+  await b.acknowledge('owns the rest')
+  await new StreamsMember(t, groupId, 'c', {}).heartbeat('heartbeats as a non-member', {
+    memberEpoch: 1,
+  })
+  await b.join('rejoins with another topology', { topology: statelessTopology('two') })
+  await b.join('rejoins with a newer topology', { topology: { ...topology, epoch: 1 } })
+  await b.join('rejoins with another process id and tags', {
+    processId: 'another',
+    clientTags: [{ key: 'k', value: 'v' }],
+  })
+  await settleStreams('final state', a, b)
+  await describeStreams(t, 'final state', groupId)
 }
 
-/** Who can be asked for what it keeps says where, and is told of the others. */
+/** Members report their endpoints for interactive queries, and receive those of the others. */
 async function endpoints(t: Session): Promise<void> {
   const groupId = 'endpoints'
   const at = (host: string, port: number) => ({
-    topology: keeping(groupId, 'two'),
+    topology: statefulTopology(groupId, 'two'),
     userEndpoint: { host, port },
   })
   const a = new StreamsMember(t, groupId, 'a', at('one', 1))
   const b = new StreamsMember(t, groupId, 'b', at('two', 2))
-  const c = new StreamsMember(t, groupId, 'c', { topology: keeping(groupId, 'two') })
+  const c = new StreamsMember(t, groupId, 'c', { topology: statefulTopology(groupId, 'two') })
   await a.join('joins')
-  await a.beat('waits for the topic', {}, withoutStatus)
-  await a.own('owns all')
+  await a.heartbeat('waits for the topic', {}, withoutStatus)
+  await a.acknowledge('owns all tasks')
   await b.join('joins')
   await settleStreams('both', a, b)
-  await c.join('joins without one')
+  await c.join('joins without an endpoint')
   await settleStreams('three', a, b, c)
-  await b.beat('has forgotten', { endpointInformationEpoch: -1 })
+  await b.heartbeat('resets its endpoint epoch', { endpointInformationEpoch: -1 })
   await configure(t, groupId, { 'streams.num.standby.replicas': '1' })
-  await b.beat('gets standby tasks', {}, { until: ({ standbyTasks }) => standbyTasks !== null })
+  await b.heartbeat(
+    'gets standby tasks',
+    {},
+    { until: ({ standbyTasks }) => standbyTasks !== null },
+  )
   await settleStreams('with standbys', a, b, c)
   await a.leave('leaves')
   await settleStreams('without a', b, c)
   await describeStreams(t, 'endpoints', groupId)
 }
 
-/** Members of one process don't keep the same twice. */
+/** A task and its standby are never assigned to the same process. */
 async function processes(t: Session): Promise<void> {
   const groupId = 'processes'
   await configure(t, groupId, { 'streams.num.standby.replicas': '1' })
-  const of = (memberId: string, processId: string) =>
-    new StreamsMember(t, groupId, memberId, { topology: keeping(groupId, 'six'), processId })
-  const members = [of('a', 'p'), of('b', 'p'), of('c', 'q')]
+  const memberOf = (memberId: string, processId: string) =>
+    new StreamsMember(t, groupId, memberId, {
+      topology: statefulTopology(groupId, 'six'),
+      processId,
+    })
+  const members = [memberOf('a', 'p'), memberOf('b', 'p'), memberOf('c', 'q')]
   await members[0]!.join('joins')
-  await members[0]!.beat('waits for the topic', {}, withoutStatus)
+  await members[0]!.heartbeat('waits for the topic', {}, withoutStatus)
   for (const member of members.slice(1)) await member.join('joins')
-  await settleStreams('three of two processes', ...members)
+  await settleStreams('three members in two processes', ...members)
   await describeStreams(t, 'processes', groupId)
 }
 
-/** One member ends all. */
+/** One member requests the shutdown of the whole application. */
 async function shutdown(t: Session): Promise<void> {
   const groupId = 'shutdown'
-  const a = new StreamsMember(t, groupId, 'a', { topology: reading('two') })
-  const b = new StreamsMember(t, groupId, 'b', { topology: reading('two') })
+  const a = new StreamsMember(t, groupId, 'a', { topology: statelessTopology('two') })
+  const b = new StreamsMember(t, groupId, 'b', { topology: statelessTopology('two') })
   await a.join('joins')
   await b.join('joins')
-  await a.beat('wants an end', { shutdownApplication: true })
-  await b.beat('hears of it')
+  await a.heartbeat('requests a shutdown', { shutdownApplication: true })
+  await b.heartbeat('receives the shutdown status')
   await a.leave('leaves')
-  await b.beat('still hears of it')
+  await b.heartbeat('still receives the shutdown status')
   await b.leave('leaves')
-  await a.join('comes back')
+  await a.join('rejoins')
 }
 
-/** Who doesn't give up in time is removed. */
-async function slow(t: Session): Promise<void> {
-  const self = { topology: reading('six'), rebalanceTimeoutMs: 300 }
-  const a = new StreamsMember(t, 'slow', 'a', self)
-  const b = new StreamsMember(t, 'slow', 'b', self)
+/** A member that does not acknowledge a revocation within the rebalance timeout is removed. */
+async function rebalanceTimeout(t: Session): Promise<void> {
+  const joinFields = { topology: statelessTopology('six'), rebalanceTimeoutMs: 300 }
+  const a = new StreamsMember(t, 'slow', 'a', joinFields)
+  const b = new StreamsMember(t, 'slow', 'b', joinFields)
   await a.join('joins')
-  await a.own('owns all')
+  await a.acknowledge('owns all tasks')
   await b.join('joins')
-  await a.beat('is told to give up')
-  await a.beat('took too long', {}, { until: ({ errorCode }) => errorCode !== 0 })
+  await a.heartbeat('receives a revocation')
+  await a.heartbeat(
+    'exceeds the rebalance timeout',
+    {},
+    { until: ({ errorCode }) => errorCode !== 0 },
+  )
   await describeStreams(t, 'a was removed', 'slow')
-  await b.beat('gets all')
+  await b.heartbeat('gets all tasks')
 }
 
-/** Who isn't heard of any more is removed. */
-async function silent(t: Session): Promise<void> {
+/** A member that stops sending heartbeats is removed. */
+async function sessionTimeout(t: Session): Promise<void> {
   const groupId = 'silent'
   await configure(t, groupId, {
     'streams.session.timeout.ms': '1500',
     'streams.heartbeat.interval.ms': '500',
   })
-  const a = new StreamsMember(t, groupId, 'a', { topology: reading('six') })
+  const a = new StreamsMember(t, groupId, 'a', { topology: statelessTopology('six') })
   await a.join('joins', {}, { until: ({ heartbeatIntervalMs }) => heartbeatIntervalMs === 500 })
-  await describeStreams(t, 'its session ended', groupId, {
+  await describeStreams(t, 'after the session timeout', groupId, {
     until: ({ groups }) => groups[0].members.length === 0,
   })
-  await a.beat('is heard again')
+  await a.heartbeat('heartbeats again')
 }
 
-/** A new group waits for more to join, and one that was assigned lately for more to change. */
+/** The initial rebalance delay, and the minimum interval between assignments. */
 async function delayed(t: Session): Promise<void> {
   const groupId = 'delayed'
   await configure(t, groupId, { 'streams.initial.rebalance.delay.ms': '1000' })
-  const a = new StreamsMember(t, groupId, 'a', { topology: reading('six') })
-  const b = new StreamsMember(t, groupId, 'b', { topology: reading('six') })
+  const a = new StreamsMember(t, groupId, 'a', { topology: statelessTopology('six') })
+  const b = new StreamsMember(t, groupId, 'b', { topology: statelessTopology('six') })
   await a.join('joins')
   await b.join('joins')
   await describeStreams(t, 'delayed', groupId)
-  await a.beat('gets its tasks', {}, { until: ({ activeTasks }) => activeTasks?.length > 0 })
-  await b.beat('gets its tasks')
-  await settleStreams('at last', a, b)
+  await a.heartbeat('gets its tasks', {}, { until: ({ activeTasks }) => activeTasks?.length > 0 })
+  await b.heartbeat('gets its tasks')
+  await settleStreams('final state', a, b)
   await configure(t, groupId, { 'streams.assignment.interval.ms': '15000' })
   await a.leave('leaves')
-  await b.beat('has to wait')
+  await b.heartbeat('has to wait')
   await describeStreams(t, 'has to wait', groupId)
 }
 
-/** Members of other protocols, and what else is asked of groups. */
+/** Requests of other group protocols to a streams group, and vice versa. */
 async function otherProtocols(t: Session): Promise<void> {
   const groupId = 'others'
-  const a = new StreamsMember(t, groupId, 'a', { topology: reading('two') })
+  const a = new StreamsMember(t, groupId, 'a', { topology: statelessTopology('two') })
   await a.join('joins')
   await t.request('a classic member', ApiKey.JoinGroup, 9, joinBody(groupId))
   await t.request('a consumer', ApiKey.ConsumerGroupHeartbeat, 1, {
-    ...{ groupId, memberId: 'c', memberEpoch: 0, rebalanceTimeoutMs: 30_000 },
-    ...{ subscribedTopicNames: ['two'], topicPartitions: [] },
+    groupId,
+    memberId: 'c',
+    memberEpoch: 0,
+    rebalanceTimeoutMs: 30_000,
+    subscribedTopicNames: ['two'],
+    topicPartitions: [],
   })
-  const asked = { groups: [groupId], includeAuthorizedOperations: false }
-  await t.request('as a classic group', ApiKey.DescribeGroups, 6, asked)
+  const requested = { groups: [groupId], includeAuthorizedOperations: false }
+  await t.request('as a classic group', ApiKey.DescribeGroups, 6, requested)
   const groupIds = { groupIds: [groupId], includeAuthorizedOperations: false }
   await t.request('as a consumer group', ApiKey.ConsumerGroupDescribe, 1, groupIds)
   const types = { statesFilter: [], typesFilter: ['Streams'] }
-  await t.request('all of them', ApiKey.ListGroups, 5, types, { unordered: true })
-  const consumer = streamsBody('consumers', 'a', { topology: reading('two') })
+  await t.request('all groups', ApiKey.ListGroups, 5, types, { unordered: true })
+  const consumer = streamsBody('consumers', 'a', { topology: statelessTopology('two') })
   await t.requestUnrecorded(ApiKey.ConsumerGroupHeartbeat, 1, {
-    ...{ groupId: 'consumers', memberId: 'c', memberEpoch: 0, rebalanceTimeoutMs: 30_000 },
-    ...{ subscribedTopicNames: ['two'], topicPartitions: [] },
+    groupId: 'consumers',
+    memberId: 'c',
+    memberEpoch: 0,
+    rebalanceTimeoutMs: 30_000,
+    subscribedTopicNames: ['two'],
+    topicPartitions: [],
   })
   await t.request('in a consumer group', ApiKey.StreamsGroupHeartbeat, 0, consumer)
   await describeStreams(t, 'a consumer group', 'consumers')
   await commits(t, a)
 }
 
-/** Offsets are committed by members with their epoch, or by anybody when there are none. */
+/** Offset requests with valid and invalid member ids and epochs. */
 async function commits(t: Session, a: StreamsMember): Promise<void> {
   const { groupId } = a
   const commit = (label: string, memberId: string, generationIdOrMemberEpoch: number) =>
     t.request(label, ApiKey.OffsetCommit, 9, {
-      ...{ groupId, memberId, generationIdOrMemberEpoch },
+      groupId,
+      memberId,
+      generationIdOrMemberEpoch,
       topics: [{ name: 'two', partitions: [{ partitionIndex: 0, committedOffset: 0n }] }],
     })
   const fetch = (label: string, memberId: string | null, memberEpoch: number) =>
@@ -347,20 +381,20 @@ async function commits(t: Session, a: StreamsMember): Promise<void> {
       requireStable: false,
     })
   await commit('a member', 'a', a.memberEpoch)
-  await commit('a member of before', 'a', a.memberEpoch - 1)
-  await commit('a member to come', 'a', a.memberEpoch + 1)
+  await commit('a member at the previous epoch', 'a', a.memberEpoch - 1)
+  await commit('a member at a future epoch', 'a', a.memberEpoch + 1)
   await commit('no member', 'x', 1)
-  await commit('somebody', '', -1)
+  await commit('a simple consumer', '', -1)
   await fetch('a member', 'a', a.memberEpoch)
-  await fetch('a member of before', 'a', a.memberEpoch - 1)
+  await fetch('a member at the previous epoch', 'a', a.memberEpoch - 1)
   await fetch('no member', 'x', 1)
-  await fetch('somebody', null, -1)
+  await fetch('a simple consumer', null, -1)
   const topics = [{ name: 'two', partitions: [{ partitionIndex: 0 }] }]
-  await t.request('that it reads', ApiKey.OffsetDelete, 0, { groupId, topics })
+  await t.request('a source topic', ApiKey.OffsetDelete, 0, { groupId, topics })
 }
 
 async function deletion(t: Session): Promise<void> {
-  const a = new StreamsMember(t, 'deletion', 'a', { topology: reading('two') })
+  const a = new StreamsMember(t, 'deletion', 'a', { topology: statelessTopology('two') })
   await a.join('joins')
   await t.request('with members', ApiKey.DeleteGroups, 2, { groupsNames: ['deletion'] })
   await a.leave('leaves')

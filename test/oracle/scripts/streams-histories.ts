@@ -4,9 +4,9 @@ import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.
 import type { Session } from '../../support/requests/session.js'
 import {
   describeStreams,
-  keeping,
   STREAMS_IMMEDIATE_ASSIGNMENT,
   StreamsMember,
+  statefulTopology,
   withoutStatus,
 } from '../../support/requests/streams-requests.js'
 import type { Script } from '../script.js'
@@ -14,10 +14,10 @@ import type { Script } from '../script.js'
 const GROUP_RESOURCE = 32
 const HISTORIES = 6
 const EVENTS = 40
-/** Two of them share a process. */
+/** The process id of each member. Two members share a process. */
 const PROCESSES = ['p', 'p', 'q', 'r', 's']
 
-/** Streams groups to which anything happens, one event after the other. */
+/** Seeded random sequences of joins, leaves and heartbeats in streams groups. */
 export const streamsHistories: Script = {
   name: 'streams-histories',
   config: STREAMS_IMMEDIATE_ASSIGNMENT,
@@ -30,19 +30,19 @@ export const streamsHistories: Script = {
 }
 
 async function history(t: Session, seed: number): Promise<void> {
-  const { int: below } = seededRandom(seed)
+  const { int: randomInt } = seededRandom(seed)
   const groupId = `history-${seed}`
   await setStandbys(t, groupId, seed % 3)
-  const topology = keeping(groupId, ...(seed % 2 === 0 ? ['six'] : ['six', 'two']))
+  const topology = statefulTopology(groupId, ...(seed % 2 === 0 ? ['six'] : ['six', 'two']))
   const members = PROCESSES.map((processId, index) => {
     return new StreamsMember(t, groupId, `member-${index}`, { topology, processId })
   })
   await members[0]!.join('joins')
-  await members[0]!.beat('waits for the topic', {}, withoutStatus)
+  await members[0]!.heartbeat('waits for the topic', {}, withoutStatus)
   for (let event = 0; event < EVENTS; event++) {
-    const member = members[below(members.length)]!
+    const member = members[randomInt(members.length)]!
     const label = `event ${event}`
-    switch (member.memberEpoch === 0 ? 0 : below(10)) {
+    switch (member.memberEpoch === 0 ? 0 : randomInt(10)) {
       case 0:
         await member.join(`${label}: joins`)
         break
@@ -51,19 +51,22 @@ async function history(t: Session, seed: number): Promise<void> {
         member.memberEpoch = 0
         break
       case 2:
-        await member.beat(`${label}: is there`)
+        await member.heartbeat(`${label}: heartbeats`)
         break
       case 3: {
-        // As if the last answer had been lost.
+        // Simulate a lost response.
         const memberEpoch = member.memberEpoch - 1
-        await member.beat(`${label}: is late`, { ...member.tasks, memberEpoch })
+        await member.heartbeat(`${label}: sends the previous epoch`, {
+          ...member.tasks,
+          memberEpoch,
+        })
         break
       }
       default:
-        await member.own(`${label}: owns what it was told`)
+        await member.acknowledge(`${label}: acknowledges its tasks`)
     }
   }
-  await describeStreams(t, 'in the end', groupId)
+  await describeStreams(t, 'final state', groupId)
 }
 
 async function setStandbys(t: Session, groupId: string, count: number): Promise<void> {

@@ -1,15 +1,15 @@
 import { seededRandom } from '../../../src/env/random.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { LEAVE, LEAVE_STATIC } from '../../support/requests/consumer-requests.js'
-import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.js'
+import { createTopic, prepareEveryGroup, UNKNOWN_ID } from '../../support/requests/fixtures.js'
 import type { Session } from '../../support/requests/session.js'
 import {
   describeStreams,
-  keeping,
-  reading,
   STREAMS_IMMEDIATE_ASSIGNMENT,
   StreamsMember,
   settleStreams,
+  statefulTopology,
+  statelessTopology,
   withoutStatus,
 } from '../../support/requests/streams-requests.js'
 import type { Script } from '../script.js'
@@ -36,31 +36,38 @@ export const streamsStatic: Script = {
   },
 }
 
-const memberOf = (t: Session, groupId: string, memberId: string, self: object = {}) =>
-  new StreamsMember(t, groupId, memberId, { topology: reading('six', 'two'), ...self }, 1)
+const memberOf = (t: Session, groupId: string, memberId: string, joinFields: object = {}) =>
+  new StreamsMember(
+    t,
+    groupId,
+    memberId,
+    { topology: statelessTopology('six', 'two'), ...joinFields },
+    1,
+  )
 
 async function restarts(t: Session): Promise<void> {
   const instance = (memberId: string, instanceId: string, port = 1) =>
     memberOf(t, 'static', memberId, {
-      ...{ instanceId, processId: instanceId },
+      instanceId,
+      processId: instanceId,
       userEndpoint: { host: instanceId, port },
     })
   const members = ['a', 'b', 'c', 'd'].map((id) => instance(id, `instance-${id}`))
   for (const member of members) await member.join('joins')
   await settleStreams('four', ...members)
   const [a, b] = members as [StreamsMember, StreamsMember]
-  await instance('e', 'instance-e').join('is one too many')
+  await instance('e', 'instance-e').join('exceeds the group size')
   const successor = instance('a2', 'instance-a', 2)
-  await a.beat('pauses', { memberEpoch: LEAVE_STATIC })
+  await a.heartbeat('pauses', { memberEpoch: LEAVE_STATIC })
   await describeStreams(t, 'paused', 'static', {}, 1)
   await successor.join('takes over on another port')
-  await b.own('learns the endpoint')
-  await successor.beat('pauses', { memberEpoch: LEAVE_STATIC })
+  await b.acknowledge('learns the endpoint')
+  await successor.heartbeat('pauses', { memberEpoch: LEAVE_STATIC })
   await successor.join('returns with its id, without an endpoint', { userEndpoint: null })
-  await successor.beat('pauses again', { memberEpoch: LEAVE_STATIC })
+  await successor.heartbeat('pauses again', { memberEpoch: LEAVE_STATIC })
   await instance('a3', 'instance-a').join('takes over in another process', { processId: 'other' })
-  await b.leave('leaves for good')
-  await describeStreams(t, 'in the end', 'static', {}, 1)
+  await b.leave('leaves permanently')
+  await describeStreams(t, 'final state', 'static', {}, 1)
 }
 
 /**
@@ -73,14 +80,18 @@ async function conflicts(t: Session): Promise<void> {
   const a = instance('a', 'instance-a')
   await a.join('joins')
   await instance('b', 'instance-b').join('joins')
-  await instance('a2', 'instance-a').join('is too early')
-  await a.beat('has an unknown instance', { instanceId: 'nobody' })
-  await a.beat('has the instance of another', { instanceId: 'instance-b' })
-  await a.beat('leaves with an unknown instance', { instanceId: 'nobody', memberEpoch: LEAVE })
+  await instance('a2', 'instance-a').join('joins while the instance id is in use')
+  await a.heartbeat('has an unknown instance', { instanceId: UNKNOWN_ID })
+  await a.heartbeat("sends another member's instance id", { instanceId: 'instance-b' })
+  await a.heartbeat('leaves with an unknown instance', {
+    instanceId: UNKNOWN_ID,
+    memberEpoch: LEAVE,
+  })
 }
 
 const at = (partition: number, offset: number, subtopologyId = '0') => ({
-  ...{ subtopologyId, partition },
+  subtopologyId,
+  partition,
   offset: BigInt(offset),
 })
 
@@ -90,11 +101,15 @@ async function offsets(t: Session): Promise<void> {
     StreamsMember,
   ]
   await a.join('joins', { taskOffsets: [at(1, 1)] })
-  await a.beat('reports', { taskOffsets: [at(3, 9), at(0, 7), at(9, 1, 'unknown')] })
-  await a.beat('reports end offsets', { taskEndOffsets: [at(0, 8)] })
-  await a.beat('reports a task twice', { taskOffsets: [at(1, 1), at(1, 2)] })
+  await a.heartbeat('reports', { taskOffsets: [at(3, 9), at(0, 7), at(9, 1, 'unknown')] })
+  await a.heartbeat('reports end offsets', { taskEndOffsets: [at(0, 8)] })
+  await a.heartbeat('reports a task twice', { taskOffsets: [at(1, 1), at(1, 2)] })
   const warmupTasks = [{ subtopologyId: '0', partitions: [1] }]
-  await a.beat('has a warm-up task', { ...a.tasks, warmupTasks }, { deviation: 'missed-tasks' })
+  await a.heartbeat(
+    'has a warm-up task',
+    { ...a.tasks, warmupTasks },
+    { deviation: 'missed-tasks' },
+  )
   await b.join('joins with state', { taskOffsets: [at(0, 5), at(1, 5)] })
   await settleStreams('two', a, b)
   await describeStreams(t, 'reported', 'offsets', {}, 1)
@@ -109,19 +124,21 @@ async function settings(t: Session): Promise<void> {
   const clientTags = [{ key: 'rack', value: '1' }]
   const a = memberOf(t, 'tags', 'a', { clientTags })
   await a.join('lacks a tag')
-  await a.beat('has both', { clientTags: [...clientTags, { key: 'zone', value: '1' }] })
-  await new StreamsMember(t, 'tags', 'b', { topology: reading('six', 'two') }).join(
-    'is too old to be told',
+  await a.heartbeat('has both tags', { clientTags: [...clientTags, { key: 'zone', value: '1' }] })
+  await new StreamsMember(t, 'tags', 'b', { topology: statelessTopology('six', 'two') }).join(
+    'joins with version 0, without tags',
   )
 }
 
 async function descriptions(t: Session): Promise<void> {
-  const asked = { groupIds: ['tags', 'nobody', ''], includeAuthorizedOperations: false }
-  const described = { ...asked, includeTopologyDescription: true }
+  const requested = { groupIds: ['tags', UNKNOWN_ID, ''], includeAuthorizedOperations: false }
+  const described = { ...requested, includeTopologyDescription: true }
   await t.request('descriptions', ApiKey.StreamsGroupDescribe, 1, described, { unordered: true })
-  for (const groupId of ['tags', 'nobody', '']) {
+  for (const groupId of ['tags', UNKNOWN_ID, '']) {
     await t.request(`group '${groupId}'`, ApiKey.StreamsGroupTopologyDescriptionUpdate, 0, {
-      ...{ groupId, memberId: 'a', topologyEpoch: 0 },
+      groupId,
+      memberId: 'a',
+      topologyEpoch: 0,
       topologyDescription: { subtopologies: [], globalStores: [] },
     })
   }
@@ -129,28 +146,29 @@ async function descriptions(t: Session): Promise<void> {
 
 /** Static members with standby tasks that restart, leave and report offsets at random. */
 async function history(t: Session, seed: number): Promise<void> {
-  const { int: below } = seededRandom(seed)
+  const { int: randomInt } = seededRandom(seed)
   const groupId = `history-${seed}`
   await configureGroup(t, groupId, { 'streams.num.standby.replicas': `${seed % 3}` })
-  const topology = keeping(groupId, 'six')
+  const topology = statefulTopology(groupId, 'six')
   const instance = (index: number, run: number) =>
     memberOf(t, groupId, `member-${index}-${run}`, {
-      ...{ topology, processId: PROCESSES[index] },
+      topology,
+      processId: PROCESSES[index],
       instanceId: `instance-${index}`,
     })
   const members = PROCESSES.map((_, index) => instance(index, 0))
   await members[0]!.join('joins')
-  await members[0]!.beat('waits for the topic', {}, withoutStatus)
+  await members[0]!.heartbeat('waits for the topic', {}, withoutStatus)
   for (let event = 1; event <= EVENTS; event++) {
-    const index = below(members.length)
+    const index = randomInt(members.length)
     const member = members[index]!
-    const taskOffsets = [at(below(3), below(4)), at(3 + below(3), below(4))]
-    const choice = member.memberEpoch === 0 ? 0 : 1 + below(8)
+    const taskOffsets = [at(randomInt(3), randomInt(4)), at(3 + randomInt(3), randomInt(4))]
+    const choice = member.memberEpoch === 0 ? 0 : 1 + randomInt(8)
     if (choice === 0) await member.join(`event ${event}: joins`, { taskOffsets })
     else if (choice <= 2) {
-      await member.beat(`event ${event}: leaves`, { memberEpoch: -choice })
+      await member.heartbeat(`event ${event}: leaves`, { memberEpoch: -choice })
       members[index] = instance(index, event)
-    } else await member.beat(`event ${event}: owns`, { ...member.tasks, taskOffsets })
+    } else await member.heartbeat(`event ${event}: owns`, { ...member.tasks, taskOffsets })
   }
-  await describeStreams(t, 'in the end', groupId, {}, 1)
+  await describeStreams(t, 'final state', groupId, {}, 1)
 }

@@ -5,16 +5,16 @@ import {
   copartitioned,
   describeStreams,
   internalTopic,
-  keeping,
-  reading,
   STREAMS_IMMEDIATE_ASSIGNMENT,
   StreamsMember,
+  statefulTopology,
+  statelessTopology,
   subtopology,
   withoutStatus,
 } from '../../support/requests/streams-requests.js'
 import type { Script } from '../script.js'
 
-/** What the broker makes of topologies: their topics, and how many tasks there are. */
+/** How the broker derives internal topics and tasks from a topology. */
 export const streamsTopologies: Script = {
   name: 'streams-topologies',
   config: STREAMS_IMMEDIATE_ASSIGNMENT,
@@ -25,23 +25,23 @@ export const streamsTopologies: Script = {
     await createTopic(t, 'three', 3)
     await internalTopics(t)
     await missingSources(t)
-    await unequal(t)
+    await partitionMismatches(t)
     await changing(t)
-    await notAsExpected(t)
+    await existingInternalTopics(t)
     await stale(t)
   },
 }
 
 const TOPIC = 2
-const OWN_CONFIGS = 1
+const DYNAMIC_TOPIC_CONFIG = 1
 
-/** What the topics are that the broker has made. */
+/** Records the partition counts and configs of topics that the broker created. */
 async function describeTopics(t: Session, label: string, ...names: string[]): Promise<void> {
   const topics = names.map((name) => ({ name }))
-  const isThere = ({ topics }: Body) => topics.every((each: Body) => each.errorCode === 0)
+  const allExist = ({ topics }: Body) => topics.every((each: Body) => each.errorCode === 0)
   const metadata = { topics, allowAutoTopicCreation: false }
   const { topics: found } = await t.requestUnrecorded(ApiKey.Metadata, 9, metadata, {
-    until: isThere,
+    until: allExist,
   })
   const partitions = found.map((each: Body) => [each.name, each.partitions.length])
   const resources = names.map((resourceName) => ({
@@ -51,15 +51,20 @@ async function describeTopics(t: Session, label: string, ...names: string[]): Pr
   }))
   const { results } = await t.requestUnrecorded(ApiKey.DescribeConfigs, 4, { resources })
   const configs = results.map(({ resourceName, configs }: Body) => {
-    const own = configs.filter(({ configSource }: Body) => configSource === OWN_CONFIGS)
-    const entries = own.map(({ name, value }: Body): [string, string] => [name, value])
+    const overrides = configs.filter(
+      ({ configSource }: Body) => configSource === DYNAMIC_TOPIC_CONFIG,
+    )
+    const entries = overrides.map(({ name, value }: Body): [string, string] => [name, value])
     return [resourceName, Object.fromEntries(entries.sort())]
   })
   const body = { partitions: Object.fromEntries(partitions), configs: Object.fromEntries(configs) }
   t.record(label, { kind: 'response', body, bytes: Buffer.alloc(0) })
 }
 
-/** Tasks go by the most partitions that are read, and internal topics by the tasks that write to them. */
+/**
+ * A subtopology has as many tasks as its largest source has partitions, which also sizes its internal
+ * topics.
+ */
 async function internalTopics(t: Session): Promise<void> {
   const compacted = { 'cleanup.policy': 'compact', 'segment.bytes': '1048576' }
   const topology = {
@@ -85,7 +90,7 @@ async function internalTopics(t: Session): Promise<void> {
   const a = new StreamsMember(t, 'internal', 'a', { topology })
   await a.join('joins')
   await describeStreams(t, 'not ready', 'internal')
-  await a.beat('gets its tasks', {}, withoutStatus)
+  await a.heartbeat('gets its tasks', {}, withoutStatus)
   await describeStreams(t, 'ready', 'internal')
   const names = ['words', 'counts', 'fixed', 'joined', 'kept-1', 'kept-2']
   await describeTopics(t, 'internal topics', ...names)
@@ -93,27 +98,27 @@ async function internalTopics(t: Session): Promise<void> {
 
 async function missingSources(t: Session): Promise<void> {
   const a = new StreamsMember(t, 'missing', 'a', {
-    topology: reading('later-4', 'later-1', 'six', 'later-3', 'later-2'),
+    topology: statelessTopology('later-4', 'later-1', 'six', 'later-3', 'later-2'),
   })
   await a.join('joins')
-  await a.beat('waits')
+  await a.heartbeat('waits')
   await describeStreams(t, 'missing', 'missing')
   for (const each of ['later-1', 'later-2', 'later-3']) await createTopic(t, each, 2)
   const lacks = (...names: string[]) => ({
     until: ({ status }: Body) => status[0]?.statusDetail === `Source topics ${names} are missing.`,
   })
-  await a.beat('waits for one', {}, lacks('later-4'))
+  await a.heartbeat('waits for the last topic', {}, lacks('later-4'))
   await createTopic(t, 'later-4', 7)
-  await a.beat('gets its tasks', {}, withoutStatus)
+  await a.heartbeat('gets its tasks', {}, withoutStatus)
   await describeStreams(t, 'none is missing', 'missing')
 }
 
-/** Topics that are joined have as many partitions as each other. */
-async function unequal(t: Session): Promise<void> {
+/** Topologies whose partition counts conflict or cannot be derived. */
+async function partitionMismatches(t: Session): Promise<void> {
   const request = async (groupId: string, subtopologies: object[]) => {
     const member = new StreamsMember(t, groupId, 'a', { topology: { epoch: 0, subtopologies } })
     await member.join('joins')
-    await member.beat('is heard again')
+    await member.heartbeat('heartbeats again')
     await describeStreams(t, groupId, groupId)
   }
   await request('unequal-sources', [
@@ -152,54 +157,58 @@ async function unequal(t: Session): Promise<void> {
   ])
 }
 
-/** Topics that grow, and that somebody deletes. */
+/** A source topic that is expanded, deleted and recreated. */
 async function changing(t: Session): Promise<void> {
   await createTopic(t, 'grows', 2)
-  const a = new StreamsMember(t, 'changing', 'a', { topology: reading('grows') })
+  const a = new StreamsMember(t, 'changing', 'a', { topology: statelessTopology('grows') })
   await a.join('joins')
-  await a.own('owns all')
+  await a.acknowledge('owns all tasks')
   await t.requestUnrecorded(ApiKey.CreatePartitions, 3, {
     topics: [{ name: 'grows', count: 4, assignments: null }],
     timeoutMs: 10_000,
     validateOnly: false,
   })
-  await a.beat('gets more', {}, { until: ({ activeTasks }) => activeTasks !== null })
-  await a.own('owns more')
+  await a.heartbeat('gets more tasks', {}, { until: ({ activeTasks }) => activeTasks !== null })
+  await a.acknowledge('owns more tasks')
   await t.requestUnrecorded(ApiKey.DeleteTopics, 5, { topicNames: ['grows'], timeoutMs: 10_000 })
-  await a.beat('loses all', {}, { until: ({ status }) => status.length > 0 })
+  await a.heartbeat('loses all tasks', {}, { until: ({ status }) => status.length > 0 })
   await describeStreams(t, 'deleted', 'changing')
-  await a.own('owns nothing')
+  await a.acknowledge('owns nothing')
   await createTopic(t, 'grows', 1)
-  await a.beat('gets one', {}, withoutStatus)
+  await a.heartbeat('gets one task', {}, withoutStatus)
 }
 
-/** Internal topics that are there, but with other partitions, or that go. */
-async function notAsExpected(t: Session): Promise<void> {
+/** Internal topics that already exist with another partition count, or are deleted. */
+async function existingInternalTopics(t: Session): Promise<void> {
   await createTopic(t, 'other-changelog', 5)
-  const a = new StreamsMember(t, 'other', 'a', { topology: keeping('other', 'two') })
+  const a = new StreamsMember(t, 'other', 'a', { topology: statefulTopology('other', 'two') })
   await a.join('joins')
-  await a.beat('is heard again')
+  await a.heartbeat('heartbeats again')
   await createTopic(t, 'same-changelog', 2)
-  const b = new StreamsMember(t, 'same', 'b', { topology: keeping('same', 'two') })
+  const b = new StreamsMember(t, 'same', 'b', { topology: statefulTopology('same', 'two') })
   await b.join('joins')
-  await b.own('owns all')
+  await b.acknowledge('owns all tasks')
   await t.requestUnrecorded(ApiKey.DeleteTopics, 5, {
     topicNames: ['same-changelog'],
     timeoutMs: 10_000,
   })
-  await b.beat('is told', {}, { until: ({ status }) => status.length > 0 })
-  await b.beat('has it again', {}, withoutStatus)
-  await describeTopics(t, 'made again', 'same-changelog')
+  await b.heartbeat('is notified', {}, { until: ({ status }) => status.length > 0 })
+  await b.heartbeat('waits for the recreated topic', {}, withoutStatus)
+  await describeTopics(t, 'recreated', 'same-changelog')
 }
 
-/** Who has an older topology than the others is told, and works. */
+/** A member that joins with an older topology epoch than the group's. */
 async function stale(t: Session): Promise<void> {
-  const a = new StreamsMember(t, 'stale', 'a', { topology: { ...reading('six'), epoch: 3 } })
-  const b = new StreamsMember(t, 'stale', 'b', { topology: { ...reading('two'), epoch: 2 } })
+  const a = new StreamsMember(t, 'stale', 'a', {
+    topology: { ...statelessTopology('six'), epoch: 3 },
+  })
+  const b = new StreamsMember(t, 'stale', 'b', {
+    topology: { ...statelessTopology('two'), epoch: 2 },
+  })
   await a.join('joins')
-  await b.join('joins with an older one')
-  await a.own('gives up')
-  await a.own('has given up')
-  await b.own('gets its tasks')
+  await b.join('joins with an older topology')
+  await a.acknowledge('receives a revocation')
+  await a.acknowledge('acknowledges the revocation')
+  await b.acknowledge('gets its tasks')
   await describeStreams(t, 'stale', 'stale')
 }

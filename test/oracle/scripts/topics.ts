@@ -4,7 +4,7 @@ import { type Script, topicName, versionsOf } from '../script.js'
 
 const NO_ASSIGNMENTS = { assignments: [], configs: [] }
 
-/** CreateTopics, DeleteTopics and CreatePartitions, every version, with their refusals. */
+/** CreateTopics, DeleteTopics and CreatePartitions in every version, including invalid requests. */
 export const topics: Script = {
   name: 'topics',
   async run(t) {
@@ -31,7 +31,7 @@ async function createTopics(t: Session, version: number): Promise<void> {
   await create('validate only', [topic(name, 2)], true)
   await create('create', [topic(name, 2)])
   await create('again', [topic(name, 2)])
-  await create('the same twice in one request', [topic(`${name}-twice`), topic(`${name}-twice`)])
+  await create('a duplicate topic', [topic(`${name}-twice`), topic(`${name}-twice`)])
   await create('no partitions', [topic(`${name}-none`, 0)])
   await create('negative partitions', [topic(`${name}-negative`, -2)])
   await create('replication factor 0', [topic(`${name}-rf`, 1, 0)])
@@ -74,11 +74,11 @@ async function createTopics(t: Session, version: number): Promise<void> {
     await create(`odd config ${key}=${value}`, [topic(`${name}-odd`, 1, 1, { configs })], true)
   }
   await create('one good, one bad', [topic(`${name}-good`), topic('bad name')])
-  await create('nothing', [])
+  await create('an empty request', [])
   await create('the metadata log', [topic('__cluster_metadata')])
-  await create("a topic of the brokers' own", [topic('__share_group_state')], true)
+  await create('an internal topic', [topic('__share_group_state')], true)
   for (const timeoutMs of [0, -1]) {
-    await t.request(`within ${timeoutMs} ms`, ApiKey.CreateTopics, version, {
+    await t.request(`timeout ${timeoutMs}`, ApiKey.CreateTopics, version, {
       topics: [topic(`${name}-late`)],
       timeoutMs,
       validateOnly: false,
@@ -89,7 +89,7 @@ async function createTopics(t: Session, version: number): Promise<void> {
 const BAD_ASSIGNMENTS: Record<string, object[]> = {
   'an unknown broker': [{ partitionIndex: 0, brokerIds: [7] }],
   'a broker twice': [{ partitionIndex: 0, brokerIds: [1, 1] }],
-  'a partition left out': [{ partitionIndex: 1, brokerIds: [1] }],
+  'a missing partition': [{ partitionIndex: 1, brokerIds: [1] }],
   'a partition twice': [
     { partitionIndex: 0, brokerIds: [1] },
     { partitionIndex: 0, brokerIds: [1] },
@@ -112,7 +112,7 @@ const BAD_CONFIGS: readonly (readonly [string, string | null])[] = [
   ['min.cleanable.dirty.ratio', '2'],
 ]
 
-/** Blanks, as Java knows them, entries that are left out, and what is only shown where it is set. */
+/** Unusual values: characters that Java trims, empty list entries, and an internal config. */
 const ODD_CONFIGS: readonly (readonly [string, string])[] = [
   ['retention.ms', '\u0000+1\u001f'],
   ['cleanup.policy', 'compact\u000b,\u000cdelete'],
@@ -137,9 +137,9 @@ async function createPartitions(t: Session, version: number): Promise<void> {
     )
   await grow('validate only', [{ name, count: 3, assignments: null }], true)
   await grow('to 3', [{ name, count: 3, assignments: null }])
-  await grow('to as many', [{ name, count: 3, assignments: null }])
+  await grow('to the same count', [{ name, count: 3, assignments: null }])
   await grow('to fewer', [{ name, count: 2, assignments: null }])
-  await grow('to none', [{ name, count: 0, assignments: null }])
+  await grow('to 0', [{ name, count: 0, assignments: null }])
   await grow('an unknown topic', [{ name: `${name}-no`, count: 3, assignments: null }])
   await grow('twice in a request', [
     { name, count: 5, assignments: null },
@@ -148,8 +148,8 @@ async function createPartitions(t: Session, version: number): Promise<void> {
   await grow('assigned', [{ name, count: 4, assignments: [{ brokerIds: [1] }] }])
   await grow('too few assignments', [{ name, count: 6, assignments: [{ brokerIds: [1] }] }])
   await grow('an unknown broker', [{ name, count: 5, assignments: [{ brokerIds: [9] }] }])
-  await grow('nothing', [])
-  await t.request('within 0 ms', ApiKey.CreatePartitions, version, {
+  await grow('an empty request', [])
+  await t.request('timeout 0', ApiKey.CreatePartitions, version, {
     topics: [{ name, count: 9, assignments: null }],
     timeoutMs: 0,
     validateOnly: false,
@@ -173,13 +173,13 @@ async function deleteTopics(t: Session, version: number): Promise<void> {
         : { topicNames: names, timeoutMs: 10_000 },
       { unordered: true },
     )
-  await remove('an existing and an unknown one', [name, `${name}-no`])
-  await remove('it again', [name])
-  await remove('one twice', [`${name}-no`, `${name}-no`])
-  await remove('nothing', [])
-  await remove('names that no topic has', ['a b', '', '__cluster_metadata'])
+  await remove('an existing and an unknown topic', [name, `${name}-no`])
+  await remove('repeated', [name])
+  await remove('a duplicate name', [`${name}-no`, `${name}-no`])
+  await remove('an empty request', [])
+  await remove('invalid and reserved names', ['a b', '', '__cluster_metadata'])
   await t.request(
-    'within 0 ms',
+    'timeout 0',
     ApiKey.DeleteTopics,
     version,
     version >= 6

@@ -3,17 +3,18 @@ import {
   createTopic,
   prepareEveryGroup,
   prepareTransactions,
+  UNKNOWN_ID,
 } from '../../support/requests/fixtures.js'
 import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
 import {
-  addQuietly,
-  completed,
-  endQuietly,
+  addPartitions,
+  awaitCompleted,
+  endTransaction,
   initProducer,
 } from '../../support/requests/transaction-requests.js'
 import { type Script, versionsOf } from '../script.js'
 
-/** Transactions as administrators see them. */
+/** DescribeTransactions and ListTransactions. */
 export const transactionAdmin: Script = {
   name: 'transaction-admin',
   async run(t) {
@@ -27,7 +28,7 @@ export const transactionAdmin: Script = {
   },
 }
 
-/** @returns the producer ids */
+/** Creates empty, ongoing, committed and aborted transactions, and returns their producer ids. */
 async function inEveryState(t: Session): Promise<number[]> {
   const empty = await initProducer(t, 'empty', { transactionTimeoutMs: 12_345 })
   const both = [
@@ -35,18 +36,18 @@ async function inEveryState(t: Session): Promise<number[]> {
     { name: 'listed-too', partitions: [0] },
   ]
   const ongoing = await initProducer(t, 'ongoing one')
-  await addQuietly(t, ongoing, both)
+  await addPartitions(t, ongoing, both)
   await t.requestUnrecorded(ApiKey.AddOffsetsToTxn, 3, { ...ongoing, groupId: 'g' })
   const committed = await initProducer(t, 'committed')
-  await addQuietly(t, committed, both)
-  await endQuietly(t, committed, true)
+  await addPartitions(t, committed, both)
+  await endTransaction(t, committed, true)
   const aborted = await initProducer(t, 'aborted')
-  await addQuietly(t, aborted, both)
-  await endQuietly(t, aborted, false)
+  await addPartitions(t, aborted, both)
+  await endTransaction(t, aborted, false)
   const newer = await initProducer(t, 'newer')
-  await addQuietly(t, newer, both)
+  await addPartitions(t, newer, both)
   await t.requestUnrecorded(ApiKey.EndTxn, 5, { ...newer, committed: true })
-  await completed(t, 'newer')
+  await awaitCompleted(t, 'newer')
   return [empty, ongoing, committed, aborted, newer].map(({ producerId }) => producerId)
 }
 
@@ -55,9 +56,9 @@ async function describe(t: Session): Promise<void> {
     t.request(label, ApiKey.DescribeTransactions, 0, { transactionalIds }, { unordered: true })
   await request('every state', ['empty', 'ongoing one', 'committed', 'aborted', 'newer'])
   await request('one', ['empty'])
-  await request('one unknown', ['nobody', 'empty'])
-  await request('an empty one', [''])
-  await request('the same twice', ['empty', 'empty'])
+  await request('one unknown', [UNKNOWN_ID, 'empty'])
+  await request('an empty id', [''])
+  await request('a duplicate entry', ['empty', 'empty'])
   await request('none', [])
 }
 
@@ -71,12 +72,12 @@ async function list(t: Session, version: number, ids: readonly number[]): Promis
   const others = ['CompleteAbort', 'Dead', 'PrepareEpochFence', 'ongoing', 'nonsense', '']
   for (const state of [...states, ...others])
     await request(`in ${state}`, { stateFilters: [state] })
-  await request('in either', { stateFilters: ['Empty', 'CompleteAbort', 'Empty'] })
-  await request('in one known and two unknown', { stateFilters: ['Ongoing', 'no', 'never'] })
-  await request('of two producers', { producerIdFilters: [ids[0], ids[1], 99_999] })
-  await request('of an unknown producer', { producerIdFilters: [99_999] })
-  await request('of a negative producer', { producerIdFilters: [-1] })
-  await request('of a state and a producer', {
+  await request('in either state', { stateFilters: ['Empty', 'CompleteAbort', 'Empty'] })
+  await request('one known and two unknown states', { stateFilters: ['Ongoing', 'no', 'never'] })
+  await request('two producers', { producerIdFilters: [ids[0], ids[1], 99_999] })
+  await request('an unknown producer', { producerIdFilters: [99_999] })
+  await request('a negative producer id', { producerIdFilters: [-1] })
+  await request('a state and a producer', {
     stateFilters: ['Empty'],
     producerIdFilters: [ids[1]],
   })
@@ -84,10 +85,10 @@ async function list(t: Session, version: number, ids: readonly number[]): Promis
   const some: RequestOptions = {
     until: ({ transactionStates }: Body) => transactionStates.length > 4,
   }
-  await request('for a while', { durationFilter: 1 }, some)
-  await request('for some time', { durationFilter: 0 }, some)
-  await request('for an hour', { durationFilter: 3_600_000 })
-  await request('for less than no time', { durationFilter: -7 })
+  await request('longer than 1 ms', { durationFilter: 1 }, some)
+  await request('longer than 0 ms', { durationFilter: 0 }, some)
+  await request('longer than an hour', { durationFilter: 3_600_000 })
+  await request('a negative duration', { durationFilter: -7 })
   if (version < 2) return
   const patterns = ['.*', 'e.*', 'empty', 'mpt', '(empty|aborted)', '[a-c].*', 'EMPTY', '(?i)EMPTY']
   const odd = [
@@ -103,7 +104,10 @@ async function list(t: Session, version: number, ids: readonly number[]): Promis
     '^empty$',
   ]
   for (const transactionalIdPattern of [...patterns, ...odd]) {
-    await request(`like ${transactionalIdPattern}`, { transactionalIdPattern })
+    await request(`pattern ${transactionalIdPattern}`, { transactionalIdPattern })
   }
-  await request('like none and in no state', { transactionalIdPattern: '(', stateFilters: ['no'] })
+  await request('an invalid pattern and an unknown state', {
+    transactionalIdPattern: '(',
+    stateFilters: ['no'],
+  })
 }

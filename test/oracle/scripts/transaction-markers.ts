@@ -10,9 +10,9 @@ import {
 } from '../../support/requests/fixtures.js'
 import type { Session } from '../../support/requests/session.js'
 import {
-  addQuietly,
+  addPartitions,
   atEpoch,
-  endQuietly,
+  endTransaction,
   initProducer,
   type Producer,
   produceBody,
@@ -21,7 +21,7 @@ import {
 } from '../../support/requests/transaction-requests.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
-/** Markers that are written by hand, and what a partition's leader tells of its producers. */
+/** WriteTxnMarkers sent directly by a client, and DescribeProducers. */
 export const transactionMarkers: Script = {
   name: 'transaction-markers',
   config: WITHOUT_RETENTION,
@@ -31,7 +31,7 @@ export const transactionMarkers: Script = {
     for (const version of versionsOf(ApiKey.WriteTxnMarkers)) {
       await markers(t, version)
       await markersAgain(t, version)
-      await refused(t, version)
+      await invalidRequests(t, version)
     }
     for (const transactionVersion of [0, 1, 2, 3]) await versions(t, transactionVersion)
     await offsetsMarked(t)
@@ -54,7 +54,7 @@ const markerBody = (...markers: readonly Marker[]): object => ({
 
 /** Adds the partitions 0 and 1 of a topic and writes to both. */
 async function begin(t: Session, topic: Topic, producer: Producer): Promise<void> {
-  await addQuietly(t, producer, [{ name: topic.name, partitions: [0, 1] }])
+  await addPartitions(t, producer, [{ name: topic.name, partitions: [0, 1] }])
   for (const index of [0, 1]) {
     const batch = transactionalBatch(producer, 0)
     const { transactionalId } = producer
@@ -77,42 +77,42 @@ async function markers(t: Session, version: number): Promise<void> {
   await begin(t, topic, producer)
   const request = (label: string, ...all: readonly Marker[]) =>
     t.request(label, ApiKey.WriteTxnMarkers, version, markerBody(...all), { unordered: true })
-  const told = (label: string) =>
+  const describeProducers = (label: string) =>
     t.request(label, ApiKey.DescribeProducers, 0, describeBody(name, [0, 1, 2]), {
       unordered: true,
     })
-  await told('begun')
+  await describeProducers('begun')
   const to = (...partitionIndexes: number[]) => ({ topics: [{ name, partitionIndexes }] })
-  await request('abort of one', { ...producer, ...to(0) })
-  await told('one aborted')
-  await request('abort of one again', { ...producer, ...to(0) })
-  await request('commit of both', { ...producer, transactionResult: true, ...to(0, 1) })
-  await told('both ended')
-  await request('of a newer epoch', { ...atEpoch(producer, 5), ...to(0) })
-  await told('a newer epoch')
-  await request('of an older epoch', { ...atEpoch(producer, 3), ...to(0) })
-  await request('of a newer coordinator', {
+  await request('abort on one partition', { ...producer, ...to(0) })
+  await describeProducers('one aborted')
+  await request('repeated abort', { ...producer, ...to(0) })
+  await request('commit on both partitions', { ...producer, transactionResult: true, ...to(0, 1) })
+  await describeProducers('both ended')
+  await request('a newer epoch', { ...atEpoch(producer, 5), ...to(0) })
+  await describeProducers('a newer epoch')
+  await request('an older epoch', { ...atEpoch(producer, 3), ...to(0) })
+  await request('a newer coordinator', {
     ...atEpoch(producer, 5),
     coordinatorEpoch: 4,
     ...to(0),
   })
-  await told('a newer coordinator')
-  await request('of an older coordinator', {
+  await describeProducers('a newer coordinator')
+  await request('an older coordinator', {
     ...atEpoch(producer, 5),
     coordinatorEpoch: 3,
     ...to(0),
   })
-  await request('where nothing was', { ...producer, ...to(2) })
-  await told('where nothing was')
-  const stranger = { producerId: producer.producerId + 1000, producerEpoch: 3 }
-  await request('of a stranger', { ...stranger, ...to(1, 2) })
-  await told('a stranger')
+  await request('a partition without a transaction', { ...producer, ...to(2) })
+  await describeProducers('a partition without a transaction')
+  const unknownProducer = { producerId: producer.producerId + 1000, producerEpoch: 3 }
+  await request('an unknown producer', { ...unknownProducer, ...to(1, 2) })
+  await describeProducers('an unknown producer')
   const all = [{}, { partition: 1 }, { partition: 2 }]
   const body = fetchBody(12, { topic: name }, all, { isolationLevel: 1 })
-  await t.request('all of it', ApiKey.Fetch, 12, body)
+  await t.request('all partitions', ApiKey.Fetch, 12, body)
 }
 
-/** The coordinator sends its own markers after those that came by hand. */
+/** The coordinator writes its own markers after a manual one with the opposite result. */
 async function markersAgain(t: Session, version: number): Promise<void> {
   for (const committed of [true, false]) {
     const name = topicName(committed ? 'again-commit' : 'again-abort', version)
@@ -121,16 +121,18 @@ async function markersAgain(t: Session, version: number): Promise<void> {
     await begin(t, topic, producer)
     const to = { topics: [{ name, partitionIndexes: [1] }] }
     const marker = markerBody({ ...producer, transactionResult: !committed, ...to })
-    await t.request('by hand', ApiKey.WriteTxnMarkers, version, marker)
-    await endQuietly(t, producer, committed)
-    const told = describeBody(name, [0, 1])
-    await t.request('twice ended', ApiKey.DescribeProducers, 0, told, { unordered: true })
+    await t.request('a manual marker', ApiKey.WriteTxnMarkers, version, marker)
+    await endTransaction(t, producer, committed)
+    const describeProducers = describeBody(name, [0, 1])
+    await t.request('after both markers', ApiKey.DescribeProducers, 0, describeProducers, {
+      unordered: true,
+    })
     const body = fetchBody(12, { topic: name }, [{}, { partition: 1 }], { isolationLevel: 1 })
-    await t.request('twice ended', ApiKey.Fetch, 12, body)
+    await t.request('after both markers', ApiKey.Fetch, 12, body)
   }
 }
 
-async function refused(t: Session, version: number): Promise<void> {
+async function invalidRequests(t: Session, version: number): Promise<void> {
   const name = topicName('refused', version)
   const topic = { name, topicId: await createTopic(t, name, 2) }
   const producer = await initProducer(t, name)
@@ -146,21 +148,29 @@ async function refused(t: Session, version: number): Promise<void> {
   await request('to one known and one unknown', { ...producer, ...to(name, 0, 9) })
   await request('to no partition', { ...producer, ...to(name) })
   await request('to no topic', { ...producer, topics: [] })
-  await request('to the transactions themselves', { ...producer, ...to('__transaction_state', 0) })
-  await request('of a negative epoch', { ...atEpoch(producer, -1), ...to(name, 1) })
-  await request('of a negative producer', { producerId: -1, producerEpoch: 0, ...to(name, 1) })
-  await request('of a negative coordinator', { ...producer, coordinatorEpoch: -1, ...to(name, 1) })
+  await request('to the transaction state topic', { ...producer, ...to('__transaction_state', 0) })
+  await request('a negative epoch', { ...atEpoch(producer, -1), ...to(name, 1) })
+  await request('a negative producer id', { producerId: -1, producerEpoch: 0, ...to(name, 1) })
+  await request('a negative coordinator epoch', {
+    ...producer,
+    coordinatorEpoch: -1,
+    ...to(name, 1),
+  })
   const other = await initProducer(t, `${name}-other`)
   await begin(t, topic, other)
   const both = { transactionResult: true, ...to(name, 0, 1) }
-  await request('of two producers', { ...producer, ...both }, { ...other, ...both })
-  await request('of two, one old', { ...producer, ...both }, { ...atEpoch(other, -1), ...both })
-  await t.request('after it', ApiKey.DescribeProducers, 0, describeBody(name, [0, 1]), {
+  await request('two producers', { ...producer, ...both }, { ...other, ...both })
+  await request(
+    'two producers, one with a stale epoch',
+    { ...producer, ...both },
+    { ...atEpoch(other, -1), ...both },
+  )
+  await t.request('final state', ApiKey.DescribeProducers, 0, describeBody(name, [0, 1]), {
     unordered: true,
   })
 }
 
-/** Version 2 says which version of transactions the marker is of. */
+/** Version 2 of the request specifies the marker's transaction version. */
 async function versions(t: Session, transactionVersion: number): Promise<void> {
   const name = topicName('version', transactionVersion)
   const topic = { name, topicId: await createTopic(t, name, 2) }
@@ -172,14 +182,14 @@ async function versions(t: Session, transactionVersion: number): Promise<void> {
     await t.request(label, ApiKey.WriteTxnMarkers, 2, marker)
     await t.request(label, ApiKey.DescribeProducers, 0, describeBody(name, [0]))
   }
-  await request('of the same epoch', {})
-  await request('of the next epoch', { producerEpoch: 1 })
-  await request('of the next epoch again', { producerEpoch: 1 })
-  await request('of the epoch before', {})
-  await request('of the epoch after', { producerEpoch: 2, transactionResult: true })
+  await request('the same epoch', {})
+  await request('the next epoch', { producerEpoch: 1 })
+  await request('the next epoch again', { producerEpoch: 1 })
+  await request('the previous epoch', {})
+  await request('a later epoch', { producerEpoch: 2, transactionResult: true })
 }
 
-/** A marker for committed offsets that comes by hand. */
+/** Manual markers for transactional offset commits. */
 async function offsetsMarked(t: Session): Promise<void> {
   const groupId = 'marked-group'
   await createTopic(t, 'marked-offsets')
@@ -204,13 +214,13 @@ async function offsetsMarked(t: Session): Promise<void> {
   for (const transactionResult of [true, false]) {
     await t.request('commit', ApiKey.TxnOffsetCommit, 3, commit(transactionResult ? 5n : 6n))
     const marker = { ...producer, transactionResult, topics: [{ name, partitionIndexes }] }
-    await t.request('of a group', ApiKey.WriteTxnMarkers, 1, markerBody(marker))
-    await t.request('of a group', ApiKey.OffsetFetch, 8, {
+    await t.request('for a group', ApiKey.WriteTxnMarkers, 1, markerBody(marker))
+    await t.request('for a group', ApiKey.OffsetFetch, 8, {
       groups: [{ groupId, topics: null }],
       requireStable: true,
     })
   }
-  await endQuietly(t, producer, false)
+  await endTransaction(t, producer, false)
 }
 
 async function producers(t: Session): Promise<void> {
@@ -218,27 +228,27 @@ async function producers(t: Session): Promise<void> {
   const topic = { name, topicId: await createTopic(t, name, 3) }
   const request = (label: string, body: object) =>
     t.request(label, ApiKey.DescribeProducers, 0, body, { unordered: true })
-  await request('nobody', describeBody(name, [0]))
+  await request('no producers', describeBody(name, [0]))
   await produceTo(t, name, batchOf(['x']))
-  await request('somebody without an id', describeBody(name, [0]))
+  await request('a non-idempotent producer', describeBody(name, [0]))
   const init = { transactionalId: null, transactionTimeoutMs: 1000 }
   const { producerId } = await t.requestUnrecorded(ApiKey.InitProducerId, 4, init)
   await produceTo(t, name, batchOf(['x', 'y'], { producerId, producerEpoch: 0, baseSequence: 0 }))
-  await request('an idempotent one', describeBody(name, [0]))
+  await request('an idempotent producer', describeBody(name, [0]))
   await produceTo(t, name, batchOf(['z'], { producerId, producerEpoch: 3, baseSequence: 0 }))
   await request('its next epoch', describeBody(name, [0]))
   const producer = await initProducer(t, name)
   await begin(t, topic, producer)
-  await request('a transactional one', describeBody(name, [0, 1]))
-  await endQuietly(t, producer, true)
+  await request('a transactional producer', describeBody(name, [0, 1]))
+  await endTransaction(t, producer, true)
   await request('after its transaction', describeBody(name, [0, 1]))
-  await addQuietly(t, producer, [{ name, partitions: [2] }])
-  await endQuietly(t, producer, true)
-  await request('a transaction of nothing', describeBody(name, [0, 1, 2]))
+  await addPartitions(t, producer, [{ name, partitions: [2] }])
+  await endTransaction(t, producer, true)
+  await request('a transaction without records', describeBody(name, [0, 1, 2]))
   await request('an unknown partition', describeBody(name, [0, 9, -1]))
   await request('an unknown topic', describeBody('producers-no', [0]))
   await request('a bad topic', describeBody('a b', [0]))
   await request('an empty topic', describeBody('', [0]))
   await request('no partition', describeBody(name, []))
-  await request('nothing', { topics: [] })
+  await request('an empty request', { topics: [] })
 }

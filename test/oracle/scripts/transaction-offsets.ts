@@ -3,21 +3,22 @@ import {
   createTopic,
   prepareEveryGroup,
   prepareTransactions,
+  UNKNOWN_ID,
   withTopicIds,
 } from '../../support/requests/fixtures.js'
 import { join, syncBody } from '../../support/requests/group-requests.js'
 import type { Session } from '../../support/requests/session.js'
 import {
   atEpoch,
-  completed,
-  endQuietly,
+  awaitCompleted,
+  endTransaction,
   initProducer,
   type Producer,
   producerOf,
 } from '../../support/requests/transaction-requests.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
-/** Offsets that are committed in transactions, and what is read of them meanwhile. */
+/** Transactional offset commits, and offset fetches while they are pending. */
 export const transactionOffsets: Script = {
   name: 'transaction-offsets',
   async run(t) {
@@ -27,7 +28,7 @@ export const transactionOffsets: Script = {
     for (const version of versionsOf(ApiKey.TxnOffsetCommit)) await commit(t, version)
     for (const version of versionsOf(ApiKey.TxnOffsetCommit)) await asMember(t, version)
     for (const version of versionsOf(ApiKey.OffsetFetch)) await pending(t, version, topicId)
-    await twoAtOnce(t)
+    await concurrentCommits(t)
     await deletedMeanwhile(t)
   },
 }
@@ -96,17 +97,17 @@ async function commit(t: Session, version: number): Promise<void> {
   await request('an unknown topic', [], { topics: elsewhere })
   await request('too much metadata', [{ ...one[0]!, committedMetadata: 'x'.repeat(5000) }])
   await request('a negative offset', [{ partitionIndex: 2, committedOffset: -5n }])
-  await request('nothing', [], { topics: [] })
+  await request('an empty request', [], { topics: [] })
   await request('no partitions', [])
   await request('an empty group', one, { groupId: '' })
   await request('a group that was not added', one, { groupId: 'other' })
-  await request('an epoch to come', one, { producerEpoch: 77 })
+  await request('a future epoch', one, { producerEpoch: 77 })
   await request('a negative epoch', one, { producerEpoch: -1 })
   await request('another producer', one, { producerId: producer.producerId + 1000 })
-  await request('an unknown transactional id', one, { transactionalId: 'nobody' })
+  await request('an unknown transactional id', one, { transactionalId: UNKNOWN_ID })
   await request('an empty transactional id', one, { transactionalId: '' })
   if (version >= 3) {
-    await request('an unknown member', one, { memberId: 'nobody', generationId: 1 })
+    await request('an unknown member', one, { memberId: UNKNOWN_ID, generationId: 1 })
     await request('a generation without a member', one, { generationId: 1 })
     await request('an unknown instance', one, {
       groupInstanceId: 'i',
@@ -115,18 +116,25 @@ async function commit(t: Session, version: number): Promise<void> {
     })
   }
   await t.request('pending', ApiKey.OffsetFetch, 8, fetchBody(groupId))
-  await t.request('pending, any', ApiKey.OffsetFetch, 8, fetchBody(groupId, false))
+  await t.request(
+    'pending, without requireStable',
+    ApiKey.OffsetFetch,
+    8,
+    fetchBody(groupId, false),
+  )
   const endVersion = version >= 5 ? 5 : 4
   const ended = await t.request('ends', ApiKey.EndTxn, endVersion, { ...producer, committed: true })
-  await completed(t, producer.transactionalId)
+  await awaitCompleted(t, producer.transactionalId)
   await t.request('committed', ApiKey.OffsetFetch, 8, fetchBody(groupId), { unordered: true })
-  await request('after the end', one)
+  await request('after the transaction', one)
   if (version >= 5) producer = producerOf(producer.transactionalId, ended)
-  await request('after the end, by the next epoch', [{ partitionIndex: 0, committedOffset: 99n }])
-  await request('by an old epoch', one, atEpoch(producer, producer.producerEpoch - 1))
+  await request('after the transaction, with the next epoch', [
+    { partitionIndex: 0, committedOffset: 99n },
+  ])
+  await request('with an old epoch', one, atEpoch(producer, producer.producerEpoch - 1))
   const ongoing = version >= 5
   if (ongoing) await t.request('aborts', ApiKey.EndTxn, 5, { ...producer, committed: false })
-  await completed(t, producer.transactionalId)
+  await awaitCompleted(t, producer.transactionalId)
   await t.request('aborted', ApiKey.OffsetFetch, 8, fetchBody(groupId), { unordered: true })
 }
 
@@ -151,18 +159,18 @@ async function asMember(t: Session, version: number): Promise<void> {
   if (version >= 3) await request('a member before the sync', { memberId, generationId })
   await t.request('sync', ApiKey.SyncGroup, 4, syncBody(groupId, joined))
   await request('without a member')
-  if (version < 3) return endQuietly(t, producer, true)
+  if (version < 3) return endTransaction(t, producer, true)
   await request('a member', { memberId, generationId })
   await request('another generation', { memberId, generationId: generationId + 1 })
   await request('no generation', { memberId, generationId: -1 })
-  await request('another member', { memberId: 'nobody', generationId })
+  await request('another member', { memberId: UNKNOWN_ID, generationId })
   await request('no member', { memberId: '', generationId })
   await request('an instance', { memberId, generationId, groupInstanceId: 'i' })
-  await endQuietly(t, producer, true)
+  await endTransaction(t, producer, true)
   await t.request('committed', ApiKey.OffsetFetch, 8, fetchBody(groupId))
 }
 
-/** What is fetched while a transaction is pending: unstable for those who want stable offsets. */
+/** While a commit is pending, a fetch with `requireStable` returns UNSTABLE_OFFSET_COMMIT. */
 async function pending(t: Session, version: number, topicId: string): Promise<void> {
   const groupId = topicName('pending', version)
   const producer = await initProducer(t, groupId)
@@ -202,13 +210,13 @@ async function pending(t: Session, version: number, topicId: string): Promise<vo
     const both = [0, 2].map((partitionIndex) => ({ partitionIndex, committedOffset: 8n }))
     await t.request('commit', ApiKey.TxnOffsetCommit, 3, commitBody(3, producer, groupId, both))
     await request('pending')
-    await endQuietly(t, producer, committed)
+    await endTransaction(t, producer, committed)
     await request(committed ? 'committed' : 'aborted')
   }
 }
 
 /** Two producers, and a plain commit, in one group and partition. */
-async function twoAtOnce(t: Session): Promise<void> {
+async function concurrentCommits(t: Session): Promise<void> {
   const groupId = 'two-at-once'
   const [a, b] = [await initProducer(t, 'at-once-a'), await initProducer(t, 'at-once-b')]
   const request = (label: string, producer: Producer, committedOffset: bigint) => {
@@ -219,7 +227,7 @@ async function twoAtOnce(t: Session): Promise<void> {
   await addGroup(t, b, groupId)
   await request('first', a, 10n)
   await request('second', b, 20n)
-  await endQuietly(t, b, true)
+  await endTransaction(t, b, true)
   await t.request('one pending', ApiKey.OffsetFetch, 8, fetchBody(groupId))
   await t.request('plain', ApiKey.OffsetCommit, 9, {
     groupId,
@@ -233,12 +241,17 @@ async function twoAtOnce(t: Session): Promise<void> {
     ],
   })
   await t.request('plain, one pending', ApiKey.OffsetFetch, 8, fetchBody(groupId))
-  await t.request('plain, one pending, any', ApiKey.OffsetFetch, 8, fetchBody(groupId, false))
-  await endQuietly(t, a, true)
-  await t.request('the newest commit counts', ApiKey.OffsetFetch, 8, fetchBody(groupId))
+  await t.request(
+    'plain, one pending, without requireStable',
+    ApiKey.OffsetFetch,
+    8,
+    fetchBody(groupId, false),
+  )
+  await endTransaction(t, a, true)
+  await t.request('the latest commit wins', ApiKey.OffsetFetch, 8, fetchBody(groupId))
 }
 
-/** Groups with pending offsets, as administrators see and delete them. */
+/** Describing and deleting a group that has pending offsets. */
 async function deletedMeanwhile(t: Session): Promise<void> {
   const groupId = 'deleted-meanwhile'
   const producer = await initProducer(t, groupId)
@@ -252,7 +265,7 @@ async function deletedMeanwhile(t: Session): Promise<void> {
   })
   await t.request('pending', ApiKey.DeleteGroups, 2, { groupsNames: [groupId] })
   await t.request('again', ApiKey.DeleteGroups, 2, { groupsNames: [groupId] })
-  await endQuietly(t, producer, true)
-  await t.request('committed after it', ApiKey.OffsetFetch, 8, fetchBody(groupId))
-  await t.request('after it', ApiKey.DescribeGroups, 5, { groups: [groupId] })
+  await endTransaction(t, producer, true)
+  await t.request('committed after the deletion', ApiKey.OffsetFetch, 8, fetchBody(groupId))
+  await t.request('final state', ApiKey.DescribeGroups, 5, { groups: [groupId] })
 }

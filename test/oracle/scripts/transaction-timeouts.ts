@@ -9,9 +9,9 @@ import {
 import type { RequestOptions, Session } from '../../support/requests/session.js'
 import {
   addBody,
-  addQuietly,
+  addPartitions,
   atEpoch,
-  completed,
+  awaitCompleted,
   initBody,
   initProducer,
   onceCompleted,
@@ -23,7 +23,7 @@ import {
 } from '../../support/requests/transaction-requests.js'
 import type { Script } from '../script.js'
 
-/** Transactions that time out, and those that can't be ended for a while. */
+/** Transactions that time out, and transactions that are stuck in a prepare state. */
 export const transactionTimeouts: Script = {
   name: 'transaction-timeouts',
   config: {
@@ -41,7 +41,7 @@ export const transactionTimeouts: Script = {
   },
 }
 
-/** Long enough for a few requests, short enough to be waited for. */
+/** Long enough for a few requests, and short enough to wait for. */
 const TIMEOUT_MS = 2_000
 
 const describeBody = (id: string): object => ({ transactionalIds: [id] })
@@ -54,37 +54,43 @@ async function write(t: Session, producer: Producer, topic: Topic, sequence = 0)
 
 async function timeouts(t: Session): Promise<void> {
   const topic = { name: 'timeouts', topicId: await createTopic(t, 'timeouts') }
-  const lateBy = [
+  const lateRequests = [
     ...[3, 4, 5].map((version) => ['EndTxn', version] as const),
     ...[11, 12].map((version) => ['Produce', version] as const),
     ...[2, 3].map((version) => ['AddPartitionsToTxn', version] as const),
     ...[3, 4, 5].map((version) => ['InitProducerId', version] as const),
   ]
   const producers: Producer[] = []
-  for (const [api, version] of lateBy) {
+  for (const [api, version] of lateRequests) {
     const more = { transactionTimeoutMs: TIMEOUT_MS }
     const producer = await initProducer(t, `late-${api}-${version}`, more)
     producers.push(producer)
     await write(t, producer, topic)
   }
-  for (const { transactionalId } of producers) await completed(t, transactionalId)
-  for (const [index, [api, version]] of lateBy.entries()) {
+  for (const { transactionalId } of producers) await awaitCompleted(t, transactionalId)
+  for (const [index, [api, version]] of lateRequests.entries()) {
     const producer = producers[index]!
     const { transactionalId } = producer
     await t.request('timed out', ApiKey.DescribeTransactions, 0, describeBody(transactionalId))
-    await late(t, api, version, producer, topic)
+    await sendLate(t, api, version, producer, topic)
     const next = atEpoch(producer, producer.producerEpoch + 1)
-    await late(t, api, version, next, topic)
+    await sendLate(t, api, version, next, topic)
     const body = initBody(transactionalId)
-    const anew = await t.request('anew', ApiKey.InitProducerId, 5, body, onceCompleted)
-    await write(t, producerOf(transactionalId, anew), topic)
-    await t.request('anew', ApiKey.DescribeTransactions, 0, describeBody(transactionalId))
+    const reinitialized = await t.request(
+      'reinitialized',
+      ApiKey.InitProducerId,
+      5,
+      body,
+      onceCompleted,
+    )
+    await write(t, producerOf(transactionalId, reinitialized), topic)
+    await t.request('reinitialized', ApiKey.DescribeTransactions, 0, describeBody(transactionalId))
   }
 }
 
 type LateApi = 'EndTxn' | 'Produce' | 'AddPartitionsToTxn' | 'InitProducerId'
 
-function late(t: Session, api: LateApi, version: number, producer: Producer, topic: Topic) {
+function sendLate(t: Session, api: LateApi, version: number, producer: Producer, topic: Topic) {
   const { transactionalId } = producer
   const added = [{ name: topic.name, partitions: [0] }]
   const bodies = {
@@ -99,8 +105,8 @@ function late(t: Session, api: LateApi, version: number, producer: Producer, top
 }
 
 /**
- * Has a producer's transaction prepared and never completed: the markers of its coordinator are
- * refused by a partition that has one of a later coordinator.
+ * Leaves a transaction in its prepare state. The partition rejects the coordinator's markers, because it
+ * has seen a higher coordinator epoch.
  */
 async function prepare(
   t: Session,
@@ -117,13 +123,13 @@ async function prepare(
   return [producer, topic]
 }
 
-/** Begins a transaction that its coordinator can't end. */
+/** Begins a transaction, and fences its coordinator on the partition. */
 async function fence(t: Session, producer: Producer, topic: Topic): Promise<void> {
-  await addQuietly(t, producer, [{ name: topic.name, partitions: [0] }])
+  await addPartitions(t, producer, [{ name: topic.name, partitions: [0] }])
   await write(t, producer, topic)
   const topics = [{ name: topic.name, partitionIndexes: [0] }]
   const marker = { ...producer, transactionResult: true, coordinatorEpoch: 10, topics }
-  await t.request('of a later coordinator', ApiKey.WriteTxnMarkers, 1, { markers: [marker] })
+  await t.request('a higher coordinator epoch', ApiKey.WriteTxnMarkers, 1, { markers: [marker] })
   await write(t, producer, topic, 2)
 }
 
@@ -137,7 +143,7 @@ function read(t: Session, label: string, name: string) {
   return t.request(label, ApiKey.Fetch, 12, body)
 }
 
-/** Every request while the markers are going out. */
+/** Sends every transactional request while the markers are pending. */
 async function whilePrepared(
   t: Session,
   producer: Producer,
@@ -146,7 +152,7 @@ async function whilePrepared(
 ): Promise<void> {
   const { transactionalId: id } = producer
   const other = [{ name: `${topic.name}-other`, partitions: [0] }]
-  // The group's partition has its marker a moment later.
+  // Wait until the group's offsets partition has its marker.
   await t.request('prepared', ApiKey.DescribeTransactions, 0, describeBody(id), {
     until: ({ transactionStates }) => transactionStates[0].topics.length === 1,
   })
@@ -154,7 +160,7 @@ async function whilePrepared(
   await t.request('prepared', ApiKey.ListTransactions, 1, filter)
   for (const version of versionsThatDiffer) {
     await t.request('meanwhile', ApiKey.EndTxn, version, { ...producer, committed })
-    await t.request('meanwhile, the opposite', ApiKey.EndTxn, version, {
+    await t.request('meanwhile, the opposite result', ApiKey.EndTxn, version, {
       ...producer,
       committed: !committed,
     })
@@ -176,9 +182,9 @@ async function whilePrepared(
   }
   await t.request('meanwhile', ApiKey.AddOffsetsToTxn, 3, { ...producer, groupId: 'another' })
   for (const version of [11, 12]) {
-    for (const [at, of] of [topic, { ...topic, name: `${topic.name}-other` }].entries()) {
+    for (const [at, target] of [topic, { ...topic, name: `${topic.name}-other` }].entries()) {
       const batch = transactionalBatch(producer, at === 0 ? 2 : 0)
-      const body = produceBody(version, of, batch, { transactionalId: id })
+      const body = produceBody(version, target, batch, { transactionalId: id })
       await t.request('meanwhile', ApiKey.Produce, version, body)
     }
   }
@@ -207,7 +213,7 @@ const offsetsBody = (producer: Producer, groupId: string): object => ({
   ],
 })
 
-/** As {@link stuck}, where the epoch has moved on with the preparation. */
+/** Like {@link stuck}, with EndTxn v5, which bumps the producer epoch. */
 async function stuckWithEpochs(t: Session, committed: boolean): Promise<void> {
   const name = committed ? 'epoch-commit' : 'epoch-abort'
   const [producer, topic] = await prepare(t, name, 5, committed)
@@ -215,7 +221,7 @@ async function stuckWithEpochs(t: Session, committed: boolean): Promise<void> {
   await whilePrepared(t, atEpoch(producer, producer.producerEpoch + 1), topic, committed)
 }
 
-/** A topic that is deleted while a transaction goes on keeps nobody from ending it. */
+/** A transaction can still end after one of its topics is deleted. */
 async function deletedTopic(t: Session): Promise<void> {
   for (const version of [4, 5]) {
     const name = `deleted-v${version}`
@@ -224,12 +230,12 @@ async function deletedTopic(t: Session): Promise<void> {
     await write(t, producer, topic)
     await t.requestUnrecorded(ApiKey.DeleteTopics, 5, { topicNames: [name], timeoutMs: 10_000 })
     await t.request('ends', ApiKey.EndTxn, version, { ...producer, committed: true })
-    await completed(t, name)
+    await awaitCompleted(t, name)
     await t.request('ended', ApiKey.DescribeTransactions, 0, describeBody(name))
   }
 }
 
-/** Somebody begins anew while a transaction that timed out, or was fenced, can't be ended. */
+/** InitProducerId while the abort of a timed-out or fenced transaction is stuck. */
 async function stuckTimeout(t: Session): Promise<void> {
   const name = 'stuck-timeout'
   const topic = { name, topicId: await createTopic(t, name) }

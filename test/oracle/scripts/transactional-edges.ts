@@ -11,10 +11,10 @@ import {
 } from '../../support/requests/fixtures.js'
 import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
 import {
-  addQuietly,
+  addPartitions,
   atEpoch,
-  completed,
-  endQuietly,
+  awaitCompleted,
+  endTransaction,
   initProducer,
   type Producer,
   produceBody,
@@ -23,21 +23,21 @@ import {
 } from '../../support/requests/transaction-requests.js'
 import type { Script } from '../script.js'
 
-/** Where transactions meet what else there is to a partition: limits, deletions, last epochs. */
+/** Edge cases of transactions: invalid batches, deleted records, topic configs and epoch exhaustion. */
 export const transactionalEdges: Script = {
   name: 'transactional-edges',
   config: WITHOUT_RETENTION,
   async run(t) {
     await prepareEveryGroup(t)
     await prepareTransactions(t)
-    for (const version of [11, 12, 13]) await refused(t, version)
-    for (const version of [11, 12]) await afterRefusal(t, version)
+    for (const version of [11, 12, 13]) await invalidRequests(t, version)
+    for (const version of [11, 12]) await afterRejection(t, version)
     for (const version of [11, 12]) await deleted(t, version)
-    await waitsForEnough(t)
+    await waitForMinBytes(t)
     await topicSettings(t)
     await lastEpochs(t)
     await markersOfOffsets(t)
-    await writtenBoth(t)
+    await sharedPartition(t)
   },
 }
 
@@ -50,15 +50,15 @@ async function topicOf(
   return { name, topicId: await createTopic(t, name, partitions, configs) }
 }
 
-/** Has the partition in the transaction where the version of Produce doesn't see to that. */
-async function join(
+/** Adds partitions to the transaction, unless this version of Produce does so implicitly. */
+async function addIfNeeded(
   t: Session,
   version: number,
   producer: Producer,
   { name }: Topic,
   partitions: number[] = [0],
 ): Promise<void> {
-  if (version < 12) await addQuietly(t, producer, [{ name, partitions }])
+  if (version < 12) await addPartitions(t, producer, [{ name, partitions }])
 }
 
 function writerOf(t: Session, version: number, topic: Topic) {
@@ -68,8 +68,8 @@ function writerOf(t: Session, version: number, topic: Topic) {
   }
 }
 
-/** What is wrong with a request or a batch, transaction or not. */
-async function refused(t: Session, version: number): Promise<void> {
+/** Invalid Produce requests and batches from a transactional producer. */
+async function invalidRequests(t: Session, version: number): Promise<void> {
   const topic = await topicOf(t, `edges-refused-v${version}`, 1, { 'max.message.bytes': '300' })
   const write = writerOf(t, version, topic)
   const id = `${topic.name}-id`
@@ -78,32 +78,33 @@ async function refused(t: Session, version: number): Promise<void> {
   const batch = () => transactionalBatch(producer, 0)
   await write('acks 2', batch(), { ...txn, acks: 2 })
   await write('acks -2', batch(), { ...txn, acks: -2 })
-  await join(t, version, producer, topic)
+  await addIfNeeded(t, version, producer, topic)
   await write('acks 2 in a transaction', batch(), { ...txn, acks: 2 })
   const large = transactionalBatch(producer, 0, ['x'.repeat(400)])
   await write('too large', large, txn)
   await write('without a sequence', transactionalBatch(producer, -1), txn)
   await write('without an epoch', transactionalBatch(atEpoch(producer, -1), 0), txn)
-  const nobody = { ...producer, producerId: -1 }
-  await write('without a producer', transactionalBatch(nobody, 0), txn)
-  const nobodyAtAll = { ...producer, producerId: -1, producerEpoch: -1 }
-  await write('without a producer or an epoch', transactionalBatch(nobodyAtAll, -1), txn)
+  const unknownProducer = { ...producer, producerId: -1 }
+  await write('without a producer', transactionalBatch(unknownProducer, 0), txn)
+  const withoutIdentity = { ...producer, producerId: -1, producerEpoch: -1 }
+  await write('without a producer or an epoch', transactionalBatch(withoutIdentity, -1), txn)
   const broken = batch()
   broken[broken.length - 1]! ^= 1
   await write('a wrong checksum', broken, txn)
-  await write('cut off', batch().subarray(0, 70), txn)
+  await write('a truncated batch', batch().subarray(0, 70), txn)
   await write('two batches', Buffer.concat([batch(), batch()]), txn)
   await write('one batch', batch(), txn)
   const offsets = { name: '__consumer_offsets', topicId: topic.topicId }
   if (version < 13) await writerOf(t, version, offsets)('to an internal topic', batch(), txn)
   const state = { name: '__transaction_state', topicId: topic.topicId }
-  if (version < 13) await writerOf(t, version, state)('to the transactions', batch(), txn)
-  await t.request('who', ApiKey.DescribeProducers, 0, {
+  if (version < 13)
+    await writerOf(t, version, state)('to the transaction state topic', batch(), txn)
+  await t.request('active producers', ApiKey.DescribeProducers, 0, {
     topics: [{ name: topic.name, partitionIndexes: [0] }],
   })
   const other = await initProducer(t, `${id}-0`)
   await write(
-    'acks 0, refused',
+    'acks 0, rejected',
     transactionalBatch(other, 5),
     {
       transactionalId: null,
@@ -111,29 +112,29 @@ async function refused(t: Session, version: number): Promise<void> {
     },
     { on: `acks-0-v${version}` },
   )
-  await endQuietly(t, producer, true)
+  await endTransaction(t, producer, true)
 }
 
-/** A batch that was refused after its verification doesn't stand in the way of what follows. */
-async function afterRefusal(t: Session, version: number): Promise<void> {
+/** A batch that is rejected after transaction verification does not block later batches. */
+async function afterRejection(t: Session, version: number): Promise<void> {
   const topic = await topicOf(t, `edges-after-v${version}`, 1, { 'max.message.bytes': '300' })
   const write = writerOf(t, version, topic)
   const id = `${topic.name}-id`
   const producer = await initProducer(t, id)
   const txn = { transactionalId: id }
-  await join(t, version, producer, topic)
+  await addIfNeeded(t, version, producer, topic)
   await write('too large', transactionalBatch(producer, 0, ['x'.repeat(400)]), txn)
-  await write('the one after it', transactionalBatch(producer, 1), txn)
+  await write('the next sequence', transactionalBatch(producer, 1), txn)
   await write('the first again', transactionalBatch(producer, 0, ['x']), txn)
-  await write('the one after it again', transactionalBatch(producer, 1), txn)
+  await write('the next sequence again', transactionalBatch(producer, 1), txn)
   await t.request('commit', ApiKey.EndTxn, 4, { ...producer, committed: true })
-  await completed(t, id)
+  await awaitCompleted(t, id)
   await write('late', transactionalBatch(producer, 3), txn)
-  await write('late, of a retry', transactionalBatch(producer, 1), txn)
+  await write('a late retry', transactionalBatch(producer, 1), txn)
   await t.request('all', ApiKey.Fetch, 12, fetchBody(12, { topic: topic.name }, [{}]))
 }
 
-/** Records of a transaction that is open are deleted. */
+/** DeleteRecords within an open transaction. */
 async function deleted(t: Session, version: number): Promise<void> {
   const topic = await topicOf(t, `edges-deleted-v${version}`)
   const { name } = topic
@@ -141,11 +142,11 @@ async function deleted(t: Session, version: number): Promise<void> {
   const producer = await initProducer(t, id)
   const write = writerOf(t, version, topic)
   const txn = { transactionalId: id }
-  await join(t, version, producer, topic)
+  await addIfNeeded(t, version, producer, topic)
   await write('one', transactionalBatch(producer, 0), txn)
   await write('two', transactionalBatch(producer, 2), txn)
   await produceTo(t, name, batchOf(['plain']))
-  const told = async (label: string, fetchOffset: number, options: RequestOptions = {}) => {
+  const inspect = async (label: string, fetchOffset: number, options: RequestOptions = {}) => {
     const body = fetchBody(12, { topic: name }, [{ fetchOffset }], { isolationLevel: 1 })
     await t.request(label, ApiKey.Fetch, 12, body, options)
     const at = (timestamp: bigint) => ({
@@ -165,22 +166,22 @@ async function deleted(t: Session, version: number): Promise<void> {
       timeoutMs: 5000,
     })
   const withinBatch = { deviation: 'offsets-in-range' }
-  await told('nothing deleted', 0)
+  await inspect('nothing deleted', 0)
   await remove(1)
-  await told('one deleted', 1, withinBatch)
+  await inspect('one deleted', 1, withinBatch)
   await remove(3)
-  await told('three deleted', 3, withinBatch)
+  await inspect('three deleted', 3, withinBatch)
   await remove(-1)
-  await told('all deleted', 5)
+  await inspect('all deleted', 5)
   await write('three', transactionalBatch(producer, 4), txn)
-  await told('goes on', 5)
+  await inspect('after another batch', 5)
   await t.request('abort', ApiKey.EndTxn, 4, { ...producer, committed: false })
-  await completed(t, id)
-  await told('aborted', 5)
+  await awaitCompleted(t, id)
+  await inspect('aborted', 5)
 }
 
-/** A reader of committed records wants more than the end of a transaction brings by itself. */
-async function waitsForEnough(t: Session): Promise<void> {
+/** A `read_committed` fetch waits until completed transactions satisfy its `minBytes`. */
+async function waitForMinBytes(t: Session): Promise<void> {
   const topic = await topicOf(t, 'edges-enough')
   const producer = await initProducer(t, 'edges-enough')
   const other = await initProducer(t, 'edges-enough-other')
@@ -191,63 +192,67 @@ async function waitsForEnough(t: Session): Promise<void> {
     transactionalId: other.transactionalId,
   })
   const more = { isolationLevel: 1, maxWaitMs: 20_000, minBytes: 1500 }
-  const patient = fetchBody(12, { topic: topic.name }, [{}], more)
-  const waiting = t.connection('patient').send(ApiKey.Fetch, 12, patient)
-  await endQuietly(t, producer, true)
-  t.record('woken by the first', await waiting)
+  const longPoll = fetchBody(12, { topic: topic.name }, [{}], more)
+  const waiting = t.connection('patient').send(ApiKey.Fetch, 12, longPoll)
+  await endTransaction(t, producer, true)
+  t.record('completed by the commit', await waiting)
   const next = fetchBody(12, { topic: topic.name }, [{ fetchOffset: 1 }], {
     ...more,
     minBytes: 2100,
   })
   const second = t.connection('patient').send(ApiKey.Fetch, 12, next)
-  await endQuietly(t, other, false)
-  t.record('woken by the second', await second)
+  await endTransaction(t, other, false)
+  t.record('completed by the abort', await second)
 }
 
-/** Topics that change batches, or refuse records. */
+/** Topic configs that make the broker rewrite or reject a batch. */
 async function topicSettings(t: Session): Promise<void> {
   const compact = await topicOf(t, 'edges-compact', 1, { 'cleanup.policy': 'compact' })
-  const stamped = await topicOf(t, 'edges-stamped', 1, {
+  const appendTime = await topicOf(t, 'edges-stamped', 1, {
     'message.timestamp.type': 'LogAppendTime',
   })
-  const packed = await topicOf(t, 'edges-packed', 1, { 'compression.type': 'gzip' })
+  const recompressed = await topicOf(t, 'edges-packed', 1, { 'compression.type': 'gzip' })
   const producer = await initProducer(t, 'edges-settings')
   const txn = { transactionalId: producer.transactionalId }
   const { producerId, producerEpoch } = producer
-  const given = { producerId, producerEpoch, baseSequence: 0, transactional: true }
-  const keyless = batchOf([], { ...given, records: [{ value: Buffer.from('x') }] })
+  const identity = { producerId, producerEpoch, baseSequence: 0, transactional: true }
+  const keyless = batchOf([], { ...identity, records: [{ value: Buffer.from('x') }] })
   await writerOf(t, 12, compact)('without a key', keyless, txn)
   await writerOf(t, 12, compact)('with a key', transactionalBatch(producer, 0), txn)
-  await writerOf(t, 12, stamped)('stamped', transactionalBatch(producer, 0), txn)
-  await writerOf(t, 12, stamped)('stamped again', transactionalBatch(producer, 0), txn)
-  const ours = batchOf(['x'], {
-    ...given,
+  await writerOf(t, 12, appendTime)('LogAppendTime', transactionalBatch(producer, 0), txn)
+  await writerOf(t, 12, appendTime)('LogAppendTime, retried', transactionalBatch(producer, 0), txn)
+  const withAppendTime = batchOf(['x'], {
+    ...identity,
     baseSequence: 2,
     timestampType: TimestampType.LOG_APPEND_TIME,
     timestamp: 1,
   })
-  await writerOf(t, 12, stamped)('with a time of its own', ours, txn)
-  await writerOf(t, 12, packed)('packed', transactionalBatch(producer, 0), txn)
-  await writerOf(t, 12, packed)('packed again', transactionalBatch(producer, 0), txn)
-  await endQuietly(t, producer, true)
+  await writerOf(t, 12, appendTime)('LogAppendTime set by the producer', withAppendTime, txn)
+  await writerOf(t, 12, recompressed)('recompressed', transactionalBatch(producer, 0), txn)
+  await writerOf(t, 12, recompressed)('recompressed, retried', transactionalBatch(producer, 0), txn)
+  await endTransaction(t, producer, true)
   const body = (name: string) => fetchBody(12, { topic: name }, [{}], { isolationLevel: 1 })
-  const packedAnswer = await t.requestUnrecorded(ApiKey.Fetch, 12, body(packed.name))
-  const { records, ...rest } = packedAnswer.responses[0].partitions[0] as Body
+  const fetchResponse = await t.requestUnrecorded(ApiKey.Fetch, 12, body(recompressed.name))
+  const { records, ...rest } = fetchResponse.responses[0].partitions[0] as Body
   const [attributes, length] = [records[22] & 0x3f, records.length > 0]
-  t.record('packed', { kind: 'response', body: { ...rest, attributes, length }, bytes: records })
-  await t.request('stamped', ApiKey.ListOffsets, 5, {
+  t.record('recompressed', {
+    kind: 'response',
+    body: { ...rest, attributes, length },
+    bytes: records,
+  })
+  await t.request('LogAppendTime', ApiKey.ListOffsets, 5, {
     replicaId: -1,
     isolationLevel: 1,
-    topics: [{ name: stamped.name, partitions: [{ partitionIndex: 0, timestamp: -1n }] }],
+    topics: [{ name: appendTime.name, partitions: [{ partitionIndex: 0, timestamp: -1n }] }],
   })
 }
 
-/** The last epoch that there is, and the ones around it. */
+/** Markers at and just below the maximum producer epoch. */
 async function lastEpochs(t: Session): Promise<void> {
   const name = 'edges-epochs'
   await topicOf(t, name)
   const { producerId } = await initProducer(t, name)
-  const mark = (label: string, producerEpoch: number, transactionVersion: number) =>
+  const writeMarker = (label: string, producerEpoch: number, transactionVersion: number) =>
     t.request(`${label}, version ${transactionVersion}`, ApiKey.WriteTxnMarkers, 2, {
       markers: [
         {
@@ -261,16 +266,16 @@ async function lastEpochs(t: Session): Promise<void> {
       ],
     })
   for (const version of [0, 2]) {
-    await mark('the last but one', 32_766, version)
-    await mark('the last', 32_767, version)
-    await mark('the last again', 32_767, version)
-    await mark('the last but one again', 32_766, version)
+    await writeMarker('epoch 32766', 32_766, version)
+    await writeMarker('epoch 32767', 32_767, version)
+    await writeMarker('epoch 32767 again', 32_767, version)
+    await writeMarker('epoch 32766 again', 32_766, version)
   }
-  const told = { topics: [{ name, partitionIndexes: [0] }] }
-  await t.request('the last', ApiKey.DescribeProducers, 0, told)
+  const body = { topics: [{ name, partitionIndexes: [0] }] }
+  await t.request('epoch 32767', ApiKey.DescribeProducers, 0, body)
 }
 
-/** Markers that come by hand decide about offsets, too. */
+/** Manual markers also complete pending offset commits. */
 async function markersOfOffsets(t: Session): Promise<void> {
   const name = 'edges-offsets'
   const groupId = 'edges-offsets-group'
@@ -285,7 +290,7 @@ async function markersOfOffsets(t: Session): Promise<void> {
       ],
       ...more,
     })
-  const fetched = (label: string) =>
+  const fetchOffsets = (label: string) =>
     t.request(
       label,
       ApiKey.OffsetFetch,
@@ -295,9 +300,9 @@ async function markersOfOffsets(t: Session): Promise<void> {
     )
   await commit('one', 0)
   await commit('other', 1)
-  await fetched('pending')
-  const everywhere = Array.from({ length: 50 }, (_, index) => index)
-  const mark = (label: string, more: object) =>
+  await fetchOffsets('pending')
+  const allPartitions = Array.from({ length: 50 }, (_, index) => index)
+  const writeMarker = (label: string, more: object) =>
     t.request(
       label,
       ApiKey.WriteTxnMarkers,
@@ -309,47 +314,47 @@ async function markersOfOffsets(t: Session): Promise<void> {
             transactionResult: true,
             coordinatorEpoch: 0,
             transactionVersion: 0,
-            topics: [{ name: '__consumer_offsets', partitionIndexes: everywhere }],
+            topics: [{ name: '__consumer_offsets', partitionIndexes: allPartitions }],
             ...more,
           },
         ],
       },
       { unordered: true },
     )
-  await mark('an old coordinator', { coordinatorEpoch: -1 })
-  await fetched('after that')
+  await writeMarker('an old coordinator', { coordinatorEpoch: -1 })
+  await fetchOffsets('after the requests')
   await commit('after a marker', 0)
-  await fetched('after it all')
-  await mark('an unknown partition', {
+  await fetchOffsets('after the next commit')
+  await writeMarker('an unknown partition', {
     topics: [{ name: '__consumer_offsets', partitionIndexes: [50] }],
   })
-  await mark('the same epoch, version 2', { transactionVersion: 2 })
-  await fetched('at the end')
+  await writeMarker('the same epoch, version 2', { transactionVersion: 2 })
+  await fetchOffsets('at the end')
   await t.request('abort', ApiKey.EndTxn, 5, { ...producer, committed: false })
-  await completed(t, name)
-  await fetched('aborted')
+  await awaitCompleted(t, name)
+  await fetchOffsets('aborted')
 }
 
 /** Two transactional ids, and idempotent batches, share a partition. */
-async function writtenBoth(t: Session): Promise<void> {
+async function sharedPartition(t: Session): Promise<void> {
   const topic = await topicOf(t, 'edges-both', 2)
   const [a, b] = [await initProducer(t, 'edges-both-a'), await initProducer(t, 'edges-both-b')]
-  const of = (each: Producer) => ({ transactionalId: each.transactionalId })
+  const idOf = (each: Producer) => ({ transactionalId: each.transactionalId })
   const write = writerOf(t, 12, topic)
-  await write('a', transactionalBatch(a, 0), of(a))
-  await write('b', transactionalBatch(b, 0), of(b))
-  await write('b by the id of a', transactionalBatch(b, 2), of(a))
-  await write('a by the id of b', transactionalBatch(a, 2), of(b))
+  await write('a', transactionalBatch(a, 0), idOf(a))
+  await write('b', transactionalBatch(b, 0), idOf(b))
+  await write('b with the transactional id of a', transactionalBatch(b, 2), idOf(a))
+  await write('a with the transactional id of b', transactionalBatch(a, 2), idOf(b))
   const plain = { producerId: a.producerId, producerEpoch: a.producerEpoch, baseSequence: 4 }
-  await write('a outside of its transaction', batchOf(['x'], plain), of(a))
-  await write('a outside, without an id', batchOf(['x'], plain))
+  await write('a, non-transactional', batchOf(['x'], plain), idOf(a))
+  await write('a, non-transactional, without an id', batchOf(['x'], plain))
   await t.request('commit', ApiKey.EndTxn, 5, { ...a, committed: true })
-  await completed(t, a.transactionalId)
-  await write('a outside, by its old epoch', batchOf(['x'], plain))
+  await awaitCompleted(t, a.transactionalId)
+  await write('a, non-transactional, with its old epoch', batchOf(['x'], plain))
   const next = { ...plain, producerEpoch: a.producerEpoch + 1, baseSequence: 0 }
-  await write('a outside, by its next epoch', batchOf(['x'], next))
-  await write('a, after that', transactionalBatch(atEpoch(a, next.producerEpoch), 1), of(a))
-  await write('a, from the start', transactionalBatch(atEpoch(a, next.producerEpoch), 0), of(a))
+  await write('a, non-transactional, with its next epoch', batchOf(['x'], next))
+  await write('a, sequence 1', transactionalBatch(atEpoch(a, next.producerEpoch), 1), idOf(a))
+  await write('a, sequence 0', transactionalBatch(atEpoch(a, next.producerEpoch), 0), idOf(a))
   await t.request(
     'both',
     ApiKey.DescribeProducers,

@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { fetchBody, type Wanted } from '../../support/requests/fetch-requests.js'
+import { type FetchPartition, fetchBody } from '../../support/requests/fetch-requests.js'
 import {
   batchOf,
   createTopic,
@@ -7,14 +7,15 @@ import {
   prepareTransactions,
   produceTo,
   RECORD_TIMESTAMP_MS,
+  UNKNOWN_ID,
   WITHOUT_RETENTION,
 } from '../../support/requests/fixtures.js'
 import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
 import {
-  addQuietly,
+  addPartitions,
   atEpoch,
-  completed,
-  endQuietly,
+  awaitCompleted,
+  endTransaction,
   initProducer,
   onceCompleted,
   type Producer,
@@ -26,7 +27,7 @@ import {
 import { until } from '../../support/until.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
-/** Transactional batches: which are taken, and what of them readers of committed records see. */
+/** Validation of transactional batches, and their visibility to `read_committed` consumers. */
 export const transactionalProduce: Script = {
   name: 'transactional-produce',
   config: WITHOUT_RETENTION,
@@ -36,10 +37,10 @@ export const transactionalProduce: Script = {
     for (const version of versionsOf(ApiKey.Produce)) await eachVersion(t, version)
     await sequences(t)
     await mixed(t)
-    const aborted = await abortedOnes(t)
+    const aborted = await interleaveTransactions(t)
     for (const version of versionsOf(ApiKey.Fetch)) await readCommitted(t, version, aborted)
     for (const version of versionsOf(ApiKey.ListOffsets)) await listCommitted(t, version, aborted)
-    await watched(t)
+    await waitingFetch(t)
   },
 }
 
@@ -70,7 +71,7 @@ class Writer {
   }
 }
 
-/** Until version 11 a partition is added to the transaction first, from 12 on by the batch itself. */
+/** Up to version 11, the client adds the partition to the transaction. Later versions add it implicitly. */
 async function eachVersion(t: Session, version: number): Promise<void> {
   const name = topicName('txn-produce', version)
   const topic = { name, topicId: await createTopic(t, name, 3) }
@@ -79,27 +80,33 @@ async function eachVersion(t: Session, version: number): Promise<void> {
   let producer = await initProducer(t, id)
   const endVersion = version >= 12 ? 5 : 4
   await writer.request('without a transaction', producer, 0)
-  if (version < 12) await addQuietly(t, producer, [{ name, partitions: [0] }])
+  if (version < 12) await addPartitions(t, producer, [{ name, partitions: [0] }])
   await writer.request('first', producer, version < 12 ? 0 : 2)
   await writer.request('a retry', producer, version < 12 ? 0 : 2)
   await writer.request('second', producer, version < 12 ? 2 : 4)
   await writer.request('a gap', producer, 90)
   await writer.request('another partition', producer, 0, {}, { index: 1 })
   await writer.request('an unknown partition', producer, 0, {}, { index: 9 })
-  await writer.request('an epoch to come', atEpoch(producer, producer.producerEpoch + 1), 0)
-  await writer.request('no epoch of a producer', atEpoch(producer, -1), 0)
-  const stranger = { ...producer, producerId: producer.producerId + 1000 }
-  await writer.request('another producer', stranger, 0)
-  await writer.request('another producer, elsewhere', stranger, 0, {}, { index: 2 })
-  await writer.request('another transactional id', producer, 6, { transactionalId: 'nobody' })
+  await writer.request('a future epoch', atEpoch(producer, producer.producerEpoch + 1), 0)
+  await writer.request('no producer epoch', atEpoch(producer, -1), 0)
+  const unknownProducer = { ...producer, producerId: producer.producerId + 1000 }
+  await writer.request('another producer', unknownProducer, 0)
+  await writer.request('another producer, new partition', unknownProducer, 0, {}, { index: 2 })
+  await writer.request('another transactional id', producer, 6, { transactionalId: UNKNOWN_ID })
   const elsewhere = { index: 2 }
-  await writer.request('elsewhere, another id', producer, 0, { transactionalId: 'no' }, elsewhere)
+  await writer.request(
+    'new partition, another id',
+    producer,
+    0,
+    { transactionalId: 'no' },
+    elsewhere,
+  )
   await writer.request('no transactional id', producer, 6, { transactionalId: null })
-  await writer.request('elsewhere, no id', producer, 0, { transactionalId: null }, { index: 2 })
+  await writer.request('new partition, no id', producer, 0, { transactionalId: null }, { index: 2 })
   await writer.request('an empty transactional id', producer, 6, { transactionalId: '' })
   const plain = batchOf(['x'], { ...producer, baseSequence: 6 })
   const body = produceBody(version, topic, plain, { transactionalId: id })
-  await t.request('one that is not transactional', ApiKey.Produce, version, body)
+  await t.request('a non-transactional batch', ApiKey.Produce, version, body)
   await t.request(
     'added',
     ApiKey.DescribeTransactions,
@@ -110,44 +117,44 @@ async function eachVersion(t: Session, version: number): Promise<void> {
     },
   )
   const ended = await t.request('ends', ApiKey.EndTxn, endVersion, { ...producer, committed: true })
-  await completed(t, id)
-  await writer.request('after the end', producer, 6)
+  await awaitCompleted(t, id)
+  await writer.request('after the transaction', producer, 6)
   if (version >= 12) producer = producerOf(id, ended)
-  await writer.request('after the end, by the next epoch', producer, 0)
+  await writer.request('after the transaction, with the next epoch', producer, 0)
   await initProducer(t, id)
   await writer.request('fenced', producer, 2)
   await t.request('all', ApiKey.Fetch, 12, fetchBody(12, { topic: name }, [{}, { partition: 1 }]))
 }
 
-/** Sequences begin anew with a new epoch, and go on over transactions of one. */
+/** Sequence numbers restart with a new epoch, and continue across the transactions of one epoch. */
 async function sequences(t: Session): Promise<void> {
   const topic = { name: 'sequences', topicId: await createTopic(t, 'sequences') }
   const writer = new Writer(t, 11, topic)
   const producer = await initProducer(t, 'sequences')
   const added = [{ name: 'sequences', partitions: [0] }]
-  await addQuietly(t, producer, added)
-  await writer.request('begins past 0', producer, 7)
-  await writer.request('goes on from there', producer, 9)
-  await endQuietly(t, producer, true)
-  await addQuietly(t, producer, added)
-  await writer.request('begins again in its next transaction', producer, 0)
-  await writer.request('goes on in its next transaction', producer, 11)
-  await endQuietly(t, producer, false)
+  await addPartitions(t, producer, added)
+  await writer.request('a first sequence above 0', producer, 7)
+  await writer.request('the next sequence', producer, 9)
+  await endTransaction(t, producer, true)
+  await addPartitions(t, producer, added)
+  await writer.request('sequence 0 in the next transaction', producer, 0)
+  await writer.request('a continued sequence in the next transaction', producer, 11)
+  await endTransaction(t, producer, false)
   const next = await initProducer(t, 'sequences')
-  await addQuietly(t, next, added)
-  await writer.request('a new epoch goes on', next, 13)
-  await writer.request('a new epoch begins', next, 0)
-  await writer.request('the epoch of before', producer, 13)
-  await endQuietly(t, next, true)
+  await addPartitions(t, next, added)
+  await writer.request('a continued sequence in a new epoch', next, 13)
+  await writer.request('sequence 0 in a new epoch', next, 0)
+  await writer.request('the previous epoch', producer, 13)
+  await endTransaction(t, next, true)
   const implicit = new Writer(t, 12, topic)
   const third = await initProducer(t, 'sequences')
-  await implicit.request('implicitly, past 0', third, 5)
+  await implicit.request('implicitly, a sequence above 0', third, 5)
   await implicit.request('implicitly', third, 0)
   await t.request('ends', ApiKey.EndTxn, 5, { ...third, committed: true })
-  await completed(t, 'sequences')
+  await awaitCompleted(t, 'sequences')
   const fourth = atEpoch(third, third.producerEpoch + 1)
-  await implicit.request('implicitly, the epoch of before', third, 2)
-  await implicit.request('implicitly, the next epoch past 0', fourth, 2)
+  await implicit.request('implicitly, the previous epoch', third, 2)
+  await implicit.request('implicitly, the next epoch with a sequence above 0', fourth, 2)
   await implicit.request('implicitly, the next epoch', fourth, 0)
 }
 
@@ -173,24 +180,24 @@ async function mixed(t: Session): Promise<void> {
   }
   const batch = transactionalBatch(producer, 0)
   await request('neither added', 11, batch, batch)
-  await addQuietly(t, producer, [{ name, partitions: [1] }])
+  await addPartitions(t, producer, [{ name, partitions: [1] }])
   await request('one added', 11, batch, batch)
   const plain = batchOf(['plain'])
-  await request('a plain one first', 11, plain, transactionalBatch(producer, 2))
+  await request('a non-transactional batch first', 11, plain, transactionalBatch(producer, 2))
   await request('implicit', 13, batch, transactionalBatch(producer, 4))
   const control = batchOf(['x'], { ...producer, transactional: true, control: true })
   await request('a control batch', 12, control)
   await request('with acks 1', 12, transactionalBatch(producer, 2), transactionalBatch(producer, 6))
-  await endQuietly(t, producer, true)
+  await endTransaction(t, producer, true)
 }
 
 interface Aborted extends Topic {
-  /** The offsets at which something changes. */
+  /** The offsets to fetch from, around the transaction boundaries. */
   readonly offsets: readonly number[]
 }
 
-/** A partition on which two aborted and two committed transactions overlap, and one goes on. */
-async function abortedOnes(t: Session): Promise<Aborted> {
+/** Creates a partition with interleaved transactions: two aborted, one committed and one open. */
+async function interleaveTransactions(t: Session): Promise<Aborted> {
   const name = 'aborted'
   const topic = { name, topicId: await createTopic(t, name) }
   const added = [{ name, partitions: [0] }]
@@ -201,7 +208,7 @@ async function abortedOnes(t: Session): Promise<Aborted> {
   const write = async (producer: Producer, value: string) => {
     const next = sequence.get(producer) ?? 0
     sequence.set(producer, next + 1)
-    if (next === 0) await addQuietly(t, producer, added)
+    if (next === 0) await addPartitions(t, producer, added)
     const batch = transactionalBatch(producer, next, [value])
     const { transactionalId } = producer
     await t.request(value, ApiKey.Produce, 11, produceBody(11, topic, batch, { transactionalId }))
@@ -210,16 +217,16 @@ async function abortedOnes(t: Session): Promise<Aborted> {
   await write(a, 'a 1')
   await write(b, 'b 2')
   await write(a, 'a 3')
-  await endQuietly(t, a, false)
+  await endTransaction(t, a, false)
   await write(c, 'c 5')
   await write(b, 'b 6')
-  await endQuietly(t, b, true)
+  await endTransaction(t, b, true)
   const endedMs = Date.now()
   await produceTo(t, name, batchOf(['plain 8']))
   await write(c, 'c 9')
-  // The marker of this one is the latest record: not of the millisecond of the one before.
+  // This marker must have the highest timestamp, so wait for the next millisecond.
   await until(() => Date.now() > endedMs)
-  await endQuietly(t, c, false)
+  await endTransaction(t, c, false)
   await write(d, 'd 11')
   await produceTo(t, name, batchOf(['plain 12', 'plain 13']))
   return { ...topic, offsets: [0, 1, 2, 3, 4, 5, 8, 10, 11, 12, 14] }
@@ -228,10 +235,10 @@ async function abortedOnes(t: Session): Promise<Aborted> {
 async function readCommitted(t: Session, version: number, topic: Aborted): Promise<void> {
   const named = version >= 13 ? { topicId: topic.topicId } : { topic: topic.name }
   for (const isolationLevel of [1, 0]) {
-    const how = isolationLevel === 1 ? 'committed' : 'uncommitted'
-    const request = (label: string, wanted: Wanted, more: object = {}) =>
+    const mode = isolationLevel === 1 ? 'committed' : 'uncommitted'
+    const request = (label: string, wanted: FetchPartition, more: object = {}) =>
       t.request(
-        `${how} ${label}`,
+        `${mode} ${label}`,
         ApiKey.Fetch,
         version,
         fetchBody(version, named, [wanted], { isolationLevel, ...more }),
@@ -239,14 +246,14 @@ async function readCommitted(t: Session, version: number, topic: Aborted): Promi
       )
     for (const fetchOffset of topic.offsets) await request(`from ${fetchOffset}`, { fetchOffset })
     await request('past the end', { fetchOffset: 15 })
-    await request('a little', { fetchOffset: 1, partitionMaxBytes: 1 })
-    await request('a little more', { fetchOffset: 4, partitionMaxBytes: 200 })
+    await request('at most 1 byte', { fetchOffset: 1, partitionMaxBytes: 1 })
+    await request('at most 200 bytes', { fetchOffset: 4, partitionMaxBytes: 200 })
   }
 }
 
 async function listCommitted(t: Session, version: number, topic: Aborted): Promise<void> {
   for (const isolationLevel of version >= 2 ? [1, 0] : [0]) {
-    const how = isolationLevel === 1 ? 'committed' : 'uncommitted'
+    const mode = isolationLevel === 1 ? 'committed' : 'uncommitted'
     for (const timestamp of [
       -1,
       -2,
@@ -259,7 +266,7 @@ async function listCommitted(t: Session, version: number, topic: Aborted): Promi
       RECORD_TIMESTAMP_MS * 3,
     ]) {
       const partition = { partitionIndex: 0, timestamp: BigInt(timestamp) }
-      await t.request(`${how} at ${timestamp}`, ApiKey.ListOffsets, version, {
+      await t.request(`${mode} at ${timestamp}`, ApiKey.ListOffsets, version, {
         replicaId: -1,
         ...(version >= 2 && { isolationLevel }),
         topics: [{ name: topic.name, partitions: [partition] }],
@@ -269,8 +276,8 @@ async function listCommitted(t: Session, version: number, topic: Aborted): Promi
   }
 }
 
-/** Somebody waits for committed records while a transaction ends. */
-async function watched(t: Session): Promise<void> {
+/** The end of a transaction completes a waiting `read_committed` fetch. */
+async function waitingFetch(t: Session): Promise<void> {
   const name = 'watched'
   const topic = { name, topicId: await createTopic(t, name) }
   for (const committed of [true, false]) {
@@ -280,9 +287,9 @@ async function watched(t: Session): Promise<void> {
     const fetchOffset = committed ? 0 : 3
     const more = { isolationLevel: 1, maxWaitMs: 100 }
     const fetch = (waiting: object) => fetchBody(12, { topic: name }, [{ fetchOffset }], waiting)
-    await t.request('not yet', ApiKey.Fetch, 12, fetch(more))
-    const patient = fetch({ isolationLevel: 1, maxWaitMs: 30_000 })
-    const waiting = t.connection('patient').send(ApiKey.Fetch, 12, patient)
+    await t.request('during the transaction', ApiKey.Fetch, 12, fetch(more))
+    const longPoll = fetch({ isolationLevel: 1, maxWaitMs: 30_000 })
+    const waiting = t.connection('patient').send(ApiKey.Fetch, 12, longPoll)
     await t.request('ends', ApiKey.EndTxn, 5, { ...producer, committed }, onceCompleted)
     t.record('woken: Fetch v12', await waiting)
   }

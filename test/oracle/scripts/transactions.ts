@@ -3,15 +3,16 @@ import {
   createTopic,
   prepareEveryGroup,
   prepareTransactions,
+  UNKNOWN_ID,
 } from '../../support/requests/fixtures.js'
 import type { RequestOptions, Session } from '../../support/requests/session.js'
 import {
-  type Added,
+  type AddedPartitions,
   addBody,
-  addQuietly,
+  addPartitions,
   atEpoch,
-  completed,
-  endQuietly,
+  awaitCompleted,
+  endTransaction,
   initBody,
   initProducer,
   onceCompleted,
@@ -20,11 +21,11 @@ import {
 } from '../../support/requests/transaction-requests.js'
 import { type Script, topicName, versionsOf } from '../script.js'
 
-/** What a transaction's coordinator answers, in every version: its states and each refusal. */
+/** The transaction coordinator's APIs in every version: state transitions and errors. */
 export const transactions: Script = {
   name: 'transactions',
   async run(t) {
-    await beforeThereIsOne(t)
+    await beforeStateTopic(t)
     await prepareEveryGroup(t)
     await prepareTransactions(t)
     await createTopic(t, 'txn', 3)
@@ -46,15 +47,15 @@ export const transactions: Script = {
 const stable = (apiKey: number): number[] =>
   versionsOf(apiKey).filter((version) => apiKey !== ApiKey.InitProducerId || version <= 5)
 
-/** Their topic is created when somebody looks for a coordinator, and not before. */
-async function beforeThereIsOne(t: Session): Promise<void> {
-  const nobody: Producer = { transactionalId: 'nobody', producerId: 7, producerEpoch: 0 }
+/** Requests before the transaction state topic exists. Only FindCoordinator creates it. */
+async function beforeStateTopic(t: Session): Promise<void> {
+  const unknownProducer: Producer = { transactionalId: UNKNOWN_ID, producerId: 7, producerEpoch: 0 }
   const topics = [{ name: 'txn', partitions: [0] }]
-  await t.request('before', ApiKey.InitProducerId, 4, initBody('nobody'))
-  await t.request('before', ApiKey.AddPartitionsToTxn, 3, addBody(3, nobody, topics))
-  await t.request('before', ApiKey.AddOffsetsToTxn, 3, { ...nobody, groupId: 'g' })
-  await t.request('before', ApiKey.EndTxn, 3, { ...nobody, committed: true })
-  await t.request('before', ApiKey.DescribeTransactions, 0, { transactionalIds: ['nobody'] })
+  await t.request('before', ApiKey.InitProducerId, 4, initBody(UNKNOWN_ID))
+  await t.request('before', ApiKey.AddPartitionsToTxn, 3, addBody(3, unknownProducer, topics))
+  await t.request('before', ApiKey.AddOffsetsToTxn, 3, { ...unknownProducer, groupId: 'g' })
+  await t.request('before', ApiKey.EndTxn, 3, { ...unknownProducer, committed: true })
+  await t.request('before', ApiKey.DescribeTransactions, 0, { transactionalIds: [UNKNOWN_ID] })
   await t.request('before', ApiKey.ListTransactions, 1, { stateFilters: [], producerIdFilters: [] })
 }
 
@@ -70,23 +71,23 @@ async function find(t: Session, version: number): Promise<void> {
       },
       options,
     )
-  if (version === 0) return void (await request('of a group', ['some']))
-  await request('of a transactional id', ['some'])
-  await request('of an empty one', [''])
-  await request('of an odd one', ['a b/ü\u0000'])
-  await request('of a long one', ['x'.repeat(5000)])
+  if (version === 0) return void (await request('for a group', ['some']))
+  await request('a transactional id', ['some'])
+  await request('an empty id', [''])
+  await request('an id with special characters', ['a b/ü\u0000'])
+  await request('a long id', ['x'.repeat(5000)])
   if (version < 4) return
-  await request('of several', ['one', 'two', 'one', ''])
-  await request('of none', [])
+  await request('several ids', ['one', 'two', 'one', ''])
+  await request('no ids', [])
 }
 
 async function init(t: Session, version: number): Promise<void> {
   const id = topicName('init', version)
   const request = (label: string, more: object = {}, options: RequestOptions = {}) =>
     t.request(label, ApiKey.InitProducerId, version, initBody(id, more), options)
-  const first = producerOf(id, await request('a new one'))
-  const second = producerOf(id, await request('it again', { transactionTimeoutMs: 10_000 }))
-  await request('an empty one', { transactionalId: '' })
+  const first = producerOf(id, await request('a new id'))
+  const second = producerOf(id, await request('repeated', { transactionTimeoutMs: 10_000 }))
+  await request('an empty id', { transactionalId: '' })
   await request('no timeout', { transactionTimeoutMs: 0 })
   await request('a negative timeout', { transactionTimeoutMs: -1 })
   await request('the longest timeout', { transactionTimeoutMs: 900_000 })
@@ -94,54 +95,54 @@ async function init(t: Session, version: number): Promise<void> {
   await t.request('begun', ApiKey.DescribeTransactions, 0, { transactionalIds: [id] })
   if (version < 3) return
   const { producerId } = first
-  await request('an epoch of before', { producerId, producerEpoch: second.producerEpoch - 1 })
-  const current = producerOf(id, await request('it begins anew'))
-  const bumped = await request('with its epoch', atEpoch(current, current.producerEpoch))
-  await request('the same again', atEpoch(current, current.producerEpoch))
-  await request('with the next', atEpoch(current, bumped.producerEpoch))
+  await request('a previous epoch', { producerId, producerEpoch: second.producerEpoch - 1 })
+  const current = producerOf(id, await request('reinitialized'))
+  const bumped = await request('with the current epoch', atEpoch(current, current.producerEpoch))
+  await request('retried', atEpoch(current, current.producerEpoch))
+  await request('with the bumped epoch', atEpoch(current, bumped.producerEpoch))
   await request('the first again', atEpoch(current, current.producerEpoch))
-  await request('an epoch to come', { producerId, producerEpoch: 1000 })
-  await request('an epoch alone', { producerId: -1, producerEpoch: 3 })
-  await request('a producer alone', { producerId, producerEpoch: -1 })
+  await request('a future epoch', { producerId, producerEpoch: 1000 })
+  await request('an epoch without a producer id', { producerId: -1, producerEpoch: 3 })
+  await request('a producer id without an epoch', { producerId, producerEpoch: -1 })
   await request('a negative epoch', { producerId, producerEpoch: -2 })
-  await request('a negative producer', { producerId: -2, producerEpoch: 0 })
-  await request("another's producer", { producerId: producerId + 500, producerEpoch: 0 })
+  await request('a negative producer id', { producerId: -2, producerEpoch: 0 })
+  await request('another producer id', { producerId: producerId + 500, producerEpoch: 0 })
   const newId = { transactionalId: `${id}-new` }
-  await request('a new one that knows its producer', {
+  await request('a new id with a producer id and epoch', {
     ...newId,
     producerId: 500,
     producerEpoch: 7,
   })
-  await request('that again', { ...newId, producerId: 500, producerEpoch: 7 })
-  await t.request('after all that', ApiKey.DescribeTransactions, 0, { transactionalIds: [id] })
+  await request('the new id again', { ...newId, producerId: 500, producerEpoch: 7 })
+  await t.request('final state', ApiKey.DescribeTransactions, 0, { transactionalIds: [id] })
 }
 
-/** Who begins while a transaction is going on ends it. */
+/** InitProducerId aborts an ongoing transaction. */
 async function initOngoing(t: Session, version: number): Promise<void> {
   const id = topicName('ongoing', version)
   const producer = await initProducer(t, id)
   const topics = [{ name: 'txn', partitions: [0, 2] }]
   const request = (label: string, more: object = {}) =>
     t.request(label, ApiKey.InitProducerId, version, initBody(id, more), onceCompleted)
-  await addQuietly(t, producer, topics)
-  await request('one that goes on')
-  await t.request('it was fenced', ApiKey.EndTxn, 4, { ...producer, committed: true })
-  await t.request('it was fenced', ApiKey.EndTxn, 5, { ...producer, committed: true })
-  await t.request('it was fenced', ApiKey.AddPartitionsToTxn, 3, addBody(3, producer, topics))
-  await t.request('it was fenced', ApiKey.AddOffsetsToTxn, 3, { ...producer, groupId: 'g' })
+  await addPartitions(t, producer, topics)
+  await request('during a transaction')
+  await t.request('a fenced producer', ApiKey.EndTxn, 4, { ...producer, committed: true })
+  await t.request('a fenced producer', ApiKey.EndTxn, 5, { ...producer, committed: true })
+  await t.request('a fenced producer', ApiKey.AddPartitionsToTxn, 3, addBody(3, producer, topics))
+  await t.request('a fenced producer', ApiKey.AddOffsetsToTxn, 3, { ...producer, groupId: 'g' })
   await t.request('aborted', ApiKey.DescribeTransactions, 0, { transactionalIds: [id] })
   if (version < 3) return
   const next = await initProducer(t, id)
-  await addQuietly(t, next, topics)
-  await request('its own that goes on', atEpoch(next, next.producerEpoch))
-  await t.request('it was ended', ApiKey.DescribeTransactions, 0, { transactionalIds: [id] })
-  await request('the fenced one', atEpoch(producer, producer.producerEpoch))
+  await addPartitions(t, next, topics)
+  await request("during the producer's own transaction", atEpoch(next, next.producerEpoch))
+  await t.request('after the abort', ApiKey.DescribeTransactions, 0, { transactionalIds: [id] })
+  await request('the fenced producer', atEpoch(producer, producer.producerEpoch))
 }
 
 async function add(t: Session, version: number): Promise<void> {
   const id = topicName('add', version)
   const producer = await initProducer(t, id)
-  const request = (label: string, topics: readonly Added[], more: object = {}) =>
+  const request = (label: string, topics: readonly AddedPartitions[], more: object = {}) =>
     t.request(
       label,
       ApiKey.AddPartitionsToTxn,
@@ -150,7 +151,7 @@ async function add(t: Session, version: number): Promise<void> {
       { unordered: true },
     )
   const one = [{ name: 'txn', partitions: [0] }]
-  await request('nothing', [])
+  await request('an empty request', [])
   await request('a topic without partitions', [{ name: 'txn', partitions: [] }])
   await request('one', one)
   await request('the same', one)
@@ -165,7 +166,7 @@ async function add(t: Session, version: number): Promise<void> {
   ])
   await request('a bad topic', [{ name: 'a b', partitions: [0] }])
   await request('a negative partition', [{ name: 'txn', partitions: [-1] }])
-  await request('a topic of the broker', [{ name: '__consumer_offsets', partitions: [1] }])
+  await request('an internal topic', [{ name: '__consumer_offsets', partitions: [1] }])
   await t.request(
     'added',
     ApiKey.DescribeTransactions,
@@ -175,29 +176,29 @@ async function add(t: Session, version: number): Promise<void> {
       unordered: true,
     },
   )
-  await refusedProducers(producer, (label, more) => request(label, one, more))
-  await request('an unknown topic of an old epoch', [{ name: 'txn-no', partitions: [0] }], {
+  await invalidProducers(producer, (label, more) => request(label, one, more))
+  await request('an unknown topic and a wrong epoch', [{ name: 'txn-no', partitions: [0] }], {
     producerEpoch: 77,
   })
-  await endQuietly(t, producer, true)
-  await request('after the end', one)
+  await endTransaction(t, producer, true)
+  await request('after the transaction', one)
 }
 
-/** Producers that no request of a transaction is taken from. */
-async function refusedProducers(
+/** Sends a request with each kind of invalid producer identity. */
+async function invalidProducers(
   producer: Producer,
   request: (label: string, more: Partial<Producer>) => Promise<unknown>,
 ): Promise<void> {
   const { producerId, producerEpoch } = producer
-  await request('an epoch to come', { producerEpoch: producerEpoch + 1 })
-  await request('an epoch of before', { producerEpoch: producerEpoch - 1 })
+  await request('a future epoch', { producerEpoch: producerEpoch + 1 })
+  await request('a previous epoch', { producerEpoch: producerEpoch - 1 })
   await request('another producer', { producerId: producerId + 1000 })
   await request('no producer', { producerId: -1, producerEpoch: -1 })
-  await request('an unknown transactional id', { transactionalId: 'nobody' })
+  await request('an unknown transactional id', { transactionalId: UNKNOWN_ID })
   await request('an empty transactional id', { transactionalId: '' })
 }
 
-/** From version 4 on it is brokers that ask, for several transactions at once. */
+/** From version 4, brokers send this request, and can batch several transactions. */
 async function addBatched(t: Session, version: number): Promise<void> {
   const ids = [topicName('batched-a', version), topicName('batched-b', version)]
   const [a, b] = [await initProducer(t, ids[0]!), await initProducer(t, ids[1]!)]
@@ -221,8 +222,8 @@ async function addBatched(t: Session, version: number): Promise<void> {
       deviation: 'unanswered-requests',
     },
   )
-  await request('none of it', { ...a, topics: [] })
-  await request('verified before it is there', { ...a, verifyOnly: true })
+  await request('no topics', { ...a, topics: [] })
+  await request('verified before it is added', { ...a, verifyOnly: true })
   await request('two', a, b)
   await request('verified', { ...a, verifyOnly: true }, { ...b, verifyOnly: true })
   const more = [{ name: 'txn', partitions: [1, 0] }]
@@ -235,7 +236,7 @@ async function addBatched(t: Session, version: number): Promise<void> {
   await request('an unknown topic', { ...a, topics: unknown }, { ...b, topics: more })
   await request('an unknown topic, verified', { ...a, topics: unknown, verifyOnly: true })
   for (const verifyOnly of [false, true]) {
-    await refusedProducers(a, (label, more) =>
+    await invalidProducers(a, (label, more) =>
       request(`${label}${verifyOnly ? ', verified' : ''}`, { ...a, ...more, verifyOnly }),
     )
   }
@@ -249,11 +250,15 @@ async function addBatched(t: Session, version: number): Promise<void> {
       unordered: true,
     },
   )
-  await endQuietly(t, a, true)
-  await endQuietly(t, b, false)
-  await request('verified after the end', { ...a, verifyOnly: true }, { ...b, verifyOnly: true })
-  await request('after the end', a)
-  await endQuietly(t, a, false)
+  await endTransaction(t, a, true)
+  await endTransaction(t, b, false)
+  await request(
+    'verified after the transaction',
+    { ...a, verifyOnly: true },
+    { ...b, verifyOnly: true },
+  )
+  await request('after the transaction', a)
+  await endTransaction(t, a, false)
 }
 
 async function addOffsets(t: Session, version: number): Promise<void> {
@@ -263,10 +268,10 @@ async function addOffsets(t: Session, version: number): Promise<void> {
   const request = (label: string, more: object = {}) =>
     t.request(label, ApiKey.AddOffsetsToTxn, version, { ...producer, groupId, ...more })
   await request('a group')
-  await request('it again')
+  await request('repeated')
   await request('another', { groupId: 'another group/ü' })
-  await request('an empty one', { groupId: '' })
-  await refusedProducers(producer, request)
+  await request('an empty id', { groupId: '' })
+  await invalidProducers(producer, request)
   await t.request(
     'added',
     ApiKey.DescribeTransactions,
@@ -276,55 +281,57 @@ async function addOffsets(t: Session, version: number): Promise<void> {
       unordered: true,
     },
   )
-  await endQuietly(t, producer, true)
+  await endTransaction(t, producer, true)
 }
 
 async function end(t: Session, version: number): Promise<void> {
   for (const committed of [true, false]) {
-    const [how, opposite] = committed ? ['commit', 'abort'] : ['abort', 'commit']
-    const id = topicName(how, version)
+    const [action, opposite] = committed ? ['commit', 'abort'] : ['abort', 'commit']
+    const id = topicName(action, version)
     let producer = await initProducer(t, id)
     const request = async (label: string, more: object = {}) => {
       const body = { ...producer, committed, ...more }
       const response = await t.request(label, ApiKey.EndTxn, version, body, onceCompleted)
-      // From version 5 on a producer goes on with the epoch that it is given.
+      // From version 5, the producer continues with the epoch from the response.
       if (version >= 5 && response.errorCode === 0) {
         producer = producerOf(producer.transactionalId, response)
       }
     }
-    await request(`${how} of nothing`)
-    await refusedProducers(producer, (label, more) => request(`${how}, ${label}`, more))
-    await addQuietly(t, producer, [{ name: 'txn', partitions: [0] }])
-    await refusedProducers(producer, (label, more) => request(`${how} with one, ${label}`, more))
+    await request(`${action} without a transaction`)
+    await invalidProducers(producer, (label, more) => request(`${action}, ${label}`, more))
+    await addPartitions(t, producer, [{ name: 'txn', partitions: [0] }])
+    await invalidProducers(producer, (label, more) =>
+      request(`${action} during a transaction, ${label}`, more),
+    )
     const before = producer
-    await request(how)
-    await completed(t, id)
-    await request(`${how} by the epoch of before`, before)
-    await request(`${opposite} by the epoch of before`, { ...before, committed: !committed })
-    await request(`${how} again`)
-    await request(`${opposite} after ${how}`, { committed: !committed })
-    await completed(t, id)
-    await t.request(`after ${how}`, ApiKey.DescribeTransactions, 0, { transactionalIds: [id] })
+    await request(action)
+    await awaitCompleted(t, id)
+    await request(`${action} with the previous epoch`, before)
+    await request(`${opposite} with the previous epoch`, { ...before, committed: !committed })
+    await request(`${action} again`)
+    await request(`${opposite} after ${action}`, { committed: !committed })
+    await awaitCompleted(t, id)
+    await t.request(`after ${action}`, ApiKey.DescribeTransactions, 0, { transactionalIds: [id] })
   }
 }
 
-/** The next transaction of a producer, which old versions begin with the same epoch. */
+/** Consecutive transactions of one producer, which share an epoch before version 5. */
 async function endAgain(t: Session, version: number): Promise<void> {
   const id = topicName('next', version)
   let producer = await initProducer(t, id)
   for (const committed of [true, false, false, true]) {
-    await addQuietly(t, producer, [{ name: 'txn', partitions: [1] }])
+    await addPartitions(t, producer, [{ name: 'txn', partitions: [1] }])
     const body = { ...producer, committed }
-    const response = await t.request('one more', ApiKey.EndTxn, version, body)
-    await t.request('its retry', ApiKey.EndTxn, version, body, onceCompleted)
-    await completed(t, id)
+    const response = await t.request('the next transaction', ApiKey.EndTxn, version, body)
+    await t.request('retried', ApiKey.EndTxn, version, body, onceCompleted)
+    await awaitCompleted(t, id)
     if (version >= 5) producer = producerOf(id, response)
     await t.request('ended', ApiKey.DescribeTransactions, 0, { transactionalIds: [id] })
   }
-  await t.request('it begins anew', ApiKey.InitProducerId, 5, initBody(id))
+  await t.request('reinitialized', ApiKey.InitProducerId, 5, initBody(id))
 }
 
-/** Transactional ids may be anything but empty. */
+/** Any non-empty string is a valid transactional id. */
 async function names(t: Session): Promise<void> {
   const odd = ['a b', ' ', 'ünï/cødé 🎉', '../..', 'a\nb\u0000c', 'x'.repeat(3000), '__', '-1']
   for (const id of odd) {
@@ -335,7 +342,7 @@ async function names(t: Session): Promise<void> {
     await t.request(label, ApiKey.AddPartitionsToTxn, 3, addBody(3, producer, topics))
     await t.request(label, ApiKey.DescribeTransactions, 0, { transactionalIds: [id] })
     await t.request(label, ApiKey.EndTxn, 4, { ...producer, committed: true })
-    await completed(t, id)
+    await awaitCompleted(t, id)
   }
   await t.request(
     'all',

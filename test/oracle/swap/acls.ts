@@ -4,39 +4,40 @@ import type { ReportProblem } from './workload.js'
 
 const [ANY, TOPIC, GROUP, PREFIXED, READ, ALLOW] = [1, 2, 3, 4, 3, 3]
 
-/** Rules that one broker adds, and the next one finds, and removes in part. */
+/** Checks the previous broker's ACLs, then creates two and deletes one. */
 export class Acls {
   #round = 0
 
-  async round(c: Session, complain: ReportProblem): Promise<void> {
-    await this.#expect(c, complain)
+  async round(session: Session, reportProblem: ReportProblem): Promise<void> {
+    await this.#check(session, reportProblem)
     this.#round++
     const rules = [TOPIC, GROUP].map((type) => aclOf(type, this.#round))
     const creations = rules.map(({ patternType, ...rest }) => ({
       ...rest,
       resourcePatternType: patternType,
     }))
-    const { results } = await c.requestUnrecorded(ApiKey.CreateAcls, 3, { creations })
+    const { results } = await session.requestUnrecorded(ApiKey.CreateAcls, 3, { creations })
     const filters = [filterOf(aclOf(GROUP, this.#round - 1))]
-    const { filterResults } = await c.requestUnrecorded(ApiKey.DeleteAcls, 3, { filters })
+    const { filterResults } = await session.requestUnrecorded(ApiKey.DeleteAcls, 3, { filters })
     for (const { errorCode, errorMessage } of [...results, ...filterResults]) {
-      if (errorCode !== 0) complain(`an ACL can't be changed: ${errorCode}, ${errorMessage}`)
+      if (errorCode !== 0)
+        reportProblem(`ACL change failed with error ${errorCode}: ${errorMessage}`)
     }
-    await this.#expect(c, complain)
+    await this.#check(session, reportProblem)
   }
 
-  /** All of the topics' rules, and the last one of the groups'. */
-  async #expect(c: Session, complain: ReportProblem): Promise<void> {
+  /** Expects the topic ACLs of all rounds, and the group ACL of the latest round. */
+  async #check(session: Session, reportProblem: ReportProblem): Promise<void> {
     const rounds = Array.from({ length: this.#round }, (_, index) => index + 1)
     const kept = rounds.map((round) => aclOf(TOPIC, round))
     if (this.#round > 0) kept.push(aclOf(GROUP, this.#round))
     const expected = sorted(kept)
     const all = filterOf({ resourceType: ANY, resourceName: null, patternType: ANY })
-    // A broker hears a little later of what its controller has decided.
+    // The broker applies the controller's changes asynchronously.
     const until = ({ resources }: Body) => sorted(resources.flatMap(aclsOf)) === expected
-    const { resources } = await c.requestUnrecorded(ApiKey.DescribeAcls, 3, all, { until })
+    const { resources } = await session.requestUnrecorded(ApiKey.DescribeAcls, 3, all, { until })
     const found = sorted(resources.flatMap(aclsOf))
-    if (found !== expected) complain(`ACLs: ${found}, not ${expected}`)
+    if (found !== expected) reportProblem(`ACLs are ${found}, expected ${expected}`)
   }
 }
 

@@ -13,8 +13,8 @@ import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
 
 /** The partition count of `__transaction_state`. */
 export const STATE_PARTITIONS = 3
-const MARKERS = 'kafka.coordinator.transaction.TransactionMarkerChannelManager'
-const MARKERS_LEFT_OUT = "Couldn't find leader endpoint"
+const MARKER_LOGGER = 'kafka.coordinator.transaction.TransactionMarkerChannelManager'
+const MARKERS_SKIPPED_MESSAGE = "Couldn't find leader endpoint"
 const SESSION_TIMEOUT_MS = 5 * 60 * 1000
 
 /** The configuration of both brokers, apart from addresses and paths. */
@@ -43,7 +43,7 @@ const PROPERTIES = {
 /** A broker that runs on the directory. */
 export interface Broker {
   readonly kind: 'samsa' | 'Apache Kafka'
-  stop(how: 'stopped' | 'killed'): Promise<void>
+  stop(exit: 'stopped' | 'killed'): Promise<void>
 }
 
 /**
@@ -74,38 +74,38 @@ export class Directory {
       controllerPort: await freePort(),
       properties: PROPERTIES,
       heap: '256m',
-      javaOptions: [`-Dorg.slf4j.simpleLogger.log.${MARKERS}=info`],
+      javaOptions: [`-Dorg.slf4j.simpleLogger.log.${MARKER_LOGGER}=info`],
     }
     const { propertiesFile, dataDirectory } = await configureApacheKafka(options)
     return new Directory(t, options, propertiesFile, dataDirectory)
   }
 
   /**
-   * @param hasEnded waits for prepared transactions to complete, and returns whether they did
+   * @param awaitCompletion waits for prepared transactions to complete, and returns whether they did
    * @throws MarkersSkippedError
    */
   async start(
     kind: Broker['kind'],
-    hasEnded: (c: Session) => Promise<boolean> = async () => true,
+    awaitCompletion: (session: Session) => Promise<boolean> = async () => true,
   ): Promise<Broker> {
     if (kind === 'samsa') return this.#startSamsa()
-    const said = this.#serverLog()
+    const earlierLog = this.#serverLog()
     const kafka = await this.#startApacheKafka()
-    if (await this.talk(hasEnded)) return kafka
-    if (!this.#serverLog().slice(said.length).includes(MARKERS_LEFT_OUT)) return kafka
+    if (await this.withSession(awaitCompletion)) return kafka
+    if (!this.#serverLog().slice(earlierLog.length).includes(MARKERS_SKIPPED_MESSAGE)) return kafka
     await kafka.stop('killed')
-    throw new MarkersSkippedError(`Apache Kafka left out markers in ${this.data}`)
+    throw new MarkersSkippedError(`Apache Kafka skipped transaction markers in ${this.data}`)
   }
 
   /** Starts samsa while another broker holds the directory, and returns its error output. */
-  async refusal(): Promise<string> {
+  async startConflictingSamsa(): Promise<string> {
     const samsa = this.#samsa('--port', '0')
     await samsa.ended()
     return samsa.stderr
   }
 
   /** Runs requests against the current broker. */
-  async talk<T>(use: (c: Session) => Promise<T>): Promise<T> {
+  async withSession<T>(use: (session: Session) => Promise<T>): Promise<T> {
     const session = new Session('127.0.0.1', this.options.port, () => {})
     try {
       return await use(session)
@@ -130,8 +130,8 @@ export class Directory {
     await samsa.ready()
     return {
       kind: 'samsa',
-      stop: async (how) => {
-        await samsa.kill(how === 'killed' ? 'SIGKILL' : 'SIGTERM')
+      stop: async (exit) => {
+        await samsa.kill(exit === 'killed' ? 'SIGKILL' : 'SIGTERM')
       },
     }
   }
@@ -142,7 +142,7 @@ export class Directory {
     await reachable(kafka)
     return {
       kind: 'Apache Kafka',
-      stop: (how) => kafka.stop(how === 'killed' ? 'SIGKILL' : 'SIGTERM'),
+      stop: (exit) => kafka.stop(exit === 'killed' ? 'SIGKILL' : 'SIGTERM'),
     }
   }
 }

@@ -8,23 +8,23 @@ import type { ReportProblem } from './workload.js'
 
 const KEYS = 30
 const BATCHES = 6
-const RECORDS_A_BATCH = 20
-/** Every so manieth record is a tombstone. */
+const RECORDS_PER_BATCH = 20
+/** Every nth record is a tombstone. */
 const TOMBSTONE_EVERY = 17
 
-/** A topic whose log is compacted, and what must be left of it. */
+/** Writes to a compacted topic, and checks that the latest value of each key survives. */
 export class Compaction {
-  /** By offset: key and value. */
+  /** The key and value at each offset. */
   readonly #written = new Map<number, string>()
   readonly #latest = new Map<string, string | null>()
   #count = 0
 
   constructor(private readonly ledger: Ledger) {}
 
-  async write(c: Session): Promise<void> {
+  async write(session: Session): Promise<void> {
     for (let i = 0; i < BATCHES; i++) {
-      const records = Array.from({ length: RECORDS_A_BATCH }, () => this.#next())
-      const base = await this.ledger.produce(c, COMPACTED, 0, this.ledger.batchOf(records))
+      const records = Array.from({ length: RECORDS_PER_BATCH }, () => this.#next())
+      const base = await this.ledger.produce(session, COMPACTED, 0, this.ledger.batchOf(records))
       for (const [index, { key, value }] of records.entries()) {
         this.#written.set(base + index, `${key} ${value}`)
         this.#latest.set(`${key}`, value === null ? null : `${value}`)
@@ -38,29 +38,30 @@ export class Compaction {
     return { key, value: count % TOMBSTONE_EVERY ? textOf(`${count}`, 100) : null }
   }
 
-  /** Waits until each key is there once, but for what is in the segment that is written to. */
-  async waitUntilCompacted(c: Session): Promise<void> {
+  /** Waits until each key occurs only once outside the active segment. */
+  async waitUntilCompacted(session: Session): Promise<void> {
     await until(
-      async () => (await this.#recordsIn(c)).length <= KEYS + RECORDS_A_BATCH,
+      async () => (await this.#recordsIn(session)).length <= KEYS + RECORDS_PER_BATCH,
       'the log to be compacted',
     )
   }
 
-  async check(c: Session, complain: ReportProblem): Promise<void> {
-    const left = new Map<string, string | null>()
-    for (const { offset, key, value } of await this.#recordsIn(c)) {
+  async check(session: Session, reportProblem: ReportProblem): Promise<void> {
+    const remaining = new Map<string, string | null>()
+    for (const { offset, key, value } of await this.#recordsIn(session)) {
       if (this.#written.get(offset) !== `${key} ${value}`) {
-        complain(`nobody wrote the record at ${offset}: ${key} ${value}`)
+        reportProblem(`the record at offset ${offset} was never produced: ${key} ${value}`)
       }
-      left.set(`${key}`, value === null ? null : `${value}`)
+      remaining.set(`${key}`, value === null ? null : `${value}`)
     }
     for (const [key, value] of this.#latest) {
-      if ((left.get(key) ?? null) !== value) complain(`${key} is ${left.get(key)}, not ${value}`)
+      if ((remaining.get(key) ?? null) !== value)
+        reportProblem(`${key} is ${remaining.get(key)}, not ${value}`)
     }
   }
 
-  async #recordsIn(c: Session) {
-    const { batches } = await readPartition(c, COMPACTED, 0)
+  async #recordsIn(session: Session) {
+    const { batches } = await readPartition(session, COMPACTED, 0)
     return batches.flatMap((batch) => [...recordsOf(batch, 0)])
   }
 }

@@ -31,23 +31,23 @@ export interface Content {
   readonly configs: object
 }
 
-export async function contentOf(c: Session): Promise<Content> {
+export async function contentOf(session: Session): Promise<Content> {
   return {
-    cluster: await cluster(c),
-    logs: await logs(c),
-    groups: await groups(c),
-    configs: await configs(c),
+    cluster: await cluster(session),
+    logs: await logs(session),
+    groups: await groups(session),
+    configs: await configs(session),
   }
 }
 
-async function cluster(c: Session): Promise<object> {
-  const { clusterId, topics } = await c.requestUnrecorded(
+async function cluster(session: Session): Promise<object> {
+  const { clusterId, topics } = await session.requestUnrecorded(
     ApiKey.Metadata,
     12,
     { topics: null, allowAutoTopicCreation: false },
-    { until: (body) => body.topics.length > 0 && body.topics.every(isWhole) },
+    { until: (body) => body.topics.length > 0 && body.topics.every(hasNoErrors) },
   )
-  const versions = await c.requestUnrecorded(ApiKey.ApiVersions, 3, {
+  const versions = await session.requestUnrecorded(ApiKey.ApiVersions, 3, {
     clientSoftwareName: 'samsa',
     clientSoftwareVersion: '1',
   })
@@ -65,52 +65,55 @@ async function cluster(c: Session): Promise<object> {
   }
 }
 
-const isWhole = ({ errorCode, partitions }: Body): boolean =>
+const hasNoErrors = ({ errorCode, partitions }: Body): boolean =>
   errorCode === 0 && partitions.every((each: Body) => each.errorCode === 0)
 
-async function logs(c: Session): Promise<Record<string, object>> {
+async function logs(session: Session): Promise<Record<string, object>> {
   const found: Record<string, object> = {}
   for (const [topic, { partitions }] of Object.entries(TOPICS)) {
     // The progress of compaction depends on the broker.
     if (topic === COMPACTED) continue
     for (let partition = 0; partition < partitions; partition++) {
-      const log = await readPartition(c, topic, partition)
+      const log = await readPartition(session, topic, partition)
       const middle = log.batches[log.batches.length >> 1]
       found[`${topic}-${partition}`] = {
         ...contentOfLog(log),
-        atTime: middle && (await lookUp(c, topic, partition, BigInt(baseTimestamp(middle, 0)))),
-        latest: await lookUp(c, topic, partition, LATEST_TIMESTAMP),
+        atTime:
+          middle && (await lookUp(session, topic, partition, BigInt(baseTimestamp(middle, 0)))),
+        latest: await lookUp(session, topic, partition, LATEST_TIMESTAMP),
       }
       if (topic !== TRANSACTIONS) continue
-      const committed = await readPartition(c, topic, partition, 'read_committed')
+      const committed = await readPartition(session, topic, partition, 'read_committed')
       found[`${topic}-${partition} committed`] = contentOfLog(committed)
     }
   }
   return found
 }
 
-async function groups(c: Session): Promise<object> {
+async function groups(session: Session): Promise<object> {
   const offsets: Record<string, unknown> = {}
   for (const requireStable of [false, true]) {
     for (const groupId of GROUPS) {
       offsets[`${groupId}${requireStable ? ' stable' : ''}`] = await committedOffsets(
-        c,
+        session,
         groupId,
         requireStable,
       )
     }
   }
-  const listed = await c.requestUnrecorded(
+  const listed = await session.requestUnrecorded(
     ApiKey.ListGroups,
     5,
     { statesFilter: [], typesFilter: [] },
     { until: (body) => body.errorCode === 0 },
   )
-  const described = await c.requestUnrecorded(ApiKey.DescribeGroups, 5, { groups: [MEMBERS] })
-  const consumers = await c.requestUnrecorded(ApiKey.ConsumerGroupDescribe, 1, {
+  const described = await session.requestUnrecorded(ApiKey.DescribeGroups, 5, { groups: [MEMBERS] })
+  const consumers = await session.requestUnrecorded(ApiKey.ConsumerGroupDescribe, 1, {
     groupIds: [CONSUMERS],
   })
-  const streams = await c.requestUnrecorded(ApiKey.StreamsGroupDescribe, 0, { groupIds: [STREAMS] })
+  const streams = await session.requestUnrecorded(ApiKey.StreamsGroupDescribe, 0, {
+    groupIds: [STREAMS],
+  })
   return {
     offsets,
     listed: sorted(
@@ -124,11 +127,11 @@ async function groups(c: Session): Promise<object> {
 
 /** Returns a group's committed offset, leader epoch, metadata and error for each `TOPIC-PARTITION`. */
 export async function committedOffsets(
-  c: Session,
+  session: Session,
   groupId: string,
   requireStable: boolean,
 ): Promise<Record<string, string>> {
-  const { groups } = await c.requestUnrecorded(
+  const { groups } = await session.requestUnrecorded(
     ApiKey.OffsetFetch,
     8,
     { groups: [{ groupId, topics: null }], requireStable },
@@ -144,8 +147,8 @@ export async function committedOffsets(
   return Object.fromEntries(lines.sort())
 }
 
-async function configs(c: Session): Promise<object> {
-  const { results } = await c.requestUnrecorded(ApiKey.DescribeConfigs, 4, {
+async function configs(session: Session): Promise<object> {
+  const { results } = await session.requestUnrecorded(ApiKey.DescribeConfigs, 4, {
     resources: RESOURCES.map((resource) => ({ ...resource, configurationKeys: null })),
   })
   return results.map(({ errorCode, resourceName, configs }: Body) => ({

@@ -3,7 +3,7 @@ import { until } from '../../support/until.js'
 import { type AssignedMember, ConsumerMember } from '../../support/workload/group-members.js'
 import { StreamsMember } from '../../support/workload/streams-member.js'
 import { CONSUMERS, PLAIN, STREAMS, TOPICS } from './names.js'
-import { commit, type ReportProblem, ready } from './workload.js'
+import { awaitGroup, commit, type ReportProblem } from './workload.js'
 
 const IDS = ['Zm9vYmFyYmF6cXV4cXV1eA', 'cXV1eHF1eGJhemJhcmZvbw']
 
@@ -19,7 +19,7 @@ export const streamsMembers = () =>
     IDS.map((memberId) => new StreamsMember(STREAMS, memberId, PLAIN)),
   )
 
-/** The members of a group that the coordinator assigns, which live through all brokers. */
+/** Two members of a consumer or streams group, which must survive every broker swap. */
 export class GroupMembers {
   #round = 0
 
@@ -28,36 +28,38 @@ export class GroupMembers {
     private readonly members: readonly AssignedMember[],
   ) {}
 
-  /** They go on where they were; one leaves, comes back, and both have their share again. */
-  async round(c: Session, complain: ReportProblem): Promise<void> {
-    await ready(c, this.group)
+  /** Checks that epochs and assignments are unchanged. One member then leaves and rejoins. */
+  async round(session: Session, reportProblem: ReportProblem): Promise<void> {
+    await awaitGroup(session, this.group)
     const request = (apiKey: number, version: number, body: object) =>
-      c.requestUnrecorded(apiKey, version, body)
+      session.requestUnrecorded(apiKey, version, body)
     const caller = { request }
     const [first, second] = this.members as [AssignedMember, AssignedMember]
     if (this.#round > 0) {
       for (const member of this.members) {
         const before = JSON.stringify([member.epoch, member.owned])
-        if (!(await member.heartbeat(caller))) complain(`${member.memberId} isn't known`)
+        if (!(await member.heartbeat(caller)))
+          reportProblem(`the coordinator does not know member ${member.memberId}`)
         const now = JSON.stringify([member.epoch, member.owned])
-        if (now !== before) complain(`${member.memberId} has ${now}, not ${before}`)
+        if (now !== before) reportProblem(`${member.memberId} has ${now}, not ${before}`)
       }
       const { epoch } = first
       await second.leave(caller)
       await first.heartbeat(caller)
-      if (first.epoch <= epoch) complain(`epoch ${first.epoch} after ${epoch}`)
+      if (first.epoch <= epoch)
+        reportProblem(`epoch ${first.epoch} is not above the previous epoch ${epoch}`)
     }
     await until(async () => {
       for (const member of this.members) await member.heartbeat(caller)
-      return this.#isWhole()
-    }, `all to be members of ${this.group}`)
+      return this.#isFullyAssigned()
+    }, `all members of ${this.group} to have partitions`)
     const { memberId, epoch } = first
     const member = { groupId: this.group, memberId, generationIdOrMemberEpoch: epoch }
-    await commit(c, member, this.#round)
+    await commit(session, member, this.#round)
     this.#round++
   }
 
-  #isWhole(): boolean {
+  #isFullyAssigned(): boolean {
     const owned = this.members.flatMap(({ partitions }) => partitions)
     return (
       this.members.every(({ partitions }) => partitions.length > 0) &&

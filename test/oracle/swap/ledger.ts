@@ -10,13 +10,13 @@ import { identityOf } from '../../support/requests/partition-log.js'
 import type { Session } from '../../support/requests/session.js'
 
 /** Timestamps start this far in the past and increase with each batch. */
-const BEGIN_BEFORE_MS = 50 * 60 * 1000
+const START_AGE_MS = 50 * 60 * 1000
 const BETWEEN_BATCHES_MS = 2000
 
 /** Produces batches and remembers the acknowledged ones. */
 export class Ledger {
   readonly #written = new Map<string, string[]>()
-  #timeMs = Date.now() - BEGIN_BEFORE_MS
+  #timeMs = Date.now() - START_AGE_MS
 
   /** Returns the batches that a partition must hold, in the format of `identityOf`. */
   writtenTo(topic: string, partition: number): readonly string[] {
@@ -31,13 +31,13 @@ export class Ledger {
 
   /** Produces a batch and returns its base offset. Throws if it is rejected. */
   async produce(
-    c: Session,
+    session: Session,
     topic: string,
     partition: number,
     batch: Buffer,
     transactionalId: string | null = null,
   ): Promise<number> {
-    const { errorCode, baseOffset } = await send(c, topic, partition, batch, transactionalId)
+    const { errorCode, baseOffset } = await send(session, topic, partition, batch, transactionalId)
     if (errorCode !== 0) throw new Error(`produce to ${topic}-${partition}: ${errorCode}`)
     const stored = Buffer.from(batch)
     setBaseOffset(stored, 0, baseOffset)
@@ -51,13 +51,13 @@ export class Ledger {
 
 /** Sends a batch and returns the response for its partition. */
 export async function send(
-  c: Session,
+  session: Session,
   name: string,
   index: number,
   records: Buffer,
   transactionalId: string | null = null,
 ): Promise<{ readonly errorCode: number; readonly baseOffset: number }> {
-  const response = await c.requestUnrecorded(ApiKey.Produce, 9, {
+  const response = await session.requestUnrecorded(ApiKey.Produce, 9, {
     transactionalId,
     acks: -1,
     timeoutMs: 10_000,

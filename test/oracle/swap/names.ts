@@ -25,7 +25,7 @@ export const CONFIGURED_GROUP = 'configured'
 const SEGMENT_BYTES = '1048576'
 /** Less than the time between two batches, so that each starts a segment. */
 const SEGMENT_MS = '1000'
-const KEPT = { 'retention.ms': '-1', 'index.interval.bytes': '1000' }
+const BASE_CONFIGS = { 'retention.ms': '-1', 'index.interval.bytes': '1000' }
 
 export const TOPICS: Readonly<
   Record<
@@ -33,13 +33,13 @@ export const TOPICS: Readonly<
     { readonly partitions: number; readonly configs: Readonly<Record<string, string>> }
   >
 > = {
-  [PLAIN]: { partitions: 2, configs: { ...KEPT, 'segment.bytes': SEGMENT_BYTES } },
-  [CODECS]: { partitions: 5, configs: { ...KEPT, 'segment.bytes': SEGMENT_BYTES } },
-  [IDEMPOTENT]: { partitions: 1, configs: { ...KEPT, 'segment.ms': SEGMENT_MS } },
+  [PLAIN]: { partitions: 2, configs: { ...BASE_CONFIGS, 'segment.bytes': SEGMENT_BYTES } },
+  [CODECS]: { partitions: 5, configs: { ...BASE_CONFIGS, 'segment.bytes': SEGMENT_BYTES } },
+  [IDEMPOTENT]: { partitions: 1, configs: { ...BASE_CONFIGS, 'segment.ms': SEGMENT_MS } },
   [COMPACTED]: {
     partitions: 1,
     configs: {
-      ...KEPT,
+      ...BASE_CONFIGS,
       'cleanup.policy': 'compact',
       'min.cleanable.dirty.ratio': '0',
       'segment.ms': SEGMENT_MS,
@@ -47,13 +47,13 @@ export const TOPICS: Readonly<
   },
   [APPEND_TIME]: {
     partitions: 1,
-    configs: { ...KEPT, 'message.timestamp.type': 'LogAppendTime' },
+    configs: { ...BASE_CONFIGS, 'message.timestamp.type': 'LogAppendTime' },
   },
   [TRIMMED]: {
     partitions: 1,
-    configs: { ...KEPT, 'segment.ms': SEGMENT_MS, 'max.message.bytes': '2000' },
+    configs: { ...BASE_CONFIGS, 'segment.ms': SEGMENT_MS, 'max.message.bytes': '2000' },
   },
-  [TRANSACTIONS]: { partitions: 2, configs: { ...KEPT, 'segment.ms': SEGMENT_MS } },
+  [TRANSACTIONS]: { partitions: 2, configs: { ...BASE_CONFIGS, 'segment.ms': SEGMENT_MS } },
 }
 
 /** The directories of the logs that have several segments. */

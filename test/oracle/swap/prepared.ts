@@ -12,16 +12,16 @@ import { STATE_PARTITIONS } from './brokers.js'
 import { committedOffsets } from './content.js'
 import type { Ledger } from './ledger.js'
 import { Transaction, UNSTABLE_OFFSET_COMMIT } from './transactions.js'
-import { type ReportProblem, ready } from './workload.js'
+import { awaitGroup, type ReportProblem } from './workload.js'
 
 const TOPIC = 'prepared'
 const PARTITIONS = 20
 const ID = 'prepared'
 const GROUP = 'prepared'
 const FIRST_SEGMENT = '00000000000000000000.log'
-/** `TransactionState` of Kafka. */
+/** PrepareCommit and PrepareAbort in Kafka's `TransactionState`. */
 const PREPARE: readonly number[] = [2, 3]
-const WORDS = { committed: 'CompleteCommit', aborted: 'CompleteAbort' } as const
+const FINAL_STATES = { committed: 'CompleteCommit', aborted: 'CompleteAbort' } as const
 
 interface Pending {
   readonly state: 'committed' | 'aborted'
@@ -30,10 +30,10 @@ interface Pending {
 }
 
 /**
- * A transaction whose end was decided and written down by a broker that was killed then, before it
- * told all partitions; the next broker does that.
+ * Tests transactions whose broker is killed after it logs PrepareCommit or PrepareAbort, possibly before
+ * it writes the markers. The next broker must complete them.
  */
-export class Prepared {
+export class PreparedTransactions {
   readonly #expected: string[][] = Array.from({ length: PARTITIONS }, () => [])
   #offset: bigint | undefined
   #round = 0
@@ -41,72 +41,73 @@ export class Prepared {
 
   constructor(private readonly ledger: Ledger) {}
 
-  /** A transaction that the broker ends itself. */
-  async round(c: Session): Promise<void> {
-    if (this.#round === 0) await createTopic(c, TOPIC, PARTITIONS)
-    const { transaction, pending } = await this.#begin(c)
-    await transaction.end(c, pending.state)
-    this.#settle(pending)
+  /** Runs a transaction that completes on the current broker. */
+  async round(session: Session): Promise<void> {
+    if (this.#round === 0) await createTopic(session, TOPIC, PARTITIONS)
+    const { transaction, pending } = await this.#begin(session)
+    await transaction.end(session, pending.state)
+    this.#expectOutcome(pending)
   }
 
-  /** Has the broker decide on the end of a transaction, and killed. */
-  async leave(c: Session, data: string, kill: () => Promise<void>): Promise<void> {
-    const { transaction, pending } = await this.#begin(c)
+  /** Ends a transaction, and kills the broker as soon as it has logged the prepare record. */
+  async prepareAndKill(session: Session, data: string, kill: () => Promise<void>): Promise<void> {
+    const { transaction, pending } = await this.#begin(session)
     const partition = partitionForKey(ID, STATE_PARTITIONS)
     const before = logSize(data, '__transaction_state', partition)
     const isWritten = () => logSize(data, '__transaction_state', partition) > before
-    // There is no answer to that.
-    const ended = transaction.endWithoutWaiting(c, pending.state).catch(() => {})
-    await spinUntil(isWritten, 'the decision')
+    // The broker may be killed before it responds.
+    const ended = transaction.endWithoutWaiting(session, pending.state).catch(() => {})
+    await spinUntil(isWritten, 'the prepare record')
     await kill()
     await ended
-    forgetCompletion(join(data, `__transaction_state-${partition}`, FIRST_SEGMENT))
+    truncateAfterPrepare(join(data, `__transaction_state-${partition}`, FIRST_SEGMENT))
     this.#pending = pending
   }
 
   /**
-   * Waits until the transaction that the broker of before had decided is complete.
+   * Waits until the coordinator has completed the transaction that the previous broker prepared.
    *
-   * @returns whether it has ended in all partitions, also in that of its group: the broker that was killed may
-   *   have told just the others
+   * @returns whether every partition has its marker, including the group's offsets partition
    */
-  async hasEnded(c: Session): Promise<boolean> {
+  async awaitCompletion(session: Session): Promise<boolean> {
     if (!this.#pending) return true
-    await this.#stateAtTheEnd(c)
+    await this.#awaitFinalState(session)
     for (let partition = 0; partition < PARTITIONS; partition++) {
-      const { lastStableOffset, highWatermark } = await readPartition(c, TOPIC, partition)
+      const { lastStableOffset, highWatermark } = await readPartition(session, TOPIC, partition)
       if (lastStableOffset !== highWatermark) return false
     }
-    await ready(c, GROUP)
-    const offsets = await committedOffsets(c, GROUP, true)
+    await awaitGroup(session, GROUP)
+    const offsets = await committedOffsets(session, GROUP, true)
     return !offsets[`${TOPIC}-0`]?.endsWith(` ${UNSTABLE_OFFSET_COMMIT}`)
   }
 
-  async check(c: Session, complain: ReportProblem): Promise<void> {
+  async check(session: Session, reportProblem: ReportProblem): Promise<void> {
     if (this.#round === 0) return
     if (this.#pending) {
-      const transactionState = await this.#stateAtTheEnd(c)
-      const word = WORDS[this.#pending.state]
-      if (transactionState !== word) complain(`${ID} is ${transactionState}, not ${word}`)
-      this.#settle(this.#pending)
+      const transactionState = await this.#awaitFinalState(session)
+      const expectedState = FINAL_STATES[this.#pending.state]
+      if (transactionState !== expectedState)
+        reportProblem(`${ID} is ${transactionState}, not ${expectedState}`)
+      this.#expectOutcome(this.#pending)
     }
     for (let partition = 0; partition < PARTITIONS; partition++) {
       const log = await until(async () => {
-        const read = await readPartition(c, TOPIC, partition, 'read_committed')
+        const read = await readPartition(session, TOPIC, partition, 'read_committed')
         return read.lastStableOffset === read.highWatermark ? read : undefined
       }, `the transaction in ${TOPIC}-${partition} to end`)
       const read = [...dataOf(log)].map(({ value }) => `${value}`).join()
       const expected = this.#expected[partition]!.join()
-      if (read !== expected) complain(`${TOPIC}-${partition}: ${read}, not ${expected}`)
+      if (read !== expected) reportProblem(`${TOPIC}-${partition}: ${read}, not ${expected}`)
     }
-    await ready(c, GROUP)
-    const offsets = await committedOffsets(c, GROUP, true)
-    const said = offsets[`${TOPIC}-0`]?.split(' ')[0]
-    if (said !== this.#offset?.toString()) complain(`${GROUP} is at ${said}, not ${this.#offset}`)
+    await awaitGroup(session, GROUP)
+    const offsets = await committedOffsets(session, GROUP, true)
+    const committedOffset = offsets[`${TOPIC}-0`]?.split(' ')[0]
+    if (committedOffset !== this.#offset?.toString())
+      reportProblem(`${GROUP} is at ${committedOffset}, not ${this.#offset}`)
   }
 
-  async #stateAtTheEnd(c: Session): Promise<string> {
-    const { transactionStates } = await c.requestUnrecorded(
+  async #awaitFinalState(session: Session): Promise<string> {
+    const { transactionStates } = await session.requestUnrecorded(
       ApiKey.DescribeTransactions,
       0,
       { transactionalIds: [ID] },
@@ -115,24 +116,24 @@ export class Prepared {
     return transactionStates[0].transactionState
   }
 
-  async #begin(c: Session) {
+  async #begin(session: Session) {
     const number = ++this.#round
-    const transaction = await Transaction.begin(c, ID, { [TOPIC]: PARTITIONS })
+    const transaction = await Transaction.begin(session, ID, { [TOPIC]: PARTITIONS })
     const values: string[] = []
     for (let partition = 0; partition < PARTITIONS; partition++) {
       const value = `${number} ${partition}`
       const batch = transaction.next(TOPIC, partition, value, this.ledger)
-      await this.ledger.produce(c, TOPIC, partition, batch, ID)
+      await this.ledger.produce(session, TOPIC, partition, batch, ID)
       values.push(value)
     }
-    await transaction.commitOffset(c, BigInt(number), GROUP, TOPIC)
-    // Both ends are met in turn.
+    await transaction.commitOffset(session, BigInt(number), GROUP, TOPIC)
+    // Cover both outcomes.
     const state = number % 3 === 0 ? 'aborted' : 'committed'
     const pending: Pending = { state, values, offset: BigInt(number) }
     return { transaction, pending }
   }
 
-  #settle({ state, values, offset }: Pending): void {
+  #expectOutcome({ state, values, offset }: Pending): void {
     this.#pending = undefined
     if (state === 'aborted') return
     for (const [partition, value] of values.entries()) this.#expected[partition]!.push(value)
@@ -140,12 +141,12 @@ export class Prepared {
   }
 }
 
-/** Cuts off what the broker may have written after its decision: that all partitions were told. */
-function forgetCompletion(file: string): void {
+/** Truncates the transaction log after the prepare record, in case the broker also logged the completion. */
+function truncateAfterPrepare(file: string): void {
   const log = readFileSync(file)
-  const decided = [...transactionsIn(log)].findLast(
+  const prepareRecord = [...transactionsIn(log)].findLast(
     ({ id, value }) => id === ID && PREPARE.includes(value?.transactionStatus ?? -1),
   )
-  if (decided === undefined) throw new Error(`no decision on ${ID} in ${file}`)
-  truncateSync(file, decided.at + batchSize(log, decided.at))
+  if (prepareRecord === undefined) throw new Error(`no prepare record for ${ID} in ${file}`)
+  truncateSync(file, prepareRecord.at + batchSize(log, prepareRecord.at))
 }

@@ -2,14 +2,14 @@ import { ApiKey } from '../../../src/protocol/api-keys.js'
 import type { Session } from '../../support/requests/session.js'
 import type { ReportProblem } from './workload.js'
 
-/** Quotas that one broker sets, and the next one finds, changes and removes. */
+/** Checks the previous broker's quotas, then adds, changes and removes some. */
 export class Quotas {
   #round = 0
 
-  async round(c: Session, complain: ReportProblem): Promise<void> {
-    const found = await this.#describe(c)
+  async round(session: Session, reportProblem: ReportProblem): Promise<void> {
+    const found = await this.#describe(session)
     const expected = JSON.stringify(this.#round === 0 ? [] : quotasOf(this.#round))
-    if (found !== expected) complain(`quotas: ${found}, not ${expected}`)
+    if (found !== expected) reportProblem(`quotas: ${found}, not ${expected}`)
     this.#round++
     const ops = [
       { key: rateOf(this.#round), value: this.#round, remove: false },
@@ -17,18 +17,19 @@ export class Quotas {
       { key: 'request_percentage', value: this.#round + 0.5, remove: false },
     ]
     const entries = ENTITIES.map((entity) => ({ entity, ops }))
-    const altered = await c.requestUnrecorded(ApiKey.AlterClientQuotas, 1, {
+    const altered = await session.requestUnrecorded(ApiKey.AlterClientQuotas, 1, {
       entries,
       validateOnly: false,
     })
     for (const { errorCode, errorMessage } of altered.entries) {
-      if (errorCode !== 0) complain(`a quota can't be set: ${errorCode}, ${errorMessage}`)
+      if (errorCode !== 0)
+        reportProblem(`AlterClientQuotas failed with error ${errorCode}: ${errorMessage}`)
     }
   }
 
-  async #describe(c: Session): Promise<string> {
+  async #describe(session: Session): Promise<string> {
     const all = { components: [], strict: false }
-    const { entries } = await c.requestUnrecorded(ApiKey.DescribeClientQuotas, 1, all)
+    const { entries } = await session.requestUnrecorded(ApiKey.DescribeClientQuotas, 1, all)
     return JSON.stringify(
       (entries as { entity: object; values: { key: string }[] }[])
         .map(({ entity, values }) => ({ entity, values: values.sort(byKey) }))

@@ -3,20 +3,20 @@ import type { Session } from '../../support/requests/session.js'
 import type { ReportProblem } from './workload.js'
 
 const MECHANISMS = [1, 2]
-const LEAST_ITERATIONS = 4096
+const MIN_ITERATIONS = 4096
 
-/** Credentials that one broker sets, and the next one finds, changes and removes. */
+/** Checks the previous broker's SCRAM user, then replaces it with a new one. */
 export class ScramUsers {
   #round = 0
 
-  async round(c: Session, complain: ReportProblem): Promise<void> {
-    const { results } = await c.requestUnrecorded(ApiKey.DescribeUserScramCredentials, 0, {
+  async round(session: Session, reportProblem: ReportProblem): Promise<void> {
+    const { results } = await session.requestUnrecorded(ApiKey.DescribeUserScramCredentials, 0, {
       users: null,
     })
     const found = results.map(({ user, credentialInfos }: ScramUser) => [user, credentialInfos])
     const expected = this.#round === 0 ? [] : [[userOf(this.#round), this.#infos()]]
     if (JSON.stringify(found) !== JSON.stringify(expected)) {
-      complain(`users: ${JSON.stringify(found)}, not ${JSON.stringify(expected)}`)
+      reportProblem(`users: ${JSON.stringify(found)}, not ${JSON.stringify(expected)}`)
     }
     const deletion = { name: userOf(this.#round), mechanism: MECHANISMS[this.#round % 2] }
     const deletions = this.#round === 0 ? [] : [deletion]
@@ -28,14 +28,15 @@ export class ScramUsers {
       saltedPassword: Buffer.alloc(64, this.#round),
     }
     const changes = { deletions, upsertions: [upsertion] }
-    const altered = await c.requestUnrecorded(ApiKey.AlterUserScramCredentials, 0, changes)
+    const altered = await session.requestUnrecorded(ApiKey.AlterUserScramCredentials, 0, changes)
     for (const { user, errorCode, errorMessage } of altered.results) {
-      if (errorCode !== 0) complain(`${user} can't be changed: ${errorCode}, ${errorMessage}`)
+      if (errorCode !== 0)
+        reportProblem(`altering user ${user} failed with error ${errorCode}: ${errorMessage}`)
     }
   }
 
   #infos() {
-    const iterations = LEAST_ITERATIONS + this.#round
+    const iterations = MIN_ITERATIONS + this.#round
     return [{ mechanism: MECHANISMS[this.#round % 2], iterations }]
   }
 }

@@ -9,33 +9,39 @@ import type { ReportProblem } from './workload.js'
 const TOPIC = 'shared'
 const GROUP = 'sharers'
 const BATCHES = 3
-const RECORDS_A_BATCH = 6
-/** More than there are brokers in a row. */
+const RECORDS_PER_BATCH = 6
+/** Higher than the number of broker runs, so that no record reaches the limit. */
 const MAX_DELIVERY_COUNT = '10'
-/** What the member does with a record; who says nothing has it still when the broker goes. */
-const DEEDS = [AckType.ACCEPT, AckType.RELEASE, AckType.REJECT, undefined]
+/**
+ * The acknowledgements to cycle through. With `undefined`, the record stays acquired until the broker
+ * exits.
+ */
+const ACK_TYPES = [AckType.ACCEPT, AckType.RELEASE, AckType.REJECT, undefined]
 
-/** A share group that goes on with each broker where it was with the last. */
+/** A share group whose delivery state must survive every broker swap. */
 export class Shares {
   #round = 0
   #topicId = ''
   #next = 0
-  /** How often each record was delivered that isn't done; twice, if it isn't known what was written. */
-  readonly #left = new Map<number, readonly number[]>()
+  /**
+   * The possible delivery counts of each pending record, by offset. An unacknowledged record has two,
+   * because its last delivery may not have been persisted.
+   */
+  readonly #pending = new Map<number, readonly number[]>()
 
-  async round(c: Session, complain: ReportProblem): Promise<void> {
-    await prepareGroups(c)
+  async round(session: Session, reportProblem: ReportProblem): Promise<void> {
+    await prepareGroups(session)
     if (this.#round === 0) {
-      this.#topicId = await createTopic(c, TOPIC)
+      this.#topicId = await createTopic(session, TOPIC)
       const configs = { 'share.auto.offset.reset': 'earliest' }
       const limit = { 'share.delivery.count.limit': MAX_DELIVERY_COUNT }
-      await configureGroup(c, GROUP, { ...configs, ...limit })
+      await configureGroup(session, GROUP, { ...configs, ...limit })
     }
     const memberId = `member-${this.#round}`
-    await this.#join(c, memberId)
-    for (let batch = 0; batch < BATCHES; batch++) await this.#produce(c)
-    await this.#read(new ShareSessionMember(c, GROUP, memberId), complain)
-    await c.requestUnrecorded(ApiKey.ShareGroupHeartbeat, 1, this.#heartbeat(memberId, LEAVE))
+    await this.#join(session, memberId)
+    for (let batch = 0; batch < BATCHES; batch++) await this.#produce(session)
+    await this.#read(new ShareSessionMember(session, GROUP, memberId), reportProblem)
+    await session.requestUnrecorded(ApiKey.ShareGroupHeartbeat, 1, this.#heartbeat(memberId, LEAVE))
     this.#round++
   }
 
@@ -43,42 +49,53 @@ export class Shares {
     return { groupId: GROUP, memberId, memberEpoch, rackId: null, subscribedTopicNames: [TOPIC] }
   }
 
-  async #join(c: Session, memberId: string): Promise<void> {
-    await c.requestUnrecorded(ApiKey.ShareGroupHeartbeat, 1, this.#heartbeat(memberId, JOIN), {
-      until: ({ assignment }) => assignment?.topicPartitions.length > 0,
-    })
+  async #join(session: Session, memberId: string): Promise<void> {
+    await session.requestUnrecorded(
+      ApiKey.ShareGroupHeartbeat,
+      1,
+      this.#heartbeat(memberId, JOIN),
+      {
+        until: ({ assignment }) => assignment?.topicPartitions.length > 0,
+      },
+    )
   }
 
-  async #produce(c: Session): Promise<void> {
-    await produceTo(c, TOPIC, batchOf(Array.from({ length: RECORDS_A_BATCH }, () => TOPIC)))
-    for (let i = 0; i < RECORDS_A_BATCH; i++) this.#left.set(this.#next++, [0])
+  async #produce(session: Session): Promise<void> {
+    await produceTo(session, TOPIC, batchOf(Array.from({ length: RECORDS_PER_BATCH }, () => TOPIC)))
+    for (let i = 0; i < RECORDS_PER_BATCH; i++) this.#pending.set(this.#next++, [0])
   }
 
-  /** Gets all that is left, and each record once more than before. */
-  async #read(member: ShareSessionMember, complain: ReportProblem): Promise<void> {
-    const got = new Map<number, number>()
+  /**
+   * Fetches all pending records, checks that each delivery count has increased by one, and acknowledges
+   * some.
+   */
+  async #read(member: ShareSessionMember, reportProblem: ReportProblem): Promise<void> {
+    const deliveryCounts = new Map<number, number>()
     await until(async () => {
-      const asked = member.epoch === 0 ? [{ topicId: this.#topicId }] : []
-      const { responses } = await member.fetch('reads', asked, SHORT_WAIT)
+      const partitions = member.epoch === 0 ? [{ topicId: this.#topicId }] : []
+      const { responses } = await member.fetch('reads', partitions, SHORT_WAIT)
       for (const batch of responses[0]?.partitions[0].acquiredRecords ?? []) {
         for (let offset = batch.firstOffset; offset <= batch.lastOffset; offset++) {
-          got.set(offset, batch.deliveryCount)
+          deliveryCounts.set(offset, batch.deliveryCount)
         }
       }
-      return [...this.#left.keys()].every((offset) => got.has(offset))
-    }, 'the share group to get what is left')
-    const said: number[][] = []
-    for (const [offset, count] of [...got].sort(([one], [other]) => one - other)) {
-      const before = this.#left.get(offset)
-      if (!before?.includes(count - 1)) complain(`${offset} comes as ${count}, after ${before}`)
-      const deed = DEEDS[(offset + this.#round) % DEEDS.length]
-      if (deed !== undefined) said.push([offset, offset, deed])
-      if (deed === AckType.RELEASE) this.#left.set(offset, [count])
-      else if (deed === undefined) this.#left.set(offset, [count - 1, count])
-      else this.#left.delete(offset)
+      return [...this.#pending.keys()].every((offset) => deliveryCounts.has(offset))
+    }, 'the share group to receive all pending records')
+    const acks: number[][] = []
+    for (const [offset, count] of [...deliveryCounts].sort(([one], [other]) => one - other)) {
+      const before = this.#pending.get(offset)
+      if (!before?.includes(count - 1))
+        reportProblem(`offset ${offset} has delivery count ${count}, previously ${before}`)
+      const ackType = ACK_TYPES[(offset + this.#round) % ACK_TYPES.length]
+      if (ackType !== undefined) acks.push([offset, offset, ackType])
+      if (ackType === AckType.RELEASE) this.#pending.set(offset, [count])
+      else if (ackType === undefined) this.#pending.set(offset, [count - 1, count])
+      else this.#pending.delete(offset)
     }
-    const { responses } = await member.acknowledge('says', [{ topicId: this.#topicId, said }])
+    const { responses } = await member.acknowledge('acknowledges', [
+      { topicId: this.#topicId, acks },
+    ])
     const { errorCode } = responses[0].partitions[0]
-    if (errorCode !== 0) complain(`the share group can't say what it did: ${errorCode}`)
+    if (errorCode !== 0) reportProblem(`ShareAcknowledge failed with error ${errorCode}`)
   }
 }

@@ -4,7 +4,7 @@ import type { Body, Session } from '../../support/requests/session.js'
 import { committedOffsets } from './content.js'
 import type { Ledger } from './ledger.js'
 import { TOPICS, TRANSACTIONAL, TRANSACTIONS } from './names.js'
-import { type ReportProblem, ready } from './workload.js'
+import { awaitGroup, type ReportProblem } from './workload.js'
 
 export const UNSTABLE_OFFSET_COMMIT = 88
 const PARTITIONS = TOPICS[TRANSACTIONS]!.partitions
@@ -33,21 +33,26 @@ export class Transaction {
 
   /** @param topics the partition count of each topic; all partitions are added */
   static async begin(
-    c: Session,
+    session: Session,
     id: string,
     topics: Readonly<Record<string, number>> = { [TRANSACTIONS]: PARTITIONS },
   ): Promise<Transaction> {
-    const taken = { until: (body: Body) => body.errorCode === 0 }
-    await c.requestUnrecorded(ApiKey.FindCoordinator, 3, { key: id, keyType: 1 }, taken)
+    const untilSuccess = { until: (body: Body) => body.errorCode === 0 }
+    await session.requestUnrecorded(
+      ApiKey.FindCoordinator,
+      3,
+      { key: id, keyType: 1 },
+      untilSuccess,
+    )
     const init = { transactionalId: id, transactionTimeoutMs: TRANSACTION_TIMEOUT_MS }
-    const { producerId, producerEpoch } = await c.requestUnrecorded(
+    const { producerId, producerEpoch } = await session.requestUnrecorded(
       ApiKey.InitProducerId,
       4,
       init,
-      taken,
+      untilSuccess,
     )
     const transaction = new Transaction(id, producerId, producerEpoch)
-    await transaction.#ask(c, ApiKey.AddPartitionsToTxn, 3, {
+    await transaction.#send(session, ApiKey.AddPartitionsToTxn, 3, {
       v3AndBelowTransactionalId: id,
       v3AndBelowProducerId: producerId,
       v3AndBelowProducerEpoch: producerEpoch,
@@ -71,23 +76,23 @@ export class Transaction {
 
   /** Commits the offset of partition 0. */
   async commitOffset(
-    c: Session,
+    session: Session,
     offset: bigint,
     groupId: string = TRANSACTIONAL,
     name: string = TRANSACTIONS,
   ): Promise<void> {
-    await ready(c, groupId)
+    await awaitGroup(session, groupId)
     const request = { ...this.#identity(), groupId }
-    await this.#ask(c, ApiKey.AddOffsetsToTxn, 3, request)
+    await this.#send(session, ApiKey.AddOffsetsToTxn, 3, request)
     const partitions = [{ partitionIndex: 0, committedOffset: offset, committedMetadata: this.id }]
     const topics = [{ name, partitions }]
-    await this.#ask(c, ApiKey.TxnOffsetCommit, 3, { ...request, topics })
+    await this.#send(session, ApiKey.TxnOffsetCommit, 3, { ...request, topics })
   }
 
   /** Ends the transaction and waits until all its markers are written. */
-  async end(c: Session, state: 'committed' | 'aborted'): Promise<void> {
-    await this.endWithoutWaiting(c, state)
-    await c.requestUnrecorded(
+  async end(session: Session, state: 'committed' | 'aborted'): Promise<void> {
+    await this.endWithoutWaiting(session, state)
+    await session.requestUnrecorded(
       ApiKey.DescribeTransactions,
       0,
       { transactionalIds: [this.id] },
@@ -97,9 +102,9 @@ export class Transaction {
   }
 
   /** Ends the transaction without waiting for its markers. */
-  async endWithoutWaiting(c: Session, state: 'committed' | 'aborted'): Promise<void> {
+  async endWithoutWaiting(session: Session, state: 'committed' | 'aborted'): Promise<void> {
     const request = { ...this.#identity(), committed: state === 'committed' }
-    await this.#ask(c, ApiKey.EndTxn, 3, request)
+    await this.#send(session, ApiKey.EndTxn, 3, request)
   }
 
   #identity() {
@@ -107,10 +112,12 @@ export class Transaction {
     return { transactionalId: id, producerId, producerEpoch }
   }
 
-  async #ask(c: Session, apiKey: number, version: number, body: object): Promise<void> {
-    const isTaken = (response: Body) => errorCodesOf(response).every((errorCode) => errorCode === 0)
-    const response = await c.requestUnrecorded(apiKey, version, body, { until: isTaken })
-    if (!isTaken(response)) throw new Error(`${this.id}, API ${apiKey}: ${errorCodesOf(response)}`)
+  async #send(session: Session, apiKey: number, version: number, body: object): Promise<void> {
+    const isSuccess = (response: Body) =>
+      errorCodesOf(response).every((errorCode) => errorCode === 0)
+    const response = await session.requestUnrecorded(apiKey, version, body, { until: isSuccess })
+    if (!isSuccess(response))
+      throw new Error(`${this.id}, API ${apiKey}: ${errorCodesOf(response)}`)
   }
 }
 
@@ -135,110 +142,117 @@ export class Transactions {
   constructor(private readonly ledger: Ledger) {}
 
   /** Writes non-transactional records. */
-  async writePlain(c: Session): Promise<void> {
+  async writePlain(session: Session): Promise<void> {
     for (let partition = 0; partition < PARTITIONS; partition++) {
       const value = `plain ${this.#written[partition]!.length}`
       const batch = this.ledger.batchOf([{ value: Buffer.from(value) }])
-      await this.#write(c, partition, value, batch, undefined)
+      await this.#write(session, partition, value, batch, undefined)
     }
   }
 
   /** Ends the open transaction, commits one, aborts one, and leaves a new one open with others after it. */
-  async round(c: Session): Promise<void> {
-    await this.#endOpen(c)
+  async round(session: Session): Promise<void> {
+    await this.#endOpen(session)
     const round = this.#round++
-    const committed = await Transaction.begin(c, `committed ${round}`)
-    const aborted = await Transaction.begin(c, `aborted ${round}`)
+    const committed = await Transaction.begin(session, `committed ${round}`)
+    const aborted = await Transaction.begin(session, `aborted ${round}`)
     for (let i = 0; i < BATCHES; i++) {
-      await this.#writeTo(c, aborted)
-      await this.#writeTo(c, committed)
+      await this.#writeTo(session, aborted)
+      await this.#writeTo(session, committed)
     }
-    await committed.commitOffset(c, BigInt(100 * round + 1))
-    await committed.end(c, 'committed')
+    await committed.commitOffset(session, BigInt(100 * round + 1))
+    await committed.end(session, 'committed')
     this.#committedOffset = BigInt(100 * round + 1)
-    await aborted.commitOffset(c, BigInt(100 * round + 2))
-    await aborted.end(c, 'aborted')
-    await this.writePlain(c)
+    await aborted.commitOffset(session, BigInt(100 * round + 2))
+    await aborted.end(session, 'aborted')
+    await this.writePlain(session)
 
-    this.#open = await Transaction.begin(c, `open ${round}`)
-    await this.#writeTo(c, this.#open)
+    this.#open = await Transaction.begin(session, `open ${round}`)
+    await this.#writeTo(session, this.#open)
     this.#pendingOffset = BigInt(100 * round + 3)
-    await this.#open.commitOffset(c, this.#pendingOffset)
+    await this.#open.commitOffset(session, this.#pendingOffset)
     for (const state of ['committed', 'aborted'] as const) {
-      const behind = await Transaction.begin(c, `${state} behind ${round}`)
-      await this.#writeTo(c, behind)
-      await behind.end(c, state)
+      const behind = await Transaction.begin(session, `${state} behind ${round}`)
+      await this.#writeTo(session, behind)
+      await behind.end(session, state)
     }
-    await this.#writeTo(c, this.#open)
+    await this.#writeTo(session, this.#open)
   }
 
-  async #endOpen(c: Session): Promise<void> {
+  async #endOpen(session: Session): Promise<void> {
     if (this.#open === undefined) return
     // Alternate between commit and abort.
     const state = this.#round % 2 ? 'committed' : 'aborted'
-    await this.#writeTo(c, this.#open)
-    await this.#open.end(c, state)
+    await this.#writeTo(session, this.#open)
+    await this.#open.end(session, state)
     if (state === 'committed') this.#committedOffset = this.#pendingOffset
     this.#open = undefined
   }
 
-  async #writeTo(c: Session, transaction: Transaction): Promise<void> {
+  async #writeTo(session: Session, transaction: Transaction): Promise<void> {
     for (let partition = 0; partition < PARTITIONS; partition++) {
       const value = `${transaction.id} ${this.#written[partition]!.length}`
       const batch = transaction.next(TRANSACTIONS, partition, value, this.ledger)
-      await this.#write(c, partition, value, batch, transaction)
+      await this.#write(session, partition, value, batch, transaction)
     }
   }
 
-  async #write(c: Session, partition: number, value: string, batch: Buffer, owner: Owner) {
+  async #write(session: Session, partition: number, value: string, batch: Buffer, owner: Owner) {
     const id = owner?.id ?? null
-    const offset = await this.ledger.produce(c, TRANSACTIONS, partition, batch, id)
+    const offset = await this.ledger.produce(session, TRANSACTIONS, partition, batch, id)
     this.#written[partition]!.push({ offset, value, owner })
   }
 
-  async check(c: Session, complain: ReportProblem): Promise<void> {
+  async check(session: Session, reportProblem: ReportProblem): Promise<void> {
     for (let partition = 0; partition < PARTITIONS; partition++) {
       const written = this.#written[partition]!
       const firstOpen = written.find(({ owner }) => owner?.state === 'open')
-      const uncommitted = await readPartition(c, TRANSACTIONS, partition)
-      const committed = await readPartition(c, TRANSACTIONS, partition, 'read_committed')
+      const uncommitted = await readPartition(session, TRANSACTIONS, partition)
+      const committed = await readPartition(session, TRANSACTIONS, partition, 'read_committed')
       const lastStableOffset = firstOpen?.offset ?? uncommitted.highWatermark
       const where = `${TRANSACTIONS}-${partition}`
       if (committed.lastStableOffset !== lastStableOffset) {
-        complain(`${where}: stable to ${committed.lastStableOffset}, not ${lastStableOffset}`)
+        reportProblem(
+          `${where}: last stable offset is ${committed.lastStableOffset}, expected ${lastStableOffset}`,
+        )
       }
-      const isSeen = ({ offset, owner }: Written) =>
+      const isVisible = ({ offset, owner }: Written) =>
         offset < lastStableOffset && (owner === undefined || owner.state === 'committed')
-      compare(complain, `${where} uncommitted`, uncommitted, written)
-      compare(complain, `${where} committed`, committed, written.filter(isSeen))
+      compare(reportProblem, `${where} uncommitted`, uncommitted, written)
+      compare(reportProblem, `${where} committed`, committed, written.filter(isVisible))
     }
-    await this.#checkOffsets(c, complain)
+    await this.#checkOffsets(session, reportProblem)
   }
 
-  async #checkOffsets(c: Session, complain: ReportProblem): Promise<void> {
-    await ready(c, TRANSACTIONAL)
+  async #checkOffsets(session: Session, reportProblem: ReportProblem): Promise<void> {
+    await awaitGroup(session, TRANSACTIONAL)
     for (const requireStable of [false, true]) {
-      const offsets = await committedOffsets(c, TRANSACTIONAL, requireStable)
-      const said = offsets[`${TRANSACTIONS}-0`]
+      const offsets = await committedOffsets(session, TRANSACTIONAL, requireStable)
+      const committedOffset = offsets[`${TRANSACTIONS}-0`]
       const isUnstable = requireStable && this.#open !== undefined
       const expected = isUnstable ? `-1 ${UNSTABLE_OFFSET_COMMIT}` : `${this.#committedOffset} 0`
-      const [offset, errorCode] = [said?.split(' ').at(0), said?.split(' ').at(-1)]
+      const [offset, errorCode] = [
+        committedOffset?.split(' ').at(0),
+        committedOffset?.split(' ').at(-1),
+      ]
       if (this.#round > 0 && `${offset} ${errorCode}` !== expected) {
-        complain(`committed in transactions: ${said}, not ${expected}`)
+        reportProblem(`transactional offset commit is ${committedOffset}, expected ${expected}`)
       }
     }
   }
 }
 
 function compare(
-  complain: ReportProblem,
-  what: string,
+  reportProblem: ReportProblem,
+  label: string,
   log: Parameters<typeof dataOf>[0],
   expected: readonly Written[],
 ): void {
   const line = (offset: number, value: unknown) => `${offset} ${value}`
   const read = [...dataOf(log)].map(({ offset, value }) => line(offset, value))
   const wanted = expected.map(({ offset, value }) => line(offset, value))
-  for (const each of read) if (!wanted.includes(each)) complain(`${what}: ${each} is seen`)
-  for (const each of wanted) if (!read.includes(each)) complain(`${what}: ${each} isn't seen`)
+  for (const each of read)
+    if (!wanted.includes(each)) reportProblem(`${label}: unexpected record ${each}`)
+  for (const each of wanted)
+    if (!read.includes(each)) reportProblem(`${label}: missing record ${each}`)
 }

@@ -7,14 +7,14 @@ import { temporaryDirectory } from '../../support/teardown.js'
 import type { Kind } from '../mixed-nodes.js'
 import { Controllers } from './controllers.js'
 import { History } from './history.js'
-import { MetadataChanges, marksIn } from './metadata-changes.js'
+import { countChanges, MetadataChanges } from './metadata-changes.js'
 import { errorsIn, type NodeProcess, startNode } from './node-process.js'
-import { Numbers, numbersIn } from './numbers.js'
+import { NumberProducer, numbersIn } from './number-producer.js'
 
 const BROKER = 100
 const CLIENTS = 2
 const PROPERTIES = {
-  // Nobody is lost without a word here; a busy machine shouldn't end a leader.
+  // Leaders resign explicitly in these tests. Long timeouts avoid extra elections on a busy machine.
   'controller.quorum.fetch.timeout.ms': 6000,
   'controller.quorum.request.timeout.ms': 6000,
   'metadata.log.max.snapshot.interval.ms': 5000,
@@ -23,14 +23,14 @@ const PROPERTIES = {
 const directoriesOf = (nodes: readonly NodeProcess[]): string[] =>
   nodes.map(({ dataDirectory }) => dataDirectory)
 
-/** Controllers whose quorum changes, a broker, and clients who change the metadata all the time. */
+/** A changing controller quorum, a broker, and clients that continuously modify the metadata. */
 export class ClusterUnderLoad {
   readonly controllers: Controllers
   readonly #directory: string
   readonly #startedMs = Date.now()
   #broker: NodeProcess | undefined
   #load: MetadataChanges | undefined
-  #numbers: Numbers | undefined
+  #numbers: NumberProducer | undefined
 
   constructor(private readonly t: Test) {
     installApacheKafka()
@@ -38,28 +38,28 @@ export class ClusterUnderLoad {
     this.controllers = new Controllers(t, this.#directory, PROPERTIES)
   }
 
-  /** Says how far the test is. */
-  tell(text: string): void {
+  /** Logs the test's progress. */
+  log(text: string): void {
     this.t.comment(`${((Date.now() - this.#startedMs) / 1000).toFixed(1)} s: ${text}`)
   }
 
   /** Starts a broker and its clients once there are controllers. */
   async load(kind: Kind): Promise<void> {
-    this.tell('the controllers run')
+    this.log('controllers started')
     const broker = await startNode(this.t, {
       id: BROKER,
       kind,
       port: await freePort(),
       directory: join(this.#directory, 'broker'),
-      properties: { 'process.roles': 'broker', ...this.controllers.whereabouts },
+      properties: { 'process.roles': 'broker', ...this.controllers.quorumProperties },
     })
-    this.tell(`a broker of ${kind}'s runs`)
+    this.log(`${kind} broker started`)
     this.#broker = broker
     this.#load = new MetadataChanges(this.t, broker.port, CLIENTS)
-    this.#numbers = new Numbers(this.t, broker.port)
+    this.#numbers = new NumberProducer(this.t, broker.port)
   }
 
-  /** Ends the load, and compares what clients were told with what all nodes have. */
+  /** Stops the load, and compares the results that the clients received with the logs of all nodes. */
   async check(): Promise<void> {
     const { t, controllers } = this
     const broker = this.#broker!
@@ -69,15 +69,17 @@ export class ClusterUnderLoad {
     t.strictSame(
       numbersIn(broker.dataDirectory),
       [...Array(written).keys()],
-      'records of a producer',
+      'the log has every produced record once',
     )
-    const of = (outcome: string) => changes.filter((change) => change.outcome === outcome)
-    this.tell(`${of('done').length} done, ${of('refused').length} refused, of ${changes.length}`)
-    t.ok(of('done').length > 0)
+    const withOutcome = (outcome: string) => changes.filter((change) => change.outcome === outcome)
+    this.log(
+      `${withOutcome('done').length} done, ${withOutcome('refused').length} refused, of ${changes.length}`,
+    )
+    t.ok(withOutcome('done').length > 0)
     const { highWatermark } = await controllers.quorum(
       ({ currentVoters, highWatermark }) =>
         currentVoters.every(({ logEndOffset }) => logEndOffset >= highWatermark),
-      'all to have the whole log',
+      'all voters to catch up',
     )
     const isRunning = ({ id }: NodeProcess): boolean => controllers.running.has(id)
     const former = controllers.all.filter((each) => !isRunning(each)).reverse()
@@ -86,19 +88,19 @@ export class ClusterUnderLoad {
       directoriesOf(former),
       highWatermark,
     )
-    const marks = marksIn(history.records())
-    const times = (mark: string): number => marks.get(mark) ?? 0
-    const lost = of('done').filter(({ mark }) => times(mark) === 0)
-    t.strictSame(lost, [], 'all that was done is there')
-    const twice = changes.filter(({ mark }) => times(mark) > 1)
-    t.strictSame(twice, [], 'nothing is there twice')
-    const refused = of('refused').filter(({ mark }) => times(mark) > 0)
-    t.strictSame(refused, [], 'nothing is there that was refused')
+    const counts = countChanges(history.records())
+    const times = (changeId: string): number => counts.get(changeId) ?? 0
+    const lost = withOutcome('done').filter(({ changeId }) => times(changeId) === 0)
+    t.strictSame(lost, [], 'every acknowledged change is in the log')
+    const twice = changes.filter(({ changeId }) => times(changeId) > 1)
+    t.strictSame(twice, [], 'no change is duplicated')
+    const refused = withOutcome('refused').filter(({ changeId }) => times(changeId) > 0)
+    t.strictSame(refused, [], 'no rejected change is in the log')
     const snapshots = [...history.snapshots()]
     t.ok(snapshots.length > 0, `${snapshots.length} snapshots`)
-    const wrong = snapshots.filter(({ isRight }) => !isRight)
-    t.strictSame(wrong, [], 'snapshots hold what the log adds up to')
-    // Its files are whole after that, and it has what all others have.
+    const wrong = snapshots.filter(({ matchesLog }) => !matchesLog)
+    t.strictSame(wrong, [], 'every snapshot equals the replayed log')
+    // Stop one caught-up controller cleanly, so that dump-log reads complete files.
     const [closed] = controllers.running.values()
     await controllers.stop(closed!)
     t.strictSame((await dumpDataDirectory(closed!.dataDirectory)).problems, [])
@@ -106,6 +108,6 @@ export class ClusterUnderLoad {
     for (const each of [...controllers.all, broker]) {
       t.strictSame(errorsIn(each), [], `errors of ${each.id}`)
     }
-    this.tell('the end')
+    this.log('finished')
   }
 }

@@ -23,9 +23,9 @@ const METADATA = [{ topicName: '__cluster_metadata', partitions: [{ partitionInd
 /** The pause between retries. */
 const PAUSE_MS = 250
 /** On a busy machine an election may take many rounds. */
-const PATIENCE_MS = 90_000
+const TIMEOUT_MS = 90_000
 /** The errors of a leader that is busy or deposed, after which a change is retried. */
-const PASSING: readonly number[] = [
+const RETRIABLE_ERRORS: readonly number[] = [
   ErrorCode.REQUEST_TIMED_OUT,
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.NOT_CONTROLLER,
@@ -41,7 +41,7 @@ export interface Quorum extends Partition {
 /** A completed voter change. */
 export interface VoterChange {
   readonly type: 'add' | 'remove'
-  readonly of: NodeProcess
+  readonly voter: NodeProcess
   readonly leader: NodeProcess
 }
 
@@ -52,7 +52,7 @@ export class Controllers {
   /** Every controller that has been started. */
   readonly all: NodeProcess[] = []
   /** Set only for a static quorum. */
-  #whereabouts: Properties | undefined
+  #staticProperties: Properties | undefined
 
   constructor(
     private readonly t: Teardown,
@@ -61,7 +61,7 @@ export class Controllers {
   ) {}
 
   /** Starts the initial voters (`kraft.version` 1). */
-  async begin(kinds: readonly Kind[]): Promise<void> {
+  async start(kinds: readonly Kind[]): Promise<void> {
     const ports = await freePorts(kinds.length)
     const voters = ports.map(
       (port, index) => `${index + 1}@${HOST}:${port}:${randomBytes(16).toString('base64url')}`,
@@ -81,11 +81,11 @@ export class Controllers {
    * Starts a static quorum of three (`kraft.version` 0).
    * @param leading the kind of the first two nodes, one of which becomes the leader
    */
-  async beginStatic(leading: Kind, last: Kind): Promise<void> {
+  async startStatic(leading: Kind, last: Kind): Promise<void> {
     const ports = await freePorts(3)
     const voters = ports.map((port, index) => `${index + 1}@${HOST}:${port}`).join()
     const properties = { 'controller.quorum.voters': voters }
-    this.#whereabouts = properties
+    this.#staticProperties = properties
     const start = (id: number, kind: Kind) =>
       this.#start({ id, kind, port: ports[id - 1]!, properties })
     await Promise.all([start(1, leading), start(2, leading)])
@@ -93,11 +93,11 @@ export class Controllers {
     await start(3, last)
   }
 
-  /** Starts an observer. It adds itself as a voter if `isEager` is set. */
-  async join(kind: Kind, isEager = false): Promise<NodeProcess> {
+  /** Starts an observer. It adds itself as a voter if `autoJoin` is set. */
+  async join(kind: Kind, autoJoin = false): Promise<NodeProcess> {
     const [port] = await freePorts(1)
     const id = Math.max(...this.all.map((each) => each.id)) + 1
-    return this.#start({ id, kind, port: port!, ...this.#joining(isEager) })
+    return this.#start({ id, kind, port: port!, ...this.#joining(autoJoin) })
   }
 
   /** Kills a voter and restarts it with an empty disk and auto-join enabled. */
@@ -118,19 +118,19 @@ export class Controllers {
     return this.#start({ id, kind, port, ...this.#joining(false) })
   }
 
-  #joining(isEager: boolean) {
+  #joining(autoJoin: boolean) {
     return {
       quorum: ['--no-initial-controllers'],
       properties: {
         ...this.#bootstrap,
-        'controller.quorum.auto.join.enable': `${isEager}`,
+        'controller.quorum.auto.join.enable': `${autoJoin}`,
       },
     }
   }
 
   /** The properties with which a new node finds the quorum. */
-  get whereabouts(): Properties {
-    return this.#whereabouts ?? this.#bootstrap
+  get quorumProperties(): Properties {
+    return this.#staticProperties ?? this.#bootstrap
   }
 
   get #bootstrap(): Properties {
@@ -171,7 +171,7 @@ export class Controllers {
         return undefined
       },
       what,
-      PATIENCE_MS,
+      TIMEOUT_MS,
     )
   }
 
@@ -187,7 +187,7 @@ export class Controllers {
       return undefined
     }
     // The voters must first report their supported versions, which they do periodically.
-    return until(isUpgraded, 'the upgrade', PATIENCE_MS).catch((error: Error) => {
+    return until(isUpgraded, 'the upgrade', TIMEOUT_MS).catch((error: Error) => {
       throw new Error(`${error.message}: ${response?.errorMessage}`, { cause: error })
     })
   }
@@ -218,30 +218,32 @@ export class Controllers {
 
   async #change(
     type: VoterChange['type'],
-    of: NodeProcess,
+    voter: NodeProcess,
     send: (leader: NodeProcess) => Promise<Record<string, unknown> | undefined>,
   ): Promise<VoterChange> {
     const isDone = ({ currentVoters }: Quorum): boolean =>
-      currentVoters.some(({ replicaId }) => replicaId === of.id) === (type === 'add')
+      currentVoters.some(({ replicaId }) => replicaId === voter.id) === (type === 'add')
     const seen: unknown[] = []
     let leader: NodeProcess | undefined
     return until(
       async () => {
         const quorum = await this.quorum(() => true, 'a leader')
         // The response may have been lost in a leader change.
-        if (leader !== undefined && isDone(quorum)) return { type, of, leader }
+        if (leader !== undefined && isDone(quorum)) return { type, voter, leader }
         leader = quorum.leader
         const response = await send(leader)
         seen.push(response)
-        if (response?.errorCode === ErrorCode.NONE) return { type, of, leader }
-        if (response !== undefined && !PASSING.includes(response.errorCode as number)) {
-          throw new Error(`can't ${type} ${of.id}: ${response.errorCode} ${response.errorMessage}`)
+        if (response?.errorCode === ErrorCode.NONE) return { type, voter, leader }
+        if (response !== undefined && !RETRIABLE_ERRORS.includes(response.errorCode as number)) {
+          throw new Error(
+            `can't ${type} ${voter.id}: ${response.errorCode} ${response.errorMessage}`,
+          )
         }
         await setTimeout(PAUSE_MS)
         return undefined
       },
-      `to ${type} ${of.id}`,
-      PATIENCE_MS,
+      `to ${type} ${voter.id}`,
+      TIMEOUT_MS,
     ).catch((error: Error) => {
       throw new Error(`${error.message}: ${JSON.stringify(seen.slice(-3))}`, { cause: error })
     })

@@ -26,16 +26,15 @@ function* batchesIn(dataDirectory: string): Iterable<EntryBatch & { readonly fil
   }
 }
 
-/** All batches of a metadata log, which several nodes have pieces of. */
+/** The complete metadata log, merged from the parts that several nodes hold. */
 export class History {
   readonly batches: readonly EntryBatch[]
   readonly #dataDirectories: readonly string[]
 
   /**
-   * @param current of nodes that still follow
-   * @param former of others, those first that went last. A leader that has gone may have had more than
-   *   was committed.
-   * @throws Error where two of them differ, or where something is missing
+   * @param current the data directories of the running nodes
+   * @param former those of removed nodes, most recent first. A former leader may have uncommitted batches.
+   * @throws Error if two logs differ, or if the merged log has a gap
    */
   constructor(current: readonly string[], former: readonly string[], endOffset: number) {
     this.#dataDirectories = [...current, ...former]
@@ -54,7 +53,8 @@ export class History {
     this.batches = [...byOffset.values()].sort((one, other) => one.baseOffset - other.baseOffset)
     let next = 0
     for (const { baseOffset, endOffset } of this.batches) {
-      if (baseOffset !== next) throw new Error(`${next} is followed by ${baseOffset}`)
+      if (baseOffset !== next)
+        throw new Error(`gap in the metadata log from offset ${next} to ${baseOffset}`)
       next = endOffset
     }
   }
@@ -63,15 +63,15 @@ export class History {
     for (const batch of this.batches) yield* recordsOf([batch])
   }
 
-  /** Each snapshot of any node, and whether it holds what the log before it adds up to. */
-  *snapshots(): Iterable<{ readonly file: string; readonly isRight: boolean }> {
+  /** Yields each node's snapshots, and whether each equals the log replayed up to its offset. */
+  *snapshots(): Iterable<{ readonly file: string; readonly matchesLog: boolean }> {
     for (const file of this.#dataDirectories.flatMap(filesIn)) {
       const [, offset] = SNAPSHOT.exec(file.slice(file.lastIndexOf('/') + 1)) ?? []
-      // The one that a node was formatted with stands for nothing in the log.
+      // The bootstrap snapshot does not correspond to any part of the log.
       if (offset === undefined || Number(offset) === 0) continue
       const before = this.batches.filter(({ endOffset }) => endOffset <= Number(offset))
-      const isRight = summaryOf(entryBatches(readFileSync(file))) === summaryOf(before)
-      yield { file, isRight }
+      const matchesLog = summaryOf(entryBatches(readFileSync(file))) === summaryOf(before)
+      yield { file, matchesLog }
     }
   }
 }
@@ -79,27 +79,27 @@ export class History {
 const recordsOf = (batches: Iterable<EntryBatch>): MetadataRecord[] =>
   [...batches].flatMap((batch) => committedBatch(batch)?.records.map(decodeRecord) ?? [])
 
-/** Features of a registration have no order. */
-const inOrder = (key: string, value: unknown): unknown =>
+/** A JSON replacer that sorts the features of a registration, whose order is unspecified. */
+const sortFeatures = (key: string, value: unknown): unknown =>
   key === 'features' && Array.isArray(value)
     ? value.map((feature) => JSON.stringify(feature)).sort()
     : value
 
-/** Apache Kafka keeps a topic's configuration if it hears of that and of the topic's end at once. */
-const isOfNobody = ({ type, data }: NewRecord, { topicsByName }: MetadataState): boolean =>
+/** Apache Kafka retains a deleted topic's config if it applies the config change and the deletion together. */
+const isOrphanedConfig = ({ type, data }: NewRecord, { topicsByName }: MetadataState): boolean =>
   type === 'ConfigRecord' &&
   data.resourceType === ConfigResourceType.TOPIC &&
   !topicsByName.has(data.resourceName)
 
-/** All that records say of voters and metadata, whatever their order. */
+/** Replays the batches, and returns the resulting voters and metadata in a canonical form. */
 function summaryOf(batches: readonly EntryBatch[]): string {
   const state = new MetadataState(CLUSTER_ID)
   const replay = new TransactionReplay(state)
   for (const record of recordsOf(batches)) replay.replay(record)
   const { kraftVersion, voters } = readControlState(batches)
   const records = [...snapshotRecords(state)]
-    .filter((record) => !isOfNobody(record, state))
-    .map((record) => JSON.stringify(record, inOrder))
+    .filter((record) => !isOrphanedConfig(record, state))
+    .map((record) => JSON.stringify(record, sortFeatures))
   const voting = voters?.voters().sort((one, other) => one.id - other.id)
   return JSON.stringify([kraftVersion, voting, records.sort()])
 }

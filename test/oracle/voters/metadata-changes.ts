@@ -7,22 +7,22 @@ import type { Teardown } from '../../support/teardown.js'
 import { type Answer, WireClient } from '../../support/wire-client.js'
 
 const TOPIC = 2
-/** Between two changes of one client, so that others have the processor too. */
+/** The pause between a client's changes, which leaves CPU time for the nodes. */
 const PAUSE_MS = 20
 const PARTITIONS = 2
 const MORE_PARTITIONS = 3
-/** How long a client waits for an answer. */
+/** The request timeout. */
 const TIMEOUT_MS = 30_000
 
 /**
- * `unknown`: the answer is lost, or says that it has been done already. Brokers send again what they
- * have no answer to, and the first time may have counted.
+ * `unknown` means that the response was lost or is inconclusive, such as TOPIC_ALREADY_EXISTS. Brokers
+ * retry forwarded requests, and the first attempt may have succeeded.
  */
 export type Outcome = 'done' | 'refused' | 'unknown'
 
-/** What a change leaves in the log, as words that are there only once. */
+/** A requested change. `changeId` uniquely identifies its record in the metadata log. */
 export interface Change {
-  readonly mark: string
+  readonly changeId: string
   readonly outcome: Outcome
 }
 
@@ -32,34 +32,35 @@ interface Errors {
   readonly responses?: readonly { readonly errorCode: number }[]
 }
 
-/** Clients who create, change and delete topics of their own all the time, by way of a broker. */
+/** Clients that continuously create, alter and delete their own topics through a broker. */
 export class MetadataChanges {
   readonly changes: Change[] = []
   readonly #clients: Promise<void>[]
-  #isOver = false
+  #isStopped = false
 
   constructor(t: Teardown, port: number, clients: number) {
     t.teardown(() => this.stop())
     this.#clients = Array.from({ length: clients }, (_, index) => this.#run(port, index))
   }
 
-  /** Ends when the last ones have their answers. */
+  /** Stops the clients, and waits for their last responses. */
   async stop(): Promise<void> {
-    this.#isOver = true
+    this.#isStopped = true
     await Promise.all(this.#clients)
   }
 
   async #run(port: number, index: number): Promise<void> {
     const client = new WireClient('127.0.0.1', port)
-    for (let number = 0; !this.#isOver; number++) await this.#liveOf(client, `${index}-${number}`)
+    for (let number = 0; !this.#isStopped; number++)
+      await this.#runTopicLifecycle(client, `${index}-${number}`)
     client.close()
   }
 
-  /** All that happens to one topic. */
-  async #liveOf(client: WireClient, name: string): Promise<void> {
-    const make = async (mark: string, apiKey: number, version: number, body: object) => {
+  /** Creates, expands, configures and deletes one topic. */
+  async #runTopicLifecycle(client: WireClient, name: string): Promise<void> {
+    const applyChange = async (changeId: string, apiKey: number, version: number, body: object) => {
       const outcome = await outcomeOf(client, apiKey, version, body)
-      this.changes.push({ mark, outcome })
+      this.changes.push({ changeId, outcome })
       await setTimeout(PAUSE_MS)
       return outcome
     }
@@ -70,18 +71,18 @@ export class MetadataChanges {
       name: `${name}-wrong`,
       configs: [{ name: 'retention.ms', value: '?' }],
     }
-    await make(`topic ${wrong.name}`, ApiKey.CreateTopics, 7, { topics: [wrong], ...common })
+    await applyChange(`topic ${wrong.name}`, ApiKey.CreateTopics, 7, { topics: [wrong], ...common })
     const right = { ...topic, configs: [] }
-    await make(`topic ${name}`, ApiKey.CreateTopics, 7, { topics: [right], ...common })
+    await applyChange(`topic ${name}`, ApiKey.CreateTopics, 7, { topics: [right], ...common })
     const more = { name, count: MORE_PARTITIONS, assignments: null }
     const grown = { topics: [more], ...common }
-    await make(`partition ${name}-${PARTITIONS}`, ApiKey.CreatePartitions, 3, grown)
+    await applyChange(`partition ${name}-${PARTITIONS}`, ApiKey.CreatePartitions, 3, grown)
     const configs = [{ name: 'retention.ms', configOperation: 0, value: '1000000' }]
     const resources = [{ resourceType: TOPIC, resourceName: name, configs }]
     const configured = { resources, validateOnly: false }
-    await make(`config ${name}`, ApiKey.IncrementalAlterConfigs, 1, configured)
+    await applyChange(`config ${name}`, ApiKey.IncrementalAlterConfigs, 1, configured)
     const deletion = { topics: [{ name, topicId: ZERO_UUID }], timeoutMs: TIMEOUT_MS }
-    await make(`end ${name}`, ApiKey.DeleteTopics, 6, deletion)
+    await applyChange(`delete ${name}`, ApiKey.DeleteTopics, 6, deletion)
   }
 }
 
@@ -103,18 +104,18 @@ async function outcomeOf(
   return REFUSED.includes(errorCode) ? 'refused' : 'unknown'
 }
 
-/** How often each change is in the log, by its mark. */
-export function marksIn(records: Iterable<MetadataRecord>): Map<string, number> {
+/** Counts how often each change occurs in the log, by change id. */
+export function countChanges(records: Iterable<MetadataRecord>): Map<string, number> {
   const names = new Map<string, string>()
   const counts = new Map<string, number>()
-  const count = (mark: string) => counts.set(mark, (counts.get(mark) ?? 0) + 1)
+  const count = (changeId: string) => counts.set(changeId, (counts.get(changeId) ?? 0) + 1)
   for (const { type, data } of records) {
     if (type === 'TopicRecord') {
       names.set(data.topicId, data.name)
       count(`topic ${data.name}`)
     } else if (type === 'PartitionRecord') {
       count(`partition ${names.get(data.topicId)}-${data.partitionId}`)
-    } else if (type === 'RemoveTopicRecord') count(`end ${names.get(data.topicId)}`)
+    } else if (type === 'RemoveTopicRecord') count(`delete ${names.get(data.topicId)}`)
     else if (type === 'ConfigRecord' && data.resourceType === TOPIC) {
       count(`config ${data.resourceName}`)
     }

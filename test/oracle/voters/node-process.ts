@@ -16,7 +16,7 @@ export const HOST = '127.0.0.1'
 const READY_WITHIN_MS = 90_000
 
 /** The errors that Apache Kafka also logs in a healthy cluster without samsa nodes. */
-const USUAL = [
+const EXPECTED_ERRORS = [
   /EventPerformanceMonitor - .* Exceptionally slow/,
   /state\.change\.logger - .* Expected partition .* to exist, but it was missing/,
   // The controller isn't the leader any more.
@@ -35,7 +35,9 @@ export function errorsIn({ kind, log }: NodeProcess): string[] {
     return lines.filter((line) => JSON.parse(line).level >= ERROR_LEVEL)
   }
   const entries = log().split(/\n(?=\[)/)
-  return entries.filter((entry) => / ERROR /.test(entry) && !USUAL.some((each) => each.test(entry)))
+  return entries.filter(
+    (entry) => / ERROR /.test(entry) && !EXPECTED_ERRORS.some((each) => each.test(entry)),
+  )
 }
 
 export type Properties = Readonly<Record<string, string | number>>

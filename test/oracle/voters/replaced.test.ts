@@ -6,7 +6,7 @@ import { Replacement } from './replacement.js'
 
 const missing = missingForApacheKafka()
 
-/** The last one shows that what is expected of the others is Kafka's own way. */
+/** The last quorum is the control: it shows that Apache Kafka alone meets the same expectations. */
 const quorums: readonly { readonly kinds: readonly Kind[]; readonly broker: Kind }[] = [
   { kinds: ['samsa', 'samsa', 'samsa'], broker: 'kafka' },
   { kinds: ['samsa', 'samsa', 'kafka'], broker: 'samsa' },
@@ -20,11 +20,11 @@ for (const { kinds, broker } of quorums) {
     { skip: missing && `needs ${missing}`, timeout: 600_000 },
     async (t) => {
       const cluster = new ClusterUnderLoad(t)
-      await cluster.controllers.begin(kinds)
+      await cluster.controllers.start(kinds)
       await cluster.load(broker)
-      const replacement = new Replacement(cluster.controllers, (text) => cluster.tell(text))
+      const replacement = new Replacement(cluster.controllers, (text) => cluster.log(text))
       await replacement.replaceAll()
-      await replacement.completeDuties()
+      await replacement.coverRemainingCases()
       await cluster.check()
     },
   )

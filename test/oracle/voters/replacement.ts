@@ -2,13 +2,13 @@ import type { Kind } from '../mixed-nodes.js'
 import type { Controllers, Quorum, VoterChange } from './controllers.js'
 import type { NodeProcess } from './node-process.js'
 
-const ADDS = 'adds one'
-const REMOVES_ANOTHER = 'removes another'
+const ADDS = 'adds a voter'
+const REMOVES_ANOTHER = 'removes another voter'
 const REMOVES_ITSELF = 'removes itself'
 
-function dutyOf({ type, of, leader }: VoterChange): string {
+function caseOf({ type, voter, leader }: VoterChange): string {
   if (type === 'add') return `${leader.kind} ${ADDS}`
-  return `${leader.kind} ${of === leader ? REMOVES_ITSELF : REMOVES_ANOTHER}`
+  return `${leader.kind} ${voter === leader ? REMOVES_ITSELF : REMOVES_ANOTHER}`
 }
 
 /** Replaces all members of a quorum, with each kind of leader doing each kind of change. */
@@ -17,14 +17,14 @@ export class Replacement {
 
   constructor(
     private readonly controllers: Controllers,
-    private readonly tell: (text: string) => void,
+    private readonly log: (text: string) => void,
   ) {}
 
-  /** For each member a new one of its kind comes, and takes its place. */
+  /** Replaces each voter with a new node of the same implementation. */
   async replaceAll(): Promise<void> {
     const old = new Set(this.controllers.running.values())
     while (old.size > 0) {
-      const { leader } = await this.#led()
+      const { leader } = await this.#awaitLeader()
       const another = [...old].find((each) => each !== leader)
       const isLeaderNext = old.has(leader) && !this.#isMissing(leader, REMOVES_ANOTHER)
       const leaving = another === undefined || isLeaderNext ? leader : another
@@ -35,39 +35,40 @@ export class Replacement {
     }
   }
 
-  /** Members leave and come back until each kind has done all there is to do as the leader. */
-  async completeDuties(): Promise<void> {
+  /** Removes and re-adds voters until each implementation has performed every kind of change as leader. */
+  async coverRemainingCases(): Promise<void> {
     const { running } = this.controllers
     for (const kind of new Set([...running.values()].map((each) => each.kind))) {
-      const leader = await this.#letLead(kind)
+      const leader = await this.#electLeaderOfKind(kind)
       const another = [...running.values()].find((each) => each !== leader)!
-      const isMissing = (...duties: string[]): boolean =>
-        duties.some((what) => this.#isMissing(leader, what))
-      if (isMissing(ADDS, REMOVES_ANOTHER)) await this.#leaveAndReturn(another)
-      if (isMissing(REMOVES_ITSELF)) await this.#leaveAndReturn(leader)
+      const isMissing = (...cases: string[]): boolean =>
+        cases.some((testCase) => this.#isMissing(leader, testCase))
+      if (isMissing(ADDS, REMOVES_ANOTHER)) await this.#removeAndAdd(another)
+      if (isMissing(REMOVES_ITSELF)) await this.#removeAndAdd(leader)
     }
   }
 
-  async #letLead(kind: Kind): Promise<NodeProcess> {
-    const { leader } = await this.#led()
+  async #electLeaderOfKind(kind: Kind): Promise<NodeProcess> {
+    const { leader } = await this.#awaitLeader()
     if (leader.kind === kind) return leader
     const others = [...this.controllers.running.values()].filter((each) => each.kind !== kind)
-    // The leader goes last, when only those are left who should lead.
-    await this.#leaveAndReturn(...others.filter((each) => each !== leader), leader)
-    return (await this.#led()).leader
+    // Remove the leader last, when only voters of the wanted implementation remain.
+    await this.#removeAndAdd(...others.filter((each) => each !== leader), leader)
+    return (await this.#awaitLeader()).leader
   }
 
-  async #leaveAndReturn(...leaving: readonly NodeProcess[]): Promise<void> {
+  async #removeAndAdd(...leaving: readonly NodeProcess[]): Promise<void> {
     for (const each of leaving) await this.#remove(each)
-    // Apache Kafka's finds the next leader by its bootstrap servers only, which have all gone by now.
+    // Restart with current addresses: a Kafka observer finds the leader only through its bootstrap
+    // servers.
     for (const each of leaving) await this.#add(await this.controllers.restart(each))
   }
 
-  #isMissing({ kind }: NodeProcess, what: string): boolean {
-    return !this.#done.has(`${kind} ${what}`)
+  #isMissing({ kind }: NodeProcess, testCase: string): boolean {
+    return !this.#done.has(`${kind} ${testCase}`)
   }
 
-  #led(): Promise<Quorum> {
+  #awaitLeader(): Promise<Quorum> {
     return this.controllers.quorum(({ highWatermark }) => highWatermark > 0, 'a leader')
   }
 
@@ -75,16 +76,16 @@ export class Replacement {
     const follows = ({ observers }: Quorum): boolean =>
       observers.some(({ replicaId }) => replicaId === controller.id)
     await this.controllers.quorum(follows, `${controller.id} to follow`)
-    this.#note(await this.controllers.add(controller))
+    this.#record(await this.controllers.add(controller))
   }
 
   async #remove(controller: NodeProcess): Promise<void> {
-    this.#note(await this.controllers.remove(controller))
+    this.#record(await this.controllers.remove(controller))
   }
 
-  #note(change: VoterChange): void {
-    const duty = dutyOf(change)
-    this.#done.add(duty)
-    this.tell(`${duty}: ${change.leader.id} ${change.type}s ${change.of.id}`)
+  #record(change: VoterChange): void {
+    const testCase = caseOf(change)
+    this.#done.add(testCase)
+    this.log(`${testCase}: ${change.leader.id} ${change.type}s ${change.voter.id}`)
   }
 }

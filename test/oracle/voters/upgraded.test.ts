@@ -20,11 +20,11 @@ for (const { leading, last } of quorums) {
     async (t) => {
       const cluster = new ClusterUnderLoad(t)
       const { controllers } = cluster
-      await controllers.beginStatic(leading, last)
+      await controllers.startStatic(leading, last)
       await cluster.load(last)
       const { leader: upgrading } = await controllers.upgrade()
       t.equal(upgrading.kind, leading)
-      cluster.tell('the log says who votes')
+      cluster.log('the quorum is dynamic')
 
       const votes =
         ({ id, directoryId }: NodeProcess) =>
@@ -35,14 +35,17 @@ for (const { leading, last } of quorums) {
           )
       const joined = await controllers.join(last, true)
       const { leader } = await controllers.quorum(votes(joined), 'a controller to add itself')
-      cluster.tell(`${joined.id} has added itself`)
+      cluster.log(`${joined.id} has added itself`)
 
       const isFollower = (each: NodeProcess): boolean => each !== leader && each !== joined
       const followers = [...controllers.running.values()].filter(isFollower)
       for (const each of followers) {
-        const anew = await controllers.loseDisk(each)
-        await controllers.quorum(votes(anew), 'who has lost its disk to add itself')
-        cluster.tell(`${each.id} (${each.kind}) votes again after its disk was lost`)
+        const restarted = await controllers.loseDisk(each)
+        await controllers.quorum(
+          votes(restarted),
+          'the controller with an empty disk to add itself',
+        )
+        cluster.log(`${each.id} (${each.kind}) votes again after its disk was lost`)
       }
       await cluster.check()
     },

@@ -11,7 +11,7 @@ export interface Advertised {
 
 const RECORDING = new URL('../../oracle/recordings/advertised.golden.json', import.meta.url)
 
-/** What the broker at `host:port` says that it serves. */
+/** Returns the APIs that the broker at `host:port` advertises. */
 export async function advertisedBy(bootstrap: string): Promise<Advertised[]> {
   const client = WireClient.to(bootstrap)
   try {
@@ -26,7 +26,7 @@ export async function advertisedBy(bootstrap: string): Promise<Advertised[]> {
   }
 }
 
-/** What Apache Kafka said that it serves. */
+/** Reads the recording of the APIs that Apache Kafka advertises. */
 export async function readAdvertised(): Promise<Advertised[]> {
   return JSON.parse(await readFile(RECORDING, 'utf8'))
 }

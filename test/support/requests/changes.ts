@@ -1,26 +1,28 @@
 import { isDeepStrictEqual } from 'node:util'
 
 /**
- * What the first was answered as a whole, and of the others the fields that aren't the same, by their
- * paths. Those who were answered the same as the first are left out; those as another are told so.
+ * Summarizes several users' responses: the first one in full, and for the others only the differing
+ * fields, by path. A response equal to the first is omitted, and one equal to another user's becomes `as
+ * USER`.
  */
 export function comparedToFirst(
   responses: readonly (readonly [string, unknown])[],
 ): Record<string, unknown> {
   const [[first, base] = ['', undefined], ...others] = responses
-  const told: Record<string, unknown> = { [first]: base }
+  const summary: Record<string, unknown> = { [first]: base }
   const known = new Map<string, string>()
   for (const [name, response] of others) {
     if (isDeepStrictEqual(response, base)) continue
     const text = JSON.stringify(response)
     const same = known.get(text)
     if (same === undefined) known.set(text, name)
-    told[name] = same === undefined ? Object.fromEntries(changes(base, response, '')) : `as ${same}`
+    summary[name] =
+      same === undefined ? Object.fromEntries(changes(base, response, '')) : `as ${same}`
   }
-  return told
+  return summary
 }
 
-/** Paths and new values; an array that has become longer or shorter is one value. */
+/** Yields the path and new value of each changed field. An array whose length changed counts as one value. */
 function* changes(before: unknown, after: unknown, path: string): Generator<[string, unknown]> {
   if (isDeepStrictEqual(before, after)) return
   if (!isTree(before) || !isTree(after) || !isSameShape(before, after)) {
@@ -35,7 +37,7 @@ function* changes(before: unknown, after: unknown, path: string): Generator<[str
 
 const isTree = (value: unknown): value is object => typeof value === 'object' && value !== null
 
-/** An answer's fields are always the same, arrays are not. */
+/** Objects at the same path always have the same fields, but arrays can differ in length. */
 const isSameShape = (before: object, after: object): boolean =>
   Array.isArray(before)
     ? Array.isArray(after) && before.length === after.length

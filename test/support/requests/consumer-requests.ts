@@ -44,20 +44,20 @@ export class Member {
     readonly groupId: string,
     public memberId: string,
     /** The fields that the member sends when it joins. */
-    private readonly self: object = {},
+    private readonly joinFields: object = {},
     private readonly version = 1,
   ) {
     // Only a version 0 client gets its id from the broker, and that id differs between brokers.
-    this.name = memberId || 'somebody'
+    this.name = memberId || 'new member'
   }
 
   /** Sends a full heartbeat with epoch 0. */
   join(label: string, more: object = {}, options: RequestOptions = {}): Promise<Body> {
-    return this.#ask(label, { ...this.self, memberEpoch: JOIN, ...more }, options)
+    return this.#send(label, { ...this.joinFields, memberEpoch: JOIN, ...more }, options)
   }
 
   /** Sends a heartbeat with only the epoch and the fields in `more`. */
-  beat(label: string, more: object = {}, options: RequestOptions = {}): Promise<Body> {
+  heartbeat(label: string, more: object = {}, options: RequestOptions = {}): Promise<Body> {
     const { memberEpoch } = this
     const body = {
       memberEpoch,
@@ -67,23 +67,23 @@ export class Member {
       ...this.#instance,
       ...more,
     }
-    return this.#ask(label, body, options)
+    return this.#send(label, body, options)
   }
 
   /** Acknowledges the current assignment. */
-  own(label: string, options: RequestOptions = {}): Promise<Body> {
-    return this.beat(label, { topicPartitions: this.assigned }, options)
+  acknowledge(label: string, options: RequestOptions = {}): Promise<Body> {
+    return this.heartbeat(label, { topicPartitions: this.assigned }, options)
   }
 
   leave(label: string, memberEpoch = LEAVE): Promise<Body> {
-    return this.beat(label, { memberEpoch })
+    return this.heartbeat(label, { memberEpoch })
   }
 
   get #instance(): object {
-    return 'instanceId' in this.self ? { instanceId: this.self.instanceId } : {}
+    return 'instanceId' in this.joinFields ? { instanceId: this.joinFields.instanceId } : {}
   }
 
-  async #ask(label: string, more: object, options: RequestOptions): Promise<Body> {
+  async #send(label: string, more: object, options: RequestOptions): Promise<Body> {
     const body = heartbeatBody(this.groupId, this.memberId, more)
     const response = await this.t.request(
       `${this.name} ${label}`,
@@ -100,10 +100,10 @@ export class Member {
   }
 }
 
-/** Has the members acknowledge their assignments in turn, until the group is stable. */
+/** Acknowledges each member's assignment in turn, until the group is stable. */
 export async function settle(label: string, ...members: readonly Member[]): Promise<void> {
   for (let round = 1; round <= members.length + 1; round++) {
-    for (const member of members) await member.own(`${label}, round ${round}`)
+    for (const member of members) await member.acknowledge(`${label}, round ${round}`)
   }
 }
 
@@ -115,11 +115,11 @@ export function describeConsumers(
   options: RequestOptions = {},
 ): Promise<Body> {
   const body = { groupIds: [groupId], includeAuthorizedOperations: false }
-  const asked = { unordered: true, ...options }
-  return t.request(label, ApiKey.ConsumerGroupDescribe, version, body, asked)
+  const requestOptions = { unordered: true, ...options }
+  return t.request(label, ApiKey.ConsumerGroupDescribe, version, body, requestOptions)
 }
 
-export interface Owned {
+export interface OwnedPartitions {
   readonly topic: string
   readonly partitions: readonly number[]
 }
@@ -127,7 +127,7 @@ export interface Owned {
 /** Encodes the subscription of a classic consumer, prefixed with its version. */
 export function subscription(
   topics: readonly string[],
-  more: { readonly version?: number; readonly ownedPartitions?: readonly Owned[] } = {},
+  more: { readonly version?: number; readonly ownedPartitions?: readonly OwnedPartitions[] } = {},
 ): Buffer {
   const { version = 1, ownedPartitions = [] } = more
   const value = { topics, userData: null, ownedPartitions, generationId: -1, rackId: null }
@@ -135,7 +135,7 @@ export function subscription(
 }
 
 /** Encodes the assignment of a classic consumer, prefixed with its version. */
-export function classicAssignment(assignedPartitions: readonly Owned[]): Buffer {
+export function classicAssignment(assignedPartitions: readonly OwnedPartitions[]): Buffer {
   const value = { assignedPartitions, userData: null }
   return versioned(1, encode(ConsumerProtocolAssignment, 1, value as never))
 }

@@ -1,5 +1,5 @@
 /** The fields of a partition in a Fetch request (default: partition 0 from offset 0). */
-export interface Wanted {
+export interface FetchPartition {
   readonly partition?: number
   readonly fetchOffset?: number
   readonly [field: string]: unknown
@@ -9,7 +9,7 @@ export interface Wanted {
 export function fetchBody(
   version: number,
   topic: object,
-  partitions: readonly Wanted[],
+  partitions: readonly FetchPartition[],
   more: object = {},
 ): object {
   return {

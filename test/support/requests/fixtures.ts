@@ -9,6 +9,9 @@ import type { Body, Session } from './session.js'
 /** An id that no topic has. */
 export const NO_TOPIC_ID = 'ESIzRFVmd4iZqrvM3e7_EA'
 
+/** An id that no group, member, user or transaction has. */
+export const UNKNOWN_ID = 'nobody'
+
 /** The fixed timestamp of the scripts' records, far in the past. */
 export const RECORD_TIMESTAMP_MS = 1_700_000_000_000
 
@@ -99,7 +102,7 @@ export async function prepareGroups(t: Session): Promise<void> {
 }
 
 /** Enough names to cover every partition of a coordinator's topic. */
-const EVERYWHERE = Array.from({ length: 600 }, (_, index) => `everywhere-${index}`)
+const PROBE_IDS = Array.from({ length: 600 }, (_, index) => `everywhere-${index}`)
 const isLoaded = ({ errorCode }: Body): boolean => !COORDINATOR_ERRORS.includes(errorCode)
 
 /** COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE and NOT_COORDINATOR. */
@@ -111,7 +114,7 @@ export async function prepareEveryGroup(t: Session): Promise<void> {
   await t.requestUnrecorded(
     ApiKey.DescribeGroups,
     5,
-    { groups: EVERYWHERE, includeAuthorizedOperations: false },
+    { groups: PROBE_IDS, includeAuthorizedOperations: false },
     { until: ({ groups }) => groups.every(isLoaded) },
   )
 }
@@ -127,7 +130,7 @@ export async function prepareTransactions(t: Session): Promise<void> {
   await t.requestUnrecorded(
     ApiKey.DescribeTransactions,
     0,
-    { transactionalIds: EVERYWHERE },
+    { transactionalIds: PROBE_IDS },
     { until: ({ transactionStates }) => transactionStates.every(isLoaded) },
   )
   // The first request for a producer id fetches a block from the controller.

@@ -3,12 +3,15 @@ const UUID_FIELDS = new Set(['topicId', 'clusterId', 'directoryId', 'incarnation
 const KAFKA_UUID = /(?<![A-Za-z0-9_-])[A-Za-z0-9_-]{22}(?![A-Za-z0-9_-])/g
 const WHOLE_KAFKA_UUID = /^[A-Za-z0-9_-]{22}$/
 const RFC_UUID = /[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}/g
-/** The times between which a broker takes a record now, as its message says them. */
+/** The range of valid timestamps in an error message, which depends on the current time. */
 const TIME_RANGE = /\[-?\d{13,}, \d{13,}\]/g
-/** Who may not change the cluster is told what the controller's request looks like in memory. */
+/** Kafka's cluster authorization error, which includes a dump of its internal request object. */
 const REFUSED_REQUEST = /^Request .* needs (\w+) permission\.$/
-/** Apart from the time, these are in versions only that Apache Kafka 4.4 doesn't have. */
-const LEFT_OUT = new Set(['throttleTimeMs', 'isDefault', 'oldStyleOffsets'])
+/**
+ * The throttle time varies. The other fields exist only in versions that Apache Kafka 4.4 does not
+ * support.
+ */
+const IGNORED_FIELDS = new Set(['throttleTimeMs', 'isDefault', 'oldStyleOffsets'])
 const PLACEHOLDERS: Record<string, string> = {
   port: '<port>',
   logAppendTimeMs: '<time>',
@@ -26,30 +29,33 @@ const PLACEHOLDERS: Record<string, string> = {
   logDir: '<path>',
 }
 
-/** Since these scripts were written, and as long as they may be of use: a broker's own time. */
-const isNow = (ms: number): boolean => ms > 1_750_000_000_000 && ms < 4_000_000_000_000
+/**
+ * Returns whether a timestamp is from the broker's clock. The scripts' fixed timestamps are outside this
+ * range.
+ */
+const isBrokerTime = (ms: number): boolean => ms > 1_750_000_000_000 && ms < 4_000_000_000_000
 const BASE_OFFSET_AND_LENGTH = 12
 const CONTROL_MASK = 0x20
 
-/** Where the fields of a record batch are that a broker gives its own values to. */
+/** Byte positions in a record batch header. */
 const Batch = { length: 8, crc: 17, attributes: 21, baseTimestamp: 27, producerId: 43, end: 61 }
 
 /**
- * Rewrites answers so that two brokers' can be compared: what each draws or measures for itself
- * (ids, times, ports, paths) becomes a placeholder, the same one wherever the same value comes
- * back, so that mixing up two ids still shows. Everything else stays as it was answered.
+ * Makes the responses of two brokers comparable by replacing broker-specific values (ids, times, ports and
+ * paths) with placeholders. Each id has its own placeholder, so a response with the wrong id still
+ * differs.
  */
 export class Normalizer {
-  readonly #symbols = new Map<string, string>()
+  readonly #placeholders = new Map<string, string>()
 
-  /** `unordered` sorts every array of objects, for answers whose order is a hash table's. */
+  /** @param unordered sorts every array, for responses that are in hash table order */
   normalize(value: unknown, unordered = false): unknown {
     return this.#rewrite(unordered ? this.#sorted(value) : value, '')
   }
 
-  /** Gives an id its placeholder before an answer has it, for those whose order the ids decide. */
-  introduce(id: string): void {
-    this.#symbol('uuid', id)
+  /** Assigns an id its placeholder in advance, for responses whose order depends on the ids. */
+  registerId(id: string): void {
+    this.#placeholder('uuid', id)
   }
 
   #rewrite(value: unknown, field: string): unknown {
@@ -62,37 +68,43 @@ export class Normalizer {
     if (typeof value !== 'object' || value === null) return value
     const out: Record<string, unknown> = {}
     for (const [name, item] of Object.entries(value)) {
-      if (!LEFT_OUT.has(name)) out[name] = this.#rewrite(item, name)
+      if (!IGNORED_FIELDS.has(name)) out[name] = this.#rewrite(item, name)
     }
     return out
   }
 
   #text(value: string, field: string): string {
     if (field === 'logDir') return '<path>'
-    // Each says in its own words what a configuration is for.
+    // The two brokers word their config documentation differently.
     if (field === 'documentation') return value === '' ? value : '<text>'
-    if (UUID_FIELDS.has(field)) return value === ZERO_UUID ? value : this.#symbol('uuid', value)
-    if (field === 'tokenId' && WHOLE_KAFKA_UUID.test(value)) return this.#symbol('token', value)
-    if (field === 'memberId' && WHOLE_KAFKA_UUID.test(value)) return this.#symbol('member', value)
+    if (UUID_FIELDS.has(field))
+      return value === ZERO_UUID ? value : this.#placeholder('uuid', value)
+    if (field === 'tokenId' && WHOLE_KAFKA_UUID.test(value))
+      return this.#placeholder('token', value)
+    if (field === 'memberId' && WHOLE_KAFKA_UUID.test(value))
+      return this.#placeholder('member', value)
     return value
       .replace(TIME_RANGE, '[<time>, <time>]')
       .replace(REFUSED_REQUEST, 'Request <request> needs $1 permission.')
-      .replace(RFC_UUID, (uuid) => this.#symbol('uuid', uuid))
-      .replace(KAFKA_UUID, (uuid) => this.#symbols.get(uuid) ?? uuid)
+      .replace(RFC_UUID, (uuid) => this.#placeholder('uuid', uuid))
+      .replace(KAFKA_UUID, (uuid) => this.#placeholders.get(uuid) ?? uuid)
   }
 
   #number(value: number, field: string): unknown {
     if (value <= 0) return value
-    if (field === 'producerId') return this.#symbol('producer', String(value))
-    if (field === 'lastTimestamp' && isNow(value)) return '<time>'
+    if (field === 'producerId') return this.#placeholder('producer', String(value))
+    if (field === 'lastTimestamp' && isBrokerTime(value)) return '<time>'
     return PLACEHOLDERS[field] ?? value
   }
 
   #bigint(value: bigint, field: string): string {
-    return field === 'timestamp' && isNow(Number(value)) ? '<time>' : `${value}n`
+    return field === 'timestamp' && isBrokerTime(Number(value)) ? '<time>' : `${value}n`
   }
 
-  /** Batches with a producer say so in front, since the bytes of its id and of markers are a broker's. */
+  /**
+   * Encodes batches as hex. A producer id becomes a placeholder before its batch, and marker timestamps
+   * are zeroed.
+   */
   #records(value: Buffer): string {
     const parts: string[] = []
     let plainFrom = 0
@@ -137,17 +149,17 @@ export class Normalizer {
     return JSON.stringify(item, (name, value) => {
       if (typeof value === 'bigint') return `${value}n`
       if (typeof value !== 'string') return value
-      if (UUID_FIELDS.has(name)) return this.#symbols.get(value) ?? ''
+      if (UUID_FIELDS.has(name)) return this.#placeholders.get(value) ?? ''
       return name === 'memberId' && WHOLE_KAFKA_UUID.test(value) ? '' : value
     }).replace(RFC_UUID, '')
   }
 
-  #symbol(kind: string, value: string): string {
-    const known = this.#symbols.get(value)
+  #placeholder(kind: string, value: string): string {
+    const known = this.#placeholders.get(value)
     if (known) return known
-    const symbol = `<${kind} ${this.#symbols.size + 1}>`
-    this.#symbols.set(value, symbol)
-    return symbol
+    const placeholder = `<${kind} ${this.#placeholders.size + 1}>`
+    this.#placeholders.set(value, placeholder)
+    return placeholder
   }
 }
 

@@ -41,7 +41,7 @@ export interface PartitionLog {
 
 /** Reads a partition from its start to the end that is visible at the isolation level. */
 export async function readPartition(
-  c: Session,
+  session: Session,
   topic: string,
   partition: number,
   isolation: 'read_uncommitted' | 'read_committed' = 'read_uncommitted',
@@ -49,9 +49,9 @@ export async function readPartition(
   const readCommitted = isolation === 'read_committed'
   const batches: Buffer[] = []
   const aborted = new Map<string, AbortedTransaction>()
-  let { offset } = await lookUp(c, topic, partition, EARLIEST)
+  let { offset } = await lookUp(session, topic, partition, EARLIEST)
   for (;;) {
-    const response = await fetchFrom(c, topic, partition, offset, readCommitted)
+    const response = await fetchFrom(session, topic, partition, offset, readCommitted)
     const { highWatermark, lastStableOffset, logStartOffset } = response
     const records: Buffer = response.records ?? Buffer.alloc(0)
     for (const each of response.abortedTransactions ?? []) {
@@ -71,14 +71,14 @@ export async function readPartition(
 }
 
 async function fetchFrom(
-  c: Session,
+  session: Session,
   topic: string,
   partition: number,
   fetchOffset: number,
   readCommitted: boolean,
 ): Promise<Body> {
   const partitions = [{ partition, fetchOffset, partitionMaxBytes: MAX_FETCH_BYTES }]
-  const { responses } = await c.requestUnrecorded(ApiKey.Fetch, 12, {
+  const { responses } = await session.requestUnrecorded(ApiKey.Fetch, 12, {
     maxWaitMs: 0,
     minBytes: 0,
     isolationLevel: readCommitted ? 1 : 0,
@@ -92,12 +92,12 @@ async function fetchFrom(
 
 /** Looks up the offset for a timestamp, once the partition has a leader. */
 export async function lookUp(
-  c: Session,
+  session: Session,
   topic: string,
   partition: number,
   timestamp: bigint,
 ): Promise<{ readonly offset: number; readonly timestamp: bigint; readonly leaderEpoch: number }> {
-  const { topics } = await c.requestUnrecorded(
+  const { topics } = await session.requestUnrecorded(
     ApiKey.ListOffsets,
     8,
     {

@@ -7,7 +7,7 @@ import { passwordOf } from './secured.js'
 /** One exchange of a script, normalized so that it is equal for brokers that behave the same. */
 export interface Exchange {
   readonly label: string
-  readonly answer: unknown
+  readonly response: unknown
   readonly deviation?: string
 }
 
@@ -16,9 +16,12 @@ export interface RequestOptions extends SendOptions {
   readonly unordered?: boolean
   /** The name of the connection to use. Each name and user has its own connection. */
   readonly on?: string
-  /** The user from `secured.ts` who sends the request (default: the script's speaker). */
+  /** The user from `secured.ts` who sends the request (default: the script's `defaultUser`). */
   readonly as?: string
-  /** The entry of docs/deviations.md that explains why the responses differ. */
+  /**
+   * The id of the entry in docs/deviations.md that explains why the responses differ. Record samsa's
+   * expected response with test/oracle/record-deviations.ts.
+   */
   readonly deviation?: string
   /** Repeats the request until the response satisfies this, for state that a broker updates asynchronously. */
   readonly until?: (body: Body) => boolean
@@ -33,7 +36,7 @@ const SETTLE_PAUSE_MS = 50
 /** Sends a script's requests to one broker and reports the responses. */
 export class Session {
   /** The label of the last reported exchange. */
-  last = 'its start'
+  lastLabel = 'start of script'
   /** The ids of the topics that `createTopic` has created, by name. */
   readonly topicIds = new Map<string, string>()
   readonly #connections = new Map<string, WireClient>()
@@ -42,7 +45,7 @@ export class Session {
   constructor(
     private readonly host: string,
     private readonly port: number,
-    private readonly heard: (exchange: Exchange) => void,
+    private readonly onExchange: (exchange: Exchange) => void,
     /** The default user to authenticate as. Without one, connections do not authenticate. */
     private readonly defaultUser?: string,
   ) {}
@@ -71,20 +74,20 @@ export class Session {
     body: object,
     options: RequestOptions = {},
   ): Promise<Body> {
-    const answer = await this.#settled(apiKey, version, body, options)
-    return this.record(`${label}: ${apis.get(apiKey)?.name} v${version}`, answer, options)
+    const result = await this.#sendUntil(apiKey, version, body, options)
+    return this.record(`${label}: ${apis.get(apiKey)?.name} v${version}`, result, options)
   }
 
-  /** Like {@link ask}, but records nothing. Use it for setup. */
+  /** Like {@link request}, but records nothing. Use it for setup. */
   async requestUnrecorded(
     apiKey: number,
     version: number,
     body: object,
     options: RequestOptions = {},
   ): Promise<Body> {
-    const answer = await this.#settled(apiKey, version, body, options)
-    if (answer.kind !== 'response') throw new Error(`${apis.get(apiKey)?.name}: ${answer.kind}`)
-    return answer.body
+    const result = await this.#sendUntil(apiKey, version, body, options)
+    if (result.kind !== 'response') throw new Error(`${apis.get(apiKey)?.name}: ${result.kind}`)
+    return result.body
   }
 
   /**
@@ -101,41 +104,41 @@ export class Session {
   ): Promise<void> {
     const responses: [string, unknown][] = []
     for (const as of users) {
-      const answer = await this.#settled(apiKey, version, await bodyFor(as), { ...options, as })
-      responses.push([as, this.#said(answer, options)])
+      const result = await this.#sendUntil(apiKey, version, await bodyFor(as), { ...options, as })
+      responses.push([as, this.#normalize(result, options)])
     }
-    this.#tell(
+    this.#report(
       `${label}: ${apis.get(apiKey)?.name} v${version}`,
       comparedToFirst(responses),
       options,
     )
   }
 
-  record(label: string, answer: Answer, options: RequestOptions = {}): Body {
-    this.#tell(label, this.#said(answer, options), options)
-    return answer.kind === 'response' ? answer.body : {}
+  record(label: string, result: Answer, options: RequestOptions = {}): Body {
+    this.#report(label, this.#normalize(result, options), options)
+    return result.kind === 'response' ? result.body : {}
   }
 
   /** Assigns an id its placeholder now, so that it does not depend on the order within a response. */
-  introduce(id: string): void {
-    this.#normalizer.introduce(id)
+  registerId(id: string): void {
+    this.#normalizer.registerId(id)
   }
 
   close(): void {
     for (const client of this.#connections.values()) client.close()
   }
 
-  #said(answer: Answer, { unordered }: RequestOptions): unknown {
-    if (answer.kind !== 'response') return `<${answer.kind}>`
-    return this.#normalizer.normalize(answer.body, unordered)
+  #normalize(result: Answer, { unordered }: RequestOptions): unknown {
+    if (result.kind !== 'response') return `<${result.kind}>`
+    return this.#normalizer.normalize(result.body, unordered)
   }
 
-  #tell(label: string, answer: unknown, { deviation }: RequestOptions): void {
-    this.last = label
-    this.heard({ label, answer, ...(deviation && { deviation }) })
+  #report(label: string, response: unknown, { deviation }: RequestOptions): void {
+    this.lastLabel = label
+    this.onExchange({ label, response, ...(deviation && { deviation }) })
   }
 
-  async #settled(
+  async #sendUntil(
     apiKey: number,
     version: number,
     body: object,
@@ -144,9 +147,9 @@ export class Session {
     const deadline = Date.now() + SETTLE_TIMEOUT_MS
     for (;;) {
       const client = this.connection(options.on, options.as)
-      const answer = await client.send(apiKey, version, body, options)
-      const settled = answer.kind !== 'response' || !options.until || options.until(answer.body)
-      if (settled || Date.now() > deadline) return answer
+      const result = await client.send(apiKey, version, body, options)
+      const settled = result.kind !== 'response' || !options.until || options.until(result.body)
+      if (settled || Date.now() > deadline) return result
       await new Promise((resolve) => setTimeout(resolve, SETTLE_PAUSE_MS))
     }
   }

@@ -38,13 +38,13 @@ export const copartitioned = (sourceTopics: number[], repartitionSourceTopics: n
 })
 
 /** Returns a stateless topology, with one task per partition. */
-export const reading = (...sourceTopics: string[]) => ({
+export const statelessTopology = (...sourceTopics: string[]) => ({
   epoch: 0,
   subtopologies: [subtopology('0', { sourceTopics })],
 })
 
 /** Returns a stateful topology, whose changelog topic is named after `name`. */
-export const keeping = (name: string, ...sourceTopics: string[]) => ({
+export const statefulTopology = (name: string, ...sourceTopics: string[]) => ({
   epoch: 0,
   subtopologies: [
     subtopology('0', {
@@ -82,40 +82,46 @@ export class StreamsMember {
     readonly groupId: string,
     readonly memberId: string,
     /** The fields that the member sends when it joins, including its topology. */
-    private readonly self: object,
+    private readonly joinFields: object,
     private readonly version = 0,
   ) {}
 
   join(label: string, more: object = {}, options: RequestOptions = {}): Promise<Body> {
-    return this.#ask(label, { ...this.self, memberEpoch: JOIN, ...more }, options)
+    return this.#send(label, { ...this.joinFields, memberEpoch: JOIN, ...more }, options)
   }
 
   /** Sends a heartbeat with only the epochs and the fields in `more`. */
-  beat(label: string, more: object = {}, options: RequestOptions = {}): Promise<Body> {
+  heartbeat(label: string, more: object = {}, options: RequestOptions = {}): Promise<Body> {
     const { memberEpoch, endpointInformationEpoch } = this
-    const nothing = { activeTasks: null, standbyTasks: null, warmupTasks: null }
-    const silent = { processId: null, clientTags: null, rebalanceTimeoutMs: -1, ...nothing }
-    const instance = 'instanceId' in this.self && { instanceId: this.self.instanceId }
-    const body = { memberEpoch, endpointInformationEpoch, ...instance, ...silent, ...more }
-    return this.#ask(label, body, options)
+    const noTasks = { activeTasks: null, standbyTasks: null, warmupTasks: null }
+    const unchanged = { processId: null, clientTags: null, rebalanceTimeoutMs: -1, ...noTasks }
+    const instance = 'instanceId' in this.joinFields && { instanceId: this.joinFields.instanceId }
+    const body = { memberEpoch, endpointInformationEpoch, ...instance, ...unchanged, ...more }
+    return this.#send(label, body, options)
   }
 
   /** Acknowledges the assigned tasks. */
-  own(label: string, options: RequestOptions = {}): Promise<Body> {
-    return this.beat(label, this.tasks, options)
+  acknowledge(label: string, options: RequestOptions = {}): Promise<Body> {
+    return this.heartbeat(label, this.tasks, options)
   }
 
   leave(label: string): Promise<Body> {
-    return this.beat(label, { memberEpoch: LEAVE })
+    return this.heartbeat(label, { memberEpoch: LEAVE })
   }
 
-  async #ask(label: string, more: object, options: RequestOptions): Promise<Body> {
+  async #send(label: string, more: object, options: RequestOptions): Promise<Body> {
     const body = streamsBody(this.groupId, this.memberId, more)
-    const asked = `${this.memberId} ${label}`
-    const response = await this.t.request(asked, ApiKey.StreamsGroupHeartbeat, this.version, body, {
-      unordered: true,
-      ...options,
-    })
+    const requestOptions = `${this.memberId} ${label}`
+    const response = await this.t.request(
+      requestOptions,
+      ApiKey.StreamsGroupHeartbeat,
+      this.version,
+      body,
+      {
+        unordered: true,
+        ...options,
+      },
+    )
     if (response.errorCode !== 0) return response
     this.memberEpoch = response.memberEpoch
     this.endpointInformationEpoch = response.endpointInformationEpoch
@@ -127,10 +133,10 @@ export class StreamsMember {
   }
 }
 
-/** Has the members acknowledge their assignments in turn, until the group is stable. */
+/** Acknowledges each member's assignment in turn, until the group is stable. */
 export async function settleStreams(label: string, ...members: StreamsMember[]): Promise<void> {
   for (let round = 1; round <= members.length + 1; round++) {
-    for (const member of members) await member.own(`${label}, round ${round}`)
+    for (const member of members) await member.acknowledge(`${label}, round ${round}`)
   }
 }
 
@@ -142,8 +148,8 @@ export function describeStreams(
   version = 0,
 ): Promise<Body> {
   const body = { groupIds: [groupId], includeAuthorizedOperations: false }
-  const asked = { unordered: true, ...options }
-  return t.request(label, ApiKey.StreamsGroupDescribe, version, body, asked)
+  const requestOptions = { unordered: true, ...options }
+  return t.request(label, ApiKey.StreamsGroupDescribe, version, body, requestOptions)
 }
 
 /** Repeats a heartbeat until its response has no status entries. */

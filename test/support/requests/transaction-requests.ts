@@ -53,12 +53,16 @@ export function atEpoch(producer: Producer, producerEpoch: number): Producer {
   return { ...producer, producerEpoch }
 }
 
-export interface Added {
+export interface AddedPartitions {
   readonly name: string
   readonly partitions: readonly number[]
 }
 
-export function addBody(version: number, producer: Producer, topics: readonly Added[]): object {
+export function addBody(
+  version: number,
+  producer: Producer,
+  topics: readonly AddedPartitions[],
+): object {
   if (version >= 4) return { transactions: [{ ...producer, topics }] }
   return {
     v3AndBelowTransactionalId: producer.transactionalId,
@@ -69,10 +73,10 @@ export function addBody(version: number, producer: Producer, topics: readonly Ad
 }
 
 /** Adds partitions as a pre-KIP-890 producer does. */
-export async function addQuietly(
+export async function addPartitions(
   t: Session,
   producer: Producer,
-  topics: readonly Added[],
+  topics: readonly AddedPartitions[],
 ): Promise<void> {
   const response = await t.requestUnrecorded(
     ApiKey.AddPartitionsToTxn,
@@ -121,7 +125,7 @@ export function produceBody(
 }
 
 /** Waits until the id has no ongoing or completing transaction. */
-export async function completed(t: Session, transactionalId: string): Promise<void> {
+export async function awaitCompleted(t: Session, transactionalId: string): Promise<void> {
   await t.requestUnrecorded(
     ApiKey.DescribeTransactions,
     0,
@@ -134,12 +138,12 @@ export async function completed(t: Session, transactionalId: string): Promise<vo
 }
 
 /** Ends a transaction as a pre-KIP-890 producer does, and waits for its completion. */
-export async function endQuietly(
+export async function endTransaction(
   t: Session,
   producer: Producer,
   committed: boolean,
 ): Promise<void> {
   const response = await t.requestUnrecorded(ApiKey.EndTxn, 4, { ...producer, committed })
   if (response.errorCode !== 0) throw new Error(`ending a transaction: ${response.errorCode}`)
-  await completed(t, producer.transactionalId)
+  await awaitCompleted(t, producer.transactionalId)
 }

@@ -45,10 +45,10 @@ t.test('an API lists the errors that Apache Kafka has returned for it', async (t
   for (const file of readdirSync(recordings)) {
     const entries: unknown = JSON.parse(readFileSync(`${recordings}/${file}`, 'utf8'))
     if (!Array.isArray(entries)) continue
-    for (const { label, answer } of entries) {
+    for (const { label, response } of entries) {
       const api = /(\w+) v\d+/.exec(label ?? '')?.[1]
       if (api === undefined || !(api in ApiKey)) continue
-      const codes = JSON.stringify(answer ?? null).matchAll(/[eE]rrorCode":(-?\d+)/g)
+      const codes = JSON.stringify(response).matchAll(/[eE]rrorCode":(-?\d+)/g)
       const errors = answered.get(api) ?? new Set()
       for (const [, code] of codes) errors.add(errorName(Number(code)))
       answered.set(api, errors)

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import { firstDifference } from '../../../support/authorizer/answers.js'
-import { questionSets } from '../../../support/authorizer/questions.js'
+import { firstDifference } from '../../../support/authorizer/decisions.js'
+import { querySets } from '../../../support/authorizer/queries.js'
 
 t.test('10,000 authorization decisions match Apache Kafka', async (t) => {
   const text = readFileSync('test/golden/acl-decisions.json', 'utf8')
   const { seed, answers }: { seed: number; answers: string[] } = JSON.parse(text)
-  const differences = questionSets(seed, answers.length).flatMap(
+  const differences = querySets(seed, answers.length).flatMap(
     (set, index) => firstDifference(set, answers[index]!) ?? [],
   )
   t.equal(answers.join('').length, 10_000)

@@ -3,7 +3,7 @@ import type { Acl } from '../../../src/metadata/acl-index.js'
 import { AclOperation, ResourceType } from '../../../src/security/authorizer.js'
 
 /** An authorization query. A null `name` means any resource of the type. */
-export interface Question {
+export interface Query {
   readonly principal: string
   readonly clientAddress: string
   readonly operation: AclOperation
@@ -12,14 +12,14 @@ export interface Question {
 }
 
 /** ACLs and the queries to run against them. */
-export interface QuestionSet {
+export interface QuerySet {
   readonly settings: Readonly<Record<string, string>>
   readonly acls: readonly Acl[]
-  readonly questions: readonly Question[]
+  readonly queries: readonly Query[]
 }
 
 const MAX_RULES = 40
-const QUESTIONS = 100
+const QUERIES = 100
 const ANY_OPERATION = 2
 const OPERATIONS = Object.values(AclOperation)
 const TYPES = Object.values(ResourceType)
@@ -57,12 +57,12 @@ const HOSTS = [
 ]
 
 /** Generates query sets from a seed. */
-export function questionSets(seed: number, count: number): QuestionSet[] {
+export function querySets(seed: number, count: number): QuerySet[] {
   const random = seededRandom(seed)
-  return Array.from({ length: count }, () => questionSet(random))
+  return Array.from({ length: count }, () => querySet(random))
 }
 
-function questionSet(random: Random): QuestionSet {
+function querySet(random: Random): QuerySet {
   const oneOf = <T>(list: readonly T[]): T => list[random.int(list.length)]!
   const times = <T>(count: number, make: (index: number) => T): T[] =>
     Array.from({ length: count }, (_, index) => make(index))
@@ -80,15 +80,15 @@ function questionSet(random: Random): QuestionSet {
     permissionType: random.int(4) === 0 ? 2 : 3,
   })
   const rules = times(random.int(MAX_RULES), acl)
-  const saying = ({ id: _, ...rest }: Acl): string => JSON.stringify(rest)
+  const keyOf = ({ id: _, ...rest }: Acl): string => JSON.stringify(rest)
   return {
     settings: {
       'super.users': oneOf(['', 'User:a:b', ' User:bob ; ;Group:alice']),
       'allow.everyone.if.no.acl.found': oneOf(['', 'true', ' TRUE ', 'false', 'yes']),
     },
     // The metadata log has no duplicate ACLs.
-    acls: [...new Map(rules.map((each) => [saying(each), each])).values()],
-    questions: times(QUESTIONS, () => ({
+    acls: [...new Map(rules.map((each) => [keyOf(each), each])).values()],
+    queries: times(QUERIES, () => ({
       principal: oneOf(USERS),
       clientAddress: oneOf(ADDRESSES),
       operation: oneOf(operations),

@@ -8,26 +8,26 @@ import { until } from '../../support/until.js'
 
 const TOPIC = 'numbers'
 const PAUSE_MS = 50
-const PATIENCE_MS = 90_000
+const TIMEOUT_MS = 90_000
 
 /** An idempotent producer that writes 0, 1, 2 … to a topic with one partition. */
-export class Numbers {
+export class NumberProducer {
   #next = 0
-  #isOver = false
+  #isStopped = false
   readonly #written: Promise<void>
 
   constructor(t: Teardown, port: number) {
     this.#written = this.#write(port)
-    // Whoever waits for it hears of it.
+    // `stop` reports a failure.
     this.#written.catch(() => {})
     t.teardown(() => {
-      this.#isOver = true
+      this.#isStopped = true
     })
   }
 
-  /** @returns how many were acknowledged */
+  /** Stops the producer, and returns the number of acknowledged records. */
   async stop(): Promise<number> {
-    this.#isOver = true
+    this.#isStopped = true
     await this.#written
     return this.#next
   }
@@ -38,13 +38,14 @@ export class Numbers {
     await admin.connect()
     const topic = { topic: TOPIC, numPartitions: 1, replicationFactor: 1 }
     await admin.createTopics({ topics: [topic], waitForLeaders: false })
-    // kafkajs itself gives up while a broker hasn't heard of the topic.
-    const isThere = () => admin.fetchTopicMetadata({ topics: [TOPIC] }).then(Boolean, () => false)
-    await until(isThere, 'the topic', PATIENCE_MS)
+    // kafkajs does not retry if the broker does not know the topic yet.
+    const topicExists = () =>
+      admin.fetchTopicMetadata({ topics: [TOPIC] }).then(Boolean, () => false)
+    await until(topicExists, 'the topic', TIMEOUT_MS)
     await admin.disconnect()
     const producer = kafka.producer({ idempotent: true, maxInFlightRequests: 1 })
     await producer.connect()
-    while (!this.#isOver) {
+    while (!this.#isStopped) {
       await producer.send({ topic: TOPIC, messages: [{ value: `${this.#next}` }] })
       this.#next++
       await setTimeout(PAUSE_MS)
@@ -53,7 +54,7 @@ export class Numbers {
   }
 }
 
-/** The numbers in a broker's log. */
+/** Reads the numbers from a broker's log. */
 export function numbersIn(dataDirectory: string): number[] {
   const log = readFileSync(join(dataDirectory, `${TOPIC}-0`, '00000000000000000000.log'))
   const values = entryBatches(log).flatMap((batch) => committedBatch(batch)?.records ?? [])

@@ -3,7 +3,7 @@ import type { Session } from '../../support/requests/session.js'
 import type { Grant } from './grants.js'
 
 /** The resources that exist before the requests. ACLs cover only those named `mine`. */
-export interface World {
+export interface Resources {
   /** Topic ids. */
   readonly mine: string
   readonly other: string
@@ -12,11 +12,11 @@ export interface World {
 }
 
 /** A request that every user sends. It must not affect the response to the next one. */
-export interface Question {
+export interface AuthorizationCase {
   readonly label: string
   readonly api: ApiName
   readonly version: number
-  readonly body: object | ((t: Session, world: World) => object | Promise<object>)
+  readonly body: object | ((t: Session, resources: Resources) => object | Promise<object>)
   /** The ACLs that are required together. Users with combinations of them also send the request. */
   readonly needs?: readonly Grant[]
   readonly unordered?: boolean

@@ -25,24 +25,22 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
 
 /**
- * Has Apache Kafka's StandardAuthorizer answer questions. Each line of the input is a set of rules with its
- * questions, as {@code test/golden/acl-questions.ts} makes them; a line of the output has a 1 for each that is
- * allowed and a 0 for each that is denied. {@code npx tsx test/golden/acl-questions.ts} writes acl-decisions.json
- * with it.
+ * Runs queries against Apache Kafka's StandardAuthorizer. Each input line is a JSON query set from
+ * {@code test/support/authorizer/queries.ts}. Each output line has one digit per query: 1 for allowed, 0 for denied.
  */
-public final class AskAuthorizer {
-    private AskAuthorizer() {
+public final class RunAuthorizer {
+    private RunAuthorizer() {
     }
 
     public static void main(String[] args) throws Exception {
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
         for (String line = in.readLine(); line != null; line = in.readLine()) {
-            out.println(answer(new ObjectMapper().readTree(line)));
+            out.println(decide(new ObjectMapper().readTree(line)));
         }
     }
 
-    private static String answer(JsonNode set) throws Exception {
+    private static String decide(JsonNode set) throws Exception {
         StandardAuthorizer authorizer = new StandardAuthorizer();
         Map<String, Object> configs = new HashMap<>();
         set.get("settings").properties().forEach(each -> configs.put(each.getKey(), each.getValue().asText()));
@@ -61,20 +59,20 @@ public final class AskAuthorizer {
         }
         authorizer.loadSnapshot(acls);
         authorizer.completeInitialLoad();
-        StringBuilder answers = new StringBuilder();
-        for (JsonNode question : set.get("questions")) {
-            answers.append(ask(authorizer, question) == AuthorizationResult.ALLOWED ? '1' : '0');
+        StringBuilder decisions = new StringBuilder();
+        for (JsonNode query : set.get("queries")) {
+            decisions.append(authorize(authorizer, query) == AuthorizationResult.ALLOWED ? '1' : '0');
         }
-        return answers.toString();
+        return decisions.toString();
     }
 
-    private static AuthorizationResult ask(StandardAuthorizer authorizer, JsonNode question) throws Exception {
+    private static AuthorizationResult authorize(StandardAuthorizer authorizer, JsonNode query) throws Exception {
         Client client = new Client(
-            principal(question.get("principal").asText()),
-            InetAddress.getByName(question.get("clientAddress").asText()));
-        AclOperation operation = AclOperation.fromCode((byte) question.get("operation").asInt());
-        ResourceType type = ResourceType.fromCode((byte) question.get("type").asInt());
-        JsonNode name = question.get("name");
+            principal(query.get("principal").asText()),
+            InetAddress.getByName(query.get("clientAddress").asText()));
+        AclOperation operation = AclOperation.fromCode((byte) query.get("operation").asInt());
+        ResourceType type = ResourceType.fromCode((byte) query.get("type").asInt());
+        JsonNode name = query.get("name");
         if (name.isNull()) return authorizer.authorizeByResourceType(client, operation, type);
         ResourcePattern resource = new ResourcePattern(type, name.asText(), PatternType.LITERAL);
         return authorizer.authorize(client, List.of(new Action(operation, resource, 1, false, false))).get(0);

@@ -1,4 +1,4 @@
-import type { Question } from './question.js'
+import type { AuthorizationCase } from './case.js'
 
 const RESOURCES = [
   { resourceType: 2, resourceName: 'mine' },
@@ -13,49 +13,70 @@ const RESOURCES = [
 ]
 const NO_CONFIGS = RESOURCES.map((resource) => ({ ...resource, configs: [] }))
 
-const configQuestions: readonly Question[] = [
+const configCases: readonly AuthorizationCase[] = [
   {
-    ...{ label: 'every type', api: 'DescribeConfigs', version: 4, unordered: true },
+    label: 'every type',
+    api: 'DescribeConfigs',
+    version: 4,
+    unordered: true,
     body: { resources: RESOURCES.map((each) => ({ ...each, configurationKeys: ['none'] })) },
   },
   {
-    ...{ label: 'every type', api: 'AlterConfigs', version: 2, unordered: true },
+    label: 'every type',
+    api: 'AlterConfigs',
+    version: 2,
+    unordered: true,
     body: { resources: NO_CONFIGS, validateOnly: true },
   },
   {
-    ...{ label: 'every type', api: 'IncrementalAlterConfigs', version: 1, unordered: true },
+    label: 'every type',
+    api: 'IncrementalAlterConfigs',
+    version: 1,
+    unordered: true,
     body: { resources: NO_CONFIGS, validateOnly: true },
   },
   {
-    ...{ label: 'every type', api: 'ListConfigResources', version: 1, unordered: true },
+    label: 'every type',
+    api: 'ListConfigResources',
+    version: 1,
+    unordered: true,
     body: { resourceTypes: [] },
   },
 ]
 
 const VOTER = { clusterId: null, voterId: 99, voterDirectoryId: 'c2Ftc2EtZGlyZWN0b3J5MQ' }
 
-export const clusterQuestions: readonly Question[] = [
-  ...configQuestions,
+export const clusterCases: readonly AuthorizationCase[] = [
+  ...configCases,
   {
-    ...{ label: 'what may be done', api: 'DescribeCluster', version: 2 },
+    label: 'authorized operations',
+    api: 'DescribeCluster',
+    version: 2,
     body: { includeClusterAuthorizedOperations: true, includeFencedBrokers: false },
   },
   {
-    ...{ label: 'of another topic', api: 'DescribeQuorum', version: 2 },
+    label: 'another topic',
+    api: 'DescribeQuorum',
+    version: 2,
     body: { topics: [{ topicName: 'mine', partitions: [{ partitionIndex: 0 }] }] },
   },
   {
-    ...{ label: 'a stranger', api: 'AddRaftVoter', version: 1 },
+    label: 'an unknown node',
+    api: 'AddRaftVoter',
+    version: 1,
     body: {
-      ...{ ...VOTER, timeoutMs: 1000 },
+      ...VOTER,
+      timeoutMs: 1000,
       listeners: [{ name: 'CONTROLLER', host: 'localhost', port: 9 }],
     },
   },
-  { label: 'a stranger', api: 'RemoveRaftVoter', version: 0, body: VOTER },
-  { label: 'a stranger', api: 'UnregisterBroker', version: 0, body: { brokerId: 99 } },
-  { label: 'a stranger', api: 'UnregisterController', version: 0, body: { controllerId: 99 } },
+  { label: 'an unknown node', api: 'RemoveRaftVoter', version: 0, body: VOTER },
+  { label: 'an unknown node', api: 'UnregisterBroker', version: 0, body: { brokerId: 99 } },
+  { label: 'an unknown node', api: 'UnregisterController', version: 0, body: { controllerId: 99 } },
   {
-    ...{ label: 'none', api: 'UpdateFeatures', version: 2 },
+    label: 'none',
+    api: 'UpdateFeatures',
+    version: 2,
     body: { timeoutMs: 10_000, featureUpdates: [], validateOnly: true },
   },
 ]

@@ -6,7 +6,7 @@ import { batchOf, createTopic } from '../support/requests/fixtures.js'
 import { type Body, Session } from '../support/requests/session.js'
 import { WireClient } from '../support/wire-client.js'
 
-/** With a short window, so that pauses are short. */
+/** Short quota windows, which keep the throttle times short. */
 export const WINDOWS = {
   'quota.window.num': '3',
   'quota.window.size.seconds': '1',
@@ -14,42 +14,47 @@ export const WINDOWS = {
   'controller.quota.window.size.seconds': '1',
 }
 
-/** What a client hears and feels: numbers are milliseconds or bytes. */
-export type Heard = Readonly<Record<string, number | string>>
+/** Observations by label. Numbers are milliseconds or bytes. */
+export type Observations = Readonly<Record<string, number | string>>
 
 const BYTES_PER_SECOND = 100_000
-/** In two seconds a client may use 200 kB. */
-const TOO_MUCH = 130_000
+/** Two such batches exceed the 200 kB that a client may use in two seconds. */
+const BATCH_BYTES = 130_000
 const TOPIC = 'quotas'
 const CREATIONS_PER_SECOND = 10
 
 /** Quotas by client id. */
 const QUOTAS = {
   writer: { producer_byte_rate: BYTES_PER_SECOND },
-  shouter: { producer_byte_rate: BYTES_PER_SECOND },
+  unacknowledged: { producer_byte_rate: BYTES_PER_SECOND },
   reader: { consumer_byte_rate: BYTES_PER_SECOND },
   busy: { request_percentage: 0.000_01 },
   strict: { controller_mutation_rate: CREATIONS_PER_SECOND },
   tolerant: { controller_mutation_rate: CREATIONS_PER_SECOND },
 }
 
-/** Has clients use more than their quotas. */
-export class Pauses {
-  readonly heard: Record<string, number | string> = {}
+/** Exceeds each kind of quota, and measures how the broker throttles the client. */
+export class ThrottlingProbe {
+  readonly observations: Record<string, number | string> = {}
   readonly #clients = new Map<string, WireClient>()
 
   constructor(private readonly bootstrap: string) {}
 
-  static async of(bootstrap: string): Promise<Heard> {
-    const pauses = new Pauses(bootstrap)
+  static async run(bootstrap: string): Promise<Observations> {
+    const probe = new ThrottlingProbe(bootstrap)
     try {
-      await pauses.#prepare()
-      await Promise.all([pauses.#write(), pauses.#shout(), pauses.#read(), pauses.#beBusy()])
-      await Promise.all([pauses.#createStrictly(), pauses.#createTolerantly()])
-      await pauses.#connect()
-      return pauses.heard
+      await probe.#prepare()
+      await Promise.all([
+        probe.#write(),
+        probe.#writeWithoutAcks(),
+        probe.#read(),
+        probe.#exceedRequestQuota(),
+      ])
+      await Promise.all([probe.#mutateWithStrictQuota(), probe.#mutateWithPermissiveQuota()])
+      await probe.#connect()
+      return probe.observations
     } finally {
-      for (const client of pauses.#clients.values()) client.close()
+      for (const client of probe.#clients.values()) client.close()
     }
   }
 
@@ -61,7 +66,7 @@ export class Pauses {
       ops: Object.entries(quotas).map(([key, value]) => ({ key, value, remove: false })),
     }))
     await session.requestUnrecorded(ApiKey.AlterClientQuotas, 1, { entries, validateOnly: false })
-    // Brokers know the quotas when they know what came after them.
+    // Metadata is applied in order, so the quotas are in effect once this topic exists.
     await createTopic(session, TOPIC, 1)
     for (let batch = 0; batch < 30; batch++) {
       await session.requestUnrecorded(ApiKey.Produce, 9, produce(20_000, 1))
@@ -69,7 +74,7 @@ export class Pauses {
     session.close()
   }
 
-  /** Opens more connections than an address may, which are closed after a while. */
+  /** Exceeds the connection rate of an IP address, and counts the connections that the broker closes. */
   async #connect(): Promise<void> {
     const [host, port] = this.bootstrap.split(':')
     const session = new Session(host!, Number(port), () => {})
@@ -83,14 +88,14 @@ export class Pauses {
       socket.on('error', () => {})
       socket.on('close', () => refused++)
     }
-    // Apache Kafka looks twice a second whom to close.
+    // Apache Kafka closes throttled connections twice per second.
     await new Promise((resolve) => setTimeout(resolve, 1500))
-    this.heard['refused connections'] = `${refused}`
+    this.observations['refused connections'] = `${refused}`
     for (const socket of sockets) socket.destroy()
     session.close()
   }
 
-  async #ask(clientId: string, key: number, version: number, body: object): Promise<Body> {
+  async #send(clientId: string, key: number, version: number, body: object): Promise<Body> {
     const client = this.#clients.get(clientId) ?? WireClient.to(this.bootstrap)
     this.#clients.set(clientId, client)
     const response = await client.send(key, version, body, { clientId })
@@ -98,83 +103,89 @@ export class Pauses {
     return response.body
   }
 
-  /** On a connection of its own, which doesn't wait for the pauses of others. */
-  async #askAnew(clientId: string, key: number, version: number, body: object): Promise<Body> {
+  /** Sends a request on a new connection, which is not muted by earlier throttling. */
+  async #sendOnNewConnection(
+    clientId: string,
+    key: number,
+    version: number,
+    body: object,
+  ): Promise<Body> {
     this.#clients.get(clientId)?.close()
     this.#clients.delete(clientId)
-    return this.#ask(clientId, key, version, body)
+    return this.#send(clientId, key, version, body)
   }
 
-  /** How long the next answer takes, which comes when the pause is over. */
-  async #next(clientId: string): Promise<number> {
+  /** Measures how long the connection stays muted, in ms, by timing another request. */
+  async #measureDelay(clientId: string): Promise<number> {
     const startedMs = performance.now()
-    await this.#ask(clientId, ApiKey.ApiVersions, 3, {})
+    await this.#send(clientId, ApiKey.ApiVersions, 3, {})
     return performance.now() - startedMs
   }
 
   async #write(): Promise<void> {
-    const first = await this.#ask('writer', ApiKey.Produce, 9, produce(TOO_MUCH, 1))
-    this.heard['first write, pause'] = first.throttleTimeMs
-    const second = await this.#ask('writer', ApiKey.Produce, 9, produce(TOO_MUCH, 1))
-    this.heard['second write, pause'] = second.throttleTimeMs
-    this.heard['second write, felt'] = await this.#next('writer')
+    const first = await this.#send('writer', ApiKey.Produce, 9, produce(BATCH_BYTES, 1))
+    this.observations['first produce, throttle time'] = first.throttleTimeMs
+    const second = await this.#send('writer', ApiKey.Produce, 9, produce(BATCH_BYTES, 1))
+    this.observations['second produce, throttle time'] = second.throttleTimeMs
+    this.observations['second produce, measured delay'] = await this.#measureDelay('writer')
   }
 
-  async #shout(): Promise<void> {
+  async #writeWithoutAcks(): Promise<void> {
     const client = WireClient.to(this.bootstrap)
-    this.#clients.set('shouter', client)
-    const header = { correlationId: 0, clientId: 'shouter' }
-    const request = encodeRequestFrame(ProduceRequest, 9, header, produce(2 * TOO_MUCH, 0))
+    this.#clients.set('unacknowledged', client)
+    const header = { correlationId: 0, clientId: 'unacknowledged' }
+    const request = encodeRequestFrame(ProduceRequest, 9, header, produce(2 * BATCH_BYTES, 0))
     await client.write(Buffer.concat(request))
-    this.heard['write without answer, felt'] = await this.#next('shouter')
+    this.observations['produce with acks=0, measured delay'] =
+      await this.#measureDelay('unacknowledged')
   }
 
   async #read(): Promise<void> {
     for (const time of ['first', 'second', 'third']) {
-      const read = await this.#ask('reader', ApiKey.Fetch, 12, FETCH)
+      const read = await this.#send('reader', ApiKey.Fetch, 12, FETCH)
       const records = read.responses[0]?.partitions[0].records as Buffer | undefined
-      this.heard[`${time} read, bytes`] = records?.length ?? 'nothing'
-      this.heard[`${time} read, pause`] = read.throttleTimeMs
+      this.observations[`${time} fetch, bytes`] = records?.length ?? 'nothing'
+      this.observations[`${time} fetch, throttle time`] = read.throttleTimeMs
     }
   }
 
-  async #beBusy(): Promise<void> {
+  async #exceedRequestQuota(): Promise<void> {
     const metadata = { topics: null, allowAutoTopicCreation: false }
-    const response = await this.#ask('busy', ApiKey.Metadata, 12, metadata)
-    this.heard['time, pause'] = response.throttleTimeMs
-    this.heard['time, felt'] = await this.#next('busy')
+    const response = await this.#send('busy', ApiKey.Metadata, 12, metadata)
+    this.observations['request quota, throttle time'] = response.throttleTimeMs
+    this.observations['request quota, measured delay'] = await this.#measureDelay('busy')
   }
 
-  /** Whoever knows the error is refused while there is a debt. */
-  async #createStrictly(): Promise<void> {
+  /** Versions that support THROTTLING_QUOTA_EXCEEDED are rejected while the quota is exceeded. */
+  async #mutateWithStrictQuota(): Promise<void> {
     const sinceMs = performance.now()
     await this.#create('strict', 7, 60, 'creation', sinceMs)
-    await this.#create('strict', 7, 1, 'refused creation', sinceMs)
+    await this.#create('strict', 7, 1, 'rejected CreateTopics', sinceMs)
     const more = { topics: [{ name: 'strict-60', count: 61, assignments: null }], timeoutMs: 5000 }
-    const grown = await this.#askAnew('strict', ApiKey.CreatePartitions, 3, {
+    const grown = await this.#sendOnNewConnection('strict', ApiKey.CreatePartitions, 3, {
       ...more,
       validateOnly: false,
     })
-    this.#note('refused partition', grown.results[0], grown, sinceMs)
+    this.#recordMutation('rejected CreatePartitions', grown.results[0], grown, sinceMs)
     const deletion = { topics: [{ name: 'strict-60' }], timeoutMs: 5000 }
-    const deleted = await this.#askAnew('strict', ApiKey.DeleteTopics, 6, deletion)
-    this.#note('refused deletion', deleted.responses[0], deleted, sinceMs)
+    const deleted = await this.#sendOnNewConnection('strict', ApiKey.DeleteTopics, 6, deletion)
+    this.#recordMutation('rejected DeleteTopics', deleted.responses[0], deleted, sinceMs)
   }
 
-  /** Others may go on, and pause for it. */
-  async #createTolerantly(): Promise<void> {
+  /** Older versions succeed, and are then throttled. */
+  async #mutateWithPermissiveQuota(): Promise<void> {
     const sinceMs = performance.now()
-    await this.#create('tolerant', 5, 40, 'tolerated creation', sinceMs)
+    await this.#create('tolerant', 5, 40, 'throttled CreateTopics', sinceMs)
     const timeoutMs = 5000
     const more = { topics: [{ name: 'tolerant-40', count: 50, assignments: null }], timeoutMs }
-    const grown = await this.#askAnew('tolerant', ApiKey.CreatePartitions, 2, {
+    const grown = await this.#sendOnNewConnection('tolerant', ApiKey.CreatePartitions, 2, {
       ...more,
       validateOnly: false,
     })
-    this.#note('tolerated partitions', grown.results[0], grown, sinceMs)
+    this.#recordMutation('throttled CreatePartitions', grown.results[0], grown, sinceMs)
     const deletion = { topicNames: ['tolerant-40'], timeoutMs }
-    const deleted = await this.#askAnew('tolerant', ApiKey.DeleteTopics, 4, deletion)
-    this.#note('tolerated deletion', deleted.responses[0], deleted, sinceMs)
+    const deleted = await this.#sendOnNewConnection('tolerant', ApiKey.DeleteTopics, 4, deletion)
+    this.#recordMutation('throttled DeleteTopics', deleted.responses[0], deleted, sinceMs)
   }
 
   async #create(
@@ -187,16 +198,21 @@ export class Pauses {
     const name = `${clientId}-${numPartitions}`
     const topic = { name, numPartitions, replicationFactor: 1, assignments: [], configs: [] }
     const body = { topics: [topic], timeoutMs: 5000, validateOnly: false }
-    const response = await this.#askAnew(clientId, ApiKey.CreateTopics, version, body)
-    this.#note(label, response.topics[0], response, sinceMs)
+    const response = await this.#sendOnNewConnection(clientId, ApiKey.CreateTopics, version, body)
+    this.#recordMutation(label, response.topics[0], response, sinceMs)
   }
 
-  /** Debts go down with time, so that what counts is when they end. */
-  #note(label: string, { errorCode, errorMessage }: Body, response: Body, sinceMs: number): void {
+  /** Records the error, and when the throttling ends. The throttle time itself decreases as time passes. */
+  #recordMutation(
+    label: string,
+    { errorCode, errorMessage }: Body,
+    response: Body,
+    sinceMs: number,
+  ): void {
     const { throttleTimeMs: pauseMs } = response
-    this.heard[label] = `${errorCode} ${errorMessage}`
+    this.observations[label] = `${errorCode} ${errorMessage}`
     const endMs = pauseMs + performance.now() - sinceMs
-    this.heard[`${label}, end of the pause`] = pauseMs === 0 ? 'none' : endMs
+    this.observations[`${label}, end of throttling`] = pauseMs === 0 ? 'none' : endMs
   }
 }
 

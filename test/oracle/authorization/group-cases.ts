@@ -1,25 +1,31 @@
 import { heartbeatBody } from '../../support/requests/consumer-requests.js'
 import { joinBody } from '../../support/requests/group-requests.js'
-import type { Question } from './question.js'
-import { NAMES } from './topic-questions.js'
+import type { AuthorizationCase } from './case.js'
+import { NAMES } from './topic-cases.js'
 
 const GROUPS = ['mine', 'other']
-/** Nobody has it, so nothing changes where it is allowed. */
+/** An unknown member id, so that an authorized request changes nothing. */
 const memberId = 'stranger'
 
 const commit = { groupId: 'mine', generationIdOrMemberEpoch: -1, memberId: '' }
 const partitions = [{ partitionIndex: 0, committedOffset: 1n, committedMetadata: '' }]
 const partitionIndexes = [0]
 
-/** What groups have read. */
-const offsetQuestions: readonly Question[] = [
+/** Requests for committed offsets. */
+const offsetCases: readonly AuthorizationCase[] = [
   {
-    ...{ label: 'by name', api: 'OffsetCommit', version: 9, unordered: true },
+    label: 'by name',
+    api: 'OffsetCommit',
+    version: 9,
+    unordered: true,
     needs: ['group_read', 'topic_read'],
     body: { ...commit, topics: NAMES.map((name) => ({ name, partitions })) },
   },
   {
-    ...{ label: 'by id', api: 'OffsetCommit', version: 10, unordered: true },
+    label: 'by id',
+    api: 'OffsetCommit',
+    version: 10,
+    unordered: true,
     needs: ['group_read', 'topic_read'],
     body: (_, { mine, other }) => ({
       ...commit,
@@ -27,12 +33,18 @@ const offsetQuestions: readonly Question[] = [
     }),
   },
   {
-    ...{ label: 'by name', api: 'OffsetFetch', version: 7, unordered: true },
+    label: 'by name',
+    api: 'OffsetFetch',
+    version: 7,
+    unordered: true,
     needs: ['group_describe', 'topic_describe'],
     body: { groupId: 'mine', topics: NAMES.map((name) => ({ name, partitionIndexes })) },
   },
   {
-    ...{ label: 'by name', api: 'OffsetFetch', version: 9, unordered: true },
+    label: 'by name',
+    api: 'OffsetFetch',
+    version: 9,
+    unordered: true,
     needs: ['group_describe', 'topic_describe'],
     body: {
       groups: GROUPS.map((groupId) => ({
@@ -42,7 +54,10 @@ const offsetQuestions: readonly Question[] = [
     },
   },
   {
-    ...{ label: 'by id', api: 'OffsetFetch', version: 10, unordered: true },
+    label: 'by id',
+    api: 'OffsetFetch',
+    version: 10,
+    unordered: true,
     needs: ['group_describe', 'topic_describe'],
     body: (_, { mine, other }) => ({
       groups: GROUPS.map((groupId) => ({
@@ -52,12 +67,18 @@ const offsetQuestions: readonly Question[] = [
     }),
   },
   {
-    ...{ label: 'all that is committed', api: 'OffsetFetch', version: 9, unordered: true },
+    label: 'all committed offsets',
+    api: 'OffsetFetch',
+    version: 9,
+    unordered: true,
     needs: ['group_describe', 'topic_describe'],
     body: { groups: GROUPS.map((groupId) => ({ groupId, topics: null })) },
   },
   {
-    ...{ label: 'absent partitions', api: 'OffsetDelete', version: 0, unordered: true },
+    label: 'absent partitions',
+    api: 'OffsetDelete',
+    version: 0,
+    unordered: true,
     needs: ['group_delete', 'topic_read'],
     body: {
       groupId: 'mine',
@@ -66,52 +87,74 @@ const offsetQuestions: readonly Question[] = [
   },
 ]
 
-/** Members of classic groups. */
-const classicQuestions: readonly Question[] = [
+/** Requests from members of classic groups. */
+const classicCases: readonly AuthorizationCase[] = [
   {
-    ...{ label: 'a stranger', api: 'JoinGroup', version: 9 },
+    label: 'an unknown member',
+    api: 'JoinGroup',
+    version: 9,
     needs: ['group_read', 'topic_describe'],
     body: joinBody('mine', { memberId }),
   },
   {
-    ...{ label: 'a stranger', api: 'SyncGroup', version: 5 },
+    label: 'an unknown member',
+    api: 'SyncGroup',
+    version: 5,
     body: {
-      ...{ groupId: 'mine', generationId: 1, memberId, assignments: [] },
-      ...{ protocolType: 'consumer', protocolName: 'range' },
+      groupId: 'mine',
+      generationId: 1,
+      memberId,
+      assignments: [],
+      protocolType: 'consumer',
+      protocolName: 'range',
     },
   },
   {
-    ...{ label: 'a stranger', api: 'Heartbeat', version: 4 },
+    label: 'an unknown member',
+    api: 'Heartbeat',
+    version: 4,
     body: { groupId: 'mine', generationId: 1, memberId },
   },
   {
-    ...{ label: 'a stranger', api: 'LeaveGroup', version: 5 },
+    label: 'an unknown member',
+    api: 'LeaveGroup',
+    version: 5,
     body: { groupId: 'mine', members: [{ memberId }] },
   },
 ]
 
-/** Groups as others see them. */
-const adminQuestions: readonly Question[] = [
+/** Requests that find, describe and delete groups. */
+const adminCases: readonly AuthorizationCase[] = [
   {
-    ...{ label: 'groups', api: 'FindCoordinator', version: 6 },
+    label: 'groups',
+    api: 'FindCoordinator',
+    version: 6,
     body: { keyType: 0, coordinatorKeys: GROUPS },
   },
   { label: 'a group', api: 'FindCoordinator', version: 3, body: { keyType: 0, key: 'mine' } },
   {
-    ...{ label: 'groups', api: 'DescribeGroups', version: 6, unordered: true },
+    label: 'groups',
+    api: 'DescribeGroups',
+    version: 6,
+    unordered: true,
     body: { groups: [...GROUPS, 'mine-absent'], includeAuthorizedOperations: true },
   },
   { label: 'groups', api: 'ListGroups', version: 5, unordered: true, body: {} },
   {
-    ...{ label: 'groups', api: 'DeleteGroups', version: 2, unordered: true },
+    label: 'groups',
+    api: 'DeleteGroups',
+    version: 2,
+    unordered: true,
     body: { groupsNames: ['mine-absent', 'other-absent'] },
   },
 ]
 
 /** Consumer groups (KIP-848). */
-const consumerQuestions: readonly Question[] = [
+const consumerCases: readonly AuthorizationCase[] = [
   {
-    ...{ label: 'a stranger without topics', api: 'ConsumerGroupHeartbeat', version: 1 },
+    label: 'an unknown member without topics',
+    api: 'ConsumerGroupHeartbeat',
+    version: 1,
     body: heartbeatBody('mine-consumers', memberId, {
       memberEpoch: 5,
       subscribedTopicNames: null,
@@ -120,7 +163,9 @@ const consumerQuestions: readonly Question[] = [
     }),
   },
   {
-    ...{ label: 'a stranger with topics', api: 'ConsumerGroupHeartbeat', version: 1 },
+    label: 'an unknown member with topics',
+    api: 'ConsumerGroupHeartbeat',
+    version: 1,
     needs: ['group_read', 'topic_describe'],
     body: heartbeatBody('mine-consumers', memberId, {
       memberEpoch: 5,
@@ -128,7 +173,9 @@ const consumerQuestions: readonly Question[] = [
     }),
   },
   {
-    ...{ label: 'a stranger with others’ topics', api: 'ConsumerGroupHeartbeat', version: 1 },
+    label: 'an unknown member with unauthorized topics',
+    api: 'ConsumerGroupHeartbeat',
+    version: 1,
     needs: ['group_read', 'topic_describe'],
     body: heartbeatBody('mine-consumers', memberId, {
       memberEpoch: 5,
@@ -136,7 +183,10 @@ const consumerQuestions: readonly Question[] = [
     }),
   },
   {
-    ...{ label: 'groups', api: 'ConsumerGroupDescribe', version: 1, unordered: true },
+    label: 'groups',
+    api: 'ConsumerGroupDescribe',
+    version: 1,
+    unordered: true,
     needs: ['group_describe', 'topic_describe'],
     body: {
       groupIds: ['mine-consumers', 'mine-others', 'other', 'mine-absent'],
@@ -145,9 +195,4 @@ const consumerQuestions: readonly Question[] = [
   },
 ]
 
-export const groupQuestions = [
-  ...offsetQuestions,
-  ...classicQuestions,
-  ...adminQuestions,
-  ...consumerQuestions,
-]
+export const groupCases = [...offsetCases, ...classicCases, ...adminCases, ...consumerCases]
