@@ -14,13 +14,19 @@ const proseOf = (page: string): string =>
   readFileSync(page, 'utf8').replace(/^```[\s\S]*?^```$/gm, '')
 
 /** Returns the anchors that GitHub derives from the headings. */
-const anchorsOf = (page: string): string[] =>
+const headingAnchorsOf = (page: string): string[] =>
   [...proseOf(page).matchAll(/^#+ (.+)$/gm)].map(([, heading]) =>
     heading!
       .toLowerCase()
       .replace(/[^\w\- ]/g, '')
       .replaceAll(' ', '-'),
   )
+
+/** Returns a page's heading anchors and explicit `<a id>` anchors. */
+const anchorsOf = (page: string): string[] => [
+  ...headingAnchorsOf(page),
+  ...(proseOf(page).match(/(?<=<a id=")[^"]+/g) ?? []),
+]
 
 t.test('links between pages resolve', async (t) => {
   for (const page of pages) {

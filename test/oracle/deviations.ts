@@ -2,8 +2,10 @@ import { readFileSync } from 'node:fs'
 import type { Exchange } from '../support/requests/session.js'
 import { type Difference, differencesOf } from './difference.js'
 
-/** The ids of the entries in docs/deviations.md. Tests run in the project root. */
-const documentedIds = new Set(readFileSync('docs/deviations.md', 'utf8').match(/(?<=^## ).+$/gm))
+/** The anchors of the entries in docs/deviations.md. Tests run in the project root. */
+const documentedIds = new Set(
+  readFileSync('docs/deviations.md', 'utf8').match(/(?<=^<a id=")[^"]+/gm),
+)
 
 /** Returns the exchanges that a script marks as deviations. */
 export function deviationsIn(exchanges: readonly Exchange[]): Exchange[] {
