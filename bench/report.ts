@@ -6,8 +6,9 @@ function median(values: readonly number[]): number {
   return [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN
 }
 
-const rounded = (value: number): string =>
-  value >= 100 ? value.toFixed(0) : value.toPrecision(3).replace(/\.?0+$/, '')
+/** Rounds to three significant digits, or to an integer from 100. */
+export const rounded = (value: number): string =>
+  value >= 100 ? value.toFixed(0) : String(Number(value.toPrecision(3)))
 
 const row = (cells: readonly string[]): string =>
   `| ${cells.map((cell) => (cell === 'NaN' ? '' : cell)).join(' | ')} |`

@@ -1,4 +1,4 @@
-// Compiles src/, test/ and scripts/docs/ file by file into build/, and copies the test data.
+// Compiles the tests and the code that they import into build/, file by file, and copies the test data.
 // Only files that changed since the last run are processed.
 import { createHash } from 'node:crypto'
 import {
@@ -76,7 +76,7 @@ export async function compile({ withCommand }) {
     rmSync(folder, { recursive: true, force: true })
   }
   const product = listFiles('src')
-  const files = [...product, ...listFiles('test'), ...listFiles('scripts/docs')]
+  const files = [...product, ...listFiles('test'), ...listFiles('scripts/docs'), 'bench/report.ts']
   const stamps = Object.fromEntries(files.map((file) => [file, stampOf(file)]))
   const productDigest = digest(product.map((file) => [file, stamps[file]]))
   const changed = new Set(files.filter((file) => stamps[file] !== state.stamps[file]))

@@ -6,7 +6,7 @@ import { SyncGroupRequest } from '../../src/protocol/schema/sync-group.js'
 import { classicAssignment, subscription } from '../../test/support/requests/consumer-requests.js'
 import type { Body } from '../../test/support/requests/session.js'
 import type { Connection } from './connection.js'
-import { type Group, type GroupMember, pause, REBALANCE_TIMEOUT_MS } from './group-load.js'
+import { type Group, type GroupMember, pause, REBALANCE_TIMEOUT_MS } from './group-member.js'
 
 const PROTOCOL_TYPE = 'consumer'
 const PROTOCOL_NAME = 'range'

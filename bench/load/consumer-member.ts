@@ -1,5 +1,5 @@
 import { ConsumerGroupHeartbeatRequest } from '../../src/protocol/schema/consumer-group-heartbeat.js'
-import { REBALANCE_TIMEOUT_MS } from './group-load.js'
+import { REBALANCE_TIMEOUT_MS } from './group-member.js'
 import { countPartitions, type HeartbeatProtocol } from './heartbeat-member.js'
 
 /** The heartbeat of consumer groups (KIP-848). */

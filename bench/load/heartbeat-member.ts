@@ -3,7 +3,7 @@ import type { Message } from '../../src/protocol/codec/index.js'
 import { ErrorCode } from '../../src/protocol/errors.js'
 import type { Body } from '../../test/support/requests/session.js'
 import type { Connection } from './connection.js'
-import { type Group, type GroupMember, pause } from './group-load.js'
+import { type Group, type GroupMember, pause } from './group-member.js'
 import { RepeatedRequest } from './repeated-request.js'
 import { requestFrame } from './requests.js'
 

@@ -1,5 +1,5 @@
 import { StreamsGroupHeartbeatRequest } from '../../src/protocol/schema/streams-group-heartbeat.js'
-import { REBALANCE_TIMEOUT_MS } from './group-load.js'
+import { REBALANCE_TIMEOUT_MS } from './group-member.js'
 import { countPartitions, type HeartbeatProtocol } from './heartbeat-member.js'
 
 /** The heartbeat of streams groups (KIP-1071), with one subtopology that reads the topic. */
