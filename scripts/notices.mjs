@@ -11,14 +11,17 @@ export function writeNotices(root, metafiles, file) {
     const match = /^(?:.*\/)?node_modules\/(?:@[^/]+\/)?[^/]+/.exec(input)
     if (match) directories.add(resolve(root, match[0]))
   }
-  const notices = [...new Set([...directories].map(noticeOf))].sort()
+  const notices = [...new Set([...directories].map((each) => noticeOf(root, each)))].sort()
   writeFileSync(file, notices.join(`\n${'-'.repeat(72)}\n\n`))
 }
 
-function noticeOf(directory) {
+function noticeOf(root, directory) {
   const manifest = readFileSync(join(directory, 'package.json'), 'utf8')
-  const { name, version, license } = JSON.parse(manifest)
-  const file = LICENCE_FILES.map((candidate) => join(directory, candidate)).find(existsSync)
-  const text = file ? readFileSync(file, 'utf8').trim() : `Licence: ${license}`
-  return `${name} ${version}\n\n${text}\n`
+  const { name, version } = JSON.parse(manifest)
+  // Some packages are published without a licence file.
+  const copy = `scripts/licenses/${name.replace('@', '').replace('/', '-')}.txt`
+  const candidates = [...LICENCE_FILES.map((file) => join(directory, file)), join(root, copy)]
+  const file = candidates.find(existsSync)
+  if (!file) throw new Error(`${name} has no licence file. Add its copyright notice to ${copy}`)
+  return `${name} ${version}\n\n${readFileSync(file, 'utf8').trim()}\n`
 }
