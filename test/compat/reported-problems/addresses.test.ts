@@ -49,15 +49,13 @@ t.test('by default, the broker advertises the address that the client connected 
   const port = portOf(story.broker.bootstrapServers)
   const admin = await story.admin(story.kafka({ brokers: [`127.0.0.1:${port}`] }))
   t.match((await admin.describeCluster()).brokers, [{ host: '127.0.0.1', port }])
-  if (!hasIpv6) return
+  if (!hasIpv6) return t.pass('IPv6', { skip: 'this machine has no ::1' })
   const kafka = story.kafka({ brokers: [`localhost:${port}`], socketFactory: ipv6First })
   const other = await story.admin(kafka)
   t.match((await other.describeCluster()).brokers, [{ host: '::1', port }])
 })
 
-t.test('localhost is ::1 for the client and 127.0.0.1 for the broker', async (t) => {
-  if (!hasIpv6) return t.comment('this machine has no ::1')
-
+t.test('localhost is ::1 for the client and 127.0.0.1 for the broker', { skip: !hasIpv6 && 'this machine has no ::1' }, async (t) => {
   await t.test('the symptom can be reproduced', async (t) => {
     const story = await Story.begin(t, {
       config: { listeners: 'PLAINTEXT://127.0.0.1:0,CONTROLLER://localhost:9093' },

@@ -32,6 +32,7 @@ t.test('frames are independent of chunk boundaries', async (t) => {
         frames.every((frame, i) => frame.equals(sent[i]!))
       )
     }),
+    { seed: 1 },
   )
   t.pass('for random frames and cuts')
 })

@@ -42,7 +42,7 @@ t.test('agrees with JSON.parse on valid and damaged input', async (t) => {
     const actual = outcome(() => JSON.stringify(JSON.parse(printJson(parseJson(text)))))
     return actual === outcome(() => JSON.stringify(JSON.parse(text)))
   })
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 3000 }))
+  t.doesNotThrow(() => fc.assert(property, { seed: 1, numRuns: 3000 }))
 })
 
 t.test('reports the reason, line and column of an error', async (t) => {

@@ -2,7 +2,7 @@ import t from 'tap'
 import { protobuf } from '../../../../src/schema-registry/protobuf/index.js'
 import { accepted, refused } from '../../../support/schema-registry/protobuf/texts.js'
 
-t.test('schemas that protoc accepts are accepted and returned unchanged', async (t) => {
+t.test('schemas that protoc accepts are accepted, and printing is idempotent', async (t) => {
   for (const schema of accepted) {
     const printed = protobuf.print({ schema, references: [] })
     t.equal(protobuf.print({ schema: printed, references: [] }), printed, schema)
