@@ -4,7 +4,6 @@ import { installApacheKafka, missingForApacheKafka } from '../support/apache-kaf
 import { sameLog } from '../support/same-log.js'
 import { temporaryDirectory } from '../support/teardown.js'
 import { MixedNodes } from './mixed-nodes.js'
-import '../support/kafkajs-stops.js'
 
 const missing = missingForApacheKafka()
 const TOPIC = 'secured'

@@ -8,7 +8,6 @@ import { NODES } from '../support/node-processes.js'
 import { sameLog } from '../support/same-log.js'
 import { temporaryDirectory } from '../support/teardown.js'
 import { MixedNodes } from './mixed-nodes.js'
-import '../support/kafkajs-stops.js'
 
 const missing = missingForApacheKafka()
 const TOPIC = 'secured'

@@ -1,8 +1,8 @@
 import kafkajs from 'kafkajs'
+import { safeDisconnect } from './clients/kafkajs.js'
 import type { Test } from 'tap'
 import type { Teardown } from './teardown.js'
 import { until } from './until.js'
-import './kafkajs-stops.js'
 
 export const TOPIC = 'steps'
 export const PARTITIONS = [0, 1, 2]
@@ -24,8 +24,9 @@ interface Read {
 export async function read(kafka: kafkajs.Kafka, groupId: string, t: Teardown): Promise<Read> {
   const values = PARTITIONS.map((): string[] => [])
   // After losing its broker, kafkajs rejoins as a new member and waits for its old session to expire.
-  const consumer = kafka.consumer({ groupId, readUncommitted: false, sessionTimeout: 6000 })
-  t.teardown(() => consumer.disconnect())
+  const consumer = kafka.consumer({ groupId, readUncommitted: false, sessionTimeout: 6000, maxWaitTimeInMs: 500 })
+  const stop = safeDisconnect(consumer)
+  t.teardown(stop)
   await consumer.connect()
   await consumer.subscribe({ topic: TOPIC, fromBeginning: true })
   await consumer.run({
@@ -33,7 +34,7 @@ export async function read(kafka: kafkajs.Kafka, groupId: string, t: Teardown): 
       values[partition]!.push(`${message.value}`)
     },
   })
-  return { values, stop: () => consumer.disconnect() }
+  return { values, stop }
 }
 
 /** Writes step numbers, each in a transaction that also commits the step's offset. */

@@ -1,8 +1,7 @@
 import t, { type Test } from 'tap'
 import { startCluster } from '../../../src/index.js'
-import { clientOf, unique } from '../../support/clients/kafkajs.js'
+import { clientOf, unique, safeDisconnect } from '../../support/clients/kafkajs.js'
 import { until } from '../../support/until.js'
-import '../../support/kafkajs-stops.js'
 
 const GROUP = 'group'
 
@@ -35,11 +34,12 @@ async function join(member: string, ...topics: string[]): Promise<() => Promise<
       assignment.flatMap(([name, ids]) => ids.map((id) => `${name}-${id}`)),
     )
   })
+  const disconnect = safeDisconnect(consumer)
   await consumer.connect()
   await consumer.subscribe({ topics, fromBeginning: true })
   await consumer.run({ eachMessage: async () => {} })
   return async () => {
-    await consumer.disconnect()
+    await disconnect()
     owned.delete(member)
   }
 }

@@ -10,7 +10,6 @@ import {
   topicOf,
   unique,
 } from '../../support/clients/kafkajs.js'
-import '../../support/kafkajs-stops.js'
 
 const ALL = -1
 const LEADER = 1

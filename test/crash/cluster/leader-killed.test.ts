@@ -1,10 +1,10 @@
 import kafkajs from 'kafkajs'
+import { safeDisconnect } from '../../support/clients/kafkajs.js'
 import t from 'tap'
 import { NODES, NodeProcesses } from '../../support/node-processes.js'
 import { sameLog } from '../../support/same-log.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
-import '../../support/kafkajs-stops.js'
 
 const TOPIC = 'orders'
 const REPLICATED = {
@@ -54,8 +54,8 @@ t.test('three brokers lose no records when the leader is killed', async (t) => {
   await send(200)
 
   const values: string[] = []
-  const consumer = kafka.consumer({ groupId: 'readers' })
-  t.teardown(() => consumer.disconnect())
+  const consumer = kafka.consumer({ groupId: 'readers', maxWaitTimeInMs: 100 })
+  t.teardown(safeDisconnect(consumer))
   await consumer.connect()
   await consumer.subscribe({ topic: TOPIC, fromBeginning: true })
   await consumer.run({

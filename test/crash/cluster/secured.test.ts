@@ -7,7 +7,6 @@ import { NODES, NodeProcesses } from '../../support/node-processes.js'
 import { sameLog } from '../../support/same-log.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
-import '../../support/kafkajs-stops.js'
 
 const TOPIC = 'orders'
 const PASSWORDS = { node: 'node-secret', admin: 'admin-secret', alice: 'alice-secret' }

@@ -2,7 +2,6 @@ import kafkajs from 'kafkajs'
 import t, { type Test } from 'tap'
 import { type RunningCluster, startCluster } from '../../../src/index.js'
 import { WireClient } from '../../support/wire-client.js'
-import '../../support/kafkajs-stops.js'
 import { FixtureClient, metadataBody } from '../../support/broker-fixture.js'
 
 const { Kafka } = kafkajs

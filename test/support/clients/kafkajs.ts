@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { type EachMessagePayload, Kafka, type KafkaMessage, logLevel, Partitioners } from 'kafkajs'
+import { type Consumer, type EachMessagePayload, Kafka, type KafkaMessage, logLevel, Partitioners } from 'kafkajs'
 import { until } from '../until.js'
 
 export function clientOf(bootstrap: string, retries = 5): Kafka {
@@ -27,6 +27,26 @@ export async function topicOf(kafka: Kafka, numPartitions = 1): Promise<string> 
   return topic
 }
 
+/**
+ * Returns a function that disconnects the consumer just after a fetch has started. kafkajs 2.2 blocks the event
+ * loop forever if it is stopped between a change of the broker list and its next fetch. Call this before `run()`.
+ */
+export function safeDisconnect(consumer: Consumer): () => Promise<void> {
+  const { CRASH, FETCH_START, REBALANCING, STOP } = consumer.events
+  const waiting: (() => void)[] = []
+  let isFetching = false
+  for (const event of [CRASH, FETCH_START, REBALANCING, STOP]) {
+    consumer.on(event, () => {
+      isFetching = event === FETCH_START
+      for (const resolve of waiting.splice(0)) resolve()
+    })
+  }
+  return async () => {
+    if (isFetching) await new Promise<void>((resolve) => waiting.push(resolve))
+    await consumer.disconnect()
+  }
+}
+
 export interface Received {
   readonly partition: number
   readonly message: KafkaMessage
@@ -40,6 +60,7 @@ export async function readAll(
   timeoutMs?: number,
 ): Promise<Received[]> {
   const consumer = kafka.consumer({ groupId: unique('reader'), maxWaitTimeInMs: 50 })
+  const disconnect = safeDisconnect(consumer)
   const received: Received[] = []
   await consumer.connect()
   await consumer.subscribe({ topic, fromBeginning: true })
@@ -49,7 +70,7 @@ export async function readAll(
     },
   })
   await until(() => received.length >= count, `${count} messages of ${topic}`, timeoutMs)
-  await consumer.disconnect()
+  await disconnect()
   return received
 }
 
