@@ -3,7 +3,9 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 
 const gitFiles = (...args) =>
-  execFileSync('git', [...args, '-z'], { encoding: 'utf8' }).split('\0').filter(Boolean)
+  execFileSync('git', [...args, '-z'], { encoding: 'utf8' })
+    .split('\0')
+    .filter(Boolean)
 
 const paths = process.argv.slice(2)
 if (paths.length === 0) {

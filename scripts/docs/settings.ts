@@ -4,24 +4,26 @@ import { networkConfigs } from '../../src/metadata/config/broker/network.js'
 import { quorumConfigs } from '../../src/metadata/config/broker/quorum.js'
 import { remoteStorageConfigs } from '../../src/metadata/config/broker/remote-storage.js'
 import { securityConfigs } from '../../src/metadata/config/broker/security.js'
-import { brokerConfigs } from '../../src/metadata/config/broker-configs.js'
+import {
+  authorizerConfigs,
+  brokerConfigs,
+  brokerQuotaConfigs,
+  samsaConfigs,
+} from '../../src/metadata/config/broker-configs.js'
 import type { ConfigTable } from '../../src/metadata/config/config-def.js'
 import { singleNodeProperties } from '../../src/metadata/config/defaults.js'
-import { documentationOf } from '../../src/metadata/config/documentation/index.js'
 import { groupConfigs } from '../../src/metadata/config/group-configs.js'
 import { formatValue } from '../../src/metadata/config/parse.js'
-import { ConfigResourceType } from '../../src/metadata/config/resource.js'
 import { groupConfigSynonyms, topicConfigSynonyms } from '../../src/metadata/config/synonyms.js'
 import { topicConfigs } from '../../src/metadata/config/topic-configs.js'
-import { isReadOnly } from '../../src/metadata/config/update-mode.js'
-import { IMPLEMENTED_CONFIGS } from '../../src/node/config-report.js'
 
 const BROKER_TABLES: Readonly<Record<string, ConfigTable>> = {
   'Node and listeners': { ...quorumConfigs, ...networkConfigs },
   Logs: logConfigs,
   'Groups and transactions': coordinatorConfigs,
   'Tiered storage': remoteStorageConfigs,
-  Security: securityConfigs,
+  Security: { ...securityConfigs, ...authorizerConfigs },
+  'Only in samsa': samsaConfigs,
 }
 /** Largest unit first. */
 const UNITS: Readonly<Record<string, readonly (readonly [factor: number, unit: string])[]>> = {
@@ -41,10 +43,6 @@ const UNITS: Readonly<Record<string, readonly (readonly [factor: number, unit: s
 const ENDLESS = new Set(['9223372036854775807', '2147483647', '1.7976931348623157E308'])
 /** Minimum number of names with a common prefix that are listed as one wildcard. */
 const FAMILY = 2
-/** Kafka can add listeners at runtime; samsa opens them only at startup. */
-const ONLY_AT_START = new Set(['listeners', 'listener.security.protocol.map'])
-
-type Synonyms = Readonly<Partial<Record<string, string>>>
 
 /** `604800000 (7 d)` */
 function readable(name: string, text: string | null): string {
@@ -66,21 +64,13 @@ const names = (table: ConfigTable): string[] =>
     .filter((name) => !table[name]!.internal)
     .sort()
 
-/** Implemented group settings that have no broker equivalent. */
-const ONLY_OF_GROUPS: ReadonlySet<string> = new Set([
-  'share.auto.offset.reset',
-  'share.isolation.level',
-  'share.renew.acknowledge.enable',
-])
-
 /** Renders topic or group settings with the broker settings that provide their defaults. */
-function inheritedTable(type: number, table: ConfigTable, synonyms: Synonyms): string[] {
+function inheritedTable(table: ConfigTable): string[] {
   const rows = names(table).flatMap((name) => {
-    const ofBroker = synonyms[name]
-    if (!IMPLEMENTED_CONFIGS.has(ofBroker ?? '') && !ONLY_OF_GROUPS.has(name)) return []
-    const inherited = ofBroker === undefined ? '–' : `\`${ofBroker}\``
-    const cells = [`\`${name}\``, inherited, defaultOf(table, name)]
-    return [`| ${[...cells, documentationOf(type, name)].join(' | ')} |`]
+    const { description, ignored, inherits } = table[name]!
+    if (ignored) return []
+    const inherited = inherits === undefined ? '–' : `\`${inherits}\``
+    return [`| \`${name}\` | ${inherited} | ${defaultOf(table, name)} | ${description} |`]
   })
   return [
     '| Setting | Broker setting | Default | Description |',
@@ -91,11 +81,11 @@ function inheritedTable(type: number, table: ConfigTable, synonyms: Synonyms): s
 
 function brokerTable(table: ConfigTable): string[] {
   const rows = names(table)
-    .filter((name) => IMPLEMENTED_CONFIGS.has(name) && !INHERITED.has(name))
+    .filter((name) => !table[name]!.ignored && !INHERITED.has(name))
     .map((name) => {
-      const live = isReadOnly(name) || ONLY_AT_START.has(name) ? '' : '•'
-      const cells = [`\`${name}\``, defaultOf(table, name), live]
-      return `| ${[...cells, documentationOf(ConfigResourceType.BROKER, name)].join(' | ')} |`
+      const { description, ignoresUpdates, update } = table[name]!
+      const dynamic = update && !ignoresUpdates ? '•' : ''
+      return `| \`${name}\` | ${defaultOf(table, name)} | ${dynamic} | ${description} |`
     })
   return rows.length === 0
     ? []
@@ -108,18 +98,15 @@ const INHERITED: ReadonlySet<string> = new Set([
 ])
 
 /** Lists ignored settings, as a wildcard such as `ssl.*` if every setting in `all` with that prefix is ignored. */
-function ignoredSettings(
-  table: ConfigTable,
-  isImplemented: (name: string) => boolean,
-  all: readonly string[] = names(table),
-): string {
+function ignoredSettings(table: ConfigTable, all: ConfigTable = table): string {
+  const isImplemented = (name: string) => !all[name]?.ignored
   const shortened = names(table)
     .filter((name) => !isImplemented(name))
     .map((name) => {
       const family = [...name.matchAll(/\./g)]
         .map(({ index }) => name.slice(0, index + 1))
         .find((start) => {
-          const members = all.filter((each) => each.startsWith(start))
+          const members = names(all).filter((each) => each.startsWith(start))
           return members.length >= FAMILY && !members.some(isImplemented)
         })
       return family === undefined ? name : `${family}*`
@@ -128,28 +115,13 @@ function ignoredSettings(
 }
 
 function withoutEffect(): string[] {
-  const throughBroker = (synonyms: Synonyms) => (name: string) =>
-    IMPLEMENTED_CONFIGS.has(synonyms[name] ?? '')
-  const lists = Object.entries(BROKER_TABLES).map(([title, table]) => {
-    return [
-      title,
-      ignoredSettings(table, (name) => IMPLEMENTED_CONFIGS.has(name), names(brokerConfigs)),
-    ]
-  })
   return [
-    ...lists,
-    [
-      'Topics',
-      ignoredSettings(topicConfigs, (name) => {
-        return THROTTLES.includes(`\`${name}\``) || throughBroker(topicConfigSynonyms)(name)
-      }),
-    ],
-    [
-      'Groups',
-      ignoredSettings(groupConfigs, (name) => {
-        return ONLY_OF_GROUPS.has(name) || throughBroker(groupConfigSynonyms)(name)
-      }),
-    ],
+    ...Object.entries(BROKER_TABLES).map(([title, table]) => [
+      title,
+      ignoredSettings(table, brokerConfigs),
+    ]),
+    ['Topics', ignoredSettings(topicConfigs)],
+    ['Groups', ignoredSettings(groupConfigs)],
   ]
     .filter(([, all]) => all !== '')
     .map(([title, all]) => `- **${title}**: ${all}`)
@@ -167,13 +139,13 @@ export function settings(): string {
     '',
     TOPICS,
     '',
-    ...inheritedTable(ConfigResourceType.TOPIC, topicConfigs, topicConfigSynonyms),
+    ...inheritedTable(topicConfigs),
     '',
     '## Groups',
     '',
     'Set these per group (`kafka-configs.sh --entity-type groups`). The broker setting in the second column provides the default.',
     '',
-    ...inheritedTable(ConfigResourceType.GROUP, groupConfigs, groupConfigSynonyms),
+    ...inheritedTable(groupConfigs),
     '',
     '## The broker',
     '',
@@ -182,11 +154,11 @@ export function settings(): string {
     '',
     THROTTLES,
     '',
-    OWN,
+    ...brokerTable(brokerQuotaConfigs),
     '',
     '## Without effect',
     '',
-    'samsa accepts these settings and reports them to clients, but otherwise ignores them. If you set one, with or without a\nlistener prefix, samsa logs a warning. Without a `logger`, `startBroker()` and `startCluster()` emit it as a process warning\nof type `SamsaWarning`. samsa cannot load Java classes, so policies and validators are **not enforced**.',
+    'samsa accepts these settings and reports them to clients, but otherwise ignores them. If you change one from its default, samsa\nlogs a warning; for a topic or group setting, only the first time. Without a `logger`, `startBroker()` and `startCluster()`\nemit it as a process warning of type `SamsaWarning`. samsa cannot load Java classes, so policies and validators are\n**not enforced**.',
     '',
     ...withoutEffect(),
   ].join('\n')}\n`
@@ -223,18 +195,5 @@ second column provides the default.`
 const THROTTLES = `### Replication throttles
 
 \`kafka-reassign-partitions.sh\` sets these, with \`--throttle\` and \`--replica-alter-log-dirs-throttle\`. They apply
-only to replicas that are catching up, never to in-sync replicas.
-
-| Setting | Scope | Default | Dynamic | Description |
-| --- | --- | --- | --- | --- |
-| \`leader.replication.throttled.rate\` | broker | no limit | • | Maximum bytes per second that the broker sends for throttled replicas. |
-| \`follower.replication.throttled.rate\` | broker | no limit | • | Maximum bytes per second that the broker fetches for throttled replicas. |
-| \`replica.alter.log.dirs.io.max.bytes.per.second\` | broker | no limit | • | Maximum bytes per second moved between log directories. |
-| \`leader.replication.throttled.replicas\` | topic | – | • | Replicas subject to the leader rate: comma-separated \`partition:broker\` pairs, or \`*\`. |
-| \`follower.replication.throttled.replicas\` | topic | – | • | Replicas subject to the follower rate, in the same format. |`
-
-const OWN = `### Only in samsa
-
-| Setting | Default | Dynamic | Description |
-| --- | --- | --- | --- |
-| \`samsa.legacy.api.versions.enable\` | \`false\` | | Serves the API versions that Apache Kafka 3.9 had and 4.0 dropped, for [old clients](../COMPATIBILITY.md#old-clients). |`
+only to replicas that are catching up, never to in-sync replicas. The topic settings \`*.replication.throttled.replicas\`
+select the replicas.`

@@ -1,272 +1,16 @@
 import type { Logger } from '../env/logger.js'
 import type { BrokerConfig } from '../metadata/config/broker-config.js'
 import { type BrokerConfigName, brokerConfigs } from '../metadata/config/broker-configs.js'
+import type { ConfigKey, ConfigTable } from '../metadata/config/config-def.js'
 import { isProviderSetting } from '../metadata/config/config-providers.js'
+import { groupConfigs } from '../metadata/config/group-configs.js'
 import { formatValue, parseKey } from '../metadata/config/parse.js'
+import { ConfigResourceType } from '../metadata/config/resource.js'
 import { withoutListenerPrefix } from '../metadata/config/synonyms.js'
+import { topicConfigs } from '../metadata/config/topic-configs.js'
 import { unknownNamesText } from '../metadata/config/unknown-names.js'
 import { isScram } from '../security/sasl/scram/mechanism.js'
 import { KNOWN_CLASSES } from './supported-config.js'
-
-/** The settings that samsa implements. Others are accepted and described to clients, but have no effect. */
-export const IMPLEMENTED_CONFIGS: ReadonlySet<string> = new Set<BrokerConfigName>([
-  'add.partitions.to.txn.retry.backoff.max.ms',
-  'add.partitions.to.txn.retry.backoff.ms',
-  'advertised.listeners',
-  'alter.log.dirs.replication.quota.window.num',
-  'alter.log.dirs.replication.quota.window.size.seconds',
-  'authorizer.class.name',
-  'auto.create.topics.enable',
-  'auto.leader.rebalance.enable',
-  'broker.heartbeat.interval.ms',
-  'broker.id',
-  'broker.rack',
-  'broker.session.timeout.ms',
-  'compression.gzip.level',
-  'compression.lz4.level',
-  'compression.type',
-  'compression.zstd.level',
-  'config.providers',
-  'connection.failed.authentication.delay.ms',
-  'connections.max.idle.ms',
-  'connections.max.reauth.ms',
-  'controlled.shutdown.enable',
-  'controller.listener.names',
-  'controller.quorum.auto.join.enable',
-  'controller.quorum.bootstrap.servers',
-  'controller.quorum.election.backoff.max.ms',
-  'controller.quorum.election.timeout.ms',
-  'controller.quorum.fetch.max.bytes',
-  'controller.quorum.fetch.snapshot.max.bytes',
-  'controller.quorum.fetch.timeout.ms',
-  'controller.quorum.request.timeout.ms',
-  'controller.quorum.retry.backoff.ms',
-  'controller.quorum.voters',
-  'controller.quota.window.num',
-  'controller.quota.window.size.seconds',
-  'cordoned.log.dirs',
-  'default.replication.factor',
-  'delegation.token.expiry.check.interval.ms',
-  'delegation.token.expiry.time.ms',
-  'delegation.token.max.lifetime.ms',
-  'delegation.token.secret.key',
-  'delete.topic.enable',
-  'errors.deadletterqueue.auto.create.topics.enable',
-  'errors.deadletterqueue.topic.name.prefix',
-  'fetch.max.bytes',
-  'group.consumer.assignment.interval.ms',
-  'group.consumer.assignors',
-  'group.consumer.heartbeat.interval.ms',
-  'group.consumer.max.assignment.interval.ms',
-  'group.consumer.max.heartbeat.interval.ms',
-  'group.consumer.max.session.timeout.ms',
-  'group.consumer.max.size',
-  'group.consumer.migration.policy',
-  'group.consumer.min.assignment.interval.ms',
-  'group.consumer.min.heartbeat.interval.ms',
-  'group.consumer.min.session.timeout.ms',
-  'group.consumer.regex.refresh.interval.ms',
-  'group.consumer.session.timeout.ms',
-  'group.coordinator.rebalance.protocols',
-  'group.initial.rebalance.delay.ms',
-  'group.max.session.timeout.ms',
-  'group.max.size',
-  'group.min.session.timeout.ms',
-  'group.share.assignment.interval.ms',
-  'group.share.assignors',
-  'group.share.delivery.count.limit',
-  'group.share.heartbeat.interval.ms',
-  'group.share.initialize.retry.interval.ms',
-  'group.share.max.assignment.interval.ms',
-  'group.share.max.delivery.count.limit',
-  'group.share.max.heartbeat.interval.ms',
-  'group.share.max.partition.max.record.locks',
-  'group.share.max.record.lock.duration.ms',
-  'group.share.max.session.timeout.ms',
-  'group.share.max.share.sessions',
-  'group.share.max.size',
-  'group.share.min.assignment.interval.ms',
-  'group.share.min.delivery.count.limit',
-  'group.share.min.heartbeat.interval.ms',
-  'group.share.min.partition.max.record.locks',
-  'group.share.min.record.lock.duration.ms',
-  'group.share.min.session.timeout.ms',
-  'group.share.partition.max.record.locks',
-  'group.share.record.lock.duration.ms',
-  'group.share.session.timeout.ms',
-  'group.streams.acceptable.recovery.lag',
-  'group.streams.assignment.interval.ms',
-  'group.streams.assignors',
-  'group.streams.heartbeat.interval.ms',
-  'group.streams.initial.rebalance.delay.ms',
-  'group.streams.max.assignment.interval.ms',
-  'group.streams.max.heartbeat.interval.ms',
-  'group.streams.max.session.timeout.ms',
-  'group.streams.max.size',
-  'group.streams.max.standby.replicas',
-  'group.streams.min.assignment.interval.ms',
-  'group.streams.min.heartbeat.interval.ms',
-  'group.streams.min.session.timeout.ms',
-  'group.streams.min.task.offset.interval.ms',
-  'group.streams.num.standby.replicas',
-  'group.streams.rack.aware.assignment.tags',
-  'group.streams.session.timeout.ms',
-  'group.streams.task.offset.interval.ms',
-  'initial.broker.registration.timeout.ms',
-  'inter.broker.listener.name',
-  'leader.imbalance.check.interval.seconds',
-  'listener.security.protocol.map',
-  'listeners',
-  'log.cleaner.backoff.ms',
-  'log.cleaner.dedupe.buffer.size',
-  'log.cleaner.delete.retention.ms',
-  'log.cleaner.enable',
-  'log.cleaner.io.buffer.load.factor',
-  'log.cleaner.io.buffer.size',
-  'log.cleaner.io.max.bytes.per.second',
-  'log.cleaner.max.compaction.lag.ms',
-  'log.cleaner.min.cleanable.ratio',
-  'log.cleaner.min.compaction.lag.ms',
-  'log.cleanup.policy',
-  'log.dir',
-  'log.dirs',
-  'log.flush.interval.messages',
-  'log.flush.interval.ms',
-  'log.flush.offset.checkpoint.interval.ms',
-  'log.flush.scheduler.interval.ms',
-  'log.flush.start.offset.checkpoint.interval.ms',
-  'log.index.interval.bytes',
-  'log.index.size.max.bytes',
-  'log.initial.task.delay.ms',
-  'log.message.timestamp.after.max.ms',
-  'log.message.timestamp.before.max.ms',
-  'log.message.timestamp.type',
-  'log.retention.bytes',
-  'log.retention.check.interval.ms',
-  'log.retention.hours',
-  'log.retention.minutes',
-  'log.retention.ms',
-  'log.roll.hours',
-  'log.roll.jitter.hours',
-  'log.roll.jitter.ms',
-  'log.roll.ms',
-  'log.segment.bytes',
-  'log.segment.delete.delay.ms',
-  'max.connection.creation.rate',
-  'max.connections',
-  'max.connections.per.ip',
-  'max.connections.per.ip.overrides',
-  'max.decompressed.message.bytes',
-  'max.incremental.fetch.session.cache.slots',
-  'max.request.partition.size.limit',
-  'message.max.bytes',
-  'metadata.log.dir',
-  'metadata.log.max.record.bytes.between.snapshots',
-  'metadata.log.max.snapshot.interval.ms',
-  'metadata.log.segment.bytes',
-  'metadata.log.segment.ms',
-  'metadata.max.idle.interval.ms',
-  'metadata.max.retention.bytes',
-  'metadata.max.retention.ms',
-  'min.insync.replicas',
-  'node.id',
-  'num.partitions',
-  'num.replica.alter.log.dirs.threads',
-  'num.replica.fetchers',
-  'offset.metadata.max.bytes',
-  'offsets.commit.timeout.ms',
-  'offsets.load.buffer.size',
-  'offsets.retention.check.interval.ms',
-  'offsets.retention.minutes',
-  'offsets.topic.compression.codec',
-  'offsets.topic.num.partitions',
-  'offsets.topic.replication.factor',
-  'offsets.topic.segment.bytes',
-  'principal.builder.class',
-  'process.roles',
-  'producer.id.expiration.check.interval.ms',
-  'producer.id.expiration.ms',
-  'queued.max.request.bytes',
-  'quota.window.num',
-  'quota.window.size.seconds',
-  'replica.fetch.backoff.ms',
-  'replica.fetch.max.bytes',
-  'replica.fetch.min.bytes',
-  'replica.fetch.response.max.bytes',
-  'replica.fetch.wait.max.ms',
-  'replica.high.watermark.checkpoint.interval.ms',
-  'replica.lag.time.max.ms',
-  'replica.selector.class',
-  'replica.socket.timeout.ms',
-  'replication.quota.window.num',
-  'replication.quota.window.size.seconds',
-  'request.timeout.ms',
-  'sasl.enabled.mechanisms',
-  'sasl.jaas.config',
-  'sasl.login.callback.handler.class',
-  'sasl.mechanism.controller.protocol',
-  'sasl.mechanism.inter.broker.protocol',
-  'sasl.oauthbearer.allow.unverified.audience',
-  'sasl.oauthbearer.allow.unverified.issuer',
-  'sasl.oauthbearer.client.credentials.client.id',
-  'sasl.oauthbearer.client.credentials.client.secret',
-  'sasl.oauthbearer.clock.skew.seconds',
-  'sasl.oauthbearer.expected.audience',
-  'sasl.oauthbearer.expected.issuer',
-  'sasl.oauthbearer.jwks.endpoint.refresh.ms',
-  'sasl.oauthbearer.jwks.endpoint.url',
-  'sasl.oauthbearer.scope',
-  'sasl.oauthbearer.scope.claim.name',
-  'sasl.oauthbearer.sub.claim.name',
-  'sasl.oauthbearer.token.endpoint.url',
-  'sasl.server.callback.handler.class',
-  'sasl.server.max.receive.size',
-  'security.inter.broker.protocol',
-  'share.coordinator.cold.partition.snapshot.interval.ms',
-  'share.coordinator.load.buffer.size',
-  'share.coordinator.snapshot.update.records.per.snapshot',
-  'share.coordinator.state.topic.compression.codec',
-  'share.coordinator.state.topic.min.isr',
-  'share.coordinator.state.topic.num.partitions',
-  'share.coordinator.state.topic.prune.interval.ms',
-  'share.coordinator.state.topic.replication.factor',
-  'share.coordinator.state.topic.segment.bytes',
-  'share.coordinator.write.timeout.ms',
-  'socket.request.max.bytes',
-  'ssl.allow.dn.changes',
-  'ssl.allow.san.changes',
-  'ssl.cipher.suites',
-  'ssl.client.auth',
-  'ssl.enabled.protocols',
-  'ssl.endpoint.identification.algorithm',
-  'ssl.engine.factory.class',
-  'ssl.key.password',
-  'ssl.keystore.certificate.chain',
-  'ssl.keystore.key',
-  'ssl.keystore.location',
-  'ssl.keystore.password',
-  'ssl.keystore.type',
-  'ssl.principal.mapping.rules',
-  'ssl.protocol',
-  'ssl.truststore.certificates',
-  'ssl.truststore.location',
-  'ssl.truststore.password',
-  'ssl.truststore.type',
-  'telemetry.max.bytes',
-  'transaction.abort.timed.out.transaction.cleanup.interval.ms',
-  'transaction.max.timeout.ms',
-  'transaction.partition.verification.enable',
-  'transaction.remove.expired.transaction.cleanup.interval.ms',
-  'transaction.state.log.load.buffer.size',
-  'transaction.state.log.min.isr',
-  'transaction.state.log.num.partitions',
-  'transaction.state.log.replication.factor',
-  'transaction.state.log.segment.bytes',
-  'transaction.two.phase.commit.enable',
-  'transactional.id.expiration.ms',
-  'unclean.leader.election.enable',
-  'unclean.leader.election.interval.ms',
-])
 
 /** Settings for which a single node can satisfy only the value 1. */
 const REPLICATION_FACTORS: readonly BrokerConfigName[] = [
@@ -331,12 +75,48 @@ export function reportDynamicConfig(
     [...current.originals].filter(([name, value]) => previous.originals.get(name) !== value),
   )
   reportIneffective(changed, logger)
+  for (const name of [...changed.keys()].filter(isBrokerConfig)) {
+    if (!brokerConfigs[name].ignoresUpdates) continue
+    logger.warn(
+      { configs: [name] },
+      `samsa does not act on a dynamic update of ${name}; change the static configuration and restart`,
+    )
+  }
   const configs = [...changed.keys()].filter(isProviderSetting)
   if (configs.length === 0) return
   logger.warn(
     { configs },
     `Config providers must be defined in the static configuration; ignoring: ${configs.join(', ')}`,
   )
+}
+
+const RESOURCES: Readonly<Record<number, readonly [kind: string, table: ConfigTable]>> = {
+  [ConfigResourceType.TOPIC]: ['topic', topicConfigs],
+  [ConfigResourceType.GROUP]: ['group', groupConfigs],
+}
+
+/** Warns about topic and group settings that have no effect, once for each setting. */
+export class ResourceConfigReporter {
+  readonly #reported = new Set<ConfigKey>()
+
+  /** @param type a {@link ConfigResourceType} */
+  report(
+    type: number,
+    resource: string,
+    settings: ReadonlyMap<string, string>,
+    logger: Logger,
+  ): void {
+    const [kind, table] = RESOURCES[type] ?? []
+    for (const [name, value] of settings) {
+      const key = table?.[name]
+      if (!key?.ignored || this.#reported.has(key) || isDefault(name, key, value)) continue
+      this.#reported.add(key)
+      logger.warn(
+        { configs: [name] },
+        `samsa does not act on: ${name} (set on ${kind} ${resource})`,
+      )
+    }
+  }
 }
 
 function reportIneffective(settings: ReadonlyMap<string, string>, logger: Logger): void {
@@ -365,12 +145,11 @@ function isIneffective(name: string, value: string): boolean {
   const supportedClasses = KNOWN_CLASSES[base]
   if (supportedClasses !== undefined) return !supportedClasses.includes(value.trim())
   if (CALLBACK_HANDLER.test(base)) return !hasMechanism
-  if (!IMPLEMENTED_CONFIGS.has(base)) return !isDefault(base, value)
+  if (brokerConfigs[base].ignored) return !isDefault(base, brokerConfigs[base], value)
   return unprefixed !== undefined && !(hasMechanism ? PER_MECHANISM : PER_LISTENER).test(base)
 }
 
-function isDefault(name: BrokerConfigName, value: string): boolean {
-  const key = brokerConfigs[name]
+function isDefault(name: string, key: ConfigKey, value: string): boolean {
   try {
     return (
       formatValue(parseKey(name, key, value), key.type) ===

@@ -40,7 +40,7 @@ import type { LogManager } from '../storage/directories/log-manager.js'
 import { isAnyFormatted } from '../storage/directories/meta-properties.js'
 import type { LogDirectory } from '../storage/log/log.js'
 import type { LogConfig } from '../storage/log/log-config.js'
-import { reportDynamicConfig } from './config-report.js'
+import { ResourceConfigReporter, reportDynamicConfig } from './config-report.js'
 import { LeaderWatch } from './leader-watch.js'
 import { NodeSecurity, TRUSTED_LISTENER } from './listener-security.js'
 import { type MetadataQuorum, openMetadataQuorum } from './metadata-quorum.js'
@@ -126,6 +126,7 @@ export class SharedServer {
   lifecycle: BrokerLifecycle | undefined
   isStarted = false
   #logs: LogManager | undefined
+  readonly #configReporter = new ResourceConfigReporter()
   #loader: MetadataLoader | undefined
 
   /** @throws ConfigException */
@@ -354,6 +355,9 @@ export class SharedServer {
   }
 
   #configsChanged({ configs }: MetadataDelta, image: MetadataImage): void {
+    for (const { type, name } of configs) {
+      this.#configReporter.report(type, name, image.configs(type, name), this.options.logger)
+    }
     const names = configs.flatMap(({ type, name }) =>
       type === ConfigResourceType.BROKER ? name : [],
     )

@@ -1,6 +1,6 @@
 import kafkajs from 'kafkajs'
-import { safeDisconnect } from './clients/kafkajs.js'
 import type { Test } from 'tap'
+import { safeDisconnect } from './clients/kafkajs.js'
 import type { Teardown } from './teardown.js'
 import { until } from './until.js'
 
@@ -24,7 +24,12 @@ interface Read {
 export async function read(kafka: kafkajs.Kafka, groupId: string, t: Teardown): Promise<Read> {
   const values = PARTITIONS.map((): string[] => [])
   // After losing its broker, kafkajs rejoins as a new member and waits for its old session to expire.
-  const consumer = kafka.consumer({ groupId, readUncommitted: false, sessionTimeout: 6000, maxWaitTimeInMs: 500 })
+  const consumer = kafka.consumer({
+    groupId,
+    readUncommitted: false,
+    sessionTimeout: 6000,
+    maxWaitTimeInMs: 500,
+  })
   const stop = safeDisconnect(consumer)
   t.teardown(stop)
   await consumer.connect()

@@ -2,7 +2,7 @@ import { brokerConfigs, brokerQuotaConfigs } from '../../metadata/config/broker-
 import { clientMetricsConfigs } from '../../metadata/config/client-metrics-configs.js'
 import { Config } from '../../metadata/config/config.js'
 import type { ConfigTable, ConfigType } from '../../metadata/config/config-def.js'
-import { documentationOf } from '../../metadata/config/documentation/index.js'
+import { documentationOf } from '../../metadata/config/documentation.js'
 import { groupConfigs, STREAMS_ASSIGNOR } from '../../metadata/config/group-configs.js'
 import { ConfigResourceType } from '../../metadata/config/resource.js'
 import {

@@ -54,6 +54,5 @@ export function topicSettings(config: TopicConfig): TopicSettings {
 
 function levelOf(config: TopicConfig, type: string): number | undefined {
   if (type === 'gzip') return config.get('compression.gzip.level')
-  if (type === 'lz4') return config.get('compression.lz4.level')
   return type === 'zstd' ? config.get('compression.zstd.level') : undefined
 }

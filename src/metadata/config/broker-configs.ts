@@ -28,16 +28,24 @@ export type BrokerConfigName = keyof typeof brokerConfigs
 
 /** Settings that Kafka's authorizer reads directly; they are not part of the broker's `ConfigDef`. */
 export const authorizerConfigs = {
-  'allow.everyone.if.no.acl.found': string('false', 'MEDIUM'),
-  'super.users': string('', 'MEDIUM'),
+  'allow.everyone.if.no.acl.found': string('false', 'MEDIUM', {
+    description: 'Whether the authorizer allows every user to access a resource that has no ACLs.',
+  }),
+  'super.users': string('', 'MEDIUM', {
+    description: 'Semicolon-separated principals that the authorizer allows to do everything.',
+  }),
 } as const
 
 /** Node settings that Apache Kafka does not have. */
 export const samsaConfigs = {
-  /** Serve the API versions that Apache Kafka 3.9 had and 4.0 dropped (KIP-896), message sets included. */
-  'samsa.legacy.api.versions.enable': bool(false, 'LOW'),
-  /** Path of a JAAS file, for listeners without `sasl.jaas.config`. In Kafka, this is a Java system property. */
-  'java.security.auth.login.config': string(null, 'LOW'),
+  'samsa.legacy.api.versions.enable': bool(false, 'LOW', {
+    description:
+      'Whether to serve the API versions that Apache Kafka 3.9 had and 4.0 removed (KIP-896), for old clients.',
+  }),
+  'java.security.auth.login.config': string(null, 'LOW', {
+    description:
+      'Path of a JAAS file, for listeners without sasl.jaas.config. In Apache Kafka, this is a Java system property.',
+  }),
 } as const
 
 /**
@@ -45,7 +53,19 @@ export const samsaConfigs = {
  * `QuotaConfig.brokerQuotaConfigs`). In bytes per second.
  */
 export const brokerQuotaConfigs = {
-  'leader.replication.throttled.rate': long(LONG_MAX, 'MEDIUM', atLeast(0)),
-  'follower.replication.throttled.rate': long(LONG_MAX, 'MEDIUM', atLeast(0)),
-  'replica.alter.log.dirs.io.max.bytes.per.second': long(LONG_MAX, 'MEDIUM', atLeast(0)),
+  'leader.replication.throttled.rate': long(LONG_MAX, 'MEDIUM', {
+    description: 'Maximum bytes per second that the broker sends for throttled replicas.',
+    validator: atLeast(0),
+    update: 'cluster-wide',
+  }),
+  'follower.replication.throttled.rate': long(LONG_MAX, 'MEDIUM', {
+    description: 'Maximum bytes per second that the broker fetches for throttled replicas.',
+    validator: atLeast(0),
+    update: 'cluster-wide',
+  }),
+  'replica.alter.log.dirs.io.max.bytes.per.second': long(LONG_MAX, 'MEDIUM', {
+    description: 'Maximum bytes per second moved between log directories.',
+    validator: atLeast(0),
+    update: 'cluster-wide',
+  }),
 }

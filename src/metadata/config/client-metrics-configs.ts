@@ -3,7 +3,15 @@ import { listOf } from './validators.js'
 
 /** Settings of a client metrics subscription (KIP-714). */
 export const clientMetricsConfigs = {
-  'interval.ms': int(300_000, 'MEDIUM'),
-  match: list([], 'MEDIUM', listOf({ emptyAllowed: true })),
-  metrics: list([], 'MEDIUM', listOf({ emptyAllowed: true })),
+  'interval.ms': int(300_000, 'MEDIUM', {
+    description: 'Interval in ms at which clients push their metrics.',
+  }),
+  match: list([], 'MEDIUM', {
+    description: 'Client selectors of the form name=pattern. A client must match all of them.',
+    validator: listOf({ emptyAllowed: true }),
+  }),
+  metrics: list([], 'MEDIUM', {
+    description: 'Name prefixes of the metrics that clients push.',
+    validator: listOf({ emptyAllowed: true }),
+  }),
 }

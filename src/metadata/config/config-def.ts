@@ -25,15 +25,31 @@ export interface Validator {
   readonly dropsDuplicates?: boolean
 }
 
+/** The widest scope of a dynamic update. */
+export type UpdateMode = 'cluster-wide' | 'per-broker' | 'per-listener'
+
+export interface ConfigDetails {
+  /** A broker setting may omit this if a topic or group setting inherits from it. */
+  readonly description?: string
+  readonly validator?: Validator
+  /** The broker setting that provides the default of this topic or group setting. */
+  readonly inherits?: string
+  /** How this broker setting can be updated while the broker runs (default: it is read-only). */
+  readonly update?: UpdateMode
+  /** Whether DescribeConfigs omits the setting unless it is set. */
+  readonly internal?: boolean
+  /** Whether the setting has no effect in samsa, which logs a warning if it is set. */
+  readonly ignored?: boolean
+  /** Whether a dynamic update has no effect in a running broker, which logs a warning. */
+  readonly ignoresUpdates?: boolean
+}
+
 /** The definition of one setting. `V` is the type of its value. */
-export interface ConfigKey<V extends ConfigValue = ConfigValue> {
+export interface ConfigKey<V extends ConfigValue = ConfigValue> extends ConfigDetails {
   readonly type: ConfigType
   /** null is a valid default; undefined means that the setting is required. */
   readonly defaultValue: ParsedValue | undefined
   readonly importance: Importance
-  readonly validator: Validator | undefined
-  /** Whether DescribeConfigs omits the setting unless it is set. */
-  readonly internal: boolean
   /** Exists only for type inference. */
   readonly valueType?: V
 }
@@ -63,9 +79,9 @@ function definer<V extends ConfigValue, P extends ParsedValue>(type: ConfigType)
   return <const D extends P | null | undefined>(
     defaultValue: D,
     importance: Importance,
-    validator?: Validator,
+    details: ConfigDetails,
   ): TypedKey<D, V> => {
-    const key: ConfigKey = { type, defaultValue, importance, validator, internal: false }
+    const key: ConfigKey = { type, defaultValue, importance, ...details }
     return key as TypedKey<D, V>
   }
 }
@@ -80,8 +96,3 @@ export const list = definer<readonly string[], readonly string[]>('LIST')
 /** A Java class name. Classes cannot be loaded, so the name is not validated. */
 export const className = definer<string, string>('CLASS')
 export const password = definer<string, string>('PASSWORD')
-
-/** Marks a setting as internal, as in Kafka. */
-export function internal<K extends ConfigKey>(key: K): K {
-  return { ...key, internal: true }
-}

@@ -1,7 +1,6 @@
 import type { LogConfig } from '../../storage/log/log-config.js'
 import type { BrokerConfig } from './broker-config.js'
 import { Config } from './config.js'
-import { formatValue } from './parse.js'
 import { topicConfigSynonyms } from './synonyms.js'
 import { topicConfigs } from './topic-configs.js'
 
@@ -55,10 +54,4 @@ export function brokerDefaults(broker: BrokerConfig): Map<string, string> {
     if (text) defaults.set('flush.ms', text)
   }
   return defaults
-}
-
-/** Returns Kafka's built-in default for a topic setting, ignoring the broker configuration. */
-export function codeDefault(name: keyof typeof topicConfigs): string | null {
-  const key = topicConfigs[name]
-  return formatValue(key.defaultValue ?? null, key.type)
 }

@@ -1,6 +1,6 @@
 import t, { type Test } from 'tap'
 import { startCluster } from '../../../src/index.js'
-import { clientOf, unique, safeDisconnect } from '../../support/clients/kafkajs.js'
+import { clientOf, safeDisconnect, unique } from '../../support/clients/kafkajs.js'
 import { until } from '../../support/until.js'
 
 const GROUP = 'group'

@@ -55,30 +55,34 @@ t.test('by default, the broker advertises the address that the client connected 
   t.match((await other.describeCluster()).brokers, [{ host: '::1', port }])
 })
 
-t.test('localhost is ::1 for the client and 127.0.0.1 for the broker', { skip: !hasIpv6 && 'this machine has no ::1' }, async (t) => {
-  await t.test('the symptom can be reproduced', async (t) => {
-    const story = await Story.begin(t, {
-      config: { listeners: 'PLAINTEXT://127.0.0.1:0,CONTROLLER://localhost:9093' },
+t.test(
+  'localhost is ::1 for the client and 127.0.0.1 for the broker',
+  { skip: !hasIpv6 && 'this machine has no ::1' },
+  async (t) => {
+    await t.test('the symptom can be reproduced', async (t) => {
+      const story = await Story.begin(t, {
+        config: { listeners: 'PLAINTEXT://127.0.0.1:0,CONTROLLER://localhost:9093' },
+      })
+      const port = portOf(story.broker.bootstrapServers)
+      const kafka = story.kafka({
+        brokers: [`localhost:${port}`],
+        socketFactory: ipv6First,
+        retry: { retries: 0 },
+      })
+      const { message } = await errorOf(kafka.admin().connect())
+      t.match(message, /ECONNREFUSED|Connection/)
     })
-    const port = portOf(story.broker.bootstrapServers)
-    const kafka = story.kafka({
-      brokers: [`localhost:${port}`],
-      socketFactory: ipv6First,
-      retry: { retries: 0 },
-    })
-    const { message } = await errorOf(kafka.admin().connect())
-    t.match(message, /ECONNREFUSED|Connection/)
-  })
 
-  await t.test('samsa listens on both addresses', async (t) => {
-    const story = await Story.begin(t)
-    const port = portOf(story.broker.bootstrapServers)
-    for (const more of [{}, { socketFactory: ipv6First }]) {
-      const kafka = story.kafka({ brokers: [`localhost:${port}`], ...more })
-      await send(await story.producer(kafka), 'orders', 'a')
-    }
-    t.equal(await story.broker.topic('orders').count(), 2)
-    const connections = story.broker.journal.entries({ api: 'Produce' })
-    t.match(connections, [{ connection: /^127\.0\.0\.1:/ }, { connection: /^::1:|^\[::1\]:/ }])
-  })
-})
+    await t.test('samsa listens on both addresses', async (t) => {
+      const story = await Story.begin(t)
+      const port = portOf(story.broker.bootstrapServers)
+      for (const more of [{}, { socketFactory: ipv6First }]) {
+        const kafka = story.kafka({ brokers: [`localhost:${port}`], ...more })
+        await send(await story.producer(kafka), 'orders', 'a')
+      }
+      t.equal(await story.broker.topic('orders').count(), 2)
+      const connections = story.broker.journal.entries({ api: 'Produce' })
+      t.match(connections, [{ connection: /^127\.0\.0\.1:/ }, { connection: /^::1:|^\[::1\]:/ }])
+    })
+  },
+)

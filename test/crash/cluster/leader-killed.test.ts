@@ -1,6 +1,6 @@
 import kafkajs from 'kafkajs'
-import { safeDisconnect } from '../../support/clients/kafkajs.js'
 import t from 'tap'
+import { safeDisconnect } from '../../support/clients/kafkajs.js'
 import { NODES, NodeProcesses } from '../../support/node-processes.js'
 import { sameLog } from '../../support/same-log.js'
 import { temporaryDirectory } from '../../support/teardown.js'

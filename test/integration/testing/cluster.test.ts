@@ -1,8 +1,8 @@
 import kafkajs from 'kafkajs'
 import t, { type Test } from 'tap'
 import { type RunningCluster, startCluster } from '../../../src/index.js'
-import { WireClient } from '../../support/wire-client.js'
 import { FixtureClient, metadataBody } from '../../support/broker-fixture.js'
+import { WireClient } from '../../support/wire-client.js'
 
 const { Kafka } = kafkajs
 const TOPIC = 'orders'

@@ -22,7 +22,7 @@ interface Setting {
   readonly type: string
   readonly default: string
   readonly importance: string
-  readonly internal: boolean
+  readonly internal?: boolean
   readonly validator: string
 }
 

@@ -1,5 +1,12 @@
 import { randomBytes } from 'node:crypto'
-import { type Consumer, type EachMessagePayload, Kafka, type KafkaMessage, logLevel, Partitioners } from 'kafkajs'
+import {
+  type Consumer,
+  type EachMessagePayload,
+  Kafka,
+  type KafkaMessage,
+  logLevel,
+  Partitioners,
+} from 'kafkajs'
 import { until } from '../until.js'
 
 export function clientOf(bootstrap: string, retries = 5): Kafka {

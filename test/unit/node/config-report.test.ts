@@ -3,35 +3,42 @@ import { join, resolve, sep } from 'node:path'
 import t from 'tap'
 import { type Logger, silentLogger } from '../../../src/env/logger.js'
 import { BrokerConfig } from '../../../src/metadata/config/broker-config.js'
-import { brokerConfigs } from '../../../src/metadata/config/broker-configs.js'
+import { brokerConfigs, samsaConfigs } from '../../../src/metadata/config/broker-configs.js'
 import { singleNodeProperties } from '../../../src/metadata/config/defaults.js'
-import { topicConfigSynonyms } from '../../../src/metadata/config/synonyms.js'
-import { IMPLEMENTED_CONFIGS, reportConfig } from '../../../src/node/config-report.js'
+import { documentationOf } from '../../../src/metadata/config/documentation.js'
+import { groupConfigs } from '../../../src/metadata/config/group-configs.js'
+import { ConfigResourceType } from '../../../src/metadata/config/resource.js'
+import { topicConfigs } from '../../../src/metadata/config/topic-configs.js'
+import {
+  ResourceConfigReporter,
+  reportConfig,
+  reportDynamicConfig,
+} from '../../../src/node/config-report.js'
 
 const sources = resolve('src')
 /** Names client properties, some of which brokers also have. */
 const CLIENT_PROPERTIES = join('cli', 'tools', 'client-properties.ts')
 const DEFINITIONS = join('metadata', 'config') + sep
 
-/** Broker configurations whose names stand in the code outside of their definitions. */
+/** Returns the possible setting names that appear in the source outside of the definitions. */
 function namedInTheCode(): Set<string> {
   const names = new Set<string>()
   for (const file of readdirSync(sources, { recursive: true }) as string[]) {
-    const isDefinition = file.startsWith(DEFINITIONS) && !file.endsWith('broker-config.ts')
+    const isDefinition = file.startsWith(DEFINITIONS) && !/(broker|topic)-config\.ts$/.test(file)
     if (!file.endsWith('.ts') || isDefinition || file.endsWith('config-report.ts')) continue
     if (file === CLIENT_PROPERTIES) continue
     for (const name of namesIn(readFileSync(join(sources, file), 'utf8'))) {
-      if (Object.hasOwn(brokerConfigs, name)) names.add(name)
+      names.add(name)
     }
   }
   return names
 }
 
-/** Literals with dots, and what the others of a file make of `group.${kind}.max.size`. */
+/** Returns a file's string literals, and templates such as `group.${kind}.max.size` filled with each of them. */
 function namesIn(text: string): string[] {
   const code = text.replaceAll(/^(export )?type .*$/gm, '')
   const literals = [...code.matchAll(/'([a-z][a-z0-9.]*)'/g)].map(([, literal]) => literal!)
-  const templates = [...code.matchAll(/`(group\.[a-z.]*)\$\{\w+\}([a-z.]*)`/g)]
+  const templates = [...code.matchAll(/`([a-z.]*)\$\{\w+\}([a-z.]*)`/g)]
   const filled = templates.flatMap(([, start, end]) => literals.map((it) => `${start}${it}${end}`))
   return [...literals, ...filled]
 }
@@ -44,20 +51,52 @@ const warningsOf = (properties: Record<string, string>): string[] => {
   return warnings
 }
 
-t.test('the list of implemented configs matches the code', async (t) => {
-  const named = namedInTheCode()
-  t.strictSame(
-    [...named].filter((name) => !IMPLEMENTED_CONFIGS.has(name)).sort(),
-    [],
-    'named in the code, but not in the list',
+const inheriting = Object.entries({ ...topicConfigs, ...groupConfigs })
+
+t.test('a setting is marked as ignored exactly if no code reads it', async (t) => {
+  const read = namedInTheCode()
+  // GroupSettings adds the prefix of the group's type.
+  for (const name of Object.keys(groupConfigs))
+    if (read.has(name.replace(/^streams\./, ''))) read.add(name)
+  // The controller only checks the bounds of this one.
+  read.delete('streams.num.warmup.replicas')
+  for (const [name, { inherits }] of inheriting) if (inherits && read.has(name)) read.add(inherits)
+  const wrong = [...Object.entries(brokerConfigs), ...inheriting]
+    .filter(([name, { ignored = false }]) => ignored === read.has(name))
+    .map(([name]) => name)
+  t.strictSame(wrong, [])
+})
+
+t.test('every setting has a description, and inherits only from a broker setting', async (t) => {
+  const undescribed = Object.keys(brokerConfigs).filter(
+    (name) => !documentationOf(ConfigResourceType.BROKER, name),
   )
-  const synonyms = new Set<string>(Object.values(topicConfigSynonyms))
-  t.strictSame(
-    [...IMPLEMENTED_CONFIGS].filter((name) => !named.has(name) && !synonyms.has(name)).sort(),
-    // It says what flush.ms is.
-    ['log.flush.scheduler.interval.ms'],
-    'in the list, but named nowhere',
+  t.strictSame(undescribed, [])
+  const wrong = [...inheriting, ...Object.entries(samsaConfigs)].filter(
+    ([, { description, inherits }]) => !description || (inherits && !(inherits in brokerConfigs)),
   )
+  t.strictSame(wrong, [])
+})
+
+t.test('ignored topic and group settings and ignored updates are reported', async (t) => {
+  const warnings: string[] = []
+  const logger: Logger = { ...silentLogger, warn: (_, message) => warnings.push(message) }
+  const reporter = new ResourceConfigReporter()
+  const report = (type: number, name: string, settings: Record<string, string>) =>
+    reporter.report(type, name, new Map(Object.entries(settings)), logger)
+  report(ConfigResourceType.TOPIC, 'a', { preallocate: 'false', 'retention.ms': '1' })
+  report(ConfigResourceType.TOPIC, 'b', { preallocate: 'true' })
+  report(ConfigResourceType.TOPIC, 'c', { preallocate: 'true', 'compression.lz4.level': '1' })
+  report(ConfigResourceType.GROUP, 'g', { 'share.assignor.offload.enable': 'false' })
+  const listeners = `${singleNodeProperties.get('listeners')},SSL://:1`
+  const updated = new BrokerConfig(new Map([...singleNodeProperties, ['listeners', listeners]]))
+  reportDynamicConfig(new BrokerConfig(singleNodeProperties), updated, logger)
+  t.strictSame(warnings, [
+    'samsa does not act on: preallocate (set on topic b)',
+    'samsa does not act on: compression.lz4.level (set on topic c)',
+    'samsa does not act on: share.assignor.offload.enable (set on group g)',
+    'samsa does not act on a dynamic update of listeners; change the static configuration and restart',
+  ])
 })
 
 t.test('a single node starts without warnings', async (t) => {
