@@ -21,7 +21,7 @@ t.test('samsa lab NAME narrates a lab or prints its findings as JSON', async (t)
   t.equal(told[0], 'Ordering within and across partitions')
   t.ok(told.some((line) => /http:\/\/127\.0\.0\.1:\d+\/console\/#\/topics\/by-player/.test(line)))
   const [json] = await runCommand('lab', ['order', '--json'], {})
-  t.match(JSON.parse(json!), { name: 'order', steps: [{ findings: [{ rows: [{}, {}, {}] }] }] })
+  t.match(JSON.parse(json!), { name: 'order', steps: [{ findings: { 0: { rows: [{}, {}, {}] } } }, {}, {}] })
 })
 
 t.test('an unknown lab name is rejected with a suggestion', (t) =>

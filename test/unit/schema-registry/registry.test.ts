@@ -70,6 +70,7 @@ t.test('an incompatible schema is rejected with the reasons', async (t) => {
     /^\{errorType:'READER_FIELD_/,
     '{oldSchemaVersion: 1}',
     /oldSchema: '/,
+    "{compatibility: 'BACKWARD'}",
   ])
   await registry.updateConfig('orders', { compatibilityLevel: 'FORWARD' })
   t.match(await registry.register('orders', wrong), { version: 2 })

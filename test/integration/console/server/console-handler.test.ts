@@ -4,7 +4,7 @@ import { ControlFixture } from '../../../support/runtime/control/control-fixture
 t.test('serves the console alongside the control API', async (t) => {
   const control = await ControlFixture.start(t)
   const about = await control.get('/console/api/about')
-  t.match(about, { kafka: control.broker.bootstrapServers, has: ['controls'] })
+  t.match(about, { kafka: control.broker.bootstrapServers, has: ['controls', 'logFiles'] })
   t.equal((await control.request('GET', '/console/api/nothing')).status, 404)
   t.equal((await control.get('/health')).status, 'ok')
   const { paths } = await control.get('/openapi.json')
