@@ -65,10 +65,10 @@ const text = (file: string) => readFileSync(new URL(file, root), 'utf8')
 const sources = filesOf('src')
 const code = new Map(sources.map((file) => [file, text(file)]))
 
-/** Comments and the contents of strings gone, so that what is left is code. Lines stay lines. */
+/** Removes comments, regular expressions and the contents of strings, and preserves line numbers. */
 function bare(source: string): string {
   const token =
-    /\/\*[\s\S]*?\*\/|\/\/[^\n]*|'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"|`(?:\\[\s\S]|[^`\\])*`/g
+    /\/\*[\s\S]*?\*\/|\/\/[^\n]*|'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"|`(?:\\[\s\S]|[^`\\])*`|(?<=[(,:=]\s*)\/(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[^/\\[\n])+\//g
   return source.replace(token, (match) => {
     const lines = match.replace(/[^\n]/g, '')
     return match.startsWith('/') ? ` ${lines}` : `''${lines}`
@@ -199,6 +199,32 @@ t.test('functions are short', async (t) => {
       .map(({ name, lines }) => `${file} ${name}: ${lines} lines`),
   )
   t.strictSame(long, [])
+})
+
+/** Returns the arguments of the call whose opening parenthesis is at `open`, in code without strings. */
+function argumentsAt(source: string, open: number): string[] {
+  const found = ['']
+  let depth = 1
+  for (const character of source.slice(open + 1)) {
+    if ('([{'.includes(character)) depth++
+    if (')]}'.includes(character) && --depth === 0) break
+    if (character === ',' && depth === 1) found.push('')
+    else found[found.length - 1] += character
+  }
+  return found
+}
+
+t.test('array patterns use assertMatch, because tap compares only a prefix', async (t) => {
+  const call = /\bt\.(?:match|matchStrict|notMatch|resolveMatch|has|hasStrict|notHas)\(/g
+  const wrong = filesOf('test').flatMap((file) => {
+    const source = bare(text(file))
+    return [...source.matchAll(call)]
+      .filter(({ 0: name, index }) =>
+        /(^|[:?])\s*\[(?!.*\]:)/.test(argumentsAt(source, index + name.length - 1)[1] ?? ''),
+      )
+      .map(({ index }) => `${file}:${source.slice(0, index).split('\n').length}`)
+  })
+  t.strictSame(wrong, [])
 })
 
 t.test('the exception lists have no stale entries', async (t) => {

@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url'
 import t from 'tap'
 import { type FaultSpec, startBroker } from '../../../src/index.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { run } from '../../support/run.js'
 
 const python = process.env.SAMSA_TEST_PYTHON ?? 'python3'
@@ -19,6 +20,6 @@ for (const fault of [
     const { code, stderr } = await run(python, [committer, broker.bootstrapServers, '3'])
     t.equal(code, 0, 'exit code', { stderr })
     t.equal(added.hits, 1)
-    t.match(await broker.group('billing').offsets(), [{ offset: 3 }])
+    assertMatch(t, await broker.group('billing').offsets(), [{ offset: 3 }])
   })
 }

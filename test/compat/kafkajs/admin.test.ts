@@ -1,5 +1,6 @@
 import kafkajs from 'kafkajs'
 import t from 'tap'
+import { assertMatch } from '../../support/assert-match.js'
 import { bootstrapFor } from '../../support/bootstrap.js'
 import {
   clientOf,
@@ -28,7 +29,7 @@ async function write(topic: string, values: string[], partition = 0): Promise<vo
 t.test('the cluster is described', async (t) => {
   const cluster = await admin.describeCluster()
   const [host, port] = bootstrap.split(':')
-  t.match(cluster, {
+  assertMatch(t, cluster, {
     brokers: [{ nodeId: 1, host, port: Number(port) }],
     controller: 1,
     clusterId: /^[\w-]{22}$/,
@@ -79,7 +80,7 @@ t.test('a failed topic creation reports its reason', async (t) => {
   ]
   for (const [topic, type, code] of attempts) {
     const error = await errorOf(admin.createTopics({ topics: [topic as { topic: string }] }))
-    t.match(error, { name: 'KafkaJSAggregateError', errors: [{ type, code }] }, type)
+    assertMatch(t, error, { name: 'KafkaJSAggregateError', errors: [{ type, code }] }, type)
   }
 })
 
@@ -110,7 +111,7 @@ t.test('the partition count can increase but not decrease', async (t) => {
   const error = await errorOf(admin.createPartitions({ topicPartitions: [{ topic, count: 1 }] }))
   t.match(error, { name: 'KafkaJSProtocolError', type: 'INVALID_PARTITIONS', code: 37 })
   await write(topic, ['into the new one'], 4)
-  t.match((await admin.fetchTopicOffsets(topic)).map(({ offset }) => offset).sort(), [
+  assertMatch(t, (await admin.fetchTopicOffsets(topic)).map(({ offset }) => offset).sort(), [
     '0',
     '0',
     '0',
@@ -142,19 +143,19 @@ t.test('topic offsets are listed by position and by timestamp', async (t) => {
 t.test('records before an offset are deleted', async (t) => {
   const topic = await topicOf(kafka)
   await write(topic, ['0', '1', '2', '3'])
-  t.match(await admin.fetchTopicOffsets(topic), [{ high: '4', low: '0' }])
+  assertMatch(t, await admin.fetchTopicOffsets(topic), [{ high: '4', low: '0' }])
   await admin.deleteTopicRecords({ topic, partitions: [{ partition: 0, offset: '2' }] })
-  t.match(await admin.fetchTopicOffsets(topic), [{ high: '4', low: '2' }])
+  assertMatch(t, await admin.fetchTopicOffsets(topic), [{ high: '4', low: '2' }])
   t.strictSame(
     (await readAll(kafka, topic, 2)).map(({ message }) => String(message.value)),
     ['2', '3'],
   )
   await admin.deleteTopicRecords({ topic, partitions: [{ partition: 0, offset: '-1' }] })
-  t.match(await admin.fetchTopicOffsets(topic), [{ high: '4', low: '4' }])
+  assertMatch(t, await admin.fetchTopicOffsets(topic), [{ high: '4', low: '4' }])
   const error = await errorOf(
     admin.deleteTopicRecords({ topic, partitions: [{ partition: 0, offset: '9' }] }),
   )
-  t.match(error, {
+  assertMatch(t, error, {
     cause: {
       name: 'KafkaJSDeleteTopicRecordsError',
       partitions: [{ partition: 0, offset: '9', error: { type: 'OFFSET_OUT_OF_RANGE' } }],
@@ -172,7 +173,7 @@ t.test('topic configs are described and altered', async (t) => {
     })
     return resources[0]!
   }
-  t.match(await describe(['retention.ms', 'cleanup.policy']), {
+  assertMatch(t, await describe(['retention.ms', 'cleanup.policy']), {
     errorCode: 0,
     resourceType: ConfigResourceTypes.TOPIC,
     resourceName: topic,
@@ -185,7 +186,7 @@ t.test('topic configs are described and altered', async (t) => {
     validateOnly: false,
     resources: [{ ...resource, configEntries: [{ name: 'retention.ms', value: '1000' }] }],
   })
-  t.match((await describe(['retention.ms'])).configEntries, [
+  assertMatch(t, (await describe(['retention.ms'])).configEntries, [
     { configValue: '1000', isDefault: false, configSource: 1, isSensitive: false },
   ])
   const all = (await describe([])).configEntries.map(({ configName }) => configName)
@@ -223,11 +224,11 @@ t.test('the offsets of an empty group can be managed', async (t) => {
   const topic = await topicOf(kafka, 2)
   await write(topic, ['0', '1', '2'])
   const groupId = unique('offsets')
-  t.match(await admin.fetchOffsets({ groupId, topics: [topic] }), [
+  assertMatch(t, await admin.fetchOffsets({ groupId, topics: [topic] }), [
     { topic, partitions: [{ offset: '-1' }, { offset: '-1' }] },
   ])
   await admin.setOffsets({ groupId, topic, partitions: [{ partition: 0, offset: '2' }] })
-  t.match(await admin.fetchOffsets({ groupId, topics: [topic] }), [
+  assertMatch(t, await admin.fetchOffsets({ groupId, topics: [topic] }), [
     {
       topic,
       partitions: [
@@ -236,7 +237,7 @@ t.test('the offsets of an empty group can be managed', async (t) => {
       ],
     },
   ])
-  t.match(await admin.fetchOffsets({ groupId }), [{ topic, partitions: [{ offset: '2' }] }])
+  assertMatch(t, await admin.fetchOffsets({ groupId }), [{ topic, partitions: [{ offset: '2' }] }])
   await admin.resetOffsets({ groupId, topic, earliest: true })
   const [reset] = await admin.fetchOffsets({ groupId, topics: [topic], resolveOffsets: true })
   t.strictSame(
@@ -261,7 +262,7 @@ t.test('groups are listed, described and deleted', async (t) => {
     { protocolType: 'consumer' },
   )
   const description = (await admin.describeGroups([groupId])).groups[0]!
-  t.match(description, {
+  assertMatch(t, description, {
     errorCode: 0,
     groupId,
     state: 'Stable',
@@ -270,15 +271,15 @@ t.test('groups are listed, described and deleted', async (t) => {
     members: [{ clientId: 'compat', clientHost: '/127.0.0.1' }],
   })
   t.match(description.members[0]!.memberId, /^compat-[0-9a-f-]{36}$/)
-  t.match(await errorOf(admin.deleteGroups([groupId])), {
+  assertMatch(t, await errorOf(admin.deleteGroups([groupId])), {
     name: 'KafkaJSDeleteGroupsError',
     groups: [{ groupId, errorCode: 68, error: { type: 'NON_EMPTY_GROUP' } }],
   })
   await consumer.disconnect()
-  t.match((await admin.describeGroups([groupId])).groups, [{ state: 'Empty', members: [] }])
-  t.match(await admin.deleteGroups([groupId]), [{ groupId, errorCode: 0 }])
-  t.match((await admin.describeGroups([groupId])).groups, [{ state: 'Dead', members: [] }])
-  t.match(await errorOf(admin.deleteGroups([groupId])), {
+  assertMatch(t, (await admin.describeGroups([groupId])).groups, [{ state: 'Empty', members: [] }])
+  assertMatch(t, await admin.deleteGroups([groupId]), [{ groupId, errorCode: 0 }])
+  assertMatch(t, (await admin.describeGroups([groupId])).groups, [{ state: 'Dead', members: [] }])
+  assertMatch(t, await errorOf(admin.deleteGroups([groupId])), {
     groups: [{ groupId, error: { type: 'GROUP_ID_NOT_FOUND' } }],
   })
 })

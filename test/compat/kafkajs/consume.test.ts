@@ -1,5 +1,6 @@
 import type { Consumer, ConsumerConfig, ConsumerGroupJoinEvent } from 'kafkajs'
 import t from 'tap'
+import { assertMatch } from '../../support/assert-match.js'
 import { bootstrapFor } from '../../support/bootstrap.js'
 import {
   clientOf,
@@ -232,7 +233,7 @@ t.test('partitions are reassigned as members join and leave', async (t) => {
   await until(() => shares().join() === '4')
   t.strictSame(all(), [0, 1, 2, 3])
   await third.disconnect()
-  t.match((await admin.describeGroups([groupId])).groups, [{ state: 'Empty', members: [] }])
+  assertMatch(t, (await admin.describeGroups([groupId])).groups, [{ state: 'Empty', members: [] }])
 })
 
 t.test('a member that stops heartbeating is removed', async (t) => {

@@ -1,5 +1,6 @@
 import { CompressionTypes } from 'kafkajs'
 import t from 'tap'
+import { assertMatch } from '../../support/assert-match.js'
 import { bootstrapFor } from '../../support/bootstrap.js'
 import {
   clientOf,
@@ -29,7 +30,7 @@ t.test('records round-trip with key, headers and timestamp', async (t) => {
       { key: 'tombstone', value: null },
     ],
   })
-  t.match(sent, [
+  assertMatch(t, sent, [
     {
       topicName: topic,
       partition: 0,
@@ -39,7 +40,9 @@ t.test('records round-trip with key, headers and timestamp', async (t) => {
       logStartOffset: '0',
     },
   ])
-  t.match(await producer.send({ topic, messages: [{ value: 'later' }] }), [{ baseOffset: '3' }])
+  assertMatch(t, await producer.send({ topic, messages: [{ value: 'later' }] }), [
+    { baseOffset: '3' },
+  ])
   await producer.disconnect()
 
   const received = await readAll(kafka, topic, 4)
@@ -147,7 +150,7 @@ t.test('producing to an unknown topic creates it', async (t) => {
   const topic = unique('auto')
   const producer = producerOf(kafka)
   await producer.connect()
-  t.match(await producer.send({ topic, messages: [{ value: 'first' }] }), [
+  assertMatch(t, await producer.send({ topic, messages: [{ value: 'first' }] }), [
     { topicName: topic, errorCode: 0, baseOffset: '0' },
   ])
   await producer.disconnect()
@@ -204,6 +207,8 @@ t.test('a compacted topic rejects a message without a key', async (t) => {
   await producer.connect()
   const error = await errorOf(producer.send({ topic, messages: [{ value: 'no key' }] }))
   t.match(error, { name: 'KafkaJSProtocolError', type: 'INVALID_RECORD', code: 87 })
-  t.match(await producer.send({ topic, messages: [{ key: 'k', value: 'v' }] }), [{ errorCode: 0 }])
+  assertMatch(t, await producer.send({ topic, messages: [{ key: 'k', value: 'v' }] }), [
+    { errorCode: 0 },
+  ])
   await producer.disconnect()
 })

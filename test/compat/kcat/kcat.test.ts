@@ -1,4 +1,5 @@
 import t from 'tap'
+import { assertMatch } from '../../support/assert-match.js'
 import { bootstrapFor } from '../../support/bootstrap.js'
 import { clientOf, topicOf, unique } from '../../support/clients/kafkajs.js'
 import { type RunOptions, run } from '../../support/run.js'
@@ -134,7 +135,7 @@ t.test('producing to an unknown topic creates it, and listing it does not', asyn
   t.equal(refused.code, 1)
   t.match(refused.stderr, `Topic ${topic} error: Broker: Unknown topic or partition`)
   await said(['-P', '-t', topic], 'a\n')
-  t.match(await consumed(['-t', topic]), [{ partition: 0, offset: 0, payload: 'a' }])
+  assertMatch(t, await consumed(['-t', topic]), [{ partition: 0, offset: 0, payload: 'a' }])
 })
 
 t.test('an unknown partition is rejected', async (t) => {

@@ -1,6 +1,7 @@
 import { connect } from 'node:net'
 import type { ISocketFactory } from 'kafkajs'
 import t from 'tap'
+import { assertMatch } from '../../support/assert-match.js'
 import { errorOf } from '../../support/clients/kafkajs.js'
 import { hasIpv6 } from '../../support/loopback.js'
 import { ForwardedPort, Story, send } from './clients.js'
@@ -52,7 +53,7 @@ t.test('by default, the broker advertises the address that the client connected 
   if (!hasIpv6) return t.pass('IPv6', { skip: 'this machine has no ::1' })
   const kafka = story.kafka({ brokers: [`localhost:${port}`], socketFactory: ipv6First })
   const other = await story.admin(kafka)
-  t.match((await other.describeCluster()).brokers, [{ host: '::1', port }])
+  assertMatch(t, (await other.describeCluster()).brokers, [{ host: '::1', port }])
 })
 
 t.test(

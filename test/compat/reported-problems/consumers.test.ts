@@ -1,4 +1,5 @@
 import t from 'tap'
+import { assertMatch } from '../../support/assert-match.js'
 import { Story, send } from './clients.js'
 
 const longestJoinMs = ({ broker }: Story): number =>
@@ -116,7 +117,10 @@ t.test('a broker cannot be restarted while a consumer runs', async (t) => {
     t.equal(broker.bootstrapServers, bootstrapServers)
     await send(producer, 'orders', 'after')
     await consuming.until('after')
-    t.match(await broker.topic('orders').records(), [{ value: 'before' }, { value: 'after' }])
+    assertMatch(t, await broker.topic('orders').records(), [
+      { value: 'before' },
+      { value: 'after' },
+    ])
   })
 
   await t.test('down() refuses connections until the broker is up again', async (t) => {

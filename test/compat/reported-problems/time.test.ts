@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
+import { assertMatch } from '../../support/assert-match.js'
 import { errorOf } from '../../support/clients/kafkajs.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
@@ -55,7 +56,7 @@ t.test('retention and segment rolls happen only in real time', async (t) => {
     t.equal(await broker.topic('hourly').count(), 1)
     await broker.clock.advance('30m')
     t.equal(await broker.topic('hourly').count(), 0)
-    t.match(broker.topic('hourly').partitions(), [{ logStartOffset: 1, logEndOffset: 1 }])
+    assertMatch(t, broker.topic('hourly').partitions(), [{ logStartOffset: 1, logEndOffset: 1 }])
   })
 
   await t.test('a segment rolls after segment.ms', async (t) => {
@@ -82,7 +83,7 @@ t.test('transactions time out only in real time', async (t) => {
   const producer = await story.producer(story.kafka(), options)
   const transaction = await producer.transaction()
   await transaction.send({ topic: 'payments', messages: [{ value: 'a' }] })
-  t.match(await broker.transactions(), [{ state: 'Ongoing' }])
+  assertMatch(t, await broker.transactions(), [{ state: 'Ongoing' }])
   await broker.clock.advance('90s')
   await until(async () => {
     const [{ state } = { state: '' }] = await broker.transactions()

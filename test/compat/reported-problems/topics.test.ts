@@ -1,5 +1,6 @@
 import { readdirSync } from 'node:fs'
 import t from 'tap'
+import { assertMatch } from '../../support/assert-match.js'
 import { errorOf } from '../../support/clients/kafkajs.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
@@ -61,7 +62,9 @@ t.test('a topic cannot be recreated after its deletion', async (t) => {
       const message = { value: `round ${round}`, partition: round - 1 }
       const [{ baseOffset } = {}] = await producer.send({ topic: 'orders', messages: [message] })
       t.equal(baseOffset, '0')
-      t.match(await broker.topic('orders').records(), [{ value: `round ${round}`, offset: 0 }])
+      assertMatch(t, await broker.topic('orders').records(), [
+        { value: `round ${round}`, offset: 0 },
+      ])
       t.equal(broker.topic('orders').partitions().length, round)
       await admin.deleteTopics({ topics: ['orders'] })
       t.notOk(broker.topic('orders').exists())

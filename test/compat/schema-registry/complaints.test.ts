@@ -5,6 +5,7 @@ import {
   FileDescriptorProtoSchema,
 } from '@bufbuild/protobuf/wkt'
 import t from 'tap'
+import { assertMatch } from '../../support/assert-match.js'
 import { startRegistry } from './clients.js'
 
 // What users of other registries than Confluent's have reported most, as requests with the answers that they expected.
@@ -203,7 +204,7 @@ t.test('a lookup by id returns references with resolvable versions', async (t) =
   const references = [{ name: 'Money', subject: 'common/money', version: -1 }]
   const id = await register('refers', record('Bill', [field('total', 'Money')]), { references })
   const { body } = await request('GET', `/schemas/ids/${id}`)
-  t.match(body.references, [{ name: 'Money', subject: 'common/money' }])
+  assertMatch(t, body.references, [{ name: 'Money', subject: 'common/money' }])
   const [{ version }] = body.references
   t.equal((await request('GET', `/subjects/common%2Fmoney/versions/${version}`)).status, 200)
   t.equal((await request('GET', '/subjects/refers/versions/-1')).body.version, 1)

@@ -7,6 +7,7 @@ import { preciseNow, systemClock } from '../../../src/env/time/clock.js'
 import { Capture } from '../../../src/wire/capture/capture.js'
 import { Tap } from '../../../src/wire/tap/tap.js'
 import { type ApacheKafka, launchApacheKafka } from '../../support/apache-kafka/apache-kafka.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { compileJava, Scenarios } from '../../support/clients/java.js'
 import { clientOf, producerOf, readAll, unique } from '../../support/clients/kafkajs.js'
 import { freePorts } from '../../support/ports.js'
@@ -123,7 +124,7 @@ t.test('librdkafka: producers and groups of either protocol', async (t) => {
     const args = [scenarios, bootstrap, scenario, unique('topic')]
     const { code, stdout, stderr } = await run(python, args, { timeoutMs: 90_000 })
     if (code !== 0) throw new Error(`${scenario} ended with ${code}: ${stderr}${stdout}`)
-    t.match(JSON.parse(stdout), { shared: [0, 1, 2, 3], read: 40, committed: 40 }, scenario)
+    assertMatch(t, JSON.parse(stdout), { shared: [0, 1, 2, 3], read: 40, committed: 40 }, scenario)
   }
 })
 

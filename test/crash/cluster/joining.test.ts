@@ -4,6 +4,7 @@ import t from 'tap'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import type { CreateTopicsResponse } from '../../../src/protocol/schema/create-topics.js'
 import type { DescribeQuorumResponse } from '../../../src/protocol/schema/describe-quorum.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { freePorts } from '../../support/ports.js'
 import { request, Samsa } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
@@ -54,6 +55,6 @@ t.test('two nodes join a standalone node and continue without it', async (t) => 
   const created = await request(brokerPorts[1]!, ApiKey.CreateTopics, 7, {
     ...{ topics: [topic], timeoutMs: 30_000 },
   })
-  t.match((created as unknown as CreateTopicsResponse).topics, [{ name: 'a', errorCode: 0 }])
+  assertMatch(t, (created as unknown as CreateTopicsResponse).topics, [{ name: 'a', errorCode: 0 }])
   t.not((await quorumOf(brokerPorts[1]!)).leaderId, 1)
 })

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import t from 'tap'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import type { DescribeLogDirsResponse } from '../../../src/protocol/schema/describe-log-dirs.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { clientOf, copySteps, PARTITIONS, TOPIC } from '../../support/copier.js'
 import { NODES, NodeProcesses } from '../../support/node-processes.js'
 import { sameLog } from '../../support/same-log.js'
@@ -82,7 +83,7 @@ t.test('replicas move between disks under load while the node is killed', async 
       happens: async () => {
         const to = existsSync(join(first, `${BULK}-0`)) ? second : first
         await move(to)
-        t.match(await replicasOn(to, true), [`${BULK}-0`], 'it is under way')
+        assertMatch(t, await replicasOn(to, true), [`${BULK}-0`], 'it is under way')
         await nodes.kill(id!)
         await nodes.start(id!)
         await until(areOn(to), 'all to have moved though the node was killed', MOVED_WITHIN_MS)

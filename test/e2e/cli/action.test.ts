@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path'
 import t from 'tap'
 import { parse } from 'yaml'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { MAIN, request } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
@@ -68,7 +69,7 @@ t.test('the action starts a broker that the next steps find', async (t) => {
     includeClusterAuthorizedOperations: false,
     includeTopicAuthorizedOperations: false,
   })
-  t.match(topics, [{ name: 'orders', partitions: [{}, {}] }])
+  assertMatch(t, topics, [{ name: 'orders', partitions: [{}, {}] }])
 })
 
 /** Stops the broker, which isn't this process's child, and waits until it is gone. */

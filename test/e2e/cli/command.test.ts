@@ -7,6 +7,7 @@ import { bootstrapRecords } from '../../../src/metadata/bootstrap.js'
 import { encodeRecord } from '../../../src/metadata/record.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { formatMetadataDirectory } from '../../../src/raft/format.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { LOOPBACK_ADDRESSES } from '../../support/loopback.js'
 import { skipOnWindows } from '../../support/platform.js'
 import { freePort } from '../../support/ports.js'
@@ -128,7 +129,7 @@ t.test(
       /^samsa is ready at localhost:\d+, its data in samsa-data\nits console is at http:\S+\n$/,
     )
     t.equal(readdirSync(join(directory, 'samsa-data')).includes(SHUTDOWN_MARK), true)
-    t.match(first.logged, [], 'what is logged is JSON')
+    t.match(first.logged.at(-1), { msg: 'stopped' }, 'the log is JSON')
 
     const second = new Samsa(t, directory, ['start', '--port', '0'])
     const again = await second.ready()
@@ -237,7 +238,7 @@ t.test('the node id is read from the data directory', async (t) => {
     includeClusterAuthorizedOperations: false,
     endpointType: 1,
   })
-  t.match(cluster, { brokers: [{ brokerId: 7 }] })
+  assertMatch(t, cluster, { brokers: [{ brokerId: 7 }] })
   await second.kill('SIGTERM')
 })
 

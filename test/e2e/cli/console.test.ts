@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
 import { isAlive } from '../../../src/env/process/processes.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { Samsa } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
@@ -44,7 +45,7 @@ t.test('the console shows and controls a running broker', async (t) => {
   await send('before')
   await until(() => read.includes('before'), 'the first record')
 
-  t.match(await request(`${url}/console/api/about`), {
+  assertMatch(t, await request(`${url}/console/api/about`), {
     kafka: `127.0.0.1:${port}`,
     has: ['controls'],
   })

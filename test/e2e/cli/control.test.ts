@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { request, Samsa, samsa } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
@@ -38,8 +39,8 @@ t.test('a broker can start with a seed and faults', async (t) => {
     { name: 'a', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] },
   ]
   const body = { topics, timeoutMs: 10_000, validateOnly: false }
-  t.match(await request(port, ApiKey.CreateTopics, 7, body), { topics: [{ errorCode: 44 }] })
-  t.match(await request(port, ApiKey.CreateTopics, 7, body), { topics: [{ errorCode: 0 }] })
+  assertMatch(t, await request(port, ApiKey.CreateTopics, 7, body), { topics: [{ errorCode: 44 }] })
+  assertMatch(t, await request(port, ApiKey.CreateTopics, 7, body), { topics: [{ errorCode: 0 }] })
   const { apiKeys } = await request(port, ApiKey.ApiVersions, 0, {})
   const known = (apiKeys as { apiKey: number }[]).map(({ apiKey }) => apiKey)
   t.notOk(known.includes(ApiKey.DescribeTransactions), 'which came with 3.0')
@@ -66,7 +67,7 @@ t.test('topics named in the container environment are created', async (t) => {
   const SAMSA_CONTROL_URL = await controlUrl(broker)
   const topics = new Samsa(t, directory, ['topics', '--json'], { SAMSA_CONTROL_URL })
   t.equal(await topics.ended(), 0)
-  t.match(JSON.parse(topics.stdout).topics, [
+  assertMatch(t, JSON.parse(topics.stdout).topics, [
     { name: 'orders', partitionCount: 3 },
     { name: 'state', partitionCount: 1 },
   ])

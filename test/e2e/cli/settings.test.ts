@@ -5,6 +5,7 @@ import { loadConsole } from '../../../src/console/load-console.js'
 import { parseAddress } from '../../../src/env/net/address-text.js'
 import { type RunningCluster, startBroker, startCluster } from '../../../src/index.js'
 import { TestBroker } from '../../../src/runtime/test-broker.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { skipOnWindows } from '../../support/platform.js'
 import { request } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
@@ -48,7 +49,7 @@ for (const start of [startBroker, startCluster]) {
       `samsa cannot load Java classes, so these settings are not enforced: ${CLASSES.join(', ')}`,
     ])
     await (await start({ users: { alice: 'secret' }, controlPort: 0 })).close()
-    t.match(warnings, [/control API has no token/])
+    assertMatch(t, warnings, [/control API has no token/])
     await t.rejects<unknown>(start({ controlToken: 'sesame' }), /requires controlPort/)
   })
 }
@@ -61,7 +62,7 @@ t.test('a cluster warns about settings that it overrides', async (t) => {
       config: { 'listener.security.protocol.map': 'CONTROLLER:SSL' },
     })
   ).close()
-  t.match(warnings, [/assigns to each node: listener.security.protocol.map$/])
+  assertMatch(t, warnings, [/assigns to each node: listener.security.protocol.map$/])
 })
 
 t.test(
@@ -98,7 +99,10 @@ t.test(
     t.equal(config.ofBroker.get(name), `\${d:${allowed}:key}`)
     await set(`${name}=\${d:${other}:key}`, `${allowlist}=${other}`)
     t.equal(config.current.originals.get(name), `\${d:${other}:key}`)
-    t.match(warnings, [/not in allowed.paths/, /must be defined in the static configuration/])
+    assertMatch(t, warnings, [
+      /not in allowed.paths/,
+      /must be defined in the static configuration/,
+    ])
   },
 )
 

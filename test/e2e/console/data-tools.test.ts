@@ -1,6 +1,7 @@
 import type { Page } from 'playwright-core'
 import t from 'tap'
 import { type RunningBroker, startBroker } from '../../../src/index.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { closeBrowser, openPage, screenshot } from './browser.js'
 
 const ORDER = { type: 'record', name: 'Order', fields: [{ name: 'total', type: 'long' }] }
@@ -107,7 +108,7 @@ t.test('shows the last N messages, and goes to a relative time', async (t) => {
   await page.getByLabel('last N messages').fill('4')
   await page.locator('[aria-rowcount="5"]').waitFor()
   await rowOf(page, 'n2999.').waitFor()
-  t.match(await rows(page).allTextContents(), ['n2996.', 'n2997.', 'n2998.', 'n2999.'])
+  assertMatch(t, await rows(page).allTextContents(), ['n2996.', 'n2997.', 'n2998.', 'n2999.'])
   await screenshot(page, 'last')
   await page.getByLabel('last N messages').fill('')
   await button(page, 'Oldest').click()
@@ -176,7 +177,7 @@ t.test("lists a topic's consumer groups, and sorts tables", async (t) => {
   await button(page, 'Messages').press('Enter')
   await button(page, 'Messages').press('Enter')
   await page.locator('[aria-sort=descending]').waitFor()
-  t.match(await firstColumn(page), ['numbers', 'orders'])
+  assertMatch(t, await firstColumn(page), ['numbers', 'orders'])
   t.match(await page.getByRole('row', { selected: true }).textContent(), /^texts/)
   await screenshot(page, 'sorted')
   await rows(page).nth(1).getByRole('gridcell').last().dblclick()

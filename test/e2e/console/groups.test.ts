@@ -1,6 +1,7 @@
 import { Kafka } from 'kafkajs'
 import t from 'tap'
 import { type RunningBroker, startBroker } from '../../../src/index.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { run } from '../../support/run.js'
 import type { Teardown } from '../../support/teardown.js'
 import { closeBrowser, openPage } from './browser.js'
@@ -75,7 +76,8 @@ t.test('resets offsets once the group is empty', async (t) => {
   await consumer.disconnect()
   await dialog.getByRole('button', { name: 'Reset offsets' }).click()
   await dialog.waitFor({ state: 'detached' })
-  t.match(
+  assertMatch(
+    t,
     await broker.group('billing').offsets(),
     [0, 1, 2, 3].map(() => ({ offset: 0 })),
   )

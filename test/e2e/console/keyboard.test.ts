@@ -1,6 +1,7 @@
 import { Kafka } from 'kafkajs'
 import t from 'tap'
 import { startBroker } from '../../../src/index.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { closeBrowser, openPage } from './browser.js'
 import { enter, tabTo } from './keys.js'
 
@@ -48,7 +49,7 @@ t.test('the main task of each page works with only the keyboard', async (t) => {
   await enter(page, dialog.getByRole('button', { name: 'Preview changes' }))
   await enter(page, dialog.getByRole('button', { name: 'Reset offsets' }))
   await dialog.waitFor({ state: 'detached' })
-  t.match(await broker.group('billing').offsets(), [{ topic: 'orders', offset: 0 }])
+  assertMatch(t, await broker.group('billing').offsets(), [{ topic: 'orders', offset: 0 }])
 
   await open('cluster/decisions')
   await tabTo(page, page.getByRole('grid', { name: 'Metadata records' }))

@@ -4,6 +4,7 @@ import { Kafka } from 'kafkajs'
 import type { Page } from 'playwright-core'
 import t from 'tap'
 import { type RunningBroker, type Seed, startBroker } from '../../../src/index.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { run } from '../../support/run.js'
 import type { Teardown } from '../../support/teardown.js'
 import { closeBrowser, openPage } from './browser.js'
@@ -120,7 +121,7 @@ t.test('exports and imports messages, and changes a topic config', async (t) => 
   const saved = await saving
   t.equal(saved.suggestedFilename(), 'from.jsonl')
   const lines = (await readFile(await saved.path(), 'utf8')).trim().split('\n')
-  t.match(JSON.parse(lines[0]!), { key: 'a', value: { b: [1] }, headers: { h: '1' } })
+  assertMatch(t, JSON.parse(lines[0]!), { key: 'a', value: { b: [1] }, headers: { h: '1' } })
 
   const file = join(t.testdir(), 'from.jsonl')
   await writeFile(file, lines.join('\n'))

@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { type ExploreOptions, type ExploreTrial, explore } from '../../../src/index.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { caseNamed, optionsOf } from '../../support/explore-cases.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 
@@ -21,7 +22,7 @@ t.test('finds, confirms and explains a side effect that repeats', async (t) => {
     options('repeated-side-effect', 'buggy'),
   )
   t.equal(outcome, 'failed')
-  t.match(failure, {
+  assertMatch(t, failure, {
     id: /^split:Fetch::3:\d+ms\+kill-before:OffsetCommit::1$|^kill-before:OffsetCommit:orders:1$/,
     likelyCause: /not idempotent/,
     evidence: [/^Fetched again from orders/],
@@ -35,7 +36,7 @@ t.test('finds, confirms and explains a side effect that repeats', async (t) => {
   t.ok(untried.length > 0)
 
   const twin = await explore({ ...options('repeated-side-effect', 'correct'), replay: failure!.id })
-  t.match(twin, { outcome: 'passed', trials: [{ purpose: 'replay', result: 'passed' }] })
+  assertMatch(t, twin, { outcome: 'passed', trials: [{ purpose: 'replay', result: 'passed' }] })
 })
 
 t.test('an at-least-once service passes each kind of disturbance', async (t) => {
@@ -115,7 +116,11 @@ t.test('a failure that does not repeat is not reported', async (t) => {
     { ...given, test, env: { COUNTER: counter } },
     ({ purpose }) => purpose === 'repeat',
   )
-  t.match(result, { outcome: 'interrupted', failure: null, unconfirmed: [{ reason: 'flaky' }] })
+  assertMatch(t, result, {
+    outcome: 'interrupted',
+    failure: null,
+    unconfirmed: [{ reason: 'flaky' }],
+  })
 })
 
 /** @param firstStartMs delay of the service's start in the undisturbed run */
@@ -145,7 +150,7 @@ async function exploreWithImpatientTest(t: Test, firstStartMs: number) {
     ({ purpose }) => purpose === 'control',
   )
   t.match(result.trials.at(-1), { id: /^pause:OffsetCommit/, result: 'failed' })
-  t.match(result, { failure: null, unconfirmed: [{ reason: 'slow' }] })
+  assertMatch(t, result, { failure: null, unconfirmed: [{ reason: 'slow' }] })
 }
 
 t.test('a test that is too impatient for a restart does not accuse the service', (t) =>
@@ -165,9 +170,9 @@ t.test("the test's own clients are disturbed only if there is no service", async
   const test = node(produce)
   const { failure, warnings } = await explore({ test, seed: { topics: { results: null } } })
   t.match(failure, { id: 'lose-response:Produce:results:1', likelyCause: /enable.idempotence/ })
-  t.match(warnings, [{ kind: 'retry-without-idempotence' }])
+  assertMatch(t, warnings, [{ kind: 'retry-without-idempotence' }])
 
   const run = node('setInterval(() => {}, 1000)')
   const { trials } = await explore({ test, run, replay: failure!.id })
-  t.match(trials, [{ result: 'not-reached' }])
+  assertMatch(t, trials, [{ result: 'not-reached' }])
 })

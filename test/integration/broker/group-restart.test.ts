@@ -2,6 +2,7 @@ import t from 'tap'
 import { type RunningBroker, startBroker } from '../../../src/index.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { ASSIGNMENT, joinBody, syncBody } from '../../support/requests/group-requests.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
@@ -74,7 +75,7 @@ t.test('a group is usable as soon as its coordinator is found', async (t) => {
     coordinatorKeys: [GROUP, 'other'],
   })
   const address = { nodeId: broker.nodeId, host: '127.0.0.1', errorCode: ErrorCode.NONE }
-  t.match(found.coordinators, [
+  assertMatch(t, found.coordinators, [
     { key: GROUP, ...address },
     { key: 'other', ...address },
   ])
@@ -112,7 +113,9 @@ t.test('members and offsets survive a broker restart', async (t) => {
     syncBody(GROUP, joined, { groupInstanceId, assignments: [] }),
   )
   t.match(synced, { errorCode: ErrorCode.NONE, assignment: ASSIGNMENT })
-  t.match(await client.commit(['kept'], member), { topics: [{ partitions: [{ errorCode: 0 }] }] })
+  assertMatch(t, await client.commit(['kept'], member), {
+    topics: [{ partitions: [{ errorCode: 0 }] }],
+  })
 
   await client.request(ApiKey.DeleteTopics, 4, { topicNames: ['deleted'], timeoutMs: 10_000 })
   await until(async () => (await client.committed()).length === 1)

@@ -65,7 +65,7 @@ for (const committed of [true, false]) {
       })
       return fetched.groups[0].topics[0].partitions[0]
     }
-    t.match(await read(), { highWatermark: 2, lastStableOffset: 0, abortedTransactions: [] })
+    assertMatch(t, await read(), { highWatermark: 2, lastStableOffset: 0, abortedTransactions: [] })
     t.match(await offset(), { errorCode: ErrorCode.UNSTABLE_OFFSET_COMMIT })
     t.match(await to.requestUnrecorded(ApiKey.EndTxn, 5, { ...producer, committed }), {
       errorCode: 0,

@@ -6,6 +6,7 @@ import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
 } from '../../../src/protocol/schema/consumer-group-heartbeat.js'
+import { assertHas, assertMatch } from '../../support/assert-match.js'
 import { startKafka, startKafkaCluster } from '../../support/client/kafka-fixture.js'
 import { until } from '../../support/until.js'
 
@@ -64,12 +65,12 @@ t.test('a stopped broker is down, and its partitions are unavailable', async (t)
     const json = async (name: string, ...args: string[]) =>
       JSON.parse(await run(target, name, ...args, '--json'))
     t.match(await run(target, 'topics'), /\nt +3 +20 +incomplete: 1 partition unavailable$/)
-    t.match((await json('topics')).topics, [{ messageCount: 20, unavailablePartitions: 1 }])
+    assertMatch(t, (await json('topics')).topics, [{ messageCount: 20, unavailablePartitions: 1 }])
     const described = await run(target, 'topics', 'describe', 't')
     t.match(described, /none +\d+ +- +- +- +- +2 +\S+ +unavailable/)
     t.match(described, / 10 +1 +1$/m)
     const { partitions } = await json('topics', 'describe', 't')
-    t.has(partitions[lost], { replicas: [2], isAvailable: false, logEndOffset: null })
+    assertHas(t, partitions[lost], { replicas: [2], isAvailable: false, logEndOffset: null })
     t.match(
       await run(target, 'groups', 'offsets', 'g'),
       new RegExp(`t +${lost} +2 +- +unavailable`),

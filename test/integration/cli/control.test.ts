@@ -7,6 +7,7 @@ import { runCommand } from '../../../src/cli/commands/run.js'
 import { ControlApiError } from '../../../src/cli/control/client.js'
 import { UsageError } from '../../../src/cli/usage.js'
 import { type BrokerOptions, startBroker } from '../../../src/index.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { metadataBody } from '../../support/broker-fixture.js'
 import { ControlFixture } from '../../support/runtime/control/control-fixture.js'
 import { temporaryDirectory } from '../../support/teardown.js'
@@ -43,7 +44,7 @@ t.test('commands manage topics and records', async (t) => {
   const records = await commands.told('records', 'orders')
   t.match(records, /^PARTITION {2}OFFSET {2}TIME .*\n +1 +0 +\S+Z +k +first\n/)
   t.match(records, /\\x1b\[2Jsecond$/, 'nothing that a terminal would act on')
-  t.match(await commands.json('records', '--from', '1', 'orders'), {
+  assertMatch(t, await commands.json('records', '--from', '1', 'orders'), {
     records: [{ offset: 1, value: '\u001b[2Jsecond', headers: [{ name: 'trace', value: '1' }] }],
   })
   t.match(await commands.told('topics'), /^TOPIC +PARTITIONS +MESSAGES\norders +2 +2$/)
@@ -110,14 +111,14 @@ t.test('samsa wait can run before the broker has started', async (t) => {
   const args = ['ready', '--control', String(controlPort)]
   const waiting = runCommand('wait', args, {})
   await Commands.start(t, { controlPort })
-  t.match(await waiting, [/^ok: /])
+  assertMatch(t, await waiting, [/^ok: /])
 })
 
 t.test('the broker address is accepted in all common forms', async (t) => {
   const { control } = await Commands.start(t)
   const { port, url } = control
   for (const where of [String(port), `localhost:${port}`, url.href, url.origin]) {
-    t.match(await runCommand('health', ['--control', where], {}), [/^ok: /], where)
+    assertMatch(t, await runCommand('health', ['--control', where], {}), [/^ok: /], where)
   }
 })
 
@@ -179,10 +180,10 @@ t.test('commands manage faults and the journal', async (t) => {
   t.equal(await commands.told('faults', 'clear'), 'stopped all faults')
   await commands.control.fixture.createTopic('a')
   const { entries } = await commands.json('journal', '--error', 'NOT_CONTROLLER')
-  t.match(entries, [{ api: 'CreateTopics', faults: [1] }])
+  assertMatch(t, entries, [{ api: 'CreateTopics', faults: [1] }])
   t.match(await commands.told('journal', '--max', '1'), /CreateTopics v7 .*answered/)
   await commands.told('journal', 'clear')
-  t.match(await commands.json('journal'), { entries: [] })
+  assertMatch(t, await commands.json('journal'), { entries: [] })
 })
 
 t.test('commands manage seeds, resets and snapshots', async (t) => {

@@ -3,6 +3,7 @@ import { runCommand } from '../../../src/cli/commands/run.js'
 import { startBroker } from '../../../src/index.js'
 import { avro } from '../../../src/schema-registry/avro/index.js'
 import { parseJson } from '../../../src/util/json.js'
+import { assertMatch } from '../../support/assert-match.js'
 
 const SCHEMA = JSON.stringify({
   type: 'record',
@@ -39,7 +40,7 @@ t.test('records are decoded with their schemas from any registry', async (t) => 
     t.match(await told(...more), / {"total":7}\n.* {"total":7}\n.* plain$/, more.join())
   }
   const { records } = JSON.parse(await told('--json'))
-  t.match(records, [
+  assertMatch(t, records, [
     { value: '\u0000\u0000\u0000\u0000\u0001\u000e', decodedValue: { total: 7 } },
     {},
     {},

@@ -2,6 +2,7 @@ import t from 'tap'
 import { completion } from '../../../src/cli/commands/completion.js'
 import { runCommand } from '../../../src/cli/commands/run.js'
 import { startBroker } from '../../../src/index.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { everyday } from '../../support/everyday.js'
 
 t.test('the client commands work against samsa', async (t) => {
@@ -15,7 +16,10 @@ t.test('groups are listed on a broker that supports only one group type', async 
   t.teardown(() => broker.close())
   const environment = { SAMSA_BOOTSTRAP: broker.bootstrapServers }
   await runCommand('groups', ['commit', 'billing', 'orders=0'], environment)
-  t.match(await runCommand('groups', [], environment), [/^GROUP/, /^billing +classic +Empty/])
+  assertMatch(t, await runCommand('groups', [], environment), [
+    /^GROUP/,
+    /^billing +classic +Empty/,
+  ])
 })
 
 t.test('the offsets of a share group can be reset like those of other groups', async (t) => {
@@ -26,11 +30,11 @@ t.test('the offsets of a share group can be reset like those of other groups', a
   t.teardown(() => broker.close())
   const environment = { SAMSA_BOOTSTRAP: broker.bootstrapServers }
   const run = (...words: string[]) => runCommand('groups', words, environment)
-  t.match(await run(), [/^GROUP/, /^workers +share +Empty/])
-  t.match(await run('offsets', 'workers'), [/^TOPIC/, /^jobs +0 +2 +0$/])
-  t.match(await run('reset', 'workers', '--to', 'earliest'), [/^TOPIC/, /^jobs +0 +0 +2$/])
-  t.match(await run('commit', 'workers', 'jobs=1'), [/^TOPIC/, /^jobs +0 +1 +1$/])
-  t.match(await broker.shareGroup('workers').records(), [{ value: 'b', state: 'available' }])
+  assertMatch(t, await run(), [/^GROUP/, /^workers +share +Empty/])
+  assertMatch(t, await run('offsets', 'workers'), [/^TOPIC/, /^jobs +0 +2 +0$/])
+  assertMatch(t, await run('reset', 'workers', '--to', 'earliest'), [/^TOPIC/, /^jobs +0 +0 +2$/])
+  assertMatch(t, await run('commit', 'workers', 'jobs=1'), [/^TOPIC/, /^jobs +0 +1 +1$/])
+  assertMatch(t, await broker.shareGroup('workers').records(), [{ value: 'b', state: 'available' }])
   await broker.group('workers').commit({ jobs: 0 })
   t.equal(await broker.group('workers').lag(), 2)
 })
@@ -69,6 +73,6 @@ t.test('shell completion suggests matching words', async (t) => {
   t.strictSame(await words('configs set broker '), ['1'])
   t.strictSame(await words('groups reset billing --t'), ['--to', '--topic'])
   t.strictSame(await words('groups --json reset --to latest '), ['billing'])
-  t.match(await completion(['bash'], {}), [/complete -o default -F _samsa samsa/])
+  assertMatch(t, await completion(['bash'], {}), [/complete -o default -F _samsa samsa/])
   await t.rejects(completion([], {}), { message: /expected one of bash, zsh, fish/ })
 })

@@ -6,6 +6,7 @@ import { runCommand } from '../../../src/cli/commands/run.js'
 import { type RunningBroker, startBroker } from '../../../src/index.js'
 import { JoinGroupRequest, JoinGroupResponse } from '../../../src/protocol/schema/join-group.js'
 import { parseAge } from '../../../src/util/age.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 
 const ORDER = { type: 'record', name: 'Order', fields: [{ name: 'total', type: 'long' }] }
@@ -37,7 +38,7 @@ t.test('output that a limit cuts short says so', async (t) => {
   for (const more of [[], ['--from', 'earliest'], control]) {
     const { out, notices } = await run(broker, 'records', 'many', '--json', ...more)
     t.match(JSON.parse(out), { records: { length: 1000 }, truncated: true })
-    t.match(notices, [/stops at 1000 records.*--all/])
+    assertMatch(t, notices, [/stops at 1000 records.*--all/])
     const exact = await run(broker, 'records', 'exact', '--json', ...more)
     t.strictSame([Object.keys(JSON.parse(exact.out)), exact.notices], [['records'], []])
   }
@@ -73,7 +74,7 @@ t.test('the journal and the records of a share group report their limits too', a
     )
     return { ...JSON.parse(out), notices }
   }
-  t.match(await json('groups', 'records', 'g', '--max', '2'), {
+  assertMatch(t, await json('groups', 'records', 'g', '--max', '2'), {
     records: { length: 4 },
     notices: [/--max N/],
   })
@@ -89,7 +90,7 @@ t.test('the journal and the records of a share group report their limits too', a
     await Promise.all(Array.from({ length: 101 }, () => brokers.topics([])))
   }
   await connections.close()
-  t.match(await json('journal'), { entries: { length: 1000 }, notices: [/--max N/] })
+  assertMatch(t, await json('journal'), { entries: { length: 1000 }, notices: [/--max N/] })
 })
 
 t.test('--last and relative times select the newest records', async (t) => {
@@ -228,7 +229,7 @@ t.test('local schema files decode plain and prefixed data', async (t) => {
     file('o.avsc', JSON.stringify(ORDER)),
   )
   t.equal(avro.out, '{"total":7} {"total":7} \x0e\x0e ')
-  t.match(avro.notices, [/cannot decode the value at partition 0, offset 2/])
+  assertMatch(t, avro.notices, [/cannot decode the value at partition 0, offset 2/])
 
   const order = ['--value-schema', file('lib/order.proto', PROTO)]
   t.equal(

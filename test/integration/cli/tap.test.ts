@@ -3,6 +3,7 @@ import t from 'tap'
 import { openTap } from '../../../src/cli/tap/open-tap.js'
 import { silentLogger } from '../../../src/env/logger.js'
 import { startBroker, startCluster } from '../../../src/index.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { clientOf } from '../../support/clients/kafkajs.js'
 import { freePort } from '../../support/ports.js'
 import type { Teardown } from '../../support/teardown.js'
@@ -53,7 +54,8 @@ t.test('the console sends a request to the selected broker', async (t) => {
   const describe = { api: 'DescribeLogDirs', version: 4, body: { topics: [] } }
   for (const broker of [0, 1]) {
     const { connection, outcome, errors } = await request('requests', { ...describe, broker })
-    t.match(
+    assertMatch(
+      t,
       { connection, outcome, errors },
       { connection: { broker }, outcome: 'answered', errors: [] },
     )
@@ -83,7 +85,7 @@ t.test('a tap can start before its broker and reports why it is unreachable', as
   const admin = client.admin()
   t.teardown(() => admin.disconnect())
   await admin.connect()
-  t.match((await admin.describeCluster()).brokers, [{ host: 'localhost' }])
+  assertMatch(t, (await admin.describeCluster()).brokers, [{ host: 'localhost' }])
   await until(
     async () => (await request('topics')).topics?.length === 1,
     'the console has the topics',

@@ -6,6 +6,7 @@ import t, { type Test } from 'tap'
 import { runCommand } from '../../../src/cli/commands/run.js'
 import { Progress } from '../../../src/cli/progress.js'
 import { type RunningBroker, startBroker } from '../../../src/index.js'
+import { assertHas, assertMatch } from '../../support/assert-match.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 
 const options = { controlPort: 0, schemaRegistry: true, config: { 'log.retention.ms': '-1' } }
@@ -78,7 +79,7 @@ test('exports of version 0.2 load unchanged', async (t) => {
   ]
   writeFileSync(file, lines.join('\n'))
   await samsa(target, 'import', 't', file)
-  t.has(await target.topic('t').records(), [
+  assertHas(t, await target.topic('t').records(), [
     { keyBytes: Buffer.of(0xff), value: '{"id":10000000000000000,"n":1e+21}', timestampMs: 5 },
     { partition: 1, value: null, headers: [{ value: '["x"]' }, { value: '' }] },
   ])
@@ -129,7 +130,7 @@ test('an export carries its schemas', async (t) => {
     topics: { t: {} },
   })
   const { warnings } = await consoleApi(target, 't/import', { lines, firstLine: 1 })
-  t.match(warnings, [/Schema 2 has id 4/, /Schema 3 has id 5/])
+  assertMatch(t, warnings, [/Schema 2 has id 4/, /Schema 3 has id 5/])
   t.strictSame(await decoded(), [value, value], 'taken ids are replaced')
 })
 
@@ -140,7 +141,7 @@ test('an export finds schemas in a remote registry, also by the GUID in a header
   const headers = { __value_schema_id: Buffer.from(`01${guid.replaceAll('-', '')}`, 'hex') }
   await source.topic('t').produce({ value: Buffer.of(14), headers }, '\0\0\0\0c')
   const { warnings } = await samsa(source, 'export', 't', file, '--schema-registry', url)
-  t.match(warnings, [/not in the registry, such as schema 99/])
+  assertMatch(t, warnings, [/not in the registry, such as schema 99/])
   await samsa(target, 'import', 't', file)
   t.equal((await samsa(target, 'records', 't')).records[0].decodedValue, 7)
 })
@@ -154,7 +155,7 @@ test('an export is written in chunks, and omits uncommitted records', async (t) 
   t.teardown(() => producer.disconnect())
   const transaction = await producer.transaction()
   await transaction.send({ topic: 't', messages: [{ value: 'open' }] })
-  t.match(await samsa(source, 'export', 't', file), {
+  assertMatch(t, await samsa(source, 'export', 't', file), {
     exported: 50,
     warnings: [/t-0 stops at offset 50, where a transaction is open/],
   })

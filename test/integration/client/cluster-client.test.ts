@@ -2,6 +2,7 @@ import { type AddressInfo, createServer } from 'node:net'
 import t from 'tap'
 import { LazyConnections } from '../../../src/cli/commands/connections.js'
 import { runCommand } from '../../../src/cli/commands/run.js'
+import { assertMatch } from '../../support/assert-match.js'
 import {
   restartDuringRequest,
   startKafka,
@@ -29,7 +30,7 @@ t.test('a producer waits for a restarting broker', async (t) => {
     return produced
   })
   await produced
-  t.match(await broker.topic('orders').records(), [{ value: 'before' }, { value: 'after' }])
+  assertMatch(t, await broker.topic('orders').records(), [{ value: 'before' }, { value: 'after' }])
 })
 
 t.test('a reader waits for a leaderless partition instead of treating it as empty', async (t) => {
@@ -70,17 +71,17 @@ t.test('all operations work after the first broker has died', async (t) => {
   const { cluster, kafka } = await startKafkaCluster(t, { seed: { topics: { orders } } })
   await cluster.brokers[0]!.kill()
   // Some partitions are still led by the dead one, for all that the others know.
-  t.match(await kafka.topics(), { topics: [{ name: 'orders', messageCount: 1 }] })
-  t.match(await kafka.groups(), { groups: [] })
+  assertMatch(t, await kafka.topics(), { topics: [{ name: 'orders', messageCount: 1 }] })
+  assertMatch(t, await kafka.groups(), { groups: [] })
   t.match(await kafka.createTopic({ name: 'payments' }), { name: 'payments' })
   t.match(await kafka.produce('payments', [{ value: 'paid' }]), { produced: 1 })
   await kafka.deleteTopic('payments')
-  t.match(await kafka.topics(), { topics: [{ name: 'orders' }] })
+  assertMatch(t, await kafka.topics(), { topics: [{ name: 'orders' }] })
 })
 
 t.test('a request is retried while the leader has no high watermark', async (t) => {
   const { broker, kafka } = await startKafka(t, { seed: { topics: { orders: {} } } })
   const fault = broker.faults.error('ListOffsets', 'OFFSET_NOT_AVAILABLE').once()
-  t.match(await kafka.topics(), { topics: [{ name: 'orders' }] })
+  assertMatch(t, await kafka.topics(), { topics: [{ name: 'orders' }] })
   t.equal(fault.hits, 1)
 })

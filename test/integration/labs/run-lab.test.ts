@@ -44,7 +44,7 @@ t.test('a lab prints its steps and findings and pauses after each step', async (
   const { lines, error, pauses } = await told(lab(true))
   t.equal(error, undefined)
   t.equal(pauses, 2)
-  t.match(lines, ['An example'])
+  t.equal(lines[0], 'An example')
   t.ok(lines.includes('  ✓ There is one record.'))
   t.ok(lines.includes('  plain  2,000  ████████████████████████████████████████'))
   t.ok(lines.includes('  zstd     500  ██████████'))

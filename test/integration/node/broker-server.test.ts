@@ -11,6 +11,7 @@ import { buildBatch } from '../../../src/protocol/records/builder.js'
 import { formatMetadataDirectory } from '../../../src/raft/format.js'
 import { METADATA_DIRECTORY } from '../../../src/raft/quorum.js'
 import { CLEAN_SHUTDOWN_FILE } from '../../../src/storage/file-names.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { until } from '../../support/until.js'
 import { WireClient } from '../../support/wire-client.js'
 import { DIRECTORY, optionsOf } from './broker-options.js'
@@ -91,7 +92,7 @@ t.test('advertised addresses are derived from the listeners', async (t) => {
   ]
   for (const [properties, endpoint] of cases) {
     const server = await BrokerServer.start(optionsOf(new MemoryDisk(MEGABYTE), properties))
-    t.match(server.endpoints, [endpoint])
+    assertMatch(t, server.endpoints, [endpoint])
     t.ok(server.endpoints[0]!.port > 0)
     await server.close()
   }
@@ -110,7 +111,7 @@ t.test('each listener advertises its own address', async (t) => {
     const client = new WireClient('127.0.0.1', port)
     const response = await client.send(ApiKey.Metadata, 9, { topics: [] })
     client.close()
-    t.match(response, { body: { brokers: [{ port }] } })
+    assertMatch(t, response, { body: { brokers: [{ port }] } })
   }
 })
 
@@ -188,7 +189,7 @@ t.test('a directory of the oldest metadata.version is served', async (t) => {
   const client = clientOf(server)
   t.teardown(() => client.close())
   const versions = { clientSoftwareName: 'test', clientSoftwareVersion: '1' }
-  t.match(await client.send(ApiKey.ApiVersions, 3, versions), {
+  assertMatch(t, await client.send(ApiKey.ApiVersions, 3, versions), {
     body: {
       finalizedFeatures: [{ name: 'metadata.version', maxVersionLevel: OLDEST_METADATA_VERSION }],
     },

@@ -12,6 +12,7 @@ import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { CompressionType, compressionType } from '../../../src/protocol/records/batch.js'
 import { buildBatch } from '../../../src/protocol/records/builder.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { until } from '../../support/until.js'
 import { WireClient } from '../../support/wire-client.js'
 
@@ -79,7 +80,7 @@ class Running {
       1,
       { resources: [{ resourceType, resourceName, configs }], validateOnly: false },
     )
-    t.match(responses, [{ errorCode: ErrorCode.NONE }])
+    assertMatch(t, responses, [{ errorCode: ErrorCode.NONE }])
   }
 
   setTopic(settings: Settings): Promise<void> {

@@ -5,6 +5,7 @@ import { apis } from '../../../src/protocol/apis.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { buildBatch, CompressionType, TimestampType } from '../../../src/protocol/records/index.js'
 import { messagesOf, writeMessageSet } from '../../../src/protocol/records/legacy/message-set.js'
+import { assertMatch } from '../../support/assert-match.js'
 import type { Body } from '../../support/requests/session.js'
 import type { Teardown } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
@@ -289,7 +290,7 @@ t.test('legacy versions commit and fetch group offsets', async (t) => {
     groupId: 'other',
     topics: [{ name: 'pets', partitionIndexes: [0] }],
   })
-  t.match(topics[0].partitions, [
+  assertMatch(t, topics[0].partitions, [
     { committedOffset: -1n, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION },
   ])
 })
@@ -300,8 +301,8 @@ t.test('legacy versions serve topics, configs, directories and epochs', async (t
     const { topics } = await create(sendRequest, `pets-${version}`, version, [
       { name: 'retention.ms', value: '5' },
     ])
-    t.match(topics, [{ name: `pets-${version}`, errorCode: 0 }])
-    t.match((await create(sendRequest, `pets-${version}`, version)).topics, [
+    assertMatch(t, topics, [{ name: `pets-${version}`, errorCode: 0 }])
+    assertMatch(t, (await create(sendRequest, `pets-${version}`, version)).topics, [
       { errorCode: ErrorCode.TOPIC_ALREADY_EXISTS },
     ])
   }
@@ -312,16 +313,16 @@ t.test('legacy versions serve topics, configs, directories and epochs', async (t
   t.match(configs.get('retention.ms'), { value: '5', isDefault: false })
   t.match(configs.get('retention.bytes'), { value: '-1', isDefault: true })
   const dirs = await sendRequest(ApiKey.DescribeLogDirs, 0, { topics: null })
-  t.match(dirs.results, [{ errorCode: 0 }])
+  assertMatch(t, dirs.results, [{ errorCode: 0 }])
   for (const version of [0, 1]) {
     const epochs = await sendRequest(ApiKey.OffsetForLeaderEpoch, version, {
       topics: [{ topic: 'pets-0', partitions: [{ partition: 0, leaderEpoch: 0 }] }],
     })
-    t.match(epochs.topics[0].partitions, [{ errorCode: 0, endOffset: 0 }])
+    assertMatch(t, epochs.topics[0].partitions, [{ errorCode: 0, endOffset: 0 }])
   }
   const deleted = await sendRequest(ApiKey.DeleteTopics, 0, {
     topicNames: ['pets-0'],
     timeoutMs: 1000,
   })
-  t.match(deleted.responses, [{ name: 'pets-0', errorCode: 0 }])
+  assertMatch(t, deleted.responses, [{ name: 'pets-0', errorCode: 0 }])
 })

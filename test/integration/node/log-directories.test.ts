@@ -227,7 +227,11 @@ t.test('a directory failure affects only its own partitions', async (t) => {
   broker.disk.failing = '/b'
   t.equal(await broker.produce(inB), ErrorCode.KAFKA_STORAGE_ERROR)
   await until(async () => isOffline((await broker.partitions())[inB]!), 'clients to be told')
-  t.match((await broker.partitions())[inA], { errorCode: 0, leaderId: 1, offlineReplicas: [] })
+  assertMatch(t, (await broker.partitions())[inA], {
+    errorCode: 0,
+    leaderId: 1,
+    offlineReplicas: [],
+  })
   t.equal(await broker.produce(inA), ErrorCode.NONE)
   t.strictSame(broker.faults, [], 'the broker goes on')
   await broker.close()
@@ -397,7 +401,7 @@ t.test('the metadata log can have its own directory', async (t) => {
     const { broker } = await startedSo()
     broker.disk.failing = '/meta'
     await until(() => broker.faults[0], 'its owner to be told')
-    t.match(broker.faults, [{ message: 'The metadata log directory /meta has failed' }])
+    assertMatch(t, broker.faults, [{ message: 'The metadata log directory /meta has failed' }])
     await broker.close()
     await t.rejects(broker.start(), { message: /^\/meta can't be used: .*I\/O error/ })
   })

@@ -8,6 +8,7 @@ import { systemRandom } from '../../../src/env/random.js'
 import { systemClock } from '../../../src/env/time/clock.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { MetadataRequest, MetadataResponse } from '../../../src/protocol/schema/metadata.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { bootstrapFor } from '../../support/bootstrap.js'
 
 /** What a broker elsewhere in the cluster has, whose one coordinator is the broker at `bootstrap`. */
@@ -54,20 +55,22 @@ t.test('share group state is persisted by its coordinating broker', async (t) =>
   const pets = { topicId, partition: 0 }
   const { NONE, FENCED_LEADER_EPOCH } = ErrorCode
   const begun = await persister.initialize('g', [{ ...pets, stateEpoch: 1, startOffset: 5 }])
-  t.match(begun, [{ ...pets, errorCode: NONE }])
+  assertMatch(t, begun, [{ ...pets, errorCode: NONE }])
   const read = await persister.read('g', [{ ...pets, leaderEpoch: 3 }])
-  t.match(read, [{ ...pets, errorCode: NONE, stateEpoch: 1, startOffset: 5, stateBatches: [] }])
+  assertMatch(t, read, [
+    { ...pets, errorCode: NONE, stateEpoch: 1, startOffset: 5, stateBatches: [] },
+  ])
   const stateBatches = [{ firstOffset: 6, lastOffset: 8, deliveryState: 2, deliveryCount: 1 }]
   const change = { ...pets, stateEpoch: 1, startOffset: 5, deliveryCompleteCount: 3, stateBatches }
   const [late, written] = await Promise.all([
     persister.write('g', [{ ...change, leaderEpoch: 2 }]),
     persister.write('g', [{ ...change, leaderEpoch: 3 }]),
   ])
-  t.match([late, written], [[{ errorCode: FENCED_LEADER_EPOCH }], [{ errorCode: NONE }]])
-  t.match(await persister.read('g', [{ ...pets, leaderEpoch: 3 }]), [{ stateBatches }])
-  t.match(await persister.readSummary('g', [pets]), [
+  assertMatch(t, [late, written], [[{ errorCode: FENCED_LEADER_EPOCH }], [{ errorCode: NONE }]])
+  assertMatch(t, await persister.read('g', [{ ...pets, leaderEpoch: 3 }]), [{ stateBatches }])
+  assertMatch(t, await persister.readSummary('g', [pets]), [
     { errorCode: NONE, leaderEpoch: 3, startOffset: 5, deliveryCompleteCount: 3 },
   ])
-  t.match(await persister.delete('g', [pets]), [{ errorCode: NONE }])
-  t.match(await persister.readSummary('g', [pets]), [{ errorCode: NONE, startOffset: -1 }])
+  assertMatch(t, await persister.delete('g', [pets]), [{ errorCode: NONE }])
+  assertMatch(t, await persister.readSummary('g', [pets]), [{ errorCode: NONE, startOffset: -1 }])
 })

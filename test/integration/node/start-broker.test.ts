@@ -9,6 +9,7 @@ import { silentLogger } from '../../../src/env/logger.js'
 import { startBroker } from '../../../src/index.js'
 import { nodeProperties } from '../../../src/node/node-properties.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { WireClient } from '../../support/wire-client.js'
 
@@ -52,7 +53,7 @@ t.test('concurrently started brokers form separate clusters', async (t) => {
   t.equal(new Set(brokers.map(({ bootstrapServers }) => bootstrapServers)).size, 5)
   for (const { bootstrapServers } of brokers) {
     t.match(bootstrapServers, /^127\.0\.0\.1:\d+$/)
-    t.match(await createTopic(bootstrapServers, 'mine'), { topics: [{ errorCode: 0 }] })
+    assertMatch(t, await createTopic(bootstrapServers, 'mine'), { topics: [{ errorCode: 0 }] })
   }
   const found = await Promise.all(brokers.map((each) => topicsOf(each.bootstrapServers)))
   t.strictSame(found, [['mine: 1'], ['mine: 2'], ['mine: 3'], ['mine: 4'], ['mine: 5']])
@@ -72,7 +73,7 @@ t.test('a lone listener is accepted, and a misspelled config name causes a warni
   const warned = new Promise<Error>((resolve) => process.once('warning', resolve))
   const config = { listeners: 'PLAINTEXT://localhost:0', 'num.partition': '3' }
   const broker = await startBroker({ config })
-  t.match(await topicsOf(broker.bootstrapServers), [])
+  assertMatch(t, await topicsOf(broker.bootstrapServers), [])
   t.match(await warned, {
     message: 'Unknown configuration: num.partition (did you mean num.partitions?)',
   })
@@ -109,7 +110,7 @@ t.test("if the host name does not resolve, the connection's address is advertise
   for (const address of [embedded.bootstrapServers, `127.0.0.1:${plain.endpoints[0]!.port}`]) {
     const [host, port] = address.split(':')
     const { brokers } = await request(address, ApiKey.Metadata, 9, METADATA)
-    t.match(brokers, [{ host, port: Number(port) }], address)
+    assertMatch(t, brokers, [{ host, port: Number(port) }], address)
   }
   await Promise.all([embedded.close(), plain.close()])
 })
@@ -119,7 +120,7 @@ t.test('a started broker advertises its address and is registered and unfenced',
   t.teardown(() => broker.close())
   const [host, port] = broker.bootstrapServers.split(':')
   const metadata = await request(broker.bootstrapServers, ApiKey.Metadata, 9, METADATA)
-  t.match(metadata, {
+  assertMatch(t, metadata, {
     brokers: [{ nodeId: broker.nodeId, host, port: Number(port) }],
     clusterId: broker.clusterId,
     controllerId: broker.nodeId,
@@ -182,7 +183,7 @@ t.test('a custom node id creates a quorum of that node', async (t) => {
     9,
     METADATA,
   )
-  t.match(brokers, [{ nodeId: 0 }])
+  assertMatch(t, brokers, [{ nodeId: 0 }])
   t.equal(controllerId, 0)
 })
 

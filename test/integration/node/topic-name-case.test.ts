@@ -4,6 +4,7 @@ import { MemoryDisk } from '../../../src/env/disk/memory-disk.js'
 import { BrokerServer } from '../../../src/node/broker-server.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { CaseInsensitiveDisk } from '../../support/case-insensitive-disk.js'
 import { batchOf, createTopic, produceTo } from '../../support/requests/fixtures.js'
 import { dataOf, readPartition } from '../../support/requests/partition-log.js'
@@ -42,7 +43,7 @@ t.test('CreateTopics rejects a name that differs only in case', async (t) => {
   const [client] = await start(t, new CaseInsensitiveDisk())
   await createTopic(client, 'orders')
   for (const validateOnly of [true, false]) {
-    t.match(await create(client, ['Orders', 'orders', 'jobs', 'JOBS'], validateOnly), [
+    assertMatch(t, await create(client, ['Orders', 'orders', 'jobs', 'JOBS'], validateOnly), [
       {
         errorCode: INVALID_TOPIC_EXCEPTION,
         errorMessage: /'Orders' collides with topic 'orders'.*case-insensitive file system/,

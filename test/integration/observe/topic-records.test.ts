@@ -2,6 +2,7 @@ import { Kafka } from 'kafkajs'
 import t from 'tap'
 import { systemClock } from '../../../src/env/time/clock.js'
 import { TopicRecords } from '../../../src/observe/inspect/topic-records.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { startKafka } from '../../support/client/kafka-fixture.js'
 
 t.test('a transaction that commits during a read is included', async (t) => {
@@ -24,6 +25,6 @@ t.test('a transaction that commits during a read is included', async (t) => {
     return views
   }
   const records = new TopicRecords({ name: 'orders', partitions }, () => kafka.brokers, systemClock)
-  t.match(await records.all(), [{ value: 'a' }])
+  assertMatch(t, await records.all(), [{ value: 'a' }])
   t.equal(looks, 1)
 })

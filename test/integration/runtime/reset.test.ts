@@ -2,6 +2,7 @@ import { deserialize, serialize } from 'node:v8'
 import t from 'tap'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { buildBatch } from '../../../src/protocol/records/index.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { type Body, Fixture, type FixtureClient } from '../../support/broker-fixture.js'
 import { subscription } from '../../support/requests/consumer-requests.js'
 import { ControlFixture } from '../../support/runtime/control/control-fixture.js'
@@ -72,9 +73,11 @@ t.test('reset restores the seed and removes everything else', async (t) => {
   t.strictSame(fixture.broker.topics(), ['a'])
   t.strictSame(await fixture.broker.groups(), ['g'])
   const records = await fixture.broker.topic('a').records()
-  t.match(records, [{ partition: 0, offset: 0, key: 'k', value: 'seeded' }])
+  assertMatch(t, records, [{ partition: 0, offset: 0, key: 'k', value: 'seeded' }])
   t.equal(records.length, 1)
-  t.match(await fixture.broker.group('g').offsets(), [{ topic: 'a', partition: 0, offset: 1 }])
+  assertMatch(t, await fixture.broker.group('g').offsets(), [
+    { topic: 'a', partition: 0, offset: 1 },
+  ])
   t.strictSame(fixture.broker.faults.active, [])
   t.strictSame(fixture.broker.journal.entries(), [])
   const { results } = await client.request('DescribeConfigs', 4, {
@@ -250,10 +253,12 @@ t.test('a snapshot preserves offsets, timestamps, gaps and transaction markers',
   await fixture.broker.restore(snapshot)
   t.strictSame(fixture.broker.topics(), ['a'])
   t.strictSame(await fixture.broker.topic('a').records(), records)
-  t.match(fixture.broker.topic('a').partitions(), [
+  assertMatch(t, fixture.broker.topic('a').partitions(), [
     { logStartOffset: 2, highWatermark: 5, lastStableOffset: 5, logEndOffset: 5 },
   ])
-  t.match(await fixture.broker.group('g').offsets(), [{ offset: 4, metadata: 'here', lag: 1 }])
+  assertMatch(t, await fixture.broker.group('g').offsets(), [
+    { offset: 4, metadata: 'here', lag: 1 },
+  ])
   const { responses } = await client.produce({ a: [0] })
   t.equal(responses[0].partitionResponses[0].baseOffset, 5)
 
@@ -270,7 +275,7 @@ t.test('a snapshot preserves offsets, timestamps, gaps and transaction markers',
     })
     const emptied = await fixture.broker.snapshot()
     await fixture.broker.restore(emptied)
-    t.match(fixture.broker.topic('a').partitions(), [{ logStartOffset: 6, logEndOffset: 6 }])
+    assertMatch(t, fixture.broker.topic('a').partitions(), [{ logStartOffset: 6, logEndOffset: 6 }])
   })
 })
 
@@ -295,7 +300,7 @@ t.test('a snapshot survives a structured clone', async (t) => {
   const kept = serialize(await broker.snapshot())
   const another = await Fixture.start(t)
   await another.broker.restore(deserialize(kept))
-  t.match(await another.broker.topic('a').records(), [{ key: 'k', value: 'x', offset: 0 }])
+  assertMatch(t, await another.broker.topic('a').records(), [{ key: 'k', value: 'x', offset: 0 }])
   t.equal(await another.broker.group('g').lag(), 0)
 })
 
@@ -337,7 +342,7 @@ t.test('data too large to save is still reset, but never lost by an undo', async
   }
   const { broker } = control
   await control.fixture.createTopic('small')
-  t.match(await control.post('/reset'), { topics: ['small'], undo: 'kept' })
+  assertMatch(t, await control.post('/reset'), { topics: ['small'], undo: 'kept' })
   await fill()
   t.match(await control.request('POST', '/reset/undo'), {
     status: 409,

@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { startBroker } from '../../../src/index.js'
+import { assertHas, assertMatch } from '../../support/assert-match.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 
 // Delay the retention check, which would delete the records with old timestamps.
@@ -66,7 +67,7 @@ test('YAML scalars, merge keys and aliases', async (t) => {
     ),
   )
   const stored = await records()
-  t.has(stored.slice(0, 5), [
+  assertHas(t, stored.slice(0, 5), [
     { key: '007', value: '1.10', headers: [{ value: '0x1F' }, { name: '1.0', value: 'True' }] },
     { key: '12e3', value: '.inf' },
     { value: '{"currency":"EUR","total":1}' },
@@ -180,7 +181,9 @@ test('batches fit a small max.message.bytes, and configs keep their digits', asy
 test('the control API reports warnings, registry errors and its size limit', async (t) => {
   const old = (topic: string) =>
     post(`/seed?topic=${topic}`, '{"timestamp":5}', 'application/jsonl')
-  t.match(await old('t'), { warnings: [/line 1: .* older than the retention.ms of topic t/] })
+  assertMatch(t, await old('t'), {
+    warnings: [/line 1: .* older than the retention.ms of topic t/],
+  })
   await broker.createTopic('kept', { configs: { 'retention.ms': -1 } })
   t.strictSame(await old('kept'), { status: 200, done: true })
   t.match(await post('/seed', '{"schemas":{"s":{"versions":[{"schema":"x"}]}}}'), {

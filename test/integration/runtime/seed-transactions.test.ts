@@ -1,5 +1,6 @@
 import t from 'tap'
 import { startBroker, startCluster } from '../../../src/index.js'
+import { assertMatch } from '../../support/assert-match.js'
 import type { Body } from '../../support/broker-fixture.js'
 
 const records = [
@@ -32,7 +33,7 @@ for (const start of [startBroker, startCluster]) {
       t.equal((await fetch(url, { method: 'POST' })).status, 200)
       t.strictSame(await visible(broker), ['ade', 'abcdef'])
       const open = (await broker.transactions()).filter(({ state }) => state === 'Ongoing')
-      t.match(open, [{ transactionalId: 'samsa-seed-orders' }])
+      assertMatch(t, open, [{ transactionalId: 'samsa-seed-orders' }])
     }
   })
 }

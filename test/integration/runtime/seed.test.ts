@@ -8,6 +8,7 @@ import { startBroker } from '../../../src/index.js'
 import { checkSeed } from '../../../src/runtime/seed/seed.js'
 import { parseSeed, type SeedFormat, seedFormatOf } from '../../../src/runtime/seed/seed-file.js'
 import { textOf } from '../../../src/util/text.js'
+import { assertHas, assertMatch } from '../../support/assert-match.js'
 import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
 
 t.test('keys go to the partitions that the Java client would choose', (t) => {
@@ -57,7 +58,7 @@ groups:
 `
   const files = { 'seed.yaml': yaml, 'seed.json': JSON.stringify(YAML.parse(yaml)) }
   for (const [name, content] of Object.entries(files)) {
-    t.has(await seeded(t, name, content), [
+    assertHas(t, await seeded(t, name, content), [
       { key: 'a', value: '{"total":12.5}', headers: [{ name: 'trace', value: 'x' }] },
       { key: 'b', value: null, timestampMs: Date.UTC(2026, 0) },
     ])
@@ -68,10 +69,10 @@ groups:
 
 t.test('JSONL and CSV records default to the topic named after the file', async (t) => {
   const lines = '{"key":"a","value":1}\n\n{"topic":"__proto__","value":"x","partition":2}\n'
-  t.has(await seeded(t, 'orders.jsonl', lines), [{ key: 'a', value: '1' }])
-  t.has(await broker.topic('__proto__').records(), [{ value: 'x', partition: 2 }])
+  assertHas(t, await seeded(t, 'orders.jsonl', lines), [{ key: 'a', value: '1' }])
+  assertHas(t, await broker.topic('__proto__').records(), [{ value: 'x', partition: 2 }])
   const rows = 'key,value,partition,timestamp,header.trace\na,"1,5",1,1700000000000,x\nb,,,,\n'
-  t.has(await seeded(t, 'orders.csv', rows), [
+  assertHas(t, await seeded(t, 'orders.csv', rows), [
     { key: 'b', value: '', partition: 0 },
     {
       key: 'a',
@@ -205,11 +206,11 @@ t.test('a broker starts with its seed and accepts another later', async (t) => {
     },
   })
   const records = await broker.topic('orders').records()
-  t.match(records, [
+  assertMatch(t, records, [
     { partition: 1, offset: 0, key: 'a', value: '{"total":1}', timestampMs: 1_700_000_000_000 },
     { partition: 1, offset: 1, keyBytes: Buffer.from([0, 1]), headers: [{ name: 'trace' }] },
   ])
-  t.match(await broker.group('billing').offsets(), [
+  assertMatch(t, await broker.group('billing').offsets(), [
     { topic: 'orders', partition: 1, offset: 1, lag: 1 },
   ])
   await broker.seed({

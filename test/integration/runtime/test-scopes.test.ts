@@ -1,6 +1,7 @@
 import { Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
 import { type RunningBrokers, startBroker, startCluster } from '../../../src/index.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { ControlFixture } from '../../support/runtime/control/control-fixture.js'
 
 const seed = {
@@ -76,7 +77,7 @@ t.test('a reset that keeps topics does not disturb a running consumer', async (t
     await broker.waitForProcessed('app')
     await broker.topic('orders').produce(value)
     await broker.group('idle').commit({ orders: 0 })
-    t.match(await control.post('/reset?keepTopics=true'), { groups: ['idle'] })
+    assertMatch(t, await control.post('/reset?keepTopics=true'), { groups: ['idle'] })
     t.strictSame([await topic.count(), await valuesIn(broker, 'orders')], [0, ['a', 'b']])
     t.equal(await broker.group('seeded').lag(), 1, 'seeded offsets move with their records')
   }

@@ -1,4 +1,5 @@
 import t, { type Test } from 'tap'
+import { assertMatch } from '../../support/assert-match.js'
 import { RegistryFixture, V1 } from '../../support/schema-registry/registry-fixture.js'
 
 /** A record with these fields; `?` makes one optional. */
@@ -89,9 +90,13 @@ t.test('schemas are registered, and found by id, guid, subject and version', asy
   }
   t.strictSame(await get('/subjects/orders-value/versions/latest/schema'), LATER)
   t.match(await registry.request('POST', '/subjects/orders-value', sent(ORDER)), { body: version })
-  t.match(await get('/schemas'), [{ version: 1 }, { version: 2 }, { subject: 'others-value' }])
-  t.match(await get('/schemas?subjectPrefix=orders&latestOnly=true'), [{ version: 2 }])
-  t.match(await get('/schemas?offset=2&limit=1'), [{ subject: 'others-value' }])
+  assertMatch(t, await get('/schemas'), [
+    { version: 1 },
+    { version: 2 },
+    { subject: 'others-value' },
+  ])
+  assertMatch(t, await get('/schemas?subjectPrefix=orders&latestOnly=true'), [{ version: 2 }])
+  assertMatch(t, await get('/schemas?offset=2&limit=1'), [{ subject: 'others-value' }])
 
   const head = await fetch(`${registry.url}/subjects/orders-value/versions`, { method: 'HEAD' })
   t.equal(head.status, 200)
@@ -187,7 +192,9 @@ t.test('subjects and versions are soft-deleted, then permanently deleted', async
   t.strictSame(await registry.get('/subjects'), [])
   t.strictSame(await registry.get('/subjects?deleted=true'), ['orders'])
   t.strictSame(await registry.get('/subjects?deletedOnly=true'), ['orders'])
-  t.match(await registry.get('/schemas?deleted=true'), [{ subject: 'orders', deleted: true }])
+  assertMatch(t, await registry.get('/schemas?deleted=true'), [
+    { subject: 'orders', deleted: true },
+  ])
   await refuses(t, [[40404, 'was soft deleted', 'DELETE', '/subjects/orders']])
   t.strictSame(await remove('/subjects/orders?permanent=true'), [2])
   t.strictSame(await registry.get('/subjects?deleted=true'), [])
@@ -199,8 +206,8 @@ t.test('schemas can reference others, which then cannot be deleted', async (t) =
   const order = { type: 'record', name: 'Order', fields: [{ name: 'id', type: 'Id' }] }
   const references = [{ name: 'Id', subject: 'id', version: 1 }]
   const id = await registry.register('orders', order, { references })
-  t.match(await registry.get(`/schemas/ids/${id}`), { references })
-  t.match(await registry.get('/subjects/orders/versions/1'), { references })
+  assertMatch(t, await registry.get(`/schemas/ids/${id}`), { references })
+  assertMatch(t, await registry.get('/subjects/orders/versions/1'), { references })
   t.strictSame(await registry.get('/subjects/id/versions/1/referencedby'), [id])
   t.strictSame(await registry.get('/subjects/id/versions/1/referencedby?offset=1'), [])
   await refuses(t, [
@@ -287,7 +294,7 @@ t.test('metadata and rules are returned and can be used to find versions', async
   const ruleSet = { domainRules: [rule] }
   await registry.register('orders', ORDER, { metadata, ruleSet })
   await registry.register('orders', LATER, { metadata: { properties: { major: '2' } } })
-  t.match(await registry.get('/subjects/orders/versions/1'), { metadata, ruleSet })
+  assertMatch(t, await registry.get('/subjects/orders/versions/1'), { metadata, ruleSet })
   const path = '/subjects/orders/metadata'
   t.match(await registry.get(`${path}?key=major&value=1&key=owner&value=Ann`), { version: 1 })
   t.match(await registry.get(`${path}?key=major&value=2`), { version: 2 })
@@ -322,7 +329,7 @@ t.test('subjects may have any name and belong to contexts', async (t) => {
   t.strictSame(await registry.get(`${sales}/schemas/ids/1/schema`), schema)
   t.strictSame(await registry.get('/schemas/ids/1/schema?subject=:.sales:'), schema)
   t.strictSame(await registry.get('/schemas/ids/1/schema'), ORDER)
-  t.match(await registry.get(`${sales}/schemas`), [{ subject: ':.sales:orders' }])
+  assertMatch(t, await registry.get(`${sales}/schemas`), [{ subject: ':.sales:orders' }])
   t.strictSame(await registry.get('/subjects?subjectPrefix='), [...names].sort())
   t.equal(((await registry.get('/subjects')) as unknown[]).length, names.length + 1)
   await registry.request('PUT', `${sales}/config`, { compatibility: 'NONE' })
@@ -333,9 +340,9 @@ t.test('subjects may have any name and belong to contexts', async (t) => {
   const references = [{ name: 'Sale', subject: 'orders', version: 1 }]
   await registry.register(':.sales:all', order, { references })
   const all = '/subjects/:.sales:all/versions/1'
-  t.match(await registry.get(all), { references: [{ subject: 'orders' }] })
+  assertMatch(t, await registry.get(all), { references: [{ subject: 'orders' }] })
   const qualified = { references: [{ subject: ':.sales:orders' }] }
-  t.match(await registry.get(`${all}?referenceFormat=qualified`), qualified)
+  assertMatch(t, await registry.get(`${all}?referenceFormat=qualified`), qualified)
 
   await refuses(t, [[42211, 'is not empty', 'DELETE', '/contexts/.sales']])
   for (const subject of ['all', 'orders']) {

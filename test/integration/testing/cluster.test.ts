@@ -167,7 +167,7 @@ t.test(
     await cluster.seed({ topics: { [TOPIC]: { records: [{ value: 'a' }, { value: 'b' }] } } })
     cluster.degrade({ delayMs: 20 })
     await cluster.reset()
-    t.match(cluster.topic(TOPIC).partitions(), [{ logStartOffset: 0, highWatermark: 2 }])
+    assertMatch(t, cluster.topic(TOPIC).partitions(), [{ logStartOffset: 0, highWatermark: 2 }])
     const admin = new Kafka(cluster.clients.kafkajs()).admin()
     await admin.connect()
     t.teardown(() => admin.disconnect())
@@ -175,7 +175,7 @@ t.test(
     await admin.fetchTopicOffsets(TOPIC)
     await admin.deleteTopicRecords({ topic: TOPIC, partitions: [{ partition: 0, offset: '1' }] })
     await cluster.restore(await cluster.snapshot())
-    t.match(cluster.topic(TOPIC).partitions(), [{ logStartOffset: 1, highWatermark: 2 }])
+    assertMatch(t, cluster.topic(TOPIC).partitions(), [{ logStartOffset: 1, highWatermark: 2 }])
   },
 )
 

@@ -7,6 +7,7 @@ import t from 'tap'
 import { startBroker } from '../../../src/index.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { type Body, Fixture, metadataBody } from '../../support/broker-fixture.js'
 import { LOOPBACK_ADDRESSES } from '../../support/loopback.js'
 import { temporaryDirectory } from '../../support/teardown.js'
@@ -97,7 +98,7 @@ t.test('a deleted topic can be recreated immediately', async (t) => {
       topicNames: ['orders'],
       timeoutMs: 10_000,
     })
-    t.match(responses, [{ errorCode: 0 }])
+    assertMatch(t, responses, [{ errorCode: 0 }])
     t.notOk(broker.topic('orders').exists())
   }
   const leftOver = () => readdirSync(directory).filter((name) => name.startsWith('orders'))
@@ -279,7 +280,9 @@ t.test('kafkajs logs handler errors, but not errors caused by a restart', async 
   await broker.restart()
   await broker.waitForRequest('Fetch', undefined, { after: broker.journal.lastNumber })
   const own = said()
-  t.match(own, [{ args: [/calling eachMessage for a-0 at offset 0:$/, { message: 'mine' }] }])
+  assertMatch(t, own, [
+    { args: [/calling eachMessage for a-0 at offset 0:$/, { message: 'mine' }] },
+  ])
   t.equal(own.length, 1)
   await consume('h', { ...broker.clients.kafkajs(), logLevel: logLevel.ERROR })
   t.match(said()[0]?.args[0], /^\{"level":"ERROR",.*"message":"\[/, "as kafkajs's own")

@@ -2,6 +2,7 @@ import t from 'tap'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { buildBatch } from '../../../src/protocol/records/index.js'
 import { LOGS_PER_SLICE } from '../../../src/storage/directories/log-maintenance.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { type Body, Fixture } from '../../support/broker-fixture.js'
 import { until } from '../../support/until.js'
 
@@ -70,7 +71,7 @@ t.test('transactional.id.expiration.ms expires idle transactional ids', async (t
   const init = { transactionalId: 'payments', transactionTimeoutMs: 60_000 }
   await answered(() => client.request('InitProducerId', 4, init))
   await broker.clock.advance('58m')
-  t.match(await broker.transactions(), [{ transactionalId: 'payments', state: 'Empty' }])
+  assertMatch(t, await broker.transactions(), [{ transactionalId: 'payments', state: 'Empty' }])
   await broker.clock.advance('4m')
   await until(async () => (await broker.transactions()).length === 0, 'the id to be forgotten')
 })
@@ -104,7 +105,7 @@ t.test("producer.id.expiration.ms expires a partition's producer state", async (
     const response = await client.request('DescribeProducers', 0, { topics })
     return response.topics[0].partitions[0].activeProducers
   }
-  t.match(await producers(), [{ producerId: 5 }])
+  assertMatch(t, await producers(), [{ producerId: 5 }])
   await broker.clock.advance('4m')
   await until(async () => (await producers()).length === 0, 'the producer to be forgotten')
 })

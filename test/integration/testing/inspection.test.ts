@@ -4,6 +4,7 @@ import { systemClock } from '../../../src/env/time/clock.js'
 import { type PartitionView, type TopicView, WaitTimeoutError } from '../../../src/index.js'
 import { RequestJournal } from '../../../src/observe/journal.js'
 import { ConditionWaiter } from '../../../src/runtime/condition-waiter.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { Fixture, metadataBody } from '../../support/broker-fixture.js'
 import { until } from '../../support/until.js'
 
@@ -44,7 +45,7 @@ t.test('reads decoded records and omits uncommitted ones', async (t) => {
   await send('second', 'abort')
   await send('third', 'commit')
   const records = await broker.waitForMessages('orders', 2)
-  t.match(records, [
+  assertMatch(t, records, [
     {
       topic: 'orders',
       partition: 0,
@@ -64,13 +65,13 @@ t.test('reads decoded records and omits uncommitted ones', async (t) => {
   t.equal(await topic.count({ from: 1 }), 1)
   t.equal(await topic.count({ max: 1 }), 1)
   t.equal(await topic.count({ partition: 7 }), 0)
-  t.match(topic.partitions(), [{ partition: 0, leader: broker.nodeId, logStartOffset: 0 }])
+  assertMatch(t, topic.partitions(), [{ partition: 0, leader: broker.nodeId, logStartOffset: 0 }])
   t.strictSame(broker.topics(), ['orders'])
   await until(async () => (await broker.transactions())[0]?.state === 'CompleteCommit', 'its end')
-  t.match(await broker.transactions(), [{ transactionalId: 'shop', timeoutMs: 60_000 }])
+  assertMatch(t, await broker.transactions(), [{ transactionalId: 'shop', timeoutMs: 60_000 }])
   const open = await producer.transaction()
   await open.send({ topic: 'orders', messages: [{ value: 'fourth' }] })
-  t.match(await broker.transactions(), [
+  assertMatch(t, await broker.transactions(), [
     { state: 'Ongoing', partitions: [{ topic: 'orders', partitions: [0] }] },
   ])
   await open.abort()
@@ -82,7 +83,7 @@ t.test("describes a group's members, assignments, offsets and lag", async (t) =>
   await fixture.createTopic('orders', 3)
   const kafka = new Kafka(broker.clients.kafkajs('worker'))
   const group = broker.group('workers')
-  t.match(await group.describe(), { state: 'Dead', type: 'unknown', members: [] })
+  assertMatch(t, await group.describe(), { state: 'Dead', type: 'unknown', members: [] })
   t.strictSame(await group.offsets(), [])
   t.strictSame(await broker.groups(), [])
   const consumer = kafka.consumer({ groupId: 'workers' })
@@ -91,7 +92,7 @@ t.test("describes a group's members, assignments, offsets and lag", async (t) =>
   await consumer.subscribe({ topic: 'orders', fromBeginning: true })
   const stable = broker.waitForGroup('workers', { members: 1, state: 'Stable' })
   await consumer.run({ eachMessage: async () => {} })
-  t.match(await stable, { type: 'classic', members: [{ clientId: 'worker' }] })
+  assertMatch(t, await stable, { type: 'classic', members: [{ clientId: 'worker' }] })
   const { members } = await broker.waitForAssignment('workers')
   t.strictSame(members[0]!.assignment, [{ topic: 'orders', partitions: [0, 1, 2] }])
   t.strictSame(members[0]!.subscription, ['orders'])
@@ -99,7 +100,7 @@ t.test("describes a group's members, assignments, offsets and lag", async (t) =>
   const there = 'a classic group in state Stable with 1 member: worker with orders-[0,1,2]'
   const more = await complaint(broker.waitForGroup('workers', { members: 2, ...SHORT }))
   t.equal(more.message, `waited 30 ms for group workers with 2 members, and saw instead: ${there}`)
-  t.match(more.saw, { state: 'Stable', members: [{ clientId: 'worker' }] })
+  assertMatch(t, more.saw, { state: 'Stable', members: [{ clientId: 'worker' }] })
   const empty = await complaint(broker.waitForGroup('workers', { state: 'Empty', ...SHORT }))
   t.equal(empty.message, `waited 30 ms for group workers in state Empty, and saw instead: ${there}`)
   const others = { clientId: 'other', topics: ['payments'], ...SHORT }
@@ -132,7 +133,11 @@ t.test('waits for a future or past request', async (t) => {
   })
   await client.request('Metadata', 9, metadataBody(['first']))
   await client.request('Metadata', 9, metadataBody(['second']))
-  t.match(await coming, { number: 2, clientId: 'asker', errors: ['UNKNOWN_TOPIC_OR_PARTITION'] })
+  assertMatch(t, await coming, {
+    number: 2,
+    clientId: 'asker',
+    errors: ['UNKNOWN_TOPIC_OR_PARTITION'],
+  })
   t.match(await broker.waitForRequest('Metadata'), { number: 1 })
   const { lastNumber: after } = broker.journal
   const next = broker.waitForRequest('Metadata', undefined, { after })
@@ -152,7 +157,7 @@ t.test('a timed-out wait reports the observed state', async (t) => {
   await fixture.client('maker').produce({ orders: [1] })
   const one = await complaint(broker.waitForMessages('orders', 2, SHORT))
   t.match(one.message, /for 2 messages in orders, and saw instead: 1: orders-1@0 key: value$/)
-  t.match(one.saw, [{ offset: 0 }])
+  assertMatch(t, one.saw, [{ offset: 0 }])
   const group = await complaint(broker.waitForGroup('g', { members: 2, state: 'Stable', ...SHORT }))
   t.match(group.message, /group g with 2 members in state Stable, .*: the group does not exist$/)
   const assignment = await complaint(broker.waitForAssignment('g', SHORT))
@@ -187,7 +192,7 @@ t.test('a wait detects changes that no request causes', async (t) => {
   await broker.waitForGroup('g', { members: 1, state: 'Stable' })
   const empty = broker.waitForGroup('g', { members: 0, state: 'Empty' })
   await broker.clock.advance('11s')
-  t.match(await empty, { members: [] })
+  assertMatch(t, await empty, { members: [] })
 })
 
 t.test('a wait does not read records until there can be enough', async (t) => {

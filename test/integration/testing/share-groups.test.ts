@@ -1,5 +1,6 @@
 import t from 'tap'
 import { type ShareRecordView, startCluster } from '../../../src/index.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { Fixture, FixtureClient } from '../../support/broker-fixture.js'
 import { ControlFixture } from '../../support/runtime/control/control-fixture.js'
 import type { Teardown } from '../../support/teardown.js'
@@ -29,7 +30,7 @@ const told = (records: readonly ShareRecordView[]) =>
 
 t.test('shows the delivery state of each record', async (t) => {
   const { broker, group, member } = await worker(t)
-  t.match(await group.describe(), {
+  assertMatch(t, await group.describe(), {
     type: 'share',
     state: 'Stable',
     members: [{ clientId: 'one', assignment: [{ topic: 'jobs', partitions: [0] }] }],
@@ -48,7 +49,7 @@ t.test('shows the delivery state of each record', async (t) => {
   t.strictSame(told(await group.records()), after)
   t.strictSame(told(await group.records({ state: 'archived' })), ['b archived 1'])
   t.strictSame(told(await group.records({ topic: 'others' })), [])
-  t.match(await group.offsets(), [{ topic: 'jobs', partition: 0, offset: 2, lag: 1 }])
+  assertMatch(t, await group.offsets(), [{ topic: 'jobs', partition: 0, offset: 2, lag: 1 }])
   t.equal(await broker.group(GROUP).lag(), 1)
 })
 
@@ -74,7 +75,7 @@ t.test('waits for delivery, redelivery and completion', async (t) => {
   const isThere = broker.waitForShareRecords(GROUP, 3, { state: 'acquired' })
   const assigned = broker.waitForAssignment(GROUP)
   t.strictSame(await member.fetch({ maxRecords: 3 }), [0, 1, 2])
-  t.match(await isThere, [{ offset: 0 }, { offset: 1 }, { offset: 2 }])
+  assertMatch(t, await isThere, [{ offset: 0 }, { offset: 1 }, { offset: 2 }])
   t.match(await assigned, { type: 'share' })
 
   const again = broker.waitForShareRecords(GROUP, 1, { topic: 'jobs', deliveryCount: 2 })
@@ -83,7 +84,7 @@ t.test('waits for delivery, redelivery and completion', async (t) => {
   const other = new ShareMember(fixture.client('two'), GROUP, 'm2', ['jobs'])
   await other.join()
   t.strictSame(await other.fetch(), [2])
-  t.match(await again, [{ value: 'c', memberId: 'm2', deliveryCount: 2 }])
+  assertMatch(t, await again, [{ value: 'c', memberId: 'm2', deliveryCount: 2 }])
   await other.say({ topic: 'jobs', first: 2 })
   await processed
 
@@ -140,7 +141,7 @@ t.test('a snapshot includes share group state', async (t) => {
   await broker.restore(snapshot)
   const records = ['a available 1', 'b acknowledged 1', 'c available 1']
   t.strictSame(told(await group.records()), records)
-  t.match(await group.offsets(), [{ topic: 'jobs', partition: 0, offset: 0, lag: 2 }])
+  assertMatch(t, await group.offsets(), [{ topic: 'jobs', partition: 0, offset: 0, lag: 2 }])
   const other = await Fixture.start(t)
   await other.broker.restore(snapshot)
   t.strictSame(told(await other.broker.shareGroup(GROUP).records()), records)
@@ -192,15 +193,18 @@ t.test('the control API exposes share groups, and metrics use Kafka names', asyn
     state: 'acquired',
   })
   await member.fetch()
-  t.match(await isThere, { records: [{ value: 'a', memberId: 'm1' }, {}, {}] })
+  assertMatch(t, await isThere, { records: [{ value: 'a', memberId: 'm1' }, {}, {}] })
   await member.say({ topic: 'jobs', first: 0 })
   const at = `/share-groups/${GROUP}`
   const where = { topic: 'jobs', partition: 0, offset: 1 }
   t.strictSame(await control.post(`${at}/expire-locks`, where), { expired: 1 })
   const { records } = await control.get(`${at}/records?state=available&max=1`)
-  t.match(records, [{ value: 'b', deliveryCount: 1, lockedUntilMs: null }])
-  t.match(await control.get(`/groups/${GROUP}/offsets`), { offsets: [{ offset: 1 }], lag: 2 })
-  t.match(await control.get('/groups'), { groups: [{ groupId: GROUP, type: 'share' }] })
+  assertMatch(t, records, [{ value: 'b', deliveryCount: 1, lockedUntilMs: null }])
+  assertMatch(t, await control.get(`/groups/${GROUP}/offsets`), {
+    offsets: [{ offset: 1 }],
+    lag: 2,
+  })
+  assertMatch(t, await control.get('/groups'), { groups: [{ groupId: GROUP, type: 'share' }] })
 
   const { text } = await control.request('GET', '/metrics')
   const place = `{group="${GROUP}",topic="jobs",partition="0"}`

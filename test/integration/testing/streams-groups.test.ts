@@ -1,4 +1,5 @@
 import t from 'tap'
+import { assertMatch } from '../../support/assert-match.js'
 import { type Body, Fixture } from '../../support/broker-fixture.js'
 import { statelessTopology, streamsBody } from '../../support/requests/streams-requests.js'
 
@@ -28,7 +29,10 @@ t.test('a streams group shows its tasks and is recreated after a reset', async (
   const isThere = broker.waitForGroup(GROUP, { members: 1, state: 'Stable' })
   const { memberEpoch } = await join()
   const group = await isThere
-  t.match(group, { type: 'streams', members: [{ clientId: 'counter', subscription: ['lines'] }] })
+  assertMatch(t, group, {
+    type: 'streams',
+    members: [{ clientId: 'counter', subscription: ['lines'] }],
+  })
   t.strictSame(group.members[0]!.tasks, { active: ALL, standby: [], warmup: [] })
   t.strictSame(group.members[0]!.assignment, [{ topic: 'lines', partitions: [0, 1] }])
   t.equal(await broker.group(GROUP).lag(), 1)
@@ -42,5 +46,5 @@ t.test('a streams group shows its tasks and is recreated after a reset', async (
   })
   t.equal(gone.errorCode, 25, 'a member that was there joins anew')
   await join()
-  t.match(await broker.group(GROUP).describe(), { type: 'streams', members: [{}] })
+  assertMatch(t, await broker.group(GROUP).describe(), { type: 'streams', members: [{}] })
 })

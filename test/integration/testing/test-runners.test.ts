@@ -2,6 +2,7 @@ import { connect } from 'node:net'
 import { runInNewContext } from 'node:vm'
 import t from 'tap'
 import { type RunningBroker, startBroker, WaitTimeoutError } from '../../../src/index.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { Fixture } from '../../support/broker-fixture.js'
 
 /** As fake timers do it that are never moved: nothing is called, and it is always noon. */
@@ -120,7 +121,7 @@ t.test('the clock rounds fractional milliseconds', async (t) => {
   await broker.clock.advance('0.0004s')
   t.equal(broker.clock.now(), before + 1)
   await broker.seed({ topics: { orders: { records: [{ value: 'a' }] } } })
-  t.match(await broker.topic('orders').records(), [{ timestampMs: before + 1 }])
+  assertMatch(t, await broker.topic('orders').records(), [{ timestampMs: before + 1 }])
 })
 
 t.test('rejects unknown options at run time', async (t) => {

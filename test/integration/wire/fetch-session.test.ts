@@ -1,6 +1,7 @@
 import t from 'tap'
 import { startBroker } from '../../../src/index.js'
 import type { ExchangeDetail } from '../../../src/wire/capture/views.js'
+import { assertMatch } from '../../support/assert-match.js'
 
 t.test('looks up a fetch session that started before recording in its broker', async (t) => {
   const seed = { topics: { orders: { records: [{ value: 'a' }] } } }
@@ -30,5 +31,5 @@ t.test('looks up a fetch session that started before recording in its broker', a
     'samsa-console fetches orders-0 from offset 1: no new records, the high watermark is 1',
   )
   const gone = await fetching({ sessionId: 1, sessionEpoch: 1 })
-  t.match(gone.story, { tone: 'bad', causes: [/session/] })
+  assertMatch(t, gone.story, { tone: 'bad', causes: [/session/] })
 })

@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
+import { assertMatch } from '../../support/assert-match.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 import { mustRun } from '../examples/package.js'
@@ -64,7 +65,7 @@ t.test('the console is reachable from outside the container with the token', asy
   const url = `http://127.0.0.1:${port}`
   t.equal((await fetch(`${url}/console/`)).status, 401)
   const { status, headers } = await fetch(`${url}${path}`, { redirect: 'manual' })
-  t.match([status, headers.get('set-cookie')], [/^[23]/, /./])
+  assertMatch(t, [status, headers.get('set-cookie')], [/^[23]/, /./])
 })
 
 const REGISTRIES: Readonly<Record<string, readonly string[]>> = {

@@ -6,6 +6,7 @@ import type { Environment } from '../../../src/cli/environment.js'
 import { BrokerConfig } from '../../../src/metadata/config/broker-config.js'
 import { parseProperties } from '../../../src/protocol/java/properties.js'
 import { serverModules } from '../../../src/security/sasl/server-config.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { startOf } from './start-arguments.js'
 
 const CERTS = '/opt/bitnami/kafka/config/certs'
@@ -42,7 +43,10 @@ t.test('settings of ZooKeeper mode and Kafka 3 are converted', async (t) => {
     'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     'log.segment.bytes': '1048576',
   })
-  t.match(warnings, [/log.segment.bytes=1000/, /ZooKeeper is not used.*CONTROLLER_QUORUM_VOTERS/])
+  assertMatch(t, warnings, [
+    /log.segment.bytes=1000/,
+    /ZooKeeper is not used.*CONTROLLER_QUORUM_VOTERS/,
+  ])
   t.strictSame(config.unknownNames(), [])
   const voter = container({ KAFKA_CFG_NODE_ID: '0', KAFKA_CFG_CONTROLLER_QUORUM_VOTERS: '0@:9093' })
   t.strictSame(voter.config.quorumVoters, [{ id: 0, host: 'localhost', port: 9093 }])
@@ -79,7 +83,7 @@ t.test('an authorizer that denies every client is reported', async (t) => {
     KAFKA_LISTENERS: 'PLAINTEXT://:9092',
     KAFKA_AUTHORIZER_CLASS_NAME: 'kafka.security.auth.SimpleAclAuthorizer',
   }
-  t.match(container(closed).warnings, [/every client is User:ANONYMOUS/])
+  assertMatch(t, container(closed).warnings, [/every client is User:ANONYMOUS/])
   t.strictSame(container({ ...closed, KAFKA_SUPER_USERS: 'User:ANONYMOUS' }).warnings, [])
 })
 
@@ -145,7 +149,7 @@ t.test("Bitnami's users are accepted on their own listeners", async (t) => {
 t.test("Bitnami's default user exists only without other users, and is reported", async (t) => {
   const plain = { ...SASL, KAFKA_CFG_SASL_ENABLED_MECHANISMS: 'PLAIN' }
   t.strictSame(container(plain).jaas('CLIENT'), { user_user: 'bitnami' })
-  t.match(container(plain).warnings, [/default password.*: user, controller_user\./])
+  assertMatch(t, container(plain).warnings, [/default password.*: user, controller_user\./])
   const mounted = container(SASL, { '/bitnami/kafka/config/kafka_jaas.conf': '' })
   t.equal(mounted.config.jaasFile, '/bitnami/kafka/config/kafka_jaas.conf')
   t.notMatch(Object.keys(mounted.settings).join(), /jaas.config/)

@@ -20,6 +20,7 @@ import {
 } from '../../../src/protocol/schema/api-versions.js'
 import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.js'
 import { VoteRequest, VoteResponse } from '../../../src/protocol/schema/vote.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { serverWith } from '../../support/network/server-fixture.js'
 import { VirtualWorld } from '../../support/virtual-world.js'
 
@@ -125,7 +126,7 @@ t.test('a request timeout closes the connection and fails the later requests', a
   const hanging = request(1, 'hang')
   await world.pass(TIMEOUT_MS / 2)
   const behind = request(2)
-  t.match(await world.run(Promise.allSettled([hanging, behind])), [
+  assertMatch(t, await world.run(Promise.allSettled([hanging, behind])), [
     { reason: { name: 'NetworkError', code: 'ETIMEDOUT' } },
     { reason: { name: 'NetworkError', code: 'ETIMEDOUT' } },
   ])
@@ -258,7 +259,7 @@ t.test('the transport works over real sockets', async (t) => {
       generationId,
       memberId: 'm',
     })
-  t.match(await Promise.all([request(1), request(2)]), [{ errorCode: 1 }, { errorCode: 2 }])
+  assertMatch(t, await Promise.all([request(1), request(2)]), [{ errorCode: 1 }, { errorCode: 2 }])
   await t.rejects(request(1, 'close'), { code: 'ECONNRESET' })
   t.match(await request(3), { errorCode: 3 })
 })

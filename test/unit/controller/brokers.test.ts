@@ -1,6 +1,7 @@
 import t from 'tap'
 import { fence } from '../../../src/controller/brokers/broker-fencing.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { Cluster, features, SESSION_MS, typesOf, uuid } from './cluster.js'
 
 function brokers(...ids: number[]): Cluster {
@@ -14,7 +15,7 @@ t.test('a broker registers, catches up and is unfenced', async (t) => {
   const offset = cluster.nextOffset
   const { response, records } = cluster.register(1)
   t.strictSame(response, { errorCode: 0, brokerEpoch: offset })
-  t.match(records, [
+  assertMatch(t, records, [
     {
       type: 'RegisterBrokerRecord',
       version: 4,
@@ -128,7 +129,7 @@ t.test('the only replica stays in the ELR after a clean shutdown (KIP-966)', asy
   const again = cluster.register(1, { incarnationId: uuid('run 2'), previousBrokerEpoch: epoch })
   t.strictSame(typesOf(again.records), ['RegisterBrokerRecord'])
   cluster.heartbeat(1)
-  t.match(cluster.partition('orders'), {
+  assertMatch(t, cluster.partition('orders'), {
     leader: 1,
     isr: [1],
     elr: [],
@@ -143,9 +144,9 @@ t.test('after an unclean shutdown the last known leader is elected and recovers'
   cluster.nowMs += SESSION_MS
   const again = cluster.register(1, { incarnationId: uuid('run 2') })
   t.strictSame(typesOf(again.records), ['PartitionChangeRecord', 'RegisterBrokerRecord'])
-  t.match(cluster.partition('orders'), { leader: -1, isr: [], elr: [], lastKnownElr: [1] })
+  assertMatch(t, cluster.partition('orders'), { leader: -1, isr: [], elr: [], lastKnownElr: [1] })
   cluster.heartbeat(1)
-  t.match(cluster.partition('orders'), { leader: 1, isr: [1], leaderRecoveryState: 1 })
+  assertMatch(t, cluster.partition('orders'), { leader: 1, isr: [1], leaderRecoveryState: 1 })
 
   const { leaderEpoch, partitionEpoch } = cluster.partition('orders')
   const { response } = cluster.request('AlterPartition', {
@@ -181,12 +182,12 @@ t.test('session expiry moves leadership to an in-sync replica', async (t) => {
   cluster.assign('orders', 1, 2)
   const broker = cluster.state.brokers.get(1)!
   const records = fence(cluster.context, broker)
-  t.match(records, [
+  assertMatch(t, records, [
     { type: 'PartitionChangeRecord', data: { leader: 2, isr: [2] } },
     { type: 'BrokerRegistrationChangeRecord', version: 0, data: { brokerId: 1, fenced: 1 } },
   ])
   cluster.apply(records)
-  t.match(cluster.partition('orders'), { leader: 2, isr: [2], leaderEpoch: 1, elr: [] })
+  assertMatch(t, cluster.partition('orders'), { leader: 2, isr: [2], leaderEpoch: 1, elr: [] })
 })
 
 t.test(
@@ -198,11 +199,16 @@ t.test(
       configs: [{ name: 'min.insync.replicas', value: '2' }],
     })
     cluster.apply(fence(cluster.context, cluster.state.brokers.get(1)!))
-    t.match(cluster.partition('orders'), { leader: 2, isr: [2], elr: [1] })
+    assertMatch(t, cluster.partition('orders'), { leader: 2, isr: [2], elr: [1] })
     cluster.apply(fence(cluster.context, cluster.state.brokers.get(2)!))
-    t.match(cluster.partition('orders'), { leader: -1, isr: [], elr: [1, 2], lastKnownElr: [2] })
+    assertMatch(t, cluster.partition('orders'), {
+      leader: -1,
+      isr: [],
+      elr: [1, 2],
+      lastKnownElr: [2],
+    })
     cluster.heartbeat(1)
-    t.match(cluster.partition('orders'), { leader: 1, isr: [1], elr: [2], lastKnownElr: [] })
+    assertMatch(t, cluster.partition('orders'), { leader: 1, isr: [1], elr: [2], lastKnownElr: [] })
   },
 )
 
@@ -215,15 +221,15 @@ t.test('an unclean election picks any live replica when the ISR is empty', async
   cluster.apply(fence(cluster.context, cluster.state.brokers.get(2)!))
   cluster.apply(fence(cluster.context, cluster.state.brokers.get(1)!))
   cluster.heartbeat(2)
-  t.match(cluster.partition('careless'), { leader: 2, isr: [2], leaderRecoveryState: 1 })
-  t.match(cluster.partition('careful'), { leader: -1, isr: [], elr: [1] })
+  assertMatch(t, cluster.partition('careless'), { leader: 2, isr: [2], leaderRecoveryState: 1 })
+  assertMatch(t, cluster.partition('careful'), { leader: -1, isr: [], elr: [1] })
 })
 
 t.test('controlled shutdown completes once all brokers have seen the new leaders', async (t) => {
   const cluster = brokers(1, 2)
   cluster.assign('orders', 1, 2)
   const stopping = cluster.heartbeat(1, { wantShutDown: true })
-  t.match(cluster.partition('orders'), { leader: 2, isr: [2] })
+  assertMatch(t, cluster.partition('orders'), { leader: 2, isr: [2] })
   t.equal(stopping.response.shouldShutDown, false)
   cluster.liveness.setShutdownOffset(1, cluster.nextOffset - 1)
   cluster.heartbeat(2, { currentMetadataOffset: 0 })
@@ -237,7 +243,7 @@ t.test('a broker without leaderships can shut down immediately', async (t) => {
   const cluster = brokers(1)
   const { response, records } = cluster.heartbeat(1, { wantShutDown: true })
   t.match(response, { shouldShutDown: true, isFenced: true })
-  t.match(records, [{ data: { fenced: 1 } }])
+  assertMatch(t, records, [{ data: { fenced: 1 } }])
 })
 
 t.test('AlterPartition updates the ISR', async (t) => {
@@ -264,8 +270,8 @@ t.test('AlterPartition updates the ISR', async (t) => {
   const isr = (...ids: number[]) => ({
     newIsrWithEpochs: ids.map((brokerId) => ({ brokerId, brokerEpoch: -1 })),
   })
-  t.match(alter(isr(1, 2)), { errorCode: 0, isr: [1, 2], leaderId: 1, partitionEpoch: 1 })
-  t.match(alter({ newIsr: [1, 2, 3] }, 1, 2), { errorCode: 0, isr: [1, 2, 3] })
+  assertMatch(t, alter(isr(1, 2)), { errorCode: 0, isr: [1, 2], leaderId: 1, partitionEpoch: 1 })
+  assertMatch(t, alter({ newIsr: [1, 2, 3] }, 1, 2), { errorCode: 0, isr: [1, 2, 3] })
   t.strictSame(
     {
       unknown: alter({ partitionIndex: 4, ...isr(1) }).errorCode,
@@ -325,5 +331,9 @@ t.test('a controller registers', async (t) => {
     listeners,
     features,
   })
-  t.match(cluster.state.controllers.get(1), { id: 1, incarnationId: uuid('run 1'), listeners })
+  assertMatch(t, cluster.state.controllers.get(1), {
+    id: 1,
+    incarnationId: uuid('run 1'),
+    listeners,
+  })
 })

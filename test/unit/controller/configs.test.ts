@@ -1,6 +1,7 @@
 import t from 'tap'
 import { ConfigResourceType } from '../../../src/metadata/config/resource.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { Cluster, typesOf } from './cluster.js'
 
 const { TOPIC, BROKER, BROKER_LOGGER, CLIENT_METRICS, GROUP } = ConfigResourceType
@@ -113,7 +114,7 @@ t.test('invalid incremental changes are rejected', async (t) => {
 t.test('legacy AlterConfigs replaces all configs', async (t) => {
   const cluster = setUp()
   const { records } = replace(cluster, TOPIC, 'orders', { 'segment.bytes': '2000000' })
-  t.match(records, [
+  assertMatch(t, records, [
     { data: { name: 'segment.bytes', value: '2000000' } },
     { data: { name: 'retention.ms', value: null } },
   ])
@@ -145,10 +146,10 @@ t.test('missing and invalid resources are rejected', async (t) => {
   }
   t.strictSame(refusal(TOPIC, 'no'), [3, "The topic 'no' does not exist."])
   t.strictSame(refusal(TOPIC, ''), [42, 'Default topic resources are not allowed.'])
-  t.match(refusal(TOPIC, 'a b'), [17, /^Topic name is invalid/])
+  assertMatch(t, refusal(TOPIC, 'a b'), [17, /^Topic name is invalid/])
   t.strictSame(refusal(BROKER, 'x'), [42, 'Unable to parse broker name as a base 10 number.'])
   t.strictSame(refusal(BROKER, '-1'), [42, 'Invalid negative broker ID.'])
-  t.match(refusal(BROKER, '9'), [ErrorCode.BROKER_ID_NOT_REGISTERED, /9/])
+  assertMatch(t, refusal(BROKER, '9'), [ErrorCode.BROKER_ID_NOT_REGISTERED, /9/])
   t.strictSame(refusal(BROKER_LOGGER, '1'), [42, 'Unexpected resource type BROKER_LOGGER.'])
   t.strictSame(refusal(77, 'x'), [35, 'Unknown resource type 77.'])
   t.strictSame(refusal(GROUP, ''), [42, 'Default group resources are not allowed.'])

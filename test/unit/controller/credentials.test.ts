@@ -1,6 +1,7 @@
 import { pbkdf2Sync } from 'node:crypto'
 import t from 'tap'
 import { ErrorCode } from '../../../src/protocol/errors.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { Cluster } from './cluster.js'
 
 const SHA_256 = 1
@@ -44,7 +45,7 @@ t.test('a user can be altered only once per request, regardless of mechanism', a
     [upsertion('bob', { mechanism: SHA_512 }), upsertion('carol')],
     [{ name: 'bob', mechanism: SHA_256 }],
   )
-  t.match(response.results, [
+  assertMatch(t, response.results, [
     { user: 'carol', errorCode: ErrorCode.NONE, errorMessage: null },
     { user: 'bob', errorCode: ErrorCode.DUPLICATE_RESOURCE },
   ])
@@ -58,6 +59,6 @@ t.test('SCRAM credentials require metadata.version 3.5', async (t) => {
   cluster.apply([{ type: 'FeatureLevelRecord', version: 0, data }])
   const { response, records } = alter(cluster, [upsertion('alice')])
   const { results } = response
-  t.match(results, [{ user: 'alice', errorCode: ErrorCode.UNSUPPORTED_VERSION }])
+  assertMatch(t, results, [{ user: 'alice', errorCode: ErrorCode.UNSUPPORTED_VERSION }])
   t.strictSame(records, [])
 })

@@ -2,6 +2,7 @@ import t from 'tap'
 import { fence } from '../../../src/controller/brokers/broker-fencing.js'
 import { ElectionType } from '../../../src/controller/elections.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { Cluster, typesOf } from './cluster.js'
 
 const { PREFERRED, UNCLEAN } = ElectionType
@@ -52,9 +53,9 @@ t.test('a preferred election picks the first replica if it is in sync', async (t
     orders: [ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE],
   })
   join(cluster, 'orders', 2, 1)
-  t.match(cluster.partition('orders'), { leader: 2, isr: [2, 1] })
+  assertMatch(t, cluster.partition('orders'), { leader: 2, isr: [2, 1] })
   t.strictSame(elect(cluster, PREFERRED, ['orders']), { orders: [ErrorCode.NONE] })
-  t.match(cluster.partition('orders'), { leader: 1, isr: [2, 1], leaderEpoch: 2 })
+  assertMatch(t, cluster.partition('orders'), { leader: 1, isr: [2, 1], leaderEpoch: 2 })
   t.strictSame(elect(cluster, PREFERRED, ['orders']), { orders: [ErrorCode.ELECTION_NOT_NEEDED] })
 })
 
@@ -73,7 +74,7 @@ t.test(
       orders: [ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE],
     })
     t.strictSame(elect(cluster, UNCLEAN, ['orders']), { orders: [ErrorCode.NONE] })
-    t.match(cluster.partition('orders'), { leader: 2, isr: [2], leaderRecoveryState: 1 })
+    assertMatch(t, cluster.partition('orders'), { leader: 2, isr: [2], leaderRecoveryState: 1 })
   },
 )
 
@@ -96,7 +97,7 @@ t.test('an unregistered broker loses its leaderships', async (t) => {
   const { response, records } = cluster.request('UnregisterBroker', { brokerId: 1 })
   t.strictSame(response, { errorCode: 0, errorMessage: null })
   t.strictSame(typesOf(records), ['PartitionChangeRecord', 'UnregisterBrokerRecord'])
-  t.match(cluster.partition('orders'), { leader: 2, isr: [2] })
+  assertMatch(t, cluster.partition('orders'), { leader: 2, isr: [2] })
   t.strictSame([...cluster.state.brokers.keys()], [2])
   t.throws(() => cluster.request('UnregisterBroker', { brokerId: 1 }), {
     code: ErrorCode.BROKER_ID_NOT_REGISTERED,

@@ -1,6 +1,7 @@
 import t from 'tap'
 import type { NewRecord } from '../../../src/metadata/record.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { Cluster, features, uuid } from './cluster.js'
 
 const UPGRADE = 1
@@ -39,7 +40,9 @@ function at(...levels: [name: string, level: number][]): Cluster {
 t.test('metadata.version can be downgraded if no metadata is lost', async (t) => {
   const cluster = at([METADATA, 29])
   t.match(update(cluster, [METADATA, 22, SAFE]), /downgrade from 29 to 22. Refusing to perform/)
-  t.match(update(cluster, [METADATA, 23, SAFE]), [{ data: { name: METADATA, featureLevel: 23 } }])
+  assertMatch(t, update(cluster, [METADATA, 23, SAFE]), [
+    { data: { name: METADATA, featureLevel: 23 } },
+  ])
   t.equal(cluster.state.features.get(METADATA), 23)
 })
 
@@ -60,7 +63,7 @@ t.test('enabling ELR sets a cluster-wide min.insync.replicas', async (t) => {
     data: { resourceType: 4, resourceName, name: 'min.insync.replicas', value },
   })
   cluster.apply([set('', null), set('1', '2')])
-  t.match(update(cluster, [ELR, 1]), [set('', '1'), set('1', null), { data: { name: ELR } }])
+  assertMatch(t, update(cluster, [ELR, 1]), [set('', '1'), set('1', null), { data: { name: ELR } }])
 })
 
 t.test('every node must support a feature level', async (t) => {
@@ -92,7 +95,9 @@ t.test('an unregistered controller no longer limits feature levels', async (t) =
   t.throws(unregister, { code: ErrorCode.UNSUPPORTED_VERSION }, 'Kafka 4.3 cannot read the record')
   t.equal(update(cluster, ['metadata.version', 33]).length, 1)
   t.match(update(cluster, ['share.version', 2]), /Controller 2 does not support this feature\.$/)
-  t.match(unregister().records, [{ type: 'UnregisterControllerRecord', data: { controllerId: 2 } }])
+  assertMatch(t, unregister().records, [
+    { type: 'UnregisterControllerRecord', data: { controllerId: 2 } },
+  ])
   t.equal(update(cluster, ['share.version', 2]).length, 1)
   t.throws(unregister, { code: ErrorCode.CONTROLLER_ID_NOT_REGISTERED })
 })

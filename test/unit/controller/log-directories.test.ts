@@ -1,5 +1,6 @@
 import t from 'tap'
 import { ErrorCode } from '../../../src/protocol/errors.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { Cluster, uuid } from './cluster.js'
 
 function brokers(...ids: number[]): Cluster {
@@ -12,10 +13,10 @@ t.test('heartbeats report offline and cordoned log directories', async (t) => {
   const cluster = brokers(1, 2)
   cluster.assign('orders', 1, 2)
   const cordoned = cluster.heartbeat(1, { cordonedLogDirs: [] })
-  t.match(cordoned.records, [{ version: 3, data: { brokerId: 1, cordonedLogDirs: [] } }])
+  assertMatch(t, cordoned.records, [{ version: 3, data: { brokerId: 1, cordonedLogDirs: [] } }])
   t.strictSame(cluster.heartbeat(1, { cordonedLogDirs: [] }).records, [], 'once')
   const failed = cluster.heartbeat(1, { offlineLogDirs: [uuid('dir of 1')] })
-  t.match(failed.records, [
+  assertMatch(t, failed.records, [
     { type: 'BrokerRegistrationChangeRecord', version: 2, data: { logDirs: [] } },
     { type: 'PartitionChangeRecord', data: { leader: 2, isr: [2] } },
   ])
@@ -51,14 +52,14 @@ t.test('a broker assigns replicas to directories (KIP-858)', async (t) => {
   cluster.assign('others', 2)
   const { id: others } = cluster.state.topicsByName.get('others')!
   t.equal(codeOf(assign(0, uuid('a'), others)), ErrorCode.NOT_LEADER_OR_FOLLOWER)
-  t.match(assign(0, uuid('a'), topicId, { brokerEpoch: 1 }).response, {
+  assertMatch(t, assign(0, uuid('a'), topicId, { brokerEpoch: 1 }).response, {
     errorCode: ErrorCode.STALE_BROKER_EPOCH,
     directories: [],
   })
   cluster.heartbeat(1, { offlineLogDirs: [uuid('b')] })
-  t.match(cluster.partition('orders'), { leader: 1, isr: [1, 2] }, 'it is in the other one')
+  assertMatch(t, cluster.partition('orders'), { leader: 1, isr: [1, 2] }, 'it is in the other one')
   t.equal(codeOf(assign(0, uuid('b'))), ErrorCode.NONE)
-  t.match(cluster.partition('orders'), { leader: 2, isr: [2] }, 'it was not')
+  assertMatch(t, cluster.partition('orders'), { leader: 2, isr: [2] }, 'it was not')
 })
 
 t.test('directories are not recorded below metadata.version 3.7-IV2', async (t) => {

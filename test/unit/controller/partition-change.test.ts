@@ -6,6 +6,7 @@ import { METADATA_VERSION } from '../../../src/metadata/features.js'
 import { recordVersions } from '../../../src/metadata/record-versions.js'
 import type { PartitionImage } from '../../../src/metadata/topic.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { Cluster } from './cluster.js'
 
 /** See `test/golden/GoldenPartitions.java`. */
@@ -80,10 +81,14 @@ const alterIsr = (cluster: Cluster, ...isr: number[]) => {
 t.test('a reassignment completes when all remaining replicas are in sync', async (t) => {
   const cluster = moving()
   t.equal(alterIsr(cluster, 1), 0)
-  t.match(cluster.partition('orders'), { isr: [1], removingReplicas: [1], addingReplicas: [3] })
+  assertMatch(t, cluster.partition('orders'), {
+    isr: [1],
+    removingReplicas: [1],
+    addingReplicas: [3],
+  })
   t.equal(alterIsr(cluster, 1, 2, 3), ErrorCode.NEW_LEADER_ELECTED, 'the leader had to go')
   const after = cluster.partition('orders')
-  t.match(after, { replicas: [2, 3], isr: [2, 3], leader: 2 })
+  assertMatch(t, after, { replicas: [2, 3], isr: [2, 3], leader: 2 })
   t.strictSame([after.removingReplicas, after.addingReplicas], [[], []])
   t.equal(after.directories.length, 2)
 })

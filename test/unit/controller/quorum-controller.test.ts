@@ -8,6 +8,7 @@ import { VirtualClock } from '../../../src/env/time/virtual-clock.js'
 import { decodeRecord, encodeRecord, type NewRecord } from '../../../src/metadata/record.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { METADATA_DIRECTORY, openQuorum } from '../../../src/raft/quorum.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { openMetadataLog } from '../../support/metadata-log.js'
 import { until } from '../../support/until.js'
 import { SESSION_MS, uuid } from './cluster.js'
@@ -103,7 +104,7 @@ t.test('a metadata listener can send a request from within a commit', async (t) 
   await world.heartbeat()
   await world.create('orders')
   world.raft.commit()
-  t.match(await Promise.all(responses), [
+  assertMatch(t, await Promise.all(responses), [
     { topics: [{ errorCode: 0 }] },
     { topics: [{ errorCode: ErrorCode.TOPIC_ALREADY_EXISTS }] },
   ])
@@ -346,7 +347,7 @@ t.test('decisions survive a restart of a single-voter quorum', async (t) => {
   t.equal((await second.register('run 2')).errorCode, ErrorCode.NONE)
   await second.heartbeat()
   t.equal((await second.create('orders')).topics[0]!.errorCode, ErrorCode.TOPIC_ALREADY_EXISTS)
-  t.match(second.loader.image.topicsByName.get('orders')!.partitions.get(0), {
+  assertMatch(t, second.loader.image.topicsByName.get('orders')!.partitions.get(0), {
     leader: 1,
     isr: [1],
   })

@@ -1,5 +1,6 @@
 import t from 'tap'
 import { ErrorCode } from '../../../src/protocol/errors.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { Cluster, typesOf, uuid } from './cluster.js'
 
 /** Three brokers that serve. */
@@ -33,7 +34,7 @@ t.test('topic creation writes the same records as Apache Kafka', async (t) => {
     'PartitionRecord',
   ])
   t.strictSame(records[0], { type: 'TopicRecord', version: 0, data: { name: 'orders', topicId } })
-  t.match(records[3], {
+  assertMatch(t, records[3], {
     version: 2,
     data: {
       topicId,
@@ -149,7 +150,7 @@ t.test('an invalid topic does not affect the others in the request', async (t) =
   ]
   for (const [what, args, errorCode, errorMessage] of wrong) {
     const { records, ...answer } = cluster.create(...args)
-    t.match(answer, { errorCode, errorMessage, numPartitions: -1, configs: [] }, what)
+    assertMatch(t, answer, { errorCode, errorMessage, numPartitions: -1, configs: [] }, what)
     t.strictSame(records, [], what)
   }
   const good = {
@@ -183,7 +184,7 @@ t.test('a duplicated topic is not created', async (t) => {
 
 t.test('one request creates at most 10,000 partitions', async (t) => {
   const cluster = oneBroker()
-  t.match(cluster.create('big', 10_001), {
+  assertMatch(t, cluster.create('big', 10_001), {
     errorCode: ErrorCode.POLICY_VIOLATION,
     errorMessage: 'Excessively large number of partitions per request.',
     records: [],
@@ -240,7 +241,7 @@ t.test('a fenced broker may hold a replica but is neither leader nor in the ISR'
   const cluster = threeBrokers()
   cluster.heartbeat(3, { wantFence: true })
   cluster.assign('orders', 3, 2)
-  t.match(cluster.partition('orders'), { replicas: [3, 2], isr: [2], leader: 2 })
+  assertMatch(t, cluster.partition('orders'), { replicas: [3, 2], isr: [2], leader: 2 })
   t.match(cluster.assign('nobody', 3), {
     errorCode: ErrorCode.INVALID_REPLICA_ASSIGNMENT,
     errorMessage:
@@ -298,7 +299,7 @@ t.test('CreatePartitions adds partitions', async (t) => {
   }
   const { records, ...answer } = grow(4)
   t.strictSame(answer, { name: 'grows', errorCode: 0, errorMessage: null })
-  t.match(records, [{ data: { partitionId: 2 } }, { data: { partitionId: 3 } }])
+  assertMatch(t, records, [{ data: { partitionId: 2 } }, { data: { partitionId: 3 } }])
   t.equal(cluster.partition('grows', 3).replicas.length, 2)
   t.match(grow(4), { errorCode: 37, errorMessage: 'Topic already has 4 partition(s).' })
   t.match(grow(1), {
@@ -311,7 +312,7 @@ t.test('CreatePartitions adds partitions', async (t) => {
       'Attempted to add 2 additional partition(s), but only 1 assignment(s) were specified.',
   })
   grow(5, [{ brokerIds: [3, 1] }])
-  t.match(cluster.partition('grows', 4), { replicas: [3, 1], leader: 3 })
+  assertMatch(t, cluster.partition('grows', 4), { replicas: [3, 1], leader: 3 })
   const twice = cluster.request('CreatePartitions', {
     topics: [
       { name: 'grows', count: 6, assignments: null },

@@ -8,6 +8,7 @@ import {
   UnsupportedMetadataError,
 } from '../../../src/metadata/record.js'
 import { recordVersions } from '../../../src/metadata/record-versions.js'
+import { assertMatch } from '../../support/assert-match.js'
 import {
   abort,
   begin,
@@ -34,7 +35,7 @@ t.test('a batch publishes each change once, however many records it has', async 
     partition(ORDERS, 1),
   )
   t.strictSame(offsets, [3])
-  t.match(deltas[0], { featuresChanged: true, deletedTopics: [] })
+  assertMatch(t, deltas[0], { featuresChanged: true, deletedTopics: [] })
   t.strictSame(
     deltas[0]!.createdTopics.map(({ name }) => name),
     ['orders'],
@@ -42,8 +43,8 @@ t.test('a batch publishes each change once, however many records it has', async 
   commit(change(ORDERS, 0, { isr: [1] }), change(ORDERS, 0, { leader: 2, isr: [2] }))
   t.equal(deltas[1]!.partitions.length, 1)
   const [{ before, after }] = deltas[1]!.partitions as [MetadataDelta['partitions'][number]]
-  t.match(before, { leader: 1, isr: [1, 2], leaderEpoch: 0, partitionEpoch: 0 })
-  t.match(after, { leader: 2, isr: [2], leaderEpoch: 1, partitionEpoch: 2 })
+  assertMatch(t, before, { leader: 1, isr: [1, 2], leaderEpoch: 0, partitionEpoch: 0 })
+  assertMatch(t, after, { leader: 2, isr: [2], leaderEpoch: 1, partitionEpoch: 2 })
   t.equal(loader.image.topicsByName.get('orders')!.partitions.get(0), after)
 })
 
@@ -74,7 +75,7 @@ t.test('a topic deleted and recreated in one batch is reported as both', async (
     [PAYMENTS],
   )
   commit(topic('short', ORDERS), partition(ORDERS, 0), removeTopic(ORDERS))
-  t.match(deltas[2], { createdTopics: [], deletedTopics: [], partitions: [] })
+  assertMatch(t, deltas[2], { createdTopics: [], deletedTopics: [], partitions: [] })
 })
 
 t.test('image objects are replaced, never mutated', async (t) => {

@@ -6,6 +6,7 @@ import { imageDifference } from '../../../src/metadata/image-difference.js'
 import { decodeRecord, encodeRecord } from '../../../src/metadata/record.js'
 import { SnapshotGenerator } from '../../../src/metadata/snapshot-generator.js'
 import { snapshotRecords } from '../../../src/metadata/snapshot-records.js'
+import { assertMatch } from '../../support/assert-match.js'
 import {
   abort,
   begin,
@@ -27,7 +28,10 @@ t.test('a snapshot restores the original image', async (t) => {
   const image = stateOf(...world)
   const again = stateOf(...snapshotRecords(image))
   t.strictSame(contents(again), contents(image))
-  t.match(again.topicsByName.get('orders')!.partitions.get(0), { elr: [1], lastKnownElr: [1] })
+  assertMatch(t, again.topicsByName.get('orders')!.partitions.get(0), {
+    elr: [1],
+    lastKnownElr: [1],
+  })
   t.equal(again.brokers.get(1)!.fenced, false)
   t.equal(again.nextProducerId, 2000)
   t.equal(again.security.acls.size, 1)
@@ -76,7 +80,7 @@ t.test('loading a snapshot publishes the resulting delta', async (t) => {
 t.test('computes the delta between two images', async (t) => {
   const before = stateOf(...world)
   const nothing = imageDifference(before, stateOf(...world))
-  t.match(nothing, {
+  assertMatch(t, nothing, {
     createdTopics: [],
     deletedTopics: [],
     partitions: [],

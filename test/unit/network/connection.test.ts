@@ -6,6 +6,7 @@ import { CLOSE_CONNECTION, handler, NO_RESPONSE } from '../../../src/network/han
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.js'
 import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.js'
+import { assertMatch } from '../../support/assert-match.js'
 import {
   type RawClient,
   requestFrame,
@@ -160,7 +161,7 @@ t.test('an outdated client is identified in the log, with a remedy', async (t) =
     c.send(request)
     await c.closed()
   }
-  t.match(reasons, [
+  assertMatch(t, reasons, [
     { reason: 'Produce v2 is not served; enable it with samsa.legacy.api.versions.enable=true' },
     { reason: 'Produce v99 is not served' },
   ])

@@ -1,4 +1,5 @@
 import t from 'tap'
+import { assertMatch } from '../../support/assert-match.js'
 import { serverWith } from '../../support/network/server-fixture.js'
 import { until } from '../../support/until.js'
 import { heartbeat, produce, Script } from './script.js'
@@ -33,7 +34,7 @@ t.test('a listener receives all frames while it is registered', async (t) => {
   c.send(Buffer.from('GET / HTTP/1.1'))
   await c.closed()
   await until(() => heard.some((each) => each.startsWith('closed')), 'the end')
-  t.match(heard, [
+  assertMatch(t, heard, [
     'answered 00000001',
     'asked 2',
     'asked 3',

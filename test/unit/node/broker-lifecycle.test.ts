@@ -4,6 +4,7 @@ import type { ControllerApi, ControllerChannel } from '../../../src/controller/c
 import { silentLogger } from '../../../src/env/logger.js'
 import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
 import type { BrokerHeartbeatRequest } from '../../../src/protocol/schema/broker-heartbeat.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { ManualClock } from '../../support/storage/storage-fixture.js'
 import { until } from '../../support/until.js'
 
@@ -76,7 +77,7 @@ t.test('a broker registers with its full description', async (t) => {
   const { lifecycle } = brokerWith(controller)
   await lifecycle.register()
   t.equal(lifecycle.brokerEpoch, 17)
-  t.match(controller.asked, [
+  assertMatch(t, controller.asked, [
     {
       api: 'BrokerRegistration',
       request: {

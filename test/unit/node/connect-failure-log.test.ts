@@ -4,6 +4,7 @@ import { NetworkError } from '../../../src/env/net/network.js'
 import { VirtualClock } from '../../../src/env/time/virtual-clock.js'
 import { ConnectFailureLog } from '../../../src/node/connect-failure-log.js'
 import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
+import { assertMatch } from '../../support/assert-match.js'
 
 const ADDRESS = { host: 'node-1', port: 9093 }
 const WRONG_PASSWORD = new KafkaError(ErrorCode.SASL_AUTHENTICATION_FAILED, 'invalid credentials')
@@ -26,7 +27,7 @@ t.test('a failure is logged with its remedy, once a minute for each node', async
   const { clock, log, reasons } = logged()
   const refused = log.of('CONTROLLER')
   for (let i = 0; i < 3; i++) refused(ADDRESS, WRONG_PASSWORD)
-  t.match(reasons, [
+  assertMatch(t, reasons, [
     /SASL authentication failed: invalid credentials; check the credentials in listener\.name\.controller\..*jaas/,
   ])
   t.equal(reasons.length, 1)

@@ -23,6 +23,7 @@ import {
   UpdateRaftVoterRequest,
   UpdateRaftVoterResponse,
 } from '../../../src/protocol/schema/update-raft-voter.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { CLUSTER_ID, Controllers, IDS } from './controllers.js'
 
 /** Types of endpoints (KIP-919). */
@@ -76,7 +77,12 @@ t.test('only the active controller registers brokers', async (t) => {
     .clientOf(other)
     .send(CreateTopicsRequest, CreateTopicsResponse, LATEST_VERSION, { topics: [topic] })
   const { topics } = await controllers.world.run(creation)
-  t.match(topics, [{ name: 'a', errorCode: ErrorCode.NOT_CONTROLLER }], 'and says so at once')
+  assertMatch(
+    t,
+    topics,
+    [{ name: 'a', errorCode: ErrorCode.NOT_CONTROLLER }],
+    'and says so at once',
+  )
   const { errorCode, brokerEpoch } = await register(leaderId)
   t.equal(errorCode, ErrorCode.NONE)
   t.ok(brokerEpoch > 0)
@@ -95,16 +101,16 @@ t.test('the leader reports replica progress and learns replica endpoints', async
     const response = await controllers.world.run(asked)
     return { ...response, ...response.topics[0]!.partitions[0]! }
   }
-  t.match(await describe(other), { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, nodes: [] })
+  assertMatch(t, await describe(other), { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, nodes: [] })
   const described = await describe(leaderId)
-  t.match(described, { errorCode: ErrorCode.NONE, leaderId, leaderEpoch: 1, observers: [] })
+  assertMatch(t, described, { errorCode: ErrorCode.NONE, leaderId, leaderEpoch: 1, observers: [] })
   t.strictSame(
     described.currentVoters.map(({ replicaId }) => replicaId),
     IDS,
   )
   t.ok(described.currentVoters.every(({ logEndOffset }) => logEndOffset > 0))
   t.ok(described.highWatermark <= raft.logEndOffset)
-  t.match(described.nodes[2], { nodeId: 3, listeners: [{ host: 'node-3', port: 9093 }] })
+  assertMatch(t, described.nodes[2], { nodeId: 3, listeners: [{ host: 'node-3', port: 9093 }] })
 
   const update = async (id: number, changes: object = {}) => {
     const asked = controllers

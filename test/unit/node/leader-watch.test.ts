@@ -2,6 +2,7 @@ import t from 'tap'
 import { silentLogger } from '../../../src/env/logger.js'
 import { LeaderWatch } from '../../../src/node/leader-watch.js'
 import { parseQuorumVoters } from '../../../src/raft/quorum.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { VirtualWorld } from '../../support/virtual-world.js'
 
 function watch(voters: readonly string[], isTakenForLeader = false) {
@@ -24,7 +25,7 @@ t.test('a node that waits for a leader logs the cause once', async (t) => {
   watching.onControllerChange({ leaderId: -1, epoch: 2 })
   t.strictSame(told, [], 'an election may take its time')
   await pass(5000)
-  t.match(told, [
+  assertMatch(t, told, [
     [{ voters: ['1@a:9093', '2@b:9093'] }, /^The metadata quorum has no leader: a majority/],
   ])
   watching.onControllerChange({ leaderId: -1, epoch: 3 })
@@ -41,10 +42,10 @@ t.test('a node that waits for a leader logs the cause once', async (t) => {
 t.test('an uninitialized quorum and a duplicate node.id are reported', async (t) => {
   const nobody = watch([])
   await nobody.pass(10_000)
-  t.match(nobody.told, [[{}, /formatted with --standalone or --initial-controllers$/]])
+  assertMatch(t, nobody.told, [[{}, /formatted with --standalone or --initial-controllers$/]])
   const twice = watch([], true)
   await twice.pass(10_000)
-  t.match(twice.told, [[{ nodeId: 1 }, /^Duplicate node\.id/]])
+  assertMatch(t, twice.told, [[{ nodeId: 1 }, /^Duplicate node\.id/]])
 })
 
 t.test('a stopping node does not wait for a leader', async (t) => {

@@ -7,6 +7,7 @@ import { MAX_FIELD_BYTES } from '../../../src/observe/journal-message.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { apis } from '../../../src/protocol/apis.js'
 import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { newPeer } from '../../support/broker/data-plane-fixture.js'
 import { requestFrame } from '../../support/network/server-fixture.js'
 import { ManualClock } from '../../support/storage/storage-fixture.js'
@@ -29,7 +30,7 @@ t.test('the journal records requests and their outcomes', async (t) => {
     await sendRequest({ ...heartbeat, memberId })
   stop()
   await sendRequest()
-  t.match(journal.entries(), [
+  assertMatch(t, journal.entries(), [
     {
       number: 1,
       api: 'Heartbeat',
@@ -103,7 +104,7 @@ t.test('the journal stores no passwords', async (t) => {
   const credential = { name: 'alice', mechanism: 1, iterations: 4096 }
   const secrets = { salt: Buffer.from('salt'), saltedPassword: Buffer.from('secret') }
   const alteration = { deletions: [], upsertions: [{ ...credential, ...secrets }] }
-  t.match(await asked(ApiKey.AlterUserScramCredentials, 0, alteration), {
+  assertMatch(t, await asked(ApiKey.AlterUserScramCredentials, 0, alteration), {
     upsertions: [{ ...credential, salt: '[hidden]', saltedPassword: '[hidden]' }],
   })
   const config = (name: string, value: string | null) => ({ name, configOperation: 0, value })

@@ -1,6 +1,7 @@
 import t from 'tap'
 import { RecordState, Run } from '../../../src/broker/share/run-list.js'
 import { ShareHistory } from '../../../src/observe/share-history.js'
+import { assertMatch } from '../../support/assert-match.js'
 
 const { ACKNOWLEDGED, ARCHIVED } = RecordState
 const id = (partition: number) => ({ topic: 'orders', topicId: 'id', partition })
@@ -10,7 +11,9 @@ const one = (offset: number, state: RecordState = offset % 2 ? ACKNOWLEDGED : AR
 t.test('records with the same outcome form one range until they are redelivered', async (t) => {
   const history = new ShareHistory()
   for (let offset = 0; offset < 5; offset++) history.add('group', id(0), one(offset, ACKNOWLEDGED))
-  t.match(history.of('group', id(0)), [{ firstOffset: 0, lastOffset: 4, state: ACKNOWLEDGED }])
+  assertMatch(t, history.of('group', id(0)), [
+    { firstOffset: 0, lastOffset: 4, state: ACKNOWLEDGED },
+  ])
   history.add('group', id(0), one(2, ARCHIVED))
   const ranges = history.of('group', id(0)).map((run) => [run.firstOffset, run.lastOffset])
   t.strictSame(ranges, [

@@ -22,6 +22,7 @@ import { ApiVersionsRequest } from '../../../src/protocol/schema/api-versions.js
 import { FetchResponse } from '../../../src/protocol/schema/fetch.js'
 import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.js'
 import { MetadataRequest } from '../../../src/protocol/schema/metadata.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { allMessages } from '../../support/protocol/all-messages.js'
 
 t.test('the registry', async (t) => {
@@ -166,7 +167,7 @@ t.test('annotate', async (t) => {
 
   t.test('stops at malformed bytes', async (t) => {
     const bytes = Buffer.from([0x06, 0x61, 0x62])
-    t.match(annotate(ApiVersionsRequest, 3, bytes), [
+    assertMatch(t, annotate(ApiVersionsRequest, 3, bytes), [
       { offset: 0, length: 3, type: 'malformed', value: /clientSoftwareName needs 5 bytes/ },
     ])
   })

@@ -18,6 +18,7 @@ import {
 } from '../../../src/raft/quorum.js'
 import { encodeEntries } from '../../../src/raft/records.js'
 import { VoterSet } from '../../../src/raft/voter-set.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { openMetadataLog } from '../../support/metadata-log.js'
 import { until } from '../../support/until.js'
 
@@ -210,7 +211,7 @@ t.test('the configured voters apply if the log has none', async (t) => {
   await until(() => driver.highWatermark === 1, 'leadership')
   await driver.close()
   const state = JSON.parse(disk.readFile(`${DIRECTORY}/quorum-state`)!.toString('utf8'))
-  t.match(state, { currentVoters: [{ voterId: 1 }], data_version: 0 })
+  assertMatch(t, state, { currentVoters: [{ voterId: 1 }], data_version: 0 })
 })
 
 t.test('the configured voters apply again after the voters record is truncated', async (t) => {
@@ -266,6 +267,6 @@ t.test(
 t.test('controller.quorum.voters is parsed', async (t) => {
   const voters = parseQuorumVoters(['1@localhost:9093', '2@[::1]:9094'])
   t.strictSame(voters.ids(), [1, 2])
-  t.match(voters.get(2)?.endpoints, [{ host: '::1', port: 9094 }])
+  assertMatch(t, voters.get(2)?.endpoints, [{ host: '::1', port: 9094 }])
   t.throws(() => parseQuorumVoters(['localhost:9093']), /id@host:port/)
 })

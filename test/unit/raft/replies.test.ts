@@ -5,6 +5,7 @@ import { buildDataBatch } from '../../../src/raft/records.js'
 import { Replies } from '../../../src/raft/replies.js'
 import type { Snapshots } from '../../../src/raft/snapshots.js'
 import type { RaftLog } from '../../../src/raft/storage.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { fetched } from '../../support/raft/core/replica-fixture.js'
 
 const entry = buildDataBatch([Buffer.from('a')], { baseOffset: 5, epoch: 1, timestampMs: 0 })
@@ -29,7 +30,7 @@ async function answer(
 }
 
 t.test('a fetch response contains the entries', async (t) => {
-  t.match((await answer(5)).batches, [{ baseOffset: 5, endOffset: 6, epoch: 1 }])
+  assertMatch(t, (await answer(5)).batches, [{ baseOffset: 5, endOffset: 6, epoch: 1 }])
 })
 
 t.test('deleted or truncated entries are not sent', async (t) => {

@@ -3,6 +3,7 @@ import { buildControlBatch, ControlRecordType } from '../../../src/protocol/reco
 import { encodeSnapshotHeader, entryBatches, readControlState } from '../../../src/raft/records.js'
 import { VoterHistory } from '../../../src/raft/voter-history.js'
 import { VoterSet } from '../../../src/raft/voter-set.js'
+import { assertMatch } from '../../support/assert-match.js'
 
 const NOTHING = readControlState([])
 
@@ -16,10 +17,10 @@ t.test('the configured voters apply until the log has a voter set', async (t) =>
   const history = new VoterHistory(NOTHING)
   history.configure(VoterSet.ofIds([7]))
   t.notOk(history.hasRecordedVoters)
-  t.match([history.kraftVersion, history.voters.ids()], [0, [7]])
+  assertMatch(t, [history.kraftVersion, history.voters.ids()], [0, [7]])
   history.append(voters([1, 2], 0))
   t.ok(history.hasRecordedVoters)
-  t.match([history.kraftVersion, history.voters.ids()], [1, [1, 2]])
+  assertMatch(t, [history.kraftVersion, history.voters.ids()], [1, [1, 2]])
 })
 
 t.test('other records do not change the voter set', async (t) => {

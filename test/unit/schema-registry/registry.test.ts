@@ -3,6 +3,7 @@ import { silentLogger } from '../../../src/env/logger.js'
 import { systemClocks } from '../../../src/env/time/clock.js'
 import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
 import { SchemaRegistry } from '../../../src/schema-registry/registry.js'
+import { assertMatch } from '../../support/assert-match.js'
 import {
   fields,
   plainFormat,
@@ -66,7 +67,7 @@ t.test('an incompatible schema is rejected with the reasons', async (t) => {
   await t.rejects(registry.register('orders', wrong), refused(409, /field 'b' of the new schema/))
   const verdict = await registry.compatibility('orders', 'latest', wrong)
   t.notOk(verdict.isCompatible)
-  t.match(verdict.messages, [
+  assertMatch(t, verdict.messages, [
     /^\{errorType:'READER_FIELD_/,
     '{oldSchemaVersion: 1}',
     /oldSchema: '/,
@@ -164,7 +165,7 @@ t.test('metadata and rules are stored, merged with the config and inherited', as
     ],
   })
   const next = { schema: fields('a', 'b?'), metadata: null, ruleSet: null }
-  t.match(await registry.register('orders', next), { version: 2, metadata: first.metadata })
+  assertMatch(t, await registry.register('orders', next), { version: 2, metadata: first.metadata })
   t.match(await registry.lookUp('orders', { schema: fields('a') }), { version: 1 })
   t.match(await registry.latestWithMetadata('orders', { owner: 'me' }), { version: 2 })
   await t.rejects(registry.latestWithMetadata('orders', { owner: 'you' }), refused(40403))

@@ -7,6 +7,7 @@ import {
   schemaRecord,
 } from '../../../src/schema-registry/state/records.js'
 import { SchemaState } from '../../../src/schema-registry/state/schema-state.js'
+import { assertMatch } from '../../support/assert-match.js'
 
 const replay = (records: readonly RegistryRecord[]): SchemaState => {
   const state = new SchemaState()
@@ -43,7 +44,7 @@ t.test('a compacted topic replays to the same state', async (t) => {
   ]
   for (const state of [replay(records), replay(compacted(records))]) {
     t.strictSame([...state.subjects], ['a'])
-    t.match(state.versions('a'), [{ deleted: true }, { deleted: false }])
+    assertMatch(t, state.versions('a'), [{ deleted: true }, { deleted: false }])
     t.equal(state.lastId('.'), 3)
     t.equal(state.settings.config(':.__LAST_ID:.'), undefined)
   }

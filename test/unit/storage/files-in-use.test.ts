@@ -4,6 +4,7 @@ import { seededRandom } from '../../../src/env/random.js'
 import type { LogManager } from '../../../src/storage/directories/log-manager.js'
 import type { Log } from '../../../src/storage/log/log.js'
 import { completed } from '../../../src/util/completed.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { SimulatedMachine } from '../../support/storage/simulated-machine.js'
 import {
   append,
@@ -44,7 +45,7 @@ t.test('the simulated disk has the rules of Windows', async (t) => {
   const { machine, disk } = await boot()
   disk.makeDirectory('/a/folder')
   const file = disk.open('/a/folder/File', { create: true })
-  t.match(disk.list('/A/FOLDER'), [{ name: 'File' }])
+  assertMatch(t, disk.list('/A/FOLDER'), [{ name: 'File' }])
   file.write([Buffer.from('x')], 0, () => {})
   t.throws(() => disk.rename('/a/folder', '/a/other', { failIfInUse: true }), { code: 'EBUSY' })
   file.close()

@@ -2,6 +2,7 @@ import t from 'tap'
 import { silentLogger } from '../../../src/env/logger.js'
 import type { Log } from '../../../src/storage/log/log.js'
 import type { LogConfig } from '../../../src/storage/log/log-config.js'
+import { assertMatch } from '../../support/assert-match.js'
 import {
   append,
   batchOf,
@@ -102,7 +103,7 @@ t.test('retention', async (t) => {
     log.config = { ...log.config, retentionBytes: -1 }
     t.equal(log.deleteOldSegments(), 1)
     clock.advance(1)
-    t.match(said, [
+    assertMatch(t, said, [
       [{ baseOffset: 0, logStartOffset: 1 }, /log start offset breach/],
       [{ baseOffset: 1, retentionBytes: 330 }, /retention.bytes breach/],
       [

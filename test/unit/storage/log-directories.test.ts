@@ -5,6 +5,7 @@ import { type Logger, silentLogger } from '../../../src/env/logger.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { openLogManager } from '../../../src/storage/directories/disk-log-manager.js'
 import type { LogManagerOptions } from '../../../src/storage/directories/log-manager.js'
+import { assertMatch } from '../../support/assert-match.js'
 import {
   append,
   batchOf,
@@ -186,7 +187,7 @@ t.test('a failed disk', async (t) => {
     const { disk, options } = optionsWith({ directories: ['/a', '/b'] })
     disk.fails = (operation, path) => operation === 'readFile' && path.startsWith('/b')
     const manager = await startManager(options)
-    t.match(manager.directories, [{ offline: false }, { offline: true, path: '/b' }])
+    assertMatch(t, manager.directories, [{ offline: false }, { offline: true, path: '/b' }])
     await append(manager.getOrCreateLog(pets(0), created), batchOf(['a']))
     t.ok(disk.stat('/a/pets-0'))
     await manager.close()
@@ -369,7 +370,7 @@ t.test('a dedicated metadata directory', async (t) => {
     disk.fails = (operation, path) =>
       operation === 'readFile' && failing.some((each) => path.startsWith(`${each}/`))
     const manager = await startManager(options)
-    t.match(manager.directories, [{ offline: true }, { offline: false }])
+    assertMatch(t, manager.directories, [{ offline: true }, { offline: false }])
     await manager.close()
     failing = ['/meta']
     t.match((await errorOf(() => openLogManager(options))).message, /^\/meta can't be used: .*I\/O/)
@@ -401,7 +402,7 @@ t.test('a long recovery logs its progress', async (t) => {
     return config
   }
   const again = await startManager({ ...options, logger, configOf })
-  t.match(said, [
+  assertMatch(t, said, [
     { message: 'Loading logs', done: 2, of: 4, hadCleanShutdown: true },
     { message: 'Loading logs', done: 4, of: 4 },
     { message: 'Loaded logs', logs: 4, tookMs: 12_000 },

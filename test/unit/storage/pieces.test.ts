@@ -25,6 +25,7 @@ import {
 } from '../../../src/storage/log/log-files.js'
 import { ProducerState } from '../../../src/storage/producer/producer-state.js'
 import { IndexCache } from '../../../src/storage/segment/segment-indexes.js'
+import { assertMatch } from '../../support/assert-match.js'
 import {
   type BatchOptions,
   batchOf,
@@ -224,7 +225,7 @@ t.test('producer state', async (t) => {
     state.removeExpired(START_MS + HOUR_MS - 1)
     t.equal(state.size, 3)
     state.removeExpired(START_MS + HOUR_MS)
-    t.match(state.summaries(), [{ producerId: 3 }])
+    assertMatch(t, state.summaries(), [{ producerId: 3 }])
     t.equal(add(['x'], { producerId: 1, baseSequence: 77 }), undefined)
   })
 })

@@ -6,6 +6,7 @@ import { NodeDisk } from '../../../src/env/disk/node-disk.js'
 import { CompressionType } from '../../../src/protocol/records/batch.js'
 import type { LogManager } from '../../../src/storage/directories/log-manager.js'
 import type { Log } from '../../../src/storage/log/log.js'
+import { assertMatch } from '../../support/assert-match.js'
 import {
   append,
   batchOf,
@@ -227,7 +228,7 @@ t.test('producer state is rebuilt after a crash from the snapshot and later batc
       }
     }
     const { log } = await open(copy)
-    t.match(log.activeProducers(), [
+    assertMatch(t, log.activeProducers(), [
       { producerId: 8, producerEpoch: 2, lastSequence: 19 },
       { producerId: 9, lastSequence: 0 },
     ])

@@ -10,6 +10,7 @@ import {
   explainRequest,
   explainResponse,
 } from '../../../src/wire/explain/explain.js'
+import { assertMatch } from '../../support/assert-match.js'
 
 const header = { correlationId: 7, clientId: 'me' }
 const withoutSize = (frame: Buffer[]) => Buffer.concat(frame).subarray(4)
@@ -80,7 +81,7 @@ t.test('marks unknown data as unknown', async (t) => {
   const reasonOf = (bytes: Buffer) => explainRequest(bytes).parts.at(-1)?.value
   t.match(reasonOf(Buffer.from('GET / HTTP/1.1')), /HTTP/)
   t.match(reasonOf(Buffer.from('16030100c8010000c40303', 'hex')), /TLS/)
-  t.match(explainRequest(Buffer.alloc(0)).parts, [{ type: 'malformed', length: 0 }])
+  assertMatch(t, explainRequest(Buffer.alloc(0)).parts, [{ type: 'malformed', length: 0 }])
 })
 
 t.test('hides secrets', async (t) => {

@@ -12,6 +12,7 @@ import { Capture } from '../../../src/wire/capture/capture.js'
 import type { Exchange } from '../../../src/wire/capture/exchange.js'
 import { FetchSessions } from '../../../src/wire/explain/story/fetch-sessions.js'
 import { describeExchange } from '../../../src/wire/explain/story/story.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { newPeer } from '../../support/broker/data-plane-fixture.js'
 import { requestFrame } from '../../support/network/server-fixture.js'
 import { ManualClock } from '../../support/storage/storage-fixture.js'
@@ -84,38 +85,42 @@ const records = (count: number, more: object = {}) =>
 
 t.test('explains why a Fetch returns no records', async (t) => {
   const { say } = talk()
-  t.match(say('Fetch', 11, reading(42)), {
+  assertMatch(t, say('Fetch', 11, reading(42)), {
     text: 'test fetches orders-0 from offset 42: no records yet, waiting up to 500 ms',
     tone: 'waiting',
     causes: [/long poll/],
   })
-  t.match(say('Fetch', 11, reading(42), answering({}), 500), {
+  assertMatch(t, say('Fetch', 11, reading(42), answering({}), 500), {
     text: 'test fetches orders-0 from offset 42: no new records, the high watermark is 42',
     tone: 'quiet',
     causes: [/waited 500 ms for more.*auto\.offset\.reset=earliest/],
   })
   const held = answering({ lastStableOffset: 40 })
-  t.match(say('Fetch', 11, reading(41, { isolationLevel: READ_COMMITTED }), held), {
+  assertMatch(t, say('Fetch', 11, reading(41, { isolationLevel: READ_COMMITTED }), held), {
     text: /no records, an open transaction holds the last stable offset at 40$/,
     tone: 'warn',
     causes: [/neither committed nor aborted/],
   })
-  t.match(say('Fetch', 11, reading(50), answering({ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE })), {
-    text: /offset 50 is out of range \(OFFSET_OUT_OF_RANGE\)$/,
-    tone: 'bad',
-    causes: [/auto\.offset\.reset/],
-  })
+  assertMatch(
+    t,
+    say('Fetch', 11, reading(50), answering({ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE })),
+    {
+      text: /offset 50 is out of range \(OFFSET_OUT_OF_RANGE\)$/,
+      tone: 'bad',
+      causes: [/auto\.offset\.reset/],
+    },
+  )
   for (const code of [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.NOT_LEADER_OR_FOLLOWER]) {
     const story = say('Fetch', 11, reading(42), answering({ errorCode: code, highWatermark: -1 }))
-    t.match(story, { text: new RegExp(`: ${errorName(code)}$`), tone: 'bad', causes: [/./] })
+    assertMatch(t, story, { text: new RegExp(`: ${errorName(code)}$`), tone: 'bad', causes: [/./] })
   }
   t.match(say('Fetch', 11, reading(7), answering({})), {
     text: /although the high watermark is 42$/,
   })
-  t.match(say('Fetch', 11, reading(42), answering({}, { throttleTimeMs: 300 })), {
+  assertMatch(t, say('Fetch', 11, reading(42), answering({}, { throttleTimeMs: 300 })), {
     causes: [/log|Offset/, /exceeded its quota and is throttled for 300 ms/],
   })
-  t.match(say('Fetch', 11, reading(42, { topics: [] }), { responses: [] }), {
+  assertMatch(t, say('Fetch', 11, reading(42, { topics: [] }), { responses: [] }), {
     text: 'test fetches no partitions: empty response',
     causes: [/paused all of them/],
   })
@@ -160,7 +165,7 @@ t.test('tracks partitions across a fetch session', async (t) => {
 
 t.test('handles a fetch session that started before recording', async (t) => {
   const goesOn = { maxWaitMs: 500, minBytes: 1, topics: [], sessionId: 9, sessionEpoch: 5 }
-  t.match(talk().say('Fetch', 11, goesOn, { sessionId: 9, responses: [] }), {
+  assertMatch(t, talk().say('Fetch', 11, goesOn, { sessionId: 9, responses: [] }), {
     text: 'test fetches incrementally in fetch session 9: no new records',
     causes: [/began before/],
   })
@@ -196,7 +201,8 @@ t.test('falls back to a generic summary for other APIs and for errors', async (t
     say('DescribeCluster', 0, { includeClusterAuthorizedOperations: false }).text,
     'test sends DescribeCluster: no response yet',
   )
-  t.match(
+  assertMatch(
+    t,
     say('Heartbeat', 4, { groupId: 'g', generationId: 1, memberId: 'm' }, { errorCode: 27 }),
     {
       text: 'test sends a heartbeat to group g: failed with REBALANCE_IN_PROGRESS',
@@ -272,7 +278,7 @@ t.test('summarizes Kafka Streams task assignments', (t) => {
   )
   const status = [{ statusCode: 1, statusDetail: 'Source topics lines are missing.' }]
   const waits = { ...answer, status, activeTasks: null, standbyTasks: null, warmupTasks: null }
-  t.match(say('StreamsGroupHeartbeat', 0, { ...beat, memberEpoch: 2 }, waits), {
+  assertMatch(t, say('StreamsGroupHeartbeat', 0, { ...beat, memberEpoch: 2 }, waits), {
     tone: 'warn',
     causes: ['Source topics lines are missing.'],
   })

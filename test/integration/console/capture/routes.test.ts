@@ -1,5 +1,6 @@
 import t from 'tap'
 import { ApiKey } from '../../../../src/protocol/api-keys.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { RawClient, requestFrame } from '../../../support/network/server-fixture.js'
 import { ControlFixture } from '../../../support/runtime/control/control-fixture.js'
 import type { Teardown } from '../../../support/teardown.js'
@@ -22,13 +23,18 @@ t.test('streams captured requests and returns their details', async (t) => {
   client.send(metadata(1, 'orders'))
   await client.answers(1)
   const { revision, exchanges } = await control.get(EXCHANGES)
-  t.match(exchanges, [{ correlationId: 1 }], 'requests are captured before the console is opened')
+  assertMatch(
+    t,
+    exchanges,
+    [{ correlationId: 1 }],
+    'requests are captured before the console is opened',
+  )
   const news = control.get(`${EXCHANGES}?after=${revision}&waitMs=20000&filter=topic:orders`)
   client.send(metadata(2, 'orders'))
   const [seen] = (await news).exchanges
-  t.match(seen, { api: 'Metadata', correlationId: 2, clientId: 'test', topics: ['orders'] })
+  assertMatch(t, seen, { api: 'Metadata', correlationId: 2, clientId: 'test', topics: ['orders'] })
   const { topics } = await control.get(`${EXCHANGES}/${seen.number}`).then(({ body }) => body)
-  t.match(topics, [{ name: 'orders' }])
+  assertMatch(t, topics, [{ name: 'orders' }])
   const detail = await control.get(`${EXCHANGES}/${seen.number}`)
   t.match(detail.request, { explanation: { api: 'Metadata', version: 12 } })
   t.match(detail.response, { explanation: { headerVersion: 1 } })
@@ -38,7 +44,7 @@ t.test('streams captured requests and returns their details', async (t) => {
   t.teardown(() => again.close())
   again.send(metadata(3, 'orders'))
   await again.answers(1)
-  t.match((await control.get(`${EXCHANGES}?limit=1`)).exchanges, [{ correlationId: 3 }])
+  assertMatch(t, (await control.get(`${EXCHANGES}?limit=1`)).exchanges, [{ correlationId: 3 }])
   await control.request('DELETE', EXCHANGES)
   t.strictSame((await control.get(EXCHANGES)).exchanges, [])
   t.match(await control.request('GET', `${EXCHANGES}/1`), { status: 404 })
@@ -53,7 +59,12 @@ t.test('sends and resends composed requests', async (t) => {
   const send = (body: object) => control.request('POST', '/console/api/requests', body)
   const asked = { api: 'Metadata', version: 12, body: { topics: [{ name: 'orders' }] } }
   const { body: response } = await send(asked)
-  t.match(response, { outcome: 'answered', clientId: 'samsa-console', errors: [], number: 0 })
+  assertMatch(t, response, {
+    outcome: 'answered',
+    clientId: 'samsa-console',
+    errors: [],
+    number: 0,
+  })
   const { body: same } = await send({ ...asked, body: response.body })
   t.equal(same.request.bytes, response.request.bytes)
   const { body: bytes } = await send({ bytes: response.request.bytes })
@@ -80,9 +91,9 @@ t.test('saves and reopens a capture', async (t) => {
   const saved = await fetch(new URL(`${EXCHANGES}.pcapng?filter=topic:letters`, control.url))
   const base64 = Buffer.from(await saved.arrayBuffer()).toString('base64')
   const opened = await control.post(`${EXCHANGES}/open`, { base64 })
-  t.match(opened, { exchanges: 1, notes: [] })
+  assertMatch(t, opened, { exchanges: 1, notes: [] })
   const { exchanges } = await control.get(`${EXCHANGES}?file=${opened.file}`)
-  t.match(exchanges, [{ correlationId: 2, topics: ['letters'] }])
+  assertMatch(t, exchanges, [{ correlationId: 2, topics: ['letters'] }])
   const detail = await control.get(`${EXCHANGES}/1?file=${opened.file}`)
   t.equal(detail.response.explanation.api, 'Metadata')
   t.match(await control.request('POST', `${EXCHANGES}/open`, { base64: 'abcd'.repeat(20) }), {

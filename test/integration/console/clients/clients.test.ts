@@ -2,6 +2,7 @@ import { Kafka } from 'kafkajs'
 import t from 'tap'
 import type { ClientSummary, ClientsOverview } from '../../../../src/console/clients/clients.js'
 import { type RunningBroker, startBroker } from '../../../../src/index.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import type { Teardown } from '../../../support/teardown.js'
 import { until } from '../../../support/until.js'
 
@@ -60,7 +61,7 @@ async function said(broker: RunningBroker, name: string, text: RegExp): Promise<
 t.test('diagnoses why consumers receive no records', async (t) => {
   const broker = await start(t)
   const { left } = await request<ClientsOverview>(broker, 'clients')
-  t.match(left, [
+  assertMatch(t, left, [
     {
       groupId: 'left',
       findings: [{ text: /has no members, so the remaining 15 records are not being consumed/ }],
@@ -75,7 +76,7 @@ t.test('diagnoses why consumers receive no records', async (t) => {
     read(t, broker, 'two', 'orders', 'pair'),
   ])
   const late = await said(broker, 'late', /^The client started at the end/)
-  t.match(late, {
+  assertMatch(t, late, {
     groups: ['late'],
     filter: 'client:"late"',
     story: { text: /^late fetches orders-0/ },
@@ -93,7 +94,7 @@ t.test('diagnoses why consumers receive no records', async (t) => {
   )
 
   const why = await request(broker, `exchanges/${late.exchange}/why-empty`)
-  t.match(why, { findings: [{ text: /^The client started at the end/ }] })
+  assertMatch(t, why, { findings: [{ text: /^The client started at the end/ }] })
 })
 
 t.test('diagnoses open and aborted transactions', async (t) => {
@@ -120,5 +121,5 @@ t.test('attributes errors to injected faults', async (t) => {
     'billing',
     /KAFKA_STORAGE_ERROR.* An injected fault is active/,
   )
-  t.match(findings, [{ tone: 'bad', see: ['faults'] }])
+  assertMatch(t, findings, [{ tone: 'bad', see: ['faults'] }])
 })

@@ -1,6 +1,7 @@
 import t from 'tap'
 import { brokerSettings, clusterOverview } from '../../../../src/console/cluster/overview.js'
 import { quorumView } from '../../../../src/console/cluster/quorum.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { startKafkaCluster } from '../../../support/client/kafka-fixture.js'
 
 t.test('reports leaders, in-sync replicas and offline replicas', async (t) => {
@@ -8,7 +9,7 @@ t.test('reports leaders, in-sync replicas and offline replicas', async (t) => {
   const { brokers } = kafka
   await cluster.createTopic('orders', { partitions: 2, replicas: 3 })
   await cluster.waitForInSync('orders')
-  t.match(await clusterOverview(brokers), {
+  assertMatch(t, await clusterOverview(brokers), {
     clusterId: cluster.clusterId,
     underReplicated: 0,
     withoutLeader: 0,
@@ -16,7 +17,8 @@ t.test('reports leaders, in-sync replicas and offline replicas', async (t) => {
     brokers: [0, 1, 2].map((nodeId) => ({ nodeId, replicas: 2, isFenced: false })),
   })
   const { leaderId, replicas } = await quorumView(brokers)
-  t.match(
+  assertMatch(
+    t,
     replicas.filter(({ role }) => role === 'leader'),
     [{ nodeId: leaderId, lag: 0, address: /:\d+$/, directoryId: /^.{22}$/ }],
   )
@@ -32,6 +34,6 @@ t.test('reports leaders, in-sync replicas and offline replicas', async (t) => {
   await cluster.brokers[2]!.stop()
   const { partitions, underReplicated } = await clusterOverview(brokers)
   t.equal(underReplicated, 2)
-  t.match(partitions, [{ offline: [2], inSync: { length: 2 } }, { offline: [2] }])
+  assertMatch(t, partitions, [{ offline: [2], inSync: { length: 2 } }, { offline: [2] }])
   await t.rejects(brokerSettings(brokers, 2), { message: 'Broker 2 is not responding' })
 })

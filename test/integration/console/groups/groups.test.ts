@@ -4,6 +4,7 @@ import { groupsOverview } from '../../../../src/console/groups/overview.js'
 import { planReset, reset } from '../../../../src/console/groups/reset.js'
 import { Admin } from '../../../../src/observe/admin/admin.js'
 import { groupDetail } from '../../../../src/observe/diagnosis/group-detail.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { startKafka } from '../../../support/client/kafka-fixture.js'
 
 const records = [0, 0, 0, 1].map((partition) => ({ value: 'x', partition, timestamp: 1000 }))
@@ -16,7 +17,7 @@ t.test('describes the members, assignment and lag of a group', async (t) => {
     },
   })
   const { brokers } = kafka
-  t.match(await groupsOverview(brokers), {
+  assertMatch(t, await groupsOverview(brokers), {
     total: 2,
     groups: [
       { groupId: 'billing', state: 'Empty', members: 0, lag: 4, topics: ['orders'] },
@@ -37,8 +38,8 @@ t.test('describes the members, assignment and lag of a group', async (t) => {
   const { members, partitions, state } = await groupDetail(brokers, 'billing')
   const owner = members[0]!.memberId
   t.equal(state, 'Stable')
-  t.match(members, [{ clientId: 'biller', subscription: ['orders'] }])
-  t.match(partitions, [
+  assertMatch(t, members, [{ clientId: 'biller', subscription: ['orders'] }])
+  assertMatch(t, partitions, [
     { topic: 'orders', partition: 0, owner, committed: 3, highWatermark: 3, lag: 0 },
     { topic: 'orders', partition: 1, owner, committed: 1, highWatermark: 1, lag: 0 },
   ])
@@ -55,13 +56,13 @@ t.test('resets offsets unless the group has members', async (t) => {
   const admin = new Admin(() => brokers)
   const plan = (...args: [number[] | undefined, Parameters<typeof planReset>[4]]) =>
     planReset(brokers, 'billing', 'orders', ...args)
-  t.match(await plan(undefined, { kind: 'latest' }), [
+  assertMatch(t, await plan(undefined, { kind: 'latest' }), [
     { partition: 0, from: 1, to: 3 },
     { partition: 1, from: null, to: 1 },
   ])
-  t.match(await plan([0], { kind: 'offset', offset: 99 }), [{ to: 3 }])
-  t.match(await plan([0], { kind: 'time', timestampMs: 1000 }), [{ to: 0 }])
-  t.match(await plan([0], { kind: 'time', timestampMs: 1001 }), [{ to: 3 }])
+  assertMatch(t, await plan([0], { kind: 'offset', offset: 99 }), [{ to: 3 }])
+  assertMatch(t, await plan([0], { kind: 'time', timestampMs: 1000 }), [{ to: 0 }])
+  assertMatch(t, await plan([0], { kind: 'time', timestampMs: 1001 }), [{ to: 3 }])
   await t.rejects(plan([7], { kind: 'earliest' }), { code: 3 })
   await t.rejects(planReset(brokers, 'billing', 'none', undefined, { kind: 'earliest' }), {
     code: 3,
@@ -69,7 +70,7 @@ t.test('resets offsets unless the group has members', async (t) => {
   })
 
   await reset(brokers, admin, 'billing', await plan(undefined, { kind: 'earliest' }))
-  t.match(await broker.group('billing').offsets(), [{ offset: 0 }, { offset: 0 }])
+  assertMatch(t, await broker.group('billing').offsets(), [{ offset: 0 }, { offset: 0 }])
 
   const consumer = new Kafka(broker.clients.kafkajs('biller')).consumer({
     groupId: 'billing',
@@ -104,5 +105,5 @@ t.test('a trailing transaction marker does not count as lag', async (t) => {
   t.equal(await lag(), 2)
   await broker.group('g').commit({ paid: 1 })
   t.equal(await lag(), 0)
-  t.match(await groupsOverview(kafka.brokers), { groups: [{ lag: 0 }] })
+  assertMatch(t, await groupsOverview(kafka.brokers), { groups: [{ lag: 0 }] })
 })

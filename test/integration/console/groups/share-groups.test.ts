@@ -2,6 +2,7 @@ import t from 'tap'
 import type { ClientsOverview } from '../../../../src/console/clients/clients.js'
 import type { GroupsOverview } from '../../../../src/console/groups/overview.js'
 import type { DiagnosedGroup } from '../../../../src/console/groups/routes.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { ControlFixture } from '../../../support/runtime/control/control-fixture.js'
 import type { Teardown } from '../../../support/teardown.js'
 import { ShareMember } from '../../testing/share-member.js'
@@ -38,10 +39,10 @@ t.test('lists a share group with its members and record states', async (t) => {
   await control.broker.clock.advance('12s')
 
   const { groups } = await request<GroupsOverview>('groups')
-  t.match(groups, [{ groupId: GROUP, type: 'share', members: 2, topics: ['jobs'] }])
+  assertMatch(t, groups, [{ groupId: GROUP, type: 'share', members: 2, topics: ['jobs'] }])
   t.match(groups[0]!.finding?.text, /^slow has held 2 records for 12 s without acknowledging/)
-  t.match(await said('fast'), [/^fast is idle: all remaining records are acquired by slow/])
-  t.match(await said('slow'), [/^slow has held 2 records.* lock expires in 18 s/])
+  assertMatch(t, await said('fast'), [/^fast is idle: all remaining records are acquired by slow/])
+  assertMatch(t, await said('slow'), [/^slow has held 2 records.* lock expires in 18 s/])
 
   await slow.say({ topic: 'jobs', first: 0 })
   while ((await control.broker.shareGroup(GROUP).lag()) > 0) {
@@ -49,10 +50,12 @@ t.test('lists a share group with its members and record states', async (t) => {
     await fast.fetch()
   }
   const group = await request<DiagnosedGroup>(`groups/${GROUP}`)
-  t.match(group.partitions, [{ topic: 'jobs', partition: 0, committed: 1, lag: 0 }])
-  t.match(group.findings, [{ text: /^One record was delivered 5 times without being accepted/ }])
+  assertMatch(t, group.partitions, [{ topic: 'jobs', partition: 0, committed: 1, lag: 0 }])
+  assertMatch(t, group.findings, [
+    { text: /^One record was delivered 5 times without being accepted/ },
+  ])
   const { records } = await request<{ records: unknown[] }>(`groups/${GROUP}/records`)
-  t.match(records, [
+  assertMatch(t, records, [
     { offset: 1, state: 'archived', deliveryCount: 5, value: 'b' },
     { offset: 0, state: 'acknowledged', value: 'a' },
   ])
@@ -62,17 +65,19 @@ t.test('explains why a share group that started at the end is idle', async (t) =
   const { control, member, request, said } = await start(t, 'latest')
   const late = await member('late')
   await late.fetch()
-  t.match(await said('late'), [/^The group started at the end of `jobs-0`.*share\.auto\.offset/])
+  assertMatch(t, await said('late'), [
+    /^The group started at the end of `jobs-0`.*share\.auto\.offset/,
+  ])
 
   const reset = { topic: 'jobs', to: 'earliest' }
   const refused = await control.request('POST', `/console/api/groups/${GROUP}/reset`, reset)
   t.match(refused.body.error?.message, /stop late first/)
   await late.leave()
   const done = await control.request('POST', `/console/api/groups/${GROUP}/reset`, reset)
-  t.match(done.body, { steps: [{ topic: 'jobs', partition: 0, to: 0 }] })
+  assertMatch(t, done.body, { steps: [{ topic: 'jobs', partition: 0, to: 0 }] })
   const { partitions, findings } = await request<DiagnosedGroup>(`groups/${GROUP}`)
-  t.match(partitions, [{ committed: 0, lag: 2 }])
-  t.match(findings, [
+  assertMatch(t, partitions, [{ committed: 0, lag: 2 }])
+  assertMatch(t, findings, [
     { text: /^The group has no members, so the remaining 2 records are not being consumed/ },
   ])
 })

@@ -1,10 +1,11 @@
 import t from 'tap'
+import { assertMatch } from '../../../support/assert-match.js'
 import { ControlFixture } from '../../../support/runtime/control/control-fixture.js'
 
 t.test('serves the console alongside the control API', async (t) => {
   const control = await ControlFixture.start(t)
   const about = await control.get('/console/api/about')
-  t.match(about, { kafka: control.broker.bootstrapServers, has: ['controls', 'logFiles'] })
+  assertMatch(t, about, { kafka: control.broker.bootstrapServers, has: ['controls', 'logFiles'] })
   t.equal((await control.request('GET', '/console/api/nothing')).status, 404)
   t.equal((await control.get('/health')).status, 'ok')
   const { paths } = await control.get('/openapi.json')

@@ -6,6 +6,7 @@ import { Admin } from '../../../../src/observe/admin/admin.js'
 import { displayBytes } from '../../../../src/records/display-bytes.js'
 import { exportedLine, parseJsonLines } from '../../../../src/records/json-lines.js'
 import { produceRecords, TopicWriter } from '../../../../src/records/produce-records.js'
+import { assertHas, assertMatch } from '../../../support/assert-match.js'
 import { startKafka, startKafkaCluster } from '../../../support/client/kafka-fixture.js'
 
 t.test('describes and alters topics', async (t) => {
@@ -17,7 +18,9 @@ t.test('describes and alters topics', async (t) => {
   await kafka.produce('orders', [{ value: 'a' }, { value: 'b' }, { value: 'c' }])
   const { total, topics } = await topicsOverview(brokers, 'ORD')
   t.equal(total, 1)
-  t.match(topics, [{ name: 'orders', partitions: 2, replicas: 2, messages: 3, isInternal: false }])
+  assertMatch(t, topics, [
+    { name: 'orders', partitions: 2, replicas: 2, messages: 3, isInternal: false },
+  ])
   t.ok(topics[0]!.bytes > 2 * 61, 'two batches')
 
   await admin.createPartitions('orders', 3)
@@ -72,7 +75,7 @@ t.test('export and import preserve records byte for byte', async (t) => {
     return page.rows.map(({ line }) => line)
   }
   const exported = await lines('from')
-  t.match(JSON.parse(exported[0]!), { key: 'a\nb', value: { id: 1, of: ['x'] } })
+  assertMatch(t, JSON.parse(exported[0]!), { key: 'a\nb', value: { id: 1, of: ['x'] } })
   const parse = (lines: string, firstLine = 1) =>
     parseJsonLines({ lines, firstLine }, () => 'to').map(({ record }) => record)
   const writer = new TopicWriter(brokers, { name: 'to', partitions: 1 }, () => 0)
@@ -81,6 +84,6 @@ t.test('export and import preserve records byte for byte', async (t) => {
   t.strictSame(await lines('to'), exported)
 
   const printed = JSON.stringify((await kafka.records('from', { max: 3 })).records[2])
-  t.has(parse(printed), [{ key: Buffer.of(0xff), timestamp: 1002 }])
+  assertHas(t, parse(printed), [{ key: Buffer.of(0xff), timestamp: 1002 }])
   t.throws(() => parse('{"value":1}\n{"valeu":1}', 7), { message: /^line 8: .*valeu/ })
 })

@@ -4,6 +4,7 @@ import { abortOpenTransaction } from '../../../../src/console/transactions/abort
 import { Admin } from '../../../../src/observe/admin/admin.js'
 import { transactionsOverview } from '../../../../src/observe/diagnosis/transactions.js'
 import { buildBatch } from '../../../../src/protocol/records/index.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { Fixture } from '../../../support/broker-fixture.js'
 import { kafkaAt, startKafka } from '../../../support/client/kafka-fixture.js'
 import { until } from '../../../support/until.js'
@@ -18,10 +19,10 @@ t.test('lists an open transaction with its blocked partitions and aborts it', as
   await transaction.send({ topic: 'paid', messages: [{ value: 'a' }, { value: 'b' }] })
 
   const { transactions, producers, heldBack } = await transactionsOverview(brokers)
-  t.match(transactions, [{ transactionalId: 'tx', state: 'Ongoing' }])
+  assertMatch(t, transactions, [{ transactionalId: 'tx', state: 'Ongoing' }])
   const open = { transactionalId: 'tx', transactionStart: 0, isHanging: false, lastSequence: 1 }
-  t.match(producers, [open])
-  t.match(heldBack, [{ topic: 'paid', lastStableOffset: 0, highWatermark: 2, by: open }])
+  assertMatch(t, producers, [open])
+  assertMatch(t, heldBack, [{ topic: 'paid', lastStableOffset: 0, highWatermark: 2, by: open }])
 
   await abortOpenTransaction(new Admin(() => brokers), producers[0]!)
   await until(async () => (await transactionsOverview(brokers)).heldBack.length === 0)
@@ -45,7 +46,7 @@ t.test('detects a hanging transaction and aborts it on the partition', async (t)
   const body = { transactionalId: 'gone', acks: -1, timeoutMs: 10_000, topicData }
   await fixture.client().request('Produce', 11, body)
   const { producers, heldBack } = await transactionsOverview(brokers)
-  t.match(producers, [{ producerId: 4711, isHanging: true, transactionalId: null }])
+  assertMatch(t, producers, [{ producerId: 4711, isHanging: true, transactionalId: null }])
   t.equal(heldBack.length, 1)
   const admin = new Admin(() => brokers)
   await abortOpenTransaction(admin, producers[0]!)

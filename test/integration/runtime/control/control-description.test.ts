@@ -1,5 +1,6 @@
 import t from 'tap'
 import { ApiKey } from '../../../../src/protocol/api-keys.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { ControlFixture } from '../../../support/runtime/control/control-fixture.js'
 
 t.test('the OpenAPI document lists exactly the routes that exist', async (t) => {
@@ -49,27 +50,27 @@ t.test(
       const { status, body: response } = await control.request(method, path, body)
       return [status, response.error?.message]
     }
-    t.match(await told('POST', '/topics', { name: 'a', configs: { 'retention.ms': {} } }), [
+    assertMatch(t, await told('POST', '/topics', { name: 'a', configs: { 'retention.ms': {} } }), [
       400,
       /^the body.configs.retention.ms must be a string$/,
     ])
-    t.match(await told('POST', '/wait/request', { api: 'produce' }), [
+    assertMatch(t, await told('POST', '/wait/request', { api: 'produce' }), [
       400,
       'the body.api must be Produce (case-sensitive)',
     ])
-    t.match(await told('POST', '/wait/request', { api: 'Foo' }), [
+    assertMatch(t, await told('POST', '/wait/request', { api: 'Foo' }), [
       400,
       /^the body.api must be one of Produce, Fetch, ListOffsets, \.\.\./,
     ])
     const tooMany = { topics: { b: { partitions: 2 ** 31 } } }
-    t.match(await told('POST', '/topics', { name: 'b', partitions: 2 ** 31 }), [
+    assertMatch(t, await told('POST', '/topics', { name: 'b', partitions: 2 ** 31 }), [
       400,
       'the body.partitions must be between 1 and 2147483647',
     ])
     t.match(await told('POST', '/seed', tooMany), [409, /numPartitions must be an int32/])
-    t.match(await told('PUT', '/groups/g/offsets', { offsets: { a: { [2 ** 31]: 1 } } }), [409, /partitionIndex must be an int32/])
+    assertMatch(t, await told('PUT', '/groups/g/offsets', { offsets: { a: { [2 ** 31]: 1 } } }), [409, /partitionIndex must be an int32/])
     await control.post('/topics', { name: 'a' })
-    t.match(await told('PUT', '/groups/g/offsets', { offsets: { a: { 7: 1 } } }), [
+    assertMatch(t, await told('PUT', '/groups/g/offsets', { offsets: { a: { 7: 1 } } }), [
       404,
       'offset of group g for a-7: UNKNOWN_TOPIC_OR_PARTITION',
     ])

@@ -1,5 +1,6 @@
 import t from 'tap'
 import { runCommand } from '../../../../src/cli/commands/run.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { metadataBody } from '../../../support/broker-fixture.js'
 import { ControlFixture } from '../../../support/runtime/control/control-fixture.js'
 import { until } from '../../../support/until.js'
@@ -38,7 +39,7 @@ t.test('topics and records', async (t) => {
     partitions: 2,
     configs: { 'retention.ms': 1000 },
   })
-  t.match(created, {
+  assertMatch(t, created, {
     name: 'orders',
     configs: { 'retention.ms': '1000' },
     partitions: [{ partition: 0 }, { partition: 1 }],
@@ -54,7 +55,7 @@ t.test('topics and records', async (t) => {
     { produced: 3 },
   )
   const { records } = await control.get('/topics/orders/records?partition=1')
-  t.match(records, [
+  assertMatch(t, records, [
     { offset: 0, key: 'k', value: '{"total":3}', timestampMs: 5, headers: [{ name: 'trace' }] },
     { offset: 1, key: null, valueBase64: '//8=' },
   ])
@@ -68,7 +69,7 @@ t.test('topics and records', async (t) => {
   t.strictSame(await control.get('/topics'), {
     topics: [{ name: 'orders', partitionCount: 2, messageCount: 3 }],
   })
-  t.match(await control.get('/topics/orders'), {
+  assertMatch(t, await control.get('/topics/orders'), {
     partitions: [{ highWatermark: 1 }, { highWatermark: 2 }],
   })
   await control.post('/topics/new/records', { records: [{ value: 'made as for a producer' }] })
@@ -105,10 +106,13 @@ t.test('groups and committed offsets', async (t) => {
   const put = await control.request('PUT', '/groups/a%2Fb/offsets', {
     offsets: { orders: { 0: 1 } },
   })
-  t.match(put, { status: 200, body: { lag: 1, offsets: [{ topic: 'orders', offset: 1, lag: 1 }] } })
-  t.match(await control.get('/groups'), { groups: [{ groupId: 'a/b', state: 'Empty' }] })
-  t.match(await control.get('/groups/a%2Fb'), { groupId: 'a/b', members: [] })
-  t.match(await control.get('/groups/a%2Fb/offsets?topic=other'), { offsets: [], lag: 0 })
+  assertMatch(t, put, {
+    status: 200,
+    body: { lag: 1, offsets: [{ topic: 'orders', offset: 1, lag: 1 }] },
+  })
+  assertMatch(t, await control.get('/groups'), { groups: [{ groupId: 'a/b', state: 'Empty' }] })
+  assertMatch(t, await control.get('/groups/a%2Fb'), { groupId: 'a/b', members: [] })
+  assertMatch(t, await control.get('/groups/a%2Fb/offsets?topic=other'), { offsets: [], lag: 0 })
   t.match(await control.request('PUT', '/groups/x/offsets', { offsets: { orders: -1 } }), {
     status: 400,
   })
@@ -121,7 +125,7 @@ t.test('transactions and producer fencing', async (t) => {
   t.strictSame(await control.get('/transactions'), { transactions: [] })
   const fenced = await control.post('/transactions/payer/fence')
   t.match(fenced, { producerEpoch: Number })
-  t.match(await control.get('/transactions'), {
+  assertMatch(t, await control.get('/transactions'), {
     transactions: [{ transactionalId: 'payer', state: 'Empty', producerId: fenced.producerId }],
   })
 })
@@ -133,7 +137,7 @@ t.test('the journal', async (t) => {
   await client.request('ApiVersions', 0, {})
   const { entries, lastNumber } = await control.get('/journal')
   t.equal(lastNumber, 2)
-  t.match(entries, [
+  assertMatch(t, entries, [
     { number: 1, api: 'Metadata', version: 9, clientId: 'shop', outcome: 'answered' },
     { number: 2, api: 'ApiVersions', response: { errorCode: 0 } },
   ])
@@ -158,11 +162,13 @@ t.test('faults', async (t) => {
   t.match(await control.post('/faults', { ...spec, times: 1 }), { id: 1, spec, isActive: true })
   const client = control.fixture.client()
   const { responses } = await client.produce({ orders: [0] })
-  t.match(responses, [{ partitionResponses: [{ errorCode: 6 }] }])
-  t.match(await control.get('/faults'), { faults: [] })
+  assertMatch(t, responses, [{ partitionResponses: [{ errorCode: 6 }] }])
+  assertMatch(t, await control.get('/faults'), { faults: [] })
   t.match(await control.get('/faults/1'), { id: 1, calls: 1, hits: 1, isActive: false })
   control.broker.faults.blackhole(/nobody/)
-  t.match(await control.get('/faults'), { faults: [{ id: 2, spec: { clientId: '/nobody/' } }] })
+  assertMatch(t, await control.get('/faults'), {
+    faults: [{ id: 2, spec: { clientId: '/nobody/' } }],
+  })
   t.match(await control.request('DELETE', '/faults/2'), { status: 200, body: { isActive: false } })
   t.match(await control.get('/faults/2'), { id: 2, hits: 0 }, 'it is known once it was stopped')
   t.match(await control.post('/wait/fault', { id: 1 }), { id: 1, hits: 1 })
@@ -220,7 +226,7 @@ t.test('waits', async (t) => {
   const waiting = control.post('/wait/messages', { topic: 'orders', count: 2 })
   await control.post('/topics/orders/records', { records: [{ value: 'a' }] })
   await control.post('/topics/orders/records', { records: [{ value: 'b' }] })
-  t.match((await waiting).records, [{ value: 'a' }, { value: 'b' }])
+  assertMatch(t, (await waiting).records, [{ value: 'a' }, { value: 'b' }])
   const commit = control.post('/wait/commit', { groupId: 'g', topic: 'orders', offset: 1 })
   await control.request('PUT', '/groups/g/offsets', { offsets: { orders: 2 } })
   t.match(await commit, { topic: 'orders', partition: 0, offset: 2, lag: 0 })
@@ -275,7 +281,7 @@ t.test('an assignment wait includes fetching unless that is disabled', async (t)
   }, 'a member')
   const assigned = [{ clientId: 'paused', assignment: [{ topic: 'orders', partitions: [0] }] }]
   const waiting = { groupId: 'g', fetching: false }
-  t.match(await control.post('/wait/assignment', waiting), { members: assigned })
+  assertMatch(t, await control.post('/wait/assignment', waiting), { members: assigned })
   const message = /not yet fetching from orders-0$/
   const over = { status: 408, body: { error: { code: 'WAIT_TIMEOUT', message } } }
   t.match(await control.request('POST', '/wait/assignment', { groupId: 'g', timeoutMs: 30 }), over)
@@ -335,7 +341,7 @@ t.test('seeds in every format, resets and snapshots', async (t) => {
   t.strictSame(await values('a'), ['json'])
   t.match(await control.post(`/snapshots/${snapshot.id}/restore`), { id: snapshot.id })
   t.strictSame(await values('a'), ['json', 'later'])
-  t.match(await control.get('/snapshots'), { snapshots: [{ id: snapshot.id }] })
+  assertMatch(t, await control.get('/snapshots'), { snapshots: [{ id: snapshot.id }] })
   t.match(await control.request('DELETE', `/snapshots/${snapshot.id}`), { status: 200 })
   t.match(await control.request('POST', `/snapshots/${snapshot.id}/restore`), { status: 404 })
 })

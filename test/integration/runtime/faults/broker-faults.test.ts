@@ -3,6 +3,7 @@ import { DiskError } from '../../../../src/env/disk/disk.js'
 import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { FaultyDisk } from '../../../../src/runtime/faulty-disk.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { Fixture, metadataBody } from '../../../support/broker-fixture.js'
 import { until } from '../../../support/until.js'
 
@@ -32,10 +33,10 @@ t.test('a fenced broker leads no partitions until it is unfenced', async (t) => 
   const client = fixture.client()
   const fault = await broker.faults.fenceBroker()
   const fenced = await client.request('Metadata', 9, metadataBody(['orders']))
-  t.match(fenced, { brokers: { length: 0 }, topics: [{ partitions: [{ leaderId: -1 }] }] })
+  assertMatch(t, fenced, { brokers: { length: 0 }, topics: [{ partitions: [{ leaderId: -1 }] }] })
   await fault.stop()
   const { topics } = await client.request('Metadata', 9, metadataBody(['orders']))
-  t.match(topics, [{ partitions: [{ leaderId: broker.nodeId, leaderEpoch: 2 }] }])
+  assertMatch(t, topics, [{ partitions: [{ leaderId: broker.nodeId, leaderEpoch: 2 }] }])
   await client.produce({ orders: [0] })
   t.equal(await broker.topic('orders').count(), 1)
 })
@@ -78,7 +79,7 @@ t.test('fences a producer', async (t) => {
     v3AndBelowProducerEpoch: producerEpoch,
     v3AndBelowTopics: [{ name: 'orders', partitions: [0] }],
   })
-  t.match(response.resultsByTopicV3AndBelow[0].resultsByPartition, [
+  assertMatch(t, response.resultsByTopicV3AndBelow[0].resultsByPartition, [
     { partitionErrorCode: ErrorCode.PRODUCER_FENCED },
   ])
 })
@@ -91,7 +92,7 @@ t.test('a full disk fails produce requests and reports the broker failure', asyn
   await fixture.client().produce({ orders: [0] })
   const fault = broker.faults.diskFull({ path: '/orders-0/' })
   const { responses } = await fixture.client().produce({ orders: [0] })
-  t.match(responses[0].partitionResponses, [{ errorCode: ErrorCode.KAFKA_STORAGE_ERROR }])
+  assertMatch(t, responses[0].partitionResponses, [{ errorCode: ErrorCode.KAFKA_STORAGE_ERROR }])
   t.ok(fault.hits > 0)
   await until(() => failures.length > 0, 'the failure')
   await fault.stop()

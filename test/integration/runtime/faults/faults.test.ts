@@ -2,6 +2,7 @@ import t from 'tap'
 import { ApiKey } from '../../../../src/protocol/api-keys.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { batchesOf, isChecksumValid } from '../../../../src/protocol/records/index.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import {
   type Body,
   Fixture,
@@ -117,7 +118,7 @@ t.test('fails a fetch session partition that the request omits', async (t) => {
   const fault = faults.error('Fetch', 'KAFKA_STORAGE_ERROR', { topic: 'orders' }).once()
   const next = { ...body, sessionId, sessionEpoch: 1, topics: [] }
   const { responses } = await client.request('Fetch', 12, next)
-  t.match(responses, [{ partitions: [{ errorCode: ErrorCode.KAFKA_STORAGE_ERROR }] }])
+  assertMatch(t, responses, [{ partitions: [{ errorCode: ErrorCode.KAFKA_STORAGE_ERROR }] }])
   t.equal(fault.hits, 1)
   const other = faults.disconnect('Fetch', 'before', { topic: 'payments' })
   t.match(await client.send('Fetch', 12, { ...next, sessionEpoch: 2 }), { kind: 'response' })
@@ -154,7 +155,7 @@ t.test('a delay also holds later requests on the connection', async (t) => {
   const startedMs = Date.now()
   await slow.produce({ orders: [0] })
   t.ok(Date.now() - startedMs >= 59, 'it is held back')
-  t.match(broker.journal.entries({ clientId: 'slow' }), [{ faults: [1] }])
+  assertMatch(t, broker.journal.entries({ clientId: 'slow' }), [{ faults: [1] }])
   const fault = broker.faults.delay('*', 3_600_000)
   const held = slow.produce({ orders: [0] })
   await fault.waitForHits()
@@ -174,9 +175,11 @@ t.test('drop withholds the response until the fault stops or the client disconne
   const hole = broker.faults.blackhole('victim')
   const late = fixture.client('victim').request('Metadata', 9, metadataBody([]))
   await hole.waitForHits()
-  t.match(await fixture.client('other').request('Metadata', 9, metadataBody([])), { topics: [] })
+  assertMatch(t, await fixture.client('other').request('Metadata', 9, metadataBody([])), {
+    topics: [],
+  })
   await hole.stop()
-  t.match(await late, { topics: [] })
+  assertMatch(t, await late, { topics: [] })
 })
 
 t.test('detects the disconnection of a client with pipelined requests', async (t) => {

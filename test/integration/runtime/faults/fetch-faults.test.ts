@@ -3,6 +3,7 @@ import { silentLogger } from '../../../../src/env/logger.js'
 import type { FaultSpec } from '../../../../src/index.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { buildBatch, CompressionType } from '../../../../src/protocol/records/index.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { valuesIn } from '../../../support/broker/fetch-fixture.js'
 import { type Body, Fixture, type FixtureClient } from '../../../support/broker-fixture.js'
 import type { Teardown } from '../../../support/teardown.js'
@@ -110,7 +111,7 @@ t.test('a group selector applies only to the fetches of its members', async (t) 
   const errorOf = async (id: string) => (await fixture.client(id).fetch('orders')).errorCode
   t.equal(await errorOf('biller'), ErrorCode.KAFKA_STORAGE_ERROR)
   for (const other of ['shipper', 'no-group', 'shared', 'shared']) t.equal(await errorOf(other), 0)
-  t.match(warnings, [/client id shared, because groups billing, shipping share it/])
+  assertMatch(t, warnings, [/client id shared, because groups billing, shipping share it/])
   t.equal(warnings.length, 1)
 })
 

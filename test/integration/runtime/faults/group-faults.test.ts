@@ -2,6 +2,7 @@ import { Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
 import { startCluster } from '../../../../src/index.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { type Body, Fixture } from '../../../support/broker-fixture.js'
 import type { Teardown } from '../../../support/teardown.js'
 import { until } from '../../../support/until.js'
@@ -82,7 +83,7 @@ t.test('consumer group (KIP-848)', async (t) => {
 
   t.equal(await broker.faults.redeliver('billing', { offset: 2 }), 1)
   t.equal(await heartbeat(), ErrorCode.UNKNOWN_MEMBER_ID)
-  t.match(await broker.group('billing').offsets(), [{ topic: 'orders', offset: 2 }])
+  assertMatch(t, await broker.group('billing').offsets(), [{ topic: 'orders', offset: 2 }])
 
   Object.assign(member, { memberEpoch: 0, topicPartitions: [] })
   await assigned()

@@ -1,5 +1,6 @@
 import t from 'tap'
 import { startBroker } from '../../../../src/index.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import type { Teardown } from '../../../support/teardown.js'
 
 /** A broker with a schema registry, and who asks that. */
@@ -91,9 +92,9 @@ t.test('the control API injects registry faults and finds registry requests', as
   t.equal((await types(request)).status, 500)
   const entry = { api: 'GET /schemas/types', errors: ['50001'], response: { status: 500 } }
   for (const query of ['api=/schemas/**', 'error=50001']) {
-    t.match(await control(`/journal?${query}`), { entries: [entry] }, query)
+    assertMatch(t, await control(`/journal?${query}`), { entries: [entry] }, query)
   }
-  t.match(await control('/wait/request', { api: 'GET /schemas/*' }), entry)
+  assertMatch(t, await control('/wait/request', { api: 'GET /schemas/*' }), entry)
   t.match(await control('/journal?api=schemas'), { error: { code: 'BAD_REQUEST' } })
 })
 
@@ -104,7 +105,7 @@ t.test('the journal includes registry requests', async (t) => {
   const metadata = { properties: { owner: 'a', pin: '1234' }, sensitive: ['pin'] }
   await request('POST', `${VERSIONS}?normalize=true`, { schema: '"string"', metadata })
   const [entry] = broker.journal.entries({ api: 'POST /subjects/**' })
-  t.match(entry, {
+  assertMatch(t, entry, {
     broker: -1,
     api: `POST ${VERSIONS}`,
     listener: 'SCHEMA_REGISTRY',

@@ -4,6 +4,7 @@ import { describeCluster } from '../../../../src/broker/api/describe-cluster.js'
 import { metadata } from '../../../../src/broker/api/metadata.js'
 import type { Handler } from '../../../../src/network/handler.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import {
   type Body,
   feature,
@@ -44,7 +45,7 @@ t.test("ApiVersions returns the cluster's features", async (t) => {
   const names = (features: Body[]) => features.map(({ name }) => name)
   const body = await sendRequest(handlerOf(), 4, SOFTWARE)
   t.equal(body.finalizedFeaturesEpoch, 42)
-  t.match(body.finalizedFeatures, [
+  assertMatch(t, body.finalizedFeatures, [
     { name: 'group.version', minVersionLevel: 1, maxVersionLevel: 1 },
     { name: 'metadata.version', minVersionLevel: 30, maxVersionLevel: 30 },
   ])
@@ -64,7 +65,7 @@ t.test('ApiVersions records the client software', async (t) => {
     ['clientSoftwareVersion', 'a b'],
   ] as const) {
     const body = await sendRequest(handlerOf(), 3, { ...SOFTWARE, [key]: bad })
-    t.match(body, { errorCode: ErrorCode.INVALID_REQUEST, apiKeys: [] })
+    assertMatch(t, body, { errorCode: ErrorCode.INVALID_REQUEST, apiKeys: [] })
   }
 })
 

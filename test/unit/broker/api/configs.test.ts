@@ -5,6 +5,7 @@ import { incrementalAlterConfigs } from '../../../../src/broker/api/incremental-
 import { listConfigResources } from '../../../../src/broker/api/list-config-resources.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { AclOperation } from '../../../../src/security/authorizer.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import {
   type Body,
   broker,
@@ -149,7 +150,7 @@ t.test('DescribeConfigs', async (t) => {
     const resource = { resourceType: BROKER, resourceName: '1', configurationKeys: keys }
     const request = { resources: [resource], includeDocumentation: true }
     const { results } = await sendRequest(describeConfigs(running()), 4, request)
-    t.match(results[0].configs, [
+    assertMatch(t, results[0].configs, [
       { documentation: /Minimum allowed value of the group setting consumer.session.timeout.ms/ },
       { documentation: /Default for the topic setting retention.ms/ },
       { documentation: /share group/ },
@@ -158,7 +159,7 @@ t.test('DescribeConfigs', async (t) => {
 
   t.test('reports the source of each broker config and hides secrets', async (t) => {
     const keys = ['log.cleaner.threads', 'num.io.threads', 'node.id', 'sasl.jaas.config']
-    t.match((await describe(BROKER, '1', keys)).configs, [
+    assertMatch(t, (await describe(BROKER, '1', keys)).configs, [
       { name: 'log.cleaner.threads', value: '2', configSource: 2, readOnly: false },
       { name: 'node.id', value: '1', configSource: 4, readOnly: true },
       { name: 'num.io.threads', value: '3', configSource: 4, readOnly: false },
@@ -174,22 +175,22 @@ t.test('DescribeConfigs', async (t) => {
   })
 
   t.test('returns cluster-wide defaults for the empty name', async (t) => {
-    t.match((await describe(BROKER, '')).configs, [
+    assertMatch(t, (await describe(BROKER, '')).configs, [
       { name: 'log.retention.ms', value: '7000', configSource: 3 },
     ])
   })
 
   t.test('supports groups and client metrics, but not loggers', async (t) => {
     const key = 'consumer.session.timeout.ms'
-    t.match((await describe(GROUP, 'g', [key])).configs, [
+    assertMatch(t, (await describe(GROUP, 'g', [key])).configs, [
       { name: key, value: '50000', configSource: 8 },
     ])
-    t.match((await describe(CLIENT_METRICS, 'm')).configs, [
+    assertMatch(t, (await describe(CLIENT_METRICS, 'm')).configs, [
       { name: 'interval.ms', value: '1000', configSource: 7 },
       { name: 'match', value: '', configSource: 5 },
       { name: 'metrics', value: '', configSource: 5 },
     ])
-    t.match(await describe(BROKER_LOGGER, '1'), { errorCode: 0, configs: [] })
+    assertMatch(t, await describe(BROKER_LOGGER, '1'), { errorCode: 0, configs: [] })
   })
 
   t.test('reports invalid resources', async (t) => {
@@ -206,7 +207,7 @@ t.test('DescribeConfigs', async (t) => {
       [GROUP, '', INVALID_REQUEST, 'Group name must not be empty'],
       [77, 'x', INVALID_REQUEST, 'Unexpected resource type 77 for resource x'],
     ] as const) {
-      t.match(await describe(type, name), { errorCode, errorMessage, configs: [] })
+      assertMatch(t, await describe(type, name), { errorCode, errorMessage, configs: [] })
     }
   })
 
@@ -220,7 +221,7 @@ t.test('DescribeConfigs', async (t) => {
       configurationKeys: null,
     }))
     const { results } = await sendRequest(describeConfigs(services), 1, { resources })
-    t.match(results, [
+    assertMatch(t, results, [
       { errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED },
       { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED },
       { errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED },
@@ -257,7 +258,7 @@ t.test('IncrementalAlterConfigs', async (t) => {
       of(BROKER, '1', op(0, 'log.cleaner.threads', '3')),
     ])
     t.strictSame(outcomes, [wrong('Null value not supported for : retention.ms'), OK, OK])
-    t.match(asked, [
+    assertMatch(t, asked, [
       { api: 'IncrementalAlterConfigs', request: { resources: [{ resourceName: 'b' }, {}] } },
     ])
   })
@@ -352,7 +353,7 @@ t.test('AlterConfigs', async (t) => {
     wrong('Unknown resource type 8'),
     wrong('Unknown resource type 77'),
   ])
-  t.match(services.controller.asked, [
+  assertMatch(t, services.controller.asked, [
     { api: 'AlterConfigs', request: { resources: [{ resourceName: 'a' }], validateOnly: true } },
   ])
 })

@@ -4,6 +4,7 @@ import { FetchMemory } from '../../../../src/broker/fetch/fetch-memory.js'
 import { FetchReader } from '../../../../src/broker/fetch/fetch-reader.js'
 import { DiskError } from '../../../../src/env/disk/disk.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import {
   type Body,
   ColdDisk,
@@ -71,7 +72,7 @@ t.test('errors are reported per partition', async (t) => {
     ],
   )
   t.strictSame(response.responses[0].partitions[0].currentLeader, { leaderId: 2, leaderEpoch: 0 })
-  t.match(response.nodeEndpoints, [{ nodeId: 2, host: '127.0.0.1', port: 9192, rack: null }])
+  assertMatch(t, response.nodeEndpoints, [{ nodeId: 2, host: '127.0.0.1', port: 9192, rack: null }])
   t.equal(response.nodeEndpoints.length, 1)
 })
 
@@ -86,7 +87,7 @@ t.test('a waiting fetch learns the new leader and its address', async (t) => {
   const [{ errorCode, currentLeader }] = response.responses[0].partitions
   t.equal(errorCode, ErrorCode.FENCED_LEADER_EPOCH)
   t.strictSame(currentLeader, { leaderId: 2, leaderEpoch: 1 })
-  t.match(response.nodeEndpoints, [{ nodeId: 2, port: 9192 }])
+  assertMatch(t, response.nodeEndpoints, [{ nodeId: 2, port: 9192 }])
 })
 
 t.test('a fenced leader is reported without its address', async (t) => {

@@ -5,6 +5,7 @@ import { metadata } from '../../../../src/broker/api/metadata.js'
 import { ZERO_UUID } from '../../../../src/protocol/codec/index.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { AclOperation, ResourceType } from '../../../../src/security/authorizer.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import {
   type Body,
   broker,
@@ -38,7 +39,7 @@ t.test('Metadata', async (t) => {
   t.test('returns the leader, or the reason why none is available', async (t) => {
     const handler = metadata(servicesOf({ state: state() }))
     const body = await sendRequest(handler, 13, { topics: [{ name: 'a' }] })
-    t.match(body, {
+    assertMatch(t, body, {
       brokers: [{ nodeId: 1, host: 'host-1', port: 9092, rack: null }],
       clusterId: 'cluster-of-the-tests-A',
       controllerId: 1,
@@ -47,7 +48,7 @@ t.test('Metadata', async (t) => {
         { name: 'a', topicId: TOPIC_A, topicAuthorizedOperations: AUTHORIZED_OPERATIONS_OMITTED },
       ],
     })
-    t.match(body.topics[0].partitions, [
+    assertMatch(t, body.topics[0].partitions, [
       { errorCode: 0, leaderId: 1, leaderEpoch: 5, replicaNodes: [1], offlineReplicas: [] },
       { errorCode: 0, leaderId: 2, replicaNodes: [2, 1], isrNodes: [2, 1], offlineReplicas: [2] },
       { errorCode: ErrorCode.LISTENER_NOT_FOUND, leaderId: -1, offlineReplicas: [3] },
@@ -66,7 +67,7 @@ t.test('Metadata', async (t) => {
     const body = await sendRequest(metadata(servicesOf({ state: state() })), 0, {
       topics: [{ name: 'a' }],
     })
-    t.match(body.topics[0].partitions[1], {
+    assertMatch(t, body.topics[0].partitions[1], {
       errorCode: ErrorCode.REPLICA_NOT_AVAILABLE,
       replicaNodes: [1],
       isrNodes: [1],
@@ -97,12 +98,12 @@ t.test('Metadata', async (t) => {
       [null, ErrorCode.UNKNOWN_TOPIC_ID],
       ['b', 0],
     ])
-    t.match(await sendRequest(handler, 10, { topics: [byId(TOPIC_B)] }), {
+    assertMatch(t, await sendRequest(handler, 10, { topics: [byId(TOPIC_B)] }), {
       brokers: [],
       clusterId: null,
       topics: [{ name: '', topicId: TOPIC_B, errorCode: ErrorCode.INVALID_REQUEST }],
     })
-    t.match(await sendRequest(handler, 13, { topics: [{ name: null }] }), {
+    assertMatch(t, await sendRequest(handler, 13, { topics: [{ name: null }] }), {
       topics: [{ name: '', errorCode: ErrorCode.UNKNOWN_SERVER_ERROR }],
       errorCode: ErrorCode.UNKNOWN_SERVER_ERROR,
     })
@@ -127,10 +128,10 @@ t.test('Metadata', async (t) => {
     )
     const handler = metadata(servicesOf({ state: state(), authorizer }))
     t.strictSame(outcomes(await sendRequest(handler, 13, { topics: null })), [['b', 0]])
-    t.match(await sendRequest(handler, 13, { topics: [{ name: 'a' }] }), {
+    assertMatch(t, await sendRequest(handler, 13, { topics: [{ name: 'a' }] }), {
       topics: [{ name: 'a', topicId: ZERO_UUID, errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED }],
     })
-    t.match(await sendRequest(handler, 13, { topics: [{ name: null, topicId: TOPIC_A }] }), {
+    assertMatch(t, await sendRequest(handler, 13, { topics: [{ name: null, topicId: TOPIC_A }] }), {
       topics: [{ name: null, topicId: TOPIC_A, errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED }],
     })
   })
@@ -161,7 +162,7 @@ t.test('a requested topic that does not exist', async (t) => {
       const { state, controller } = creating()
       const handler = metadata(servicesOf({ state, controller, config: configOf(set) }))
       await sendRequest(handler, 4, { topics: [{ name: 'new' }], allowAutoTopicCreation: true })
-      t.match(controller.asked, [{ request: { topics: [{ name: 'new', ...expected }] } }])
+      assertMatch(t, controller.asked, [{ request: { topics: [{ name: 'new', ...expected }] } }])
     }
   })
 
@@ -173,8 +174,8 @@ t.test('a requested topic that does not exist', async (t) => {
       topics: [{ name: 'new' }],
       allowAutoTopicCreation: true,
     })
-    t.match(body.topics, [{ name: 'new', errorCode: 0, partitions: [{ leaderId: 1 }] }])
-    t.match(controller.asked, [
+    assertMatch(t, body.topics, [{ name: 'new', errorCode: 0, partitions: [{ leaderId: 1 }] }])
+    assertMatch(t, controller.asked, [
       {
         api: 'CreateTopics',
         principal: 'User:ANONYMOUS',
@@ -238,10 +239,10 @@ t.test('a requested topic that does not exist', async (t) => {
     const { state, controller } = creating()
     const handler = metadata(servicesOf({ state, controller }))
     const body = await sendRequest(handler, 13, { topics: [{ name: '__consumer_offsets' }] })
-    t.match(body.topics, [{ isInternal: true, errorCode: 0 }])
+    assertMatch(t, body.topics, [{ isInternal: true, errorCode: 0 }])
     const { request } = controller.asked[0]!
-    t.match(request.topics, [{ numPartitions: 50, replicationFactor: 1 }])
-    t.match(request.topics[0].configs, [
+    assertMatch(t, request.topics, [{ numPartitions: 50, replicationFactor: 1 }])
+    assertMatch(t, request.topics[0].configs, [
       { name: 'cleanup.policy', value: 'compact' },
       { name: 'compression.type', value: 'producer' },
       { name: 'segment.bytes', value: '104857600' },
@@ -274,14 +275,14 @@ t.test('DescribeTopicPartitions', async (t) => {
     ])
     t.equal(nextCursor, null)
     t.match(topics[0], { topicId: TOPIC_A, topicAuthorizedOperations: 3576 })
-    t.match(topics[0].partitions[0], { eligibleLeaderReplicas: [], lastKnownElr: [] })
+    assertMatch(t, topics[0].partitions[0], { eligibleLeaderReplicas: [], lastKnownElr: [] })
   })
 
   t.test('stops at the limit and resumes from the cursor', async (t) => {
     const first = await page({ topics: [], responsePartitionLimit: 2 })
-    t.match(first, { indexes: [['a', 0, 1]], nextCursor: cursor('a', 2) })
+    assertMatch(t, first, { indexes: [['a', 0, 1]], nextCursor: cursor('a', 2) })
     const next = { topics: [], responsePartitionLimit: 2, cursor: first.nextCursor }
-    t.match(await page(next), {
+    assertMatch(t, await page(next), {
       indexes: [
         ['a', 2],
         ['b', 0],
@@ -289,19 +290,19 @@ t.test('DescribeTopicPartitions', async (t) => {
       nextCursor: cursor('b', 1),
     })
     const exact = { topics: [], responsePartitionLimit: 3 }
-    t.match(await page(exact), { indexes: [['a', 0, 1, 2]], nextCursor: cursor('b', 0) })
+    assertMatch(t, await page(exact), { indexes: [['a', 0, 1, 2]], nextCursor: cursor('b', 0) })
   })
 
   t.test('rejects a cursor outside the requested topics', async (t) => {
     for (const wrong of [cursor('a', 0), cursor('b', -1)]) {
       const { topics } = await page({ topics: [{ name: 'b' }], cursor: wrong })
-      t.match(topics, [{ name: 'b', errorCode: ErrorCode.INVALID_REQUEST }])
+      assertMatch(t, topics, [{ name: 'b', errorCode: ErrorCode.INVALID_REQUEST }])
     }
   })
 
   t.test('reports unknown topics', async (t) => {
     const { topics } = await page({ topics: [{ name: 'no' }, { name: 'no such' }] })
-    t.match(topics, [
+    assertMatch(t, topics, [
       { name: 'no', errorCode: UNKNOWN },
       { name: 'no such', errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION },
     ])
@@ -311,7 +312,7 @@ t.test('DescribeTopicPartitions', async (t) => {
     const secret = denyingAuthorizer((_, __, name) => name === 'a')
     t.strictSame((await page({ topics: [] }, secret)).indexes, [['b', 0, 1]])
     const { topics } = await page({ topics: [{ name: 'a' }] }, secret)
-    t.match(topics, [{ name: 'a', errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED }])
+    assertMatch(t, topics, [{ name: 'a', errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED }])
   })
 })
 
@@ -333,6 +334,6 @@ t.test('DescribeCluster', async (t) => {
     [9, ErrorCode.UNSUPPORTED_ENDPOINT_TYPE],
   ]) {
     const wrong = { includeClusterAuthorizedOperations: false, endpointType }
-    t.match(await sendRequest(handler, 1, wrong), { errorCode, brokers: [], clusterId: '' })
+    assertMatch(t, await sendRequest(handler, 1, wrong), { errorCode, brokers: [], clusterId: '' })
   }
 })

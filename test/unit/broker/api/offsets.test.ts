@@ -7,6 +7,7 @@ import { listOffsets } from '../../../../src/broker/api/list-offsets.js'
 import { offsetForLeaderEpoch } from '../../../../src/broker/api/offset-for-leader-epoch.js'
 import { findSegmentOffsets } from '../../../../src/broker/fetch/offset-lookup.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { type Body, DataPlane } from '../../../support/broker/data-plane-fixture.js'
 import { endTxn } from '../../../support/storage/cleaner/cleaner-fixture.js'
 import { batchOf, MEGABYTE, START_MS } from '../../../support/storage/storage-fixture.js'
@@ -115,7 +116,7 @@ t.test('an open transaction hides later offsets from read_committed', async (t) 
   const [aborted] = (await read(1)).responses[0].partitions
   t.equal(aborted.lastStableOffset, 4)
   t.ok(aborted.records.length > 0)
-  t.match(aborted.abortedTransactions, [{ producerId: 7, firstOffset: 1 }])
+  assertMatch(t, aborted.abortedTransactions, [{ producerId: 7, firstOffset: 1 }])
   const [uncommitted] = (await read(0)).responses[0].partitions
   t.equal(uncommitted.abortedTransactions, null)
 })
@@ -188,11 +189,11 @@ t.test('log directories are described, with partitions that have no files yet', 
   const size = (partitionIndex: number, partitionSize: number) => {
     return { partitionIndex, partitionSize, offsetLag: 0, isFutureKey: false }
   }
-  t.match(all.topics, [{ name: 'pets', partitions: [size(0, 0), size(1, batch.length)] }])
+  assertMatch(t, all.topics, [{ name: 'pets', partitions: [size(0, 0), size(1, batch.length)] }])
   t.equal(all.topics.length, 1)
   t.strictSame((await describe([{ topic: 'none', partitions: [0] }])).topics, [])
   const one = await describe([{ topic: 'pets', partitions: [1, 9] }])
-  t.match(one.topics, [{ name: 'pets', partitions: [size(1, batch.length)] }])
+  assertMatch(t, one.topics, [{ name: 'pets', partitions: [size(1, batch.length)] }])
 })
 
 t.test('an offset lookup for many partitions yields to the event loop', async (t) => {

@@ -3,6 +3,7 @@ import { produce } from '../../../../src/broker/api/produce.js'
 import { CLOSE_CONNECTION, NO_RESPONSE } from '../../../../src/network/handler.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { CompressionType, updateChecksum } from '../../../../src/protocol/records/batch.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import {
   type Body,
   DataPlane,
@@ -152,7 +153,7 @@ t.test('each partition gets its own result', async (t) => {
     leaderId: 2,
     leaderEpoch: 0,
   })
-  t.match(response.nodeEndpoints, [{ nodeId: 2, port: 9192 }])
+  assertMatch(t, response.nodeEndpoints, [{ nodeId: 2, port: 9192 }])
 })
 
 t.test('acks determines the response', async (t) => {

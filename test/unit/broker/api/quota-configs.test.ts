@@ -1,5 +1,6 @@
 import t from 'tap'
 import { describeConfigs } from '../../../../src/broker/api/describe-configs.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import {
   type Body,
   broker,
@@ -48,7 +49,7 @@ t.test('dynamic-only configs have a type and are listed first when set', async (
     return (await configs({ resourceName, configurationKeys: null }, shown)).slice(0, 2)
   }
   const rate = { isSensitive: false, readOnly: false, configType: 5 }
-  t.match(await describe('1'), [
+  assertMatch(t, await describe('1'), [
     { ...rate, name: follower, value: '456', configSource: 3 },
     {
       ...rate,
@@ -61,7 +62,7 @@ t.test('dynamic-only configs have a type and are listed first when set', async (
       ],
     },
   ])
-  t.match(await describe(''), [
+  assertMatch(t, await describe(''), [
     { ...rate, name: leader, value: '5', configSource: 3 },
     { ...rate, name: follower, value: '456', configSource: 3 },
   ])

@@ -5,6 +5,7 @@ import { deleteTopics } from '../../../../src/broker/api/delete-topics.js'
 import { ZERO_UUID } from '../../../../src/protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.js'
 import { AclOperation, ResourceType } from '../../../../src/security/authorizer.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import {
   type Body,
   broker,
@@ -56,17 +57,19 @@ t.test('CreateTopics', async (t) => {
   t.test('forwards valid requests to the controller', async (t) => {
     const controller = creator()
     const body = await sendRequest(createTopics(servicesOf({ controller })), 7, creation(['a']))
-    t.match(body.topics, [
+    assertMatch(t, body.topics, [
       { name: 'a', topicId: TOPIC_A, errorCode: 0, numPartitions: 2, configs: [{ value: '1' }] },
     ])
-    t.match(controller.asked, [{ api: 'CreateTopics', version: 7, principal: 'User:ANONYMOUS' }])
+    assertMatch(t, controller.asked, [
+      { api: 'CreateTopics', version: 7, principal: 'User:ANONYMOUS' },
+    ])
   })
 
   t.test('rejects duplicate names and the metadata topic', async (t) => {
     const controller = creator()
     const request = creation(['twice', 'a', '__cluster_metadata', 'twice'])
     const body = await sendRequest(createTopics(servicesOf({ controller })), 7, request)
-    t.match(byName(body.topics), [
+    assertMatch(t, byName(body.topics), [
       {
         name: '__cluster_metadata',
         errorCode: INVALID_REQUEST,
@@ -75,7 +78,7 @@ t.test('CreateTopics', async (t) => {
       { name: 'a', errorCode: 0 },
       { name: 'twice', errorCode: INVALID_REQUEST, errorMessage: 'Duplicate topic name.' },
     ])
-    t.match(controller.asked, [{ request: { topics: [{ name: 'a' }] } }])
+    assertMatch(t, controller.asked, [{ request: { topics: [{ name: 'a' }] } }])
   })
 
   t.test('requires CREATE on the topic or the cluster', async (t) => {
@@ -88,17 +91,17 @@ t.test('CreateTopics', async (t) => {
         creation(['a']),
       )
     const { topics } = await creates((operation) => operation === CREATE)
-    t.match(topics, [{ errorCode: TOPIC_AUTHORIZATION_FAILED, topicId: ZERO_UUID }])
+    assertMatch(t, topics, [{ errorCode: TOPIC_AUTHORIZATION_FAILED, topicId: ZERO_UUID }])
     for (const allowed of [ResourceType.CLUSTER, ResourceType.TOPIC]) {
       const body = await creates((operation, type) => operation === CREATE && type !== allowed)
-      t.match(body.topics, [{ errorCode: 0 }])
+      assertMatch(t, body.topics, [{ errorCode: 0 }])
     }
   })
 
   t.test('hides configs from unauthorized clients', async (t) => {
     const authorizer = denyingAuthorizer((operation) => operation === DESCRIBE_CONFIGS)
     const services = servicesOf({ controller: creator(), authorizer })
-    t.match((await sendRequest(createTopics(services), 7, creation(['a']))).topics, [
+    assertMatch(t, (await sendRequest(createTopics(services), 7, creation(['a']))).topics, [
       {
         errorCode: 0,
         topicConfigErrorCode: TOPIC_AUTHORIZATION_FAILED,
@@ -120,14 +123,14 @@ t.test('a request for the controller', async (t) => {
     }
     const services = servicesOf({ controller: { request } })
     const { topics } = await sendRequest(createTopics(services), 7, creation(['a']))
-    t.match(topics, [{ errorCode: 0 }])
+    assertMatch(t, topics, [{ errorCode: 0 }])
   })
 
   t.test('times out if no controller becomes active', async (t) => {
     const request = () => Promise.reject(new KafkaError(ErrorCode.NOT_CONTROLLER))
     const services = servicesOf({ controller: { request } })
     const { topics } = await sendRequest(createTopics(services), 7, creation(['a'], 500))
-    t.match(topics, [{ errorCode: REQUEST_TIMED_OUT, errorMessage: null }])
+    assertMatch(t, topics, [{ errorCode: REQUEST_TIMED_OUT, errorMessage: null }])
     t.equal(services.clocks.pacing.now(), 500)
   })
 
@@ -147,7 +150,7 @@ t.test('a request for the controller', async (t) => {
     for (const timeoutMs of [0, -1]) {
       const services = servicesOf({ controller })
       const { topics } = await sendRequest(createTopics(services), 7, creation(['a'], timeoutMs))
-      t.match(topics, [{ errorCode: REQUEST_TIMED_OUT }])
+      assertMatch(t, topics, [{ errorCode: REQUEST_TIMED_OUT }])
     }
     t.equal(controller.asked.length, 0)
   })
@@ -156,7 +159,9 @@ t.test('a request for the controller', async (t) => {
     const request = () => Promise.reject(new Error('broken'))
     const services = servicesOf({ controller: { request } })
     const { topics } = await sendRequest(createTopics(services), 7, creation(['a']))
-    t.match(topics, [{ name: 'a', errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: null }])
+    assertMatch(t, topics, [
+      { name: 'a', errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: null },
+    ])
   })
 })
 
@@ -172,12 +177,12 @@ t.test('CreatePartitions', async (t) => {
     3,
     request,
   )
-  t.match(byName(body.results), [
+  assertMatch(t, byName(body.results), [
     { name: 'a', errorCode: 0 },
     { name: 'b', errorCode: TOPIC_AUTHORIZATION_FAILED },
     { name: 'c', errorCode: INVALID_REQUEST, errorMessage: 'Duplicate topic name.' },
   ])
-  t.match(controller.asked, [{ request: { topics: [{ name: 'a' }], validateOnly: true } }])
+  assertMatch(t, controller.asked, [{ request: { topics: [{ name: 'a' }], validateOnly: true } }])
 })
 
 t.test('DeleteTopics', async (t) => {
@@ -202,7 +207,7 @@ t.test('DeleteTopics', async (t) => {
 
   t.test('accepts names and ids, and forwards ids to the controller', async (t) => {
     const { responses, asked } = await remove([named('a'), byId(TOPIC_B)])
-    t.match(byName(responses), [
+    assertMatch(t, byName(responses), [
       { name: 'a', topicId: TOPIC_A, errorCode: 0 },
       { name: 'b', topicId: TOPIC_B, errorCode: 0 },
     ])
@@ -232,11 +237,11 @@ t.test('DeleteTopics', async (t) => {
       topicNames: ['a', 'no'],
       timeoutMs: 1000,
     })
-    t.match(byName(responses), [
+    assertMatch(t, byName(responses), [
       { name: 'a', errorCode: 0, errorMessage: null },
       { name: 'no', errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION },
     ])
-    t.match(controller.asked, [{ request: { topics: [], topicNames: ['a'] } }])
+    assertMatch(t, controller.asked, [{ request: { topics: [], topicNames: ['a'] } }])
   })
 
   t.test('rejects missing or ambiguous topic references', async (t) => {
@@ -251,7 +256,7 @@ t.test('DeleteTopics', async (t) => {
       [[byId(TOPIC_A), named('a')], { name: 'a', topicId: TOPIC_A, errorCode: INVALID_REQUEST }],
     ] as [Body[], Body][]) {
       const { responses, asked } = await remove(topics)
-      t.match(responses, [expected])
+      assertMatch(t, responses, [expected])
       t.equal(responses.length, 1)
       t.strictSame(asked, [])
     }
@@ -265,15 +270,17 @@ t.test('DeleteTopics', async (t) => {
       [named('no'), { name: 'no', topicId: ZERO_UUID }],
       [byId(TOPIC_A), { name: null, topicId: TOPIC_A }],
     ] as [Body, Body][]) {
-      t.match((await remove([given], seesNot)).responses, [{ ...expected, errorCode: code }])
+      assertMatch(t, (await remove([given], seesNot)).responses, [{ ...expected, errorCode: code }])
     }
     const seesOnly = denyingAuthorizer((operation) => operation === DELETE)
-    t.match((await remove([byId(TOPIC_A)], seesOnly)).responses, [{ name: 'a', errorCode: code }])
+    assertMatch(t, (await remove([byId(TOPIC_A)], seesOnly)).responses, [
+      { name: 'a', errorCode: code },
+    ])
     const mayDeleteAll = denyingAuthorizer(
       (operation, type) =>
         (operation === DELETE || operation === DESCRIBE) && type === ResourceType.TOPIC,
     )
-    t.match((await remove([byId(TOPIC_A)], mayDeleteAll)).responses, [{ errorCode: 0 }])
+    assertMatch(t, (await remove([byId(TOPIC_A)], mayDeleteAll)).responses, [{ errorCode: 0 }])
   })
 
   t.test('can be disabled', async (t) => {
@@ -287,7 +294,7 @@ t.test('DeleteTopics', async (t) => {
         topicNames: ['a'],
         timeoutMs: 1000,
       })
-      t.match(responses, [{ name: 'a', errorCode }])
+      assertMatch(t, responses, [{ name: 'a', errorCode }])
     }
   })
 })

@@ -3,6 +3,7 @@ import { fetch } from '../../../../src/broker/api/fetch.js'
 import { produce } from '../../../../src/broker/api/produce.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { buildEndTxnMarker, ControlRecordType } from '../../../../src/protocol/records/index.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { type Body, DataPlane, newPeer } from '../../../support/broker/data-plane-fixture.js'
 import { type BatchOptions, batchOf, START_MS } from '../../../support/storage/storage-fixture.js'
 import { Asked, settle } from '../../coordinator/asked.js'
@@ -81,7 +82,7 @@ t.test('the coordinator is queried once, before the first batch of a transaction
 t.test('older clients add the partition themselves', async (t) => {
   const { plane, sendOne } = await rigFor(t)
   await sendOne(txnBatch(0), KNOWS_ABORTABLE)
-  t.match(plane.transactions.asked, [{ verifyOnly: true }])
+  assertMatch(t, plane.transactions.asked, [{ verifyOnly: true }])
 })
 
 t.test('coordinator errors are mapped for each Produce version', async (t) => {
@@ -130,7 +131,7 @@ t.test('verification fails when the transaction state topic does not exist', asy
     ...body,
     topicData: [{ name: 'pets', partitionData }],
   })) as Body
-  t.match(partitionsOf(response), [{ errorCode: ErrorCode.NOT_ENOUGH_REPLICAS }])
+  assertMatch(t, partitionsOf(response), [{ errorCode: ErrorCode.NOT_ENOUGH_REPLICAS }])
 })
 
 t.test('a transaction waits briefly for the markers of the previous one', async (t) => {
@@ -168,7 +169,11 @@ t.test('a connection keeps its order while one of its batches is verified', asyn
   await settle()
   t.equal(log.nextOffset, 0)
   release()
-  t.match(await Promise.all(responses), [{ baseOffset: 0 }, { baseOffset: 1 }, { baseOffset: 2 }])
+  assertMatch(t, await Promise.all(responses), [
+    { baseOffset: 0 },
+    { baseOffset: 1 },
+    { baseOffset: 2 },
+  ])
   t.equal(plane.transactions.asked.length, 1)
 })
 
@@ -204,9 +209,9 @@ t.test('a request may belong to only one transaction', async (t) => {
   const { send } = await rigFor(t)
   const { INVALID_PRODUCER_ID_MAPPING, TRANSACTIONAL_ID_AUTHORIZATION_FAILED } = ErrorCode
   const mixed = await send([txnBatch(0), txnBatch(0, { producerId: 6 })], ADDS_PARTITION)
-  t.match(partitionsOf(mixed), Array(2).fill({ errorCode: INVALID_PRODUCER_ID_MAPPING }))
+  assertMatch(t, partitionsOf(mixed), Array(2).fill({ errorCode: INVALID_PRODUCER_ID_MAPPING }))
   const nameless = await send([txnBatch(0)], ADDS_PARTITION, { transactionalId: null })
-  t.match(partitionsOf(nameless), [{ errorCode: TRANSACTIONAL_ID_AUTHORIZATION_FAILED }])
+  assertMatch(t, partitionsOf(nameless), [{ errorCode: TRANSACTIONAL_ID_AUTHORIZATION_FAILED }])
 })
 
 t.test('with verification disabled, batches of older clients are accepted unchecked', async (t) => {

@@ -12,6 +12,7 @@ import { TransactionCoordinator } from '../../../../src/coordinator/transaction/
 import { silentLogger } from '../../../../src/env/logger.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { AclOperation, type Authorizer, ResourceType } from '../../../../src/security/authorizer.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { type Body, DataPlane, NODE_ID } from '../../../support/broker/data-plane-fixture.js'
 import { settle } from '../../coordinator/asked.js'
 import {
@@ -163,7 +164,7 @@ t.test('markers carry the epoch of the coordinator', async (t) => {
   await settle()
   const producer = { transactionalId: ID, producerId: 1000, producerEpoch: 0, committed: true }
   t.match(await broker.request(endTxn, 4, producer), { errorCode: NONE })
-  t.match(broker.markers.sent, [{ coordinatorEpoch: 2, transactionResult: true }])
+  assertMatch(t, broker.markers.sent, [{ coordinatorEpoch: 2, transactionResult: true }])
 })
 
 t.test('all partitions are added, or none', async (t) => {

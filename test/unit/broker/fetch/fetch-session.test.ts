@@ -9,6 +9,7 @@ import { seededRandom } from '../../../../src/env/random.js'
 import type { Handler } from '../../../../src/network/handler.js'
 import { ZERO_UUID } from '../../../../src/protocol/codec/index.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import type { Body } from '../../../support/broker/data-plane-fixture.js'
 import {
   batchOf,
@@ -74,7 +75,7 @@ t.test('a throttled client gets an empty response and misses no records', async 
   }
   const body = (sessionEpoch: number) => ({ ...bodyOf([]), sessionId, sessionEpoch })
   const refused = (await plane.request(limited, VERSION, body(1))) as Body
-  t.match(refused, { errorCode: 0, sessionId, responses: [] })
+  assertMatch(t, refused, { errorCode: 0, sessionId, responses: [] })
   t.strictSame(summary((await plane.request(limited, VERSION, body(2))) as Body), [[0, 0, ['cat']]])
   t.equal(sizes[0], sizes[1])
   t.ok(sizes[0]! > batchOf('cat').length)

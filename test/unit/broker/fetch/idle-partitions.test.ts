@@ -3,6 +3,7 @@ import { fetch } from '../../../../src/broker/api/fetch.js'
 import type { Handler } from '../../../../src/network/handler.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { allowEverything } from '../../../../src/security/authorizer.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { type Body, DataPlane, newPeer } from '../../../support/broker/data-plane-fixture.js'
 import {
   batchOf,
@@ -112,7 +113,7 @@ t.test('an idle partition reports a log start offset that retention advanced', a
   const { log } = plane.partition('pets')
   log.config = { ...log.config, retentionBytes: 0 }
   t.equal(log.deleteOldSegments(), 1)
-  t.match((await next()).responses[0].partitions, [{ partitionIndex: 0, logStartOffset: 1 }])
+  assertMatch(t, (await next()).responses[0].partitions, [{ partitionIndex: 0, logStartOffset: 1 }])
 })
 
 t.test('an idle partition reports that its log is offline', async (t) => {

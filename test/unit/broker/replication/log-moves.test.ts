@@ -7,6 +7,7 @@ import { DiskError, type DiskFile } from '../../../../src/env/disk/disk.js'
 import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
 import { ConfigResourceType } from '../../../../src/metadata/config/resource.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { type Body, DataPlane } from '../../../support/broker/data-plane-fixture.js'
 import { batchOf } from '../../../support/broker/fetch-fixture.js'
 import { MEGABYTE, namesIn, valuesOf } from '../../../support/storage/storage-fixture.js'
@@ -105,7 +106,7 @@ t.test('a partition moves to another directory with all its data', async (t) => 
   plane.createTopic('pets')
   for (const value of ['x', 'y', 'z']) await plane.append('pets', batchOf(value))
   t.equal(await move('/b'), ErrorCode.NONE)
-  t.match(await describe(), [
+  assertMatch(t, await describe(), [
     ['/a', 0, false],
     ['/b', 3, true],
   ])
@@ -174,7 +175,7 @@ t.test('a throttled move resumes after a restart', async (t) => {
   throttle('1000')
   t.equal(await move('/b'), ErrorCode.NONE)
   await pass(5000)
-  t.match(await describe(), [
+  assertMatch(t, await describe(), [
     ['/a', 0, false],
     ['/b', 1, true],
   ])
@@ -182,7 +183,7 @@ t.test('a throttled move resumes after a restart', async (t) => {
   await plane.logs.close()
   const again = await rigFor(t, disk)
   t.equal(again.plane.createTopic('pets'), topicId)
-  t.match(await again.describe(), [
+  assertMatch(t, await again.describe(), [
     ['/a', 0, false],
     ['/b', 1, true],
   ])
@@ -216,7 +217,7 @@ t.test('a move to the current directory cancels a pending move', async (t) => {
   controller.isDeaf = true
   t.equal(await move('/b'), ErrorCode.NONE)
   await pass(1000)
-  t.match(await describe(), [
+  assertMatch(t, await describe(), [
     ['/a', 0, false],
     ['/b', 0, true],
   ])
@@ -236,7 +237,7 @@ t.test('a truncation during a move also truncates the future log', async (t) => 
   controller.isDeaf = true
   await move('/b')
   await pass(200)
-  t.match((await describe())[1], ['/b', 0, true])
+  assertMatch(t, (await describe())[1], ['/b', 0, true])
   const partition = plane.partition('pets')
   plane.electLeader(topicId, 0, 2)
   await partition.truncateLog((log, done) => log.truncateTo(1, done))
@@ -275,7 +276,7 @@ t.test('a partition stays in place when the target disk fails', async (t) => {
   controller.isDeaf = true
   await move('/b')
   await pass(200)
-  t.match((await describe())[1], ['/b', 0, true])
+  assertMatch(t, (await describe())[1], ['/b', 0, true])
   disk.failing = '/b/'
   await plane.append('pets', batchOf('y'))
   await pass(200)

@@ -2,6 +2,7 @@ import t from 'tap'
 import type { DeadLetters } from '../../../../src/broker/share/dead-letter-records.js'
 import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.js'
 import { RecordState } from '../../../../src/broker/share/run-list.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { until } from '../../../support/until.js'
 import { acquire, batchesFrom, SETTINGS, said, shareRig } from './share-fixture.js'
 
@@ -13,7 +14,7 @@ t.test('without a dead-letter topic, the state ARCHIVING is never written', asyn
   const rig = await shareRig()
   acquire(rig, 'a', batchesFrom(0, 1))
   await rig.partition.acknowledge('a', said(0, 0, REJECT))
-  t.match(rig.persister.writes, [{ stateBatches: [{ deliveryState: ARCHIVED }] }])
+  assertMatch(t, rig.persister.writes, [{ stateBatches: [{ deliveryState: ARCHIVED }] }])
 })
 
 t.test('the next leader writes the dead letters that a stopped broker did not', async (t) => {
@@ -30,6 +31,6 @@ t.test('the next leader writes the dead letters that a stopped broker did not', 
   const writeDeadLetters = async (ranges: readonly DeadLetters[]) => written.push(...ranges) > 0
   const { partition } = await shareRig({ settings, persister, writeDeadLetters })
   await until(async () => partition.startOffset === 2, 'the record to be archived')
-  t.match(written, [{ firstOffset: 0, lastOffset: 0, deliveryCount: 1, isRejected: true }])
+  assertMatch(t, written, [{ firstOffset: 0, lastOffset: 0, deliveryCount: 1, isRejected: true }])
   t.strictSame(states(), [[ARCHIVING, ACKNOWLEDGED], [ARCHIVED]])
 })

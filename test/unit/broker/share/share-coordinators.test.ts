@@ -6,6 +6,7 @@ import {
 import { silentLogger } from '../../../../src/env/logger.js'
 import { NetworkError } from '../../../../src/env/net/network.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { ManualClock } from '../../../support/storage/storage-fixture.js'
 import { Asked, settle } from '../../coordinator/asked.js'
 import { ClusterMetadata } from '../cluster-metadata.js'
@@ -81,12 +82,12 @@ function rig({ hasStates = true } = {}) {
 t.test('the request for each partition goes to its coordinator', async (t) => {
   const { persister, topicId, brokers, own } = rig()
   const partitions = [1, 0].map((partition) => ({ topicId, partition }))
-  t.match(await persister.delete('g', partitions), [
+  assertMatch(t, await persister.delete('g', partitions), [
     { topicId, partition: 1, errorCode: NONE },
     { topicId, partition: 0, errorCode: NONE },
   ])
-  t.match(own, [{ groupId: 'g', topics: [{ topicId, partitions: [{ partition: 0 }] }] }])
-  t.match(brokers.asked, [
+  assertMatch(t, own, [{ groupId: 'g', topics: [{ topicId, partitions: [{ partition: 0 }] }] }])
+  assertMatch(t, brokers.asked, [
     [2, { groupId: 'g', topics: [{ topicId, partitions: [{ partition: 1 }] }] }],
   ])
 })
@@ -94,7 +95,7 @@ t.test('the request for each partition goes to its coordinator', async (t) => {
 t.test('the first request creates the state topic', async (t) => {
   const { created, write } = rig({ hasStates: false })
   const responses = await Promise.all([write(0), write(1)])
-  t.match(responses, [[{ errorCode: NONE }], [{ errorCode: NONE }]])
+  assertMatch(t, responses, [[{ errorCode: NONE }], [{ errorCode: NONE }]])
   t.equal(created.length, 1)
 })
 
@@ -113,7 +114,7 @@ t.test('retriable errors are retried in order', async (t) => {
   brokers.answer = answer
   clock.advance(1000)
   await settle()
-  t.match([first.answer, second.answer], [[{ errorCode: NONE }], [{ errorCode: NONE }]])
+  assertMatch(t, [first.answer, second.answer], [[{ errorCode: NONE }], [{ errorCode: NONE }]])
   const offsets = brokers.asked.map(([, { topics }]) => topics[0]!.partitions[0]!.startOffset)
   t.strictSame(offsets, [10, 10, 10, 20])
 })
@@ -121,10 +122,12 @@ t.test('retriable errors are retried in order', async (t) => {
 t.test('non-retriable errors are returned immediately', async (t) => {
   const { persister, brokers, write } = rig()
   brokers.answer = answerWith(FENCED_STATE_EPOCH)
-  t.match(await write(1), [{ errorCode: FENCED_STATE_EPOCH }])
+  assertMatch(t, await write(1), [{ errorCode: FENCED_STATE_EPOCH }])
   brokers.answer = answerWith(UNKNOWN_TOPIC_OR_PARTITION)
   const gone = [{ topicId: 'ESIzRFVmd4iZqrvM3e7_ZZ', partition: 1 }]
-  t.match(await persister.readSummary('g', gone), [{ errorCode: UNKNOWN_TOPIC_OR_PARTITION }])
+  assertMatch(t, await persister.readSummary('g', gone), [
+    { errorCode: UNKNOWN_TOPIC_OR_PARTITION },
+  ])
 })
 
 t.test('waiting for a coordinator times out', async (t) => {
@@ -138,11 +141,11 @@ t.test('waiting for a coordinator times out', async (t) => {
   await settle()
   clock.advance(500)
   await settle()
-  t.match(asked.answer, [{ errorCode: COORDINATOR_NOT_AVAILABLE }])
+  assertMatch(t, asked.answer, [{ errorCode: COORDINATOR_NOT_AVAILABLE }])
   const last = new Asked(write(2))
   await settle()
   persister.close()
   await settle()
-  t.match(last.answer, [{ errorCode: COORDINATOR_NOT_AVAILABLE }])
+  assertMatch(t, last.answer, [{ errorCode: COORDINATOR_NOT_AVAILABLE }])
   t.equal(clock.pendingTimers, 0)
 })

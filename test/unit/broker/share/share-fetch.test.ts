@@ -6,6 +6,7 @@ import {
   ControlRecordType,
 } from '../../../../src/protocol/records/control-records.js'
 import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { batchOf } from '../../../support/broker/fetch-fixture.js'
 import { settle } from '../../coordinator/asked.js'
 import { GROUP, part, ShareRig, shared } from './share-fetch-fixture.js'
@@ -28,7 +29,7 @@ t.test('two members share a partition', async (t) => {
   t.strictSame(shared(await two.fetch()), [], 'nothing is news in a session')
 
   const answer = await one.acknowledge([part(topicId, 0, [0, 1, ACCEPT, RELEASE])])
-  t.match(answer, { errorCode: 0, responses: [{ partitions: [{ errorCode: 0 }] }] })
+  assertMatch(t, answer, { errorCode: 0, responses: [{ partitions: [{ errorCode: 0 }] }] })
   t.strictSame(shared(await two.fetch()), [[0, 0, [[1, 1, 2]], ['a', 'b']]])
   const both = await two.fetch([part(topicId, 0, [1, 2, ACCEPT])])
   t.strictSame(shared(both), [[0, 0, [], []]])

@@ -1,6 +1,7 @@
 import t from 'tap'
 import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { acquire, batchesFrom, SETTINGS, said, shareRig } from './share-fixture.js'
 
 const { ACCEPT, GAP, REJECT, RELEASE, RENEW } = AcknowledgeType
@@ -16,7 +17,7 @@ t.test('members share a partition, and the start offset follows completed record
   await partition.acknowledge('a', said(0, 4, ACCEPT))
   t.equal(partition.startOffset, 10)
   t.equal(partition.fetchOffset, 10)
-  t.match(persister.writes, [
+  assertMatch(t, persister.writes, [
     { startOffset: 0, deliveryCompleteCount: 5, stateBatches: [{ firstOffset: 5, lastOffset: 9 }] },
     { startOffset: 0, deliveryCompleteCount: 10, leaderEpoch: 0, stateEpoch: 1 },
   ])
@@ -72,7 +73,7 @@ t.test('acquisition locks expire, and their member can renew them', async (t) =>
   await partition.acknowledge('a', said(2, 3, RENEW))
   clock.advance(10_000)
   t.strictSame(acquire(rig, 'b', batchesFrom(0, 2, 2)), [[0, 1, 2]])
-  t.match(persister.writes, [{ stateBatches: [{ lastOffset: 1, deliveryState: 0 }] }])
+  assertMatch(t, persister.writes, [{ stateBatches: [{ lastOffset: 1, deliveryState: 0 }] }])
   clock.advance(20_000)
   t.strictSame(acquire(rig, 'b', batchesFrom(2, 2)), [[2, 3, 2]])
   clock.advance(30_000)

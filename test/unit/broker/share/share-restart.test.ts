@@ -2,6 +2,7 @@ import t from 'tap'
 import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.js'
 import { Admin } from '../../../../src/observe/admin/admin.js'
 import { BrokerParts } from '../../../../src/runtime/broker-parts.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { acquire, batchesFrom, said } from './share-fixture.js'
 
 t.test('the share coordinator persists the progress of a group', async (t) => {
@@ -13,7 +14,7 @@ t.test('the share coordinator persists the progress of a group', async (t) => {
   const { shares, sharePersister, metadata } = running.services
   const { id: topicId } = metadata.topicsByName.get('jobs')!
   const first = { topicId, partition: 0, stateEpoch: 0, startOffset: 0 }
-  t.match(await sharePersister.initialize('group', [first]), [{ errorCode: 0 }])
+  assertMatch(t, await sharePersister.initialize('group', [first]), [{ errorCode: 0 }])
 
   const load = async () => {
     const partition = shares.open('group', { topic: 'jobs', topicId, partition: 0 })

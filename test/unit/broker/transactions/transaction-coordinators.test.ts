@@ -9,6 +9,7 @@ import type {
   AddPartitionsToTxnRequest,
   AddPartitionsToTxnResponse,
 } from '../../../../src/protocol/schema/add-partitions-to-txn.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { ClusterMetadata, registered } from '../cluster-metadata.js'
 import { FakeBrokers } from '../fake-brokers.js'
 
@@ -66,10 +67,10 @@ function rig() {
 t.test('the request goes to the coordinator of the id', async (t) => {
   const { metadata, brokers, own, codes } = rig()
   t.strictSame(await codes(transactionOf('a')), [0])
-  t.match(own, [{ transactions: [transactionOf('a')] }])
+  assertMatch(t, own, [{ transactions: [transactionOf('a')] }])
   t.strictSame(brokers.asked, [])
   t.strictSame(await codes(transactionOf('b', [0, 3])), [0, 3])
-  t.match(brokers.asked, [[2, { transactions: [transactionOf('b', [0, 3])] }]])
+  assertMatch(t, brokers.asked, [[2, { transactions: [transactionOf('b', [0, 3])] }]])
   const nobody = { code: ErrorCode.COORDINATOR_NOT_AVAILABLE }
   await t.rejects(codes(transactionOf('c')), nobody)
   metadata.replay(registered(2, { fenced: true }))
@@ -91,7 +92,8 @@ t.test('requests to a broker are batched, with one in flight', async (t) => {
   t.equal(brokers.asked.length, 1)
   answer()
   t.strictSame(await Promise.all([first, ...later]), [[0], [1], [2], [4]])
-  t.match(
+  assertMatch(
+    t,
     brokers.asked.map(([, { transactions }]) => transactions.map((each) => each.transactionalId)),
     [['b1'], ['b2', 'b3'], ['b2']],
   )

@@ -4,6 +4,7 @@ import { writeTxnMarkers } from '../../../../src/broker/api/write-txn-markers.js
 import { TransactionMarkers } from '../../../../src/broker/transactions/transaction-markers.js'
 import type { TransactionEnd } from '../../../../src/coordinator/runtime/transaction.js'
 import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { type Body, DataPlane } from '../../../support/broker/data-plane-fixture.js'
 import { abortedTransactionsOf, batchOf } from '../../../support/storage/storage-fixture.js'
 
@@ -67,7 +68,7 @@ t.test('a marker ends a transaction in each of its partitions', async (t) => {
   t.strictSame(codesOf(await write({ pets: [1] }, { transactionResult: false })), [0])
   t.equal(second.lastStableOffset, 2)
   t.strictSame(abortedTransactionsOf(first, 0, 1000), [])
-  t.match(abortedTransactionsOf(second, 0, 1000), [
+  assertMatch(t, abortedTransactionsOf(second, 0, 1000), [
     { producerId: 5, firstOffset: 0, lastOffset: 1 },
   ])
 })
@@ -128,7 +129,7 @@ t.test('producers are described', async (t) => {
     return response.topics[0].partitions as Body[]
   }
   const producer = { producerId: 5, producerEpoch: 0, lastSequence: 0 }
-  t.match(await describe('pets', [0, 1, 9]), [
+  assertMatch(t, await describe('pets', [0, 1, 9]), [
     {
       errorCode: 0,
       activeProducers: [{ ...producer, coordinatorEpoch: -1, currentTxnStartOffset: 0 }],
@@ -137,10 +138,10 @@ t.test('producers are described', async (t) => {
     { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, activeProducers: [] },
   ])
   await write({ pets: [0] })
-  t.match(await describe('pets', [0]), [
+  assertMatch(t, await describe('pets', [0]), [
     { activeProducers: [{ ...producer, coordinatorEpoch: 3, currentTxnStartOffset: -1 }] },
   ])
-  t.match(await describe('a b', [0]), [{ errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION }])
+  assertMatch(t, await describe('a b', [0]), [{ errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION }])
 })
 
 t.test('a follower describes producers, too', async (t) => {
@@ -151,7 +152,7 @@ t.test('a follower describes producers, too', async (t) => {
   plane.createTopic('elsewhere', 1, {}, 2)
   const topics = ['toys', 'elsewhere'].map((name) => ({ name, partitionIndexes: [0] }))
   const response = (await plane.request(describeProducers(plane), 0, { topics })) as Body
-  t.match(response.topics, [
+  assertMatch(t, response.topics, [
     { partitions: [{ errorCode: 0, activeProducers: [{ producerId: 5 }] }] },
     { partitions: [{ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, activeProducers: [] }] },
   ])

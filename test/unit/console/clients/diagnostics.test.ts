@@ -12,6 +12,7 @@ import { encodeResponseFrame } from '../../../../src/protocol/codec/headers.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { buildBatch } from '../../../../src/protocol/records/builder.js'
 import { Capture } from '../../../../src/wire/capture/capture.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { newPeer } from '../../../support/broker/data-plane-fixture.js'
 import { requestFrame } from '../../../support/network/server-fixture.js'
 import { ManualClock } from '../../../support/storage/storage-fixture.js'
@@ -66,7 +67,9 @@ t.test('reports a produce error until a later request succeeds', async (t) => {
   const { say, troubles, client } = talk()
   const it = { client, troubles }
   say('Produce', 9, write, written(ErrorCode.NOT_LEADER_OR_FOLLOWER))
-  t.match(it.troubles(), [/The request went to broker 1; the leader of `orders-0` is broker 2\.$/])
+  assertMatch(t, it.troubles(), [
+    /The request went to broker 1; the leader of `orders-0` is broker 2\.$/,
+  ])
   say('Produce', 9, write, written(ErrorCode.NONE))
   t.strictSame(it.troubles(), [], 'a later request succeeded')
 })
@@ -76,7 +79,9 @@ t.test('reports a Produce request without a response', async (t) => {
   talking.say('Produce', 9, write)
   t.strictSame(talking.troubles(), [])
   talking.clock.advance(4000)
-  t.match(talking.troubles(), [/^The broker has not responded to a Produce request for 4 s\./])
+  assertMatch(t, talking.troubles(), [
+    /^The broker has not responded to a Produce request for 4 s\./,
+  ])
 })
 
 t.test('detects a producer that sends small requests', async (t) => {
@@ -85,7 +90,7 @@ t.test('detects a producer that sends small requests', async (t) => {
     say('Produce', 9, write, written(ErrorCode.NONE))
     clock.advance(50)
   }
-  t.match(smallRequestFindings(produceStats(client())), [
+  assertMatch(t, smallRequestFindings(produceStats(client())), [
     { text: /^The producer sends 21 small requests per second/ },
   ])
   const few = { requests: 5, records: 5, bytes: 500, overMs: 2000 }
@@ -108,5 +113,7 @@ t.test('detects a client that keeps looking for a missing partition', async (t) 
   t.strictSame(metadataLoopFindings(client(), topics), [])
   clock.advance(10_000)
   sendRequest()
-  t.match(metadataLoopFindings(client(), topics), [{ text: /the topic has only `orders-0`\.$/ }])
+  assertMatch(t, metadataLoopFindings(client(), topics), [
+    { text: /the topic has only `orders-0`\.$/ },
+  ])
 })

@@ -2,6 +2,7 @@ import t from 'tap'
 import { MetadataLog } from '../../../../src/console/cluster/metadata-log.js'
 import { Admin } from '../../../../src/observe/admin/admin.js'
 import { BrokerParts } from '../../../../src/runtime/broker-parts.js'
+import { assertMatch } from '../../../support/assert-match.js'
 
 t.test('describes the records of the metadata log', async (t) => {
   const parts = await BrokerParts.create({})
@@ -37,7 +38,7 @@ t.test('describes the records of the metadata log', async (t) => {
   t.notMatch(JSON.stringify(records), /geheim/)
 
   const created = await log.page(metadataLog, { filter: 'Was Created' })
-  t.match(created.records, [{ type: 'TopicRecord', fields: { name: 'orders' } }])
+  assertMatch(t, created.records, [{ type: 'TopicRecord', fields: { name: 'orders' } }])
   const newest = await log.page(metadataLog, { max: 2 })
   const before = await log.page(metadataLog, { max: 2, before: newest.older })
   t.strictSame([...before.records, ...newest.records], records.slice(-4))
@@ -46,5 +47,5 @@ t.test('describes the records of the metadata log', async (t) => {
 })
 
 t.test('returns no records for a stopped broker', async (t) => {
-  t.match(await new MetadataLog().page(undefined), { records: [], endOffset: 0 })
+  assertMatch(t, await new MetadataLog().page(undefined), { records: [], endOffset: 0 })
 })

@@ -8,6 +8,7 @@ import { describeGroup } from '../../../../src/observe/inspect/groups.js'
 import { ApiKey } from '../../../../src/protocol/api-keys.js'
 import { BrokerParts } from '../../../../src/runtime/broker-parts.js'
 import { Capture } from '../../../../src/wire/capture/capture.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import type { Teardown } from '../../../support/teardown.js'
 import { until } from '../../../support/until.js'
 import { WireClient } from '../../../support/wire-client.js'
@@ -62,14 +63,19 @@ t.test('reconstructs classic rebalances with their causes and assignments', asyn
   await until(() => rebalances().length === 3 && rebalances()[0]!.members[0]!.after?.length === 4)
 
   const [left, came, began] = rebalances()
-  t.match(began, { generation: 1, causes: ['first joined.'] })
-  t.match(came, { generation: 2, causes: ['second joined.'] })
-  t.match(left, { generation: 3, causes: ['second left.'] })
-  t.match(came!.members, [
+  assertMatch(t, began, { generation: 1, causes: ['first joined.'] })
+  assertMatch(t, came, { generation: 2, causes: ['second joined.'] })
+  assertMatch(t, left, { generation: 3, causes: ['second left.'] })
+  assertMatch(t, came!.members, [
     { name: 'first', fate: 'stayed', before: { length: 4 }, after: { length: 2 } },
     { name: 'second', fate: 'came', before: [], after: { length: 2 } },
   ])
-  t.match(left!.members[1], { name: 'second', fate: 'left', before: { length: 2 }, after: [] })
+  assertMatch(t, left!.members[1], {
+    name: 'second',
+    fate: 'left',
+    before: { length: 2 },
+    after: [],
+  })
   const told = came!.arrows.map(({ api, text }) => `${api} ${text}`)
   for (const expected of [
     'JoinGroup requests to join, subscribing to orders',
@@ -125,10 +131,10 @@ t.test('reconstructs consumer protocol rebalances from heartbeats', async (t) =>
 
   const [left, came, began] = rebalances()
   t.equal(rebalances().length, 3)
-  t.match(began, { generation: first, causes: ['a joined.'] })
-  t.match(came, { generation: second, causes: ['b joined.'] })
-  t.match(left, { generation: second + 1, causes: ['b left.'] })
-  t.match(came!.members, [
+  assertMatch(t, began, { generation: first, causes: ['a joined.'] })
+  assertMatch(t, came, { generation: second, causes: ['b joined.'] })
+  assertMatch(t, left, { generation: second + 1, causes: ['b left.'] })
+  assertMatch(t, came!.members, [
     { name: 'a', fate: 'stayed', before: { length: 4 }, after: { length: 2 } },
     { name: 'b', fate: 'came', before: [], after: { length: 2 } },
   ])

@@ -8,6 +8,7 @@ import { logDetail } from '../../../../src/console/log-files/log-detail.js'
 import { directoryViews, locateLog } from '../../../../src/console/log-files/log-files.js'
 import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
 import type { LogConfig } from '../../../../src/storage/log/log-config.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import {
   append,
   batchOf,
@@ -44,7 +45,7 @@ async function tenBatches(t: Teardown, changes: Partial<LogConfig> = {}) {
 t.test('describes a log from its directory down to the fields of a batch', async (t) => {
   const { nodes, place } = await tenBatches(t)
   const [directory] = directoryViews(nodes)
-  t.match(directory, {
+  assertMatch(t, directory, {
     nodeId: 1,
     path: '/data',
     logs: [{ name: 'orders-0', bytes: 10 * BATCH, segments: 3 }],
@@ -77,7 +78,10 @@ t.test('describes a log from its directory down to the fields of a batch', async
     const detail = batchDetail(place, segment, BATCH)
     t.ok(detail.isSound)
     t.equal(detail.length, BATCH)
-    t.match(detail.index, { offsets: [{ offset: segment + 1, position: BATCH }], transactions: [] })
+    assertMatch(t, detail.index, {
+      offsets: [{ offset: segment + 1, position: BATCH }],
+      transactions: [],
+    })
     const { offset, length } = detail.parts.at(-1)!
     t.equal(offset + length, BATCH, 'annotations cover the whole batch')
   }
@@ -108,7 +112,7 @@ t.test('predicts retention and compaction for each segment', async (t) => {
   }
   const day = 86_400_000
   const byTime = await outlooks({ retentionMs: day })
-  t.match(byTime, [{ fate: 'deleted', atMs: START_MS + 3 + day }, {}, { fate: 'stays' }])
+  assertMatch(t, byTime, [{ fate: 'deleted', atMs: START_MS + 3 + day }, {}, { fate: 'stays' }])
   const later = await outlooks({ retentionMs: day }, START_MS + day + 5)
   t.match(later[0], {
     fate: 'deleted',
@@ -123,7 +127,7 @@ t.test('predicts retention and compaction for each segment', async (t) => {
     reason: /in the next cleaner run: the dirty ratio is 100%,/,
   })
   t.match(compacted[2], { fate: 'stays' })
-  t.match(await outlooks({ delete: false }), [
+  assertMatch(t, await outlooks({ delete: false }), [
     { reason: 'cleanup.policy does not include delete' },
     {},
     {},

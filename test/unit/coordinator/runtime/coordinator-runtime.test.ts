@@ -13,6 +13,7 @@ import {
   buildEndTxnMarker,
   ControlRecordType,
 } from '../../../../src/protocol/records/index.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { Asked, settle } from '../asked.js'
 import { COMMIT_TIMEOUT_MS, startJournal as start } from './journal.js'
 import { MemoryCoordinatorLog } from './memory-coordinator-log.js'
@@ -228,7 +229,7 @@ t.test('loading skips the records that are deleted while it runs', async (t) => 
     pacing.advance(1)
     await settle()
   }
-  t.match(journal().lines.slice(-2), [/^39 39\./, 'loaded'])
+  assertMatch(t, journal().lines.slice(-2), [/^39 39\./, 'loaded'])
 })
 
 t.test('logs are loaded one after the other', async (t) => {

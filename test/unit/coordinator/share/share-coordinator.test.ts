@@ -9,6 +9,7 @@ import type {
   ShareSnapshotKey,
   ShareSnapshotValue,
 } from '../../../../src/protocol/schema/share-state-records.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { ManualClock } from '../../../support/storage/storage-fixture.js'
 import { settle } from '../asked.js'
 import { MemoryCoordinatorLog } from '../runtime/memory-coordinator-log.js'
@@ -100,7 +101,7 @@ t.test('replaying the log restores the same state', async (t) => {
     'a snapshot replaces many updates',
   )
   const state = await before.read(0, 3)
-  t.match(state.stateBatches, [
+  assertMatch(t, state.stateBatches, [
     { firstOffset: 0, lastOffset: 3 },
     { firstOffset: 7, lastOffset: 7 },
   ])
@@ -147,7 +148,10 @@ t.test('redundant records are pruned from the log', async (t) => {
   shares.coordinator.close()
   const after = new TestShares(shares.log)
   await settle()
-  t.match(await after.read(0), { errorCode: 0, stateBatches: [{ firstOffset: 0, lastOffset: 2 }] })
+  assertMatch(t, await after.read(0), {
+    errorCode: 0,
+    stateBatches: [{ firstOffset: 0, lastOffset: 2 }],
+  })
   t.match(await after.read(1), { errorCode: 0, startOffset: 0 })
   after.coordinator.close()
 })

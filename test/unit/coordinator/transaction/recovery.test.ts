@@ -1,5 +1,6 @@
 import t from 'tap'
 import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { Asked, settle } from '../asked.js'
 import {
   ABORT_INTERVAL_MS,
@@ -31,7 +32,7 @@ t.test('a timed-out transaction is aborted and its producer fenced', async (t) =
   transactions.logical.advance(ABORT_INTERVAL_MS)
   await settle()
   t.equal(await transactions.state(), 'CompleteAbort')
-  t.match(transactions.markers.sent, [{ producerEpoch: 1, transactionResult: false }])
+  assertMatch(t, transactions.markers.sent, [{ producerEpoch: 1, transactionResult: false }])
   t.strictSame(await transactions.addForBroker(producer), [PRODUCER_FENCED])
   t.equal(await transactions.endClassic(producer), PRODUCER_FENCED)
   t.strictSame(await transactions.producer(), { ...producer, producerEpoch: 2 })
@@ -123,7 +124,7 @@ t.test('a slow partition leader does not block others', async (t) => {
   pacing.advance(BACKOFF_MS)
   await settle()
   t.strictSame(markers.lastPartitions, ['events-0'])
-  t.match(await transactions.describe(), { topics: [{ topic: 'slow', partitions: [0] }] })
+  assertMatch(t, await transactions.describe(), { topics: [{ topic: 'slow', partitions: [0] }] })
   await markers.answer()
   t.equal(markers.sent.length, 2)
   t.equal(await transactions.state(), 'CompleteCommit')
@@ -283,7 +284,7 @@ t.test('a new coordinator resumes the transaction', async (t) => {
       await markers.answer()
       t.equal(await after.state(), committed ? 'CompleteCommit' : 'CompleteAbort')
       t.equal(markers.sent.length, 2, 'nobody knew whether the first came')
-      t.match(markers.sent[1]!, { ...markers.sent[0], coordinatorEpoch: 2 })
+      assertMatch(t, markers.sent[1]!, { ...markers.sent[0], coordinatorEpoch: 2 })
       t.strictSame(await after.end(producer, committed), { ...producer, producerEpoch: 1 })
     })
   }

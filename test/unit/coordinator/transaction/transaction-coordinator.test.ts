@@ -1,6 +1,7 @@
 import t from 'tap'
 import { newTransaction } from '../../../../src/coordinator/transaction/transaction.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { settle } from '../asked.js'
 import { FIRST_PRODUCER_ID, ID, TestTransactions, TIMEOUT_MS } from './transaction-fixture.js'
 
@@ -294,7 +295,9 @@ t.test('a new producer aborts the ongoing transaction and retries', async (t) =>
     t.equal((await transactions.init()).errorCode, CONCURRENT_TRANSACTIONS)
     t.equal(transactions.stored.transactionStatus, 3)
     t.equal(transactions.log.records.at(-1)!.version, Math.min(transactionVersion, 1))
-    t.match(transactions.markers.sent, [{ ...first, producerEpoch: 1, transactionResult: false }])
+    assertMatch(t, transactions.markers.sent, [
+      { ...first, producerEpoch: 1, transactionResult: false },
+    ])
     await transactions.markers.answer()
     t.strictSame(await transactions.producer(), { ...first, producerEpoch: 2 })
     t.strictSame(await transactions.add(first), [PRODUCER_FENCED])

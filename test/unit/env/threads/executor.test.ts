@@ -10,6 +10,7 @@ import { ErrorCode, type KafkaError } from '../../../../src/protocol/errors.js'
 import { CompressionType, TimestampType } from '../../../../src/protocol/records/batch.js'
 import { prepareBatch } from '../../../../src/storage/validation/batch-preparation.js'
 import type { RecordValidationError } from '../../../../src/storage/validation/record-validation-error.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { batchOf, MEGABYTE, START_MS } from '../../../support/storage/storage-fixture.js'
 import type { Teardown } from '../../../support/teardown.js'
 import { until } from '../../../support/until.js'
@@ -67,7 +68,7 @@ t.test('a failed job reports its error fields and blocks no others', async (t) =
   const outcomes = await Promise.allSettled(
     ['fail', 'end', 'echo'].map((name) => executor.run(job(name), input)),
   )
-  t.match(outcomes, [
+  assertMatch(t, outcomes, [
     { status: 'rejected', reason: { message: 'no', code: 7 } },
     { status: 'rejected', reason: { message: 'The worker thread exited' } },
     { status: 'fulfilled' },
@@ -81,7 +82,7 @@ t.test('a job that times out is terminated, and others continue', async (t) => {
     ['forever', 'echo', 'forever', 'echo'].map((name) => executor.run(job(name), input)),
   )
   const ended = { status: 'rejected', reason: { name: 'JobTimeoutError' } }
-  t.match(outcomes, [ended, { status: 'fulfilled' }, ended, { status: 'fulfilled' }])
+  assertMatch(t, outcomes, [ended, { status: 'fulfilled' }, ended, { status: 'fulfilled' }])
 })
 
 t.test('jobs beyond the queue limit are rejected', async (t) => {

@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import t from 'tap'
 import { resolveConfigVariables } from '../../../../src/metadata/config/config-providers.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { temporaryDirectory } from '../../../support/teardown.js'
 
 const PACKAGE = 'org.apache.kafka.common.config.provider'
@@ -57,7 +58,10 @@ t.test('resolves variables within the allowlists, and reports the others', async
     ['e:EXTRA', /is not set/],
     ['z:AB', /not listed/],
   ] as const) {
-    t.match(resolve(variable, allowlists), { value: `<\${${variable}}>`, warnings: [reason] })
+    assertMatch(t, resolve(variable, allowlists), {
+      value: `<\${${variable}}>`,
+      warnings: [reason],
+    })
   }
 })
 
@@ -72,6 +76,8 @@ t.test('names the cause of an invalid configuration', async (t) => {
     () => resolve('e:AB', { 'e.param.allowlist.pattern': '(' }),
     /Invalid .*allowlist.pattern/,
   )
-  t.match(resolve('e:AB', { 'f.class': 'com.example.Vault' }).warnings, [/f.class is ignored/])
-  t.match(resolve('e:AB', { 'e.param.allowlist': 'A' }).warnings, [/allowlist is ignored/])
+  assertMatch(t, resolve('e:AB', { 'f.class': 'com.example.Vault' }).warnings, [
+    /f.class is ignored/,
+  ])
+  assertMatch(t, resolve('e:AB', { 'e.param.allowlist': 'A' }).warnings, [/allowlist is ignored/])
 })

@@ -18,6 +18,7 @@ import {
   isReadOnly,
   needsListenerPrefix,
 } from '../../../../src/metadata/config/update-mode.js'
+import { assertMatch } from '../../../support/assert-match.js'
 
 const brokerOf = (properties: Readonly<Record<string, string>> = {}): BrokerConfig =>
   new BrokerConfig(new Map([...singleNodeProperties, ...Object.entries(properties)]))
@@ -180,8 +181,11 @@ t.test('derives bound and advertised listeners', async (t) => {
     { name: 'PLAINTEXT', securityProtocol: 'PLAINTEXT', host: null, port: 0 },
     { name: 'INTERNAL', securityProtocol: 'PLAINTEXT', host: '::1', port: 9095 },
   ])
-  t.match(config.advertisedBrokerListeners, [{ host: 'example.org', port: 9092 }, { port: 9095 }])
-  t.match(config.controllerListeners, [{ name: 'CONTROLLER', port: 9093 }])
+  assertMatch(t, config.advertisedBrokerListeners, [
+    { host: 'example.org', port: 9092 },
+    { port: 9095 },
+  ])
+  assertMatch(t, config.controllerListeners, [{ name: 'CONTROLLER', port: 9093 }])
   t.equal(config.interBrokerListenerName, 'PLAINTEXT')
   t.strictSame(config.quorumVoters, [{ id: 1, host: 'localhost', port: 9093 }])
 })
@@ -193,7 +197,7 @@ t.test('a controller bound to a wildcard address advertises its host name', asyn
   }
   for (const more of [{}, advertised]) {
     const config = brokerOf({ listeners, ...more })
-    t.match(config.advertisedControllerListeners, [{ host: null, port: 9093 }])
+    assertMatch(t, config.advertisedControllerListeners, [{ host: null, port: 9093 }])
   }
   const told = 'PLAINTEXT://localhost:9092,CONTROLLER://0.0.0.0:9093'
   t.throws(() => brokerOf({ listeners, 'advertised.listeners': told }), { message: /nonroutable/ })

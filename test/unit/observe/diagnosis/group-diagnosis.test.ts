@@ -7,6 +7,7 @@ import { encodeResponseFrame } from '../../../../src/protocol/codec/headers.js'
 import { JoinGroupResponse } from '../../../../src/protocol/schema/join-group.js'
 import { Capture } from '../../../../src/wire/capture/capture.js'
 import type { Exchange } from '../../../../src/wire/capture/exchange.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { newPeer } from '../../../support/broker/data-plane-fixture.js'
 import { requestFrame } from '../../../support/network/server-fixture.js'
 import { ManualClock } from '../../../support/storage/storage-fixture.js'
@@ -68,25 +69,25 @@ t.test('a healthy group has no findings', async (t) => {
 t.test('the reasons why a group cannot consume are reported', async (t) => {
   const behind = [partition(0, { lag: 3, highWatermark: 8, lastStableOffset: 8 })]
   const hangs = [exchange('Fetch', 70_000), exchange('Heartbeat', 99_000)]
-  t.match(texts(group({ partitions: behind }), hangs), [
+  assertMatch(t, texts(group({ partitions: behind }), hangs), [
     /^packer has not fetched for 30 s, although records are available in orders-0/,
   ])
   const waits = [...hangs, exchange('Fetch', 80_000, { outcome: 'waiting' })]
   t.strictSame(texts(group({ partitions: behind }), waits), [], 'it does ask')
 
   const away = [partition(0, { leader: -1, lag: null })]
-  t.match(texts(group({ partitions: away })), [/^No leader is available for orders-0/])
+  assertMatch(t, texts(group({ partitions: away })), [/^No leader is available for orders-0/])
 
   const open = [partition(0, { highWatermark: 9, lastStableOffset: 5 })]
-  t.match(texts(group({ partitions: open })), [/^A transaction is open in orders-0/])
+  assertMatch(t, texts(group({ partitions: open })), [/^A transaction is open in orders-0/])
 
   const refused = [exchange('Fetch', 99_000, { errors: ['TOPIC_AUTHORIZATION_FAILED'] })]
-  t.match(texts(group(), refused), [
+  assertMatch(t, texts(group(), refused), [
     /^The last Fetch request from packer .* TOPIC_AUTHORIZATION_FAILED/,
   ])
 
   const left = [exchange('Heartbeat', 60_000)]
-  t.match(texts(group({ members: [], state: 'Empty', partitions: behind }), left), [
+  assertMatch(t, texts(group({ members: [], state: 'Empty', partitions: behind }), left), [
     /^The group has no members, .* packer sent its last heartbeat 40 s ago/,
   ])
 })
@@ -103,11 +104,11 @@ t.test('a pending rebalance names the members that it waits for', async (t) => {
 
 t.test('members without partitions and partitions without commits are reported', async (t) => {
   const members = [member('packer', [0]), member('idle')]
-  t.match(texts(group({ members })), [
+  assertMatch(t, texts(group({ members })), [
     /^idle has no assigned partitions: 2 members share one partition,/,
   ])
   const fresh = [partition(0, { committed: null, lag: null })]
-  t.match(texts(group({ partitions: fresh })), [/auto.offset.reset/])
+  assertMatch(t, texts(group({ partitions: fresh })), [/auto.offset.reset/])
 })
 
 t.test('a partition that has most of the records is reported', async (t) => {
@@ -117,7 +118,7 @@ t.test('a partition that has most of the records is reported', async (t) => {
         partition(i, { highWatermark, lastStableOffset: highWatermark }),
       ),
     })
-  t.match(texts(sized([3, 190, 4, 3])), [/^orders-1 has 95 % of the records of orders/])
+  assertMatch(t, texts(sized([3, 190, 4, 3])), [/^orders-1 has 95 % of the records of orders/])
   t.strictSame(texts(sized([60, 50, 40, 50])), [])
   t.strictSame(texts(sized([1, 90])), [], 'too few to tell')
 })
@@ -148,7 +149,9 @@ t.test('a client that keeps rejoining is reported', async (t) => {
   const elsewhere = exchange('JoinGroup', NOW_MS - 30_000, { groups: ['shipping'] })
   const heard = new GroupTraffic([elsewhere, ...capture.exchanges], NOW_MS + 20_000)
   const found = diagnoseGroup(group(), heard)
-  t.match(found, [{ text: `${clientId} has joined the group 3 times within 20 s.`, tone: 'bad' }])
+  assertMatch(t, found, [
+    { text: `${clientId} has joined the group 3 times within 20 s.`, tone: 'bad' },
+  ])
   const here = [1, 2].map((id) => ({ ...member(clientId!, [0]), memberId: `m${id}` }))
   t.strictSame(
     diagnoseGroup(group({ members: here }), new GroupTraffic(capture.exchanges, NOW_MS)),
@@ -159,9 +162,11 @@ t.test('a client that keeps rejoining is reported', async (t) => {
 t.test('two applications with the same group id are reported', async (t) => {
   const other = { ...member('shipper'), subscription: ['parcels'] }
   const mixed = group({ members: [member('packer', [0]), other] })
-  t.match(texts(mixed), [
+  assertMatch(t, texts(mixed), [
     /^shipper has no assigned .* subscribe to different topics \(orders and parcels\)/,
   ])
   const same = group({ members: [member('packer', [0]), member('shipper')] })
-  t.match(texts(same), [/^shipper has .* 2 members share one partition.* different applications/])
+  assertMatch(t, texts(same), [
+    /^shipper has .* 2 members share one partition.* different applications/,
+  ])
 })

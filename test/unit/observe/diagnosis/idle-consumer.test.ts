@@ -7,6 +7,7 @@ import {
   type Reader,
 } from '../../../../src/observe/diagnosis/idle-consumer.js'
 import type { PartitionState } from '../../../../src/observe/diagnosis/topic-state.js'
+import { assertMatch } from '../../../support/assert-match.js'
 
 const at = (fetchOffset: number, more: Partial<FetchPosition> = {}): FetchPosition => ({
   topic: 'orders',
@@ -76,7 +77,7 @@ t.test('an empty topic suggests a mistaken name', async (t) => {
   })
   t.strictSame(found!.see, ['topics', 'orders'])
   const alone = first(reader([empty]), supply([partition('order', 0), partition('bills', 20)]))
-  t.match(alone, { text: /^No records .* check the topic name/, see: ['topics', 'order'] })
+  assertMatch(t, alone, { text: /^No records .* check the topic name/, see: ['topics', 'order'] })
 })
 
 t.test('a topic whose records were all deleted is reported', async (t) => {
@@ -101,7 +102,7 @@ t.test('an open transaction that blocks a consumer is reported', async (t) => {
   const by = { transactionalId: 'shop', lastTimestampMs: 4000, isHanging: false }
   const held = [{ topic: 'orders', partition: 0, by }] as unknown as ClusterState['heldBack']
   const waiting = first(reader([at(5)]), supply(places, { heldBack: held }))
-  t.match(waiting, {
+  assertMatch(t, waiting, {
     text: /from offset 5, but the transaction of `shop` is still open .* written 6 s ago/,
     see: ['transactions'],
   })
@@ -123,11 +124,15 @@ t.test('committed offsets explain how a consumer reached the log end', async (t)
       reader([standing], { groups: [group(committed)] }),
       supply([partition('orders', 20, { logStartOffset })]),
     ).map(({ text }) => text)
-  t.match(texts(null, at(20)), [/^The client started at the end .* the 20 records there/])
-  t.match(texts(20, at(20)), [/^Group `billing` has read all .* committed offset 20, the end/])
-  t.match(texts(5, at(20), 10), [/^Group `billing` committed offset 5 .* starts at 10/])
-  t.match(texts(5, at(20)), [/^The client has fetched all .* not committed the last 15 records/])
-  t.match(texts(null, at(20, { hasReceived: true })), [/^The client has read all records/])
+  assertMatch(t, texts(null, at(20)), [/^The client started at the end .* the 20 records there/])
+  assertMatch(t, texts(20, at(20)), [
+    /^Group `billing` has read all .* committed offset 20, the end/,
+  ])
+  assertMatch(t, texts(5, at(20), 10), [/^Group `billing` committed offset 5 .* starts at 10/])
+  assertMatch(t, texts(5, at(20)), [
+    /^The client has fetched all .* not committed the last 15 records/,
+  ])
+  assertMatch(t, texts(null, at(20, { hasReceived: true })), [/^The client has read all records/])
 })
 
 t.test('a consumer without a group has no stored position', async (t) => {

@@ -1,6 +1,7 @@
 import t from 'tap'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { NO_DIRECTORY_ID } from '../../../../src/raft/voter-set.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import {
   batch,
   beginQuorumEpoch,
@@ -14,7 +15,7 @@ import {
 t.test('a voter without a leader starts a pre-vote without bumping the epoch', async (t) => {
   const replica = new TestReplica()
   t.equal(replica.stateName, 'unattached')
-  t.match(replica.sent(), [{ request: { type: 'Fetch' } }], 'somebody may know the leader')
+  assertMatch(t, replica.sent(), [{ request: { type: 'Fetch' } }], 'somebody may know the leader')
   const asked = replica.becomeProspective()
   t.strictSame(
     asked.map(({ to, request }) => [to, request.type === 'Vote' && request.preVote]),
@@ -64,7 +65,8 @@ t.test('a voter without pre-vote support is asked for a real vote immediately', 
   const response = vote({ epoch: 0, granted: false })
   const effects = replica.respond(preVote!, { ...response, error: ErrorCode.UNSUPPORTED_VERSION })
   t.equal(replica.stateName, 'candidate')
-  t.match(
+  assertMatch(
+    t,
     effects.filter(({ type }) => type === 'send'),
     [
       { to: 2, request: { epoch: 1, preVote: false } },
@@ -80,7 +82,7 @@ t.test('a majority of votes elects a leader, which appends a leader change messa
   const asked = candidacy.filter((effect) => effect.type === 'send')
   const effects = replica.respond(asked[1]!, vote({ epoch: 1 }))
   t.equal(replica.stateName, 'leader')
-  t.match(effects, [
+  assertMatch(t, effects, [
     { type: 'persist', state: { epoch: 1, leaderId: 1 } },
     { type: 'leaderChange', leaderId: 1, epoch: 1, epochStartOffset: 0 },
     {
@@ -216,7 +218,7 @@ t.test('a restarted leader never leads the same epoch again', async (t) => {
     endOffset: 4,
   })
   t.equal(replica.stateName, 'resigned')
-  t.match(replica.sent(), [
+  assertMatch(t, replica.sent(), [
     { to: 2, request: { type: 'EndQuorumEpoch', epoch: 3 } },
     { to: 3, request: { type: 'EndQuorumEpoch', epoch: 3 } },
   ])
@@ -247,7 +249,7 @@ t.test('a resigning leader notifies the voters and ranks them by log length', as
   replica.take()
   replica.core.resign(1, replica.nowMs)
   t.equal(replica.stateName, 'resigned')
-  t.match(replica.sent(), [
+  assertMatch(t, replica.sent(), [
     { to: 2, request: { type: 'EndQuorumEpoch', preferredCandidates: [{ id: 3 }, { id: 2 }] } },
     { to: 3, request: { type: 'EndQuorumEpoch', preferredCandidates: [{ id: 3 }, { id: 2 }] } },
   ])

@@ -2,6 +2,7 @@ import t from 'tap'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { NotLeaderError } from '../../../../src/raft/client.js'
 import { RaftFault } from '../../../../src/raft/core/follower.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import {
   batch,
   fetched,
@@ -29,7 +30,8 @@ t.test('a follower fetches from its log end offset and appends', async (t) => {
     fetch,
     fetched({ epoch: 2, highWatermark: 4, batches: [batch(3, 4, 1), batch(4, 6, 2)] }),
   )
-  t.match(
+  assertMatch(
+    t,
     effects.filter(({ type }) => type === 'append'),
     [
       { epoch: 1, baseOffset: 3, endOffset: 4 },
@@ -42,7 +44,7 @@ t.test('a follower fetches from its log end offset and appends', async (t) => {
     'the next fetch says that all before it is durable',
   )
   const after = replica.completeAppends()
-  t.match(after, [
+  assertMatch(t, after, [
     { type: 'commit', highWatermark: 4 },
     { type: 'send', request: { type: 'Fetch', fetchOffset: 6, lastFetchedEpoch: 2 } },
   ])
@@ -55,7 +57,8 @@ t.test('non-contiguous batches are not appended', async (t) => {
     fetch,
     fetched({ epoch: 2, batches: [batch(0, 2, 2), batch(2, 3, 1), batch(3, 4, 2)] }),
   )
-  t.match(
+  assertMatch(
+    t,
     effects.filter(({ type }) => type === 'append'),
     [{ baseOffset: 0, endOffset: 2 }],
     'an epoch never falls',
@@ -70,7 +73,7 @@ t.test('records on a majority are committed', async (t) => {
   const progress = replica.receive(
     fetchRequest({ replicaId: 2, fetchOffset: 1, lastFetchedEpoch: 1 }),
   )
-  t.match(progress, [{ type: 'commit', highWatermark: 1 }, { type: 'replyWithEntries' }])
+  assertMatch(t, progress, [{ type: 'commit', highWatermark: 1 }, { type: 'replyWithEntries' }])
   replica.receive(fetchRequest({ replicaId: 3, fetchOffset: 2, lastFetchedEpoch: 1 }))
   t.equal(replica.core.highWatermark, 2)
 })
@@ -116,7 +119,7 @@ t.test('a voter that lost its log no longer counts after the leader took a snaps
   const fetch = (replicaId: number, fetchOffset: number, lastFetchedEpoch: number) =>
     replica.receive(fetchRequest({ epoch: 2, replicaId, fetchOffset, lastFetchedEpoch }))
   fetch(2, 6, 2)
-  t.match(fetch(2, 0, 0), [{ response: { snapshotId: { offset: 5 } } }])
+  assertMatch(t, fetch(2, 0, 0), [{ response: { snapshotId: { offset: 5 } } }])
   fetch(3, 6, 2)
   t.equal(replica.core.highWatermark, undefined, 'two of five have it')
 })
@@ -129,7 +132,8 @@ t.test('records that are not durable on the leader are neither counted nor sent'
   const waiting = fetchRequest({ replicaId: 2, fetchOffset: 1, lastFetchedEpoch: 1 })
   t.strictSame(replica.receive({ ...waiting, highWatermark: 1 }), [])
   const effects = replica.completeAppends()
-  t.match(
+  assertMatch(
+    t,
     effects.filter(({ type }) => type === 'replyWithEntries'),
     [{ fromOffset: 1, upToOffset: 2 }],
     'the fetch that waited for it is answered',
@@ -147,7 +151,9 @@ t.test('a fetch without new data waits until its timeout', async (t) => {
   })
   t.strictSame(replica.receive(request), [])
   replica.pass(500)
-  t.match(replica.takeOnly('reply'), [{ response: { error: 0, batches: [], highWatermark: 1 } }])
+  assertMatch(t, replica.takeOnly('reply'), [
+    { response: { error: 0, batches: [], highWatermark: 1 } },
+  ])
 })
 
 t.test('a fetch with a stale high watermark completes immediately (KIP-1166)', async (t) => {
@@ -165,7 +171,10 @@ t.test('the number of waiting fetches is bounded', async (t) => {
   const replica = leader({ config: { parkedFetchesMax: 1 } })
   const request = fetchRequest({ fetchOffset: 1, lastFetchedEpoch: 1, highWatermark: 1 })
   replica.receive({ ...request, replicaId: 2 })
-  t.match(replica.answerTo({ ...request, replicaId: 3 }), { error: ErrorCode.NONE, batches: [] })
+  assertMatch(t, replica.answerTo({ ...request, replicaId: 3 }), {
+    error: ErrorCode.NONE,
+    batches: [],
+  })
 })
 
 t.test('a non-leader rejects fetches', async (t) => {
@@ -182,7 +191,9 @@ t.test('waiting fetches complete when leadership ends', async (t) => {
   const replica = leader()
   replica.receive(fetchRequest({ fetchOffset: 1, lastFetchedEpoch: 1, highWatermark: 1 }))
   replica.core.resign(1, replica.nowMs)
-  t.match(replica.takeOnly('reply'), [{ response: { error: ErrorCode.NOT_LEADER_OR_FOLLOWER } }])
+  assertMatch(t, replica.takeOnly('reply'), [
+    { response: { error: ErrorCode.NOT_LEADER_OR_FOLLOWER } },
+  ])
 })
 
 t.test('a diverging log is truncated to the end of the epoch on the leader', async (t) => {
@@ -209,7 +220,7 @@ t.test('a diverging log is truncated to the end of the epoch on the leader', asy
     fetch,
     fetched({ epoch: 4, divergingEpoch: { epoch: 1, offset: 4 } }),
   )
-  t.match(effects, [
+  assertMatch(t, effects, [
     { type: 'truncate', endOffset: 4 },
     { type: 'send', request: { type: 'Fetch', fetchOffset: 4, lastFetchedEpoch: 1 } },
   ])
@@ -248,7 +259,7 @@ t.test(
     const asked = replica
       .respond(fetch, fetched({ epoch: 3, snapshotId }))
       .filter((effect) => effect.type === 'send')
-    t.match(asked, [{ request: { type: 'FetchSnapshot', snapshotId, position: 0 } }])
+    assertMatch(t, asked, [{ request: { type: 'FetchSnapshot', snapshotId, position: 0 } }])
     const piece = { type: 'FetchSnapshot', error: ErrorCode.NONE, leaderId: 2, epoch: 3 } as const
     const first = replica.respond(asked[0]!, {
       ...piece,
@@ -257,7 +268,7 @@ t.test(
       position: 0,
       bytes: Buffer.from('abc'),
     })
-    t.match(first, [
+    assertMatch(t, first, [
       { type: 'storeSnapshotChunk', position: 0 },
       { type: 'send', request: { type: 'FetchSnapshot', position: 3 } },
     ])
@@ -268,7 +279,7 @@ t.test(
       position: 3,
       bytes: Buffer.from('de'),
     })
-    t.match(last, [
+    assertMatch(t, last, [
       { type: 'storeSnapshotChunk', position: 3 },
       { type: 'installSnapshot', snapshotId },
       { type: 'commit', highWatermark: 10 },
@@ -295,7 +306,7 @@ t.test('a snapshot that the leader has deleted is abandoned for the current one'
     bytes: Buffer.alloc(0),
   })
   replica.pass(50)
-  t.match(replica.sent(), [{ request: { type: 'Fetch', fetchOffset: 0 } }])
+  assertMatch(t, replica.sent(), [{ request: { type: 'Fetch', fetchOffset: 0 } }])
 })
 
 t.test('only the leader of the epoch appends', async (t) => {
@@ -335,7 +346,7 @@ t.test('an empty replica receives the snapshot even if the log is complete', asy
     lastFetchedEpoch: 0,
     highWatermark: 9,
   })
-  t.match(replica.receive(sendRequest), [{ type: 'replyWithEntries' }])
+  assertMatch(t, replica.receive(sendRequest), [{ type: 'replyWithEntries' }])
   replica.core.snapshotCreated({ offset: 1, epoch: 1 })
   t.match(replica.answerTo(sendRequest), { snapshotId: { offset: 1, epoch: 1 } })
 })

@@ -4,6 +4,7 @@ import { ErrorCode } from '../../../../src/protocol/errors.js'
 import type { RaftRequest, RaftResponse } from '../../../../src/raft/core/messages.js'
 import { buildDataBatch, entryBatches } from '../../../../src/raft/records.js'
 import { quorumApis } from '../../../../src/raft/wire/apis.js'
+import { assertMatch } from '../../../support/assert-match.js'
 
 const directory = (name: string) => Buffer.from(name.padEnd(16)).toString('base64url')
 const place = { epoch: 7, timestampMs: 1_700_000_000_000 }
@@ -100,7 +101,7 @@ t.test('messages survive an encode and decode round trip', async (t) => {
 t.test('successors without directory ids become candidates too', async (t) => {
   const { request, encodeRequest, decodeRequest } = quorumApis.EndQuorumEpoch
   const bytes = encodeToBuffer(request, 0, encodeRequest(requests[2]!, []))
-  t.match(decodeRequest(decode(request, 0, bytes).value), {
+  assertMatch(t, decodeRequest(decode(request, 0, bytes).value), {
     preferredCandidates: [{ id: 3, directoryId: 'AAAAAAAAAAAAAAAAAAAAAA' }],
   })
 })

@@ -2,6 +2,7 @@ import t from 'tap'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import type { Snapshot } from '../../../../src/raft/client.js'
 import { defaultRaftConfig } from '../../../../src/raft/core/replica.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import type { Teardown } from '../../../support/teardown.js'
 import { OBSERVER, QuorumOnTheWire } from './quorum-on-the-wire.js'
 
@@ -152,7 +153,7 @@ t.test('a stopped voter responds with an error', async (t) => {
   const { leaderAndEpoch } = await voters.leader()
   voters.raft(1).stop()
   const response = await voters.world.run(voters.askForVote(1, leaderAndEpoch.epoch))
-  t.match(response, { errorCode: ErrorCode.BROKER_NOT_AVAILABLE, topics: [] })
+  assertMatch(t, response, { errorCode: ErrorCode.BROKER_NOT_AVAILABLE, topics: [] })
 })
 
 t.test('voters of another cluster are rejected', async (t) => {

@@ -31,6 +31,7 @@ import {
 } from '../../../../src/runtime/faults/entities.js'
 import { FaultRegistry } from '../../../../src/runtime/faults/fault-registry.js'
 import { MessageSplitter } from '../../../../src/runtime/faults/split.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { newPeer } from '../../../support/broker/data-plane-fixture.js'
 import { sampleMessage } from '../../../support/runtime/faults/sample-message.js'
 
@@ -278,7 +279,8 @@ t.test(
         await fault.stop()
         const [group = body] = (body.groups ?? []) as Record<string, unknown>[]
         t.equal(group.errorCode ?? 0, ErrorCode.NONE, `${api} v${version}: the group has none`)
-        t.match(
+        assertMatch(
+          t,
           group.topics,
           [{ name: 'orders', partitions: [{ errorCode: RARE }, { errorCode: RARE }] }],
           `${api} v${version}: each partition has it`,

@@ -1,6 +1,7 @@
 import t from 'tap'
 import { checkFaultSpec } from '../../../../src/runtime/faults/check-spec.js'
 import { parseFault } from '../../../../src/runtime/faults/fault-text.js'
+import { assertMatch } from '../../../support/assert-match.js'
 
 t.test('parses command-line faults', async (t) => {
   const cases: [text: string, spec: object][] = [
@@ -27,7 +28,7 @@ t.test('parses command-line faults', async (t) => {
     ['ioError::ENXIO:orders-0', { kind: 'ioError', code: 'ENXIO', path: 'orders-0' }],
     ['diskFull,path=x=y', { kind: 'diskFull', path: 'x=y' }],
   ]
-  for (const [text, spec] of cases) t.match(checkFaultSpec(parseFault(text)), spec, text)
+  for (const [text, spec] of cases) assertMatch(t, checkFaultSpec(parseFault(text)), spec, text)
   t.equal('operation' in parseFault('ioError::EIO'), false)
 })
 

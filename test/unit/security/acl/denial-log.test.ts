@@ -8,6 +8,7 @@ import {
   PERIOD_MS,
 } from '../../../../src/security/acl/denial-log.js'
 import { AclOperation, ResourceType } from '../../../../src/security/authorizer.js'
+import { assertMatch } from '../../../support/assert-match.js'
 
 const DENIAL: Denial = {
   subject: { principal: 'User:a', clientAddress: '::1', apiKey: 0 },
@@ -67,7 +68,7 @@ t.test('warns about a non-super user before the ACLs are loaded', async (t) => {
   const { said, denials } = logOf()
   denials.addNotReady(DENIAL.subject)
   denials.addNotReady(DENIAL.subject)
-  t.match(said, [[{}, /^Denied User:a at ::1 because .* must be listed in super\.users$/]])
+  assertMatch(t, said, [[{}, /^Denied User:a at ::1 because .* must be listed in super\.users$/]])
   t.equal(said.length, 1)
 })
 

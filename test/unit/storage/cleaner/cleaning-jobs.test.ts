@@ -23,6 +23,7 @@ import { KeyHash } from '../../../../src/storage/cleaner/key-hash.js'
 import { noteKeys } from '../../../../src/storage/cleaner/key-notes.js'
 import { offsetTable } from '../../../../src/storage/cleaner/offset-map.js'
 import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import {
   BACKOFF_MS,
   copiedRecords,
@@ -94,7 +95,7 @@ t.test(
       }
       const cleaned = await clean(inlineExecutor)
       const left = [...batchesOf(cleaned)].flatMap((at) => copiedRecords(cleaned, at))
-      t.match(left, [
+      assertMatch(t, left, [
         { offset: 2, key: Buffer.from('c'), value: null, timestamp: START_MS },
         { offset: 3, key: Buffer.from('a'), value: Buffer.from('2'), timestamp: START_MS },
         { offset: 4, key: Buffer.from('b'), value: Buffer.from(noise), timestamp: START_MS },
@@ -142,6 +143,6 @@ t.test('cleaning is postponed while no thread is available', async (t) => {
   t.equal(jobs, 1)
   t.equal(log.cleanedTo, undefined)
   await round()
-  t.match(await readCommitted(log, MEGABYTE), [{ key: 'a', value: 'last' }])
+  assertMatch(t, await readCommitted(log, MEGABYTE), [{ key: 'a', value: 'last' }])
   await manager.close()
 })

@@ -5,6 +5,7 @@ import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
 import { NodeDisk } from '../../../../src/env/disk/node-disk.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { openLogManager } from '../../../../src/storage/directories/disk-log-manager.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import {
   append,
   batchOf,
@@ -153,7 +154,7 @@ for (const [name, placeFor] of Object.entries(places)) {
       t.equal((await lost).code, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
       t.equal(manager.log('pets', 3), undefined)
       const directories = () => namesIn(disk, root).filter((name) => name.startsWith('pets'))
-      t.match(directories(), [/^pets-3\.\w{32}-delete$/])
+      assertMatch(t, directories(), [/^pets-3\.\w{32}-delete$/])
       const next = manager.getOrCreateLog(id, { topicId: TOPIC_ID.replace('c', 'd'), config })
       await append(next, batchOf(['dog']))
       clock.advance(59_999)
@@ -164,7 +165,7 @@ for (const [name, placeFor] of Object.entries(places)) {
       t.strictSame(await valuesOf(next), ['dog'])
       manager.deleteLog('pets', 3)
       await manager.close()
-      t.match(directories(), [/-delete$/])
+      assertMatch(t, directories(), [/-delete$/])
       await (await startManager(options)).close()
       t.strictSame(directories(), [])
     })

@@ -4,6 +4,7 @@ import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
 import type { LogManager } from '../../../../src/storage/directories/log-manager.js'
 import { TransactionIndex } from '../../../../src/storage/index/transaction-index.js'
 import type { Log } from '../../../../src/storage/log/log.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { copyOf, endTxn, keyed } from '../../../support/storage/cleaner/cleaner-fixture.js'
 import {
   abortedTransactionsOf,
@@ -116,7 +117,7 @@ t.test(
     await endTxn(log, 'ABORT', 1)
     t.equal(log.segmentCount, 1)
     t.strictSame(abortedTransactionsOf(log, 0, length - 1), [])
-    t.match(abortedTransactionsOf(log, 0, length), [{ producerId: 1, firstOffset: 2 }])
+    assertMatch(t, abortedTransactionsOf(log, 0, length), [{ producerId: 1, firstOffset: 2 }])
     await manager.close()
   },
 )

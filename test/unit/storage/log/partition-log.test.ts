@@ -10,6 +10,7 @@ import {
   FULL_GROUP_BYTES,
 } from '../../../../src/storage/log/append-queue.js'
 import { AppendOrigin, type Log } from '../../../../src/storage/log/log.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import {
   append,
   batchOf,
@@ -244,7 +245,9 @@ t.test('an open transaction holds the last stable offset back', async (t) => {
   await append(log, batchOf(['c']))
   log.updateHighWatermark(3)
   t.equal(log.lastStableOffset, 1)
-  t.match(log.activeProducers(), [{ producerId: 9, currentTxnStartOffset: 1, lastSequence: 0 }])
+  assertMatch(t, log.activeProducers(), [
+    { producerId: 9, currentTxnStartOffset: 1, lastSequence: 0 },
+  ])
 })
 
 t.test('flushes', async (t) => {

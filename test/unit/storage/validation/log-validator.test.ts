@@ -32,6 +32,7 @@ import {
   type RecordRules,
 } from '../../../../src/storage/validation/record-check.js'
 import type { RecordValidationError } from '../../../../src/storage/validation/record-validation-error.js'
+import { assertMatch } from '../../../support/assert-match.js'
 
 const NOW = 1_700_000_000_000
 const HOUR_MS = 60 * 60 * 1000
@@ -191,7 +192,7 @@ t.test('timestamps', async (t) => {
     t.equal(validate(at(NOW - 1000, NOW + 2000), changes).maxTimestamp, NOW + 2000)
     const error = errorIn(() => validate(at(NOW, NOW - 1001, NOW + 2001), changes))
     t.equal(error.code, ErrorCode.INVALID_TIMESTAMP)
-    t.match(error.recordErrors, [
+    assertMatch(t, error.recordErrors, [
       {
         batchIndex: 1,
         batchIndexErrorMessage:

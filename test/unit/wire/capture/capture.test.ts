@@ -7,6 +7,7 @@ import { FetchResponse } from '../../../../src/protocol/schema/fetch.js'
 import { HeartbeatResponse } from '../../../../src/protocol/schema/heartbeat.js'
 import { Capture, type CaptureLimits } from '../../../../src/wire/capture/capture.js'
 import { exchangeMatcher, FilterError } from '../../../../src/wire/capture/filter.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { newPeer } from '../../../support/broker/data-plane-fixture.js'
 import { requestFrame } from '../../../support/network/server-fixture.js'
 import { ManualClock } from '../../../support/storage/storage-fixture.js'
@@ -32,11 +33,11 @@ function captureWith(limits: Partial<CaptureLimits> = {}) {
 t.test('pairs a request and its response into one exchange', async (t) => {
   const { clock, capture, peer, heartbeat, beat } = captureWith()
   heartbeat(7)
-  t.match(capture.exchanges, [{ outcome: 'waiting', response: undefined, errors: [] }])
+  assertMatch(t, capture.exchanges, [{ outcome: 'waiting', response: undefined, errors: [] }])
   clock.advance(5)
   beat(7, 25)
   t.equal(capture.exchanges.length, 1)
-  t.match(capture.exchanges[0], {
+  assertMatch(t, capture.exchanges[0], {
     number: 1,
     connection: { id: peer.connectionId, broker: 3, listener: peer.listener },
     content: 'request',
@@ -78,7 +79,7 @@ t.test('records why a connection was closed and which request caused it', async 
   listener.refused(peer, 'the request breaks off')
   listener.refused(peer, 'an HTTP request', Buffer.from('GET /topics?token=secret HTTP/1.1'))
   listener.closed(peer)
-  t.match(capture.exchanges, [
+  assertMatch(t, capture.exchanges, [
     { api: 'Heartbeat', refusal: 'the request breaks off', outcome: 'closed' },
     { content: 'unknown', api: undefined, refusal: 'an HTTP request', request: { length: 33 } },
   ])

@@ -10,6 +10,7 @@ import {
 import { decode } from '../../../../src/protocol/codec/index.js'
 import { METADATA_TOPIC, METADATA_TOPIC_ID } from '../../../../src/protocol/metadata-topic.js'
 import { Capture } from '../../../../src/wire/capture/capture.js'
+import { assertMatch } from '../../../support/assert-match.js'
 import { newPeer } from '../../../support/broker/data-plane-fixture.js'
 import { requestFrame, sized } from '../../../support/network/server-fixture.js'
 import { sampleMessage } from '../../../support/runtime/faults/sample-message.js'
@@ -100,8 +101,8 @@ t.test('redacts only the secrets in every version of every message', async (t) =
       }
       const kept = exchanged(api, version, request.secret, response.secret)
       t.notOk(kept.bytes.includes(SECRET), `${api.name} v${version}`)
-      t.match(kept.request, request.blank, `${api.name}Request v${version}`)
-      t.match(kept.response, response.blank, `${api.name}Response v${version}`)
+      assertMatch(t, kept.request, request.blank, `${api.name}Request v${version}`)
+      assertMatch(t, kept.response, response.blank, `${api.name}Response v${version}`)
     }
   }
   t.strictSame([...names].sort(), [
@@ -129,8 +130,8 @@ t.test('redacts passwords in broker configuration', async (t) => {
     for (const version of [0, 1]) {
       const { request } = exchanged(api, version, { resources }, { responses: [] })
       const [ofTopic, ofBroker] = (request as { resources: { configs: Body[] }[] }).resources
-      t.match(ofTopic!.configs, [{ value: '600000' }])
-      t.match(ofBroker!.configs, [{ value: BLANK }, { value: BLANK }, { value: '600000' }])
+      assertMatch(t, ofTopic!.configs, [{ value: '600000' }])
+      assertMatch(t, ofBroker!.configs, [{ value: BLANK }, { value: BLANK }, { value: '600000' }])
     }
   }
 })

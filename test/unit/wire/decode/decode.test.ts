@@ -11,6 +11,7 @@ import { fileKind } from '../../../../src/wire/decode/files.js'
 import { parseResponseTo } from '../../../../src/wire/decode/frames.js'
 import type { Section } from '../../../../src/wire/decode/section.js'
 import type { Part } from '../../../../src/wire/explain/explain.js'
+import { assertMatch } from '../../../support/assert-match.js'
 
 const header = { correlationId: 7, clientId: 'me' }
 const heartbeat = Buffer.concat(
@@ -51,7 +52,7 @@ t.test('decodes frames with and without size prefixes', async (t) => {
     ],
   )
   const [cut] = await decoded(heartbeat.subarray(0, 20))
-  t.match(cut, { title: 'Heartbeat request v4', notes: ['truncated: 7 bytes are missing'] })
+  assertMatch(t, cut, { title: 'Heartbeat request v4', notes: ['truncated: 7 bytes are missing'] })
 })
 
 t.test('decodes text input, including Windows encodings', async (t) => {
@@ -76,7 +77,7 @@ t.test('decodes a response with a specified or guessed API', async (t) => {
     }),
   )
   const [guessed] = await decoded(metadata)
-  t.match(guessed, { title: /^Metadata response v1\d$/, notes: [/^guessed.*--response-to/] })
+  assertMatch(t, guessed, { title: /^Metadata response v1\d$/, notes: [/^guessed.*--response-to/] })
   for (const wrong of ['Heartbeat:99', 'Nothing:1', '']) t.equal(parseResponseTo(wrong), undefined)
 })
 
@@ -163,7 +164,7 @@ t.test('handles truncated and invalid log segments', async (t) => {
   t.equal(torn.length, 2)
   t.match(torn[1]!.parts.at(-1), { type: 'omitted', value: /30 of 71 bytes/ })
   const [zeros, ...others] = await decoded(Buffer.alloc(10_000), name)
-  t.match(zeros, { notes: ['9936 more unreadable bytes follow'] })
+  assertMatch(t, zeros, { notes: ['9936 more unreadable bytes follow'] })
   t.equal(others.length, 0)
 })
 

@@ -2,6 +2,7 @@ import t from 'tap'
 import { NEW_MEMBER_JOIN_TIMEOUT_MS } from '../../../../../src/coordinator/group/classic/sessions.js'
 import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
 import type { GroupMetadataValue } from '../../../../../src/protocol/schema/group-records.js'
+import { assertMatch } from '../../../../support/assert-match.js'
 import { settle } from '../../asked.js'
 import {
   INITIAL_DELAY_MS,
@@ -33,10 +34,10 @@ t.test('the first member creates the group and becomes its leader', async (t) =>
   const groups = new TestGroups()
   const first = groups.join()
   await settle()
-  t.match(first.answer, { errorCode: MEMBER_ID_REQUIRED, generationId: -1, members: [] })
+  assertMatch(t, first.answer, { errorCode: MEMBER_ID_REQUIRED, generationId: -1, members: [] })
   const { memberId } = first.answer!
   t.match(memberId, /^client-[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/)
-  t.match(stored(groups), { generation: 0, protocolType: '', members: [] })
+  assertMatch(t, stored(groups), { generation: 0, protocolType: '', members: [] })
 
   const joined = groups.join({ memberId })
   groups.pacing.advance(INITIAL_DELAY_MS - 1)
@@ -64,7 +65,7 @@ t.test('the first member creates the group and becomes its leader', async (t) =>
   groups.log.commit()
   await settle()
   t.match(synced.answer, { errorCode: NONE, assignment: Buffer.from('all of it') })
-  t.match(stored(groups), {
+  assertMatch(t, stored(groups), {
     protocolType: 'consumer',
     generation: 1,
     protocol: 'range',
@@ -84,7 +85,7 @@ t.test('the first member creates the group and becomes its leader', async (t) =>
     ],
   })
   groups.log.holdsCommits = false
-  t.match(await groups.describe(), {
+  assertMatch(t, await groups.describe(), {
     groupState: 'Stable',
     protocolType: 'consumer',
     protocolData: 'range',
@@ -170,7 +171,12 @@ t.test('a member is removed when its session expires', async (t) => {
   groups.logical.advance(SESSION_MS)
   await settle()
   t.equal(await groups.state(), 'Empty')
-  t.match(stored(groups), { generation: 2, protocolType: 'consumer', protocol: null, members: [] })
+  assertMatch(t, stored(groups), {
+    generation: 2,
+    protocolType: 'consumer',
+    protocol: null,
+    members: [],
+  })
 })
 
 t.test('an offset commit counts as a heartbeat', async (t) => {
@@ -241,7 +247,7 @@ t.test(
     const [leader, follower] = await groups.stable(null, null)
     const same = groups.join({ memberId: follower!.memberId })
     await settle()
-    t.match(same.answer, { errorCode: NONE, generationId: 1, members: [] })
+    assertMatch(t, same.answer, { errorCode: NONE, generationId: 1, members: [] })
     groups.join({ memberId: leader!.memberId })
     await settle()
     t.equal(await groups.state(), 'PreparingRebalance')
@@ -275,7 +281,7 @@ t.test('old versions join without a member id, and clients without a client id',
   const member = memberOf(joined.answer!)
   groups.sync(member, {})
   await settle()
-  t.match(stored(groups), { members: [{ clientId: '', rebalanceTimeout: 6000 }] })
+  assertMatch(t, stored(groups), { members: [{ clientId: '', rebalanceTimeout: 6000 }] })
 })
 
 t.test('invalid joins are rejected', async (t) => {

@@ -2,6 +2,7 @@ import t from 'tap'
 import { MAX_PENDING_MEMBERS } from '../../../../../src/coordinator/group/classic/join.js'
 import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
 import type { GroupMetadataValue } from '../../../../../src/protocol/schema/group-records.js'
+import { assertMatch } from '../../../../support/assert-match.js'
 import { settle } from '../../asked.js'
 import {
   GROUP,
@@ -42,7 +43,12 @@ t.test('a restarted static member rejoins without a rebalance', async (t) => {
   const [leader, follower] = await groups.stable('a', 'b')
   const back = groups.join({ groupInstanceId: 'b' })
   await settle()
-  t.match(back.answer, { errorCode: NONE, generationId: 1, skipAssignment: false, members: [] })
+  assertMatch(t, back.answer, {
+    errorCode: NONE,
+    generationId: 1,
+    skipAssignment: false,
+    members: [],
+  })
   const restarted = memberOf(back.answer!, 'b')
   t.not(restarted.memberId, follower!.memberId)
   t.match(stored(groups).members[1], { memberId: restarted.memberId, groupInstanceId: 'b' })
@@ -68,7 +74,7 @@ t.test('a restarted static leader is told whether to skip the assignment', async
   groups.apiVersion = 8
   const older = groups.join({ groupInstanceId: 'a' })
   await settle()
-  t.match(older.answer, { leader: memberId, skipAssignment: false, members: [] })
+  assertMatch(t, older.answer, { leader: memberId, skipAssignment: false, members: [] })
   t.not(leader!.memberId, memberId)
 })
 
@@ -139,7 +145,7 @@ t.test('a group survives a restart', async (t) => {
   const before = new TestGroups()
   const [first, second] = await before.stable(null, 'static')
   const groups = before.restart()
-  t.match(await groups.describe(), {
+  assertMatch(t, await groups.describe(), {
     groupState: 'Stable',
     protocolData: 'range',
     members: [

@@ -1,6 +1,7 @@
 import t from 'tap'
 import { ErrorCode } from '../../../../../src/protocol/errors.js'
 import type { ConsumerGroupTargetAssignmentMetadataValue } from '../../../../../src/protocol/schema/consumer-group-records.js'
+import { assertMatch } from '../../../../support/assert-match.js'
 import { CONFIG, GROUP } from '../group-fixture.js'
 import {
   idOf,
@@ -64,7 +65,7 @@ t.test('the coordinator generates member ids for old clients', async (t) => {
   groups.apiVersion = 0
   const { memberId } = await groups.member('').join()
   t.match(memberId, /^[\w-]{22}$/)
-  t.match((await groups.describe()).members, [{ memberId }])
+  assertMatch(t, (await groups.describe()).members, [{ memberId }])
 })
 
 t.test('a second member receives partitions once the first has revoked them', async (t) => {
@@ -72,7 +73,7 @@ t.test('a second member receives partitions once the first has revoked them', as
   const [a, b] = [groups.member('a'), groups.member('b')]
   await a.join()
   await a.acknowledge()
-  t.match(await b.join(), { memberEpoch: 3, assignment: { topicPartitions: [] } })
+  assertMatch(t, await b.join(), { memberEpoch: 3, assignment: { topicPartitions: [] } })
   t.equal(await groups.state(), 'Reconciling')
   t.match(await a.heartbeat(), { memberEpoch: 2 }, 'it stays where it is')
   t.strictSame(a.assigned, { topic: [0, 1, 2] })
@@ -120,7 +121,7 @@ t.test('a member is fenced when its session expires', async (t) => {
   await b.join()
   t.equal((await groups.describe()).members.length, 2)
   await groups.pass(1)
-  t.match((await groups.describe()).members, [{ memberId: 'b' }])
+  assertMatch(t, (await groups.describe()).members, [{ memberId: 'b' }])
   t.match(await a.heartbeat(), {
     errorCode: UNKNOWN_MEMBER_ID,
     errorMessage: `Member a is not a member of group ${GROUP}.`,
@@ -140,7 +141,7 @@ t.test('a member that does not revoke partitions in time is fenced', async (t) =
   await groups.wait(999)
   t.equal((await groups.describe()).members.length, 2)
   await groups.wait(1)
-  t.match((await groups.describe()).members, [{ memberId: 'b' }])
+  assertMatch(t, (await groups.describe()).members, [{ memberId: 'b' }])
   await b.heartbeat()
   t.strictSame(b.assigned, { topic: [0, 1, 2, 3, 4, 5] })
   t.match(await a.heartbeat(), { errorCode: UNKNOWN_MEMBER_ID })
@@ -288,7 +289,7 @@ t.test('the assignment interval delays a new target assignment', async (t) => {
   const { value } = groups.log.records.find((each) => nameOf(each) === 'TargetAssignmentMetadata')!
   const { assignmentTimestamp } = value as ConsumerGroupTargetAssignmentMetadataValue
   t.equal(assignmentTimestamp, groups.groups.logical.now())
-  t.match(await b.join(), { memberEpoch: 2, assignment: { topicPartitions: [] } })
+  assertMatch(t, await b.join(), { memberEpoch: 2, assignment: { topicPartitions: [] } })
   t.match(await c.join(), { memberEpoch: 2 })
   t.match(await groups.describe(), { groupState: 'Assigning', groupEpoch: 4, assignmentEpoch: 2 })
   await groups.pass(999)

@@ -1,5 +1,6 @@
 import t from 'tap'
 import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
+import { assertMatch } from '../../../../support/assert-match.js'
 import { settle } from '../../asked.js'
 import { SESSION_TIMEOUT_MS, TestConsumerGroups } from './consumer-fixture.js'
 
@@ -73,7 +74,7 @@ t.test('a new coordinator restarts the rebalance timeout', async (t) => {
   await a.heartbeat()
   groups = await groups.restart()
   await groups.wait(1000)
-  t.match((await groups.describe()).members, [{ memberId: 'b' }])
+  assertMatch(t, (await groups.describe()).members, [{ memberId: 'b' }])
 })
 
 t.test('a heartbeat awaiting its commit fails when leadership is lost', async (t) => {

@@ -4,6 +4,7 @@ import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
 import { ConsumerProtocolAssignment } from '../../../../../src/protocol/schema/consumer-protocol.js'
 import type { GroupMetadataValue } from '../../../../../src/protocol/schema/group-records.js'
 import type { JoinGroupRequest } from '../../../../../src/protocol/schema/join-group.js'
+import { assertMatch } from '../../../../support/assert-match.js'
 import { settle } from '../../asked.js'
 import {
   CONFIG,
@@ -129,7 +130,7 @@ t.test('an upgrade waits for an assignment that is being written', async (t) => 
   t.match(await assigning, { errorCode: NONE })
   groups.log.holdsCommits = false
   t.match(await groups.beat(newMember('modern')), { errorCode: NONE })
-  t.match(await groups.describeConsumers(), {
+  assertMatch(t, await groups.describeConsumers(), {
     members: [{ assignment: { topicPartitions: [{ partitions: [0, 1, 2, 3] }] } }, {}],
   })
 })
@@ -213,7 +214,7 @@ t.test('classic members join a consumer group', async (t) => {
   t.equal(await refused({ memberId: 'x', protocols: odd }), INCONSISTENT_GROUP_PROTOCOL)
   const first = groups.join({ memberId: 'first' })
   await settle()
-  t.match(first.answer, {
+  assertMatch(t, first.answer, {
     errorCode: NONE,
     memberId: 'first',
     generationId: 3,
@@ -292,7 +293,7 @@ t.test('a static member switches protocol and back', async (t) => {
   t.strictSame(modern.partitions, [0, 1, 2, 3], 'it takes over what it had')
   t.equal(await groups.heartbeat(classic), FENCED_INSTANCE_ID)
   const { members } = await groups.describeConsumers()
-  t.match(members, [{ memberId: 'modern', instanceId: 'static' }])
+  assertMatch(t, members, [{ memberId: 'modern', instanceId: 'static' }])
 
   const back = groups.join({ groupInstanceId: 'static' })
   await settle()
@@ -346,7 +347,7 @@ t.test('a classic member uses its own session timeout', async (t) => {
   groups.logical.advance(SESSION_MS)
   await settle()
   t.equal(await groups.heartbeat(classic), UNKNOWN_MEMBER_ID)
-  t.match(await groups.describeConsumers(), { members: [{ memberId: 'modern' }] })
+  assertMatch(t, await groups.describeConsumers(), { members: [{ memberId: 'modern' }] })
 })
 
 t.test('the session of the last consumer protocol member expires', async (t) => {

@@ -1,5 +1,6 @@
 import t from 'tap'
 import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
+import { assertMatch } from '../../../../support/assert-match.js'
 import { settle } from '../../asked.js'
 import {
   CHECK_INTERVAL_MS,
@@ -217,10 +218,10 @@ t.test('an empty group is deleted with its offsets', async (t) => {
   await a.join()
   await commit(groups, 'a', 2)
   const { coordinator, context } = groups.groups
-  t.match(await coordinator.deleteGroups(context, [GROUP]), [{ errorCode: NON_EMPTY_GROUP }])
+  assertMatch(t, await coordinator.deleteGroups(context, [GROUP]), [{ errorCode: NON_EMPTY_GROUP }])
   await a.leave()
   const records = await groups.recordsOf(async () => {
-    t.match(await coordinator.deleteGroups(context, [GROUP]), [{ errorCode: NONE }])
+    assertMatch(t, await coordinator.deleteGroups(context, [GROUP]), [{ errorCode: NONE }])
   })
   t.strictSame(records, [
     '-OffsetCommit',

@@ -4,6 +4,7 @@ import type {
   ConsumerGroupMetadataValue,
   ConsumerGroupRegularExpressionValue,
 } from '../../../../../src/protocol/schema/consumer-group-records.js'
+import { assertMatch } from '../../../../support/assert-match.js'
 import { CONFIG } from '../group-fixture.js'
 import { idOf, nameOf, SESSION_TIMEOUT_MS, TestConsumerGroups } from './consumer-fixture.js'
 
@@ -36,7 +37,7 @@ t.test('new partitions are assigned at the next heartbeat', async (t) => {
 t.test('a topic can be created after members subscribe to it', async (t) => {
   const groups = new TestConsumerGroups()
   const a = groups.member('a')
-  t.match(await a.join({ subscribedTopicNames: ['later'] }), {
+  assertMatch(t, await a.join({ subscribedTopicNames: ['later'] }), {
     errorCode: NONE,
     assignment: { topicPartitions: [] },
   })
@@ -68,7 +69,7 @@ t.test('a recreated topic is treated as a different topic', async (t) => {
   groups.deleteTopic('topic')
   groups.createTopic('topic', 1, idOf('topic anew'))
   const topicPartitions: never[] = []
-  t.match(await a.heartbeat({ topicPartitions }), {
+  assertMatch(t, await a.heartbeat({ topicPartitions }), {
     assignment: { topicPartitions: [{ topicId: idOf('topic anew'), partitions: [0] }] },
   })
 })
@@ -138,17 +139,17 @@ t.test('regular expressions are resolved asynchronously', async (t) => {
   const a = groups.member('a', { subscribedTopicNames: null, subscribedTopicRegex: 'to.*' })
   groups.createTopic('to', 1)
   groups.createTopic('other', 1)
-  t.match(await a.join(), { errorCode: NONE, assignment: { topicPartitions: [] } })
+  assertMatch(t, await a.join(), { errorCode: NONE, assignment: { topicPartitions: [] } })
   await resolveRegexes(groups)
   const { value } = groups.log.records.find((each) => nameOf(each) === 'RegularExpression')!
-  t.match(value as ConsumerGroupRegularExpressionValue, {
+  assertMatch(t, value as ConsumerGroupRegularExpressionValue, {
     topics: ['to', 'topic'],
     version: groups.topics.version,
     timestamp: groups.groups.logical.now(),
   })
   await a.heartbeat()
   t.strictSame(a.assigned, { to: [0], topic: ALL })
-  t.match((await groups.describe()).members, [{ subscribedTopicRegex: 'to.*' }])
+  assertMatch(t, (await groups.describe()).members, [{ subscribedTopicRegex: 'to.*' }])
 })
 
 t.test('a new matching topic is found after the minimum refresh interval', async (t) => {
@@ -195,7 +196,7 @@ t.test('an unused regular expression is removed', async (t) => {
   await a.join()
   await b.join()
   await resolveRegexes(groups)
-  t.notMatch(await groups.recordsOf(() => b.leave()), ['-RegularExpression'])
+  t.notMatch((await groups.recordsOf(() => b.leave())).join(), '-RegularExpression')
   const records = await groups.recordsOf(() => a.heartbeat({ subscribedTopicRegex: '' }))
   t.ok(records.includes('-RegularExpression'))
   t.strictSame(a.assigned, {})
@@ -250,7 +251,7 @@ t.test('a returning static member keeps its assignment under a new member id', a
   await a.join()
   await a.acknowledge()
   t.strictSame(await groups.recordsOf(() => a.leave(-2)), ['CurrentMemberAssignment'])
-  t.match((await groups.describe()).members, [{ memberId: 'a', memberEpoch: -2 }])
+  assertMatch(t, (await groups.describe()).members, [{ memberId: 'a', memberEpoch: -2 }])
   const records = await groups.recordsOf(() => b.join())
   t.strictSame(records, [
     '-CurrentMemberAssignment',
@@ -263,7 +264,9 @@ t.test('a returning static member keeps its assignment under a new member id', a
   ])
   t.equal(b.epoch, 2, 'nothing has changed for the others')
   t.strictSame(b.assigned, { topic: ALL })
-  t.match((await groups.describe()).members, [{ memberId: 'b', instanceId: 'i', memberEpoch: 2 }])
+  assertMatch(t, (await groups.describe()).members, [
+    { memberId: 'b', instanceId: 'i', memberEpoch: 2 },
+  ])
   t.match(await a.heartbeat(), {
     errorCode: FENCED_INSTANCE_ID,
     errorMessage: 'Static member a with instance id i was fenced by member b.',

@@ -11,6 +11,7 @@ import {
   producerId,
   recordsOf,
 } from '../../../../../src/protocol/records/index.js'
+import { assertMatch } from '../../../../support/assert-match.js'
 import { Asked, settle } from '../../asked.js'
 import {
   CHECK_INTERVAL_MS,
@@ -122,12 +123,12 @@ t.test('batches and markers match those that Kafka writes', async (t) => {
 t.test('the transaction is verified first, and the append carries the guard', async (t) => {
   const groups = new TestGroups()
   for (const apiVersion of [3, 4, 5]) await txnCommit(groups, { a: 5n }, { apiVersion })
-  t.match(groups.log.verified, [
+  assertMatch(t, groups.log.verified, [
     { transactionalId: 'txn', producerId: PRODUCER, producerEpoch: 3, operation: 'defaultError' },
     { operation: 'genericError' },
     { operation: 'addPartition' },
   ])
-  t.match(groups.log.contexts, Array(3).fill({ guard: groups.log.guard }))
+  assertMatch(t, groups.log.contexts, Array(3).fill({ guard: groups.log.guard }))
   await end(groups, true)
   t.match(groups.log.contexts[3], { transactionVersion: 2 })
 })

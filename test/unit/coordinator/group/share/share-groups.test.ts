@@ -3,6 +3,7 @@ import type { GroupCoordinatorConfig } from '../../../../../src/coordinator/grou
 import type { ShareHeartbeatResponse } from '../../../../../src/coordinator/group/share/heartbeat.js'
 import { ErrorCode } from '../../../../../src/protocol/errors.js'
 import type { ShareGroupHeartbeatRequest } from '../../../../../src/protocol/schema/share-group-heartbeat.js'
+import { assertMatch } from '../../../../support/assert-match.js'
 import { settle } from '../../asked.js'
 import { MemoryCoordinatorLog } from '../../runtime/memory-coordinator-log.js'
 import { idOf, nameOf, type Partitions, TestTopics } from '../consumer/consumer-fixture.js'
@@ -105,7 +106,7 @@ t.test('members receive partitions once their share state is initialized', async
   t.strictSame(groups.assigned(next), { topic: [0, 1, 2, 3] })
   const idle = await groups.beat('a', 3)
   t.match(idle, { memberEpoch: 3, assignment: null })
-  t.match(await groups.describe(), {
+  assertMatch(t, await groups.describe(), {
     groupState: 'Stable',
     groupEpoch: 3,
     assignmentEpoch: 3,
@@ -188,7 +189,7 @@ t.test('members are removed when they leave or their session expires', async (t)
   const next = await groups.restart()
   next.groups.logical.advance(SESSION_TIMEOUT_MS)
   await settle()
-  t.match(await next.describe(), { groupState: 'Empty', members: [] })
+  assertMatch(t, await next.describe(), { groupState: 'Empty', members: [] })
 })
 
 t.test('a group is the same after a reload', async (t) => {
@@ -211,32 +212,32 @@ t.test('consumer requests for a share group are rejected', async (t) => {
   const request = { statesFilter: [], typesFilter: ['Share'] }
   const listed = await groups.groups.coordinator.listGroups(groups.groups.context, request)
   const group = { groupId: GROUP, protocolType: 'share', groupType: 'share' }
-  t.match(listed.groups, [{ ...group, groupState: 'Stable' }])
+  assertMatch(t, listed.groups, [{ ...group, groupState: 'Stable' }])
 })
 
 t.test('offsets of an empty group are altered, described and deleted', async (t) => {
   const groups = new TestShareGroups()
-  t.match(await groups.alter(3), {
+  assertMatch(t, await groups.alter(3), {
     errorCode: NONE,
     responses: [{ partitions: [{ errorCode: NONE }] }],
   })
   const unknown = { partitions: [{ errorCode: UNKNOWN_TOPIC_OR_PARTITION }] }
-  t.match((await groups.alter(3, 'topic', 9)).responses, [unknown])
+  assertMatch(t, (await groups.alter(3, 'topic', 9)).responses, [unknown])
   await settle()
   const described = await groups.share.describeOffsets({ groupId: GROUP, topics: null })
   const partition = { partitionIndex: 0, startOffset: 3, lag: 7, errorCode: NONE }
-  t.match(described.topics, [{ topicName: 'topic', partitions: [partition] }])
+  assertMatch(t, described.topics, [{ topicName: 'topic', partitions: [partition] }])
   const asked = [
     { topicName: 'topic', partitions: [1] },
     { topicName: 'other', partitions: [0] },
   ]
   const others = await groups.share.describeOffsets({ groupId: GROUP, topics: asked })
   const none = { partitions: [{ startOffset: -1, lag: -1, errorCode: NONE }] }
-  t.match(others.topics, [none, none])
+  assertMatch(t, others.topics, [none, none])
 
   const topics = [{ topicName: 'topic' }, { topicName: 'other' }]
   const deleted = await groups.share.deleteOffsets({ groupId: GROUP, topics })
-  t.match(deleted.responses, [
+  assertMatch(t, deleted.responses, [
     { topicName: 'topic', topicId: idOf('topic'), errorCode: NONE },
     { topicName: 'other', errorCode: UNKNOWN_TOPIC_OR_PARTITION },
   ])

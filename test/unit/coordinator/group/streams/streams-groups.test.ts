@@ -1,6 +1,7 @@
 import t from 'tap'
 import { StreamsStatus } from '../../../../../src/coordinator/group/streams/topology.js'
 import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
+import { assertMatch } from '../../../../support/assert-match.js'
 import { settle } from '../../asked.js'
 import { GROUP } from '../group-fixture.js'
 import {
@@ -36,10 +37,10 @@ t.test('the first member gets all tasks', async (t) => {
   ])
   t.strictSame(a.assigned, { active: { 0: [0, 1, 2, 3] }, standby: {} })
   const nothing = await groups.recordsOf(async () => {
-    t.match(await a.acknowledge(), { memberEpoch: 2, status: [], activeTasks: undefined })
+    assertMatch(t, await a.acknowledge(), { memberEpoch: 2, status: [], activeTasks: undefined })
   })
   t.strictSame(nothing, [])
-  t.match(await groups.describe(), {
+  assertMatch(t, await groups.describe(), {
     groupState: 'Stable',
     groupEpoch: 2,
     assignmentEpoch: 2,
@@ -90,7 +91,7 @@ t.test('a member is removed when its session expires', async (t) => {
   await groups.pass(SESSION_TIMEOUT_MS - 1)
   await b.heartbeat()
   await groups.pass(1)
-  t.match(await groups.describe(), { members: [{ memberId: 'b' }] })
+  assertMatch(t, await groups.describe(), { members: [{ memberId: 'b' }] })
 })
 
 t.test('a wrong epoch fences a member unless it only missed a response', async (t) => {
@@ -126,10 +127,15 @@ t.test('a member that missed a response receives its tasks again', async (t) => 
   await a.acknowledge()
   await b.join()
   await lost(a)
-  t.match(await a.heartbeat(), { activeTasks: [{ partitions: [0, 1] }] }, 'has some to give up')
+  assertMatch(
+    t,
+    await a.heartbeat(),
+    { activeTasks: [{ partitions: [0, 1] }] },
+    'has some to give up',
+  )
   await a.acknowledge()
   await lost(b)
-  t.match(await b.heartbeat(), { activeTasks: [{ partitions: [2, 3] }] }, 'has got some')
+  assertMatch(t, await b.heartbeat(), { activeTasks: [{ partitions: [2, 3] }] }, 'has got some')
   t.match(await b.acknowledge(), { activeTasks: undefined })
 })
 
@@ -142,12 +148,12 @@ t.test('the initial rebalance delay waits for more members', async (t) => {
       statusDetail: 'Assignment delayed due to the configured initial rebalance delay.',
     },
   ]
-  t.match(await a.join(), { memberEpoch: 1, status: delayed })
-  t.match(await b.join(), { memberEpoch: 1, status: delayed })
+  assertMatch(t, await a.join(), { memberEpoch: 1, status: delayed })
+  assertMatch(t, await b.join(), { memberEpoch: 1, status: delayed })
   t.equal(await groups.state(), 'Assigning')
   await groups.wait(3000)
   t.match(await groups.describe(), { groupState: 'Reconciling', assignmentEpoch: 3 })
-  t.match(await a.heartbeat(), { memberEpoch: 3, status: [] })
+  assertMatch(t, await a.heartbeat(), { memberEpoch: 3, status: [] })
   await b.heartbeat()
   t.strictSame(
     [a, b].map(({ assigned }) => assigned.active[0]!.length),
@@ -159,7 +165,7 @@ t.test('tasks are assigned once all topics exist', async (t) => {
   const groups = new TestStreamsGroups()
   const topology = topologyOf({ changelog: 'changelog' }, 0, 'late')
   const a = groups.member('a', { topology })
-  t.match(await a.join(), {
+  assertMatch(t, await a.join(), {
     memberEpoch: 2,
     status: [
       {
@@ -170,12 +176,14 @@ t.test('tasks are assigned once all topics exist', async (t) => {
   })
   t.equal(await groups.state(), 'NotReady')
   groups.createTopic('late', 2)
-  t.match(await a.heartbeat(), { status: [{ statusCode: StreamsStatus.MISSING_INTERNAL_TOPICS }] })
+  assertMatch(t, await a.heartbeat(), {
+    status: [{ statusCode: StreamsStatus.MISSING_INTERNAL_TOPICS }],
+  })
   groups.createTopic('changelog', 2)
-  t.match(await a.heartbeat(), { status: [] })
+  assertMatch(t, await a.heartbeat(), { status: [] })
   t.strictSame(a.assigned.active, { 0: [0, 1] })
   groups.createTopic('late', 3)
-  t.match(await a.acknowledge(), {
+  assertMatch(t, await a.acknowledge(), {
     status: [{ statusCode: StreamsStatus.INCORRECTLY_PARTITIONED_TOPICS }],
   })
 })
@@ -222,12 +230,12 @@ t.test('members receive the endpoint information of the others', async (t) => {
   await a.join()
   const topic = { topic: 'topic', partitions: [0, 1, 2, 3] }
   t.match(await a.acknowledge(), { partitionsByUserEndpoint: null })
-  t.match(await b.join(), {
+  assertMatch(t, await b.join(), {
     partitionsByUserEndpoint: [{ userEndpoint: { host: 'one' }, activePartitions: [topic] }],
   })
   t.match(await b.heartbeat(), { partitionsByUserEndpoint: null })
   await a.heartbeat()
-  t.match(await b.heartbeat(), {
+  assertMatch(t, await b.heartbeat(), {
     endpointInformationEpoch: 1,
     partitionsByUserEndpoint: [
       { activePartitions: [{ topic: 'topic', partitions: { length: 2 } }] },
@@ -242,15 +250,15 @@ t.test('a member can request a shutdown of the whole application', async (t) => 
   await b.join()
   await b.leave({ shutdownApplication: true })
   const shutdown = { statusCode: StreamsStatus.SHUTDOWN_APPLICATION, statusDetail: /member b / }
-  t.match(await a.heartbeat(), { status: [shutdown] })
+  assertMatch(t, await a.heartbeat(), { status: [shutdown] })
   await a.leave()
-  t.match(await a.join(), { status: [] })
+  assertMatch(t, await a.join(), { status: [] })
 })
 
 t.test('the first declared topology cannot be changed', async (t) => {
   const groups = new TestStreamsGroups()
   await groups.member('a').join({ topology: topologyOf({}, 1) })
-  t.match(await groups.member('b').join({ topology: topologyOf({}, 0) }), {
+  assertMatch(t, await groups.member('b').join({ topology: topologyOf({}, 0) }), {
     errorCode: NONE,
     status: [{ statusCode: StreamsStatus.STALE_TOPOLOGY }],
   })
@@ -285,7 +293,11 @@ t.test('a rejected append changes nothing', async (t) => {
   await a.join()
   groups.log.refusal = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
   const response = await groups.member('b').join()
-  t.match(response, { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, memberId: '', status: [] })
+  assertMatch(t, response, {
+    errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE,
+    memberId: '',
+    status: [],
+  })
   groups.log.refusal = undefined
   t.match(await a.acknowledge(), { errorCode: NONE, memberEpoch: 2 })
   t.match(await groups.describe(), { groupState: 'Stable', groupEpoch: 2 })
@@ -332,7 +344,9 @@ t.test('groups are listed, deleted, and replaced when empty', async (t) => {
     const request = { statesFilter: [state], typesFilter: ['Streams'] }
     return (await coordinator.listGroups(context, request)).groups
   }
-  t.match(await list('Stable'), [{ groupId: GROUP, protocolType: 'streams', groupType: 'streams' }])
+  assertMatch(t, await list('Stable'), [
+    { groupId: GROUP, protocolType: 'streams', groupType: 'streams' },
+  ])
   t.strictSame(await list('Empty'), [])
   const remove = async () => (await coordinator.deleteGroups(context, [GROUP]))[0]!.errorCode
   t.equal(await remove(), NON_EMPTY_GROUP)
