@@ -1,4 +1,5 @@
 import t from 'tap'
+import { assertMatch } from '../../support/assert-match.js'
 import { type RunningBroker, startBroker } from '../../../src/index.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'

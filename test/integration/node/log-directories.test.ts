@@ -1,4 +1,5 @@
 import t from 'tap'
+import { assertMatch } from '../../support/assert-match.js'
 import { DiskError, type DiskFile } from '../../../src/env/disk/disk.js'
 import { MemoryDisk } from '../../../src/env/disk/memory-disk.js'
 import { silentLogger } from '../../../src/env/logger.js'

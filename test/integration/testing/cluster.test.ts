@@ -1,5 +1,6 @@
 import kafkajs from 'kafkajs'
 import t, { type Test } from 'tap'
+import { assertMatch } from '../../support/assert-match.js'
 import { type RunningCluster, startCluster } from '../../../src/index.js'
 import { FixtureClient, metadataBody } from '../../support/broker-fixture.js'
 import { WireClient } from '../../support/wire-client.js'
