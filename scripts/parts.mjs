@@ -21,6 +21,7 @@ const platformatic = 'test/compat/platformatic'
 const confluentNodeHome = process.env.SAMSA_TEST_CONFLUENT_NODE ?? join(cache, 'samsa-test-node')
 const registryPythonHome =
   process.env.SAMSA_TEST_REGISTRY_VENV ?? join(cache, 'samsa-test-registry-python')
+const serializersHome = join(cache, 'samsa-test-serializers')
 const registryNodeHome =
   process.env.SAMSA_TEST_REGISTRY_NODE ?? join(cache, 'samsa-test-registry-node')
 const confluentJavaHome =
@@ -42,6 +43,7 @@ export const toolEnvironment = {
   SAMSA_TEST_PROTOC: join(protocHome, 'bin/python'),
   SAMSA_TEST_CONFLUENT_NODE: confluentNodeHome,
   SAMSA_TEST_REGISTRY_PYTHON: join(registryPythonHome, 'bin/python'),
+  SAMSA_TEST_SERIALIZERS: join(serializersHome, 'bin/python'),
   SAMSA_TEST_REGISTRY_NODE: registryNodeHome,
   SAMSA_TEST_CONFLUENT_JAVA: confluentJavaHome,
   SAMSA_TEST_CONNECT: connectHome,
@@ -154,6 +156,14 @@ const tools = {
     install: [
       `python3 -m venv '${protocHome}'`,
       `'${toolEnvironment.SAMSA_TEST_PROTOC}' -m pip install -q -r test/compat/protoc/requirements.txt`,
+    ],
+  },
+  'fastavro and protobuf': {
+    present: () =>
+      succeeds(`'${toolEnvironment.SAMSA_TEST_SERIALIZERS}' -c 'import fastavro, google.protobuf'`),
+    install: [
+      `python3 -m venv '${serializersHome}'`,
+      `'${toolEnvironment.SAMSA_TEST_SERIALIZERS}' -m pip install -q -r test/compat/random-records/requirements.txt`,
     ],
   },
   'kafka connect': packages('test/compat/connect/pom.xml', connectHome),
@@ -471,6 +481,12 @@ export const parts = [
     name: 'confluent-node',
     files: ['compat/confluent-node'],
     tools: ['@confluentinc/kafka-javascript'],
+  },
+  {
+    name: 'random-records',
+    files: ['compat/random-records'],
+    tools: ['python', 'fastavro and protobuf'],
+    timeoutSeconds: 600,
   },
   {
     name: 'registry-python',

@@ -1,7 +1,7 @@
 import { type Row, RowSplitter } from './delimited-text.js'
 import { type PreparedRecord, prepareRecord } from './produce-records.js'
-import type { SourceRecord } from './record-import.js'
 import { checkRecord, type RecordSeed } from './record-seed.js'
+import type { SourceRecord } from './record-source.js'
 
 /** Matches the first non-blank line. */
 const NOT_BLANK = /\S.*/

@@ -4,7 +4,7 @@ import { type EncodedData, encodedData } from '../schema-registry/decoding/frami
 import type { SchemaRegistry } from '../schema-registry/registry.js'
 import { RegistryError } from '../schema-registry/registry-error.js'
 import { type MessageRow, messageRow, type StoredRecord } from './message-row.js'
-import type { DecodedParts, RecordData } from './record-filter.js'
+import { type DecodedParts, partsOf, type RecordData } from './record-filter.js'
 
 const PARTS = ['key', 'value'] as const
 
@@ -62,22 +62,22 @@ export async function decodedParts(
   const [keys, values] = await Promise.all(
     PARTS.map((part) => {
       const data = records.map((record) => encodedData(record, part))
-      return decoded(context, `${topic}-${part}`, data)
+      return decoded(context, `${topic}-${part}`, data, true)
     }),
   )
-  const jsonOf = (data: DecodedData | undefined) => (data && 'json' in data ? data.json : undefined)
-  return records.map((_, i) => ({ key: jsonOf(keys![i]), value: jsonOf(values![i]) }))
+  return records.map((_, i) => partsOf(keys![i], values![i]))
 }
 
 async function decoded(
   { schemas, logger }: DecodingContext,
   subject: string,
   data: readonly (EncodedData | undefined)[],
+  withTypes = false,
 ): Promise<readonly (DecodedData | undefined)[]> {
   if (data.every((each) => each === undefined)) return []
   try {
     const registry = await schemas()
-    return await decodedData(registry, registry.formats, subject, data)
+    return await decodedData(registry, registry.formats, subject, data, withTypes)
   } catch (error) {
     if (!(error instanceof RegistryError)) throw error
     logger.debug({ err: error }, `Failed to look up the schemas of ${subject}`)

@@ -1,18 +1,23 @@
-import { encodedData, withSchemaIds } from '../schema-registry/decoding/framing.js'
-import type { SchemaContent, SchemaReference, SubjectSchema } from '../schema-registry/model.js'
+import { ErrorCode, KafkaError } from '../protocol/errors.js'
+import { encodedData } from '../schema-registry/decoding/framing.js'
+import { SCHEMA_TYPES, type SchemaReference, type SubjectSchema } from '../schema-registry/model.js'
 import type { SchemaRegistry } from '../schema-registry/registry.js'
 import { RegistryError } from '../schema-registry/registry-error.js'
+import { referredSubject } from '../schema-registry/state/subject-name.js'
 import type { RecordContent } from './produce-records.js'
 import { objectAt, requireInteger } from './record-seed.js'
 
 const PARTS = ['key', 'value'] as const
 const TEXT_FIELDS = ['subject', 'guid', 'schemaType', 'schema']
-const FIELDS = [...TEXT_FIELDS, 'id', 'version', 'references', 'metadata', 'ruleSet']
+const FIELDS = [...TEXT_FIELDS, 'id', 'version', 'references', 'metadata', 'ruleSet', 'topic']
 /** Binary data can resemble any number of schema ids. */
 const MAX_REMEMBERED_MISSES = 10_000
 
 /** A schema as an export carries it, in the `schemas` field of the first record that needs it. */
-export type ExportedSchema = Omit<SubjectSchema, 'timestamp' | 'deleted'>
+export interface ExportedSchema extends Omit<SubjectSchema, 'timestamp' | 'deleted'> {
+  /** The exported topic. Older exports lack it. */
+  readonly topic?: string
+}
 
 /** The id or GUID with which a key or value references its schema. */
 export interface SchemaUse {
@@ -29,13 +34,15 @@ export const schemaUses = (record: RecordContent): SchemaUse[] =>
 /** The lookups of a `SchemaRegistry` or `RemoteSchemas` that an export needs. */
 interface SchemaLookup extends Pick<SchemaRegistry, 'schemaById' | 'schemaByGuid' | 'idsOfGuid'> {
   version(subject: string, version: number, filter: { deleted: true }): Promise<SubjectSchema>
+  versionsOfId(id: number, filter: { deleted: true }): ReturnType<SchemaRegistry['versionsOfId']>
 }
 
 /** Finds the schemas that the records of an export need. */
 export class SchemaCollector {
-  readonly #found = new Set<number | string>()
+  readonly #found = new Set<string>()
   readonly #missing = new Set<number | string>()
   readonly #exported = new Set<string>()
+  #denial: string | undefined
 
   constructor(
     private readonly registry: () => Promise<SchemaLookup>,
@@ -43,6 +50,8 @@ export class SchemaCollector {
   ) {}
 
   get warnings(): string[] {
+    if (this.#denial !== undefined)
+      return [`The export lacks the schemas of its records: ${this.#denial}`]
     const [first] = this.#missing
     if (first === undefined) return []
     return [
@@ -52,21 +61,38 @@ export class SchemaCollector {
 
   /** Returns the schemas and their references, except those that an earlier call returned. */
   async collect(uses: readonly SchemaUse[]): Promise<ExportedSchema[]> {
+    try {
+      return this.#denial === undefined ? await this.#collect(uses) : []
+    } catch (error) {
+      const { cause, message } = error as Error
+      if (!(cause instanceof KafkaError) || cause.code !== ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+        throw error
+      this.#denial = message
+      return []
+    }
+  }
+
+  async #collect(uses: readonly SchemaUse[]): Promise<ExportedSchema[]> {
     const schemas: ExportedSchema[] = []
     for (const { part, schema: name } of uses) {
-      if (this.#found.has(name) || this.#missing.has(name)) continue
+      if (this.#found.has(`${part} ${name}`) || this.#missing.has(name)) continue
       const registry = await this.registry()
       const schema = await unlessAbsent(
         typeof name === 'string'
           ? withGuid(registry, name)
           : registry.schemaById(name, { subject: `${this.topic}-${part}` }),
       )
-      if (this.#missing.size === MAX_REMEMBERED_MISSES && !schema) this.#missing.clear()
-      const names = schema === undefined ? this.#missing : this.#found
-      names.add(name)
-      // Before version 8, Confluent Schema Registry returns no subject, version or GUID.
-      const defaults = { subject: `${this.topic}-${part}`, version: schema?.id }
-      if (schema !== undefined) await this.#add(registry, { ...defaults, ...schema }, schemas)
+      if (schema === undefined) {
+        if (this.#missing.size === MAX_REMEMBERED_MISSES) this.#missing.clear()
+        this.#missing.add(name)
+        continue
+      }
+      this.#found.add(`${part} ${name}`)
+      await this.#add(
+        registry,
+        await withSubject(registry, schema, `${this.topic}-${part}`),
+        schemas,
+      )
     }
     return schemas
   }
@@ -75,7 +101,8 @@ export class SchemaCollector {
     if (this.#exported.has(versionKey(found))) return
     this.#exported.add(versionKey(found))
     for (const { subject, version } of found.references) {
-      await this.#add(registry, await registry.version(subject, version, { deleted: true }), into)
+      const name = referredSubject(found.subject, subject)
+      await this.#add(registry, await registry.version(name, version, { deleted: true }), into)
     }
     const {
       id,
@@ -89,7 +116,33 @@ export class SchemaCollector {
       ruleSet,
     } = found
     const contract = { ...(metadata && { metadata }), ...(ruleSet && { ruleSet }) }
-    into.push({ id, guid, subject, version, schemaType, schema, references, ...contract })
+    into.push({
+      id,
+      guid,
+      subject,
+      version,
+      schemaType,
+      schema,
+      references,
+      ...contract,
+      topic: this.topic,
+    })
+  }
+}
+
+/** Before version 8, Confluent Schema Registry returns the schema of an id without a subject and version. */
+async function withSubject(
+  registry: SchemaLookup,
+  schema: SubjectSchema,
+  preferred: string,
+): Promise<SubjectSchema> {
+  if (schema.subject !== undefined) return schema
+  const versions = (await unlessAbsent(registry.versionsOfId(schema.id, { deleted: true }))) ?? []
+  const found = versions.find(({ subject }) => subject === preferred) ?? versions[0]
+  return {
+    ...schema,
+    subject: found?.subject ?? `schema-${schema.id}`,
+    version: found?.version ?? 1,
   }
 }
 
@@ -107,6 +160,9 @@ export function checkExportedSchemas(at: string, value: unknown): readonly Expor
     for (const name of ['id', 'version']) requireInteger(`${at}[${i}].${name}`, schema[name], 1)
     const wrong = TEXT_FIELDS.find((name) => typeof schema[name] !== 'string')
     if (wrong !== undefined) throw new TypeError(`${at}[${i}].${wrong} must be a string`)
+    if (!SCHEMA_TYPES.some((type) => type === schema.schemaType)) {
+      throw new TypeError(`${at}[${i}].schemaType must be one of ${SCHEMA_TYPES.join(', ')}`)
+    }
     if (!Array.isArray(schema.references)) {
       throw new TypeError(`${at}[${i}].references must be a list`)
     }
@@ -115,13 +171,10 @@ export function checkExportedSchemas(at: string, value: unknown): readonly Expor
   return value
 }
 
-/** The schemas of an export, on their way into a registry. */
-export class SchemaImport {
+/** The schemas that a file carries. */
+export class ExportedSchemas {
   readonly #schemas = new Map<string, ExportedSchema>()
   readonly #guids = new Map<number, string>()
-  readonly #registered = new Map<string, SubjectSchema>()
-  /** The registered schemas whose id or GUID differs from the exported one, by the exported one. */
-  readonly #renamed = new Map<number | string, SubjectSchema>()
 
   get schemas(): readonly ExportedSchema[] {
     return [...this.#schemas.values()]
@@ -138,83 +191,12 @@ export class SchemaImport {
       this.#schemas.set(versionKey(schema), schema)
     }
   }
-
-  /**
-   * Registers the schemas that the registry lacks. A new subject keeps its ids and versions if the ids
-   * are free. An existing subject gets ordinary new versions, which must be compatible.
-   *
-   * @param beforeWrite throws if the registry must not be changed
-   * @returns warnings
-   * @throws RegistryError
-   */
-  async register(registry: SchemaRegistry, beforeWrite: () => Promise<void>): Promise<string[]> {
-    const existing = new Set(await registry.subjects({ subjectPrefix: ':*:', deleted: true }))
-    this.#registered.clear()
-    this.#renamed.clear()
-    const pending = new Set<ExportedSchema>()
-    const visit = async (schema: ExportedSchema): Promise<void> => {
-      if (pending.has(schema)) return
-      pending.add(schema)
-      const references: SchemaReference[] = []
-      for (const reference of schema.references) {
-        const target = this.#schemas.get(versionKey(reference))
-        if (target !== undefined) await visit(target)
-        const { version } = this.#registered.get(versionKey(reference)) ?? reference
-        references.push({ ...reference, version })
-      }
-      const adapted = { ...schema, references }
-      const same = await unlessAbsent(
-        registry.lookUp(schema.subject, contentOf(adapted), { deleted: true }),
-      )
-      if (same === undefined) await beforeWrite()
-      const registered =
-        same ?? (await registerOne(registry, adapted, !existing.has(schema.subject)))
-      this.#registered.set(versionKey(schema), registered)
-      if (registered.id !== schema.id) this.#renamed.set(schema.id, registered)
-      if (registered.guid !== schema.guid) this.#renamed.set(schema.guid, registered)
-    }
-    for (const schema of this.schemas.toSorted((a, b) => a.version - b.version)) await visit(schema)
-    return [...this.#renamed]
-      .filter(([name]) => typeof name === 'number')
-      .map(
-        ([id, now]) =>
-          `Schema ${id} has id ${now.id} in this registry, so its records now use that id`,
-      )
-  }
-
-  /** Makes a record reference its schemas as they are registered. */
-  adapt<R extends RecordContent>(record: R): R {
-    return this.#renamed.size === 0 ? record : withSchemaIds(record, this.#renamed)
-  }
 }
 
-const contentOf = ({ subject, id, version, guid, ...content }: ExportedSchema): SchemaContent =>
-  content
-
-async function registerOne(
-  registry: SchemaRegistry,
-  schema: ExportedSchema,
-  isNewSubject: boolean,
-): Promise<SubjectSchema> {
-  const { subject, id, version, guid } = schema
-  const content = contentOf(schema)
-  const isWritable = (await registry.mode(subject, { defaultToGlobal: true })) === 'READWRITE'
-  if (!isNewSubject || !isWritable) return registry.register(subject, content)
-  const holder = await unlessAbsent(registry.schemaById(id, { subject }))
-  const isTaken = holder !== undefined && holder.guid !== guid
-  const hasVersion = await unlessAbsent(registry.version(subject, version, { deleted: true }))
-  if (isTaken || hasVersion) return registry.register(subject, content)
-  const mode = await unlessAbsent(registry.mode(subject))
-  await registry.setMode(subject, 'IMPORT', { force: true })
-  try {
-    return await registry.register(subject, { ...content, id, version })
-  } finally {
-    await (mode === undefined ? registry.deleteMode(subject) : registry.setMode(subject, mode))
-  }
-}
-
-const versionKey = ({ subject, version }: Pick<SchemaReference, 'subject' | 'version'>): string =>
-  `${version} ${subject}`
+export const versionKey = ({
+  subject,
+  version,
+}: Pick<SchemaReference, 'subject' | 'version'>): string => `${version} ${subject}`
 
 /** Resolves to undefined if the registry reports that the object does not exist. */
 export async function unlessAbsent<T>(lookup: Promise<T>): Promise<T | undefined> {

@@ -1,7 +1,6 @@
 import { isUtf8 } from 'node:buffer'
-import type { HeaderView } from '../observe/views.js'
 import { CompressionType, compressionType } from '../protocol/records/index.js'
-import { isObject, JsonError, parseJson } from '../util/json.js'
+import { isArray, isObject, type Json, JsonError, parseJson } from '../util/json.js'
 import { LINE_END, type LineChunk } from '../util/text.js'
 import { EXACT_JSON, orderedHeaders, plainRecord } from './exact-records.js'
 import {
@@ -11,15 +10,17 @@ import {
   schemaUses,
 } from './exported-schemas.js'
 import type { StoredRecord } from './message-row.js'
+import { fromPrinted, printedWarning } from './printed-records.js'
 import { MAX_BATCH_BYTES, prepareRecord, sizeBound } from './produce-records.js'
-import type { SourceRecord } from './record-import.js'
-import { checkRecord, type RecordSeed } from './record-seed.js'
+import { checkRecord, type RecordSeed, requireInteger } from './record-seed.js'
+import type { SourceRecord } from './record-source.js'
 import type { SeedValue } from './seed-value.js'
 
 /** The fields that a line may have beyond those of a {@link RecordSeed}. */
 interface LineFields {
   readonly topic?: unknown
   readonly schemas?: unknown
+  readonly partitionCount?: unknown
   /** Marks a record that might exceed `max.message.bytes` without compression. */
   readonly compressed?: unknown
 }
@@ -35,16 +36,23 @@ export const exportedLine = (stored: StoredRecord): ExportedLine => ({
   schemaUses: schemaUses(stored.record),
 })
 
-/** Joins lines, and adds each schema to the first line that needs it. @throws RegistryError */
+/**
+ * Joins lines, and adds each schema to the first line that needs it.
+ *
+ * @param partitionCount added to the first line
+ * @throws RegistryError
+ */
 export async function exportText(
   lines: readonly ExportedLine[],
-  collector: SchemaCollector,
+  collector: SchemaCollector | undefined,
+  partitionCount: number | undefined,
 ): Promise<string> {
   let text = ''
   for (const { line, schemaUses } of lines) {
-    const schemas = schemaUses.length === 0 ? [] : await collector.collect(schemaUses)
+    const schemas = collector && schemaUses.length > 0 ? await collector.collect(schemaUses) : []
+    const count = text === '' && partitionCount ? `,"partitionCount":${partitionCount}` : ''
     const field = schemas.length === 0 ? '' : `,"schemas":${JSON.stringify(schemas)}`
-    text += `${line.slice(0, -1)}${field}}\n`
+    text += `${line.slice(0, -1)}${count}${field}}\n`
   }
   return text
 }
@@ -82,7 +90,8 @@ function seedValue(bytes: Buffer | null): SeedValue {
 }
 
 /**
- * Parses one record per line, in seed format or as printed by `samsa records --json --follow`.
+ * Parses one record per line, in seed format or as printed by a consumer tool. A line can also be the
+ * whole output of `samsa records --json`.
  *
  * @param topicOf returns the target topic, given the one that a record names
  * @throws TypeError
@@ -93,63 +102,60 @@ export function parseJsonLines(
 ): SourceRecord[] {
   return lines.split(LINE_END).flatMap((line, i) => {
     if (line.trim() === '') return []
-    const at = `line ${firstLine + i}: the record`
-    const seed = parseLine(line, firstLine + i)
-    checkRecord(at, seed, ['topic', 'schemas', 'compressed'])
-    const { topic, schemas, compressed } = seed as LineFields
-    if (topic !== undefined && typeof topic !== 'string' && typeof topic !== 'number') {
-      throw new TypeError(`${at}.topic must be a string`)
+    const place = `line ${firstLine + i}`
+    const json = parseLine(line, firstLine + i)
+    const { records, truncated, ...rest } =
+      isObject(json) && json.has('records') ? Object.fromEntries(json) : {}
+    if (!isArray(records) || Object.keys(rest).length > 0) {
+      return sourceRecord(`${place}: the record`, json, topicOf, [])
     }
-    if (compressed !== undefined && typeof compressed !== 'boolean') {
-      throw new TypeError(`${at}.compressed must be true or false`)
-    }
-    const record = prepareRecord(at, seed as RecordSeed)
-    return {
-      at,
-      topic: topicOf(topic?.toString()),
-      record: compressed ? { ...record, isCompressed: true } : record,
-      schemas: schemas === undefined ? undefined : checkExportedSchemas(`${at}.schemas`, schemas),
-    }
+    const warnings = truncated === true ? [TRUNCATED_WARNING] : []
+    return records.map((each, n) =>
+      sourceRecord(`${place}: records[${n}]`, each, topicOf, warnings),
+    )
   })
 }
 
-function parseLine(line: string, number: number): unknown {
-  try {
-    const json = parseJson(line, EXACT_JSON)
-    const isPrinted = isObject(json) && json.has('timestampMs') && json.has('offset')
-    return isPrinted ? seedOfPrinted(JSON.parse(line)) : plainRecord(json)
-  } catch (error) {
-    if (!(error instanceof JsonError)) throw error
-    const hint = error.offset < line.length ? '' : '; each line must be one complete JSON object'
-    const message = `line ${number}: ${error.reason} at column ${error.column}${hint}`
-    throw new TypeError(message, { cause: error })
+const TRUNCATED_WARNING =
+  'The output of samsa records stopped at its limit, so it lacks some records of the topic'
+
+function sourceRecord(
+  at: string,
+  json: Json,
+  topicOf: (named: string | undefined) => string,
+  warnings: readonly string[],
+): SourceRecord {
+  const seed = plainRecord(fromPrinted(at, json))
+  checkRecord(at, seed, ['topic', 'schemas', 'compressed', 'partitionCount'])
+  const { topic, schemas, compressed, partitionCount } = seed as LineFields
+  if (partitionCount !== undefined) requireInteger(`${at}.partitionCount`, partitionCount, 1)
+  if (topic !== undefined && typeof topic !== 'string' && typeof topic !== 'number') {
+    throw new TypeError(`${at}.topic must be a string`)
+  }
+  if (compressed !== undefined && typeof compressed !== 'boolean') {
+    throw new TypeError(`${at}.compressed must be true or false`)
+  }
+  const record = prepareRecord(at, seed as RecordSeed)
+  return {
+    at,
+    topic: topicOf(topic?.toString()),
+    record: compressed ? { ...record, isCompressed: true } : record,
+    schemas: schemas === undefined ? undefined : checkExportedSchemas(`${at}.schemas`, schemas),
+    partitionCount: partitionCount as number | undefined,
+    warnings: warnings.concat(printedWarning(json) ?? []),
   }
 }
 
-/** A record as printed by the CLI and returned by the control API. */
-interface PrintedRecord {
-  readonly topic?: string
-  readonly partition?: number
-  readonly timestampMs: number
-  readonly key: string | null
-  readonly value: string | null
-  readonly keyBase64?: string
-  readonly valueBase64?: string
-  readonly headers?: readonly HeaderView[]
-}
-
-const headerSeed = ({ name, value, valueBase64 }: HeaderView) => {
-  return { name, value: valueBase64 === undefined ? value : { base64: valueBase64 } }
-}
-
-function seedOfPrinted(printed: PrintedRecord): object {
-  const { topic, partition, timestampMs, key, value, keyBase64, valueBase64, headers } = printed
-  return {
-    topic,
-    partition,
-    key: keyBase64 === undefined ? key : { base64: keyBase64 },
-    value: valueBase64 === undefined ? value : { base64: valueBase64 },
-    headers: Array.isArray(headers) ? headers.map((each) => headerSeed({ ...each })) : headers,
-    timestamp: timestampMs,
+function parseLine(line: string, number: number): Json {
+  try {
+    return parseJson(line, EXACT_JSON)
+  } catch (error) {
+    if (!(error instanceof JsonError)) throw error
+    const hint =
+      error.offset < line.length
+        ? ''
+        : '; each line must be one complete JSON object, as from jq -c'
+    const message = `line ${number}: ${error.reason} at column ${error.column}${hint}`
+    throw new TypeError(message, { cause: error })
   }
 }

@@ -1,3 +1,4 @@
+import { withoutBranchName } from '../schema-registry/decoding/typed-json.js'
 import { isArray, isObject, type Json } from '../util/json.js'
 
 /** One path step: a field name, an array index or a wildcard. */
@@ -8,13 +9,13 @@ const STEP = /\.?([\p{L}\p{N}_$@-]+)|\[(\d+)\]|\[?\.?\*\]?|\[(?:'([^']*)'|"([^"]
 
 /**
  * Compiles a path such as `customer.address.city`, `items[0].sku`, `items[*].sku`, `items.*.sku` or
- * `['a name.with dots']`. A leading `$.` is optional.
+ * `['a name.with dots']`. A leading `$.` is optional, and so is the name of a union branch.
  *
  * @throws TypeError if the path is invalid
  */
 export function jsonPath(text: string): (value: Json) => readonly Json[] {
   const steps = stepsOf(text)
-  return (value) => steps.reduce<readonly Json[]>(enter, [value])
+  return (value) => steps.reduce<readonly Json[]>(enter, [value]).map(withoutBranchName)
 }
 
 function stepsOf(text: string): readonly Step[] {
@@ -35,7 +36,9 @@ function stepsOf(text: string): readonly Step[] {
 }
 
 function enter(values: readonly Json[], step: Step): readonly Json[] {
-  return values.flatMap((value) => {
+  return values.flatMap((each) => {
+    const value =
+      typeof step === 'string' && isObject(each) && each.has(step) ? each : withoutBranchName(each)
     if (!isArray(value) && !isObject(value)) return []
     if (step === EACH) return [...value.values()]
     const found = isArray(value) ? value[Number(step)] : value.get(String(step))

@@ -86,7 +86,13 @@ async function decodeAll(
   const present = payloads.filter((each) => each !== undefined)
   let end = 0
   const ends = present.map(({ length }) => (end += length))
-  const { texts } = await dataJob.run({ type, source, data: Buffer.concat(present), ends })
+  const { texts } = await dataJob.run({
+    type,
+    source,
+    data: Buffer.concat(present),
+    ends,
+    withTypes: true,
+  })
   let next = 0
   return payloads.map((each) => each && texts[next++])
 }

@@ -1,7 +1,7 @@
 import { lineChunks, textChunks } from '../util/text.js'
 import { parseRows } from './csv-rows.js'
 import { parseJsonLines } from './json-lines.js'
-import type { RecordSource } from './record-import.js'
+import type { RecordSource } from './record-source.js'
 
 /** The formats that hold only records. */
 export type RecordFormat = 'jsonl' | 'csv' | 'tsv'

@@ -1,8 +1,10 @@
 import { compileRe2 } from '../coordinator/re2.js'
 import type { LogRecord } from '../protocol/records/index.js'
-import { compareDecimals, type Decimal, decimal } from '../schema-registry/json/decimal.js'
-import { type Json, JsonError, parseJson, printJson } from '../util/json.js'
+import type { DecodedText } from '../schema-registry/decoding/data-job.js'
+import { parseTypedJson, type ValueTypes } from '../schema-registry/decoding/typed-json.js'
+import { type Json, JsonError, printJson } from '../util/json.js'
 import { jsonPath } from './json-path.js'
+import { Operand, textOf } from './operand.js'
 
 /**
  * The part of a record that a condition tests. `any` covers the key, value and headers, `json` is a field
@@ -29,35 +31,96 @@ export interface Condition {
   readonly operator: Operator
   /** The operand. For `matches`, a regular expression in RE2 syntax. */
   readonly text?: string
+  /** Whether the operand is text even if it looks like a number or null. */
+  readonly isQuoted?: boolean
 }
 
 /** The JSON texts of a key and a value that were decoded with a schema. */
 export interface DecodedParts {
   readonly key?: string | undefined
   readonly value?: string | undefined
+  readonly keyTypes?: ValueTypes | undefined
+  readonly valueTypes?: ValueTypes | undefined
+}
+
+/** Combines the results of decoding a key and a value. */
+export function partsOf(
+  ...results: [key: DecodedText | undefined, value: DecodedText | undefined]
+): DecodedParts {
+  const [key, value] = results.map((each) => (each && 'json' in each ? each : undefined))
+  return { key: key?.json, value: value?.json, keyTypes: key?.types, valueTypes: value?.types }
 }
 
 export type RecordData = Pick<LogRecord, 'key' | 'value' | 'headers'>
 export type RecordFilter = (record: RecordData, decoded?: DecodedParts) => boolean
 type Test = (text: string) => boolean
 
+const MAX_SHOWN = 60
+/** Whether each comparison operator holds for an order. */
+const HOLDS: Partial<Record<Operator, (order: number) => boolean>> = {
+  is: (order) => order === 0,
+  'less than': (order) => order < 0,
+  'at most': (order) => order <= 0,
+  'greater than': (order) => order > 0,
+  'at least': (order) => order >= 0,
+}
+
 /**
- * Creates a filter that matches records satisfying all conditions. Numbers are compared
- * numerically, with all their digits.
+ * The comparisons that a filter could not make. A field's type can differ between records, so a condition
+ * is an error only if it fits none of the values.
+ */
+export class TypeMismatches {
+  readonly #first = new Map<Condition, string>()
+  readonly #compared = new Set<Condition>()
+
+  add(condition: Condition, value: Json, type: string): void {
+    if (this.#first.has(condition)) return
+    const { name = '', text } = condition
+    const shown = printJson(value).slice(0, MAX_SHOWN)
+    this.#first.set(
+      condition,
+      `cannot compare ${name.trim()} with ${text}: the value ${shown} is ${type}`,
+    )
+  }
+
+  addSuccess(condition: Condition): void {
+    this.#compared.add(condition)
+  }
+
+  /** The first mismatch of each condition. */
+  get messages(): readonly string[] {
+    return [...this.#first.values()]
+  }
+
+  /** @throws TypeError if a condition had only mismatches */
+  check(): void {
+    for (const [condition, message] of this.#first) {
+      if (!this.#compared.has(condition)) throw new TypeError(message)
+    }
+  }
+}
+
+/**
+ * Creates a filter that matches records satisfying all conditions. Fields are compared by their type.
  *
+ * @param mismatches the caller must check this after filtering
  * @throws TypeError if a condition is invalid
  */
-export function recordFilter(conditions: readonly Condition[]): RecordFilter {
-  const filters = conditions.map(filterOf)
+export function recordFilter(
+  conditions: readonly Condition[],
+  mismatches = new TypeMismatches(),
+): RecordFilter {
+  const filters = conditions.map((condition) => filterOf(condition, mismatches))
   return (record, decoded) => filters.every((filter) => filter(record, decoded))
 }
 
-function filterOf({ place, name = '', operator, text = '' }: Condition): RecordFilter {
+function filterOf(condition: Condition, mismatches: TypeMismatches): RecordFilter {
+  const { place, name = '', operator } = condition
   if (operator === 'is not') {
-    const isEqual = filterOf({ place, name, operator: 'is', text })
+    const isEqual = filterOf({ ...condition, operator: 'is' }, mismatches)
     return (record, decoded) => !isEqual(record, decoded)
   }
-  const test = testOf(operator, text)
+  const test = textTest(condition)
   const testBytes = (bytes: Buffer | null) => bytes !== null && test(bytes.toString('utf8'))
   const isSearch = operator === 'contains' || operator === 'matches'
   const testPart = (bytes: Buffer | null, json: string | undefined): boolean => {
@@ -67,8 +130,17 @@ function filterOf({ place, name = '', operator, text = '' }: Condition): RecordF
   }
   switch (place) {
     case 'key':
-    case 'value':
-      return (record, decoded) => testPart(record[place], decoded?.[place])
+    case 'value': {
+      const typed = fieldFilter(
+        place,
+        '$',
+        fieldTest({ ...condition, name: `the ${place}` }, mismatches),
+      )
+      return (record, decoded) =>
+        !isSearch && decoded?.[`${place}Types`]
+          ? typed(record, decoded)
+          : testPart(record[place], decoded?.[place])
+    }
     case 'header':
       return ({ headers }) =>
         headers.some(({ key, value }) => {
@@ -76,9 +148,9 @@ function filterOf({ place, name = '', operator, text = '' }: Condition): RecordF
           return operator === 'exists' || testBytes(value)
         })
     case 'json':
-      return fieldFilter('value', name, test)
+      return fieldFilter('value', name, fieldTest(condition, mismatches))
     case 'key json':
-      return fieldFilter('key', name, test)
+      return fieldFilter('key', name, fieldTest(condition, mismatches))
     case 'any':
       return ({ key, value, headers }, decoded) =>
         testPart(key, decoded?.key) ||
@@ -90,46 +162,58 @@ function filterOf({ place, name = '', operator, text = '' }: Condition): RecordF
 /** Returns the content of a JSON string, and any other JSON unchanged. */
 export const unquoted = (json: string): string => (json.startsWith('"') ? JSON.parse(json) : json)
 
-function fieldFilter(part: 'key' | 'value', path: string, test: Test): RecordFilter {
+function fieldFilter(
+  part: 'key' | 'value',
+  path: string,
+  test: (value: Json) => boolean,
+): RecordFilter {
   const find = jsonPath(path)
   return (record, decoded) => {
     const text = decoded?.[part] ?? record[part]?.toString('utf8')
-    const json = text === undefined ? undefined : parsed(text)
-    if (json === undefined) return false
-    return find(json).some((each) => test(typeof each === 'string' ? each : printJson(each)))
+    const json = text === undefined ? undefined : parsed(text, decoded?.[`${part}Types`])
+    return json !== undefined && find(json).some(test)
   }
 }
 
 /** Returns undefined for invalid JSON. */
-function parsed(text: string): Json | undefined {
+function parsed(text: string, types: ValueTypes | undefined): Json | undefined {
   try {
-    return parseJson(text)
+    return parseTypedJson(text, types)
   } catch (error) {
     if (error instanceof JsonError) return undefined
     throw error
   }
 }
 
+const operandOf = ({ operator, text = '', isQuoted = false }: Condition): Operand =>
+  new Operand(text, isQuoted, operator !== 'is')
+
+function fieldTest(condition: Condition, mismatches: TypeMismatches): (value: Json) => boolean {
+  if (condition.operator === 'exists') return () => true
+  const holds = HOLDS[condition.operator]
+  if (holds === undefined) {
+    const test = textTest(condition)
+    return (value) => value !== null && test(textOf(value))
+  }
+  const operand = operandOf(condition)
+  return (value) => {
+    const order = operand.compare(value)
+    if (typeof order === 'string') mismatches.add(condition, value, order)
+    else if (value !== null) mismatches.addSuccess(condition)
+    return typeof order === 'number' && holds(order)
+  }
+}
+
 /** @throws TypeError */
-function testOf(operator: Exclude<Operator, 'is not'>, text: string): Test {
-  const compare = comparisonWith(text)
-  switch (operator) {
-    case 'contains':
-      return (value) => value.includes(text)
-    case 'matches':
-      return regularExpression(text)
-    case 'is':
-      return (value) => value === text || compare(value) === 0
-    case 'less than':
-      return (value) => compare(value) < 0
-    case 'at most':
-      return (value) => compare(value) <= 0
-    case 'greater than':
-      return (value) => compare(value) > 0
-    case 'at least':
-      return (value) => compare(value) >= 0
-    case 'exists':
-      return () => true
+function textTest(condition: Condition): Test {
+  const { operator, text = '' } = condition
+  if (operator === 'exists') return () => true
+  if (operator === 'contains') return (value) => value.includes(text)
+  if (operator === 'matches') return regularExpression(text)
+  const operand = operandOf(condition)
+  return (value) => {
+    const order = operand.compareText(value)
+    return typeof order === 'number' && HOLDS[operator]!(order)
   }
 }
 
@@ -142,30 +226,6 @@ function regularExpression(text: string): Test {
       cause: error,
     })
   }
-}
-
-/**
- * Compares numerically with a number, and lexicographically with other text, such as an ISO 8601 date. The
- * result is NaN if only the operand is a number.
- */
-function comparisonWith(operand: string): (value: string) => number {
-  const bound = numberIn(operand)
-  if (bound === undefined) return (value) => (value === operand ? 0 : value < operand ? -1 : 1)
-  return (value) => {
-    const number = numberIn(value)
-    return number === undefined ? Number.NaN : compareDecimals(number, bound)
-  }
-}
-
-const NUMBER = /^(?:(-)|\+)?(?=\.?\d)(\d*)(?:\.(\d*))?([eE][+-]?\d+)?$/
-/** Longer digit strings are compared as text, because converting them takes too long. */
-const MAX_NUMBER_LENGTH = 1000
-
-function numberIn(text: string): Decimal | undefined {
-  const match = text.length > MAX_NUMBER_LENGTH ? null : NUMBER.exec(text.trim())
-  if (match === null) return undefined
-  const [, sign = '', whole, fraction = '', exponent = ''] = match
-  return decimal(`${sign}0${whole}.${fraction}0${exponent}`)
 }
 
 const SYMBOLS: Readonly<Record<string, Operator>> = {
@@ -194,5 +254,5 @@ export function parseCondition(place: 'json' | 'key json', expression: string): 
   }
   if (symbol === undefined) return { place, name, operator: 'exists' }
   const text = operand.trim().replace(/^(["'])(.*)\1$/s, '$2')
-  return { place, name, operator: SYMBOLS[symbol]!, text }
+  return { place, name, operator: SYMBOLS[symbol]!, text, isQuoted: text !== operand.trim() }
 }

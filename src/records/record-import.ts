@@ -4,28 +4,17 @@ import { ConfigResourceType } from '../metadata/config/resource.js'
 import { describeConfigs } from '../observe/admin/configs.js'
 import { requireNoOtherWriter } from '../schema-registry/administration.js'
 import type { SchemaRegistry } from '../schema-registry/registry.js'
-import { type ExportedSchema, SchemaImport } from './exported-schemas.js'
+import { ExportedSchemas } from './exported-schemas.js'
 import {
   type Identify,
   type PreparedRecord,
   type ProducedBatch,
   TopicWriter,
 } from './produce-records.js'
+import type { RecordSource } from './record-source.js'
 import { RecordSummary, type TopicConfigs } from './record-summary.js'
-
-/** A record with its place in the input. */
-export interface SourceRecord {
-  /** The record's name in errors: `line 3: the record`. */
-  readonly at: string
-  readonly topic: string
-  readonly record: PreparedRecord
-  readonly schemas?: readonly ExportedSchema[] | undefined
-}
-
-/** Reads an input from its start, in chunks. @throws TypeError for an invalid record */
-export type RecordSource = () =>
-  | AsyncIterable<readonly SourceRecord[]>
-  | Iterable<readonly SourceRecord[]>
+import type { RenumberingChoice } from './schema-id-evidence.js'
+import { SchemaImport, type SchemaTarget } from './schema-import.js'
 
 /** A topic as it will be when the records are written. */
 export interface ImportTopic {
@@ -46,12 +35,15 @@ export interface WriteOptions {
 
 /**
  * Loads records in two passes, so that an invalid input writes nothing and a large one needs little
- * memory. Call {@link read}, {@link check}, {@link registerSchemas} and {@link write}, in this order.
+ * memory. Call {@link read}, {@link check}, {@link checkSchemas}, {@link registerSchemas} and
+ * {@link write}, in this order.
  */
 export class RecordImport {
   /** The records of each topic, in the order of their first appearance. */
   readonly summaries = new Map<string, RecordSummary>()
-  readonly schemas = new SchemaImport()
+  readonly schemas = new ExportedSchemas()
+  readonly #warnings = new Set<string>()
+  #schemaImport: SchemaImport | undefined
   #writers = new Map<string, TopicWriter>()
 
   private constructor(private readonly source: RecordSource) {}
@@ -61,9 +53,10 @@ export class RecordImport {
     const input = new RecordImport(source)
     const { summaries } = input
     for await (const chunk of source()) {
-      for (const { at, topic, record, schemas } of chunk) {
+      for (const { at, topic, record, schemas, partitionCount, warnings = [] } of chunk) {
         if (!summaries.has(topic)) summaries.set(topic, new RecordSummary())
-        summaries.get(topic)!.add(at, record)
+        summaries.get(topic)!.add(at, record, partitionCount)
+        for (const warning of warnings) input.#warnings.add(warning)
         if (schemas !== undefined) input.schemas.add(at, schemas)
       }
       onRead?.(input.count)
@@ -85,24 +78,38 @@ export class RecordImport {
    * @throws KafkaError if a topic would reject a record
    */
   check(topics: ReadonlyMap<string, ImportTopic>, nowMs: number): string[] {
-    return [...topics].flatMap(
+    const warnings = [...topics].flatMap(
       ([name, { partitions, configs }]) =>
         this.summaries.get(name)?.check(name, partitions, configs, nowMs) ?? [],
     )
+    return [...this.#warnings, ...warnings]
   }
 
   /**
-   * Registers the schemas that an export carries. The registry is loaded only if there are any.
+   * Checks that the records can be adapted to a registry, which is opened only if the input has schemas.
+   *
+   * @throws TypeError if it is unclear whether a record uses a schema whose id may change
+   */
+  async checkSchemas(
+    open: () => Promise<SchemaRegistry | SchemaTarget>,
+    choice: RenumberingChoice = {},
+  ): Promise<void> {
+    const { schemas } = this.schemas
+    if (schemas.length === 0) return
+    const opened = await open()
+    const target = 'register' in opened ? { schemas: opened, formats: opened.formats } : opened
+    this.#schemaImport = new SchemaImport(schemas, this.source, target, choice)
+    await this.#schemaImport.check()
+  }
+
+  /**
+   * Registers the schemas that {@link checkSchemas} has checked.
    *
    * @returns warnings
    * @throws RegistryError
    */
-  async registerSchemas(
-    registry: () => Promise<SchemaRegistry>,
-    brokers: Brokers,
-  ): Promise<string[]> {
-    if (this.schemas.schemas.length === 0) return []
-    return this.schemas.register(await registry(), () => requireNoOtherWriter(brokers))
+  async registerSchemas(brokers: Brokers): Promise<string[]> {
+    return this.#schemaImport?.register(() => requireNoOtherWriter(brokers)) ?? []
   }
 
   /** @throws KafkaError */
@@ -117,9 +124,9 @@ export class RecordImport {
     if (this.#writers.size === 0) return
     for await (const chunk of this.source()) {
       const byTopic = new Map<string, PreparedRecord[]>()
-      for (const { topic, record } of chunk) {
+      for (const { topic, record } of (await this.#schemaImport?.adapt(chunk)) ?? chunk) {
         if (!byTopic.has(topic)) byTopic.set(topic, [])
-        byTopic.get(topic)!.push(this.schemas.adapt(record))
+        byTopic.get(topic)!.push(record)
       }
       for (const [topic, records] of byTopic) {
         const batches = await this.#writers.get(topic)?.write(records)

@@ -26,17 +26,22 @@ class Highest {
 export class RecordSummary {
   count = 0
   readonly #partition = new Highest()
+  readonly #partitionCount = new Highest()
   readonly #batchBytes = new Highest()
   readonly #timestamp = new Highest()
   readonly #negatedTimestamp = new Highest()
   #largestBound = 0
   #keylessAt: string | undefined
 
-  /** @param at the record's name in errors */
-  add(at: string, record: PreparedRecord): void {
+  /**
+   * @param at the record's name in errors
+   * @param partitionCount that of the topic from which the record was exported
+   */
+  add(at: string, record: PreparedRecord, partitionCount?: number): void {
     const { partition, key, timestamp = -1, isCompressed } = record
     this.count++
     this.#partition.add(at, partition)
+    this.#partitionCount.add(at, partitionCount)
     if (key === null) this.#keylessAt ??= at
     if (timestamp !== -1) {
       this.#timestamp.add(at, timestamp)
@@ -58,6 +63,20 @@ export class RecordSummary {
     if (value < MAX_IMPLIED_PARTITIONS) return Math.max(value, 0) + 1
     throw new TypeError(
       `${at}.partition is ${value}, but a topic gets at most ${MAX_IMPLIED_PARTITIONS} partitions automatically: create ${topic} first`,
+    )
+  }
+
+  /**
+   * Returns the partition count of a new copy of an exported topic, or undefined if the input states none.
+   *
+   * @throws TypeError if it is implausible
+   */
+  exportedPartitions(topic: string): number | undefined {
+    const { at, value } = this.#partitionCount
+    if (value < 0) return undefined
+    if (value <= MAX_IMPLIED_PARTITIONS) return Math.max(value, this.impliedPartitions(topic))
+    throw new TypeError(
+      `${at}.partitionCount is ${value}, but a topic gets at most ${MAX_IMPLIED_PARTITIONS} partitions automatically: create ${topic} first`,
     )
   }
 
@@ -84,7 +103,13 @@ export class RecordSummary {
       throw rejection(this.#keylessAt, topic, ErrorCode.INVALID_RECORD, cause)
     }
     const isAppendTime = configs('message.timestamp.type') === 'LogAppendTime'
-    return isAppendTime ? [] : this.#checkTimestamps(topic, configs, nowMs)
+    const warnings = isAppendTime ? [] : this.#checkTimestamps(topic, configs, nowMs)
+    const exported = this.#partitionCount.value
+    if (exported < 0 || exported === partitions) return warnings
+    return [
+      ...warnings,
+      `The partition count of ${topic} is ${partitions}, but that of the exported topic was ${exported}. The records keep their partitions, so a producer may send the same key to another one`,
+    ]
   }
 
   #checkTimestamps(topic: string, configs: TopicConfigs, nowMs: number): string[] {

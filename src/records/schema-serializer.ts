@@ -37,6 +37,8 @@ export class InvalidValueError extends TypeError {
 export class SchemaSerializer<
   Schema extends { readonly id: number; readonly schemaType: SchemaType } = SubjectSchema,
 > {
+  readonly #warningKinds = new Set<string>()
+
   constructor(
     private readonly formats: Pick<Formats, 'encode'>,
     readonly schema: Schema,
@@ -47,15 +49,28 @@ export class SchemaSerializer<
   /**
    * Validates and encodes values, and prefixes each with the schema id.
    *
+   * @param onWarning receives this serializer's first warning of each kind, and its value's position
    * @throws InvalidValueError for the first invalid value
    */
-  async serialize(texts: readonly string[]): Promise<Buffer[]> {
+  async serialize(
+    texts: readonly string[],
+    onWarning?: (index: number, message: string) => void,
+  ): Promise<Buffer[]> {
     const { formats, schema, source, message } = this
     const values: Buffer[] = []
     do {
       const job = texts.slice(values.length, jobEnd(texts, values.length))
-      const { data, ends, problem } = await formats.encode(schema.schemaType, source, job, message)
+      const { data, ends, warnings, problem } = await formats.encode(
+        schema.schemaType,
+        source,
+        job,
+        message,
+      )
       if (problem !== undefined) throw new InvalidValueError(values.length + ends.length, problem)
+      for (const warning of warnings.filter(({ kind }) => !this.#warningKinds.has(kind))) {
+        this.#warningKinds.add(warning.kind)
+        onWarning?.(values.length + warning.index, warning.message)
+      }
       for (const [i, end] of ends.entries()) {
         values.push(framed(schema.id, data.subarray(ends[i - 1] ?? 0, end)))
       }

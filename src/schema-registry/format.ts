@@ -46,3 +46,6 @@ export interface SchemaFormat {
    */
   present(source: SchemaSource, format: string): string | undefined
 }
+
+/** Receives a warning about a value that was encoded. Warnings of one kind have the same cause. */
+export type Warn = (kind: string, message: string) => void

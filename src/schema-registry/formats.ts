@@ -82,10 +82,11 @@ export class Formats {
     type: SchemaType,
     source: SchemaSource,
     data: readonly Buffer[],
+    withTypes = false,
   ): Promise<readonly DecodedText[]> {
     let end = 0
     const ends = data.map(({ length }) => (end += length))
-    const work = { type, source, data: Buffer.concat(data), ends }
+    const work = { type, source, data: Buffer.concat(data), ends, withTypes }
     return (await this.run(dataJob, work)).texts
   }
 

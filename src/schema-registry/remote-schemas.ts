@@ -46,6 +46,10 @@ export class RemoteSchemas {
     return this.#request('GET', `/schemas/guids/${guid}/ids`)
   }
 
+  versionsOfId(id: number, query: Query): Promise<readonly { subject: string; version: number }[]> {
+    return this.#request('GET', `/schemas/ids/${id}/versions${queryText(query)}`)
+  }
+
   subjects(query: Query): Promise<readonly string[]> {
     return this.#request('GET', `/subjects${queryText(query)}`)
   }
@@ -58,12 +62,20 @@ export class RemoteSchemas {
     return this.#schema(`${versionsPath(subject, version)}${queryText(query)}`)
   }
 
-  async register(subject: string, schema: SchemaRequest, query: Query): Promise<SubjectSchema> {
+  lookUp(subject: string, schema: SchemaRequest, query: Query): Promise<SubjectSchema> {
+    return this.#request('POST', `${subjectPath(subject)}${queryText(query)}`, schema)
+  }
+
+  async register(
+    subject: string,
+    schema: SchemaRequest,
+    query: Query = {},
+  ): Promise<SubjectSchema> {
     const path = `${versionsPath(subject)}${queryText(query)}`
     const registered = await this.#request<SubjectSchema>('POST', path, schema)
     if (registered.version !== undefined) return registered
     // Before version 8, Confluent Schema Registry returns only the id.
-    return this.#request('POST', `${subjectPath(subject)}${queryText(query)}`, schema)
+    return this.lookUp(subject, schema, query)
   }
 
   async compatibility(

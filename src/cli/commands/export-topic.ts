@@ -6,7 +6,8 @@ import { type PartitionRead, readRecords } from '../../observe/inspect/records.j
 import { SchemaCollector } from '../../records/exported-schemas.js'
 import { type ExportedLine, exportedLine, exportText } from '../../records/json-lines.js'
 import { Progress } from '../progress.js'
-import { flushStdout, printWarning } from '../terminal.js'
+import { escapeJson, flushStdout, printWarning } from '../terminal.js'
+import { UsageError } from '../usage.js'
 import type { CommandContext, CommandOutput } from './command.js'
 import { openSchemaStore } from './schema-store.js'
 import { cell } from './table.js'
@@ -17,18 +18,30 @@ const CHUNK_LENGTH = 2_000_000
 /** Runs `samsa export`. */
 export async function exportTopic(call: CommandContext): Promise<CommandOutput> {
   const [topic, file = '-'] = call.args as [string, string?]
+  if (/\.([ct]sv|ya?ml)$/i.test(file)) {
+    throw new UsageError(
+      `${file}: an export is JSON Lines, so use the extension .jsonl. For other text formats, use samsa records --format`,
+    )
+  }
+  if (call.has('skip-schemas') && call.has('schema-registry')) {
+    throw new UsageError('--skip-schemas cannot be used with --schema-registry')
+  }
   const { brokers } = await call.kafka()
   const chosen = call.integer('partition')
   const { partitions } = await brokers.topicWithLeaders(topic, chosen)
   const indexes = chosen === undefined ? [...partitions.keys()] : [chosen]
   const store = await openSchemaStore(call)
-  const collector = new SchemaCollector(async () => store.schemas, topic)
+  const collector = call.has('skip-schemas')
+    ? undefined
+    : new SchemaCollector(async () => store.schemas, topic)
   const output = file === '-' ? stdout(call) : await createNamedFile(file)
   const progress = new Progress(systemClock)
   const warnings: string[] = []
   let exported = 0
   const write = async (lines: readonly ExportedLine[]): Promise<void> => {
-    await output.write(await exportText(lines, collector))
+    await output.write(
+      await exportText(lines, collector, exported === 0 ? partitions.length : undefined),
+    )
     exported += lines.length
     progress.update(`exported ${exported} records`)
   }
@@ -57,7 +70,7 @@ export async function exportTopic(call: CommandContext): Promise<CommandOutput> 
     progress.clear()
     await Promise.all([output.close(), store.formats.close()])
   }
-  warnings.push(...collector.warnings)
+  warnings.push(...(collector?.warnings ?? []))
   warnings.forEach(printWarning)
   if (file === '-') return { json: undefined, lines: [] }
   return { json: { exported, warnings }, lines: [`exported ${exported} to ${cell(file)}`] }
@@ -86,7 +99,7 @@ async function readLines(
 
 const stdout = (call: CommandContext): FileWriter => ({
   write: (text) => {
-    call.print(text.slice(0, -1))
+    call.print(text.slice(0, -1).replace(/[^\n]+/g, escapeJson))
     return flushStdout()
   },
   close: flushStdout,

@@ -1,45 +1,44 @@
 import { fileChunks, namedPathType } from '../../env/disk/host-files.js'
-import { silentLogger } from '../../env/logger.js'
-import { systemClock, systemClocks } from '../../env/time/clock.js'
+import { systemClock } from '../../env/time/clock.js'
 import { Admin } from '../../observe/admin/admin.js'
 import { ErrorCode } from '../../protocol/errors.js'
 import { IdempotentProducer } from '../../records/idempotent-producer.js'
 import { type FileContent, type RecordFormat, recordFile } from '../../records/record-file.js'
 import { describeTarget, RecordImport } from '../../records/record-import.js'
+import { type Part, RENUMBERINGS, type Renumbering } from '../../records/schema-id-evidence.js'
 import type { KafkaOperations } from '../../runtime/control/kafka-operations.js'
-import { SchemaRegistry } from '../../schema-registry/registry.js'
 import { Progress } from '../progress.js'
 import { inputBytes, printWarning } from '../terminal.js'
 import { UsageError } from '../usage.js'
 import type { CommandContext, CommandOutput } from './command.js'
+import { openSchemaStore } from './schema-store.js'
 import { cell } from './table.js'
 
 /** A pipe cannot be read twice, so it is held in memory. */
 const MAX_PIPE_MIB = 1024
+const SCHEMA_OPTIONS = ['schema-registry', 'renumber-keys', 'renumber-values']
 
 /** Runs `samsa import`. */
 export async function importFile(call: CommandContext): Promise<CommandOutput> {
   const [topic, file] = call.args as [string, string]
   const format = formatOf(file)
+  const conflict = call.has('skip-schemas') && SCHEMA_OPTIONS.find((name) => call.has(name))
+  if (conflict) throw new UsageError(`--skip-schemas cannot be used with --${conflict}`)
+  const choice = { key: renumberingOf(call, 'key'), value: renumberingOf(call, 'value') }
   const kafka = await call.kafka()
   const { brokers } = kafka
   const progress = new Progress(systemClock)
-  const registry = new SchemaRegistry({
-    brokers: () => brokers,
-    clocks: systemClocks,
-    logger: silentLogger,
-  })
+  const store = await openSchemaStore(call)
   try {
     const source = recordFile(await contentOf(file), format, () => topic)
     const input = await RecordImport.read(source, (count) =>
       progress.update(`checked ${count} records`),
     )
+    if (!call.has('skip-schemas')) await input.checkSchemas(async () => store, choice)
     await createIfAbsent(kafka, topic, input)
     const topics = new Map([[topic, await describeTarget(brokers, topic)]])
     const warnings = input.check(topics, systemClock.now())
-    if (!call.has('skip-schemas')) {
-      warnings.push(...(await input.registerSchemas(async () => registry, brokers)))
-    }
+    warnings.push(...(await input.registerSchemas(brokers)))
     const producer = await brokers.withRetries(() =>
       IdempotentProducer.create(new Admin(() => brokers)),
     )
@@ -59,8 +58,16 @@ export async function importFile(call: CommandContext): Promise<CommandOutput> {
     if (error instanceof Error) error.message = `${file}: ${error.message}`
     throw error
   } finally {
-    await registry.close()
+    await store.formats.close()
   }
+}
+
+/** @throws UsageError */
+function renumberingOf(call: CommandContext, part: Part): Renumbering | undefined {
+  const text = call.value(`renumber-${part}s`)
+  const mode = RENUMBERINGS.find((each) => each === text)
+  if (mode === text) return mode
+  throw new UsageError(`--renumber-${part}s ${text}: expected one of ${RENUMBERINGS.join(', ')}`)
 }
 
 /** @throws UsageError */
@@ -86,7 +93,7 @@ async function contentOf(file: string): Promise<FileContent> {
   return Buffer.concat(chunks)
 }
 
-/** Creates the topic with the default number of partitions, or with more if the records need more. */
+/** Creates the topic with the exported partition count, or else the default or as many as the records need. */
 async function createIfAbsent(
   kafka: KafkaOperations,
   name: string,
@@ -94,7 +101,12 @@ async function createIfAbsent(
 ): Promise<void> {
   const [found] = await kafka.brokers.topics([name])
   if (found!.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return
-  const needed = input.summaries.get(name)?.impliedPartitions(name) ?? 1
-  const { partitions } = await kafka.createTopic({ name })
+  const summary = input.summaries.get(name)
+  const exported = summary?.exportedPartitions(name)
+  const needed = summary?.impliedPartitions(name) ?? 1
+  const { partitions } = await kafka.createTopic({
+    name,
+    ...(exported && { partitions: exported }),
+  })
   if (partitions.length < needed) await kafka.alterTopic(name, needed, new Map(), [])
 }

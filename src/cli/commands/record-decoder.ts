@@ -1,11 +1,11 @@
 import { dirname, extname, join } from 'node:path'
 import { namedPathType } from '../../env/disk/host-files.js'
 import { type LocalSchema, localAvro, localProtobuf } from '../../records/local-schema.js'
-import type { DecodedParts, RecordData } from '../../records/record-filter.js'
+import { type DecodedParts, partsOf, type RecordData } from '../../records/record-filter.js'
 import type { RecordModel } from '../../runtime/control/models.js'
-import type { DecodedText } from '../../schema-registry/decoding/data-job.js'
-import { decodedData } from '../../schema-registry/decoding/decoder.js'
-import { encodedData } from '../../schema-registry/decoding/framing.js'
+import type { DecodedJson, DecodedText } from '../../schema-registry/decoding/data-job.js'
+import { type DecodedData, decodedData } from '../../schema-registry/decoding/decoder.js'
+import { encodedData, hasSizeOfLong } from '../../schema-registry/decoding/framing.js'
 import { RegistryError } from '../../schema-registry/registry-error.js'
 import { UsageError } from '../usage.js'
 import type { CommandContext } from './command.js'
@@ -21,12 +21,15 @@ export interface DecodedRecord {
   readonly data: RecordData
   /** JSON on one line, with every digit of its numbers. */
   readonly decoded: DecodedParts
+  /** The Protobuf message types, unless they are the first in their schema. */
+  readonly messages: Readonly<Record<`${Part}Message`, string | undefined>>
 }
 
 /** Decodes keys and values with local schema files, or with the registered schemas that they reference. */
 export class RecordDecoder {
   #store: Promise<SchemaStore> | undefined
-  #hasFailed = false
+  readonly #failedParts = new Set<Part>()
+  #hasReportedLong = false
 
   private constructor(
     private readonly call: CommandContext,
@@ -50,14 +53,15 @@ export class RecordDecoder {
    */
   async decode(models: readonly RecordModel[]): Promise<readonly DecodedRecord[]> {
     const records = models.map(recordData)
-    const texts = async (part: Part): Promise<readonly (string | undefined)[]> => {
+    const texts = async (part: Part): Promise<readonly (DecodedJson | undefined)[]> => {
       if (this.call.has('raw')) return []
       const results = await (this.local[part]?.decode(records, part) ?? this.#lookUp(records, part))
       return results.map((result, i) => result && this.#jsonOf(result, part, models[i]!))
     }
     const [keys, values] = [await texts('key'), await texts('value')]
     return models.map((model, i) => {
-      return { model, data: records[i]!, decoded: { key: keys[i], value: values[i] } }
+      const messages = { keyMessage: keys[i]?.message, valueMessage: values[i]?.message }
+      return { model, data: records[i]!, decoded: partsOf(keys[i], values[i]), messages }
     })
   }
 
@@ -74,7 +78,16 @@ export class RecordDecoder {
     this.#store ??= openSchemaStore(this.call)
     const { schemas, formats } = await this.#store
     try {
-      return await decodedData(schemas, formats, `${this.call.args[0]}-${part}`, encoded)
+      const withTypes = this.call.has(part === 'key' ? 'key-filter' : 'filter')
+      const results = await decodedData(
+        schemas,
+        formats,
+        `${this.call.args[0]}-${part}`,
+        encoded,
+        withTypes,
+      )
+      if (encoded.every((each) => !each || hasSizeOfLong(each))) this.#reportLongs(results, part)
+      return results
     } catch (error) {
       // Without --schema-registry, decoding is best effort.
       if (this.call.has('schema-registry') || !(error instanceof RegistryError)) throw error
@@ -82,11 +95,26 @@ export class RecordDecoder {
     }
   }
 
+  /** Reports 8-byte data that was decoded although its schema is not registered for the topic. */
+  #reportLongs(results: readonly (DecodedData | undefined)[], part: Part): void {
+    const subject = `${this.call.args[0]}-${part}`
+    const found = results.find((each) => each && 'json' in each && each.schema.subject !== subject)
+    if (found === undefined || this.#hasReportedLong) return
+    this.#hasReportedLong = true
+    this.call.notify(
+      `8-byte ${part}s are decoded with schema ${found.schema.id}, but may be 64-bit integers that only start like its id; use --raw to see the bytes`,
+    )
+  }
+
   /** Reports only the first failure, because the other records usually fail in the same way. */
-  #jsonOf(result: DecodedText, part: Part, { partition, offset }: RecordModel): string | undefined {
-    if ('json' in result) return result.json.replace(STRING_OR_SPACE, '$1')
-    if (this.#hasFailed) return undefined
-    this.#hasFailed = true
+  #jsonOf(
+    result: DecodedText,
+    part: Part,
+    { partition, offset }: RecordModel,
+  ): DecodedJson | undefined {
+    if ('json' in result) return { ...result, json: result.json.replace(STRING_OR_SPACE, '$1') }
+    if (this.#failedParts.has(part)) return undefined
+    this.#failedParts.add(part)
     this.call.notify(
       `cannot decode the ${part} at partition ${partition}, offset ${offset}: ${result.problem}; such records are shown and filtered as raw bytes`,
     )

@@ -94,10 +94,10 @@ function formatPrinter(call: CommandContext, format: string): RecordPrinter {
 }
 
 /** Inserts the decoded JSON as text, because parsing it would round long numbers. */
-function jsonOf({ model, decoded: { key, value } }: DecodedRecord): string {
+function jsonOf({ model, messages, decoded: { key, value } }: DecodedRecord): string {
   const field = (name: string, json: string | undefined): string =>
     json === undefined ? '' : `,"${name}":${json}`
-  return `${JSON.stringify(model).slice(0, -1)}${field('decodedKey', key)}${field('decodedValue', value)}}`
+  return `${JSON.stringify({ ...model, ...messages }).slice(0, -1)}${field('decodedKey', key)}${field('decodedValue', value)}}`
 }
 
 const rowOf = ({ model, decoded }: { model: RecordModel; decoded?: DecodedParts }): unknown[] => [

@@ -101,7 +101,9 @@ async function serializerOf(
   return async (inputs) => {
     const invalid = inputs.findIndex((each) => !isUtf8(each))
     if (invalid >= 0) throw new InvalidValueError(invalid, 'the text is not valid UTF-8')
-    return serializer.serialize(inputs.map(String))
+    return serializer.serialize(inputs.map(String), (_, warning) =>
+      call.notify(`warning: ${warning}`),
+    )
   }
 }
 

@@ -11,6 +11,7 @@ import {
   type Condition,
   parseCondition,
   recordFilter,
+  TypeMismatches,
   unquoted,
 } from '../../records/record-filter.js'
 import {
@@ -55,7 +56,16 @@ interface Reading {
 /** @throws UsageError, KafkaError, ControlApiError */
 export async function showRecords(call: CommandContext): Promise<CommandOutput> {
   checkOptions(call)
-  const [from, partition, filter] = [call.value('from'), call.integer('partition'), filterOf(call)]
+  const [from, partition] = [call.value('from'), call.integer('partition')]
+  const mismatches = new TypeMismatches()
+  const filter = filterOf(call, mismatches)
+  let reported = 0
+  const reportMismatches = (): void => {
+    const { messages } = mismatches
+    for (const message of messages.slice(reported))
+      call.notify(`${message}; such values match only !=`)
+    reported = messages.length
+  }
   const position = from === undefined ? FIRST : parsePosition('from', from)
   const printer = recordPrinter(call)
   const decoder = await RecordDecoder.open(call)
@@ -69,13 +79,17 @@ export async function showRecords(call: CommandContext): Promise<CommandOutput> 
     async *select(models) {
       for (let start = 0; start < models.length; start += CHUNK_RECORDS) {
         yield (await decoder.decode(models.slice(start, start + CHUNK_RECORDS))).filter(filter)
+        if (call.has('follow')) reportMismatches()
       }
     },
     printer,
   }
   const isScan = SCAN_OPTIONS.some((name) => call.has(name)) || !/^\d+$/.test(from ?? '0')
   try {
-    return await printer.finish(await (isScan ? scan : queryPartitions)(call, reading))
+    const isTruncated = await (isScan ? scan : queryPartitions)(call, reading)
+    withUsageErrors('invalid filter', () => mismatches.check())
+    reportMismatches()
+    return await printer.finish(isTruncated)
   } finally {
     await decoder.close()
   }
@@ -91,12 +105,14 @@ function checkOptions(call: CommandContext): void {
   }
 }
 
-function filterOf(call: CommandContext): Filter {
+function filterOf(call: CommandContext, mismatches: TypeMismatches): Filter {
   const fields = (option: string, place: 'json' | 'key json') =>
     call
       .values(option)
       .map((text) =>
-        withUsageErrors(`--${option} ${text}`, () => recordFilter([parseCondition(place, text)])),
+        withUsageErrors(`--${option} ${text}`, () =>
+          recordFilter([parseCondition(place, text)], mismatches),
+        ),
       )
   const searches = call
     .values('search')

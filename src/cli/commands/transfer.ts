@@ -1,4 +1,10 @@
+import type { OptionSyntax } from '../parser.js'
 import type { CommandForm } from './command.js'
+
+const renumberOption = (part: string): OptionSyntax => ({
+  value: 'MODE',
+  help: `Select the ${part}s in which to update a changed schema id: none, decodable or all (default: detect, and stop if ambiguous)`,
+})
 
 export const transferCommands: readonly CommandForm[] = [
   {
@@ -11,6 +17,7 @@ export const transferCommands: readonly CommandForm[] = [
         value: 'URL',
         help: 'Look up schemas in this registry (default: the _schemas topic)',
       },
+      'skip-schemas': { help: 'Do not include schemas' },
     },
     run: async (call) => (await import('./export-topic.js')).exportTopic(call),
   },
@@ -20,6 +27,12 @@ export const transferCommands: readonly CommandForm[] = [
     help: 'Produce the records of an export, or of another JSONL, CSV or TSV file; - reads JSONL from stdin',
     options: {
       'skip-schemas': { help: 'Do not register the schemas in the file, and keep all schema ids' },
+      'schema-registry': {
+        value: 'URL',
+        help: 'Register schemas with this registry (default: the _schemas topic)',
+      },
+      'renumber-keys': renumberOption('key'),
+      'renumber-values': renumberOption('value'),
     },
     run: async (call) => (await import('./import-file.js')).importFile(call),
   },

@@ -45,9 +45,10 @@ async function importLines(
   input.schemas.add('the file', checkExportedSchemas('schemas', schemas))
   const topics = new Map([[topic, await describeTarget(brokers, topic)]])
   const warnings = input.check(topics, context.nowMs())
+  await input.checkSchemas(context.schemas)
   const produced: ProducedBatch[] = []
   if (!dryRun) {
-    warnings.push(...(await input.registerSchemas(context.schemas, brokers)))
+    warnings.push(...(await input.registerSchemas(brokers)))
     const onWritten = (batches: readonly ProducedBatch[]) => produced.push(...batches)
     await input.reportingProgress(() =>
       input.write({ brokers, topics, nowMs: () => context.nowMs(), onWritten }),

@@ -23,7 +23,7 @@ import { SchemaCollector } from '../../records/exported-schemas.js'
 import { exportedLine, exportText } from '../../records/json-lines.js'
 import type { StoredRecord } from '../../records/message-row.js'
 import { produceRecords } from '../../records/produce-records.js'
-import { OPERATORS, PLACES, recordFilter } from '../../records/record-filter.js'
+import { OPERATORS, PLACES, recordFilter, TypeMismatches } from '../../records/record-filter.js'
 import { checkRecord, type RecordSeed } from '../../records/record-seed.js'
 import type { ConsoleContext } from '../context.js'
 import { groupsOfTopic } from '../groups/overview.js'
@@ -178,6 +178,8 @@ const messageRoutes = (): readonly Route<ConsoleContext>[] => [
       const rowOf = (stored: StoredRecord) => encodedRow(stored, MAX_PREVIEW_BYTES)
       const read = () => messagePage(brokers, systemClock, query, rowOf)
       const page = await pollForRecords(systemClock, read, body.waitMs ?? 0, () => isAbandoned)
+      // A poll for new records sees too few of them to judge a filter.
+      if (!body.waitMs) await query.checkFilter()
       const rows = await decodedRows(context, query.topic, page.rows, MAX_PREVIEW_BYTES)
       return { ...page, rows }
     },
@@ -246,9 +248,11 @@ const recordRoutes = (): readonly Route<ConsoleContext>[] => [
         ...exportedLine(stored),
       })
       const page = await messagePage(brokers, systemClock, query, lineOf, EXPORT_BUDGET)
+      if ('edge' in body.at) await query.checkFilter()
       const { rows, after, ends, looked } = page
       const collector = new SchemaCollector(context.schemas, query.topic)
-      const lines = await exportText(rows, collector)
+      const { length: partitionCount } = await partitionsOf(brokers, query.topic)
+      const lines = await exportText(rows, collector, partitionCount)
       const { warnings } = collector
       if (rows.some(({ isUncommitted }) => isUncommitted)) warnings.push(UNCOMMITTED_WARNING)
       return { lines, count: rows.length, after, ends, looked, warnings }
@@ -270,7 +274,8 @@ async function queryOf(
   context: ConsoleContext,
   topic: string,
   body: Omit<PageRequest, 'waitMs'>,
-): Promise<PageQuery> {
+): Promise<PageQuery & { readonly checkFilter: () => Promise<void> }> {
+  const mismatches = new TypeMismatches()
   const { partitions, conditions = [], max = MAX_ROWS, withControl, ...rest } = body
   return {
     ...rest,
@@ -282,7 +287,8 @@ async function queryOf(
     filter:
       conditions.length === 0
         ? undefined
-        : await withBadRequestErrors(() => recordFilter(conditions)),
+        : await withBadRequestErrors(() => recordFilter(conditions, mismatches)),
+    checkFilter: () => withBadRequestErrors(() => mismatches.check()),
   }
 }
 

@@ -72,9 +72,11 @@ export async function parseSeed(
   try {
     if (format === 'yaml' || format === 'json') {
       const text = typeof content === 'string' ? content : textOf(content)
-      const { json, outline } = await (format === 'yaml' ? parseYaml(text) : parseJsonSeed(text))
+      const { json, outline, warnings } = await (format === 'yaml'
+        ? parseYaml(text)
+        : parseJsonSeed(text))
       locate = (message) => `${at}: ${withLine(message, outline())}`
-      return { ...checkSeed(plainValue(json)), locate }
+      return { ...checkSeed(plainValue(json)), locate, ...(warnings.length > 0 && { warnings }) }
     }
     const records = await RecordImport.read(recordFile(content, format, (named = topic) => named))
     const topics = Object.fromEntries([...records.summaries.keys()].map((name) => [name, null]))
@@ -86,6 +88,7 @@ export async function parseSeed(
 
 const parseJsonSeed = (text: string) => ({
   json: parseJson(text, EXACT_JSON),
+  warnings: [],
   outline: () => jsonOutline(parseJsonTree(text, EXACT_JSON), text),
 })
 

@@ -6,7 +6,8 @@ import type { Running } from '../../observe/running-server.js'
 import type { OffsetToCommit } from '../../observe/views.js'
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
 import { prepareRecord } from '../../records/produce-records.js'
-import { type ImportTopic, RecordImport, type SourceRecord } from '../../records/record-import.js'
+import { type ImportTopic, RecordImport } from '../../records/record-import.js'
+import type { SourceRecord } from '../../records/record-source.js'
 import type { TopicConfigs } from '../../records/record-summary.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { configTexts } from '../config-texts.js'
@@ -100,14 +101,19 @@ export class SeedLoader {
     const records = seed.records ?? (await RecordImport.read(() => listed.values()))
     const planned = new Map(topics.map(([name, each]) => [name, this.#plan(name, each, records)]))
     const targets = new Map(unfilled.map(([name]) => [name, planned.get(name)!]))
-    const warnings = records.check(targets, nowMs())
+    const warnings = [
+      ...(seed.warnings ?? []),
+      ...(serializer?.warnings ?? []),
+      ...records.check(targets, nowMs()),
+    ]
+    if (targets.size > 0) await records.checkSchemas(registry!)
     if (topics.length > 0) this.#checkOffsets(seed, planned)
 
     await this.#createTopics(topics, planned)
     const { schemas = {} } = seed
     if (Object.keys(schemas).length > 0) await registerSubjects(await registry!(), schemas)
     await serializer?.assignIds()
-    if (targets.size > 0) warnings.push(...(await records.registerSchemas(registry!, running)))
+    if (targets.size > 0) warnings.push(...(await records.registerSchemas(running)))
     await records.reportingProgress(async () => {
       const transactional = unfilled.filter(([, each]) => each?.records?.some(isTransactional))
       for (const [name] of transactional) targets.delete(name)
@@ -168,9 +174,13 @@ export class SeedLoader {
         `Topic ${name} already has ${existing} partitions, but the seed specifies ${wanted}`,
       )
     }
-    const implied = () => records.summaries.get(name)?.impliedPartitions(name) ?? 1
+    const summary = records.summaries.get(name)
+    const implied = () => summary?.impliedPartitions(name) ?? 1
     const partitions =
-      existing ?? wanted ?? Math.max(implied(), config.current.get('num.partitions'))
+      existing ??
+      wanted ??
+      summary?.exportedPartitions(name) ??
+      Math.max(implied(), config.current.get('num.partitions'))
     return { partitions, configs: this.#configs(name, seed) }
   }
 

@@ -19,6 +19,7 @@ type PlannedSchema = SchemaContent & { readonly id?: number }
  * An invalid record therefore leaves the registry unchanged.
  */
 export class SeedSerializer {
+  readonly warnings: string[] = []
   readonly #withoutId: { subject: string; schema: SchemaContent; values: Buffer[] }[] = []
 
   constructor(
@@ -39,7 +40,7 @@ export class SeedSerializer {
       const at = (i: number) => `topics.${topic}.records[${i}].${part}`
       const texts = indexes.map((i) => jsonTextOf(at(i), records[i]![part]))
       try {
-        const values = await this.#serialize(subject, texts)
+        const values = await this.#serialize(subject, texts, (n) => at(indexes[n]!))
         for (const [n, i] of indexes.entries()) records[i] = { ...records[i], [part]: values[n]! }
       } catch (error) {
         if (error instanceof InvalidValueError) {
@@ -62,11 +63,17 @@ export class SeedSerializer {
     }
   }
 
-  async #serialize(subject: string, texts: readonly string[]): Promise<Buffer[]> {
+  async #serialize(
+    subject: string,
+    texts: readonly string[],
+    at: (index: number) => string,
+  ): Promise<Buffer[]> {
     const { schema, source } = await this.#latest(subject)
     const { schemaType, id = 0 } = schema
     const serializer = new SchemaSerializer(this.registry.formats, { schemaType, id }, source)
-    const values = await serializer.serialize(texts)
+    const values = await serializer.serialize(texts, (index, warning) =>
+      this.warnings.push(`${at(index)}: ${warning}`),
+    )
     if (schema.id === undefined) this.#withoutId.push({ subject, schema, values })
     return values
   }

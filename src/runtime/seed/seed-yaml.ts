@@ -2,6 +2,7 @@ import type { Alias, Document, Node, Pair, Scalar, YAMLError } from 'yaml'
 import { YamlScalar } from '../../records/exact-records.js'
 import { isArray, isObject, type Json, JsonNumber, positionAt } from '../../util/json.js'
 import type { Outline } from './seed-lines.js'
+import { requireHeapForYaml } from './yaml-memory.js'
 
 type Yaml = typeof import('yaml')
 type Path = readonly (string | number)[]
@@ -17,6 +18,7 @@ const TAG = 'tag:yaml.org,2002:'
 /** A parsed YAML seed. */
 export interface YamlSeed {
   readonly json: Json
+  readonly warnings: readonly string[]
   /** Parses the text again, so that the syntax tree is not retained. */
   readonly outline: () => Outline | undefined
 }
@@ -30,14 +32,20 @@ export async function parseYaml(content: string): Promise<YamlSeed> {
   // yaml is a CommonJS package: its default export works in every bundle, but named exports do not.
   const { default: yaml } = await import('yaml')
   const text = content.replaceAll(/\r\n?/g, '\n')
+  requireHeapForYaml(new yaml.Lexer().lex(text))
   // The library's check for duplicate keys takes quadratic time.
   const parse = () => yaml.parseDocument(text, { uniqueKeys: false, intAsBigInt: true })
   const document = parse()
   const problem =
     document.errors[0] ?? document.warnings.find(({ code }) => code === 'TAG_RESOLVE_FAILED')
   if (problem !== undefined) throw new TypeError(describeProblem(problem, text))
-  const json = new Converter(yaml, document, text).value(document.contents, [], false) ?? new Map()
-  return { json, outline: () => outlineOf(yaml, parse().contents, text) }
+  const converter = new Converter(yaml, document, text)
+  const json = converter.value(document.contents, [], false) ?? new Map()
+  return {
+    json,
+    warnings: converter.warnings,
+    outline: () => outlineOf(yaml, parse().contents, text),
+  }
 }
 
 function describeProblem({ code, message, pos }: YAMLError, text: string): string {
@@ -68,6 +76,7 @@ function outlineOf(yaml: Yaml, node: unknown, text: string, key?: Node): Outline
 }
 
 class Converter {
+  readonly warnings: string[] = []
   readonly #targets = new Map<Alias, Node | undefined>()
   #expansion = 0
 
@@ -157,6 +166,11 @@ class Converter {
     }
     if (number !== undefined && !(hasLeadingZero && role === 'inside'))
       return new JsonNumber(number)
+    // A padded month, day or hour. Longer forms can be identifiers, or octal in YAML 1.1.
+    if (/^0\d$/.test(source)) {
+      this.warnings[0] ??= `line ${positionAt(this.text, node.range![0]).line}: ${source} is stored as the number ${number}; put it in quotes to store it as a string`
+      return new JsonNumber(number!)
+    }
     return this.#fail(
       node,
       `JSON has no number ${source}: put it in quotes to store it as a string`,

@@ -1,21 +1,40 @@
-import { toReadable } from './logical-values.js'
-import { type PlainValue, plainDouble, plainInteger } from './plain.js'
-import type { ArraySchema, MapSchema, RecordSchema, Schema } from './schema.js'
+import { isUtf8 } from 'node:buffer'
+import { isObject, type Json, JsonNumber } from '../../util/json.js'
+import {
+  floatJson,
+  integerJson,
+  NamedBranch,
+  type TemporalType,
+  TypedScalar,
+} from '../decoding/typed-json.js'
+import { scalarBranch } from './encode.js'
+import { logicalTypeOf, toReadable } from './logical-values.js'
+import type { ArraySchema, MapSchema, RecordSchema, Schema, UnionSchema } from './schema.js'
+import { acceptsKeys, namedBranch, typeName } from './unions.js'
 
 const MAX_VALUES = 100_000
 /** Maximum nesting of records, arrays and maps. */
 const MAX_DEPTH = 500
 
 /**
- * Decodes one value.
+ * Decodes one value to JSON from which `encodeValue` restores it.
  *
  * @throws Error if the bytes are not exactly one value of the schema, or exceed a limit
  */
-export function decodeValue(schema: Schema, bytes: Uint8Array): PlainValue {
+export function decodeValue(schema: Schema, bytes: Uint8Array): Json {
   const decoder = new Decoder(bytes)
   const value = decoder.value(schema)
   decoder.end()
   return value
+}
+
+/** Tests whether a union value could be read as another branch. */
+function needsBranchName(union: UnionSchema, branch: Schema, value: Json): boolean {
+  if (namedBranch(union, value) !== undefined) return true
+  const others = union.branches.filter((each) => each !== branch && each.type !== 'null')
+  if (isObject(value)) return others.some((each) => acceptsKeys(each, value))
+  if (others.length === 0 || !(value instanceof JsonNumber)) return false
+  return scalarBranch(union, value instanceof TypedScalar ? value.value : value) !== branch
 }
 
 class Decoder {
@@ -28,31 +47,37 @@ class Decoder {
     this.#bytes = Buffer.from(buffer, byteOffset, byteLength)
   }
 
-  value(schema: Schema): PlainValue {
+  value(schema: Schema): Json {
     if (++this.#values > MAX_VALUES) throw new Error(`there are more than ${MAX_VALUES} values`)
     switch (schema.type) {
       case 'null':
         return null
       case 'boolean':
-        return this.#take(1).readUInt8() !== 0
+        return this.#boolean()
       case 'int':
-      case 'long':
-        return plainInteger(this.#long())
-      case 'float':
-        return plainDouble(this.#take(4).readFloatLE())
-      case 'double':
-        return plainDouble(this.#take(8).readDoubleLE())
-      case 'bytes':
-      case 'fixed': {
-        const bytes = this.#take(schema.type === 'fixed' ? schema.size : this.#length())
-        return toReadable(schema, bytes) ?? bytes.toString('latin1')
+      case 'long': {
+        const value = schema.type === 'int' ? this.#int() : this.#long()
+        return integerJson(value, logicalTypeOf(schema) as TemporalType | undefined)
       }
+      case 'float':
+        return floatJson(this.#take(4).readFloatLE(), 'float')
+      case 'double':
+        return floatJson(this.#take(8).readDoubleLE(), 'double')
+      case 'bytes':
+        return toReadable(schema, this.#take(this.#length()))
+      case 'fixed':
+        return toReadable(schema, this.#take(schema.size))
       case 'string':
-        return this.#take(this.#length()).toString('utf8')
+        return new TypedScalar(logicalTypeOf(schema) === 'uuid' ? 'uuid' : 'string', this.#string())
       case 'enum':
-        return this.#oneOf(schema.symbols)
-      case 'union':
-        return this.value(this.#oneOf(schema.branches))
+        return new TypedScalar('enum', this.#oneOf(schema.symbols))
+      case 'union': {
+        const branch = this.#oneOf(schema.branches)
+        const value = this.value(branch)
+        return needsBranchName(schema, branch, value)
+          ? new NamedBranch([[typeName(branch), value]])
+          : value
+      }
       case 'later':
         throw new TypeError(`${schema.fullName} is not resolved yet`)
       default:
@@ -65,7 +90,7 @@ class Decoder {
     if (left > 0) throw new Error(`${left} trailing bytes after the value`)
   }
 
-  #parts(schema: RecordSchema | ArraySchema | MapSchema): PlainValue {
+  #parts(schema: RecordSchema | ArraySchema | MapSchema): Json {
     if (++this.#depth > MAX_DEPTH)
       throw new Error(`the value is nested more than ${MAX_DEPTH} levels deep`)
     const parts = this.#partsOf(schema)
@@ -73,16 +98,13 @@ class Decoder {
     return parts
   }
 
-  #partsOf(schema: RecordSchema | ArraySchema | MapSchema): PlainValue {
+  #partsOf(schema: RecordSchema | ArraySchema | MapSchema): Json {
     if (schema.type === 'array') return this.#blocks(() => this.value(schema.items))
     const entries =
       schema.type === 'record'
-        ? schema.fields.map(({ name, type }): [string, PlainValue] => [name, this.value(type)])
-        : this.#blocks((): [string, PlainValue] => {
-            const key = this.#take(this.#length()).toString('utf8')
-            return [key, this.value(schema.values)]
-          })
-    return Object.fromEntries(entries)
+        ? schema.fields.map(({ name, type }): [string, Json] => [name, this.value(type)])
+        : this.#blocks((): [string, Json] => [this.#string(), this.value(schema.values)])
+    return new Map(entries)
   }
 
   /**
@@ -105,6 +127,24 @@ class Decoder {
     throw new Error(`invalid enum or union index ${index} at byte ${this.#at}`)
   }
 
+  #boolean(): boolean {
+    const byte = this.#take(1).readUInt8()
+    if (byte <= 1) return byte === 1
+    throw new Error(`invalid boolean ${byte} at byte ${this.#at}`)
+  }
+
+  #string(): string {
+    const bytes = this.#take(this.#length())
+    if (isUtf8(bytes)) return bytes.toString()
+    throw new Error(`invalid UTF-8 in the string that ends at byte ${this.#at}`)
+  }
+
+  #int(): bigint {
+    const value = this.#long()
+    if (BigInt.asIntN(32, value) === value) return value
+    throw new Error(`invalid int ${value} at byte ${this.#at}`)
+  }
+
   #length(): number {
     const count = this.#long()
     if (count >= 0n && count <= this.#bytes.length) return Number(count)
@@ -116,7 +156,9 @@ class Decoder {
     for (let shift = 0n; shift < 70n; shift += 7n) {
       const byte = this.#take(1).readUInt8()
       value |= BigInt(byte & 0x7f) << shift
-      if (byte < 0x80) return BigInt.asIntN(64, (value >> 1n) ^ -(value & 1n))
+      if (byte >= 0x80) continue
+      if (value >> 64n > 0n) throw new Error(`the varint at byte ${this.#at} exceeds 64 bits`)
+      return (value >> 1n) ^ -(value & 1n)
     }
     throw new Error(`unterminated varint at byte ${this.#at}`)
   }

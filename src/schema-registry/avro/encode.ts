@@ -6,10 +6,12 @@ import {
   type JsonObject,
   printJson,
 } from '../../util/json.js'
-import { exactInteger, fits, nearestFloat } from '../decoding/numbers.js'
+import { exactInteger, nearestFloat } from '../decoding/numbers.js'
+import type { Warn } from '../format.js'
 import type { Json as SchemaJson } from './json.js'
-import { fromReadable, logicalTypeOf } from './logical-values.js'
-import { type Field, isNamed, type RecordSchema, type Schema, type UnionSchema } from './schema.js'
+import { fromReadable, logicalTypeOf, logicalWarning } from './logical-values.js'
+import type { Field, RecordSchema, Schema, UnionSchema } from './schema.js'
+import { candidates, namedBranch, typeName } from './unions.js'
 
 /** Includes values that were tried against a non-matching union branch. */
 const MAX_VALUES = 1_000_000
@@ -20,20 +22,26 @@ const MAX_LONG_BYTES = 10
 
 /**
  * Encodes a value in the form that `decodeValue` returns. Logical types also accept their readable
- * form. Fields with a default may be omitted. A union uses the first matching branch, or the branch
- * named as in Avro's JSON encoding: `{ "string": "x" }`.
+ * form. Fields with a default may be omitted. A union uses the branch named as in Avro's JSON encoding,
+ * `{ "string": "x" }`, or else the best matching one.
  *
  * @throws Error with the path, if the value does not match the schema
  */
-export function encodeValue(schema: Schema, value: Json): Buffer {
+export function encodeValue(schema: Schema, value: Json, warn?: Warn): Buffer {
   const encoder = new Encoder()
-  if (encoder.write(schema, value, '', 0)) return Buffer.concat(encoder.written)
-  throw new Error(encoder.mismatch!())
+  if (!encoder.write(schema, value, '', 0)) throw new Error(encoder.mismatch!())
+  for (const [kind, message] of encoder.warnings) warn?.(kind, message)
+  return Buffer.concat(encoder.written)
 }
+
+/** Returns the branch that {@link encodeValue} selects for a string or number. */
+export const scalarBranch = (union: UnionSchema, value: Json): Schema | undefined =>
+  candidates(union, value).find((branch) => new Encoder().write(branch, value, '', 0))
 
 /** Each method returns whether the value matches. After a mismatch, the output must be discarded. */
 class Encoder {
   readonly written: Buffer[] = []
+  readonly warnings: Parameters<Warn>[] = []
   /** Describes the first mismatch. It is lazy, because unions discard most mismatches. */
   mismatch: (() => string) | undefined
   #values = 0
@@ -46,8 +54,10 @@ class Encoder {
     if (depth > MAX_DEPTH) throw new Error(`the value is nested more than ${MAX_DEPTH} levels deep`)
     if (value === undefined) return this.#fail(schema, value, path)
     const converted = this.#isDefault ? undefined : fromReadable(schema, value)
+    if (typeof value === 'string' && !this.#isDefault) this.#checkText(schema, value, path)
     if (converted === undefined) {
-      return this.#write(schema, value, path, depth + 1) || this.#fail(schema, value, path)
+      const inner = schema.type === 'union' ? depth : depth + 1
+      return this.#write(schema, value, path, inner) || this.#fail(schema, value, path)
     }
     if (typeof converted === 'bigint') {
       return (
@@ -56,6 +66,13 @@ class Encoder {
     }
     if ('problem' in converted) return this.#fail(schema, value, path, converted.problem)
     return schema.type === 'fixed' ? this.#put(converted) : this.#sized(converted)
+  }
+
+  #checkText(schema: Schema, text: string, path: string): void {
+    const warning = logicalWarning(schema, text)
+    if (warning === undefined) return
+    const shown = printJson(text.slice(0, MAX_SHOWN))
+    this.warnings.push([logicalTypeOf(schema)!, `${shown} (at ${path || '/'}) ${warning}`])
   }
 
   #fail(schema: Schema, value: Json | undefined, path: string, problem?: string): false {
@@ -136,21 +153,39 @@ class Encoder {
     return fits
   }
 
-  #union({ branches }: UnionSchema, value: Json, path: string, depth: number): boolean {
-    const start = this.written.length
-    const isWritten = (branch: Schema, item: Json) => {
+  #union(union: UnionSchema, value: Json, path: string, depth: number): boolean {
+    const { branches } = union
+    const [start, warnings] = [this.written.length, this.warnings.length]
+    const isWritten = (branch: Schema, item: Json = value): boolean => {
       this.written.length = start
+      this.warnings.length = warnings
       this.mismatch = undefined
       return this.#long(BigInt(branches.indexOf(branch))) && this.write(branch, item, path, depth)
     }
-    const ordered = branches.toSorted((a, b) => rank(a, value) - rank(b, value))
-    if (ordered.some((branch) => isWritten(branch, value))) return true
-    const [name, named] = isObject(value) && value.size === 1 ? [...value][0]! : []
-    const branch = branches.find((each) => typeName(each) === name)
-    if (branch !== undefined) return isWritten(branch, named!)
-    // For an optional type, the mismatch of its only other branch is the most specific.
-    if (branches.filter(({ type }) => type !== 'null').length > 1) this.mismatch = undefined
+    if (this.#isDefault) return branches.some((branch) => isWritten(branch))
+    const named = namedBranch(union, value)
+    if (named && isWritten(...named)) return true
+    const namedMismatch = this.mismatch
+    const ordered = candidates(union, value)
+    const index = ordered.findIndex((branch) => isWritten(branch))
+    if (index >= 0) {
+      if (isObject(value)) this.#checkAmbiguity(ordered.slice(index), path)
+      return true
+    }
+    // The mismatch of a branch is reported only if no other branch can be meant.
+    if (named || ordered.filter(({ type }) => type !== 'null').length > 1)
+      this.mismatch = namedMismatch
     return false
+  }
+
+  #checkAmbiguity([chosen, ...others]: readonly Schema[], path: string): void {
+    const other = others.find(({ type }) => type === 'record')
+    if (other === undefined) return
+    const name = typeName(chosen!)
+    this.warnings.push([
+      'union',
+      `the value at ${path || '/'} is stored as ${name}, but its field names also match ${typeName(other)}. Name the union branch, as in {"${name}":{…}}`,
+    ])
   }
 
   /** Writes all items as one block, followed by the terminating empty block. */
@@ -199,22 +234,6 @@ class Encoder {
   }
 }
 
-/**
- * Orders union branches: those that take the value as it is, then those that convert it to a logical
- * type, then those that round it, the more precise first.
- */
-function rank(branch: Schema, value: Json): number {
-  if (branch.type === 'null') return -1
-  const type = logicalTypeOf(branch)
-  if (!(value instanceof JsonNumber)) {
-    return type === undefined || type === 'decimal' || branch.type === 'string' ? 0 : 1
-  }
-  if (type === 'decimal') return 1
-  if (branch.type !== 'float' && branch.type !== 'double') return 0
-  if (fits(value.text, branch.type)) return 0
-  return branch.type === 'double' ? 2 : 3
-}
-
 function defaultValue(value: SchemaJson): Json {
   if (typeof value === 'bigint') return new JsonNumber(String(value))
   if (typeof value === 'number') {
@@ -234,5 +253,3 @@ function integerOf(value: Json): bigint | undefined {
   if (typeof value !== 'string' || !/^-?\d{16,19}$/.test(value)) return undefined
   return Number.isSafeInteger(Number(value)) ? undefined : BigInt(value)
 }
-
-const typeName = (schema: Schema): string => (isNamed(schema) ? schema.name.full : schema.type)

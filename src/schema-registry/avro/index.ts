@@ -1,10 +1,10 @@
 import type { Json } from '../../util/json.js'
+import type { Warn } from '../format.js'
 import { AmbiguousField, compareSchemas, type Mismatch } from './compare.js'
 import { decodeValue } from './decode.js'
 import { encodeValue } from './encode.js'
 import { normaliseSchema } from './normalise.js'
 import { SchemaParser } from './parse.js'
-import type { PlainValue } from './plain.js'
 import { printSchema } from './print.js'
 import { isNamed, type Schema } from './schema.js'
 
@@ -41,13 +41,13 @@ export const avro = {
   },
 
   /** @param bytes exactly one value; see `decodeValue` */
-  decode(source: Source, bytes: Uint8Array): PlainValue {
+  decode(source: Source, bytes: Uint8Array): Json {
     return decodeValue(parseOnce(source), bytes)
   },
 
   /** @param value in the form that `decode` returns; see `encodeValue` */
-  encode(source: Source, value: Json): Buffer {
-    return encodeValue(parseOnce(source), value)
+  encode(source: Source, value: Json, warn?: Warn): Buffer {
+    return encodeValue(parseOnce(source), value, warn)
   },
 }
 

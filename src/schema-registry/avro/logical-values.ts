@@ -1,25 +1,12 @@
-import {
-  epochNanos,
-  NANOS_PER_DAY,
-  NANOS_PER_MS,
-  parseDateTime,
-  parseTime,
-} from '../../util/iso-8601.js'
-import { type Json, JsonNumber } from '../../util/json.js'
-import { decimal } from '../json/decimal.js'
+import { epochNanos, parseDateTime, parseTime } from '../../util/iso-8601.js'
+import type { Json } from '../../util/json.js'
+import { TypedScalar, unitNanos } from '../decoding/typed-json.js'
+import { type DecimalSchema, decimalBytes, decimalJson, decimalWarning } from './decimals.js'
 import { isLogical } from './logical.js'
-import type { FixedSchema, Primitive, Schema } from './schema.js'
+import type { Primitive, Schema } from './schema.js'
 
-/** Limits the digits and the scale of a decimal, because converting it takes superlinear time. */
-const MAX_DECIMAL_DIGITS = 1000
-const NUMERIC = /^([+-]?)(?=\.?\d)(\d*)(?:\.(\d*))?([eE][+-]?\d+)?$/
 const UUID = /^[\da-f]{8}(-?[\da-f]{4}){3}-?[\da-f]{12}$/i
 const UUID_BYTES = 16
-const UNIT_NANOS: Readonly<Record<string, bigint>> = {
-  millis: NANOS_PER_MS,
-  micros: 1000n,
-  nanos: 1n,
-}
 
 /** The value of the underlying type, or the reason why there is none. */
 export type Converted = bigint | Buffer | { readonly problem: string }
@@ -35,10 +22,7 @@ export const logicalTypeOf = (schema: Schema): string | undefined =>
 export function fromReadable(schema: Schema, value: Json): Converted | undefined {
   const type = logicalTypeOf(schema)
   if (type === undefined) return undefined
-  if (type === 'decimal') {
-    const text = value instanceof JsonNumber ? value.text : value
-    return typeof text === 'string' ? decimalBytes(schema as DecimalSchema, text) : undefined
-  }
+  if (type === 'decimal') return decimalBytes(schema as DecimalSchema, value)
   if (typeof value !== 'string') return undefined
   if (type === 'uuid') return uuidBytes(schema, value)
   // A long beyond 2^53 is decoded as a string of digits.
@@ -46,56 +30,36 @@ export function fromReadable(schema: Schema, value: Json): Converted | undefined
   return isTemporal ? temporalNumber(type, value) : undefined
 }
 
-/** Formats the bytes of a decimal or UUID. Returns undefined for other types. */
-export function toReadable(schema: Schema, bytes: Buffer): string | undefined {
+/** Returns a warning about text that a logical type accepts although it may be a mistake. */
+export function logicalWarning(schema: Schema, text: string): string | undefined {
   const type = logicalTypeOf(schema)
-  if (type === 'uuid') {
-    return bytes.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
-  }
-  if (type !== 'decimal' || bytes.length === 0 || bytes.length > MAX_DECIMAL_DIGITS)
-    return undefined
-  const scale = attribute(schema as DecimalSchema, 'scale')
-  const unscaled = BigInt.asIntN(8 * bytes.length, BigInt(`0x${bytes.toString('hex')}`))
-  if (scale === 0) return String(unscaled)
-  if (scale > MAX_DECIMAL_DIGITS) return `${unscaled}e-${scale}`
-  const digits = String(unscaled < 0n ? -unscaled : unscaled).padStart(scale + 1, '0')
-  return `${unscaled < 0n ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`
+  if (type === 'decimal') return decimalWarning(schema as DecimalSchema, text)
+  if (type !== 'uuid' || schema.type !== 'string' || isUuid(text)) return undefined
+  return 'is not a UUID. It is stored as written, but a consumer that parses UUIDs will reject it'
 }
 
-type DecimalSchema = Primitive | FixedSchema
-
-const attribute = ({ attributes }: DecimalSchema, name: string): number =>
-  Number(attributes.get(name) ?? 0)
-
-/** Returns the unscaled integer in big-endian two's complement, or undefined if the text is not numeric. */
-function decimalBytes(schema: DecimalSchema, text: string): Converted | undefined {
-  const [, sign, whole, fraction, power = ''] = NUMERIC.exec(text) ?? []
-  if (sign === undefined) return undefined
-  const precision = Math.min(attribute(schema, 'precision'), MAX_DECIMAL_DIGITS)
-  const scale = attribute(schema, 'scale')
-  const tooLong = { problem: `it exceeds the precision of ${precision} digits at scale ${scale}` }
-  if (text.length > 2 * MAX_DECIMAL_DIGITS) return tooLong
-  const { digits, exponent } = decimal(`${whole || 0}.${fraction || 0}${power}`)
-  const zeros = digits === 0n ? 0 : exponent + scale
-  if (zeros < 0) return { problem: `it has more than ${scale} decimal places` }
-  if (String(digits).length + zeros > precision) return tooLong
-  const unscaled = (sign === '-' ? -digits : digits) * 10n ** BigInt(zeros)
-  const bits = (unscaled < 0n ? ~unscaled : unscaled).toString(2).length + 1
-  const size = schema.type === 'fixed' ? schema.size : Math.ceil(bits / 8)
-  const hex = BigInt.asUintN(8 * size, unscaled).toString(16)
-  return Buffer.from(hex.padStart(2 * size, '0'), 'hex')
+/** Formats a decimal or UUID. Other bytes become the characters 0 to 255, as in Avro's JSON encoding. */
+export function toReadable(schema: Schema, bytes: Buffer): Json {
+  const type = logicalTypeOf(schema)
+  if (type === 'decimal') return decimalJson(schema as DecimalSchema, bytes)
+  if (type !== 'uuid') return new TypedScalar('string', bytes.toString('latin1'))
+  const hex = bytes.toString('hex')
+  return new TypedScalar('uuid', hex.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'))
 }
+
+export const isUuid = (text: string): boolean => UUID.test(text)
 
 function uuidBytes({ type }: Schema, text: string): Converted | undefined {
-  if (type === 'fixed' && text.length === UUID_BYTES) return undefined
-  if (!UUID.test(text)) return { problem: 'it is not a UUID' }
-  return type === 'fixed' ? Buffer.from(text.replaceAll('-', ''), 'hex') : undefined
+  if (type !== 'fixed' || text.length === UUID_BYTES) return undefined
+  return isUuid(text)
+    ? Buffer.from(text.replaceAll('-', ''), 'hex')
+    : { problem: 'it is not a UUID' }
 }
 
 function temporalNumber(type: string, text: string): Converted {
   const [nanos, example] = nanosOf(type, text)
   if (nanos === undefined) return { problem: `expected a valid ISO 8601 value such as ${example}` }
-  const unit = UNIT_NANOS[type.slice(type.lastIndexOf('-') + 1)] ?? NANOS_PER_DAY
+  const unit = unitNanos(type)
   return nanos % unit === 0n ? nanos / unit : { problem: 'it is more precise than the type' }
 }
 

@@ -1,7 +1,10 @@
+import { isUtf8 } from 'node:buffer'
 import type { Job } from '../../env/threads/executor.js'
+import { type Json, printJson } from '../../util/json.js'
 import type { SchemaSource } from '../format.js'
 import type { SchemaType } from '../model.js'
 import { messagePath } from './framing.js'
+import { type ValueTypes, valueTypes } from './typed-json.js'
 
 /** Encoded values that share one schema. */
 export interface DataWork {
@@ -11,10 +14,13 @@ export interface DataWork {
   readonly data: Buffer
   /** The end offset of each value. */
   readonly ends: readonly number[]
+  /** Whether to return the types that filters need. */
+  readonly withTypes?: boolean
 }
 
-interface DecodedJson {
+export interface DecodedJson {
   readonly json: string
+  readonly types?: ValueTypes
   /** The full name of a Protobuf message, unless it is the first one in its schema. */
   readonly message?: string
 }
@@ -22,37 +28,43 @@ interface DecodedJson {
 /** A decoded value as JSON, or the reason why decoding failed. */
 export type DecodedText = DecodedJson | { readonly problem: string }
 
-type Decode = (source: SchemaSource, data: Buffer) => DecodedJson
+type Decode = (work: DataWork, data: Buffer) => DecodedJson
+
+const printed = (value: Json, { withTypes }: DataWork): DecodedJson =>
+  withTypes ? { json: printJson(value), types: valueTypes(value) } : { json: printJson(value) }
 
 /** Each decoder is loaded on first use. */
 const DECODERS: Readonly<Record<SchemaType, () => Promise<Decode>>> = {
   AVRO: async () => {
     const { avro } = await import('../avro/index.js')
-    return (source, data) => ({ json: JSON.stringify(avro.decode(source, data)) })
+    return (work, data) => printed(avro.decode(work.source, data), work)
   },
   JSON: async () => (_, data) => {
+    if (!isUtf8(data)) throw new Error('the JSON text is not valid UTF-8')
     const json = data.toString()
     JSON.parse(json)
     return { json }
   },
   PROTOBUF: async () => {
     const { protobuf } = await import('../protobuf/index.js')
-    return (source, data) => {
+    return (work, data) => {
+      const { source } = work
       const [path, end] = messagePath(data)
-      const json = JSON.stringify(protobuf.decode(source, path, data.subarray(end)))
-      return path.join() === '0' ? { json } : { json, message: protobuf.messageName(source, path) }
+      const text = printed(protobuf.decode(source, path, data.subarray(end)), work)
+      return path.join() === '0' ? text : { ...text, message: protobuf.messageName(source, path) }
     }
   },
 }
 
 export const dataJob: Job<DataWork, { readonly texts: readonly DecodedText[] }> = {
   name: 'schema-data',
-  run: async ({ type, source, data, ends }) => {
+  run: async (work) => {
+    const { type, data, ends } = work
     const decode = await DECODERS[type]()
     return {
       texts: ends.map((end, i) => {
         try {
-          return decode(source, data.subarray(ends[i - 1] ?? 0, end))
+          return decode(work, data.subarray(ends[i - 1] ?? 0, end))
         } catch (error) {
           return { problem: (error as Error).message }
         }

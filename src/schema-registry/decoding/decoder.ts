@@ -3,7 +3,7 @@ import type { SubjectSchema } from '../model.js'
 import type { SchemaRegistry } from '../registry.js'
 import { RegistryError } from '../registry-error.js'
 import type { DecodedText } from './data-job.js'
-import type { EncodedData } from './framing.js'
+import { type EncodedData, hasSizeOfLong } from './framing.js'
 
 /** The schema lookups that decoding needs. */
 export type Schemas = Pick<SchemaRegistry, 'schemaById' | 'schemaByGuid' | 'source'>
@@ -18,6 +18,7 @@ export type DecodedData = DecodedText & {
  *
  * @param subject the subject that clients register under, such as `orders-value`; it selects the
  *   context of the ids
+ * @param withTypes whether to return the types that filters need
  * @returns one result for each input, undefined if its schema does not exist
  * @throws RegistryError if a lookup fails
  */
@@ -26,6 +27,7 @@ export async function decodedData(
   formats: Pick<Formats, 'decode'>,
   subject: string,
   data: readonly (EncodedData | undefined)[],
+  withTypes = false,
 ): Promise<readonly (DecodedData | undefined)[]> {
   const decoded = data.map((): DecodedData | undefined => undefined)
   const indexesBySchema = new Map<number | string, number[]>()
@@ -41,8 +43,13 @@ export async function decodedData(
     const { id, guid, schemaType, version } = schema
     const about = { id, guid, subject: schema.subject, version, schemaType }
     const encoded = indexes.map((i) => data[i]!.data)
-    const texts = await formats.decode(schemaType, await schemas.source(schema), encoded)
-    for (const [n, i] of indexes.entries()) decoded[i] = { schema: about, ...texts[n]! }
+    const texts = await formats.decode(schemaType, await schemas.source(schema), encoded, withTypes)
+    const isForOtherPart = subject.endsWith('-key') && schema.subject?.endsWith('-value')
+    const problem = `it may be a 64-bit integer, and schema ${id} belongs to ${schema.subject}, not to ${subject}`
+    for (const [n, i] of indexes.entries()) {
+      const text = isForOtherPart && hasSizeOfLong(data[i]!) ? { problem } : texts[n]!
+      decoded[i] = { schema: about, ...text }
+    }
   }
   return decoded
 }

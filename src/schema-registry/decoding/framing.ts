@@ -7,6 +7,8 @@ export interface EncodedData {
   readonly schema: number | string
   /** The payload. For Protobuf, it starts with the {@link messagePath}. */
   readonly data: Buffer
+  /** Set if a header names the schema. A prefix, in contrast, can be a coincidence. */
+  readonly isInHeader?: true
 }
 
 /** Record headers that carry the schema id if the key or value has no prefix. */
@@ -26,12 +28,17 @@ export function encodedData(
   const header = record.headers.findLast(({ key }) => key === HEADERS[part])?.value
   if (header) {
     const named = schemaIn(header)
-    return named && { schema: named.schema, data: Buffer.concat([named.rest, data]) }
+    return (
+      named && { schema: named.schema, data: Buffer.concat([named.rest, data]), isInHeader: true }
+    )
   }
-  // Other data can start with a zero too, but is unlikely to continue with a valid id.
   const named = data[0] === ID_MAGIC ? schemaIn(data) : undefined
   return named && { schema: named.schema, data: named.rest }
 }
+
+/** Tests whether the data may be a big-endian 64-bit integer. Those from 2^24 up start like a schema id. */
+export const hasSizeOfLong = ({ data, isInHeader }: EncodedData): boolean =>
+  !isInHeader && ID_END + data.length === 8
 
 /** Prefixes data with the magic byte and the schema id, as serializers do. */
 export function framed(id: number, data: Buffer): Buffer {
@@ -49,10 +56,12 @@ export function setSchemaId(data: Buffer, id: number): void {
  * Returns a copy of a record that references other schemas.
  *
  * @param replacements the new schemas by the old id or GUID
+ * @param hasId whether a key or value that starts like a schema id has one
  */
 export function withSchemaIds<R extends Pick<LogRecord, 'key' | 'value' | 'headers'>>(
   record: R,
   replacements: ReadonlyMap<number | string, { readonly id: number; readonly guid: string }>,
+  hasId: (part: 'key' | 'value') => boolean,
 ): R {
   const replaced = (bytes: Buffer | null): Buffer | null => {
     const named = bytes && schemaIn(bytes)
@@ -64,7 +73,8 @@ export function withSchemaIds<R extends Pick<LogRecord, 'key' | 'value' | 'heade
   }
   const part = (name: 'key' | 'value'): Buffer | null => {
     const hasHeader = record.headers.some(({ key, value }) => key === HEADERS[name] && value)
-    return hasHeader ? record[name] : replaced(record[name])
+    const isOtherData = record[name]?.[0] === ID_MAGIC && !hasId(name)
+    return hasHeader || isOtherData ? record[name] : replaced(record[name])
   }
   const headers = record.headers.map(({ key, value }) => {
     return { key, value: key === HEADERS.key || key === HEADERS.value ? replaced(value) : value }

@@ -1,6 +1,6 @@
 import type { Job } from '../../env/threads/executor.js'
 import { type Json, JsonError, parseJson } from '../../util/json.js'
-import type { SchemaSource } from '../format.js'
+import type { SchemaSource, Warn } from '../format.js'
 import type { SchemaType } from '../model.js'
 
 /** Values to encode with one schema. */
@@ -18,6 +18,8 @@ export interface EncodedValues {
   readonly data: Buffer
   /** The end offset of each value. */
   readonly ends: readonly number[]
+  /** The first warning of each kind, with the position of its value. */
+  readonly warnings: readonly { kind: string; index: number; message: string }[]
   /** The reason why the next value does not match the schema. */
   readonly problem?: string
 }
@@ -29,10 +31,10 @@ type Encode = (value: Json, text: string) => Uint8Array
 const JSON_OPTIONS = { rejectDuplicateKeys: true, maxNumberLength: 1000 }
 
 /** Each encoder is loaded on first use. */
-const ENCODERS: Readonly<Record<SchemaType, (work: ValueWork) => Promise<Encode>>> = {
-  AVRO: async ({ source }) => {
+const ENCODERS: Readonly<Record<SchemaType, (work: ValueWork, warn: Warn) => Promise<Encode>>> = {
+  AVRO: async ({ source }, warn) => {
     const { avro } = await import('../avro/index.js')
-    return (value) => avro.encode(source, value)
+    return (value) => avro.encode(source, value, warn)
   },
   JSON: async ({ source }) => {
     const validator = (await import('../json/index.js')).json.validator(source)
@@ -52,8 +54,13 @@ export const valueJob: Job<ValueWork, EncodedValues> = {
   run: async (work) => {
     const written: Uint8Array[] = []
     const ends: number[] = []
+    const warnings: EncodedValues['warnings'][number][] = []
+    const warn: Warn = (kind, message) => {
+      if (warnings.every((each) => each.kind !== kind))
+        warnings.push({ kind, index: ends.length, message })
+    }
     try {
-      const encode = await ENCODERS[work.type](work)
+      const encode = await ENCODERS[work.type](work, warn)
       for (const text of work.values) {
         const payload = encode(parseJson(text, JSON_OPTIONS), text)
         written.push(payload)
@@ -61,8 +68,13 @@ export const valueJob: Job<ValueWork, EncodedValues> = {
       }
     } catch (error) {
       const prefix = error instanceof JsonError ? 'invalid JSON: ' : ''
-      return { data: Buffer.concat(written), ends, problem: prefix + (error as Error).message }
+      return {
+        data: Buffer.concat(written),
+        ends,
+        warnings,
+        problem: prefix + (error as Error).message,
+      }
     }
-    return { data: Buffer.concat(written), ends }
+    return { data: Buffer.concat(written), ends, warnings }
   },
 }

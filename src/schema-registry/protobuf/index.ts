@@ -40,10 +40,9 @@ export const protobuf = {
    * Decodes a record without the prefix that Confluent serializers add.
    *
    * @param indexes the message indexes from that prefix
-   * @returns a JSON value
    * @throws Error if the bytes are malformed
    */
-  decode: (source: Source, indexes: readonly number[], bytes: Uint8Array): unknown =>
+  decode: (source: Source, indexes: readonly number[], bytes: Uint8Array): Json =>
     decodeRecord(load(source), indexes, bytes),
 
   /**

@@ -146,6 +146,141 @@ test('an export finds schemas in a remote registry, also by the GUID in a header
   t.equal((await samsa(target, 'records', 't')).records[0].decodedValue, 7)
 })
 
+const CUSTOMER = { type: 'record', name: 'Customer', fields: [{ name: 'name', type: 'string' }] }
+const hex = (text: string): Buffer => Buffer.from(text, 'hex')
+const hexOf = async (topic: string, part: 'keyBytes' | 'valueBytes') =>
+  (await contents(target, topic)).map((each) => Buffer.from(each[part]!).toString('hex'))
+
+/** Exports records whose schema has id 1, which the target has assigned to another schema. */
+async function exportCustomers(subject: string, ...records: object[]): Promise<void> {
+  await target.seed({ schemas: { other: { versions: [{ schema: '"int"' }] } } })
+  await source.seed({
+    schemas: { [subject]: { versions: [{ schema: CUSTOMER }] } },
+    topics: { t: { valueSchema: subject, records } },
+  })
+  await samsa(source, 'export', 't', file)
+}
+
+test('a key that only starts like a schema id keeps its bytes', async (t) => {
+  await exportCustomers('t-value', { key: hex('0000000001312d00'), value: { name: 'ab' } })
+  await samsa(target, 'import', 'copy', file, '--schema-registry', target.schemaRegistry!.url)
+  await target.seed(file)
+  // Older exports do not name their topic.
+  writeFileSync(file, readFileSync(file, 'utf8').replace(',"topic":"t"', ''))
+  await samsa(target, 'import', 't', file)
+  for (const topic of ['copy', 'export', 't']) {
+    t.strictSame(await hexOf(topic, 'keyBytes'), ['0000000001312d00'])
+    t.strictSame(await hexOf(topic, 'valueBytes'), ['0000000002046162'])
+  }
+})
+
+test('an import stops before writing if a schema id is ambiguous', async (t) => {
+  const key = '0000000001046162'
+  await exportCustomers(
+    't-value',
+    { key: hex(key), value: { name: 'a' } },
+    { key: hex(key), value: hex('0000000001ff') },
+  )
+  t.equal((await samsa(source, 'records', 't')).records[0].decodedKey, undefined)
+  await t.rejects(samsa(target, 'import', 't', file), { message: /line 1: .*--renumber-keys/ })
+  await t.rejects(target.seed(file), { message: /--renumber-keys/ })
+  const args = [file, '--renumber-keys', 'none']
+  await t.rejects(samsa(target, 'import', 't', ...args), { message: /line 2: .*--renumber-values/ })
+  await t.rejects(samsa(target, 'records', 't'), { message: /no topic t/ })
+  t.strictSame(await (await fetch(`${target.schemaRegistry!.url}/subjects`)).json(), ['other'])
+  for (const [mode, valid, invalid] of [
+    ['none', 1, 1],
+    ['decodable', 2, 1],
+    ['all', 2, 2],
+  ] as const) {
+    await samsa(target, 'import', mode, ...args, '--renumber-values', mode)
+    t.strictSame(await hexOf(mode, 'keyBytes'), [key, key])
+    t.strictSame(await hexOf(mode, 'valueBytes'), [
+      `000000000${valid}0261`,
+      `000000000${invalid}ff`,
+    ])
+  }
+  t.equal(
+    (await samsa(source, 'import', 'copy', file)).imported,
+    2,
+    'no choice is needed if no id changes',
+  )
+})
+
+test('values under a subject that is named after the record get the new id', async (t) => {
+  await exportCustomers('Customer', { value: { name: 'ab' } }, { value: { name: 'abc' } })
+  await samsa(target, 'import', 't', file)
+  t.strictSame(await hexOf('t', 'valueBytes'), ['0000000002046162', '000000000206616263'])
+})
+
+test('an export omits schemas on request, or if it may not read them', async (t) => {
+  await exportCustomers('t-value', { value: { name: 'a' } })
+  await samsa(source, 'export', 't', file, '--skip-schemas')
+  const lines = readFileSync(file, 'utf8')
+  t.notMatch(lines, /schemas/)
+  await source.faults.error('Metadata', 'TOPIC_AUTHORIZATION_FAILED', { topic: '_schemas' }).ready
+  t.match(
+    (await samsa(source, 'export', 't', file)).warnings.join(),
+    /lacks the schemas.*AUTHORIZATION/,
+  )
+  t.equal(readFileSync(file, 'utf8'), lines)
+  await source.faults.clear()
+})
+
+test('a copy gets the partition count of the exported topic', async (t) => {
+  await source.seed({ topics: { t: { partitions: 6, records: [{ key: 'b' }, { key: 'c' }] } } })
+  await samsa(source, 'export', 't', file)
+  await samsa(target, 'import', 't', file)
+  await target.seed(file)
+  for (const topic of ['t', 'export']) {
+    await target.topic(topic).produce({ key: 'b' })
+    const records = (await target.topic(topic).records()).filter(({ key }) => key === 'b')
+    t.strictSame(
+      records.map(({ partition }) => partition),
+      [2, 2],
+    )
+  }
+  await target.createTopic('wide', { partitions: 7 })
+  t.match((await samsa(target, 'import', 'wide', file)).warnings.join(), /is 7, but .* was 6/)
+})
+
+test('an export escapes terminal controls, and refuses the extension of another format', async (t) => {
+  await source.topic('t').produce('\u009b\u202e')
+  const lines: string[] = []
+  await runCommand('export', ['t', '--bootstrap', source.bootstrapServers], {}, (line) =>
+    lines.push(line),
+  )
+  t.match(lines.join(), /"value":"\\u009b\\u202e"/i)
+  await t.rejects(samsa(source, 'export', 't', `${file}.csv`), { message: /JSON Lines/ })
+})
+
+test('the output of kcat, rpk and samsa records loads', async (t) => {
+  await source.topic('t').produce({ key: 'k', value: 'v', headers: { a: 'b' }, timestamp: 5 })
+  const lines = [
+    '{"topic":"d","partition":0,"offset":0,"tstype":"create","ts":5,"broker":1,"headers":["a","b"],"key":"k","payload":"v"}',
+    '{"topic":"d","key":"k","value":"v","headers":[{"key":"a","value":"b"}],"timestamp":5,"partition":0,"offset":0}',
+    JSON.stringify(await samsa(source, 'records', 't')),
+  ]
+  writeFileSync(file, lines.join('\n'))
+  await samsa(target, 'import', 't', file)
+  const [record] = await contents(source, 't')
+  t.strictSame(await contents(target, 't'), [record, record, record])
+  for (const lossy of ['"value":"\\ufffd"', '"payload":{},"value_schema_id":1']) {
+    writeFileSync(file, `{"offset":0,${lossy}}`)
+    await t.rejects(samsa(target, 'import', 't', file), { message: /with samsa export/ })
+  }
+})
+
+test('a filter that fits no value is an error in the command and the console', async (t) => {
+  await source.topic('t').produce({ value: { at: 5, n: 'none' } }, { value: { at: null, n: 2 } })
+  const message = /cannot compare at with 2026-01-31: the value 5 is a number/
+  await t.rejects(samsa(source, 'records', 't', '--filter', 'at<=2026-01-31'), { message })
+  const conditions = [{ place: 'json', name: 'at', operator: 'at most', text: '2026-01-31' }]
+  const request = { at: { edge: 'oldest' }, direction: 'after', conditions }
+  t.match(JSON.stringify(await consoleApi(source, 't/messages', request)), message)
+  t.equal((await samsa(source, 'records', 't', '--filter', 'n>1')).records.length, 1)
+})
+
 test('an export is written in chunks, and omits uncommitted records', async (t) => {
   const records = Array.from({ length: 50 }, (_, i) => ({ value: String(i).padEnd(50_000) }))
   await source.seed({ topics: { t: { records } } })

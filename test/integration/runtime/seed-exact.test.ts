@@ -178,6 +178,36 @@ test('batches fit a small max.message.bytes, and configs keep their digits', asy
   t.equal((await values()).length, 20)
 })
 
+test('doubtful values of released seeds load with a warning', async (t) => {
+  const schema = `schemas:
+  s:
+    versions:
+      - schema:
+          type: record
+          name: Row
+          fields:
+            - { name: month, type: int }
+            - { name: id, type: { type: string, logicalType: uuid } }
+            - { name: sum, type: { type: bytes, logicalType: decimal, precision: 9, scale: 2 } }
+            - { name: event, type: [{ type: record, name: A, fields: [] }, { type: record, name: B, fields: [] }] }`
+  const record = 'value: { month: 01, id: order-1, sum: d, event: {} }'
+  const response = await post(
+    '/seed',
+    `${yaml(record, record)}    valueSchema: s\n${schema}`,
+    'application/yaml',
+  )
+  const expected = [
+    /01 is stored as the number 1/,
+    /not a UUID.*line 4/,
+    /decimal 1\.00/,
+    /as A, but .* B/,
+  ]
+  const { warnings = [] } = response as { warnings?: string[] }
+  t.equal(warnings.length, expected.length)
+  for (const [i, pattern] of expected.entries()) t.match(warnings[i], pattern)
+  t.equal((await values())[0], '\0\0\0\0\x01\x02\x0eorder-1\x02d\0')
+})
+
 test('the control API reports warnings, registry errors and its size limit', async (t) => {
   const old = (topic: string) =>
     post(`/seed?topic=${topic}`, '{"timestamp":5}', 'application/jsonl')

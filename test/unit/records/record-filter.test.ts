@@ -1,6 +1,15 @@
-import t from 'tap'
+import t, { type Test } from 'tap'
+import { inlineExecutor } from '../../../src/env/threads/executor.js'
 import { jsonPath } from '../../../src/records/json-path.js'
-import { type Condition, parseCondition, recordFilter } from '../../../src/records/record-filter.js'
+import {
+  type Condition,
+  parseCondition,
+  partsOf,
+  recordFilter,
+  TypeMismatches,
+} from '../../../src/records/record-filter.js'
+import { Formats } from '../../../src/schema-registry/formats.js'
+import type { SchemaType } from '../../../src/schema-registry/model.js'
 import { parseJson, printJson } from '../../../src/util/json.js'
 
 const ORDER = {
@@ -96,4 +105,68 @@ t.test('conditions use the decoded key and value', async (t) => {
   t.notOk(holds({ place: 'key', operator: 'less than', text: 'a' }), 'not the raw bytes')
   t.ok(holds(parseCondition('json', 'total>4710')))
   t.ok(holds(parseCondition('key json', '$=k7')))
+})
+
+/** Checks space-separated conditions against a value that passed through its schema. */
+async function checkConditions(
+  t: Test,
+  type: SchemaType,
+  schema: string,
+  value: object,
+  expected: Readonly<Record<'match' | 'miss' | 'error', string>>,
+): Promise<void> {
+  const [formats, source] = [new Formats(inlineExecutor), { schema, references: [] }]
+  const { data } = await formats.encode(type, source, [JSON.stringify(value)])
+  const [decoded] = await formats.decode(type, source, [data], true)
+  for (const [outcome, expressions] of Object.entries(expected)) {
+    for (const expression of expressions.split(/\s+/)) {
+      const mismatches = new TypeMismatches()
+      const filter = recordFilter([parseCondition('json', expression)], mismatches)
+      const result = filter(record, partsOf(undefined, decoded)) ? 'match' : 'miss'
+      t.equal(mismatches.messages.length > 0 ? 'error' : result, outcome, expression)
+    }
+  }
+}
+
+t.test('Avro fields are compared by their type', async (t) => {
+  const event = (name: string) => ({ type: 'record', name, fields: [{ name: 'id', type: 'int' }] })
+  const columns: [string, unknown, unknown][] = [
+    ['tags', { type: 'array', items: 'string' }, []],
+    ['event', [event('Paid'), event('Cancelled')], { Cancelled: { id: 7 } }],
+    ['at', ['null', { type: 'long', logicalType: 'timestamp-nanos' }], '2026-01-31T10:00:00Z'],
+    ['due', { type: 'int', logicalType: 'date' }, '2026-01-20'],
+    ['opens', { type: 'int', logicalType: 'time-millis' }, '09:30'],
+    ['price', 'float', 19.99],
+    ['sum', { type: 'bytes', logicalType: 'decimal', precision: 9, scale: 2 }, '12.5'],
+    ['zip', 'string', '1234'],
+    ['shipped', ['null', 'string'], null],
+    ['size', { type: 'enum', name: 'Size', symbols: ['S', 'L'] }, 'S'],
+    ['n', ['int', 'long'], { long: 3 }],
+  ]
+  const fields = columns.map(([name, type]) => ({ name, type }))
+  const value = Object.fromEntries(columns.map(([name, , item]) => [name, item]))
+  await checkConditions(t, 'AVRO', JSON.stringify({ type: 'record', name: 'R', fields }), value, {
+    match: `at<=2026-01-31 at=2026-01-31T11:00+01:00 at>"2026-01-30" due=2026-01-20 due=20473 opens<10:00
+      price=19.99 sum=12.5 sum>9 zip=1234 zip>999 zip<"999" shipped=null size=S event.id=7 event.Cancelled.id=7 n>2`,
+    miss: `at>2026-01-31 due<2026-01-20 price<19.99 zip="01234" zip=01234 zip=1234.0 shipped>2026-03-01
+      shipped<2026-03-01 shipped="null" shipped~l event.Paid`,
+    error: `at<yesterday at<2026-02-30 due<2026-01-20T10:00Z opens>2026-01-01 price>cheap price>"5" sum=12,5
+      size>L size=0 tags=a event>1 zip<2026-01-01 n>null`,
+  })
+})
+
+t.test('Protobuf and JSON fields are compared by their type', async (t) => {
+  const schema = `syntax = "proto3"; import "google/protobuf/timestamp.proto"; import "google/protobuf/duration.proto";
+    message M { google.protobuf.Timestamp at = 1; google.protobuf.Duration ttl = 2; float price = 3; bool paid = 4; string zip = 5; }`
+  const value = { at: '2026-01-31T10:00:00.5Z', ttl: '90s', price: 19.99, paid: true, zip: '1234' }
+  const common = {
+    match: 'at>2026-01-31T10:00:00Z at<=2026-01-31 price=19.99 paid=true',
+    miss: 'at<2026-01-31T10:30+01:00 zip=01234 paid=false',
+    error: 'at>5 ttl>5 price<2026-01-31 paid=1 paid>false',
+  }
+  await checkConditions(t, 'JSON', '{}', value, common)
+  await checkConditions(t, 'PROTOBUF', schema, value, {
+    ...common,
+    match: `${common.match} ttl<100s`,
+  })
 })

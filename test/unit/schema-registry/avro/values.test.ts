@@ -1,7 +1,9 @@
 import t from 'tap'
 import { avro } from '../../../../src/schema-registry/avro/index.js'
-import { parseJson } from '../../../../src/util/json.js'
+import { parseJson, printJson } from '../../../../src/util/json.js'
 
+const decode = (...args: Parameters<typeof avro.decode>): unknown =>
+  JSON.parse(printJson(avro.decode(...args)))
 const jsonOf = (value: unknown) => parseJson(JSON.stringify(value))
 const sourceOf = (schema: unknown) => ({ schema: JSON.stringify(schema), references: [] })
 const record = (...fields: object[]) => sourceOf({ type: 'record', name: 'Row', fields })
@@ -31,7 +33,7 @@ t.test('values are read and written', async (t) => {
   for (const [schema, value, hex] of VALUES) {
     const source = sourceOf(schema)
     t.equal(avro.encode(source, jsonOf(value)).toString('hex'), hex, hex)
-    t.strictSame(avro.decode(source, Buffer.from(hex, 'hex')), value, hex)
+    t.strictSame(decode(source, Buffer.from(hex, 'hex')), value, hex)
   }
 })
 
@@ -57,10 +59,16 @@ t.test('numbers are exact, and logical types accept their readable form', async 
     [FIXED_DECIMAL, '"-12.5"', '-12.50', 'fffffb1e'],
     [['null', DECIMAL], '"12.50"', '12.50', '020404e2'],
     [[DECIMAL, 'double'], '12.5', 12.5],
+    [DECIMAL, '{"hex":"3031"}', '123.37'],
+    [FIXED_DECIMAL, '{"hex":"7fffffff"}', { hex: '7fffffff' }],
+    [['bytes', { type: 'map', values: 'string' }, 'string'], '{"string":"a"}', 'a', '040261'],
+    [['bytes', 'string'], '"ö"', 'ö', '0204c3b6'],
+    [['int', 'long'], '{"long":1}', { long: 1 }, '0202'],
+    ['double', '-0.0', -0],
     ['float', '16777218', 16777218],
-    ['float', '100000000000', Math.fround(1e11)],
+    ['float', '100000000000', 1e11],
     [['float', 'long'], '16777217', 16777217],
-    [['float', 'double'], '0.1', Math.fround(0.1)],
+    [['float', 'double'], '0.1', 0.1],
     [['float', 'double'], '0.123456789012', 0.123456789012],
     [['float', 'double'], '0.12345678901234567890123', 0.12345678901234568],
     [DATE, '"2026-01-15"', 20468],
@@ -78,11 +86,13 @@ t.test('numbers are exact, and logical types accept their readable form', async 
   ]
   for (const [schema, json, decoded, hex] of cases) {
     const bytes = avro.encode(sourceOf(schema), parseJson(json))
-    t.strictSame(avro.decode(sourceOf(schema), bytes), decoded, json)
+    t.strictSame(decode(sourceOf(schema), bytes), decoded, json)
     if (hex !== undefined) t.equal(bytes.toString('hex'), hex, json)
   }
   const withDefault = record({ name: 'd', type: DECIMAL, default: '12' })
   t.equal(avro.encode(withDefault, new Map()).toString('hex'), '043132', 'a default is bytes')
+  const withUnion = record({ name: 'u', type: ['bytes', 'string'], default: 'a' })
+  t.equal(avro.encode(withUnion, new Map()).toString('hex'), '000261', 'of the first branch')
 })
 
 t.test('a value that its type would change is rejected', async (t) => {
@@ -102,8 +112,14 @@ t.test('a value that its type would change is rejected', async (t) => {
     [logical('long', 'timestamp-millis'), '"2026-01-15T10:00:00.0001Z"', /more precise/],
     [logical('long', 'timestamp-nanos'), '"2300-01-01"', /out of range/],
     [logical('long', 'local-timestamp-micros'), '"2026-01-15T10:00Z"', /without a time zone/],
-    [logical('string', 'uuid'), '"order-1"', /not a UUID/],
+    [{ ...logical('fixed', 'uuid'), name: 'U', size: 16 }, '"order-1"', /not a UUID/],
+    [DECIMAL, '"not yet calculated"', /as bytes it exceeds the precision.*"hex"/],
+    [DECIMAL, '{"hex":"4e2"}', /two hexadecimal digits/],
+    [FIXED_DECIMAL, '{"hex":"04e2"}', /nor 4 bytes/],
   ]
+  for (const text of ['12,50', '$5', '£5', '5 €', ' 12', '1_000', '(3)', 'N/A', 'NaN', '-', '']) {
+    cases.push([['null', DECIMAL], `"${text}"`, /it is not a number.*"hex"/])
+  }
   for (const [schema, json, message] of cases) {
     t.throws(() => avro.encode(sourceOf(schema), parseJson(json)), { message }, json)
   }
@@ -111,7 +127,7 @@ t.test('a value that its type would change is rejected', async (t) => {
 
 t.test('blocks may include their size', async (t) => {
   const array = sourceOf({ type: 'array', items: 'long' })
-  t.strictSame(avro.decode(array, Buffer.from('030406360202' + '00', 'hex')), [3, 27, 1])
+  t.strictSame(decode(array, Buffer.from('030406360202' + '00', 'hex')), [3, 27, 1])
 })
 
 t.test('fields have defaults, and a union branch can be named', async (t) => {
@@ -121,7 +137,7 @@ t.test('fields have defaults, and a union branch can be named', async (t) => {
   )
   const bytes = avro.encode(row, jsonOf({ at: { bytes: 'x' } }))
   t.equal(bytes.toString('hex'), '0202780e')
-  t.strictSame(avro.decode(row, bytes), { at: 'x', n: 7 })
+  t.strictSame(decode(row, bytes), { at: { bytes: 'x' }, n: 7 })
 })
 
 t.test('a value that violates the schema is rejected with its path', async (t) => {
@@ -140,6 +156,8 @@ t.test('malformed bytes are rejected immediately', async (t) => {
   const list = { type: 'record', name: 'List', fields: [{ name: 'next', type: ['null', 'List'] }] }
   const wrong: [unknown, string, string][] = [
     ['string', '0a6162', 'invalid length 5 at byte 1'],
+    ['boolean', '02', 'invalid boolean 2 at byte 1'],
+    ['string', '02ff', 'invalid UTF-8 in the string that ends at byte 2'],
     ['double', '00', 'unexpected end of data'],
     ['int', '0200', '1 trailing bytes after the value'],
     ['long', 'ff'.repeat(11), 'unterminated varint at byte 10'],
@@ -149,6 +167,6 @@ t.test('malformed bytes are rejected immediately', async (t) => {
   ]
   for (const [schema, hex, message] of wrong) {
     const bytes = Buffer.from(hex, 'hex')
-    t.throws(() => avro.decode(sourceOf(schema), bytes), new Error(message))
+    t.throws(() => decode(sourceOf(schema), bytes), new Error(message))
   }
 })

@@ -14,6 +14,7 @@ t.test('the schema id is read from a prefix or a header', async (t) => {
   const guid = '89791762 2336 4186 9674 299b90a802e2'
   const inHeader = record('0a', [['__value_schema_id', `01 ${guid} 00`]])
   t.strictSame(encodedData(inHeader, 'value'), {
+    isInHeader: true,
     schema: '89791762-2336-4186-9674-299b90a802e2',
     data: bytes('00 0a'),
   })

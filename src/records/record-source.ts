@@ -1,0 +1,20 @@
+import type { ExportedSchema } from './exported-schemas.js'
+import type { PreparedRecord } from './produce-records.js'
+
+/** A record with its place in the input. */
+export interface SourceRecord {
+  /** The record's name in errors: `line 3: the record`. */
+  readonly at: string
+  readonly topic: string
+  readonly record: PreparedRecord
+  readonly schemas?: readonly ExportedSchema[] | undefined
+  /** The partition count of the exported topic. */
+  readonly partitionCount?: number | undefined
+  /** Warnings about the input as a whole. */
+  readonly warnings?: readonly string[]
+}
+
+/** Reads an input from its start, in chunks. @throws TypeError for an invalid record */
+export type RecordSource = () =>
+  | AsyncIterable<readonly SourceRecord[]>
+  | Iterable<readonly SourceRecord[]>
