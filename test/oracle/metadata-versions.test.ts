@@ -109,6 +109,10 @@ async function describeMetadata(port: number): Promise<Body> {
       configurationKeys: ['retention.ms', 'message.max.bytes'],
     })),
   })
+  const quotas = await request(port, ApiKey.DescribeClientQuotas, 1, {
+    components: [],
+    strict: false,
+  })
   const acls = await request(port, ApiKey.DescribeAcls, 3, {
     resourceTypeFilter: 1,
     patternTypeFilter: 1,
@@ -129,16 +133,13 @@ async function describeMetadata(port: number): Promise<Body> {
       resourceName,
       (configs as Body[]).map(({ name, value }) => `${name}=${value}`).sort(),
     ]),
-    quotas: JSON.stringify(
-      (await request(port, ApiKey.DescribeClientQuotas, 1, { components: [], strict: false }))
-        .entries,
-    ).split('},{').length,
-    acls: (acls.resources as Body[]).map(({ resourceName }) => resourceName).sort(),
+    quotas: (quotas.entries as Body[]).map((entry) => JSON.stringify(entry)).sort(),
+    acls: (acls.resources as Body[]).map((resource) => JSON.stringify(resource)).sort(),
     users: (
       (await request(port, ApiKey.DescribeUserScramCredentials, 0, { users: null }))
         .results as Body[]
     )
-      .map(({ user }) => user)
+      .map(({ user, credentialInfos }) => JSON.stringify([user, credentialInfos]))
       .sort(),
   }
 }

@@ -14,7 +14,7 @@ export const WINDOWS = {
   'controller.quota.window.size.seconds': '1',
 }
 
-/** Observations by label. Numbers are milliseconds or bytes. */
+/** Observations by label. Numbers are durations in ms, which vary between runs. Strings must match exactly. */
 export type Observations = Readonly<Record<string, number | string>>
 
 const BYTES_PER_SECOND = 100_000
@@ -124,9 +124,9 @@ export class ThrottlingProbe {
 
   async #write(): Promise<void> {
     const first = await this.#send('writer', ApiKey.Produce, 9, produce(BATCH_BYTES, 1))
-    this.observations['first produce, throttle time'] = first.throttleTimeMs
+    this.observations['first produce, throttle time'] = first.throttleTimeMs || 'none'
     const second = await this.#send('writer', ApiKey.Produce, 9, produce(BATCH_BYTES, 1))
-    this.observations['second produce, throttle time'] = second.throttleTimeMs
+    this.observations['second produce, throttle time'] = second.throttleTimeMs || 'none'
     this.observations['second produce, measured delay'] = await this.#measureDelay('writer')
   }
 
@@ -144,15 +144,15 @@ export class ThrottlingProbe {
     for (const time of ['first', 'second', 'third']) {
       const read = await this.#send('reader', ApiKey.Fetch, 12, FETCH)
       const records = read.responses[0]?.partitions[0].records as Buffer | undefined
-      this.observations[`${time} fetch, bytes`] = records?.length ?? 'nothing'
-      this.observations[`${time} fetch, throttle time`] = read.throttleTimeMs
+      this.observations[`${time} fetch, bytes`] = `${records?.length ?? 'nothing'}`
+      this.observations[`${time} fetch, throttle time`] = read.throttleTimeMs || 'none'
     }
   }
 
   async #exceedRequestQuota(): Promise<void> {
     const metadata = { topics: null, allowAutoTopicCreation: false }
     const response = await this.#send('busy', ApiKey.Metadata, 12, metadata)
-    this.observations['request quota, throttle time'] = response.throttleTimeMs
+    this.observations['request quota, throttle time'] = response.throttleTimeMs || 'none'
     this.observations['request quota, measured delay'] = await this.#measureDelay('busy')
   }
 

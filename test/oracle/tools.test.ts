@@ -65,11 +65,20 @@ const theirs = await startBroker({ profile: 'kafka', config })
 const ours = await startBroker({ profile: 'kafka', config })
 t.teardown(() => Promise.all([theirs.close(), ours.close()]))
 
+/** Converts Kafka's output to samsa's expected output: see "Differences from Kafka's tools" in docs/tools.md. */
+function withKnownDifferences(run: ToolRun): ToolRun {
+  const stdout = run.stdout
+    .replace(/^(Warning:|Option) --\S+ is deprecated.*\n/gm, '')
+    .replace(/(Error while executing ACL command: .*\n)[\s\S]*/, '$1')
+    .replace(
+      /Cannot invoke "java\.io\.Console.*/,
+      'No confirmation on standard input: pass --force',
+    )
+  return { ...run, stdout }
+}
+
 function comparable(tool: string, { code, stdout }: ToolRun) {
   const text = stdout
-    // See "Differences from Kafka's tools" in docs/tools.md.
-    .replace(/^(Warning:|Option) --\S+ is deprecated.*\n/gm, '')
-    .replace(/(Error while executing ACL command: )[\s\S]*/, '$1')
     .replace(/(TopicId|Cluster ID): \S{22}/g, '$1: ID')
     .replace(/(?<=127\.0\.0\.1[: ])\d{4,5} ?/g, 'PORT')
   if (tool !== 'acls') return { code, lines: text.split('\n') }
@@ -95,9 +104,14 @@ async function compare(t: Test, command: string, stdin = '', ourBroker = ours): 
     runKafkaTool(tool, argsFor(theirs), stdin),
     runOwnTool(tool, argsFor(ourBroker), { stdin }),
   ])
-  t.strictSame(comparable(tool, actual), comparable(tool, expected), command, {
-    stderr: { kafka: expected.stderr.slice(0, 300), samsa: actual.stderr },
-  })
+  t.strictSame(
+    comparable(tool, actual),
+    comparable(tool, withKnownDifferences(expected)),
+    command,
+    {
+      stderr: { kafka: expected.stderr.slice(0, 300), samsa: actual.stderr },
+    },
+  )
 }
 
 /** Kafka's consumer joins a random group when it is given none. */

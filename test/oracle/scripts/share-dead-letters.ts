@@ -120,12 +120,13 @@ async function report(
     const [state] = results[0].partitions
     return state.startOffset + state.deliveryCompleteCount === count
   }
-  await t.requestUnrecorded(
+  const summary = await t.requestUnrecorded(
     ApiKey.ReadShareGroupStateSummary,
     1,
     { groupId, topics },
     { until: isComplete },
   )
+  if (!isComplete(summary)) throw new Error(`${groupId} did not complete ${count} records`)
   await awaitTopic(t, topic, 1)
   const partitions = [0, 1].map((partition) => ({
     partition,
