@@ -36,7 +36,7 @@ for (const [release, runs] of Object.entries(RUNS)) {
         const broker = await directory.start(kind)
         const problems: string[] = []
         await directory.withSession((session) =>
-          shares.round(session, (label) => problems.push(label)),
+          shares.round(session, (problem) => problems.push(problem)),
         )
         t.strictSame(problems, [], kind)
         await broker.stop(exit)

@@ -103,7 +103,7 @@ class SwapTest {
 
   async #write({ kind }: Broker, exit: BrokerRun['exit']): Promise<void> {
     const problems: string[] = []
-    const reportProblem = (label: string) => problems.push(label)
+    const reportProblem = (problem: string) => problems.push(problem)
     await this.directory.withSession(async (session) => {
       if (this.#content === undefined) await this.#workload.prepare(session)
       await this.#workload.round(session, reportProblem, exit === 'stopped')
@@ -124,7 +124,7 @@ class SwapTest {
   /** Checks that the fetched data equals the acknowledged writes. */
   async #check(label: string): Promise<void> {
     const problems: string[] = []
-    const reportProblem = (label: string) => problems.push(label)
+    const reportProblem = (problem: string) => problems.push(problem)
     await this.directory.withSession(async (session) => {
       for (const topic of UNCHANGED) {
         for (let partition = 0; partition < TOPICS[topic]!.partitions; partition++) {
@@ -225,7 +225,7 @@ t.test(
       const broker = await directory.start(kind)
       const problems: string[] = []
       await directory.withSession((session) =>
-        useCoordinators(session, (label) => problems.push(label)),
+        useCoordinators(session, (problem) => problems.push(problem)),
       )
       t.strictSame(problems, [], kind)
       await broker.stop('stopped')
