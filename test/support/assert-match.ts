@@ -6,20 +6,20 @@ type Test = Pick<typeof t, 'currentAssert' | 'fail' | 'has' | 'match'>
  * Asserts that a value matches a pattern as in `t.match`, and that each array has its pattern's length.
  * `t.match` alone compares only a prefix, so the pattern `[]` accepts every array.
  */
-export function assertMatch(t: Test, actual: unknown, pattern: unknown, message?: string): boolean {
+export function assertMatch(t: Test, actual: unknown, pattern: unknown, message = 'should match'): boolean {
   t.currentAssert = assertMatch
   return checkLengths(t, actual, pattern, message) && t.match(actual, pattern, message)
 }
 
 /** Like {@link assertMatch}, for `t.has`: a string in the pattern must be equal, not just contained. */
-export function assertHas(t: Test, actual: unknown, pattern: unknown, message?: string): boolean {
+export function assertHas(t: Test, actual: unknown, pattern: unknown, message = 'should match'): boolean {
   t.currentAssert = assertHas
   return checkLengths(t, actual, pattern, message) && t.has(actual, pattern, message)
 }
 
-function checkLengths(t: Test, actual: unknown, pattern: unknown, message?: string): boolean {
+function checkLengths(t: Test, actual: unknown, pattern: unknown, message: string): boolean {
   const arrays = lengthMismatches(actual, pattern, 'value')
-  return arrays.length === 0 || t.fail(message ?? 'array lengths should match', { arrays, actual })
+  return arrays.length === 0 || t.fail(message, { arrays, actual })
 }
 
 function lengthMismatches(actual: unknown, pattern: unknown, path: string): string[] {

@@ -177,7 +177,7 @@ t.test("lists a topic's consumer groups, and sorts tables", async (t) => {
   await button(page, 'Messages').press('Enter')
   await button(page, 'Messages').press('Enter')
   await page.locator('[aria-sort=descending]').waitFor()
-  assertMatch(t, await firstColumn(page), ['numbers', 'orders'])
+  t.strictSame((await firstColumn(page)).slice(0, 2), ['numbers', 'orders'])
   t.match(await page.getByRole('row', { selected: true }).textContent(), /^texts/)
   await screenshot(page, 'sorted')
   await rows(page).nth(1).getByRole('gridcell').last().dblclick()
