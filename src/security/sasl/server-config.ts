@@ -19,7 +19,7 @@ import {
 } from './jaas-config.js'
 import { oauthServer } from './oauth/server.js'
 import { signedValidator } from './oauth/signed-validator.js'
-import { tokenRetriever } from './oauth/token-retriever.js'
+import { tokenRetriever, withPreviousToken } from './oauth/token-retriever.js'
 import { unsecuredValidator } from './oauth/unsecured-validator.js'
 import { plainServer } from './plain.js'
 import { type EnabledMechanism, SaslServer } from './sasl-server.js'
@@ -78,7 +78,7 @@ function enabledMechanism(
   const now = () => environment.clocks.pacing.now()
   return {
     server: isSigned
-      ? oauthServer(signedValidator(settings, now), now)
+      ? oauthServer(signedValidator(settings, environment.clocks.pacing, environment.logger), now)
       : mechanismServer(name, modules, environment),
     maxReauthMs: settings.get('connections.max.reauth.ms'),
   }
@@ -92,13 +92,15 @@ export function nodeLogin(
   config: BrokerConfig,
   listener: string,
   mechanism: string,
-  { clocks, random }: SaslEnvironment,
+  { clocks, random, logger }: SaslEnvironment,
 ): ClientLogin {
   const modules = serverModules(config, listener, mechanism)
   const settings = listenerConfig(config, listener, mechanism)
   const setting = nameFor(listener, mechanism, LOGIN_CALLBACKS)
   const isIssued = hasHandler(config, setting, LOGIN_HANDLER)
-  const token = isIssued ? tokenRetriever(settings, modules[0]!.options) : undefined
+  const token = isIssued
+    ? withPreviousToken(tokenRetriever(settings, modules[0]!.options), clocks.pacing, logger)
+    : undefined
   return clientLogin({ mechanism, modules, random, clock: clocks.pacing, token })
 }
 

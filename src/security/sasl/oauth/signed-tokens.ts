@@ -1,6 +1,5 @@
 import {
   createLocalJWKSet,
-  createRemoteJWKSet,
   errors,
   type JSONWebKeySet,
   type JWTPayload,
@@ -18,10 +17,6 @@ export interface SignedTokenRules {
   readonly issuer: string | null
   readonly clockSkewSeconds: number
 }
-
-/** Creates a key set (RFC 7517) that is fetched on ensure, and again when stale or for an unknown key. */
-export const remoteKeys = (url: URL, refreshMs: number): JWTVerifyGetKey =>
-  createRemoteJWKSet(url, { cacheMaxAge: refreshMs })
 
 export const localKeys = (keys: JSONWebKeySet): JWTVerifyGetKey => createLocalJWKSet(keys)
 

@@ -1,6 +1,8 @@
 import { fileURLToPath } from 'node:url'
-import type { JSONWebKeySet, JWTVerifyGetKey } from 'jose'
+import type { JSONWebKeySet } from 'jose'
 import { readNamedFile } from '../../../env/disk/host-files.js'
+import type { Logger } from '../../../env/logger.js'
+import type { Clock } from '../../../env/time/clock.js'
 import { ConfigException } from '../../../metadata/config/config-exception.js'
 import type { ListenerConfig } from '../../../metadata/config/listener-config.js'
 import { protocolViolation } from '../exchange.js'
@@ -10,14 +12,16 @@ const URL_SETTING = 'sasl.oauthbearer.jwks.endpoint.url'
 const ANY_ISSUER = 'sasl.oauthbearer.allow.unverified.issuer'
 const PROTOCOLS = ['file:', 'http:', 'https:']
 
-type Tokens = typeof import('./signed-tokens.js')
-
 /**
  * Creates a validator for tokens signed by a key at `sasl.oauthbearer.jwks.endpoint.url` (Kafka's
- * `BrokerJwtValidator`). The JWT library is loaded on first use.
+ * `BrokerJwtValidator`). The JWT library is loaded only when it is needed.
  * @throws ConfigException
  */
-export function signedValidator(settings: ListenerConfig, now: () => number): TokenValidator {
+export function signedValidator(
+  settings: ListenerConfig,
+  clock: Clock,
+  logger: Logger,
+): TokenValidator {
   const url = urlOf(settings.get(URL_SETTING))
   if (url.protocol === 'file:') keysIn(url)
   const hasIssuer = settings.get('sasl.oauthbearer.expected.issuer') !== null
@@ -30,17 +34,21 @@ export function signedValidator(settings: ListenerConfig, now: () => number): To
     issuer: settings.get('sasl.oauthbearer.expected.issuer'),
     clockSkewSeconds: settings.get('sasl.oauthbearer.clock.skew.seconds'),
   }
-  let remote: JWTVerifyGetKey | undefined
-  const keysOf = ({ localKeys, remoteKeys }: Tokens): JWTVerifyGetKey => {
-    // Reread the file for each authentication, so that new keys take effect.
-    if (url.protocol === 'file:') return localKeys(keysIn(url))
-    remote ??= remoteKeys(url, settings.get('sasl.oauthbearer.jwks.endpoint.refresh.ms'))
-    return remote
-  }
+  const refreshMs = settings.get('sasl.oauthbearer.jwks.endpoint.refresh.ms')
+  const remote =
+    url.protocol === 'file:'
+      ? undefined
+      : import('./remote-keys.js').then(
+          ({ RemoteKeys }) => new RemoteKeys(url, refreshMs, clock, logger),
+        )
+  // Each authentication reports a failure to load the library.
+  remote?.then((keys) => keys.prefetch()).catch(() => {})
   return {
     validate: async (token) => {
       const tokens = await import('./signed-tokens.js')
-      const claims = await tokens.verifiedClaims(token, keysOf(tokens), rules, now())
+      // Reread a file for each authentication, so that new keys take effect.
+      const keys = (await remote)?.get ?? tokens.localKeys(keysIn(url))
+      const claims = await tokens.verifiedClaims(token, keys, rules, clock.now())
       return claimsOf(claims, settings)
     },
   }

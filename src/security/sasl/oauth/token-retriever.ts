@@ -1,6 +1,8 @@
 import { fileURLToPath } from 'node:url'
 import { readNamedFile } from '../../../env/disk/host-files.js'
+import type { Logger } from '../../../env/logger.js'
 import { postForm } from '../../../env/net/node-http.js'
+import type { Clock } from '../../../env/time/clock.js'
 import { ConfigException } from '../../../metadata/config/config-exception.js'
 import type { ListenerConfig } from '../../../metadata/config/listener-config.js'
 import type { JaasOptions } from '../jaas-config.js'
@@ -40,6 +42,38 @@ export function tokenRetriever(
   const authorization = `Basic ${Buffer.from(`${id}:${secret}`).toString('base64')}`
   const form = { grant_type: 'client_credentials', ...(scope && { scope }) }
   return async () => tokenIn(await postForm(url, { authorization }, form, TIMEOUT_MS))
+}
+
+/** Falls back to the previous token until it expires, so that nodes can reconnect during an outage. */
+export function withPreviousToken(
+  retrieve: () => Promise<string>,
+  clock: Clock,
+  logger: Logger,
+): () => Promise<string> {
+  let token = ''
+  return async () => {
+    try {
+      token = await retrieve()
+    } catch (error) {
+      if (expiryMsOf(token) <= clock.now()) throw error
+      logger.warn(
+        { reason: (error as Error).message },
+        'OAuth token retrieval failed; using the previous token',
+      )
+    }
+    return token
+  }
+}
+
+/** Returns 0 unless the token is a JWT with an expiration time. */
+function expiryMsOf(token: string): number {
+  try {
+    return (
+      1000 * JSON.parse(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString()).exp || 0
+    )
+  } catch {
+    return 0
+  }
 }
 
 function required(

@@ -5,6 +5,8 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { exportJWK, generateKeyPair, SignJWT } from 'jose'
 import t from 'tap'
+import { silentLogger } from '../../../../src/env/logger.js'
+import { systemClock } from '../../../../src/env/time/clock.js'
 import { brokerConfigs } from '../../../../src/metadata/config/broker-configs.js'
 import { Config } from '../../../../src/metadata/config/config.js'
 import { singleNodeProperties } from '../../../../src/metadata/config/defaults.js'
@@ -38,8 +40,8 @@ function validatorWith(url: string, settings: Readonly<Record<string, string>> =
     ['sasl.oauthbearer.expected.issuer', 'https://issuer.test'] as const,
     ...Object.entries(settings),
   ])
-  const now = () => 1000 * NOW_SECONDS
-  const validator = signedValidator(new Config(brokerConfigs, originals), now)
+  const clock = { ...systemClock, now: () => 1000 * NOW_SECONDS }
+  const validator = signedValidator(new Config(brokerConfigs, originals), clock, silentLogger)
   return async (token: string) => validator.validate(token)
 }
 
@@ -92,7 +94,7 @@ t.test('verifies tokens with a JWKS file', async (t) => {
     ['sasl.oauthbearer.allow.unverified.issuer', 'false'],
   ])
   t.throws(
-    () => signedValidator(new Config(brokerConfigs, withoutIssuer), Date.now),
+    () => signedValidator(new Config(brokerConfigs, withoutIssuer), systemClock, silentLogger),
     /requires sasl.oauthbearer.expected.issuer/,
   )
   t.throws(() => validatorWith(`${url}x`), /jwks.endpoint.url: ENOENT/)

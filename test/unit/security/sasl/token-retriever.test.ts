@@ -5,10 +5,15 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { pathToFileURL } from 'node:url'
 import t from 'tap'
+import { silentLogger } from '../../../../src/env/logger.js'
 import { brokerConfigs } from '../../../../src/metadata/config/broker-configs.js'
 import { Config } from '../../../../src/metadata/config/config.js'
 import { singleNodeProperties } from '../../../../src/metadata/config/defaults.js'
-import { tokenRetriever } from '../../../../src/security/sasl/oauth/token-retriever.js'
+import {
+  tokenRetriever,
+  withPreviousToken,
+} from '../../../../src/security/sasl/oauth/token-retriever.js'
+import { ManualClock } from '../../../support/storage/storage-fixture.js'
 import { temporaryDirectory } from '../../../support/teardown.js'
 
 const CREDENTIALS = 'sasl.oauthbearer.client.credentials.client'
@@ -55,4 +60,22 @@ t.test('reads a token from a file', async (t) => {
   const file = join(temporaryDirectory(t), 'token')
   writeFileSync(file, 'a.b.c\n')
   t.equal(await tokenFrom(`${pathToFileURL(file)}`)(), 'a.b.c')
+})
+
+t.test('during an outage, a node uses its previous token until that expires', async (t) => {
+  const clock = new ManualClock()
+  const token = `a.${btoa(JSON.stringify({ exp: clock.now() / 1000 + 60 }))}.c`
+  let isUp = false
+  const retrieve = withPreviousToken(
+    () => (isUp ? Promise.resolve(token) : Promise.reject(new Error('outage'))),
+    clock,
+    silentLogger,
+  )
+  await t.rejects(retrieve(), /outage/)
+  isUp = true
+  await retrieve()
+  isUp = false
+  t.equal(await retrieve(), token)
+  clock.advance(60_000)
+  await t.rejects(retrieve(), /outage/)
 })
