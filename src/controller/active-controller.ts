@@ -18,6 +18,7 @@ import type { BrokerHeartbeatRequest } from '../protocol/schema/broker-heartbeat
 import type { BrokerRegistrationRequest } from '../protocol/schema/broker-registration.js'
 import type { RaftClient } from '../raft/client.js'
 import { MAX_BATCH_BYTES } from '../raft/records.js'
+import { invariant } from '../util/invariant.js'
 import { BrokerLiveness } from './brokers/broker-liveness.js'
 import { type DecisionContext, MAX_RECORDS_PER_USER_OP, type QuorumView } from './decision.js'
 
@@ -142,7 +143,9 @@ export class ActiveController {
           bytes,
           batch.map(({ record }) => record),
         )
-        this.#lastOffset = raft.scheduleAppend(this.epoch, bytes)
+        const lastOffset = raft.scheduleAppend(this.epoch, bytes)
+        invariant(lastOffset > this.#lastOffset, 'the controller appends after its replayed state')
+        this.#lastOffset = lastOffset
       }
     } finally {
       this.#appending = false

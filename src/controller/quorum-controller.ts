@@ -26,7 +26,7 @@ import type {
   ControllerRequestContext,
   ControllerResponse,
 } from './channel.js'
-import type { Decision, QuorumView } from './decision.js'
+import type { Decision, DecisionContext, QuorumView } from './decision.js'
 import { type DecideApi, type DecidedApi, decisions, type VoterApi } from './decisions.js'
 import { allowsUncleanElections, electUncleanLeaders } from './elections.js'
 import { PeriodicTasks } from './periodic-tasks.js'
@@ -207,8 +207,9 @@ export class QuorumController implements ControllerChannel, MetadataPublisher {
     if (this.#active !== active) return
     this.#watchSessions(active)
     this.#periodicTasks = new PeriodicTasks(config, this.#options.clock, (decide) => {
-      const { records, isIncomplete } = decide(active.context(this.#options.clock))
-      return records.length > 0 && this.#appendInternal(active, records) && isIncomplete
+      const decision = this.#decideInternal(active, decide)
+      if (decision === undefined || decision.records.length === 0) return false
+      return this.#appendInternal(active, decision.records) && decision.isIncomplete
     })
   }
 
@@ -315,7 +316,21 @@ export class QuorumController implements ControllerChannel, MetadataPublisher {
     if (!broker) return
     const { logger } = this.#options
     logger.warn({ brokerId: broker.id }, 'fencing a broker whose session has timed out')
-    this.#appendInternal(active, fence(active.context(this.#options.clock), broker))
+    const records = this.#decideInternal(active, (context) => fence(context, broker))
+    if (records !== undefined) this.#appendInternal(active, records)
+  }
+
+  /** Runs a timer's decision. An exception is fatal for the node, and yields undefined. */
+  #decideInternal<T>(
+    active: ActiveController,
+    decide: (context: DecisionContext) => T,
+  ): T | undefined {
+    try {
+      return decide(active.context(this.#options.clock))
+    } catch (error) {
+      this.#fault(error)
+      return undefined
+    }
   }
 
   #fault(error: unknown): void {

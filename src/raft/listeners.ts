@@ -1,3 +1,4 @@
+import { invariant } from '../util/invariant.js'
 import {
   type CommittedBatch,
   type LeaderAndEpoch,
@@ -162,7 +163,12 @@ class ListenerContext {
     this.#waiting = true
     const resume = (action: () => void): void => {
       this.#waiting = false
-      if (!this.#closed) action()
+      try {
+        if (!this.#closed) action()
+      } catch (error) {
+        this.#closed = true
+        this.source.fail(error)
+      }
       this.#busy = false
       this.#deliver()
     }
@@ -178,6 +184,7 @@ class ListenerContext {
   }
 
   #deliverRun(run: CommittedRun): void {
+    invariant(run.endOffset > this.#nextOffset, 'metadata replay offsets increase')
     for (const batch of run.batches) {
       if (this.#closed) return
       this.#nextOffset = batch.baseOffset + batch.records.length

@@ -6,6 +6,7 @@ import {
   partitionLeaderEpoch,
 } from '../../protocol/records/batch.js'
 import type { FetchResponse } from '../../protocol/schema/fetch.js'
+import { invariant } from '../../util/invariant.js'
 import type { Partition } from '../partition.js'
 import { restartOffsetFor, truncateToLeader } from './follower-truncation.js'
 
@@ -67,6 +68,7 @@ export class FollowedPartition {
    */
   async applyResponse(position: FetchPosition, response: LeaderResponse): Promise<boolean> {
     const { partition } = this
+    invariant(!(this.isCurrent && partition.isLeader), 'a leader never follows another replica')
     const { divergingEpoch, highWatermark, logStartOffset } = response
     if (divergingEpoch.epoch >= 0) {
       const { epoch, endOffset } = divergingEpoch

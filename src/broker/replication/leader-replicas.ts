@@ -1,6 +1,7 @@
 import type { BrokerRegistration } from '../../metadata/cluster.js'
 import type { PartitionImage } from '../../metadata/topic.js'
 import { ErrorCode } from '../../protocol/errors.js'
+import { invariant } from '../../util/invariant.js'
 import {
   afterFetch,
   atNewEpoch,
@@ -117,6 +118,7 @@ export class LeaderReplicas {
   /** Applies the latest metadata of the partition, which this broker leads. */
   update(image: PartitionImage, endOffset: number, nowMs: number): void {
     const { leaderEpoch, partitionEpoch, isr, replicas } = image
+    invariant(leaderEpoch >= this.#leaderEpoch, 'the leader epoch never decreases')
     const isNewEpoch = leaderEpoch !== this.#leaderEpoch
     const others = replicas.filter((id) => id !== this.options.nodeId)
     const progress = (id: number): FollowerProgress => {
@@ -245,6 +247,12 @@ export class LeaderReplicas {
 
   #propose(isr: readonly number[]): IsrChange {
     const { nodeId, brokers } = this.options
+    invariant(this.#change === undefined, 'one ISR change is in flight at a time')
+    invariant(isr.includes(nodeId) === this.#isr.includes(nodeId), 'the leader stays in the ISR')
+    invariant(
+      isr.every((id) => this.#isr.includes(id) || this.isFollower(id)),
+      'only replicas join the ISR',
+    )
     const epochOf = (id: number): number | undefined =>
       id === nodeId ? brokers().get(id)?.epoch : this.#followers.get(id)?.brokerEpoch
     this.#change = {

@@ -32,9 +32,10 @@ export function alterPartitionReassignments(
     return { records: [], response: { allowReplicationFactorChange: true, ...empty } }
   }
   const records: NewRecord[] = []
+  const changed = new Set<PartitionImage>()
   const alter = (name: string, target: PartitionRequest): ApiError => {
     try {
-      const record = recordFor(context, name, target, allowReplicationFactorChange)
+      const record = recordFor(context, name, target, allowReplicationFactorChange, changed)
       if (record && records.length === MAX_RECORDS_PER_USER_OP) {
         throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR)
       }
@@ -62,6 +63,7 @@ function recordFor(
   name: string,
   { partitionIndex: partitionId, replicas }: PartitionRequest,
   mayChangeFactor: boolean,
+  changed: Set<PartitionImage>,
 ): NewRecord | undefined {
   const topic = context.image.topicsByName.get(name)
   if (!topic) throw unknown(`Unable to find a topic named ${name}.`)
@@ -75,7 +77,7 @@ function recordFor(
   const directories = target.replicas.map(
     (id) => partition.directories[partition.replicas.indexOf(id)] ?? directoryOf(context.image, id),
   )
-  return partitionChange({
+  const record = partitionChange({
     topicId: topic.id,
     partitionId,
     partition,
@@ -86,6 +88,13 @@ function recordFor(
     // New replicas are empty, so they must not be elected for a leaderless partition.
     uncleanElection: rules.uncleanElection && replicas === null,
   })
+  if (record === undefined) return undefined
+  // Two changes of the same state could combine into a leader outside the ISR.
+  if (changed.has(partition)) {
+    throw new KafkaError(ErrorCode.INVALID_REQUEST, `The request changes partition ${name}:${partitionId} more than once.`)
+  }
+  changed.add(partition)
+  return record
 }
 
 function unknown(message: string): KafkaError {

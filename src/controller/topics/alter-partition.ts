@@ -34,7 +34,7 @@ export function alterPartition(
   } catch (error) {
     return { records: [], response: respond(toApiError(error).errorCode, []) }
   }
-  const records: NewRecord[] = []
+  const records = new Map<PartitionImage, NewRecord>()
   const topics = request.topics.map(({ topicId, partitions }) => {
     const topic = context.image.topicsById.get(topicId)
     return {
@@ -46,7 +46,7 @@ export function alterPartition(
       ),
     }
   })
-  return { records, divisible: true, response: respond(ErrorCode.NONE, topics) }
+  return { records: [...records.values()], divisible: true, response: respond(ErrorCode.NONE, topics) }
 }
 
 function errorResponse({ partitionIndex }: PartitionRequest, errorCode: number): PartitionResponse {
@@ -66,7 +66,7 @@ function alterOne(
   leader: number,
   topic: TopicImage,
   requested: PartitionRequest,
-  records: NewRecord[],
+  records: Map<PartitionImage, NewRecord>,
 ): PartitionResponse {
   const { image } = context
   const partition = topic.partitions.get(requested.partitionIndex)
@@ -74,6 +74,8 @@ function alterOne(
   if (!partition) return errorResponse(requested, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
   const problem = validateIsrChange(context, leader, partition, requested, isr)
   if (problem !== ErrorCode.NONE) return errorResponse(requested, problem)
+  // An earlier entry of this request has advanced the partition epoch.
+  if (records.has(partition)) return errorResponse(requested, ErrorCode.INVALID_UPDATE_VERSION)
   const record = partitionChange({
     topicId: topic.id,
     partitionId: requested.partitionIndex,
@@ -83,7 +85,7 @@ function alterOne(
     isAcceptableLeader: acceptableLeader(image, partition),
     ...leadershipRules(context, topic),
   })
-  if (record) records.push(record)
+  if (record) records.set(partition, record)
   const after = record ? partitionAfter(partition, record) : partition
   if (after.leader !== leader) return errorResponse(requested, ErrorCode.NEW_LEADER_ELECTED)
   return {

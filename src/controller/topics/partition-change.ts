@@ -2,6 +2,7 @@ import { mergePartition } from '../../metadata/partition-record.js'
 import { decodeRecord, encodeRecord, type NewRecord } from '../../metadata/record.js'
 import type { PartitionImage } from '../../metadata/topic.js'
 import { LeaderRecoveryState, NO_LEADER } from '../../metadata/topic.js'
+import { invariant } from '../../util/invariant.js'
 import { type Assignment, completeReassignment } from './reassignment.js'
 
 type ChangeRecord = Extract<NewRecord, { type: 'PartitionChangeRecord' }>
@@ -84,6 +85,13 @@ export function partitionChange(target: PartitionTarget): NewRecord | undefined 
   }
   // The topic id and partition id are always present.
   if (Object.keys(data).length === 2) return undefined
+  const newIsr = data.isr ?? partition.isr
+  invariant([partition.leader, NO_LEADER, ...newIsr].includes(leader), 'a new leader is in the ISR')
+  // A state that another controller wrote may be inconsistent already, and must remain changeable.
+  invariant(
+    hasAll(assignment.replicas, newIsr) || !hasAll(partition.replicas, partition.isr),
+    'the ISR is a subset of the replicas',
+  )
   return { type: 'PartitionChangeRecord', version: target.version, data }
 }
 

@@ -13,6 +13,7 @@ import {
   recordsOf,
 } from '../../protocol/records/index.js'
 import { readIfRetained } from '../../storage/log/log.js'
+import { invariant } from '../../util/invariant.js'
 import type { Mutex } from '../../util/mutex.js'
 import type { CoordinatorLog } from './coordinator-log.js'
 import { type CoordinatorRecordTypes, decodeCoordinatorRecord } from './record.js'
@@ -82,6 +83,7 @@ export class LogReplay {
       } finally {
         slice.release()
       }
+      invariant(offset >= from, 'coordinator replay offsets increase')
       if (offset === from) break
       const pause = limits.budget.spend(bytes)
       if (pause !== undefined) await pause

@@ -10,6 +10,7 @@ import {
 } from '../../protocol/records/index.js'
 import { CommitQueue } from '../../storage/log/commit-queue.js'
 import type { TransactionContext } from '../../storage/log/log.js'
+import { invariant } from '../../util/invariant.js'
 import { Queue } from '../../util/queue.js'
 import type { CoordinatorLog } from './coordinator-log.js'
 import { LogReplay, type ReplayLimits } from './log-replay.js'
@@ -263,6 +264,7 @@ export class PartitionCoordinator<S extends StateMachine> {
       return
     }
     try {
+      invariant(endOffset > this.#appliedOffset, 'a coordinator appends after its replayed state')
       replay(endOffset)
     } catch (error) {
       this.#respond(pending, this.#asKafkaError(error))

@@ -6,6 +6,7 @@ import {
   ShareUpdateKey,
   type ShareUpdateValue,
 } from '../../protocol/schema/share-state-records.js'
+import { invariant } from '../../util/invariant.js'
 import type { CoordinatorRecord } from '../runtime/record.js'
 import {
   EMPTY_OUTCOME,
@@ -95,6 +96,7 @@ export class ShareStateMachine implements StateMachine {
 
   #replayUpdate(key: SharePartitionKey, update: ShareUpdateValue, offset: number): void {
     const known = this.store.get(key)
+    invariant(offset > (known?.snapshotOffset ?? -1), 'a share state update follows its snapshot')
     this.store.set({
       key,
       state: known === undefined ? stateOfUpdate(update) : updatedState(known.state, update),

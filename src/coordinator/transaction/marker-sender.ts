@@ -1,4 +1,5 @@
 import { ErrorCode, errorName, type KafkaError } from '../../protocol/errors.js'
+import { invariant } from '../../util/invariant.js'
 import { EMPTY_OUTCOME, type Outcome } from '../runtime/state-machine.js'
 import { TopicPartitions } from './topic-partitions.js'
 import { type Transaction, transactionRecord } from './transaction.js'
@@ -7,7 +8,7 @@ import type {
   TransactionServices,
   WrittenMarker,
 } from './transaction-services.js'
-import { TransactionState } from './transaction-state.js'
+import { isPrepared, TransactionState } from './transaction-state.js'
 import { completed } from './transitions.js'
 
 const FIRST_BACKOFF_MS = 20
@@ -47,6 +48,7 @@ export class MarkerSender {
   /** Starts completing a transaction whose prepare record is committed. */
   start(transaction: Transaction): void {
     const partitions = () => TopicPartitions.of(transaction.partitions.topics())
+    invariant(isPrepared(transaction.state), 'markers are sent only for a decided transaction')
     const completion: PendingCompletion = {
       transaction,
       remaining: partitions(),

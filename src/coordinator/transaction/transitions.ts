@@ -1,4 +1,5 @@
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { invariant } from '../../util/invariant.js'
 import { TopicPartitions } from './topic-partitions.js'
 import {
   FIRST_EPOCH,
@@ -165,5 +166,10 @@ function transition(
     const names = [from.state, state].map(transactionStateName)
     throw new Error(`invalid transaction state transition from ${names.join(' to ')}`)
   }
-  return { ...from, previousProducerId: from.producerId, ...changes, state }
+  const next = { ...from, previousProducerId: from.producerId, ...changes, state }
+  invariant(
+    next.producerId !== from.producerId || next.producerEpoch >= from.producerEpoch,
+    'the epoch of a producer id never decreases',
+  )
+  return next
 }

@@ -1,4 +1,5 @@
 import { ErrorCode } from '../../protocol/errors.js'
+import { invariant } from '../../util/invariant.js'
 import { type LeaderAndEpoch, NO_LEADER, NotLeaderError, type OffsetAndEpoch } from '../client.js'
 import type { Voter } from '../voter-set.js'
 import type { Effect, RequestToken } from './effects.js'
@@ -229,9 +230,13 @@ export class RaftCore {
   }
 
   #handleEvent(nowMs: number, event: (r: Replica) => void): void {
-    this.#replica.nowMs = nowMs
-    event(this.#replica)
+    const r = this.#replica
+    const { committedOffset } = r
+    r.nowMs = nowMs
+    event(r)
     this.#poll()
+    invariant(r.committedOffset >= committedOffset, 'the high watermark never decreases')
+    invariant(r.log.endOffset >= committedOffset, 'committed records are never truncated')
   }
 
   /** Runs the current state's time-driven work until the state stops changing. */

@@ -1,4 +1,5 @@
 import { ErrorCode } from '../../protocol/errors.js'
+import type { OffsetAndEpoch } from '../client.js'
 import { NO_DIRECTORY_ID, type ReplicaKey } from '../voter-set.js'
 import type { RequestToken } from './effects.js'
 import { becomeFollower, becomeProspective, becomeUnattached, observe } from './elections.js'
@@ -110,12 +111,23 @@ export function handleFetchResponse(
   if (response.divergingEpoch) {
     truncate(r, r.log.truncationPoint(response.divergingEpoch))
   } else if (response.snapshotId) {
-    state.snapshot = { id: response.snapshotId, position: 0 }
+    beginSnapshot(r, state, response.snapshotId)
   } else {
     appendFetched(r, response)
     state.leaderHighWatermark = Math.max(state.leaderHighWatermark, response.highWatermark)
     updateFollowerHighWatermark(r, state)
   }
+}
+
+function beginSnapshot(r: Replica, state: Follower, id: OffsetAndEpoch): void {
+  // Like a batch of a future epoch, such a snapshot is ignored.
+  if (id.epoch > r.epoch) return
+  if (id.offset < r.committedOffset) {
+    throw new RaftFault(
+      `the leader of epoch ${r.epoch} sent a snapshot that ends at ${id.offset}, below the high watermark ${r.committedOffset}`,
+    )
+  }
+  state.snapshot = { id, position: 0 }
 }
 
 function truncate(r: Replica, offset: number): void {

@@ -1,5 +1,6 @@
 import type { Random } from '../../env/random.js'
 import { ErrorCode } from '../../protocol/errors.js'
+import { invariant } from '../../util/invariant.js'
 import { NO_LEADER } from '../client.js'
 import type { VoterHistory } from '../voter-history.js'
 import {
@@ -221,6 +222,17 @@ export class Replica {
     ) {
       return
     }
+    invariant(epoch >= persisted.epoch, 'the quorum epoch never decreases')
+    if (epoch === persisted.epoch) {
+      const leaders = [persisted.leaderId, leaderId]
+      invariant(
+        leaders.includes(NO_LEADER) || leaderId === persisted.leaderId,
+        'an epoch has one leader',
+      )
+      // A leader no longer stores its vote.
+      const isVoteKept = votedKey?.id === persisted.votedKey?.id || leaderId === this.key.id
+      invariant(persisted.votedKey === undefined || isVoteKept, 'a replica votes once per epoch')
+    }
     this.#persisted = { epoch, leaderId, votedKey }
     this.#dropSupersededPersist()
     this.emit({ type: 'persist', state: this.#persisted })
@@ -233,6 +245,12 @@ export class Replica {
   }
 
   append(epoch: number, endOffset: number, entries: Entries): void {
+    const role = entries.kind === 'fetched' ? 'follower' : 'leader'
+    invariant(
+      this.#state.name === role,
+      'only the leader creates records, and only followers copy them',
+    )
+    invariant(epoch <= this.epoch, 'the metadata log has no records of a future epoch')
     const baseOffset = this.log.endOffset
     const appendId = this.log.beginAppend(epoch, endOffset)
     this.emit({ type: 'append', appendId, epoch, baseOffset, endOffset, entries })
@@ -240,6 +258,7 @@ export class Replica {
 
   advanceHighWatermark(offset: number): boolean {
     if (offset < this.#committedOffset || offset === this.highWatermark) return false
+    invariant(offset <= this.log.endOffset, 'the high watermark is within the metadata log')
     this.highWatermark = offset
     this.#committedOffset = offset
     this.emit({ type: 'commit', highWatermark: offset })

@@ -115,3 +115,69 @@ t.test('partition invariants hold under random broker events', async (t) => {
   }
   t.pass(`${SEEDS} seeds`)
 })
+
+/** Sends a request with arbitrary replicas, which may name its partition twice. */
+function sendArbitraryRequest(cluster: Cluster, random: Random): void {
+  const ids = () => Array.from({ length: random.int(4) }, () => random.int(5))
+  const repeat = <T>(entry: () => T): T[] => Array.from({ length: 1 + random.int(2) }, entry)
+  const { leader, leaderEpoch, partitionEpoch } = cluster.partition('t')
+  const kind = random.int(4)
+  if (kind === 0) {
+    const topicPartitions = [{ topic: 't', partitions: repeat(() => 0) }]
+    cluster.request('ElectLeaders', { electionType: random.int(2), topicPartitions })
+  } else if (kind === 1) {
+    const partitions = repeat(() => ({
+      partitionIndex: 0,
+      leaderEpoch,
+      partitionEpoch,
+      newIsrWithEpochs: [leader, ...ids()].map((brokerId) => ({ brokerId, brokerEpoch: -1 })),
+    }))
+    cluster.request('AlterPartition', {
+      brokerId: leader,
+      brokerEpoch: cluster.state.brokers.get(leader)?.epoch ?? -1,
+      topics: [{ topicId: cluster.state.topicsByName.get('t')!.id, partitions }],
+    })
+  } else {
+    const partitions = repeat(() => ({
+      partitionIndex: 0,
+      replicas: random.int(4) === 0 ? null : ids(),
+    }))
+    cluster.request('AlterPartitionReassignments', { topics: [{ name: 't', partitions }] })
+  }
+}
+
+t.test('arbitrary requests violate no invariant', async (t) => {
+  const inconsistent: object[] = []
+  for (let seed = 1; seed <= 2 * SEEDS; seed++) {
+    const random = seededRandom(seed)
+    const cluster = new Cluster({ 'unclean.leader.election.enable': `${seed % 2 === 0}` })
+    const withoutElr = { name: 'eligible.leader.replicas.version', featureLevel: 0 }
+    if (seed % 3 === 0)
+      cluster.apply([{ type: 'FeatureLevelRecord', version: 0, data: withoutElr }])
+    for (const id of BROKERS) cluster.start(id)
+    cluster.create('t', 1, 3, { configs: [{ name: 'min.insync.replicas', value: '2' }] })
+    for (let i = 0; i < STEPS && inconsistent.length === 0; i++) {
+      if (random.int(4) === 0) step(cluster, random)
+      else sendArbitraryRequest(cluster, random)
+      const { leader, isr, replicas } = cluster.partition('t')
+      if (!isWithin(isr, replicas) || !isWithin([leader], [-1, ...isr]))
+        inconsistent.push({ seed, leader, isr, replicas })
+    }
+  }
+  t.strictSame(inconsistent, [])
+})
+
+t.test('an inconsistent partition in the log is replayed and remains changeable', async (t) => {
+  const cluster = new Cluster()
+  for (const id of BROKERS) cluster.start(id)
+  const { topicId } = cluster.assign('t', 1, 2)
+  cluster.apply([
+    {
+      type: 'PartitionChangeRecord',
+      version: 0,
+      data: { topicId, partitionId: 0, isr: [1, 2, 3] },
+    },
+  ])
+  cluster.apply(fence(cluster.context, cluster.state.brokers.get(1)!))
+  t.equal(cluster.partition('t').leader, 2)
+})

@@ -1,5 +1,6 @@
 import type { Logger } from '../../../env/logger.js'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
+import { invariant } from '../../../util/invariant.js'
 import type { CoordinatorRecord } from '../../runtime/record.js'
 import type { GroupMetadata } from '../group-metadata.js'
 import type { GroupServices } from '../group-services.js'
@@ -190,10 +191,11 @@ export interface NewTarget<Target> {
 
 /** Returns the records of a new target assignment, skipping members whose target is unchanged. */
 export function newTargetRecords<Target>(
-  { groupId, targetAssignment }: ModernGroup<ModernMember, Target>,
+  { groupId, targetAssignment, assignmentEpoch }: ModernGroup<ModernMember, Target>,
   { epoch, nowMs, memberIds, targetOf, isSame }: NewTarget<Target>,
   records: TargetRecords<Target>,
 ): CoordinatorRecord[] {
+  invariant(epoch > assignmentEpoch, 'a new target assignment has a higher epoch')
   const written: CoordinatorRecord[] = []
   for (const memberId of memberIds) {
     const target = targetOf(memberId)

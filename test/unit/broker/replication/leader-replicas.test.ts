@@ -286,3 +286,18 @@ t.test('a follower that ends at the log start offset joins only after adopting i
   t.equal(expandAfterFetch(12), undefined, 'the leader cannot verify offsets 12 to 19')
   t.strictSame(expandAfterFetch(20), [1, 2, 3])
 })
+
+t.test('a decreasing leader epoch violates an invariant', async (t) => {
+  t.throws(() => new Story().image({ leaderEpoch: 3 }), /Invariant violated: the leader epoch/)
+})
+
+t.test('invalid follower fetches and inconsistent metadata violate no invariant', async (t) => {
+  const story = new Story({ isr: [1, 2, 9] })
+  for (const id of [-1, 1, 2, 3, 9]) {
+    for (const offset of [-5, 2 ** 53 - 1, 0]) t.ok(story.fetch(id, offset) <= story.endOffset)
+  }
+  story.confirm()
+  story.pass(2 * MAX_LAG_MS)
+  story.confirm()
+  t.strictSame(story.replicas.isr, [1])
+})
