@@ -263,3 +263,13 @@ t.test('the transport works over real sockets', async (t) => {
   await t.rejects(request(1, 'close'), { code: 'ECONNRESET' })
   t.match(await request(3), { errorCode: 3 })
 })
+
+t.test('a backward step of the wall clock delays neither reconnection nor delivery', async (t) => {
+  const { world, client, request } = worldWith()
+  await t.rejects(world.run(request(1)))
+  await world.serve('there', 9093, [versions().answering, heartbeats().answering])
+  t.equal(await world.run(request(2)), 2)
+  world.clock.now = () => world.clock.monotonicMs() - 60_000
+  t.notOk(client.isBackingOff)
+  t.equal(await world.run(request(3)), 3)
+})

@@ -191,3 +191,17 @@ t.test('the lag timer of an idle follower runs from its last fetch', async (t) =
   await elapse(MAX_LAG_MS / 4)
   t.strictSame(cluster.isr, [1, 2], 'a follower that stopped fetching is removed')
 })
+
+t.test('a partition that changes during its read does not become idle', async (t) => {
+  const { plane, topicId, next } = await idleSession(t)
+  const { log } = plane.partition('pets', 7)
+  const read = log.read.bind(log)
+  log.read = async (...args) => {
+    log.read = read
+    const slice = await read(...args)
+    await plane.append('pets', batchOf('cat'), 7)
+    return slice
+  }
+  t.strictSame(summary(await next([{ topicId, partition: 7 }])), [])
+  t.strictSame(summary(await next()), [[7, 0, ['cat']]])
+})

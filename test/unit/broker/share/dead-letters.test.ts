@@ -1,8 +1,10 @@
 import t from 'tap'
+import { DeadLetterQueue } from '../../../../src/broker/share/dead-letter-queue.js'
 import type { DeadLetters } from '../../../../src/broker/share/dead-letter-records.js'
 import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.js'
 import { RecordState } from '../../../../src/broker/share/run-list.js'
 import { assertMatch } from '../../../support/assert-match.js'
+import { DataPlane } from '../../../support/broker/data-plane-fixture.js'
 import { until } from '../../../support/until.js'
 import { acquire, batchesFrom, SETTINGS, said, shareRig } from './share-fixture.js'
 
@@ -33,4 +35,24 @@ t.test('the next leader writes the dead letters that a stopped broker did not', 
   await until(async () => partition.startOffset === 2, 'the record to be archived')
   assertMatch(t, written, [{ firstOffset: 0, lastOffset: 0, deliveryCount: 1, isRejected: true }])
   t.strictSame(states(), [[ARCHIVING, ACKNOWLEDGED], [ARCHIVED]])
+})
+
+t.test('a write that a shutdown interrupts is unfinished, unlike one that fails', async (t) => {
+  const plane = await DataPlane.start(t)
+  plane.createTopic('dlq.remote', 1, { 'errors.deadletterqueue.group.enable': 'true' }, 2)
+  let attempts = 0
+  const queue = new DeadLetterQueue({
+    ...plane,
+    brokers: { to: () => void attempts++ },
+    controller: { request: () => Promise.reject(new Error('unexpected controller request')) },
+  })
+  const source = { groupId: 'g', topic: 'jobs', partition: 0, log: undefined }
+  const ranges = [{ firstOffset: 0, lastOffset: 0, deliveryCount: 1, isRejected: true }]
+  t.equal(await queue.write('dlq.missing', source, ranges), true)
+
+  const interrupted = queue.write('dlq.remote', source, ranges)
+  await until(() => attempts > 0, 'an attempt to reach the leader')
+  queue.close()
+  plane.clock.advance(1000)
+  t.equal(await interrupted, false)
 })

@@ -3,10 +3,12 @@ import { describeProducers } from '../../../../src/broker/api/describe-producers
 import { writeTxnMarkers } from '../../../../src/broker/api/write-txn-markers.js'
 import { TransactionMarkers } from '../../../../src/broker/transactions/transaction-markers.js'
 import type { TransactionEnd } from '../../../../src/coordinator/runtime/transaction.js'
+import { silentLogger } from '../../../../src/env/logger.js'
 import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import { type Body, DataPlane } from '../../../support/broker/data-plane-fixture.js'
 import { abortedTransactionsOf, batchOf } from '../../../support/storage/storage-fixture.js'
+import { ReplicaCluster } from '../replication/replica-cluster.js'
 
 const VERSION = 2
 
@@ -156,4 +158,32 @@ t.test('a follower describes producers, too', async (t) => {
     { partitions: [{ errorCode: 0, activeProducers: [{ producerId: 5 }] }] },
     { partitions: [{ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, activeProducers: [] }] },
   ])
+})
+
+t.test('a marker is acknowledged only when the followers have replicated it', async (t) => {
+  const cluster = await ReplicaCluster.start(t, 2)
+  const { world } = cluster
+  const leader = cluster.brokers[0]!
+  const markers = new TransactionMarkers({
+    replicas: leader.replicas,
+    groups: { completeTransaction: async () => {} },
+    clock: world.clock,
+    timeoutMs: 100,
+    logger: silentLogger,
+  })
+  const marker = {
+    producerId: 5,
+    producerEpoch: 0,
+    transactionResult: true,
+    coordinatorEpoch: 0,
+    transactionVersion: 0,
+    topics: [{ name: 'pets', partitionIndexes: [0] }],
+  }
+  const write = async () => codesOf(await world.run(markers.writeMarkers({ markers: [marker] })))
+  await world.run(leader.append('a'))
+  await world.runUntil(() => leader.partition.highWatermark === 1)
+  t.strictSame(await write(), [ErrorCode.NONE])
+  t.equal(leader.partition.highWatermark, 2)
+  cluster.isolate(2)
+  t.strictSame(await write(), [ErrorCode.REQUEST_TIMED_OUT])
 })

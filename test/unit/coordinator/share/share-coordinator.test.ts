@@ -180,3 +180,20 @@ t.test('an append failure is reported to the client', async (t) => {
   t.match(await shares.initialize(), { errorCode: ErrorCode.NOT_COORDINATOR })
   shares.coordinator.close()
 })
+
+t.test('pruning keeps the snapshot that later updates build on', async (t) => {
+  const shares = new TestShares()
+  await settle()
+  await shares.initialize()
+  // The next cold snapshot is due only after the pruning.
+  await shares.pass(6)
+  const snapshotOffset = shares.log.logEndOffset - 1
+  for (const offset of [3, 7]) await shares.write([acknowledged(offset)])
+  await shares.pass(1)
+  t.equal(shares.log.logStartOffset, snapshotOffset)
+  shares.coordinator.close()
+  const reloaded = new TestShares(shares.log)
+  await settle()
+  t.strictSame((await reloaded.read()).stateBatches, [acknowledged(3), acknowledged(7)])
+  reloaded.coordinator.close()
+})

@@ -388,3 +388,19 @@ t.test('requests during a slow load', async (t) => {
   await settle()
   t.equal(await after.state(), 'Empty')
 })
+
+t.test('a step of the wall clock does not move the transaction timeout', async (t) => {
+  for (const stepMs of [-3_600_000, 3_600_000]) {
+    const transactions = new TestTransactions()
+    const producer = await transactions.producer()
+    await transactions.addForBroker(producer)
+    transactions.logical.stepWallTime(stepMs)
+    await transactions.addForBroker(producer, { events: [5] })
+    transactions.logical.advance(TIMEOUT_MS)
+    await settle()
+    t.equal(await transactions.state(), 'Ongoing')
+    transactions.logical.advance(ABORT_INTERVAL_MS)
+    await settle()
+    t.equal(await transactions.state(), 'CompleteAbort')
+  }
+})

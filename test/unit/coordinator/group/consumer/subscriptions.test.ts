@@ -337,3 +337,19 @@ t.test('a static member leaves permanently', async (t) => {
     errorMessage: 'Instance id i is unknown.',
   })
 })
+
+t.test('a backward step of the wall clock delays neither resolution nor assignment', async (t) => {
+  const groups = new TestConsumerGroups({
+    consumer: { ...CONFIG.consumer, assignmentIntervalMs: 1000 },
+  })
+  const a = groups.member('a', { subscribedTopicNames: null, subscribedTopicRegex: 'new.*' })
+  await a.join()
+  await resolveRegexes(groups)
+  groups.groups.logical.stepWallTime(-3_600_000)
+  groups.createTopic('new', 1)
+  await a.heartbeat()
+  await resolveRegexes(groups)
+  await groups.pass(1000)
+  await a.heartbeat()
+  t.strictSame(a.assigned, { new: [0] })
+})
