@@ -24,6 +24,7 @@ import type { TestBroker } from '../runtime/test-broker.js'
 import { TestNode } from '../runtime/test-node.js'
 import type { RegistryServer } from '../schema-registry/http/registry-server.js'
 import { LazyRegistry } from '../schema-registry/lazy-registry.js'
+import { META_PROPERTIES_FILE } from '../storage/file-names.js'
 import { StartupTopics, seedOfTopics } from './image/startup-topics.js'
 
 export interface PlainBrokerOptions extends NodeConfiguration {
@@ -67,8 +68,15 @@ export async function startPlainBroker(options: PlainBrokerOptions): Promise<Pla
   const seeds = await Promise.all(options.seeds.map(loadSeed))
   const disk = new FaultyDisk(options.disk)
   const clocks = brokerClocks('system', disk)
-  const node = new TestNode({
+  const topics = new StartupTopics(
+    options.topics ?? [],
+    () => node.usable,
+    systemClocks.pacing,
+    logger,
+  )
+  const node: TestNode = new TestNode({
     ...options,
+    reservedTopics: topics.pending,
     disk,
     clocks,
     network: () => systemNetwork,
@@ -87,18 +95,22 @@ export async function startPlainBroker(options: PlainBrokerOptions): Promise<Pla
     broker = TestBroker.adopt(node, { profile, logger }, security, all, schemaRegistry)
     return broker
   }
-  const topics = new StartupTopics(new Admin(() => node.usable), systemClocks.pacing, logger)
   const close = async () => {
     topics.close()
     await schemaRegistry?.close()
     await (broker?.close() ?? node.stop())
   }
+  const isNewNode =
+    topics.pending.size > 0 &&
+    options.directories?.every((path) => disk.stat(`${path}/${META_PROPERTIES_FILE}`) === undefined)
+  if (topics.pending.size > 0 || seeds.length > 0) node.holdClients()
   await node.start()
   try {
     const { running } = node
     const registry = new LazyRegistry({ brokers: () => node.usable, clocks: clocks.clocks, logger })
-    await topics.create(options.topics ?? [])
+    await topics.create(isNewNode ?? false)
     await applySeeds(node, seeds, registry)
+    node.admitClients()
     schemaRegistry = await openRegistry(options, node, registry)
     const server = await openControlServer({
       ...{ controlPort: undefined, consolePort, isForOthers },

@@ -256,6 +256,7 @@ export class BrokerServer {
       replicas,
       producerIds,
       deletedTopics: new DeletedTopics(),
+      reservedTopics: shared.options.reservedTopics,
       telemetry: new ClientTelemetry({
         subscriptions: new TelemetrySubscriptions(metadata),
         pushed: new PushedMetrics(clocks.pacing),

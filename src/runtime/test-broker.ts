@@ -38,11 +38,13 @@ export class TestBroker extends BrokersUnderTest implements ManagedBroker {
     const security = setting?.security ?? (await BrokerSecurity.create(options))
     const parts = BrokerParts.create(options, setting, security)
     parts.instruments.begin(setting !== undefined, options)
+    if (seeds.length > 0) parts.node.holdClients()
     await parts.start()
     const broker = new TestBroker(options, parts)
     try {
       await broker.begin(seeds)
       for (const fault of setting?.faults ?? []) await broker.faults.add(fault).ready
+      parts.node.admitClients()
       await broker.openRegistry(options, setting?.isRegistryForOthers)
       await broker.openControl(options, loadConsole, setting?.isForOthers)
       return broker

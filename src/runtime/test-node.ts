@@ -20,6 +20,7 @@ import type { MovableClocks } from './broker-clock.js'
 import type { FaultyDisk } from './faulty-disk.js'
 import type { BrokerSecurity } from './security/broker-security.js'
 import { protectUndoFiles } from './snapshot/undo-files.js'
+import { StartupGate } from './startup-gate.js'
 
 /** The listener binds both loopback addresses for this name. */
 const LOCALHOST = 'localhost'
@@ -35,6 +36,8 @@ export interface TestNodeOptions extends NodeConfiguration {
   readonly clusterId: () => string | undefined
   /** See `ServerOptions`. */
   readonly innerListener?: string
+  /** See `ServerOptions`. */
+  readonly reservedTopics?: ReadonlySet<string>
   /** Must match the properties (default: no security). */
   readonly security?: BrokerSecurity | undefined
   /**
@@ -66,6 +69,7 @@ export class TestNode {
   #listener: (() => FrameListener) | undefined
   #running: RunningServer | undefined
   #instruments: NodeInstruments | undefined
+  #startupGate: StartupGate | undefined
 
   constructor(private readonly options: TestNodeOptions) {
     this.#properties = new Map(options.properties)
@@ -102,9 +106,21 @@ export class TestNode {
     this.#running?.server.intercept(this.#interceptors)
   }
 
+  /** Makes clients wait until {@link admitClients}. Call it before {@link start}. */
+  holdClients(): void {
+    this.#startupGate = new StartupGate()
+  }
+
+  admitClients(): void {
+    this.#startupGate?.open()
+    this.#startupGate = undefined
+    this.#running?.server.intercept(this.#interceptors)
+  }
+
   get #interceptors(): readonly RequestInterceptor[] {
-    if (this.#instruments !== undefined) return this.#instruments.around(this)
-    return this.address.followsConnections ? [this.address] : []
+    const others =
+      this.#instruments?.around(this) ?? (this.address.followsConnections ? [this.address] : [])
+    return this.#startupGate === undefined ? others : [this.#startupGate, ...others]
   }
 
   /** @throws Error with a user-facing message */
@@ -182,6 +198,7 @@ export class TestNode {
     if (running === undefined) return
     this.#running = undefined
     for (const { name, port } of running.server.endpoints) this.#keepPort(name, port)
+    this.#startupGate?.abort()
     running.client.close()
     await running.server.close()
   }

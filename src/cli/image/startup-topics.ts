@@ -1,15 +1,22 @@
 import type { Logger } from '../../env/logger.js'
 import type { Clock, Timer } from '../../env/time/clock.js'
-import type { Admin, TopicToCreate } from '../../observe/admin/admin.js'
+import { Admin, type TopicToCreate } from '../../observe/admin/admin.js'
+import type { RunningServer } from '../../observe/running-server.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type { Seed } from '../../runtime/seed/seed.js'
 import type { Environment } from '../environment.js'
 
 const RETRY_MS = 500
+/** Maximum age in ms of a cluster whose brokers count as starting together. */
+const NEW_CLUSTER_MS = 300_000
 const TRANSIENT: readonly ErrorCode[] = [
   ErrorCode.INVALID_REPLICATION_FACTOR,
   ErrorCode.NOT_CONTROLLER,
   ErrorCode.REQUEST_TIMED_OUT,
+  // Another broker has changed the topic, and the local metadata does not show it yet.
+  ErrorCode.TOPIC_ALREADY_EXISTS,
+  ErrorCode.INVALID_PARTITIONS,
+  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
 ]
 
 /**
@@ -52,25 +59,41 @@ export function seedOfTopics(topics: readonly TopicToCreate[]): Seed {
   return { topics: Object.fromEntries(entries) }
 }
 
-/** Creates topics unless they exist. A topic with more replicas than brokers is retried in the background. */
+/**
+ * Creates topics unless they exist. A topic with more replicas than brokers is retried in the background.
+ *
+ * A broker without the declaration may create such a topic automatically. It is then adjusted.
+ */
 export class StartupTopics {
+  /** The names of the topics that are not complete yet. */
+  readonly pending: Set<string>
+  /** Topics from before this startup, which are never changed. */
+  #existing: ReadonlySet<string> = new Set()
+  readonly #waitingForBrokers = new Set<string>()
   #timer: Timer | undefined
   #isClosed = false
 
   constructor(
-    private readonly admin: Pick<Admin, 'createTopics'>,
+    private readonly topics: readonly TopicToCreate[],
+    private readonly running: () => RunningServer,
     private readonly clock: Clock,
     private readonly logger: Logger,
-  ) {}
+  ) {
+    this.pending = new Set(topics.map(({ name }) => name))
+  }
 
-  /** Resolves after the first attempt for each topic. */
-  async create(topics: readonly TopicToCreate[]): Promise<void> {
-    for (const { name, replicationFactor } of await this.#attempt(topics)) {
-      this.logger.warn(
-        { topic: name, replicationFactor },
-        `KAFKA_CREATE_TOPICS: topic ${name} will be created when the cluster has enough brokers for its replicas`,
-      )
+  /**
+   * Resolves after the first attempt for each topic.
+   *
+   * @param isNewNode whether the node started without data
+   */
+  async create(isNewNode: boolean): Promise<void> {
+    const { topicsByName } = this.running().services.metadata
+    const existing = [...this.pending].filter((name) => topicsByName.has(name))
+    if (existing.length > 0 && !(isNewNode && (await this.#isNewCluster()))) {
+      this.#existing = new Set(existing)
     }
+    await this.#attempt()
   }
 
   close(): void {
@@ -78,27 +101,63 @@ export class StartupTopics {
     this.#timer?.cancel()
   }
 
-  /** @returns the topics that will be retried */
-  async #attempt(topics: readonly TopicToCreate[]): Promise<readonly TopicToCreate[]> {
-    const pending: TopicToCreate[] = []
-    for (const topic of topics) if (!(await this.#tryToCreate(topic))) pending.push(topic)
-    if (pending.length > 0 && !this.#isClosed) {
-      this.#timer = this.clock.after(RETRY_MS, () => void this.#attempt(pending))
+  async #isNewCluster(): Promise<boolean> {
+    const first = await this.running().server.metadataLog.offsetForTimestamp(0)
+    return first?.offset === 0 && Math.abs(this.clock.now() - first.timestamp) < NEW_CLUSTER_MS
+  }
+
+  async #attempt(): Promise<void> {
+    for (const topic of this.topics) {
+      if (this.pending.has(topic.name) && (await this.#tryToCreate(topic)))
+        this.pending.delete(topic.name)
     }
-    return pending
+    if (this.pending.size > 0 && !this.#isClosed) {
+      this.#timer = this.clock.after(RETRY_MS, () => void this.#attempt())
+    }
   }
 
   /** @returns false if a later attempt may succeed */
   async #tryToCreate(topic: TopicToCreate): Promise<boolean> {
+    let exists = false
     try {
-      await this.admin.createTopics([topic])
+      exists = this.running().services.metadata.topicsByName.has(topic.name)
+      if (exists) await this.#adjust(topic)
+      else await new Admin(this.running).createTopics([topic])
     } catch (error) {
-      const code = error instanceof KafkaError ? error.code : undefined
-      if (code === undefined || TRANSIENT.includes(code)) return false
-      if (code === ErrorCode.TOPIC_ALREADY_EXISTS) return true
-      const reason = (error as Error).message
-      this.logger.error({ topic: topic.name }, `KAFKA_CREATE_TOPICS: cannot create ${reason}`)
+      if (!(error instanceof KafkaError)) return false
+      if (error.code === ErrorCode.INVALID_REPLICATION_FACTOR)
+        this.#reportWaiting(topic, exists ? 'reassigned' : 'created')
+      if (TRANSIENT.includes(error.code)) return false
+      this.logger.error(
+        { topic: topic.name },
+        `KAFKA_CREATE_TOPICS: cannot create ${error.message}`,
+      )
     }
     return true
+  }
+
+  #reportWaiting({ name, replicationFactor }: TopicToCreate, action: string): void {
+    if (this.#waitingForBrokers.has(name)) return
+    this.#waitingForBrokers.add(name)
+    this.logger.warn(
+      { topic: name, replicationFactor },
+      `KAFKA_CREATE_TOPICS: topic ${name} will be ${action} when the cluster has enough brokers for its replicas`,
+    )
+  }
+
+  async #adjust(topic: TopicToCreate): Promise<void> {
+    const { adjustTopic, matchesDeclaration } = await import('./topic-adjustment.js')
+    const { name } = topic
+    const running = this.running()
+    if (matchesDeclaration(running.services.metadata, topic)) return
+    const isKept = this.#existing.has(name)
+    if (!isKept) await adjustTopic(running, topic)
+    const outcome = isKept
+      ? 'left it unchanged'
+      : 'added any missing partitions, replicas and configs'
+    this.logger.warn(
+      { topic: name },
+      `KAFKA_CREATE_TOPICS: topic ${name} already exists and differs from its declaration; ${outcome}`,
+    )
   }
 }

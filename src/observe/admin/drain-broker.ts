@@ -118,8 +118,9 @@ async function ongoingReassignments({
   )
 }
 
-async function reassign(
-  { client }: ClusterClient,
+/** Starts the reassignments without waiting for them. */
+export async function reassign(
+  { client }: Pick<ClusterClient, 'client'>,
   assignments: readonly Assignment[],
 ): Promise<void> {
   const topics = [...new Set(assignments.map(({ topic }) => topic))].map((name) => ({

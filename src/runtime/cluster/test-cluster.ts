@@ -53,6 +53,7 @@ export class TestCluster extends BrokersUnderTest implements ManagedCluster {
     const security = setting?.security ?? (await BrokerSecurity.create(options))
     const parts = new ClusterParts(options, security, setting?.clusterId, setting?.ports)
     parts.instruments.begin(setting !== undefined, options)
+    if (seeds.length > 0) for (const node of parts.nodes) node.holdClients()
     let cluster: TestCluster | undefined
     parts.onFailure = (error) => {
       if (!cluster?.faults.active.length || isDirectoryRemoved(error)) setting?.onFailure?.(error)
@@ -62,6 +63,7 @@ export class TestCluster extends BrokersUnderTest implements ManagedCluster {
       cluster = new TestCluster(options, parts)
       await cluster.begin(seeds)
       for (const fault of setting?.faults ?? []) await cluster.faults.add(fault).ready
+      for (const node of parts.nodes) node.admitClients()
       await cluster.openRegistry(options)
       await cluster.openControl(options, loadConsole)
       return cluster
