@@ -91,7 +91,10 @@ function recordFor(
   if (record === undefined) return undefined
   // Two changes of the same state could combine into a leader outside the ISR.
   if (changed.has(partition)) {
-    throw new KafkaError(ErrorCode.INVALID_REQUEST, `The request changes partition ${name}:${partitionId} more than once.`)
+    throw new KafkaError(
+      ErrorCode.INVALID_REQUEST,
+      `The request changes partition ${name}:${partitionId} more than once.`,
+    )
   }
   changed.add(partition)
   return record

@@ -46,7 +46,11 @@ export function alterPartition(
       ),
     }
   })
-  return { records: [...records.values()], divisible: true, response: respond(ErrorCode.NONE, topics) }
+  return {
+    records: [...records.values()],
+    divisible: true,
+    response: respond(ErrorCode.NONE, topics),
+  }
 }
 
 function errorResponse({ partitionIndex }: PartitionRequest, errorCode: number): PartitionResponse {

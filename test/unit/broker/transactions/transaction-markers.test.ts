@@ -180,6 +180,9 @@ t.test('a marker is acknowledged only when the followers have replicated it', as
     topics: [{ name: 'pets', partitionIndexes: [0] }],
   }
   const write = async () => codesOf(await world.run(markers.writeMarkers({ markers: [marker] })))
+  // Limit each step to 1 ms, or time would jump to the timeout while the disk needs the event loop.
+  const tick = (): void => void world.clock.after(1, tick)
+  tick()
   await world.run(leader.append('a'))
   await world.runUntil(() => leader.partition.highWatermark === 1)
   t.strictSame(await write(), [ErrorCode.NONE])
