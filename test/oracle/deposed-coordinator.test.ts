@@ -115,7 +115,7 @@ for (const name of ['samsa', 'Apache Kafka']) {
       const topic = await requester.topicOn(deposed)
       await requester.producer(deposed, known)
 
-      cluster.network.cut(nodeName(deposed), nodeName(CONTROLLER))
+      cluster.network.block(nodeName(deposed), nodeName(CONTROLLER))
       const successor = await requester.coordinator(known, deposed)
       const errorsOf = async (id: string) =>
         requester.transact(deposed, topic, await requester.producer(successor, id))

@@ -1,9 +1,9 @@
 import t from 'tap'
 import { ciOrSoak } from '../../support/soak.js'
-import { cutLogs } from './cut-logs.js'
-import { killInPhases, phases } from './phase-story.js'
+import { crashCoordinatorLogs } from './truncated-logs.js'
+import { killInPhases, phases } from './kill-in-phases.js'
 import { killInSharePhases, sharePhases } from './share-phases.js'
-import { killUnderLoad } from './story.js'
+import { killUnderLoad } from './kill-under-load.js'
 
 const SEEDS = ciOrSoak([1], [1, 2])
 const KILLS = 5
@@ -20,14 +20,14 @@ t.test('killed in each phase of a share group', (t) =>
   killInSharePhases(t, 1, Object.keys(sharePhases)),
 )
 
-/** The soak goes through all of them. */
-const ONE_OF = 199
+/** Tests one in this many crash points. The soak run tests all of them. */
+const STRIDE = 199
 
 for (const version of [1, 2] as const) {
   t.test(
-    `coordinators crash at one in ${ONE_OF} bytes, transaction version ${version}`,
+    `coordinators crash at one in ${STRIDE} bytes, transaction version ${version}`,
     async (t) => {
-      const { crashes, failures } = await cutLogs(version, ONE_OF)
+      const { crashes, failures } = await crashCoordinatorLogs(version, STRIDE)
       t.strictSame(failures, [])
       t.ok(crashes > 10, `${crashes} crashes`)
     },

@@ -2,169 +2,168 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Samsa } from '../../support/samsa-command.js'
 import type { AssignedPair, ClassicPair } from '../../support/workload/group-members.js'
 import { logSize, spinUntil } from '../../support/workload/on-disk.js'
-import { BrokerGoneError, Caller } from '../../support/workload/workload.js'
+import { BrokerGoneError, RetryingClient } from '../../support/workload/workload.js'
 import type { TransactionalWriter } from './transactions.js'
 
-/** What the killed one was writing to, alone; many partitions, so that a part may be written. */
-export const STAGE = 'stage'
-export const STAGE_PARTITIONS = 60
-/** Of `__transaction_state`, in which nobody else has transactions. */
-export const STAGE_STATE_PARTITION = 0
-/** How long after a request was sent the broker is killed, at most. */
+/** The topic of the interrupted transaction. Many partitions allow a kill between two markers. */
+export const TARGET_TOPIC = 'stage'
+export const TARGET_PARTITIONS = 60
+/** The partition of `__transaction_state` that is reserved for the interrupted transactions. */
+export const TARGET_STATE_PARTITION = 0
+/** The maximum delay between sending a request and killing the broker. */
 const MAX_DELAY_MS = 4
 
-/** What a phase is played with. */
-export interface Play {
+export interface PhaseContext {
   readonly samsa: Samsa
   readonly port: number
-  /** Where its logs are. */
-  readonly data: string
-  readonly below: (bound: number) => number
+  /** The broker's data directory. */
+  readonly dataDirectory: string
+  readonly randomInt: (bound: number) => number
   readonly writer: TransactionalWriter
   readonly classic: ClassicPair
   readonly consumers: AssignedPair
   readonly streams: AssignedPair
-  /** How long the logs of {@link STAGE} were when the last transaction had written to them. */
+  /** The log sizes of {@link TARGET_TOPIC} after the last transaction wrote its records. */
   sizes: readonly number[]
 }
 
-/** Comes to where its name says, and kills the broker there. */
-type Phase = (play: Play) => Promise<void>
+/** A function that drives the broker into one state and kills it there. */
+type Phase = (context: PhaseContext) => Promise<void>
 
-const kill = async ({ samsa }: Pick<Play, 'samsa'>): Promise<void> => {
+const kill = async ({ samsa }: Pick<PhaseContext, 'samsa'>): Promise<void> => {
   await samsa.kill('SIGKILL')
 }
 
-/** Kills the broker a moment after something was asked that then has no answer. */
+/** Kills the broker shortly after a request was sent. */
 export async function killDuring(
-  play: Pick<Play, 'samsa' | 'below'>,
-  asked: Promise<unknown>,
+  context: Pick<PhaseContext, 'samsa' | 'below'>,
+  request: Promise<unknown>,
 ): Promise<void> {
-  const answered = whatever(asked)
-  await delay(play.below(MAX_DELAY_MS))
-  await kill(play)
-  await answered
+  const completion = ignoreBrokerGone(request)
+  await delay(context.randomInt(MAX_DELAY_MS))
+  await kill(context)
+  await completion
 }
 
-/** Waits for an answer, or until the broker is gone. */
-export async function whatever(asked: Promise<unknown>): Promise<void> {
+/** Waits until the response arrives or the broker dies. */
+export async function ignoreBrokerGone(request: Promise<unknown>): Promise<void> {
   try {
-    await asked
+    await request
   } catch (error) {
     if (!(error instanceof BrokerGoneError)) throw error
   }
 }
 
-const withCaller =
-  (phase: (play: Play, caller: Caller) => Promise<void>): Phase =>
-  async (play) => {
-    const caller = new Caller(play.port)
+const withConnection =
+  (phase: (context: PhaseContext, connection: RetryingClient) => Promise<void>): Phase =>
+  async (context) => {
+    const connection = new RetryingClient(context.port)
     try {
-      await phase(play, caller)
+      await phase(context, connection)
     } finally {
-      caller.close()
+      connection.close()
     }
   }
 
-/** A transaction that has written to all partitions. */
-async function begin(play: Play, caller: Caller): Promise<void> {
-  const { writer } = play
-  await writer.recover(caller)
+/** Begins a transaction and writes to all partitions. */
+async function begin(context: PhaseContext, connection: RetryingClient): Promise<void> {
+  const { writer } = context
+  await writer.recover(connection)
   writer.begin()
-  for (let partition = 0; partition < STAGE_PARTITIONS; partition++) {
-    await writer.write(caller, partition, 1)
+  for (let partition = 0; partition < TARGET_PARTITIONS; partition++) {
+    await writer.write(connection, partition, 1)
   }
-  play.sizes = stageSizes(play.data)
+  context.sizes = targetLogSizes(context.dataDirectory)
 }
 
-const stateSize = ({ data }: Play) => logSize(data, '__transaction_state', STAGE_STATE_PARTITION)
+const stateSize = ({ dataDirectory }: PhaseContext) => logSize(dataDirectory, '__transaction_state', TARGET_STATE_PARTITION)
 
-export function stageSizes(data: string): number[] {
-  return Array.from({ length: STAGE_PARTITIONS }, (_, partition) => logSize(data, STAGE, partition))
+export function targetLogSizes(dataDirectory: string): number[] {
+  return Array.from({ length: TARGET_PARTITIONS }, (_, partition) => logSize(dataDirectory, TARGET_TOPIC, partition))
 }
 
 /** Ends the transaction, and kills the broker as soon as a file has grown. */
-async function endUntilGrown(play: Play, caller: Caller, sizes: () => readonly number[]) {
-  await begin(play, caller)
-  await play.writer.addOffset(caller)
+async function endAndKillOnWrite(context: PhaseContext, connection: RetryingClient, sizes: () => readonly number[]) {
+  await begin(context, connection)
+  await context.writer.addOffset(connection)
   const before = sizes()
-  const ended = whatever(play.writer.end(caller, play.below(2) === 0))
-  await spinUntil(() => sizes().some((size, i) => size > before[i]!), 'the end to be written')
-  await kill(play)
+  const ended = ignoreBrokerGone(context.writer.end(connection, context.randomInt(2) === 0))
+  await spinUntil(() => sizes().some((size, i) => size > before[i]!), 'EndTxn to reach the disk')
+  await kill(context)
   await ended
 }
 
 export const transactionPhases: Readonly<Record<string, Phase>> = {
-  open: withCaller(async (play, caller) => {
-    await begin(play, caller)
-    await kill(play)
+  open: withConnection(async (context, connection) => {
+    await begin(context, connection)
+    await kill(context)
   }),
-  'offsets added': withCaller(async (play, caller) => {
-    await begin(play, caller)
-    await play.writer.addOffset(caller)
-    await kill(play)
+  'offsets added': withConnection(async (context, connection) => {
+    await begin(context, connection)
+    await context.writer.addOffset(connection)
+    await kill(context)
   }),
-  'EndTxn sent': withCaller(async (play, caller) => {
-    await begin(play, caller)
-    await play.writer.addOffset(caller)
-    await killDuring(play, play.writer.end(caller, play.below(2) === 0))
+  'EndTxn sent': withConnection(async (context, connection) => {
+    await begin(context, connection)
+    await context.writer.addOffset(connection)
+    await killDuring(context, context.writer.end(connection, context.randomInt(2) === 0))
   }),
-  prepared: withCaller((play, caller) => endUntilGrown(play, caller, () => [stateSize(play)])),
-  'markers partly written': withCaller((play, caller) =>
-    // To look at all of them would take longer than to write them.
-    endUntilGrown(play, caller, () => [logSize(play.data, STAGE, 0), logSize(play.data, STAGE, 1)]),
+  prepared: withConnection((context, connection) => endAndKillOnWrite(context, connection, () => [stateSize(context)])),
+  'markers partly written': withConnection((context, connection) =>
+    // Polling all partitions would take longer than writing their markers.
+    endAndKillOnWrite(context, connection, () => [logSize(context.dataDirectory, TARGET_TOPIC, 0), logSize(context.dataDirectory, TARGET_TOPIC, 1)]),
   ),
-  complete: withCaller(async (play, caller) => {
-    await begin(play, caller)
-    await play.writer.addOffset(caller)
-    await play.writer.end(caller, play.below(2) === 0)
-    await kill(play)
+  complete: withConnection(async (context, connection) => {
+    await begin(context, connection)
+    await context.writer.addOffset(connection)
+    await context.writer.end(connection, context.randomInt(2) === 0)
+    await kill(context)
   }),
 }
 
 export const classicPhases: Readonly<Record<string, Phase>> = {
-  joining: withCaller(async (play, caller) => {
-    await play.classic.settle(play.port)
-    // The other member doesn't come back, so that this one waits.
-    const leader = play.classic.members.find(({ isLeader }) => isLeader)
-    await killDuring(play, play.classic.join(caller, leader!))
+  joining: withConnection(async (context, connection) => {
+    await context.classic.stabilizeAndCommit(context.port)
+    // The follower does not rejoin, so the leader's JoinGroup stays pending.
+    const leader = context.classic.members.find(({ isLeader }) => isLeader)
+    await killDuring(context, context.classic.join(connection, leader!))
   }),
-  syncing: async (play) => {
-    const { classic, port } = play
-    const callers = [new Caller(port), new Caller(port)] as const
-    await classic.settle(port)
-    await classic.rejoin(callers)
+  syncing: async (context) => {
+    const { classic, port } = context
+    const connections = [new RetryingClient(port), new RetryingClient(port)] as const
+    await classic.stabilizeAndCommit(port)
+    await classic.rejoin(connections)
     const follower = classic.members.findIndex(({ isLeader }) => !isLeader)
-    await killDuring(play, classic.sync(callers[follower]!, classic.members[follower]!))
-    for (const caller of callers) caller.close()
+    await killDuring(context, classic.sync(connections[follower]!, classic.members[follower]!))
+    for (const connection of connections) connection.close()
   },
-  stable: async (play) => {
-    await play.classic.settle(play.port)
-    await kill(play)
+  stable: async (context) => {
+    await context.classic.stabilizeAndCommit(context.port)
+    await kill(context)
   },
 }
 
-/** Of groups whose members the coordinator assigns. */
+/** Returns the phases of a group with server-side assignment. */
 export const assignedPhases = (
-  pairOf: (play: Play) => AssignedPair,
+  pairOf: (context: PhaseContext) => AssignedPair,
 ): Readonly<Record<string, Phase>> => ({
-  joining: withCaller(async (play, caller) => {
-    const pair = pairOf(play)
+  joining: withConnection(async (context, connection) => {
+    const pair = pairOf(context)
     const [first, second] = pair.members
-    await pair.settle(play.port)
-    await second.leave(caller)
-    await first.heartbeat(caller)
-    await killDuring(play, second.heartbeat(caller))
+    await pair.stabilizeAndCommit(context.port)
+    await second.leave(connection)
+    await first.heartbeat(connection)
+    await killDuring(context, second.heartbeat(connection))
   }),
-  reconciling: withCaller(async (play, caller) => {
-    const pair = pairOf(play)
+  reconciling: withConnection(async (context, connection) => {
+    const pair = pairOf(context)
     const [first, second] = pair.members
-    await pair.settle(play.port)
-    await second.leave(caller)
-    // The one that stays is given all, and is told to give back what the other one is to have.
-    while (first.partitions.length <= second.partitions.length) await first.heartbeat(caller)
-    await second.heartbeat(caller)
-    await first.heartbeat(caller)
-    await kill(play)
+    await pair.stabilizeAndCommit(context.port)
+    await second.leave(connection)
+    // The first member gets all partitions, and must revoke some when the second rejoins.
+    while (first.partitions.length <= second.partitions.length) await first.heartbeat(connection)
+    await second.heartbeat(connection)
+    await first.heartbeat(connection)
+    await kill(context)
   }),
 })

@@ -1,8 +1,8 @@
-/** A record that a member of a share group was given. */
+/** A record delivered to a share group member. */
 export interface Delivery {
   readonly partition: number
   readonly offset: number
-  /** With this one. */
+  /** The number of deliveries, including this one. */
   readonly deliveryCount: number
 }
 
@@ -10,8 +10,7 @@ export interface Delivery {
 export const AcknowledgeType = { ACCEPT: 1, RELEASE: 2, REJECT: 3 } as const
 export type AcknowledgeType = (typeof AcknowledgeType)[keyof typeof AcknowledgeType]
 
-/** What a member says of a record. */
-export interface Said {
+export interface Acknowledgement {
   readonly delivery: Delivery
   readonly type: AcknowledgeType
 }
@@ -24,14 +23,14 @@ const FIRST = 1
 const keyOf = ({ partition, offset }: Pick<Delivery, 'partition' | 'offset'>): string =>
   `${partition}-${offset}`
 
-function nextAfter({ delivery: { deliveryCount }, type }: Said): number {
-  const comesBack = type === AcknowledgeType.RELEASE && deliveryCount < DELIVERY_LIMIT
-  return comesBack ? deliveryCount + 1 : NEVER_AGAIN
+function nextAfter({ delivery: { deliveryCount }, type }: Acknowledgement): number {
+  const isRedelivered = type === AcknowledgeType.RELEASE && deliveryCount < DELIVERY_LIMIT
+  return isRedelivered ? deliveryCount + 1 : NEVER_AGAIN
 }
 
 /**
- * What has to become of each record in a share group: which delivery is its next, if there is one. Where
- * the broker was killed before it answered, there are several possibilities.
+ * Tracks the next expected delivery count of each record in a share group. If the broker was killed
+ * before it responded, several counts are valid.
  */
 export class ShareLedger {
   readonly problems: string[] = []
@@ -56,41 +55,43 @@ export class ShareLedger {
     }
   }
 
-  /** Whether a record has to come. */
-  get isWaiting(): boolean {
+  /** Whether any record must still be delivered. */
+  get expectsDeliveries(): boolean {
     return [...this.#next.values()].some((next) => !next.has(NEVER_AGAIN))
   }
 
-  /** Nothing comes any more. */
+  /** Expects no further deliveries. */
   close(): void {
     for (const key of this.#next.keys()) this.#next.set(key, new Set([NEVER_AGAIN]))
   }
 
-  /** Who gets a record and says nothing of it is as if it had never come, once the broker is gone. */
-  take(delivery: Delivery): void {
+  /**
+   * Checks a delivery. If it is never acknowledged, it repeats with the same count after a crash.
+   */
+  onDelivery(delivery: Delivery): void {
     const key = keyOf(delivery)
     const next = this.#next.get(key)
     if (!next?.has(delivery.deliveryCount)) {
       const expected = [...(next ?? [])].join(' or ')
-      this.problems.push(`${key} came as delivery ${delivery.deliveryCount}, not ${expected}`)
+      this.problems.push(`${key} has delivery count ${delivery.deliveryCount}, not ${expected}`)
     }
     this.#next.set(key, new Set([delivery.deliveryCount]))
   }
 
-  send(said: readonly Said[]): void {
-    for (const each of said) this.#next.get(keyOf(each.delivery))!.add(nextAfter(each))
+  onAcknowledgeSent(acknowledgements: readonly Acknowledgement[]): void {
+    for (const each of acknowledgements) this.#next.get(keyOf(each.delivery))!.add(nextAfter(each))
   }
 
-  answered(said: readonly Said[]): void {
-    for (const each of said) this.#next.set(keyOf(each.delivery), new Set([nextAfter(each)]))
+  onAcknowledgeConfirmed(acknowledgements: readonly Acknowledgement[]): void {
+    for (const each of acknowledgements) this.#next.set(keyOf(each.delivery), new Set([nextAfter(each)]))
   }
 
-  /** The group may begin anew, with all records. */
-  sendReset(): void {
+  /** Allows, but does not yet require, every record to be delivered again. */
+  onResetSent(): void {
     this.#begin(0, (before) => new Set([...before!, FIRST]))
   }
 
-  answeredReset(): void {
+  onResetConfirmed(): void {
     this.#begin(0, () => new Set([FIRST]))
   }
 }

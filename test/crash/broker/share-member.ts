@@ -1,8 +1,8 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import type { Body } from '../../support/requests/session.js'
-import { type Caller, findGroup, LOAD, PARTITIONS } from '../../support/workload/workload.js'
-import type { Delivery, Said, ShareLedger } from './share-ledger.js'
+import { type RetryingClient, findGroupCoordinator, LOAD_TOPIC, PARTITIONS } from '../../support/workload/workload.js'
+import type { Delivery, Acknowledgement, ShareLedger } from './share-ledger.js'
 
 const JOIN_EPOCH = 0
 const LEAVE_EPOCH = -1
@@ -13,8 +13,8 @@ const SET = 0
 const MAX_HEARTBEATS = 500
 const HEARTBEAT_PAUSE_MS = 20
 const MAX_EMPTY_FETCHES = 500
-/** What a partition may say for a moment after a start. */
-const PASSING: readonly number[] = [
+/** Success, and the transient errors of a starting broker. */
+const RETRIABLE_ERRORS: readonly number[] = [
   ErrorCode.NONE,
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -25,7 +25,7 @@ const PASSING: readonly number[] = [
 const everyPartition = <T>(of: (partition: number) => T): T[] =>
   Array.from({ length: PARTITIONS }, (_, partition) => of(partition))
 
-/** The only member of a share group that reads {@link LOAD}. */
+/** The only member of a share group that reads {@link LOAD_TOPIC}. */
 export class ShareMember {
   #topicId = ''
   #sessionEpoch = 0
@@ -35,19 +35,19 @@ export class ShareMember {
     readonly ledger: ShareLedger,
   ) {}
 
-  /** The group is to begin with the first record. */
-  async prepare(caller: Caller): Promise<void> {
+  /** Configures the group to start at the earliest offset. */
+  async prepare(connection: RetryingClient): Promise<void> {
     const configs = [{ name: 'share.auto.offset.reset', configOperation: SET, value: 'earliest' }]
     const resources = [{ resourceType: GROUP_RESOURCE, resourceName: this.group, configs }]
-    await caller.request(ApiKey.IncrementalAlterConfigs, 1, { resources, validateOnly: false })
-    await findGroup(caller, this.group)
+    await connection.request(ApiKey.IncrementalAlterConfigs, 1, { resources, validateOnly: false })
+    await findGroupCoordinator(connection, this.group)
   }
 
-  /** Until it has all partitions. */
-  async join(caller: Caller): Promise<void> {
+  /** Sends heartbeats until all partitions are assigned. */
+  async join(connection: RetryingClient): Promise<void> {
     this.#sessionEpoch = 0
     for (let left = MAX_HEARTBEATS; left > 0; left--) {
-      const { assignment } = await this.heartbeat(caller, JOIN_EPOCH)
+      const { assignment } = await this.heartbeat(connection, JOIN_EPOCH)
       const [topic] = assignment?.topicPartitions ?? []
       if (topic?.partitions.length === PARTITIONS) {
         this.#topicId = topic.topicId
@@ -58,9 +58,9 @@ export class ShareMember {
     throw new Error(`${this.group} has no partitions after ${MAX_HEARTBEATS} heartbeats`)
   }
 
-  async heartbeat(caller: Caller, memberEpoch = JOIN_EPOCH): Promise<Body> {
-    const subscribedTopicNames = memberEpoch === JOIN_EPOCH ? [LOAD] : null
-    const response = await caller.request(
+  async heartbeat(connection: RetryingClient, memberEpoch = JOIN_EPOCH): Promise<Body> {
+    const subscribedTopicNames = memberEpoch === JOIN_EPOCH ? [LOAD_TOPIC] : null
+    const response = await connection.request(
       ApiKey.ShareGroupHeartbeat,
       VERSION,
       { groupId: this.group, memberId: 'member', memberEpoch, subscribedTopicNames },
@@ -72,63 +72,63 @@ export class ShareMember {
     return response
   }
 
-  async leave(caller: Caller): Promise<void> {
-    await this.heartbeat(caller, LEAVE_EPOCH)
+  async leave(connection: RetryingClient): Promise<void> {
+    await this.heartbeat(connection, LEAVE_EPOCH)
   }
 
-  /** What there is to be had now. */
-  async take(caller: Caller): Promise<Delivery[]> {
+  /** Acquires the records that are currently available. */
+  async fetch(connection: RetryingClient): Promise<Delivery[]> {
     const isFirst = this.#sessionEpoch === 0
     const partitions = everyPartition((partitionIndex) => {
       return { partitionIndex, acknowledgementBatches: [] }
     })
-    const { errorCode, responses } = await caller.request(ApiKey.ShareFetch, VERSION, {
+    const { errorCode, responses } = await connection.request(ApiKey.ShareFetch, VERSION, {
       ...this.#next(),
       ...FETCH,
       topics: isFirst ? [{ topicId: this.#topicId, partitions }] : [],
       forgottenTopicsData: [],
     })
     if (errorCode !== ErrorCode.NONE) throw new Error(`${this.group}: ${errorCode}`)
-    const answers: Body[] = responses.flatMap(({ partitions }: Body) => partitions)
-    const refused = answers.find((each) => !PASSING.includes(each.errorCode))
-    if (refused) throw new Error(`${this.group}: ${refused.errorCode} ${refused.errorMessage}`)
-    const taken = answers.flatMap(deliveriesOf)
-    for (const delivery of taken) this.ledger.take(delivery)
-    return taken
+    const results: Body[] = responses.flatMap(({ partitions }: Body) => partitions)
+    const failed = results.find((each) => !RETRIABLE_ERRORS.includes(each.errorCode))
+    if (failed) throw new Error(`${this.group}: ${failed.errorCode} ${failed.errorMessage}`)
+    const deliveries = results.flatMap(deliveriesOf)
+    for (const delivery of deliveries) this.ledger.onDelivery(delivery)
+    return deliveries
   }
 
   #next() {
     return { groupId: this.group, memberId: 'member', shareSessionEpoch: this.#sessionEpoch++ }
   }
 
-  /** As {@link take}, once there is something. */
-  async takeSome(caller: Caller): Promise<Delivery[]> {
+  /** Repeats {@link fetch} until it returns records. */
+  async fetchNonEmpty(connection: RetryingClient): Promise<Delivery[]> {
     for (let left = MAX_EMPTY_FETCHES; left > 0; left--) {
-      const taken = await this.take(caller)
-      if (taken.length > 0) return taken
+      const deliveries = await this.fetch(connection)
+      if (deliveries.length > 0) return deliveries
     }
-    throw new Error(`${this.group} gets nothing`)
+    throw new Error(`${this.group} received no records`)
   }
 
-  async say(caller: Caller, said: readonly Said[]): Promise<void> {
-    this.ledger.send(said)
+  async acknowledge(connection: RetryingClient, acknowledgements: readonly Acknowledgement[]): Promise<void> {
+    this.ledger.onAcknowledgeSent(acknowledgements)
     const partitions = everyPartition((partitionIndex) => ({
       partitionIndex,
-      acknowledgementBatches: said
+      acknowledgementBatches: acknowledgements
         .filter(({ delivery }) => delivery.partition === partitionIndex)
         .map(({ delivery: { offset }, type }) => {
           return { firstOffset: offset, lastOffset: offset, acknowledgeTypes: [type] }
         }),
     })).filter(({ acknowledgementBatches }) => acknowledgementBatches.length > 0)
     const topics = [{ topicId: this.#topicId, partitions }]
-    const response = await caller.request(ApiKey.ShareAcknowledge, VERSION, {
+    const response = await connection.request(ApiKey.ShareAcknowledge, VERSION, {
       ...this.#next(),
       topics,
     })
-    const answers: Body[] = response.responses.flatMap(({ partitions }: Body) => partitions)
-    const refused = [response, ...answers].find(({ errorCode }) => errorCode !== ErrorCode.NONE)
-    if (refused) throw new Error(`${this.group}: ${refused.errorCode} ${refused.errorMessage}`)
-    this.ledger.answered(said)
+    const results: Body[] = response.responses.flatMap(({ partitions }: Body) => partitions)
+    const failed = [response, ...results].find(({ errorCode }) => errorCode !== ErrorCode.NONE)
+    if (failed) throw new Error(`${this.group}: ${failed.errorCode} ${failed.errorMessage}`)
+    this.ledger.onAcknowledgeConfirmed(acknowledgements)
   }
 }
 

@@ -5,228 +5,227 @@ import { ErrorCode } from '../../../src/protocol/errors.js'
 import { Samsa } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { logSize, spinUntil } from '../../support/workload/on-disk.js'
-import { Caller, LOAD, PARTITIONS, prepare, Writer } from '../../support/workload/workload.js'
-import { killDuring, whatever } from './phases.js'
+import { RetryingClient, LOAD_TOPIC, PARTITIONS, prepare, Writer } from '../../support/workload/workload.js'
+import { killDuring, ignoreBrokerGone } from './phases.js'
 import {
   AcknowledgeType,
   DELIVERY_LIMIT,
   type Delivery,
-  type Said,
+  type Acknowledgement,
   ShareLedger,
 } from './share-ledger.js'
 import { ShareMember } from './share-member.js'
-import type { Tap } from './story.js'
+import type { Tap } from './kill-under-load.js'
 
-/** In each partition. */
+/** The number of records per partition. */
 const RECORDS = 20
 const STATE_TOPIC = '__share_group_state'
 const SETTINGS = {
   'share.coordinator.state.topic.num.partitions': 1,
-  // So that there are snapshots in the middle of everything.
+  // Frequent snapshots, so that kills also happen around them.
   'share.coordinator.snapshot.update.records.per.snapshot': 3,
   'group.share.record.lock.duration.ms': 60_000,
   'group.share.assignment.interval.ms': 0,
-  // Killed while it begins with partitions, it begins with them anew after that.
+  // Quickly retries a partition initialization that a kill interrupted.
   'group.share.initialize.retry.interval.ms': 500,
 }
-/** After so many without a record, nothing is left. */
+/** The number of consecutive empty fetches after which the group counts as drained. */
 const QUIET_FETCHES = 3
 const TYPES = [AcknowledgeType.ACCEPT, AcknowledgeType.RELEASE, AcknowledgeType.REJECT]
 
-/** What a phase is played with. */
-interface Play {
+interface PhaseContext {
   readonly samsa: Samsa
-  readonly data: string
-  readonly below: (bound: number) => number
+  readonly dataDirectory: string
+  readonly randomInt: (bound: number) => number
   readonly member: ShareMember
-  readonly caller: Caller
+  readonly connection: RetryingClient
 }
 
-/** Some of the records, and something about each. */
-function anything(taken: readonly Delivery[], below: Play['below']): Said[] {
-  const some = taken.filter(() => below(3) > 0)
-  return (some.length > 0 ? some : taken).map((delivery) => {
-    return { delivery, type: TYPES[below(TYPES.length)]! }
+/** Picks a non-empty random subset of the records, each with a random acknowledgement type. */
+function randomAcknowledgements(deliveries: readonly Delivery[], randomInt: PhaseContext['below']): Acknowledgement[] {
+  const some = deliveries.filter(() => randomInt(3) > 0)
+  return (some.length > 0 ? some : deliveries).map((delivery) => {
+    return { delivery, type: TYPES[randomInt(TYPES.length)]! }
   })
 }
 
-const kill = async ({ samsa }: Play): Promise<void> => {
+const kill = async ({ samsa }: PhaseContext): Promise<void> => {
   await samsa.kill('SIGKILL')
 }
 
 /** Kills the broker as soon as the share coordinator has written something. */
-async function killWhenWritten(play: Play, asked: () => Promise<unknown>): Promise<void> {
-  const size = () => logSize(play.data, STATE_TOPIC, 0)
+async function killWhenWritten(context: PhaseContext, request: () => Promise<unknown>): Promise<void> {
+  const size = () => logSize(context.dataDirectory, STATE_TOPIC, 0)
   const before = size()
-  const answered = whatever(asked())
+  const completion = ignoreBrokerGone(request())
   await spinUntil(() => size() > before, 'the share coordinator to write')
-  await kill(play)
-  await answered
+  await kill(context)
+  await completion
 }
 
-async function takeSome({ member, caller }: Play): Promise<Delivery[]> {
-  await member.join(caller)
-  return member.takeSome(caller)
+async function fetchNonEmpty({ member, connection }: PhaseContext): Promise<Delivery[]> {
+  await member.join(connection)
+  return member.fetchNonEmpty(connection)
 }
 
-/** The group is empty, after some of it was done. */
-async function abandon(play: Play): Promise<void> {
-  const { member, caller, below } = play
-  await member.say(caller, anything(await takeSome(play), below))
-  await member.leave(caller)
+/** Acknowledges some records and leaves, so that the group is empty but has state. */
+async function acknowledgeAndLeave(context: PhaseContext): Promise<void> {
+  const { member, connection, randomInt } = context
+  await member.acknowledge(connection, randomAcknowledgements(await fetchNonEmpty(context), randomInt))
+  await member.leave(connection)
 }
 
-async function moveToStart({ member, caller }: Play): Promise<void> {
-  member.ledger.sendReset()
+async function resetOffsets({ member, connection }: PhaseContext): Promise<void> {
+  member.ledger.onResetSent()
   const partitions = Array.from({ length: PARTITIONS }, (_, partitionIndex) => {
     return { partitionIndex, startOffset: 0 }
   })
-  const topics = [{ topicName: LOAD, partitions }]
-  const { errorCode } = await caller.request(
+  const topics = [{ topicName: LOAD_TOPIC, partitions }]
+  const { errorCode } = await connection.request(
     ApiKey.AlterShareGroupOffsets,
     0,
     { groupId: member.group, topics },
     ({ errorCode }) => errorCode,
   )
-  if (errorCode !== ErrorCode.NONE) throw new Error(`${member.group} isn't moved: ${errorCode}`)
-  member.ledger.answeredReset()
+  if (errorCode !== ErrorCode.NONE) throw new Error(`failed to reset ${member.group}: ${errorCode}`)
+  member.ledger.onResetConfirmed()
 }
 
-async function deleteGroup({ member, caller }: Play): Promise<void> {
-  member.ledger.sendReset()
-  const { results } = await caller.request(
+async function deleteGroup({ member, connection }: PhaseContext): Promise<void> {
+  member.ledger.onResetSent()
+  const { results } = await connection.request(
     ApiKey.DeleteGroups,
     2,
     { groupsNames: [member.group] },
     ({ results }) => results[0].errorCode,
   )
   const [{ errorCode }] = results
-  if (errorCode !== ErrorCode.NONE) throw new Error(`${member.group} isn't deleted: ${errorCode}`)
-  member.ledger.answeredReset()
+  if (errorCode !== ErrorCode.NONE) throw new Error(`failed to delete ${member.group}: ${errorCode}`)
+  member.ledger.onResetConfirmed()
 }
 
-/** Comes to where its name says, and kills the broker there. */
-export const sharePhases: Readonly<Record<string, (play: Play) => Promise<void>>> = {
-  joining: (play) => killDuring(play, play.member.heartbeat(play.caller)),
-  'the state is initialised': (play) => killWhenWritten(play, () => play.member.join(play.caller)),
-  'records are acquired': async (play) => {
-    await takeSome(play)
-    await kill(play)
+/** Functions that drive a share group into the named state and kill the broker there. */
+export const sharePhases: Readonly<Record<string, (context: PhaseContext) => Promise<void>>> = {
+  joining: (context) => killDuring(context, context.member.heartbeat(context.connection)),
+  'the state is initialised': (context) => killWhenWritten(context, () => context.member.join(context.connection)),
+  'records are acquired': async (context) => {
+    await fetchNonEmpty(context)
+    await kill(context)
   },
-  'an acknowledgement is sent': async (play) => {
-    const said = anything(await takeSome(play), play.below)
-    await killDuring(play, play.member.say(play.caller, said))
+  'an acknowledgement is sent': async (context) => {
+    const acknowledgements = randomAcknowledgements(await fetchNonEmpty(context), context.randomInt)
+    await killDuring(context, context.member.acknowledge(context.connection, acknowledgements))
   },
-  'an acknowledgement is written': async (play) => {
-    const said = anything(await takeSome(play), play.below)
-    await killWhenWritten(play, () => play.member.say(play.caller, said))
+  'an acknowledgement is written': async (context) => {
+    const acknowledgements = randomAcknowledgements(await fetchNonEmpty(context), context.randomInt)
+    await killWhenWritten(context, () => context.member.acknowledge(context.connection, acknowledgements))
   },
-  'some are acknowledged': async (play) => {
-    await play.member.say(play.caller, anything(await takeSome(play), play.below))
-    await kill(play)
+  'some are acknowledged': async (context) => {
+    await context.member.acknowledge(context.connection, randomAcknowledgements(await fetchNonEmpty(context), context.randomInt))
+    await kill(context)
   },
-  'many acknowledgements one by one': async (play) => {
-    const said = anything(await takeSome(play), play.below)
+  'many acknowledgements one by one': async (context) => {
+    const acknowledgements = randomAcknowledgements(await fetchNonEmpty(context), context.randomInt)
     const oneByOne = async () => {
-      for (const each of said) await play.member.say(play.caller, [each])
+      for (const each of acknowledgements) await context.member.acknowledge(context.connection, [each])
     }
-    const answered = whatever(oneByOne())
-    const size = () => logSize(play.data, STATE_TOPIC, 0)
-    const enough = size() + 100 * (1 + play.below(30))
+    const completion = ignoreBrokerGone(oneByOne())
+    const size = () => logSize(context.dataDirectory, STATE_TOPIC, 0)
+    const enough = size() + 100 * (1 + context.randomInt(30))
     await spinUntil(() => size() > enough, 'the share coordinator to write')
-    await kill(play)
-    await answered
+    await kill(context)
+    await completion
   },
-  'the last deliveries': async (play) => {
-    let taken = await takeSome(play)
-    const last = () => taken.some(({ deliveryCount }) => deliveryCount === DELIVERY_LIMIT)
-    const release = () => taken.map((delivery) => ({ delivery, type: AcknowledgeType.RELEASE }))
+  'the last deliveries': async (context) => {
+    let deliveries = await fetchNonEmpty(context)
+    const last = () => deliveries.some(({ deliveryCount }) => deliveryCount === DELIVERY_LIMIT)
+    const release = () => deliveries.map((delivery) => ({ delivery, type: AcknowledgeType.RELEASE }))
     while (!last()) {
-      await play.member.say(play.caller, release())
-      taken = await play.member.takeSome(play.caller)
+      await context.member.acknowledge(context.connection, release())
+      deliveries = await context.member.fetchNonEmpty(context.connection)
     }
-    await killDuring(play, play.member.say(play.caller, release()))
+    await killDuring(context, context.member.acknowledge(context.connection, release()))
   },
-  'offsets are altered': async (play) => {
-    await abandon(play)
-    await killDuring(play, moveToStart(play))
+  'offsets are altered': async (context) => {
+    await acknowledgeAndLeave(context)
+    await killDuring(context, resetOffsets(context))
   },
-  'altered offsets are written': async (play) => {
-    await abandon(play)
-    await killWhenWritten(play, () => moveToStart(play))
+  'altered offsets are written': async (context) => {
+    await acknowledgeAndLeave(context)
+    await killWhenWritten(context, () => resetOffsets(context))
   },
-  'the group is deleted': async (play) => {
-    await abandon(play)
-    await killDuring(play, deleteGroup(play))
+  'the group is deleted': async (context) => {
+    await acknowledgeAndLeave(context)
+    await killDuring(context, deleteGroup(context))
   },
-  'the deleted state is written': async (play) => {
-    await abandon(play)
-    await killWhenWritten(play, () => deleteGroup(play))
+  'the deleted state is written': async (context) => {
+    await acknowledgeAndLeave(context)
+    await killWhenWritten(context, () => deleteGroup(context))
   },
 }
 
-async function started(t: Tap, directory: string): Promise<{ samsa: Samsa; port: number }> {
+async function startSamsa(t: Tap, directory: string): Promise<{ samsa: Samsa; port: number }> {
   const settings = Object.entries(SETTINGS).flatMap(([key, value]) => ['--set', `${key}=${value}`])
   const samsa = new Samsa(t, directory, ['--port', '0', '--data-dir', 'data', ...settings])
   const { port } = await samsa.ready()
   return { samsa, port }
 }
 
-async function writeRecords(caller: Caller): Promise<void> {
-  await prepare(caller)
+async function writeRecords(connection: RetryingClient): Promise<void> {
+  await prepare(connection)
   for (let partition = 0; partition < PARTITIONS; partition++) {
     const writer = new Writer(partition)
-    for (let written = 0; written < RECORDS; written += 5) await writer.write(caller, 5)
+    for (let written = 0; written < RECORDS; written += 5) await writer.write(connection, 5)
   }
 }
 
-/** Takes all that has to come, and then nothing more comes. */
-async function finish(t: Tap, member: ShareMember, port: number, when: string): Promise<void> {
-  const caller = new Caller(port)
-  await member.join(caller)
+/** Accepts all outstanding records, and checks that no others are delivered. */
+async function drainAndCheck(t: Tap, member: ShareMember, port: number, when: string): Promise<void> {
+  const connection = new RetryingClient(port)
+  await member.join(connection)
   for (let quiet = 0; quiet < QUIET_FETCHES; ) {
-    const taken = await (member.ledger.isWaiting ? member.takeSome(caller) : member.take(caller))
-    quiet = taken.length === 0 ? quiet + 1 : 0
-    if (taken.length === 0) continue
-    const said = taken.map((delivery) => ({ delivery, type: AcknowledgeType.ACCEPT }))
-    await member.say(caller, said)
+    const deliveries = await (member.ledger.expectsDeliveries ? member.fetchNonEmpty(connection) : member.fetch(connection))
+    quiet = deliveries.length === 0 ? quiet + 1 : 0
+    if (deliveries.length === 0) continue
+    const acknowledgements = deliveries.map((delivery) => ({ delivery, type: AcknowledgeType.ACCEPT }))
+    await member.acknowledge(connection, acknowledgements)
   }
   member.ledger.close()
-  caller.close()
+  connection.close()
   t.strictSame(member.ledger.problems, [], when)
 }
 
 /**
- * The command is killed in each of the phases given, each with a share group of its own. After the next
- * start, that group gets every record that it isn't done with, with the right delivery count, and no other.
+ * Kills the broker in each named phase, using a new share group each time. After the restart, the
+ * group must receive exactly its unfinished records, with the correct delivery counts.
  */
 export async function killInSharePhases(
   t: Tap,
   seed: number,
   names: readonly string[],
 ): Promise<void> {
-  const below = seededRandom(seed).int
+  const randomInt = seededRandom(seed).int
   const directory = temporaryDirectory(t)
-  const data = join(directory, 'data')
+  const dataDirectory = join(directory, 'data')
   const members: ShareMember[] = []
-  let { samsa, port } = await started(t, directory)
-  await writeRecords(new Caller(port))
+  let { samsa, port } = await startSamsa(t, directory)
+  await writeRecords(new RetryingClient(port))
   for (const name of names) {
     const member = new ShareMember(
       `${name} ${members.length}`,
       new ShareLedger(PARTITIONS, RECORDS),
     )
     members.push(member)
-    const caller = new Caller(port)
-    await member.prepare(caller)
-    await sharePhases[name]!({ samsa, data, below, member, caller })
+    const connection = new RetryingClient(port)
+    await member.prepare(connection)
+    await sharePhases[name]!({ samsa, dataDirectory, randomInt, member, connection })
     await samsa.ended()
-    caller.close()
-    ;({ samsa, port } = await started(t, directory))
-    await finish(t, member, port, `killed while ${name}`)
+    connection.close()
+    ;({ samsa, port } = await startSamsa(t, directory))
+    await drainAndCheck(t, member, port, `killed while ${name}`)
   }
-  t.equal(await samsa.kill('SIGTERM'), 143, 'a clean end')
-  ;({ samsa, port } = await started(t, directory))
-  for (const member of members) await finish(t, member, port, `${member.group} after a clean end`)
+  t.equal(await samsa.kill('SIGTERM'), 143, 'a clean shutdown')
+  ;({ samsa, port } = await startSamsa(t, directory))
+  for (const member of members) await drainAndCheck(t, member, port, `${member.group} after a clean shutdown`)
   await samsa.kill('SIGTERM')
 }

@@ -2,9 +2,9 @@ import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { buildBatch } from '../../../src/protocol/records/index.js'
 import type { Body } from '../../support/requests/session.js'
-import type { Caller } from '../../support/workload/workload.js'
+import type { RetryingClient } from '../../support/workload/workload.js'
 
-/** Which client a producer is: one that adds partitions by itself, or one of KIP-890. */
+/** The transaction protocol: 1 adds partitions explicitly, 2 (KIP-890) implicitly. */
 export type TransactionVersion = 1 | 2
 
 interface Versions {
@@ -19,7 +19,7 @@ const VERSIONS: Readonly<Record<TransactionVersion, Versions>> = {
   2: { init: 5, produce: 12, txnOffsetCommit: 5, endTxn: 5 },
 }
 
-/** A transactional producer, request by request. */
+/** A transactional producer that lets the test control each request. */
 export class TransactionalClient {
   #producerId = -1
   #producerEpoch = -1
@@ -32,26 +32,26 @@ export class TransactionalClient {
     private readonly timeoutMs: number,
   ) {}
 
-  /** Finds out who it is; whatever its predecessor left open is over by then. */
-  async init(caller: Caller): Promise<void> {
+  /** Obtains a producer id and epoch, which ends any open transaction of the previous epoch. */
+  async init(connection: RetryingClient): Promise<void> {
     const find = { key: this.id, keyType: 1 }
-    await caller.request(ApiKey.FindCoordinator, 3, find, ({ errorCode }) => errorCode)
+    await connection.request(ApiKey.FindCoordinator, 3, find, ({ errorCode }) => errorCode)
     const request = { transactionalId: this.id, transactionTimeoutMs: this.timeoutMs }
     const { init } = VERSIONS[this.version]
-    this.#become(await this.#ask(caller, ApiKey.InitProducerId, init, request))
+    this.#setIdentity(await this.#request(connection, ApiKey.InitProducerId, init, request))
     this.#sequences.clear()
   }
 
-  /** Writes a batch, in the transaction that this begins where there is none yet. */
+  /** Writes a batch, starting a transaction if none is open. */
   async produce(
-    caller: Caller,
+    connection: RetryingClient,
     topic: string,
     partition: number,
     values: readonly string[],
   ): Promise<void> {
-    await this.#add(caller, topic, partition)
-    const where = `${topic}-${partition}`
-    const baseSequence = this.#sequences.get(where) ?? 0
+    await this.#add(connection, topic, partition)
+    const topicPartition = `${topic}-${partition}`
+    const baseSequence = this.#sequences.get(topicPartition) ?? 0
     const records = buildBatch({
       records: values.map((value) => ({ value: Buffer.from(value), timestamp: Date.now() })),
       producerId: this.#producerId,
@@ -59,58 +59,58 @@ export class TransactionalClient {
       baseSequence,
       transactional: true,
     })
-    await this.#ask(caller, ApiKey.Produce, VERSIONS[this.version].produce, {
+    await this.#request(connection, ApiKey.Produce, VERSIONS[this.version].produce, {
       transactionalId: this.id,
       acks: -1,
       timeoutMs: 10_000,
       topicData: [{ name: topic, partitionData: [{ index: partition, records }] }],
     })
-    this.#sequences.set(where, baseSequence + values.length)
+    this.#sequences.set(topicPartition, baseSequence + values.length)
   }
 
   /** Commits an offset of a group that has no members, in the transaction. */
   async commitOffset(
-    caller: Caller,
+    connection: RetryingClient,
     groupId: string,
     name: string,
     partitionIndex: number,
     offset: number,
   ): Promise<void> {
     if (this.version === 1) {
-      await this.#ask(caller, ApiKey.AddOffsetsToTxn, 3, { ...this.#identity(), groupId })
+      await this.#request(connection, ApiKey.AddOffsetsToTxn, 3, { ...this.#identity(), groupId })
     }
     const partition = {
       partitionIndex,
       committedOffset: BigInt(offset),
       committedMetadata: this.id,
     }
-    await this.#ask(caller, ApiKey.TxnOffsetCommit, VERSIONS[this.version].txnOffsetCommit, {
+    await this.#request(connection, ApiKey.TxnOffsetCommit, VERSIONS[this.version].txnOffsetCommit, {
       ...this.#identity(),
       groupId,
       topics: [{ name, partitions: [partition] }],
     })
   }
 
-  async end(caller: Caller, committed: boolean): Promise<void> {
+  async end(connection: RetryingClient, committed: boolean): Promise<void> {
     const request = { ...this.#identity(), committed }
-    const response = await this.#ask(caller, ApiKey.EndTxn, VERSIONS[this.version].endTxn, request)
+    const response = await this.#request(connection, ApiKey.EndTxn, VERSIONS[this.version].endTxn, request)
     this.#added.clear()
     if (this.version === 1) return
-    // The next transaction has an epoch of its own.
-    this.#become(response)
+    // Version 2 bumps the epoch after every transaction.
+    this.#setIdentity(response)
     this.#sequences.clear()
   }
 
-  async #add(caller: Caller, topic: string, partition: number): Promise<void> {
-    const where = `${topic}-${partition}`
-    if (this.version !== 1 || this.#added.has(where)) return
-    await this.#ask(caller, ApiKey.AddPartitionsToTxn, 3, {
+  async #add(connection: RetryingClient, topic: string, partition: number): Promise<void> {
+    const topicPartition = `${topic}-${partition}`
+    if (this.version !== 1 || this.#added.has(topicPartition)) return
+    await this.#request(connection, ApiKey.AddPartitionsToTxn, 3, {
       v3AndBelowTransactionalId: this.id,
       v3AndBelowProducerId: this.#producerId,
       v3AndBelowProducerEpoch: this.#producerEpoch,
       v3AndBelowTopics: [{ name: topic, partitions: [partition] }],
     })
-    this.#added.add(where)
+    this.#added.add(topicPartition)
   }
 
   #identity() {
@@ -121,21 +121,21 @@ export class TransactionalClient {
     }
   }
 
-  #become({ producerId, producerEpoch }: Body): void {
+  #setIdentity({ producerId, producerEpoch }: Body): void {
     this.#producerId = producerId
     this.#producerEpoch = producerEpoch
     this.#added.clear()
   }
 
-  async #ask(caller: Caller, apiKey: number, version: number, body: object): Promise<Body> {
-    const response = await caller.request(apiKey, version, body, errorOf)
+  async #request(connection: RetryingClient, apiKey: number, version: number, body: object): Promise<Body> {
+    const response = await connection.request(apiKey, version, body, errorOf)
     const errorCode = errorOf(response)
     if (errorCode !== ErrorCode.NONE) throw new Error(`${this.id}: API ${apiKey}: ${errorCode}`)
     return response
   }
 }
 
-/** The first error that an answer to a producer tells of. */
+/** Returns the first top-level or partition error code in a response. */
 function errorOf(response: Body): number {
   const { errorCode, topics, responses, resultsByTopicV3AndBelow } = response
   if (errorCode) return errorCode

@@ -1,6 +1,6 @@
 import {
-  type Caller,
-  LOAD,
+  type RetryingClient,
+  LOAD_TOPIC,
   readCommittedOffset,
   readFrom,
 } from '../../support/workload/workload.js'
@@ -9,34 +9,33 @@ import { TransactionalClient, type TransactionVersion } from './transactional-cl
 export const TRANSACTIONS = 'transactions'
 export const TRANSACTIONS_PARTITIONS = 8
 export const COPIES = 'copies'
-/** Long enough that none of those who come back is too late. */
+/** Long enough that no transaction times out during a restart. */
 const TIMEOUT_MS = 300_000
-/** Those who don't come back are waited for. */
+/** Short, because the test waits for abandoned transactions to time out. */
 const ABANDONED_TIMEOUT_MS = 1000
 const ABANDONED = 'abandoned'
 const MAX_BATCHES = 4
 const MAX_COPIED = 50
-/** Every so manieth transaction is aborted. */
-const ABORTED_ONE_OF = 4
+/** On average, one in this many transactions is aborted. */
+const ABORT_ONE_IN = 4
 
-/** `ended`: whether a commit took effect isn't known until its records are seen. */
-type Fate = 'open' | 'aborted' | 'ended' | 'committed'
+/** `unknown`: the commit got no response, so only reading the records reveals the outcome. */
+type Outcome = 'open' | 'aborted' | 'unknown' | 'committed'
 
 interface Transaction {
   readonly number: number
-  /** What was sent, by partition. */
+  /** The values sent, by partition. */
   readonly values: Map<number, string[]>
-  fate: Fate
+  outcome: Outcome
 }
 
-/** A producer that commits and aborts, and commits the number of each transaction as an offset too. */
+/** A producer that commits or aborts at random, using each transaction's number as its offset. */
 export class TransactionalWriter {
   readonly group: string
   readonly #client: TransactionalClient
   readonly #transactions: Transaction[] = []
   #isReady = false
 
-  /** @param topic where it writes, to all or some of its partitions */
   constructor(
     readonly id: string,
     version: TransactionVersion,
@@ -48,35 +47,34 @@ export class TransactionalWriter {
     this.group = `group of ${id}`
   }
 
-  /** One transaction. */
-  async transact(caller: Caller, below: (bound: number) => number): Promise<void> {
-    await this.recover(caller)
+  async transact(connection: RetryingClient, randomInt: (bound: number) => number): Promise<void> {
+    await this.recover(connection)
     this.begin()
-    for (let left = 1 + below(MAX_BATCHES); left > 0; left--) {
-      await this.write(caller, below(this.partitions), 1 + below(MAX_BATCHES))
+    for (let left = 1 + randomInt(MAX_BATCHES); left > 0; left--) {
+      await this.write(connection, randomInt(this.partitions), 1 + randomInt(MAX_BATCHES))
     }
-    await this.addOffset(caller)
-    await this.end(caller, below(ABORTED_ONE_OF) > 0)
+    await this.addOffset(connection)
+    await this.end(connection, randomInt(ABORT_ONE_IN) > 0)
   }
 
-  /** After a crash, whatever was open is over. */
-  async recover(caller: Caller): Promise<void> {
+  /** Reinitializes the producer after a crash, which ends its open transaction. */
+  async recover(connection: RetryingClient): Promise<void> {
     if (this.#isReady) return
-    await this.#client.init(caller)
+    await this.#client.init(connection)
     this.#isReady = true
   }
 
-  /** To be called when the broker is gone. */
-  forget(): void {
+  /** Requires reinitialization. Call this after the broker is killed. */
+  reset(): void {
     this.#isReady = false
   }
 
   begin(): void {
     const number = this.#transactions.length + 1
-    this.#transactions.push({ number, values: new Map(), fate: 'open' })
+    this.#transactions.push({ number, values: new Map(), outcome: 'open' })
   }
 
-  async write(caller: Caller, partition: number, count: number): Promise<void> {
+  async write(connection: RetryingClient, partition: number, count: number): Promise<void> {
     const { number, values } = this.#transactions.at(-1)!
     const sent = values.get(partition) ?? []
     values.set(partition, sent)
@@ -84,37 +82,35 @@ export class TransactionalWriter {
       return `${this.id} ${number} ${sent.length + i}`
     })
     sent.push(...next)
-    await this.#client.produce(caller, this.topic, partition, next)
+    await this.#client.produce(connection, this.topic, partition, next)
   }
 
-  async addOffset(caller: Caller): Promise<void> {
+  async addOffset(connection: RetryingClient): Promise<void> {
     const { number } = this.#transactions.at(-1)!
-    await this.#client.commitOffset(caller, this.group, this.topic, 0, number)
+    await this.#client.commitOffset(connection, this.group, this.topic, 0, number)
   }
 
-  async end(caller: Caller, committed: boolean): Promise<void> {
+  async end(connection: RetryingClient, committed: boolean): Promise<void> {
     const transaction = this.#transactions.at(-1)!
-    transaction.fate = committed ? 'ended' : 'aborted'
-    await this.#client.end(caller, committed)
-    transaction.fate = committed ? 'committed' : 'aborted'
+    transaction.outcome = committed ? 'unknown' : 'aborted'
+    await this.#client.end(connection, committed)
+    transaction.outcome = committed ? 'committed' : 'aborted'
   }
 
   /**
-   * Holds what a consumer of committed records was given to what was committed.
-   *
-   * @param read its values, by partition
-   * @param offset what the group has committed
-   * @returns what is wrong, in words
+   * Compares a `read_committed` read with the committed transactions, and returns the problems.
+   * @param read the values read, by partition
+   * @param offset the group's committed offset
    */
   check(read: readonly (readonly string[])[], offset: number): string[] {
     const own = read.map((values) => values.filter((value) => value.startsWith(`${this.id} `)))
-    const seen = new Set(own.flat())
+    const visible = new Set(own.flat())
     for (const transaction of this.#transactions) {
-      if (transaction.fate !== 'ended') continue
+      if (transaction.outcome !== 'unknown') continue
       const [first] = [...transaction.values.values()][0]!
-      transaction.fate = seen.has(first!) ? 'committed' : 'aborted'
+      transaction.outcome = visible.has(first!) ? 'committed' : 'aborted'
     }
-    const committed = this.#transactions.filter(({ fate }) => fate === 'committed')
+    const committed = this.#transactions.filter(({ outcome }) => outcome === 'committed')
     const problems = own.flatMap((values, partition) => {
       const expected = committed.flatMap((each) => each.values.get(partition) ?? [])
       if (values.join() === expected.join()) return []
@@ -126,41 +122,40 @@ export class TransactionalWriter {
   }
 }
 
-/** Begins transactions and never comes back: they end when their time is over. */
-export class Abandoner {
+/** Begins transactions and leaves them to time out. */
+export class AbandoningProducer {
   #count = 0
 
-  /** @param idOf a transactional id that begins with the text given */
+  /** @param idOf returns a transactional id with the given prefix */
   constructor(private readonly idOf: (name: string) => string) {}
 
-  async abandon(caller: Caller): Promise<void> {
+  async abandon(connection: RetryingClient): Promise<void> {
     const id = this.idOf(`${ABANDONED} ${this.#count++}`)
     const client = new TransactionalClient(id, this.#count % 2 ? 1 : 2, ABANDONED_TIMEOUT_MS)
-    await client.init(caller)
+    await client.init(connection)
     const begunMs = Date.now()
     try {
-      await client.produce(caller, TRANSACTIONS, this.#count % TRANSACTIONS_PARTITIONS, [id])
-      await client.commitOffset(caller, `group of ${id}`, TRANSACTIONS, 0, 1)
+      await client.produce(connection, TRANSACTIONS, this.#count % TRANSACTIONS_PARTITIONS, [id])
+      await client.commitOffset(connection, `group of ${id}`, TRANSACTIONS, 0, 1)
     } catch (error) {
-      // On a busy machine its time may be over before it is left alone.
+      // On a busy machine, the transaction can time out before these requests complete.
       if (Date.now() - begunMs < ABANDONED_TIMEOUT_MS) throw error
     }
   }
 
-  /** @returns what is wrong with what a consumer of committed records was given */
+  /** Returns a problem for each abandoned record that is visible. */
   check(read: readonly (readonly string[])[]): string[] {
-    const seen = read.flat().filter((value) => value.startsWith(ABANDONED))
-    return seen.map((value) => `${value} is seen`)
+    const visible = read.flat().filter((value) => value.startsWith(ABANDONED))
+    return visible.map((value) => `${value} is visible`)
   }
 }
 
-/** Consumes a partition, and produces what it has read together with its position. */
+/** Copies a partition, committing the records and the consumed offset in one transaction. */
 export class Copier {
   readonly #group: string
   readonly #client: TransactionalClient
   #position: number | undefined
 
-  /** @param id its transactional id */
   constructor(
     id: string,
     readonly partition: number,
@@ -170,39 +165,38 @@ export class Copier {
     this.#client = new TransactionalClient(id, version, TIMEOUT_MS)
   }
 
-  async copy(caller: Caller, below: (bound: number) => number): Promise<void> {
-    await this.recover(caller)
-    const { values } = await readFrom(caller, LOAD, this.partition, this.#position!)
-    const copied = values.slice(0, 1 + below(MAX_COPIED))
-    // Nothing has come yet.
+  async copy(connection: RetryingClient, randomInt: (bound: number) => number): Promise<void> {
+    await this.recover(connection)
+    const { values } = await readFrom(connection, LOAD_TOPIC, this.partition, this.#position!)
+    const copied = values.slice(0, 1 + randomInt(MAX_COPIED))
     if (copied.length === 0) return
     const next = this.#position! + copied.length
-    await this.#client.produce(caller, COPIES, this.partition, copied)
-    await this.#client.commitOffset(caller, this.#group, LOAD, this.partition, next)
-    const commits = below(ABORTED_ONE_OF) > 0
-    await this.#client.end(caller, commits)
+    await this.#client.produce(connection, COPIES, this.partition, copied)
+    await this.#client.commitOffset(connection, this.#group, LOAD_TOPIC, this.partition, next)
+    const commits = randomInt(ABORT_ONE_IN) > 0
+    await this.#client.end(connection, commits)
     if (commits) this.#position = next
   }
 
-  async recover(caller: Caller): Promise<void> {
+  async recover(connection: RetryingClient): Promise<void> {
     if (this.#position !== undefined) return
-    await this.#client.init(caller)
-    this.#position = Math.max(0, await this.offset(caller))
+    await this.#client.init(connection)
+    this.#position = Math.max(0, await this.offset(connection))
   }
 
-  /** To be called when the broker is gone. */
-  forget(): void {
+  /** Requires reinitialization. Call this after the broker is killed. */
+  reset(): void {
     this.#position = undefined
   }
 
-  /** What its group has committed, -1 if nothing. */
-  offset(caller: Caller): Promise<number> {
-    return readCommittedOffset(caller, this.#group, LOAD, this.partition)
+  /** Returns the group's committed offset, or -1. */
+  offset(connection: RetryingClient): Promise<number> {
+    return readCommittedOffset(connection, this.#group, LOAD_TOPIC, this.partition)
   }
 
-  /** Each record was copied once, in order, as far as the group says. @returns what is wrong */
-  async check(caller: Caller, copies: readonly string[]): Promise<string[]> {
-    const offset = Math.max(0, await this.offset(caller))
+  /** Returns a problem unless each record below the committed offset was copied once, in order. */
+  async check(connection: RetryingClient, copies: readonly string[]): Promise<string[]> {
+    const offset = Math.max(0, await this.offset(connection))
     const expected = Array.from({ length: offset }, (_, i) => `${i}`)
     if (copies.join() === expected.join()) return []
     return [`${COPIES}-${this.partition} has ${copies.join()}, not ${offset} numbers`]

@@ -22,19 +22,19 @@ interface Fetched {
   readonly aborted: readonly AbortedTransaction[]
 }
 
-/** Reads as consumers do what others write, while they do, and once more from each replica. */
+/** Consumes all partitions during the run, and afterwards compares each replica with the result. */
 export class Checker {
   readonly #client: Client
   readonly #partitions: readonly Partition[]
   #isStopped = false
 
   constructor(
-    surroundings: ClientEnvironment,
+    environment: ClientEnvironment,
     partitions: readonly TopicPartition[],
-    /** Is given each batch once, in the order of its partition. */
+    /** Called once for each batch, in offset order. */
     onRead: (partition: string, batch: Buffer) => void,
   ) {
-    this.#client = new Client(surroundings, 'checker')
+    this.#client = new Client(environment, 'checker')
     this.#partitions = partitions.map(({ topic, partition }) => {
       const name = `${topic}-${partition}`
       return { topic, partition, log: new CommittedLog(name, (batch) => onRead(name, batch)) }
@@ -45,7 +45,7 @@ export class Checker {
     this.#isStopped = true
   }
 
-  /** Reads on until it is stopped. @throws BrokenInvariant */
+  /** Consumes until stopped. Throws if an invariant is violated. */
   async run(): Promise<void> {
     while (!this.#isStopped) {
       for (const partition of this.#partitions) {
@@ -72,7 +72,7 @@ export class Checker {
     )
   }
 
-  /** Every replica has what was read before, and nothing else. @throws BrokenInvariant */
+  /** Checks that every replica holds exactly the batches that were consumed. */
   async compareReplicas(): Promise<void> {
     const response = await this.#client.until(() =>
       this.#client.askAny(MetadataRequest, MetadataResponse, { topics: null }),
@@ -80,28 +80,28 @@ export class Checker {
     for (const partition of this.#partitions) {
       const topic = response.topics.find(({ name }) => name === partition.topic)
       const found = topic?.partitions.find((each) => each.partitionIndex === partition.partition)
-      assertInvariant('partitions stay', found !== undefined, () => `${partition.log.name} is gone`)
+      assertInvariant('partitions are never lost', found !== undefined, () => `${partition.log.name} is gone`)
       for (const nodeId of found!.replicaNodes) await this.#compare(partition, nodeId)
     }
   }
 
-  /** The values that consumers of committed records are given, by partition. */
+  /** Yields the values that a `read_committed` consumer sees, by partition. */
   async *committed(topic: string): AsyncGenerator<readonly [partition: string, values: string[]]> {
     for (const partition of this.#partitions.filter((each) => each.topic === topic)) {
       const { leaders } = await this.#client.topic(topic)
       const leader = leaders.get(partition.partition)!
-      const log = await this.#readWhole(partition, leader, 'read_committed')
+      const log = await this.#readAll(partition, leader, 'read_committed')
       yield [partition.log.name, [...dataOf(log)].map(({ value }) => `${value}`)]
     }
   }
 
   async #compare(partition: Partition, nodeId: number): Promise<void> {
-    const { batches } = await this.#readWhole(partition, nodeId, 'read_uncommitted')
+    const { batches } = await this.#readAll(partition, nodeId, 'read_uncommitted')
     for (const batch of batches) partition.log.add(batch, nodeId)
   }
 
-  /** From one replica, up to what was read before. */
-  async #readWhole(
+  /** Reads one replica from offset 0 to the highest offset consumed so far. */
+  async #readAll(
     partition: Partition,
     nodeId: number,
     isolation: keyof typeof ISOLATION,
@@ -122,11 +122,11 @@ export class Checker {
         }
         return offset >= endOffset
       },
-      'the rest',
+      'the remaining records',
       CAUGHT_UP_WITHIN_MS,
     ).catch(() => false)
     assertInvariant(
-      'what was read stays',
+      'consumed records are never lost',
       isRead,
       () =>
         `node ${nodeId} has nothing at ${offset} of ${name}, and there were ${endOffset} records`,
@@ -135,7 +135,7 @@ export class Checker {
     return { batches, aborted: inOrder }
   }
 
-  /** @returns undefined when that node doesn't give any */
+  /** Fetches from one node. Returns undefined if the request fails. */
   async #fetch(
     { topic, partition }: TopicPartition,
     nodeId: number,

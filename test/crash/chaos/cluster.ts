@@ -133,7 +133,7 @@ export class Cluster implements ClientEnvironment {
 export class Node {
   properties: Readonly<Record<string, string | number>> = {}
   #process: ChildProcess | undefined
-  #isEnding = false
+  #isStopping = false
 
   constructor(
     readonly id: number,
@@ -154,10 +154,10 @@ export class Node {
     if (this.isRunning) return
     const process = this.isApacheKafka ? await this.#startApacheKafka() : this.#startSamsa()
     this.#process = process
-    this.#isEnding = false
+    this.#isStopping = false
     process.once('exit', (code, signal) => {
       this.#process = undefined
-      if (this.#isEnding) return
+      if (this.#isStopping) return
       this.onFailure(new Error(`${nodeName(this.id)} exited unexpectedly: ${code ?? signal}`))
     })
   }
@@ -166,7 +166,7 @@ export class Node {
   async end(signal: NodeJS.Signals): Promise<void> {
     const process = this.#process
     if (process === undefined) return
-    this.#isEnding = true
+    this.#isStopping = true
     const hasEnded = once(process, 'exit')
     process.kill(signal)
     await hasEnded

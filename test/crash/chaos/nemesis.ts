@@ -5,17 +5,17 @@ import { nodeName } from './network.js'
 import { type Fault, planFaults } from './plan.js'
 import { NEMESIS } from './timeline.js'
 
-/** That a node has to stop, as long as `docker stop` waits. */
-const PATIENCE_MS = 10_000
+/** The time between SIGTERM and SIGKILL, as in `docker stop`. */
+const STOP_TIMEOUT_MS = 10_000
 
-/** Ends, pauses and cuts off nodes, as its seed has it. */
+/** Kills, stops, pauses and isolates nodes according to a seeded plan. */
 export class Nemesis {
   readonly faults: readonly Fault[]
   readonly #nodes: ReadonlyMap<string, Node>
 
   constructor(
     private readonly cluster: Cluster,
-    /** Names of those that may be cut off. */
+    /** The names of the clients that network faults can affect. */
     clients: readonly string[],
     durationMs: number,
   ) {
@@ -23,75 +23,75 @@ export class Nemesis {
     this.faults = planFaults(cluster.fork(), [...this.#nodes.keys()], clients, durationMs)
   }
 
-  /** @returns when all is well again */
+  /** Injects all planned faults, and resolves when the last one is cleared. */
   async run(signal: AbortSignal): Promise<void> {
     setMaxListeners(0, signal)
-    // The clock that timers follow.
+    // Timers use the monotonic clock.
     const startedMs = performance.now()
     const waitUntil = (atMs: number): Promise<void> =>
       setTimeout(Math.max(0, startedMs + atMs - performance.now()), undefined, { signal })
     await Promise.all(
       this.faults.map(async (fault) => {
         await waitUntil(fault.atMs)
-        await this.#strike(fault, () => waitUntil(fault.atMs + fault.lastsMs))
+        await this.#inject(fault, () => waitUntil(fault.atMs + fault.lengthMs))
       }),
     )
-    this.#tell('all faults are cleared')
+    this.#log('all faults are cleared')
   }
 
-  /** @param passes resolves when it has lasted long enough */
-  async #strike({ kind, nodes, links }: Fault, passes: () => Promise<void>): Promise<void> {
+  /** @param waitForEnd resolves when the fault's duration has elapsed */
+  async #inject({ kind, nodes, links }: Fault, waitForEnd: () => Promise<void>): Promise<void> {
     const { network } = this.cluster
     if (kind === 'disconnect') {
       for (const [one, other] of links) {
-        this.#tell(`connections between ${one} and ${other} break`)
+        this.#log(`connections between ${one} and ${other} break`)
         network.disconnect(one, other)
       }
-    } else if (kind === 'cut') {
-      this.#tell(`blocked links: ${describe(links)}`)
-      for (const [from, to] of links) network.cut(from, to)
-      await passes()
-      this.#tell('everything gets through')
+    } else if (kind === 'block') {
+      this.#log(`blocked links: ${describe(links)}`)
+      for (const [from, to] of links) network.block(from, to)
+      await waitForEnd()
+      this.#log('all links are restored')
       network.heal()
     } else {
       await Promise.all(
         nodes.map((name) =>
-          kind === 'pause' ? this.#pause(name, passes) : this.#end(name, kind, passes),
+          kind === 'pause' ? this.#pause(name, waitForEnd) : this.#restart(name, kind, waitForEnd),
         ),
       )
     }
   }
 
-  async #pause(name: string, passes: () => Promise<void>): Promise<void> {
+  async #pause(name: string, waitForEnd: () => Promise<void>): Promise<void> {
     const node = this.#nodes.get(name)!
-    this.#tell(`${name} is paused`)
+    this.#log(`${name} is paused`)
     node.pause()
-    await passes()
-    this.#tell(`${name} goes on`)
+    await waitForEnd()
+    this.#log(`${name} is resumed`)
     node.resume()
   }
 
-  /** In good order at first, if it is to be `stop`. */
-  async #end(name: string, kind: 'kill' | 'stop', passes: () => Promise<void>): Promise<void> {
+  /** Terminates and restarts a node. `stop` attempts a clean shutdown first. */
+  async #restart(name: string, kind: 'kill' | 'stop', waitForEnd: () => Promise<void>): Promise<void> {
     const node = this.#nodes.get(name)!
     if (kind === 'stop') {
-      this.#tell(`${name} is stopped`)
-      const patience = setTimeout(PATIENCE_MS, undefined, { ref: false })
-      await Promise.race([node.end('SIGTERM'), patience])
+      this.#log(`${name} is stopped`)
+      const timeout = setTimeout(STOP_TIMEOUT_MS, undefined, { ref: false })
+      await Promise.race([node.end('SIGTERM'), timeout])
     }
-    this.#tell(node.isRunning ? `${name} is killed` : `${name} has stopped`)
+    this.#log(node.isRunning ? `${name} is killed` : `${name} has stopped`)
     await node.end('SIGKILL')
-    await passes()
-    this.#tell(`${name} starts`)
+    await waitForEnd()
+    this.#log(`${name} starts`)
     await node.start()
   }
 
-  #tell(text: string): void {
+  #log(text: string): void {
     this.cluster.tell(`${NEMESIS} ${text}`)
   }
 }
 
-/** `node-1 node-2 > node-3, node-3 > node-1` */
+/** Formats links as `node-1 node-2 > node-3, node-3 > node-1`. */
 function describe(links: Fault['links']): string {
   const targets = new Map<string, string[]>()
   for (const [from, to] of links) targets.set(from, [...(targets.get(from) ?? []), to])

@@ -10,7 +10,7 @@ const NODE = /^(?:broker-|raft-client-)?(\d+)/
 export const nodeName = (id: number): string => `node-${id}`
 
 /** Identifies a peer by the client id of its first request. */
-function callerOf(request: Buffer): string {
+function peerOf(request: Buffer): string {
   const end = CLIENT_ID_AT + 2 + request.readInt16BE(CLIENT_ID_AT)
   const clientId = request.toString('utf8', CLIENT_ID_AT + 2, end)
   const [, id] = NODE.exec(clientId) ?? []
@@ -18,21 +18,21 @@ function callerOf(request: Buffer): string {
 }
 
 /**
- * A proxy for all connections to the nodes. Data on a cut link is delayed, not lost, as with TCP
- * retransmission.
+ * A proxy for all connections to the nodes. Data on a blocked link is delayed, not lost, as with
+ * TCP retransmission.
  */
 export class Network {
   readonly #servers: Server[] = []
   readonly #connections = new Set<Connection>()
   /** `from > to` */
-  readonly #cuts = new Set<string>()
+  readonly #blockedLinks = new Set<string>()
 
   /** Opens a port that forwards to a node's port, and returns it. */
   async open(to: string, port: number): Promise<number> {
-    const server = createServer({ noDelay: true }, (near) => {
-      near.on('error', () => {})
-      near.once('data', (request) => {
-        const connection = new Connection(near, request, port, callerOf(request), to)
+    const server = createServer({ noDelay: true }, (clientSocket) => {
+      clientSocket.on('error', () => {})
+      clientSocket.once('data', (request) => {
+        const connection = new Connection(clientSocket, request, port, peerOf(request), to)
         this.#connections.add(connection)
         connection.onClosed = () => this.#connections.delete(connection)
         this.#update(connection)
@@ -45,13 +45,13 @@ export class Network {
   }
 
   /** Blocks traffic in one direction. */
-  cut(from: string, to: string): void {
-    this.#cuts.add(`${from} > ${to}`)
+  block(from: string, to: string): void {
+    this.#blockedLinks.add(`${from} > ${to}`)
     this.#updateAll()
   }
 
   heal(): void {
-    this.#cuts.clear()
+    this.#blockedLinks.clear()
     this.#updateAll()
   }
 
@@ -73,29 +73,29 @@ export class Network {
 
   #update(connection: Connection): void {
     const { from, to } = connection
-    connection.carry(!this.#cuts.has(`${from} > ${to}`), !this.#cuts.has(`${to} > ${from}`))
+    connection.setForwarding(!this.#blockedLinks.has(`${from} > ${to}`), !this.#blockedLinks.has(`${to} > ${from}`))
   }
 }
 
 class Connection {
   onClosed: () => void = () => {}
-  #far: Socket | undefined
-  #carriesRequests = false
-  #carriesAnswers = false
+  #nodeSocket: Socket | undefined
+  #forwardsRequests = false
+  #forwardsResponses = false
 
   constructor(
-    private readonly near: Socket,
+    private readonly clientSocket: Socket,
     private readonly firstRequest: Buffer,
     private readonly port: number,
     readonly from: string,
     readonly to: string,
   ) {
-    near.pause()
-    near.on('error', () => this.destroy())
-    near.once('close', () => {
+    clientSocket.pause()
+    clientSocket.on('error', () => this.destroy())
+    clientSocket.once('close', () => {
       // The client is gone, so discard the responses.
-      if (this.#far === undefined || this.#far.destroyed) this.onClosed()
-      else this.#far.end().resume()
+      if (this.#nodeSocket === undefined || this.#nodeSocket.destroyed) this.onClosed()
+      else this.#nodeSocket.end().resume()
     })
   }
 
@@ -105,34 +105,34 @@ class Connection {
   }
 
   /** Sets which directions are open. */
-  carry(requests: boolean, responses: boolean): void {
-    if (this.near.destroyed) return
-    if (requests) this.#far ??= this.#connect()
-    const far = this.#far
-    if (far === undefined) return
-    if (requests !== this.#carriesRequests) flow(this.near, far, requests)
-    if (responses !== this.#carriesAnswers) flow(far, this.near, responses)
-    this.#carriesRequests = requests
-    this.#carriesAnswers = responses
+  setForwarding(requests: boolean, responses: boolean): void {
+    if (this.clientSocket.destroyed) return
+    if (requests) this.#nodeSocket ??= this.#connect()
+    const nodeSocket = this.#nodeSocket
+    if (nodeSocket === undefined) return
+    if (requests !== this.#forwardsRequests) setPiped(this.clientSocket, nodeSocket, requests)
+    if (responses !== this.#forwardsResponses) setPiped(nodeSocket, this.clientSocket, responses)
+    this.#forwardsRequests = requests
+    this.#forwardsResponses = responses
   }
 
   destroy(): void {
-    this.near.destroy()
-    this.#far?.destroy()
+    this.clientSocket.destroy()
+    this.#nodeSocket?.destroy()
   }
 
   #connect(): Socket {
-    const far = connect({ port: this.port, host: HOST, noDelay: true })
-    far.on('error', () => this.destroy())
-    far.once('close', () => {
-      if (this.near.destroyed) this.onClosed()
+    const nodeSocket = connect({ port: this.port, host: HOST, noDelay: true })
+    nodeSocket.on('error', () => this.destroy())
+    nodeSocket.once('close', () => {
+      if (this.clientSocket.destroyed) this.onClosed()
     })
-    far.write(this.firstRequest)
-    return far
+    nodeSocket.write(this.firstRequest)
+    return nodeSocket
   }
 }
 
-function flow(from: Socket, to: Socket, isOpen: boolean): void {
+function setPiped(from: Socket, to: Socket, isOpen: boolean): void {
   if (isOpen) from.pipe(to)
   else from.unpipe(to).pause()
 }

@@ -20,49 +20,47 @@ const KINDS: readonly (readonly Roles[])[] = [
   [COMBINED, COMBINED, COMBINED, 'broker', 'broker'],
 ]
 
-/** What a run came to. */
 interface Outcome {
   readonly faults: number
-  /** What each client knows to be done. */
+  /** The number of acknowledged operations, by client. */
   readonly progress: ReadonlyMap<string, number>
 }
 
 /**
- * Runs five nodes as processes, with clients at work, while nodes are killed, paused and cut off. What the
- * clients see has to be what Kafka promises.
- *
- * `SOAK_CHAOS_SEED=7` has other faults; `SOAK_CHAOS_DIRECTORY` keeps the logs of a run that went
- * well, too; `SOAK_CHAOS_OF=apache-kafka` tries the test itself.
+ * Runs five node processes under load while killing, pausing and isolating them, and checks that
+ * clients observe Kafka's guarantees.
+ * `SOAK_CHAOS_SEED` selects the faults. `SOAK_CHAOS_DIRECTORY` keeps the logs even if the run
+ * passes. `SOAK_CHAOS_OF=apache-kafka` validates the test itself against Apache Kafka.
  */
 export function testChaos(t: Test, seconds: number): void {
   const seed = Number(process.env.SOAK_CHAOS_SEED ?? 1)
-  const kept = process.env.SOAK_CHAOS_DIRECTORY
+  const outputDirectory = process.env.SOAK_CHAOS_DIRECTORY
   t.test(`five processes run under faults for ${seconds} s, seed ${seed}`, async (t) => {
-    const directory = kept ?? mkdtempSync(join(tmpdir(), 'samsa-chaos-'))
+    const directory = outputDirectory ?? mkdtempSync(join(tmpdir(), 'samsa-chaos-'))
     mkdirSync(directory, { recursive: true })
     const timeline = new Timeline(join(directory, 'timeline.txt'))
-    const story = new Story(seed, seconds * 1000, directory, timeline)
-    // Also when the time of the test is up.
-    t.teardown(() => story.end())
+    const scenario = new Scenario(seed, seconds * 1000, directory, timeline)
+    // Also runs if the test times out.
+    t.teardown(() => scenario.end())
     try {
-      const { faults, progress } = await story.run()
+      const { faults, progress } = await scenario.run()
       t.comment(`${faults} faults; ${[...progress].map((each) => each.join(' ')).join(', ')}`)
-      t.ok(faults > seconds / 20, 'much goes wrong')
-      for (const [name, count] of progress) t.ok(count > seconds, `${name} gets on`)
+      t.ok(faults > seconds / 20, 'enough faults were injected')
+      for (const [name, count] of progress) t.ok(count > seconds, `${name} made progress`)
     } catch (error) {
       const { message, stack } = error as Error
       const { faults, clients } = timeline.explain(message)
-      const told = { faults: faults.join('\n'), clients: clients.join('\n') }
-      t.fail(message, { ...told, thrown: stack, 'timeline, logs and data': directory })
+      const details = { faults: faults.join('\n'), clients: clients.join('\n') }
+      t.fail(message, { ...details, thrown: stack, 'timeline, logs and data': directory })
       return
     }
-    await story.end()
+    await scenario.end()
     timeline.flush()
-    if (kept === undefined) rmSync(directory, { recursive: true, force: true })
+    if (outputDirectory === undefined) rmSync(directory, { recursive: true, force: true })
   })
 }
 
-class Story {
+class Scenario {
   readonly #cluster: Cluster
   readonly #workload: Workload
   readonly #checker: Checker
@@ -90,16 +88,16 @@ class Story {
     const failure = new Promise<never>((_, reject) => {
       signal.addEventListener('abort', () => reject(signal.reason))
     })
-    return await Promise.race([failure, this.#tell()])
+    return await Promise.race([failure, this.#runSteps()])
   }
 
-  /** Whatever is still under way. */
+  /** Cancels pending faults and kills the nodes. */
   async end(): Promise<void> {
     this.#failure.abort()
     await this.#cluster.close()
   }
 
-  async #tell(): Promise<Outcome> {
+  async #runSteps(): Promise<Outcome> {
     const fail = (error: unknown): void => this.#failure.abort(error)
     const workload = this.#workload
     await this.#cluster.start()
@@ -111,13 +109,13 @@ class Story {
 
     const before = workload.progress
     await workload.stopOperating()
-    await this.#comesTo('every client makes progress', () =>
+    await this.#waitFor('every client makes progress', () =>
       [...workload.progress].every(([name, count]) => count > before.get(name)!),
     )
     await workload.stopProducing()
-    await this.#comesTo('all records are copied', () => workload.isAllMoved)
+    await this.#waitFor('all records are copied', () => workload.isAllMoved)
     await workload.stopMoving()
-    await this.#comesTo('all replicas are in sync', () => this.#checker.isInSync())
+    await this.#waitFor('all replicas are in sync', () => this.#checker.isInSync())
     this.#checker.stop()
     await reading
     workload.check()
@@ -126,17 +124,17 @@ class Story {
     return { faults: this.#nemesis.faults.length, progress: workload.progress }
   }
 
-  async #comesTo(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
+  async #waitFor(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
     this.#cluster.tell(`waits until ${what}`)
-    const hasCome = await until(condition, what, RECOVERY_MS).catch(() => false)
+    const isMet = await until(condition, what, RECOVERY_MS).catch(() => false)
     assertInvariant(
       'the cluster recovers',
-      hasCome,
-      () => `${what}: no; ${this.#workload.describe()}`,
+      isMet,
+      () => `timed out waiting until ${what}; ${this.#workload.describe()}`,
     )
   }
 
-  /** Consumers of committed records are given each order once, in order. */
+  /** Checks that `read_committed` consumers see each order exactly once, in sequence. */
   async #checkCommitted(): Promise<void> {
     for await (const [partition, values] of this.#checker.committed(INVOICES)) {
       const counts = new Map<string, number>()
@@ -144,7 +142,7 @@ class Story {
         const [source = '', offset] = value.split(' ')
         const count = counts.get(source) ?? 0
         assertInvariant(
-          'committed transactions are read whole and once',
+          'committed transactions are read completely and exactly once',
           Number(offset) === count,
           () => `${value} comes after ${count} records of ${source} in ${partition}`,
         )

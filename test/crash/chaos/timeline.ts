@@ -48,7 +48,7 @@ export class Timeline {
       faults: [
         ...lines.slice(0, at).filter(isFault).slice(-LINES_MAX),
         ...lines.slice(at).filter((line) => isFault(line) && isNear(line)),
-      ].map(short),
+      ].map(shorten),
       clients: [
         ...lines
           .slice(0, at)
@@ -58,28 +58,28 @@ export class Timeline {
           .slice(at)
           .filter(concerns)
           .slice(0, LINES_MAX / 2),
-      ].map(short),
+      ].map(shorten),
     }
   }
 }
 
-interface Place {
+interface RecordLocation {
   readonly partition: string
   /** NaN if the message does not name a record. */
   readonly offset: number
 }
 
 const timeOf = (line: string): number => Date.parse(line.split(' ', 1)[0]!)
-const short = (line: string): string => line.slice(DATE_LENGTH, DATE_LENGTH + LINE_LENGTH_MAX)
+const shorten = (line: string): string => line.slice(DATE_LENGTH, DATE_LENGTH + LINE_LENGTH_MAX)
 
 /** `at 7 of orders-1`, or `orders-1 7` */
-function recordIn(message: string): Place | undefined {
+function recordIn(message: string): RecordLocation | undefined {
   const found = /(?:at (\d+) of )?\b((?:orders|invoices)-\d+)(?: (\d+))?/.exec(message)
   return found ? { partition: found[2]!, offset: Number(found[1] ?? found[3]) } : undefined
 }
 
 /** Returns whether a line reports that the record was written or copied. */
-function isAbout(line: string, { partition, offset }: Place): boolean {
+function isAbout(line: string, { partition, offset }: RecordLocation): boolean {
   const written = / writes (\d+) from \d+ to (\S+) on \d+: NONE, (\d+)$/.exec(line)
   if (written) {
     const [, count, to, first] = written

@@ -43,17 +43,17 @@ t.test('two nodes join a standalone node and continue without it', async (t) => 
   }
   const hasJoined = async () => (await quorumOf(brokerPorts[0]!)).currentVoters.length === 3
   await until(hasJoined, 'three voters')
-  // The leader counts them before they have read that they are.
-  const endsOf = async () =>
+  // The leader lists new voters before they have replicated the voter set.
+  const logEndOffsets = async () =>
     (await quorumOf(brokerPorts[0]!)).currentVoters.map(({ logEndOffset }) => logEndOffset)
-  const joinedBy = Math.max(...(await endsOf()))
-  await until(async () => Math.min(...(await endsOf())) >= joinedBy, 'all to know who votes')
+  const joinedBy = Math.max(...(await logEndOffsets()))
+  await until(async () => Math.min(...(await logEndOffsets())) >= joinedBy, 'voter set replication')
   t.equal((await quorumOf(brokerPorts[0]!)).leaderId, 1)
 
   await nodes[0]!.kill('SIGKILL')
   const topic = { name: 'a', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }
   const created = await request(brokerPorts[1]!, ApiKey.CreateTopics, 7, {
-    ...{ topics: [topic], timeoutMs: 30_000 },
+    topics: [topic], timeoutMs: 30_000,
   })
   assertMatch(t, (created as unknown as CreateTopicsResponse).topics, [{ name: 'a', errorCode: 0 }])
   t.not((await quorumOf(brokerPorts[1]!)).leaderId, 1)

@@ -50,7 +50,7 @@ t.test('three brokers lose no records when the leader is killed', async (t) => {
   const second = await partition()
   t.not(second.leader, first)
   await nodes.start(first)
-  await until(async () => (await partition()).isr.length === 3, 'all to be in sync again')
+  await until(async () => (await partition()).isr.length === 3, 'a full ISR')
   await send(200)
 
   const values: string[] = []

@@ -16,7 +16,7 @@ const PROPERTIES = {
   'min.insync.replicas': 2,
   'group.initial.rebalance.delay.ms': 0,
 }
-/** The first one has the metadata log, too. */
+/** The first directory also holds the metadata log. */
 const [METADATA, OTHER] = ['a', 'b']
 
 t.test('a node recovers the data of a lost disk from other replicas', async (t) => {
@@ -34,22 +34,22 @@ t.test('a node recovers the data of a lost disk from other replicas', async (t) 
     const { topics } = await admin.fetchTopicMetadata()
     return topics.every(({ partitions }) => partitions.every(({ isr }) => isr.length === 3))
   }
-  /** A new disk is in the place of the old one when the node starts. */
-  const loses = async (id: number, ...disks: string[]): Promise<void> => {
+  /** Kills a node, wipes the given disks, restarts it and waits until it catches up. */
+  const loseDisks = async (id: number, ...disks: string[]): Promise<void> => {
     await until(allInSync, 'all replicas to be in sync', 60_000)
     await nodes.kill(id)
     for (const disk of disks) {
       const path = join(nodes.dataDirectory(id), disk)
-      t.ok(readdirSync(path).length > 1, `node ${id} had something in ${disk}`)
+      t.ok(readdirSync(path).length > 1, `node ${id} had data in ${disk}`)
       rmSync(path, { recursive: true })
     }
     await nodes.start(id)
-    await until(allInSync, `node ${id} to have everything again`, 60_000)
+    await until(allInSync, `node ${id} to catch up`, 60_000)
   }
   await copySteps(t, kafka, 40, [
-    { step: 10, happens: () => loses(1, OTHER!) },
-    { step: 20, happens: () => loses(2, METADATA!) },
-    { step: 30, happens: () => loses(3, METADATA!, OTHER!) },
+    { step: 10, happens: () => loseDisks(1, OTHER!) },
+    { step: 20, happens: () => loseDisks(2, METADATA!) },
+    { step: 30, happens: () => loseDisks(3, METADATA!, OTHER!) },
   ])
 
   for (const partition of PARTITIONS) {
@@ -58,6 +58,6 @@ t.test('a node recovers the data of a lost disk from other replicas', async (t) 
       const disks = [METADATA!, OTHER!].map((disk) => join(nodes.dataDirectory(id), disk))
       return disks.find((disk) => existsSync(join(disk, name)))!
     })
-    t.ok((await sameLog(directories, name)) >= 40, `${name} is the same everywhere`)
+    t.ok((await sameLog(directories, name)) >= 40, `${name} is identical on all replicas`)
   }
 })

@@ -13,7 +13,7 @@ import { until } from '../../support/until.js'
 
 const DISKS = ['a', 'b']
 const BULK = 'bulk'
-/** It takes some seconds to move. */
+/** Large enough that the throttled move takes several seconds. */
 const BULK_BYTES = 5_000_000
 const PROPERTIES = {
   'offsets.topic.replication.factor': 3,
@@ -52,7 +52,7 @@ t.test('replicas move between disks under load while the node is killed', async 
   const [id] = NODES
   const port = nodes.ports.get(id!)!
   const disk = (name: string): string => join(nodes.dataDirectory(id!), name)
-  /** Replicas on a disk that are on their way there, or those that are there. */
+  /** Lists the future or current replicas in a log directory. */
   const replicasOn = async (path: string, isFuture: boolean): Promise<string[]> => {
     const response = await request(port, ApiKey.DescribeLogDirs, 4, { topics: null })
     const { results } = response as unknown as DescribeLogDirsResponse
@@ -71,9 +71,9 @@ t.test('replicas move between disks under load while the node is killed', async 
     t.notMatch(JSON.stringify(response), /"errorCode":[^0]/)
   }
   const areOn = (path: string) => async (): Promise<boolean> => {
-    const there = await replicasOn(path, false)
+    const current = await replicasOn(path, false)
     return moved.every(({ name, partitions }) =>
-      partitions.every((partition) => there.includes(`${name}-${partition}`)),
+      partitions.every((partition) => current.includes(`${name}-${partition}`)),
     )
   }
   const [first, second] = DISKS.map(disk) as [string, string]
@@ -83,17 +83,17 @@ t.test('replicas move between disks under load while the node is killed', async 
       happens: async () => {
         const to = existsSync(join(first, `${BULK}-0`)) ? second : first
         await move(to)
-        assertMatch(t, await replicasOn(to, true), [`${BULK}-0`], 'it is under way')
+        assertMatch(t, await replicasOn(to, true), [`${BULK}-0`], 'the move is in progress')
         await nodes.kill(id!)
         await nodes.start(id!)
-        await until(areOn(to), 'all to have moved though the node was killed', MOVED_WITHIN_MS)
+        await until(areOn(to), 'the moves to complete after the restart', MOVED_WITHIN_MS)
       },
     },
     { step: 20, happens: () => move(first) },
     { step: 21, happens: () => move(second) },
     { step: 22, happens: () => move(first) },
   ])
-  await until(areOn(first), 'the last word to count', MOVED_WITHIN_MS)
+  await until(areOn(first), 'the last requested move to complete', MOVED_WITHIN_MS)
   t.strictSame([...(await replicasOn(first, true)), ...(await replicasOn(second, true))], [])
   for (const { name, partitions } of moved) {
     for (const partition of partitions) {
@@ -103,7 +103,7 @@ t.test('replicas move between disks under load while the node is killed', async 
           existsSync(join(each, log)),
         ),
       )
-      t.ok((await sameLog(directories as string[], log)) > 0, `${log} is the same everywhere`)
+      t.ok((await sameLog(directories as string[], log)) > 0, `${log} is identical on all replicas`)
     }
   }
 })

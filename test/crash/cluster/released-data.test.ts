@@ -12,8 +12,8 @@ import { until } from '../../support/until.js'
 
 const CLUSTER_ID = 'IQAkSLFLRIeWQGO1YNXUjg'
 const INTERNAL = ['__consumer_offsets', '__transaction_state']
-/** Nothing expires, however old the data is by now. */
-const FOR_EVER = {
+/** Settings that prevent the old fixture data from expiring. */
+const NO_EXPIRY = {
   'log.retention.ms': -1,
   'offsets.retention.minutes': 2147483647,
   'transactional.id.expiration.ms': 2147483647,
@@ -35,7 +35,7 @@ t.test('new nodes join a broker with data from an earlier release and replicate 
       'controller.listener.names': 'CONTROLLER',
       listeners: `PLAINTEXT://${address}${isFirst ? `,CONTROLLER://${controller}` : ''}`,
       'log.dirs': join(directory, `${id}`),
-      ...FOR_EVER,
+      ...NO_EXPIRY,
     }
     const lines = Object.entries(properties).map(([name, value]) => `${name}=${value}\n`)
     writeFileSync(join(directory, `${id}.properties`), lines.join(''))
@@ -62,7 +62,7 @@ t.test('new nodes join a broker with data from an earlier release and replicate 
   })
   await until(
     async () => (await admin.listPartitionReassignments({})).topics.length === 0,
-    'all to be copied',
+    'the reassignments to complete',
   )
   const directories = NODES.map((id) => join(directory, `${id}`))
   for (const { name, partitionId } of partitions) {

@@ -16,9 +16,9 @@ t.test('a node that is configured as a voter can be removed from the cluster', a
   const environment = { SAMSA_BOOTSTRAP: nodes.bootstrap.slice(0, 2).join() }
   const run = (name: string, ...args: string[]) => runCommand(name, args, environment)
   const brokers = async () => JSON.parse((await run('brokers', '--json'))[0]!).brokers.length
-  const said = await run('brokers', 'remove', '3')
-  t.equal(said[0], 'removed broker 3 from the cluster')
-  t.match(said[1], /^it is still a voter: remove it from controller\.quorum\.voters/)
+  const output = await run('brokers', 'remove', '3')
+  t.equal(output[0], 'removed broker 3 from the cluster')
+  t.match(output[1], /^it is still a voter: remove it from controller\.quorum\.voters/)
 
   for (const id of [1, 2]) {
     await nodes.kill(id, 'SIGTERM')
@@ -27,7 +27,7 @@ t.test('a node that is configured as a voter can be removed from the cluster', a
     await nodes.start(id)
     await until(async () => (await brokers()) === 2, 'both brokers')
   }
-  t.ok(await run('topics', 'create', 'orders'), 'two voters decide alone')
+  t.ok(await run('topics', 'create', 'orders'), 'the two remaining voters form a quorum')
 })
 
 t.test('removing a node that would rejoin is reported', async (t) => {
@@ -52,21 +52,21 @@ t.test('removing a node that would rejoin is reported', async (t) => {
     await node.ready(60_000)
     return node
   }
-  const joined = (node: Samsa, times: number) =>
+  const waitForJoins = (node: Samsa, times: number) =>
     until(
       () => node.logged.filter(({ msg }) => /joined the voter set/.test(`${msg}`)).length >= times,
     )
   const remove = () => runCommand('brokers', ['remove', '2'], { SAMSA_BOOTSTRAP: client!(1) })
   await samsa(t, directory, 'format', '--standalone', ...config(1, false))
   await start(1, false)
-  const eager = await start(2, true)
-  await joined(eager, 1)
+  const autoJoining = await start(2, true)
+  await waitForJoins(autoJoining, 1)
   t.match((await remove())[1], /^it is running with controller\.quorum\.auto\.join\.enable=true/)
-  await joined(eager, 2)
+  await waitForJoins(autoJoining, 2)
 
-  await eager.kill('SIGKILL')
-  const quiet = await start(2, false)
+  await autoJoining.kill('SIGKILL')
+  const notJoining = await start(2, false)
   t.strictSame(await remove(), ['removed broker 2 from the cluster'])
-  await quiet.kill('SIGKILL')
+  await notJoining.kill('SIGKILL')
   t.ok(await runCommand('topics', ['create', 'orders'], { SAMSA_BOOTSTRAP: client!(1) }))
 })

@@ -19,7 +19,7 @@ const SCRAM =
   'org.apache.kafka.common.security.scram.ScramLoginModule required ' +
   `username="node" password="${PASSWORDS.node}"`
 
-/** Controllers log in by PLAIN, brokers by SCRAM, all of them by TLS. */
+/** Controllers authenticate with PLAIN and brokers with SCRAM, both over TLS. */
 const PROPERTIES = {
   'listener.security.protocol.map': 'PLAINTEXT:SASL_SSL,CONTROLLER:SASL_SSL',
   'inter.broker.listener.name': 'PLAINTEXT',
@@ -40,7 +40,7 @@ const PROPERTIES = {
   'min.insync.replicas': 2,
 }
 
-const allowed = (
+const allowAlice = (
   resourceType: kafkajs.AclResourceTypes,
   resourceName: string,
 ): kafkajs.AclEntry => ({
@@ -77,26 +77,26 @@ t.test('nodes authenticate to each other and enforce the ACLs of a user', async 
       logLevel: kafkajs.logLevel.NOTHING,
       retry: { initialRetryTime: 50, retries: 30, maxRetryTime: 500 },
     })
-  const connected = async <T extends kafkajs.Admin | kafkajs.Producer>(client: T): Promise<T> => {
+  const connect = async <T extends kafkajs.Admin | kafkajs.Producer>(client: T): Promise<T> => {
     t.teardown(() => client.disconnect())
     await client.connect()
     return client
   }
 
-  const admin = await connected(clientOf('admin').admin())
+  const admin = await connect(clientOf('admin').admin())
   const topic = { topic: TOPIC, numPartitions: NODES.length, replicationFactor: NODES.length }
   await admin.createTopics({ topics: [topic], waitForLeaders: true })
   const alices = await Promise.all(
-    nodes.bootstrap.map((address) => connected(clientOf('alice', [address]).admin())),
+    nodes.bootstrap.map((address) => connect(clientOf('alice', [address]).admin())),
   )
-  const known = () => Promise.all(alices.map((alice) => alice.listTopics()))
-  t.strictSame(await known(), [[], [], []])
+  const visibleTopics = () => Promise.all(alices.map((alice) => alice.listTopics()))
+  t.strictSame(await visibleTopics(), [[], [], []])
   const { TOPIC: TOPICS, TRANSACTIONAL_ID: TRANSACTIONS } = kafkajs.AclResourceTypes
-  await admin.createAcls({ acl: [allowed(TOPICS, TOPIC), allowed(TRANSACTIONS, 'payments')] })
-  await until(async () => (await known()).flat().length === 3, 'every node to know the ACLs')
+  await admin.createAcls({ acl: [allowAlice(TOPICS, TOPIC), allowAlice(TRANSACTIONS, 'payments')] })
+  await until(async () => (await visibleTopics()).flat().length === 3, 'every node to know the ACLs')
 
   const options = { transactionalId: 'payments', idempotent: true, maxInFlightRequests: 1 }
-  const producer = await connected(clientOf('alice').producer(options))
+  const producer = await connect(clientOf('alice').producer(options))
   const commit = async (value: string): Promise<void> => {
     const transaction = await producer.transaction()
     const messages = NODES.map((id) => ({ partition: id - 1, value }))
@@ -110,11 +110,11 @@ t.test('nodes authenticate to each other and enforce the ACLs of a user', async 
   await until(async () => {
     const { topics } = await admin.fetchTopicMetadata({ topics: [TOPIC] })
     return topics[0]!.partitions.every(({ isr }) => isr.length === NODES.length)
-  }, 'all to be in sync again')
+  }, 'a full ISR')
   await commit('after')
   const directories = NODES.map((id) => nodes.dataDirectory(id))
   for (const id of NODES) {
     // Each transaction is a record and its marker.
-    t.ok((await sameLog(directories, `${TOPIC}-${id - 1}`)) >= 5, 'the same replicas')
+    t.ok((await sameLog(directories, `${TOPIC}-${id - 1}`)) >= 5, 'the replicas are identical')
   }
 })

@@ -72,7 +72,7 @@ export class DiskImage {
   }
 
   /** Simulates a power failure. */
-  crash(losses: CrashModel): void {
-    this.names.crash(losses)
+  crash(crashModel: CrashModel): void {
+    this.names.crash(crashModel)
   }
 }

@@ -1,33 +1,33 @@
 import t from 'tap'
-import { crashAt, tell } from './cuts.js'
-import { truncating } from './log-stories.js'
-import { stories } from './stories.js'
+import { crashAt, recordScenario } from './crash-points.js'
+import { truncating } from './log-scenarios.js'
+import { scenarios } from './scenarios.js'
 
-/** The soak goes through all of them. */
-const ONE_OF = 41
-/** Of those that have many more points than others. */
-const ONE_OF_MANY: Readonly<Record<string, number>> = { 'metadata append and snapshot': 401 }
+/** Tests one in this many crash points. The soak run tests all of them. */
+const STRIDE = 41
+/** Larger strides for scenarios with many crash points. */
+const STRIDE_OVERRIDES: Readonly<Record<string, number>> = { 'metadata append and snapshot': 401 }
 
-for (const story of stories) {
-  const oneOf = ONE_OF_MANY[story.name] ?? ONE_OF
-  t.test(`a crash at one in ${oneOf} points: ${story.name}`, async (t) => {
-    const { crashes, failures } = await story.crash(oneOf)
+for (const scenario of scenarios) {
+  const stride = STRIDE_OVERRIDES[scenario.name] ?? STRIDE
+  t.test(`a crash at one in ${stride} points: ${scenario.name}`, async (t) => {
+    const { crashes, failures } = await scenario.crash(stride)
     t.strictSame(failures, [])
     t.ok(crashes > 25, `${crashes} crashes`)
   })
 }
 
 t.test('truncated records do not reappear after their replacement', async (t) => {
-  const told = await tell(truncating)
-  const cutOff = told.changes.findIndex(({ kind }) => kind === 'truncate')
-  const written = told.changes.findIndex(({ kind }, i) => i > cutOff && kind === 'write')
-  for (const fate of ['kept', 'lengths kept short', 'names lost', '0', '1', '2']) {
-    for (let changes = cutOff - 5; changes <= written + 5; changes++) {
-      await t.resolves(crashAt(told, { changes, torn: undefined, fate }), `${fate}, ${changes}`)
+  const recording = await recordScenario(truncating)
+  const truncated = recording.changes.findIndex(({ kind }) => kind === 'truncate')
+  const written = recording.changes.findIndex(({ kind }, i) => i > truncated && kind === 'write')
+  for (const model of ['kept', 'truncations lost', 'directory entries lost', '0', '1', '2']) {
+    for (let changes = truncated - 5; changes <= written + 5; changes++) {
+      await t.resolves(crashAt(recording, { changes, tornBytes: undefined, model }), `${model}, ${changes}`)
     }
-    // The first batch of the old end is overwritten in part, and the second one is whole.
-    for (const torn of [1, 16, 32, 61]) {
-      await t.resolves(crashAt(told, { changes: written, torn, fate }), `${fate}, ${torn} bytes`)
+    // The first truncated batch is partly overwritten, while the second is still intact.
+    for (const tornBytes of [1, 16, 32, 61]) {
+      await t.resolves(crashAt(recording, { changes: written, tornBytes, model }), `${model}, ${tornBytes} bytes`)
     }
   }
 })

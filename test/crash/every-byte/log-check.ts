@@ -19,7 +19,7 @@ import { abortedTransactionsOf, MEGABYTE } from '../../support/storage/storage-f
 import type { Machine } from './machine.js'
 
 /** A decoded batch of a log. */
-export interface SeenBatch {
+export interface DecodedBatch {
   readonly baseOffset: number
   readonly lastOffset: number
   readonly epoch: number
@@ -31,8 +31,8 @@ export interface SeenBatch {
   readonly records: readonly { readonly timestamp: number; readonly value: string }[]
 }
 
-export async function batchesIn(log: Log): Promise<SeenBatch[]> {
-  const seen: SeenBatch[] = []
+export async function batchesIn(log: Log): Promise<DecodedBatch[]> {
+  const seen: DecodedBatch[] = []
   for (let offset = log.logStartOffset; offset < log.logEndOffset; ) {
     const slice = await log.read(offset, MEGABYTE, log.logEndOffset, true)
     const { records } = slice
@@ -57,19 +57,19 @@ export async function batchesIn(log: Log): Promise<SeenBatch[]> {
   return seen
 }
 
-export function valuesIn(batches: readonly SeenBatch[]): string[] {
+export function valuesIn(batches: readonly DecodedBatch[]): string[] {
   return batches.flatMap(({ marker, records }) =>
     records.map(({ value }) => (marker === undefined ? value : `marker ${marker}`)),
   )
 }
 
 function expectSame(found: unknown, expected: unknown, what: string): void {
-  const [is, should] = [JSON.stringify(found), JSON.stringify(expected)]
-  if (is !== should) throw new Error(`${what}: ${is}, not ${should}`)
+  const [actualJson, expectedJson] = [JSON.stringify(found), JSON.stringify(expected)]
+  if (actualJson !== expectedJson) throw new Error(`${what}: ${actualJson}, not ${expectedJson}`)
 }
 
 /** Checks that the indexes, epochs, aborted transactions and producer state match the log's batches. */
-export async function checkConsistent(machine: Machine, log: Log): Promise<SeenBatch[]> {
+export async function checkConsistent(machine: Machine, log: Log): Promise<DecodedBatch[]> {
   const batches = await machine.finish(batchesIn(log))
   const last = batches.at(-1)
   expectSame(log.logEndOffset, last === undefined ? log.logStartOffset : last.lastOffset + 1, 'end')
@@ -89,7 +89,7 @@ export async function checkConsistent(machine: Machine, log: Log): Promise<SeenB
   return batches
 }
 
-function checkProducers(log: Log, batches: readonly SeenBatch[]): void {
+function checkProducers(log: Log, batches: readonly DecodedBatch[]): void {
   const producers = new Map<number, [epoch: number, lastSequence: number, txnStart: number]>()
   const aborted: string[] = []
   for (const batch of batches) {

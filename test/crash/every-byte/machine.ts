@@ -24,13 +24,13 @@ export class Machine {
 
   constructor(
     private readonly image: DiskImage,
-    private readonly changed: (change: DiskChange) => void = () => {},
+    private readonly onChange: (change: DiskChange) => void = () => {},
   ) {}
 
   /** Starts a new process. The previous one must have been stopped. */
   start(): { readonly disk: RecordedDisk; readonly clocks: Clocks } {
     this.#process = new ProcessClock(this.clock)
-    this.#disk = new RecordedDisk(this.image, this.#process, this.changed)
+    this.#disk = new RecordedDisk(this.image, this.#process, this.onChange)
     return { disk: this.#disk, clocks: { logical: this.#process, pacing: this.#process } }
   }
 
@@ -52,10 +52,10 @@ export class Machine {
     return { manager, disk, clocks }
   }
 
-  crash(losses: CrashModel): void {
+  crash(crashModel: CrashModel): void {
     this.#process?.kill()
     this.#disk?.end()
-    this.image.crash(losses)
+    this.image.crash(crashModel)
   }
 
   /** Advances virtual time until the condition holds. */

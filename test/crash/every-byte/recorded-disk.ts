@@ -14,12 +14,12 @@ import { parentOf } from '../../../src/env/simulated/simulated-namespace.js'
 import type { Clock } from '../../../src/env/time/clock.js'
 import type { DiskChange, DiskImage } from './disk-image.js'
 
-/** How long whatever doesn't work at once takes. */
+/** The duration of an asynchronous operation. */
 const OPERATION_MS = 1
 
 /**
- * A process' disk that tells each step it takes, those too that the real disk takes within one call:
- * a replacement is a file made, written, synced and renamed, and a directory synced.
+ * A disk that reports every change, including the steps within one call. For example, replacing a
+ * file creates, writes, syncs and renames a temporary file, then syncs the directory.
  */
 export class RecordedDisk implements Disk {
   readonly #replacements = new Map<string, (() => void)[]>()
@@ -28,10 +28,10 @@ export class RecordedDisk implements Disk {
   constructor(
     private readonly image: DiskImage,
     private readonly clock: Clock,
-    private readonly changed: (change: DiskChange) => void,
+    private readonly onChange: (change: DiskChange) => void,
   ) {}
 
-  /** The process has ended: whatever of it still runs finds no disk. */
+  /** Simulates process exit: later changes fail and pending callbacks never run. */
   end(): void {
     this.#ended = true
   }
@@ -39,7 +39,7 @@ export class RecordedDisk implements Disk {
   change(change: DiskChange): void {
     if (this.#ended) throw new DiskError('EIO', 'the process has ended')
     this.image.apply(change)
-    this.changed(change)
+    this.onChange(change)
   }
 
   later(task: () => void): void {
@@ -102,7 +102,7 @@ export class RecordedDisk implements Disk {
       }
     }
     attempt(() => {
-      const file = this.#writeAside(path, content)
+      const file = this.#writeTemporary(path, content)
       const mark = this.image.file(file).syncMark()
       this.later(() =>
         attempt(() => {
@@ -120,16 +120,16 @@ export class RecordedDisk implements Disk {
   }
 
   replaceFileSync(path: string, content: Buffer): void {
-    const file = this.#writeAside(path, Buffer.from(content))
+    const file = this.#writeTemporary(path, Buffer.from(content))
     this.change({ kind: 'sync', file, mark: this.image.file(file).syncMark() })
     this.rename(`${path}.tmp`, path)
     this.syncDirectory(parentOf(path))
   }
 
-  #writeAside(path: string, content: Buffer): number {
-    const aside = `${path}.tmp`
-    this.writeFile(aside, content)
-    return this.image.numberOf(aside)!
+  #writeTemporary(path: string, content: Buffer): number {
+    const temporary = `${path}.tmp`
+    this.writeFile(temporary, content)
+    return this.image.numberOf(temporary)!
   }
 
   #write(file: number, content: Buffer): void {

@@ -149,7 +149,7 @@ class KillSoak {
     const { network, nodes, random } = this.#cluster
     const name = nodeName(node.id)
     const peers = nodes.filter((other) => other !== node).map(({ id }) => nodeName(id))
-    for (const peer of peers) network.cut(name, peer)
+    for (const peer of peers) network.block(name, peer)
     await sleep(random.int(100))
     this.#cluster.tell(`kill -9 node ${node.id}`)
     await node.end('SIGKILL')

@@ -8,7 +8,7 @@ import { until } from '../../support/until.js'
 const TYPE = 'application/vnd.schemaregistry.v1+json'
 const METADATA = 3
 const WRITERS = 12
-const EACH = 5
+const SCHEMAS_PER_WRITER = 5
 
 const avro = (name: string) => JSON.stringify({ type: 'record', name, fields: [] })
 
@@ -19,28 +19,28 @@ t.test('every node registers schemas, also after the leader is killed', async (t
   })
   await nodes.startAll()
   const url = (id: number) => /schema registry is at (\S+)/.exec(nodes.running.get(id)!.stdout)![1]!
-  // biome-ignore lint/suspicious/noExplicitAny: answers of all kinds
+  // biome-ignore lint/suspicious/noExplicitAny: response bodies vary
   const get = async (id: number, path: string): Promise<any> => (await fetch(url(id) + path)).json()
   const register = async (id: number, name: string): Promise<number> => {
     const body = JSON.stringify({ schema: avro(name) })
     const request = { method: 'POST', headers: { 'content-type': TYPE }, body }
     const response = await fetch(`${url(id)}/subjects/${name}/versions`, request)
-    const answer = (await response.json()) as { readonly id: number; readonly message: string }
-    if (response.ok) return answer.id
-    throw new Error(`${response.status} ${answer.message}`)
+    const result = (await response.json()) as { readonly id: number; readonly message: string }
+    if (response.ok) return result.id
+    throw new Error(`${response.status} ${result.message}`)
   }
 
   t.equal(await register(1, 'first'), 1)
   for (const id of NODES) t.strictSame(await get(id, '/subjects'), ['first'])
 
-  const given = new Map<string, number>()
+  const assignedIds = new Map<string, number>()
   const write = async (alive: readonly number[], round: string) => {
     const writers = Array.from({ length: WRITERS }, async (_, writer) => {
-      for (let at = 0; at < EACH; at++) {
+      for (let at = 0; at < SCHEMAS_PER_WRITER; at++) {
         const name = `${round}${writer}x${at}`
         const id = alive[(writer + at) % alive.length]!
-        // An answer may be lost with the leader; the schema has its id all the same.
-        given.set(name, await until(() => register(id, name).catch(() => undefined), name, 60_000))
+        // The kill can lose a response. A retry returns the same schema id.
+        assignedIds.set(name, await until(() => register(id, name).catch(() => undefined), name, 60_000))
       }
     })
     await Promise.all(writers)
@@ -49,15 +49,15 @@ t.test('every node registers schemas, also after the leader is killed', async (t
   const body = { topics: [{ name: '_schemas' }] }
   const metadata = await sendRequest(nodes.ports.get(1)!, METADATA, 1, body)
   const killed = (metadata as MetadataResponse).topics[0]!.partitions[0]!.leaderId
-  const left = NODES.filter((id) => id !== killed)
-  const writing = write(left, 'b')
+  const survivors = NODES.filter((id) => id !== killed)
+  const writing = write(survivors, 'b')
   await nodes.kill(killed)
   await writing
-  t.equal(given.size, 2 * WRITERS * EACH)
-  t.equal(new Set(given.values()).size, given.size, 'no id is given twice')
-  for (const id of left) {
-    t.equal((await get(id, '/subjects')).length, given.size + 1)
-    for (const [name, schemaId] of given) {
+  t.equal(assignedIds.size, 2 * WRITERS * SCHEMAS_PER_WRITER)
+  t.equal(new Set(assignedIds.values()).size, assignedIds.size, 'no id is assigned twice')
+  for (const id of survivors) {
+    t.equal((await get(id, '/subjects')).length, assignedIds.size + 1)
+    for (const [name, schemaId] of assignedIds) {
       t.equal((await get(id, `/schemas/ids/${schemaId}`)).schema, avro(name))
     }
   }

@@ -7,8 +7,8 @@ import { fields, registryOn } from '../../support/schema-registry/started-regist
 
 const LOG = join('_schemas-0', '00000000000000000000.log')
 
-/** What is written one after the other: also all that can make a registry forget an id. */
-const STORY: readonly ((registry: SchemaRegistry) => Promise<unknown>)[] = [
+/** The writes in order, including every deletion that could cause a schema id to be reused. */
+const WRITES: readonly ((registry: SchemaRegistry) => Promise<unknown>)[] = [
   (registry) => registry.register('a', { schema: fields('one') }),
   (registry) => registry.register('a', { schema: fields('one', 'two?') }),
   (registry) => registry.updateConfig('a', { compatibilityLevel: 'NONE' }),
@@ -24,16 +24,16 @@ const STORY: readonly ((registry: SchemaRegistry) => Promise<unknown>)[] = [
   (registry) => registry.register('a', { schema: fields('five') }),
 ]
 
-/** What somebody who was answered knows. */
-interface Known {
-  /** Of the log, when the answer came. */
+/** The registry's state after an acknowledged write. */
+interface AcknowledgedState {
+  /** The log size in bytes. */
   readonly size: number
   readonly schemas: string
-  /** The highest id that anybody has got. */
+  /** The highest schema id assigned so far. */
   readonly lastId: number
 }
 
-const shown = async (registry: SchemaRegistry): Promise<string> => {
+const describeSchemas = async (registry: SchemaRegistry): Promise<string> => {
   const all = await registry.schemas({ deleted: true })
   return all
     .map(({ subject, version, id, deleted }) => [subject, version, id, deleted].join())
@@ -46,58 +46,58 @@ async function start(directory: string): Promise<BrokerParts> {
   return parts
 }
 
-async function tell(directory: string): Promise<readonly Known[]> {
+async function runWorkload(directory: string): Promise<readonly AcknowledgedState[]> {
   const parts = await start(directory)
   try {
     const registry = registryOn(() => parts.running)
-    const known: Known[] = []
-    for (const write of STORY) {
+    const acknowledged: AcknowledgedState[] = []
+    for (const write of WRITES) {
       await write(registry)
       const { size } = statSync(join(directory, LOG))
-      known.push({ size, schemas: await shown(registry), lastId: await registry.maxId() })
+      acknowledged.push({ size, schemas: await describeSchemas(registry), lastId: await registry.maxId() })
     }
-    return known
+    return acknowledged
   } finally {
     await parts.stop()
   }
 }
 
-/** @returns what is wrong after the crash, in words */
-async function crash(template: string, size: number, known: Known): Promise<string[]> {
-  const directory = mkdtempSync(join(tmpdir(), 'samsa-cut-'))
+/** Recovers from a truncated copy of `template`, and returns the problems found. */
+async function crash(template: string, size: number, acknowledged: AcknowledgedState): Promise<string[]> {
+  const directory = mkdtempSync(join(tmpdir(), 'samsa-truncated-'))
   cpSync(template, directory, { recursive: true })
   truncateSync(join(directory, LOG), size)
   const parts = await start(directory)
   try {
     const registry = registryOn(() => parts.running)
     const problems: string[] = []
-    const schemas = await shown(registry)
-    if (schemas !== known.schemas) problems.push(`has ${schemas}, not ${known.schemas}`)
+    const schemas = await describeSchemas(registry)
+    if (schemas !== acknowledged.schemas) problems.push(`has ${schemas}, not ${acknowledged.schemas}`)
     const { id } = await registry.register('new', { schema: fields('new') })
-    if (id <= known.lastId) problems.push(`gives the id ${id} again`)
-    return problems.map((problem) => `cut at ${size}: ${problem}`)
+    if (id <= acknowledged.lastId) problems.push(`reuses id ${id}`)
+    return problems.map((problem) => `truncated at ${size}: ${problem}`)
   } finally {
     await parts.stop()
     rmSync(directory, { recursive: true, force: true })
   }
 }
 
-/** Crashes a registry at one of so many bytes that it writes to its topic, all of them if 1. */
-export async function cutSchemas(
-  oneOf: number,
+/** Simulates a crash at every `stride`-th byte of `_schemas`, and checks recovery. */
+export async function crashSchemaLog(
+  stride: number,
 ): Promise<{ readonly crashes: number; readonly failures: readonly string[] }> {
-  const root = mkdtempSync(join(tmpdir(), 'samsa-story-'))
+  const root = mkdtempSync(join(tmpdir(), 'samsa-template-'))
   try {
     const directory = join(root, 'data')
-    const known = await tell(directory)
-    // What a crash wouldn't leave.
+    const acknowledged = await runWorkload(directory)
+    // A crash leaves no clean shutdown marker.
     rmSync(join(directory, '.kafka_cleanshutdown'), { force: true })
     const failures: string[] = []
     let crashes = 0
-    let before: Known = { size: 0, schemas: '', lastId: 0 }
-    for (const after of known) {
+    let before: AcknowledgedState = { size: 0, schemas: '', lastId: 0 }
+    for (const after of acknowledged) {
       for (let size = before.size + 1; size <= after.size; size++) {
-        if (size % oneOf !== 0 && size !== after.size) continue
+        if (size % stride !== 0 && size !== after.size) continue
         crashes++
         failures.push(...(await crash(directory, size, size < after.size ? before : after)))
       }

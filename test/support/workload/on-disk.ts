@@ -11,23 +11,23 @@ import type {
 
 const FIRST_SEGMENT = '00000000000000000000.log'
 /** The number of checks before yielding to the event loop. */
-const LOOKS_A_TURN = 200
+const CHECKS_PER_YIELD = 200
 const WAIT_MS = 30_000
 
 /** Returns the size in bytes of a partition's first segment, or 0 if it has none. */
-export function logSize(data: string, topic: string, partition: number): number {
-  const file = join(data, `${topic}-${partition}`, FIRST_SEGMENT)
+export function logSize(dataDirectory: string, topic: string, partition: number): number {
+  const file = join(dataDirectory, `${topic}-${partition}`, FIRST_SEGMENT)
   return statSync(file, { throwIfNoEntry: false })?.size ?? 0
 }
 
 /** Returns the last persisted state of a transaction, if any. */
 export function transactionOnDisk(
-  data: string,
+  dataDirectory: string,
   id: string,
   partitionCount: number,
 ): TransactionLogValue | undefined {
   const directory = `__transaction_state-${partitionForKey(id, partitionCount)}`
-  const file = join(data, directory, FIRST_SEGMENT)
+  const file = join(dataDirectory, directory, FIRST_SEGMENT)
   if (!existsSync(file)) return undefined
   return [...transactionsIn(readFileSync(file))].findLast((each) => each.id === id)?.value
 }
@@ -49,10 +49,10 @@ export function* transactionsIn(log: Buffer): Generator<{
 }
 
 /** Busy-waits for a condition, to react with minimal delay. */
-export async function spinUntil(isSo: () => boolean, what: string): Promise<void> {
+export async function spinUntil(condition: () => boolean, what: string): Promise<void> {
   const deadline = Date.now() + WAIT_MS
   for (;;) {
-    for (let look = 0; look < LOOKS_A_TURN; look++) if (isSo()) return
+    for (let check = 0; check < CHECKS_PER_YIELD; check++) if (condition()) return
     if (Date.now() > deadline) throw new Error(`waited ${WAIT_MS} ms for ${what}`)
     await new Promise((resolve) => setImmediate(resolve))
   }

@@ -6,26 +6,26 @@ import {
   type AssignedMember,
   AssignedPair,
   LEAVE_EPOCH,
-  LOST,
+  FENCING_ERRORS,
   REBALANCE_TIMEOUT_MS,
   type Requester,
 } from './group-members.js'
-import { LOAD } from './workload.js'
+import { LOAD_TOPIC } from './workload.js'
 
-const NOTHING = { activeTasks: [], standbyTasks: [], warmupTasks: [] }
+const NO_TASKS = { activeTasks: [], standbyTasks: [], warmupTasks: [] }
 
 /** A member of a streams group, with one subtopology. */
 export class StreamsMember implements AssignedMember {
   epoch = 0
-  owned: Body = NOTHING
-  /** What it was told to own, if it hasn't said yet that it does. */
-  #isTold = false
+  owned: Body = NO_TASKS
+  /** Whether the member has an assignment that it has not acknowledged yet. */
+  #hasNewAssignment = false
 
-  /** @param changelog where its tasks keep their state, if they have any */
+  /** @param changelog the changelog topic, if the tasks are stateful */
   constructor(
     readonly group: string,
     readonly memberId: string,
-    private readonly topic = LOAD,
+    private readonly topic = LOAD_TOPIC,
     private readonly changelog?: string,
   ) {}
 
@@ -33,40 +33,40 @@ export class StreamsMember implements AssignedMember {
     return this.owned.activeTasks.flatMap(({ partitions }: Body) => partitions)
   }
 
-  async heartbeat(caller: Requester): Promise<boolean> {
+  async heartbeat(connection: Requester): Promise<boolean> {
     const joins = this.epoch === 0
-    const response = await this.#beat(caller, {
-      ...(joins && this.#self()),
-      ...(joins || this.#isTold ? this.owned : {}),
+    const response = await this.#sendHeartbeat(connection, {
+      ...(joins && this.#joinFields()),
+      ...(joins || this.#hasNewAssignment ? this.owned : {}),
     })
     const { errorCode, errorMessage, memberEpoch } = response
-    if (LOST.includes(errorCode)) {
-      this.#forget()
+    if (FENCING_ERRORS.includes(errorCode)) {
+      this.#reset()
       return false
     }
     if (errorCode !== ErrorCode.NONE) throw new Error(`${this.group}: ${errorCode} ${errorMessage}`)
     this.epoch = memberEpoch
     const { activeTasks, standbyTasks, warmupTasks } = response
-    this.#isTold = activeTasks !== null
-    if (this.#isTold) this.owned = { activeTasks, standbyTasks, warmupTasks }
+    this.#hasNewAssignment = activeTasks !== null
+    if (this.#hasNewAssignment) this.owned = { activeTasks, standbyTasks, warmupTasks }
     return true
   }
 
-  async leave(caller: Requester): Promise<void> {
+  async leave(connection: Requester): Promise<void> {
     this.epoch = LEAVE_EPOCH
-    const { errorCode } = await this.#beat(caller, {})
-    const expected: number[] = [ErrorCode.NONE, ...LOST]
+    const { errorCode } = await this.#sendHeartbeat(connection, {})
+    const expected: number[] = [ErrorCode.NONE, ...FENCING_ERRORS]
     if (!expected.includes(errorCode)) throw new Error(`${this.group}: ${errorCode}`)
-    this.#forget()
+    this.#reset()
   }
 
-  #forget(): void {
+  #reset(): void {
     this.epoch = 0
-    this.owned = NOTHING
-    this.#isTold = false
+    this.owned = NO_TASKS
+    this.#hasNewAssignment = false
   }
 
-  #self(): object {
+  #joinFields(): object {
     const { topic, changelog, memberId } = this
     const stateChangelogTopics = changelog === undefined ? [] : [internalTopic(changelog)]
     const subtopologies = [subtopology('0', { sourceTopics: [topic], stateChangelogTopics })]
@@ -78,19 +78,19 @@ export class StreamsMember implements AssignedMember {
     }
   }
 
-  #beat(caller: Requester, more: object): Promise<Body> {
+  #sendHeartbeat(connection: Requester, more: object): Promise<Body> {
     const { group: groupId, memberId, epoch: memberEpoch } = this
     const request = { groupId, memberId, memberEpoch, endpointInformationEpoch: 0, ...more }
     const errorOf = ({ errorCode }: Body) => errorCode
-    return caller.request(ApiKey.StreamsGroupHeartbeat, 0, request, errorOf)
+    return connection.request(ApiKey.StreamsGroupHeartbeat, 0, request, errorOf)
   }
 }
 
-/** Two members of a streams group, whose tasks have states. */
+/** Creates two members of a streams group with stateful tasks. */
 export function streamsPair(group: string): AssignedPair {
   const changelog = `${group.replaceAll(' ', '-')}-changelog`
   return new AssignedPair(group, [
-    new StreamsMember(group, `${group} 1`, LOAD, changelog),
-    new StreamsMember(group, `${group} 2`, LOAD, changelog),
+    new StreamsMember(group, `${group} 1`, LOAD_TOPIC, changelog),
+    new StreamsMember(group, `${group} 2`, LOAD_TOPIC, changelog),
   ])
 }

@@ -11,7 +11,7 @@ import type { Body } from '../requests/session.js'
 import { WireClient } from '../wire-client.js'
 
 /** The topic whose partitions hold consecutive numbers from 0. */
-export const LOAD = 'load'
+export const LOAD_TOPIC = 'load'
 const GROUP = 'group'
 export const PARTITIONS = 4
 /** The timestamp of the first record. It is fixed so that a retried batch is identical. */
@@ -26,7 +26,7 @@ const SET = 0
 const MAX_ATTEMPTS = 500
 const RETRY_PAUSE_MS = 20
 /** The transient errors of a starting broker or a completing transaction. */
-const PASSING: readonly number[] = [
+const RETRIABLE_ERRORS: readonly number[] = [
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
   ErrorCode.NOT_COORDINATOR,
@@ -41,7 +41,7 @@ const PASSING: readonly number[] = [
 export class BrokerGoneError extends Error {}
 
 /** A connection that retries transient errors and throws {@link BrokerGoneError} when the broker is gone. */
-export class Caller {
+export class RetryingClient {
   readonly #client: WireClient
 
   constructor(port: number) {
@@ -60,11 +60,11 @@ export class Caller {
         throw new BrokerGoneError(String(error))
       })
       if (response.kind === 'closed') throw new BrokerGoneError('closed')
-      if (response.kind === 'silence') throw new Error(`no answer to ${apiKey}`)
-      if (!PASSING.includes(errorOf(response.body))) return response.body
+      if (response.kind === 'silence') throw new Error(`no response to API ${apiKey}`)
+      if (!RETRIABLE_ERRORS.includes(errorOf(response.body))) return response.body
       await new Promise((resolve) => setTimeout(resolve, RETRY_PAUSE_MS))
     }
-    throw new Error(`${apiKey} was refused ${MAX_ATTEMPTS} times`)
+    throw new Error(`API ${apiKey} failed ${MAX_ATTEMPTS} times`)
   }
 
   close(): void {
@@ -86,9 +86,9 @@ export class Writer {
   constructor(private readonly partition: number) {}
 
   /** Writes a batch of `count` records, or resends the pending batch. */
-  async write(caller: Caller, count: number): Promise<void> {
+  async write(connection: RetryingClient, count: number): Promise<void> {
     this.#producerId ??= (
-      await caller.request(
+      await connection.request(
         ApiKey.InitProducerId,
         4,
         { transactionalId: null, transactionTimeoutMs: 60_000 },
@@ -99,14 +99,14 @@ export class Writer {
       this.#batchSize = count
       this.sent += count
     }
-    const { errorCode } = await this.#produce(caller)
+    const { errorCode } = await this.#produce(connection)
     if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.DUPLICATE_SEQUENCE_NUMBER) {
-      throw new Error(`partition ${this.partition} refused ${this.acknowledged}: ${errorCode}`)
+      throw new Error(`partition ${this.partition} rejected sequence ${this.acknowledged}: ${errorCode}`)
     }
     this.acknowledged = this.sent
   }
 
-  async #produce(caller: Caller): Promise<Body> {
+  async #produce(connection: RetryingClient): Promise<Body> {
     const records = Array.from({ length: this.#batchSize }, (_, i) => ({
       value: Buffer.from(`${this.acknowledged + i}`),
       timestamp: START_MS + this.acknowledged + i,
@@ -118,14 +118,14 @@ export class Writer {
       baseSequence: this.acknowledged,
     })
     const partitionOf = ({ responses }: Body) => responses[0].partitionResponses[0]
-    const response = await caller.request(
+    const response = await connection.request(
       ApiKey.Produce,
       9,
       {
         transactionalId: null,
         acks: -1,
         timeoutMs: 10_000,
-        topicData: [{ name: LOAD, partitionData: [{ index: this.partition, records: batch }] }],
+        topicData: [{ name: LOAD_TOPIC, partitionData: [{ index: this.partition, records: batch }] }],
       },
       (body) => partitionOf(body).errorCode,
     )
@@ -138,9 +138,9 @@ export class Committer {
   acknowledged = -1
   sent = -1
 
-  async commit(caller: Caller): Promise<void> {
+  async commit(connection: RetryingClient): Promise<void> {
     this.sent++
-    const { topics } = await caller.request(
+    const { topics } = await connection.request(
       ApiKey.OffsetCommit,
       8,
       {
@@ -149,7 +149,7 @@ export class Committer {
         memberId: '',
         topics: [
           {
-            name: LOAD,
+            name: LOAD_TOPIC,
             partitions: [
               { partitionIndex: 0, committedOffset: BigInt(this.sent), committedMetadata: '' },
             ],
@@ -165,12 +165,12 @@ export class Committer {
 }
 
 /** Creates numbered topics. */
-export class Creator {
+export class TopicCreator {
   /** The number of acknowledged creations. */
   acknowledged = 0
 
-  async create(caller: Caller): Promise<void> {
-    const code = await createTopic(caller, `topic-${this.acknowledged}`, 1)
+  async create(connection: RetryingClient): Promise<void> {
+    const code = await createTopic(connection, `topic-${this.acknowledged}`, 1)
     // An earlier request whose response was lost may have created the topic.
     if (code !== ErrorCode.NONE && code !== ErrorCode.TOPIC_ALREADY_EXISTS) {
       throw new Error(`topic-${this.acknowledged}: ${code}`)
@@ -180,15 +180,15 @@ export class Creator {
 }
 
 /** Sets the topic's `retention.ms` to increasing values. */
-export class Configurer {
+export class ConfigUpdater {
   acknowledged = FIRST_RETENTION_MS
   sent = FIRST_RETENTION_MS
 
-  async alter(caller: Caller): Promise<void> {
+  async alter(connection: RetryingClient): Promise<void> {
     this.sent++
     const configs = [{ name: RETENTION_MS, configOperation: SET, value: String(this.sent) }]
-    const { responses } = await caller.request(ApiKey.IncrementalAlterConfigs, 1, {
-      resources: [{ resourceType: TOPIC_RESOURCE, resourceName: LOAD, configs }],
+    const { responses } = await connection.request(ApiKey.IncrementalAlterConfigs, 1, {
+      resources: [{ resourceType: TOPIC_RESOURCE, resourceName: LOAD_TOPIC, configs }],
       validateOnly: false,
     })
     const { errorCode } = responses[0]
@@ -199,11 +199,11 @@ export class Configurer {
 
 /** Creates a topic and returns the error code. */
 export async function createTopic(
-  caller: Caller,
+  connection: RetryingClient,
   name: string,
   numPartitions: number,
 ): Promise<number> {
-  const { topics } = await caller.request(ApiKey.CreateTopics, 7, {
+  const { topics } = await connection.request(ApiKey.CreateTopics, 7, {
     topics: [{ name, numPartitions, replicationFactor: 1, assignments: [], configs: [] }],
     timeoutMs: 10_000,
     validateOnly: false,
@@ -212,16 +212,16 @@ export async function createTopic(
 }
 
 /** Creates the load topic. */
-export async function prepare(caller: Caller): Promise<void> {
-  const code = await createTopic(caller, LOAD, PARTITIONS)
-  if (code !== ErrorCode.NONE) throw new Error(`${LOAD}: ${code}`)
-  await findGroup(caller, GROUP)
+export async function prepare(connection: RetryingClient): Promise<void> {
+  const code = await createTopic(connection, LOAD_TOPIC, PARTITIONS)
+  if (code !== ErrorCode.NONE) throw new Error(`${LOAD_TOPIC}: ${code}`)
+  await findGroupCoordinator(connection, GROUP)
 }
 
 /** Finds a group's coordinator, which creates the offsets topic if necessary. */
-export async function findGroup(caller: Caller, groupId: string): Promise<void> {
+export async function findGroupCoordinator(connection: RetryingClient, groupId: string): Promise<void> {
   const body = { key: groupId, keyType: 0 }
-  await caller.request(ApiKey.FindCoordinator, 3, body, ({ errorCode }) => errorCode)
+  await connection.request(ApiKey.FindCoordinator, 3, body, ({ errorCode }) => errorCode)
 }
 
 /** The content of a partition as consumers see it. */
@@ -233,7 +233,7 @@ export interface Read {
 
 /** Reads the values of a partition from an offset, skipping aborted transactions. */
 export async function readFrom(
-  caller: Caller,
+  connection: RetryingClient,
   topic: string,
   partition: number,
   from: number,
@@ -243,7 +243,7 @@ export async function readFrom(
   const batches: Buffer[] = []
   const aborted = new Map<string, AbortedTransaction>()
   for (let fetchOffset = from; ; ) {
-    const { responses } = await caller.request(
+    const { responses } = await connection.request(
       ApiKey.Fetch,
       12,
       {
@@ -280,20 +280,20 @@ export async function readFrom(
   }
 }
 
-/** All values of a partition of {@link LOAD}, in order. */
-export async function readPartition(caller: Caller, partition: number): Promise<string[]> {
-  return (await readFrom(caller, LOAD, partition, 0)).values
+/** All values of a partition of {@link LOAD_TOPIC}, in order. */
+export async function readPartition(connection: RetryingClient, partition: number): Promise<string[]> {
+  return (await readFrom(connection, LOAD_TOPIC, partition, 0)).values
 }
 
 /** Returns a group's committed offset for a partition, or -1. */
 export async function readCommittedOffset(
-  caller: Caller,
+  connection: RetryingClient,
   groupId: string,
   name: string,
   partition: number,
 ): Promise<number> {
-  await findGroup(caller, groupId)
-  const { topics } = await caller.request(
+  await findGroupCoordinator(connection, groupId)
+  const { topics } = await connection.request(
     ApiKey.OffsetFetch,
     7,
     { groupId, topics: [{ name, partitionIndexes: [partition] }], requireStable: true },
@@ -305,19 +305,19 @@ export async function readCommittedOffset(
 }
 
 /** Returns the committed offset of {@link Committer}'s group, or -1. */
-export function readCommitted(caller: Caller): Promise<number> {
-  return readCommittedOffset(caller, GROUP, LOAD, 0)
+export function readCommitted(connection: RetryingClient): Promise<number> {
+  return readCommittedOffset(connection, GROUP, LOAD_TOPIC, 0)
 }
 
-export async function readTopics(caller: Caller): Promise<string[]> {
-  const { topics } = await caller.request(ApiKey.Metadata, 9, { topics: null })
+export async function readTopics(connection: RetryingClient): Promise<string[]> {
+  const { topics } = await connection.request(ApiKey.Metadata, 9, { topics: null })
   return topics.map(({ name }: { name: string }) => name)
 }
 
-export async function readRetentionMs(caller: Caller): Promise<number> {
-  const { results } = await caller.request(ApiKey.DescribeConfigs, 4, {
+export async function readRetentionMs(connection: RetryingClient): Promise<number> {
+  const { results } = await connection.request(ApiKey.DescribeConfigs, 4, {
     resources: [
-      { resourceType: TOPIC_RESOURCE, resourceName: LOAD, configurationKeys: [RETENTION_MS] },
+      { resourceType: TOPIC_RESOURCE, resourceName: LOAD_TOPIC, configurationKeys: [RETENTION_MS] },
     ],
   })
   return Number(results[0].configs[0].value)

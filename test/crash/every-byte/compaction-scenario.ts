@@ -9,8 +9,8 @@ import {
   namesIn,
   TOPIC_ID,
 } from '../../support/storage/storage-fixture.js'
-import type { Story } from './cuts.js'
-import { DIRECTORY, id } from './log-story.js'
+import type { Scenario } from './crash-points.js'
+import { DIRECTORY, id } from './log-scenario.js'
 import { MAINTENANCE_MS, type Machine } from './machine.js'
 
 const compacted = logConfig({
@@ -23,7 +23,7 @@ const compacted = logConfig({
 })
 const config = { ...compacted, segmentBytes: 250 }
 
-/** The latest value of each key, the producers and the end of the log: compaction changes none. */
+/** Serializes the state that compaction must preserve: latest values, producers and end offset. */
 async function contentOf(machine: Machine, log: Log): Promise<string> {
   const latest = new Map<string, string | null>()
   for (const { key, value } of await machine.finish(readCommitted(log, MEGABYTE))) {
@@ -43,7 +43,7 @@ async function clean(machine: Machine, log: Log): Promise<void> {
   await machine.until(() => target.cleanedTo === end)
 }
 
-async function tell(machine: Machine, promise: (content: string) => void): Promise<void> {
+async function runWorkload(machine: Machine, guarantee: (content: string) => void): Promise<void> {
   const { manager } = await machine.boot(config)
   const log = manager.getOrCreateLog(id, { topicId: TOPIC_ID, config })
   const run = (batch: Buffer): Promise<unknown> => machine.finish(append(log, batch))
@@ -63,27 +63,27 @@ async function tell(machine: Machine, promise: (content: string) => void): Promi
   await run(keyed([['c', 'last']]))
   log.updateHighWatermark(log.logEndOffset)
   await machine.flush(log)
-  promise(await contentOf(machine, log))
+  guarantee(await contentOf(machine, log))
   await clean(machine, log)
   await machine.wait(MAINTENANCE_MS / 2)
 }
 
-async function check(machine: Machine, promised: string, losses: CrashModel): Promise<void> {
-  for (let life = 0; life < 2; life++) {
+async function check(machine: Machine, guaranteed: string, crashModel: CrashModel): Promise<void> {
+  for (let restart = 0; restart < 2; restart++) {
     const { manager, disk } = await machine.boot(config)
-    const left = namesIn(disk, DIRECTORY).filter((name) => /\.(cleaned|swap|deleted)$/.test(name))
-    if (left.length > 0) throw new Error(`there still is ${left.join()}`)
+    const leftovers = namesIn(disk, DIRECTORY).filter((name) => /\.(cleaned|swap|deleted)$/.test(name))
+    if (leftovers.length > 0) throw new Error(`leftover files: ${leftovers.join()}`)
     const log = manager.getOrCreateLog(id, { topicId: TOPIC_ID, config })
     log.updateHighWatermark(log.logEndOffset)
     const found = await contentOf(machine, log)
-    if (found !== promised) throw new Error(`${found}, not ${promised}`)
-    // What isn't safe yet isn't cleaned.
+    if (found !== guaranteed) throw new Error(`${found}, not ${guaranteed}`)
+    // The cleaner skips unflushed segments.
     await machine.flush(log)
     await clean(machine, log)
     const cleaned = await contentOf(machine, log)
-    if (cleaned !== promised) throw new Error(`cleaned: ${cleaned}, not ${promised}`)
-    machine.crash(losses)
+    if (cleaned !== guaranteed) throw new Error(`cleaned: ${cleaned}, not ${guaranteed}`)
+    machine.crash(crashModel)
   }
 }
 
-export const compactionStory: Story<string> = { name: 'cleaner swap', tell, check }
+export const compactionScenario: Scenario<string> = { name: 'cleaner swap', runWorkload, check }

@@ -7,14 +7,14 @@ import { MetadataState } from '../../../src/metadata/metadata-state.js'
 import type { MetadataRecord } from '../../../src/metadata/record.js'
 import { configOf } from '../../support/broker/replication/test-broker.js'
 import { append, batchOf, logConfig, TOPIC_ID } from '../../support/storage/storage-fixture.js'
-import type { Story } from './cuts.js'
+import type { Scenario } from './crash-points.js'
 import { checkConsistent, valuesIn } from './log-check.js'
 import type { Machine } from './machine.js'
 
 const DIRECTORIES = ['/data', '/other']
 const VALUES = ['a', 'b', 'c', 'd', 'e', 'f']
 const NODE_ID = 1
-/** Until the directory that the log was in is deleted. */
+/** The delay before the source directory of a move is deleted. */
 const DELETE_DELAY_MS = 60_000
 
 const TOPIC: readonly MetadataRecord[] = [
@@ -44,7 +44,7 @@ interface Broker {
   readonly partition: Partition
 }
 
-/** A broker whose only partition may be in either directory. */
+/** Starts a broker whose only partition may be in either directory. */
 async function start(machine: Machine): Promise<Broker> {
   const { manager: logs, clocks } = await machine.boot(logConfig(), DIRECTORIES)
   const config = configOf(NODE_ID)
@@ -62,23 +62,23 @@ async function start(machine: Machine): Promise<Broker> {
   return { replicas, partition: replicas.partition('pets', 0) }
 }
 
-/** @param promise told how many records are safe */
-async function tell(machine: Machine, promise: (safe: number) => void): Promise<void> {
+/** @param guarantee receives the number of durable records */
+async function runWorkload(machine: Machine, guarantee: (durable: number) => void): Promise<void> {
   const { replicas, partition } = await start(machine)
   const add = async (from: number, to: number): Promise<void> => {
     for (const value of VALUES.slice(from, to)) {
       await machine.finish(append(partition.log, batchOf([value]), partition.leaderEpoch))
     }
   }
-  const flush = async (safe: number): Promise<void> => {
+  const flush = async (durable: number): Promise<void> => {
     await machine.flush(partition.log)
-    promise(safe)
+    guarantee(durable)
   }
   await add(0, 3)
   await flush(3)
   await add(3, 4)
-  const home = replicas.logs.directoryOf(partition.log)
-  const other = replicas.logs.directories.find((each) => each !== home)!
+  const source = replicas.logs.directoryOf(partition.log)
+  const other = replicas.logs.directories.find((each) => each !== source)!
   replicas.moves.begin(partition, other)
   await machine.until(() => replicas.logs.directoryOf(partition.log) === other)
   await add(4, 5)
@@ -87,22 +87,21 @@ async function tell(machine: Machine, promise: (safe: number) => void): Promise<
   await add(5, 6)
 }
 
-async function check(machine: Machine, safe: number, losses: CrashModel): Promise<void> {
+async function check(machine: Machine, durable: number, crashModel: CrashModel): Promise<void> {
   let before: string | undefined
-  for (let life = 0; life < 2; life++) {
+  for (let restart = 0; restart < 2; restart++) {
     const { replicas, partition } = await start(machine)
-    // Where it was on its way, it arrives.
+    // An interrupted move must complete after the restart.
     await machine.until(() => [...replicas.logs.futures.all()].length === 0)
     const values = valuesIn(await checkConsistent(machine, partition.log)).join()
     const count = values === '' ? 0 : values.split(',').length
-    if (values !== VALUES.slice(0, count).join()) throw new Error(`there is ${values}`)
-    if (count < safe) throw new Error(`there is ${values}, of ${safe} safe records`)
-    if (before !== undefined && values !== before) throw new Error(`${values}, before ${before}`)
+    if (values !== VALUES.slice(0, count).join()) throw new Error(`recovered ${values}`)
+    if (count < durable) throw new Error(`recovered ${values}, of ${durable} durable records`)
+    if (before !== undefined && values !== before) throw new Error(`${values}, but previously ${before}`)
     before = values
     await machine.flush(partition.log)
-    machine.crash(losses)
+    machine.crash(crashModel)
   }
 }
 
-/** A log goes to another directory. */
-export const moveStory: Story<number> = { name: 'a move to another directory', tell, check }
+export const moveScenario: Scenario<number> = { name: 'a move to another directory', runWorkload, check }

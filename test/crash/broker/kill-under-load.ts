@@ -4,10 +4,10 @@ import { Samsa } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import {
   BrokerGoneError,
-  Caller,
+  RetryingClient,
   Committer,
-  Configurer,
-  Creator,
+  ConfigUpdater,
+  TopicCreator,
   PARTITIONS,
   prepare,
   readCommitted,
@@ -19,70 +19,70 @@ import {
 
 /** The maximum number of batches that are acknowledged before a kill. */
 const MAX_BATCHES = 400
-const MAX_RECORDS_A_BATCH = 20
+const MAX_BATCH_RECORDS = 20
 
 export type Tap = Pick<Test, 'strictSame' | 'ok' | 'equal' | 'teardown'>
 
-class Story {
+class Scenario {
   readonly writers = Array.from({ length: PARTITIONS }, (_, partition) => new Writer(partition))
   readonly committer = new Committer()
-  readonly creator = new Creator()
-  readonly configurer = new Configurer()
+  readonly creator = new TopicCreator()
+  readonly configUpdater = new ConfigUpdater()
 
   /** Runs all clients concurrently, and kills the broker after `batches` acknowledged batches. */
-  async untilKilled(samsa: Samsa, port: number, batches: number, below: (bound: number) => number) {
+  async runUntilKilled(samsa: Samsa, port: number, batches: number, randomInt: (bound: number) => number) {
     let left = batches
     const written = () => {
       if (--left === 0) void samsa.kill('SIGKILL')
     }
-    const works = [
-      ...this.writers.map((writer) => async (caller: Caller) => {
-        await writer.write(caller, 1 + below(MAX_RECORDS_A_BATCH))
+    const tasks = [
+      ...this.writers.map((writer) => async (connection: RetryingClient) => {
+        await writer.write(connection, 1 + randomInt(MAX_BATCH_RECORDS))
         written()
       }),
-      (caller: Caller) => this.committer.commit(caller),
-      (caller: Caller) => this.creator.create(caller),
-      (caller: Caller) => this.configurer.alter(caller),
+      (connection: RetryingClient) => this.committer.commit(connection),
+      (connection: RetryingClient) => this.creator.create(connection),
+      (connection: RetryingClient) => this.configUpdater.alter(connection),
     ]
-    await Promise.all(works.map((work) => untilGone(port, work)))
+    await Promise.all(tasks.map((work) => repeatUntilBrokerGone(port, work)))
     await samsa.ended()
   }
 
   /** Checks that acknowledged writes survived, once and in order. Unacknowledged ones are optional. */
   async check(t: Tap, port: number, when: string): Promise<void> {
-    const caller = new Caller(port)
-    await checkWritten(t, caller, this.writers, when)
+    const connection = new RetryingClient(port)
+    await checkWritten(t, connection, this.writers, when)
     const { acknowledged, sent } = this.committer
-    const committed = await readCommitted(caller)
+    const committed = await readCommitted(connection)
     t.ok(
       committed >= acknowledged && committed <= sent,
       `${when}: offset ${committed} of ${acknowledged} to ${sent}`,
     )
-    const set = await readRetentionMs(caller)
+    const set = await readRetentionMs(connection)
     t.ok(
-      set >= this.configurer.acknowledged && set <= this.configurer.sent,
-      `${when}: retention.ms ${set} of ${this.configurer.acknowledged} to ${this.configurer.sent}`,
+      set >= this.configUpdater.acknowledged && set <= this.configUpdater.sent,
+      `${when}: retention.ms ${set} of ${this.configUpdater.acknowledged} to ${this.configUpdater.sent}`,
     )
-    const topics = new Set(await readTopics(caller))
+    const topics = new Set(await readTopics(connection))
     const missing = Array.from({ length: this.creator.acknowledged }, (_, i) => `topic-${i}`)
     t.strictSame(
       missing.filter((topic) => !topics.has(topic)),
       [],
       `${when}: ${this.creator.acknowledged} topics`,
     )
-    caller.close()
+    connection.close()
   }
 }
 
 /** Checks that acknowledged records survived, once and in order. Unacknowledged ones are optional. */
 export async function checkWritten(
   t: Tap,
-  caller: Caller,
+  connection: RetryingClient,
   writers: readonly Writer[],
   when: string,
 ): Promise<void> {
   for (const [partition, { acknowledged, sent }] of writers.entries()) {
-    const values = await readPartition(caller, partition)
+    const values = await readPartition(connection, partition)
     t.strictSame(
       values,
       values.map((_, i) => `${i}`),
@@ -97,21 +97,21 @@ export async function checkWritten(
 }
 
 /** Repeats `work` until the broker is gone. */
-export async function untilGone(
+export async function repeatUntilBrokerGone(
   port: number,
-  work: (caller: Caller) => Promise<void>,
+  work: (connection: RetryingClient) => Promise<void>,
 ): Promise<void> {
-  const caller = new Caller(port)
+  const connection = new RetryingClient(port)
   try {
-    for (;;) await work(caller)
+    for (;;) await work(connection)
   } catch (error) {
     if (!(error instanceof BrokerGoneError)) throw error
   } finally {
-    caller.close()
+    connection.close()
   }
 }
 
-async function started(t: Tap, directory: string): Promise<{ samsa: Samsa; port: number }> {
+async function startSamsa(t: Tap, directory: string): Promise<{ samsa: Samsa; port: number }> {
   const samsa = new Samsa(t, directory, ['--port', '0', '--data-dir', 'data'])
   const { port } = await samsa.ready()
   return { samsa, port }
@@ -123,19 +123,19 @@ async function started(t: Tap, directory: string): Promise<{ samsa: Samsa; port:
  * restart and a final clean shutdown.
  */
 export async function killUnderLoad(t: Tap, seed: number, kills: number): Promise<void> {
-  const below = seededRandom(seed).int
+  const randomInt = seededRandom(seed).int
   const directory = temporaryDirectory(t)
-  const story = new Story()
+  const scenario = new Scenario()
   for (let kill = 1; kill <= kills; kill++) {
-    const { samsa, port } = await started(t, directory)
-    if (kill === 1) await prepare(new Caller(port))
-    else await story.check(t, port, `after kill ${kill - 1}`)
-    await story.untilKilled(samsa, port, 1 + below(MAX_BATCHES), below)
+    const { samsa, port } = await startSamsa(t, directory)
+    if (kill === 1) await prepare(new RetryingClient(port))
+    else await scenario.check(t, port, `after kill ${kill - 1}`)
+    await scenario.runUntilKilled(samsa, port, 1 + randomInt(MAX_BATCHES), randomInt)
   }
-  const { samsa, port } = await started(t, directory)
-  await story.check(t, port, `after kill ${kills}`)
+  const { samsa, port } = await startSamsa(t, directory)
+  await scenario.check(t, port, `after kill ${kills}`)
   t.equal(await samsa.kill('SIGTERM'), 143, 'a clean shutdown')
-  const last = await started(t, directory)
-  await story.check(t, last.port, 'after a clean shutdown')
+  const last = await startSamsa(t, directory)
+  await scenario.check(t, last.port, 'after a clean shutdown')
   await last.samsa.kill('SIGTERM')
 }

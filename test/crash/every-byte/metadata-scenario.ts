@@ -11,24 +11,24 @@ import type {
 import type { RaftDriver } from '../../../src/raft/driver.js'
 import { METADATA_DIRECTORY, metadataLogConfig, openQuorum } from '../../../src/raft/quorum.js'
 import { logConfig } from '../../support/storage/storage-fixture.js'
-import type { Story } from './cuts.js'
+import type { Scenario } from './crash-points.js'
 import type { Machine } from './machine.js'
 
 const NODE_ID = 1
 const config = metadataLogConfig({ segmentBytes: 400, segmentMs: Number.MAX_SAFE_INTEGER })
-/** So little that each snapshot makes the log and the snapshot before it go. */
+/** Small enough that each snapshot causes earlier segments and snapshots to be deleted. */
 const RETENTION = { bytes: 100, ms: Number.MAX_SAFE_INTEGER }
 
-/** What has been promised of the metadata. */
-interface MetadataPromise {
-  /** Everything that was scheduled, in order; it grows as the story goes on. */
+/** The guarantees that the metadata log must meet after a crash. */
+interface MetadataGuarantee {
+  /** All scheduled records, in order. The list grows as the scenario runs. */
   readonly scheduled: readonly string[]
   readonly committed: number
   /** The last epoch that this node has led. */
   readonly epoch: number
 }
 
-/** The state that the log adds up to: all its records. */
+/** A state machine that collects all committed records. */
 class State implements RaftListener {
   records: string[] = []
   leader: LeaderAndEpoch = { leaderId: -1, epoch: 0 }
@@ -36,7 +36,7 @@ class State implements RaftListener {
 
   constructor(
     readonly driver: RaftDriver,
-    private readonly changed: (state: State) => void = () => {},
+    private readonly onChange: (state: State) => void = () => {},
   ) {
     driver.register(this)
   }
@@ -48,12 +48,12 @@ class State implements RaftListener {
   handleCommit({ records, appendTimestamp }: CommittedBatch): void {
     this.records.push(...records.map(String))
     this.#lastTimestamp = appendTimestamp
-    this.changed(this)
+    this.onChange(this)
   }
 
   handleLeaderChange(leader: LeaderAndEpoch): void {
     this.leader = leader
-    this.changed(this)
+    this.onChange(this)
   }
 
   append(values: readonly string[]): void {
@@ -72,7 +72,7 @@ class State implements RaftListener {
   }
 }
 
-async function open(machine: Machine, changed?: (state: State) => void): Promise<State> {
+async function open(machine: Machine, onChange?: (state: State) => void): Promise<State> {
   const { manager, disk, clocks } = await machine.boot(logConfig())
   const id = { topic: METADATA_TOPIC, partition: 0 }
   const log = await machine.finish(manager.openLog(id, config))
@@ -92,20 +92,20 @@ async function open(machine: Machine, changed?: (state: State) => void): Promise
       },
     }),
   )
-  const state = new State(driver, changed)
+  const state = new State(driver, onChange)
   await machine.until(() => {
     return state.leader.leaderId === NODE_ID && driver.highWatermark === driver.logEndOffset
   })
   return state
 }
 
-async function tell(machine: Machine, promise: (promised: MetadataPromise) => void): Promise<void> {
+async function runWorkload(machine: Machine, guarantee: (guaranteed: MetadataGuarantee) => void): Promise<void> {
   const scheduled: string[] = []
-  promise({ scheduled, committed: 0, epoch: 0 })
-  const promiseState = ({ records, leader: { epoch } }: State): void => {
-    promise({ scheduled, committed: records.length, epoch })
+  guarantee({ scheduled, committed: 0, epoch: 0 })
+  const guaranteeState = ({ records, leader: { epoch } }: State): void => {
+    guarantee({ scheduled, committed: records.length, epoch })
   }
-  const state = await open(machine, promiseState)
+  const state = await open(machine, guaranteeState)
   const append = (count: number): void => {
     const values = Array.from({ length: count }, (_, i) => `record ${scheduled.length + i}`)
     scheduled.push(...values)
@@ -130,15 +130,15 @@ async function tell(machine: Machine, promise: (promised: MetadataPromise) => vo
 
 async function check(
   machine: Machine,
-  { scheduled, committed, epoch }: MetadataPromise,
-  losses: CrashModel,
+  { scheduled, committed, epoch }: MetadataGuarantee,
+  crashModel: CrashModel,
 ): Promise<void> {
   let expected: readonly string[] | undefined
   let before = epoch
   for (const next of ['one more', 'another', 'the last']) {
     const state = await open(machine)
     const { records, leader } = state
-    if (leader.epoch <= before) throw new Error(`epoch ${leader.epoch} was led before`)
+    if (leader.epoch <= before) throw new Error(`epoch ${leader.epoch} was reused`)
     before = leader.epoch
     expected ??= scheduled.slice(0, records.length)
     if (records.length < committed || records.join() !== expected.join()) {
@@ -148,12 +148,12 @@ async function check(
     const { length } = expected
     state.append([next])
     await machine.until(() => state.records.length === length)
-    machine.crash(losses)
+    machine.crash(crashModel)
   }
 }
 
-export const metadataStory: Story<MetadataPromise> = {
+export const metadataScenario: Scenario<MetadataGuarantee> = {
   name: 'metadata append and snapshot',
-  tell,
+  runWorkload,
   check,
 }

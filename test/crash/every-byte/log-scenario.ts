@@ -15,7 +15,7 @@ import {
   START_MS,
   TOPIC_ID,
 } from '../../support/storage/storage-fixture.js'
-import type { Story } from './cuts.js'
+import type { Scenario } from './crash-points.js'
 import { checkConsistent, valuesIn } from './log-check.js'
 import type { Booted, Machine } from './machine.js'
 
@@ -25,18 +25,18 @@ export const DIRECTORY = '/data/pets-0'
 const VALUE_BYTES = 24
 const LATER_EPOCH = 9
 
-/** What has been promised of a log. */
-export interface LogPromise {
-  /** So many records are safe. */
-  readonly safe: number
-  /** It holds a beginning of one of these, which grow as the story goes on. */
+/** The guarantees that a log must meet after a crash. */
+export interface LogGuarantee {
+  /** The number of records that must survive. */
+  readonly durable: number
+  /** The log must hold a prefix of one of these lists, which grow as the scenario runs. */
   readonly histories: readonly (readonly string[])[]
-  /** Where it may begin. */
-  readonly starts?: readonly number[]
+  /** The valid log start offsets (default: 0). */
+  readonly startOffsets?: readonly number[]
 }
 
-/** A process with its log, and what was done to it. */
-export class Teller {
+/** Writes to a log and records the history of appended values. */
+export class LogWriter {
   history: string[] = []
   log!: Log
   manager!: LogManager
@@ -45,7 +45,7 @@ export class Teller {
   constructor(
     readonly machine: Machine,
     readonly config: LogConfig,
-    readonly promise: (promised: LogPromise) => void,
+    readonly guarantee: (guaranteed: LogGuarantee) => void,
   ) {}
 
   async boot(): Promise<void> {
@@ -65,7 +65,7 @@ export class Teller {
   }
 
   /** Ends a transaction without waiting. */
-  end(type: 'ABORT' | 'COMMIT', producerId: number, epoch: number): void {
+  endTransaction(type: 'ABORT' | 'COMMIT', producerId: number, epoch: number): void {
     this.history.push(`marker ${ControlRecordType[type]}`)
     const marker = buildEndTxnMarker({
       type: ControlRecordType[type],
@@ -77,25 +77,25 @@ export class Teller {
     void append(this.log, marker, epoch, AppendOrigin.COORDINATOR)
   }
 
-  async written(): Promise<void> {
+  async waitForWrites(): Promise<void> {
     await this.machine.until(() => this.log.logEndOffset === this.log.nextOffset)
   }
 
   async flush(): Promise<void> {
-    await this.written()
+    await this.waitForWrites()
     await this.machine.flush(this.log)
-    this.promise({ safe: this.history.length, histories: [this.history] })
+    this.guarantee({ durable: this.history.length, histories: [this.history] })
   }
 }
 
-export interface LogStoryOptions {
+export interface LogScenarioOptions {
   readonly name: string
   readonly config?: Partial<LogConfig>
-  readonly tell: (teller: Teller) => Promise<void>
+  readonly runWorkload: (writer: LogWriter) => Promise<void>
 }
 
-/** A story of one log that is always a beginning of what was appended to it. */
-export function logStory({ name, config: changes, tell }: LogStoryOptions): Story<LogPromise> {
+/** Creates a scenario in which the recovered log must be a prefix of the appended records. */
+export function logScenario({ name, config: changes, runWorkload }: LogScenarioOptions): Scenario<LogGuarantee> {
   const config = logConfig({
     indexIntervalBytes: 100,
     retentionMs: -1,
@@ -104,47 +104,47 @@ export function logStory({ name, config: changes, tell }: LogStoryOptions): Stor
   })
   return {
     name,
-    tell: async (machine, promise) => {
-      const teller = new Teller(machine, config, promise)
-      await teller.boot()
-      promise({ safe: 0, histories: [teller.history] })
-      await tell(teller)
+    runWorkload: async (machine, guarantee) => {
+      const writer = new LogWriter(machine, config, guarantee)
+      await writer.boot()
+      guarantee({ durable: 0, histories: [writer.history] })
+      await runWorkload(writer)
     },
-    check: (machine, promised, losses) => checkLog(machine, config, promised, losses),
+    check: (machine, guaranteed, crashModel) => checkLog(machine, config, guaranteed, crashModel),
   }
 }
 
 async function checkLog(
   machine: Machine,
   config: LogConfig,
-  { safe, histories, starts = [0] }: LogPromise,
-  losses: CrashModel,
+  { durable, histories, startOffsets = [0] }: LogGuarantee,
+  crashModel: CrashModel,
 ): Promise<void> {
   const first = await machine.boot(config)
-  const recovered = await valuesOf(machine, first, starts)
+  const recovered = await valuesOf(machine, first, startOffsets)
   const { start, values } = recovered
-  if (start + values.length < safe) {
-    throw new Error(`${start + values.length} of ${safe} safe records`)
+  if (start + values.length < durable) {
+    throw new Error(`${start + values.length} of ${durable} durable records`)
   }
-  const fits = histories.some((history) => isBeginning(values, history.slice(start)))
-  if (!fits) throw new Error(`${values.join()} is no beginning of what was appended`)
+  const fits = histories.some((history) => isPrefix(values, history.slice(start)))
+  if (!fits) throw new Error(`${values.join()} is not a prefix of the appended records`)
   await addOne(machine, first, config, 'not flushed')
-  machine.crash(losses)
+  machine.crash(crashModel)
 
   const second = await machine.boot(config)
-  const again = await valuesOf(machine, second, starts)
+  const again = await valuesOf(machine, second, startOffsets)
   const expected = [...values, padded('not flushed')]
-  if (again.values.length < values.length || !isBeginning(again.values, expected)) {
+  if (again.values.length < values.length || !isPrefix(again.values, expected)) {
     throw new Error(`after another crash ${again.values.join()}, not ${expected.join()}`)
   }
   const log = await addOne(machine, second, config, 'flushed')
   await machine.flush(log)
-  machine.crash(losses)
+  machine.crash(crashModel)
 
-  const third = await valuesOf(machine, await machine.boot(config), starts)
+  const third = await valuesOf(machine, await machine.boot(config), startOffsets)
   const all = [...again.values, padded('flushed')]
   if (third.values.join() !== all.join()) {
-    throw new Error(`at last ${third.values.join()}, not ${all.join()}`)
+    throw new Error(`after the last crash ${third.values.join()}, not ${all.join()}`)
   }
 }
 
@@ -152,7 +152,7 @@ function padded(value: string): string {
   return value.padEnd(VALUE_BYTES, '.')
 }
 
-function isBeginning(values: readonly string[], history: readonly string[]): boolean {
+function isPrefix(values: readonly string[], history: readonly string[]): boolean {
   return values.length <= history.length && values.every((value, i) => value === history[i])
 }
 
@@ -171,14 +171,14 @@ async function addOne(
 async function valuesOf(
   machine: Machine,
   { manager, disk }: Booted,
-  starts: readonly number[],
+  startOffsets: readonly number[],
 ): Promise<{ readonly start: number; readonly values: string[] }> {
   const leftovers = namesIn(disk, DIRECTORY).filter((name) => {
     return /\.(tmp|cleaned|swap|deleted)$/.test(name)
   })
-  if (leftovers.length > 0) throw new Error(`there still is ${leftovers.join()}`)
+  if (leftovers.length > 0) throw new Error(`leftover files: ${leftovers.join()}`)
   const log = manager.log(id.topic, id.partition)
   if (log === undefined) return { start: 0, values: [] }
-  if (!starts.includes(log.logStartOffset)) throw new Error(`it begins at ${log.logStartOffset}`)
+  if (!startOffsets.includes(log.logStartOffset)) throw new Error(`unexpected log start offset ${log.logStartOffset}`)
   return { start: log.logStartOffset, values: valuesIn(await checkConsistent(machine, log)) }
 }
