@@ -44,6 +44,15 @@ t.test('retention', async (t) => {
     t.equal(log.segmentCount, 1)
     t.match(log, { logStartOffset: 8, logEndOffset: 8, size: 0 })
   })
+  t.test('by time continues after a newer segment that another rule removes', async (t) => {
+    const { log } = await openMemoryLog({ segmentBytes: 200, retentionMs: 1000 })
+    for (const timestamp of [START_MS, START_MS - 5000, START_MS]) {
+      await append(log, batchOf([padded(0)], { timestamp }))
+    }
+    log.updateHighWatermark(3)
+    log.advanceLogStartOffset(1)
+    t.equal(log.deleteOldSegments(), 2)
+  })
   t.test('by size keeps at least retention.bytes', async (t) => {
     const { log } = await fill({ retentionBytes: 650 })
     t.equal(log.deleteOldSegments(), 2)
