@@ -17,6 +17,7 @@ import {
 } from '../../../src/storage/log/log.js'
 import type { LogConfig } from '../../../src/storage/log/log-config.js'
 import type { PartitionLog } from '../../../src/storage/log/partition-log.js'
+import type { LogSegment } from '../../../src/storage/segment/segment.js'
 import { keyed } from '../../support/storage/cleaner/cleaner-fixture.js'
 import { verify } from '../../support/storage/storage-fixture.js'
 import { LogModel, type ModelBatch } from './log-model.js'
@@ -60,6 +61,8 @@ export class CheckedLog {
   #epochsKnownFrom = 0
   #checkedState = ''
   #isDeleted = false
+  /** The segments at the previous check. */
+  #segments: readonly LogSegment[] = []
 
   constructor(
     private readonly world: World,
@@ -331,6 +334,7 @@ export class CheckedLog {
       model.durableOffset = Math.max(model.durableOffset, log.recoveryPoint)
       if (start !== model.startOffset) this.#checkRetention()
     }
+    this.#segments = [...log.files.segments.all]
     const [lowest, highest] = model.lastStableRange(start, highWatermark)
     assert.ok(
       lowest <= stable && stable <= highest,
@@ -345,12 +349,21 @@ export class CheckedLog {
     const model = this.#model
     this.#note('retention', `${start}`)
     const cutoffMs = this.world.clock.now() - retentionMs
+    const segments = [
+      ...this.#segments.filter(({ baseOffset }) => baseOffset < start),
+      ...files.segments.all.filter(({ baseOffset }) => baseOffset >= start),
+    ]
+    // `retention.bytes` applies first. The deleted records after that point must have expired.
+    const firstBySize = segments.findLast(
+      (_, i) =>
+        retentionBytes >= 0 &&
+        segments.slice(i).reduce((sum, { size }) => sum + size, 0) >= retentionBytes,
+    )
+    const startBySize = Math.max(model.startOffset, firstBySize?.baseOffset ?? 0)
+    const isExcess = start <= startBySize
     const isExpired =
       retentionMs >= 0 &&
-      model.required(model.startOffset, start).every(({ batch }) => batch.timestamp < cutoffMs)
-    const kept = files.segments.all.filter(({ baseOffset }) => baseOffset >= start)
-    const isExcess =
-      retentionBytes >= 0 && kept.reduce((sum, { size }) => sum + size, 0) >= retentionBytes
+      model.required(startBySize, start).every(({ batch }) => batch.timestamp < cutoffMs)
     const isAllowed = start > model.startOffset && this.config.delete && (isExpired || isExcess)
     assert.ok(isAllowed, `the log start moved from ${model.startOffset} to ${start}`)
     model.startOffset = start

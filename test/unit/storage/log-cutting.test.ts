@@ -44,15 +44,6 @@ t.test('retention', async (t) => {
     t.equal(log.segmentCount, 1)
     t.match(log, { logStartOffset: 8, logEndOffset: 8, size: 0 })
   })
-  t.test('by time continues after a newer segment that another rule removes', async (t) => {
-    const { log } = await openMemoryLog({ segmentBytes: 200, retentionMs: 1000 })
-    for (const timestamp of [START_MS, START_MS - 5000, START_MS]) {
-      await append(log, batchOf([padded(0)], { timestamp }))
-    }
-    log.updateHighWatermark(3)
-    log.advanceLogStartOffset(1)
-    t.equal(log.deleteOldSegments(), 2)
-  })
   t.test('by size keeps at least retention.bytes', async (t) => {
     const { log } = await fill({ retentionBytes: 650 })
     t.equal(log.deleteOldSegments(), 2)
@@ -96,7 +87,7 @@ t.test('retention', async (t) => {
     t.equal(log.deleteOldSegments(), 1)
     t.match(log, { logStartOffset: 10, logEndOffset: 10 })
   })
-  t.test('logs each deleted segment and the reason', async (t) => {
+  t.test('applies its rules in sequence, and logs the reason for each segment', async (t) => {
     const said: [Record<string, unknown>, string][] = []
     const info = (...line: [Record<string, unknown>, string]) => said.push(line)
     const segments = { segmentBytes: 200, retentionMs: 10_000, retentionBytes: 330 }
@@ -108,9 +99,7 @@ t.test('retention', async (t) => {
     await append(log, batchOf([padded(3)]))
     log.updateHighWatermark(4)
     log.advanceLogStartOffset(1)
-    t.equal(log.deleteOldSegments(), 2)
-    log.config = { ...log.config, retentionBytes: -1 }
-    t.equal(log.deleteOldSegments(), 1)
+    t.equal(log.deleteOldSegments(), 3)
     clock.advance(1)
     assertMatch(t, said, [
       [{ baseOffset: 0, logStartOffset: 1 }, /log start offset breach/],
