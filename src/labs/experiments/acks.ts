@@ -15,7 +15,7 @@ export const acks: Lab = {
   name: 'acks',
   title: 'acks=0, 1 and all during a leader failure',
   shows:
-    'acks controls when a producer considers a record written: once it is sent (0), once the leader has appended it (1), or once all in-sync replicas have it (all). Only with acks=all does an acknowledged record survive a leader failure.',
+    'acks controls when a producer considers a record written: once it is sent (0), once the leader has appended it (1), or once all in-sync replicas have it (all). Only acks=all guarantees that an acknowledged record survives a leader failure.',
   cluster: { brokers: 3 },
   steps: (stage) => {
     const { cluster } = stage

@@ -83,7 +83,13 @@ export const assignors: Lab = {
           const partitions = [...roundRobin.before.keys()].sort()
           return [
             table(
-              ['PARTITION', 'ROUND-ROBIN', '', 'STICKY', ''],
+              [
+                'PARTITION',
+                'ROUND-ROBIN BEFORE',
+                'ROUND-ROBIN AFTER',
+                'STICKY BEFORE',
+                'STICKY AFTER',
+              ],
               partitions.map((each) => [
                 each,
                 roundRobin.before.get(each)!,

@@ -15,7 +15,7 @@ export const noKey: Lab = {
   name: 'no-key',
   title: 'How records without a key are partitioned',
   shows:
-    'Records without a key are not distributed round-robin, as older tutorials claim. The sticky partitioner fills a batch for one partition and then picks the next partition at random, so the producer sends fewer, larger batches.',
+    'Older tutorials say that records without a key are distributed round-robin. The Java producer stopped doing that in Kafka 2.4. Its sticky partitioner fills a batch for one partition and then picks the next partition at random, so the producer sends fewer, larger batches.',
   cluster: { brokers: 3 },
   steps: (stage) => {
     const { cluster } = stage
@@ -77,7 +77,7 @@ export const noKey: Lab = {
               sticky.requests * 3 === roundRobin.requests && sticky.bytes < roundRobin.bytes,
             ),
             text(
-              'Each round is one batch to one broker, instead of six batches to three brokers. KIP-480 introduced sticky partitioning. Since Kafka 3.3, the producer switches partitions after batch.size bytes, however slow the broker is (KIP-794).',
+              'Each round is one batch to one broker, instead of six batches to three brokers. KIP-480 introduced sticky partitioning. Since Kafka 3.3, the Java producer switches partitions after batch.size bytes, and by default favours partitions on faster brokers (partitioner.adaptive.partitioning.enable, KIP-794).',
             ),
           ]
         },

@@ -20,6 +20,8 @@ export const texts: ApiTexts = {
       'The expected cluster id. A node in another cluster rejects the request. Null skips the check.',
     ackWhenCommitted:
       'If true, the leader responds after a majority of voters has stored the change. If false, it responds once it has appended the change locally.',
+    timeoutMs:
+      'The maximum time in milliseconds that the quorum leader waits for the voter to be added. It then returns REQUEST_TIMED_OUT.',
   },
   response: {},
 }

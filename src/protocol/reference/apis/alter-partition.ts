@@ -27,6 +27,7 @@ export const texts: ApiTexts = {
     newIsr: 'The broker ids of the proposed ISR, including the leader.',
     newIsrWithEpochs: 'The proposed ISR, including the leader.',
     'newIsrWithEpochs.brokerEpoch': 'The broker epoch known to the leader. -1 skips the check.',
+    'newIsrWithEpochs.brokerId': 'The broker id of this replica in the proposed ISR.',
   },
   response: {
     isr: 'The broker ids of the current ISR.',

@@ -22,5 +22,6 @@ export const texts: ApiTexts = {
       'The time the token expires unless it is renewed, in milliseconds since the Unix epoch.',
     maxTimestamp:
       'The time beyond which the token cannot be renewed, in milliseconds since the Unix epoch.',
+    'tokens.principalType': 'The principal type of the token owner, `User`.',
   },
 }

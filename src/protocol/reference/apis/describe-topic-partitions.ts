@@ -20,5 +20,7 @@ export const texts: ApiTexts = {
     nextCursor: 'The start of the next page. Null on the last page.',
     'nextCursor.topicName': 'The first topic of the next page.',
     'nextCursor.partitionIndex': 'The first partition of the next page.',
+    topicAuthorizedOperations:
+      'The authorized topic operations, as a bit field indexed by ACL operation (bit 3 is READ). -2147483648 if omitted after an error.',
   },
 }

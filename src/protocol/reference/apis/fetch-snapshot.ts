@@ -22,6 +22,8 @@ export const texts: ApiTexts = {
     replicaId: 'The id of the fetching node.',
     maxBytes: 'The maximum number of snapshot bytes to return.',
     position: 'The byte position in the snapshot file to fetch from.',
+    currentLeaderEpoch:
+      'The quorum epoch known to the sender. The leader returns FENCED_LEADER_EPOCH for a lower value, including -1, and UNKNOWN_LEADER_EPOCH for a higher one.',
   },
   response: {
     currentLeader: 'The current quorum leader. Present if this node is not the leader.',

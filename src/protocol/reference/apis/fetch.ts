@@ -74,6 +74,11 @@ export const texts: ApiTexts = {
       'The high watermark known to a metadata log replica. Other clients omit it.',
     forgottenTopicsData: 'The partitions to remove from the session.',
     'forgottenTopicsData.partitions': 'The partition indexes.',
+    currentLeaderEpoch:
+      'The leader epoch known to the sender. A mismatch is an error, which fences stale clients and stale leaders. -1 skips the check, except for the metadata log.',
+    rackId: 'The rack of the client (`client.rack`), which enables fetching from a nearby replica.',
+    isolationLevel:
+      '0 (read_uncommitted) returns the records below the high watermark. 1 (read_committed) returns only those below the last stable offset, and the consumer discards the aborted ones.',
   },
   response: {
     sessionId: 'The id of the new or continued fetch session, or 0 if there is none.',

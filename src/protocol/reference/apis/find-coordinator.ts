@@ -38,5 +38,6 @@ export const texts: ApiTexts = {
     nodeId: 'The node id of the coordinator, or -1 on error.',
     coordinators: 'One result for each key in the request.',
     'coordinators.key': 'The key from the request.',
+    'coordinators.nodeId': 'The node id of the coordinator for this key, or -1 on error.',
   },
 }

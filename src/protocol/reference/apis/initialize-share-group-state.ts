@@ -15,6 +15,9 @@ export const texts: ApiTexts = {
     'CLUSTER_AUTHORIZATION_FAILED',
     'UNKNOWN_TOPIC_OR_PARTITION',
   ],
-  request: {},
+  request: {
+    startOffset:
+      'The start offset of the share partition, or -1 to let `share.auto.offset.reset` determine it.',
+  },
   response: {},
 }

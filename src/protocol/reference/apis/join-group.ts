@@ -52,5 +52,6 @@ export const texts: ApiTexts = {
     memberId: 'The id assigned to the receiving member, which it must use in later requests.',
     members: 'All members and their metadata. Empty for every member except the leader.',
     'members.metadata': 'The metadata of the member for the selected protocol.',
+    'members.memberId': 'The id of this member of the group.',
   },
 }

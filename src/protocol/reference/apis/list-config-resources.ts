@@ -16,5 +16,7 @@ export const texts: ApiTexts = {
   },
   response: {
     configResources: 'One entry for each resource.',
+    resourceName:
+      'The resource name: a topic name, group id, broker id or client metrics subscription.',
   },
 }

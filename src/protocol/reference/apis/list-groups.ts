@@ -21,5 +21,7 @@ export const texts: ApiTexts = {
   },
   response: {
     groupType: 'The type of the group: `classic`, `consumer`, `share` or `streams`.',
+    protocolType:
+      'The protocol type of the group, such as `consumer`, `connect`, `share` or `streams`. Empty for a group that only stores offsets.',
   },
 }

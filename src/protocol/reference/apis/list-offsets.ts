@@ -36,6 +36,7 @@ export const texts: ApiTexts = {
       'The target timestamp in milliseconds since the Unix epoch; the first record at or after it is returned. -1: latest offset, -2: earliest offset, -3: the record with the largest timestamp. -4, -5 and -6 apply to tiered storage.',
     maxNumOffsets: 'The maximum number of offsets to return.',
     timeoutMs: 'The timeout for tiered storage lookups, in milliseconds.',
+    replicaId: 'The broker id of the requesting replica, or -1 for a client.',
   },
   response: {
     oldStyleOffsets: 'The segment base offsets, newest first.',

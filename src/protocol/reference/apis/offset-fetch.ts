@@ -38,7 +38,7 @@ export const texts: ApiTexts = {
     memberId: 'The member id. Null if the client is not a member.',
     memberEpoch: 'The member epoch, or -1 if the client is not a member.',
     requireStable:
-      'Whether to return UNSTABLE_OFFSET_COMMIT while an open transaction has pending offsets for these partitions. Consumers with read_committed set it.',
+      'Whether to return UNSTABLE_OFFSET_COMMIT while an open transaction has pending offsets for these partitions. The Java consumer sets it with either isolation level.',
   },
   response: {
     metadata: 'Application-defined metadata stored with the offset.',

@@ -30,5 +30,9 @@ export const texts: ApiTexts = {
     topologyDescriptionStatus:
       '0: not requested. 1: not stored, as on a broker without a plug-in. 2: error. 3: available.',
     assignorName: 'The task assignor for the next assignment. Null after an error.',
+    'stateChangelogTopics.partitions':
+      'The partition count, or 0 until the coordinator has derived it from the source topics.',
+    'repartitionSourceTopics.partitions':
+      'The partition count, or 0 until the coordinator has derived it from the other topics.',
   },
 }

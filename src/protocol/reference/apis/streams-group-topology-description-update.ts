@@ -8,6 +8,9 @@ export const TOPOLOGY_DESCRIPTION = {
   'source.name': 'The name of the source node.',
   'processor.name': 'The name of the processor node.',
   nodeType: '1: source. 2: processor. 3: sink.',
+  'nodes.sourceTopics': 'The topics that a source node reads. Empty for other nodes.',
+  'source.sourceTopics': 'The topic that the global store is loaded from.',
+  'processor.sourceTopics': 'Empty, because only source nodes read topics.',
   sinkTopic:
     'The topic that a sink writes to. Null for other nodes, or if it is chosen per record.',
   stores: 'The state stores that a processor uses.',

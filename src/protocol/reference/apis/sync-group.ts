@@ -29,6 +29,7 @@ export const texts: ApiTexts = {
     assignments: 'The assignment of each member. Empty for every member except the leader.',
     assignment:
       "The assignment from the group leader. For consumers, this is a ConsumerProtocolAssignment, which lists the member's partitions.",
+    'assignments.memberId': 'The id of the member that receives this assignment.',
   },
   response: {
     assignment:

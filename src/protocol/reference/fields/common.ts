@@ -19,7 +19,7 @@ export const common: FieldTexts = {
   'topicData.name': 'The topic name.',
   'responses.name': 'The topic name.',
   topicId: 'The topic id. A topic that is deleted and recreated under the same name gets a new id.',
-  partitions: 'The partitions of the topic.',
+  partitions: 'The partitions of the topic that this message refers to.',
   partitionIndex: 'The partition index.',
   partition: 'The partition index.',
   index: 'The partition index.',
@@ -43,11 +43,9 @@ export const common: FieldTexts = {
   host: 'The host name or IP address to connect to.',
   port: 'The TCP port to connect to.',
   rack: 'The rack of the broker (`broker.rack`), or null if not set.',
-  rackId: 'The rack of the client (`client.rack`), which enables fetching from a nearby replica.',
+  rackId: 'The rack of the client (`client.rack`), which an assignor can use. Null if not set.',
   clusterId:
     'The cluster id of the sender. A node in another cluster rejects the request. Null skips the check.',
-  isolationLevel:
-    '0 (read_uncommitted) makes all records visible. 1 (read_committed) makes only the records below the last stable offset visible, which hides open transactions.',
   includeClusterAuthorizedOperations:
     'Whether to return the authorized operations for the cluster.',
   clusterAuthorizedOperations:
@@ -67,7 +65,7 @@ export const common: FieldTexts = {
   producerId:
     'The producer id from InitProducerId. Every batch carries it, so that brokers can detect duplicates.',
   producerEpoch:
-    'The producer epoch, which increases when a new instance takes over the producer id. Brokers reject older epochs.',
+    'The producer epoch, which increases when a new instance takes over the producer id and, with transaction version 2, after every transaction. Brokers reject older epochs.',
   firstOffset: 'The first offset of the range.',
   lastOffset: 'The last offset of the range, inclusive.',
 }

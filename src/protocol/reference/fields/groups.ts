@@ -59,7 +59,8 @@ export const share: FieldTexts = {
   startOffset:
     'The start offset of the share partition; all earlier records are complete. -1 if unknown.',
   stateBatches: 'The delivery state of the records from `startOffset` onward, by offset range.',
-  deliveryState: 'The delivery state. 0: available, 2: acknowledged, 4: archived.',
+  deliveryState:
+    'The delivery state. 0: available, 2: acknowledged, 3: archiving (being written to the dead-letter topic), 4: archived.',
   deliveryCompleteCount:
     'The number of records from `startOffset` onward whose delivery is complete. It is subtracted when computing lag. -1 if unknown.',
 }

@@ -21,7 +21,7 @@ export const security: FieldTexts = {
   principalFilter: 'The principal to match, such as `User:alice`. Null matches any principal.',
   hostFilter: 'The host to match. Null matches any host.',
   resourceName:
-    'The resource name: a topic name, group id or broker id. Empty for the cluster-wide broker defaults.',
+    'The resource name: a topic name, group id, broker id or client metrics subscription. Empty for the cluster-wide broker defaults.',
   resourceType:
     'The resource type. 2: topic, 4: broker, 8: broker logger, 16: client metrics, 32: group.',
   'configs.name': 'The config name, such as `retention.ms`.',

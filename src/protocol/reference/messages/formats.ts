@@ -154,6 +154,7 @@ export const formats: MessageTexts = {
   RemotePartitionDeleteMetadataRecord: {
     purpose: 'A record of `__remote_log_metadata`: all segments of a partition are being deleted.',
     fields: {
+      topicIdPartition: 'The partition whose segments are deleted.',
       remotePartitionDeleteState:
         '0: marked for deletion, 1: deletion started, 2: deletion finished.',
     },

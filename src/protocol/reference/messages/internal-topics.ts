@@ -340,6 +340,8 @@ export const internalTopics: MessageTexts = {
   ShareUpdateValue: {
     purpose: 'The changes since the last snapshot.',
     fields: {
+      startOffset: 'The new start offset of the share partition, or -1 if unchanged.',
+      stateBatches: 'The offset ranges whose delivery state changed.',
       snapshotEpoch: 'The epoch of the snapshot that this update applies to.',
     },
   },

@@ -49,6 +49,8 @@ export const metadataLog: MessageTexts = {
   PartitionChangeRecord: {
     purpose: 'Changes the leader, ISR or replicas of a partition. Omitted fields remain unchanged.',
     fields: {
+      eligibleLeaderReplicas: 'The new eligible leader replicas (KIP-966). Null if unchanged.',
+      lastKnownElr: 'The new last known eligible leader replicas (KIP-966). Null if unchanged.',
       partitionId: 'The partition index.',
       isr: 'The broker ids of the new ISR.',
       leader: 'The broker id of the new leader. -1 if there is none, or -2 if unchanged.',

@@ -26,6 +26,10 @@ for (const { name, request, response } of apis.values()) {
       const without = Object.entries(reference[side].fields).filter(([, text]) => text === '')
       t.strictSame(without, [], `fields of the ${side} without a text`)
       const used = new Set(fieldPaths(fields).map((path) => keyOf(texts[side], path)))
+      const inherited = fieldPaths(fields).filter(
+        (path) => path.includes('.') && Object.hasOwn(fields, keyOf(texts[side], path) ?? ''),
+      )
+      t.strictSame(inherited, [], `nested fields of the ${side} with the text of a top-level field`)
       const unused = Object.keys(texts[side]).filter((key) => !used.has(key))
       t.strictSame(unused, [], `texts without a field in the ${side}`)
     }
