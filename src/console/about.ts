@@ -1,4 +1,5 @@
 import { type Route, route } from '../http/route.js'
+import type { ClusterFault } from './cluster/faults.js'
 import type { ConsoleContext } from './context.js'
 
 /** Injected by the build. */
@@ -12,6 +13,7 @@ export interface About {
   /** Bootstrap servers of the observed cluster. */
   readonly kafka: string
   readonly has: readonly Capability[]
+  readonly faults: readonly ClusterFault[]
   /** Unix time in ms of the first request to this route. A new value means that samsa restarted. */
   readonly sinceMs: number
 }
@@ -31,6 +33,7 @@ export function aboutRoutes(): readonly Route<ConsoleContext>[] {
             ...(context.hasControls ? (['controls'] as const) : []),
             ...(context.logFiles ? (['logFiles'] as const) : []),
           ],
+          faults: context.clusterFaults?.() ?? [],
           sinceMs,
         }
       },

@@ -1,4 +1,5 @@
 import type { Brokers } from '../client/brokers.js'
+import type { RequestClient } from '../client/node-client.js'
 import type { Logger } from '../env/logger.js'
 import type { Admin } from '../observe/admin/admin.js'
 import type { ShareStateLookup } from '../observe/diagnosis/group-detail.js'
@@ -8,6 +9,7 @@ import type { Log } from '../storage/log/log.js'
 import type { Recording } from '../wire/capture/recording.js'
 import type { BrokerFinder } from '../wire/capture/sender.js'
 import type { KnownSession } from '../wire/explain/story/fetch-sessions.js'
+import type { ClusterFault } from './cluster/faults.js'
 import type { NodeFiles } from './log-files/log-files.js'
 
 /**
@@ -17,6 +19,8 @@ import type { NodeFiles } from './log-files/log-files.js'
 export interface ConsoleContext {
   /** Returns the current brokers. Do not cache the result. @throws NotRunningError, BrokerFailedError */
   readonly brokers: () => Brokers
+  /** A separate connection for DescribeQuorum, which blocks later requests while there is no controller. */
+  readonly quorumClient?: RequestClient
   readonly admin: Admin
   /** Returns a comma-separated list of `host:port`. */
   readonly bootstrapServers: () => string
@@ -26,9 +30,10 @@ export interface ConsoleContext {
   readonly hasControls: boolean
   /** Returns whether an active fault has fired for this API. */
   readonly hasFault?: (api: string) => boolean
+  readonly clusterFaults?: () => readonly ClusterFault[]
   /** Lazily loads the contents of `_schemas`, whichever registry wrote them. */
   readonly schemas: () => Promise<SchemaRegistry>
-  /** Returns a local replica of `__cluster_metadata`; undefined while no broker is running. */
+  /** Returns the most current local replica of `__cluster_metadata`; undefined while no node is running. */
   readonly metadataLog?: () => Log | undefined
   /** Returns the log files of the running brokers in this process. */
   readonly logFiles?: () => readonly NodeFiles[]

@@ -4,6 +4,7 @@ import type { ConsoleFactory, ControlContext } from '../runtime/control/context.
 import type { Fault } from '../runtime/faults/faults.js'
 import type { TestNode } from '../runtime/test-node.js'
 import { sessionIn } from '../wire/explain/story/session-in.js'
+import { clusterFaults } from './cluster/faults.js'
 import type { ConsoleContext } from './context.js'
 import type { NodeFiles } from './log-files/log-files.js'
 import { consoleHandler } from './server/console-handler.js'
@@ -19,6 +20,7 @@ export const localConsole: ConsoleFactory = (context, failureOf) =>
 
 function consoleContext(context: ControlContext): ConsoleContext {
   const running = () => context.nodes.filter(({ isRunning }) => isRunning)
+  const { clusterParts } = context
   return {
     brokers: context.running,
     admin: context.admin,
@@ -27,7 +29,13 @@ function consoleContext(context: ControlContext): ConsoleContext {
     schemas: context.schemas,
     hasControls: true,
     hasFault: (api) => context.broker.faults.active.some((each) => hasFired(each, api)),
-    metadataLog: () => running()[0]?.running.server.metadataLog,
+    clusterFaults: () => (clusterParts ? clusterFaults(clusterParts) : []),
+    metadataLog: () => {
+      const servers = clusterParts?.controllers ?? running().map((node) => node.running.server)
+      return servers
+        .map(({ metadataLog }) => metadataLog)
+        .sort((a, b) => b.highWatermark - a.highWatermark)[0]
+    },
     logFiles: () => running().map(filesOf),
     recording: context.recording,
     fetchSession: (broker, id) => {

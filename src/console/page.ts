@@ -2,7 +2,7 @@ import { moduleBase } from '../protocol/records/runtime-require.js'
 import type { PageFile } from './server/page-server.js'
 
 /** JSON map from file name to gzipped Base64 content. Injected by the build. */
-declare const SAMSA_PAGE: string
+declare const SAMSA_PAGE: string | undefined
 
 const MEDIA_TYPES: Readonly<Record<string, string>> = {
   html: 'text/html; charset=utf-8',
@@ -21,12 +21,9 @@ export async function pageFiles(): Promise<ReadonlyMap<string, PageFile>> {
 }
 
 async function embedded(): Promise<Readonly<Record<string, string>>> {
-  try {
-    return JSON.parse(SAMSA_PAGE)
-  } catch {
-    // When running from source, bundle the page on demand.
-    const root = new URL('../../../', moduleBase)
-    const { bundlePage } = await import(new URL('scripts/page.mjs', root).href)
-    return (await bundlePage(decodeURIComponent(root.pathname))).files
-  }
+  if (typeof SAMSA_PAGE === 'string') return JSON.parse(SAMSA_PAGE)
+  // When running from source, bundle the page on demand.
+  const root = new URL('../../../', moduleBase)
+  const { bundlePage } = await import(new URL('scripts/page.mjs', root).href)
+  return (await bundlePage(decodeURIComponent(root.pathname))).files
 }

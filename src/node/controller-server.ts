@@ -1,6 +1,7 @@
 import type { Endpoint } from '../metadata/cluster.js'
 import type { MetadataImage } from '../metadata/image.js'
 import type { RaftDriver } from '../raft/driver.js'
+import type { Log } from '../storage/log/log.js'
 import { reportConfig } from './config-report.js'
 import { ControllerRole } from './controller-role.js'
 import { type ClusterLog, type ServerOptions, SharedServer } from './shared-server.js'
@@ -47,6 +48,10 @@ export class ControllerServer {
   /** This node's replica of the metadata log. */
   get raft(): RaftDriver {
     return this.#log!.quorum.raft
+  }
+
+  get metadataLog(): Log {
+    return this.#log!.quorum.log
   }
 
   get metadata(): MetadataImage {

@@ -406,7 +406,7 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
   }
 
   /** The operations that only a standalone broker, or only a cluster, supports. */
-  protected abstract get controls(): Pick<ControlContext, 'advertise' | 'cluster'>
+  protected abstract get controls(): Pick<ControlContext, 'advertise' | 'cluster' | 'clusterParts'>
 }
 
 export function seedsOf({ seed = [] }: BrokerOptions): readonly (Seed | string)[] {

@@ -79,6 +79,7 @@ export async function openTap(options: OpenTapOptions): Promise<OpenedTap> {
     security,
   }
   const brokers = new UpstreamConnection(upstream, client, logger)
+  const quorum = new UpstreamConnection(upstream, client)
   const schemas = new LazyRegistry({
     brokers: () => brokers.all,
     clocks: systemClocks,
@@ -86,6 +87,7 @@ export async function openTap(options: OpenTapOptions): Promise<OpenedTap> {
   })
   const context: ConsoleContext = {
     brokers: () => brokers.all,
+    quorumClient: { send: (...request) => quorum.all.client.send(...request) },
     admin: new Admin(() => brokers.all),
     bootstrapServers: () => addressText(tap.address),
     nowMs: () => systemClock.now(),
@@ -104,7 +106,7 @@ export async function openTap(options: OpenTapOptions): Promise<OpenedTap> {
     failureOf: () => undefined,
   })
   const handler = token === undefined ? unguarded : new TokenGuard(unguarded, token, () => false)
-  const closers = [tap, recording, schemas, brokers].map((each) => () => each.close())
+  const closers = [tap, recording, schemas, brokers, quorum].map((each) => () => each.close())
   const close = async (): Promise<void> => {
     await Promise.all(closers.map((each) => each()))
   }
@@ -146,7 +148,7 @@ class UpstreamConnection {
   constructor(
     private readonly upstream: readonly NetworkAddress[],
     private readonly options: ClusterClientOptions,
-    private readonly logger: Logger,
+    private readonly logger?: Logger,
   ) {
     void this.#connect()
   }
@@ -167,12 +169,12 @@ class UpstreamConnection {
       const connected = await ClusterClient.connect(this.upstream, this.options)
       if (this.#isClosed) connected.close()
       else this.#connected = connected
-      if (this.#hasFailed) this.logger.info({}, 'Connected to the upstream brokers')
+      if (this.#hasFailed) this.logger?.info({}, 'Connected to the upstream brokers')
     } catch (error) {
       const { message: reason } = error as Error
       if (this.#isClosed) return
       if (reason !== this.#reason) {
-        this.logger.warn({ reason }, 'Console cannot reach the upstream brokers; retrying')
+        this.logger?.warn({ reason }, 'Console cannot reach the upstream brokers; retrying')
       }
       this.#reason = reason
       this.#hasFailed = true

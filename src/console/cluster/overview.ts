@@ -36,21 +36,35 @@ export interface PartitionState {
 
 export interface ClusterOverview {
   readonly clusterId: string
-  /** A broker that accepts admin requests for the controller; -1 if there is none. */
+  /** The controller of a ZooKeeper-based cluster. With KRaft, it is an arbitrary broker. */
   readonly controllerId: number
   readonly brokers: readonly BrokerView[]
-  /** In large clusters, only the under-replicated partitions. */
+  /** The first partitions that match the query. Internal topics come last. */
   readonly partitions: readonly PartitionState[]
+  readonly matchCount: number
   readonly partitionCount: number
   /** Number of under-replicated partitions, including those without a leader. */
   readonly underReplicated: number
   readonly withoutLeader: number
 }
 
-/** Maximum number of fully replicated partitions to list. */
-const MAX_HEALTHY = 2000
+export interface PartitionQuery {
+  /** Case-insensitive substring of the topic name. */
+  readonly topic?: string | undefined
+  readonly underReplicated?: boolean | undefined
+  /** Whether to list every match, so that the caller can sort them. */
+  readonly all?: boolean | undefined
+}
 
-export async function clusterOverview(brokers: Brokers): Promise<ClusterOverview> {
+const MAX_PARTITIONS = 2000
+
+const isBehind = ({ leader, replicas, inSync }: PartitionState): boolean =>
+  leader < 0 || inSync.length < replicas.length
+
+export async function clusterOverview(
+  brokers: Brokers,
+  query: PartitionQuery = {},
+): Promise<ClusterOverview> {
   const [described, { topics }] = await Promise.all([
     brokers.client.send(DescribeClusterRequest, DescribeClusterResponse, DESCRIBE_CLUSTER_VERSION, {
       includeClusterAuthorizedOperations: false,
@@ -59,23 +73,27 @@ export async function clusterOverview(brokers: Brokers): Promise<ClusterOverview
     fetchMetadata(brokers),
   ])
   const partitions = topics
+    .toSorted((a, b) => Number(a.isInternal) - Number(b.isInternal) || (a.name! < b.name! ? -1 : 1))
     .flatMap(({ name, partitions }) =>
-      partitions.map(
-        (each): PartitionState => ({
-          topic: name!,
-          partition: each.partitionIndex,
-          leader: each.leaderId,
-          leaderEpoch: each.leaderEpoch,
-          replicas: each.replicaNodes,
-          inSync: each.isrNodes,
-          offline: each.offlineReplicas,
-        }),
-      ),
+      partitions
+        .map(
+          (each): PartitionState => ({
+            topic: name!,
+            partition: each.partitionIndex,
+            leader: each.leaderId,
+            leaderEpoch: each.leaderEpoch,
+            replicas: each.replicaNodes,
+            inSync: each.isrNodes,
+            offline: each.offlineReplicas,
+          }),
+        )
+        .sort((a, b) => a.partition - b.partition),
     )
-    .sort((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
-  const isBehind = ({ replicas, inSync }: PartitionState) => inSync.length < replicas.length
-  const behind = partitions.filter(isBehind)
-  const healthy = partitions.length - behind.length
+  const wanted = query.topic?.toLowerCase() ?? ''
+  const matching = partitions.filter(
+    (each) =>
+      each.topic.toLowerCase().includes(wanted) && (!query.underReplicated || isBehind(each)),
+  )
   return {
     clusterId: described.clusterId,
     controllerId: described.controllerId,
@@ -89,9 +107,10 @@ export async function clusterOverview(brokers: Brokers): Promise<ClusterOverview
         replicas: partitions.filter(({ replicas }) => replicas.includes(nodeId)).length,
       }))
       .sort((a, b) => a.nodeId - b.nodeId),
-    partitions: healthy > MAX_HEALTHY ? behind : partitions,
+    partitions: query.all ? matching : matching.slice(0, MAX_PARTITIONS),
+    matchCount: matching.length,
     partitionCount: partitions.length,
-    underReplicated: behind.length,
+    underReplicated: partitions.filter(isBehind).length,
     withoutLeader: partitions.filter(({ leader }) => leader < 0).length,
   }
 }

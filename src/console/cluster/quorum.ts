@@ -27,7 +27,7 @@ export interface QuorumView {
 }
 
 /** Describes the controller quorum and each replica's progress. @throws KafkaError */
-export async function quorumView({ client }: Brokers): Promise<QuorumView> {
+export async function quorumView({ client }: Pick<Brokers, 'client'>): Promise<QuorumView> {
   const { quorum, nodes } = await describeQuorum(client)
   const { leaderId, leaderEpoch, highWatermark, currentVoters, observers } = quorum
   const end = Math.max(...currentVoters.map(({ logEndOffset }) => logEndOffset))

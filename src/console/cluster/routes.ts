@@ -1,3 +1,4 @@
+import { systemClock } from '../../env/time/clock.js'
 import { badRequest } from '../../http/http-error.js'
 import { toJsonValue } from '../../http/json.js'
 import { type Route, route } from '../../http/route.js'
@@ -5,30 +6,29 @@ import { flag, integer, text } from '../../http/schema.js'
 import type { ConsoleContext } from '../context.js'
 import { MetadataLog } from './metadata-log.js'
 import { brokerSettings, type ClusterOverview, clusterOverview } from './overview.js'
-import { type QuorumView, quorumView } from './quorum.js'
+import { QuorumProbe, type QuorumStatus } from './quorum-probe.js'
 
-export interface ClusterState extends ClusterOverview {
-  /** Null for a ZooKeeper-based cluster. */
-  readonly quorum: QuorumView | null
+export interface ClusterState extends ClusterOverview, QuorumStatus {
   readonly hasMetadataLog: boolean
   readonly nowMs: number
 }
 
 export function clusterRoutes(): readonly Route<ConsoleContext>[] {
   const log = new MetadataLog()
+  const probe = new QuorumProbe(systemClock)
   return [
     route({
       method: 'GET',
       path: '/cluster',
-      handle: async ({ context }): Promise<ClusterState> => {
+      query: { topic: text(), underReplicated: flag(), all: flag() },
+      handle: async ({ context, query }): Promise<ClusterState> => {
         const brokers = context.brokers()
         const [overview, quorum] = await Promise.all([
-          clusterOverview(brokers),
-          // ZooKeeper-based clusters have no quorum.
-          quorumView(brokers).catch(() => null),
+          clusterOverview(brokers, query),
+          probe.status(context.quorumClient ?? brokers.client),
         ])
         const hasMetadataLog = context.metadataLog !== undefined
-        return { ...overview, quorum, hasMetadataLog, nowMs: context.nowMs() }
+        return { ...overview, ...quorum, hasMetadataLog, nowMs: context.nowMs() }
       },
     }),
     route({

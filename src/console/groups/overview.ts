@@ -9,9 +9,10 @@ import {
 import type { Finding } from '../../observe/diagnosis/group-diagnosis.js'
 import { broadcast } from '../../observe/inspect/offsets.js'
 import { ListGroupsRequest, ListGroupsResponse } from '../../protocol/schema/list-groups.js'
+import { describeRows } from '../describe-rows.js'
 
 const LIST_VERSION = 5
-/** Maximum number of groups whose members and lag are fetched for one request. */
+/** Maximum number of groups whose members and lag are fetched at a time. */
 export const MAX_DESCRIBED_GROUPS = 200
 /** Maximum number of groups that are examined to find the consumers of a topic. */
 const MAX_EXAMINED_GROUPS = 2000
@@ -42,22 +43,20 @@ export interface GroupsOverview {
 /**
  * @param filter substring of the group IDs to include
  * @param findingsOn returns the diagnostics of a group
+ * @param all whether to fetch the members and lag of every group
  */
 export async function groupsOverview(
   brokers: Brokers,
   filter = '',
   findingsOn: (group: GroupDetail) => readonly Finding[] = () => [],
   shareState?: ShareStateLookup,
+  all = false,
 ): Promise<GroupsOverview> {
   const listed = await listGroups(brokers)
   const matching = listed.filter(({ groupId }) => groupId.includes(filter))
-  const described = matching
-    .filter(({ type }) => DESCRIBED.has(type))
-    .slice(0, MAX_DESCRIBED_GROUPS)
-  const details = await groupDetails(
-    brokers,
-    described.map(({ groupId }) => groupId),
-    shareState,
+  const ids = matching.filter(({ type }) => DESCRIBED.has(type)).map(({ groupId }) => groupId)
+  const details = await describeRows(ids, { limit: MAX_DESCRIBED_GROUPS, all }, (some) =>
+    groupDetails(brokers, some, shareState),
   )
   const seen = new Map(details.map((each) => [each.groupId, each]))
   const groups = matching.map((group) => {

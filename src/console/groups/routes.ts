@@ -1,7 +1,7 @@
 import { fetchMetadata } from '../../client/metadata.js'
 import { notFound } from '../../http/http-error.js'
 import { type Route, route } from '../../http/route.js'
-import { integer, list, number, object, oneOf, text } from '../../http/schema.js'
+import { flag, integer, list, number, object, oneOf, text } from '../../http/schema.js'
 import { type GroupDetail, groupDetail } from '../../observe/diagnosis/group-detail.js'
 import { diagnoseGroup, type Finding } from '../../observe/diagnosis/group-diagnosis.js'
 import { GroupTraffic } from '../../observe/diagnosis/group-traffic.js'
@@ -35,7 +35,7 @@ export const groupsRoutes = (): readonly Route<ConsoleContext>[] => [
   route({
     method: 'GET',
     path: '/groups',
-    query: { filter: text() },
+    query: { filter: text(), all: flag() },
     handle: ({ context, query }) => {
       // Start capturing now, so that the group's page has data when the user opens it.
       context.recording.keepAlive()
@@ -45,6 +45,7 @@ export const groupsRoutes = (): readonly Route<ConsoleContext>[] => [
         query.filter,
         (group) => diagnoseGroup(group, traffic),
         context.sharing,
+        query.all,
       )
     },
   }),

@@ -73,7 +73,10 @@ function compactionOf(log: PartitionLog, nowMs: number): (segment: LogSegment) =
   const isNow = isWorthCleaning(range, config)
   return (segment) => {
     if (segment === files.segments.active) {
-      return { fate: 'stays', reason: 'the active segment is never compacted' }
+      return {
+        fate: 'stays',
+        reason: 'receives writes, and is not compacted until a new segment is rolled',
+      }
     }
     if (segment.baseOffset < firstDirtyOffset) {
       return {

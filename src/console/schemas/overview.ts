@@ -1,8 +1,9 @@
 import type { CompatibilityLevel, Mode, SubjectSchema } from '../../schema-registry/model.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import { RegistryError } from '../../schema-registry/registry-error.js'
+import { describeRows } from '../describe-rows.js'
 
-/** Maximum number of subjects per response. */
+/** Default number of subjects per response. */
 export const MAX_SUBJECTS = 500
 const ALL_CONTEXTS = ':*:'
 
@@ -25,12 +26,13 @@ export interface SubjectsOverview {
 export async function subjectsOverview(
   registry: SchemaRegistry,
   search = '',
+  all = false,
 ): Promise<SubjectsOverview> {
   const wanted = search.toLowerCase()
   const names = await registry.subjects({ subjectPrefix: ALL_CONTEXTS, deleted: true })
   const found = names.filter((name) => name.toLowerCase().includes(wanted))
-  const subjects = await Promise.all(
-    found.slice(0, MAX_SUBJECTS).map((subject) => overviewOf(registry, subject)),
+  const subjects = await describeRows(found, { limit: MAX_SUBJECTS, all }, (some) =>
+    Promise.all(some.map((subject) => overviewOf(registry, subject))),
   )
   return { total: found.length, subjects }
 }

@@ -36,9 +36,9 @@ const viewRoutes = (): readonly Route<ConsoleContext>[] => [
   route({
     method: 'GET',
     path: '/schemas',
-    query: { search: text() },
+    query: { search: text(), all: flag() },
     handle: ({ context, query }) =>
-      withRegistry(context, (registry) => subjectsOverview(registry, query.search)),
+      withRegistry(context, (registry) => subjectsOverview(registry, query.search, query.all)),
   }),
   route({
     method: 'GET',

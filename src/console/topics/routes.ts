@@ -1,6 +1,6 @@
 import { partitionsOf } from '../../client/metadata.js'
 import { type Clock, pause, systemClock } from '../../env/time/clock.js'
-import { withBadRequestErrors } from '../../http/http-error.js'
+import { badRequest, withBadRequestErrors } from '../../http/http-error.js'
 import { type Route, route } from '../../http/route.js'
 import {
   anyObject,
@@ -17,7 +17,12 @@ import {
   text,
 } from '../../http/schema.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import { decodedParts, decodedRows, encodedRow } from '../../records/decoded-rows.js'
+import {
+  decodedParts,
+  decodedRows,
+  type EncodedRow,
+  encodedRow,
+} from '../../records/decoded-rows.js'
 import { parseWithRecords } from '../../records/exact-records.js'
 import { SchemaCollector } from '../../records/exported-schemas.js'
 import { exportedLine, exportText } from '../../records/json-lines.js'
@@ -27,6 +32,7 @@ import { OPERATORS, PLACES, recordFilter, TypeMismatches } from '../../records/r
 import { checkRecord, type RecordSeed } from '../../records/record-seed.js'
 import type { ConsoleContext } from '../context.js'
 import { groupsOfTopic } from '../groups/overview.js'
+import { deserialize, filteredParts, withDeserialized } from './deserializers.js'
 import { importRoute } from './import-route.js'
 import {
   MAX_PREVIEW_BYTES,
@@ -37,6 +43,8 @@ import {
   startOfLast,
 } from './message-page.js'
 import { readable } from './positions.js'
+import { recordStates } from './record-states.js'
+import { DESERIALIZERS, type Deserializers } from './standard-deserializers.js'
 import { topicDetail, topicsOverview } from './topic-views.js'
 
 const MAX_ROWS = 1000
@@ -64,7 +72,9 @@ const Position = either(
     ),
   ),
 )
+const DeserializerNames = { key: oneOf(DESERIALIZERS), value: oneOf(DESERIALIZERS) }
 const Selection = {
+  deserializers: object({}, DeserializerNames),
   /** Defaults to all partitions. */
   partitions: list(integer(undefined, 0)),
   /** Hides the records before these offsets. */
@@ -87,8 +97,8 @@ const viewRoutes = (): readonly Route<ConsoleContext>[] => [
   route({
     method: 'GET',
     path: '/topics',
-    query: { search: text() },
-    handle: ({ context, query }) => topicsOverview(context.brokers(), query.search),
+    query: { search: text(), all: flag() },
+    handle: ({ context, query }) => topicsOverview(context.brokers(), query.search, query.all),
   }),
   route({
     method: 'GET',
@@ -175,7 +185,8 @@ const messageRoutes = (): readonly Route<ConsoleContext>[] => [
       })
       const brokers = context.brokers()
       const query = await queryOf(context, params.topic!, body)
-      const rowOf = (stored: StoredRecord) => encodedRow(stored, MAX_PREVIEW_BYTES)
+      const rowOf = (stored: StoredRecord) =>
+        displayedRow(query.topic, stored, body.deserializers, MAX_PREVIEW_BYTES)
       const read = () => messagePage(brokers, systemClock, query, rowOf)
       const page = await pollForRecords(systemClock, read, body.waitMs ?? 0, () => isAbandoned)
       // A poll for new records sees too few of them to judge a filter.
@@ -199,7 +210,10 @@ const messageRoutes = (): readonly Route<ConsoleContext>[] => [
   route({
     method: 'GET',
     path: '/topics/{topic}/messages/{partition}/{offset}',
-    query: { bytes: integer('Maximum bytes of the key and of the value (default: 256 KiB).', 0) },
+    query: {
+      ...DeserializerNames,
+      bytes: integer('Maximum bytes of the key and of the value (default: 256 KiB).', 0),
+    },
     handle: async ({ context, params, query }) => {
       const [partition, offset] = [Number(params.partition), Number(params.offset)]
       const { readers } = await readable(context.brokers(), params.topic!, [partition])
@@ -210,7 +224,7 @@ const messageRoutes = (): readonly Route<ConsoleContext>[] => [
       })
       const maxBytes = query.bytes ?? DETAIL_BYTES
       if (found !== undefined) {
-        const row = encodedRow(found, maxBytes)
+        const row = displayedRow(params.topic!, found, query, maxBytes)
         return (await decodedRows(context, params.topic!, [row], maxBytes))[0]
       }
       const message = `Partition ${params.topic}-${partition} has no record at offset ${offset}. It may have been deleted.`
@@ -230,6 +244,23 @@ const recordRoutes = (): readonly Route<ConsoleContext>[] => [
         for (const [i, record] of records.entries()) checkRecord(`records[${i}]`, record)
         return produced(context, params.topic!, records as readonly RecordSeed[])
       }),
+  }),
+  route({
+    method: 'POST',
+    path: '/topics/{topic}/record-states',
+    body: object({
+      records: list(
+        object({
+          partition: integer(undefined, 0),
+          offset: integer(undefined, 0),
+          timestampMs: number(),
+        }),
+      ),
+    }),
+    handle: ({ context, params, body: { records } }) => {
+      if (records.length > MAX_ROWS) throw badRequest(`Too many records: the limit is ${MAX_ROWS}`)
+      return recordStates(context.brokers(), params.topic!, records)
+    },
   }),
   importRoute(),
   // Returns as many records as fit in one response, as JSON Lines.
@@ -260,6 +291,18 @@ const recordRoutes = (): readonly Route<ConsoleContext>[] => [
   }),
 ]
 
+const displayedRow = (
+  topic: string,
+  stored: StoredRecord,
+  deserializers: Deserializers | undefined,
+  maxBytes: number,
+): EncodedRow =>
+  withDeserialized(
+    encodedRow(stored, maxBytes),
+    deserialize(topic, stored.record, deserializers),
+    maxBytes,
+  )
+
 async function produced(context: ConsoleContext, name: string, records: readonly RecordSeed[]) {
   const brokers = context.brokers()
   const partitions = (await partitionsOf(brokers, name)).length
@@ -276,14 +319,19 @@ async function queryOf(
   body: Omit<PageRequest, 'waitMs'>,
 ): Promise<PageQuery & { readonly checkFilter: () => Promise<void> }> {
   const mismatches = new TypeMismatches()
-  const { partitions, conditions = [], max = MAX_ROWS, withControl, ...rest } = body
+  const { partitions, conditions = [], max = MAX_ROWS, withControl, deserializers, ...rest } = body
   return {
     ...rest,
     topic,
     max,
     withControl,
     partitions: partitions ?? (await partitionsOf(context.brokers(), topic)),
-    decode: (records) => decodedParts(context, topic, records),
+    decode: async (records) => {
+      const decoded = await decodedParts(context, topic, records)
+      return records.map((record, i) =>
+        filteredParts(deserialize(topic, record, deserializers), decoded[i]!),
+      )
+    },
     filter:
       conditions.length === 0
         ? undefined

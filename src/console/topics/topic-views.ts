@@ -12,9 +12,10 @@ import {
   DescribeLogDirsRequest,
   DescribeLogDirsResponse,
 } from '../../protocol/schema/describe-log-dirs.js'
+import { describeRows } from '../describe-rows.js'
 
 const DESCRIBE_LOG_DIRS_VERSION = 4
-/** Maximum number of topics per response. */
+/** Default number of topics per response. */
 export const MAX_TOPICS = 500
 
 export interface TopicOverview {
@@ -22,7 +23,7 @@ export interface TopicOverview {
   readonly isInternal: boolean
   readonly partitions: number
   readonly replicas: number
-  /** Sum of end offset minus start offset over all partitions. */
+  /** Sum of end offset minus start offset over all partitions: an upper bound of the record count. */
   readonly messages: number
   /** Size of one replica. */
   readonly bytes: number
@@ -63,20 +64,23 @@ export interface TopicDetail extends Omit<TopicOverview, 'partitions'> {
 }
 
 /**
- * Lists up to {@link MAX_TOPICS} topics, sorted by name.
+ * Lists up to {@link MAX_TOPICS} topics, or `all` of them, sorted by name.
  *
  * @param search substring of the topic names to include
  */
 export async function topicsOverview(
   brokers: Brokers,
   search = '',
+  all = false,
 ): Promise<{ readonly total: number; readonly topics: readonly TopicOverview[] }> {
   const { topics } = await fetchMetadata(brokers)
   const wanted = search.toLowerCase()
   const found = topics
     .filter(({ name }) => name!.toLowerCase().includes(wanted))
     .sort((a, b) => Number(a.isInternal) - Number(b.isInternal) || (a.name! < b.name! ? -1 : 1))
-  const shown = await detailsOf(brokers, found.slice(0, MAX_TOPICS))
+  const shown = await describeRows(found, { limit: MAX_TOPICS, all }, (some) =>
+    detailsOf(brokers, some),
+  )
   return {
     total: found.length,
     topics: shown.map(({ partitions, ...topic }) => ({ ...topic, partitions: partitions.length })),

@@ -9,6 +9,8 @@ export class ApiError extends Error {
     readonly code: string,
     message: string,
     readonly status = 0,
+    /** Unix time in ms of the earlier result that is still displayed, if any. */
+    readonly staleSinceMs?: number,
   ) {
     super(message)
     this.name = 'ApiError'
@@ -105,12 +107,17 @@ export function useQuery<T>(
   intervalMs?: number,
 ): QueryState<T> {
   const [state, setState] = useState<{ value?: T; error?: ApiError }>({})
+  const loadedAtMs = useRef(0)
   const [revision, setRevision] = useState(0)
   useEffect(
     () =>
       repeat(
         async (signal) => {
-          const value = await load(signal)
+          const overdue = setTimeout(() => {
+            if (!signal.aborted) setState((last) => ({ ...last, error: noResponse() }))
+          }, OVERDUE_MS)
+          const value = await load(signal).finally(() => clearTimeout(overdue))
+          loadedAtMs.current = Date.now()
           setState({ value })
         },
         (error) => setState(({ value }) => (value === undefined ? { error } : { value, error })),
@@ -119,8 +126,17 @@ export function useQuery<T>(
     [...deps, revision, intervalMs],
   )
   const reload = useCallback(() => setRevision((last) => last + 1), [])
-  return { ...state, reload }
+  const { value, error } = state
+  if (value === undefined || error === undefined) return { ...state, reload }
+  const stale = new ApiError(error.code, error.message, error.status, loadedAtMs.current)
+  return { value, error: stale, reload }
 }
+
+/** Time in ms after which a pending query is reported. The query continues. */
+const OVERDUE_MS = 5000
+
+const noResponse = (): ApiError =>
+  new ApiError('NO_RESPONSE', `Still waiting for a response after ${OVERDUE_MS / 1000} s.`)
 
 /**
  * Long-polls the server. `next` receives its own previous result as a cursor.

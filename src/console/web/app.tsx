@@ -2,11 +2,12 @@ import { useEffect } from 'preact/hooks'
 import type { About } from '../about.js'
 import { get, useQuery } from './api.js'
 import { ErrorAlert } from './components/display.js'
+import { ClusterFaults } from './faults/cluster-faults.js'
 import { linkTo, useLocation } from './location.js'
 import { type Page, pages } from './pages.js'
 
-/** Interval of the check that the broker is still reachable. */
-const POLL_MS = 3000
+/** Interval of the check that the broker is still reachable, which also reports the cluster's faults. */
+const POLL_MS = 1000
 
 export function App() {
   const place = useLocation()
@@ -28,7 +29,10 @@ export function App() {
           samsa
         </a>
         <Navigation pages={shown} current={page} />
-        <p class={error ? 'kafka lost' : 'kafka'}>{error ? 'disconnected' : about?.kafka}</p>
+        <p class={error ? 'kafka lost' : about?.faults.length ? 'kafka degraded' : 'kafka'}>
+          {error ? 'disconnected' : about?.kafka}
+        </p>
+        {about && !error && <ClusterFaults faults={about.faults} />}
       </header>
       {/* After a restart, all page state is stale, so the key remounts the page. */}
       <main key={`${page.name}/${about?.sinceMs}`}>

@@ -1,5 +1,6 @@
 import type { Brokers } from '../../client/brokers.js'
-import { fetchMetadata } from '../../client/metadata.js'
+import { fetchMetadata, type TopicMetadata } from '../../client/metadata.js'
+import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-config.js'
 import { ErrorCode } from '../../protocol/errors.js'
 import {
   DescribeProducersRequest,
@@ -8,7 +9,10 @@ import {
 import { describeGroup, groupIds } from '../inspect/groups.js'
 import {
   broadcast,
+  byTopicPartition,
+  EARLIEST,
   groupByTopic,
+  offsetsAt,
   type PartitionIndexes,
   partitionOffsets,
   type TopicPartition,
@@ -52,6 +56,10 @@ export interface TransactionsOverview {
   readonly transactions: readonly TransactionView[]
   readonly producers: readonly ActiveProducer[]
   readonly heldBack: readonly BlockedPartition[]
+  /** Number of partitions without a reachable leader, whose producers are unknown. */
+  readonly unavailable: number
+  /** Whether a transaction coordinator is unreachable, so that transactions may be missing. */
+  readonly isCoordinatorMissing: boolean
   /** Whether the partition limit truncated the result. */
   readonly isCut: boolean
 }
@@ -70,11 +78,15 @@ export async function transactionsOverview(brokers: Brokers): Promise<Transactio
     activeProducers(brokers, places),
     partitionOffsets(brokers, places),
   ])
+  const isCoordinatorMissing = await lacksCoordinator(brokers, topics)
   const ids = new Map(transactions.map((each) => [each.producerId, each.transactionalId]))
-  const producers = found.map((each) => ({
+  const producers = found.toSorted(byTopicPartition).map((each) => ({
     ...each,
     transactionalId: ids.get(each.producerId) ?? null,
-    isHanging: each.transactionStart !== null && !transactions.some((one) => covers(one, each)),
+    isHanging:
+      !isCoordinatorMissing &&
+      each.transactionStart !== null &&
+      !transactions.some((one) => covers(one, each)),
   }))
   const unstable = [...places].flatMap(([topic, partitions]) =>
     partitions.flatMap((partition) => {
@@ -86,7 +98,28 @@ export async function transactionsOverview(brokers: Brokers): Promise<Transactio
     }),
   )
   const heldBack = await withReaders(brokers, unstable)
-  return { transactions, producers, heldBack, isCut: all.length > MAX_PARTITIONS }
+  const unavailable = all
+    .slice(0, MAX_PARTITIONS)
+    .filter(({ topic, partition }) => !offsets.get(topic, partition)).length
+  return {
+    transactions,
+    producers,
+    heldBack,
+    unavailable,
+    isCoordinatorMissing,
+    isCut: all.length > MAX_PARTITIONS,
+  }
+}
+
+async function lacksCoordinator(
+  brokers: Brokers,
+  topics: readonly TopicMetadata[],
+): Promise<boolean> {
+  const topic = topics.find(({ name }) => name === TRANSACTION_STATE_TOPIC)
+  if (topic === undefined) return false
+  const partitions = topic.partitions.map(({ partitionIndex }) => partitionIndex)
+  const led = await offsetsAt(brokers, new Map([[TRANSACTION_STATE_TOPIC, partitions]]), EARLIEST)
+  return partitions.some((each) => led.get(TRANSACTION_STATE_TOPIC, each) === undefined)
 }
 
 async function withReaders(
@@ -125,16 +158,19 @@ function firstOpen(
 type Found = Omit<ActiveProducer, 'transactionalId' | 'isHanging'>
 
 async function activeProducers(
-  { clients }: Brokers,
+  brokers: Brokers,
   places: PartitionIndexes,
 ): Promise<readonly Found[]> {
   if (places.size === 0) return []
-  const topics = [...places].map(([name, partitions]) => {
-    return { name, partitionIndexes: [...partitions] }
+  const responses = await broadcast(brokers.clients, async (client) => {
+    // Every replica responds to DescribeProducers, but only the leader responds to ListOffsets.
+    const led = await offsetsAt({ clients: [client] }, places, EARLIEST)
+    const topics = [...places].map(([name, partitions]) => ({
+      name,
+      partitionIndexes: partitions.filter((each) => led.get(name, each) !== undefined),
+    }))
+    return client.send(DescribeProducersRequest, DescribeProducersResponse, 0, { topics })
   })
-  const responses = await broadcast(clients, (client) =>
-    client.send(DescribeProducersRequest, DescribeProducersResponse, 0, { topics }),
-  )
   return responses
     .flatMap((response) => response.topics)
     .flatMap(({ name: topic, partitions }) =>

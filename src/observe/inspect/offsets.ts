@@ -89,7 +89,7 @@ export async function partitionOffsets(
  * @param timestamp milliseconds since the Unix epoch, {@link EARLIEST} or {@link LATEST}
  */
 export async function offsetsAt(
-  { clients }: Brokers,
+  { clients }: Pick<Brokers, 'clients'>,
   byTopic: PartitionIndexes,
   timestamp: bigint,
   isolationLevel = READ_UNCOMMITTED,

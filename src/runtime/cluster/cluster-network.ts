@@ -3,21 +3,22 @@ import type { Network } from '../../env/net/network.js'
 import { systemNetwork } from '../../env/net/node-network.js'
 import { type Random, systemRandom } from '../../env/random.js'
 import { promptClock } from '../../env/time/clock.js'
+import { machineOf } from './cluster-settings.js'
 import { PausableNetwork } from './pausable-network.js'
 
 /** TCP's retransmission timeout. It doubles with each further loss. */
 const RETRANSMISSION_MS = 200
 const MAX_LOSSES = 6
 
-export interface LinkQuality {
+export interface DegradedLink {
+  /** Node id of the sender; undefined for any. */
+  readonly from: number | undefined
+  /** Node id of the receiver; undefined for any. */
+  readonly to: number | undefined
   /** Added latency in ms. */
   readonly delayMs: number
   /** Probability that a packet is lost and retransmitted. */
   readonly loss: number
-}
-
-interface Link extends LinkQuality {
-  readonly isSelected: (from: string, to: string) => boolean
 }
 
 /**
@@ -28,7 +29,7 @@ export class ClusterNetwork {
   readonly #inside = new MemoryNetwork(promptClock)
   readonly #nodes = new Map<string, PausableNetwork>()
   readonly #random: Random
-  #links: readonly Link[] = []
+  #links: readonly DegradedLink[] = []
 
   constructor(random: Random = systemRandom) {
     this.#random = random
@@ -82,8 +83,12 @@ export class ClusterNetwork {
   }
 
   /** Adds latency or packet loss to the matching links. */
-  degrade(quality: LinkQuality, isSelected: Link['isSelected']): void {
-    this.#links = [...this.#links, { ...quality, isSelected }]
+  degrade(link: DegradedLink): void {
+    this.#links = [...this.#links, link]
+  }
+
+  get degraded(): readonly DegradedLink[] {
+    return this.#links
   }
 
   /** Removes all partitions, latency and packet loss. */
@@ -96,10 +101,10 @@ export class ClusterNetwork {
     return this.#inside.isCut(from, to)
   }
 
-  #latencyMs(from: string, to: string): number {
+  #latencyMs(sender: string, receiver: string): number {
     let latencyMs = 0
-    for (const { delayMs, loss, isSelected } of this.#links) {
-      if (!isSelected(from, to)) continue
+    for (const { delayMs, loss, from, to } of this.#links) {
+      if (!isNode(sender, from) || !isNode(receiver, to)) continue
       latencyMs += delayMs
       for (let losses = 0; losses < MAX_LOSSES && this.#random.fraction() < loss; losses++) {
         latencyMs += RETRANSMISSION_MS * 2 ** losses
@@ -108,3 +113,6 @@ export class ClusterNetwork {
     return latencyMs
   }
 }
+
+const isNode = (machine: string, nodeId: number | undefined): boolean =>
+  nodeId === undefined || machine === machineOf(nodeId)

@@ -101,6 +101,10 @@ export class ClusterParts implements Instrumented {
     return this.running
   }
 
+  get controllers(): readonly ControllerServer[] {
+    return this.#controllers
+  }
+
   get failure(): Error | undefined {
     return this.nodes.find(({ failure }) => failure !== undefined)?.failure
   }

@@ -81,8 +81,8 @@ export class TestCluster extends BrokersUnderTest implements ManagedCluster {
     this.brokers = parts.nodes.map((node) => new ClusterNode(node, parts))
   }
 
-  protected get controls(): Pick<ControlContext, 'cluster'> {
-    return { cluster: this }
+  protected get controls(): Pick<ControlContext, 'cluster' | 'clusterParts'> {
+    return { cluster: this, clusterParts: this.parts }
   }
 
   get bootstrapServers(): string {
@@ -105,11 +105,7 @@ export class TestCluster extends BrokersUnderTest implements ManagedCluster {
     checkLink(link)
     const { from, to, delayMs = 0, loss = 0 } = link
     for (const nodeId of [from, to]) if (nodeId !== undefined) this.#requireNode(nodeId)
-    const isNode = (machine: string, nodeId: number | undefined) =>
-      nodeId === undefined || machine === machineOf(nodeId)
-    this.parts.network.degrade({ delayMs, loss }, (one, other) => {
-      return isNode(one, from) && isNode(other, to)
-    })
+    this.parts.network.degrade({ from, to, delayMs, loss })
   }
 
   heal(): void {

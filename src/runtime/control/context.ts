@@ -9,6 +9,7 @@ import type { Running } from '../../observe/running-server.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import type { Recording } from '../../wire/capture/recording.js'
 import type { ResetOptions, RestoreResult } from '../broker-content.js'
+import type { ClusterParts } from '../cluster/cluster-parts.js'
 import type { ManagedCluster } from '../cluster/running-cluster.js'
 import type { ManagedBrokers } from '../running-broker.js'
 import type { LoadedSeed } from '../seed/loaded-seed.js'
@@ -46,6 +47,8 @@ export interface ControlContext {
   readonly advertise?: (address: string | null) => void
   /** Only for a cluster. */
   readonly cluster?: ManagedCluster
+  /** Only for a cluster. */
+  readonly clusterParts?: ClusterParts
   readonly recording: Recording
   /** Installs the test interceptors, which add overhead to each request. */
   readonly attach: () => void

@@ -59,7 +59,7 @@ const firstColumn = (page: Page) => rows(page).locator('> :first-child').allInne
 t.test('searches and filters decoded Avro fields', async (t) => {
   const page = await openPage(t, broker.controlUrl!, 'topics/orders')
   await page.getByLabel('Text', { exact: true }).fill('10042')
-  await page.getByText(/Found 1 in 2.500 messages.*Search complete/).waitFor()
+  await page.getByText(/Found 1 in 2.500 offsets.*Search complete/).waitFor()
   await page.getByLabel('Search in').selectOption('JSON field')
   await page.getByLabel('Path').fill('total')
   await page.getByLabel('Operator').selectOption('at least')
@@ -102,15 +102,15 @@ t.test('produces JSON through a schema, and resends to the same partition', asyn
   t.equal(edited!.headers[0]!.value!.length, 2000)
 })
 
-t.test('shows the last N messages, and goes to a relative time', async (t) => {
+t.test('shows the last N records, and goes to a relative time', async (t) => {
   const page = await openPage(t, broker.controlUrl!, 'topics/numbers')
   await rowOf(page, 'n2999.').waitFor()
-  await page.getByLabel('last N messages').fill('4')
+  await page.getByLabel('last N records').fill('4')
   await page.locator('[aria-rowcount="5"]').waitFor()
   await rowOf(page, 'n2999.').waitFor()
   assertMatch(t, await rows(page).allTextContents(), ['n2996.', 'n2997.', 'n2998.', 'n2999.'])
   await screenshot(page, 'last')
-  await page.getByLabel('last N messages').fill('')
+  await page.getByLabel('last N records').fill('')
   await button(page, 'Oldest').click()
   await rowOf(page, 'n0.').waitFor()
   await page.getByLabel('Offset or time').fill('1 hour ago')
@@ -174,8 +174,8 @@ t.test("lists a topic's consumer groups, and sorts tables", async (t) => {
 
   await page.getByRole('link', { name: 'Topics' }).first().click()
   await rowOf(page, 'texts').getByRole('gridcell').last().click()
-  await button(page, 'Messages').press('Enter')
-  await button(page, 'Messages').press('Enter')
+  await button(page, 'Records').press('Enter')
+  await button(page, 'Records').press('Enter')
   await page.locator('[aria-sort=descending]').waitFor()
   t.strictSame((await firstColumn(page)).slice(0, 2), ['numbers', 'orders'])
   t.match(await page.getByRole('row', { selected: true }).textContent(), /^texts/)

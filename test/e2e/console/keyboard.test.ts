@@ -35,7 +35,7 @@ t.test('the main task of each page works with only the keyboard', async (t) => {
   await page.getByText('CompleteAbort').waitFor()
 
   await open('topics/orders')
-  await tabTo(page, page.getByRole('grid', { name: 'Messages of orders' }))
+  await tabTo(page, page.getByRole('grid', { name: 'Records of orders' }))
   await keyboard.press('Home')
   await page.getByRole('heading', { name: 'Offset 0' }).waitFor()
   await enter(page, page.getByRole('button', { name: 'Produce' }))

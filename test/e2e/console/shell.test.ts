@@ -51,7 +51,7 @@ t.test('the keyboard reaches a byte from the first page and operates a dialog', 
   await tabTo(page, dialog.getByLabel('Name'))
   await keyboard.type('orders')
   await keyboard.press('Enter')
-  await page.getByRole('heading', { name: 'No messages' }).waitFor()
+  await page.getByRole('heading', { name: 'No records' }).waitFor()
 })
 
 t.test('reports a lost broker and reloads when it returns', async (t) => {

@@ -20,7 +20,7 @@ async function start(t: Teardown, seed: Seed = {}): Promise<RunningBroker> {
 }
 
 const rowOf = (page: Page, text: string | RegExp) =>
-  page.getByRole('grid', { name: 'Messages of' }).getByRole('row').filter({ hasText: text })
+  page.getByRole('grid', { name: 'Records of' }).getByRole('row').filter({ hasText: text })
 
 t.test('creates a topic, then produces, edits and resends messages that kcat reads', async (t) => {
   const broker = await start(t)
@@ -30,7 +30,7 @@ t.test('creates a topic, then produces, edits and resends messages that kcat rea
   await page.getByLabel('Name').fill('orders')
   await page.getByLabel('Partitions').fill('2')
   await page.getByRole('button', { name: 'Create topic' }).click()
-  await page.getByRole('heading', { name: 'No messages' }).waitFor()
+  await page.getByRole('heading', { name: 'No records' }).waitFor()
 
   await page.getByRole('button', { name: 'Produce' }).click()
   const dialog = page.getByRole('dialog')
@@ -67,7 +67,7 @@ t.test('creates a topic, then produces, edits and resends messages that kcat rea
 
   await page.getByRole('tab', { name: 'Partitions' }).click()
   await page.getByRole('button', { name: 'Delete topic' }).click()
-  await dialog.getByText('orders and its 2 messages will be deleted').waitFor()
+  await dialog.getByText('orders and all its records will be deleted').waitFor()
   await dialog.getByRole('button', { name: 'Delete topic' }).click()
   await page.getByText('No topics yet').waitFor()
 })
@@ -77,7 +77,7 @@ t.test('navigates a long topic by scrolling, offset, filter and live mode', asyn
   const broker = await start(t, { topics: { orders: { records } } })
   const page = await openPage(t, broker.controlUrl!, 'topics/orders')
   await rowOf(page, `"n":${ORDERS - 1}}`).waitFor()
-  const table = page.getByRole('grid', { name: 'Messages of' })
+  const table = page.getByRole('grid', { name: 'Records of' })
   await table.evaluate((element) => {
     element.scrollTop = element.scrollHeight / 2
   })
@@ -96,7 +96,7 @@ t.test('navigates a long topic by scrolling, offset, filter and live mode', asyn
   await page.getByLabel('Operator').selectOption('is')
   await page.getByLabel('Text', { exact: true }).fill('777')
   await page.getByText(/^Found 0 in/).waitFor()
-  await page.getByRole('button', { name: 'Search older messages' }).click()
+  await page.getByRole('button', { name: 'Search older records' }).click()
   await page.getByText(/Found 1 in .*Search complete/).waitFor()
   await rowOf(page, 'k777').waitFor()
   await page.getByLabel('Text', { exact: true }).fill('')

@@ -1,5 +1,6 @@
 import t from 'tap'
 import type { FieldView } from '../../../src/console/reference/views.js'
+import { explainConfig, formatDuration } from '../../../src/console/web/components/format.js'
 import {
   lastTop,
   MAX_HEIGHT,
@@ -90,4 +91,20 @@ t.test('scrolls a list that exceeds the maximum element height', async (t) => {
   t.equal(topAfter(extent, 0, 0, end), lastTop(extent), 'large jumps are scaled')
   t.equal(scrolledTo(extent, lastTop(extent)), end)
   t.equal(topAfter({ whole: 5000, view: 800 }, 0, 0, 300), 300)
+})
+
+t.test('formats durations and config values in everyday units', async (t) => {
+  t.strictSame([480, 2340, 59_999, 90_000, 858_600, 604_800_000].map(formatDuration), [
+    '480 ms',
+    '2.3 s',
+    '59 s',
+    '1 min 30 s',
+    '14 min 18 s',
+    '7 days',
+  ])
+  t.equal(explainConfig('log.retention.hours', '24'), '1 day')
+  t.equal(explainConfig('flush.ms', '9223372036854775807'), 'unlimited')
+  t.equal(explainConfig('retention.bytes', '-1'), 'unlimited')
+  t.equal(explainConfig('socket.send.buffer.bytes', '-1'), undefined)
+  t.equal(explainConfig('node.id', '3000'), undefined)
 })

@@ -1,11 +1,17 @@
+import type { ClusterFault } from '../../cluster/faults.js'
 import type { BrokerView } from '../../cluster/overview.js'
 import type { QuorumReplica } from '../../cluster/quorum.js'
 import type { ClusterState } from '../../cluster/routes.js'
 import { Tag } from '../components/display.js'
 import { formatDuration, formatNumber } from '../components/format.js'
+import { GlossaryText } from '../components/glossary-text.js'
 import { type Column, FitToRows, Table } from '../components/table.js'
+import { NodeState } from '../faults/cluster-faults.js'
 
-const brokerColumns: readonly Column<BrokerView>[] = [
+const brokerColumns = (
+  faults: readonly ClusterFault[],
+  isStale: boolean,
+): readonly Column<BrokerView>[] => [
   {
     title: 'Broker',
     sortBy: (row) => row.nodeId,
@@ -22,9 +28,18 @@ const brokerColumns: readonly Column<BrokerView>[] = [
   {
     title: 'State',
     sortBy: (row) => Number(row.isFenced),
-    width: '12ch',
-    cell: ({ isFenced }) => (
-      <Tag tone={isFenced ? 'bad' : 'good'}>{isFenced ? 'fenced' : 'running'}</Tag>
+    width: '24ch',
+    cell: ({ nodeId, isFenced }) => (
+      <>
+        <NodeState faults={faults} nodeId={nodeId} otherwise={!isFenced && !isStale && 'running'} />{' '}
+        {isFenced ? (
+          <Tag tone="bad">
+            <GlossaryText text="fenced" />
+          </Tag>
+        ) : (
+          isStale && <Tag>unconfirmed</Tag>
+        )}
+      </>
     ),
   },
   {
@@ -78,18 +93,18 @@ const replicaColumns = (nowMs: number): readonly Column<QuorumReplica>[] => [
     sortBy: (row) => row.logEndOffset,
     width: '16ch',
     align: 'right',
-    cell: (each) => formatNumber(each.logEndOffset),
+    cell: (each) => (each.logEndOffset < 0 ? '–' : each.logEndOffset),
   },
   {
     title: 'Lag',
     sortBy: (row) => row.lag,
     width: '9ch',
     align: 'right',
-    cell: ({ lag }) => formatNumber(lag),
+    cell: ({ lag, logEndOffset }) => (logEndOffset < 0 ? '–' : formatNumber(lag)),
   },
   {
     title: 'Last caught up',
-    width: 'minmax(14ch, 1fr)',
+    width: 'minmax(17ch, 1fr)',
     cell: ({ caughtUpMs }) =>
       caughtUpMs < 0 ? '–' : `${formatDuration(Math.max(0, nowMs - caughtUpMs))} ago`,
   },
@@ -102,12 +117,18 @@ const replicaColumns = (nowMs: number): readonly Column<QuorumReplica>[] => [
 ]
 
 /** Shows the brokers and the controller quorum. */
-export const NodesView = ({ cluster: { brokers, quorum, nowMs } }: { cluster: ClusterState }) => (
+export const NodesView = ({
+  cluster: { brokers, quorum, quorumProblem, nowMs },
+  faults,
+}: {
+  cluster: ClusterState
+  faults: readonly ClusterFault[]
+}) => (
   <>
     <FitToRows rows={brokers.length}>
       <Table
         label="Brokers"
-        columns={brokerColumns}
+        columns={brokerColumns(faults, quorumProblem !== undefined)}
         count={brokers.length}
         rowAt={(index) => brokers[index]}
         keyOf={({ nodeId }) => nodeId}
@@ -117,10 +138,9 @@ export const NodesView = ({ cluster: { brokers, quorum, nowMs } }: { cluster: Cl
       <>
         <h2>Quorum</h2>
         <p class="explained">
-          The KRaft controller quorum manages the cluster metadata. The voters elect a leader (epoch{' '}
-          {quorum.epoch}). A record is committed once a majority of the voters has replicated it;
-          the high watermark is {formatNumber(quorum.highWatermark)}. Observers replicate the log
-          but do not vote.
+          <GlossaryText
+            text={`The KRaft controller quorum manages the cluster metadata. The voters elect a leader (epoch ${quorum.epoch}). A record is committed once a majority of the voters has replicated it; the high watermark is ${quorum.highWatermark}. Observers replicate the log but do not vote.`}
+          />
         </p>
         <FitToRows rows={quorum.replicas.length}>
           <Table

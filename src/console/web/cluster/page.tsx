@@ -1,3 +1,5 @@
+import { useState } from 'preact/hooks'
+import type { PartitionQuery } from '../../cluster/overview.js'
 import type { ClusterState } from '../../cluster/routes.js'
 import { get, useQuery } from '../api.js'
 import { ErrorAlert, PropertyList, Tag } from '../components/display.js'
@@ -12,17 +14,21 @@ import { SettingsView } from './settings.js'
 
 const POLL_MS = 1000
 
-export function ClusterPage({ place }: PageProps) {
+export function ClusterPage({ place, about }: PageProps) {
+  const [query, setQuery] = useState<PartitionQuery>({})
   const { value: cluster, error } = useQuery(
-    (signal) => get<ClusterState>('api/cluster', { signal }),
-    [],
+    (signal) => get<ClusterState>('api/cluster', { query: { ...query }, signal }),
+    [query],
     POLL_MS,
   )
   if (cluster === undefined) return error ? <ErrorAlert error={error} /> : null
-  const { underReplicated, withoutLeader, quorum, hasMetadataLog } = cluster
+  const { underReplicated, withoutLeader, quorumProblem, hasMetadataLog } = cluster
   const views = {
-    nodes: ['Nodes', () => <NodesView cluster={cluster} />],
-    partitions: ['Partitions', () => <PartitionsView cluster={cluster} />],
+    nodes: ['Nodes', () => <NodesView cluster={cluster} faults={about.faults} />],
+    partitions: [
+      'Partitions',
+      () => <PartitionsView cluster={cluster} query={query} onQuery={setQuery} />,
+    ],
     settings: ['Configuration', () => <SettingsView brokers={cluster.brokers} />],
     decisions: ['Metadata log', () => <MetadataLogView />],
   } as const
@@ -46,19 +52,17 @@ export function ClusterPage({ place }: PageProps) {
               'Under-replicated partitions',
               underReplicated > 0 ? <Tag tone="warn">{formatNumber(underReplicated)}</Tag> : 'none',
             ],
-            [
-              'Active controller',
-              quorum === null
-                ? cluster.controllerId
-                : quorum.leaderId < 0
-                  ? 'none'
-                  : quorum.leaderId,
-            ],
+            ['Active controller', activeController(cluster)],
             ['Cluster ID', cluster.clusterId],
           ]}
         />
       </header>
       {error && <ErrorAlert error={error} />}
+      {quorumProblem && (
+        <div class="problem" role="alert">
+          {quorumProblem}. This page shows the last known metadata, which may be stale.
+        </div>
+      )}
       <Tabs
         label="Cluster views"
         tabs={shown.map((name) => [name, views[name][0]] as const)}
@@ -69,4 +73,10 @@ export function ClusterPage({ place }: PageProps) {
       </Tabs>
     </>
   )
+}
+
+function activeController({ quorum, quorumProblem, controllerId }: ClusterState) {
+  if (quorumProblem !== undefined) return <Tag tone="bad">unknown</Tag>
+  const nodeId = quorum?.leaderId ?? controllerId
+  return nodeId < 0 ? <Tag tone="bad">none</Tag> : nodeId
 }

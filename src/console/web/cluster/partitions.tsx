@@ -1,5 +1,4 @@
-import { useState } from 'preact/hooks'
-import type { PartitionState } from '../../cluster/overview.js'
+import type { PartitionQuery, PartitionState } from '../../cluster/overview.js'
 import type { ClusterState } from '../../cluster/routes.js'
 import { Checkbox, SearchField } from '../components/form.js'
 import { formatNumber } from '../components/format.js'
@@ -33,30 +32,39 @@ const columns: readonly Column<PartitionState>[] = [
   },
 ]
 
+interface PartitionsViewProps {
+  readonly cluster: ClusterState
+  readonly query: PartitionQuery
+  readonly onQuery: (query: PartitionQuery) => void
+}
+
 /** Shows the leader and in-sync replicas of each partition. */
-export function PartitionsView({ cluster }: { cluster: ClusterState }) {
-  const [filter, setFilter] = useState('')
-  const [onlyBehind, setOnlyBehind] = useState(false)
-  const { partitions, partitionCount } = cluster
-  const shown = partitions.filter(
-    ({ topic, replicas, inSync }) =>
-      topic.includes(filter) && (!onlyBehind || inSync.length < replicas.length),
-  )
+export function PartitionsView({ cluster, query, onQuery }: PartitionsViewProps) {
+  const { partitions: shown, matchCount } = cluster
   return (
     <>
       <div class="tools">
-        <SearchField label="Filter by topic" value={filter} onValue={setFilter} />
-        <Checkbox label="Under-replicated only" checked={onlyBehind} onChecked={setOnlyBehind} />
+        <SearchField
+          label="Filter by topic"
+          value={query.topic ?? ''}
+          onValue={(topic) => onQuery({ ...query, topic })}
+        />
+        <Checkbox
+          label="Under-replicated only"
+          checked={query.underReplicated ?? false}
+          onChecked={(underReplicated) => onQuery({ ...query, underReplicated })}
+        />
       </div>
-      {partitions.length < partitionCount && (
+      {shown.length < matchCount && (
         <p class="explained">
-          The cluster has {formatNumber(partitionCount)} partitions. Only under-replicated
-          partitions are listed.
+          Showing the first {formatNumber(shown.length)} of {formatNumber(matchCount)} partitions.
+          Filtering and sorting cover all of them.
         </p>
       )}
       <Table
         label="Partitions"
         columns={columns}
+        onSorted={(all) => onQuery({ ...query, all })}
         count={shown.length}
         rowAt={(index) => shown[index]}
         keyOf={({ topic, partition }) => `${partition}/${topic}`}

@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks'
 import type { BrokerView, Setting } from '../../cluster/overview.js'
 import { get, useQuery } from '../api.js'
+import { ConfigValue } from '../components/config-value.js'
 import { ErrorAlert, Tag } from '../components/display.js'
 import { SearchField, Select } from '../components/form.js'
 import { type Column, Table } from '../components/table.js'
@@ -24,8 +25,8 @@ const columns: readonly Column<Setting>[] = [
     title: 'Value',
     sortBy: (row) => row.value,
     width: 'minmax(12ch, 2fr)',
-    cell: ({ value, isSecret }) =>
-      isSecret ? <Tag>sensitive</Tag> : <code title={value ?? undefined}>{value ?? '–'}</code>,
+    cell: ({ name, value, isSecret }) =>
+      isSecret ? <Tag>sensitive</Tag> : <ConfigValue name={name} value={value} />,
   },
   {
     title: 'Source',
@@ -38,7 +39,8 @@ const columns: readonly Column<Setting>[] = [
     title: 'Default',
     width: 'minmax(10ch, 1fr)',
     from: 700,
-    cell: (each) => (each.isChanged ? <code>{each.default ?? '–'}</code> : ''),
+    cell: (each) =>
+      each.isChanged ? <ConfigValue name={each.name} value={each.default ?? null} /> : '',
   },
 ]
 

@@ -29,11 +29,13 @@ export function useMetadataLog(filter: string, idle: boolean): MetadataLogState 
     async (signal) => {
       const known = found.current?.queryKey === queryKey ? found.current : undefined
       const page = await load({ from: known?.endOffset }, signal)
+      // If more than a page has arrived, the loaded records would be followed by a gap.
+      const kept = page.older === undefined ? known : undefined
       found.current = {
         ...page,
         queryKey,
-        older: known === undefined ? page.older : known.older,
-        records: [...(known?.records ?? []), ...page.records],
+        older: (kept ?? page).older,
+        records: [...(kept?.records ?? []), ...page.records],
       }
       return found.current
     },

@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import type { ApiError } from '../api.js'
+import { formatTime } from './format.js'
 
 /** An empty state that explains what would appear here and how to get it. */
 export const EmptyState = ({
@@ -18,6 +19,9 @@ export const EmptyState = ({
 export const ErrorAlert = ({ error }: { error: ApiError }) => (
   <div class="problem" role="alert">
     <code>{error.code}</code> {error.message}
+    {error.staleSinceMs !== undefined && (
+      <Tag tone="warn">stale: last updated at {formatTime(error.staleSinceMs)}</Tag>
+    )}
   </div>
 )
 

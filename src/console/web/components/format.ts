@@ -7,21 +7,28 @@ export function formatTime(atMs: number): string {
 }
 
 const TIME_UNITS = [
-  ['d', 86_400_000],
+  ['day', 86_400_000],
   ['h', 3_600_000],
   ['min', 60_000],
   ['s', 1000],
 ] as const
 
-/** Formats a duration, such as `480 ms`, `2.3 s`, `3 min` or `2 h`. */
+/** Formats a duration in at most two units, such as `480 ms`, `2.3 s`, `14 min 18 s` or `7 days`. */
 export function formatDuration(ms: number): string {
-  const [unit, length] = TIME_UNITS.find(([, each]) => ms >= each) ?? ['ms', 1]
-  const count = ms / length
-  const digits = unit === 's' && count < 10 ? 1 : 0
-  return `${count.toFixed(digits)} ${unit}`
+  if (ms < 1000) return `${Math.floor(ms)} ms`
+  if (ms < 10_000) return `${Math.floor(ms / 100) / 10} s`
+  const first = TIME_UNITS.findIndex(([, length]) => ms >= length)
+  const parts: string[] = []
+  let rest = ms
+  for (const [unit, length] of TIME_UNITS.slice(first, first + 2)) {
+    const count = Math.floor(rest / length)
+    rest %= length
+    if (count > 0) parts.push(unit === 'day' ? formatCount(count, unit) : `${count} ${unit}`)
+  }
+  return parts.join(' ')
 }
 
-/** Formats a number with thin spaces between thousands, such as `12 480`. */
+/** Formats a quantity with thin spaces, such as `12 480`. Offsets and IDs are shown as plain digits. */
 export const formatNumber = (n: number): string =>
   String(n).replace(/\B(?=(\d{3})+(?!\d))/g, '\u2009')
 
@@ -47,4 +54,24 @@ export function formatTimestamp(atMs: number): string {
   if (atMs < 0) return 'none'
   const zoneMs = new Date(atMs).getTimezoneOffset() * 60_000
   return new Date(atMs - zoneMs).toISOString().slice(0, -1).replace('T', ' ')
+}
+
+const MAX_LONG = '9223372036854775807'
+const MS_PER_UNIT: Readonly<Record<string, number>> = {
+  ms: 1,
+  seconds: 1000,
+  minutes: 60_000,
+  hours: 3_600_000,
+}
+
+/** Explains a config value in everyday units, such as `1 day` or `unlimited`; undefined if it needs none. */
+export function explainConfig(name: string, value: string | null): string | undefined {
+  const isRetention = /^(log\.)?(local\.)?retention\.(ms|minutes|hours|bytes)$/.test(name)
+  if (value === MAX_LONG || (value === '-1' && isRetention)) return 'unlimited'
+  if (value === null || !/^\d+$/.test(value)) return undefined
+  const unit = name.slice(name.lastIndexOf('.') + 1)
+  const amount = Number(value)
+  if (unit === 'bytes') return amount >= 1000 ? formatBytes(amount) : undefined
+  const ms = amount * (MS_PER_UNIT[unit] ?? 0)
+  return ms >= 1000 ? formatDuration(ms) : undefined
 }

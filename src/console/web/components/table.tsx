@@ -34,6 +34,8 @@ interface TableProps<R> {
   readonly onOpen?: (index: number) => void
   /** Returns an optional CSS class, such as `bad`. */
   readonly rowClass?: (row: R) => string | undefined
+  /** Called when sorting starts or ends. A truncated list must load all rows while it is sorted. */
+  readonly onSorted?: (isSorted: boolean) => void
   readonly follow?: boolean
   readonly onFollow?: (follow: boolean) => void
   readonly onVisibleRange?: (from: number, to: number) => void
@@ -47,8 +49,12 @@ interface TableProps<R> {
 export function Table<R>(props: TableProps<R>) {
   const { columns, count, rowAt, selected = -1, onSelect, onOpen } = props
   const [sort, setSort] = useState<Sort>()
+  const changeSort = (next: Sort | undefined) => {
+    setSort(next)
+    props.onSorted?.(next !== undefined)
+  }
   const heading = (column: Column<R>) => (
-    <Heading key={column.title} column={column} sort={sort} onSort={setSort} />
+    <Heading key={column.title} column={column} sort={sort} onSort={changeSort} />
   )
   const sortBy = columns.find(({ title }) => title === sort?.title)?.sortBy
   if (sort === undefined || sortBy === undefined) return <Grid {...props} heading={heading} />

@@ -1,8 +1,10 @@
 import { useState } from 'preact/hooks'
+import type { ClusterFault } from '../../cluster/faults.js'
 import { type ApiError, get, post, toApiError, useQuery } from '../api.js'
 import { ConfirmButton } from '../components/confirm-button.js'
-import { ErrorAlert, Tag } from '../components/display.js'
+import { ErrorAlert } from '../components/display.js'
 import { Form, Select, TextField } from '../components/form.js'
+import { NodeState } from './cluster-faults.js'
 
 const POLL_MS = 1000
 
@@ -13,7 +15,7 @@ interface Broker {
 }
 
 /** Starts, stops and isolates brokers. */
-export function BrokersView() {
+export function BrokersView({ faults }: { faults: readonly ClusterFault[] }) {
   const { value, error, reload } = useQuery(
     (signal) => get<{ brokers: readonly Broker[] }>('/brokers', { signal }),
     [],
@@ -35,10 +37,11 @@ export function BrokersView() {
   if (value === undefined) return error ? <ErrorAlert error={error} /> : null
   return (
     <>
+      {error && <ErrorAlert error={error} />}
       {problem && <ErrorAlert error={problem} />}
       <ul class="lines" aria-label="Brokers">
         {value.brokers.map((broker) => (
-          <BrokerLine key={broker.nodeId} broker={broker} perform={perform} />
+          <BrokerLine key={broker.nodeId} broker={broker} faults={faults} perform={perform} />
         ))}
       </ul>
       <h2>Inter-broker network</h2>
@@ -54,17 +57,18 @@ export function BrokersView() {
 
 interface BrokerLineProps {
   readonly broker: Broker
+  readonly faults: readonly ClusterFault[]
   readonly perform: (path: string, body?: object) => () => Promise<void>
 }
 
-function BrokerLine({ broker: { nodeId, address, state }, perform }: BrokerLineProps) {
+function BrokerLine({ broker: { nodeId, address, state }, faults, perform }: BrokerLineProps) {
   const at = `/brokers/${nodeId}`
   const name = `broker ${nodeId}`
   return (
     <li>
       <span>
         <strong>Broker {nodeId}</strong> <code>{address}</code>{' '}
-        <Tag tone={state === 'running' ? 'good' : 'bad'}>{state}</Tag>
+        <NodeState faults={faults} nodeId={nodeId} otherwise={state === 'running' && state} />
       </span>
       {state === 'stopped' && (
         <button type="button" aria-label={`Start ${name}`} onClick={perform(`${at}/start`)}>

@@ -51,7 +51,9 @@ export function FaultsView() {
       {error && <ErrorAlert error={error} />}
       <h2>Injected faults</h2>
       {faults.length === 0 ? (
-        <p class="explained">No faults are active.</p>
+        <p class="explained">
+          No injected faults are active. Node and network faults are managed on the Brokers tab.
+        </p>
       ) : (
         <>
           <FitToRows rows={faults.length}>

@@ -16,7 +16,7 @@ type View = keyof typeof VIEWS
 const NAMES = Object.keys(VIEWS) as View[]
 
 /** Offers the test API's broker controls for manual use. */
-export function FaultsPage({ place }: PageProps) {
+export function FaultsPage({ place, about }: PageProps) {
   const selected = NAMES.find((name) => name === place.path[0]) ?? 'faults'
   const Shown = VIEWS[selected][1]
   return (
@@ -28,7 +28,7 @@ export function FaultsPage({ place }: PageProps) {
         selected={selected}
         onSelect={(next) => navigate(linkTo(['faults', next]), { replace: true })}
       >
-        <Shown />
+        <Shown faults={about.faults} />
       </Tabs>
     </>
   )

@@ -4,6 +4,7 @@ import { get, useQuery } from '../api.js'
 import { EmptyState, ErrorAlert, InlineMarkdown } from '../components/display.js'
 import { SearchField } from '../components/form.js'
 import { formatNumber } from '../components/format.js'
+import { GlossaryText } from '../components/glossary-text.js'
 import { type Column, Table } from '../components/table.js'
 import { linkTo, navigate } from '../location.js'
 import { GroupState } from './state.js'
@@ -64,20 +65,20 @@ const columns: readonly Column<GroupSummary>[] = [
 
 export function GroupList() {
   const [filter, setFilter] = useState('')
+  const [all, setAll] = useState(false)
   const [selected, setSelected] = useState(-1)
   const { value, error } = useQuery(
-    (signal) => get<GroupsOverview>('api/groups', { query: { filter }, signal }),
-    [filter],
+    (signal) => get<GroupsOverview>('api/groups', { query: { filter, all }, signal }),
+    [filter, all],
     POLL_MS,
   )
   if (value === undefined) return error ? <ErrorAlert error={error} /> : null
   const { groups, total } = value
-  if (total === 0) {
+  if (total === 0 && !error) {
     return (
       <EmptyState title="No groups yet">
         <p>
-          Consumers with the same <code>group.id</code> share the partitions of a topic. A group is
-          created when a consumer joins it or commits an offset for it.
+          <GlossaryText text="Consumers with the same `group.id` share the partitions of a topic. A consumer group is created when a consumer joins it or commits an offset for it." />
         </p>
       </EmptyState>
     )
@@ -93,6 +94,7 @@ export function GroupList() {
       <Table
         label="Groups"
         columns={columns}
+        onSorted={setAll}
         count={groups.length}
         rowAt={(index) => groups[index]}
         keyOf={({ groupId }) => groupId}
@@ -100,8 +102,13 @@ export function GroupList() {
         onSelect={setSelected}
         onOpen={open}
       />
+      <small>
+        <GlossaryText text="The lag of a consumer group is the distance from its committed offsets to the ends of the partitions." />
+      </small>
       {groups.some(({ members }) => members === undefined) && (
-        <small>Members and lag are not shown for every group. Filter the list to see more.</small>
+        <small>
+          Members and lag are not shown for every group. Filter or sort the list to see more.
+        </small>
       )}
     </>
   )

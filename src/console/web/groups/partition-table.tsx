@@ -31,7 +31,7 @@ export function PartitionTable({ group }: { group: GroupDetail }) {
       sortBy: (row) => row.committed,
       width: '18ch',
       align: 'right',
-      cell: ({ committed }) => (committed === null ? NONE : formatNumber(committed)),
+      cell: ({ committed }) => (committed === null ? NONE : committed),
     },
     {
       title: 'High watermark',
@@ -39,8 +39,7 @@ export function PartitionTable({ group }: { group: GroupDetail }) {
       width: '16ch',
       align: 'right',
       from: 560,
-      cell: ({ highWatermark }) =>
-        highWatermark === undefined ? NONE : formatNumber(highWatermark),
+      cell: ({ highWatermark }) => (highWatermark === undefined ? NONE : highWatermark),
     },
     {
       title: 'Lag',
@@ -70,7 +69,7 @@ function noteOn({ leader, committed, lastStableOffset, highWatermark }: ReadPart
         href={linkTo(['transactions'])}
         title="read_committed consumers cannot read past this offset"
       >
-        open transaction at offset {formatNumber(lastStableOffset)}
+        open transaction at offset {lastStableOffset}
       </a>
     )
   }

@@ -4,7 +4,6 @@ import type { ResetStep } from '../../groups/reset.js'
 import { post } from '../api.js'
 import { Dialog } from '../components/dialog.js'
 import { Form, Select, TextField } from '../components/form.js'
-import { formatNumber } from '../components/format.js'
 
 const TARGETS = [
   ['earliest', 'Earliest offset'],
@@ -125,8 +124,8 @@ const Steps = ({ steps }: { steps: readonly ResetStep[] }) => (
       {steps.map(({ topic, partition, from, to }) => (
         <tr key={partition}>
           <td>{`${topic}-${partition}`}</td>
-          <td>{from === null ? 'none' : formatNumber(from)}</td>
-          <td>{formatNumber(to)}</td>
+          <td>{from === null ? 'none' : from}</td>
+          <td>{to}</td>
         </tr>
       ))}
     </tbody>

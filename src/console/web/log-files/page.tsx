@@ -28,7 +28,7 @@ export function LogFilesPage({ place }: PageProps) {
     return (
       <EmptyState title={`Log ${name} does not exist`}>
         <p>
-          The directory of a partition is created with its first message.{' '}
+          The directory of a partition is created with its first record.{' '}
           <a href={linkTo(['log-files'])}>All logs</a>
         </p>
       </EmptyState>

@@ -2,6 +2,7 @@ import type { ApiView, FieldView, MessageView } from '../../reference/views.js'
 import { get, useQuery } from '../api.js'
 import { ErrorAlert, InlineMarkdown, Tag } from '../components/display.js'
 import { Select } from '../components/form.js'
+import { GlossaryText } from '../components/glossary-text.js'
 import { linkTo, navigate } from '../location.js'
 import { ApiExample } from './example.js'
 
@@ -28,7 +29,7 @@ export function ApiPage({ name, version }: { name: string; version: number | und
       </h1>
       <p class="hint">{api.between}</p>
       <p>
-        <InlineMarkdown text={api.purpose} />
+        <GlossaryText text={api.purpose} />
       </p>
       <p class="tools">
         <Select label="Version" value={String(shown)} options={versions} onValue={showVersion} />
@@ -101,7 +102,7 @@ function FieldTable({ fields, version }: { fields: readonly FieldView[]; version
               {field.tag !== undefined && <Tag>tag {field.tag}</Tag>}
             </td>
             <td>
-              <InlineMarkdown text={field.text} />
+              <GlossaryText text={field.text} />
             </td>
           </tr>
         ))}

@@ -1,6 +1,8 @@
+import { useEffect, useRef } from 'preact/hooks'
 import type { Conversation } from '../../../protocol/reference/conversations.js'
 import { get, useQuery } from '../api.js'
 import { ErrorAlert, InlineMarkdown } from '../components/display.js'
+import { GlossaryText } from '../components/glossary-text.js'
 import { linkTo } from '../location.js'
 
 /** Lists the request sequences of common client operations. */
@@ -16,7 +18,7 @@ export function RequestFlows() {
         <section key={title}>
           <h2>{title}</h2>
           <p>
-            <InlineMarkdown text={about} />
+            <GlossaryText text={about} />
           </p>
           <ol>
             {steps.map(([api, text], index) => (
@@ -31,19 +33,27 @@ export function RequestFlows() {
   )
 }
 
-export function Glossary() {
-  const { value = {}, error } = useQuery(
+export function Glossary({ selected }: { selected: string | undefined }) {
+  const { value: terms, error } = useQuery(
     (signal) => get<Readonly<Record<string, string>>>('api/reference/terms', { signal }),
     [],
   )
-  if (error) return <ErrorAlert error={error} />
+  const entry = useRef<HTMLDivElement>(null)
+  useEffect(() => {
+    entry.current?.scrollIntoView({ block: 'center' })
+  }, [selected, terms])
+  if (terms === undefined) return error ? <ErrorAlert error={error} /> : null
   return (
     <dl class="terms">
-      {Object.entries(value).map(([term, meaning]) => (
-        <div key={term}>
+      {Object.entries(terms).map(([term, meaning]) => (
+        <div
+          key={term}
+          ref={term === selected ? entry : null}
+          aria-current={term === selected || undefined}
+        >
           <dt>{term}</dt>
           <dd>
-            <InlineMarkdown text={meaning} />
+            <GlossaryText text={meaning} except={term} />
           </dd>
         </div>
       ))}

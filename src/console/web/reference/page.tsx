@@ -4,6 +4,7 @@ import type { ApiSummary } from '../../reference/views.js'
 import { get, useQuery } from '../api.js'
 import { ErrorAlert, InlineMarkdown, Tag } from '../components/display.js'
 import { SearchField } from '../components/form.js'
+import { GlossaryText } from '../components/glossary-text.js'
 import type { PageProps } from '../location.js'
 import { linkTo, navigate } from '../location.js'
 import { ApiPage } from './api-page.js'
@@ -14,7 +15,7 @@ interface ReferencePart {
   readonly title: string
   /** Placeholder of the search field, if the section has one. */
   readonly search?: string
-  readonly content: ComponentType<{ search: string }>
+  readonly content: ComponentType<{ search: string; selected: string | undefined }>
 }
 
 /** Sections by URL segment. Any other segment is an API name. */
@@ -58,7 +59,7 @@ export function ReferencePage({ place }: PageProps) {
           />
         )}
       </div>
-      <part.content search={search} />
+      <part.content search={search} selected={place.query.term} />
     </div>
   )
 }
@@ -126,7 +127,7 @@ function Errors({ search }: { search: string }) {
             (text) =>
               text && (
                 <p key={text}>
-                  <InlineMarkdown text={text} />
+                  <GlossaryText text={text} />
                 </p>
               ),
           )}

@@ -60,15 +60,16 @@ const columns: readonly Column<SubjectOverview>[] = [
 
 export function SubjectList() {
   const [search, setSearch] = useState('')
+  const [all, setAll] = useState(false)
   const [selected, setSelected] = useState<string>()
   const { value, error } = useQuery(
-    (signal) => get<SubjectsOverview>('api/schemas', { query: { search }, signal }),
-    [search],
+    (signal) => get<SubjectsOverview>('api/schemas', { query: { search, all }, signal }),
+    [search, all],
     POLL_MS,
   )
   if (value === undefined) return error ? <ErrorAlert error={error} /> : null
   const { subjects, total } = value
-  if (total === 0 && search === '') return <NoSchemas />
+  if (total === 0 && search === '' && !error) return <NoSchemas />
   return (
     <>
       <div class="tools">
@@ -88,6 +89,7 @@ export function SubjectList() {
         <Table
           label="Subjects"
           columns={columns}
+          onSorted={setAll}
           count={subjects.length}
           rowAt={(index) => subjects[index]}
           keyOf={({ subject }) => subject}
@@ -98,8 +100,8 @@ export function SubjectList() {
       )}
       {total > subjects.length && (
         <small>
-          Showing the first {subjects.length} of {formatNumber(total)} by name. Search to find
-          others.
+          Showing the first {subjects.length} of {formatNumber(total)} by name. Searching and
+          sorting cover all of them.
         </small>
       )}
     </>

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
-import type { DisplayBytes } from '../../../records/display-bytes.js'
 import type { DecodedData } from '../../../schema-registry/decoding/decoder.js'
+import type { DeserializedBytes } from '../../topics/deserializers.js'
 import { CopyButton } from '../components/copy.js'
 import { formatBytes } from '../components/format.js'
 import { HexView } from '../components/hex.js'
@@ -14,13 +14,14 @@ const TYPES = { AVRO: 'Avro', JSON: 'JSON', PROTOBUF: 'Protobuf' } as const
 
 interface BytesViewProps {
   readonly title: string
-  readonly of: DisplayBytes
+  readonly of: DeserializedBytes
   readonly onSave: () => void
 }
 
 /** Shows a key or value in its detected format, or in the format that the user selects. */
 export function BytesView({ title, of: shown, onSave }: BytesViewProps) {
-  const { kind, text, length, decoded } = shown
+  const { kind, text, length, deserialized } = shown
+  const decoded = deserialized ? undefined : shown.decoded
   const [chosen, setChosen] = useState<Form>()
   if (kind === 'none' || length === 0) {
     return (
@@ -29,8 +30,9 @@ export function BytesView({ title, of: shown, onSave }: BytesViewProps) {
       </section>
     )
   }
-  const json = decoded && 'json' in decoded ? decoded.json : kind === 'json' ? text : undefined
-  const form = chosen ?? (json === undefined ? kind : 'json')
+  const { json, label } = structured(shown)
+  const form =
+    chosen !== undefined && chosen !== 'json' ? chosen : json === undefined ? kind : 'json'
   const bytes = rawBytes(shown)
   const plain = () => (kind === 'bytes' ? new TextDecoder().decode(bytes) : text)
   return (
@@ -47,7 +49,7 @@ export function BytesView({ title, of: shown, onSave }: BytesViewProps) {
               disabled={each === 'json' && json === undefined}
               onClick={() => setChosen(each)}
             >
-              {each === 'json' && decoded ? TYPES[decoded.schema.schemaType] : FORMS[each]}
+              {each === 'json' ? label : FORMS[each]}
             </button>
           ))}
         </fieldset>
@@ -58,7 +60,8 @@ export function BytesView({ title, of: shown, onSave }: BytesViewProps) {
         <small>
           {bytes.length < length ? `the first ${formatBytes(bytes.length)} of ` : ''}
           {formatBytes(length)}
-          {decoded ? <Schema of={decoded} /> : schemaIn(shown, bytes)}
+          {decoded && <Schema of={decoded} />}
+          {deserialized?.problem && `, invalid ${deserialized.format}: ${deserialized.problem}`}
         </small>
       </div>
       {form === 'json' && shown.isDecodedTruncated && (
@@ -74,6 +77,18 @@ export function BytesView({ title, of: shown, onSave }: BytesViewProps) {
   )
 }
 
+/** Returns the JSON form of the bytes, if they have one, and the name of its format. */
+function structured({ kind, text, decoded, deserialized }: DeserializedBytes): {
+  json: string | undefined
+  label: string
+} {
+  if (deserialized?.json !== undefined)
+    return { json: deserialized.json, label: deserialized.format }
+  const label = decoded ? TYPES[decoded.schema.schemaType] : FORMS.json
+  if (decoded && 'json' in decoded) return { json: decoded.json, label }
+  return { json: kind === 'json' ? text : undefined, label }
+}
+
 /** Links to the schema that the bytes refer to, and shows any decoding error. */
 const Schema = ({ of: decoded }: { of: DecodedData }) => {
   const { subject, version } = decoded.schema
@@ -86,11 +101,4 @@ const Schema = ({ of: decoded }: { of: DecodedData }) => {
       {'problem' in decoded && `, failed to decode: ${decoded.problem}`}
     </>
   )
-}
-
-/** Detects the Confluent wire format: a zero byte followed by the schema ID. */
-function schemaIn({ kind }: DisplayBytes, bytes: Uint8Array<ArrayBuffer>): string {
-  if (kind !== 'bytes' || bytes.length <= 5 || bytes[0] !== 0) return ''
-  const id = new DataView(bytes.buffer).getUint32(1)
-  return id < 1_000_000 ? `; possibly encoded with schema ID ${id}` : ''
 }

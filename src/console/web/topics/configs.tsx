@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks'
 import type { TopicConfig, TopicDetail } from '../../topics/topic-views.js'
 import { post } from '../api.js'
+import { ConfigValue } from '../components/config-value.js'
 import { Dialog } from '../components/dialog.js'
 import { Tag } from '../components/display.js'
 import { Form, SearchField, TextField } from '../components/form.js'
@@ -22,8 +23,8 @@ const columns: readonly Column<TopicConfig>[] = [
   {
     title: 'Value',
     sortBy: (row) => row.value,
-    width: 'minmax(12ch, 1fr)',
-    cell: ({ value }) => <code>{value || '–'}</code>,
+    width: 'minmax(12ch, 2fr)',
+    cell: ({ name, value }) => <ConfigValue name={name} value={value} />,
   },
   {
     title: 'Source',

@@ -38,7 +38,7 @@ export function CreateTopic({ onClose }: { onClose: () => void }) {
           help="Number of brokers that store each partition."
         />
         <Checkbox
-          label="Compact the log (retain the latest message for each key)"
+          label="Compact the log (retain the latest record for each key)"
           checked={isCompacted}
           onChecked={setCompacted}
         />

@@ -78,7 +78,7 @@ export function FilterForm({ conditions, onChange, children }: FilterFormProps) 
           {operator !== 'exists' && (
             <SearchField
               label="Text"
-              placeholder={i === 0 ? 'Filter messages' : ''}
+              placeholder={i === 0 ? 'Filter records' : ''}
               value={text}
               onValue={(text) => change(i, { text })}
             />

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks'
 import type { MessageRow } from '../../../records/message-row.js'
+import type { Deserializers } from '../../topics/standard-deserializers.js'
 import { get, useQuery } from '../api.js'
 import { CopyButton } from '../components/copy.js'
 import { ErrorAlert, PropertyList, Tag } from '../components/display.js'
@@ -17,6 +18,7 @@ interface MessageDetailProps {
   readonly partition: number
   readonly offset: number
   readonly kafka: string
+  readonly deserializers: Deserializers
   readonly onEdit: (draft: Draft) => void
   readonly onClose: () => void
 }
@@ -26,9 +28,12 @@ const ALL_BYTES = 2 ** 31 - 1
 const TONES = { open: 'warn', committed: 'good', aborted: 'bad' } as const
 
 export function MessageDetail(props: MessageDetailProps) {
-  const { topic, partition, offset, kafka, onEdit, onClose } = props
+  const { topic, partition, offset, kafka, deserializers, onEdit, onClose } = props
   const path = `${pathOf(topic)}/messages/${partition}/${offset}`
-  const { value: message, error } = useQuery((signal) => get<MessageRow>(path, { signal }), [path])
+  const { value: message, error } = useQuery(
+    (signal) => get<MessageRow>(path, { query: { ...deserializers }, signal }),
+    [path, deserializers],
+  )
   const [snippet, setSnippet] = useState<SnippetName>('kcat, send')
   if (error) return <ErrorAlert error={error} />
   if (!message) return null
@@ -40,7 +45,7 @@ export function MessageDetail(props: MessageDetailProps) {
     saveFile(`${topic}-${partition}-${offset}-${part}.${suffix}`, [bytes])
   }
   return (
-    <article class="message" aria-label={`Message ${offset} of partition ${partition}`}>
+    <article class="message" aria-label={`Record ${offset} of partition ${partition}`}>
       <div class="tools">
         <h2>Offset {offset}</h2>
         <span class="gap" />

@@ -1,12 +1,14 @@
 import type { MessageRow } from '../../../records/message-row.js'
+import type { TopicDetail } from '../../topics/topic-views.js'
 import { Tag } from '../components/display.js'
 import { formatTimestamp } from '../components/format.js'
 import { type Column, Table } from '../components/table.js'
 import type { MessageWindow } from './message-window.js'
 import { Preview } from './preview.js'
+import { type StateOf, useRecordStates } from './use-record-states.js'
 
 export interface MessageTableProps {
-  readonly topic: string
+  readonly detail: TopicDetail
   /** Whether all messages are from one partition. */
   readonly isSinglePartition: boolean
   readonly run: MessageWindow
@@ -20,19 +22,20 @@ export interface MessageTableProps {
 }
 
 export function MessageTable(props: MessageTableProps) {
-  const { topic, isSinglePartition, run, begin, selected, onSelect, isLive, onLeave } = props
+  const { detail, isSinglePartition, run, begin, selected, onSelect, isLive, onLeave } = props
+  const stateOf = useRecordStates(run, detail)
   const index = selected ? run.indexOf(selected.partition, selected.offset) : -1
   return (
     <Table
-      label={`Messages of ${topic}`}
-      columns={columnsOf(isSinglePartition)}
+      label={`Records of ${detail.name}`}
+      columns={columnsOf(isSinglePartition, stateOf)}
       count={run.count}
       rowAt={(at) => run.rowAt(at)}
       keyOf={(row) => `${row.partition}/${row.offset}`}
       selected={index >= 0 ? index : undefined}
       onSelect={(at) => onSelect(run.rowAt(at))}
-      rowClass={({ control, transaction }) =>
-        control || transaction === 'aborted' ? 'void' : undefined
+      rowClass={(row) =>
+        row.control || ['aborted', 'removed'].includes(stateOf(row)) ? 'void' : undefined
       }
       begin={begin}
       shift={run.shift}
@@ -51,7 +54,7 @@ const partitionColumn: Column<MessageRow> = {
   cell: ({ partition }) => partition,
 }
 
-const columnsOf = (isSinglePartition: boolean): readonly Column<MessageRow>[] => [
+const columnsOf = (isSinglePartition: boolean, stateOf: StateOf): readonly Column<MessageRow>[] => [
   ...(isSinglePartition ? [] : [partitionColumn]),
   { title: 'Offset', width: '10ch', align: 'right', cell: ({ offset }) => offset },
   {
@@ -68,11 +71,12 @@ const columnsOf = (isSinglePartition: boolean): readonly Column<MessageRow>[] =>
   {
     title: 'Value',
     width: 'minmax(12ch, 4fr)',
-    cell: ({ value, control, transaction }) => (
+    cell: (row) => (
       <>
-        {transaction === 'open' && <Tag tone="warn">open</Tag>}
-        {transaction === 'aborted' && <Tag tone="bad">aborted</Tag>}{' '}
-        {control ? <Tag>{control}</Tag> : <Preview of={value} />}
+        {stateOf(row) === 'removed' && <Tag tone="bad">removed</Tag>}
+        {stateOf(row) === 'open' && <Tag tone="warn">open</Tag>}
+        {stateOf(row) === 'aborted' && <Tag tone="bad">aborted</Tag>}{' '}
+        {row.control ? <Tag>{row.control}</Tag> : <Preview of={row.value} />}
       </>
     ),
   },

@@ -76,6 +76,12 @@ export class MessageWindow {
     return undefined
   }
 
+  /** The loaded rows in the viewport. */
+  get visibleRows(): readonly MessageRow[] {
+    const { from, to } = this.#visible
+    return Array.from({ length: to - from }, (_, i) => this.rowAt(from + i) ?? []).flat()
+  }
+
   /** Returns the table index of a loaded row, or -1. */
   indexOf(partition: number, offset: number): number {
     let index = this.#first

@@ -1,11 +1,14 @@
 import { useState } from 'preact/hooks'
 import type { MessageRow } from '../../../records/message-row.js'
 import type { Condition } from '../../../records/record-filter.js'
+import type { Deserializers } from '../../topics/standard-deserializers.js'
 import type { TopicDetail } from '../../topics/topic-views.js'
 import { EmptyState, ErrorAlert } from '../components/display.js'
 import { Checkbox, Select, TextField } from '../components/form.js'
+import { GlossaryText } from '../components/glossary-text.js'
 import { Split } from '../components/split.js'
 import type { ConsoleLocation } from '../location.js'
+import { DeserializerSelects } from './deserializer-selects.js'
 import { FilterForm } from './filter-form.js'
 import { MessageDetail } from './message-detail.js'
 import { MessageTable, type MessageTableProps } from './message-table.js'
@@ -32,9 +35,17 @@ export function Messages({ topic, detail, place, kafka }: MessagesProps) {
   const { start, isLive, setLive, selected, setSelected, goTo } = usePosition(place.query.offset)
   const [draft, setDraft] = useState<Draft>()
   const [last, setLast] = useState('')
+  const [deserializers, setDeserializers] = useState<Deserializers>({})
   const only = partition === ALL ? undefined : Number(partition)
   const floor = useFloor(topic, only, last)
-  const selection = { topic, partition: only, conditions, withControl, floor: floor.value }
+  const selection = {
+    topic,
+    partition: only,
+    conditions,
+    withControl,
+    deserializers,
+    floor: floor.value,
+  }
   const messages = useMessages(selection, start, isLive, () => goTo(NEWEST))
   const { run, error = floor.error } = messages
   return (
@@ -50,12 +61,13 @@ export function Messages({ topic, detail, place, kafka }: MessagesProps) {
         />
         <LastField value={last} onValue={setLast} />
         <span class="gap" />
-        <Transfer {...{ selection, detail }} onImported={() => goTo(NEWEST)} />
+        <Transfer selection={selection} onImported={() => goTo(NEWEST)} />
         <button type="button" class="main" onClick={() => setDraft({})}>
           Produce
         </button>
       </div>
       <FilterForm conditions={conditions} onChange={setConditions}>
+        <DeserializerSelects selected={deserializers} onChange={setDeserializers} />
         <Checkbox label="Transaction markers" checked={withControl} onChecked={setControl} />
       </FilterForm>
       {error && <ErrorAlert error={error} />}
@@ -63,13 +75,20 @@ export function Messages({ topic, detail, place, kafka }: MessagesProps) {
         <SearchStatus {...messages} run={run} onSearch={messages.searchOn} onStop={messages.stop} />
       )}
       {run?.count === 0 && conditions.length === 0 ? (
-        <EmptyState title="No messages">
-          <p>Produce a message here or from a client. New messages appear automatically.</p>
+        <EmptyState title="No records">
+          <p>
+            <GlossaryText text="Produce a record here or from a client. New records appear automatically." />
+          </p>
         </EmptyState>
       ) : (
         run && (
           <MessageSplit
-            {...{ topic, kafka, run, selected, isLive }}
+            detail={detail}
+            kafka={kafka}
+            run={run}
+            selected={selected}
+            isLive={isLive}
+            deserializers={deserializers}
             isSinglePartition={partition !== ALL || detail.partitions.length === 1}
             begin={messages.first}
             number={messages.number}
@@ -98,7 +117,7 @@ export function Messages({ topic, detail, place, kafka }: MessagesProps) {
 const LastField = (props: { value: string; onValue: (value: string) => void }) => (
   <div class="last">
     <TextField
-      label="Show only the last N messages"
+      label="Show only the last N records"
       hideLabel
       type="number"
       placeholder="Last N"
@@ -109,21 +128,27 @@ const LastField = (props: { value: string; onValue: (value: string) => void }) =
 
 interface MessageSplitProps extends MessageTableProps {
   readonly kafka: string
+  readonly deserializers: Deserializers
   /** Changes whenever the message window is replaced. */
   readonly number: number
   readonly onEdit: (draft: Draft) => void
 }
 
 /** The message table beside the selected message. */
-const MessageSplit = ({ kafka, number, onEdit, ...table }: MessageSplitProps) => {
-  const { topic, selected, onSelect } = table
+const MessageSplit = ({ kafka, number, deserializers, onEdit, ...table }: MessageSplitProps) => {
+  const { detail, selected, onSelect } = table
   return (
-    <Split label="Messages and details" first={55} alone={!selected}>
+    <Split label="Records and details" first={55} alone={!selected}>
       <MessageTable key={number} {...table} />
       {selected && (
         <MessageDetail
           key={`${selected.partition}/${selected.offset}`}
-          {...{ topic, kafka, ...selected, onEdit }}
+          topic={detail.name}
+          partition={selected.partition}
+          offset={selected.offset}
+          kafka={kafka}
+          deserializers={deserializers}
+          onEdit={onEdit}
           onClose={() => onSelect(undefined)}
         />
       )}

@@ -5,7 +5,7 @@ import { ConfirmButton } from '../components/confirm-button.js'
 import { Dialog } from '../components/dialog.js'
 import { Tag } from '../components/display.js'
 import { Form, TextField } from '../components/form.js'
-import { formatBytes, formatCount, formatNumber } from '../components/format.js'
+import { formatBytes } from '../components/format.js'
 import { type Column, Table } from '../components/table.js'
 import { linkTo, navigate } from '../location.js'
 
@@ -29,14 +29,14 @@ const columnsOf = (topic: string): readonly Column<Partition>[] => [
     sortBy: (row) => (row.isAvailable ? row.start : null),
     width: 'minmax(11ch, 1fr)',
     align: 'right',
-    cell: (p) => (p.isAvailable ? formatNumber(p.start) : '–'),
+    cell: (p) => (p.isAvailable ? p.start : '–'),
   },
   {
     title: 'End offset',
     sortBy: (row) => (row.isAvailable ? row.end : null),
     width: 'minmax(14ch, 1fr)',
     align: 'right',
-    cell: (p) => (p.isAvailable ? formatNumber(p.end) : <Tag tone="bad">unavailable</Tag>),
+    cell: (p) => (p.isAvailable ? p.end : <Tag tone="bad">unavailable</Tag>),
   },
   {
     title: 'Size',
@@ -91,15 +91,14 @@ export function Partitions({ detail, reload }: PartitionsProps) {
           Add partitions
         </button>
         <ConfirmButton
-          action="Delete all messages"
+          action="Delete all records"
           disabled={messages === 0}
           onConfirm={async () => {
             await post(`${path}/purge`)
             reload()
           }}
         >
-          {formatCount(messages, 'message')} in {name} will be deleted. The topic remains, and its
-          offsets are not reset.
+          All records in {name} will be deleted. The topic remains, and its offsets are not reset.
         </ConfirmButton>
         <ConfirmButton
           action="Delete topic"
@@ -109,7 +108,7 @@ export function Partitions({ detail, reload }: PartitionsProps) {
             navigate(linkTo(['topics']))
           }}
         >
-          {name} and its {formatCount(messages, 'message')} will be deleted.
+          {name} and all its records will be deleted.
         </ConfirmButton>
       </div>
       {isAdding && (

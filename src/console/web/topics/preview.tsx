@@ -1,9 +1,22 @@
 import type { DisplayBytes } from '../../../records/display-bytes.js'
+import type { DeserializedBytes } from '../../topics/deserializers.js'
+import { Tag } from '../components/display.js'
 
 const PREVIEW_BYTES = 32
 
 /** Renders bytes as one line of a table. */
-export function Preview({ of: { kind, text, length, decoded } }: { of: DisplayBytes }) {
+export function Preview({ of: bytes }: { of: DeserializedBytes }) {
+  const { deserialized } = bytes
+  if (deserialized?.json !== undefined) return <>{deserialized.json}</>
+  if (deserialized === undefined) return <Detected of={bytes} />
+  return (
+    <>
+      <Tag tone="warn">invalid {deserialized.format}</Tag> <Detected of={bytes} />
+    </>
+  )
+}
+
+function Detected({ of: { kind, text, length, decoded } }: { of: DisplayBytes }) {
   if (decoded && 'json' in decoded) return <>{inOneLine(decoded.json)}</>
   if (kind === 'none') return <span class="aside">null</span>
   if (length === 0) return <span class="aside">empty</span>

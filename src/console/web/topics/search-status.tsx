@@ -11,7 +11,7 @@ interface SearchStatusProps {
 /** Shows the search progress, with buttons to continue or stop. */
 export const SearchStatus = ({ run, isSearching, onSearch, onStop }: SearchStatusProps) => (
   <p class="tools" role="status">
-    Found {formatNumber(run.count)} in {formatCount(run.scanned, 'message')}.
+    Found {formatNumber(run.count)} in {formatCount(run.scanned, 'offset')}.
     {isSearching && (
       <button type="button" onClick={onStop}>
         Stop
@@ -19,12 +19,12 @@ export const SearchStatus = ({ run, isSearching, onSearch, onStop }: SearchStatu
     )}
     {!isSearching && !run.isAt('before') && (
       <button type="button" onClick={() => onSearch('before')}>
-        Search older messages
+        Search older records
       </button>
     )}
     {!isSearching && !run.isAt('after') && (
       <button type="button" onClick={() => onSearch('after')}>
-        Search newer messages
+        Search newer records
       </button>
     )}
     {run.isAt('before') && run.isAt('after') && ' Search complete.'}

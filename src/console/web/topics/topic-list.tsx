@@ -4,6 +4,7 @@ import { get, useQuery } from '../api.js'
 import { EmptyState, ErrorAlert, Tag } from '../components/display.js'
 import { SearchField } from '../components/form.js'
 import { formatBytes, formatCount, formatNumber } from '../components/format.js'
+import { GlossaryText } from '../components/glossary-text.js'
 import { type Column, Table } from '../components/table.js'
 import { linkTo, navigate } from '../location.js'
 import { CreateTopic } from './create-topic.js'
@@ -28,11 +29,12 @@ const columns: readonly Column<Topic>[] = [
     ),
   },
   {
-    title: 'Messages',
-    sortBy: (row) => row.messages,
+    title: 'Records',
+    sortBy: (row) => (row.unavailable > 0 ? null : row.messages),
     width: 'minmax(11ch, 1fr)',
     align: 'right',
-    cell: (t) => `${t.unavailable > 0 ? '≥ ' : ''}${formatNumber(t.messages)}`,
+    cell: ({ messages, unavailable }) =>
+      unavailable > 0 ? 'unknown' : `${messages > 0 ? '≤ ' : ''}${formatNumber(messages)}`,
   },
   {
     title: 'Size',
@@ -60,11 +62,12 @@ const columns: readonly Column<Topic>[] = [
 
 export function TopicList() {
   const [search, setSearch] = useState('')
+  const [all, setAll] = useState(false)
   const [selected, setSelected] = useState<string>()
   const [isCreating, setCreating] = useState(false)
   const { value, error } = useQuery(
-    (signal) => get<Overview>('api/topics', { query: { search }, signal }),
-    [search],
+    (signal) => get<Overview>('api/topics', { query: { search, all }, signal }),
+    [search, all],
     POLL_MS,
   )
   const topics = value?.topics ?? []
@@ -86,13 +89,16 @@ export function TopicList() {
       {value?.total === 0 ? (
         <EmptyState title={search === '' ? 'No topics yet' : `No topics match "${search}"`}>
           {search === '' && (
-            <p>Create a topic here, or produce to one to create it automatically.</p>
+            <p>
+              <GlossaryText text="Create a topic here, or produce to one to create it automatically." />
+            </p>
           )}
         </EmptyState>
       ) : (
         <Table
           label="Topics"
           columns={columns}
+          onSorted={setAll}
           count={topics.length}
           rowAt={(index) => topics[index]}
           keyOf={({ name }) => name}
@@ -101,10 +107,15 @@ export function TopicList() {
           onOpen={(index) => navigate(linkTo(['topics', topics[index]!.name]))}
         />
       )}
+      {topics.length > 0 && (
+        <small>
+          <GlossaryText text="A topic has at most as many records as its partitions have offsets. Transaction markers also occupy offsets, and compaction leaves gaps." />
+        </small>
+      )}
       {value && value.total > topics.length && (
         <small>
-          Showing the first {topics.length} of {formatNumber(value.total)} by name. Search to find
-          others.
+          Showing the first {topics.length} of {formatNumber(value.total)} by name. Searching and
+          sorting cover all of them.
         </small>
       )}
       {isCreating && <CreateTopic onClose={() => setCreating(false)} />}

@@ -2,6 +2,7 @@ import type { TopicDetail } from '../../topics/topic-views.js'
 import { get, useQuery } from '../api.js'
 import { ErrorAlert } from '../components/display.js'
 import { formatBytes, formatCount } from '../components/format.js'
+import { GlossaryText } from '../components/glossary-text.js'
 import { Tabs } from '../components/tabs.js'
 import { type ConsoleLocation, linkTo, navigate } from '../location.js'
 import { Configs } from './configs.js'
@@ -11,7 +12,7 @@ import { Partitions } from './partitions.js'
 
 const POLL_MS = 3000
 const TABS = [
-  ['messages', 'Messages'],
+  ['messages', 'Records'],
   ['partitions', 'Partitions'],
   ['groups', 'Consumer groups'],
   ['configuration', 'Configuration'],
@@ -43,9 +44,7 @@ export function TopicView({ topic, tab, place, kafka }: TopicViewProps) {
         <h1>{topic}</h1>
         {detail && (
           <small>
-            {formatCount(detail.messages, 'message')} · {formatBytes(detail.bytes)} ·{' '}
-            {formatCount(detail.partitions.length, 'partition')}
-            {detail.unavailable > 0 && ` (${detail.unavailable} unavailable and not counted)`}
+            <GlossaryText text={summaryOf(detail)} />
           </small>
         )}
       </header>
@@ -65,4 +64,10 @@ export function TopicView({ topic, tab, place, kafka }: TopicViewProps) {
       )}
     </>
   )
+}
+
+function summaryOf({ messages, bytes, partitions, unavailable }: TopicDetail): string {
+  const records = `${messages > 0 ? 'at most ' : ''}${formatCount(messages, 'record')}`
+  const missing = unavailable > 0 ? ` (${unavailable} unavailable and not counted)` : ''
+  return `${records} · ${formatBytes(bytes)} · ${formatCount(partitions.length, 'partition')}${missing}`
 }

@@ -1,7 +1,6 @@
 import { useRef, useState } from 'preact/hooks'
 import type { ImportResult } from '../../topics/import-route.js'
 import type { Offsets } from '../../topics/positions.js'
-import type { TopicDetail } from '../../topics/topic-views.js'
 import { ApiError, post, toApiError } from '../api.js'
 import { Dialog } from '../components/dialog.js'
 import { Tag } from '../components/display.js'
@@ -12,12 +11,11 @@ import { bodyOf, pathOf, type Selection } from './use-messages.js'
 
 interface TransferProps {
   readonly selection: Selection
-  readonly detail: TopicDetail
   readonly onImported: () => void
 }
 
-/** Exports and imports messages in the JSON Lines format of seed files. */
-export function Transfer({ selection, detail, onImported }: TransferProps) {
+/** Exports and imports records in the JSON Lines format of seed files. */
+export function Transfer({ selection, onImported }: TransferProps) {
   const [shown, setShown] = useState<'export' | 'import'>()
   const onClose = () => setShown(undefined)
   return (
@@ -28,7 +26,7 @@ export function Transfer({ selection, detail, onImported }: TransferProps) {
       <button type="button" onClick={() => setShown('import')}>
         Import
       </button>
-      {shown === 'export' && <Export {...{ selection, detail, onClose }} />}
+      {shown === 'export' && <Export selection={selection} onClose={onClose} />}
       {shown === 'import' && (
         <Import
           topic={selection.topic}
@@ -55,7 +53,6 @@ interface Exported {
 
 function Export({
   selection,
-  detail,
   onClose,
 }: Omit<TransferProps, 'onImported'> & { onClose: () => void }) {
   const { topic, partition, conditions } = selection
@@ -78,11 +75,11 @@ function Export({
       for (const warning of response.warnings) found.add(warning)
       at = { offsets: response.after }
       isAtEnd = Object.entries(response.ends).every(([each, end]) => response.after[+each]! >= end)
-      setStatus(`${formatCount(count, 'message')}, ${formatBytes(bytes)}`)
+      setStatus(`${formatCount(count, 'record')}, ${formatBytes(bytes)}`)
     }
     if (isStopped.current) return
     saveFile(`${topic}.jsonl`, parts)
-    const limit = `The export stopped after ${formatCount(count, 'message')}, at the limit of ${formatBytes(MAX_FILE_BYTES)}. To get all messages, use samsa export`
+    const limit = `The export stopped after ${formatCount(count, 'record')}, at the limit of ${formatBytes(MAX_FILE_BYTES)}. To get all records, use samsa export`
     setWarnings([...(isAtEnd ? [] : [limit]), ...found])
     if (isAtEnd && found.size === 0) onClose()
   }
@@ -96,9 +93,9 @@ function Export({
       <Form action="Save as JSONL" onSubmit={save}>
         <div>
           {conditions.length > 0
-            ? `Exports the ${selection.floor ? 'last ' : ''}messages in ${from} that match the filter.`
-            : `Exports ${selection.floor ? 'only the listed' : 'all'} messages in ${from} (the topic has ${formatNumber(detail.messages)}).`}{' '}
-          The file includes the schemas that the messages use. Import,{' '}
+            ? `Exports the ${selection.floor ? 'last ' : ''}records in ${from} that match the filter.`
+            : `Exports ${selection.floor ? 'only the listed' : 'all'} records in ${from}.`}{' '}
+          The file includes the schemas that the records use. Import,{' '}
           <code>samsa start --seed</code> and tests can read it.
         </div>
         {status && <div role="status">{status}</div>}
@@ -136,13 +133,13 @@ async function importFile(
       const result = await send({ ...chunk, schemas, dryRun: true })
       schemas = result.schemas
       total += result.count
-      onStatus(`${formatCount(total, 'message')} checked`)
+      onStatus(`${formatCount(total, 'record')} checked`)
     }
     for await (const chunk of linesOf(file)) {
       const result = await send({ ...chunk, schemas })
       for (const warning of result.warnings) warnings.add(warning)
       produced += result.count
-      onStatus(`${formatNumber(produced)} of ${formatCount(total, 'message')} produced`)
+      onStatus(`${formatNumber(produced)} of ${formatCount(total, 'record')} produced`)
     }
   } catch (error) {
     const { code, message, status } = toApiError(error)

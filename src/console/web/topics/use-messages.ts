@@ -2,6 +2,7 @@ import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Condition } from '../../../records/record-filter.js'
 import type { MessagePage } from '../../topics/message-page.js'
 import type { Offsets, Position } from '../../topics/positions.js'
+import type { Deserializers } from '../../topics/standard-deserializers.js'
 import { type ApiError, post, toApiError, useFeed, useQuery } from '../api.js'
 import { type Direction, MessageWindow } from './message-window.js'
 
@@ -11,6 +12,7 @@ export interface Selection {
   /** Undefined selects all partitions. */
   readonly partition: number | undefined
   readonly conditions: readonly Condition[]
+  readonly deserializers: Deserializers
   readonly withControl: boolean
   /** Hides the messages before these offsets. */
   readonly floor: Offsets | undefined
@@ -38,7 +40,14 @@ const LIVE_WAIT_MS = 10_000
 const ENOUGH_ROWS = 50
 const SEARCH_MS = 20_000
 
-export const bodyOf = ({ partition, conditions, withControl, floor }: Selection) => ({
+export const bodyOf = ({
+  partition,
+  conditions,
+  withControl,
+  floor,
+  deserializers,
+}: Selection) => ({
+  deserializers,
   conditions,
   floor,
   ...(partition === undefined ? {} : { partitions: [partition] }),
@@ -80,8 +89,8 @@ export function useMessages(
   const [, setRevision] = useState(0)
   const [isSearching, setSearching] = useState(false)
   const searching = useRef<MessageWindow | undefined>(undefined)
-  const { topic, partition, conditions, withControl, floor } = selection
-  const deps = [topic, partition, conditions, withControl, floor, start]
+  const { topic, partition, conditions, withControl, floor, deserializers } = selection
+  const deps = [topic, partition, conditions, withControl, floor, deserializers, start]
 
   const fetchPage = (body: object, signal?: AbortSignal) =>
     post<MessagePage>(`${pathOf(topic)}/messages`, { ...bodyOf(selection), ...body }, { signal })

@@ -5,7 +5,8 @@ import type {
 import { get, post, useQuery } from '../api.js'
 import { ConfirmButton } from '../components/confirm-button.js'
 import { EmptyState, ErrorAlert, Tag, type Tone } from '../components/display.js'
-import { formatDuration, formatNumber } from '../components/format.js'
+import { formatCount, formatDuration } from '../components/format.js'
+import { GlossaryText } from '../components/glossary-text.js'
 import { type Column, FitToRows, Table } from '../components/table.js'
 import { linkTo } from '../location.js'
 
@@ -24,14 +25,13 @@ export function TransactionsPage() {
     POLL_MS,
   )
   if (value === undefined) return error ? <ErrorAlert error={error} /> : null
-  const { transactions, producers, heldBack, nowMs, isCut } = value
-  if (transactions.length + producers.length === 0) {
+  const { transactions, producers, heldBack, nowMs } = value
+  const gaps = gapsIn(value)
+  if (transactions.length + producers.length + gaps.length === 0 && !error) {
     return (
       <EmptyState title="No transactions yet">
         <p>
-          A producer with a <code>transactional.id</code> writes to several partitions atomically:
-          consumers with <code>isolation.level=read_committed</code> receive all records of a
-          transaction or none. Idempotent producers are also listed here.
+          <GlossaryText text="A producer with a `transactional.id` writes to several partitions atomically: consumers with `isolation.level=read_committed` receive all records of a transaction or none. Idempotent producers are also listed here." />
         </p>
       </EmptyState>
     )
@@ -40,6 +40,11 @@ export function TransactionsPage() {
     <>
       <h1>Transactions and producers</h1>
       {error && <ErrorAlert error={error} />}
+      {gaps.length > 0 && (
+        <div class="problem" role="alert">
+          {gaps.join(' ')}
+        </div>
+      )}
       {byTransaction(heldBack).map((partitions) => (
         <BlockingTransaction
           key={placeText(partitions[0]!)}
@@ -60,7 +65,6 @@ export function TransactionsPage() {
         </FitToRows>
       )}
       <h2>Producers by partition</h2>
-      {isCut && <p>The partition list is truncated.</p>}
       <Table
         label="Producers by partition"
         columns={producerColumns(nowMs)}
@@ -71,6 +75,20 @@ export function TransactionsPage() {
     </>
   )
 }
+
+/** Describes the data that is missing from the page. */
+const gapsIn = ({
+  unavailable,
+  isCoordinatorMissing,
+  isCut,
+}: TransactionsState): readonly string[] =>
+  [
+    isCoordinatorMissing &&
+      'A transaction coordinator is unavailable, so its transactions are not listed.',
+    unavailable > 0 &&
+      `The producers of ${formatCount(unavailable, 'unavailable partition')} are not listed.`,
+    isCut && 'The cluster has too many partitions to list the producers of all of them.',
+  ].filter((text) => text !== false)
 
 const placeText = ({ topic, partition }: { topic: string; partition: number }): string =>
   `${topic}-${partition}`
@@ -117,10 +135,7 @@ function BlockingTransaction({
           transaction.startedMs > 0 &&
           `, started ${formatDuration(nowMs - transaction.startedMs)} ago`}
         {': '}
-        {held
-          .map((each) => `${placeText(each)} at offset ${formatNumber(each.lastStableOffset)}`)
-          .join(', ')}
-        .
+        {held.map((each) => `${placeText(each)} at offset ${each.lastStableOffset}`).join(', ')}.
         <p>
           {by?.isHanging
             ? 'This is a hanging transaction: its coordinator has no record of it, so it will never time out. '
@@ -192,7 +207,7 @@ const transactionColumns = (nowMs: number, reload: () => void): readonly Column<
   {
     title: 'Open for',
     sortBy: (row) => (OPEN.has(row.state) && row.startedMs > 0 ? -row.startedMs : undefined),
-    width: '10ch',
+    width: '13ch',
     align: 'right',
     cell: ({ state, startedMs }) =>
       OPEN.has(state) && startedMs > 0 ? formatDuration(nowMs - startedMs) : NONE,
@@ -251,12 +266,12 @@ const producerColumns = (nowMs: number): readonly Column<ActiveProducer>[] => [
     sortBy: (row) => row.lastSequence,
     width: '14ch',
     align: 'right',
-    cell: ({ lastSequence }) => formatNumber(lastSequence),
+    cell: ({ lastSequence }) => lastSequence,
   },
   {
     title: 'Last write',
     sortBy: (row) => -row.lastTimestampMs,
-    width: '13ch',
+    width: '17ch',
     align: 'right',
     from: 560,
     cell: ({ lastTimestampMs }) =>
@@ -268,7 +283,7 @@ const producerColumns = (nowMs: number): readonly Column<ActiveProducer>[] => [
     cell: ({ transactionStart, isHanging, transactionalId }) => (
       <>
         {transactionalId ?? ''}
-        {transactionStart !== null && ` open at offset ${formatNumber(transactionStart)}`}
+        {transactionStart !== null && ` open at offset ${transactionStart}`}
         {isHanging && <Tag tone="bad">hanging</Tag>}
       </>
     ),

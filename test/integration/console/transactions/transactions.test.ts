@@ -6,7 +6,7 @@ import { transactionsOverview } from '../../../../src/observe/diagnosis/transact
 import { buildBatch } from '../../../../src/protocol/records/index.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import { Fixture } from '../../../support/broker-fixture.js'
-import { kafkaAt, startKafka } from '../../../support/client/kafka-fixture.js'
+import { kafkaAt, startKafka, startKafkaCluster } from '../../../support/client/kafka-fixture.js'
 import { until } from '../../../support/until.js'
 
 t.test('lists an open transaction with its blocked partitions and aborts it', async (t) => {
@@ -55,4 +55,33 @@ t.test('detects a hanging transaction and aborts it on the partition', async (t)
   await t.rejects(abortOpenTransaction(admin, after.producers[0]!), {
     message: /has no open transaction in paid-0/,
   })
+})
+
+t.test('lists a producer once, and reports an unavailable coordinator', async (t) => {
+  const config = {
+    'transaction.state.log.num.partitions': 1,
+    'transaction.state.log.replication.factor': 1,
+    'transaction.state.log.min.isr': 1,
+  }
+  const { cluster, kafka } = await startKafkaCluster(t, { config })
+  await cluster.createTopic('paid', { partitions: 1, replicas: 3 })
+  const producer = new Kafka(cluster.clients.kafkajs()).producer({ transactionalId: 'tx' })
+  await producer.connect()
+  await (await producer.transaction()).send({ topic: 'paid', messages: [{ value: 'a' }] })
+  await producer.disconnect()
+  const overview = () => transactionsOverview(kafka.brokers)
+  t.match(await overview(), {
+    producers: { length: 1 },
+    unavailable: 0,
+    isCoordinatorMissing: false,
+  })
+
+  await cluster.leaderOf('__transaction_state')!.stop()
+  await until(async () => (await overview()).unavailable === 0)
+  const { producers, isCoordinatorMissing } = await overview()
+  t.equal(isCoordinatorMissing, true)
+  t.strictSame(
+    producers.map(({ isHanging }) => isHanging),
+    [false],
+  )
 })

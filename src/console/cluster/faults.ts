@@ -1,0 +1,59 @@
+import type { DegradedLink } from '../../runtime/cluster/cluster-network.js'
+import type { ClusterParts } from '../../runtime/cluster/cluster-parts.js'
+import { FIRST_CONTROLLER, machineOf } from '../../runtime/cluster/cluster-settings.js'
+
+/** An active fault of a node or of the network in an in-process cluster. */
+export interface ClusterFault {
+  readonly kind: 'stopped' | 'paused' | 'isolated' | 'degraded'
+  /** Undefined for a degraded link. */
+  readonly nodeId?: number
+  readonly text: string
+}
+
+export function clusterFaults(parts: ClusterParts): readonly ClusterFault[] {
+  const inactive = parts.nodes
+    .filter(({ isRunning, isPaused }) => !isRunning || isPaused)
+    .map(({ nodeId, isRunning }): ClusterFault => {
+      const kind = isRunning ? 'paused' : 'stopped'
+      return { kind, nodeId, text: `Broker ${nodeId} is ${kind}.` }
+    })
+  return [
+    ...inactive,
+    ...[...parts.isolated].flatMap((nodeId) => isolation(parts, nodeId)),
+    ...parts.network.degraded.flatMap(degradation),
+  ]
+}
+
+/** Describes the links that are blocked now. Resuming a paused broker reopens its links. */
+function isolation({ nodes, controllers, network }: ClusterParts, nodeId: number): ClusterFault[] {
+  const others = [...nodes, ...controllers].map((each) => each.nodeId).filter((id) => id !== nodeId)
+  const names = (isBlocked: (other: string) => boolean): string => {
+    const blocked = others.filter((id) => isBlocked(machineOf(id)))
+    return blocked.length === others.length ? 'all other nodes' : blocked.map(nodeName).join(', ')
+  }
+  const to = names((other) => network.isCut(machineOf(nodeId), other))
+  const from = names((other) => network.isCut(other, machineOf(nodeId)))
+  if (to === '' && from === '') return []
+  const traffic =
+    to === from
+      ? `to and from ${to}`
+      : [to && `to ${to}`, from && `from ${from}`].filter(Boolean).join(' and ')
+  return [
+    { kind: 'isolated', nodeId, text: `Traffic of ${nodeName(nodeId)} is blocked ${traffic}.` },
+  ]
+}
+
+function degradation({ from, to, delayMs, loss }: DegradedLink): ClusterFault[] {
+  const effects = [
+    delayMs > 0 && `${delayMs} ms of added latency`,
+    loss > 0 && `${Number((loss * 100).toPrecision(6))}% packet loss`,
+  ].filter(Boolean)
+  if (effects.length === 0) return []
+  const text = `Traffic from ${nodeName(from)} to ${nodeName(to)} has ${effects.join(' and ')}.`
+  return [{ kind: 'degraded', text }]
+}
+
+function nodeName(nodeId: number | undefined): string {
+  if (nodeId === undefined) return 'any node'
+  return `${nodeId < FIRST_CONTROLLER ? 'broker' : 'controller'} ${nodeId}`
+}

@@ -1,0 +1,44 @@
+import { useRef } from 'preact/hooks'
+import type { MessageRow } from '../../../records/message-row.js'
+import type { RecordState } from '../../topics/record-states.js'
+import type { TopicDetail } from '../../topics/topic-views.js'
+import { post, useQuery } from '../api.js'
+import type { MessageWindow } from './message-window.js'
+import { pathOf } from './use-messages.js'
+
+const POLL_MS = 1000
+
+export type StateOf = (row: MessageRow) => RecordState
+
+/**
+ * Checks the visible rows again whenever the offsets or the size of the topic change, because a loaded record
+ * may have been removed, or its transaction may have ended.
+ */
+export function useRecordStates(run: MessageWindow, { name, partitions }: TopicDetail): StateOf {
+  const checked = useRef(new WeakMap<MessageRow, { state: RecordState; version: string }>()).current
+  const version = partitions
+    .map(({ start, stable, end, bytes }) => [start, stable, end, bytes])
+    .join()
+  useQuery(
+    async (signal) => {
+      const rows = run.visibleRows.filter((row) => checked.get(row)?.version !== version)
+      if (rows.length === 0) return
+      const records = rows.map(({ partition, offset, timestampMs }) => ({
+        partition,
+        offset,
+        timestampMs,
+      }))
+      const states = await post<readonly RecordState[]>(
+        `${pathOf(name)}/record-states`,
+        { records },
+        { signal },
+      )
+      for (const [i, state] of states.entries()) {
+        if (state !== 'unknown') checked.set(rows[i]!, { state, version })
+      }
+    },
+    [run, version],
+    POLL_MS,
+  )
+  return (row) => checked.get(row)?.state ?? row.transaction ?? 'stored'
+}

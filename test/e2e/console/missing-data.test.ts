@@ -1,0 +1,109 @@
+import t from 'tap'
+import { startBroker, startCluster } from '../../../src/index.js'
+import { closeBrowser, openPage, screenshot } from './browser.js'
+
+t.teardown(closeBrowser)
+
+/** Well below the time after which a broker abandons a forwarded request. */
+const PROMPTLY = { timeout: 20_000 }
+
+t.test('reports an unreachable controller, also after a reload', async (t) => {
+  const cluster = await startCluster({ controlPort: 0 })
+  t.teardown(() => cluster.close())
+  const page = await openPage(t, cluster.controlUrl!, 'cluster')
+  const quorum = page.getByRole('grid', { name: 'Quorum' })
+  const alert = page.getByText('No active controller is reachable')
+  await quorum.waitFor()
+  cluster.isolate(3000)
+  await alert.waitFor(PROMPTLY)
+  await page.reload()
+  await alert.waitFor(PROMPTLY)
+  t.equal(await quorum.count(), 0)
+  t.match(await page.locator('.cluster-head').textContent(), 'Active controllerunknown')
+  await screenshot(page, 'no-controller')
+  cluster.heal()
+  await quorum.waitFor(PROMPTLY)
+})
+
+t.test('follows the election of another controller', async (t) => {
+  const cluster = await startCluster({ controlPort: 0, controllers: 3 })
+  t.teardown(() => cluster.close())
+  const page = await openPage(t, cluster.controlUrl!, 'cluster')
+  const active = page.locator('.cluster-head').getByText(/^300\d$/)
+  const first = (await active.textContent())!
+  cluster.isolate(Number(first))
+  t.match(await active.filter({ hasNotText: first }).textContent(PROMPTLY), /^300\d$/)
+})
+
+t.test('shows network faults, and the metadata that an isolated broker lacks', async (t) => {
+  const cluster = await startCluster({ controlPort: 0 })
+  t.teardown(() => cluster.close())
+  const page = await openPage(t, cluster.controlUrl!, 'faults/brokers')
+  cluster.degrade({ to: 2, delayMs: 5, loss: 0.001 })
+  await page.getByRole('button', { name: 'Isolate broker 0' }).click()
+  await page.getByRole('listitem').getByText('isolated').waitFor()
+  const banner = page.locator('.cluster-faults')
+  t.match(
+    await banner.textContent(),
+    'Traffic of broker 0 is blocked to and from all other nodes. Traffic from any node to broker 2 has 5 ms of added latency and 0.1% packet loss.',
+  )
+  await screenshot(page, 'network-faults')
+  await cluster.createTopic('later', { replicas: 1, partitions: 1 })
+  await page.getByRole('link', { name: 'Cluster', exact: true }).click()
+  await page.getByRole('tab', { name: 'Metadata log' }).click()
+  await page.getByText('topic later was created').waitFor()
+  await page.getByRole('tab', { name: 'Nodes' }).click()
+  await page.getByRole('row', { name: /isolated fenced/ }).waitFor()
+  await screenshot(page, 'fenced')
+  await page.getByRole('link', { name: 'fenced' }).click()
+  t.equal(await page.locator('.terms [aria-current] dt').textContent(), 'fenced')
+  await screenshot(page, 'glossary')
+  cluster.heal()
+  await banner.waitFor({ state: 'hidden' })
+})
+
+t.test('sorts and filters before it limits, and marks a list that is not updated', async (t) => {
+  const topics = Object.fromEntries(
+    Array.from({ length: 510 }, (_, i) => [`svc-${i}`, { partitions: 4 }]),
+  )
+  const broker = await startBroker({ controlPort: 0, seed: { topics } })
+  t.teardown(() => broker.close())
+  await (await broker.createTopic('web-clicks')).produce('a', 'b')
+  const page = await openPage(t, broker.controlUrl!, 'cluster/partitions')
+  await page.getByText('Showing the first').waitFor()
+  await page.getByRole('searchbox').fill('web-clicks')
+  await page.getByRole('link', { name: 'web-clicks-0' }).waitFor()
+  await page.getByRole('link', { name: 'Topics', exact: true }).click()
+  await page.getByRole('button', { name: 'Records' }).click()
+  await page.getByRole('button', { name: 'Records' }).click()
+  t.equal(
+    await page.getByRole('row', { name: 'web-clicks ≤ 2' }).getAttribute('aria-rowindex'),
+    '2',
+  )
+  await page.route(/api\/topics/, () => {})
+  await page.getByText('stale: last updated at').waitFor()
+  await screenshot(page, 'stale')
+})
+
+t.test('marks a record that compaction removes from the open page', async (t) => {
+  const broker = await startBroker({ controlPort: 0, clock: 'virtual' })
+  t.teardown(() => broker.close())
+  const configs = { 'cleanup.policy': 'compact', 'segment.ms': 60_000 }
+  const prices = await broker.createTopic('prices', { partitions: 1, configs })
+  await prices.produce(
+    { key: 'fig', value: 'only' },
+    { key: 'pear', value: 'old' },
+    { key: 'pear', value: 'new' },
+  )
+  const page = await openPage(t, broker.controlUrl!, 'topics/prices')
+  await page.getByRole('row', { name: 'pear old' }).waitFor()
+  await broker.clock.advance('2m')
+  await prices.produce({ key: 'plum', value: 'last' })
+  await broker.clock.advance('1m')
+  t.match(await page.getByRole('row', { name: 'removed' }).textContent(), /pear.*old/)
+  await page.getByText('at most 4 records').waitFor()
+  await screenshot(page, 'removed')
+  await page.getByRole('tab', { name: 'Configuration' }).click()
+  await page.getByRole('row', { name: /delete.retention.ms 86400000 ?1 day/ }).waitFor()
+  await screenshot(page, 'config-units')
+})
