@@ -1,4 +1,5 @@
 import type { Brokers } from '../../client/brokers.js'
+import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.js'
 import { yieldToEventLoop } from '../../env/time/scheduler.js'
 import {
   type GroupDetail,
@@ -7,6 +8,7 @@ import {
   type ShareStateLookup,
 } from '../../observe/diagnosis/group-detail.js'
 import type { Finding } from '../../observe/diagnosis/group-diagnosis.js'
+import { lacksCoordinator } from '../../observe/inspect/coordinators.js'
 import { broadcast } from '../../observe/inspect/offsets.js'
 import { ListGroupsRequest, ListGroupsResponse } from '../../protocol/schema/list-groups.js'
 import { describeRows } from '../describe-rows.js'
@@ -38,6 +40,8 @@ export interface GroupsOverview {
   readonly groups: readonly GroupSummary[]
   /** Number of groups before filtering. */
   readonly total: number
+  /** Whether a group coordinator is unreachable, so that groups may be missing. */
+  readonly isCoordinatorMissing: boolean
 }
 
 /**
@@ -72,7 +76,8 @@ export async function groupsOverview(
       ...(finding && { finding }),
     }
   })
-  return { groups, total: listed.length }
+  const isCoordinatorMissing = await lacksCoordinator(brokers, OFFSETS_TOPIC)
+  return { groups, total: listed.length, isCoordinatorMissing }
 }
 
 /** A group's progress in one topic. */

@@ -29,7 +29,10 @@ export function App() {
           samsa
         </a>
         <Navigation pages={shown} current={page} />
-        <p class={error ? 'kafka lost' : about?.faults.length ? 'kafka degraded' : 'kafka'}>
+        <p
+          title={about?.kafka}
+          class={error ? 'kafka lost' : about?.faults.length ? 'kafka degraded' : 'kafka'}
+        >
           {error ? 'disconnected' : about?.kafka}
         </p>
         {about && !error && <ClusterFaults faults={about.faults} />}

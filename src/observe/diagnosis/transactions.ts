@@ -1,11 +1,12 @@
 import type { Brokers } from '../../client/brokers.js'
-import { fetchMetadata, type TopicMetadata } from '../../client/metadata.js'
+import { fetchMetadata } from '../../client/metadata.js'
 import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-config.js'
 import { ErrorCode } from '../../protocol/errors.js'
 import {
   DescribeProducersRequest,
   DescribeProducersResponse,
 } from '../../protocol/schema/describe-producers.js'
+import { lacksCoordinator } from '../inspect/coordinators.js'
 import { describeGroup, groupIds } from '../inspect/groups.js'
 import {
   broadcast,
@@ -78,7 +79,7 @@ export async function transactionsOverview(brokers: Brokers): Promise<Transactio
     activeProducers(brokers, places),
     partitionOffsets(brokers, places),
   ])
-  const isCoordinatorMissing = await lacksCoordinator(brokers, topics)
+  const isCoordinatorMissing = await lacksCoordinator(brokers, TRANSACTION_STATE_TOPIC)
   const ids = new Map(transactions.map((each) => [each.producerId, each.transactionalId]))
   const producers = found.toSorted(byTopicPartition).map((each) => ({
     ...each,
@@ -109,17 +110,6 @@ export async function transactionsOverview(brokers: Brokers): Promise<Transactio
     isCoordinatorMissing,
     isCut: all.length > MAX_PARTITIONS,
   }
-}
-
-async function lacksCoordinator(
-  brokers: Brokers,
-  topics: readonly TopicMetadata[],
-): Promise<boolean> {
-  const topic = topics.find(({ name }) => name === TRANSACTION_STATE_TOPIC)
-  if (topic === undefined) return false
-  const partitions = topic.partitions.map(({ partitionIndex }) => partitionIndex)
-  const led = await offsetsAt(brokers, new Map([[TRANSACTION_STATE_TOPIC, partitions]]), EARLIEST)
-  return partitions.some((each) => led.get(TRANSACTION_STATE_TOPIC, each) === undefined)
 }
 
 async function withReaders(

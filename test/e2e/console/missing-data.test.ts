@@ -107,3 +107,16 @@ t.test('marks a record that compaction removes from the open page', async (t) =>
   await page.getByRole('row', { name: /delete.retention.ms 86400000 ?1 day/ }).waitFor()
   await screenshot(page, 'config-units')
 })
+
+t.test('reports a missing group coordinator instead of an empty list', async (t) => {
+  const config = { 'offsets.topic.num.partitions': 1, 'offsets.topic.replication.factor': 1 }
+  const cluster = await startCluster({ controlPort: 0, config })
+  t.teardown(() => cluster.close())
+  await cluster.createTopic('orders')
+  await cluster.group('billing').commit({ orders: 0 })
+  await cluster.leaderOf('__consumer_offsets')!.stop()
+  const page = await openPage(t, cluster.controlUrl!, 'groups')
+  await page.getByText('A group coordinator is unavailable').waitFor()
+  t.match(await page.locator('.cluster-faults').textContent(), /Broker \d is stopped/)
+  await screenshot(page, 'no-coordinator')
+})

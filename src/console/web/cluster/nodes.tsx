@@ -1,6 +1,6 @@
 import type { ClusterFault } from '../../cluster/faults.js'
 import type { BrokerView } from '../../cluster/overview.js'
-import type { QuorumReplica } from '../../cluster/quorum.js'
+import type { QuorumReplica, QuorumView } from '../../cluster/quorum.js'
 import type { ClusterState } from '../../cluster/routes.js'
 import { Tag } from '../components/display.js'
 import { formatDuration, formatNumber } from '../components/format.js'
@@ -116,9 +116,13 @@ const replicaColumns = (nowMs: number): readonly Column<QuorumReplica>[] => [
   },
 ]
 
+/** The leader is always caught up, so its timestamp is the current time on the clock that set the others. */
+const leaderTimeMs = ({ replicas }: QuorumView): number =>
+  Math.max(...replicas.map(({ caughtUpMs }) => caughtUpMs))
+
 /** Shows the brokers and the controller quorum. */
 export const NodesView = ({
-  cluster: { brokers, quorum, quorumProblem, nowMs },
+  cluster: { brokers, quorum, quorumProblem },
   faults,
 }: {
   cluster: ClusterState
@@ -145,7 +149,7 @@ export const NodesView = ({
         <FitToRows rows={quorum.replicas.length}>
           <Table
             label="Quorum"
-            columns={replicaColumns(nowMs)}
+            columns={replicaColumns(leaderTimeMs(quorum))}
             count={quorum.replicas.length}
             rowAt={(index) => quorum.replicas[index]}
             keyOf={({ nodeId, directoryId }) => `${nodeId}-${directoryId}`}

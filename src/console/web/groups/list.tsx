@@ -73,8 +73,8 @@ export function GroupList() {
     POLL_MS,
   )
   if (value === undefined) return error ? <ErrorAlert error={error} /> : null
-  const { groups, total } = value
-  if (total === 0 && !error) {
+  const { groups, total, isCoordinatorMissing } = value
+  if (total === 0 && !error && !isCoordinatorMissing) {
     return (
       <EmptyState title="No groups yet">
         <p>
@@ -91,6 +91,11 @@ export function GroupList() {
         <SearchField label="Filter by group ID" value={filter} onValue={setFilter} />
       </div>
       {error && <ErrorAlert error={error} />}
+      {isCoordinatorMissing && (
+        <div class="problem" role="alert">
+          A group coordinator is unavailable, so its groups are not listed.
+        </div>
+      )}
       <Table
         label="Groups"
         columns={columns}

@@ -28,7 +28,7 @@ export function MessageTable(props: MessageTableProps) {
   return (
     <Table
       label={`Records of ${detail.name}`}
-      columns={columnsOf(isSinglePartition, stateOf)}
+      columns={columnsOf(isSinglePartition, detail.isInternal, stateOf)}
       count={run.count}
       rowAt={(at) => run.rowAt(at)}
       keyOf={(row) => `${row.partition}/${row.offset}`}
@@ -54,7 +54,11 @@ const partitionColumn: Column<MessageRow> = {
   cell: ({ partition }) => partition,
 }
 
-const columnsOf = (isSinglePartition: boolean, stateOf: StateOf): readonly Column<MessageRow>[] => [
+const columnsOf = (
+  isSinglePartition: boolean,
+  hasLongKeys: boolean,
+  stateOf: StateOf,
+): readonly Column<MessageRow>[] => [
   ...(isSinglePartition ? [] : [partitionColumn]),
   { title: 'Offset', width: '10ch', align: 'right', cell: ({ offset }) => offset },
   {
@@ -65,7 +69,7 @@ const columnsOf = (isSinglePartition: boolean, stateOf: StateOf): readonly Colum
   },
   {
     title: 'Key',
-    width: 'minmax(min(14ch, 18vw), 1fr)',
+    width: `minmax(min(14ch, 18vw), ${hasLongKeys ? 4 : 1}fr)`,
     cell: ({ key, control }) => !control && <Preview of={key} />,
   },
   {

@@ -1,0 +1,12 @@
+import type { Brokers } from '../../client/brokers.js'
+import { fetchMetadata } from '../../client/metadata.js'
+import { EARLIEST, offsetsAt } from './offsets.js'
+
+/** Returns whether a partition of a coordinator's internal topic has no reachable leader. */
+export async function lacksCoordinator(brokers: Brokers, topic: string): Promise<boolean> {
+  const { topics } = await fetchMetadata(brokers, [topic])
+  const partitions = topics[0]!.partitions.map(({ partitionIndex }) => partitionIndex)
+  if (partitions.length === 0) return false
+  const led = await offsetsAt(brokers, new Map([[topic, partitions]]), EARLIEST)
+  return partitions.some((each) => led.get(topic, each) === undefined)
+}
