@@ -81,10 +81,23 @@ export function withDeserialized<R extends MessageRow>(
 }
 
 /** Returns the data that a filter tests. As in the table, a deserializer takes precedence over a schema. */
-export const filteredParts = (
-  { key, value }: DeserializedParts,
-  decoded: DecodedParts,
-): DecodedParts => ({
-  key: key ? key.json : decoded.key,
-  value: value ? value.json : decoded.value,
-})
+export async function filteredParts(
+  topic: string,
+  records: readonly RecordData[],
+  selected: Deserializers | undefined,
+  decodeWithSchemas: (records: readonly RecordData[]) => Promise<readonly DecodedParts[]>,
+): Promise<readonly DecodedParts[]> {
+  const parts = records.map((record) => deserialize(topic, record, selected))
+  const decoded = await decodeWithSchemas(
+    records.map(({ key, value, headers }, i) => ({
+      key: parts[i]!.key ? null : key,
+      value: parts[i]!.value ? null : value,
+      headers,
+    })),
+  )
+  return decoded.map((each, i) => ({
+    ...each,
+    key: parts[i]!.key?.json ?? each.key,
+    value: parts[i]!.value?.json ?? each.value,
+  }))
+}

@@ -326,12 +326,10 @@ async function queryOf(
     max,
     withControl,
     partitions: partitions ?? (await partitionsOf(context.brokers(), topic)),
-    decode: async (records) => {
-      const decoded = await decodedParts(context, topic, records)
-      return records.map((record, i) =>
-        filteredParts(deserialize(topic, record, deserializers), decoded[i]!),
-      )
-    },
+    decode: (records) =>
+      filteredParts(topic, records, deserializers, (others) =>
+        decodedParts(context, topic, others),
+      ),
     filter:
       conditions.length === 0
         ? undefined

@@ -22,7 +22,7 @@ export async function fenceProducer(admin: Admin, transactionalId: string): Prom
  * Aborts a producer's open transaction in one partition. Goes through the coordinator, and writes the marker
  * directly only for a hanging transaction.
  *
- * @throws KafkaError INVALID_TXN_STATE if no transaction is open
+ * @throws KafkaError INVALID_TXN_STATE if no transaction is open, or COORDINATOR_NOT_AVAILABLE
  */
 export async function abortOpenTransaction(admin: Admin, producer: ActiveProducer): Promise<void> {
   const { transactionalId, transactionStart, topic, partition } = producer
@@ -30,6 +30,10 @@ export async function abortOpenTransaction(admin: Admin, producer: ActiveProduce
     const message = `Producer ${producer.producerId} has no open transaction in ${topic}-${partition}`
     throw new KafkaError(ErrorCode.INVALID_TXN_STATE, message)
   }
-  if (transactionalId !== null && !producer.isHanging) await fenceProducer(admin, transactionalId)
-  else await admin.abortTransaction(producer)
+  if (producer.isHanging) await admin.abortTransaction(producer)
+  else if (transactionalId !== null) await fenceProducer(admin, transactionalId)
+  else {
+    const message = `Cannot abort the transaction of producer ${producer.producerId} while a transaction coordinator is unavailable`
+    throw new KafkaError(ErrorCode.COORDINATOR_NOT_AVAILABLE, message)
+  }
 }

@@ -75,7 +75,7 @@ export async function transactionsOverview(brokers: Brokers): Promise<Transactio
     )
   const places = groupByTopic(all.slice(0, MAX_PARTITIONS))
   const [transactions, found, offsets] = await Promise.all([
-    transactionViews(brokers),
+    reachableTransactions(brokers),
     activeProducers(brokers, places),
     partitionOffsets(brokers, places),
   ])
@@ -112,12 +112,18 @@ export async function transactionsOverview(brokers: Brokers): Promise<Transactio
   }
 }
 
+async function reachableTransactions({ clients }: Brokers): Promise<readonly TransactionView[]> {
+  const views = await broadcast(clients, (client) => transactionViews({ clients: [client] }))
+  return views.flat().sort((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1))
+}
+
 async function withReaders(
   brokers: Brokers,
   unstable: readonly Omit<BlockedPartition, 'groups'>[],
 ): Promise<readonly BlockedPartition[]> {
   if (unstable.length === 0) return []
-  const ids = (await groupIds(brokers)).slice(0, MAX_GROUPS)
+  const listed = await broadcast(brokers.clients, (client) => groupIds({ clients: [client] }))
+  const ids = listed.flat().sort().slice(0, MAX_GROUPS)
   const groups = await Promise.all(ids.map((groupId) => describeGroup(brokers, groupId)))
   return unstable.map((held) => {
     const reads = ({ members }: GroupDescription) =>

@@ -118,7 +118,7 @@ async function describeClassic(client: RequestClient, groupId: string): Promise<
 }
 
 /** Returns the ids of all groups, sorted. */
-export async function groupIds({ clients }: Brokers): Promise<readonly string[]> {
+export async function groupIds({ clients }: Pick<Brokers, 'clients'>): Promise<readonly string[]> {
   const request = { statesFilter: [], typesFilter: [] }
   const responses = await Promise.all(
     clients.map((each) => each.send(ListGroupsRequest, ListGroupsResponse, LIST_VERSION, request)),

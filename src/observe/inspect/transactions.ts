@@ -13,7 +13,9 @@ import {
 import type { TransactionView } from '../views.js'
 
 /** Returns the state of all transactional ids, sorted by id. */
-export async function transactionViews({ clients }: Brokers): Promise<readonly TransactionView[]> {
+export async function transactionViews({
+  clients,
+}: Pick<Brokers, 'clients'>): Promise<readonly TransactionView[]> {
   const views = await Promise.all(clients.map(coordinatedBy))
   return views.flat().sort((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1))
 }

@@ -104,12 +104,12 @@ t.test('marks a record that compaction removes from the open page', async (t) =>
   await page.getByText('at most 4 records').waitFor()
   await screenshot(page, 'removed')
   await page.getByRole('tab', { name: 'Configuration' }).click()
-  await page.getByRole('row', { name: /delete.retention.ms 86400000 ?1 day/ }).waitFor()
+  await page.getByRole('row', { name: /delete.retention.ms 86400000 1 day/ }).waitFor()
   await screenshot(page, 'config-units')
 })
 
 t.test('reports a missing group coordinator instead of an empty list', async (t) => {
-  const config = { 'offsets.topic.num.partitions': 1, 'offsets.topic.replication.factor': 1 }
+  const config = { 'offsets.topic.num.partitions': '1', 'offsets.topic.replication.factor': '1' }
   const cluster = await startCluster({ controlPort: 0, config })
   t.teardown(() => cluster.close())
   await cluster.createTopic('orders')

@@ -3,7 +3,7 @@ import { explainConfig } from './format.js'
 /** Shows the exact value of a config, followed by its meaning in everyday units. */
 export const ConfigValue = ({ name, value }: { name: string; value: string | null }) => (
   <>
-    <code title={value ?? undefined}>{value || '–'}</code>
-    <small class="config-meaning">{explainConfig(name, value)}</small>
+    <code title={value ?? undefined}>{value || '–'}</code>{' '}
+    <small>{explainConfig(name, value)}</small>
   </>
 )

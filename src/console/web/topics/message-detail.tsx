@@ -80,21 +80,7 @@ export function MessageDetail(props: MessageDetailProps) {
           <BytesView title="Value" of={value} onSave={() => save('value')} />
         </>
       )}
-      {headers.length > 0 && (
-        <section>
-          <h2>Headers</h2>
-          <dl class="headers">
-            {headers.map((each, i) => (
-              <div key={i}>
-                <dt>{each.name}</dt>
-                <dd>
-                  <Preview of={each.value} />
-                </dd>
-              </div>
-            ))}
-          </dl>
-        </section>
-      )}
+      {headers.length > 0 && <HeaderList headers={headers} />}
     </article>
   )
 }
@@ -118,3 +104,19 @@ function propertiesOf(message: MessageRow) {
       : []),
   ] as const
 }
+
+const HeaderList = ({ headers }: Pick<MessageRow, 'headers'>) => (
+  <section>
+    <h2>Headers</h2>
+    <dl class="headers">
+      {headers.map((each, i) => (
+        <div key={i}>
+          <dt>{each.name}</dt>
+          <dd>
+            <Preview of={each.value} />
+          </dd>
+        </div>
+      ))}
+    </dl>
+  </section>
+)

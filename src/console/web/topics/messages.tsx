@@ -32,33 +32,25 @@ export function Messages({ topic, detail, place, kafka }: MessagesProps) {
   const [partition, setPartition] = useState(place.query.partition ?? ALL)
   const [conditions, setConditions] = useState<readonly Condition[]>([])
   const [withControl, setControl] = useState(false)
-  const { start, isLive, setLive, selected, setSelected, goTo } = usePosition(place.query.offset)
+  const position = usePosition(place.query.offset)
+  const { start, isLive, follow, goTo } = position
   const [draft, setDraft] = useState<Draft>()
   const [last, setLast] = useState('')
   const [deserializers, setDeserializers] = useState<Deserializers>({})
   const only = partition === ALL ? undefined : Number(partition)
   const floor = useFloor(topic, only, last)
-  const selection = {
-    topic,
-    partition: only,
-    conditions,
-    withControl,
-    deserializers,
-    floor: floor.value,
-  }
+  const source = { topic, partition: only, floor: floor.value }
+  const selection = { ...source, conditions, withControl, deserializers }
   const messages = useMessages(selection, start, isLive, () => goTo(NEWEST))
   const { run, error = floor.error } = messages
+  const isEmpty = run?.count === 0 && conditions.length === 0
   return (
     <>
       <div class="tools">
         {detail.partitions.length > 1 && (
           <PartitionSelect {...{ partition, detail }} onChange={setPartition} />
         )}
-        <PositionBar
-          isLive={isLive}
-          onLive={(isWanted) => (isWanted ? goTo(NEWEST) : setLive(false))}
-          onGo={goTo}
-        />
+        <PositionBar isLive={isLive} onLive={follow} onGo={goTo} />
         <LastField value={last} onValue={setLast} />
         <span class="gap" />
         <Transfer selection={selection} onImported={() => goTo(NEWEST)} />
@@ -74,29 +66,19 @@ export function Messages({ topic, detail, place, kafka }: MessagesProps) {
       {run && conditions.length > 0 && (
         <SearchStatus {...messages} run={run} onSearch={messages.searchOn} onStop={messages.stop} />
       )}
-      {run?.count === 0 && conditions.length === 0 ? (
-        <EmptyState title="No records">
-          <p>
-            <GlossaryText text="Produce a record here or from a client. New records appear automatically." />
-          </p>
-        </EmptyState>
-      ) : (
-        run && (
-          <MessageSplit
-            detail={detail}
-            kafka={kafka}
-            run={run}
-            selected={selected}
-            isLive={isLive}
-            deserializers={deserializers}
-            isSinglePartition={partition !== ALL || detail.partitions.length === 1}
-            begin={messages.first}
-            number={messages.number}
-            onSelect={setSelected}
-            onLeave={() => setLive(false)}
-            onEdit={setDraft}
-          />
-        )
+      {isEmpty && <NoRecords />}
+      {run && !isEmpty && (
+        <MessageSplit
+          detail={detail}
+          kafka={kafka}
+          run={run}
+          position={position}
+          deserializers={deserializers}
+          isSinglePartition={partition !== ALL || detail.partitions.length === 1}
+          begin={messages.first}
+          number={messages.number}
+          onEdit={setDraft}
+        />
       )}
       {draft && (
         <Produce
@@ -126,7 +108,9 @@ const LastField = (props: { value: string; onValue: (value: string) => void }) =
   </div>
 )
 
-interface MessageSplitProps extends MessageTableProps {
+interface MessageSplitProps
+  extends Pick<MessageTableProps, 'detail' | 'run' | 'isSinglePartition' | 'begin'> {
+  readonly position: ReturnType<typeof usePosition>
   readonly kafka: string
   readonly deserializers: Deserializers
   /** Changes whenever the message window is replaced. */
@@ -135,21 +119,35 @@ interface MessageSplitProps extends MessageTableProps {
 }
 
 /** The message table beside the selected message. */
-const MessageSplit = ({ kafka, number, deserializers, onEdit, ...table }: MessageSplitProps) => {
-  const { detail, selected, onSelect } = table
+const MessageSplit = ({
+  kafka,
+  number,
+  deserializers,
+  position,
+  onEdit,
+  ...table
+}: MessageSplitProps) => {
+  const { selected, setSelected, isLive, follow } = position
   return (
     <Split label="Records and details" first={55} alone={!selected}>
-      <MessageTable key={number} {...table} />
+      <MessageTable
+        key={number}
+        {...table}
+        selected={selected}
+        onSelect={setSelected}
+        isLive={isLive}
+        onLeave={() => follow(false)}
+      />
       {selected && (
         <MessageDetail
           key={`${selected.partition}/${selected.offset}`}
-          topic={detail.name}
+          topic={table.detail.name}
           partition={selected.partition}
           offset={selected.offset}
           kafka={kafka}
           deserializers={deserializers}
           onEdit={onEdit}
-          onClose={() => onSelect(undefined)}
+          onClose={() => setSelected(undefined)}
         />
       )}
     </Split>
@@ -168,7 +166,8 @@ function usePosition(offset: string | undefined) {
     setSelected(chosen)
     setLive(to.direction === 'before')
   }
-  return { start, isLive, setLive, selected, setSelected, goTo }
+  const follow = (isWanted: boolean) => (isWanted ? goTo(NEWEST) : setLive(false))
+  return { start, isLive, follow, selected, setSelected, goTo }
 }
 
 interface PartitionSelectProps {
@@ -190,4 +189,12 @@ const PartitionSelect = ({ partition, detail, onChange }: PartitionSelectProps) 
       }),
     ]}
   />
+)
+
+const NoRecords = () => (
+  <EmptyState title="No records">
+    <p>
+      <GlossaryText text="Produce a record here or from a client. New records appear automatically." />
+    </p>
+  </EmptyState>
 )

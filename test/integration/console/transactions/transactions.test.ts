@@ -59,9 +59,9 @@ t.test('detects a hanging transaction and aborts it on the partition', async (t)
 
 t.test('lists a producer once, and reports an unavailable coordinator', async (t) => {
   const config = {
-    'transaction.state.log.num.partitions': 1,
-    'transaction.state.log.replication.factor': 1,
-    'transaction.state.log.min.isr': 1,
+    'transaction.state.log.num.partitions': '1',
+    'transaction.state.log.replication.factor': '1',
+    'transaction.state.log.min.isr': '1',
   }
   const { cluster, kafka } = await startKafkaCluster(t, { config })
   await cluster.createTopic('paid', { partitions: 1, replicas: 3 })
@@ -84,4 +84,7 @@ t.test('lists a producer once, and reports an unavailable coordinator', async (t
     producers.map(({ isHanging }) => isHanging),
     [false],
   )
+  await t.rejects(abortOpenTransaction(new Admin(() => kafka.brokers), producers[0]!), {
+    message: /coordinator is unavailable/,
+  })
 })
