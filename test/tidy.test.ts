@@ -32,8 +32,8 @@ const FOLDERS = [
   'cli',
   'testing',
 ]
-/** Folders that don't see everything before them. */
-const ONLY: Record<string, readonly string[]> = {
+/** Folders that may import only the listed folders. */
+const RESTRICTED_IMPORTS: Record<string, readonly string[]> = {
   protocol: ['util'],
   env: ['util'],
   http: ['util', 'protocol', 'env'],
@@ -42,16 +42,16 @@ const ONLY: Record<string, readonly string[]> = {
 const ENTRY_POINTS = ['cli', 'testing']
 
 /** Runs in a browser. */
-const PAGE = join('src', 'console', 'web')
+const WEB_CONSOLE = join('src', 'console', 'web')
 
 const MAX_FUNCTION_LINES = 70
 
 /** Functions that may be longer than the limit (`file name`), and why. */
 const LONG_FUNCTIONS: Record<string, string> = {}
-/** Files outside of src/env that may touch the world, and why. */
-const WORLDLY: Record<string, string> = {
+/** Files outside src/env that may access the system, and why. */
+const SYSTEM_ACCESS_EXCEPTIONS: Record<string, string> = {
   'src/protocol/records/zstd-wasm.ts': "loads a package's code, which is WebAssembly",
-  'src/cli/terminal.ts': 'what the command prints goes out here',
+  'src/cli/terminal.ts': 'writes the output of the CLI',
 }
 
 const filesOf = (folder: string): string[] =>
@@ -66,7 +66,7 @@ const sources = filesOf('src')
 const code = new Map(sources.map((file) => [file, text(file)]))
 
 /** Removes comments, regular expressions and the contents of strings, and preserves line numbers. */
-function bare(source: string): string {
+function stripLiterals(source: string): string {
   const token =
     /\/\*[\s\S]*?\*\/|\/\/[^\n]*|'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"|`(?:\\[\s\S]|[^`\\])*`|(?<=[(,:=]\s*)\/(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[^/\\[\n])+\//g
   return source.replace(token, (match) => {
@@ -94,17 +94,17 @@ const imports = sources.flatMap(importsOf)
 const folderOf = (file: string) => file.split('/')[1]!
 
 t.test('a folder imports only from earlier layers', async (t) => {
-  const wrong = imports.filter(({ from, to }) => {
+  const violations = imports.filter(({ from, to }) => {
     const [source, target] = [folderOf(from), folderOf(to)]
     if (source === target) return false
     if (source === 'index.ts') return target === 'cli'
     if (ENTRY_POINTS.includes(target) || target === 'index.ts') return true
     if (!FOLDERS.includes(source) || !to.startsWith('src')) return true
-    if (ONLY[source]) return !ONLY[source].includes(target)
+    if (RESTRICTED_IMPORTS[source]) return !RESTRICTED_IMPORTS[source].includes(target)
     return FOLDERS.indexOf(target) > FOLDERS.indexOf(source)
   })
   t.strictSame(
-    wrong.map(({ from, to }) => `${from} imports ${to}`),
+    violations.map(({ from, to }) => `${from} imports ${to}`),
     [],
   )
 })
@@ -128,7 +128,7 @@ t.test('there are no import cycles', async (t) => {
 })
 
 t.test('only src/env accesses the system', async (t) => {
-  const world: [string, RegExp][] = [
+  const systemApis: [string, RegExp][] = [
     ['time', /\bDate\.now\b|\bnew Date\(\)|\bperformance\.now\b|\bprocess\.hrtime\b/],
     ['timers', /(?<![.\w])(setTimeout|setInterval|setImmediate)\(/],
     ['randomness', /\bMath\.random\b|\brandomBytes\(|\brandomUUID\(|\brandomInt\(/],
@@ -136,46 +136,46 @@ t.test('only src/env accesses the system', async (t) => {
   ]
   const modules =
     /from '(?:node:)?(fs|fs\/promises|net|tls|http|https|dgram|dns|child_process|worker_threads|timers|timers\/promises)'/
-  const wrong = sources.flatMap((file) => {
-    if (file.startsWith(join('src', 'env')) || file.startsWith(PAGE) || WORLDLY[file]) return []
-    const source = bare(code.get(file)!)
-    const uses = world.filter(([, pattern]) => pattern.test(source)).map(([what]) => what)
+  const violations = sources.flatMap((file) => {
+    if (file.startsWith(join('src', 'env')) || file.startsWith(WEB_CONSOLE) || SYSTEM_ACCESS_EXCEPTIONS[file]) return []
+    const source = stripLiterals(code.get(file)!)
+    const uses = systemApis.filter(([, pattern]) => pattern.test(source)).map(([what]) => what)
     const module = modules.exec(code.get(file)!)
     if (module) uses.push(`node:${module[1]}`)
     return uses.map((use) => `${file}: ${use}`)
   })
-  t.strictSame(wrong, [])
+  t.strictSame(violations, [])
 })
 
 t.test('timers come from machine-time.ts, which bypasses fake timers', async (t) => {
   const call = /(?<![.\w])(?:(?:set|clear)(?:Timeout|Interval|Immediate)|queueMicrotask)(?=\()/g
-  const wrong = sources.flatMap((file) => {
-    if (file.startsWith(PAGE)) return []
+  const violations = sources.flatMap((file) => {
+    if (file.startsWith(WEB_CONSOLE)) return []
     const imported = /import \{([^}]*)\} from '[^']*machine-time\.js'/.exec(code.get(file)!)?.[1]
-    const called = bare(code.get(file)!).match(call) ?? []
+    const called = stripLiterals(code.get(file)!).match(call) ?? []
     return called.filter((name) => !imported?.includes(name)).map((name) => `${file}: ${name}`)
   })
-  t.strictSame(wrong, [])
+  t.strictSame(violations, [])
 })
 
 t.test('errors are logged in the field that loggers expect', async (t) => {
   const call = /\b[lL]og(?:ger)?\.(?:debug|info|warn|error)\(\s*\{(?:[^{}]|\{[^}]*\})*\}/g
   // Under any other name than `err`, pino and others print an error as {}.
   const misplaced = /[{,]\s*(?:error|cause|failure|fault)\s*[,:}]|\b(?!err\b)\w+: error\s*[,}]/
-  const wrong = sources.flatMap((file) =>
+  const violations = sources.flatMap((file) =>
     [...code.get(file)!.matchAll(call)]
       .filter(([text]) => misplaced.test(text))
       .map(([text]) => `${file}: ${text}`),
   )
-  t.strictSame(wrong, [])
+  t.strictSame(violations, [])
 })
 
 /**
- * Named functions, assigned ones and methods with how many lines each has. The code is formatted, so
- * a body ends at the first line that is as little indented as its head.
+ * Returns the line count of each named function and method. In formatted code, a body ends at the
+ * first line with the same indentation as its declaration.
  */
 function functionsOf(source: string): { name: string; lines: number }[] {
-  const lines = bare(source).split('\n')
+  const lines = stripLiterals(source).split('\n')
   const head =
     /^(\s*)(?:export )?(?:(?:static|private|protected|public|override|async|get|set) )*(?:function\*? ?(\w+)|const (\w+)\b.*(?:=> \{|= (?:async )?\()$|\*?(#?\w+)(?:<[^(]*>)?\().*[{(]$/
   return lines.flatMap((line, at) => {
@@ -216,15 +216,15 @@ function argumentsAt(source: string, open: number): string[] {
 
 t.test('array patterns use assertMatch, because tap compares only a prefix', async (t) => {
   const call = /\bt\.(?:match|matchStrict|notMatch|resolveMatch|has|hasStrict|notHas)\(/g
-  const wrong = filesOf('test').flatMap((file) => {
-    const source = bare(text(file))
+  const violations = filesOf('test').flatMap((file) => {
+    const source = stripLiterals(text(file))
     return [...source.matchAll(call)]
       .filter(({ 0: name, index }) =>
         /(^|[:?])\s*\[(?!.*\]:)/.test(argumentsAt(source, index + name.length - 1)[1] ?? ''),
       )
       .map(({ index }) => `${file}:${source.slice(0, index).split('\n').length}`)
   })
-  t.strictSame(wrong, [])
+  t.strictSame(violations, [])
 })
 
 t.test('the exception lists have no stale entries', async (t) => {
@@ -235,7 +235,7 @@ t.test('the exception lists have no stale entries', async (t) => {
         (found) => found.name === name && found.lines > MAX_FUNCTION_LINES,
       )
     }),
-    ...Object.keys(WORLDLY).filter((file) => !code.has(file)),
+    ...Object.keys(SYSTEM_ACCESS_EXCEPTIONS).filter((file) => !code.has(file)),
   ]
   t.strictSame(stale, [])
 })

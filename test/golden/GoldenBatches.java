@@ -19,8 +19,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
 
 /**
- * Writes record batches as Apache Kafka builds them, one JSON line a batch: name, the bytes in base64.
- * What is in them, test/unit/protocol/records.test.ts knows under the same names.
+ * Prints record batches built by Apache Kafka, one JSON line each with the name and Base64 bytes.
+ * The record batch unit tests list the expected content under the same names.
  *
  * <p>java -cp "$KAFKA_HOME/*" test/golden/GoldenBatches.java > test/golden/batches.jsonl
  */
@@ -105,7 +105,7 @@ public class GoldenBatches {
         print("append time " + type.name, builder.build());
     }
 
-    /** More than one chunk or block of every codec; the words come from a linear congruence. */
+    /** Spans several blocks in every codec. The words come from a linear congruential generator. */
     static void large(CompressionType type) {
         seed = 1;
         MemoryRecordsBuilder builder = builder(type, 0);
@@ -122,7 +122,7 @@ public class GoldenBatches {
         return seed;
     }
 
-    /** One record of 2 MiB that compresses well: in zstd a frame that doesn't say how long it is. */
+    /** One compressible record of 2 MiB. Its zstd frame does not declare a content size. */
     static void bulk(CompressionType type) {
         byte[] value = new byte[2 * 1024 * 1024];
         for (int i = 0; i < value.length; i++) value[i] = (byte) (i % 251);
@@ -137,7 +137,7 @@ public class GoldenBatches {
                 new EndTransactionMarker(type, 77)));
         }
         Uuid directory = Uuid.fromString("Zm9vYmFyYmF6cXV4cXV1eA");
-        // Kafka's builder writes this one in version 0 alone.
+        // Kafka's builder writes this record only in version 0.
         print("LEADER_CHANGE", MemoryRecords.withLeaderChangeMessage(11, TIME, 5, ByteBuffer.allocate(256),
             new LeaderChangeMessage().setVersion((short) 0).setLeaderId(3).setVoters(List.of(voter(3), voter(4)))
                 .setGrantingVoters(List.of(voter(3)))));

@@ -23,7 +23,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Writes what Java's clients decide by themselves, a case a line.
+ * Prints the assignments and partitioning decisions of the Java clients, one case per line.
  *
  * <p>java -cp "$KAFKA_HOME/*" test/golden/GoldenClients.java assignments 400 2>/dev/null > test/golden/client-assignments.jsonl
  * <p>java -cp "$KAFKA_HOME/*" test/golden/GoldenClients.java sticky HOST:PORT 2>/dev/null > test/golden/sticky-runs.jsonl
@@ -37,7 +37,7 @@ public class GoldenClients {
         else for (int groups = Integer.parseInt(args[1]) / 4; groups > 0; groups--) group();
     }
 
-    /** Members that come and go, each time assigned anew. */
+    /** Prints four rebalances of a group whose members join and leave at random. */
     static void group() {
         AbstractPartitionAssignor assignor = switch (RANDOM.nextInt(4)) {
             case 0 -> new RangeAssignor();
@@ -67,7 +67,7 @@ public class GoldenClients {
 
     static Subscription subscription(AbstractPartitionAssignor assignor, List<String> topics, List<TopicPartition> owned, int generation) {
         if (!(assignor instanceof StickyAssignor)) return new Subscription(topics, null, owned, generation, Optional.empty());
-        // It revokes everything before it joins, and says what it had in bytes of its own.
+        // StickyAssignor revokes all partitions before joining, and reports them in its user data.
         StickyAssignor member = new StickyAssignor();
         member.onAssignment(new Assignment(owned), new ConsumerGroupMetadata("group", generation, "", Optional.empty()));
         return new Subscription(topics, member.subscriptionUserData(Collections.emptySet()));
@@ -79,7 +79,7 @@ public class GoldenClients {
             .collect(Collectors.joining(",", "{", "}"));
     }
 
-    /** How many records without a key go to one partition before the next one is chosen. */
+    /** Prints how many consecutive records without a key go to the same partition. */
     static void sticky(String bootstrap) throws Exception {
         for (int[] sizes : new int[][] {{16384, 100}, {16384, 10}, {16384, 1000}, {16384, 20000}, {1000, 100}, {1000, 333}, {50, 7}}) {
             Properties properties = new Properties();

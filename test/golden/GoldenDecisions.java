@@ -32,8 +32,8 @@ import org.apache.kafka.server.common.MetadataVersion;
 import org.apache.kafka.timeline.SnapshotRegistry;
 
 /**
- * Writes what Apache Kafka's controller makes of reassignments; one a line, with the records of the
- * state that it is decided in before it. Brokers 1 to 3 and 6 serve, 4 is fenced, 5 is stopping.
+ * Prints how Apache Kafka's controller handles reassignments, one per line, with the metadata
+ * records before and after. Brokers 1 to 3 and 6 are active, 4 is fenced and 5 is shutting down.
  *
  * <p>javac -cp "$KAFKA_HOME/*" -d /tmp/golden test/golden/GoldenDecisions.java
  * <p>java -cp "/tmp/golden:$KAFKA_HOME/*" org.apache.kafka.controller.GoldenDecisions 200 2>/dev/null > test/golden/decisions.jsonl
@@ -111,11 +111,11 @@ public class GoldenDecisions {
         TOPICS.replay(partition);
         before.add(json(partition, 2));
 
-        ReassignablePartition wanted = new ReassignablePartition().setReplicas(wanted(partition.replicas()))
+        ReassignablePartition target = new ReassignablePartition().setReplicas(target(partition.replicas()))
             .setPartitionIndex(RANDOM.nextInt(30) == 0 ? 1 : 0);
         AlterPartitionReassignmentsRequestData request = new AlterPartitionReassignmentsRequestData()
             .setAllowReplicationFactorChange(RANDOM.nextInt(4) > 0)
-            .setTopics(List.of(new ReassignableTopic().setPartitions(List.of(wanted))
+            .setTopics(List.of(new ReassignableTopic().setPartitions(List.of(target))
                 .setName(RANDOM.nextInt(30) == 0 ? "none" : topic.name())));
         var result = TOPICS.alterPartitionReassignments(request);
         ArrayNode after = JsonNodeFactory.instance.arrayNode();
@@ -128,14 +128,16 @@ public class GoldenDecisions {
         return node;
     }
 
-    /** With a reassignment under way or not, and with whoever can be in sync in it. */
+    /**
+     * Returns a random partition, possibly being reassigned, with only active brokers in its ISR.
+     */
     static PartitionRecord partition(Uuid topicId, boolean elr) {
-        List<Integer> replicas = someBrokers(1 + RANDOM.nextInt(4));
-        boolean moves = replicas.size() > 1 && RANDOM.nextBoolean();
-        List<Integer> adding = moves ? some(replicas, 2) : List.of();
-        List<Integer> removing = moves ? some(without(replicas, adding), 2) : List.of();
-        List<Integer> isr = some(without(replicas, List.of(4, 5)), 1 + RANDOM.nextInt(2));
-        List<Integer> eligible = elr && isr.size() < 2 ? some(without(replicas, isr), 2) : List.of();
+        List<Integer> replicas = randomBrokers(1 + RANDOM.nextInt(4));
+        boolean isReassigning = replicas.size() > 1 && RANDOM.nextBoolean();
+        List<Integer> adding = isReassigning ? randomSubset(replicas, 2) : List.of();
+        List<Integer> removing = isReassigning ? randomSubset(without(replicas, adding), 2) : List.of();
+        List<Integer> isr = randomSubset(without(replicas, List.of(4, 5)), 1 + RANDOM.nextInt(2));
+        List<Integer> eligible = elr && isr.size() < 2 ? randomSubset(without(replicas, isr), 2) : List.of();
         int leader = isr.isEmpty() ? -1 : isr.get(RANDOM.nextInt(isr.size()));
         return new PartitionRecord().setTopicId(topicId).setPartitionId(0).setReplicas(replicas)
             .setDirectories(replicas.stream().map(id -> new Uuid(id, 7)).collect(Collectors.toList()))
@@ -145,7 +147,7 @@ public class GoldenDecisions {
             .setLastKnownElr(elr && leader == -1 ? List.of(replicas.get(0)) : null);
     }
 
-    static List<Integer> wanted(List<Integer> replicas) {
+    static List<Integer> target(List<Integer> replicas) {
         switch (RANDOM.nextInt(20)) {
             case 0: return List.of();
             case 1: return List.of(1, 9);
@@ -156,17 +158,17 @@ public class GoldenDecisions {
                 Collections.shuffle(others, RANDOM);
                 return others.subList(0, 1 + RANDOM.nextInt(others.size()));
             }
-            default: return someBrokers(1 + RANDOM.nextInt(4));
+            default: return randomBrokers(1 + RANDOM.nextInt(4));
         }
     }
 
-    static List<Integer> someBrokers(int count) {
+    static List<Integer> randomBrokers(int count) {
         List<Integer> ids = new ArrayList<>(List.of(1, 2, 3, 4, 5, 6));
         Collections.shuffle(ids, RANDOM);
         return ids.subList(0, count);
     }
 
-    static List<Integer> some(List<Integer> ids, int oneIn) {
+    static List<Integer> randomSubset(List<Integer> ids, int oneIn) {
         return ids.stream().filter(id -> RANDOM.nextInt(oneIn) == 0).collect(Collectors.toList());
     }
 

@@ -27,8 +27,8 @@ import org.apache.kafka.coordinator.group.modern.GroupSpecImpl;
 import org.apache.kafka.coordinator.group.modern.MemberSubscriptionAndAssignmentImpl;
 
 /**
- * Writes what Apache Kafka assigns to the members of random consumer groups, each a chain of changes
- * that begins with an empty group, or the hashes of random topics and groups; one JSON line each.
+ * Prints Apache Kafka's assignments for random sequences of group changes, or the hashes of random
+ * topics and groups, one JSON line each.
  *
  * <p>java -cp "$KAFKA_HOME/*" test/golden/GoldenGroups.java assignments 30 5 > test/golden/assignments.jsonl
  * <p>java -cp "$KAFKA_HOME/*" test/golden/GoldenGroups.java shares 30 5 > test/golden/share-assignments.jsonl
@@ -37,7 +37,7 @@ import org.apache.kafka.coordinator.group.modern.MemberSubscriptionAndAssignment
 public class GoldenGroups {
     record Member(String id, String instanceId, Set<Uuid> topics) {}
 
-    /** Of share groups, whose members may have the same partitions. */
+    /** Whether to generate share groups, in which members can share a partition. */
     static boolean shares;
     static final Random RANDOM = new Random(848);
     static final String[] WORDS = {"a", "consumer", "B", "member", "é", "z-9", "x_1"};

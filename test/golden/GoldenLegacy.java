@@ -29,9 +29,9 @@ import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.utils.Time;
 
 /**
- * Writes what Apache Kafka 3.9 makes of the versions that 4.x dropped: with "messages", requests and
- * responses in the form of messages.jsonl; with "sets", message sets of formats 0 and 1, and what it
- * converts batches down to. Wants kafka-clients 3.9 and what that depends on, with jackson-databind:
+ * Prints how Apache Kafka 3.9 encodes the versions that 4.x removed. "messages" prints requests and
+ * responses in the format of messages.jsonl. "sets" prints message sets of formats 0 and 1, and
+ * down-converted batches. Requires kafka-clients 3.9, its dependencies and jackson-databind.
  *
  * <pre>
  * java -cp "$KAFKA_3_9/*" test/golden/GoldenLegacy.java messages > test/golden/legacy-messages.jsonl
@@ -81,7 +81,7 @@ public final class GoldenLegacy {
             message.write(new ByteBufferAccessor(bytes), cache, version);
             ObjectNode line = new ObjectNode(JSON);
             line.put("name", name).put("version", version);
-            line.set("value", withText(value));
+            line.set("value", longsToStrings(value));
             line.put("bytes", Base64.getEncoder().encodeToString(bytes.array()));
             System.out.println(line);
         }
@@ -119,16 +119,16 @@ public final class GoldenLegacy {
         return out;
     }
 
-    private static JsonNode withText(JsonNode node) {
+    private static JsonNode longsToStrings(JsonNode node) {
         if (node instanceof LongNode) return new TextNode(node.asText());
         if (node instanceof ArrayNode) {
             ArrayNode out = new ArrayNode(JSON);
-            node.forEach(element -> out.add(withText(element)));
+            node.forEach(element -> out.add(longsToStrings(element)));
             return out;
         }
         if (!(node instanceof ObjectNode)) return node;
         ObjectNode out = new ObjectNode(JSON);
-        node.fields().forEachRemaining(field -> out.set(field.getKey(), withText(field.getValue())));
+        node.fields().forEachRemaining(field -> out.set(field.getKey(), longsToStrings(field.getValue())));
         return out;
     }
 
@@ -157,7 +157,7 @@ public final class GoldenLegacy {
         }
     }
 
-    /** Two batches, or what they come to in old formats: three records from offset 40, one at 50. */
+    /** Builds three records from offset 40 and one at offset 50, in the given message format. */
     private static MemoryRecords records(byte magic, CompressionType type, TimestampType timestamps) {
         ByteBuffer buffer = ByteBuffer.allocate(4096);
         MemoryRecordsBuilder first = builder(buffer, magic, type, timestamps, 40);

@@ -35,9 +35,9 @@ import org.apache.kafka.common.protocol.types.TaggedFields;
 import org.apache.kafka.common.protocol.types.Type;
 
 /**
- * Writes what Apache Kafka's own serialisers make of every message in every version, one JSON line a
- * case: name, version, the fields' values, the bytes. The values come from a seed. 64-bit numbers are
- * JSON strings, and stay within what a double holds exactly.
+ * Prints Apache Kafka's encoding of every message in every version, one JSON line per case: name,
+ * version, field values and bytes. The values are seeded. 64-bit numbers are JSON strings within
+ * JavaScript's safe integer range.
  *
  * <pre>
  * javac -cp "$KAFKA/libs/*" -d /tmp/golden test/golden/GoldenMessages.java
@@ -47,7 +47,7 @@ import org.apache.kafka.common.protocol.types.Type;
 public final class GoldenMessages {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final long MAX_SAFE = (1L << 53) - 1;
-    /** Cases a version, besides the message of defaults. */
+    /** The number of random cases per version, in addition to the default message. */
     private static final int CASES = 5;
 
     private final Random random;
@@ -98,12 +98,12 @@ public final class GoldenMessages {
                 ObjectNode value = values.struct(schemas[version]);
                 Message message = (Message) call(converter, value, version);
                 if (i > 0 && isFlexible(schemas[version])) values.addUnknownTags(message, value);
-                print(name, version, withText(value), message);
+                print(name, version, longsToStrings(value), message);
             }
         }
     }
 
-    /** The message as its constructor leaves it, unless it has a field that must be given. */
+    /** Prints the message with default values, unless a field has no usable default. */
     private static void writeDefaults(String name, short version, Class<?> type, Class<?> converter)
             throws Exception {
         Message message = (Message) type.getConstructor().newInstance();
@@ -115,7 +115,7 @@ public final class GoldenMessages {
         } catch (NullPointerException | InvocationTargetException e) {
             return;
         }
-        print(name, version, withText(value), message);
+        print(name, version, longsToStrings(value), message);
     }
 
     private static Object call(Class<?> converter, JsonNode value, short version) throws Exception {
@@ -134,17 +134,17 @@ public final class GoldenMessages {
         System.out.println(line);
     }
 
-    /** The same tree with 64-bit numbers as text. */
-    private static JsonNode withText(JsonNode node) {
+    /** Copies the tree, converting 64-bit numbers to strings. */
+    private static JsonNode longsToStrings(JsonNode node) {
         if (node instanceof LongNode) return new TextNode(node.asText());
         if (node instanceof ArrayNode) {
             ArrayNode out = new ArrayNode(JSON);
-            node.forEach(element -> out.add(withText(element)));
+            node.forEach(element -> out.add(longsToStrings(element)));
             return out;
         }
         if (!(node instanceof ObjectNode)) return node;
         ObjectNode out = new ObjectNode(JSON);
-        node.fields().forEachRemaining(field -> out.set(field.getKey(), withText(field.getValue())));
+        node.fields().forEachRemaining(field -> out.set(field.getKey(), longsToStrings(field.getValue())));
         return out;
     }
 
@@ -205,7 +205,7 @@ public final class GoldenMessages {
         return out;
     }
 
-    /** Mostly short; some of it needs two, three or four bytes a character, or a long length prefix. */
+    /** Returns a random string, occasionally with multibyte characters or a two-byte length. */
     private String string() {
         String[] alphabets = {"abcdefghij-._0123", "äöüßéñ", "日本語", "🚀🦀"};
         String alphabet = alphabets[random.nextInt(10) < 7 ? 0 : random.nextInt(alphabets.length)];
@@ -223,7 +223,7 @@ public final class GoldenMessages {
     }
 
     private static String camelCase(String snake) {
-        // The one name whose capitals the schema's snake case has lost.
+        // The snake case form of KRaftVersion loses a word boundary.
         if (snake.startsWith("kraft_version")) return camelCase("k_" + snake.substring(1));
         StringBuilder out = new StringBuilder();
         for (String word : snake.split("_")) {

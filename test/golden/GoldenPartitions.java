@@ -17,8 +17,8 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.MetadataVersion;
 
 /**
- * Writes what Apache Kafka's controller makes of partitions when brokers come and go, replicas fall
- * behind and catch up, and reassignments end; one change a line, each from a state of its own.
+ * Prints the partition changes that Apache Kafka's controller computes for elections, ISR changes
+ * and completed reassignments. Each line starts from an independent random state.
  *
  * <p>java -cp "$KAFKA_HOME/*" test/golden/GoldenPartitions.java 300 2>/dev/null > test/golden/partition-changes.jsonl
  */
@@ -40,14 +40,14 @@ public class GoldenPartitions {
         List<Integer> replicas = new ArrayList<>(List.of(1, 2, 3, 4, 5));
         Collections.shuffle(replicas, RANDOM);
         replicas = replicas.subList(0, 1 + RANDOM.nextInt(5));
-        boolean moves = replicas.size() > 1 && RANDOM.nextInt(2) == 0;
-        List<Integer> removing = moves ? some(replicas, 3) : List.of();
-        List<Integer> adding = moves ? some(without(replicas, removing), 3) : List.of();
-        List<Integer> isr = some(replicas, 2);
-        List<Integer> eligible = elr ? some(without(replicas, isr), 2) : List.of();
-        boolean led = !isr.isEmpty() && RANDOM.nextInt(4) > 0;
-        int leader = led ? isr.get(RANDOM.nextInt(isr.size())) : -1;
-        List<Integer> lastKnown = elr && (!led || RANDOM.nextInt(4) == 0) ? List.of(replicas.get(0)) : List.of();
+        boolean isReassigning = replicas.size() > 1 && RANDOM.nextInt(2) == 0;
+        List<Integer> removing = isReassigning ? randomSubset(replicas, 3) : List.of();
+        List<Integer> adding = isReassigning ? randomSubset(without(replicas, removing), 3) : List.of();
+        List<Integer> isr = randomSubset(replicas, 2);
+        List<Integer> eligible = elr ? randomSubset(without(replicas, isr), 2) : List.of();
+        boolean hasLeader = !isr.isEmpty() && RANDOM.nextInt(4) > 0;
+        int leader = hasLeader ? isr.get(RANDOM.nextInt(isr.size())) : -1;
+        List<Integer> lastKnown = elr && (!hasLeader || RANDOM.nextInt(4) == 0) ? List.of(replicas.get(0)) : List.of();
         LeaderRecoveryState recovery = LeaderRecoveryState.of((byte) (RANDOM.nextInt(4) == 0 ? 1 : 0));
         PartitionRegistration partition = new PartitionRegistration.Builder()
             .setReplicas(ints(replicas))
@@ -57,9 +57,9 @@ public class GoldenPartitions {
             .setLeader(leader).setLeaderRecoveryState(recovery).setLeaderEpoch(5).setPartitionEpoch(9)
             .build();
 
-        Set<Integer> acceptable = new TreeSet<>(RANDOM.nextInt(3) == 0 ? replicas : some(replicas, 2));
-        List<Integer> targetIsr = some(RANDOM.nextInt(3) == 0 ? isr : replicas, 1 + RANDOM.nextInt(3));
-        List<Integer> lost = some(replicas, 4);
+        Set<Integer> acceptable = new TreeSet<>(RANDOM.nextInt(3) == 0 ? replicas : randomSubset(replicas, 2));
+        List<Integer> targetIsr = randomSubset(RANDOM.nextInt(3) == 0 ? isr : replicas, 1 + RANDOM.nextInt(3));
+        List<Integer> lost = randomSubset(replicas, 4);
         PartitionChangeBuilder.Election election = PartitionChangeBuilder.Election.values()[RANDOM.nextInt(3)];
         int minIsr = 1 + RANDOM.nextInt(3);
         Optional<ApiMessageAndVersion> record = new PartitionChangeBuilder(
@@ -81,7 +81,7 @@ public class GoldenPartitions {
             + ",\"record\":" + record.map(GoldenPartitions::json).orElse("null") + "}";
     }
 
-    static List<Integer> some(List<Integer> ids, int oneIn) {
+    static List<Integer> randomSubset(List<Integer> ids, int oneIn) {
         return ids.stream().filter(id -> RANDOM.nextInt(oneIn) == 0).collect(Collectors.toList());
     }
 

@@ -13,8 +13,8 @@ import org.apache.kafka.metadata.placement.StripedReplicaPlacer;
 import org.apache.kafka.metadata.placement.UsableBroker;
 
 /**
- * Writes where Apache Kafka places new partitions, one topic a line. The chance that both have is a
- * number that is always the same: Java's hash tables draw in an order of their own.
+ * Prints Apache Kafka's replica placements, one topic per line. The placer's random generator
+ * returns a constant, because the order of its calls depends on Java's hash table order.
  *
  * <p>java -cp "$KAFKA_HOME/*" test/golden/GoldenPlacements.java 200 2>/dev/null > test/golden/placements.jsonl
  */
@@ -32,7 +32,7 @@ public class GoldenPlacements {
             Optional<String> rack = racks == 0 ? Optional.empty() : Optional.of("r" + RANDOM.nextInt(racks));
             brokers.add(new UsableBroker(id, rack, RANDOM.nextInt(5) == 0));
         }
-        int chance = RANDOM.nextInt(6);
+        int fixedValue = RANDOM.nextInt(6);
         int partitions = 1 + RANDOM.nextInt(12);
         short factor = (short) (1 + RANDOM.nextInt(4));
         ClusterDescriber cluster = new ClusterDescriber() {
@@ -44,22 +44,22 @@ public class GoldenPlacements {
                 return new Uuid(brokerId, 7);
             }
         };
-        Random always = new Random() {
+        Random fixedRandom = new Random() {
             @Override public int nextInt(int bound) {
-                return chance % bound;
+                return fixedValue % bound;
             }
         };
-        String answer;
+        String result;
         try {
-            answer = new StripedReplicaPlacer(always).place(new PlacementSpec(0, partitions, factor), cluster)
+            result = new StripedReplicaPlacer(fixedRandom).place(new PlacementSpec(0, partitions, factor), cluster)
                 .assignments().stream().map(PartitionAssignment::replicas).collect(Collectors.toList())
                 .toString().replace(" ", "");
         } catch (InvalidReplicationFactorException e) {
-            answer = "\"" + e.getMessage() + "\"";
+            result = "\"" + e.getMessage() + "\"";
         }
         return "{\"brokers\":" + brokers.stream().map(GoldenPlacements::json).collect(Collectors.toList())
-            + ",\"chance\":" + chance + ",\"partitions\":" + partitions + ",\"factor\":" + factor
-            + ",\"answer\":" + answer + "}";
+            + ",\"chance\":" + fixedValue + ",\"partitions\":" + partitions + ",\"factor\":" + factor
+            + ",\"answer\":" + result + "}";
     }
 
     static String json(UsableBroker broker) {

@@ -10,9 +10,8 @@ import javax.security.auth.x500.X500Principal;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 
 /**
- * Writes who somebody is by a certificate, one JSON line each: the subject in DER with its name in Java's
- * form of RFC 2253, and what Apache Kafka's {@code ssl.principal.mapping.rules} make of a name (null: no
- * rule fits; error: the rules can't be used).
+ * Prints certificate principals as JSON lines: DER subjects with their RFC 2253 names, and the
+ * results of {@code ssl.principal.mapping.rules} (null: no rule matches; error: invalid rules).
  *
  * <pre>
  * javac -cp "$KAFKA/libs/*" -d /tmp/golden test/golden/GoldenPrincipals.java
@@ -33,7 +32,10 @@ public final class GoldenPrincipals {
     private static final int UNIVERSAL = 28;
     private static final int BMP = 30;
     private static final int[] STRINGS = {UTF8, UTF8, UTF8, PRINTABLE, IA5, TELETEX, BMP};
-    /** CN, OU, O, L, ST, C, street, DC, UID, emailAddress, serialNumber, title, and one that nobody knows. */
+    /**
+     * The OIDs of CN, OU, O, L, ST, C, street, DC, UID, emailAddress, serialNumber, title and an
+     * unknown attribute.
+     */
     private static final String[] TYPES = {
         "550403", "55040b", "55040a", "550407", "550408", "550406", "550409", "0992268993f22c640119",
         "0992268993f22c640101", "2a864886f70d010901", "550405", "55040c", "2a0304"};

@@ -12,8 +12,8 @@ import org.apache.kafka.server.quota.ControllerMutationQuotaManager;
 import org.apache.kafka.server.quota.QuotaUtils;
 
 /**
- * Writes how long Apache Kafka has clients pause that use so much of a quota, one quota a line:
- * [when in ms, how much, pause in ms] of each use.
+ * Prints Apache Kafka's throttle times, one quota per line. Each use of the quota is [time in ms,
+ * amount, throttle time in ms].
  *
  * <p>java -cp "$KAFKA_HOME/*" test/golden/GoldenQuotas.java 2>/dev/null > test/golden/quotas.jsonl
  */

@@ -18,10 +18,10 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 
 /**
- * Writes what Apache Kafka's own {@code getErrorResponse} makes of a request of every API in every
- * version, one JSON line each: API, version, the error's code, the request's bytes, the response's
- * (null: there is none). The requests are those of messages.jsonl that hold the most. The error is
- * the same one everywhere; those for which an API says more than its code follow.
+ * Prints the result of Apache Kafka's {@code getErrorResponse} for every API and version, one JSON
+ * line each: API, version, error code, request bytes and response bytes (null: no response). It
+ * uses the largest suitable requests in messages.jsonl with one common error, followed by any
+ * errors that change more of the response than the error code.
  *
  * <pre>
  * javac -cp "$KAFKA/libs/*" -d /tmp/golden test/golden/GoldenRefusals.java
@@ -65,11 +65,11 @@ public final class GoldenRefusals {
 
     private static boolean isSpecial(String api, short version, byte[] request, Errors error) {
         if (error == Errors.NONE || error == Errors.UNKNOWN_SERVER_ERROR || error == ERROR) return false;
-        String usual = text(refusal(api, version, request, ERROR), ERROR);
-        return !usual.equals(text(refusal(api, version, request, error), error));
+        String usual = text(errorResponse(api, version, request, ERROR), ERROR);
+        return !usual.equals(text(errorResponse(api, version, request, error), error));
     }
 
-    /** Without the code and what says the same. */
+    /** Formats a response without the error's code and default message. */
     private static String text(AbstractResponse response, Errors error) {
         if (response == null) return null;
         return response.data().toString()
@@ -77,11 +77,11 @@ public final class GoldenRefusals {
             .replaceAll("(rrorCode=)" + error.code() + "\\b", "$1");
     }
 
-    /** Of requests that can't be real (records that are null) Kafka may have nothing to say. */
+    /** Prints one case. Returns false if Kafka cannot process the request (null records). */
     private static boolean print(String api, short version, byte[] request, Errors error) {
         AbstractResponse response;
         try {
-            response = refusal(api, version, request, error);
+            response = errorResponse(api, version, request, error);
         } catch (RuntimeException e) {
             System.err.println(api + " v" + version + ": " + e);
             return false;
@@ -103,7 +103,7 @@ public final class GoldenRefusals {
         return true;
     }
 
-    private static AbstractResponse refusal(String api, short version, byte[] request, Errors error) {
+    private static AbstractResponse errorResponse(String api, short version, byte[] request, Errors error) {
         ApiKeys key = null;
         for (ApiKeys each : ApiKeys.values()) {
             if (each.name.equals(api)) key = each;

@@ -25,14 +25,14 @@ export class Fixture {
 
   private constructor(readonly broker: RunningBroker) {}
 
-  /** A connection of its own. */
+  /** Opens a new connection. */
   client(clientId = 'test'): FixtureClient {
     const client = WireClient.to(this.broker.bootstrapServers)
     this.#clients.push(client)
     return new FixtureClient(client, clientId)
   }
 
-  /** The frame that comes back, as it is. */
+  /** Sends a request and returns the undecoded response frame. */
   async rawResponse(
     api: ApiName,
     version: number,
@@ -63,14 +63,14 @@ export class FixtureClient {
     readonly clientId: string,
   ) {}
 
-  /** The body of the answer, which must come. */
+  /** Sends a request and returns the response body. Throws if there is no response. */
   async request(api: ApiName, version: number, body: object): Promise<Body> {
     const response = await this.send(api, version, body)
     if (response.kind === 'response') return response.body
     throw new Error(`${api}: ${response.kind}`)
   }
 
-  /** What becomes of a request, silence after `timeoutMs` included. */
+  /** Sends a request and returns its outcome: a response, a disconnect or a timeout. */
   send(api: ApiName, version: number, body: object, timeoutMs = 10_000) {
     return this.client.send(ApiKey[api], version, body, { clientId: this.clientId, timeoutMs })
   }
@@ -79,7 +79,7 @@ export class FixtureClient {
     return this.request('Produce', 12, produceBody(partitions, acks))
   }
 
-  /** From the beginning, of the first partition, without a session. */
+  /** Fetches partition 0 from offset 0, without a fetch session. */
   async fetch(topic: string, options: { readonly maxWaitMs?: number } = {}): Promise<Body> {
     const { maxWaitMs = 0 } = options
     const { responses } = await this.request('Fetch', 12, {

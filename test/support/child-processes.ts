@@ -13,7 +13,7 @@ function fromProc(pid: number): string[] {
     try {
       return readFileSync(`/proc/${id}/status`, 'utf8').includes(`\nPPid:\t${pid}\n`)
     } catch {
-      return false // It has just ended.
+      return false // The process has just exited.
     }
   }
   return readdirSync('/proc').filter((name) => /^\d+$/.test(name) && isChild(name))

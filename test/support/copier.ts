@@ -118,7 +118,7 @@ export async function copySteps(
   t.teardown(() => admin.disconnect())
   const topic = { topic: TOPIC, numPartitions: PARTITIONS.length, replicationFactor: 3 }
   await admin.createTopics({ topics: [topic], waitForLeaders: true })
-  const followed = await read(kafka, READERS, t)
+  const liveReader = await read(kafka, READERS, t)
   const copier = new Copier(kafka)
   t.teardown(() => copier.close())
   let failures = 0
@@ -137,8 +137,8 @@ export async function copySteps(
   const expected = Array.from({ length: steps }, (_, step) => `${step}`)
   const isComplete = (values: string[][]) => () =>
     values.every((each) => each.includes(`${steps - 1}`))
-  await until(isComplete(followed.values), 'the group to go on')
-  for (const each of followed.values) t.strictSame([...new Set(each)], expected)
+  await until(isComplete(liveReader.values), 'the group to consume all steps')
+  for (const each of liveReader.values) t.strictSame([...new Set(each)], expected)
   const all = await read(kafka, 'checkers', t)
   await until(isComplete(all.values), 'all records')
   t.strictSame(
@@ -146,5 +146,5 @@ export async function copySteps(
     PARTITIONS.map(() => expected),
   )
   // Stop the consumers while they can still reach a broker.
-  await Promise.all([followed.stop(), all.stop()])
+  await Promise.all([liveReader.stop(), all.stop()])
 }

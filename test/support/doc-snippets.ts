@@ -1,13 +1,13 @@
-/** A piece of code out of a page. */
+/** A code block from a documentation page. */
 export interface Snippet {
-  /** For messages: the page, and the line where it begins. */
+  /** The location as `page:line`. */
   readonly at: string
   /** `ts`, `js`, `sh` and so on. */
   readonly language: string
-  /** What stands after the language: a file's name, or `no-run: REASON`. */
+  /** The text after the language: a file name, or `no-run: REASON`. */
   readonly info: string
   readonly code: string
-  /** Code that readers don't see, to be run before and after it, in the same scope. */
+  /** Hidden code that runs before and after the snippet, in the same scope. */
   readonly before: string
   readonly after: string
 }
@@ -52,36 +52,36 @@ export function snippetsOf(page: string, text: string): readonly Snippet[] {
 
 const IMPORT = /^import .*$/gm
 
-/** What snippets take for granted, in this order, unless they declare it themselves. */
-const GIVEN: readonly (readonly [name: string, code: string])[] = [
+/** The variables that snippets may use without declaring them, in dependency order. */
+const IMPLICIT_VARIABLES: readonly (readonly [name: string, code: string])[] = [
   ['broker', 'const broker = await startBroker()'],
   ['kafka', 'const kafka = new Kafka(broker.clients.kafkajs())'],
   ['producer', 'const producer = kafka.producer(); await producer.connect()'],
   ['admin', 'const admin = kafka.admin(); await admin.connect()'],
 ]
 
-/** A module that exports a snippet as a function, `run`. */
+/** Returns the source of a module that exports the snippet as the function `run`. */
 export function moduleOf({ code, before, after }: Snippet): string {
-  const given = [code, before, after].join('\n')
-  const imports = [...given.matchAll(IMPORT)].map(([line]) => line)
-  const known = (name: string) => imports.some((line) => new RegExp(`\\b${name}\\b`).test(line))
-  if (!known('assert')) imports.push("import assert from 'node:assert/strict'")
+  const source = [code, before, after].join('\n')
+  const imports = [...source.matchAll(IMPORT)].map(([line]) => line)
+  const isImported = (name: string) => imports.some((line) => new RegExp(`\\b${name}\\b`).test(line))
+  if (!isImported('assert')) imports.push("import assert from 'node:assert/strict'")
   for (const name of ['startBroker', 'startCluster']) {
-    if (!known(name)) imports.push(`import { ${name} } from 'samsa'`)
+    if (!isImported(name)) imports.push(`import { ${name} } from 'samsa'`)
   }
-  if (!known('Kafka')) imports.push("import { Kafka } from 'kafkajs'")
+  if (!isImported('Kafka')) imports.push("import { Kafka } from 'kafkajs'")
   const preludes: string[] = []
   const uses = (text: string, name: string) => new RegExp(`(?<![.\\w'-])${name}\\b`).test(text)
   const declares = (name: string) =>
-    new RegExp(`\\b(?:const|let|using) (?:\\{[^}]*\\b)?${name}\\b`).test(given)
-  // Those at the end may use those before.
-  let text = given
-  for (const [name, prelude] of [...GIVEN].reverse()) {
+    new RegExp(`\\b(?:const|let|using) (?:\\{[^}]*\\b)?${name}\\b`).test(source)
+  // Iterate backward, because later declarations depend on earlier ones.
+  let text = source
+  for (const [name, prelude] of [...IMPLICIT_VARIABLES].reverse()) {
     if (declares(name) || !uses(text, name)) continue
     preludes.unshift(prelude)
     text += `\n${prelude}`
   }
-  // A broker that is started before the snippet is what clients that are given are for.
+  // Hidden code that starts a broker must precede the implicit clients that connect to it.
   const [beforeAll, between] = before.includes('startBroker') ? [before, ''] : ['', before]
   const body = [beforeAll, ...preludes, between, code, after].join('\n').replace(IMPORT, '')
   return `${imports.join('\n')}\nexport async function run() {\n${body}\n}\n`

@@ -5,11 +5,11 @@ import { runCommand } from '../../src/cli/commands/run.js'
 /** Tests the common client commands, which must behave the same on samsa and Apache Kafka. */
 export async function everyday(t: Test, bootstrap: string): Promise<void> {
   const environment = { SAMSA_BOOTSTRAP: bootstrap }
-  const told = async (...[command, ...args]: string[]) =>
+  const run = async (...[command, ...args]: string[]) =>
     (await runCommand(command!, args, environment)).join('\n')
-  const json = async (...args: string[]) => JSON.parse(await told(...args, '--json'))
+  const json = async (...args: string[]) => JSON.parse(await run(...args, '--json'))
 
-  const created = await told(
+  const created = await run(
     'topics',
     'create',
     'orders',
@@ -19,16 +19,16 @@ export async function everyday(t: Test, bootstrap: string): Promise<void> {
     'retention.ms=86400000',
   )
   t.match(created, /^PARTITION .*\n +0 +1 .*\n +1 +1 .*\nretention\.ms=86400000$/s)
-  await t.rejects(told('topics', 'create', 'orders'), { code: 36 })
+  await t.rejects(run('topics', 'create', 'orders'), { code: 36 })
   t.equal(
-    await told('records', 'produce', 'orders', 'a', 'b', '--key', 'k'),
+    await run('records', 'produce', 'orders', 'a', 'b', '--key', 'k'),
     'produced 2 to orders',
   )
   t.equal(
-    await told('records', 'produce', 'orders', 'c', '--partition', '1'),
+    await run('records', 'produce', 'orders', 'c', '--partition', '1'),
     'produced 1 to orders',
   )
-  t.match(await told('topics', 'list'), /^TOPIC +PARTITIONS +MESSAGES\norders +2 +3$/)
+  t.match(await run('topics', 'list'), /^TOPIC +PARTITIONS +MESSAGES\norders +2 +3$/)
 
   const values = async (...options: string[]) =>
     (await json('records', 'orders', ...options)).records.map((r: { value: string }) => r.value)
@@ -37,7 +37,7 @@ export async function everyday(t: Test, bootstrap: string): Promise<void> {
   t.strictSame(await values('--from', '1'), ['b'])
   t.strictSame(await values('--from', '1h', '--max', '2'), ['a', 'b'])
   t.strictSame(await values('--from', 'latest'), [])
-  const refused: [message: string, ...args: string[]][] = [
+  const rejections: [message: string, ...args: string[]][] = [
     ['there is no topic nowhere', 'records', 'nowhere'],
     ['orders has no partition 7', 'records', 'orders', '--partition', '7'],
     ['orders has no partition 7', 'records', 'orders', '--partition', '7', '--from', '1h'],
@@ -48,7 +48,7 @@ export async function everyday(t: Test, bootstrap: string): Promise<void> {
     ['there is no broker 9', 'configs', 'broker', '9'],
     ['nowhere: UNKNOWN_TOPIC_OR_PARTITION', 'configs', 'topic', 'nowhere'],
   ]
-  for (const [message, ...args] of refused) await t.rejects(told(...args), { message })
+  for (const [message, ...args] of rejections) await t.rejects(run(...args), { message })
 
   const lines: string[] = []
   const following = runCommand(
@@ -59,49 +59,49 @@ export async function everyday(t: Test, bootstrap: string): Promise<void> {
   )
   // The command first resolves the latest offset, so it may miss the first records.
   while (lines.length === 0) {
-    await told('records', 'produce', 'orders', 'later', '--partition', '1')
+    await run('records', 'produce', 'orders', 'later', '--partition', '1')
     await sleep(1)
   }
   t.strictSame(await following, [])
   t.match(JSON.parse(lines[0]!), { topic: 'orders', partition: 1, value: 'later' })
 
-  await told('groups', 'commit', 'billing', 'orders:0=1')
-  t.match(await told('groups'), /^GROUP .*\nbilling +classic +Empty +0$/)
-  t.match(await told('groups', 'offsets', 'billing'), /\norders +0 +1 +1$/)
+  await run('groups', 'commit', 'billing', 'orders:0=1')
+  t.match(await run('groups'), /^GROUP .*\nbilling +classic +Empty +0$/)
+  t.match(await run('groups', 'offsets', 'billing'), /\norders +0 +1 +1$/)
   t.match(
-    await told('groups', 'reset', 'billing', '--to', 'earliest'),
+    await run('groups', 'reset', 'billing', '--to', 'earliest'),
     /\norders +0 +0 +2\norders +1 +0 +\d+$/,
   )
   t.match(
-    await told('groups', 'reset', 'billing', '--to', '1', '--topic', 'orders'),
+    await run('groups', 'reset', 'billing', '--to', '1', '--topic', 'orders'),
     /\norders +0 +1 +1\norders +1 +1 +\d+$/,
   )
   t.match(
-    await told('groups', 'reset', 'new', '--to', 'earliest', '--topic', 'orders'),
+    await run('groups', 'reset', 'new', '--to', 'earliest', '--topic', 'orders'),
     /\norders +0 +0 +2\norders +1 +0 +\d+$/,
     'the group need not exist yet',
   )
-  t.equal(await told('groups', 'delete', 'new'), 'deleted group new')
-  await t.rejects(told('groups', 'reset', 'new', '--to', 'earliest'), {
+  t.equal(await run('groups', 'delete', 'new'), 'deleted group new')
+  await t.rejects(run('groups', 'reset', 'new', '--to', 'earliest'), {
     message: /Group new does not exist/,
   })
-  t.match(await told('groups', 'describe', 'billing'), 'billing: classic, Empty, 0 members')
-  t.equal(await told('groups', 'delete', 'billing'), 'deleted group billing')
+  t.match(await run('groups', 'describe', 'billing'), 'billing: classic, Empty, 0 members')
+  t.equal(await run('groups', 'delete', 'billing'), 'deleted group billing')
 
   t.match(
-    await told('configs', 'set', 'topic', 'orders', 'cleanup.policy=compact'),
+    await run('configs', 'set', 'topic', 'orders', 'cleanup.policy=compact'),
     /\ncleanup\.policy +compact +DYNAMIC_TOPIC_CONFIG\n/,
   )
-  t.notMatch(await told('configs', 'unset', 'topic', 'orders', 'cleanup.policy'), /cleanup\.policy/)
-  t.match(await told('configs', 'broker', '1', '--all'), /\nnum\.partitions +1 +DEFAULT_CONFIG\n/)
+  t.notMatch(await run('configs', 'unset', 'topic', 'orders', 'cleanup.policy'), /cleanup\.policy/)
+  t.match(await run('configs', 'broker', '1', '--all'), /\nnum\.partitions +1 +DEFAULT_CONFIG\n/)
   t.match(
-    await told('topics', 'alter', 'orders', '--partitions', '3', '--unset', 'retention.ms'),
+    await run('topics', 'alter', 'orders', '--partitions', '3', '--unset', 'retention.ms'),
     /\n +2 +1 +0 +0 +0 +0 +0 +1 +1$/,
   )
-  await t.rejects(told('topics', 'alter', 'orders', '--partitions', '1'), { code: 37 })
+  await t.rejects(run('topics', 'alter', 'orders', '--partitions', '1'), { code: 37 })
 
-  t.match(await told('brokers'), /^BROKER +ADDRESS .*\n +1 +\S+:\d+ +- +\d+ +\d+ +\d+ +yes$/)
-  t.match(await told('transactions', 'fence', 'payer'), /^payer has epoch 0 now$/)
-  t.match(await told('transactions'), /\npayer +Empty +\d+ +0 +- +-$/)
-  t.equal(await told('topics', 'delete', 'orders'), 'deleted topic orders')
+  t.match(await run('brokers'), /^BROKER +ADDRESS .*\n +1 +\S+:\d+ +- +\d+ +\d+ +\d+ +yes$/)
+  t.match(await run('transactions', 'fence', 'payer'), /^payer has epoch 0 now$/)
+  t.match(await run('transactions'), /\npayer +Empty +\d+ +0 +- +-$/)
+  t.equal(await run('topics', 'delete', 'orders'), 'deleted topic orders')
 }

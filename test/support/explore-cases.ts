@@ -14,14 +14,14 @@ export interface Case {
   readonly varyData?: boolean
 }
 
-const of = (client: Case['client'], rows: readonly (readonly string[])[]): Case[] =>
+const casesFor = (client: Case['client'], rows: readonly (readonly string[])[]): Case[] =>
   rows.map(([name = '', check = '', report = '', varyData]) => ({
-    ...{ client, name, check, report },
+     client, name, check, report,
     varyData: varyData !== undefined,
   }))
 
 export const CASES: readonly Case[] = [
-  ...of('kafkajs', [
+  ...casesFor('kafkajs', [
     ['commit-before-processing', 'at-least-once', 'odpi/egeria#863'],
     ['repeated-side-effect', 'ledger', 'tulios/kafkajs#192'],
     ['commit-one-short', 'exactly-once', 'haskell-works/hw-kafka-client#49'],
@@ -29,14 +29,14 @@ export const CASES: readonly Case[] = [
     ['join-before-table', 'at-least-once live', 'lovoo/goka#210'],
     ['swallowed-send-error', 'at-least-once', 'lukashes/outboxx#110'],
   ]),
-  ...of('librdkafka', [
+  ...casesFor('librdkafka', [
     ['commit-without-flush', 'at-least-once', 'faust-streaming/faust#273'],
     ['reordering-retry', 'ordered', 'confluentinc/librdkafka#831'],
     ['auto-commit-with-worker', 'at-least-once', 'confluentinc/confluent-kafka-go#1179'],
     ['reset-to-latest', 'at-least-once live', 'tulios/kafkajs#590'],
     ['offsets-outside-transaction', 'exactly-once', 'confluentinc/confluent-kafka-python#943'],
   ]),
-  ...of('java', [
+  ...casesFor('java', [
     ['read-uncommitted', 'at-least-once', 'risingwavelabs/risingwave#9024', 'vary'],
     ['commit-whole-poll', 'at-least-once', 'linkedin/kafka-monitor#303'],
     ['abort-without-seek', 'exactly-once', 'apache/kafka#7653'],

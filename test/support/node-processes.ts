@@ -104,10 +104,10 @@ export class NodeProcesses {
       const properties = this.properties.get(id)!
       const isSecured = 'listener.security.protocol.map' in properties
       if (properties['process.roles'] === 'controller' || isSecured) continue
-      const named = async () =>
+      const listBrokers = async () =>
         (await request(port, ApiKey.Metadata, 1, { topics: [] })).brokers as []
       await until(
-        async () => (await named()).length >= NODES.length,
+        async () => (await listBrokers()).length >= NODES.length,
         `node ${id} to know the others`,
       )
     }

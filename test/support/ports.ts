@@ -6,20 +6,20 @@ const HOST = '127.0.0.1'
 /** Above the ports that system services usually use. */
 const FIRST = 12_000
 /** Each process starts in its own range of this size, so that processes do not pick the same port. */
-const OF_A_PROCESS = 128
+const PORTS_PER_PROCESS = 128
 
 /** Returns the first ephemeral port, which the system uses for `listen(0)` and outgoing connections. */
-function firstOfTheSystem(): number {
+function firstEphemeralPort(): number {
   try {
     return Number(readFileSync('/proc/sys/net/ipv4/ip_local_port_range', 'utf8').split(/\s+/)[0])
   } catch {
-    return 49_152 // IANA's, which macOS and Windows keep to
+    return 49_152 // The IANA default, used by macOS and Windows.
   }
 }
 
-const end = firstOfTheSystem()
-const places = Math.floor((end - FIRST) / OF_A_PROCESS)
-let next = FIRST + (process.pid % Math.max(places, 1)) * OF_A_PROCESS
+const end = firstEphemeralPort()
+const rangeCount = Math.floor((end - FIRST) / PORTS_PER_PROCESS)
+let next = FIRST + (process.pid % Math.max(rangeCount, 1)) * PORTS_PER_PROCESS
 
 /**
  * Returns a free port on 127.0.0.1, for servers whose port must be known before they start or must survive a
@@ -28,7 +28,7 @@ let next = FIRST + (process.pid % Math.max(places, 1)) * OF_A_PROCESS
  */
 export async function freePort(): Promise<number> {
   for (;;) {
-    const port = places > 0 ? next++ : 0
+    const port = rangeCount > 0 ? next++ : 0
     if (next === end) next = FIRST
     const server = createServer().listen(port, HOST)
     try {

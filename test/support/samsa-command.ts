@@ -64,7 +64,7 @@ export class Samsa {
     ).catch((error: Error) => {
       throw new Error(`${error.message}, and saw: ${this.stdout}${this.stderr}`, { cause: error })
     })
-    if (match[0] === 'ended') throw new Error(`samsa ended: ${this.stderr}`)
+    if (match[0] === 'ended') throw new Error(`samsa exited: ${this.stderr}`)
     return { host: match[1]!, port: Number(match[2]) }
   }
 
@@ -106,7 +106,7 @@ export async function request(
   const client = new WireClient(host, port)
   try {
     const response = await client.send(apiKey, version, body)
-    if (response.kind !== 'response') throw new Error(`no answer: ${response.kind}`)
+    if (response.kind !== 'response') throw new Error(`no response: ${response.kind}`)
     return response.body
   } finally {
     client.close()

@@ -11,7 +11,7 @@ const START_MS = 1_700_000_000_000
 export const LISTENER = 'CONTROLLER'
 
 /** Lets pending promise callbacks run. */
-const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
+const runPendingCallbacks = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
 /** Simulated machines with a network and a clock that only the test advances. */
 export class VirtualWorld {
@@ -50,10 +50,10 @@ export class VirtualWorld {
   /** Advances time until the promise settles. */
   async run<T>(promise: Promise<T>): Promise<T> {
     let isSettled = false
-    const note = (): void => {
+    const onSettled = (): void => {
       isSettled = true
     }
-    promise.then(note, note)
+    promise.then(onSettled, onSettled)
     await this.runUntil(() => isSettled)
     return promise
   }
@@ -64,7 +64,7 @@ export class VirtualWorld {
    */
   async runUntil(condition: () => boolean, afterMs = 120_000): Promise<void> {
     const deadline = this.clock.now() + afterMs
-    await settled()
+    await runPendingCallbacks()
     while (!condition()) {
       const next = this.clock.nextDueMs
       if (next === undefined || next > deadline)
@@ -75,13 +75,13 @@ export class VirtualWorld {
 
   async #runNext(): Promise<void> {
     this.clock.runNext()
-    await settled()
+    await runPendingCallbacks()
     this.onEvent()
   }
 
   async pass(ms: number): Promise<void> {
     const until = this.clock.now() + ms
-    await settled()
+    await runPendingCallbacks()
     while ((this.clock.nextDueMs ?? Number.POSITIVE_INFINITY) <= until) {
       await this.#runNext()
     }

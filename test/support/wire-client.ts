@@ -11,7 +11,7 @@ import {
 } from '../../src/protocol/codec/headers.js'
 import { decode, encode } from '../../src/protocol/codec/index.js'
 
-const MAX_ANSWER_BYTES = 0x7fffffff
+const MAX_RESPONSE_BYTES = 0x7fffffff
 
 /** The outcome of a request: a decoded response, a closed connection or a timeout. */
 export type Answer =
@@ -130,7 +130,7 @@ export class WireClient {
     this.#closed = false
     const frames: Buffer[] = []
     this.#frames = frames
-    const reader = new FrameReader(MAX_ANSWER_BYTES)
+    const reader = new FrameReader(MAX_RESPONSE_BYTES)
     socket.setNoDelay(true)
     socket.on('data', (chunk) => {
       reader.push(chunk, (frame) => frames.push(frame))
@@ -142,11 +142,11 @@ export class WireClient {
       this.#wake()
     })
     await once(socket, 'connect')
-    if (this.login) await this.#logIn(this.login)
+    if (this.login) await this.#authenticate(this.login)
     return socket
   }
 
-  async #logIn({ user, password }: Login): Promise<void> {
+  async #authenticate({ user, password }: Login): Promise<void> {
     const authBytes = Buffer.from(`\0${user}\0${password}`)
     const steps = [
       await this.send(ApiKey.SaslHandshake, 1, { mechanism: 'PLAIN' }),
@@ -154,8 +154,8 @@ export class WireClient {
     ]
     for (const step of steps) {
       if (step.kind === 'response' && step.body.errorCode === 0) continue
-      const why = step.kind === 'response' ? step.body.errorMessage : step.kind
-      throw new Error(`${user} can't log in: ${why}`)
+      const reason = step.kind === 'response' ? step.body.errorMessage : step.kind
+      throw new Error(`${user} can't log in: ${reason}`)
     }
   }
 }
@@ -179,7 +179,7 @@ function decodeResponse(
   if (!api) throw new Error(`no API ${apiKey}`)
   const header = decode(ResponseHeader, responseHeaderVersion(apiKey, version), response)
   if (header.value.correlationId !== correlationId) {
-    throw new Error(`answer ${header.value.correlationId} to request ${correlationId}`)
+    throw new Error(`received response ${header.value.correlationId} to request ${correlationId}`)
   }
   // A broker responds to an unsupported ApiVersions version in version 0 (KIP-511).
   const bodyVersion = apiKey === 18 && sentVersion !== version ? 0 : version

@@ -3,7 +3,7 @@ import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { WireClient } from '../../support/wire-client.js'
 
 /** The config source of topic-level overrides. */
-const OF_TOPIC = 1
+const DYNAMIC_TOPIC_CONFIG = 1
 
 /** The topics that `make.ts` fills. */
 export const TOPICS = ['compacted', 'mixed', 'orders', 'prepared', 'transactions'] as const
@@ -45,11 +45,11 @@ async function configsOf(client: WireClient): Promise<unknown> {
     return { resourceType: 2, resourceName, configurationKeys: null }
   })
   const response = await client.send(ApiKey.DescribeConfigs, 4, { resources })
-  if (response.kind !== 'response') throw new Error(`no answer: ${response.kind}`)
+  if (response.kind !== 'response') throw new Error(`no response: ${response.kind}`)
   type Config = { name: string; value: string; configSource: number }
   return (response.body.results as { configs: Config[] }[]).map(({ configs }) =>
     configs
-      .filter(({ configSource }) => configSource === OF_TOPIC)
+      .filter(({ configSource }) => configSource === DYNAMIC_TOPIC_CONFIG)
       .map(({ name, value }) => `${name}=${value}`)
       .toSorted(),
   )

@@ -1,6 +1,6 @@
-// npx tsx test/golden/released/make.ts DIST
-// Makes what lies beside this: a data directory, what is in it, and a snapshot, each by the built
-// package of an earlier release (DIST/index.js), which later ones are to open.
+// Usage: npx tsx test/golden/released/make.ts DIST
+// Uses the built package of an earlier release (DIST/index.js) to generate the fixtures in this
+// folder: a data directory, its expected content and a snapshot. Later releases must open them.
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -14,7 +14,7 @@ import { contentOf } from './content.js'
 
 const HERE = 'test/golden/released'
 const MEMBER = 'sV2Jmo2tTxKbnVfmRfdxRQ'
-/** So many records of three keys, of which compaction leaves the last ones. */
+/** The number of records to compact, spread over three keys. */
 const COMPACTED = 12
 
 async function createTopics(kafka: Kafka): Promise<void> {
@@ -30,7 +30,7 @@ async function createTopics(kafka: Kafka): Promise<void> {
     topics: [
       topic('compacted', { 'cleanup.policy': 'compact', ...compaction }),
       topic('mixed', { 'cleanup.policy': 'compact,delete', 'retention.ms': '-1' }),
-      ...[topic('transactions'), topic('prepared')],
+      topic('transactions'), topic('prepared'),
     ],
   })
   await admin.disconnect()
@@ -52,7 +52,7 @@ async function compact(broker: RunningBroker, producer: Producer): Promise<void>
   await producer.send({ topic: 'mixed', messages: [{ key: 'a', value: '1' }] })
 }
 
-/** One transaction is committed, one aborted, one left open; one more has a topic of its own. */
+/** Commits, aborts and leaves open one transaction each, and commits a fourth in its own topic. */
 async function transact(kafka: Kafka): Promise<void> {
   for (const [transactionalId, topic, end] of [
     ['committed', 'transactions', 'commit'],
@@ -81,13 +81,13 @@ async function consume(broker: RunningBroker, kafka: Kafka): Promise<void> {
   const client = WireClient.to(broker.bootstrapServers)
   const group = { groupId: 'consumer', memberId: MEMBER }
   const joined = await client.send(ApiKey.ConsumerGroupHeartbeat, 1, {
-    ...{ ...group, memberEpoch: 0, rebalanceTimeoutMs: 30_000 },
-    ...{ subscribedTopicNames: ['orders'], topicPartitions: [] },
+     ...group, memberEpoch: 0, rebalanceTimeoutMs: 30_000,
+     subscribedTopicNames: ['orders'], topicPartitions: [],
   })
-  if (joined.kind !== 'response') throw new Error(`no answer: ${joined.kind}`)
+  if (joined.kind !== 'response') throw new Error(`no response: ${joined.kind}`)
   const partition = { partitionIndex: 1, committedOffset: 1n, committedMetadata: 'by hand' }
   await client.send(ApiKey.OffsetCommit, 9, {
-    ...{ groupId: 'consumer', memberId: MEMBER },
+     groupId: 'consumer', memberId: MEMBER,
     generationIdOrMemberEpoch: joined.body.memberEpoch,
     topics: [{ name: 'orders', partitions: [partition] }],
   })
@@ -95,7 +95,7 @@ async function consume(broker: RunningBroker, kafka: Kafka): Promise<void> {
 }
 
 const [dist] = process.argv.slice(2)
-if (dist === undefined) throw new Error('say where the built package is')
+if (dist === undefined) throw new Error('usage: make.ts DIST')
 const released: { startBroker: typeof startBroker } = await import(resolve(dist, 'index.js'))
 const directory = mkdtempSync(join(tmpdir(), 'released-'))
 const broker = await released.startBroker({

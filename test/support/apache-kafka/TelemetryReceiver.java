@@ -7,8 +7,8 @@ import org.apache.kafka.server.telemetry.ClientTelemetry;
 import org.apache.kafka.server.telemetry.ClientTelemetryReceiver;
 
 /**
- * Takes what clients push (KIP-714) and forgets it: Apache Kafka offers them to only with a receiver.
- * As a Java agent, it gets onto the class path without a change to it.
+ * Discards client telemetry (KIP-714), which Apache Kafka enables only if a receiver is configured.
+ * It is loaded as a Java agent, so that the class path need not change.
  */
 public class TelemetryReceiver implements MetricsReporter, ClientTelemetry {
   public static void premain(String arguments, Instrumentation instrumentation) {}

@@ -87,7 +87,7 @@ export function installApacheKafka(): void {
 const classArchive = (mainClass: string): string => join(apacheKafkaHome(), `${mainClass}.jsa`)
 const SERVER = 'kafka.Kafka'
 const QUICK_START = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
-const QUIETLY = ['-Xlog:cds=off', '-Xlog:cds+dynamic=off']
+const NO_CDS_LOGGING = ['-Xlog:cds=off', '-Xlog:cds+dynamic=off']
 
 /**
  * Returns flags for a JVM that exits before optimized code pays off. The server's archive, which
@@ -95,13 +95,13 @@ const QUIETLY = ['-Xlog:cds=off', '-Xlog:cds+dynamic=off']
  */
 export function shortLivedJvmFlags(mainClass = SERVER): string[] {
   const archive = [mainClass, SERVER].map(classArchive).find((file) => existsSync(file))
-  return [...QUICK_START, ...(archive ? [`-XX:SharedArchiveFile=${archive}`, ...QUIETLY] : [])]
+  return [...QUICK_START, ...(archive ? [`-XX:SharedArchiveFile=${archive}`, ...NO_CDS_LOGGING] : [])]
 }
 
 /** Returns the flags of {@link shortLivedJvmFlags} for a JVM that writes an archive instead of using one. */
-const archiving = (file: string): string[] => [
+const archiveWritingFlags = (file: string): string[] => [
   ...QUICK_START,
-  ...[`-XX:ArchiveClassesAtExit=${file}`, ...QUIETLY],
+  ...[`-XX:ArchiveClassesAtExit=${file}`, ...NO_CDS_LOGGING],
 ]
 
 export function java(mainClass: string, logLevel: string, heap: string): string[] {
@@ -180,7 +180,7 @@ export async function configureApacheKafka(
   const propertiesFile = join(directory, 'server.properties')
   mkdirSync(directory, { recursive: true })
   const properties = {
-    ...needed(port, controllerPort, dataDirectory),
+    ...baseProperties(port, controllerPort, dataDirectory),
     ...(quorumArguments(options)
       ? { 'controller.quorum.bootstrap.servers': `127.0.0.1:${controllerPort}` }
       : { 'controller.quorum.voters': `1@127.0.0.1:${controllerPort}` }),
@@ -217,7 +217,7 @@ export async function launchApacheKafka(options: ApacheKafkaOptions): Promise<Ap
   const child = spawn(
     'java',
     [
-      ...(isUntuned ? [] : newArchive ? archiving(newArchive) : shortLivedJvmFlags()),
+      ...(isUntuned ? [] : newArchive ? archiveWritingFlags(newArchive) : shortLivedJvmFlags()),
       ...(options.javaOptions ?? []),
       ...java(SERVER, 'warn', heap),
       propertiesFile,
@@ -242,12 +242,12 @@ export async function launchApacheKafka(options: ApacheKafkaOptions): Promise<Ap
 /** Installs the archive atomically, because other JVMs may be starting. */
 function keepClassArchive(file: string, archive: string): void {
   if (!existsSync(file)) return
-  const near = `${archive}.${process.pid}`
-  copyFileSync(file, near)
-  renameSync(near, archive)
+  const temporary = `${archive}.${process.pid}`
+  copyFileSync(file, temporary)
+  renameSync(temporary, archive)
 }
 
-function needed(port: number, controllerPort: number, data: string): Record<string, string> {
+function baseProperties(port: number, controllerPort: number, data: string): Record<string, string> {
   return {
     'process.roles': 'broker,controller',
     'node.id': '1',
@@ -373,7 +373,7 @@ export async function runTool(
 ): Promise<ToolResult> {
   const archive = classArchive(mainClassOf(tool))
   const newArchive = existsSync(archive) ? undefined : `${archive}.${randomUUID()}`
-  const child = spawnTool(tool, args, newArchive ? archiving(newArchive) : undefined)
+  const child = spawnTool(tool, args, newArchive ? archiveWritingFlags(newArchive) : undefined)
   const timer = options.timeoutMs && setTimeout(() => child.kill('SIGINT'), options.timeoutMs)
   let stdout = ''
   let stderr = ''

@@ -25,7 +25,7 @@ const LOG_PROBLEMS = [
   /^dump-log exited with /,
 ]
 /** The output lines for valid indexes and snapshots. */
-const SOUND_LINES = [
+const VALID_LINES = [
   /^Dumping /,
   / passed sanity check\.$/,
   / is empty\.$/,
@@ -34,7 +34,7 @@ const SOUND_LINES = [
   /^\s*$/,
 ]
 /** The tool reports a false gap if a segment does not start at offset 0. */
-const BEGIN_TAKEN_FOR_GAP = /^ *-1 is followed by \d+$/
+const FALSE_GAP = /^ *-1 is followed by \d+$/
 const GAPS_HEADING = /^Non-consecutive offsets in /
 
 /** The result of running Apache Kafka's `dump-log` on a data directory. */
@@ -79,7 +79,7 @@ export async function dumpDataDirectory(
   return {
     problems: [
       ...problemsOfLogs(dump, compacted),
-      ...others.filter((line) => !SOUND_LINES.some((sound) => sound.test(line))),
+      ...others.filter((line) => !VALID_LINES.some((pattern) => pattern.test(line))),
     ],
     batches: dump.filter((line) => line.startsWith('baseOffset: ')).length,
     records: dump.filter((line) => line.startsWith('| ')).length,
@@ -95,22 +95,22 @@ export async function dumpLog(files: readonly string[], ...flags: string[]): Pro
 }
 
 function problemsOfLogs(lines: readonly string[], compacted: readonly string[]): string[] {
-  let ofCompacted = false
-  return gaplessBegins(
+  let isCompacted = false
+  return withoutFalseGaps(
     lines.filter((line) => {
-      if (GAPS_HEADING.test(line)) ofCompacted = compacted.some((topic) => isOf(line, topic))
-      if (ofCompacted && (GAPS_HEADING.test(line) || GAP.test(line))) return false
+      if (GAPS_HEADING.test(line)) isCompacted = compacted.some((topic) => namesTopic(line, topic))
+      if (isCompacted && (GAPS_HEADING.test(line) || GAP.test(line))) return false
       return LOG_PROBLEMS.some((problem) => problem.test(line))
     }),
   )
 }
 
-const isOf = (line: string, topic: string): boolean =>
+const namesTopic = (line: string, topic: string): boolean =>
   /\/([^/]+)-\d+\/[^/]+$/.exec(line)?.[1] === topic
 
 /** Removes the false gaps at segment starts. */
-function gaplessBegins(problems: string[]): string[] {
+function withoutFalseGaps(problems: string[]): string[] {
   const gaps = problems.filter((line) => GAP.test(line))
-  if (!gaps.every((line) => BEGIN_TAKEN_FOR_GAP.test(line))) return problems
-  return problems.filter((line) => !BEGIN_TAKEN_FOR_GAP.test(line) && !GAPS_HEADING.test(line))
+  if (!gaps.every((line) => FALSE_GAP.test(line))) return problems
+  return problems.filter((line) => !FALSE_GAP.test(line) && !GAPS_HEADING.test(line))
 }

@@ -32,16 +32,16 @@ export async function startKafkaCluster(
 }
 
 export function kafkaAt(t: Teardown, bootstrap: string): Promise<KafkaOperations> {
-  const asked = new LazyConnections((name) => (name === 'bootstrap' ? bootstrap : undefined), {})
-  t.teardown(() => asked.close())
-  return asked.kafka()
+  const connections = new LazyConnections((name) => (name === 'bootstrap' ? bootstrap : undefined), {})
+  t.teardown(() => connections.close())
+  return connections.kafka()
 }
 
 /** Stops a broker, and restarts it once a topic lookup has failed. */
 export async function restartDuringRequest(
   broker: RunningBroker,
   { brokers }: KafkaOperations,
-  asking: () => Promise<unknown>,
+  request: () => Promise<unknown>,
 ): Promise<void> {
   const topics = brokers.topics.bind(brokers)
   let failures = 0
@@ -51,6 +51,6 @@ export async function restartDuringRequest(
       throw error
     })
   await broker.stop()
-  await Promise.race([asking(), until(() => failures > 0)])
+  await Promise.race([request(), until(() => failures > 0)])
   await broker.start()
 }

@@ -6,26 +6,26 @@ import { kill } from './java.js'
 
 const LEAVE_TIMEOUT_MS = 30_000
 
-/** How a client's member is started, and how it tells what it does. */
+/** The command that runs a client as a group member. */
 export interface Kind {
   readonly command: string
   readonly args: readonly string[]
-  /** It leaves when it is told by a signal; otherwise when its input ends. */
+  /** The signal that makes the member leave (default: it leaves when stdin closes). */
   readonly leavesOn?: NodeJS.Signals
 }
 
 const REBALANCED = /^% Group .* rebalanced \(memberid .*\): (assigned|revoked): (.*)$/
 
 /**
- * A member of a group in a process of its own. The programs print `assigned 0 1 2` when that changes and
- * `read VALUE` for each record; kcat says the former in its own words.
+ * A group member in a child process. The program prints `assigned 0 1 2` when its assignment
+ * changes and `read VALUE` for each record. kcat reports assignments in its own format.
  */
 export class Member {
-  /** Partitions that it holds. */
+  /** The currently assigned partitions. */
   assigned: readonly number[] = []
   readonly read: string[] = []
   readonly #child: ChildProcess
-  #complaint = ''
+  #diagnostics = ''
 
   constructor(
     t: Teardown,
@@ -34,44 +34,44 @@ export class Member {
   ) {
     this.#child = spawn(kind.command, kind.args, { stdio: ['pipe', 'pipe', 'pipe'] })
     this.#child.stdin!.on('error', () => {})
-    createInterface({ input: this.#child.stdout! }).on('line', (line) => this.#heard(line))
-    createInterface({ input: this.#child.stderr! }).on('line', (line) => this.#heard(line))
+    createInterface({ input: this.#child.stdout! }).on('line', (line) => this.#onLine(line))
+    createInterface({ input: this.#child.stderr! }).on('line', (line) => this.#onLine(line))
     t.teardown(() => kill(this.#child))
   }
 
-  #heard(line: string): void {
-    const [what, ...rest] = line.split(' ').filter((word) => word !== '')
+  #onLine(line: string): void {
+    const [event, ...rest] = line.split(' ').filter((word) => word !== '')
     const rebalanced = REBALANCED.exec(line)
-    if (what === 'read') this.read.push(rest.join(' '))
-    else if (what === 'assigned') this.assigned = rest.map(Number)
+    if (event === 'read') this.read.push(rest.join(' '))
+    else if (event === 'assigned') this.assigned = rest.map(Number)
     else if (rebalanced?.[1] === 'revoked') this.assigned = []
     else if (rebalanced) this.assigned = [...line.matchAll(/\[(\d+)\]/g)].map((it) => Number(it[1]))
-    else this.#complaint = `${this.#complaint}${line}\n`.slice(-2000)
+    else this.#diagnostics = `${this.#diagnostics}${line}\n`.slice(-2000)
   }
 
-  /** Throws if it has ended by itself. */
+  /** Throws if the process has exited. */
   check(): void {
     const { exitCode, signalCode } = this.#child
     if (exitCode === null && signalCode === null) return
-    throw new Error(`${this.name} has ended with ${exitCode ?? signalCode}: ${this.#complaint}`)
+    throw new Error(`${this.name} has exited with ${exitCode ?? signalCode}: ${this.#diagnostics}`)
   }
 
-  /** Leaves the group and ends. */
+  /** Leaves the group and waits for the process to exit. */
   async leave(): Promise<void> {
     this.check()
-    const gone = once(this.#child, 'exit')
+    const exited = once(this.#child, 'exit')
     const timer = setTimeout(() => this.#child.kill('SIGKILL'), LEAVE_TIMEOUT_MS)
     if (this.kind.leavesOn) this.#child.kill(this.kind.leavesOn)
     else this.#child.stdin!.end()
-    const [code, signal] = await gone
+    const [code, signal] = await exited
     clearTimeout(timer)
     this.assigned = []
     if (signal === 'SIGKILL' || (code !== 0 && !this.kind.leavesOn)) {
-      throw new Error(`${this.name} ended with ${code ?? signal}: ${this.#complaint}`)
+      throw new Error(`${this.name} exited with ${code ?? signal}: ${this.#diagnostics}`)
     }
   }
 
-  /** Ends without a word. */
+  /** Kills the process without leaving the group. */
   async crash(): Promise<void> {
     await kill(this.#child)
     this.assigned = []

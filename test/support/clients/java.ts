@@ -78,9 +78,9 @@ export function startJava(
 /** Kills a process and waits for it to exit. */
 export async function kill(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return
-  const gone = once(child, 'exit')
+  const exited = once(child, 'exit')
   child.kill('SIGKILL')
-  await gone
+  await exited
 }
 
 /** A Java program that runs scenarios: Main.java or an extension of it. */
@@ -88,8 +88,8 @@ export class Scenarios {
   readonly #child: ChildProcess
   readonly #waiting = new Map<string, (response: string) => void>()
   readonly #otherLines: string[] = []
-  #asked = 0
-  #ended = false
+  #lastRequestId = 0
+  #hasExited = false
 
   constructor(
     t: Teardown,
@@ -99,18 +99,18 @@ export class Scenarios {
     mainClass = 'Main',
   ) {
     this.#child = startJava(t, classes, mainClass, [bootstrap], properties)
-    createInterface({ input: this.#child.stdout! }).on('line', (line) => this.#heard(line))
+    createInterface({ input: this.#child.stdout! }).on('line', (line) => this.#onLine(line))
     this.#child.on('exit', () => {
-      this.#ended = true
-      for (const id of this.#waiting.keys()) this.#heard(`${id} failed: the program has ended`)
+      this.#hasExited = true
+      for (const id of this.#waiting.keys()) this.#onLine(`${id} failed: the program has exited`)
     })
   }
 
-  #heard(line: string): void {
+  #onLine(line: string): void {
     const [id = ''] = line.split(' ', 1)
-    const answered = this.#waiting.get(id)
+    const pending = this.#waiting.get(id)
     this.#waiting.delete(id)
-    if (answered) answered(line.slice(id.length + 1))
+    if (pending) pending(line.slice(id.length + 1))
     else this.#otherLines.push(line)
   }
 
@@ -124,11 +124,11 @@ export class Scenarios {
    * @param bootstrap the address of a different broker
    */
   async seenIn(scenario: string, name: string, bootstrap = ''): Promise<unknown> {
-    if (this.#ended) throw new Error('the program has ended')
-    const id = `${++this.#asked}`
-    const answered = new Promise<string>((resolve) => this.#waiting.set(id, resolve))
+    if (this.#hasExited) throw new Error('the program has exited')
+    const id = `${++this.#lastRequestId}`
+    const pending = new Promise<string>((resolve) => this.#waiting.set(id, resolve))
     this.#child.stdin!.write(`${`${id} ${scenario} ${name} ${bootstrap}`.trimEnd()}\n`)
-    const response = await answered
+    const response = await pending
     if (response.startsWith('failed:')) throw new Error(`${scenario} ${response}`)
     return JSON.parse(response)
   }

@@ -142,7 +142,7 @@ export class RawClient {
   }
 
   async answers(count: number): Promise<number[]> {
-    await until(() => this.frames.length >= count, `${count} answers`)
+    await until(() => this.frames.length >= count, `${count} responses`)
     return this.correlationIds
   }
 

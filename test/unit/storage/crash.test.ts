@@ -15,7 +15,7 @@ import {
 } from '../../support/storage/storage-fixture.js'
 
 const SEEDS = 40
-const LIVES = 4
+const RESTARTS = 4
 const STEPS = 60
 const PARTITIONS = 3
 const config = logConfig({
@@ -25,15 +25,15 @@ const config = logConfig({
   retentionMs: -1,
 })
 
-/** What a test knows of a partition, whatever became of its broker. */
-interface Known {
-  /** Of all records that were ever appended in this life of the log, by offset. */
+/** The expected content of a partition, tracked across crashes. */
+interface PartitionModel {
+  /** The values that the log may hold, by offset. */
   readonly appended: string[]
-  /** Up to here everything was synced. */
-  safe: number
+  /** The number of synced records. */
+  synced: number
 }
 
-/** One broker process after the other on a disk that loses what isn't synced. */
+/** Runs successive broker processes on a disk that loses unsynced data. */
 class Machine {
   readonly clock = new VirtualClock(1_700_000_000_000)
   readonly #disk: SimulatedDisk
@@ -44,7 +44,7 @@ class Machine {
     this.#disk = new SimulatedDisk(random)
   }
 
-  /** Lets the virtual time pass until the promise has ended. */
+  /** Advances virtual time until the promise settles. */
   async finish<T>(promise: Promise<T>): Promise<T> {
     let ended = false
     const watched = promise.finally(() => {
@@ -79,29 +79,29 @@ class Machine {
   }
 }
 
-/** What is on the disk must be a beginning of what was appended, and hold all that was synced. */
-async function check(machine: Machine, log: Log | undefined, known: Known): Promise<void> {
+/** Checks that the log is a prefix of the appended records and includes all synced ones. */
+async function check(machine: Machine, log: Log | undefined, model: PartitionModel): Promise<void> {
   const values = log === undefined ? [] : await machine.finish(valuesOf(log, 0))
-  const { appended, safe } = known
-  if (values.length < safe) throw new Error(`${values.length} of ${safe} safe records are left`)
+  const { appended, synced } = model
+  if (values.length < synced) throw new Error(`${values.length} of ${synced} synced records survived`)
   for (const [i, value] of values.entries()) {
-    if (value !== appended[i]) throw new Error(`at ${i} is ${value}, not ${appended[i]}`)
+    if (value !== appended[i]) throw new Error(`offset ${i} holds ${value}, not ${appended[i]}`)
   }
-  known.appended.length = values.length
-  known.safe = Math.min(known.safe, values.length)
+  model.appended.length = values.length
+  model.synced = Math.min(model.synced, values.length)
 }
 
-async function step(machine: Machine, log: Log, known: Known): Promise<void> {
+async function step(machine: Machine, log: Log, model: PartitionModel): Promise<void> {
   const { random } = machine
   const kind = random.int(10)
   if (kind < 7) {
     const value = machine.nextValue()
-    known.appended.push(value)
+    model.appended.push(value)
     log.append(batchOf([value]), 1, AppendOrigin.CLIENT, () => {})
   } else if (kind === 7) {
     const end = log.logEndOffset
     log.flush((error) => {
-      if (error === null) known.safe = Math.max(known.safe, end)
+      if (error === null) model.synced = Math.max(model.synced, end)
     })
   } else if (kind === 8) {
     log.updateHighWatermark(log.logEndOffset)
@@ -113,22 +113,22 @@ async function step(machine: Machine, log: Log, known: Known): Promise<void> {
 
 async function run(seed: number): Promise<void> {
   const machine = new Machine(seededRandom(seed))
-  const known = Array.from({ length: PARTITIONS }, (): Known => ({ appended: [], safe: 0 }))
-  for (let life = 0; life < LIVES; life++) {
+  const model = Array.from({ length: PARTITIONS }, (): PartitionModel => ({ appended: [], synced: 0 }))
+  for (let restart = 0; restart < RESTARTS; restart++) {
     const { manager } = await machine.boot()
-    for (const [partition, expected] of known.entries()) {
+    for (const [partition, expected] of model.entries()) {
       await check(machine, manager.log('pets', partition), expected)
     }
-    const logs = known.map((_, partition) =>
+    const logs = model.map((_, partition) =>
       manager.getOrCreateLog({ topic: 'pets', partition }, { topicId: TOPIC_ID, config }),
     )
     for (let i = 0; i < STEPS; i++) {
       const partition = machine.random.int(PARTITIONS)
-      await step(machine, logs[partition]!, known[partition]!)
+      await step(machine, logs[partition]!, model[partition]!)
     }
     if (machine.random.int(3) === 0) {
       await machine.finish(manager.close())
-      for (const expected of known) expected.safe = expected.appended.length
+      for (const expected of model) expected.synced = expected.appended.length
     }
     machine.crash()
   }

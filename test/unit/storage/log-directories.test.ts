@@ -25,7 +25,7 @@ const config = logConfig({ segmentBytes: 500 })
 const created = { topicId: TOPIC_ID, config }
 const pets = (partition: number) => ({ topic: 'pets', partition })
 
-/** A disk that fails at what the test says, with EIO. */
+/** A disk that returns EIO for the operations that `fails` selects. */
 class FailingDisk extends MemoryDisk {
   fails: (operation: string, path: string) => boolean = () => false
   readonly opened: string[] = []
@@ -65,9 +65,9 @@ t.test('a foreign directory is rejected and left unchanged', async (t) => {
   const { disk, options } = optionsWith()
   disk.makeDirectory('/data')
   disk.writeFile('/data/thesis.tex', Buffer.from('ten years of work'))
-  const refused = await errorOf(() => openLogManager(options))
+  const rejection = await errorOf(() => openLogManager(options))
   t.match(
-    refused.message,
+    rejection.message,
     /contains thesis.tex but no meta.properties, so it is not a data directory/,
   )
   t.strictSame(namesIn(disk, '/data'), ['thesis.tex'])
@@ -95,15 +95,15 @@ t.test('meta.properties is validated, and no lock remains after a rejection', as
   disk.makeDirectory('/a')
   disk.makeDirectory('/b')
   disk.writeFile('/a/meta.properties', Buffer.from('version=7\nnode.id=1\ncluster.id=x\n'))
-  const refusal = async () => (await errorOf(() => openLogManager(options))).message
-  t.match(await refusal(), /^\/a\/meta.properties has version 7; only version 1 is supported/)
+  const openError = async () => (await errorOf(() => openLogManager(options))).message
+  t.match(await openError(), /^\/a\/meta.properties has version 7; only version 1 is supported/)
   disk.writeFile('/a/meta.properties', content('node.id=1\ncluster.id=x\n'))
   disk.writeFile('/b/meta.properties', content('node.id=1\ncluster.id=y\n'))
-  t.match(await refusal(), /^\/b belongs to the cluster y, but this node belongs to x/)
+  t.match(await openError(), /^\/b belongs to the cluster y, but this node belongs to x/)
   const same = 'node.id=1\ncluster.id=x\ndirectory.id=eQBNvAxX6qKBprrVVUCtmA\n'
   disk.writeFile('/a/meta.properties', content(same))
   disk.writeFile('/b/meta.properties', content(same))
-  t.match(await refusal(), /^\/a and \/b have the same directory ID eQBNvAxX6qKBprrVVUCtmA/)
+  t.match(await openError(), /^\/a and \/b have the same directory ID eQBNvAxX6qKBprrVVUCtmA/)
   disk.writeFile('/b/meta.properties', content('node.id=1\ncluster.id=x\n'))
   const manager = await openLogManager(options)
   t.equal(manager.clusterId, 'x')
@@ -135,7 +135,7 @@ t.test('new logs go to the directory with the fewest logs, or to the specified o
   t.equal([...again.logs()].length, 8)
   for (let i = 4; i < 12; i++) t.strictSame(await valuesOf(again.log('pets', i)!), [`${i}`])
   await again.close()
-  // The same log twice can't be told apart.
+  // A partition that exists in several directories is ambiguous.
   disk.makeDirectory('/a/pets-4')
   disk.makeDirectory('/b/pets-4')
   disk.makeDirectory('/c/pets-4')
@@ -154,11 +154,11 @@ t.test('new logs avoid cordoned directories while there are others', async (t) =
     isCordoned: (path) => cordoned.has(path),
   })
   const manager = await startManager(options)
-  const homeOf = (partition: number) =>
+  const directoryOf = (partition: number) =>
     manager.directoryOf(manager.getOrCreateLog(pets(partition), created)).path
-  t.strictSame([0, 1, 2].map(homeOf), ['/b', '/b', '/b'])
+  t.strictSame([0, 1, 2].map(directoryOf), ['/b', '/b', '/b'])
   cordoned.add('/b')
-  t.equal(homeOf(3), '/a')
+  t.equal(directoryOf(3), '/a')
   await manager.close()
 })
 
@@ -168,8 +168,8 @@ t.test('a log stays bound to its topic id', async (t) => {
   const log = manager.getOrCreateLog(pets(0), created)
   await append(log, batchOf(['a']))
   const other = 'TF-LcwAlSwySI-sjCnxBzw'
-  const refused = await errorOf(() => manager.getOrCreateLog(pets(0), { config, topicId: other }))
-  t.equal(refused.code, ErrorCode.INCONSISTENT_TOPIC_ID)
+  const rejection = await errorOf(() => manager.getOrCreateLog(pets(0), { config, topicId: other }))
+  t.equal(rejection.code, ErrorCode.INCONSISTENT_TOPIC_ID)
   const changed = logConfig({ retentionMs: 5 })
   t.equal(manager.getOrCreateLog(pets(0), { topicId: TOPIC_ID, config: changed }), log)
   t.equal(log.config, changed)
@@ -251,8 +251,8 @@ t.test('a failed disk', async (t) => {
     const log = manager.getOrCreateLog(pets(0), created)
     const failed = await errorOf(() => append(log, batchOf(['x'])))
     t.equal(failed.code, ErrorCode.KAFKA_STORAGE_ERROR)
-    const nowhere = await errorOf(() => manager.getOrCreateLog(pets(1), created))
-    t.equal(nowhere.code, ErrorCode.KAFKA_STORAGE_ERROR)
+    const creationError = await errorOf(() => manager.getOrCreateLog(pets(1), created))
+    t.equal(creationError.code, ErrorCode.KAFKA_STORAGE_ERROR)
     await manager.close()
   })
 })
@@ -389,20 +389,20 @@ t.test('a long recovery logs its progress', async (t) => {
     await append(manager.getOrCreateLog(pets(i), created), batchOf(['x']))
   }
   await manager.close()
-  const said: object[] = []
+  const logged: object[] = []
   const logger: Logger = {
     ...silentLogger,
     info: (fields, message) => {
-      said.push({ ...fields, message })
+      logged.push({ ...fields, message })
     },
   }
-  // Each log that is opened asks for its config, and takes its time.
+  // Each log requests its config while loading, so each load takes 3 s.
   const configOf = () => {
     clock.advance(3000)
     return config
   }
   const again = await startManager({ ...options, logger, configOf })
-  assertMatch(t, said, [
+  assertMatch(t, logged, [
     { message: 'Loading logs', done: 2, of: 4, hadCleanShutdown: true },
     { message: 'Loading logs', done: 4, of: 4 },
     { message: 'Loaded logs', logs: 4, tookMs: 12_000 },

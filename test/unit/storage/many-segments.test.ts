@@ -35,26 +35,26 @@ const DELAY_MS = 10
 const EXPIRING = { retentionMs: 100 }
 const COMPACTED = { compact: true, delete: false, minCleanableDirtyRatio: 0 }
 
-/** Notes whose files are read, renamed or deleted. */
+/** A disk that records which segments have files read, renamed or deleted. */
 class WatchedDisk extends MemoryDisk {
   readonly baseOffsets = new Set<string>()
 
   override readFile(path: string) {
-    this.#note(path)
+    this.#record(path)
     return super.readFile(path)
   }
 
   override rename(from: string, to: string): void {
-    this.#note(from)
+    this.#record(from)
     super.rename(from, to)
   }
 
   override remove(path: string): void {
-    this.#note(path)
+    this.#record(path)
     super.remove(path)
   }
 
-  #note(path: string): void {
+  #record(path: string): void {
     const baseOffset = /\d{20}/.exec(path)?.[0]
     if (baseOffset !== undefined) this.baseOffsets.add(baseOffset)
   }
@@ -81,7 +81,7 @@ async function open(disk: MemoryDisk, changes: Partial<LogConfig> = {}) {
   return { clock, manager, pets, log: pets() }
 }
 
-/** Just after a start, with a record of the same key in each segment but the last. */
+/** Returns a restarted log with one record of the same key in each inactive segment. */
 async function withManySegments(changes: Partial<LogConfig> = {}) {
   const disk = new WatchedDisk(64 * MEGABYTE)
   const before = await open(disk)
@@ -95,7 +95,7 @@ async function withManySegments(changes: Partial<LogConfig> = {}) {
   return { disk, ...opened }
 }
 
-/** Gives a new log as many segments, all in this turn. */
+/** Writes {@link SEGMENTS} segments within one event-loop iteration. */
 function fill(log: PartitionLog) {
   const written = Array.from({ length: SEGMENTS }, (_, i) => {
     const appended = append(log, keyed([['a', `${i}`]]))
@@ -105,20 +105,20 @@ function fill(log: PartitionLog) {
   return Promise.all(written)
 }
 
-/** Lets turns pass until it is done. @returns of how many segments the files were used in one of them, at most */
-async function mostInATurn(disk: WatchedDisk, isDone: () => boolean): Promise<number> {
+/** Waits for `isDone`. Returns the most segments accessed in any one event-loop iteration. */
+async function maxSegmentsPerIteration(disk: WatchedDisk, isDone: () => boolean): Promise<number> {
   let most = 0
-  for (let turn = 0; turn < 100 * SEGMENTS; turn++) {
+  for (let iteration = 0; iteration < 100 * SEGMENTS; iteration++) {
     most = Math.max(most, disk.baseOffsets.size)
     disk.baseOffsets.clear()
     if (isDone()) return most
     await nextTurn()
   }
-  throw new Error("it doesn't come to an end")
+  throw new Error("the operation did not finish")
 }
 
-/** The end of one step and the beginning of the next may share a turn. */
-const FEW = 3 * SEGMENTS_PER_SLICE
+/** More than one slice, because consecutive steps can share an event-loop iteration. */
+const ITERATION_LIMIT = 3 * SEGMENTS_PER_SLICE
 const count = (disk: MemoryDisk, pattern: RegExp) =>
   namesIn(disk, DIRECTORY).filter((name) => pattern.test(name)).length
 
@@ -132,11 +132,11 @@ for (const [policy, changes] of Object.entries({
       const { disk, clock, manager, log } = await withManySegments(changes)
       const starts = new Set<number>()
       clock.advance(CHECK_MS)
-      const renamed = await mostInATurn(disk, () => {
+      const renamed = await maxSegmentsPerIteration(disk, () => {
         starts.add(log.logStartOffset)
         return log.segmentCount === 1
       })
-      t.ok(renamed <= FEW, `${renamed} in a turn`)
+      t.ok(renamed <= ITERATION_LIMIT, `${renamed} in one iteration`)
       t.strictSame([...starts], [0, SEGMENTS])
       clock.advance(DELAY_MS)
       t.equal(count(disk, /deleted/), 0)
@@ -148,7 +148,7 @@ for (const [policy, changes] of Object.entries({
 }
 
 t.test('while many segments expire', async (t) => {
-  async function begun() {
+  async function startExpiry() {
     const opened = await withManySegments(EXPIRING)
     const { log } = opened
     log.config = { ...log.config, retentionMs: -1 }
@@ -160,7 +160,7 @@ t.test('while many segments expire', async (t) => {
   }
 
   await t.test('the log is read and appended to', async (t) => {
-    const { manager, log, slices } = await begun()
+    const { manager, log, slices } = await startExpiry()
     await append(log, keyed([['a', 'new']]))
     t.strictSame(await valuesOf(log), [`${SEGMENTS - 1}`, 'new'])
     t.equal(runToCompletion(slices), SEGMENTS - 1)
@@ -169,7 +169,7 @@ t.test('while many segments expire', async (t) => {
   })
 
   await t.test('segments written after a concurrent truncation are kept', async (t) => {
-    const { manager, log, slices } = await begun()
+    const { manager, log, slices } = await startExpiry()
     await completed((done) => log.truncateTo(SEGMENTS_PER_SLICE + 1, done))
     for (let i = 0; i < SEGMENTS_PER_SLICE; i++) {
       await append(log, keyed([['a', 'new']]))
@@ -181,7 +181,7 @@ t.test('while many segments expire', async (t) => {
   })
 
   await t.test('a shutdown leaves the remainder to the next startup', async (t) => {
-    const { disk, manager, slices } = await begun()
+    const { disk, manager, slices } = await startExpiry()
     await manager.close()
     t.equal(runToCompletion(slices), SEGMENTS_PER_SLICE)
     const next = await open(disk)
@@ -199,7 +199,7 @@ t.test(
     const reads: Promise<string | null | undefined>[] = []
     const lastOf = async (log: PartitionLog) => (await readCommitted(log, MEGABYTE)).at(-1)?.value
     clock.advance(CHECK_MS)
-    const swapped = await mostInATurn(disk, () => {
+    const swapped = await maxSegmentsPerIteration(disk, () => {
       if (log.segmentCount === 2) {
         copies.push(copyOf(disk))
         reads.push(lastOf(log))
@@ -207,10 +207,10 @@ t.test(
       }
       return log.cleanedTo !== undefined
     })
-    t.ok(swapped <= FEW, `${swapped} in a turn`)
+    t.ok(swapped <= ITERATION_LIMIT, `${swapped} in one iteration`)
     clock.advance(DELAY_MS)
-    const deleted = await mostInATurn(disk, () => count(disk, /deleted/) === 0)
-    t.ok(deleted <= FEW, `${deleted} deleted in a turn`)
+    const deleted = await maxSegmentsPerIteration(disk, () => count(disk, /deleted/) === 0)
+    t.ok(deleted <= ITERATION_LIMIT, `${deleted} deleted in one iteration`)
     t.strictSame(new Set(await Promise.all(reads)), new Set([`${SEGMENTS - 1}`]))
     for (const copy of copies) {
       const next = await open(copy)
@@ -225,23 +225,23 @@ for (const [name, changes] of Object.entries({ expire: EXPIRING, 'are compacted'
   t.test(`a recreated topic stays intact while the old segments ${name}`, async (t) => {
     const { disk, clock, manager, pets } = await withManySegments(changes)
     clock.advance(CHECK_MS)
-    await mostInATurn(disk, () => count(disk, /deleted/) > 0)
+    await maxSegmentsPerIteration(disk, () => count(disk, /deleted/) > 0)
     manager.deleteLog('pets', 0)
     await fill(pets())
-    for (let turn = 0; turn < SEGMENTS; turn++) await nextTurn()
+    for (let iteration = 0; iteration < SEGMENTS; iteration++) await nextTurn()
     t.equal(count(disk, /\.log$/), SEGMENTS + 1)
     await manager.close()
   })
 }
 
-for (const [name, { cut, left }] of Object.entries({
+for (const [name, { truncate, remaining }] of Object.entries({
   'truncated after its second segment': {
-    cut: (log: PartitionLog) => completed((done) => log.truncateTo(2, done)),
-    left: ['0', '1'],
+    truncate: (log: PartitionLog) => completed((done) => log.truncateTo(2, done)),
+    remaining: ['0', '1'],
   },
   'fully truncated': {
-    cut: (log: PartitionLog) => completed((done) => log.truncateFullyAndStartAt(1000, done)),
-    left: [],
+    truncate: (log: PartitionLog) => completed((done) => log.truncateFullyAndStartAt(1000, done)),
+    remaining: [],
   },
 })) {
   t.test(`when the log is ${name}`, async (t) => {
@@ -251,19 +251,19 @@ for (const [name, { cut, left }] of Object.entries({
         const { disk, manager, log } = await withManySegments()
         const copies: MemoryDisk[] = []
         let isDone = false
-        void cut(log).then(() => (isDone = true))
-        const removed = await mostInATurn(disk, () => {
+        void truncate(log).then(() => (isDone = true))
+        const removed = await maxSegmentsPerIteration(disk, () => {
           copies.push(copyOf(disk))
           disk.baseOffsets.clear()
           return isDone
         })
-        t.ok(removed <= FEW, `${removed} in a turn`)
+        t.ok(removed <= ITERATION_LIMIT, `${removed} in one iteration`)
         await append(log, keyed([['a', 'new']]))
-        t.strictSame(await valuesOf(log), [...left, 'new'])
+        t.strictSame(await valuesOf(log), [...remaining, 'new'])
         for (const copy of copies) {
           const next = await open(copy)
           const values = await valuesOf(next.log)
-          t.ok(values.length >= left.length && values.every((value, at) => value === `${at}`))
+          t.ok(values.length >= remaining.length && values.every((value, at) => value === `${at}`))
           await next.manager.close()
         }
         await manager.close()
@@ -272,7 +272,7 @@ for (const [name, { cut, left }] of Object.entries({
 
     await t.test('a concurrent compaction aborts', async (t) => {
       const { clock, manager, log } = await withManySegments(COMPACTED)
-      const done = cut(log)
+      const done = truncate(log)
       await nextTurn()
       clock.advance(CHECK_MS)
       await done
@@ -283,10 +283,10 @@ for (const [name, { cut, left }] of Object.entries({
 
     await t.test('a recreated topic stays intact', async (t) => {
       const { disk, manager, log, pets } = await withManySegments()
-      const refused = t.rejects(cut(log))
+      const rejection = t.rejects(truncate(log))
       await nextTurn()
       manager.deleteLog('pets', 0)
-      await Promise.all([refused, fill(pets())])
+      await Promise.all([rejection, fill(pets())])
       t.equal(count(disk, /\.log$/), SEGMENTS + 1)
       t.notOk(manager.directories[0]!.offline)
       await manager.close()
@@ -304,8 +304,8 @@ for (const [name, search] of Object.entries({
     void search(log).then((found) => {
       offset = found?.offset ?? -1
     })
-    const read = await mostInATurn(disk, () => offset !== undefined)
-    t.ok(read <= FEW, `${read} in a turn`)
+    const read = await maxSegmentsPerIteration(disk, () => offset !== undefined)
+    t.ok(read <= ITERATION_LIMIT, `${read} in one iteration`)
     t.equal(offset, SEGMENTS - 1)
     await manager.close()
   })

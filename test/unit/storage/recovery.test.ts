@@ -26,7 +26,7 @@ const FIRST = `${LOG}/00000000000000000000`
 const config = logConfig({ segmentBytes: 700, indexIntervalBytes: 150 })
 const id = { topic: 'pets', partition: 0 }
 
-/** A copy of the files, as a disk of its own. */
+/** Copies the files to a new disk. */
 function copyOf(disk: MemoryDisk, path = '/', copy = new MemoryDisk(64 * MEGABYTE)): MemoryDisk {
   for (const { name, isDirectory } of disk.list(path) ?? []) {
     const child = path === '/' ? `/${name}` : `${path}/${name}`
@@ -45,8 +45,8 @@ const open = async (disk: Disk, root = '/data'): Promise<{ manager: LogManager; 
   return { manager, log: manager.getOrCreateLog(id, { topicId: TOPIC_ID, config }) }
 }
 
-/** As a crash would leave it: all that was written, but no more than that. */
-async function crashed(fill: (log: Log) => Promise<void>): Promise<MemoryDisk> {
+/** Fills a log and copies its files without closing it, as after a process crash. */
+async function diskAfterCrash(fill: (log: Log) => Promise<void>): Promise<MemoryDisk> {
   const disk = new MemoryDisk(64 * MEGABYTE)
   const { log } = await open(disk)
   await fill(log)
@@ -59,7 +59,7 @@ t.test('a log that ends within a batch is truncated before that batch', async (t
     batchOf(['d'.repeat(40)], { compression: CompressionType.GZIP }),
     batchOf(['e'], { producerId: 3, producerEpoch: 0, baseSequence: 2 }),
   ]
-  const disk = await crashed(async (log) => {
+  const disk = await diskAfterCrash(async (log) => {
     for (const [i, batch] of batches.entries()) await append(log, Buffer.from(batch), i)
   })
   const whole = disk.readFile(`${FIRST}.log`)!
@@ -86,7 +86,7 @@ t.test('a log that ends within a batch is truncated before that batch', async (t
 })
 
 t.test('a flipped bit truncates the log before its batch', async (t) => {
-  const disk = await crashed(async (log) => {
+  const disk = await diskAfterCrash(async (log) => {
     for (const value of ['first', 'second', 'third']) await append(log, batchOf([value]))
   })
   const whole = disk.readFile(`${FIRST}.log`)!
@@ -100,20 +100,20 @@ t.test('a flipped bit truncates the log before its batch', async (t) => {
     // Neither the base offset nor the leader epoch is covered by the checksum.
     const isCovered = at - size >= 16
     if (isCovered && log.logEndOffset !== 1) t.fail(`byte ${at}: log end ${log.logEndOffset}`)
-    if (log.logEndOffset < 1) t.fail(`byte ${at} took the first batch along`)
+    if (log.logEndOffset < 1) t.fail(`byte ${at} also removed the first batch`)
     await manager.close()
   }
 })
 
 t.test('only data after the recovery point is scanned', async (t) => {
-  const disk = await crashed(async (log) => {
+  const disk = await diskAfterCrash(async (log) => {
     for (let i = 0; i < 30; i++) await append(log, batchOf([`${i}`.padEnd(60)]))
   })
   const segments = namesIn(disk, LOG).filter((name) => name.endsWith('.log'))
   t.ok(segments.length > 3)
   const second = Number(segments[1]!.slice(0, 20))
   const third = Number(segments[2]!.slice(0, 20))
-  // Damage before the recovery point is not looked for; that after it ends the log.
+  // Corruption before the recovery point goes unnoticed. Corruption after it truncates the log.
   const path = `${LOG}/${segments[0]}`
   const bytes = disk.readFile(path)!
   bytes[bytes.length - 1]! ^= 1
@@ -123,14 +123,14 @@ t.test('only data after the recovery point is scanned', async (t) => {
   const kept = await open(copyOf(disk))
   t.equal(kept.log.logEndOffset, 30)
   disk.writeFile('/data/recovery-point-offset-checkpoint', checkpoint(0))
-  const cut = await open(copyOf(disk))
-  t.equal(cut.log.logEndOffset, second - 1)
-  t.equal(cut.log.segmentCount, 1)
+  const truncated = await open(copyOf(disk))
+  t.equal(truncated.log.logEndOffset, second - 1)
+  t.equal(truncated.log.segmentCount, 1)
   disk.remove(`${LOG}/${segments[0]!.replace('.log', '.index')}`)
   disk.writeFile('/data/recovery-point-offset-checkpoint', checkpoint(third))
   const rebuilt = await open(copyOf(disk))
   t.equal(rebuilt.log.logEndOffset, 30)
-  t.equal((await valuesOf(rebuilt.log)).length, 29, 'a missing index has its segment read')
+  t.equal((await valuesOf(rebuilt.log)).length, 29, 'a segment without an index is scanned')
 })
 
 t.test('a corrupt batch in an old segment loses only the rest of that segment', async (t) => {
@@ -146,20 +146,20 @@ t.test('a corrupt batch in an old segment loses only the rest of that segment', 
     const next = Number(third!.slice(0, 20))
     const bytes = disk.readFile(`${LOG}/${name}`)!
     const batch = bytes.length / (next - base)
-    // The first batch takes all of the segment along, which stays, empty.
-    for (const sound of [0, 2]) {
+    // If the first batch is corrupt, the segment remains but is empty.
+    for (const validBatches of [0, 2]) {
       const copy = copyOf(disk)
       const damaged = Buffer.from(bytes)
-      damaged[sound * batch + batch - 1]! ^= 1
+      damaged[validBatches * batch + batch - 1]! ^= 1
       copy.writeFile(`${LOG}/${name}`, damaged)
       copy.remove(`${LOG}/${name!.replace('.log', '.index')}`)
-      const left = [...values.slice(0, base + sound), ...values.slice(next)]
+      const remaining = [...values.slice(0, base + validBatches), ...values.slice(next)]
       for (const time of ['read through', 'read again', 'after another stop']) {
         const { log, manager } = await open(copy)
-        t.strictSame(await valuesOf(log), left, `${stop}, ${sound} of ${next - base}, ${time}`)
-        const lost = next - base - sound
-        t.match(await append(log, batchOf(['new'])), { firstOffset: left.length + lost })
-        left.push('new')
+        t.strictSame(await valuesOf(log), remaining, `${stop}, ${validBatches} of ${next - base}, ${time}`)
+        const lost = next - base - validBatches
+        t.match(await append(log, batchOf(['new'])), { firstOffset: remaining.length + lost })
+        remaining.push('new')
         await manager.close()
       }
     }
@@ -167,12 +167,12 @@ t.test('a corrupt batch in an old segment loses only the rest of that segment', 
 })
 
 t.test('the files of a killed Apache Kafka are accepted unchanged', async (t) => {
-  const disk = await crashed(async (log) => {
+  const disk = await diskAfterCrash(async (log) => {
     for (let i = 0; i < 20; i++) {
       await append(log, batchOf([`${i}`.padEnd(60)], { timestamp: START_MS + i }))
     }
   })
-  // Index files as long as segment.index.bytes, zero after their last entry.
+  // Kafka preallocates index files to segment.index.bytes, with zeros after the last entry.
   const size = 48 * 1024
   const zeroTailed = (content: Buffer | undefined, length: number) => {
     return Buffer.concat([content ?? Buffer.alloc(0), Buffer.alloc(length)], length)
@@ -201,7 +201,7 @@ t.test('the files of a killed Apache Kafka are accepted unchanged', async (t) =>
     for (const name of namesIn(copy, LOG).filter((name) => name.endsWith('index'))) {
       t.ok(copy.stat(`${LOG}/${name}`)!.size < 1000 || recoveryPoint > 0, name)
     }
-    t.ok(copy.stat(`${LOG}-future`), 'what is no log is left alone')
+    t.ok(copy.stat(`${LOG}-future`), 'unrelated directories are kept')
     const again = await open(copy)
     t.strictSame(await valuesOf(again.log), values)
     await again.manager.close()
@@ -214,7 +214,7 @@ t.test('producer state is rebuilt after a crash from the snapshot and later batc
     producerEpoch: 2,
     baseSequence,
   })
-  const disk = await crashed(async (log) => {
+  const disk = await diskAfterCrash(async (log) => {
     for (let i = 0; i < 20; i++) await append(log, batchOf([`${i}`.padEnd(60)], from(8, i)))
     await append(log, batchOf(['other'], from(9, 0)))
   })
@@ -232,7 +232,7 @@ t.test('producer state is rebuilt after a crash from the snapshot and later batc
       { producerId: 8, producerEpoch: 2, lastSequence: 19 },
       { producerId: 9, lastSequence: 0 },
     ])
-    // A snapshot has but the last batch of each producer; a replay finds the last five.
+    // A snapshot holds only the last batch of each producer; a replay finds the last five.
     for (let sequence = damage === 'none' ? 19 : 15; sequence < 20; sequence++) {
       const again = await append(log, batchOf([`${sequence}`.padEnd(60)], from(8, sequence)))
       t.match(again, { duplicate: true, firstOffset: sequence }, `sequence ${sequence}`)
@@ -242,7 +242,7 @@ t.test('producer state is rebuilt after a crash from the snapshot and later batc
 })
 
 t.test('deleted, incomplete and orphaned files are removed', async (t) => {
-  const disk = await crashed(async (log) => {
+  const disk = await diskAfterCrash(async (log) => {
     for (let i = 0; i < 20; i++) await append(log, batchOf([`${i}`.padEnd(60)]))
   })
   const leftovers = [
@@ -265,7 +265,7 @@ t.test('deleted, incomplete and orphaned files are removed', async (t) => {
 })
 
 t.test('a log start offset beyond the log end restarts the log there', async (t) => {
-  const disk = await crashed(async (log) => {
+  const disk = await diskAfterCrash(async (log) => {
     await append(log, batchOf(['a', 'b']))
   })
   disk.writeFile('/data/log-start-offset-checkpoint', Buffer.from('0\n1\npets 0 50\n'))
@@ -275,7 +275,7 @@ t.test('a log start offset beyond the log end restarts the log there', async (t)
 })
 
 t.test('a log in an older format is rejected, not truncated', async (t) => {
-  const disk = await crashed(async (log) => {
+  const disk = await diskAfterCrash(async (log) => {
     await append(log, batchOf(['a']))
   })
   const old = Buffer.alloc(34)
@@ -289,7 +289,7 @@ t.test('a log in an older format is rejected, not truncated', async (t) => {
 t.test(
   'a write torn within its first bytes is truncated, not mistaken for an older format',
   async (t) => {
-    const disk = await crashed(async (log) => {
+    const disk = await diskAfterCrash(async (log) => {
       await append(log, batchOf(['a']))
     })
     const whole = disk.readFile(`${FIRST}.log`)!
@@ -311,7 +311,7 @@ t.test('recovery works on real files', async (t) => {
   disk.writeFile(join(root, 'b/meta.properties'), disk.readFile(join(root, 'a/meta.properties'))!)
   for (const name of names) {
     const content = disk.readFile(join(root, 'a/pets-0', name))
-    // A file that was being replaced may have gone.
+    // A temporary file may have been renamed since the listing.
     if (content !== undefined) disk.writeFile(join(root, 'b/pets-0', name), content)
   }
   const active = join(root, 'b/pets-0', names.filter((name) => name.endsWith('.log')).at(-1)!)

@@ -28,7 +28,7 @@ async function boot(machine: SimulatedMachine) {
   return { machine, manager, disk, pets, log: pets() }
 }
 
-/** A node that was stopped and started, with an old record in each segment of its log. */
+/** Returns a restarted node with an old record in each segment of its log. */
 async function restarted(seed: number, prepare = (_: PartitionLog) => {}) {
   const { machine, manager, log } = await boot(new SimulatedMachine(seededRandom(seed)))
   for (let i = 0; i < SEGMENTS; i++) {
@@ -41,7 +41,7 @@ async function restarted(seed: number, prepare = (_: PartitionLog) => {}) {
   return boot(machine)
 }
 
-/** The records that the next process finds, as `offset value`. */
+/** Crashes the machine and returns the recovered records as `offset value`. */
 async function afterCrash(machine: SimulatedMachine): Promise<string[]> {
   machine.crash()
   const { log } = await boot(machine)
@@ -53,7 +53,7 @@ async function afterCrash(machine: SimulatedMachine): Promise<string[]> {
 const checkpointed = (disk: Disk): number[] =>
   CHECKPOINTS.map((file) => new OffsetCheckpoint(disk, `/data/${file}`).read().get('pets-0') ?? 0)
 
-function everythingAtTheEnd(log: PartitionLog): void {
+function advanceAllOffsets(log: PartitionLog): void {
   log.cleanedTo = SEGMENTS
   log.advanceLogStartOffset(SEGMENTS)
 }
@@ -65,7 +65,7 @@ function withSeeds(name: string, run: (t: Test, seed: number) => Promise<void>):
 }
 
 t.test('no checkpoint exceeds the log end after a truncation', async (t) => {
-  const { machine, disk, log } = await restarted(1, everythingAtTheEnd)
+  const { machine, disk, log } = await restarted(1, advanceAllOffsets)
   t.strictSame(checkpointed(disk), Array(4).fill(SEGMENTS))
   await machine.finish(completed((done) => log.truncateTo(2, done)))
   t.strictSame(checkpointed(disk), Array(4).fill(2))
@@ -97,7 +97,7 @@ withSeeds('records removed by a full truncation do not return after a crash', as
 })
 
 withSeeds('a recreated log inherits no checkpoints from the deleted one', async (t, seed) => {
-  const { machine, manager, pets } = await restarted(seed, everythingAtTheEnd)
+  const { machine, manager, pets } = await restarted(seed, advanceAllOffsets)
   manager.deleteLog('pets', 0)
   const log = pets()
   await machine.finish(append(log, keyed([['a', 'new']])))

@@ -108,15 +108,15 @@ export async function clean(log: Log, clock: ManualClock, laterMs = BACKOFF_MS):
 }
 
 /** A record as a consumer sees it. */
-export interface Seen {
+export interface ConsumedRecord {
   readonly offset: number
   readonly key: string
   readonly value: string | null
 }
 
 /** Reads the log as a `read_committed` consumer would, `maxBytes` at a time. */
-export async function readCommitted(log: Log, maxBytes: number): Promise<Seen[]> {
-  const seen: Seen[] = []
+export async function readCommitted(log: Log, maxBytes: number): Promise<ConsumedRecord[]> {
+  const consumed: ConsumedRecord[] = []
   const end = log.lastStableOffset
   const aborting = new Set<number>()
   for (let offset = log.logStartOffset; offset < end; ) {
@@ -140,10 +140,10 @@ export async function readCommitted(log: Log, maxBytes: number): Promise<Seen[]>
       if (isTransactional(records, at) && aborting.has(id)) continue
       for (const record of copiedRecords(records, at)) {
         const { key, value } = record
-        seen.push({ offset: record.offset, key: String(key), value: value && String(value) })
+        consumed.push({ offset: record.offset, key: String(key), value: value && String(value) })
       }
     }
     slice.release()
   }
-  return seen
+  return consumed
 }

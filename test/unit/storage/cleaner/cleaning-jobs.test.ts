@@ -44,7 +44,7 @@ import {
 } from '../../../support/storage/storage-fixture.js'
 
 const random = seededRandom(3)
-/** Large even when it is compressed. */
+/** Random text that stays large when compressed. */
 const noise = Array.from({ length: 20_000 }, () => String.fromCharCode(random.int(128))).join('')
 
 t.test('keys are hashed with MD5', async (t) => {
@@ -86,16 +86,16 @@ t.test(
         const table = offsetTable(10)
         const keys = { table, size: 0, maxSize: 9, firstOffset: 0 }
         const counts = new Uint8Array([1, 1])
-        const noted = await executor.run(noteKeys, { batches, counts, ...keys })
-        t.strictSame(noted, { size: 3, isFull: false, latestOffset: 4 })
+        const mapped = await executor.run(noteKeys, { batches, counts, ...keys })
+        t.strictSame(mapped, { size: 3, isFull: false, latestOffset: 4 })
         const times = { nowMs: START_MS, deleteRetentionMs: 1000 }
-        const rules = { table, firstOffset: 0, latestOffset: noted.latestOffset, ...times }
+        const rules = { table, firstOffset: 0, latestOffset: mapped.latestOffset, ...times }
         const flags = new Uint8Array(2)
         return (await executor.run(cleanBatches, { batches, flags, ...rules })).batches
       }
       const cleaned = await clean(inlineExecutor)
-      const left = [...batchesOf(cleaned)].flatMap((at) => copiedRecords(cleaned, at))
-      assertMatch(t, left, [
+      const remaining = [...batchesOf(cleaned)].flatMap((at) => copiedRecords(cleaned, at))
+      assertMatch(t, remaining, [
         { offset: 2, key: Buffer.from('c'), value: null, timestamp: START_MS },
         { offset: 3, key: Buffer.from('a'), value: Buffer.from('2'), timestamp: START_MS },
         { offset: 4, key: Buffer.from('b'), value: Buffer.from(noise), timestamp: START_MS },

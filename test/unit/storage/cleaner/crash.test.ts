@@ -12,7 +12,7 @@ import {
   endTxn,
   keyed,
   readCommitted,
-  type Seen,
+  type ConsumedRecord,
 } from '../../../support/storage/cleaner/cleaner-fixture.js'
 import {
   append,
@@ -24,8 +24,8 @@ import {
   TOPIC_ID,
 } from '../../../support/storage/storage-fixture.js'
 
-/** What a crash leaves of that which wasn't synced is drawn anew for each. */
-const DRAWS = 3
+/** The number of random outcomes for unsynced data at each crash point. */
+const SEEDS = 3
 const BACKOFF_MS = 60_000
 const FILE_CHANGES = ['write', 'sync', 'truncate']
 const DISK_CHANGES = [
@@ -49,11 +49,11 @@ const compacted = logConfig({
 })
 const config = { ...compacted, segmentBytes: 250 }
 
-/** These say by a callback how they ended; of a process that has ended none is called. */
-const CALL_BACK = ['write', 'sync', 'replaceFile', 'flushDirectory']
+/** The methods that report completion by callback. After a crash, the callback never runs. */
+const CALLBACK_METHODS = ['write', 'sync', 'replaceFile', 'flushDirectory']
 
-/** Calls `mayChange` before anything is changed. */
-function watched<T extends object>(
+/** Wraps a disk or file so that the named methods run only if `mayChange` returns true. */
+function interceptChanges<T extends object>(
   target: T,
   names: readonly string[],
   mayChange: () => boolean,
@@ -64,27 +64,27 @@ function watched<T extends object>(
       if (typeof member !== 'function') return member
       return (...parameters: unknown[]): unknown => {
         if (names.includes(String(name)) && !mayChange()) {
-          if (CALL_BACK.includes(String(name))) return undefined
+          if (CALLBACK_METHODS.includes(String(name))) return undefined
           throw new DiskError('EIO', 'the machine has crashed')
         }
         const result: unknown = Reflect.apply(member, object, parameters)
-        return name === 'open' ? watched(result as DiskFile, FILE_CHANGES, mayChange) : result
+        return name === 'open' ? interceptChanges(result as DiskFile, FILE_CHANGES, mayChange) : result
       }
     },
   })
 }
 
-/** One broker process after the other; a process may end before a certain change of its disk. */
+/** Runs successive broker processes, and can crash before a chosen disk change. */
 class Machine {
   readonly clock = new VirtualClock(START_MS)
   readonly #disk: SimulatedDisk
   #process: ProcessClock | undefined
-  /** Changes until the crash; undefined while none is to come. */
+  /** The number of disk changes until the crash, or undefined if none is planned. */
   changesLeft: number | undefined
   hasCrashed = false
 
-  constructor(draw: number) {
-    this.#disk = new SimulatedDisk(seededRandom(draw))
+  constructor(seed: number) {
+    this.#disk = new SimulatedDisk(seededRandom(seed))
   }
 
   async until(isDone: () => boolean): Promise<void> {
@@ -109,7 +109,7 @@ class Machine {
     this.hasCrashed = false
     const clock = new ProcessClock(this.clock)
     this.#process = clock
-    const disk = watched(this.#disk.mount(clock), DISK_CHANGES, () => {
+    const disk = interceptChanges(this.#disk.mount(clock), DISK_CHANGES, () => {
       if (this.changesLeft === undefined || this.changesLeft-- > 0) return true
       if (!this.hasCrashed) this.crash()
       return false
@@ -135,7 +135,7 @@ class Machine {
   }
 }
 
-/** Keys that come again and again, two aborted transactions and a tombstone, all of it synced. */
+/** Writes and syncs repeated keys, two aborted transactions and a tombstone. */
 async function fill(machine: Machine, log: Log): Promise<void> {
   const run = <T>(promise: Promise<T>): Promise<T> => machine.finish(promise)
   for (let round = 0; round < 4; round++) {
@@ -178,9 +178,9 @@ function flush(log: Log): Promise<void> {
   })
 }
 
-function latestOf(seen: readonly Seen[]): string {
+function latestOf(consumed: readonly ConsumedRecord[]): string {
   const values = new Map<string, string | null>()
-  for (const { key, value } of seen) values.set(key, value)
+  for (const { key, value } of consumed) values.set(key, value)
   return JSON.stringify([...values].sort())
 }
 
@@ -191,15 +191,15 @@ interface Content {
 }
 
 async function contentOf(machine: Machine, log: Log): Promise<Content> {
-  const seen = await machine.finish(readCommitted(log, MEGABYTE))
+  const consumed = await machine.finish(readCommitted(log, MEGABYTE))
   const producers = log
     .activeProducers()
     .map(({ producerId, producerEpoch, lastSequence }) => [producerId, producerEpoch, lastSequence])
   const { logEndOffset } = log
-  return { latest: latestOf(seen), logEndOffset, producers: JSON.stringify(producers) }
+  return { latest: latestOf(consumed), logEndOffset, producers: JSON.stringify(producers) }
 }
 
-/** @returns how many changes the disk saw, undefined if the machine crashed before the end */
+/** Runs the cleaner. Returns the number of disk changes, or undefined if it crashed first. */
 async function cleanAndCrash(
   machine: Machine,
   log: Log,
@@ -208,9 +208,9 @@ async function cleanAndCrash(
   machine.changesLeft = afterChanges
   const { segmentCount } = log
   const target = log as PartitionLog
-  await machine.until(() => machine.hasCrashed || target.cleanedTo === segmentEnd(log))
+  await machine.until(() => machine.hasCrashed || target.cleanedTo === activeBaseOffset(log))
   if (machine.hasCrashed) return undefined
-  // The files of the old segments are still to go, and the checkpoint to be written.
+  // Also cover the deletion of the old segments and the checkpoint write.
   const later = machine.clock.now() + BACKOFF_MS / 2
   await machine.until(() => machine.hasCrashed || machine.clock.now() >= later)
   if (machine.hasCrashed) return undefined
@@ -220,43 +220,43 @@ async function cleanAndCrash(
   return changes
 }
 
-/** Everything but the active segment. */
-function segmentEnd(log: Log): number {
+/** Returns the base offset of the active segment, where cleaning stops. */
+function activeBaseOffset(log: Log): number {
   return (log as PartitionLog).files.segments.active!.baseOffset
 }
 
 t.test('a crash at any point of a cleaning loses no data', async (t) => {
   let crashes = 0
-  for (let draw = 1; draw <= DRAWS; draw++) {
-    for (let cut = 0; ; cut++) {
-      const machine = new Machine(1000 * draw + cut)
+  for (let seed = 1; seed <= SEEDS; seed++) {
+    for (let crashPoint = 0; ; crashPoint++) {
+      const machine = new Machine(1000 * seed + crashPoint)
       const first = await machine.boot()
       await fill(machine, first.log)
       const expected = await contentOf(machine, first.log)
       first.log.config = compacted
-      const changes = await cleanAndCrash(machine, first.log, cut)
+      const changes = await cleanAndCrash(machine, first.log, crashPoint)
       if (changes === undefined) crashes++
       else machine.crash()
-      for (let life = 0; life < 2; life++) {
+      for (let restart = 0; restart < 2; restart++) {
         const { log, disk, manager } = await machine.boot()
         const found = await contentOf(machine, log)
         if (JSON.stringify(found) !== JSON.stringify(expected)) {
-          t.strictSame(found, expected, `draw ${draw}, crash before change ${cut}, life ${life}`)
+          t.strictSame(found, expected, `draw ${seed}, crash before change ${crashPoint}, restart ${restart}`)
           return
         }
-        // It is cleaned again, to its end, and the same as ever.
+        // A complete cleaning after recovery must preserve the content too.
         log.config = compacted
         await machine.finish(flush(log))
-        await machine.until(() => (log as PartitionLog).cleanedTo === segmentEnd(log))
+        await machine.until(() => (log as PartitionLog).cleanedTo === activeBaseOffset(log))
         t.strictSame(await contentOf(machine, log), expected)
         const names = namesIn(disk, '/data/pets-0')
-        const left = names.filter((name) => /\.(cleaned|swap)$/.test(name))
-        if (left.length > 0) t.fail(`crash before change ${cut} left ${left.join()}`)
+        const remaining = names.filter((name) => /\.(cleaned|swap)$/.test(name))
+        if (remaining.length > 0) t.fail(`crash before change ${crashPoint} left ${remaining.join()}`)
         await machine.finish(manager.close())
         machine.crash()
       }
       if (changes !== undefined) break
     }
   }
-  t.ok(crashes > 30 * DRAWS, `${crashes} crashes`)
+  t.ok(crashes > 30 * SEEDS, `${crashes} crashes`)
 })

@@ -42,7 +42,7 @@ const compact = {
   fileDeleteDelayMs: 10,
 }
 
-interface Rig {
+interface Fixture {
   readonly disk: MemoryDisk
   readonly clock: ManualClock
   readonly manager: LogManager
@@ -54,7 +54,7 @@ async function open(
   cleaner: Partial<CleanerConfig> = {},
   disk = new MemoryDisk(64 * MEGABYTE),
   clock = new ManualClock(),
-): Promise<Rig> {
+): Promise<Fixture> {
   const config = logConfig({ ...compact, ...changes })
   const manager = await startManager(
     managerOptions({
@@ -76,7 +76,7 @@ function logOf(manager: LogManager, topic: string, config: LogConfig): Partition
   ) as PartitionLog
 }
 
-/** Appends a record, in a segment that ends with it. */
+/** Appends a record and rolls the segment. */
 async function put(log: Log, key: string, value: string | null, timestamp = START_MS) {
   await append(log, keyed([[key, value]], { timestamp }))
   log.roll()
@@ -87,7 +87,7 @@ async function pairs(log: Log): Promise<string[]> {
   return (await readCommitted(log, MEGABYTE)).map(({ key, value }) => `${key}=${value}`)
 }
 
-/** Gives the cleaner the time to do what it should not. */
+/** Lets the cleaner run, so that a test can check that it changed nothing. */
 async function wait(clock: ManualClock, ms = BACKOFF_MS): Promise<void> {
   clock.advance(ms)
   for (let i = 0; i < 30; i++) await nextTurn()
@@ -109,7 +109,7 @@ t.test('the offset map finds every entry, up to its last slot', (t) => {
   t.throws(() => map.flush(), /full with 50 keys/)
   const outdated = [7, 8, 99].map((i) => map.isOutdated(key(7), first + i))
   t.strictSame(outdated, [true, false, false])
-  t.ok(map.isOutdated(key(7), 5), 'what is older than the map')
+  t.ok(map.isOutdated(key(7), 5), 'an offset below the first mapped offset is outdated')
   t.notOk(map.isOutdated(Buffer.from('another'), 5))
   t.ok(map.reaches(first + 799))
   t.notOk(map.reaches(first + 800))
@@ -156,7 +156,7 @@ t.test('a tombstone is retained for delete.retention.ms after its first cleaning
   t.equal(first?.offset, 1)
   await put(log, 'b', '1')
   await clean(log, clock, 4000)
-  t.strictSame(await pairs(log), ['a=null', 'b=1'], 'not yet')
+  t.strictSame(await pairs(log), ['a=null', 'b=1'], 'retained before the delete horizon')
   await put(log, 'c', '1')
   await clean(log, clock, 1000)
   t.strictSame(await pairs(log), ['b=1', 'c=1'])
@@ -272,8 +272,8 @@ t.test('compact,delete applies both policies', async (t) => {
   await manager.close()
 })
 
-/** A disk of two, one of which fails. */
-class HalfDisk extends MemoryDisk {
+/** A disk on which opening files under `/bad` can fail. */
+class PartlyFailingDisk extends MemoryDisk {
   hasFailed = false
 
   override open(path: string, options?: { readonly create?: boolean }): DiskFile {
@@ -283,7 +283,7 @@ class HalfDisk extends MemoryDisk {
 }
 
 t.test('a log on a failed disk does not block the cleaning of others', async (t) => {
-  const disk = new HalfDisk(64 * MEGABYTE)
+  const disk = new PartlyFailingDisk(64 * MEGABYTE)
   const clock = new ManualClock()
   const config = logConfig({ ...compact, minCompactionLagMs: 1 })
   const directories = ['/bad', '/good']

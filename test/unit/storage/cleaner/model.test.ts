@@ -13,7 +13,7 @@ import {
   endTxn,
   keyed,
   readCommitted,
-  type Seen,
+  type ConsumedRecord,
 } from '../../../support/storage/cleaner/cleaner-fixture.js'
 import {
   append,
@@ -43,26 +43,26 @@ const config = logConfig({
 })
 const id = { topic: 'pets', partition: 0 }
 
-type BatchFlag = 'open' | 'committed' | 'aborted'
+type BatchState = 'open' | 'committed' | 'aborted'
 
-interface ModelRecord extends Seen {
+interface ModelRecord extends ConsumedRecord {
   readonly batch: ModelBatch
 }
 
 interface ModelBatch {
   readonly lastOffset: number
-  flags: BatchFlag
-  /** From when on its tombstones may go; set by the first cleaning that keeps one. */
+  state: BatchState
+  /** The delete horizon, set by the first cleaning that retains a tombstone. */
   horizonMs: number | undefined
 }
 
-/** What the log should hold, by the rules of KIP-98 and KIP-534 and nothing of the cleaner's own. */
+/** An independent model of compaction that follows KIP-98 and KIP-534. */
 class Model {
   #records: ModelRecord[] = []
 
-  add(records: readonly Seen[], flags: BatchFlag): ModelBatch {
+  add(records: readonly ConsumedRecord[], state: BatchState): ModelBatch {
     const lastOffset = records.at(-1)!.offset
-    const batch: ModelBatch = { lastOffset, flags, horizonMs: undefined }
+    const batch: ModelBatch = { lastOffset, state, horizonMs: undefined }
     for (const record of records) this.#records.push({ ...record, batch })
     return batch
   }
@@ -70,11 +70,11 @@ class Model {
   clean(cleanedTo: number, nowMs: number): void {
     const newest = new Map<string, number>()
     for (const { key, offset, batch } of this.#records) {
-      if (offset < cleanedTo && batch.flags === 'committed') newest.set(key, offset)
+      if (offset < cleanedTo && batch.state === 'committed') newest.set(key, offset)
     }
     this.#records = this.#records.filter(({ offset, key, value, batch }) => {
       if (offset >= cleanedTo) return true
-      if (batch.flags === 'aborted' || offset < newest.get(key)!) return false
+      if (batch.state === 'aborted' || offset < newest.get(key)!) return false
       return value !== null || batch.horizonMs === undefined || nowMs < batch.horizonMs
     })
     for (const { offset, value, batch } of this.#records) {
@@ -82,33 +82,33 @@ class Model {
     }
   }
 
-  visible(lastStableOffset: number): Seen[] {
+  visible(lastStableOffset: number): ConsumedRecord[] {
     return this.#records
-      .filter(({ offset, batch }) => offset < lastStableOffset && batch.flags === 'committed')
+      .filter(({ offset, batch }) => offset < lastStableOffset && batch.state === 'committed')
       .map(({ offset, key, value }) => ({ offset, key, value }))
   }
 
-  /** The last value of each key that has one. */
+  /** Returns the latest value of each key that is not deleted. */
   latest(lastStableOffset: number): [string, string][] {
     return latestOf(this.visible(lastStableOffset))
   }
 }
 
-function latestOf(seen: readonly Seen[]): [string, string][] {
+function latestOf(consumed: readonly ConsumedRecord[]): [string, string][] {
   const values = new Map<string, string | null>()
-  for (const { key, value } of seen) values.set(key, value)
+  for (const { key, value } of consumed) values.set(key, value)
   return [...values].filter((each): each is [string, string] => each[1] !== null).sort()
 }
 
-/** A log with what should be in it. */
-class Rig {
+/** Applies random operations to both a log and its model. */
+class Fixture {
   readonly clock = new ManualClock()
   readonly model = new Model()
   readonly #sequences = new Map<number, number>()
   readonly #open = new Map<number, ModelBatch[]>()
   #count = 0
-  /** What the clock moves on by when the log is cleaned next. */
-  #laterMs = 0
+  /** The time to add to the clock at the next cleaning. */
+  #pendingMs = 0
 
   private constructor(
     readonly random: Random,
@@ -119,10 +119,10 @@ class Rig {
   manager!: LogManager
   log!: Log
 
-  static async create(seed: number, dedupeBufferBytes: number): Promise<Rig> {
-    const rig = new Rig(seededRandom(seed), new MemoryDisk(64 * MEGABYTE), dedupeBufferBytes)
-    await rig.boot()
-    return rig
+  static async create(seed: number, dedupeBufferBytes: number): Promise<Fixture> {
+    const fixture = new Fixture(seededRandom(seed), new MemoryDisk(64 * MEGABYTE), dedupeBufferBytes)
+    await fixture.boot()
+    return fixture
   }
 
   async boot(disk = this.disk): Promise<void> {
@@ -149,7 +149,7 @@ class Rig {
     if (kind < 5) await this.#append(undefined)
     else if (kind < 9) await this.#append(PRODUCERS[random.int(PRODUCERS.length)]!)
     else if (kind < 11) await this.#end(PRODUCERS[random.int(PRODUCERS.length)]!)
-    else this.#laterMs += random.int(2000)
+    else this.#pendingMs += random.int(2000)
     this.log.updateHighWatermark(this.log.logEndOffset)
   }
 
@@ -170,8 +170,8 @@ class Rig {
     }
     const batch = keyed(records, producerId === undefined ? options : { ...options, ...producer })
     const { firstOffset } = await append(log, batch)
-    const seen = records.map(([key, value], i) => ({ offset: firstOffset + i, key, value }))
-    const added = this.model.add(seen, producerId === undefined ? 'committed' : 'open')
+    const consumed = records.map(([key, value], i) => ({ offset: firstOffset + i, key, value }))
+    const added = this.model.add(consumed, producerId === undefined ? 'committed' : 'open')
     if (producerId === undefined) return
     this.#sequences.set(producerId, baseSequence + records.length)
     this.#open.set(producerId, [...(this.#open.get(producerId) ?? []), added])
@@ -182,22 +182,22 @@ class Rig {
     const timestamp = this.clock.now()
     await endTxn(this.log, commits ? 'COMMIT' : 'ABORT', producerId, { timestamp })
     for (const batch of this.#open.get(producerId) ?? []) {
-      batch.flags = commits ? 'committed' : 'aborted'
+      batch.state = commits ? 'committed' : 'aborted'
     }
     this.#open.delete(producerId)
   }
 
   async clean(): Promise<void> {
     const before = (this.log as PartitionLog).cleanedTo
-    // At other times the cleaner would work unseen.
-    await clean(this.log, this.clock, BACKOFF_MS + this.#laterMs)
-    this.#laterMs = 0
+    // Advance the clock only here, so that the model observes every cleaning.
+    await clean(this.log, this.clock, BACKOFF_MS + this.#pendingMs)
+    this.#pendingMs = 0
     const { cleanedTo } = this.log as PartitionLog
     if (cleanedTo !== undefined && cleanedTo !== before)
       this.model.clean(cleanedTo, this.clock.now())
   }
 
-  read(): Promise<Seen[]> {
+  read(): Promise<ConsumedRecord[]> {
     return readCommitted(this.log, 100 + this.random.int(3000))
   }
 
@@ -216,59 +216,59 @@ class Rig {
 t.test('a compacted log matches the model, including offsets', async (t) => {
   let cleanings = 0
   for (let seed = 1; seed <= SEEDS; seed++) {
-    const rig = await Rig.create(seed, MEGABYTE)
+    const fixture = await Fixture.create(seed, MEGABYTE)
     for (let i = 1; i <= STEPS; i++) {
-      await rig.step()
-      if (rig.random.int(25) !== 0) continue
-      await rig.clean()
+      await fixture.step()
+      if (fixture.random.int(25) !== 0) continue
+      await fixture.clean()
       cleanings++
-      const expected = rig.model.visible(rig.log.lastStableOffset)
-      const found = await rig.read()
+      const expected = fixture.model.visible(fixture.log.lastStableOffset)
+      const found = await fixture.read()
       if (JSON.stringify(found) !== JSON.stringify(expected)) {
         t.strictSame(found, expected, `seed ${seed}, step ${i}`)
         return
       }
-      if (rig.random.int(3) === 0) {
-        await rig.manager.close()
-        await rig.boot()
+      if (fixture.random.int(3) === 0) {
+        await fixture.manager.close()
+        await fixture.boot()
       }
     }
-    await rig.manager.close()
+    await fixture.manager.close()
   }
   t.ok(cleanings > 100)
 })
 
 t.test('a small offset map reaches the same result in several passes', async (t) => {
   for (let seed = 1; seed <= SEEDS; seed++) {
-    const rig = await Rig.create(seed, 5 * 24)
+    const fixture = await Fixture.create(seed, 5 * 24)
     for (let i = 1; i <= STEPS; i++) {
-      await rig.step()
-      if (rig.random.int(40) !== 0) continue
-      await rig.clean()
-      const expected = rig.model.latest(rig.log.lastStableOffset)
-      t.strictSame(latestOf(await rig.read()), expected, `seed ${seed}, step ${i}`)
+      await fixture.step()
+      if (fixture.random.int(40) !== 0) continue
+      await fixture.clean()
+      const expected = fixture.model.latest(fixture.log.lastStableOffset)
+      t.strictSame(latestOf(await fixture.read()), expected, `seed ${seed}, step ${i}`)
     }
-    await rig.manager.close()
+    await fixture.manager.close()
   }
 })
 
 t.test('the producer state of a compacted log can be rebuilt from its batches', async (t) => {
   for (let seed = 1; seed <= SEEDS; seed++) {
-    const rig = await Rig.create(seed, MEGABYTE)
+    const fixture = await Fixture.create(seed, MEGABYTE)
     for (let i = 1; i <= STEPS; i++) {
-      await rig.step()
-      if (rig.random.int(30) === 0) await rig.clean()
+      await fixture.step()
+      if (fixture.random.int(30) === 0) await fixture.clean()
     }
-    const expected = rig.producers()
-    const visible = await rig.read()
-    const crashed = copyOf(rig.disk)
+    const expected = fixture.producers()
+    const visible = await fixture.read()
+    const crashed = copyOf(fixture.disk)
     for (const name of namesIn(crashed, '/data/pets-0')) {
       if (name.endsWith('.snapshot')) crashed.remove(`/data/pets-0/${name}`)
     }
-    await rig.manager.close()
-    await rig.boot(crashed)
-    t.strictSame(rig.producers(), expected, `seed ${seed}`)
-    t.strictSame(await rig.read(), visible, `seed ${seed}`)
-    await rig.manager.close()
+    await fixture.manager.close()
+    await fixture.boot(crashed)
+    t.strictSame(fixture.producers(), expected, `seed ${seed}`)
+    t.strictSame(await fixture.read(), visible, `seed ${seed}`)
+    await fixture.manager.close()
   }
 })

@@ -33,13 +33,13 @@ const config = logConfig({
   fileDeleteDelayMs: 10,
 })
 
-/** Takes as long as the test likes for one sync of the log's directory. */
+/** A disk that can suspend one sync of the log directory. */
 class SlowDisk extends MemoryDisk {
-  syncsOnTheLoop = 0
+  blockingSyncs = 0
   #syncsLeft = 0
   #hold: ((done: DiskCallback) => void) | undefined
 
-  /** Resolves when the sync of that number is asked for, with what ends it. */
+  /** Waits for the given sync (1 is the next), and returns its completion callback. */
   holdSync(number: number): Promise<DiskCallback> {
     this.#syncsLeft = number
     return new Promise((resolve) => {
@@ -48,7 +48,7 @@ class SlowDisk extends MemoryDisk {
   }
 
   override syncDirectory(): void {
-    this.syncsOnTheLoop++
+    this.blockingSyncs++
   }
 
   override flushDirectory(path: string, done: DiskCallback): void {
@@ -76,7 +76,7 @@ async function open(disk: MemoryDisk) {
   return { clock, manager, pets }
 }
 
-/** Appends a record, in a segment that ends with it. */
+/** Appends a record and rolls the segment. */
 async function put(log: Log, key: string, value: string): Promise<void> {
   await append(log, keyed([[key, value]]))
   log.roll()
@@ -87,7 +87,7 @@ async function pairs(log: Log): Promise<string[]> {
   return (await readCommitted(log, MEGABYTE)).map(({ key, value }) => `${key}=${value}`)
 }
 
-/** What a start makes of the files as they are. */
+/** Returns the records that a restart would recover from the current files. */
 async function pairsAfterStart(disk: MemoryDisk): Promise<string[]> {
   const { manager, pets } = await open(copyOf(disk))
   const found = await pairs(pets())
@@ -95,20 +95,20 @@ async function pairsAfterStart(disk: MemoryDisk): Promise<string[]> {
   return found
 }
 
-async function turns(): Promise<void> {
+async function runPendingTasks(): Promise<void> {
   for (let i = 0; i < 10; i++) await nextTurn()
 }
 
-/** A log whose three segments are being replaced by one, as far as the sync of that number. */
-async function swapping(sync: number) {
+/** Starts replacing three segments with one, and pauses at the given directory sync. */
+async function pauseSwapAt(sync: number) {
   const disk = new SlowDisk(64 * MEGABYTE)
   const { clock, manager, pets } = await open(disk)
   const log = pets()
   await put(log, 'a', '1')
   await put(log, 'b', '1')
   await put(log, 'a', '2')
-  await turns()
-  disk.syncsOnTheLoop = 0
+  await runPendingTasks()
+  disk.blockingSyncs = 0
   const held = disk.holdSync(sync)
   clock.advance(BACKOFF_MS)
   return { disk, clock, manager, pets, log, endSync: await held }
@@ -117,7 +117,7 @@ async function swapping(sync: number) {
 for (const sync of [1, 2, 3]) {
   t.test(`while the directory is synced for step ${sync} of a swap`, async (t) => {
     await t.test('the log is read, appended to and rolled', async (t) => {
-      const { disk, clock, manager, log, endSync } = await swapping(sync)
+      const { disk, clock, manager, log, endSync } = await pauseSwapAt(sync)
       await put(log, 'c', '1')
       t.strictSame(await pairs(log), [...(sync === 1 ? ['a=1'] : []), 'b=1', 'a=2', 'c=1'])
       t.strictSame(await pairsAfterStart(disk), ['b=1', 'a=2', 'c=1'])
@@ -126,53 +126,53 @@ for (const sync of [1, 2, 3]) {
       clock.advance(config.fileDeleteDelayMs)
       t.strictSame(await pairs(log), ['b=1', 'a=2', 'c=1'])
       t.notMatch(namesIn(disk, DIRECTORY).join(), /cleaned|swap|deleted/)
-      t.equal(disk.syncsOnTheLoop, 0)
+      t.equal(disk.blockingSyncs, 0)
       await manager.close()
     })
 
     await t.test('a truncation waits', async (t) => {
-      const { disk, manager, log, endSync } = await swapping(sync)
+      const { disk, manager, log, endSync } = await pauseSwapAt(sync)
       const truncated = completed((done) => log.truncateTo(2, done))
-      await turns()
+      await runPendingTasks()
       t.equal(log.logEndOffset, 3)
       endSync(null)
       await truncated
-      await turns()
+      await runPendingTasks()
       t.strictSame(await pairs(log), ['b=1'])
       t.strictSame(await pairsAfterStart(disk), ['b=1'])
-      t.ok((log.cleanedTo ?? 0) <= 2, 'what is written next is not taken for clean')
-      t.equal(disk.syncsOnTheLoop, 0)
+      t.ok((log.cleanedTo ?? 0) <= 2, 'later records do not count as cleaned')
+      t.equal(disk.blockingSyncs, 0)
       await manager.close()
     })
 
     await t.test('emptying the log waits', async (t) => {
-      const { disk, manager, log, endSync } = await swapping(sync)
+      const { disk, manager, log, endSync } = await pauseSwapAt(sync)
       const emptied = completed((done) => log.truncateFullyAndStartAt(1, done))
       endSync(null)
       await emptied
-      await turns()
-      t.ok((log.cleanedTo ?? 0) <= 1, 'what is written next is not taken for clean')
+      await runPendingTasks()
+      t.ok((log.cleanedTo ?? 0) <= 1, 'later records do not count as cleaned')
       await put(log, 'c', '1')
       t.strictSame(await pairsAfterStart(disk), ['c=1'])
       await manager.close()
     })
 
     await t.test('retention and a move to another directory wait', async (t) => {
-      const { manager, log, endSync } = await swapping(sync)
+      const { manager, log, endSync } = await pauseSwapAt(sync)
       log.config = { ...config, delete: true, retentionBytes: 0 }
       t.equal(log.deleteOldSegments(), 0)
       t.equal(log.isQuiet, false)
       endSync(null)
-      await turns()
+      await runPendingTasks()
       t.equal(log.logStartOffset, 3)
       t.equal(log.isQuiet, true)
       await manager.close()
     })
 
     await t.test('closing waits', async (t) => {
-      const { disk, manager, log, endSync } = await swapping(sync)
+      const { disk, manager, log, endSync } = await pauseSwapAt(sync)
       const closed = completed((done) => log.close(done))
-      await turns()
+      await runPendingTasks()
       t.equal(log.offline, false)
       endSync(null)
       await closed
@@ -183,16 +183,16 @@ for (const sync of [1, 2, 3]) {
 
     for (const error of [null, new DiskError('ENOENT', 'the directory is gone')]) {
       await t.test(`a recreated topic stays intact: ${error?.code ?? 'no error'}`, async (t) => {
-        const { disk, clock, manager, pets, endSync } = await swapping(sync)
+        const { disk, clock, manager, pets, endSync } = await pauseSwapAt(sync)
         manager.deleteLog('pets', 0)
         const next = pets()
         next.config = { ...config, compact: false }
         await put(next, 'c', '1')
         await put(next, 'd', '1')
-        await turns()
+        await runPendingTasks()
         const names = namesIn(disk, DIRECTORY)
         endSync(error)
-        await turns()
+        await runPendingTasks()
         clock.advance(config.fileDeleteDelayMs)
         t.strictSame(namesIn(disk, DIRECTORY), names)
         t.strictSame(await pairs(next), ['c=1', 'd=1'])
@@ -201,9 +201,9 @@ for (const sync of [1, 2, 3]) {
     }
 
     await t.test('a disk failure takes the log offline without data loss', async (t) => {
-      const { disk, manager, log, endSync } = await swapping(sync)
+      const { disk, manager, log, endSync } = await pauseSwapAt(sync)
       endSync(new DiskError('EIO', 'the disk has failed'))
-      await turns()
+      await runPendingTasks()
       t.equal(log.offline, true)
       t.strictSame(await pairsAfterStart(disk), ['b=1', 'a=2'])
       await manager.close()

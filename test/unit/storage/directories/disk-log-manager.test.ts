@@ -24,12 +24,12 @@ import { type Teardown, temporaryDirectory } from '../../../support/teardown.js'
 import { until } from '../../../support/until.js'
 
 /** A disk and an absent directory on it. */
-interface Place {
+interface Backend {
   readonly disk: Disk
   readonly root: string
 }
 
-const places: Record<string, (t: Teardown) => Place> = {
+const backends: Record<string, (t: Teardown) => Backend> = {
   memory: () => ({ disk: new MemoryDisk(64 * MEGABYTE), root: '/data' }),
   files: (t) => {
     const path = temporaryDirectory(t)
@@ -40,10 +40,10 @@ const places: Record<string, (t: Teardown) => Place> = {
 const config = logConfig({ segmentBytes: 2000 })
 const id = { topic: 'pets', partition: 3 }
 
-for (const [name, placeFor] of Object.entries(places)) {
+for (const [name, createBackend] of Object.entries(backends)) {
   t.test(`a directory on ${name}`, async (t) => {
     t.test('is formatted if absent, and then belongs to its node', async (t) => {
-      const { disk, root } = placeFor(t)
+      const { disk, root } = createBackend(t)
       const options = managerOptions({ disk, directories: [root] })
       const first = await startManager(options)
       t.match(first.clusterId, /^[\w-]{22}$/)
@@ -68,7 +68,7 @@ for (const [name, placeFor] of Object.entries(places)) {
     })
 
     t.test('is locked until it is closed', async (t) => {
-      const { disk, root } = placeFor(t)
+      const { disk, root } = createBackend(t)
       const options = managerOptions({ disk, directories: [root] })
       const holder = await openLogManager(options)
       t.match((await errorOf(() => openLogManager(options))).message, /in use by another/)
@@ -77,7 +77,7 @@ for (const [name, placeFor] of Object.entries(places)) {
     })
 
     t.test('creates no files for a partition until its first append', async (t) => {
-      const { disk, root } = placeFor(t)
+      const { disk, root } = createBackend(t)
       const manager = await startManager(managerOptions({ disk, directories: [root] }))
       const log = manager.getOrCreateLog(id, { topicId: TOPIC_ID, config })
       t.equal(manager.log('pets', 3), log)
@@ -92,7 +92,7 @@ for (const [name, placeFor] of Object.entries(places)) {
     })
 
     t.test('has all logs after a clean shutdown and after a crash', async (t) => {
-      const { disk, root } = placeFor(t)
+      const { disk, root } = createBackend(t)
       const options = managerOptions({ disk, directories: [root] })
       const first = await startManager(options)
       const log = first.getOrCreateLog(id, { topicId: TOPIC_ID, config })
@@ -123,7 +123,8 @@ for (const [name, placeFor] of Object.entries(places)) {
       const directoryId = second.directories[0]!.directoryId
       await second.close()
 
-      // What a crash leaves: no marker, checkpoints from before, half a batch at the end.
+      // Simulate a crash: no clean shutdown marker, a stale checkpoint and an incomplete last
+      // batch.
       disk.remove(`${root}/.kafka_cleanshutdown`)
       disk.writeFile(`${root}/recovery-point-offset-checkpoint`, Buffer.from('0\n0\n'))
       const active = namesIn(disk, `${root}/pets-3`)
@@ -143,7 +144,7 @@ for (const [name, placeFor] of Object.entries(places)) {
     })
 
     t.test('retains a deleted log for file.delete.delay.ms', async (t) => {
-      const { disk, root } = placeFor(t)
+      const { disk, root } = createBackend(t)
       const clock = new ManualClock()
       const options = managerOptions({ disk, directories: [root], clocks: manualClocks(clock) })
       const manager = await startManager(options)
@@ -173,7 +174,7 @@ for (const [name, placeFor] of Object.entries(places)) {
     t.test(
       'removes many deleted logs incrementally, and conflicting ones immediately',
       async (t) => {
-        const { disk, root } = placeFor(t)
+        const { disk, root } = createBackend(t)
         const manager = await startManager(managerOptions({ disk, directories: [root] }))
         const partitions = Array.from({ length: 30 }, (_, partition) => partition)
         const logOf = (partition: number, topicId: string) =>
@@ -182,7 +183,7 @@ for (const [name, placeFor] of Object.entries(places)) {
           await append(logOf(partition, TOPIC_ID), batchOf(['cat']))
         for (const partition of partitions) manager.deleteLog('pets', partition)
         const left = () => namesIn(disk, root).filter((name) => /^pets-\d+$/.test(name))
-        t.ok(left().length > 20, 'others have their turn first')
+        t.ok(left().length > 20, 'the deletion yields to other tasks')
         const next = logOf(29, TOPIC_ID.replace('c', 'd'))
         await append(next, batchOf(['dog']))
         t.strictSame(await valuesOf(next), ['dog'])

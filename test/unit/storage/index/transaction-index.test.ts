@@ -36,8 +36,8 @@ const transactional = (producerId: number, baseSequence = 0): Buffer =>
   })
 
 /**
- * Producer 1 aborts from 0 to 4, 2 commits from 1 to 3, 3 aborts from 2 to 6 and 4 from 7 to 8; what
- * follows fills segments of its own.
+ * Writes transactions: producer 1 aborts offsets 0 to 4, producer 2 commits 1 to 3, producer 3
+ * aborts 2 to 6, and producer 4 aborts 7 to 8. Non-transactional records then fill more segments.
  */
 async function fill(log: Log): Promise<void> {
   for (const producer of [1, 2, 3]) await append(log, transactional(producer))
@@ -90,7 +90,7 @@ t.test('a fetch gets the aborted transactions that overlap its records', async (
   t.ok(log.segmentCount >= 4)
   t.strictSame(abortedTransactionsOf(log, 0, MEGABYTE)[0], ONE)
   t.strictSame(abortedTransactionsOf(log, 4, MEGABYTE)[0], ONE)
-  t.strictSame(abortedTransactionsOf(log, 5, MEGABYTE)[0], THREE, 'one that ended before is no use')
+  t.strictSame(abortedTransactionsOf(log, 5, MEGABYTE)[0], THREE, 'earlier transactions are omitted')
   t.strictSame(abortedTransactionsOf(log, 8, MEGABYTE), [FOUR])
   t.strictSame(abortedTransactionsOf(log, 9, MEGABYTE), [])
   t.strictSame(abortedTransactionsOf(log, log.logEndOffset, 0), [])
@@ -138,7 +138,7 @@ t.test('only segments with aborted transactions have an index file', async (t) =
   t.strictSame(
     namesIn(disk, LOG).filter((name) => name.endsWith('.txnindex')),
     [],
-    'gone with their segments',
+    'deleted with their segments',
   )
   await second.manager.close()
 })
@@ -154,7 +154,7 @@ t.test('after a crash, the index is rebuilt regardless of its file', async (t) =
     namesIn(of, LOG)
       .filter((name) => name.endsWith('.txnindex'))
       .map((name) => [name, of.readFile(`${LOG}/${name}`)!.toString('hex')])
-  const wanted = files(disk)
+  const expectedFiles = files(disk)
   for (const name of namesIn(torn, LOG)) {
     if (name.endsWith('.txnindex')) torn.writeFile(`${LOG}/${name}`, Buffer.from('damaged'))
   }
@@ -162,7 +162,7 @@ t.test('after a crash, the index is rebuilt regardless of its file', async (t) =
   t.strictSame(abortedTransactionsOf(again.log, 0, MEGABYTE), expected)
   t.equal(again.log.lastStableOffset, again.log.highWatermark)
   await again.manager.close()
-  t.strictSame(files(torn), wanted)
+  t.strictSame(files(torn), expectedFiles)
 })
 
 t.test('truncation removes aborted transactions whose markers it removes', async (t) => {

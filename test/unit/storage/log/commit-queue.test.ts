@@ -6,33 +6,33 @@ import { ManualClock } from '../../../support/storage/storage-fixture.js'
 t.test('a waiter may retry after a timeout, and all waiters share one timer', async (t) => {
   const clock = new ManualClock()
   const queue = new CommitQueue(10, { clock, ms: 100 })
-  const told: string[] = []
+  const completions: string[] = []
   queue.add(1, () => {
-    told.push('first')
-    queue.add(3, () => told.push('again'))
+    completions.push('first')
+    queue.add(3, () => completions.push('again'))
   })
   clock.advance(50)
-  queue.add(2, () => told.push('second'))
+  queue.add(2, () => completions.push('second'))
   clock.advance(50)
-  t.strictSame([told, clock.pendingTimers], [['first'], 1])
+  t.strictSame([completions, clock.pendingTimers], [['first'], 1])
   clock.advance(50)
-  t.strictSame([told, clock.pendingTimers], [['first', 'second'], 1])
+  t.strictSame([completions, clock.pendingTimers], [['first', 'second'], 1])
   clock.advance(50)
-  t.strictSame([told, clock.pendingTimers], [['first', 'second', 'again'], 0])
+  t.strictSame([completions, clock.pendingTimers], [['first', 'second', 'again'], 0])
 })
 
 t.test('a waiter that follows a completed one gets its full timeout', async (t) => {
   const clock = new ManualClock()
   const queue = new CommitQueue(10, { clock, ms: 100 })
-  const told: unknown[] = []
-  queue.add(1, (error) => told.push(error))
+  const completions: unknown[] = []
+  queue.add(1, (error) => completions.push(error))
   queue.advance(1)
   clock.advance(60)
-  queue.add(2, (error) => told.push(error?.code))
+  queue.add(2, (error) => completions.push(error?.code))
   clock.advance(99)
-  t.strictSame(told, [null])
+  t.strictSame(completions, [null])
   clock.advance(1)
-  t.strictSame([told, clock.pendingTimers], [[null, ErrorCode.REQUEST_TIMED_OUT], 0])
+  t.strictSame([completions, clock.pendingTimers], [[null, ErrorCode.REQUEST_TIMED_OUT], 0])
 })
 
 t.test('a failed queue leaves no timer, even without waiters', async (t) => {

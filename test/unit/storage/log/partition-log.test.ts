@@ -64,7 +64,7 @@ t.test('appends', async (t) => {
     await Promise.resolve()
     t.equal(written, 0)
     submit(2)
-    t.equal(written, 0, 'nobody hears of an append before it returns')
+    t.equal(written, 0, 'callbacks never run before append() returns')
     await Promise.resolve()
     t.equal(written, FULL_GROUP + 1)
     t.equal(log.logEndOffset, FULL_GROUP + 1)
@@ -75,19 +75,19 @@ t.test('appends', async (t) => {
     t.equal(written, FULL_GROUP + 2)
     submit(2, 'x'.repeat(FULL_GROUP_BYTES / 2))
     await Promise.resolve()
-    t.equal(written, FULL_GROUP + 4, 'or much')
-    const writtenAtOnce = async () => {
+    t.equal(written, FULL_GROUP + 4, 'the byte threshold also triggers a write')
+    const countEarlyWrites = async () => {
       await append(log, batchOf(['before']))
       const before = written
       submit(2, 'x'.repeat(FULL_FOLLOWED_GROUP_BYTES / 2))
       await Promise.resolve()
       return written - before
     }
-    t.equal(await writtenAtOnce(), 0)
+    t.equal(await countEarlyWrites(), 0)
     await log.read(0, 1, 1, true)
-    t.equal(await writtenAtOnce(), 2, 'which is less where the log is read')
+    t.equal(await countEarlyWrites(), 2, 'the threshold is lower while the log has readers')
     for (let i = 0; i < FOLLOWED_WRITES; i++) await append(log, batchOf(['unread']))
-    t.equal(await writtenAtOnce(), 0, 'until nobody has for some writes')
+    t.equal(await countEarlyWrites(), 0, 'the threshold resets after several writes without a read')
   })
 
   t.test('are rejected if incomplete, too large or larger than a segment', async (t) => {
@@ -132,9 +132,9 @@ t.test('appends', async (t) => {
       onDirectoryOffline: ({ path }) => offline.push(path),
     })
     const manager = await startManager(options)
-    const [home] = manager.directories
+    const [directory] = manager.directories
     const config = logConfig()
-    const named = { topicId: TOPIC_ID, config, directoryId: home!.directoryId }
+    const named = { topicId: TOPIC_ID, config, directoryId: directory!.directoryId }
     const log = manager.getOrCreateLog({ topic: 'pets', partition: 0 }, named)
     const neighbour = manager.getOrCreateLog({ topic: 'pets', partition: 1 }, named)
     await append(log, batchOf(['kept']))
@@ -148,8 +148,8 @@ t.test('appends', async (t) => {
     t.strictSame(offline, ['/data'])
     t.ok(log.offline && neighbour.offline)
     t.equal(log.logEndOffset, 1)
-    const refused = await errorOf(() => append(neighbour, batchOf(['x'])))
-    t.equal(refused.code, ErrorCode.KAFKA_STORAGE_ERROR)
+    const rejection = await errorOf(() => append(neighbour, batchOf(['x'])))
+    t.equal(rejection.code, ErrorCode.KAFKA_STORAGE_ERROR)
     t.equal((await errorOf(() => log.read(0, 100, 1, true))).code, ErrorCode.KAFKA_STORAGE_ERROR)
 
     const elsewhere = manager.getOrCreateLog(
@@ -194,10 +194,10 @@ t.test('reads', async (t) => {
     t.equal(small.records.length, size)
     t.notOk(small.firstEntryIncomplete)
     small.release()
-    const cut = await log.read(3, 10, 40, false)
-    t.equal(cut.records.length, 10)
-    t.ok(cut.firstEntryIncomplete)
-    cut.release()
+    const truncated = await log.read(3, 10, 40, false)
+    t.equal(truncated.records.length, 10)
+    t.ok(truncated.firstEntryIncomplete)
+    truncated.release()
     const partly = await log.read(0, size + 10, 40, true)
     t.equal(partly.records.length, size + 10)
     partly.release()
@@ -218,7 +218,7 @@ t.test('the read size for a range of records covers their whole batches', async 
   t.equal(log.bytesThrough(2, 3), first + second)
   t.equal(log.bytesThrough(3, 4), second + third)
   t.equal(log.bytesThrough(0, 1000), first + second + third)
-  t.equal(log.bytesBetween(0, 5), first + second, 'without the batch that it ends in')
+  t.equal(log.bytesBetween(0, 5), first + second, 'excludes the batch that contains the end offset')
 })
 
 t.test('the high watermark stays within the log', async (t) => {
@@ -361,14 +361,14 @@ t.test('timestamps', async (t) => {
     t.equal(await log.offsetForTimestamp(41), undefined)
   })
   t.test('have a maximum that is found while appends are in flight', async (t) => {
-    const begun = [100, 110, 99, 120].map((timestamp, i) => {
-      const ended = append(log, batchOf([padded(i)], { timestamp }), 3)
-      return { timestamp, offset: log.nextOffset - 1, ended }
+    const inFlight = [100, 110, 99, 120].map((timestamp, i) => {
+      const appended = append(log, batchOf([padded(i)], { timestamp }), 3)
+      return { timestamp, offset: log.nextOffset - 1, appended }
     })
-    const youngest = await log.offsetForMaxTimestamp()
-    t.match(youngest, { offset: 7, timestamp: 90 }, 'of those that may be read')
-    for (const { ended } of begun) await ended
-    const { timestamp, offset } = begun[3]!
+    const latest = await log.offsetForMaxTimestamp()
+    t.match(latest, { offset: 7, timestamp: 90 }, 'only readable records count')
+    for (const { appended } of inFlight) await appended
+    const { timestamp, offset } = inFlight[3]!
     t.match(await log.offsetForMaxTimestamp(), { timestamp, offset })
   })
 })

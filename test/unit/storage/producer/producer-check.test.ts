@@ -30,7 +30,7 @@ async function logFor(t: Teardown, changes: Partial<LogManagerOptions> = {}) {
   return { clock, log: manager.getOrCreateLog({ topic: 'txn', partition: 0 }, options) }
 }
 
-/** @returns the error's code, 0 when it is on the log */
+/** Appends a batch and returns the error code, or 0 on success. */
 function append(
   log: Log,
   batch: Buffer,
@@ -90,9 +90,9 @@ t.test('a transaction begins with a batch that was verified', async (t) => {
   t.equal(await write(log, 0), INVALID_TXN_STATE)
   t.equal(await write(log, 0, Symbol('of another log')), INVALID_TXN_STATE)
   const guard = verify(log)
-  t.equal(verify(log), guard, 'it is one question until the answer is used')
+  t.equal(verify(log), guard, 'the guard is reused until a batch is appended')
   t.equal(await write(log, 0, guard), 0)
-  t.equal(verify(log, 1), undefined, 'the log knows by now')
+  t.equal(verify(log, 1), undefined, 'an ongoing transaction needs no verification')
   t.equal(await write(log, 1), 0)
 })
 
@@ -137,12 +137,12 @@ t.test('the producer epoch of a marker is validated', async (t) => {
   const { log } = await logFor(t)
   await write(log, 0, verify(log))
   t.equal(await end(log, -1), INVALID_PRODUCER_EPOCH)
-  t.equal(await end(log, 0, 2), INVALID_PRODUCER_EPOCH, 'from version 2 on, it is a new one')
+  t.equal(await end(log, 0, 2), INVALID_PRODUCER_EPOCH, 'version 2 requires an epoch bump')
   t.equal(await end(log, 1, 2), 0)
-  t.equal(await end(log, 1, 2), 0, 'a marker may come again')
+  t.equal(await end(log, 1, 2), 0, 'a retried marker is accepted')
   t.equal(await end(log, 0, 2), INVALID_PRODUCER_EPOCH)
   await write(log, 0, verify(log, 0, 1), { producerEpoch: 1 })
-  t.equal(await end(log, 1), 0, 'before, it is that of the batches')
+  t.equal(await end(log, 1), 0, 'earlier versions use the epoch of the batches')
 })
 
 t.test('the last epoch ends its own transaction', async (t) => {
@@ -176,7 +176,7 @@ t.test('producer state follows configuration changes', async (t) => {
   const guard = verify(log)
   clock.advance(HOUR_MS)
   log.removeExpiredProducers()
-  t.not(verify(log), guard, 'who never wrote is forgotten as well')
+  t.not(verify(log), guard, 'an unused verification also expires')
   config = { expirationMs: 2 * HOUR_MS, verifiesTransactions: false }
   t.equal(await write(log, 0), 0)
   await end(log, 0)

@@ -21,7 +21,7 @@ import {
 } from '../../../support/storage/storage-fixture.js'
 import { until } from '../../../support/until.js'
 
-/** As a follower fetches it, at an offset that the leader has given it. */
+/** Appends a batch as a follower, at the offset that the leader assigned. */
 function replicate(log: Log, baseOffset: number): Promise<unknown> {
   const records = [{ key: null, value: Buffer.from(`${baseOffset}`), timestamp: START_MS }]
   return new Promise((resolve, reject) => {
@@ -48,7 +48,7 @@ t.test('segment.jitter.ms rolls each segment earlier by a random amount', async 
   const ages = new Set<number>()
   const { log } = await openMemoryLog({ segmentMs: 1000, segmentJitterMs: 900 })
   for (let n = 0; n < 4; n++) {
-    const begun = log.segmentCount
+    const initialCount = log.segmentCount
     const first = START_MS + n * 10_000
     if (n > 0) log.roll()
     await append(log, batchOf(['first'], { timestamp: first }))
@@ -57,7 +57,7 @@ t.test('segment.jitter.ms rolls each segment earlier by a random amount', async 
       age += 10
       await append(log, batchOf(['next'], { timestamp: first + age }))
     }
-    t.ok(log.segmentCount > begun)
+    t.ok(log.segmentCount > initialCount)
     t.ok(age > 100 && age <= 1010, `after ${age} ms`)
     ages.add(age)
   }
@@ -92,7 +92,7 @@ t.test('a log config change applies from the next append', async (t) => {
   t.equal(log.recoveryPoint, 4)
 })
 
-/** Counts the syncs of logs, and holds them until they are let go. */
+/** A disk that suspends each sync of a segment until the test releases it. */
 class SyncingDisk extends MemoryDisk {
   readonly held: (() => void)[] = []
 
@@ -120,14 +120,14 @@ t.test('data is durable only after flush.messages or flush.ms syncs the file', a
     )
   const plain = logWith('plain', {})
   await append(plain, batchOf(['a']))
-  t.equal(disk.held.length, 0, 'by default nothing is')
+  t.equal(disk.held.length, 0, 'there is no sync by default')
 
   const counted = logWith('counted', { flushMessages: 2 })
   await append(counted, batchOf(['a']))
   t.equal(disk.held.length, 0)
   const second = append(counted, batchOf(['b']))
   await until(() => disk.held.length === 1, 'the sync')
-  t.equal(counted.logEndOffset, 1, 'what has to be safe is not seen before')
+  t.equal(counted.logEndOffset, 1, 'the record is invisible until it is synced')
   disk.held.shift()!()
   await second
   t.equal(counted.recoveryPoint, 2)
@@ -141,7 +141,7 @@ t.test('data is durable only after flush.messages or flush.ms syncs the file', a
   t.equal(timed.recoveryPoint, 1)
 })
 
-/** Replaces files only when it is told to. */
+/** A disk that defers file replacements until `replaceAll` is called. */
 class SlowDisk extends MemoryDisk {
   readonly #held: (() => void)[] = []
 
@@ -170,11 +170,11 @@ t.test('segments that roll only to be deleted leave no files', async (t) => {
     t.equal(log.deleteOldSegments(), 1)
   }
   disk.replaceAll()
-  const ofSegments = () => namesIn(disk, '/data/pets-0').filter((name) => /^0+[01]\./.test(name))
-  t.strictSame(ofSegments(), [
+  const segmentFiles = () => namesIn(disk, '/data/pets-0').filter((name) => /^0+[01]\./.test(name))
+  t.strictSame(segmentFiles(), [
     '00000000000000000000.log.deleted',
     '00000000000000000001.log.deleted',
   ])
   clock.advance(60_000)
-  t.strictSame(ofSegments(), [])
+  t.strictSame(segmentFiles(), [])
 })

@@ -21,7 +21,7 @@ const CONFIG = {
   compressionType: undefined,
 }
 
-/** How many jobs others are given. */
+/** Creates an executor that counts its jobs. */
 function countingExecutor(): Executor & { jobs: number } {
   const executor: Executor & { jobs: number } = {
     ...inlineExecutor,

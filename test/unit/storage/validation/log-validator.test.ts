@@ -174,8 +174,8 @@ t.test('an invalid header is rejected', async (t) => {
 })
 
 t.test('corrupt records are rejected', async (t) => {
-  const cut = changed((b) => b.writeInt8(0x7e, 61))
-  t.equal(errorIn(() => validate(cut)).code, ErrorCode.INVALID_RECORD)
+  const truncated = changed((b) => b.writeInt8(0x7e, 61))
+  t.equal(errorIn(() => validate(truncated)).code, ErrorCode.INVALID_RECORD)
   const compressed = changed(
     (b) => {
       b[b.length - 3]! ^= 0xff
@@ -204,9 +204,9 @@ t.test('timestamps', async (t) => {
     t.equal(validate(at(-1), changes).maxTimestamp, -1, 'no timestamp is always in range')
   })
   t.test('are set by the broker with LogAppendTime', async (t) => {
-    const wanted = { messageTimestampType: TimestampType.LOG_APPEND_TIME }
+    const expectedFiles = { messageTimestampType: TimestampType.LOG_APPEND_TIME }
     for (const compression of [CompressionType.NONE, CompressionType.LZ4]) {
-      const validated = validate(batch({ compression }), wanted)
+      const validated = validate(batch({ compression }), expectedFiles)
       t.match(validated, { maxTimestamp: NOW, logAppendTimeMs: NOW })
       const { records } = validated
       t.ok(isChecksumValid(records, 0))
@@ -219,8 +219,8 @@ t.test('timestamps', async (t) => {
   t.test('of type LogAppendTime are rejected from a producer', async (t) => {
     const theirs = () => batch({ timestampType: TimestampType.LOG_APPEND_TIME, timestamp: NOW })
     t.ok(validate(theirs()), 'but where records keep theirs, only the bounds count, as in Kafka')
-    const wanted = { messageTimestampType: TimestampType.LOG_APPEND_TIME }
-    const error = errorIn(() => validate(theirs(), wanted))
+    const expectedFiles = { messageTimestampType: TimestampType.LOG_APPEND_TIME }
+    const error = errorIn(() => validate(theirs(), expectedFiles))
     t.equal(error.code, ErrorCode.INVALID_TIMESTAMP)
     t.match(error.recordErrors?.[0]?.batchIndexErrorMessage, /should not set timestamp type/)
   })
@@ -248,7 +248,7 @@ t.test('a compacted topic needs keys', async (t) => {
 })
 
 t.test('a topic with its own compression type recompresses batches', async (t) => {
-  for (const wanted of Object.values(CompressionType)) {
+  for (const expectedFiles of Object.values(CompressionType)) {
     const given = batch({
       compression: CompressionType.SNAPPY,
       producerId: 77,
@@ -257,11 +257,11 @@ t.test('a topic with its own compression type recompresses batches', async (t) =
       records: [{ ...record('a'), headers: [{ key: 'h', value: null }] }, record('b', NOW + 1)],
     })
     const before = [...recordsOf(Buffer.from(given), 0)]
-    const validated = validate(given, { compressionType: wanted })
-    t.equal(validated.rebuildAs, wanted === CompressionType.SNAPPY ? undefined : wanted)
+    const validated = validate(given, { compressionType: expectedFiles })
+    t.equal(validated.rebuildAs, expectedFiles === CompressionType.SNAPPY ? undefined : expectedFiles)
     const rebuilt = rebuildBatch(validated, CONFIG.maxMessageBytes)
     t.ok(isChecksumValid(rebuilt, 0))
-    t.equal(compressionType(rebuilt, 0), wanted)
+    t.equal(compressionType(rebuilt, 0), expectedFiles)
     t.strictSame([...recordsOf(rebuilt, 0)], before)
   }
   const small = validate(
@@ -302,9 +302,9 @@ t.test('incremental and one-pass validation agree', async (t) => {
     t.equal(expected.recordErrors?.length, 19)
     await t.rejects(checkLargeBatch(given, strict), expected)
     // Cut off, or with more records than there are, or fewer.
-    const cut = given.subarray(0, given.length - 9)
-    cut.writeInt32BE(cut.length - 12, 8)
-    await t.rejects(checkLargeBatch(cut, rules), { name: 'KafkaError' })
+    const truncated = given.subarray(0, given.length - 9)
+    truncated.writeInt32BE(truncated.length - 12, 8)
+    await t.rejects(checkLargeBatch(truncated, rules), { name: 'KafkaError' })
     for (const count of [1, 2001, records.length + 1]) {
       const lying = Buffer.from(batch({ records, compression }))
       lying.writeInt32BE(count, 57)

@@ -88,8 +88,8 @@ t.test('retention', async (t) => {
     t.match(log, { logStartOffset: 10, logEndOffset: 10 })
   })
   t.test('applies its rules in sequence, and logs the reason for each segment', async (t) => {
-    const said: [Record<string, unknown>, string][] = []
-    const info = (...line: [Record<string, unknown>, string]) => said.push(line)
+    const logged: [Record<string, unknown>, string][] = []
+    const info = (...line: [Record<string, unknown>, string]) => logged.push(line)
     const segments = { segmentBytes: 200, retentionMs: 10_000, retentionBytes: 330 }
     const { log, clock } = await openMemoryLog(segments, { ...silentLogger, info })
     const timestamp = Date.parse('2019-05-04T03:02:01Z')
@@ -101,7 +101,7 @@ t.test('retention', async (t) => {
     log.advanceLogStartOffset(1)
     t.equal(log.deleteOldSegments(), 3)
     clock.advance(1)
-    assertMatch(t, said, [
+    assertMatch(t, logged, [
       [{ baseOffset: 0, logStartOffset: 1 }, /log start offset breach/],
       [{ baseOffset: 1, retentionBytes: 330 }, /retention.bytes breach/],
       [
@@ -154,7 +154,7 @@ t.test('truncation', async (t) => {
   t.test('before the first append moves the log to its offset', async (t) => {
     const { log, disk } = await openMemoryLog()
     await new Promise<void>((resolve) => log.truncateFullyAndStartAt(42, () => resolve()))
-    t.ok(namesIn(disk, '/data/pets-0').includes('00000000000000000042.log'), 'for the next start')
+    t.ok(namesIn(disk, '/data/pets-0').includes('00000000000000000042.log'), 'the offset is persisted')
     t.equal((await append(log, batchOf(['a']))).firstOffset, 42)
   })
   t.test('removes truncated batches from the producer state', async (t) => {
@@ -167,7 +167,7 @@ t.test('truncation', async (t) => {
   })
 })
 
-t.test('removes an empty epoch even if it removes no record', async (t) => {
+t.test('truncation removes an empty epoch even if it removes no record', async (t) => {
   const { log } = await openMemoryLog()
   await append(log, batchOf(['a', 'b']), 4)
   log.assignEpochStartOffset(6, 2)

@@ -1,3 +1,5 @@
+// Tests the components of a log in isolation: indexes, epochs, producer state and file formats.
+
 import t from 'tap'
 import { MemoryDisk } from '../../../src/env/disk/memory-disk.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
@@ -36,7 +38,7 @@ import {
 
 t.test('an offset index', async (t) => {
   const index = new OffsetIndex(100)
-  t.strictSame(index.lookup(150), { offset: 100, position: 0 }, 'points to the begin when empty')
+  t.strictSame(index.lookup(150), { offset: 100, position: 0 }, 'returns the base offset when empty')
   t.equal(index.lastOffset, 100)
   for (const [offset, position] of [
     [110, 500],
@@ -62,7 +64,7 @@ t.test('an offset index', async (t) => {
   const load = (tail: number) =>
     OffsetIndex.load(100, Buffer.concat([index.toBuffer(), Buffer.alloc(tail)]))
   for (const tail of [0, 8, 80, 10 * MEGABYTE - 24]) {
-    t.match(load(tail), { entryCount: 3, lastOffset: 135 }, `with ${tail} zeros behind it`)
+    t.match(load(tail), { entryCount: 3, lastOffset: 135 }, `with ${tail} trailing zeros`)
   }
   t.equal(load(3), undefined, 'is damaged when it ends within an entry')
   const backwards = Buffer.from('0000002300000578' + '0000000a000001f4', 'hex')
@@ -82,7 +84,7 @@ t.test('a time index', async (t) => {
   index.maybeAppend(1000, 115)
   index.maybeAppend(900, 118)
   index.maybeAppend(2000, 120)
-  t.equal(index.entryCount, 2, 'has only entries that are younger than the last')
+  t.equal(index.entryCount, 2, 'accepts only increasing timestamps')
   t.strictSame(index.lookup(999), { timestamp: -1, offset: 100 })
   t.strictSame(index.lookup(1999), { timestamp: 1000, offset: 110 })
   t.strictSame(index.lookup(2000), { timestamp: 2000, offset: 120 })
@@ -131,12 +133,12 @@ t.test('leader epochs', async (t) => {
     { epoch: 7, startOffset: 30 },
   ])
   const end = (epoch: number) => Object.values(cache.endOffsetFor(epoch, 40))
-  t.strictSame(end(7), [7, 40], 'the latest ends where the log does')
-  t.strictSame(end(8), [-1, -1], 'nothing is known of one yet to come')
-  t.strictSame(end(6), [4, 30], 'one that was skipped ends with the one before it')
+  t.strictSame(end(7), [7, 40], 'the latest epoch ends at the log end offset')
+  t.strictSame(end(8), [-1, -1], 'a future epoch is unknown')
+  t.strictSame(end(6), [4, 30], 'a skipped epoch resolves to the previous one')
   t.strictSame(end(4), [4, 30])
   t.strictSame(end(2), [2, 10])
-  t.strictSame(end(1), [1, 0], 'one before the first ends where that begins')
+  t.strictSame(end(1), [1, 0], 'an older epoch ends at the start of the first one')
   t.strictSame(end(-1), [-1, -1])
   t.equal(cache.epochForOffset(9), 2)
   t.equal(cache.epochForOffset(10), 4)
@@ -217,7 +219,7 @@ t.test('producer state', async (t) => {
     t.notOk(again.load(offset, damaged, START_MS))
     t.equal(again.size, 0)
     t.ok(again.load(offset, bytes, START_MS + HOUR_MS))
-    t.equal(again.size, 0, 'without those that have expired meanwhile')
+    t.equal(again.size, 0, 'expired producers are not loaded')
   })
   t.test('expires idle producers, except during a transaction', async (t) => {
     add(['txn'], { producerId: 3, baseSequence: 0, transactional: true })
@@ -261,14 +263,14 @@ t.test('meta.properties', async (t) => {
     directoryId: 'eQBNvAxX6qKBprrVVUCtmA',
   }
   t.strictSame(decodeMetaProperties(encodeMetaProperties(properties), 'f'), properties)
-  const kafkas = `#
+  const writtenByKafka = `#
 #Wed Nov 25 13:15:59 UTC 2026
 node.id=1
 directory.id=eQBNvAxX6qKBprrVVUCtmA
 version=1
 cluster.id=sQFJDc7cSXaUKdB9pVHd8A
 `
-  t.strictSame(decodeMetaProperties(Buffer.from(kafkas), 'f'), properties)
+  t.strictSame(decodeMetaProperties(Buffer.from(writtenByKafka), 'f'), properties)
   const byHand = 'version : 1\r\nnode.id 1\r\n! old\r\ncluster.id = my\\:cluster  \r\n'
   for (const saved of [Buffer.from(byHand), Buffer.from(`\ufeff${byHand}`, 'utf16le')]) {
     t.strictSame(decodeMetaProperties(saved, 'f'), {
@@ -277,12 +279,12 @@ cluster.id=sQFJDc7cSXaUKdB9pVHd8A
       directoryId: undefined,
     })
   }
-  const refused = (text: string) => () =>
+  const decoding = (text: string) => () =>
     decodeMetaProperties(Buffer.from(text), '/d/meta.properties')
-  t.throws(refused('version=2\n'), { message: /^\/d\/meta.properties has version 2; only/ })
-  t.throws(refused(''), { message: /has no version/ })
-  t.throws(refused('version=1\nnode.id=1\n'), { message: /has no cluster.id/ })
-  t.throws(refused('version=1\ncluster.id=a\nnode.id=x\n'), { message: /no numeric node.id/ })
+  t.throws(decoding('version=2\n'), { message: /^\/d\/meta.properties has version 2; only/ })
+  t.throws(decoding(''), { message: /has no version/ })
+  t.throws(decoding('version=1\nnode.id=1\n'), { message: /has no cluster.id/ })
+  t.throws(decoding('version=1\ncluster.id=a\nnode.id=x\n'), { message: /no numeric node.id/ })
 })
 
 t.test('an offset checkpoint', async (t) => {
