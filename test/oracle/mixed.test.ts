@@ -45,8 +45,8 @@ for (const kinds of ciOrSoak(clusters.slice(1), clusters)) {
       }
       let killed = 0
       const events = NODES.flatMap((_, index) => [
-        { step: (2 * index + 1) * STEPS_EACH, happens: killNext },
-        { step: (2 * index + 2) * STEPS_EACH, happens: () => nodes.start(killed) },
+        { step: (2 * index + 1) * STEPS_EACH, action: killNext },
+        { step: (2 * index + 2) * STEPS_EACH, action: () => nodes.start(killed) },
       ])
       const steps = (2 * NODES.length + 1) * STEPS_EACH
       await copySteps(t, clientOf(nodes.bootstrap), steps, events)

@@ -41,7 +41,7 @@ export class Fixture {
     const { port } = new URL(`http://${this.broker.bootstrapServers}`)
     const client = await RawClient.connect(Number(port))
     client.send(requestFrame(ApiKey[api], version, 1, body))
-    await client.answers(1)
+    await client.waitForResponses(1)
     client.close()
     return { frame: client.frames[0]! }
   }

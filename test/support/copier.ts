@@ -100,7 +100,7 @@ export const clientOf = (brokers: string[]): kafkajs.Kafka =>
 export interface Event {
   /** The step before which the event happens. */
   readonly step: number
-  readonly happens: () => Promise<void>
+  readonly action: () => Promise<void>
 }
 
 /**
@@ -123,7 +123,7 @@ export async function copySteps(
   t.teardown(() => copier.close())
   let failures = 0
   for (let step = await copier.start(); step < steps; ) {
-    while (events[0] !== undefined && step >= events[0].step) await events.shift()!.happens()
+    while (events[0] !== undefined && step >= events[0].step) await events.shift()!.action()
     try {
       await copier.copy(step)
       step++

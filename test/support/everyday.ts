@@ -3,7 +3,7 @@ import type { Test } from 'tap'
 import { runCommand } from '../../src/cli/commands/run.js'
 
 /** Tests the common client commands, which must behave the same on samsa and Apache Kafka. */
-export async function everyday(t: Test, bootstrap: string): Promise<void> {
+export async function testCommonCommands(t: Test, bootstrap: string): Promise<void> {
   const environment = { SAMSA_BOOTSTRAP: bootstrap }
   const run = async (...[command, ...args]: string[]) =>
     (await runCommand(command!, args, environment)).join('\n')

@@ -14,7 +14,7 @@ import { decode, encode } from '../../src/protocol/codec/index.js'
 const MAX_RESPONSE_BYTES = 0x7fffffff
 
 /** The outcome of a request: a decoded response, a closed connection or a timeout. */
-export type Answer =
+export type RequestOutcome =
   | { readonly kind: 'response'; readonly body: Record<string, unknown>; readonly bytes: Buffer }
   | { readonly kind: 'closed' }
   | { readonly kind: 'silence' }
@@ -59,7 +59,7 @@ export class WireClient {
     version: number,
     body: object,
     options: SendOptions = {},
-  ): Promise<Answer> {
+  ): Promise<RequestOutcome> {
     const api = apis.get(apiKey)
     if (!api) throw new Error(`no API ${apiKey}`)
     const chunks = encode(api.request as never, version, body as never)
@@ -72,7 +72,7 @@ export class WireClient {
     version: number,
     body: Buffer[],
     { clientId = 'oracle', headerApiVersion = version, timeoutMs = 15_000 }: SendOptions = {},
-  ): Promise<Answer> {
+  ): Promise<RequestOutcome> {
     const correlationId = ++this.#correlationId
     const header = encode(RequestHeader, requestHeaderVersion(apiKey, version), {
       requestApiKey: apiKey,
@@ -93,7 +93,7 @@ export class WireClient {
   }
 
   /** Returns the next frame without its size, or the reason why there is none. */
-  async readFrame(timeoutMs: number): Promise<Buffer | Answer> {
+  async readFrame(timeoutMs: number): Promise<Buffer | RequestOutcome> {
     const deadline = Date.now() + timeoutMs
     for (;;) {
       const frame = this.#frames.shift()
@@ -155,7 +155,7 @@ export class WireClient {
     for (const step of steps) {
       if (step.kind === 'response' && step.body.errorCode === 0) continue
       const reason = step.kind === 'response' ? step.body.errorMessage : step.kind
-      throw new Error(`${user} can't log in: ${reason}`)
+      throw new Error(`${user} failed to authenticate: ${reason}`)
     }
   }
 }
@@ -174,7 +174,7 @@ function decodeResponse(
   version: number,
   correlationId: number,
   response: Buffer,
-): Answer {
+): RequestOutcome {
   const api = apis.get(apiKey)
   if (!api) throw new Error(`no API ${apiKey}`)
   const header = decode(ResponseHeader, responseHeaderVersion(apiKey, version), response)

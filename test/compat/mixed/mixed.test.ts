@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import t from 'tap'
 import { bootstrapFor } from '../../support/bootstrap.js'
-import { type Kind, Member } from '../../support/clients/group-member.js'
+import { type MemberCommand, Member } from '../../support/clients/group-member.js'
 import { compileJava, javaCommand } from '../../support/clients/java.js'
 import { clientOf, producerOf, topicOf } from '../../support/clients/kafkajs.js'
 import { run } from '../../support/run.js'
@@ -36,7 +36,7 @@ class Group {
     readonly name = `${topic}-group`,
   ) {}
 
-  join(name: string, kind: Kind): Member {
+  join(name: string, kind: MemberCommand): Member {
     const member = new Member(t, name, kind)
     this.members.push(member)
     this.everybody.push(member)
@@ -91,21 +91,21 @@ class Group {
 }
 
 const kinds = (classes: string, { topic, name }: Group) => ({
-  java: (...configs: string[]): Kind =>
+  java: (...configs: string[]): MemberCommand =>
     javaCommand(classes, 'GroupMember', [bootstrap, name, topic, ...configs]),
-  python: (...configs: string[]): Kind => ({
+  python: (...configs: string[]): MemberCommand => ({
     command: process.env.SAMSA_TEST_PYTHON ?? 'python3',
     args: ['test/compat/confluent/member.py', bootstrap, name, topic, ...configs],
   }),
-  node: (...configs: string[]): Kind => ({
+  node: (...configs: string[]): MemberCommand => ({
     command: process.execPath,
     args: ['test/compat/confluent-node/member.mjs', bootstrap, name, topic, ...configs],
   }),
-  go: (client: string): Kind => ({
+  go: (client: string): MemberCommand => ({
     command: goProgram,
     args: [bootstrap, client, 'member', topic],
   }),
-  kcat: (...configs: string[]): Kind => ({
+  kcat: (...configs: string[]): MemberCommand => ({
     command: 'kcat',
     args: [
       ...['-b', bootstrap, '-u', '-f', 'read %s\n', '-X', 'auto.offset.reset=earliest'],

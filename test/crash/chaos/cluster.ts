@@ -78,7 +78,7 @@ export class Cluster implements ClientEnvironment {
   }
 
   tell(text: string): void {
-    this.options.timeline.tell(text)
+    this.options.timeline.add(text)
   }
 
   /** Writes the nodes' configurations, and starts them. */

@@ -21,7 +21,7 @@ export class Timeline {
 
   constructor(readonly path: string) {}
 
-  tell(text: string): void {
+  add(text: string): void {
     this.#pending.push(`${new Date().toISOString()} ${text}\n`)
     if (this.#pending.length >= 1_000) this.flush()
   }

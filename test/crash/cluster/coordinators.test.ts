@@ -38,8 +38,8 @@ t.test('transactions and groups continue when their coordinators are killed', as
   }
 
   await copySteps(t, clientOf(nodes.bootstrap), 30, [
-    { step: 10, happens: () => killCoordinator(CoordinatorType.TRANSACTION, COPIER) },
-    { step: 20, happens: startKilled },
-    { step: 20, happens: () => killCoordinator(CoordinatorType.GROUP, READERS) },
+    { step: 10, action: () => killCoordinator(CoordinatorType.TRANSACTION, COPIER) },
+    { step: 20, action: startKilled },
+    { step: 20, action: () => killCoordinator(CoordinatorType.GROUP, READERS) },
   ])
 })

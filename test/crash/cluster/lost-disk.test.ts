@@ -47,9 +47,9 @@ t.test('a node recovers the data of a lost disk from other replicas', async (t) 
     await until(allInSync, `node ${id} to catch up`, 60_000)
   }
   await copySteps(t, kafka, 40, [
-    { step: 10, happens: () => loseDisks(1, OTHER!) },
-    { step: 20, happens: () => loseDisks(2, METADATA!) },
-    { step: 30, happens: () => loseDisks(3, METADATA!, OTHER!) },
+    { step: 10, action: () => loseDisks(1, OTHER!) },
+    { step: 20, action: () => loseDisks(2, METADATA!) },
+    { step: 30, action: () => loseDisks(3, METADATA!, OTHER!) },
   ])
 
   for (const partition of PARTITIONS) {

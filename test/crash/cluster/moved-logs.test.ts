@@ -80,7 +80,7 @@ t.test('replicas move between disks under load while the node is killed', async 
   await copySteps(t, kafka, 40, [
     {
       step: 10,
-      happens: async () => {
+      action: async () => {
         const to = existsSync(join(first, `${BULK}-0`)) ? second : first
         await move(to)
         assertMatch(t, await replicasOn(to, true), [`${BULK}-0`], 'the move is in progress')
@@ -89,9 +89,9 @@ t.test('replicas move between disks under load while the node is killed', async 
         await until(areOn(to), 'the moves to complete after the restart', MOVED_WITHIN_MS)
       },
     },
-    { step: 20, happens: () => move(first) },
-    { step: 21, happens: () => move(second) },
-    { step: 22, happens: () => move(first) },
+    { step: 20, action: () => move(first) },
+    { step: 21, action: () => move(second) },
+    { step: 22, action: () => move(first) },
   ])
   await until(areOn(first), 'the last requested move to complete', MOVED_WITHIN_MS)
   t.strictSame([...(await replicasOn(first, true)), ...(await replicasOn(second, true))], [])

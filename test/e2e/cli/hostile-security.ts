@@ -14,7 +14,7 @@ import { saltedPassword } from '../../../src/security/sasl/scram/formulas.js'
 import { ScramMechanism } from '../../../src/security/sasl/scram/mechanism.js'
 import { freePort } from '../../support/ports.js'
 import { until } from '../../support/until.js'
-import { type Answer, WireClient } from '../../support/wire-client.js'
+import { type RequestOutcome, WireClient } from '../../support/wire-client.js'
 import { drained, hostile, MEGABYTE, sizeOnly, survive, withHeader } from './hostile.js'
 
 const AT_A_TIME = 200
@@ -115,7 +115,7 @@ async function halfHandshakes({ safe }: Ports, times: number): Promise<void> {
   for (const socket of sockets) socket.destroy()
 }
 
-const send = (client: WireClient, api: number, version: number, body: object): Promise<Answer> =>
+const send = (client: WireClient, api: number, version: number, body: object): Promise<RequestOutcome> =>
   client.send(api, version, body, { timeoutMs: LOGIN_TIMEOUT_MS })
 
 const handshake = (client: WireClient, mechanism: string) =>
@@ -124,7 +124,7 @@ const handshake = (client: WireClient, mechanism: string) =>
 const authenticate = (client: WireClient, authBytes: Buffer) =>
   send(client, ApiKey.SaslAuthenticate, 2, { authBytes })
 
-const answerOf = (response: Answer): Record<string, unknown> =>
+const answerOf = (response: RequestOutcome): Record<string, unknown> =>
   response.kind === 'response' ? response.body : { errorCode: response.kind }
 
 /** Sends much before anybody knows who it is: tokens, and frames that announce even more. */

@@ -3,12 +3,12 @@ import { completion } from '../../../src/cli/commands/completion.js'
 import { runCommand } from '../../../src/cli/commands/run.js'
 import { startBroker } from '../../../src/index.js'
 import { assertMatch } from '../../support/assert-match.js'
-import { everyday } from '../../support/everyday.js'
+import { testCommonCommands } from '../../support/everyday.js'
 
 t.test('the client commands work against samsa', async (t) => {
   const broker = await startBroker()
   t.teardown(() => broker.close())
-  await everyday(t, broker.bootstrapServers)
+  await testCommonCommands(t, broker.bootstrapServers)
 })
 
 t.test('groups are listed on a broker that supports only one group type', async (t) => {

@@ -3,7 +3,7 @@ import { clientProof, saltedPassword } from '../../../src/security/sasl/scram/fo
 import type { ScramMechanismName } from '../../../src/security/sasl/scram/mechanism.js'
 import { parseServerFirst } from '../../../src/security/sasl/scram/messages.js'
 import type { Session } from '../../support/requests/session.js'
-import { type Answer, frame } from '../../support/wire-client.js'
+import { type RequestOutcome, frame } from '../../support/wire-client.js'
 import type { Script } from '../script.js'
 
 const MODULES = 'org.apache.kafka.common.security'
@@ -53,10 +53,10 @@ class SaslConnection {
     await client.write(frame([Buffer.from(bytes)]))
     const response = await client.readFrame(15_000)
     const body = Buffer.isBuffer(response) ? { raw: response } : undefined
-    this.#record(body ? { kind: 'response', body, bytes: body.raw } : (response as Answer))
+    this.#record(body ? { kind: 'response', body, bytes: body.raw } : (response as RequestOutcome))
   }
 
-  #record(response: Answer): Buffer {
+  #record(response: RequestOutcome): Buffer {
     if (response.kind !== 'response') {
       this.t.record(this.name, response)
       return Buffer.alloc(0)

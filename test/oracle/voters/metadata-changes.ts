@@ -4,7 +4,7 @@ import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { ZERO_UUID } from '../../../src/protocol/codec/index.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import type { Teardown } from '../../support/teardown.js'
-import { type Answer, WireClient } from '../../support/wire-client.js'
+import { type RequestOutcome, WireClient } from '../../support/wire-client.js'
 
 const TOPIC = 2
 /** The pause between a client's changes, which leaves CPU time for the nodes. */
@@ -95,7 +95,7 @@ async function outcomeOf(
   body: object,
 ): Promise<Outcome> {
   const options = { timeoutMs: TIMEOUT_MS + 5000 }
-  const closed = (): Answer => ({ kind: 'closed' })
+  const closed = (): RequestOutcome => ({ kind: 'closed' })
   const response = await client.send(apiKey, version, body, options).catch(closed)
   if (response.kind !== 'response') return 'unknown'
   const { topics, results, responses } = response.body as Errors

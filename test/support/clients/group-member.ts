@@ -7,7 +7,7 @@ import { kill } from './java.js'
 const LEAVE_TIMEOUT_MS = 30_000
 
 /** The command that runs a client as a group member. */
-export interface Kind {
+export interface MemberCommand {
   readonly command: string
   readonly args: readonly string[]
   /** The signal that makes the member leave (default: it leaves when stdin closes). */
@@ -30,7 +30,7 @@ export class Member {
   constructor(
     t: Teardown,
     readonly name: string,
-    readonly kind: Kind,
+    readonly kind: MemberCommand,
   ) {
     this.#child = spawn(kind.command, kind.args, { stdio: ['pipe', 'pipe', 'pipe'] })
     this.#child.stdin!.on('error', () => {})

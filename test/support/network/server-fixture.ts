@@ -141,7 +141,7 @@ export class RawClient {
     this.socket.write(Buffer.concat(bytes))
   }
 
-  async answers(count: number): Promise<number[]> {
+  async waitForResponses(count: number): Promise<number[]> {
     await until(() => this.frames.length >= count, `${count} responses`)
     return this.correlationIds
   }

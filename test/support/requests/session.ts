@@ -1,5 +1,5 @@
 import { apis } from '../../../src/protocol/apis.js'
-import { type Answer, type SendOptions, WireClient } from '../wire-client.js'
+import { type RequestOutcome, type SendOptions, WireClient } from '../wire-client.js'
 import { comparedToFirst } from './changes.js'
 import { Normalizer } from './normalize.js'
 import { passwordOf } from './secured.js'
@@ -114,7 +114,7 @@ export class Session {
     )
   }
 
-  record(label: string, result: Answer, options: RequestOptions = {}): Body {
+  record(label: string, result: RequestOutcome, options: RequestOptions = {}): Body {
     this.#report(label, this.#normalize(result, options), options)
     return result.kind === 'response' ? result.body : {}
   }
@@ -128,7 +128,7 @@ export class Session {
     for (const client of this.#connections.values()) client.close()
   }
 
-  #normalize(result: Answer, { unordered }: RequestOptions): unknown {
+  #normalize(result: RequestOutcome, { unordered }: RequestOptions): unknown {
     if (result.kind !== 'response') return `<${result.kind}>`
     return this.#normalizer.normalize(result.body, unordered)
   }
@@ -143,7 +143,7 @@ export class Session {
     version: number,
     body: object,
     options: RequestOptions,
-  ): Promise<Answer> {
+  ): Promise<RequestOutcome> {
     const deadline = Date.now() + SETTLE_TIMEOUT_MS
     for (;;) {
       const client = this.connection(options.on, options.as)

@@ -26,7 +26,7 @@ t.test('responses are sent in request order', async (t) => {
   script.settle('c')
   script.settle('b')
   script.settle('a')
-  t.strictSame(await c.answers(3), [1, 2, 3])
+  t.strictSame(await c.waitForResponses(3), [1, 2, 3])
 })
 
 t.test('a request that depends on those before it waits for them', async (t) => {
@@ -41,7 +41,7 @@ t.test('a request that depends on those before it waits for them', async (t) => 
   script.settle('b')
   await until(() => script.begun.length === 3, 'the third')
   script.settle('c')
-  t.strictSame(await c.answers(3), [1, 2, 3])
+  t.strictSame(await c.waitForResponses(3), [1, 2, 3])
 })
 
 t.test('connections do not wait for each other', async (t) => {
@@ -52,7 +52,7 @@ t.test('connections do not wait for each other', async (t) => {
   quick.send(heartbeat(7, 'quick'))
   await until(() => script.begun.length === 2, 'both to be begun')
   script.settle('quick')
-  t.strictSame(await quick.answers(1), [7])
+  t.strictSame(await quick.waitForResponses(1), [7])
   t.strictSame(slow.frames, [])
 })
 
@@ -69,7 +69,7 @@ t.test(
     }
     await until(() => script.begun.length === 2 * clients.length, 'all to be begun')
     for (const name of script.begun.toReversed()) script.settle(name)
-    for (const c of clients) t.strictSame(await c.answers(2), [1, 2])
+    for (const c of clients) t.strictSame(await c.waitForResponses(2), [1, 2])
   },
 )
 
@@ -94,8 +94,8 @@ t.test('a client with many pipelined requests does not starve others', async (t)
   const [much, little] = [await client(), await client()]
   much.send(...[1, 2, 3, 4, 5].map((id) => heartbeat(id, 'much')))
   little.send(heartbeat(7, 'little'))
-  t.strictSame(await little.answers(1), [7])
-  t.strictSame(await much.answers(5), [1, 2, 3, 4, 5])
+  t.strictSame(await little.waitForResponses(1), [7])
+  t.strictSame(await much.waitForResponses(5), [1, 2, 3, 4, 5])
   t.ok(begun.indexOf('little') < 5, begun.join(' '))
 })
 
@@ -107,7 +107,7 @@ t.test('a request without a response does not block the next one', async (t) => 
   await until(() => script.begun.length === 2, 'both to be begun')
   script.settle('silent', NO_RESPONSE)
   script.settle('loud')
-  t.strictSame(await c.answers(1), [2])
+  t.strictSame(await c.waitForResponses(1), [2])
 })
 
 t.test('a handler may close the connection after earlier responses are sent', async (t) => {
@@ -132,7 +132,7 @@ t.test('a failing handler produces an error response, and the connection stays o
   await until(() => script.begun.length === 1 && c.frames[0], 'the next one to be begun')
   t.equal(c.frames[0]!.readInt16BE(4), -1, 'UNKNOWN_SERVER_ERROR')
   script.settle('after')
-  t.strictSame(await c.answers(2), [1, 2])
+  t.strictSame(await c.waitForResponses(2), [1, 2])
 })
 
 t.test('an unsupported API or version closes the connection', async (t) => {
@@ -176,7 +176,7 @@ t.test('only ApiVersions reports an unsupported version with a version 0 respons
   request.writeInt16BE(99, 6)
   const c = await client()
   c.send(request)
-  t.strictSame(await c.answers(1), [5])
+  t.strictSame(await c.waitForResponses(1), [5])
   t.equal(c.frames[0]!.readInt16BE(4), 35, 'UNSUPPORTED_VERSION')
   t.equal(c.isClosed, false)
 })
@@ -196,7 +196,7 @@ t.test('malformed bytes close only their own connection', async (t) => {
     await c.closed()
   }
   script.settle('other')
-  t.strictSame(await other.answers(1), [1])
+  t.strictSame(await other.waitForResponses(1), [1])
   const late = await client()
   late.send(heartbeat(1, 'before'), giant, heartbeat(2, 'behind'))
   await until(() => script.begun.includes('before'), 'what came before such bytes')

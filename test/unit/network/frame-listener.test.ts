@@ -24,12 +24,12 @@ t.test('a listener receives all frames while it is registered', async (t) => {
   await until(() => script.begun.length === 3, 'the next two')
   script.settle('c')
   script.settle('b')
-  await c.answers(3)
+  await c.waitForResponses(3)
   server.frameListener = undefined
   c.send(heartbeat(4, 'd'))
   await until(() => script.begun.length === 4, 'one that nobody hears')
   script.settle('d')
-  await c.answers(4)
+  await c.waitForResponses(4)
   server.frameListener = listener
   c.send(Buffer.from('GET / HTTP/1.1'))
   await c.closed()

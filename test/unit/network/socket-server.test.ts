@@ -16,7 +16,7 @@ t.test('requests wait until the server is ready', async (t) => {
   server.enableRequests(dispatchers(script.all))
   await until(() => script.begun.length === 1, 'the early one')
   script.settle('early')
-  t.strictSame(await c.answers(1), [1])
+  t.strictSame(await c.waitForResponses(1), [1])
 })
 
 t.test('an idle connection is closed after its timeout', async (t) => {
@@ -32,7 +32,7 @@ t.test('an idle connection is closed after its timeout', async (t) => {
   await silent.closed()
   t.equal(busy.isClosed, false)
   script.settle('busy')
-  await busy.answers(1)
+  await busy.waitForResponses(1)
   clock.advance(5001)
   await busy.closed()
   t.equal(server.connectionCount, 0)
@@ -57,11 +57,11 @@ t.test('a client that does not read cannot make the server accumulate responses'
   await until(() => begun > 5, 'some to be begun')
   const other = await client()
   other.send(produce(1, 'y'))
-  await other.answers(1)
+  await other.waitForResponses(1)
   // What the two systems' buffers take is beyond us; 60 MB of answers are not in them.
   t.ok(begun < 1500, `${begun} of 2000 begun`)
   deaf.socket.resume()
-  await deaf.answers(2000)
+  await deaf.waitForResponses(2000)
   t.strictSame(
     deaf.correlationIds,
     requests.map((_, i) => i),
@@ -83,8 +83,8 @@ t.test('requests wait while too many request bytes are in flight', async (t) => 
   await until(() => script.begun.length === 3, 'the others')
   script.settle('second')
   script.settle('third')
-  t.strictSame(await second.answers(1), [2])
-  t.strictSame(await third.answers(1), [3])
+  t.strictSame(await second.waitForResponses(1), [2])
+  t.strictSame(await third.waitForResponses(1), [3])
 })
 
 t.test('large requests that do not fit into memory together are read in sequence', async (t) => {
@@ -104,7 +104,7 @@ t.test('large requests that do not fit into memory together are read in sequence
     const name = await until(() => script.begun[answered + 1], `upload ${answered}`)
     script.settle(name)
   }
-  for (const { c } of uploads) t.strictSame(await c.answers(1), [1])
+  for (const { c } of uploads) t.strictSame(await c.waitForResponses(1), [1])
 })
 
 t.test('no memory is reserved for waiting large requests whose clients disconnect', async (t) => {
@@ -173,7 +173,7 @@ t.test('connections above the limit wait for another to close', async (t) => {
   first.socket.resetAndDestroy()
   await until(() => script.begun.length === 2, 'the second')
   script.settle('second')
-  t.strictSame(await second.answers(1), [2])
+  t.strictSame(await second.waitForResponses(1), [2])
 })
 
 t.test('connections above the per-address limit are closed', async (t) => {

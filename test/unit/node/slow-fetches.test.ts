@@ -35,7 +35,7 @@ t.test('slow clients get the right records while others read or disconnect', asy
   for (const { c } of [...slow, ...gone]) c.socket.pause()
   for (const { request } of [...slow, ...gone, ...quick]) request()
   const check = async ({ c, first }: (typeof slow)[number]) => {
-    await c.answers(PIPELINED.length)
+    await c.waitForResponses(PIPELINED.length)
     for (const [id, frame] of c.frames.entries()) {
       const { body } = decodeResponseFrame(FetchResponse, VERSION, frame)
       const { records } = body.responses[0]!.partitions[0]!

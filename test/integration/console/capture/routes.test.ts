@@ -21,7 +21,7 @@ const metadata = (id: number, topic: string) =>
 t.test('streams captured requests and returns their details', async (t) => {
   const { control, client } = await started(t)
   client.send(metadata(1, 'orders'))
-  await client.answers(1)
+  await client.waitForResponses(1)
   const { revision, exchanges } = await control.get(EXCHANGES)
   assertMatch(
     t,
@@ -43,7 +43,7 @@ t.test('streams captured requests and returns their details', async (t) => {
   const again = await RawClient.connect(Number(control.broker.bootstrapServers.split(':')[1]))
   t.teardown(() => again.close())
   again.send(metadata(3, 'orders'))
-  await again.answers(1)
+  await again.waitForResponses(1)
   assertMatch(t, (await control.get(`${EXCHANGES}?limit=1`)).exchanges, [{ correlationId: 3 }])
   await control.request('DELETE', EXCHANGES)
   t.strictSame((await control.get(EXCHANGES)).exchanges, [])
@@ -87,7 +87,7 @@ t.test('saves and reopens a capture', async (t) => {
   const { control, client } = await started(t)
   await control.get(EXCHANGES)
   client.send(metadata(1, 'orders'), metadata(2, 'letters'))
-  await client.answers(2)
+  await client.waitForResponses(2)
   const saved = await fetch(new URL(`${EXCHANGES}.pcapng?filter=topic:letters`, control.url))
   const base64 = Buffer.from(await saved.arrayBuffer()).toString('base64')
   const opened = await control.post(`${EXCHANGES}/open`, { base64 })

@@ -58,11 +58,11 @@ t.test('delays a failed authentication without blocking other clients', async (t
 
   const right = await client()
   right.send(handshake(), token('\0alice\0secret'))
-  t.strictSame(await right.answers(2), [1, 2])
+  t.strictSame(await right.waitForResponses(2), [1, 2])
   t.strictSame(wrong.correlationIds, [1])
 
   clock.runNext()
-  t.strictSame(await wrong.answers(2), [1, 2])
+  t.strictSame(await wrong.waitForResponses(2), [1, 2])
   t.equal(answerOf(wrong).errorMessage, 'Authentication failed: Invalid username or password')
   await wrong.closed()
 })
@@ -82,19 +82,19 @@ t.test('a session expires unless the client re-authenticates', async (t) => {
   const [faithful, idle] = [await client(), await client()]
   for (const each of [faithful, idle]) {
     each.send(handshake(), token('\0alice\0secret'))
-    await each.answers(2)
+    await each.waitForResponses(2)
     t.equal(answerOf(each).sessionLifetimeMs, SESSION_MS)
   }
   clock.advanceTo(clock.now() + SESSION_MS / 2)
   faithful.send(handshake(3), token('\0alice\0secret', 4))
-  await faithful.answers(4)
+  await faithful.waitForResponses(4)
   t.equal(answerOf(faithful).sessionLifetimeMs, SESSION_MS)
 
   clock.advanceTo(clock.now() + SESSION_MS / 2 + 1)
   // Any request will do.
   for (const each of [faithful, idle]) each.send(token('', 5))
   await idle.closed()
-  t.strictSame(await faithful.answers(5), [1, 2, 3, 4, 5])
+  t.strictSame(await faithful.waitForResponses(5), [1, 2, 3, 4, 5])
 })
 
 t.test('limits the request size before authentication', async (t) => {
@@ -102,14 +102,14 @@ t.test('limits the request size before authentication', async (t) => {
   const [stranger, alice] = [await client(), await client()]
   const large = token('x'.repeat(MAX_RECEIVE_BYTES), 3)
   stranger.send(handshake())
-  await stranger.answers(1)
+  await stranger.waitForResponses(1)
   stranger.send(large.subarray(0, 8))
   await stranger.closed()
 
   alice.send(handshake(), token('\0alice\0secret'))
-  await alice.answers(2)
+  await alice.waitForResponses(2)
   alice.send(large)
-  t.strictSame(await alice.answers(3), [1, 2, 3])
+  t.strictSame(await alice.waitForResponses(3), [1, 2, 3])
 })
 
 t.test('accepts a token that arrives in chunks', async (t) => {
@@ -117,7 +117,7 @@ t.test('accepts a token that arrives in chunks', async (t) => {
   const alice = await client()
   const bytes = Buffer.concat([handshake(), token('\0alice\0secret')])
   for (const byte of bytes) alice.send(Buffer.of(byte))
-  await alice.answers(2)
+  await alice.waitForResponses(2)
   t.equal(answerOf(alice).errorCode, 0)
 })
 
@@ -127,7 +127,7 @@ t.test('accepts a token whose lifetime exceeds the response field', async (t) =>
   const { client } = await fixture(t, 0, { begin: () => ({ next }) })
   const alice = await client()
   alice.send(handshake(), token('for ever'))
-  t.strictSame(await alice.answers(2), [1, 2])
+  t.strictSame(await alice.waitForResponses(2), [1, 2])
   t.equal(Number(answerOf(alice).sessionLifetimeMs), Number.MAX_SAFE_INTEGER)
 })
 

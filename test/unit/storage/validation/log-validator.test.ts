@@ -56,8 +56,8 @@ function batch(input: Partial<BatchInput> = {}): Buffer {
   return buildBatch({ records: [record('a'), record('b', NOW + 5)], ...input })
 }
 
-/** A batch with one field of its header set otherwise, and its checksum right. */
-function changed(write: (bytes: Buffer) => void, input: Partial<BatchInput> = {}): Buffer {
+/** Builds a batch, applies `write` to its bytes and recomputes the checksum. */
+function patchedBatch(write: (bytes: Buffer) => void, input: Partial<BatchInput> = {}): Buffer {
   const bytes = batch(input)
   write(bytes)
   updateChecksum(bytes, 0)
@@ -135,8 +135,8 @@ t.test('a valid batch keeps its bytes', async (t) => {
     t.match(validated, { maxTimestamp: NOW + 5, logAppendTimeMs: -1, rebuildAs: undefined })
     t.ok(validated.records.equals(before))
   }
-  const followed = Buffer.concat([batch(), bytes('rest')])
-  const { records } = validate(followed, {}, batch().length)
+  const withTrailingBytes = Buffer.concat([batch(), bytes('rest')])
+  const { records } = validate(withTrailingBytes, {}, batch().length)
   t.equal(records.length, batch().length)
 })
 
@@ -151,16 +151,16 @@ t.test('an invalid header is rejected', async (t) => {
   const damaged = batch()
   damaged[70]! ^= 1
   t.equal(code(damaged), ErrorCode.CORRUPT_MESSAGE, 'a wrong checksum')
-  t.equal(code(changed((b) => b.writeInt16BE(6, 21))), ErrorCode.UNKNOWN_SERVER_ERROR)
-  t.equal(code(changed((b) => b.writeInt32BE(-1, 23))), INVALID, 'a negative offset delta')
-  t.equal(code(changed((b) => b.writeInt32BE(0, 57))), INVALID, 'no records')
-  t.equal(code(changed((b) => b.writeInt32BE(5, 23))), INVALID, 'an offset delta without records')
-  t.equal(code(changed((b) => b.writeInt32BE(3, 57))), INVALID, 'a count of too many')
-  const wrongCount = changed((b) => {
+  t.equal(code(patchedBatch((b) => b.writeInt16BE(6, 21))), ErrorCode.UNKNOWN_SERVER_ERROR)
+  t.equal(code(patchedBatch((b) => b.writeInt32BE(-1, 23))), INVALID, 'a negative offset delta')
+  t.equal(code(patchedBatch((b) => b.writeInt32BE(0, 57))), INVALID, 'no records')
+  t.equal(code(patchedBatch((b) => b.writeInt32BE(5, 23))), INVALID, 'an offset delta without records')
+  t.equal(code(patchedBatch((b) => b.writeInt32BE(3, 57))), INVALID, 'a record count that is too high')
+  const wrongCount = patchedBatch((b) => {
     b.writeInt32BE(0, 23)
     b.writeInt32BE(1, 57)
   })
-  t.equal(code(wrongCount), INVALID, 'a count of too few')
+  t.equal(code(wrongCount), INVALID, 'a record count that is too low')
   const sequence = { producerId: 4, producerEpoch: 0, baseSequence: -1 }
   t.equal(code(batch(sequence)), INVALID, 'a producer without a sequence')
   const marker = buildEndTxnMarker({
@@ -174,9 +174,9 @@ t.test('an invalid header is rejected', async (t) => {
 })
 
 t.test('corrupt records are rejected', async (t) => {
-  const truncated = changed((b) => b.writeInt8(0x7e, 61))
+  const truncated = patchedBatch((b) => b.writeInt8(0x7e, 61))
   t.equal(errorIn(() => validate(truncated)).code, ErrorCode.INVALID_RECORD)
-  const compressed = changed(
+  const compressed = patchedBatch(
     (b) => {
       b[b.length - 3]! ^= 0xff
     },
@@ -201,7 +201,7 @@ t.test('timestamps', async (t) => {
       },
       { batchIndex: 2 },
     ])
-    t.equal(validate(at(-1), changes).maxTimestamp, -1, 'no timestamp is always in range')
+    t.equal(validate(at(-1), changes).maxTimestamp, -1, 'a missing timestamp is always in range')
   })
   t.test('are set by the broker with LogAppendTime', async (t) => {
     const expectedFiles = { messageTimestampType: TimestampType.LOG_APPEND_TIME }
@@ -217,16 +217,16 @@ t.test('timestamps', async (t) => {
     }
   })
   t.test('of type LogAppendTime are rejected from a producer', async (t) => {
-    const theirs = () => batch({ timestampType: TimestampType.LOG_APPEND_TIME, timestamp: NOW })
-    t.ok(validate(theirs()), 'but where records keep theirs, only the bounds count, as in Kafka')
+    const appendTimeBatch = () => batch({ timestampType: TimestampType.LOG_APPEND_TIME, timestamp: NOW })
+    t.ok(validate(appendTimeBatch()), 'a CreateTime topic checks only the bounds, as in Kafka')
     const expectedFiles = { messageTimestampType: TimestampType.LOG_APPEND_TIME }
-    const error = errorIn(() => validate(theirs(), expectedFiles))
+    const error = errorIn(() => validate(appendTimeBatch(), expectedFiles))
     t.equal(error.code, ErrorCode.INVALID_TIMESTAMP)
     t.match(error.recordErrors?.[0]?.batchIndexErrorMessage, /should not set timestamp type/)
   })
   t.test('are corrected if the header is wrong', async (t) => {
-    const lying = changed((b) => b.writeBigInt64BE(BigInt(NOW + 999_999), 35))
-    const { records } = validate(lying)
+    const wrongHeader = patchedBatch((b) => b.writeBigInt64BE(BigInt(NOW + 999_999), 35))
+    const { records } = validate(wrongHeader)
     t.equal(maxTimestamp(records, 0), NOW + 5)
     t.ok(isChecksumValid(records, 0))
   })
@@ -249,15 +249,15 @@ t.test('a compacted topic needs keys', async (t) => {
 
 t.test('a topic with its own compression type recompresses batches', async (t) => {
   for (const expectedFiles of Object.values(CompressionType)) {
-    const given = batch({
+    const original = batch({
       compression: CompressionType.SNAPPY,
       producerId: 77,
       producerEpoch: 3,
       baseSequence: 12,
       records: [{ ...record('a'), headers: [{ key: 'h', value: null }] }, record('b', NOW + 1)],
     })
-    const before = [...recordsOf(Buffer.from(given), 0)]
-    const validated = validate(given, { compressionType: expectedFiles })
+    const before = [...recordsOf(Buffer.from(original), 0)]
+    const validated = validate(original, { compressionType: expectedFiles })
     t.equal(validated.rebuildAs, expectedFiles === CompressionType.SNAPPY ? undefined : expectedFiles)
     const rebuilt = rebuildBatch(validated, CONFIG.maxMessageBytes)
     t.ok(isChecksumValid(rebuilt, 0))
@@ -293,22 +293,22 @@ t.test('incremental and one-pass validation agree', async (t) => {
   const config = { ...CONFIG, messageTimestampAfterMaxMs: 1990 }
   const { NONE, ...compressed } = CompressionType
   for (const [name, compression] of Object.entries(compressed)) {
-    const given = batch({ records, compression })
+    const original = batch({ records, compression })
     const rules = { topicPartition: TOPIC, config: CONFIG, nowMs: NOW }
-    const whole = checkRecords(given, rules, 10_000_000)
-    t.strictSame(await checkLargeBatch(given, rules), whole, name)
+    const whole = checkRecords(original, rules, 10_000_000)
+    t.strictSame(await checkLargeBatch(original, rules), whole, name)
     const strict = { ...rules, config: { ...config, compact: true } }
-    const expected = errorIn(() => checkRecords(given, strict, 10_000_000))
+    const expected = errorIn(() => checkRecords(original, strict, 10_000_000))
     t.equal(expected.recordErrors?.length, 19)
-    await t.rejects(checkLargeBatch(given, strict), expected)
-    // Cut off, or with more records than there are, or fewer.
-    const truncated = given.subarray(0, given.length - 9)
+    await t.rejects(checkLargeBatch(original, strict), expected)
+    // Truncated batches and wrong record counts are rejected.
+    const truncated = original.subarray(0, original.length - 9)
     truncated.writeInt32BE(truncated.length - 12, 8)
     await t.rejects(checkLargeBatch(truncated, rules), { name: 'KafkaError' })
     for (const count of [1, 2001, records.length + 1]) {
-      const lying = Buffer.from(batch({ records, compression }))
-      lying.writeInt32BE(count, 57)
-      await t.rejects(checkLargeBatch(lying, rules), { code: ErrorCode.INVALID_RECORD })
+      const wrongHeader = Buffer.from(batch({ records, compression }))
+      wrongHeader.writeInt32BE(count, 57)
+      await t.rejects(checkLargeBatch(wrongHeader, rules), { code: ErrorCode.INVALID_RECORD })
     }
   }
 })
