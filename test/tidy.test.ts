@@ -137,7 +137,12 @@ t.test('only src/env accesses the system', async (t) => {
   const modules =
     /from '(?:node:)?(fs|fs\/promises|net|tls|http|https|dgram|dns|child_process|worker_threads|timers|timers\/promises)'/
   const violations = sources.flatMap((file) => {
-    if (file.startsWith(join('src', 'env')) || file.startsWith(WEB_CONSOLE) || SYSTEM_ACCESS_EXCEPTIONS[file]) return []
+    if (
+      file.startsWith(join('src', 'env')) ||
+      file.startsWith(WEB_CONSOLE) ||
+      SYSTEM_ACCESS_EXCEPTIONS[file]
+    )
+      return []
     const source = stripLiterals(code.get(file)!)
     const uses = systemApis.filter(([, pattern]) => pattern.test(source)).map(([what]) => what)
     const module = modules.exec(code.get(file)!)

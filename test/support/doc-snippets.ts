@@ -64,7 +64,8 @@ const IMPLICIT_VARIABLES: readonly (readonly [name: string, code: string])[] = [
 export function moduleOf({ code, before, after }: Snippet): string {
   const source = [code, before, after].join('\n')
   const imports = [...source.matchAll(IMPORT)].map(([line]) => line)
-  const isImported = (name: string) => imports.some((line) => new RegExp(`\\b${name}\\b`).test(line))
+  const isImported = (name: string) =>
+    imports.some((line) => new RegExp(`\\b${name}\\b`).test(line))
   if (!isImported('assert')) imports.push("import assert from 'node:assert/strict'")
   for (const name of ['startBroker', 'startCluster']) {
     if (!isImported(name)) imports.push(`import { ${name} } from 'samsa'`)

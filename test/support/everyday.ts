@@ -20,10 +20,7 @@ export async function testCommonCommands(t: Test, bootstrap: string): Promise<vo
   )
   t.match(created, /^PARTITION .*\n +0 +1 .*\n +1 +1 .*\nretention\.ms=86400000$/s)
   await t.rejects(run('topics', 'create', 'orders'), { code: 36 })
-  t.equal(
-    await run('records', 'produce', 'orders', 'a', 'b', '--key', 'k'),
-    'produced 2 to orders',
-  )
+  t.equal(await run('records', 'produce', 'orders', 'a', 'b', '--key', 'k'), 'produced 2 to orders')
   t.equal(
     await run('records', 'produce', 'orders', 'c', '--partition', '1'),
     'produced 1 to orders',

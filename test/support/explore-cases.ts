@@ -16,7 +16,10 @@ export interface Case {
 
 const casesFor = (client: Case['client'], rows: readonly (readonly string[])[]): Case[] =>
   rows.map(([name = '', check = '', report = '', varyData]) => ({
-     client, name, check, report,
+    client,
+    name,
+    check,
+    report,
     varyData: varyData !== undefined,
   }))
 

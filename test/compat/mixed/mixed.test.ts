@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import t from 'tap'
 import { bootstrapFor } from '../../support/bootstrap.js'
-import { type MemberCommand, Member } from '../../support/clients/group-member.js'
+import { Member, type MemberCommand } from '../../support/clients/group-member.js'
 import { compileJava, javaCommand } from '../../support/clients/java.js'
 import { clientOf, producerOf, topicOf } from '../../support/clients/kafkajs.js'
 import { run } from '../../support/run.js'

@@ -13,25 +13,25 @@ import {
 import { transactionOnDisk } from '../../support/workload/on-disk.js'
 import { streamsPair } from '../../support/workload/streams-member.js'
 import {
-  RetryingClient,
   createTopic,
   PARTITIONS,
   prepare,
+  RetryingClient,
   readCommittedOffset,
   readFrom,
   Writer,
 } from '../../support/workload/workload.js'
+import { checkWritten, repeatUntilBrokerGone, type Tap } from './kill-under-load.js'
 import {
   assignedPhases,
   classicPhases,
   type PhaseContext,
-  TARGET_TOPIC,
   TARGET_PARTITIONS,
   TARGET_STATE_PARTITION,
+  TARGET_TOPIC,
   targetLogSizes,
   transactionPhases,
 } from './phases.js'
-import { checkWritten, type Tap, repeatUntilBrokerGone } from './kill-under-load.js'
 import {
   AbandoningProducer,
   COPIES,
@@ -71,18 +71,19 @@ const TRANSACTIONAL: readonly [topic: string, partitions: number][] = [
   [COPIES, PARTITIONS],
 ]
 
-export const phases: Readonly<Record<string, (context: PhaseContext) => Promise<void>>> = Object.fromEntries([
-  ...Object.entries(transactionPhases).map(([name, phase]) => [`transaction ${name}`, phase]),
-  ...Object.entries(classicPhases).map(([name, phase]) => [`classic group ${name}`, phase]),
-  ...Object.entries(assignedPhases(({ consumers }) => consumers)).map(([name, phase]) => [
-    `consumer group ${name}`,
-    phase,
-  ]),
-  ...Object.entries(assignedPhases(({ streams }) => streams)).map(([name, phase]) => [
-    `streams group ${name}`,
-    phase,
-  ]),
-])
+export const phases: Readonly<Record<string, (context: PhaseContext) => Promise<void>>> =
+  Object.fromEntries([
+    ...Object.entries(transactionPhases).map(([name, phase]) => [`transaction ${name}`, phase]),
+    ...Object.entries(classicPhases).map(([name, phase]) => [`classic group ${name}`, phase]),
+    ...Object.entries(assignedPhases(({ consumers }) => consumers)).map(([name, phase]) => [
+      `consumer group ${name}`,
+      phase,
+    ]),
+    ...Object.entries(assignedPhases(({ streams }) => streams)).map(([name, phase]) => [
+      `streams group ${name}`,
+      phase,
+    ]),
+  ])
 
 /** Returns a transactional id that maps to one of these partitions of `__transaction_state`. */
 function idIn(partitions: readonly number[], name: string): string {
@@ -141,7 +142,9 @@ class Scenario {
       ...this.#writers.map((writer) => (connection: RetryingClient) => {
         return writer.write(connection, 1 + randomInt(MAX_BATCH_RECORDS))
       }),
-      ...this.#copiers.map((copier) => (connection: RetryingClient) => copier.copy(connection, randomInt)),
+      ...this.#copiers.map(
+        (copier) => (connection: RetryingClient) => copier.copy(connection, randomInt),
+      ),
       ...this.#backgroundWriters.map((other) => async (connection: RetryingClient) => {
         await other.transact(connection, randomInt)
         if (--left === 0) begin()
@@ -159,10 +162,19 @@ class Scenario {
       consumers: this.#targetConsumers,
       streams: this.#targetStreams,
     }
-    const context = { samsa, port, dataDirectory, randomInt, writer, ...targets, sizes: targetLogSizes(dataDirectory) }
+    const context = {
+      samsa,
+      port,
+      dataDirectory,
+      randomInt,
+      writer,
+      ...targets,
+      sizes: targetLogSizes(dataDirectory),
+    }
     await phase(context)
     await backgroundLoad
-    for (const each of [...this.#backgroundWriters, ...this.#targetWriters, ...this.#copiers]) each.reset()
+    for (const each of [...this.#backgroundWriters, ...this.#targetWriters, ...this.#copiers])
+      each.reset()
     return describeDiskState(context)
   }
 
@@ -205,7 +217,11 @@ function describeDiskState({ dataDirectory, writer, sizes }: PhaseContext): stri
 }
 
 /** Waits until no transaction is open in a partition, and reads what was committed. */
-async function readStable(connection: RetryingClient, topic: string, partition: number): Promise<string[]> {
+async function readStable(
+  connection: RetryingClient,
+  topic: string,
+  partition: number,
+): Promise<string[]> {
   const read = await until(async () => {
     const found = await readFrom(connection, topic, partition, 0, 'read_committed')
     return found.lastStableOffset === found.highWatermark ? found : undefined

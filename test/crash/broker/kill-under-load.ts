@@ -4,16 +4,16 @@ import { Samsa } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import {
   BrokerGoneError,
-  RetryingClient,
   Committer,
   ConfigUpdater,
-  TopicCreator,
   PARTITIONS,
   prepare,
+  RetryingClient,
   readCommitted,
   readPartition,
   readRetentionMs,
   readTopics,
+  TopicCreator,
   Writer,
 } from '../../support/workload/workload.js'
 
@@ -30,7 +30,12 @@ class Scenario {
   readonly configUpdater = new ConfigUpdater()
 
   /** Runs all clients concurrently, and kills the broker after `batches` acknowledged batches. */
-  async runUntilKilled(samsa: Samsa, port: number, batches: number, randomInt: (bound: number) => number) {
+  async runUntilKilled(
+    samsa: Samsa,
+    port: number,
+    batches: number,
+    randomInt: (bound: number) => number,
+  ) {
     let left = batches
     const written = () => {
       if (--left === 0) void samsa.kill('SIGKILL')

@@ -76,14 +76,21 @@ async function begin(context: PhaseContext, connection: RetryingClient): Promise
   context.sizes = targetLogSizes(context.dataDirectory)
 }
 
-const stateSize = ({ dataDirectory }: PhaseContext) => logSize(dataDirectory, '__transaction_state', TARGET_STATE_PARTITION)
+const stateSize = ({ dataDirectory }: PhaseContext) =>
+  logSize(dataDirectory, '__transaction_state', TARGET_STATE_PARTITION)
 
 export function targetLogSizes(dataDirectory: string): number[] {
-  return Array.from({ length: TARGET_PARTITIONS }, (_, partition) => logSize(dataDirectory, TARGET_TOPIC, partition))
+  return Array.from({ length: TARGET_PARTITIONS }, (_, partition) =>
+    logSize(dataDirectory, TARGET_TOPIC, partition),
+  )
 }
 
 /** Ends the transaction, and kills the broker as soon as a file has grown. */
-async function endAndKillOnWrite(context: PhaseContext, connection: RetryingClient, sizes: () => readonly number[]) {
+async function endAndKillOnWrite(
+  context: PhaseContext,
+  connection: RetryingClient,
+  sizes: () => readonly number[],
+) {
   await begin(context, connection)
   await context.writer.addOffset(connection)
   const before = sizes()
@@ -108,10 +115,15 @@ export const transactionPhases: Readonly<Record<string, Phase>> = {
     await context.writer.addOffset(connection)
     await killDuring(context, context.writer.end(connection, context.randomInt(2) === 0))
   }),
-  prepared: withConnection((context, connection) => endAndKillOnWrite(context, connection, () => [stateSize(context)])),
+  prepared: withConnection((context, connection) =>
+    endAndKillOnWrite(context, connection, () => [stateSize(context)]),
+  ),
   'markers partly written': withConnection((context, connection) =>
     // Polling all partitions would take longer than writing their markers.
-    endAndKillOnWrite(context, connection, () => [logSize(context.dataDirectory, TARGET_TOPIC, 0), logSize(context.dataDirectory, TARGET_TOPIC, 1)]),
+    endAndKillOnWrite(context, connection, () => [
+      logSize(context.dataDirectory, TARGET_TOPIC, 0),
+      logSize(context.dataDirectory, TARGET_TOPIC, 1),
+    ]),
   ),
   complete: withConnection(async (context, connection) => {
     await begin(context, connection)

@@ -83,7 +83,8 @@ export class ShareLedger {
   }
 
   onAcknowledgeConfirmed(acknowledgements: readonly Acknowledgement[]): void {
-    for (const each of acknowledgements) this.#next.set(keyOf(each.delivery), new Set([nextAfter(each)]))
+    for (const each of acknowledgements)
+      this.#next.set(keyOf(each.delivery), new Set([nextAfter(each)]))
   }
 
   /** Allows, but does not yet require, every record to be delivered again. */

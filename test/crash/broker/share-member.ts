@@ -1,8 +1,13 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import type { Body } from '../../support/requests/session.js'
-import { type RetryingClient, findGroupCoordinator, LOAD_TOPIC, PARTITIONS } from '../../support/workload/workload.js'
-import type { Delivery, Acknowledgement, ShareLedger } from './share-ledger.js'
+import {
+  findGroupCoordinator,
+  LOAD_TOPIC,
+  PARTITIONS,
+  type RetryingClient,
+} from '../../support/workload/workload.js'
+import type { Acknowledgement, Delivery, ShareLedger } from './share-ledger.js'
 
 const JOIN_EPOCH = 0
 const LEAVE_EPOCH = -1
@@ -110,7 +115,10 @@ export class ShareMember {
     throw new Error(`${this.group} received no records`)
   }
 
-  async acknowledge(connection: RetryingClient, acknowledgements: readonly Acknowledgement[]): Promise<void> {
+  async acknowledge(
+    connection: RetryingClient,
+    acknowledgements: readonly Acknowledgement[],
+  ): Promise<void> {
     this.ledger.onAcknowledgeSent(acknowledgements)
     const partitions = everyPartition((partitionIndex) => ({
       partitionIndex,

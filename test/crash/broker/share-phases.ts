@@ -5,17 +5,23 @@ import { ErrorCode } from '../../../src/protocol/errors.js'
 import { Samsa } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { logSize, spinUntil } from '../../support/workload/on-disk.js'
-import { RetryingClient, LOAD_TOPIC, PARTITIONS, prepare, Writer } from '../../support/workload/workload.js'
-import { killDuring, ignoreBrokerGone } from './phases.js'
 import {
+  LOAD_TOPIC,
+  PARTITIONS,
+  prepare,
+  RetryingClient,
+  Writer,
+} from '../../support/workload/workload.js'
+import type { Tap } from './kill-under-load.js'
+import { ignoreBrokerGone, killDuring } from './phases.js'
+import {
+  type Acknowledgement,
   AcknowledgeType,
   DELIVERY_LIMIT,
   type Delivery,
-  type Acknowledgement,
   ShareLedger,
 } from './share-ledger.js'
 import { ShareMember } from './share-member.js'
-import type { Tap } from './kill-under-load.js'
 
 /** The number of records per partition. */
 const RECORDS = 20
@@ -42,7 +48,10 @@ interface PhaseContext {
 }
 
 /** Picks a non-empty random subset of the records, each with a random acknowledgement type. */
-function randomAcknowledgements(deliveries: readonly Delivery[], randomInt: PhaseContext['below']): Acknowledgement[] {
+function randomAcknowledgements(
+  deliveries: readonly Delivery[],
+  randomInt: PhaseContext['below'],
+): Acknowledgement[] {
   const some = deliveries.filter(() => randomInt(3) > 0)
   return (some.length > 0 ? some : deliveries).map((delivery) => {
     return { delivery, type: TYPES[randomInt(TYPES.length)]! }
@@ -54,7 +63,10 @@ const kill = async ({ samsa }: PhaseContext): Promise<void> => {
 }
 
 /** Kills the broker as soon as the share coordinator has written something. */
-async function killWhenWritten(context: PhaseContext, request: () => Promise<unknown>): Promise<void> {
+async function killWhenWritten(
+  context: PhaseContext,
+  request: () => Promise<unknown>,
+): Promise<void> {
   const size = () => logSize(context.dataDirectory, STATE_TOPIC, 0)
   const before = size()
   const completion = ignoreBrokerGone(request())
@@ -71,7 +83,10 @@ async function fetchNonEmpty({ member, connection }: PhaseContext): Promise<Deli
 /** Acknowledges some records and leaves, so that the group is empty but has state. */
 async function acknowledgeAndLeave(context: PhaseContext): Promise<void> {
   const { member, connection, randomInt } = context
-  await member.acknowledge(connection, randomAcknowledgements(await fetchNonEmpty(context), randomInt))
+  await member.acknowledge(
+    connection,
+    randomAcknowledgements(await fetchNonEmpty(context), randomInt),
+  )
   await member.leave(connection)
 }
 
@@ -100,14 +115,16 @@ async function deleteGroup({ member, connection }: PhaseContext): Promise<void> 
     ({ results }) => results[0].errorCode,
   )
   const [{ errorCode }] = results
-  if (errorCode !== ErrorCode.NONE) throw new Error(`failed to delete ${member.group}: ${errorCode}`)
+  if (errorCode !== ErrorCode.NONE)
+    throw new Error(`failed to delete ${member.group}: ${errorCode}`)
   member.ledger.onResetConfirmed()
 }
 
 /** Functions that drive a share group into the named state and kill the broker there. */
 export const sharePhases: Readonly<Record<string, (context: PhaseContext) => Promise<void>>> = {
   joining: (context) => killDuring(context, context.member.heartbeat(context.connection)),
-  'the state is initialised': (context) => killWhenWritten(context, () => context.member.join(context.connection)),
+  'the state is initialised': (context) =>
+    killWhenWritten(context, () => context.member.join(context.connection)),
   'records are acquired': async (context) => {
     await fetchNonEmpty(context)
     await kill(context)
@@ -118,16 +135,22 @@ export const sharePhases: Readonly<Record<string, (context: PhaseContext) => Pro
   },
   'an acknowledgement is written': async (context) => {
     const acknowledgements = randomAcknowledgements(await fetchNonEmpty(context), context.randomInt)
-    await killWhenWritten(context, () => context.member.acknowledge(context.connection, acknowledgements))
+    await killWhenWritten(context, () =>
+      context.member.acknowledge(context.connection, acknowledgements),
+    )
   },
   'some are acknowledged': async (context) => {
-    await context.member.acknowledge(context.connection, randomAcknowledgements(await fetchNonEmpty(context), context.randomInt))
+    await context.member.acknowledge(
+      context.connection,
+      randomAcknowledgements(await fetchNonEmpty(context), context.randomInt),
+    )
     await kill(context)
   },
   'many acknowledgements one by one': async (context) => {
     const acknowledgements = randomAcknowledgements(await fetchNonEmpty(context), context.randomInt)
     const oneByOne = async () => {
-      for (const each of acknowledgements) await context.member.acknowledge(context.connection, [each])
+      for (const each of acknowledgements)
+        await context.member.acknowledge(context.connection, [each])
     }
     const completion = ignoreBrokerGone(oneByOne())
     const size = () => logSize(context.dataDirectory, STATE_TOPIC, 0)
@@ -139,7 +162,8 @@ export const sharePhases: Readonly<Record<string, (context: PhaseContext) => Pro
   'the last deliveries': async (context) => {
     let deliveries = await fetchNonEmpty(context)
     const last = () => deliveries.some(({ deliveryCount }) => deliveryCount === DELIVERY_LIMIT)
-    const release = () => deliveries.map((delivery) => ({ delivery, type: AcknowledgeType.RELEASE }))
+    const release = () =>
+      deliveries.map((delivery) => ({ delivery, type: AcknowledgeType.RELEASE }))
     while (!last()) {
       await context.member.acknowledge(context.connection, release())
       deliveries = await context.member.fetchNonEmpty(context.connection)
@@ -180,14 +204,24 @@ async function writeRecords(connection: RetryingClient): Promise<void> {
 }
 
 /** Accepts all outstanding records, and checks that no others are delivered. */
-async function drainAndCheck(t: Tap, member: ShareMember, port: number, when: string): Promise<void> {
+async function drainAndCheck(
+  t: Tap,
+  member: ShareMember,
+  port: number,
+  when: string,
+): Promise<void> {
   const connection = new RetryingClient(port)
   await member.join(connection)
   for (let quiet = 0; quiet < QUIET_FETCHES; ) {
-    const deliveries = await (member.ledger.expectsDeliveries ? member.fetchNonEmpty(connection) : member.fetch(connection))
+    const deliveries = await (member.ledger.expectsDeliveries
+      ? member.fetchNonEmpty(connection)
+      : member.fetch(connection))
     quiet = deliveries.length === 0 ? quiet + 1 : 0
     if (deliveries.length === 0) continue
-    const acknowledgements = deliveries.map((delivery) => ({ delivery, type: AcknowledgeType.ACCEPT }))
+    const acknowledgements = deliveries.map((delivery) => ({
+      delivery,
+      type: AcknowledgeType.ACCEPT,
+    }))
     await member.acknowledge(connection, acknowledgements)
   }
   member.ledger.close()
@@ -226,6 +260,7 @@ export async function killInSharePhases(
   }
   t.equal(await samsa.kill('SIGTERM'), 143, 'a clean shutdown')
   ;({ samsa, port } = await startSamsa(t, directory))
-  for (const member of members) await drainAndCheck(t, member, port, `${member.group} after a clean shutdown`)
+  for (const member of members)
+    await drainAndCheck(t, member, port, `${member.group} after a clean shutdown`)
   await samsa.kill('SIGTERM')
 }

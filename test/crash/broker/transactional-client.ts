@@ -84,16 +84,26 @@ export class TransactionalClient {
       committedOffset: BigInt(offset),
       committedMetadata: this.id,
     }
-    await this.#request(connection, ApiKey.TxnOffsetCommit, VERSIONS[this.version].txnOffsetCommit, {
-      ...this.#identity(),
-      groupId,
-      topics: [{ name, partitions: [partition] }],
-    })
+    await this.#request(
+      connection,
+      ApiKey.TxnOffsetCommit,
+      VERSIONS[this.version].txnOffsetCommit,
+      {
+        ...this.#identity(),
+        groupId,
+        topics: [{ name, partitions: [partition] }],
+      },
+    )
   }
 
   async end(connection: RetryingClient, committed: boolean): Promise<void> {
     const request = { ...this.#identity(), committed }
-    const response = await this.#request(connection, ApiKey.EndTxn, VERSIONS[this.version].endTxn, request)
+    const response = await this.#request(
+      connection,
+      ApiKey.EndTxn,
+      VERSIONS[this.version].endTxn,
+      request,
+    )
     this.#added.clear()
     if (this.version === 1) return
     // Version 2 bumps the epoch after every transaction.
@@ -127,7 +137,12 @@ export class TransactionalClient {
     this.#added.clear()
   }
 
-  async #request(connection: RetryingClient, apiKey: number, version: number, body: object): Promise<Body> {
+  async #request(
+    connection: RetryingClient,
+    apiKey: number,
+    version: number,
+    body: object,
+  ): Promise<Body> {
     const response = await connection.request(apiKey, version, body, errorOf)
     const errorCode = errorOf(response)
     if (errorCode !== ErrorCode.NONE) throw new Error(`${this.id}: API ${apiKey}: ${errorCode}`)

@@ -1,6 +1,6 @@
 import {
-  type RetryingClient,
   LOAD_TOPIC,
+  type RetryingClient,
   readCommittedOffset,
   readFrom,
 } from '../../support/workload/workload.js'

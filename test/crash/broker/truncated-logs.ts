@@ -5,9 +5,9 @@ import { type RunningBroker, startBroker } from '../../../src/index.js'
 import { batchSize } from '../../../src/protocol/records/index.js'
 import { until } from '../../support/until.js'
 import {
-  RetryingClient,
   createTopic,
   findGroupCoordinator,
+  RetryingClient,
   readCommittedOffset,
   readFrom,
 } from '../../support/workload/workload.js'
@@ -135,7 +135,11 @@ function* crashPointsOf(steps: readonly Step[], state: Buffer): Generator<CrashP
 }
 
 /** Recovers from a truncated copy of `template`, and returns the problems found. */
-async function crash(template: string, version: TransactionVersion, point: CrashPoint): Promise<string[]> {
+async function crash(
+  template: string,
+  version: TransactionVersion,
+  point: CrashPoint,
+): Promise<string[]> {
   const directory = mkdtempSync(join(tmpdir(), 'samsa-truncated-'))
   cpSync(template, directory, { recursive: true })
   for (const [log, size] of Object.entries(point.sizes)) truncateSync(join(directory, log), size)
@@ -149,11 +153,13 @@ async function crash(template: string, version: TransactionVersion, point: Crash
       return [`${TOPIC}-${partition} has ${values.join()}, not ${point.visible.values.join()}`]
     })
     const offset = await readCommittedOffset(connection, GROUP, TOPIC, 0)
-    if (offset !== point.visible.offset) problems.push(`offset ${offset}, not ${point.visible.offset}`)
+    if (offset !== point.visible.offset)
+      problems.push(`offset ${offset}, not ${point.visible.offset}`)
     await client.produce(connection, TOPIC, 0, ['on'])
     await client.end(connection, true)
     const [values] = await readWhenStable(connection)
-    if (values!.at(-1) !== 'on') problems.push(`a transaction after recovery is missing: ${values!.join()}`)
+    if (values!.at(-1) !== 'on')
+      problems.push(`a transaction after recovery is missing: ${values!.join()}`)
     return problems.map((problem) => `${JSON.stringify(point.sizes)}: ${problem}`)
   } finally {
     connection.close()

@@ -80,7 +80,11 @@ export class Checker {
     for (const partition of this.#partitions) {
       const topic = response.topics.find(({ name }) => name === partition.topic)
       const found = topic?.partitions.find((each) => each.partitionIndex === partition.partition)
-      assertInvariant('partitions are never lost', found !== undefined, () => `${partition.log.name} is gone`)
+      assertInvariant(
+        'partitions are never lost',
+        found !== undefined,
+        () => `${partition.log.name} is gone`,
+      )
       for (const nodeId of found!.replicaNodes) await this.#compare(partition, nodeId)
     }
   }

@@ -72,7 +72,11 @@ export class Nemesis {
   }
 
   /** Terminates and restarts a node. `stop` attempts a clean shutdown first. */
-  async #restart(name: string, kind: 'kill' | 'stop', waitForEnd: () => Promise<void>): Promise<void> {
+  async #restart(
+    name: string,
+    kind: 'kill' | 'stop',
+    waitForEnd: () => Promise<void>,
+  ): Promise<void> {
     const node = this.#nodes.get(name)!
     if (kind === 'stop') {
       this.#log(`${name} is stopped`)

@@ -73,7 +73,10 @@ export class Network {
 
   #update(connection: Connection): void {
     const { from, to } = connection
-    connection.setForwarding(!this.#blockedLinks.has(`${from} > ${to}`), !this.#blockedLinks.has(`${to} > ${from}`))
+    connection.setForwarding(
+      !this.#blockedLinks.has(`${from} > ${to}`),
+      !this.#blockedLinks.has(`${to} > ${from}`),
+    )
   }
 }
 

@@ -47,7 +47,8 @@ export function planFaults(
   }
 }
 
-const isOutage = ({ kind }: Fault): boolean => kind === 'kill' || kind === 'stop' || kind === 'pause'
+const isOutage = ({ kind }: Fault): boolean =>
+  kind === 'kill' || kind === 'stop' || kind === 'pause'
 
 function isPossible(fault: Fault, before: readonly Fault[]): boolean {
   const current = before.filter(({ atMs, lengthMs }) => atMs + lengthMs >= fault.atMs)
@@ -74,6 +75,8 @@ function linksToBlock(
     return isApart && (kind > 1 || side.has(from))
   }
   return names.flatMap((from) =>
-    names.filter((to) => from !== to && isBlocked(from, to)).map((to): [string, string] => [from, to]),
+    names
+      .filter((to) => from !== to && isBlocked(from, to))
+      .map((to): [string, string] => [from, to]),
   )
 }

@@ -53,7 +53,8 @@ t.test('two nodes join a standalone node and continue without it', async (t) => 
   await nodes[0]!.kill('SIGKILL')
   const topic = { name: 'a', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }
   const created = await request(brokerPorts[1]!, ApiKey.CreateTopics, 7, {
-    topics: [topic], timeoutMs: 30_000,
+    topics: [topic],
+    timeoutMs: 30_000,
   })
   assertMatch(t, (created as unknown as CreateTopicsResponse).topics, [{ name: 'a', errorCode: 0 }])
   t.not((await quorumOf(brokerPorts[1]!)).leaderId, 1)

@@ -93,7 +93,10 @@ t.test('nodes authenticate to each other and enforce the ACLs of a user', async 
   t.strictSame(await visibleTopics(), [[], [], []])
   const { TOPIC: TOPICS, TRANSACTIONAL_ID: TRANSACTIONS } = kafkajs.AclResourceTypes
   await admin.createAcls({ acl: [allowAlice(TOPICS, TOPIC), allowAlice(TRANSACTIONS, 'payments')] })
-  await until(async () => (await visibleTopics()).flat().length === 3, 'every node to know the ACLs')
+  await until(
+    async () => (await visibleTopics()).flat().length === 3,
+    'every node to know the ACLs',
+  )
 
   const options = { transactionalId: 'payments', idempotent: true, maxInFlightRequests: 1 }
   const producer = await connect(clientOf('alice').producer(options))

@@ -71,7 +71,9 @@ async function runWorkload(machine: Machine, guarantee: (content: string) => voi
 async function check(machine: Machine, guaranteed: string, crashModel: CrashModel): Promise<void> {
   for (let restart = 0; restart < 2; restart++) {
     const { manager, disk } = await machine.boot(config)
-    const leftovers = namesIn(disk, DIRECTORY).filter((name) => /\.(cleaned|swap|deleted)$/.test(name))
+    const leftovers = namesIn(disk, DIRECTORY).filter((name) =>
+      /\.(cleaned|swap|deleted)$/.test(name),
+    )
     if (leftovers.length > 0) throw new Error(`leftover files: ${leftovers.join()}`)
     const log = manager.getOrCreateLog(id, { topicId: TOPIC_ID, config })
     log.updateHighWatermark(log.logEndOffset)

@@ -43,7 +43,12 @@ const CRASH_MODELS: Readonly<Record<string, CrashModel>> = {
     entry: () => true,
     keepsOrder: true,
   },
-  'directory entries lost': { write: () => 'all', truncate: () => true, entry: () => false, keepsOrder: true },
+  'directory entries lost': {
+    write: () => 'all',
+    truncate: () => true,
+    entry: () => false,
+    keepsOrder: true,
+  },
 }
 
 /** A crash point. */
@@ -67,7 +72,9 @@ export async function recordScenario<P>(scenario: Scenario<P>): Promise<Recorded
   const changes: DiskChange[] = []
   const guarantees: { after: number; guaranteed: P }[] = []
   const machine = new Machine(new DiskImage(), (change) => changes.push(change))
-  await scenario.runWorkload(machine, (guaranteed) => guarantees.push({ after: changes.length, guaranteed }))
+  await scenario.runWorkload(machine, (guaranteed) =>
+    guarantees.push({ after: changes.length, guaranteed }),
+  )
   return { scenario, changes, guarantees }
 }
 
@@ -80,7 +87,10 @@ function tearPositions(length: number): number[] {
 }
 
 /** Yields every crash point from the first guarantee on. */
-export function* crashPointsOf({ changes, guarantees }: RecordedScenario<unknown>): Generator<CrashPoint> {
+export function* crashPointsOf({
+  changes,
+  guarantees,
+}: RecordedScenario<unknown>): Generator<CrashPoint> {
   const randomModels = Array.from({ length: RANDOM_MODELS }, (_, i) => String(i))
   for (let at = guarantees[0]!.after; at <= changes.length; at++) {
     for (const model of [...Object.keys(CRASH_MODELS), ...randomModels])
@@ -108,7 +118,10 @@ export async function crashAt<P>(
     image.apply({ ...next, bytes: next.bytes.subarray(0, point.tornBytes) })
   }
   const seed = 1 + Number(point.model) * 1_000_003 + point.changes * 1009 + (point.tornBytes ?? 0)
-  const randomModel = { ...randomCrashModel(seededRandom(seed)), keepsOrder: Number(point.model) % 2 === 0 }
+  const randomModel = {
+    ...randomCrashModel(seededRandom(seed)),
+    keepsOrder: Number(point.model) % 2 === 0,
+  }
   const crashModel = CRASH_MODELS[point.model] ?? randomModel
   const machine = new Machine(image)
   machine.crash(crashModel)
@@ -117,7 +130,9 @@ export async function crashAt<P>(
     await scenario.check(machine, guaranteed, crashModel)
   } catch (error) {
     const { stack } = error as Error
-    throw new Error(`${scenario.name}, ${JSON.stringify(point)}, before ${describe(next)}: ${stack}`)
+    throw new Error(
+      `${scenario.name}, ${JSON.stringify(point)}, before ${describe(next)}: ${stack}`,
+    )
   }
 }
 

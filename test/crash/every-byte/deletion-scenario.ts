@@ -29,7 +29,10 @@ async function appendAll(machine: Machine, log: Log, values: readonly string[]):
   for (const value of values) await machine.finish(append(log, batchOf([value])))
 }
 
-async function runWorkload(machine: Machine, guarantee: (guaranteed: DeletionGuarantee) => void): Promise<void> {
+async function runWorkload(
+  machine: Machine,
+  guarantee: (guaranteed: DeletionGuarantee) => void,
+): Promise<void> {
   const { manager } = await machine.boot(config)
   const other = logOf(manager, 'cats', TOPIC_ID)
   await appendAll(machine, other, OTHER)
@@ -74,11 +77,17 @@ async function check(
     const isRecreated = values.every((value, i) => value === RECREATED[i]) && start === 0
     if (mustExist && !isOriginal) throw new Error(`the log changed before its deletion: ${found}`)
     if (!mustExist && !isRecreated && !(mayExist && isOriginal)) throw new Error(found)
-    if (isRecreated && values.length < recreated) throw new Error(`${found}, of ${recreated} durable records`)
-    if (before !== undefined && found !== before) throw new Error(`${found}, but previously ${before}`)
+    if (isRecreated && values.length < recreated)
+      throw new Error(`${found}, of ${recreated} durable records`)
+    if (before !== undefined && found !== before)
+      throw new Error(`${found}, but previously ${before}`)
     before = found
     machine.crash(crashModel)
   }
 }
 
-export const deletionScenario: Scenario<DeletionGuarantee> = { name: 'topic deletion', runWorkload, check }
+export const deletionScenario: Scenario<DeletionGuarantee> = {
+  name: 'topic deletion',
+  runWorkload,
+  check,
+}

@@ -23,11 +23,17 @@ t.test('truncated records do not reappear after their replacement', async (t) =>
   const written = recording.changes.findIndex(({ kind }, i) => i > truncated && kind === 'write')
   for (const model of ['kept', 'truncations lost', 'directory entries lost', '0', '1', '2']) {
     for (let changes = truncated - 5; changes <= written + 5; changes++) {
-      await t.resolves(crashAt(recording, { changes, tornBytes: undefined, model }), `${model}, ${changes}`)
+      await t.resolves(
+        crashAt(recording, { changes, tornBytes: undefined, model }),
+        `${model}, ${changes}`,
+      )
     }
     // The first truncated batch is partly overwritten, while the second is still intact.
     for (const tornBytes of [1, 16, 32, 61]) {
-      await t.resolves(crashAt(recording, { changes: written, tornBytes, model }), `${model}, ${tornBytes} bytes`)
+      await t.resolves(
+        crashAt(recording, { changes: written, tornBytes, model }),
+        `${model}, ${tornBytes} bytes`,
+      )
     }
   }
 })

@@ -95,7 +95,11 @@ export interface LogScenarioOptions {
 }
 
 /** Creates a scenario in which the recovered log must be a prefix of the appended records. */
-export function logScenario({ name, config: changes, runWorkload }: LogScenarioOptions): Scenario<LogGuarantee> {
+export function logScenario({
+  name,
+  config: changes,
+  runWorkload,
+}: LogScenarioOptions): Scenario<LogGuarantee> {
   const config = logConfig({
     indexIntervalBytes: 100,
     retentionMs: -1,
@@ -179,6 +183,7 @@ async function valuesOf(
   if (leftovers.length > 0) throw new Error(`leftover files: ${leftovers.join()}`)
   const log = manager.log(id.topic, id.partition)
   if (log === undefined) return { start: 0, values: [] }
-  if (!startOffsets.includes(log.logStartOffset)) throw new Error(`unexpected log start offset ${log.logStartOffset}`)
+  if (!startOffsets.includes(log.logStartOffset))
+    throw new Error(`unexpected log start offset ${log.logStartOffset}`)
   return { start: log.logStartOffset, values: valuesIn(await checkConsistent(machine, log)) }
 }

@@ -1,5 +1,5 @@
 import type { Scenario } from './crash-points.js'
-import { type LogGuarantee, logScenario, type LogWriter } from './log-scenario.js'
+import { type LogGuarantee, type LogWriter, logScenario } from './log-scenario.js'
 import { MAINTENANCE_MS } from './machine.js'
 
 const SEGMENT_BYTES = 330

@@ -99,7 +99,10 @@ async function open(machine: Machine, onChange?: (state: State) => void): Promis
   return state
 }
 
-async function runWorkload(machine: Machine, guarantee: (guaranteed: MetadataGuarantee) => void): Promise<void> {
+async function runWorkload(
+  machine: Machine,
+  guarantee: (guaranteed: MetadataGuarantee) => void,
+): Promise<void> {
   const scheduled: string[] = []
   guarantee({ scheduled, committed: 0, epoch: 0 })
   const guaranteeState = ({ records, leader: { epoch } }: State): void => {

@@ -97,11 +97,16 @@ async function check(machine: Machine, durable: number, crashModel: CrashModel):
     const count = values === '' ? 0 : values.split(',').length
     if (values !== VALUES.slice(0, count).join()) throw new Error(`recovered ${values}`)
     if (count < durable) throw new Error(`recovered ${values}, of ${durable} durable records`)
-    if (before !== undefined && values !== before) throw new Error(`${values}, but previously ${before}`)
+    if (before !== undefined && values !== before)
+      throw new Error(`${values}, but previously ${before}`)
     before = values
     await machine.flush(partition.log)
     machine.crash(crashModel)
   }
 }
 
-export const moveScenario: Scenario<number> = { name: 'a move to another directory', runWorkload, check }
+export const moveScenario: Scenario<number> = {
+  name: 'a move to another directory',
+  runWorkload,
+  check,
+}

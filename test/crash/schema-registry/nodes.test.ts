@@ -40,7 +40,10 @@ t.test('every node registers schemas, also after the leader is killed', async (t
         const name = `${round}${writer}x${at}`
         const id = alive[(writer + at) % alive.length]!
         // The kill can lose a response. A retry returns the same schema id.
-        assignedIds.set(name, await until(() => register(id, name).catch(() => undefined), name, 60_000))
+        assignedIds.set(
+          name,
+          await until(() => register(id, name).catch(() => undefined), name, 60_000),
+        )
       }
     })
     await Promise.all(writers)

@@ -54,7 +54,11 @@ async function runWorkload(directory: string): Promise<readonly AcknowledgedStat
     for (const write of WRITES) {
       await write(registry)
       const { size } = statSync(join(directory, LOG))
-      acknowledged.push({ size, schemas: await describeSchemas(registry), lastId: await registry.maxId() })
+      acknowledged.push({
+        size,
+        schemas: await describeSchemas(registry),
+        lastId: await registry.maxId(),
+      })
     }
     return acknowledged
   } finally {
@@ -63,7 +67,11 @@ async function runWorkload(directory: string): Promise<readonly AcknowledgedStat
 }
 
 /** Recovers from a truncated copy of `template`, and returns the problems found. */
-async function crash(template: string, size: number, acknowledged: AcknowledgedState): Promise<string[]> {
+async function crash(
+  template: string,
+  size: number,
+  acknowledged: AcknowledgedState,
+): Promise<string[]> {
   const directory = mkdtempSync(join(tmpdir(), 'samsa-truncated-'))
   cpSync(template, directory, { recursive: true })
   truncateSync(join(directory, LOG), size)
@@ -72,7 +80,8 @@ async function crash(template: string, size: number, acknowledged: AcknowledgedS
     const registry = registryOn(() => parts.running)
     const problems: string[] = []
     const schemas = await describeSchemas(registry)
-    if (schemas !== acknowledged.schemas) problems.push(`has ${schemas}, not ${acknowledged.schemas}`)
+    if (schemas !== acknowledged.schemas)
+      problems.push(`has ${schemas}, not ${acknowledged.schemas}`)
     const { id } = await registry.register('new', { schema: fields('new') })
     if (id <= acknowledged.lastId) problems.push(`reuses id ${id}`)
     return problems.map((problem) => `truncated at ${size}: ${problem}`)

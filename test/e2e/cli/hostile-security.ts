@@ -115,8 +115,12 @@ async function halfHandshakes({ safe }: Ports, times: number): Promise<void> {
   for (const socket of sockets) socket.destroy()
 }
 
-const send = (client: WireClient, api: number, version: number, body: object): Promise<RequestOutcome> =>
-  client.send(api, version, body, { timeoutMs: LOGIN_TIMEOUT_MS })
+const send = (
+  client: WireClient,
+  api: number,
+  version: number,
+  body: object,
+): Promise<RequestOutcome> => client.send(api, version, body, { timeoutMs: LOGIN_TIMEOUT_MS })
 
 const handshake = (client: WireClient, mechanism: string) =>
   send(client, ApiKey.SaslHandshake, 1, { mechanism })

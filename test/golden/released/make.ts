@@ -30,7 +30,8 @@ async function createTopics(kafka: Kafka): Promise<void> {
     topics: [
       topic('compacted', { 'cleanup.policy': 'compact', ...compaction }),
       topic('mixed', { 'cleanup.policy': 'compact,delete', 'retention.ms': '-1' }),
-      topic('transactions'), topic('prepared'),
+      topic('transactions'),
+      topic('prepared'),
     ],
   })
   await admin.disconnect()
@@ -81,13 +82,17 @@ async function consume(broker: RunningBroker, kafka: Kafka): Promise<void> {
   const client = WireClient.to(broker.bootstrapServers)
   const group = { groupId: 'consumer', memberId: MEMBER }
   const joined = await client.send(ApiKey.ConsumerGroupHeartbeat, 1, {
-     ...group, memberEpoch: 0, rebalanceTimeoutMs: 30_000,
-     subscribedTopicNames: ['orders'], topicPartitions: [],
+    ...group,
+    memberEpoch: 0,
+    rebalanceTimeoutMs: 30_000,
+    subscribedTopicNames: ['orders'],
+    topicPartitions: [],
   })
   if (joined.kind !== 'response') throw new Error(`no response: ${joined.kind}`)
   const partition = { partitionIndex: 1, committedOffset: 1n, committedMetadata: 'by hand' }
   await client.send(ApiKey.OffsetCommit, 9, {
-     groupId: 'consumer', memberId: MEMBER,
+    groupId: 'consumer',
+    memberId: MEMBER,
     generationIdOrMemberEpoch: joined.body.memberEpoch,
     topics: [{ name: 'orders', partitions: [partition] }],
   })

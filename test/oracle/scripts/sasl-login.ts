@@ -3,7 +3,7 @@ import { clientProof, saltedPassword } from '../../../src/security/sasl/scram/fo
 import type { ScramMechanismName } from '../../../src/security/sasl/scram/mechanism.js'
 import { parseServerFirst } from '../../../src/security/sasl/scram/messages.js'
 import type { Session } from '../../support/requests/session.js'
-import { type RequestOutcome, frame } from '../../support/wire-client.js'
+import { frame, type RequestOutcome } from '../../support/wire-client.js'
 import type { Script } from '../script.js'
 
 const MODULES = 'org.apache.kafka.common.security'

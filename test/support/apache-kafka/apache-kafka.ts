@@ -95,7 +95,10 @@ const NO_CDS_LOGGING = ['-Xlog:cds=off', '-Xlog:cds+dynamic=off']
  */
 export function shortLivedJvmFlags(mainClass = SERVER): string[] {
   const archive = [mainClass, SERVER].map(classArchive).find((file) => existsSync(file))
-  return [...QUICK_START, ...(archive ? [`-XX:SharedArchiveFile=${archive}`, ...NO_CDS_LOGGING] : [])]
+  return [
+    ...QUICK_START,
+    ...(archive ? [`-XX:SharedArchiveFile=${archive}`, ...NO_CDS_LOGGING] : []),
+  ]
 }
 
 /** Returns the flags of {@link shortLivedJvmFlags} for a JVM that writes an archive instead of using one. */
@@ -247,7 +250,11 @@ function keepClassArchive(file: string, archive: string): void {
   renameSync(temporary, archive)
 }
 
-function baseProperties(port: number, controllerPort: number, data: string): Record<string, string> {
+function baseProperties(
+  port: number,
+  controllerPort: number,
+  data: string,
+): Record<string, string> {
   return {
     'process.roles': 'broker,controller',
     'node.id': '1',

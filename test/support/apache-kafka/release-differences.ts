@@ -106,7 +106,9 @@ function settingDifferences(kind: string, table: ConfigTable, release: Release):
   const settings = release.settings[kind]!
   const describe = (setting: Setting, isDynamic: boolean, synonym: string | undefined) =>
     [
-      setting.type, `default ${setting.default}`, setting.importance,
+      setting.type,
+      `default ${setting.default}`,
+      setting.importance,
       setting.internal && 'internal',
       kind === 'broker' && isDynamic && 'dynamic',
       kind === 'topic' && synonym && `inherits ${synonym}`,

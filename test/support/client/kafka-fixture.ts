@@ -32,7 +32,10 @@ export async function startKafkaCluster(
 }
 
 export function kafkaAt(t: Teardown, bootstrap: string): Promise<KafkaOperations> {
-  const connections = new LazyConnections((name) => (name === 'bootstrap' ? bootstrap : undefined), {})
+  const connections = new LazyConnections(
+    (name) => (name === 'bootstrap' ? bootstrap : undefined),
+    {},
+  )
   t.teardown(() => connections.close())
   return connections.kafka()
 }

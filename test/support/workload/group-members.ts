@@ -2,7 +2,13 @@ import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { classicAssignment, subscription } from '../requests/consumer-requests.js'
 import type { Body } from '../requests/session.js'
-import { RetryingClient, findGroupCoordinator, LOAD_TOPIC, PARTITIONS, readCommittedOffset } from './workload.js'
+import {
+  findGroupCoordinator,
+  LOAD_TOPIC,
+  PARTITIONS,
+  RetryingClient,
+  readCommittedOffset,
+} from './workload.js'
 
 /** The session timeout of members. The broker must be configured to allow it. */
 export const SESSION_TIMEOUT_MS = 3000
@@ -50,7 +56,11 @@ abstract class OffsetCommitter {
   constructor(readonly group: string) {}
 
   /** Commits the next offset. Returns false if the member must rejoin. */
-  protected async commit(connection: RetryingClient, memberId: string, epoch: number): Promise<boolean> {
+  protected async commit(
+    connection: RetryingClient,
+    memberId: string,
+    epoch: number,
+  ): Promise<boolean> {
     this.sent++
     const partition = {
       partitionIndex: 0,
@@ -98,7 +108,9 @@ export class ClassicPair extends OffsetCommitter implements Pair {
       const [first] = this.members
       do {
         for (const member of this.members) member.syncedGeneration = -1
-        await Promise.all(this.members.map((member, i) => this.#joinAndSync(connections[i]!, member)))
+        await Promise.all(
+          this.members.map((member, i) => this.#joinAndSync(connections[i]!, member)),
+        )
       } while (!(await this.commit(connections[0], first.memberId, first.generationId)))
     } finally {
       for (const connection of connections) connection.close()
@@ -118,7 +130,10 @@ export class ClassicPair extends OffsetCommitter implements Pair {
   }
 
   /** Returns true once both members are in the same generation, or false on a rebalance. */
-  async #waitForSameGeneration(connection: RetryingClient, member: ClassicMember): Promise<boolean> {
+  async #waitForSameGeneration(
+    connection: RetryingClient,
+    member: ClassicMember,
+  ): Promise<boolean> {
     const [first, second] = this.members
     for (;;) {
       if (first.syncedGeneration === second.syncedGeneration) return true
@@ -138,7 +153,10 @@ export class ClassicPair extends OffsetCommitter implements Pair {
     await Promise.all([rejoined, this.join(connection, follower)])
   }
 
-  async #heartbeat(connection: RetryingClient, { memberId, generationId }: ClassicMember): Promise<number> {
+  async #heartbeat(
+    connection: RetryingClient,
+    { memberId, generationId }: ClassicMember,
+  ): Promise<number> {
     const { errorCode } = await connection.request(
       ApiKey.Heartbeat,
       4,
@@ -178,7 +196,10 @@ export class ClassicPair extends OffsetCommitter implements Pair {
   }
 
   /** Syncs and returns the error code. Throws for unexpected errors. */
-  async sync(connection: RetryingClient, { memberId, generationId, isLeader }: ClassicMember): Promise<number> {
+  async sync(
+    connection: RetryingClient,
+    { memberId, generationId, isLeader }: ClassicMember,
+  ): Promise<number> {
     const assignments = this.members.map((each) => ({
       memberId: each.memberId,
       assignment: ASSIGNMENT,
@@ -286,7 +307,12 @@ export class ConsumerMember implements AssignedMember {
   #sendHeartbeat(connection: Requester, more: object): Promise<Body> {
     const { group: groupId, memberId, epoch: memberEpoch } = this
     const request = { groupId, memberId, memberEpoch, ...more }
-    return connection.request(ApiKey.ConsumerGroupHeartbeat, 1, request, ({ errorCode }) => errorCode)
+    return connection.request(
+      ApiKey.ConsumerGroupHeartbeat,
+      1,
+      request,
+      ({ errorCode }) => errorCode,
+    )
   }
 }
 

@@ -5,8 +5,8 @@ import { internalTopic, subtopology } from '../requests/streams-requests.js'
 import {
   type AssignedMember,
   AssignedPair,
-  LEAVE_EPOCH,
   FENCING_ERRORS,
+  LEAVE_EPOCH,
   REBALANCE_TIMEOUT_MS,
   type Requester,
 } from './group-members.js'

@@ -101,7 +101,9 @@ export class Writer {
     }
     const { errorCode } = await this.#produce(connection)
     if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.DUPLICATE_SEQUENCE_NUMBER) {
-      throw new Error(`partition ${this.partition} rejected sequence ${this.acknowledged}: ${errorCode}`)
+      throw new Error(
+        `partition ${this.partition} rejected sequence ${this.acknowledged}: ${errorCode}`,
+      )
     }
     this.acknowledged = this.sent
   }
@@ -125,7 +127,9 @@ export class Writer {
         transactionalId: null,
         acks: -1,
         timeoutMs: 10_000,
-        topicData: [{ name: LOAD_TOPIC, partitionData: [{ index: this.partition, records: batch }] }],
+        topicData: [
+          { name: LOAD_TOPIC, partitionData: [{ index: this.partition, records: batch }] },
+        ],
       },
       (body) => partitionOf(body).errorCode,
     )
@@ -219,7 +223,10 @@ export async function prepare(connection: RetryingClient): Promise<void> {
 }
 
 /** Finds a group's coordinator, which creates the offsets topic if necessary. */
-export async function findGroupCoordinator(connection: RetryingClient, groupId: string): Promise<void> {
+export async function findGroupCoordinator(
+  connection: RetryingClient,
+  groupId: string,
+): Promise<void> {
   const body = { key: groupId, keyType: 0 }
   await connection.request(ApiKey.FindCoordinator, 3, body, ({ errorCode }) => errorCode)
 }
@@ -281,7 +288,10 @@ export async function readFrom(
 }
 
 /** All values of a partition of {@link LOAD_TOPIC}, in order. */
-export async function readPartition(connection: RetryingClient, partition: number): Promise<string[]> {
+export async function readPartition(
+  connection: RetryingClient,
+  partition: number,
+): Promise<string[]> {
   return (await readFrom(connection, LOAD_TOPIC, partition, 0)).values
 }
 

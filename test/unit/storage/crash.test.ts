@@ -83,7 +83,8 @@ class Machine {
 async function check(machine: Machine, log: Log | undefined, model: PartitionModel): Promise<void> {
   const values = log === undefined ? [] : await machine.finish(valuesOf(log, 0))
   const { appended, synced } = model
-  if (values.length < synced) throw new Error(`${values.length} of ${synced} synced records survived`)
+  if (values.length < synced)
+    throw new Error(`${values.length} of ${synced} synced records survived`)
   for (const [i, value] of values.entries()) {
     if (value !== appended[i]) throw new Error(`offset ${i} holds ${value}, not ${appended[i]}`)
   }
@@ -113,7 +114,10 @@ async function step(machine: Machine, log: Log, model: PartitionModel): Promise<
 
 async function run(seed: number): Promise<void> {
   const machine = new Machine(seededRandom(seed))
-  const model = Array.from({ length: PARTITIONS }, (): PartitionModel => ({ appended: [], synced: 0 }))
+  const model = Array.from(
+    { length: PARTITIONS },
+    (): PartitionModel => ({ appended: [], synced: 0 }),
+  )
   for (let restart = 0; restart < RESTARTS; restart++) {
     const { manager } = await machine.boot()
     for (const [partition, expected] of model.entries()) {

@@ -62,7 +62,10 @@ async function clean(batch: Buffer, key: Buffer): Promise<Buffer> {
   const { latestOffset } = await executor.run(noteKeys, {
     batches: Buffer.concat([batch, later]),
     counts: Uint8Array.of(1, 1),
-     table, size: 0, maxSize: 900, firstOffset: 0,
+    table,
+    size: 0,
+    maxSize: 900,
+    firstOffset: 0,
   })
   const rules = { table, firstOffset: 0, latestOffset, nowMs: NOW_MS, deleteRetentionMs: 1000 }
   const input = { batches: batch, flags: Uint8Array.of(0), ...rules }

@@ -38,7 +38,11 @@ import {
 
 t.test('an offset index', async (t) => {
   const index = new OffsetIndex(100)
-  t.strictSame(index.lookup(150), { offset: 100, position: 0 }, 'returns the base offset when empty')
+  t.strictSame(
+    index.lookup(150),
+    { offset: 100, position: 0 },
+    'returns the base offset when empty',
+  )
   t.equal(index.lastOffset, 100)
   for (const [offset, position] of [
     [110, 500],

@@ -114,7 +114,7 @@ async function maxSegmentsPerIteration(disk: WatchedDisk, isDone: () => boolean)
     if (isDone()) return most
     await nextTurn()
   }
-  throw new Error("the operation did not finish")
+  throw new Error('the operation did not finish')
 }
 
 /** More than one slice, because consecutive steps can share an event-loop iteration. */

@@ -156,7 +156,11 @@ t.test('a corrupt batch in an old segment loses only the rest of that segment', 
       const remaining = [...values.slice(0, base + validBatches), ...values.slice(next)]
       for (const time of ['read through', 'read again', 'after another stop']) {
         const { log, manager } = await open(copy)
-        t.strictSame(await valuesOf(log), remaining, `${stop}, ${validBatches} of ${next - base}, ${time}`)
+        t.strictSame(
+          await valuesOf(log),
+          remaining,
+          `${stop}, ${validBatches} of ${next - base}, ${time}`,
+        )
         const lost = next - base - validBatches
         t.match(await append(log, batchOf(['new'])), { firstOffset: remaining.length + lost })
         remaining.push('new')

@@ -154,7 +154,10 @@ t.test('truncation', async (t) => {
   t.test('before the first append moves the log to its offset', async (t) => {
     const { log, disk } = await openMemoryLog()
     await new Promise<void>((resolve) => log.truncateFullyAndStartAt(42, () => resolve()))
-    t.ok(namesIn(disk, '/data/pets-0').includes('00000000000000000042.log'), 'the offset is persisted')
+    t.ok(
+      namesIn(disk, '/data/pets-0').includes('00000000000000000042.log'),
+      'the offset is persisted',
+    )
     t.equal((await append(log, batchOf(['a']))).firstOffset, 42)
   })
   t.test('removes truncated batches from the producer state', async (t) => {

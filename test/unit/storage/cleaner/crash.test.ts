@@ -9,10 +9,10 @@ import type { LogManager } from '../../../../src/storage/directories/log-manager
 import type { Log } from '../../../../src/storage/log/log.js'
 import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
 import {
+  type ConsumedRecord,
   endTxn,
   keyed,
   readCommitted,
-  type ConsumedRecord,
 } from '../../../support/storage/cleaner/cleaner-fixture.js'
 import {
   append,
@@ -68,7 +68,9 @@ function interceptChanges<T extends object>(
           throw new DiskError('EIO', 'the machine has crashed')
         }
         const result: unknown = Reflect.apply(member, object, parameters)
-        return name === 'open' ? interceptChanges(result as DiskFile, FILE_CHANGES, mayChange) : result
+        return name === 'open'
+          ? interceptChanges(result as DiskFile, FILE_CHANGES, mayChange)
+          : result
       }
     },
   })
@@ -241,7 +243,11 @@ t.test('a crash at any point of a cleaning loses no data', async (t) => {
         const { log, disk, manager } = await machine.boot()
         const found = await contentOf(machine, log)
         if (JSON.stringify(found) !== JSON.stringify(expected)) {
-          t.strictSame(found, expected, `draw ${seed}, crash before change ${crashPoint}, restart ${restart}`)
+          t.strictSame(
+            found,
+            expected,
+            `draw ${seed}, crash before change ${crashPoint}, restart ${restart}`,
+          )
           return
         }
         // A complete cleaning after recovery must preserve the content too.
@@ -251,7 +257,8 @@ t.test('a crash at any point of a cleaning loses no data', async (t) => {
         t.strictSame(await contentOf(machine, log), expected)
         const names = namesIn(disk, '/data/pets-0')
         const remaining = names.filter((name) => /\.(cleaned|swap)$/.test(name))
-        if (remaining.length > 0) t.fail(`crash before change ${crashPoint} left ${remaining.join()}`)
+        if (remaining.length > 0)
+          t.fail(`crash before change ${crashPoint} left ${remaining.join()}`)
         await machine.finish(manager.close())
         machine.crash()
       }

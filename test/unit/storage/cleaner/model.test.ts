@@ -8,12 +8,12 @@ import type { Log } from '../../../../src/storage/log/log.js'
 import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
 import {
   BACKOFF_MS,
+  type ConsumedRecord,
   clean,
   copyOf,
   endTxn,
   keyed,
   readCommitted,
-  type ConsumedRecord,
 } from '../../../support/storage/cleaner/cleaner-fixture.js'
 import {
   append,
@@ -120,7 +120,11 @@ class Fixture {
   log!: Log
 
   static async create(seed: number, dedupeBufferBytes: number): Promise<Fixture> {
-    const fixture = new Fixture(seededRandom(seed), new MemoryDisk(64 * MEGABYTE), dedupeBufferBytes)
+    const fixture = new Fixture(
+      seededRandom(seed),
+      new MemoryDisk(64 * MEGABYTE),
+      dedupeBufferBytes,
+    )
     await fixture.boot()
     return fixture
   }

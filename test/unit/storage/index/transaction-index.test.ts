@@ -90,7 +90,11 @@ t.test('a fetch gets the aborted transactions that overlap its records', async (
   t.ok(log.segmentCount >= 4)
   t.strictSame(abortedTransactionsOf(log, 0, MEGABYTE)[0], ONE)
   t.strictSame(abortedTransactionsOf(log, 4, MEGABYTE)[0], ONE)
-  t.strictSame(abortedTransactionsOf(log, 5, MEGABYTE)[0], THREE, 'earlier transactions are omitted')
+  t.strictSame(
+    abortedTransactionsOf(log, 5, MEGABYTE)[0],
+    THREE,
+    'earlier transactions are omitted',
+  )
   t.strictSame(abortedTransactionsOf(log, 8, MEGABYTE), [FOUR])
   t.strictSame(abortedTransactionsOf(log, 9, MEGABYTE), [])
   t.strictSame(abortedTransactionsOf(log, log.logEndOffset, 0), [])

@@ -154,8 +154,16 @@ t.test('an invalid header is rejected', async (t) => {
   t.equal(code(patchedBatch((b) => b.writeInt16BE(6, 21))), ErrorCode.UNKNOWN_SERVER_ERROR)
   t.equal(code(patchedBatch((b) => b.writeInt32BE(-1, 23))), INVALID, 'a negative offset delta')
   t.equal(code(patchedBatch((b) => b.writeInt32BE(0, 57))), INVALID, 'no records')
-  t.equal(code(patchedBatch((b) => b.writeInt32BE(5, 23))), INVALID, 'an offset delta without records')
-  t.equal(code(patchedBatch((b) => b.writeInt32BE(3, 57))), INVALID, 'a record count that is too high')
+  t.equal(
+    code(patchedBatch((b) => b.writeInt32BE(5, 23))),
+    INVALID,
+    'an offset delta without records',
+  )
+  t.equal(
+    code(patchedBatch((b) => b.writeInt32BE(3, 57))),
+    INVALID,
+    'a record count that is too high',
+  )
   const wrongCount = patchedBatch((b) => {
     b.writeInt32BE(0, 23)
     b.writeInt32BE(1, 57)
@@ -217,7 +225,8 @@ t.test('timestamps', async (t) => {
     }
   })
   t.test('of type LogAppendTime are rejected from a producer', async (t) => {
-    const appendTimeBatch = () => batch({ timestampType: TimestampType.LOG_APPEND_TIME, timestamp: NOW })
+    const appendTimeBatch = () =>
+      batch({ timestampType: TimestampType.LOG_APPEND_TIME, timestamp: NOW })
     t.ok(validate(appendTimeBatch()), 'a CreateTime topic checks only the bounds, as in Kafka')
     const expectedFiles = { messageTimestampType: TimestampType.LOG_APPEND_TIME }
     const error = errorIn(() => validate(appendTimeBatch(), expectedFiles))
@@ -258,7 +267,10 @@ t.test('a topic with its own compression type recompresses batches', async (t) =
     })
     const before = [...recordsOf(Buffer.from(original), 0)]
     const validated = validate(original, { compressionType: expectedFiles })
-    t.equal(validated.rebuildAs, expectedFiles === CompressionType.SNAPPY ? undefined : expectedFiles)
+    t.equal(
+      validated.rebuildAs,
+      expectedFiles === CompressionType.SNAPPY ? undefined : expectedFiles,
+    )
     const rebuilt = rebuildBatch(validated, CONFIG.maxMessageBytes)
     t.ok(isChecksumValid(rebuilt, 0))
     t.equal(compressionType(rebuilt, 0), expectedFiles)
