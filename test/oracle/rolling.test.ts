@@ -7,7 +7,7 @@ import { request } from '../support/samsa-command.js'
 import { ciOrSoak } from '../support/soak.js'
 import { temporaryDirectory } from '../support/teardown.js'
 import { until } from '../support/until.js'
-import { type MemberCommand, MixedNodes } from './mixed-nodes.js'
+import { type Kind, MixedNodes } from './mixed-nodes.js'
 import { Writer } from './rolling/writer.js'
 
 const missing = missingForApacheKafka()
@@ -41,7 +41,7 @@ const memberOf = (bootstrap: string, protocol: string): Client => ({
   ],
 })
 
-async function restartEach(t: Test, kinds: readonly MemberCommand[]): Promise<void> {
+async function restartEach(t: Test, kinds: readonly Kind[]): Promise<void> {
   const nodes = await MixedNodes.start(temporaryDirectory(t), t, kinds, PROPERTIES)
   const bootstrap = nodes.bootstrap.join()
   const [anyPort] = nodes.bootstrap.map((address) => Number(address.split(':')[1]))
@@ -103,8 +103,8 @@ async function restartEach(t: Test, kinds: readonly MemberCommand[]): Promise<vo
   for (const member of members) await member.leave()
 }
 
-const wanted = process.env.ROLLING?.split(',') as MemberCommand[] | undefined
-const clusters: readonly (readonly MemberCommand[])[] = wanted
+const wanted = process.env.ROLLING?.split(',') as Kind[] | undefined
+const clusters: readonly (readonly Kind[])[] = wanted
   ? [wanted]
   : [
       ['samsa', 'samsa', 'samsa'],

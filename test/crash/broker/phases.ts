@@ -36,7 +36,7 @@ const kill = async ({ samsa }: Pick<PhaseContext, 'samsa'>): Promise<void> => {
 
 /** Kills the broker shortly after a request was sent. */
 export async function killDuring(
-  context: Pick<PhaseContext, 'samsa' | 'below'>,
+  context: Pick<PhaseContext, 'samsa' | 'randomInt'>,
   request: Promise<unknown>,
 ): Promise<void> {
   const completion = ignoreBrokerGone(request)

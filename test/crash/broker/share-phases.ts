@@ -50,7 +50,7 @@ interface PhaseContext {
 /** Picks a non-empty random subset of the records, each with a random acknowledgement type. */
 function randomAcknowledgements(
   deliveries: readonly Delivery[],
-  randomInt: PhaseContext['below'],
+  randomInt: PhaseContext['randomInt'],
 ): Acknowledgement[] {
   const some = deliveries.filter(() => randomInt(3) > 0)
   return (some.length > 0 ? some : deliveries).map((delivery) => {
