@@ -282,19 +282,19 @@ export class DataPlane {
     const encoded = encodeToBuffer(handler.request, version, body)
     const request = decode(handler.request, version, encoded).value
     const context = contextOf(handler, version, peer)
-    let answer: HandlerResponse<unknown>
+    let result: HandlerResponse<unknown>
     try {
-      answer = await handler.handle(context, request)
+      result = await handler.handle(context, request)
     } catch (error) {
-      const refusal =
+      const kafkaError =
         error instanceof KafkaError ? error : new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR)
-      answer = handler.refuse(request, refusal, context)
+      result = handler.refuse(request, kafkaError, context)
     }
-    if (typeof answer === 'symbol') return answer
-    if (!(answer instanceof PooledResponse)) return reread(handler, version, answer)
-    const said = reread(handler, version, answer.message)
-    answer.release()
-    return said
+    if (typeof result === 'symbol') return result
+    if (!(result instanceof PooledResponse)) return roundTrip(handler, version, result)
+    const decoded = roundTrip(handler, version, result.message)
+    result.release()
+    return decoded
   }
 
   #registerBroker(brokerId: number, port: number, rack: string | null = null): void {
@@ -358,7 +358,7 @@ function contextOf(handler: Handler, apiVersion: number, peer: Peer): RequestCon
 }
 
 /** Encodes and decodes a response. Copies its records, because its buffers are released. */
-function reread({ response }: Handler, version: number, answer: unknown): Body {
-  const bytes = encodeToBuffer(response, version, answer)
+function roundTrip({ response }: Handler, version: number, result: unknown): Body {
+  const bytes = encodeToBuffer(response, version, result)
   return decode(response, version, Buffer.from(bytes)).value as Body
 }

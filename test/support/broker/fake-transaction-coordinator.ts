@@ -6,15 +6,15 @@ import type {
   AddPartitionsToTxnResponse,
 } from '../../../src/protocol/schema/add-partitions-to-txn.js'
 
-/** A transaction coordinator that answers what it is told to. */
+/** A transaction coordinator with scripted responses. */
 export class FakeTransactionCoordinator implements TransactionPartitions {
-  /** Of every partition that is asked about. */
+  /** The error code for every requested partition. */
   errorCode: ErrorCode = ErrorCode.NONE
-  /** What was asked, in order. */
-  readonly asked: AddPartitionsToTxnRequest['transactions'][number][] = []
-  /** While set, answers wait for it. */
+  /** The requested transactions, in order. */
+  readonly requests: AddPartitionsToTxnRequest['transactions'][number][] = []
+  /** While set, responses wait for this promise. */
   hold: Promise<void> | undefined
-  /** To be called when the transaction before has ended. */
+  /** The callbacks that wait for the previous transaction to end. */
   readonly waiting = new Set<() => void>()
 
   partitionFor(): number {
@@ -30,7 +30,7 @@ export class FakeTransactionCoordinator implements TransactionPartitions {
     _context: { readonly apiVersion: number },
     { transactions }: AddPartitionsToTxnRequest,
   ): Promise<Input<typeof AddPartitionsToTxnResponse>> {
-    this.asked.push(...transactions)
+    this.requests.push(...transactions)
     await this.hold
     return {
       errorCode: ErrorCode.NONE,

@@ -22,20 +22,20 @@ export function valuesIn(records: Buffer): string[] {
   return values
 }
 
-export interface Wanted {
+export interface FetchTarget {
   readonly topicId: string
   readonly partition?: number
   readonly fetchOffset?: number
   readonly [field: string]: unknown
 }
 
-export function bodyOf(wanted: readonly Wanted[], more: object = {}): object {
+export function bodyOf(requested: readonly FetchTarget[], more: object = {}): object {
   return {
     maxWaitMs: 0,
     minBytes: 1,
     sessionId: 0,
     sessionEpoch: -1,
-    topics: wanted.map(({ topicId, ...each }) => ({
+    topics: requested.map(({ topicId, ...each }) => ({
       topicId,
       partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1_000_000, ...each }],
     })),
@@ -44,23 +44,23 @@ export function bodyOf(wanted: readonly Wanted[], more: object = {}): object {
   }
 }
 
-export interface Rig {
+export interface Fixture {
   readonly plane: DataPlane
   readonly handler: Handler
-  request(wanted: readonly Wanted[], more?: object, version?: number): Promise<Body>
+  sendFetch(requested: readonly FetchTarget[], more?: object, version?: number): Promise<Body>
 }
 
-export async function rigFor(
+export async function createFixture(
   t: Teardown,
   properties: Readonly<Record<string, string>> = {},
-): Promise<Rig> {
+): Promise<Fixture> {
   const plane = await DataPlane.start(t, properties)
   const handler = fetch(plane)
   return {
     plane,
     handler,
-    request: async (wanted, more, version = VERSION) =>
-      (await plane.request(handler, version, bodyOf(wanted, more))) as Body,
+    sendFetch: async (requested, more, version = VERSION) =>
+      (await plane.request(handler, version, bodyOf(requested, more))) as Body,
   }
 }
 

@@ -122,7 +122,7 @@ export class InstantClock implements Clock {
   }
 }
 
-export interface Asked {
+export interface RecordedRequest {
   readonly api: ControllerApi
   readonly version: number
   readonly request: Body
@@ -131,9 +131,9 @@ export interface Asked {
 
 /** A controller with scripted responses, which records its requests. */
 export class ScriptedController implements ControllerChannel {
-  readonly asked: Asked[] = []
+  readonly requests: RecordedRequest[] = []
 
-  constructor(private readonly answer: (request: Body) => object) {}
+  constructor(private readonly respond: (request: Body) => object) {}
 
   async request<A extends ControllerApi>(
     api: A,
@@ -141,8 +141,8 @@ export class ScriptedController implements ControllerChannel {
     request: ControllerRequest<A>,
     { principal }: { principal: string },
   ): Promise<ControllerResponse<A>> {
-    this.asked.push({ api, version, request, principal })
-    return this.answer(request) as ControllerResponse<A>
+    this.requests.push({ api, version, request, principal })
+    return this.respond(request) as ControllerResponse<A>
   }
 }
 
@@ -156,7 +156,7 @@ export function denyingAuthorizer(
   }
 }
 
-interface Given {
+interface ServiceOverrides {
   state?: MetadataState
   controller?: ControllerChannel
   config?: DynamicBrokerConfig
@@ -165,15 +165,15 @@ interface Given {
 }
 
 /** Returns the services that the handlers under test need. */
-export function servicesOf(given: Given = {}) {
+export function servicesOf(overrides: ServiceOverrides = {}) {
   const clock = new InstantClock()
   const clocks: Clocks = { logical: clock, pacing: clock }
   return {
-    metadata: given.state ?? stateOf(broker(1)),
-    controller: given.controller ?? new ScriptedController(() => ({})),
-    config: given.config ?? configOf(),
-    authorizer: given.authorizer ?? allowEverything,
-    logger: given.logger ?? silentLogger,
+    metadata: overrides.state ?? stateOf(broker(1)),
+    controller: overrides.controller ?? new ScriptedController(() => ({})),
+    config: overrides.config ?? configOf(),
+    authorizer: overrides.authorizer ?? allowEverything,
+    logger: overrides.logger ?? silentLogger,
     clocks,
     deletedTopics: new DeletedTopics(),
   }
@@ -201,7 +201,7 @@ export const peer: Peer = {
  * Sends an encoded request through the dispatcher and decodes the response.
  * @param others additional handlers for the dispatcher
  */
-export async function request(
+export async function sendRequest(
   handler: Handler,
   version: number,
   body: object,
@@ -214,7 +214,7 @@ export async function request(
   const dispatcher = new RequestDispatcher({ handlers, logger: silentLogger })
   const outcome = await dispatcher.dispatch(frame.subarray(4), peer)
   if (outcome.close) throw new Error('the connection was closed')
-  const answer = Buffer.concat(outcome.frame).subarray(4)
-  const { end } = decode(ResponseHeader, responseHeaderVersion(request.key, version), answer)
-  return decode(response, version, answer, end).value as Body
+  const payload = Buffer.concat(outcome.frame).subarray(4)
+  const { end } = decode(ResponseHeader, responseHeaderVersion(request.key, version), payload)
+  return decode(response, version, payload, end).value as Body
 }

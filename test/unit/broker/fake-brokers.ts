@@ -4,11 +4,11 @@ import type { RequestClient } from '../../../src/client/node-client.js'
 /** Brokers with scripted responses. */
 export class FakeBrokers<Request, Response> implements OtherBrokers {
   /** The requests and their target brokers. */
-  readonly asked: (readonly [brokerId: number, request: Request])[] = []
+  readonly requests: (readonly [brokerId: number, request: Request])[] = []
 
   constructor(
     /** Returns the response, or throws to simulate a failure. */
-    public answer: (request: Request, brokerId: number) => Response | Promise<Response>,
+    public respond: (request: Request, brokerId: number) => Response | Promise<Response>,
   ) {}
 
   to(brokerId: number): RequestClient {
@@ -18,8 +18,8 @@ export class FakeBrokers<Request, Response> implements OtherBrokers {
       _version: number,
       body: unknown,
     ) => {
-      this.asked.push([brokerId, body as Request])
-      return this.answer(body as Request, brokerId)
+      this.requests.push([brokerId, body as Request])
+      return this.respond(body as Request, brokerId)
     }
     return { send: sendRequest as RequestClient['send'] }
   }

@@ -22,6 +22,6 @@ t.test(
       t.equal(log.append(batchOf(['a']), resolve), 1)
     })
     t.equal(error, null)
-    t.equal(log.highWatermark, 0, 'it isn’t committed')
+    t.equal(log.highWatermark, 0, 'the record is not committed')
   },
 )

@@ -15,7 +15,7 @@ interface Block {
   readonly producerIdLen: number
 }
 
-/** A controller that allocates these blocks in turn; it is asked when `requests` grows. */
+/** A controller that allocates the given blocks in order and records its requests. */
 class FakeController {
   readonly requests: unknown[] = []
   readonly channel: ControllerChannel
@@ -82,7 +82,7 @@ t.test('clients retry when the controller allocates no block', async (t) => {
   const manager = managerFor(controller)
   const busy = { code: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS }
   await t.rejects(manager.generate(), busy)
-  await t.rejects(manager.generate(), busy, 'nor one that cannot be reached')
+  await t.rejects(manager.generate(), busy, 'the controller is unreachable')
 })
 
 t.test('InitProducerId', async (t) => {
@@ -107,7 +107,7 @@ t.test('InitProducerId', async (t) => {
   t.strictSame(
     await sendRequest({ producerId: 5, producerEpoch: 3 }),
     [0, 6, 0],
-    'always a new one',
+    'a new id is always allocated',
   )
   t.strictSame(await sendRequest({ producerId: 5 }), [ErrorCode.INVALID_REQUEST, -1, -1])
   t.strictSame(await sendRequest({ producerEpoch: 0 }), [ErrorCode.INVALID_REQUEST, -1, -1])

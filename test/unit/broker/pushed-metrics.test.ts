@@ -11,25 +11,25 @@ import { counter, gauge, metricsData } from '../protocol/otlp-message.js'
 
 const MINUTE_MS = 60_000
 
-function pushing() {
+function setUp() {
   const clock = new ManualClock()
   const pushed = new PushedMetrics(clock)
   const push = (client: string, ...metrics: Buffer[]) =>
     pushed.take(client, { client_id: client }, metricsData({}, ...metrics), 2 * MINUTE_MS)
-  const shown = (): string[] => {
+  const exportedLines = (): string[] => {
     const text = new PrometheusText()
     clientMetrics(text, pushed.all())
     return text.toString().trim().split('\n')
   }
-  return { clock, pushed, push, shown }
+  return { clock, pushed, push, exportedLines }
 }
 
 t.test('pushed metrics are exposed, and deltas are summed', async (t) => {
-  const { push, shown } = pushing()
+  const { push, exportedLines } = setUp()
   push('a', counter('org.apache.kafka.sent.total', 5, 1), gauge('org.apache.kafka.queue', 1))
   push('a', counter('org.apache.kafka.sent.total', 2, 1), gauge('org.apache.kafka.queue', 3))
   push('b', gauge('org.apache.kafka.queue', 4, { 'node id': 'say "1"\n' }))
-  t.strictSame(shown(), [
+  t.strictSame(exportedLines(), [
     '# HELP org_apache_kafka_sent_total Pushed by clients',
     '# TYPE org_apache_kafka_sent_total counter',
     'org_apache_kafka_sent_total{client_id="a"} 7',
@@ -41,10 +41,10 @@ t.test('pushed metrics are exposed, and deltas are summed', async (t) => {
 })
 
 t.test('a client cannot spoof the metrics of the broker or another client', async (t) => {
-  const { push, shown } = pushing()
+  const { push, exportedLines } = setUp()
   push('a', gauge('kafka_log_log_size', 1, { client_id: 'b' }), gauge('9 lives\n', 1), gauge('', 1))
   t.strictSame(
-    shown().filter((line) => !line.startsWith('#')),
+    exportedLines().filter((line) => !line.startsWith('#')),
     [
       'client_kafka_log_log_size{client_id="a"} 1',
       'client__9_lives_{client_id="a"} 1',
@@ -54,7 +54,7 @@ t.test('a client cannot spoof the metrics of the broker or another client', asyn
 })
 
 t.test('the metrics of a client expire after three silent intervals', async (t) => {
-  const { clock, push, pushed } = pushing()
+  const { clock, push, pushed } = setUp()
   push('a', gauge('x', 1))
   clock.advance(6 * MINUTE_MS - 1)
   t.equal(pushed.all().length, 1)
@@ -63,7 +63,7 @@ t.test('the metrics of a client expire after three silent intervals', async (t) 
 })
 
 t.test('the number of values is limited per client and in total', async (t) => {
-  const { push, pushed } = pushing()
+  const { push, pushed } = setUp()
   const many = Array.from({ length: MAX_SERIES_OF_CLIENT + 10 }, (_, index) =>
     gauge(`m${index}`, 1),
   )
@@ -72,5 +72,5 @@ t.test('the number of values is limited per client and in total', async (t) => {
   for (let n = 0; n < MAX_SERIES / MAX_SERIES_OF_CLIENT + 1; n++) push(`b${n}`, ...many)
   t.equal(pushed.all().length, MAX_SERIES)
   push('a', gauge('m0', 7))
-  t.equal(pushed.all()[0]!.value, 7, 'what is there is still kept up to date')
+  t.equal(pushed.all()[0]!.value, 7, 'existing series are still updated')
 })

@@ -16,41 +16,41 @@ import { FEATURES, isrController } from '../../support/broker/replication/isr-co
 import { batchOf } from '../../support/storage/storage-fixture.js'
 import type { Teardown } from '../../support/teardown.js'
 
-/** As the fixture registers all brokers. */
+/** The epoch with which the fixture registers all brokers. */
 const BROKER_EPOCH = 5
 
-/** The topic `pets`, which this broker leads and broker 2 follows. */
-async function rigFor(t: Teardown, configs: Readonly<Record<string, string>> = {}) {
+/** Creates the topic `pets`, which this broker leads and broker 2 follows. */
+async function createFixture(t: Teardown, configs: Readonly<Record<string, string>> = {}) {
   const plane = await DataPlane.start(t)
   plane.registerOther(2, 9192)
   const topicId = plane.createTopic('pets', 1, configs, NODE_ID, [NODE_ID, 2])
-  const producing = produce(plane)
-  const deleting = deleteRecords(plane)
+  const produceHandler = produce(plane)
+  const deleteHandler = deleteRecords(plane)
   const send = async (acks = -1) => {
     const partitionData = [{ index: 0, records: batchOf(['a', 'b']) }]
     const body = { acks, timeoutMs: 1000, topicData: [{ name: 'pets', partitionData }] }
-    return producedOf(await plane.request(producing, 12, body))
+    return produceResult(await plane.request(produceHandler, 12, body))
   }
   const deleteUpTo = async (offset: number) => {
     const topics = [{ name: 'pets', partitions: [{ partitionIndex: 0, offset }] }]
-    const response = (await plane.request(deleting, 2, { topics, timeoutMs: 1000 })) as Body
+    const response = (await plane.request(deleteHandler, 2, { topics, timeoutMs: 1000 })) as Body
     const { lowWatermark, errorCode } = response.topics[0].partitions[0]
     return [errorCode, lowWatermark]
   }
-  const fetching = fetch(plane)
-  /** Broker 2 has everything before that offset. */
+  const fetchHandler = fetch(plane)
+  /** Fetches as broker 2. */
   const follow = async (fetchOffset: number, more: object = {}, request: object = {}) => {
     const replicaState = { replicaId: 2, replicaEpoch: BROKER_EPOCH }
-    const wanted = { topicId, fetchOffset, currentLeaderEpoch: 0, logStartOffset: 0, ...more }
-    const body = bodyOf([wanted], { replicaState, ...request })
-    const response = (await plane.request(fetching, VERSION, body)) as Body
+    const requested = { topicId, fetchOffset, currentLeaderEpoch: 0, logStartOffset: 0, ...more }
+    const body = bodyOf([requested], { replicaState, ...request })
+    const response = (await plane.request(fetchHandler, VERSION, body)) as Body
     return response.responses[0].partitions[0] as Body
   }
   const partition = plane.replicas.partition('pets', 0)
   return { plane, topicId, send, deleteUpTo, follow, partition }
 }
 
-/** Lets the controller decide on ISRs; what it writes comes back with the metadata. */
+/** Starts a controller that handles ISR changes and publishes them as metadata. */
 function startController(plane: DataPlane): void {
   const commit = (records: readonly MetadataRecord[]): void => plane.replay(...records)
   const channel = isrController(plane.metadata, plane.config.current, commit)
@@ -59,14 +59,14 @@ function startController(plane: DataPlane): void {
   plane.replicas.watchIsr()
 }
 
-/** Error and offset, as they were answered. */
-function producedOf(heard: HandlerOutcome): number[] {
-  const { errorCode, baseOffset } = (heard as Body).responses[0].partitionResponses[0]
+/** Returns the error code and base offset of a Produce response. */
+function produceResult(outcome: HandlerOutcome): number[] {
+  const { errorCode, baseOffset } = (outcome as Body).responses[0].partitionResponses[0]
   return [errorCode, baseOffset]
 }
 
 t.test('acks=all waits for the followers until the request timeout', async (t) => {
-  const { plane, send, partition } = await rigFor(t)
+  const { plane, send, partition } = await createFixture(t)
   t.strictSame(await send(1), [ErrorCode.NONE, 0])
   t.equal(partition.highWatermark, 0)
   const response = send()
@@ -77,7 +77,7 @@ t.test('acks=all waits for the followers until the request timeout', async (t) =
 })
 
 t.test('a produce that waits for followers is notified of a leader change', async (t) => {
-  const { plane, topicId, send, deleteUpTo } = await rigFor(t)
+  const { plane, topicId, send, deleteUpTo } = await createFixture(t)
   const response = send()
   const deleted = deleteUpTo(0)
   await new Promise(setImmediate)
@@ -88,7 +88,7 @@ t.test('a produce that waits for followers is notified of a leader change', asyn
 })
 
 t.test('a follower reads uncommitted records, and its fetches commit them', async (t) => {
-  const { send, follow, partition } = await rigFor(t)
+  const { send, follow, partition } = await createFixture(t)
   const response = send()
   await new Promise(setImmediate)
   const first = await follow(0)
@@ -102,7 +102,7 @@ t.test('a follower reads uncommitted records, and its fetches commit them', asyn
 })
 
 t.test('a waiting follower receives appended records before they are committed', async (t) => {
-  const { plane, send, follow, partition } = await rigFor(t)
+  const { plane, send, follow, partition } = await createFixture(t)
   const waiting = follow(0, {}, { maxWaitMs: 500 })
   await new Promise(setImmediate)
   t.equal(plane.replicas.purgatory.size, 1)
@@ -112,7 +112,7 @@ t.test('a waiting follower receives appended records before they are committed',
 })
 
 t.test('a diverged follower does not advance the high watermark', async (t) => {
-  const { plane, topicId, send, follow, partition } = await rigFor(t)
+  const { plane, topicId, send, follow, partition } = await createFixture(t)
   await send(1)
   await follow(2)
   t.equal(partition.highWatermark, 2)
@@ -124,11 +124,11 @@ t.test('a diverged follower does not advance the high watermark', async (t) => {
 })
 
 t.test('an unassigned follower or a stale broker epoch is rejected', async (t) => {
-  const { follow, partition, send } = await rigFor(t)
+  const { follow, partition, send } = await createFixture(t)
   await send(1)
   const codeOf = async (...args: Parameters<typeof follow>) => (await follow(...args)).errorCode
-  const stranger = { replicaState: { replicaId: 3, replicaEpoch: BROKER_EPOCH } }
-  t.equal(await codeOf(2, {}, stranger), ErrorCode.UNKNOWN_LEADER_EPOCH)
+  const unassigned = { replicaState: { replicaId: 3, replicaEpoch: BROKER_EPOCH } }
+  t.equal(await codeOf(2, {}, unassigned), ErrorCode.UNKNOWN_LEADER_EPOCH)
   const before = { replicaState: { replicaId: 2, replicaEpoch: BROKER_EPOCH - 1 } }
   t.equal(await codeOf(2, {}, before), ErrorCode.NOT_LEADER_OR_FOLLOWER)
   t.equal(await codeOf(3), ErrorCode.OFFSET_OUT_OF_RANGE)
@@ -137,7 +137,7 @@ t.test('an unassigned follower or a stale broker epoch is rejected', async (t) =
 })
 
 t.test('records are deleted when every replica has deleted them', async (t) => {
-  const { send, deleteUpTo, follow } = await rigFor(t)
+  const { send, deleteUpTo, follow } = await createFixture(t)
   await send(1)
   await follow(2)
   const deleted = deleteUpTo(2)
@@ -147,7 +147,7 @@ t.test('records are deleted when every replica has deleted them', async (t) => {
 })
 
 t.test('an unresponsive follower leaves the ISR and later rejoins', async (t) => {
-  const { plane, topicId, send, follow, partition } = await rigFor(t)
+  const { plane, topicId, send, follow, partition } = await createFixture(t)
   startController(plane)
   const isr = () => plane.metadata.topicsById.get(topicId)!.partitions.get(0)!.isr
   await send(1)
@@ -157,7 +157,7 @@ t.test('an unresponsive follower leaves the ISR and later rejoins', async (t) =>
   t.equal(partition.highWatermark, 2)
   t.strictSame(await send(), [ErrorCode.NONE, 2])
   await follow(2)
-  t.strictSame(isr(), [NODE_ID], 'it has yet to catch up')
+  t.strictSame(isr(), [NODE_ID], 'the follower has not caught up')
   await follow(4)
   await new Promise(setImmediate)
   t.strictSame(isr(), [NODE_ID, 2])
@@ -168,7 +168,7 @@ t.test('an unresponsive follower leaves the ISR and later rejoins', async (t) =>
 })
 
 t.test('acks=all checks min.insync.replicas before and after the append', async (t) => {
-  const { plane, topicId, send } = await rigFor(t, { 'min.insync.replicas': '2' })
+  const { plane, topicId, send } = await createFixture(t, { 'min.insync.replicas': '2' })
   startController(plane)
   const response = send()
   await new Promise(setImmediate)
@@ -180,17 +180,17 @@ t.test('acks=all checks min.insync.replicas before and after the append', async 
   t.strictSame(await send(1), [ErrorCode.NONE, 2])
   const { leadership } = plane.replicas.partition('pets', 0)
   const code = ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND
-  t.throws(() => leadership.isCommitted(0), { code }, 'of what is committed already')
+  t.throws(() => leadership.isCommitted(0), { code }, 'also for committed records')
 })
 
 t.test(
   'consumers see only committed records and wait for the high watermark after an election',
   async (t) => {
-    const { plane, topicId, send, follow } = await rigFor(t)
-    const consuming = fetch(plane)
+    const { plane, topicId, send, follow } = await createFixture(t)
+    const fetchHandler = fetch(plane)
     const consume = async (fetchOffset: number) => {
       const body = bodyOf([{ topicId, fetchOffset }])
-      const response = (await plane.request(consuming, VERSION, body)) as Body
+      const response = (await plane.request(fetchHandler, VERSION, body)) as Body
       const { errorCode, records } = response.responses[0].partitions[0]
       return [errorCode, valuesIn(records)]
     }
@@ -203,7 +203,7 @@ t.test(
     }
     await send(1)
     t.strictSame(await consume(0), [ErrorCode.NONE, []])
-    t.strictSame(await consume(2), [ErrorCode.NONE, []], 'who has read more under another leader')
+    t.strictSame(await consume(2), [ErrorCode.NONE, []], 'an offset above the high watermark is not an error')
     t.strictSame(await latest(), [ErrorCode.NONE, 0])
     plane.electLeader(topicId, 0, NODE_ID)
     plane.electLeader(topicId, 0, NODE_ID, [NODE_ID, 2])

@@ -27,12 +27,12 @@ import { VirtualWorld } from '../../support/virtual-world.js'
 const TIMEOUT_MS = 2_000
 const NEVER = new Promise<never>(() => {})
 
-/** Says which versions of the other API there are, and counts how often it is asked. */
+/** Creates an ApiVersions handler that limits Heartbeat to `maxVersion` and records request versions. */
 function versions(maxVersion = 4) {
-  const asked: number[] = []
-  const answering = handler(ApiVersionsRequest, ApiVersionsResponse, {
+  const requested: number[] = []
+  const apiHandler = handler(ApiVersionsRequest, ApiVersionsResponse, {
     handle: ({ apiVersion, apis }) => {
-      asked.push(apiVersion)
+      requested.push(apiVersion)
       const apiKeys = apis.map((api) => ({
         ...api,
         maxVersion: api.apiKey === HeartbeatRequest.key ? maxVersion : api.maxVersion,
@@ -41,14 +41,14 @@ function versions(maxVersion = 4) {
     },
     refuse: (_, { code }) => ({ errorCode: code, apiKeys: [] }),
   })
-  return { asked, answering }
+  return { requested, apiHandler }
 }
 
-/** Answers with the generation that is asked with; what isn't one says how it goes wrong instead. */
-function heartbeats(): { seen: number[]; versions: number[]; answering: Handler } {
+/** Creates a handler that echoes the generation as the error code. The group id can select a failure. */
+function heartbeats(): { seen: number[]; versions: number[]; apiHandler: Handler } {
   const seen: number[] = []
   const versions: number[] = []
-  const answering = handler(HeartbeatRequest, HeartbeatResponse, {
+  const apiHandler = handler(HeartbeatRequest, HeartbeatResponse, {
     handle: ({ apiVersion }, { groupId, generationId }) => {
       seen.push(generationId)
       versions.push(apiVersion)
@@ -58,10 +58,10 @@ function heartbeats(): { seen: number[]; versions: number[]; answering: Handler 
     },
     refuse: (_, { code }) => ({ errorCode: code }),
   })
-  return { seen, versions, answering }
+  return { seen, versions, apiHandler }
 }
 
-/** Somebody to ask, and a client of theirs. */
+/** Creates a virtual network and a client. */
 function worldWith(options: Partial<SocketTransportOptions> = {}) {
   const world = new VirtualWorld()
   const client = new SocketTransport(
@@ -90,39 +90,39 @@ t.test('responses are matched to requests, in a negotiated version', async (t) =
   const { world, request } = worldWith()
   const api = versions(3)
   const other = heartbeats()
-  const server = await world.serve('there', 9093, [api.answering, other.answering])
+  const server = await world.serve('there', 9093, [api.apiHandler, other.apiHandler])
   t.strictSame(await world.run(Promise.all([request(1), request(2), request(3)])), [1, 2, 3])
   t.equal(await world.run(request(4)), 4)
   t.strictSame(other.versions, [3, 3, 3, 3])
-  t.equal(api.asked.length, 1, 'once a connection')
+  t.equal(api.requested.length, 1, 'once per connection')
   t.equal(server.connectionCount, 1)
 })
 
 t.test('a request that the peer does not support is rejected locally', async (t) => {
   const { world, client, request } = worldWith()
   const other = heartbeats()
-  await world.serve('there', 9093, [versions().answering, other.answering])
+  await world.serve('there', 9093, [versions().apiHandler, other.apiHandler])
   const vote = client.send(VoteRequest, VoteResponse, LATEST_VERSION, { topics: [] })
   await t.rejects(world.run(vote), {
     code: ErrorCode.UNSUPPORTED_VERSION,
     message: 'the remote node supports no version of Vote; this client supports 0 to 2',
   })
-  t.equal(await world.run(request(1)), 1, 'and nothing else is')
+  t.equal(await world.run(request(1)), 1, 'other requests succeed')
 })
 
 t.test('ApiVersions falls back to version 0 for an older peer', async (t) => {
   const { world, request } = worldWith()
-  const { asked, answering } = versions()
-  const old = { ...answering.request, versions: { min: 0, max: 2 }, advertised: { min: 0, max: 2 } }
-  await world.serve('there', 9093, [{ ...answering, request: old }, heartbeats().answering])
+  const { requested, apiHandler } = versions()
+  const old = { ...apiHandler.request, versions: { min: 0, max: 2 }, advertised: { min: 0, max: 2 } }
+  await world.serve('there', 9093, [{ ...apiHandler, request: old }, heartbeats().apiHandler])
   t.equal(await world.run(request(5)), 5)
-  t.strictSame(asked, [0])
+  t.strictSame(requested, [0])
 })
 
 t.test('a request timeout closes the connection and fails the later requests', async (t) => {
   const { world, request } = worldWith()
   const other = heartbeats()
-  const server = await world.serve('there', 9093, [versions().answering, other.answering])
+  const server = await world.serve('there', 9093, [versions().apiHandler, other.apiHandler])
   const hanging = request(1, 'hang')
   await world.pass(TIMEOUT_MS / 2)
   const behind = request(2)
@@ -147,24 +147,24 @@ t.test('a lost connection is reestablished with increasing backoff', async (t) =
   for (const [i, waitedMs] of waits.entries()) {
     t.ok(Math.abs(waitedMs - expected[i]!) <= 0.2 * expected[i]! + 3, `${waitedMs} ms`)
   }
-  await world.serve('there', 9093, [versions().answering, heartbeats().answering])
+  await world.serve('there', 9093, [versions().apiHandler, heartbeats().apiHandler])
   t.equal(await world.run(request(1)), 1)
   await t.rejects(world.run(request(2, 'close')), { code: 'ECONNRESET' })
   const before = world.passedMs
   t.equal(await world.run(request(3)), 3)
-  t.ok(world.passedMs - before < 70, 'a connection that was good begins anew')
+  t.ok(world.passedMs - before < 70, 'a successful connection resets the backoff')
 })
 
 t.test('a malformed response fails its request', async (t) => {
   const { world, request } = worldWith()
-  // Whoever listens there answers everything with the same frame.
+  // The server responds to every request with the same frame.
   await world.network.machine('there').listen('', 9093, (socket) => {
     const response = Buffer.from([0, 0, 0, 6, 0, 0, 0, 99, 0, 0])
     const onData = () => socket.write([response])
     socket.start({ onData, onDrain: () => {}, onEnd: () => socket.end(), onClose: () => {} })
   })
   await t.rejects(world.run(request(1)), { code: 'EPROTO' })
-  t.ok(world.passedMs < 100, 'at once')
+  t.ok(world.passedMs < 100, 'fails immediately')
 })
 
 t.test('no memory is allocated for the apparent frame size of another protocol', async (t) => {
@@ -174,15 +174,15 @@ t.test('no memory is allocated for the apparent frame size of another protocol',
     socket.start({ onData, onDrain: () => {}, onEnd: () => socket.end(), onClose: () => {} })
   })
   const before = process.memoryUsage().arrayBuffers
-  const asked = request(1)
+  const pending = request(1)
   await world.pass(1000)
   t.ok(process.memoryUsage().arrayBuffers - before < 1_000_000)
-  await t.rejects(world.run(asked), { code: 'ETIMEDOUT' })
+  await t.rejects(world.run(pending), { code: 'ETIMEDOUT' })
 })
 
 t.test('an unreachable node costs only one timeout', async (t) => {
   const { world, request } = worldWith({ setupTimeoutMs: 5_000 })
-  await world.serve('there', 9093, [versions().answering, heartbeats().answering])
+  await world.serve('there', 9093, [versions().apiHandler, heartbeats().apiHandler])
   world.network.cut('here', 'there')
   await t.rejects(world.run(request(1)), { code: 'ETIMEDOUT' })
   t.equal(world.passedMs, TIMEOUT_MS)
@@ -193,7 +193,7 @@ t.test('an unreachable node costs only one timeout', async (t) => {
 
 t.test('the request queue is bounded', async (t) => {
   const { world, request } = worldWith({ maxInFlight: 2 })
-  await world.serve('there', 9093, [versions().answering, heartbeats().answering])
+  await world.serve('there', 9093, [versions().apiHandler, heartbeats().apiHandler])
   const two = [request(1), request(2)]
   await t.rejects(request(3), { code: 'EBUSY' })
   t.strictSame(await world.run(Promise.all(two)), [1, 2])
@@ -211,8 +211,8 @@ t.test('a closed client releases its resources', async (t) => {
 
   const other = worldWith()
   const server = await other.world.serve('there', 9093, [
-    versions().answering,
-    heartbeats().answering,
+    versions().apiHandler,
+    heartbeats().apiHandler,
   ])
   await other.world.run(other.request(1))
   const hanging = other.request(1, 'hang')
@@ -230,8 +230,8 @@ t.test(
     const send = (groupId: string, generationId: number) =>
       world.run(client.sendOneWay(HeartbeatRequest, 4, { groupId, generationId, memberId: 'm' }))
     await t.rejects(send('one-way', 0), { code: 'ECONNREFUSED' })
-    const { seen, answering } = heartbeats()
-    const server = await world.serve('there', 9093, [versions().answering, answering])
+    const { seen, apiHandler } = heartbeats()
+    const server = await world.serve('there', 9093, [versions().apiHandler, apiHandler])
     await send('one-way', 1)
     await send('close', 2)
     t.strictSame(seen, [1, 2])
@@ -241,7 +241,7 @@ t.test(
 )
 
 t.test('the transport works over real sockets', async (t) => {
-  const { port } = await serverWith(t, [versions().answering, heartbeats().answering])
+  const { port } = await serverWith(t, [versions().apiHandler, heartbeats().apiHandler])
   const client = new SocketTransport(
     {
       network: systemNetwork,
@@ -267,7 +267,7 @@ t.test('the transport works over real sockets', async (t) => {
 t.test('a backward step of the wall clock delays neither reconnection nor delivery', async (t) => {
   const { world, client, request } = worldWith()
   await t.rejects(world.run(request(1)))
-  await world.serve('there', 9093, [versions().answering, heartbeats().answering])
+  await world.serve('there', 9093, [versions().apiHandler, heartbeats().apiHandler])
   t.equal(await world.run(request(2)), 2)
   world.clock.now = () => world.clock.monotonicMs() - 60_000
   t.notOk(client.isBackingOff)

@@ -24,7 +24,7 @@ import { decode, encodeToBuffer } from '../../../src/protocol/codec/index.js'
 export const CLUSTER_ID = 'c2Ftc2EtY2x1c3Rlci0xMQ'
 export const SESSION_MS = 9000
 
-/** A uuid that says what it stands for. */
+/** Derives a UUID from a readable name. */
 export function uuid(name: string): string {
   return Buffer.from(name.padEnd(16, '-').slice(0, 16)).toString('base64url')
 }
@@ -35,7 +35,7 @@ export const features = [...supportedFeatures].map(([name, { min, max }]) => ({
   maxSupportedVersion: max,
 }))
 
-/** A request as it comes from the wire, what was left out filled in. */
+/** Encodes and decodes a request to fill in its defaults. */
 export function requestOf<A extends ControllerApi>(
   api: A,
   body: object,
@@ -45,11 +45,11 @@ export function requestOf<A extends ControllerApi>(
   return decode(request, version, encodeToBuffer(request, version, body)).value
 }
 
-/** Of a log without replicas that could be described. */
+/** A stub quorum that cannot be described. */
 export const unknownQuorum: Quorum = {
   kraftVersion: 0,
   describe: () => {
-    throw new Error('nobody asks for the replicas')
+    throw new Error('unexpected call of describe()')
   },
   requireUpgradable: () => {},
   upgrade: () => {},
@@ -59,13 +59,12 @@ export const unknownQuorum: Quorum = {
   },
 }
 
-export interface Said<A extends ControllerApi> {
+export interface DecisionResult<A extends ControllerApi> {
   readonly response: ControllerResponse<A>
-  /** As `Type` or `Type field=value ...`, short enough to be read in a test. */
   readonly records: readonly NewRecord[]
 }
 
-/** A cluster as its controller sees it: decisions are taken over at once. */
+/** The controller's view of a cluster. Decisions are applied immediately. */
 export class Cluster {
   readonly state = new MetadataState(CLUSTER_ID)
   readonly liveness = new BrokerLiveness(SESSION_MS)
@@ -100,13 +99,13 @@ export class Cluster {
     this.#nextOffset += records.length
   }
 
-  /** Asks, and takes the decision over. */
+  /** Handles a request and applies the resulting records. */
   request<A extends DecidedApi>(
     api: A,
     body: object,
     version?: number,
     principal = 'User:ANONYMOUS',
-  ): Said<A> {
+  ): DecisionResult<A> {
     const newest = apis.get(ApiKey[api])!.request.versions.max
     const decide = decisions[api] as DecideApi<A>
     const request = requestOf(api, body, version)
@@ -115,7 +114,7 @@ export class Cluster {
     return { response, records }
   }
 
-  /** Registers a broker, lets it serve, and says its epoch. */
+  /** Registers and unfences a broker, and returns its epoch. */
   start(id: number, more: object = {}): number {
     const { response } = this.register(id, more)
     this.liveness.add(id, this.nowMs)
@@ -123,7 +122,7 @@ export class Cluster {
     return response.brokerEpoch
   }
 
-  register(id: number, more: object = {}): Said<'BrokerRegistration'> {
+  register(id: number, more: object = {}): DecisionResult<'BrokerRegistration'> {
     return this.request('BrokerRegistration', {
       brokerId: id,
       clusterId: CLUSTER_ID,
@@ -136,10 +135,10 @@ export class Cluster {
     })
   }
 
-  heartbeat(id: number, more: object = {}): Said<'BrokerHeartbeat'> {
+  heartbeat(id: number, more: object = {}): DecisionResult<'BrokerHeartbeat'> {
     const brokerEpoch = this.state.brokers.get(id)?.epoch ?? -1
     const currentMetadataOffset = this.#nextOffset - 1
-    const said = this.request('BrokerHeartbeat', {
+    const result = this.request('BrokerHeartbeat', {
       brokerId: id,
       brokerEpoch,
       currentMetadataOffset,
@@ -148,7 +147,7 @@ export class Cluster {
       ...more,
     })
     this.liveness.touch(id, this.nowMs, currentMetadataOffset)
-    return said
+    return result
   }
 
   create(name: string, numPartitions = 1, replicationFactor = 1, more: object = {}) {

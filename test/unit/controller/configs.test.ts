@@ -60,7 +60,7 @@ t.test('individual configs are set, changed and deleted', async (t) => {
   alter(cluster, TOPIC, 'orders', [DELETE, 'retention.ms', null])
   t.strictSame(cluster.topicConfigs('orders'), { 'segment.bytes': '3000000' })
   const same = alter(cluster, TOPIC, 'orders', [SET, 'segment.bytes', '3000000'])
-  t.strictSame([same.errorCode, same.records], [0, []], 'what stays as it is is not written')
+  t.strictSame([same.errorCode, same.records], [0, []], 'an unchanged value is not written')
   const unset = alter(cluster, TOPIC, 'orders', [DELETE, 'flush.ms', null])
   t.strictSame([unset.errorCode, unset.records], [0, []])
 })
@@ -69,7 +69,7 @@ t.test('list configs support APPEND and SUBTRACT', async (t) => {
   const cluster = setUp()
   const policy = () => cluster.topicConfigs('orders')['cleanup.policy']
   alter(cluster, TOPIC, 'orders', [APPEND, 'cleanup.policy', 'compact'])
-  t.equal(policy(), 'delete,compact', 'beginning with the default')
+  t.equal(policy(), 'delete,compact', 'appends to the default')
   t.strictSame(alter(cluster, TOPIC, 'orders', [APPEND, 'cleanup.policy', 'compact']).records, [])
   alter(cluster, TOPIC, 'orders', [SUBTRACT, 'cleanup.policy', 'delete'])
   t.equal(policy(), 'compact')
@@ -140,39 +140,39 @@ t.test('validateOnly writes no records', async (t) => {
 
 t.test('missing and invalid resources are rejected', async (t) => {
   const cluster = setUp()
-  const refusal = (type: number, name: string, key = 'retention.ms', value = '1') => {
+  const errorOf = (type: number, name: string, key = 'retention.ms', value = '1') => {
     const { errorCode, errorMessage } = alter(cluster, type, name, [SET, key, value])
     return [errorCode, errorMessage]
   }
-  t.strictSame(refusal(TOPIC, 'no'), [3, "The topic 'no' does not exist."])
-  t.strictSame(refusal(TOPIC, ''), [42, 'Default topic resources are not allowed.'])
-  assertMatch(t, refusal(TOPIC, 'a b'), [17, /^Topic name is invalid/])
-  t.strictSame(refusal(BROKER, 'x'), [42, 'Unable to parse broker name as a base 10 number.'])
-  t.strictSame(refusal(BROKER, '-1'), [42, 'Invalid negative broker ID.'])
-  assertMatch(t, refusal(BROKER, '9'), [ErrorCode.BROKER_ID_NOT_REGISTERED, /9/])
-  t.strictSame(refusal(BROKER_LOGGER, '1'), [42, 'Unexpected resource type BROKER_LOGGER.'])
-  t.strictSame(refusal(77, 'x'), [35, 'Unknown resource type 77.'])
-  t.strictSame(refusal(GROUP, ''), [42, 'Default group resources are not allowed.'])
-  t.strictSame(refusal(GROUP, 'g', 'no.such'), [40, 'Unknown group config name: no.such'])
-  t.strictSame(refusal(GROUP, 'g', 'consumer.session.timeout.ms'), [
+  t.strictSame(errorOf(TOPIC, 'no'), [3, "The topic 'no' does not exist."])
+  t.strictSame(errorOf(TOPIC, ''), [42, 'Default topic resources are not allowed.'])
+  assertMatch(t, errorOf(TOPIC, 'a b'), [17, /^Topic name is invalid/])
+  t.strictSame(errorOf(BROKER, 'x'), [42, 'Unable to parse broker name as a base 10 number.'])
+  t.strictSame(errorOf(BROKER, '-1'), [42, 'Invalid negative broker ID.'])
+  assertMatch(t, errorOf(BROKER, '9'), [ErrorCode.BROKER_ID_NOT_REGISTERED, /9/])
+  t.strictSame(errorOf(BROKER_LOGGER, '1'), [42, 'Unexpected resource type BROKER_LOGGER.'])
+  t.strictSame(errorOf(77, 'x'), [35, 'Unknown resource type 77.'])
+  t.strictSame(errorOf(GROUP, ''), [42, 'Default group resources are not allowed.'])
+  t.strictSame(errorOf(GROUP, 'g', 'no.such'), [40, 'Unknown group config name: no.such'])
+  t.strictSame(errorOf(GROUP, 'g', 'consumer.session.timeout.ms'), [
     40,
     'consumer.session.timeout.ms must be in the range 45000 to 60000 inclusive.',
   ])
-  t.strictSame(refusal(CLIENT_METRICS, ''), [42, "Subscription name can't be empty"])
-  t.strictSame(refusal(CLIENT_METRICS, 'm', 'nope'), [
+  t.strictSame(errorOf(CLIENT_METRICS, ''), [42, "Subscription name can't be empty"])
+  t.strictSame(errorOf(CLIENT_METRICS, 'm', 'nope'), [
     42,
     'Unknown client metrics configuration: nope',
   ])
-  t.strictSame(refusal(CLIENT_METRICS, 'm', 'interval.ms', '5'), [
+  t.strictSame(errorOf(CLIENT_METRICS, 'm', 'interval.ms', '5'), [
     42,
     'Invalid value 5 for interval.ms, interval must be between 100 and 3600000 (1 hour)',
   ])
-  t.strictSame(refusal(CLIENT_METRICS, 'm', 'match', 'nope=1'), [
+  t.strictSame(errorOf(CLIENT_METRICS, 'm', 'match', 'nope=1'), [
     40,
     'Illegal client matching pattern: nope=1',
   ])
-  t.equal(refusal(GROUP, 'g', 'consumer.session.timeout.ms', '50000')[0], 0)
-  t.equal(refusal(CLIENT_METRICS, 'm', 'metrics', 'a.b')[0], 0)
+  t.equal(errorOf(GROUP, 'g', 'consumer.session.timeout.ms', '50000')[0], 0)
+  t.equal(errorOf(CLIENT_METRICS, 'm', 'metrics', 'a.b')[0], 0)
 })
 
 t.test('a duplicated resource is not altered', async (t) => {

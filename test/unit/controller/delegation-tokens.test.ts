@@ -26,7 +26,7 @@ const renew = (cluster: Cluster, hmac: Buffer, renewPeriodMs = -1, principal = A
 const expire = (cluster: Cluster, hmac: Buffer, expiryTimePeriodMs: number, principal = ALICE) =>
   cluster.request('ExpireDelegationToken', { hmac, expiryTimePeriodMs }, 2, principal)
 
-const refusal = (code: ErrorCode) => new KafkaError(code)
+const expectedError = (code: ErrorCode) => new KafkaError(code)
 
 t.test('a token expires unless renewed, and always at its maximum lifetime', async (t) => {
   const cluster = clusterWithTokens()
@@ -47,8 +47,8 @@ t.test('a token expires unless renewed, and always at its maximum lifetime', asy
   }
   t.equal(renew(cluster, hmac).expiryTimestampMs, startMs + 10 * HOUR_MS)
   cluster.nowMs = startMs + 10 * HOUR_MS + 1
-  t.throws(() => renew(cluster, hmac), refusal(ErrorCode.DELEGATION_TOKEN_EXPIRED))
-  t.throws(() => expire(cluster, hmac, 1), refusal(ErrorCode.DELEGATION_TOKEN_EXPIRED))
+  t.throws(() => renew(cluster, hmac), expectedError(ErrorCode.DELEGATION_TOKEN_EXPIRED))
+  t.throws(() => expire(cluster, hmac, 1), expectedError(ErrorCode.DELEGATION_TOKEN_EXPIRED))
   t.strictSame(typesOf(expire(cluster, hmac, -1).records), ['RemoveDelegationTokenRecord'])
 })
 
@@ -69,13 +69,13 @@ t.test('only the owner and renewers can renew or expire a token', async (t) => {
   t.equal(renew(cluster, hmac, 1, ALICE).errorCode, ErrorCode.NONE)
   t.equal(renew(cluster, hmac, 1, 'User:bob').errorCode, ErrorCode.NONE)
   for (const principal of ['User:admin', 'User:carol', 'Group:bob']) {
-    const mismatch = refusal(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH)
+    const mismatch = expectedError(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH)
     t.throws(() => renew(cluster, hmac, 1, principal), mismatch)
     t.throws(() => expire(cluster, hmac, -1, principal), mismatch)
   }
   const forged = Buffer.from(hmac)
   forged[0]! ^= 1
-  t.throws(() => renew(cluster, forged), refusal(ErrorCode.DELEGATION_TOKEN_NOT_FOUND))
+  t.throws(() => renew(cluster, forged), expectedError(ErrorCode.DELEGATION_TOKEN_NOT_FOUND))
 })
 
 t.test('expired tokens are removed periodically', async (t) => {

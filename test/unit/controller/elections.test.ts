@@ -7,8 +7,8 @@ import { Cluster, typesOf } from './cluster.js'
 
 const { PREFERRED, UNCLEAN } = ElectionType
 
-/** Brokers 1 and 2, and topics that both of them have. */
-function pair(...topics: string[]): Cluster {
+/** Starts brokers 1 and 2 and creates topics that are replicated on both. */
+function twoBrokers(...topics: string[]): Cluster {
   const cluster = new Cluster()
   cluster.start(1)
   cluster.start(2)
@@ -20,8 +20,8 @@ function stop(cluster: Cluster, id: number): void {
   cluster.apply(fence(cluster.context, cluster.state.brokers.get(id)!))
 }
 
-/** The leader of a topic's first partition says who is in sync with it. */
-function join(cluster: Cluster, topic: string, ...newIsr: number[]): void {
+/** Sets the ISR of a topic's first partition, as its leader would. */
+function setIsr(cluster: Cluster, topic: string, ...newIsr: number[]): void {
   const { leader, leaderEpoch, partitionEpoch } = cluster.partition(topic)
   const { id: topicId } = cluster.state.topicsByName.get(topic)!
   const newIsrWithEpochs = newIsr.map((brokerId) => ({ brokerId, brokerEpoch: -1 }))
@@ -33,7 +33,7 @@ function join(cluster: Cluster, topic: string, ...newIsr: number[]): void {
   })
 }
 
-/** Error codes by topic, of first partitions only. */
+/** Sends ElectLeaders for the first partitions and returns the error codes by topic. */
 function elect(cluster: Cluster, electionType: number, topics: readonly string[] | null) {
   const topicPartitions = topics?.map((topic) => ({ topic, partitions: [0] })) ?? null
   const { response } = cluster.request('ElectLeaders', { electionType, topicPartitions })
@@ -46,13 +46,13 @@ function elect(cluster: Cluster, electionType: number, topics: readonly string[]
 }
 
 t.test('a preferred election picks the first replica if it is in sync', async (t) => {
-  const cluster = pair('orders')
+  const cluster = twoBrokers('orders')
   stop(cluster, 1)
   cluster.heartbeat(1)
   t.strictSame(elect(cluster, PREFERRED, ['orders']), {
     orders: [ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE],
   })
-  join(cluster, 'orders', 2, 1)
+  setIsr(cluster, 'orders', 2, 1)
   assertMatch(t, cluster.partition('orders'), { leader: 2, isr: [2, 1] })
   t.strictSame(elect(cluster, PREFERRED, ['orders']), { orders: [ErrorCode.NONE] })
   assertMatch(t, cluster.partition('orders'), { leader: 1, isr: [2, 1], leaderEpoch: 2 })
@@ -62,7 +62,7 @@ t.test('a preferred election picks the first replica if it is in sync', async (t
 t.test(
   'a requested unclean election picks an out-of-sync replica despite the topic config',
   async (t) => {
-    const cluster = pair('orders')
+    const cluster = twoBrokers('orders')
     stop(cluster, 2)
     stop(cluster, 1)
     t.strictSame(elect(cluster, UNCLEAN, ['orders']), {
@@ -79,10 +79,10 @@ t.test(
 )
 
 t.test('an election for all partitions reports only those that needed one', async (t) => {
-  const cluster = pair('a', 'b', 'c')
+  const cluster = twoBrokers('a', 'b', 'c')
   stop(cluster, 1)
   cluster.heartbeat(1)
-  join(cluster, 'a', 2, 1)
+  setIsr(cluster, 'a', 2, 1)
   cluster.assign('led', 1)
   t.strictSame(elect(cluster, PREFERRED, null), {
     a: [ErrorCode.NONE],
@@ -93,7 +93,7 @@ t.test('an election for all partitions reports only those that needed one', asyn
 })
 
 t.test('an unregistered broker loses its leaderships', async (t) => {
-  const cluster = pair('orders')
+  const cluster = twoBrokers('orders')
   const { response, records } = cluster.request('UnregisterBroker', { brokerId: 1 })
   t.strictSame(response, { errorCode: 0, errorMessage: null })
   t.strictSame(typesOf(records), ['PartitionChangeRecord', 'UnregisterBrokerRecord'])

@@ -11,22 +11,22 @@ import {
 interface Entry {
   readonly baseOffset: number
   readonly epoch: number
-  /** Undefined for the message of a new leader. */
+  /** Undefined for a leader change message. */
   readonly records: readonly Buffer[] | undefined
 }
 
-/** A log whose commits and leaders are as the test says. */
+/** A Raft client whose commits and elections the test controls. */
 export class FakeRaft implements RaftClient {
   readonly nodeId = 1
   leaderAndEpoch: LeaderAndEpoch = { leaderId: NO_LEADER, epoch: 0 }
   highWatermark: number | undefined
   logEndOffset = 0
   latestSnapshotId: OffsetAndEpoch | undefined
-  /** What a test wants to know of: batches as they were appended. */
+  /** The appended batches, in order. */
   readonly appended: (readonly Buffer[])[] = []
   readonly snapshots: { id: OffsetAndEpoch; batches: (readonly Buffer[])[] }[] = []
-  /** Commits what is appended at once, from within the call. */
-  commitsAtOnce = false
+  /** Whether appends are committed synchronously. */
+  autoCommit = false
   #pending: Entry[] = []
   #listener: RaftListener | undefined
 
@@ -45,11 +45,11 @@ export class FakeRaft implements RaftClient {
     this.appended.push(records)
     this.#push(records)
     const lastOffset = this.logEndOffset - 1
-    if (this.commitsAtOnce) this.commit()
+    if (this.autoCommit) this.commit()
     return lastOffset
   }
 
-  /** This node leads, in the next epoch. What others had appended is committed before. */
+  /** Commits pending entries and makes this node the leader of the next epoch. */
   elect(): void {
     this.commit()
     this.leaderAndEpoch = { leaderId: this.nodeId, epoch: this.leaderAndEpoch.epoch + 1 }
@@ -57,20 +57,20 @@ export class FakeRaft implements RaftClient {
     this.#listener?.handleLeaderChange(this.leaderAndEpoch)
   }
 
-  /** Another leads, and what wasn't committed never will be. */
-  lose(): void {
+  /** Makes another node the leader and discards uncommitted entries. */
+  loseLeadership(): void {
     this.stepDown()
     this.#listener?.handleLeaderChange(this.leaderAndEpoch)
   }
 
-  /** As {@link lose}, before anybody was told. */
+  /** Like {@link loseLeadership}, but does not notify the listener. */
   stepDown(): void {
     this.logEndOffset = this.#pending[0]?.baseOffset ?? this.logEndOffset
     this.#pending = []
     this.leaderAndEpoch = { leaderId: 2, epoch: this.leaderAndEpoch.epoch + 1 }
   }
 
-  /** What another leader wrote. */
+  /** Commits records from another leader. */
   replicate(records: readonly Buffer[]): void {
     this.#push(records)
     this.commit()

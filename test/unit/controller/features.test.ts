@@ -8,11 +8,11 @@ const UPGRADE = 1
 const SAFE = 2
 const ELR = 'eligible.leader.replicas.version'
 const METADATA = 'metadata.version'
-const BECAUSE = 'The update failed for all features since the following feature had an error: '
+const ERROR_PREFIX = 'The update failed for all features since the following feature had an error: '
 
 type Update = readonly [feature: string, level: number, upgradeType?: number]
 
-/** What is wrong with the updates, or the records that they come to. */
+/** Sends UpdateFeatures and returns the records or the error message. */
 function update(cluster: Cluster, ...updates: Update[]): string | readonly NewRecord[] {
   const featureUpdates = updates.map(([feature, maxVersionLevel, upgradeType = UPGRADE]) => ({
     feature,
@@ -21,11 +21,11 @@ function update(cluster: Cluster, ...updates: Update[]): string | readonly NewRe
   }))
   const { response, records } = cluster.request('UpdateFeatures', { featureUpdates })
   if (response.errorCode === ErrorCode.NONE) return records
-  return response.errorMessage!.slice(BECAUSE.length)
+  return response.errorMessage!.slice(ERROR_PREFIX.length)
 }
 
 /** A cluster with these levels. */
-function at(...levels: [name: string, level: number][]): Cluster {
+function clusterWith(...levels: [name: string, level: number][]): Cluster {
   const cluster = new Cluster()
   cluster.apply(
     levels.map(([name, featureLevel]) => ({
@@ -38,7 +38,7 @@ function at(...levels: [name: string, level: number][]): Cluster {
 }
 
 t.test('metadata.version can be downgraded if no metadata is lost', async (t) => {
-  const cluster = at([METADATA, 29])
+  const cluster = clusterWith([METADATA, 29])
   t.match(update(cluster, [METADATA, 22, SAFE]), /downgrade from 29 to 22. Refusing to perform/)
   assertMatch(t, update(cluster, [METADATA, 23, SAFE]), [
     { data: { name: METADATA, featureLevel: 23 } },
@@ -47,16 +47,16 @@ t.test('metadata.version can be downgraded if no metadata is lost', async (t) =>
 })
 
 t.test('ELR requires a metadata.version that supports it', async (t) => {
-  const cluster = at([METADATA, 22], [ELR, 0])
+  const cluster = clusterWith([METADATA, 22], [ELR, 0])
   t.match(
     update(cluster, [ELR, 1]),
     /could not be set to 1 because it depends on metadata.version level 23$/,
   )
-  t.equal(update(cluster, [ELR, 1], [METADATA, 23]).length, 2, 'both at once')
+  t.equal(update(cluster, [ELR, 1], [METADATA, 23]).length, 2, 'both in one request')
 })
 
 t.test('enabling ELR sets a cluster-wide min.insync.replicas', async (t) => {
-  const cluster = at([ELR, 0])
+  const cluster = clusterWith([ELR, 0])
   const set = (resourceName: string, value: string | null): NewRecord => ({
     type: 'ConfigRecord',
     version: 0,

@@ -12,27 +12,27 @@ const SEEDS = 20
 const isWithin = (some: readonly number[], all: readonly number[]): boolean =>
   some.every((id) => all.includes(id))
 
-/** What must hold of a partition, whatever happened to the brokers before. */
+/** The partition invariants, by description. */
 const invariants: Record<string, (partition: PartitionImage, cluster: Cluster) => boolean> = {
-  'a leader serves': ({ leader }, { state }) => leader === -1 || isActive(state, leader),
+  'the leader is active': ({ leader }, { state }) => leader === -1 || isActive(state, leader),
   'a leader is in sync': ({ leader, isr }) => leader === -1 || isr.includes(leader),
-  'who is in sync serves': ({ isr }, { state }) => isr.every((id) => isActive(state, id)),
-  'who is in sync or eligible is a replica': ({ isr, elr, replicas }) =>
+  'ISR members are active': ({ isr }, { state }) => isr.every((id) => isActive(state, id)),
+  'ISR and ELR members are replicas': ({ isr, elr, replicas }) =>
     isWithin([...isr, ...elr], replicas),
-  'nobody is both in sync and eligible': ({ isr, elr }) => !elr.some((id) => isr.includes(id)),
-  'nobody is named twice': ({ isr, elr }) =>
+  'the ISR and ELR are disjoint': ({ isr, elr }) => !elr.some((id) => isr.includes(id)),
+  'no replica is listed twice': ({ isr, elr }) =>
     new Set([...isr, ...elr]).size === isr.length + elr.length,
-  'there is a leader while somebody is in sync': ({ leader, isr }) =>
+  'a non-empty ISR has a leader': ({ leader, isr }) =>
     isr.length === 0 || leader !== -1,
-  'there is a leader while somebody eligible serves': ({ leader, elr }, { state }) =>
+  'there is a leader if an ELR member is active': ({ leader, elr }, { state }) =>
     leader !== -1 || !elr.some((id) => isActive(state, id)),
   'the last leader is remembered while there is none': ({ leader, lastKnownElr }) =>
     (leader === -1) === (lastKnownElr.length === 1),
-  'with enough in sync nobody else need be eligible': ({ isr, elr }) =>
+  'the ELR is empty if the ISR is large enough': ({ isr, elr }) =>
     isr.length < 2 || elr.length === 0,
 }
 
-/** Does one thing that can happen to a cluster, and says which. */
+/** Applies a random broker event and returns its description. */
 function step(cluster: Cluster, random: Random): string {
   const id = BROKERS[random.int(BROKERS.length)]!
   const broker = cluster.state.brokers.get(id)!
@@ -53,17 +53,17 @@ function step(cluster: Cluster, random: Random): string {
         incarnationId: uuid(`${cluster.nextOffset}`),
         previousBrokerEpoch: clean && broker.fenced ? broker.epoch : -1,
       })
-      return `${id} starts anew, ${clean ? 'after a clean stop' : 'after a crash'}`
+      return `${id} restarts ${clean ? 'after a clean stop' : 'after a crash'}`
     }
     case 4:
       cluster.heartbeat(id)
-      return `${id} is heard of`
+      return `${id} sends a heartbeat`
     default:
-      return `the leader of ${catchUp(cluster, random)} sees all who serve in sync`
+      return `the leader of ${catchUp(cluster, random)} adds all active replicas to the ISR`
   }
 }
 
-/** The leader of a partition tells that all replicas that serve are in sync with it. */
+/** Adds all active replicas of a random partition to its ISR. */
 function catchUp(cluster: Cluster, random: Random): string {
   const topics = [...cluster.state.topicsByName.values()]
   const topic = topics[random.int(topics.length)]!
@@ -97,17 +97,17 @@ t.test('partition invariants hold under random broker events', async (t) => {
     for (const id of BROKERS) cluster.start(id)
     const configs = [{ name: 'min.insync.replicas', value: '2' }]
     for (let i = 0; i < 4; i++) cluster.create(`t${i}`, 1, 3, { configs })
-    const story: string[] = []
+    const events: string[] = []
     for (let i = 0; i < STEPS; i++) {
-      story.push(step(cluster, random))
+      events.push(step(cluster, random))
       for (const { name, partitions } of cluster.state.topicsByName.values()) {
         const partition = partitions.get(0)!
         const broken = Object.entries(invariants).filter(([, holds]) => !holds(partition, cluster))
         if (broken.length === 0) continue
-        t.fail(`seed ${seed}: ${broken.map(([what]) => what).join(', ')}`, {
+        t.fail(`seed ${seed}: ${broken.map(([description]) => description).join(', ')}`, {
           name,
           partition,
-          story: story.slice(-8),
+          events: events.slice(-8),
         })
         return
       }

@@ -1,18 +1,18 @@
 import { type ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
 import { FakeRaft } from './fake-raft.js'
-import { World } from './world.js'
+import { ControllerFixture } from './world.js'
 
-/** Leads, with everything committed at once. */
-export function leading(properties: Readonly<Record<string, string>> = {}): World<FakeRaft> {
-  const world = new World(new FakeRaft(), properties)
-  world.raft.commitsAtOnce = true
-  world.raft.elect()
-  return world
+/** Creates an active controller whose appends are committed immediately. */
+export function activeController(properties: Readonly<Record<string, string>> = {}): ControllerFixture<FakeRaft> {
+  const fixture = new ControllerFixture(new FakeRaft(), properties)
+  fixture.raft.autoCommit = true
+  fixture.raft.elect()
+  return fixture
 }
 
-export async function codeOf(asked: Promise<unknown>): Promise<ErrorCode | undefined> {
+export async function codeOf(pending: Promise<unknown>): Promise<ErrorCode | undefined> {
   try {
-    await asked
+    await pending
     return undefined
   } catch (error) {
     if (error instanceof KafkaError) return error.code

@@ -3,24 +3,24 @@ import type { ControllerApi, ControllerRequestContext } from '../../../src/contr
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { requestOf } from './cluster.js'
 import { FakeRaft } from './fake-raft.js'
-import { World } from './world.js'
+import { ControllerFixture } from './world.js'
 
 const REFUSED = ErrorCode.THROTTLING_QUOTA_EXCEEDED
 
-/** A controller, and a client that may change one partition a second, and eleven at once. */
+/** Creates a controller and a client with a quota of one mutation per second and a burst of 11. */
 async function setUp() {
-  const world = new World(new FakeRaft())
-  world.raft.commitsAtOnce = true
-  world.raft.elect()
-  await world.register('first run')
-  await world.heartbeat()
+  const fixture = new ControllerFixture(new FakeRaft())
+  fixture.raft.autoCommit = true
+  fixture.raft.elect()
+  await fixture.register('first run')
+  await fixture.heartbeat()
   const entity = [{ entityType: 'client-id', entityName: 'app' }]
   const ops = [{ key: 'controller_mutation_rate', value: 1, remove: false }]
-  await world.request('AlterClientQuotas', { entries: [{ entity, ops }] })
-  /** @returns the codes, and how long the client has to pause */
+  await fixture.request('AlterClientQuotas', { entries: [{ entity, ops }] })
+  /** Sends a request and returns the error codes, followed by the throttle time. */
   const request = async (api: ControllerApi, apiVersion: number, body: object) => {
     const client: ControllerRequestContext = { principal: 'User:ANONYMOUS', clientId: 'app' }
-    const response = await world.controller.request(
+    const response = await fixture.controller.request(
       api,
       apiVersion,
       requestOf(api, body, apiVersion),
@@ -29,7 +29,7 @@ async function setUp() {
     const [results] = Object.values(response) as unknown as { errorCode: number }[][]
     return [...results!.map(({ errorCode }) => errorCode), client.throttleTimeMs ?? 0]
   }
-  return { world, request }
+  return { fixture, request }
 }
 
 const topics = (...partitions: number[]) => ({
@@ -40,7 +40,7 @@ const topics = (...partitions: number[]) => ({
 })
 
 t.test('strict quota clients are rejected until the quota recovers', async (t) => {
-  const { world, request } = await setUp()
+  const { fixture, request } = await setUp()
   t.strictSame(await request('CreateTopics', 7, topics(14, 1)), [0, REFUSED, 3000])
   const more = { topics: [{ name: 'topic-0-14', count: 15, assignments: null }] }
   t.strictSame(await request('CreatePartitions', 3, more), [REFUSED, 3000])
@@ -48,16 +48,16 @@ t.test('strict quota clients are rejected until the quota recovers', async (t) =
     REFUSED,
     3000,
   ])
-  t.equal(world.loader.image.topicsByName.get('topic-0-14')?.partitions.size, 14)
-  world.pass(3000)
+  t.equal(fixture.loader.image.topicsByName.get('topic-0-14')?.partitions.size, 14)
+  fixture.advance(3000)
   t.strictSame(await request('CreatePartitions', 3, more), [0, 0])
 })
 
 t.test('older clients are throttled instead of rejected', async (t) => {
-  const { world, request } = await setUp()
+  const { fixture, request } = await setUp()
   t.strictSame(await request('CreateTopics', 5, topics(14, 1)), [0, 0, 4000])
   const more = { topics: [{ name: 'topic-0-14', count: 16, assignments: null }] }
   t.strictSame(await request('CreatePartitions', 2, more), [0, 6000])
   t.strictSame(await request('DeleteTopics', 4, { topicNames: ['topic-0-14'] }), [0, 22_000])
-  t.equal(world.loader.image.topicsByName.size, 1)
+  t.equal(fixture.loader.image.topicsByName.size, 1)
 })

@@ -43,8 +43,8 @@ t.test('partition changes match Apache Kafka', async (t) => {
   }
 })
 
-/** A partition with a reassignment under way from brokers 1 and 2 to 2 and 3. */
-function moving(): Cluster {
+/** Creates a partition that is being reassigned from brokers 1 and 2 to 2 and 3. */
+function reassigningCluster(): Cluster {
   const cluster = new Cluster()
   for (const id of [1, 2, 3]) cluster.start(id)
   cluster.assign('orders', 1, 2)
@@ -79,14 +79,14 @@ const alterIsr = (cluster: Cluster, ...isr: number[]) => {
 }
 
 t.test('a reassignment completes when all remaining replicas are in sync', async (t) => {
-  const cluster = moving()
+  const cluster = reassigningCluster()
   t.equal(alterIsr(cluster, 1), 0)
   assertMatch(t, cluster.partition('orders'), {
     isr: [1],
     removingReplicas: [1],
     addingReplicas: [3],
   })
-  t.equal(alterIsr(cluster, 1, 2, 3), ErrorCode.NEW_LEADER_ELECTED, 'the leader had to go')
+  t.equal(alterIsr(cluster, 1, 2, 3), ErrorCode.NEW_LEADER_ELECTED, 'the leader was removed')
   const after = cluster.partition('orders')
   assertMatch(t, after, { replicas: [2, 3], isr: [2, 3], leader: 2 })
   t.strictSame([after.removingReplicas, after.addingReplicas], [[], []])
@@ -94,7 +94,7 @@ t.test('a reassignment completes when all remaining replicas are in sync', async
 })
 
 t.test('a removed replica is no longer an eligible leader when it is added again', async (t) => {
-  const { directories, ...image } = moving().partition('orders')
+  const { directories, ...image } = reassigningCluster().partition('orders')
   const settled = {
     replicas: [2, 3],
     directories: directories.slice(0, 2),
@@ -121,7 +121,7 @@ t.test('a removed replica is no longer an eligible leader when it is added again
 t.test(
   'a removed replica in the ELR does not block the election of the last known leader',
   async (t) => {
-    const settled = { ...moving().partition('orders'), removingReplicas: [], addingReplicas: [] }
+    const settled = { ...reassigningCluster().partition('orders'), removingReplicas: [], addingReplicas: [] }
     const partition = { ...settled, leader: -1, isr: [], elr: [4], lastKnownElr: [3] }
     const change = partitionChange({
       topicId: TOPIC_ID,

@@ -33,7 +33,7 @@ t.test('a request to a dead controller fails fast and can move on to the next on
     progress: new MetadataProgress(clock),
   })
   const request = () => channel.request('BrokerHeartbeat', VERSION, heartbeat, OWN_REQUEST)
-  // The wait for another connection grows each time.
+  // The reconnect backoff grows with each attempt.
   for (let index = 0; index < 10; index++) {
     await t.rejects(world.run(request()), { code: ErrorCode.NOT_CONTROLLER })
     await world.pass(2000)
@@ -50,7 +50,7 @@ t.test(
   async (t) => {
     const world = new VirtualWorld()
     const { clock, random, network } = world
-    // It takes connections, and never says a word.
+    // The server accepts connections but never responds.
     await network.machine('old').listen('', 9093, () => {})
     const leader = { leaderId: 1, epoch: 1 }
     const channel = new QuorumChannel({
@@ -66,8 +66,8 @@ t.test(
       },
       progress: new MetadataProgress(clock),
     })
-    const asked = channel.request('BrokerHeartbeat', VERSION, heartbeat, OWN_REQUEST)
-    const response = t.rejects(asked, { code: ErrorCode.NOT_CONTROLLER })
+    const pending = channel.request('BrokerHeartbeat', VERSION, heartbeat, OWN_REQUEST)
+    const response = t.rejects(pending, { code: ErrorCode.NOT_CONTROLLER })
     await world.pass(100)
     channel.onControllerChange({ leaderId: 2, epoch: 2 })
     await response

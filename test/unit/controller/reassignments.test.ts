@@ -12,7 +12,7 @@ interface GoldenDecision {
   readonly after: readonly NewRecord[]
 }
 
-const written = (records: readonly NewRecord[]) =>
+const normalize = (records: readonly NewRecord[]) =>
   records.map((record) => ({ version: record.version, ...decodeRecord(encodeRecord(record)) }))
 
 t.test('reassignments match Apache Kafka', async (t) => {
@@ -23,9 +23,9 @@ t.test('reassignments match Apache Kafka', async (t) => {
   for (const line of lines) {
     const { before, request, response, after }: GoldenDecision = JSON.parse(line)
     cluster.apply(before)
-    const said = cluster.request('AlterPartitionReassignments', request)
+    const result = cluster.request('AlterPartitionReassignments', request)
     const name = JSON.stringify(request)
-    t.strictSame({ throttleTimeMs: 0, ...said.response }, response, name)
-    t.strictSame(written(said.records), written(after), `${name}: records`)
+    t.strictSame({ throttleTimeMs: 0, ...result.response }, response, name)
+    t.strictSame(normalize(result.records), normalize(after), `${name}: records`)
   }
 })

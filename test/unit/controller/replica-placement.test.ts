@@ -15,7 +15,7 @@ interface GoldenPlacement {
   readonly answer: readonly (readonly number[])[] | string
 }
 
-function answerTo({ brokers, chance, partitions, factor }: GoldenPlacement) {
+function place({ brokers, chance, partitions, factor }: GoldenPlacement) {
   const cluster = new Cluster()
   for (const { id, rack, fenced } of brokers) {
     if (fenced) cluster.register(id, { rack })
@@ -34,7 +34,7 @@ t.test('replica placement matches Apache Kafka', async (t) => {
   const text = readFileSync(join(process.cwd(), 'test/golden/placements.jsonl'), 'utf8')
   for (const [index, line] of text.trimEnd().split('\n').entries()) {
     const golden: GoldenPlacement = JSON.parse(line)
-    t.strictSame(answerTo(golden), golden.answer, `line ${index + 1}`)
+    t.strictSame(place(golden), golden.answer, `line ${index + 1}`)
   }
 })
 

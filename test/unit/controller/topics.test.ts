@@ -3,7 +3,6 @@ import { ErrorCode } from '../../../src/protocol/errors.js'
 import { assertMatch } from '../../support/assert-match.js'
 import { Cluster, typesOf, uuid } from './cluster.js'
 
-/** Three brokers that serve. */
 function threeBrokers(properties = {}): Cluster {
   const cluster = new Cluster(properties)
   for (const id of [1, 2, 3]) cluster.start(id)
@@ -18,14 +17,14 @@ function oneBroker(properties = {}): Cluster {
 
 t.test('topic creation writes the same records as Apache Kafka', async (t) => {
   const cluster = oneBroker()
-  const { records, ...answer } = cluster.create('orders', 2, 1, {
+  const { records, ...result } = cluster.create('orders', 2, 1, {
     configs: [
       { name: 'cleanup.policy', value: 'compact' },
       { name: 'retention.ms', value: '1000' },
     ],
   })
-  t.match(answer, { errorCode: 0, errorMessage: null, numPartitions: 2, replicationFactor: 1 })
-  const { topicId } = answer
+  t.match(result, { errorCode: 0, errorMessage: null, numPartitions: 2, replicationFactor: 1 })
+  const { topicId } = result
   t.strictSame(typesOf(records), [
     'TopicRecord',
     'ConfigRecord',
@@ -94,7 +93,7 @@ t.test('an invalid topic does not affect the others in the request', async (t) =
   const cluster = oneBroker()
   cluster.create('taken')
   cluster.create('a.b_c')
-  const wrong: [string, Parameters<Cluster['create']>, number, string][] = [
+  const invalid: [string, Parameters<Cluster['create']>, number, string][] = [
     ['taken', ['taken'], 36, "Topic 'taken' already exists."],
     [
       'no partitions',
@@ -117,14 +116,14 @@ t.test('an invalid topic does not affect the others in the request', async (t) =
     ['no name', [''], 17, 'Topic name is invalid: the empty string is not allowed'],
     ['a dot', ['.'], 17, "Topic name is invalid: '.' is not allowed"],
     [
-      'a blank',
+      'a space',
       ['a b'],
       17,
       "Topic name is invalid: 'a b' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'",
     ],
     ['a name that collides', ['a_b.c'], 17, "Topic 'a_b.c' collides with existing topic: a.b_c"],
     [
-      'the log itself',
+      'the metadata topic',
       ['__cluster_metadata'],
       42,
       'Creation of internal topic __cluster_metadata is prohibited.',
@@ -148,10 +147,10 @@ t.test('an invalid topic does not affect the others in the request', async (t) =
       'Invalid value 1 for configuration segment.bytes: Value must be at least 1048576',
     ],
   ]
-  for (const [what, args, errorCode, errorMessage] of wrong) {
-    const { records, ...answer } = cluster.create(...args)
-    assertMatch(t, answer, { errorCode, errorMessage, numPartitions: -1, configs: [] }, what)
-    t.strictSame(records, [], what)
+  for (const [label, args, errorCode, errorMessage] of invalid) {
+    const { records, ...result } = cluster.create(...args)
+    assertMatch(t, result, { errorCode, errorMessage, numPartitions: -1, configs: [] }, label)
+    t.strictSame(records, [], label)
   }
   const good = {
     name: 'good',
@@ -208,7 +207,7 @@ t.test('manual replica assignment', async (t) => {
     numPartitions: 2,
     replicationFactor: 2,
   })
-  const wrong: [string, ReturnType<typeof assigned>][] = [
+  const invalid: [string, ReturnType<typeof assigned>][] = [
     [
       'The manual partition assignment includes broker 7, but no such broker is registered.',
       assigned([0, [7]]),
@@ -225,7 +224,7 @@ t.test('manual replica assignment', async (t) => {
       assigned([0, [1, 2]], [1, [1]]),
     ],
   ]
-  for (const [message, { errorCode, errorMessage }] of wrong) {
+  for (const [message, { errorCode, errorMessage }] of invalid) {
     t.strictSame([errorCode, errorMessage], [ErrorCode.INVALID_REPLICA_ASSIGNMENT, message])
   }
   const both = cluster.create('both', 2, -1, {
@@ -242,7 +241,7 @@ t.test('a fenced broker may hold a replica but is neither leader nor in the ISR'
   cluster.heartbeat(3, { wantFence: true })
   cluster.assign('orders', 3, 2)
   assertMatch(t, cluster.partition('orders'), { replicas: [3, 2], isr: [2], leader: 2 })
-  t.match(cluster.assign('nobody', 3), {
+  t.match(cluster.assign('fenced-only', 3), {
     errorCode: ErrorCode.INVALID_REPLICA_ASSIGNMENT,
     errorMessage:
       'All brokers specified in the manual partition assignment for partition 0 are fenced or in controlled shutdown.',
@@ -297,8 +296,8 @@ t.test('CreatePartitions adds partitions', async (t) => {
     })
     return { ...response.results[0]!, records }
   }
-  const { records, ...answer } = grow(4)
-  t.strictSame(answer, { name: 'grows', errorCode: 0, errorMessage: null })
+  const { records, ...result } = grow(4)
+  t.strictSame(result, { name: 'grows', errorCode: 0, errorMessage: null })
   assertMatch(t, records, [{ data: { partitionId: 2 } }, { data: { partitionId: 3 } }])
   t.equal(cluster.partition('grows', 3).replicas.length, 2)
   t.match(grow(4), { errorCode: 37, errorMessage: 'Topic already has 4 partition(s).' })

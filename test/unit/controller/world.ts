@@ -12,8 +12,8 @@ import { ClientQuotas } from '../../../src/security/quota/client-quotas.js'
 import { CLUSTER_ID, features, requestOf, unknownQuorum, uuid } from './cluster.js'
 
 const CONTEXT = { principal: 'User:ANONYMOUS', clientId: null }
-/** A controller over a log, with time that passes when it is told to. */
-export class World<R extends RaftClient> {
+/** A controller with its Raft log, metadata loader and a manual clock. */
+export class ControllerFixture<R extends RaftClient> {
   readonly clock = new VirtualClock(1_000_000)
   readonly loader: MetadataLoader
   readonly controller: QuorumController
@@ -50,15 +50,15 @@ export class World<R extends RaftClient> {
     return this.controller.request(api, 0, requestOf(api, body), CONTEXT)
   }
 
-  /** Waits for an answer that is so much work that the controller takes several turns for it. */
-  async long<Answer>(response: Promise<Answer>): Promise<Answer> {
-    let isAnswered = false
+  /** Runs timers until a request that takes several event-loop iterations completes. */
+  async runUntilSettled<Result>(response: Promise<Result>): Promise<Result> {
+    let isSettled = false
     const end = (): void => {
-      isAnswered = true
+      isSettled = true
     }
     response.then(end, end)
-    while (!isAnswered) {
-      this.pass(0)
+    while (!isSettled) {
+      this.advance(0)
       await Promise.resolve()
     }
     return response
@@ -92,8 +92,8 @@ export class World<R extends RaftClient> {
     })
   }
 
-  /** Moves the clock, and lets go off what is due. */
-  pass(ms: number): void {
+  /** Advances the clock and runs the timers that become due. */
+  advance(ms: number): void {
     const endMs = this.clock.now() + ms
     this.clock.after(ms, () => {})
     while ((this.clock.nextDueMs ?? Number.POSITIVE_INFINITY) <= endMs) this.clock.runNext()

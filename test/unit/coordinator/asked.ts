@@ -1,15 +1,15 @@
 import { KafkaError } from '../../../src/protocol/errors.js'
 
-/** A question whose answer may be yet to come. */
-export class Asked<Answer> {
-  answer: Answer | undefined
+/** Exposes the state of a request's promise for synchronous assertions. */
+export class TrackedRequest<Response> {
+  response: Response | undefined
   error: unknown
   isSettled = false
 
-  constructor(promise: Promise<Answer>) {
+  constructor(promise: Promise<Response>) {
     promise.then(
       (response) => {
-        this.answer = response
+        this.response = response
         this.isSettled = true
       },
       (error: unknown) => {
@@ -19,13 +19,13 @@ export class Asked<Answer> {
     )
   }
 
-  /** Of what it was rejected with. */
+  /** The code of the KafkaError with which the request failed. */
   get errorCode(): number | undefined {
     return this.error instanceof KafkaError ? this.error.code : undefined
   }
 }
 
-/** Lets everything happen that can happen without more time passing. */
+/** Waits one event-loop iteration, so that pending promise callbacks run. */
 export function settle(): Promise<void> {
   return new Promise((resolve) => {
     setImmediate(resolve)

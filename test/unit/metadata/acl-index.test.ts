@@ -8,8 +8,8 @@ const NAMES = ['a', 'ab', 'abc', 'abd', 'b', '*', '*a']
 
 const idsOf = (acls: Iterable<Acl>): string[] => [...acls].map(({ id }) => id).sort()
 
-/** What Apache Kafka takes an ACL to be about, one by one. */
-function isAbout({ resourceName, patternType }: Acl, name: string): boolean {
+/** Checks whether an ACL applies to a resource name, by Apache Kafka's rules. */
+function appliesTo({ resourceName, patternType }: Acl, name: string): boolean {
   if (patternType === PREFIXED) return name.startsWith(resourceName)
   return resourceName === name || (resourceName === '*' && !name.startsWith('*'))
 }
@@ -33,18 +33,18 @@ t.test('lookups stay correct after arbitrary changes', async (t) => {
         operation: 3 + random.int(3),
         permissionType: 3,
       }
-      const isThere = acls.some(
+      const exists = acls.some(
         (each) => JSON.stringify({ ...each, id: acl.id }) === JSON.stringify(acl),
       )
-      if (index.has(acl) !== isThere) t.fail(`step ${step}: ${JSON.stringify(acl)} is there or not`)
-      if (isThere) continue
+      if (index.has(acl) !== exists) t.fail(`step ${step}: has() is wrong for ${JSON.stringify(acl)}`)
+      if (exists) continue
       acls.push(acl)
       index.add(acl)
     }
     const name = oneOf(NAMES)
     const covering = index.covering(TOPIC, name).flatMap((each) => [...each.values()].flat())
-    const about = acls.filter((acl) => acl.resourceType === TOPIC && isAbout(acl, name))
-    if (idsOf(covering).join() !== idsOf(about).join()) t.fail(`step ${step}: ACLs of ${name}`)
+    const expected = acls.filter((acl) => acl.resourceType === TOPIC && appliesTo(acl, name))
+    if (idsOf(covering).join() !== idsOf(expected).join()) t.fail(`step ${step}: ACLs of ${name}`)
     const own = acls.filter(({ principal }) => principal === 'User:a')
     if (idsOf(index.of('User:a')).join() !== idsOf(own).join())
       t.fail(`step ${step}: ACLs of a user`)

@@ -23,7 +23,7 @@ import {
   removeTopic,
   stateOf,
   topic,
-  world,
+  sampleRecords,
 } from './records.js'
 
 t.test('a batch publishes each change once, however many records it has', async (t) => {
@@ -94,7 +94,7 @@ t.test(
     commit(begin, topic('orders', ORDERS))
     t.ok(loader.inTransaction)
     t.notOk(loader.image.topicsByName.has('orders'))
-    t.strictSame(offsets, [], 'nobody is told of a part of it')
+    t.strictSame(offsets, [], 'a partial transaction is not published')
     t.equal(loader.image.provenance.offset, -1)
     commit(partition(ORDERS, 0), end)
     t.notOk(loader.inTransaction)
@@ -111,7 +111,7 @@ t.test('an inconsistent or unsupported log is fatal', async (t) => {
   unknown[1] = 99
   const cases: [string, (tools: ReturnType<typeof load>) => void, unknown][] = [
     [
-      'a topic twice',
+      'a duplicate topic',
       ({ commit }) => commit(topic('a', ORDERS), topic('a', PAYMENTS)),
       InvalidMetadataError,
     ],
@@ -127,7 +127,7 @@ t.test('an inconsistent or unsupported log is fatal', async (t) => {
       InvalidMetadataError,
     ],
     ['an end without a beginning', ({ commit }) => commit(end), InvalidMetadataError],
-    ['a beginning within another', ({ commit }) => commit(begin, begin), InvalidMetadataError],
+    ['a nested transaction', ({ commit }) => commit(begin, begin), InvalidMetadataError],
     [
       'a newer level',
       ({ commit }) => commit(feature('metadata.version', 34)),
@@ -135,19 +135,19 @@ t.test('an inconsistent or unsupported log is fatal', async (t) => {
     ],
     ['an unknown record', ({ raft }) => raft.replicate([unknown]), UnsupportedMetadataError],
   ]
-  for (const [what, write, expected] of cases) {
+  for (const [label, write, expected] of cases) {
     const tools = load()
     write(tools)
-    t.equal(tools.faults.length, 1, what)
-    t.type(tools.faults[0], expected as never, what)
+    t.equal(tools.faults.length, 1, label)
+    t.type(tools.faults[0], expected as never, label)
     tools.commit(feature('group.version', 1))
-    t.strictSame(tools.offsets, [], 'nothing is told any more')
+    t.strictSame(tools.offsets, [], 'no further updates are published')
   }
 })
 
 t.test('a publisher installed late receives the complete state', async (t) => {
   const { commit, loader, raft } = load()
-  commit(...world)
+  commit(...sampleRecords)
   raft.elect()
   const seen: [string[], number, number][] = []
   loader.install({
@@ -160,14 +160,14 @@ t.test('a publisher installed late receives the complete state', async (t) => {
     onControllerChange: ({ leaderId }) => void seen.push([[], leaderId, -1]),
   })
   t.strictSame(seen, [
-    [['orders'], 2, world.length - 1],
+    [['orders'], 2, sampleRecords.length - 1],
     [[], 1, -1],
   ])
 })
 
 t.test('a copy is independent of the original', async (t) => {
   const { commit, loader } = load()
-  commit(...world)
+  commit(...sampleRecords)
   const copy = loader.copyState()
   copy.replay(decodeRecord(encodeRecord(change(ORDERS, 1, { leader: 2 }))))
   copy.replay(decodeRecord(encodeRecord(config('retention.ms', null))))
@@ -178,11 +178,11 @@ t.test('a copy is independent of the original', async (t) => {
 })
 
 t.test('clears the ELRs of one topic or of all topics (KIP-966)', async (t) => {
-  const before = stateOf(...world)
+  const before = stateOf(...sampleRecords)
     .topicsByName.get('orders')!
     .partitions.get(0)!
   for (const topicName of ['orders', '']) {
-    const image = stateOf(...world, { type: 'ClearElrRecord', version: 0, data: { topicName } })
+    const image = stateOf(...sampleRecords, { type: 'ClearElrRecord', version: 0, data: { topicName } })
     const after = image.topicsByName.get('orders')!.partitions.get(0)!
     const partitionEpoch = before.partitionEpoch + 1
     t.strictSame(after, { ...before, elr: [], lastKnownElr: [], partitionEpoch })

@@ -79,8 +79,8 @@ export const abort: NewRecord = {
   data: { reason: 'no' },
 }
 
-/** Something of everything. */
-export const world: NewRecord[] = [
+/** A sample of many record types. */
+export const sampleRecords: NewRecord[] = [
   feature('metadata.version', 30),
   feature('group.version', 1),
   broker(1),
@@ -143,7 +143,7 @@ export function stateOf(...records: NewRecord[]): MetadataState {
   return state
 }
 
-/** All that an image says, to be compared. */
+/** Returns the contents of an image in comparable form. */
 export function contents(image: MetadataImage): unknown {
   return JSON.parse(JSON.stringify([...snapshotRecords(image)].map(encodeRecord).map(decodeRecord)))
 }

@@ -21,11 +21,11 @@ import {
   removeTopic,
   stateOf,
   topic,
-  world,
+  sampleRecords,
 } from './records.js'
 
 t.test('a snapshot restores the original image', async (t) => {
-  const image = stateOf(...world)
+  const image = stateOf(...sampleRecords)
   const again = stateOf(...snapshotRecords(image))
   t.strictSame(contents(again), contents(image))
   assertMatch(t, again.topicsByName.get('orders')!.partitions.get(0), {
@@ -41,9 +41,9 @@ t.test('a snapshot restores the original image', async (t) => {
 
 t.test('loading a snapshot publishes the resulting delta', async (t) => {
   const { commit, loader, deltas } = load()
-  commit(...world)
+  commit(...sampleRecords)
   const newer = stateOf(
-    ...world,
+    ...sampleRecords,
     removeTopic(ORDERS),
     topic('payments', PAYMENTS),
     partition(PAYMENTS, 0),
@@ -78,8 +78,8 @@ t.test('loading a snapshot publishes the resulting delta', async (t) => {
 })
 
 t.test('computes the delta between two images', async (t) => {
-  const before = stateOf(...world)
-  const nothing = imageDifference(before, stateOf(...world))
+  const before = stateOf(...sampleRecords)
+  const nothing = imageDifference(before, stateOf(...sampleRecords))
   assertMatch(t, nothing, {
     createdTopics: [],
     deletedTopics: [],
@@ -89,7 +89,7 @@ t.test('computes the delta between two images', async (t) => {
     quotasChanged: false,
   })
   t.equal(nothing.brokers.size, 0)
-  const after = stateOf(...world, change(ORDERS, 1, { leader: 2 }), {
+  const after = stateOf(...sampleRecords, change(ORDERS, 1, { leader: 2 }), {
     type: 'UnregisterBrokerRecord',
     version: 0,
     data: { brokerId: 2, brokerEpoch: 7 },
@@ -116,13 +116,13 @@ t.test('writes a snapshot at the size or time threshold', async (t) => {
   commit(feature('metadata.version', 30))
   t.equal(raft.snapshots.length, 0)
   commit(
-    ...world.slice(1),
+    ...sampleRecords.slice(1),
     ...Array.from({ length: 100 }, (_, i) => config('retention.ms', `${i}`)),
   )
   await generator.close()
   t.strictSame(
     raft.snapshots.map(({ id }) => id),
-    [{ offset: world.length + 100, epoch: 0 }],
+    [{ offset: sampleRecords.length + 100, epoch: 0 }],
   )
   const [snapshot] = raft.snapshots
   const restored = stateOf()
@@ -146,7 +146,7 @@ t.test('writes a snapshot at the size or time threshold', async (t) => {
     await new Promise((resolve) => setImmediate(resolve))
   }
   await timed.close()
-  t.equal(raft.snapshots[1]!.id.offset, raft.logEndOffset, 'none ends within a transaction')
+  t.equal(raft.snapshots[1]!.id.offset, raft.logEndOffset, 'no snapshot ends within a transaction')
 })
 
 t.test('replay continues while a large snapshot is written', async (t) => {
@@ -156,20 +156,20 @@ t.test('replay continues while a large snapshot is written', async (t) => {
   const generator = new SnapshotGenerator(options)
   loader.install(generator)
   const partitions = Array.from({ length: 3000 }, (_, id) => partition(PAYMENTS, id))
-  commit(...world, topic('payments', PAYMENTS), ...partitions)
+  commit(...sampleRecords, topic('payments', PAYMENTS), ...partitions)
   const before = contents(stateOf(...snapshotRecords(loader.image)))
   commit(removeTopic(ORDERS), change(PAYMENTS, 2999, { leader: 2 }))
   let isWritten = false
   const written = generator.close().then(() => {
     isWritten = true
   })
-  let turns = 0
-  for (; !isWritten; turns++) {
+  let iterations = 0
+  for (; !isWritten; iterations++) {
     clock.runNext()
     await new Promise((resolve) => setImmediate(resolve))
   }
   await written
-  t.ok(turns > 10, 'in many turns')
+  t.ok(iterations > 10, 'the write spans many event-loop iterations')
   const restored = stateOf()
   for (const record of raft.snapshots[0]!.batches.flat()) restored.replay(decodeRecord(record))
   t.strictSame(contents(restored), before)

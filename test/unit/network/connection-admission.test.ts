@@ -11,13 +11,13 @@ import { until } from '../../support/until.js'
 
 const WINDOW = { samples: 2, sampleMs: 1000 }
 
-/** A listener's door, with connections by their numbers. */
-class Door {
+/** Drives a ConnectionAdmission with connections that are numbered from 1. */
+class TestAdmission {
   readonly clock = new ManualClock()
   readonly quota = new ConnectionQuota(this.clock, WINDOW)
   readonly admitted: number[] = []
   readonly refused: number[] = []
-  readonly overfull: string[] = []
+  readonly evictions: string[] = []
   readonly #admission: ConnectionAdmission
   #next = 1
 
@@ -28,7 +28,7 @@ class Door {
       quota: this.quota,
       hasFreeDescriptor: () => true,
       admit: (socket) => this.admitted.push(socket.remote.port),
-      evict: (listener) => this.overfull.push(listener),
+      evict: (listener) => this.evictions.push(listener),
     })
   }
 
@@ -51,49 +51,49 @@ class Door {
 }
 
 t.test('connections above the rate limit wait in order', async (t) => {
-  const door = new Door({ maxConnectionRate: 2 })
-  door.enter(5)
-  t.strictSame(door.admitted, [1, 2])
-  door.clock.advance(499)
-  t.strictSame(door.admitted, [1, 2])
-  door.clock.advance(1)
-  t.strictSame(door.admitted, [1, 2, 3])
-  door.clock.advance(5000)
-  t.strictSame(door.admitted, [1, 2, 3, 4, 5])
-  t.strictSame(door.refused, [])
+  const admission = new TestAdmission({ maxConnectionRate: 2 })
+  admission.enter(5)
+  t.strictSame(admission.admitted, [1, 2])
+  admission.clock.advance(499)
+  t.strictSame(admission.admitted, [1, 2])
+  admission.clock.advance(1)
+  t.strictSame(admission.admitted, [1, 2, 3])
+  admission.clock.advance(5000)
+  t.strictSame(admission.admitted, [1, 2, 3, 4, 5])
+  t.strictSame(admission.refused, [])
 })
 
 t.test('a listener can have its own limits', async (t) => {
   const slow = { maxConnections: 1, maxConnectionRate: Number.POSITIVE_INFINITY }
-  const door = new Door({ maxConnections: 10, listeners: new Map([['SLOW', slow]]) })
-  door.enter(2, { listener: 'SLOW' })
-  door.enter(2)
-  t.strictSame(door.admitted, [1, 3, 4])
-  door.leave('10.0.0.1', 'SLOW')
-  t.strictSame(door.admitted, [1, 3, 4, 2])
+  const admission = new TestAdmission({ maxConnections: 10, listeners: new Map([['SLOW', slow]]) })
+  admission.enter(2, { listener: 'SLOW' })
+  admission.enter(2)
+  t.strictSame(admission.admitted, [1, 3, 4])
+  admission.leave('10.0.0.1', 'SLOW')
+  t.strictSame(admission.admitted, [1, 3, 4, 2])
 })
 
 t.test('brokers can connect when clients have used up the connection limit', async (t) => {
-  const door = new Door({ maxConnections: 2, protectedListener: 'INTERNAL' })
-  door.enter(3)
-  t.strictSame(door.admitted, [1, 2])
-  door.enter(1, { listener: 'INTERNAL' })
-  t.strictSame(door.admitted, [1, 2, 4])
-  t.strictSame(door.overfull, ['INTERNAL'])
+  const admission = new TestAdmission({ maxConnections: 2, protectedListener: 'INTERNAL' })
+  admission.enter(3)
+  t.strictSame(admission.admitted, [1, 2])
+  admission.enter(1, { listener: 'INTERNAL' })
+  t.strictSame(admission.admitted, [1, 2, 4])
+  t.strictSame(admission.evictions, ['INTERNAL'])
 })
 
 t.test('an address above its connection rate is rejected after a delay', async (t) => {
-  const door = new Door({})
+  const admission = new TestAdmission({})
   const entity = quotaEntity([{ entityType: 'ip', entityName: null }])
-  door.quota.set([{ entity, quotas: new Map([['connection_creation_rate', 2]]) }])
-  door.enter(4)
-  door.enter(1, { address: '10.0.0.2' })
-  t.strictSame(door.admitted, [1, 2, 5])
-  t.strictSame(door.refused, [], 'it would try again at once')
-  door.clock.advance(500)
-  t.strictSame(door.refused, [3, 4])
-  door.enter(1)
-  t.strictSame(door.admitted, [1, 2, 5, 6])
+  admission.quota.set([{ entity, quotas: new Map([['connection_creation_rate', 2]]) }])
+  admission.enter(4)
+  admission.enter(1, { address: '10.0.0.2' })
+  t.strictSame(admission.admitted, [1, 2, 5])
+  t.strictSame(admission.refused, [], 'the delay prevents an immediate retry')
+  admission.clock.advance(500)
+  t.strictSame(admission.refused, [3, 4])
+  admission.enter(1)
+  t.strictSame(admission.admitted, [1, 2, 5, 6])
 })
 
 t.test('per-address limits can be specified by host name', async (t) => {
@@ -103,10 +103,10 @@ t.test('per-address limits can be specified by host name', async (t) => {
 })
 
 t.test('waiting connections are closed with the server', async (t) => {
-  const door = new Door({ maxConnections: 1 })
-  door.enter(60)
-  t.equal(door.refused.length, 9, 'as many as may not wait')
-  door.clear()
-  t.equal(door.refused.length, 59)
-  t.equal(door.clock.pendingTimers, 0)
+  const admission = new TestAdmission({ maxConnections: 1 })
+  admission.enter(60)
+  t.equal(admission.refused.length, 9, 'connections beyond the backlog are rejected')
+  admission.clear()
+  t.equal(admission.refused.length, 59)
+  t.equal(admission.clock.pendingTimers, 0)
 })

@@ -5,22 +5,22 @@ import type { Peer } from '../../../src/network/handler.js'
 import { ConnectionLog } from '../../../src/network/socket-server.js'
 
 t.test('a client that keeps retrying is logged once in ten seconds', async (t) => {
-  const said: unknown[] = []
+  const warnings: unknown[] = []
   const warn = (fields: { reason: string; othersSince?: number }) =>
-    void said.push([fields.reason, fields.othersSince ?? 0])
+    void warnings.push([fields.reason, fields.othersSince ?? 0])
   const clock = new VirtualClock(0)
   const log = new ConnectionLog({ ...silentLogger, warn: warn as never }, clock)
-  const say = (clientAddress: string, reason: string) =>
+  const logWarning = (clientAddress: string, reason: string) =>
     log.warn({ connectionId: '1', clientAddress } as Peer, reason, 'closing')
-  for (let i = 0; i < 30; i++) say('127.0.0.1', 'plain text')
-  say('127.0.0.1', 'expired')
-  say('::1', 'plain text')
-  t.strictSame(said.splice(0), [
+  for (let i = 0; i < 30; i++) logWarning('127.0.0.1', 'plain text')
+  logWarning('127.0.0.1', 'expired')
+  logWarning('::1', 'plain text')
+  t.strictSame(warnings.splice(0), [
     ['plain text', 0],
     ['expired', 29],
     ['plain text', 0],
   ])
   clock.advanceTo(10_000)
-  for (let i = 0; i < 30; i++) say('127.0.0.1', `reason ${i}`)
-  t.equal(said.length, 20)
+  for (let i = 0; i < 30; i++) logWarning('127.0.0.1', `reason ${i}`)
+  t.equal(warnings.length, 20)
 })

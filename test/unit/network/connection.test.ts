@@ -15,14 +15,14 @@ import {
 } from '../../support/network/server-fixture.js'
 import { ManualClock } from '../../support/storage/storage-fixture.js'
 import { until } from '../../support/until.js'
-import { heartbeat, produce, Script } from './script.js'
+import { heartbeat, produce, ScriptedHandlers } from './script.js'
 
 t.test('responses are sent in request order', async (t) => {
-  const script = new Script()
+  const script = new ScriptedHandlers()
   const { client } = await serverWith(t, script.all)
   const c = await client()
   c.send(produce(1, 'a'), produce(2, 'b'), produce(3, 'c'))
-  await until(() => script.begun.length === 3, 'all three to be begun')
+  await until(() => script.started.length === 3, 'all three requests to start')
   script.settle('c')
   script.settle('b')
   script.settle('a')
@@ -30,27 +30,27 @@ t.test('responses are sent in request order', async (t) => {
 })
 
 t.test('a request that depends on those before it waits for them', async (t) => {
-  const script = new Script()
+  const script = new ScriptedHandlers()
   const { client } = await serverWith(t, script.all)
   const c = await client()
   c.send(produce(1, 'a'), heartbeat(2, 'b'), produce(3, 'c'))
-  await until(() => script.begun.length === 1, 'the first to be begun')
+  await until(() => script.started.length === 1, 'the first request to start')
   script.settle('a')
-  await until(() => script.begun.length === 2, 'the second')
-  t.strictSame(script.begun, ['a', 'b'], 'and not the third, which might overlap others')
+  await until(() => script.started.length === 2, 'the second request')
+  t.strictSame(script.started, ['a', 'b'], 'the third request waits although it can overlap')
   script.settle('b')
-  await until(() => script.begun.length === 3, 'the third')
+  await until(() => script.started.length === 3, 'the third request')
   script.settle('c')
   t.strictSame(await c.waitForResponses(3), [1, 2, 3])
 })
 
 t.test('connections do not wait for each other', async (t) => {
-  const script = new Script()
+  const script = new ScriptedHandlers()
   const { client } = await serverWith(t, script.all)
   const [slow, quick] = [await client(), await client()]
   slow.send(heartbeat(1, 'slow'))
   quick.send(heartbeat(7, 'quick'))
-  await until(() => script.begun.length === 2, 'both to be begun')
+  await until(() => script.started.length === 2, 'both requests to start')
   script.settle('quick')
   t.strictSame(await quick.waitForResponses(1), [7])
   t.strictSame(slow.frames, [])
@@ -59,7 +59,7 @@ t.test('connections do not wait for each other', async (t) => {
 t.test(
   'many clients that send concurrently and half-close get all responses in order',
   async (t) => {
-    const script = new Script()
+    const script = new ScriptedHandlers()
     const { server, client } = await serverWith(t, script.all, {}, new ManualClock())
     const clients = await Promise.all(Array.from({ length: 48 }, client))
     await until(() => server.connectionCount === clients.length, 'all to be connected')
@@ -67,8 +67,8 @@ t.test(
       c.send(produce(1, `a${at}`), produce(2, `b${at}`))
       c.socket.end()
     }
-    await until(() => script.begun.length === 2 * clients.length, 'all to be begun')
-    for (const name of script.begun.toReversed()) script.settle(name)
+    await until(() => script.started.length === 2 * clients.length, 'all requests to start')
+    for (const name of script.started.toReversed()) script.settle(name)
     for (const c of clients) t.strictSame(await c.waitForResponses(2), [1, 2])
   },
 )
@@ -81,10 +81,10 @@ t.test('a client with many pipelined requests does not starve others', async (t)
     monotonicMs: () => spentMs,
     after: (delayMs, callback) => timers.after(delayMs, callback),
   }
-  const begun: string[] = []
+  const started: string[] = []
   const slow = handler(HeartbeatRequest, HeartbeatResponse, {
     handle: (_, { groupId }) => {
-      begun.push(groupId)
+      started.push(groupId)
       spentMs += 2 * SLICE_MS
       return { errorCode: 0 }
     },
@@ -96,26 +96,26 @@ t.test('a client with many pipelined requests does not starve others', async (t)
   little.send(heartbeat(7, 'little'))
   t.strictSame(await little.waitForResponses(1), [7])
   t.strictSame(await much.waitForResponses(5), [1, 2, 3, 4, 5])
-  t.ok(begun.indexOf('little') < 5, begun.join(' '))
+  t.ok(started.indexOf('little') < 5, started.join(' '))
 })
 
 t.test('a request without a response does not block the next one', async (t) => {
-  const script = new Script()
+  const script = new ScriptedHandlers()
   const { client } = await serverWith(t, script.all)
   const c = await client()
   c.send(produce(1, 'silent'), produce(2, 'loud'))
-  await until(() => script.begun.length === 2, 'both to be begun')
+  await until(() => script.started.length === 2, 'both requests to start')
   script.settle('silent', NO_RESPONSE)
   script.settle('loud')
   t.strictSame(await c.waitForResponses(1), [2])
 })
 
 t.test('a handler may close the connection after earlier responses are sent', async (t) => {
-  const script = new Script()
+  const script = new ScriptedHandlers()
   const { client } = await serverWith(t, script.all)
   const c = await client()
   c.send(produce(1, 'fine'), produce(2, 'wrong'), produce(3, 'lost'))
-  await until(() => script.begun.length === 3, 'all three to be begun')
+  await until(() => script.started.length === 3, 'all three requests to start')
   script.settle('lost')
   script.settle('wrong', CLOSE_CONNECTION)
   script.settle('fine')
@@ -124,19 +124,19 @@ t.test('a handler may close the connection after earlier responses are sent', as
 })
 
 t.test('a failing handler produces an error response, and the connection stays open', async (t) => {
-  const script = new Script()
+  const script = new ScriptedHandlers()
   const { client } = await serverWith(t, script.all)
   const c = await client()
   const software = { clientSoftwareName: 'test', clientSoftwareVersion: '1' }
   c.send(requestFrame(ApiKey.ApiVersions, 3, 1, software), heartbeat(2, 'after'))
-  await until(() => script.begun.length === 1 && c.frames[0], 'the next one to be begun')
+  await until(() => script.started.length === 1 && c.frames[0], 'the next request to start')
   t.equal(c.frames[0]!.readInt16BE(4), -1, 'UNKNOWN_SERVER_ERROR')
   script.settle('after')
   t.strictSame(await c.waitForResponses(2), [1, 2])
 })
 
 t.test('an unsupported API or version closes the connection', async (t) => {
-  const { client } = await serverWith(t, new Script().all)
+  const { client } = await serverWith(t, new ScriptedHandlers().all)
   const ofVersion = heartbeat(1, 'g')
   ofVersion.writeInt16BE(99, 6)
   const ofKey = heartbeat(1, 'g')
@@ -151,8 +151,8 @@ t.test('an unsupported API or version closes the connection', async (t) => {
 
 t.test('an outdated client is identified in the log, with a remedy', async (t) => {
   const reasons: unknown[] = []
-  const logger = { ...silentLogger, warn: (about: object) => reasons.push(about) }
-  const { all } = new Script()
+  const logger = { ...silentLogger, warn: (fields: object) => reasons.push(fields) }
+  const { all } = new ScriptedHandlers()
   const { client } = await serverWith(t, all, {}, undefined, undefined, logger as never)
   for (const version of [2, 99]) {
     const request = produce(1, 'x')
@@ -168,7 +168,7 @@ t.test('an outdated client is identified in the log, with a remedy', async (t) =
 })
 
 t.test('only ApiVersions reports an unsupported version with a version 0 response', async (t) => {
-  const { client } = await serverWith(t, new Script().all)
+  const { client } = await serverWith(t, new ScriptedHandlers().all)
   const request = requestFrame(ApiKey.ApiVersions, 3, 5, {
     clientSoftwareName: 'test',
     clientSoftwareVersion: '1',
@@ -182,11 +182,11 @@ t.test('only ApiVersions reports an unsupported version with a version 0 respons
 })
 
 t.test('malformed bytes close only their own connection', async (t) => {
-  const script = new Script()
+  const script = new ScriptedHandlers()
   const { client } = await serverWith(t, script.all)
   const other = await client()
   other.send(heartbeat(1, 'other'))
-  await until(() => script.begun.length === 1, 'the other one to be begun')
+  await until(() => script.started.length === 1, 'the other request to start')
   const truncated = heartbeat(1, 'group')
   const giant = Buffer.from([0x7f, 0xff, 0xff, 0xff])
   const negative = Buffer.from([0xff, 0xff, 0xff, 0xff])
@@ -199,7 +199,7 @@ t.test('malformed bytes close only their own connection', async (t) => {
   t.strictSame(await other.waitForResponses(1), [1])
   const late = await client()
   late.send(heartbeat(1, 'before'), giant, heartbeat(2, 'behind'))
-  await until(() => script.begun.includes('before'), 'what came before such bytes')
+  await until(() => script.started.includes('before'), 'the request before the malformed bytes')
   script.settle('before')
   await late.closed()
   t.strictSame(late.correlationIds, [1])
@@ -211,19 +211,19 @@ t.test('received requests are executed even if the connection closes', async (t)
     'half-close': (c: RawClient) => c.socket.end(),
     reset: (c: RawClient) => c.socket.resetAndDestroy(),
   }
-  for (const [how, go] of Object.entries(leave)) {
-    const script = new Script()
+  for (const [how, disconnect] of Object.entries(leave)) {
+    const script = new ScriptedHandlers()
     const { server, client } = await serverWith(t, script.all)
     const c = await client()
     c.send(heartbeat(1, 'first'), heartbeat(2, 'second'), produce(3, 'third'))
-    await until(() => script.begun.length === 1, 'the first')
-    go(c)
-    await until(() => script.peer?.hasEnded, 'the server to hear of it')
+    await until(() => script.started.length === 1, 'the first request')
+    disconnect(c)
+    await until(() => script.peer?.hasEnded, 'the server to detect the disconnect')
     for (const [at, name] of ['first', 'second', 'third'].entries()) {
-      await until(() => script.begun[at] === name, `${name} after a ${how}`)
+      await until(() => script.started[at] === name, `${name} after a ${how}`)
       script.settle(name)
     }
-    await until(() => server.connectionCount === 0, 'the end')
+    await until(() => server.connectionCount === 0, 'the connection to close')
     t.strictSame(c.correlationIds, how === 'half-close' ? [1, 2, 3] : [], how)
   }
 })
@@ -236,11 +236,11 @@ t.test('simultaneous disconnects are processed over several iterations', async (
     monotonicMs: () => nowMs++,
     after: (delayMs, callback) => timers.after(delayMs, callback),
   }
-  const { server, client } = await serverWith(t, new Script().all, {}, clock)
+  const { server, client } = await serverWith(t, new ScriptedHandlers().all, {}, clock)
   const clients = await Promise.all(Array.from({ length: 20 }, client))
   for (const { socket } of clients) socket.end()
   for (const each of clients) await each.closed()
-  await until(() => server.connectionCount === 0, 'the end of all')
+  await until(() => server.connectionCount === 0, 'all connections to close')
 })
 
 t.test('a connection stays open while its response is being read', async (t) => {
@@ -256,11 +256,11 @@ t.test('a connection stays open while its response is being read', async (t) => 
   slow.socket.pause()
   slow.send(produce(1, 'x'))
   const sent = () => sockets[0]!.sentBytes
-  await until(() => sent() > 0, 'the answer to begin')
+  await until(() => sent() > 0, 'the response to start')
   for (let round = 0; round < 3; round++) {
     const before = sent()
     slow.socket.resume()
-    await until(() => sent() > before, 'some of it to be read')
+    await until(() => sent() > before, 'part of the response to be read')
     slow.socket.pause()
     clock.advance(5001)
     t.equal(server.connectionCount, 1, `after ${5 * (round + 1)} s`)
@@ -268,14 +268,14 @@ t.test('a connection stays open while its response is being read', async (t) => 
 })
 
 t.test('a waiting handler is notified when the client half-closes', async (t) => {
-  const heard: string[] = []
+  const events: string[] = []
   const waiting = handler(HeartbeatRequest, HeartbeatResponse, {
     handle: ({ peer }, { groupId }) =>
       new Promise((resolve) => {
-        heard.push(`${groupId} began`)
+        events.push(`${groupId} began`)
         const onEnd = (): void => {
           peer.endListeners.delete(onEnd)
-          heard.push(`${groupId} ended`)
+          events.push(`${groupId} ended`)
           resolve(NO_RESPONSE)
         }
         peer.endListeners.add(onEnd)
@@ -285,19 +285,19 @@ t.test('a waiting handler is notified when the client half-closes', async (t) =>
   const { client } = await serverWith(t, [waiting])
   const c = await client()
   c.send(heartbeat(1, 'one'))
-  await until(() => heard.length === 1, 'its beginning')
+  await until(() => events.length === 1, 'the handler to start')
   c.close()
-  await until(() => heard.length === 2, 'its end')
-  t.strictSame(heard, ['one began', 'one ended'])
+  await until(() => events.length === 2, 'the handler to finish')
+  t.strictSame(events, ['one began', 'one ended'])
   const busy = await client()
   busy.send(heartbeat(1, 'two'))
-  await until(() => heard.length === 3, 'its beginning')
+  await until(() => events.length === 3, 'the handler to start')
   for (let i = 2; i < 5; i++) {
     const sent = busy.socket.bytesWritten
     busy.send(heartbeat(i, 'waits'))
     await until(() => busy.socket.bytesWritten > sent)
   }
   busy.close()
-  await until(() => heard.length >= 4, 'its end, though other requests wait')
-  t.strictSame(heard.slice(2, 4), ['two began', 'two ended'])
+  await until(() => events.length >= 4, 'the handler to finish despite queued requests')
+  t.strictSame(events.slice(2, 4), ['two began', 'two ended'])
 })

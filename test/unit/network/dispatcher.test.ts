@@ -60,22 +60,22 @@ t.test('interceptors wrap the handler, with the first outermost', async (t) => {
   const named = (name: string): RequestInterceptor => ({
     intercept: (_, proceed) => {
       seen.push(`${name} before`)
-      const answer = proceed()
+      const result = proceed()
       seen.push(`${name} after`)
-      return answer
+      return result
     },
     responded: (exchange, { frame }) => {
-      seen.push(`${name} answered`)
+      seen.push(`${name} responded`)
       frames.push(exchange.frame, Buffer.concat(frame))
     },
   })
   const request = frameOf()
   const { frame } = await dispatcherWith(named('a'), named('b')).dispatch(request, newPeer())
-  const order = ['a before', 'b before', 'b after', 'a after', 'a answered', 'b answered']
+  const order = ['a before', 'b before', 'b after', 'a after', 'a responded', 'b responded']
   t.strictSame(seen, order)
   const response = Buffer.concat(frame)
   t.equal(response.length, 14)
-  t.strictSame(frames, [request, response, request, response], 'with the bytes of both')
+  t.strictSame(frames, [request, response, request, response], 'interceptors receive both frames')
 })
 
 t.test(

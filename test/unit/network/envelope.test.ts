@@ -19,8 +19,8 @@ const principal = (type: string, name: string): Buffer =>
     encodeToBuffer(DefaultPrincipalData, 0, { type, name, tokenAuthenticated: false }),
   ])
 
-/** Passes requests on to somebody who notes whom they are from. */
-function passing(isActive = true) {
+/** Creates an Envelope handler whose inner handler records the client identities. */
+function setUp(isActive = true) {
   const seen: string[] = []
   const heartbeat = handler(HeartbeatRequest, HeartbeatResponse, {
     handle: (context, { memberId }) => {
@@ -35,26 +35,26 @@ function passing(isActive = true) {
   })
   const { handle } = envelope({ handlers: [heartbeat], logger: silentLogger }, () => isActive)
   const peer = { connectionId: 'a-b-0', listener: 'CONTROLLER', principal: 'User:broker' }
-  const pass = async (changes: object = {}) =>
+  const forward = async (changes: object = {}) =>
     (await handle({ peer } as RequestContext, {
       requestData: frameOf(),
       requestPrincipal: principal('User', 'alice'),
       clientHostAddress: Buffer.from([10, 0, 0, 7]),
       ...changes,
     })) as { errorCode: number; responseData: Buffer }
-  return { seen, pass }
+  return { seen, forward }
 }
 
 t.test('a forwarded request gets a response for the original client', async (t) => {
-  const { seen, pass } = passing()
-  const { errorCode, responseData } = await pass()
+  const { seen, forward } = setUp()
+  const { errorCode, responseData } = await forward()
   t.equal(errorCode, ErrorCode.NONE)
   t.strictSame(decodeResponseFrame(HeartbeatResponse, 3, responseData), {
     correlationId: 1,
     body: { throttleTimeMs: 0, errorCode: ErrorCode.UNKNOWN_MEMBER_ID },
   })
   const local = Buffer.concat([Buffer.alloc(15), Buffer.of(1)])
-  await pass({ requestPrincipal: principal('Group', 'b'), clientHostAddress: local })
+  await forward({ requestPrincipal: principal('Group', 'b'), clientHostAddress: local })
   t.strictSame(seen, [
     'test: User:alice at 10.0.0.7',
     'test: Group:b at 0000:0000:0000:0000:0000:0000:0000:0001',
@@ -62,9 +62,9 @@ t.test('a forwarded request gets a response for the original client', async (t) 
 })
 
 t.test('a request that cannot be forwarded is rejected', async (t) => {
-  const { pass } = passing()
+  const { forward } = setUp()
   const codeOf = (changes: object) =>
-    pass(changes).then(
+    forward(changes).then(
       () => undefined,
       (error: KafkaError) => error.code,
     )
@@ -74,13 +74,13 @@ t.test('a request that cannot be forwarded is rejected', async (t) => {
   for (const requestPrincipal of [null, Buffer.alloc(1), Buffer.from([0, 0, 5])]) {
     t.equal(await codeOf({ requestPrincipal }), ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE)
   }
-  await t.rejects(passing(false).pass(), { code: ErrorCode.NOT_CONTROLLER })
+  await t.rejects(setUp(false).forward(), { code: ErrorCode.NOT_CONTROLLER })
 })
 
 t.test("a request is forwarded with the client's identity", async (t) => {
-  const { seen, pass } = passing()
+  const { seen, forward } = setUp()
   const node = {
-    send: (_: unknown, __: unknown, _version: number, body: object) => pass(body),
+    send: (_: unknown, __: unknown, _version: number, body: object) => forward(body),
   } as unknown as RequestClient
   const request = (
     clientAddress: string,
@@ -111,6 +111,6 @@ t.test("a request is forwarded with the client's identity", async (t) => {
   await t.rejects(
     request('::1', 3, 'late'),
     { code: ErrorCode.NOT_CONTROLLER },
-    'it has stepped down',
+    'the controller has resigned',
   )
 })

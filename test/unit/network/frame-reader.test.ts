@@ -14,9 +14,9 @@ const read = (reader: FrameReader, chunk: Buffer): Buffer[] => {
 
 t.test('frames are independent of chunk boundaries', async (t) => {
   const bodies = fc.array(fc.uint8Array({ maxLength: 5000 }), { minLength: 1, maxLength: 8 })
-  const cuts = fc.array(fc.nat(3000), { maxLength: 40 })
+  const chunkSizes = fc.array(fc.nat(3000), { maxLength: 40 })
   fc.assert(
-    fc.property(bodies, cuts, (arrays, lengths) => {
+    fc.property(bodies, chunkSizes, (arrays, lengths) => {
       const sent = arrays.map((array) => Buffer.from(array))
       const stream = Buffer.concat(sent.map(sized))
       const reader = new FrameReader(MAX_BYTES)
@@ -34,7 +34,7 @@ t.test('frames are independent of chunk boundaries', async (t) => {
     }),
     { seed: 1 },
   )
-  t.pass('for random frames and cuts')
+  t.pass('for random frames and chunk sizes')
 })
 
 t.test('frames are assembled one byte at a time', async (t) => {
@@ -56,17 +56,17 @@ t.test('an invalid size is rejected as soon as it is read', async (t) => {
 })
 
 t.test('other protocols are distinguished from malformed requests', async (t) => {
-  const refusal = (start: Buffer | string) => {
+  const errorOf = (start: Buffer | string) => {
     try {
       return read(new FrameReader(MAX_BYTES), Buffer.from(start)).length
     } catch (error) {
       return (error as Error).message
     }
   }
-  t.match(refusal('GET / HTTP/1.1\r\n'), /^an HTTP request.*--control-port/)
-  t.match(refusal('PUT /topics HTTP/1.1\r\n'), /^an HTTP request/)
-  t.match(refusal(Buffer.from('16030100f5010000f1', 'hex')), /^a TLS handshake.*PLAINTEXT/)
-  t.match(refusal('SSH-2.0-OpenSSH'), /^Invalid receive \(size = 1397966893,/)
+  t.match(errorOf('GET / HTTP/1.1\r\n'), /^an HTTP request.*--control-port/)
+  t.match(errorOf('PUT /topics HTTP/1.1\r\n'), /^an HTTP request/)
+  t.match(errorOf(Buffer.from('16030100f5010000f1', 'hex')), /^a TLS handshake.*PLAINTEXT/)
+  t.match(errorOf('SSH-2.0-OpenSSH'), /^Invalid receive \(size = 1397966893,/)
 })
 
 t.test('a large frame uses memory for received bytes, not for its declared size', async (t) => {
@@ -78,7 +78,7 @@ t.test('a large frame uses memory for received bytes, not for its declared size'
   const before = process.memoryUsage().arrayBuffers
   const readers = Array.from({ length: 100 }, () => new FrameReader(64 * 1024 * 1024))
   for (const each of readers) read(each, Buffer.concat([head, Buffer.alloc(10_000)]))
-  t.ok(process.memoryUsage().arrayBuffers - before < 10_000_000, 'of 100 such frames')
+  t.ok(process.memoryUsage().arrayBuffers - before < 10_000_000, '100 partial frames use little memory')
   t.equal(readers.length, 100)
 })
 
@@ -119,7 +119,7 @@ const streamOf = (bodies: readonly Buffer[]) => Buffer.concat(bodies.map(sized))
 t.test('no frame is overwritten before it is released', async (t) => {
   const connection = fc.nat(2)
   const sizes = fc.array(fc.constantFrom(10, 4095, 4096, 16_000, 40_000, 90_000), { maxLength: 9 })
-  const step = fc.record({ connection, sizes, rest: fc.nat(3), given: fc.array(fc.nat()) })
+  const step = fc.record({ connection, sizes, rest: fc.nat(3), releases: fc.array(fc.nat()) })
   let reused = 0
   const seen = new WeakSet<ArrayBufferLike>()
   fc.assert(
@@ -132,7 +132,7 @@ t.test('no frame is overwritten before it is released', async (t) => {
       }))
       const held: { frame: Buffer; body: Buffer }[] = []
       let count = 0
-      for (const { connection, sizes, rest, given } of steps) {
+      for (const { connection, sizes, rest, releases } of steps) {
         const own = connections[connection]!
         const bodies = sizes.map((size) => Buffer.alloc(size, `${count++} `))
         own.expected.push(...bodies)
@@ -145,7 +145,7 @@ t.test('no frame is overwritten before it is released', async (t) => {
           seen.add(frame.buffer)
         }
         if (!held.every(({ frame, body }) => frame.equals(body))) return false
-        for (const at of given) {
+        for (const at of releases) {
           for (const { frame } of held.splice(at % held.length, 1)) memory.release(frame)
         }
       }

@@ -9,14 +9,14 @@ t.test('a handshake that takes too long is closed', async (t) => {
   const handshakes = new Handshakes(clock)
   const closed: string[] = []
   const connection = (name: string) => {
-    const made = {
+    const stub = {
       close: () => {
         closed.push(name)
-        handshakes.end(made)
+        handshakes.end(stub)
       },
     } as unknown as Connection
-    handshakes.begin(made)
-    return made
+    handshakes.begin(stub)
+    return stub
   }
   connection('first')
   const quick = connection('quick')
@@ -28,7 +28,7 @@ t.test('a handshake that takes too long is closed', async (t) => {
   t.ok(clock.runNext())
   t.strictSame([clock.now(), ...closed], [90_000, 'first', 'second'])
   handshakes.end(connection('third'))
-  t.notOk(clock.runNext(), 'nothing is left to wait for')
+  t.notOk(clock.runNext(), 'no timers remain')
 })
 
 t.test('a slow handshake is evicted for new ones', async (t) => {
@@ -36,13 +36,13 @@ t.test('a slow handshake is evicted for new ones', async (t) => {
   const handshakes = new Handshakes(clock)
   const closed: string[] = []
   for (const name of ['first', 'second']) {
-    const made = { close: () => closed.push(name) && handshakes.end(made) } as unknown as Connection
-    handshakes.begin(made)
+    const stub = { close: () => closed.push(name) && handshakes.end(stub) } as unknown as Connection
+    handshakes.begin(stub)
     clock.advanceTo(clock.now() + 3000)
   }
   handshakes.closeOldest()
   handshakes.closeOldest()
-  t.strictSame(closed, ['first'], 'the second has had 3 s only')
+  t.strictSame(closed, ['first'], 'the second is only 3 s old')
 })
 
 t.test('handshake failures are explained', async (t) => {

@@ -12,7 +12,7 @@ export const heartbeat = { groupId: 'g', generationId: 1, memberId: 'm' }
 export const frameOf = (body: object = heartbeat) =>
   requestFrame(ApiKey.Heartbeat, 3, 1, body).subarray(4)
 
-const answering = (errorCode: number = ErrorCode.NONE) =>
+const heartbeatHandler = (errorCode: number = ErrorCode.NONE) =>
   handler(HeartbeatRequest, HeartbeatResponse, {
     handle: (_, { memberId }) => {
       if (memberId === 'thrower') throw new KafkaError(ErrorCode.UNKNOWN_MEMBER_ID)
@@ -25,5 +25,5 @@ const answering = (errorCode: number = ErrorCode.NONE) =>
 
 /** Returns a dispatcher for Heartbeat requests, whose member id selects the behaviour. */
 export function dispatcherWith(...interceptors: RequestInterceptor[]) {
-  return new RequestDispatcher({ handlers: [answering()], logger: silentLogger, interceptors })
+  return new RequestDispatcher({ handlers: [heartbeatHandler()], logger: silentLogger, interceptors })
 }

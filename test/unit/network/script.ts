@@ -15,9 +15,9 @@ import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/pr
 import { requestFrame } from '../../support/network/server-fixture.js'
 
 /** Handlers that respond when the test tells them to. */
-export class Script {
+export class ScriptedHandlers {
   /** The started requests in order: the group id of a heartbeat, or the transactional id of a produce. */
-  readonly begun: string[] = []
+  readonly started: string[] = []
   /** The sender of the last heartbeat. */
   peer: Peer | undefined
   readonly #settle = new Map<string, (response: HandlerResponse<object>) => void>()
@@ -39,7 +39,7 @@ export class Script {
 
   readonly apiVersions = handler(ApiVersionsRequest, ApiVersionsResponse, {
     handle: () => {
-      throw new Error('a fault of the handler')
+      throw new Error('handler failure')
     },
     refuse: (_, { code }) => ({ errorCode: code, apiKeys: [] }),
   })
@@ -48,13 +48,13 @@ export class Script {
     return [this.heartbeat, this.produce, this.apiVersions]
   }
 
-  /** Completes a request, with its default response or with `answer`. */
+  /** Completes a request, with its default response or with `response`. */
   settle(name: string, response?: HandlerResponse<object>): void {
     this.#settle.get(name)!(response as object)
   }
 
   #begin<R>(name: string, response: R): Promise<HandlerResponse<R>> {
-    this.begun.push(name)
+    this.started.push(name)
     return new Promise((resolve) => {
       this.#settle.set(name, (instead) => resolve((instead ?? response) as HandlerResponse<R>))
     })

@@ -11,7 +11,7 @@ t.test('an unexpected error is mapped for the client and logged', async (t) => {
   t.equal(codeOf(new KafkaError(ErrorCode.CORRUPT_MESSAGE)), ErrorCode.CORRUPT_MESSAGE)
   t.equal(codeOf(new ExecutorFullError(5)), ErrorCode.REQUEST_TIMED_OUT)
   t.strictSame(logged, [])
-  const err = new TypeError('a fault of ours')
+  const err = new TypeError('internal error')
   t.equal(codeOf(err), ErrorCode.UNKNOWN_SERVER_ERROR)
   t.strictSame(logged, [{ err }])
 })

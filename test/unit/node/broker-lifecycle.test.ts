@@ -11,20 +11,20 @@ import { until } from '../../support/until.js'
 const HEARTBEAT_MS = 2000
 const REGISTRATION_TIMEOUT_MS = 60_000
 
-/** A controller that answers as the test says. */
+/** A controller with scripted responses. */
 class FakeController implements ControllerChannel {
-  readonly asked: { api: ControllerApi; request: unknown }[] = []
+  readonly requests: { api: ControllerApi; request: unknown }[] = []
   registration: () => object = () => ({ errorCode: 0, brokerEpoch: 17 })
   heartbeat: (request: BrokerHeartbeatRequest) => object = () => ({})
 
   get heartbeats(): BrokerHeartbeatRequest[] {
-    return this.asked
+    return this.requests
       .filter(({ api }) => api === 'BrokerHeartbeat')
       .map(({ request }) => request as BrokerHeartbeatRequest)
   }
 
   async request(api: ControllerApi, _version: number, request: unknown): Promise<never> {
-    this.asked.push({ api, request })
+    this.requests.push({ api, request })
     if (api === 'BrokerRegistration') return this.registration() as never
     return {
       errorCode: 0,
@@ -58,8 +58,8 @@ function brokerWith(channel: ControllerChannel, cordoned: readonly string[] = []
   return { clock, lifecycle }
 }
 
-/** Lets time pass in small steps while others get their turns, until `done` has come. */
-async function pass<T>(clock: ManualClock, done: Promise<T>): Promise<T> {
+/** Advances the clock in small steps until `done` settles. */
+async function advanceUntil<T>(clock: ManualClock, done: Promise<T>): Promise<T> {
   let isDone = false
   const settled = done.finally(() => {
     isDone = true
@@ -77,7 +77,7 @@ t.test('a broker registers with its full description', async (t) => {
   const { lifecycle } = brokerWith(controller)
   await lifecycle.register()
   t.equal(lifecycle.brokerEpoch, 17)
-  assertMatch(t, controller.asked, [
+  assertMatch(t, controller.requests, [
     {
       api: 'BrokerRegistration',
       request: {
@@ -103,7 +103,7 @@ t.test('registration is retried until it succeeds', async (t) => {
   ]
   controller.registration = () => responses.shift()!()
   const { clock, lifecycle } = brokerWith(controller)
-  await pass(clock, lifecycle.register())
+  await advanceUntil(clock, lifecycle.register())
   t.equal(lifecycle.brokerEpoch, 5)
 })
 
@@ -111,7 +111,7 @@ t.test('registration eventually times out', async (t) => {
   const controller = new FakeController()
   controller.registration = () => ({ errorCode: ErrorCode.DUPLICATE_BROKER_REGISTRATION })
   const { clock, lifecycle } = brokerWith(controller)
-  await t.rejects(pass(clock, lifecycle.register()), {
+  await t.rejects(advanceUntil(clock, lifecycle.register()), {
     code: ErrorCode.DUPLICATE_BROKER_REGISTRATION,
   })
 })
@@ -122,22 +122,22 @@ t.test('a broker is fenced until the controller unfences it', async (t) => {
   controller.heartbeat = () => ({ isFenced })
   const { clock, lifecycle } = brokerWith(controller)
   await lifecycle.register()
-  let isIn = false
+  let isUnfenced = false
   const unfenced = lifecycle.unfence().then(() => {
-    isIn = true
+    isUnfenced = true
   })
   await until(() => {
     clock.advance(50)
     return controller.heartbeats.length >= 3
   })
-  t.equal(isIn, false)
+  t.equal(isUnfenced, false)
   t.match(controller.heartbeats[0], {
     brokerEpoch: 17,
     wantFence: false,
     currentMetadataOffset: 42,
   })
   isFenced = false
-  await pass(clock, unfenced)
+  await advanceUntil(clock, unfenced)
   t.equal(lifecycle.isFenced, false)
   lifecycle.close()
   t.equal(clock.pendingTimers, 0)
@@ -152,17 +152,17 @@ t.test(
     await lifecycle.register()
     await lifecycle.unfence()
     t.equal(controller.heartbeats.length, 1)
-    await until(() => clock.pendingTimers === 1, 'the next one to be set')
+    await until(() => clock.pendingTimers === 1, 'the second heartbeat to be scheduled')
     clock.advance(HEARTBEAT_MS - 1)
     t.equal(controller.heartbeats.length, 1)
     clock.advance(1)
     await until(() => controller.heartbeats.length === 2, 'the second heartbeat')
-    await until(() => clock.pendingTimers === 1, 'the third to be set')
+    await until(() => clock.pendingTimers === 1, 'the third heartbeat to be scheduled')
     lifecycle.directoryFailed('b')
     await until(() => controller.heartbeats.length === 3, 'the third heartbeat')
     t.strictSame(controller.heartbeats[2]!.offlineLogDirs, ['b'])
     t.strictSame(controller.heartbeats[2]!.cordonedLogDirs, [])
-    await until(() => clock.pendingTimers === 1, 'the fourth to be set')
+    await until(() => clock.pendingTimers === 1, 'the fourth heartbeat to be scheduled')
     cordoned.push('a')
     lifecycle.metadataUpdated()
     await until(() => controller.heartbeats.length === 4, 'the fourth heartbeat')
@@ -180,10 +180,10 @@ t.test('a controlled shutdown continues until the controller agrees', async (t) 
   controller.heartbeat = ({ wantShutDown }) => ({
     shouldShutDown: wantShutDown && controller.heartbeats.length >= before + 3,
   })
-  await pass(clock, lifecycle.shutdown(60_000))
+  await advanceUntil(clock, lifecycle.shutdown(60_000))
   t.ok(controller.heartbeats.slice(before).every(({ wantShutDown }) => wantShutDown))
   t.ok(controller.heartbeats.length >= before + 3)
-  t.equal(clock.pendingTimers, 0, 'nothing is left')
+  t.equal(clock.pendingTimers, 0, 'no timers remain')
 })
 
 t.test('a controlled shutdown times out if the controller does not respond', async (t) => {
@@ -194,6 +194,6 @@ t.test('a controlled shutdown times out if the controller does not respond', asy
   controller.heartbeat = () => {
     throw new KafkaError(ErrorCode.NOT_CONTROLLER)
   }
-  await pass(clock, lifecycle.shutdown(10_000))
-  t.equal(clock.pendingTimers, 0, 'nothing is left')
+  await advanceUntil(clock, lifecycle.shutdown(10_000))
+  t.equal(clock.pendingTimers, 0, 'no timers remain')
 })

@@ -19,13 +19,13 @@ const heartbeat = (correlationId: number) =>
     memberId: 'member',
   })
 
-/** A server with a client that has been answered, and that closes its side only when it is told to. */
-async function serverWithReluctantClient(t: Teardown, clock?: Clock) {
-  const answering = handler(HeartbeatRequest, HeartbeatResponse, {
+/** Starts a server and a client that completes one request and does not close automatically. */
+async function serverWithHalfOpenClient(t: Teardown, clock?: Clock) {
+  const heartbeatHandler = handler(HeartbeatRequest, HeartbeatResponse, {
     handle: () => ({ errorCode: 0 }),
     refuse: (_, { code }) => ({ errorCode: code }),
   })
-  const { server, port } = await serverWith(t, [answering], {}, clock)
+  const { server, port } = await serverWith(t, [heartbeatHandler], {}, clock)
   const socket = connect({ port, host: '127.0.0.1', allowHalfOpen: true })
   t.teardown(() => {
     socket.destroy()
@@ -39,7 +39,7 @@ async function serverWithReluctantClient(t: Teardown, clock?: Clock) {
 }
 
 t.test('a client that is still sending during shutdown is drained, not reset', async (t) => {
-  const { server, socket, errors } = await serverWithReluctantClient(t)
+  const { server, socket, errors } = await serverWithHalfOpenClient(t)
   const ended = once(socket, 'end')
   const closed = server.close(GRACE_MS)
   await ended
@@ -55,7 +55,7 @@ t.test('a client that is still sending during shutdown is drained, not reset', a
 
 t.test('a client that does not close in time is disconnected', async (t) => {
   const clock = new ManualClock()
-  const { server, socket } = await serverWithReluctantClient(t, clock)
+  const { server, socket } = await serverWithHalfOpenClient(t, clock)
   const ended = once(socket, 'end')
   const closed = server.close(GRACE_MS)
   await ended

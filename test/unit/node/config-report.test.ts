@@ -126,7 +126,7 @@ t.test('SCRAM between controllers is reported, because it needs an elected leade
     'sasl.mechanism.controller.protocol': 'SCRAM-SHA-512',
     'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_SSL',
   }
-  t.strictSame(warningsOf(given), [], 'one that is alone knows its users')
+  t.strictSame(warningsOf(given), [], 'a single controller causes no warning')
   const [warning, ...others] = warningsOf({
     ...given,
     'controller.quorum.voters': '1@node-1:9093,2@node-2:9093,3@node-3:9093',

@@ -9,7 +9,7 @@ import { assertMatch } from '../../support/assert-match.js'
 const ADDRESS = { host: 'node-1', port: 9093 }
 const WRONG_PASSWORD = new KafkaError(ErrorCode.SASL_AUTHENTICATION_FAILED, 'invalid credentials')
 
-function logged(): { clock: VirtualClock; log: ConnectFailureLog; reasons: string[] } {
+function setUp(): { clock: VirtualClock; log: ConnectFailureLog; reasons: string[] } {
   const reasons: string[] = []
   const logger: Logger = {
     ...silentLogger,
@@ -24,22 +24,22 @@ function logged(): { clock: VirtualClock; log: ConnectFailureLog; reasons: strin
 }
 
 t.test('a failure is logged with its remedy, once a minute for each node', async (t) => {
-  const { clock, log, reasons } = logged()
-  const refused = log.of('CONTROLLER')
-  for (let i = 0; i < 3; i++) refused(ADDRESS, WRONG_PASSWORD)
+  const { clock, log, reasons } = setUp()
+  const logFailure = log.of('CONTROLLER')
+  for (let i = 0; i < 3; i++) logFailure(ADDRESS, WRONG_PASSWORD)
   assertMatch(t, reasons, [
     /SASL authentication failed: invalid credentials; check the credentials in listener\.name\.controller\..*jaas/,
   ])
   t.equal(reasons.length, 1)
-  refused({ ...ADDRESS, port: 9094 }, new NetworkError('SELF_SIGNED_CERT_IN_CHAIN', 'self-signed'))
+  logFailure({ ...ADDRESS, port: 9094 }, new NetworkError('SELF_SIGNED_CERT_IN_CHAIN', 'self-signed'))
   t.match(reasons[1], /ssl\.truststore\.location/)
   clock.advanceTo(60_000)
-  refused(ADDRESS, WRONG_PASSWORD)
+  logFailure(ADDRESS, WRONG_PASSWORD)
   t.equal(reasons.length, 3)
 })
 
 t.test('an unreachable node is not logged', async (t) => {
-  const { log, reasons } = logged()
+  const { log, reasons } = setUp()
   for (const code of ['ECONNREFUSED', 'ECONNRESET', 'ETIMEDOUT', 'ECANCELED']) {
     log.of('CONTROLLER')(ADDRESS, new NetworkError(code, 'away'))
   }

@@ -11,12 +11,12 @@ import { until } from '../../support/until.js'
 const FIRST_WITH_CONTROLLERS = 15
 
 t.test('a controller registers once metadata.version supports it', async (t) => {
-  const asked: ControllerApi[] = []
+  const requests: ControllerApi[] = []
   const registration = new ControllerRegistration({
     self: { nodeId: 1, endpoints: [] },
     channel: {
       request: async (api) => {
-        asked.push(api)
+        requests.push(api)
         return { errorCode: 0, errorMessage: null } as never
       },
     },
@@ -26,16 +26,16 @@ t.test('a controller registers once metadata.version supports it', async (t) => 
   })
   t.teardown(() => registration.close())
   const state = new MetadataState('c2Ftc2EtdGVzdC1jbHVzdA')
-  const reaches = (featureLevel: number): void => {
+  const setMetadataVersion = (featureLevel: number): void => {
     const data = { name: 'metadata.version', featureLevel }
     state.replay({ type: 'FeatureLevelRecord', data })
     registration.onMetadataUpdate(state.takeDelta(), state)
   }
-  reaches(FIRST_WITH_CONTROLLERS - 1)
+  setMetadataVersion(FIRST_WITH_CONTROLLERS - 1)
   registration.onControllerChange({ leaderId: 2, epoch: 1 })
-  t.strictSame(asked, [])
-  reaches(FIRST_WITH_CONTROLLERS)
-  reaches(FIRST_WITH_CONTROLLERS + 1)
-  await until(() => asked.length > 0, 'it to register')
-  t.strictSame(asked, ['ControllerRegistration'])
+  t.strictSame(requests, [])
+  setMetadataVersion(FIRST_WITH_CONTROLLERS)
+  setMetadataVersion(FIRST_WITH_CONTROLLERS + 1)
+  await until(() => requests.length > 0, 'the registration')
+  t.strictSame(requests, ['ControllerRegistration'])
 })

@@ -81,7 +81,7 @@ t.test('only the active controller registers brokers', async (t) => {
     t,
     topics,
     [{ name: 'a', errorCode: ErrorCode.NOT_CONTROLLER }],
-    'and says so at once',
+    'an inactive controller rejects the request',
   )
   const { errorCode, brokerEpoch } = await register(leaderId)
   t.equal(errorCode, ErrorCode.NONE)
@@ -95,10 +95,10 @@ t.test('the leader reports replica progress and learns replica endpoints', async
   const other = IDS.find((id) => id !== leaderId)!
   const describe = async (id: number) => {
     const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
-    const asked = controllers
+    const pending = controllers
       .clientOf(id)
       .send(DescribeQuorumRequest, DescribeQuorumResponse, LATEST_VERSION, { topics })
-    const response = await controllers.world.run(asked)
+    const response = await controllers.world.run(pending)
     return { ...response, ...response.topics[0]!.partitions[0]! }
   }
   assertMatch(t, await describe(other), { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, nodes: [] })
@@ -113,7 +113,7 @@ t.test('the leader reports replica progress and learns replica endpoints', async
   assertMatch(t, described.nodes[2], { nodeId: 3, listeners: [{ host: 'node-3', port: 9093 }] })
 
   const update = async (id: number, changes: object = {}) => {
-    const asked = controllers
+    const pending = controllers
       .clientOf(id)
       .send(UpdateRaftVoterRequest, UpdateRaftVoterResponse, LATEST_VERSION, {
         clusterId: CLUSTER_ID,
@@ -124,9 +124,9 @@ t.test('the leader reports replica progress and learns replica endpoints', async
         kRaftVersionFeature: { minSupportedVersion: 0, maxSupportedVersion: 1 },
         ...changes,
       })
-    return (await controllers.world.run(asked)).errorCode
+    return (await controllers.world.run(pending)).errorCode
   }
-  // As Apache Kafka 4.3.1 answers them.
+  // The error codes match Apache Kafka 4.3.1.
   t.equal(await update(leaderId), ErrorCode.NONE)
   t.equal(await update(other), ErrorCode.NOT_LEADER_OR_FOLLOWER)
   t.equal(await update(leaderId, { currentLeaderEpoch: 0 }), ErrorCode.FENCED_LEADER_EPOCH)
@@ -144,9 +144,9 @@ t.test('each controller returns the addresses of all controllers (KIP-919)', asy
   const { nodeId: controllerId } = await controllers.leader()
   const describe = async (endpointType: number) => {
     const client = controllers.clientOf(IDS.find((id) => id !== controllerId)!)
-    const asked = { endpointType, includeClusterAuthorizedOperations: false }
+    const body = { endpointType, includeClusterAuthorizedOperations: false }
     return controllers.world.run(
-      client.send(DescribeClusterRequest, DescribeClusterResponse, LATEST_VERSION, asked),
+      client.send(DescribeClusterRequest, DescribeClusterResponse, LATEST_VERSION, body),
     )
   }
   await controllers.world.pass(5_000)
@@ -170,13 +170,13 @@ t.test('the feature epoch is the offset of the last feature change', async (t) =
   const { finalizedFeaturesEpoch } = await controllers.versions(nodeId)
   t.ok(finalizedFeaturesEpoch > 0)
   const committed = raft.highWatermark!
-  // The log grows by itself.
+  // No-op records advance the log.
   await controllers.world.runUntil(() => raft.highWatermark! > committed)
   t.match(await controllers.versions(nodeId), { finalizedFeaturesEpoch })
   for (const id of IDS) await controllers.stop(id)
   for (const id of IDS) await controllers.start(id)
   const restarted = await controllers.versions((await controllers.leader()).nodeId)
-  t.ok(restarted.finalizedFeaturesEpoch >= committed, 'or where it ended at the start')
+  t.ok(restarted.finalizedFeaturesEpoch >= committed, 'after a restart, the epoch covers the loaded log')
 })
 
 t.test("the controller listener has its own APIs, in Apache Kafka's versions", async (t) => {

@@ -15,11 +15,11 @@ import { VirtualWorld } from '../../support/virtual-world.js'
 export const CLUSTER_ID = 'c2Ftc2EtdGVzdC1jbHVzdA'
 export const IDS = [1, 2, 3]
 
-/** Up to three controllers on machines of their own. */
+/** Up to three controllers on separate simulated machines. */
 export class Controllers {
   readonly world = new VirtualWorld()
   readonly #disks = new Map(IDS.map((id) => [id, new MemoryDisk(100_000_000)]))
-  /** Each new directory draws an id that no other had. */
+  /** Varies the random seed, so that a new disk gets a new directory id. */
   #disksLost = 0
   readonly running = new Map<number, ControllerServer>()
 
@@ -64,7 +64,7 @@ export class Controllers {
     return server
   }
 
-  /** The machine gets a new disk. */
+  /** Replaces a controller's disk with an empty one. */
   loseDisk(id: number): void {
     this.#disks.set(id, new MemoryDisk(100_000_000))
     this.#disksLost++
@@ -76,7 +76,7 @@ export class Controllers {
     await this.world.run(server.close())
   }
 
-  /** Whom all that run follow, once all have what is committed. */
+  /** Waits until all running controllers have caught up with one leader, and returns it. */
   async leader(): Promise<ControllerServer> {
     const all = [...this.running.values()]
     const leading = () => all.find(({ raft }) => raft.core.state.name === 'leader')
@@ -90,7 +90,7 @@ export class Controllers {
     return leading()!
   }
 
-  /** The id of its directory. */
+  /** Returns a controller's directory id. */
   directoryOf(id: number): string {
     const text = this.#disks.get(id)!.readFile('/data/meta.properties')!.toString()
     return /directory\.id=(.*)/.exec(text)![1]!

@@ -30,7 +30,7 @@ const apiVersions = handler(ApiVersionsRequest, ApiVersionsResponse, {
 /** Nodes of one cluster, each with its replica of the metadata log and nothing else. */
 class Replicas {
   readonly transports = new Map<number, NetworkTransport | undefined>()
-  /** What their logs warn of. */
+  /** The warnings that the nodes logged. */
   readonly warnings: string[] = []
   readonly #disks = new Map<number, MemoryDisk>()
   readonly #running = new Map<number, () => Promise<void>>()
@@ -106,7 +106,7 @@ class Replicas {
     await end()
   }
 
-  /** Appends, and waits until the replica knows that to be committed. */
+  /** Appends a record and waits until `seenBy` sees it committed. */
   async commit(leader: RaftDriver, seenBy: RaftDriver): Promise<void> {
     const offset = leader.scheduleAppend(leader.leaderAndEpoch.epoch, [Buffer.from('a')])
     await this.world.runUntil(() => (seenBy.highWatermark ?? 0) > offset, 10_000)
@@ -155,11 +155,11 @@ t.test('voters use the configured fetch timeout', async (t) => {
 
 t.test('a broker reaches a leader whose address is only in the configuration', async (t) => {
   const replicas = new Replicas(t)
-  const found = { 'controller.quorum.bootstrap.servers': 'node-1:9093' }
+  const bootstrap = { 'controller.quorum.bootstrap.servers': 'node-1:9093' }
   const voters = { 'controller.quorum.voters': '1@node-1:9093,2@node-2:9093,3@node-3:9093' }
-  const broker = await replicas.broker(BROKER, found)
+  const broker = await replicas.broker(BROKER, bootstrap)
   await replicas.world.pass(10_000)
-  t.strictSame(replicas.warnings, ['controller is unreachable'], 'said once')
+  t.strictSame(replicas.warnings, ['controller is unreachable'], 'logged once')
   await Promise.all([1, 2, 3].map((id) => replicas.controller(id, voters)))
   await replicas.world.runUntil(() => broker.leaderAndEpoch.leaderId >= 0)
   const { leaderId } = broker.leaderAndEpoch
@@ -172,18 +172,18 @@ t.test('a node detects a leader with its own node id', async (t) => {
   const leader = await replicas.controller(1, voters)
   await replicas.world.runUntil(() => leader.core.state.name === 'leader')
   const others = new Replicas(t, replicas.world)
-  const found = { 'controller.quorum.bootstrap.servers': 'node-1:9093' }
-  const [namesake, broker] = [await others.broker(1, found), await others.broker(BROKER, found)]
+  const bootstrap = { 'controller.quorum.bootstrap.servers': 'node-1:9093' }
+  const [duplicate, broker] = [await others.broker(1, bootstrap), await others.broker(BROKER, bootstrap)]
   await replicas.world.runUntil(() => broker.leaderAndEpoch.leaderId === 1)
   await replicas.world.runUntil(() => others.transports.get(1)!.isReportedAsLeader)
-  t.equal(namesake.leaderAndEpoch.leaderId, -1)
+  t.equal(duplicate.leaderAndEpoch.leaderId, -1)
   t.notOk(others.transports.get(BROKER)!.isReportedAsLeader)
 })
 
 t.test('a broker finds voters that are only in the log', async (t) => {
   const replicas = new Replicas(t)
-  const found = { 'controller.quorum.bootstrap.servers': 'nowhere:9093,node-1:9093' }
-  const before = await replicas.broker(BROKER, found)
+  const bootstrap = { 'controller.quorum.bootstrap.servers': 'nowhere:9093,node-1:9093' }
+  const before = await replicas.broker(BROKER, bootstrap)
   t.strictSame(before.voters.ids(), [])
   const itself = { 'controller.quorum.bootstrap.servers': 'node-1:9093' }
   const controller = await replicas.controller(1, itself)
@@ -195,7 +195,7 @@ t.test('a broker finds voters that are only in the log', async (t) => {
   t.equal(before.core.state.name, 'follower')
 
   await replicas.stop(BROKER)
-  const after = await replicas.broker(BROKER, found)
-  t.strictSame(after.voters.ids(), [1], 'it has kept what the log says')
+  const after = await replicas.broker(BROKER, bootstrap)
+  t.strictSame(after.voters.ids(), [1], 'the voter set survives a restart')
   await replicas.commit(controller, after)
 })

@@ -15,11 +15,11 @@ import {
 } from '../../../src/protocol/schema/update-features.js'
 import { CLUSTER_ID, Controllers, IDS } from './controllers.js'
 
-const FOUND = {
+const BOOTSTRAP = {
   'controller.quorum.voters': '',
   'controller.quorum.bootstrap.servers': 'node-1:9093',
 }
-const JOINING = { ...FOUND, 'controller.quorum.auto.join.enable': 'true' }
+const JOINING = { ...BOOTSTRAP, 'controller.quorum.auto.join.enable': 'true' }
 
 const levelOf = async (controllers: Controllers, id: number): Promise<number | undefined> => {
   const { finalizedFeatures } = await controllers.versions(id)
@@ -33,13 +33,13 @@ t.test('a running quorum upgrades from static to dynamic voters', async (t) => {
   const { nodeId, raft } = await controllers.leader()
   const upgrade = async (validateOnly: boolean) => {
     const featureUpdates = [{ feature: 'kraft.version', maxVersionLevel: 1, upgradeType: 1 }]
-    const asked = controllers
+    const pending = controllers
       .clientOf(nodeId)
       .send(UpdateFeaturesRequest, UpdateFeaturesResponse, LATEST_VERSION, {
         featureUpdates,
         validateOnly,
       })
-    return world.run(asked)
+    return world.run(pending)
   }
   t.match(
     await upgrade(true),
@@ -47,11 +47,11 @@ t.test('a running quorum upgrades from static to dynamic voters', async (t) => {
       errorCode: ErrorCode.INVALID_UPDATE_VERSION,
       errorMessage: /because not all of the voters support it/,
     },
-    'it has not heard of the others yet',
+    'the other voters have not reported their versions',
   )
   await world.pass(5_000)
   t.equal((await upgrade(true)).errorCode, ErrorCode.NONE)
-  t.equal(await levelOf(controllers, nodeId), undefined, 'it was only looked at')
+  t.equal(await levelOf(controllers, nodeId), undefined, 'validateOnly changes nothing')
   t.equal((await upgrade(false)).errorCode, ErrorCode.NONE)
   await controllers.leader()
   for (const id of IDS) t.equal(await levelOf(controllers, id), 1)
@@ -63,23 +63,23 @@ t.test('a running quorum upgrades from static to dynamic voters', async (t) => {
   t.equal(directories.size, IDS.length)
   await controllers.stop(nodeId)
   await controllers.leader()
-  t.equal(running.size, 2, 'and the others elect without what was configured')
+  t.equal(running.size, 2, 'the remaining voters elect a leader')
 })
 
 t.test('a controller is added and removed on request', async (t) => {
   const controllers = new Controllers(t)
   const { world } = controllers
-  const { raft } = await controllers.start(1, FOUND)
-  const joining = await controllers.start(2, FOUND)
+  const { raft } = await controllers.start(1, BOOTSTRAP)
+  const joining = await controllers.start(2, BOOTSTRAP)
   await controllers.leader()
   await world.pass(5_000)
-  t.strictSame(raft.voters.ids(), [1], 'it only follows')
+  t.strictSame(raft.voters.ids(), [1], 'the new controller is an observer')
   const directoryId = controllers.directoryOf(2)
   const key = { clusterId: CLUSTER_ID, voterId: 2, voterDirectoryId: directoryId }
-  const add = (asked = 1) =>
+  const add = (nodeId = 1) =>
     world.run(
-      controllers.clientOf(asked).send(AddRaftVoterRequest, AddRaftVoterResponse, LATEST_VERSION, {
-        ...{ ...key, timeoutMs: 1000 },
+      controllers.clientOf(nodeId).send(AddRaftVoterRequest, AddRaftVoterResponse, LATEST_VERSION, {
+         ...key, timeoutMs: 1000,
         listeners: [{ name: 'CONTROLLER', host: 'node-2', port: 9093 }],
       }),
     )
@@ -89,20 +89,20 @@ t.test('a controller is added and removed on request', async (t) => {
   t.equal((await add()).errorCode, ErrorCode.DUPLICATE_VOTER)
   const removed = await world.run(
     controllers.clientOf(1).send(RemoveRaftVoterRequest, RemoveRaftVoterResponse, LATEST_VERSION, {
-      ...{ ...key, voterId: 1, voterDirectoryId: controllers.directoryOf(1) },
+       ...key, voterId: 1, voterDirectoryId: controllers.directoryOf(1),
     }),
   )
   t.match(removed, { errorCode: ErrorCode.NONE, errorMessage: null })
   await world.runUntil(() => joining.raft.core.state.name === 'leader', 60_000)
   t.strictSame(joining.raft.voters.ids(), [2])
   await controllers.leader()
-  t.equal(raft.core.state.name, 'follower', 'who was removed finds the new leader')
+  t.equal(raft.core.state.name, 'follower', 'the removed voter follows the new leader')
 })
 
 t.test('controllers join automatically, also with a new disk or address', async (t) => {
   const controllers = new Controllers(t)
   const { world } = controllers
-  const { raft } = await controllers.start(1, FOUND)
+  const { raft } = await controllers.start(1, BOOTSTRAP)
   for (const id of [2, 3]) await controllers.start(id, JOINING)
   const voters = () => raft.voters.ids().sort().join()
   await world.runUntil(() => voters() === '1,2,3', 60_000)
@@ -126,10 +126,10 @@ t.test('controllers join automatically, also with a new disk or address', async 
 t.test('a sole voter restarts without a voter configuration', async (t) => {
   const controllers = new Controllers(t)
   await controllers.start(1, { 'controller.quorum.voters': '1@node-1:9093' })
-  await controllers.start(2, FOUND)
+  await controllers.start(2, BOOTSTRAP)
   await controllers.leader()
   await controllers.stop(1)
-  const { raft } = await controllers.start(1, FOUND)
+  const { raft } = await controllers.start(1, BOOTSTRAP)
   await controllers.leader()
   t.equal(raft.core.kraftVersion, 0)
   t.strictSame(raft.voters.ids(), [1])

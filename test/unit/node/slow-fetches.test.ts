@@ -2,7 +2,7 @@ import t from 'tap'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { decodeResponseFrame } from '../../../src/protocol/codec/headers.js'
 import { FetchResponse } from '../../../src/protocol/schema/fetch.js'
-import { batchOf, bodyOf, rigFor, VERSION } from '../../support/broker/fetch-fixture.js'
+import { batchOf, bodyOf, createFixture, VERSION } from '../../support/broker/fetch-fixture.js'
 import { requestFrame, serverWith } from '../../support/network/server-fixture.js'
 import { MEGABYTE } from '../../support/storage/storage-fixture.js'
 
@@ -10,7 +10,7 @@ const BATCHES = 30
 const PIPELINED = [0, 7, 13]
 
 t.test('slow clients get the right records while others read or disconnect', async (t) => {
-  const { plane, handler } = await rigFor(t)
+  const { plane, handler } = await createFixture(t)
   const topicId = plane.createTopic('large', 1)
   const log: Buffer[] = []
   for (let n = 0; n < BATCHES; n++) {
@@ -23,8 +23,8 @@ t.test('slow clients get the right records while others read or disconnect', asy
   const begin = async (first: number) => {
     const c = await client()
     const requests = PIPELINED.map((more, id) => {
-      const wanted = { topicId, fetchOffset: first + more, partitionMaxBytes: MEGABYTE }
-      const body = bodyOf([wanted], { maxBytes: MEGABYTE })
+      const requested = { topicId, fetchOffset: first + more, partitionMaxBytes: MEGABYTE }
+      const body = bodyOf([requested], { maxBytes: MEGABYTE })
       return requestFrame(ApiKey.Fetch, VERSION, id, body)
     })
     return { c, first, request: () => c.send(...requests) }

@@ -18,26 +18,26 @@ import { METADATA_DIRECTORY, openQuorum, type QuorumOptions } from '../../../src
 import { buildDataBatch, entryBatches, readControlState } from '../../../src/raft/records.js'
 import { snapshotFileName } from '../../../src/raft/snapshot-files.js'
 import { openMetadataLog } from '../../support/metadata-log.js'
-import { beginQuorumEpoch, fetched } from '../../support/raft/core/replica-fixture.js'
+import { beginQuorumEpoch, fetchResponse } from '../../support/raft/core/replica-fixture.js'
 
 const LOG_DIRECTORY = '/data'
 const DIRECTORY = `${LOG_DIRECTORY}/${METADATA_DIRECTORY}`
 
-/** Keeps what it is told, as one story. */
+/** Records listener events as text. */
 class Recorder implements RaftListener {
-  readonly told: string[] = []
+  readonly events: string[] = []
 
   handleLoadSnapshot(snapshot: Snapshot): void {
     const records = [...snapshot.batches()].flat().map(String)
-    this.told.push(`snapshot ${snapshot.id.offset}: ${records}`)
+    this.events.push(`snapshot ${snapshot.id.offset}: ${records}`)
   }
 
   handleCommit(batch: CommittedBatch): void {
-    this.told.push(`${batch.baseOffset}: ${batch.records.map(String)}`)
+    this.events.push(`${batch.baseOffset}: ${batch.records.map(String)}`)
   }
 
   handleLeaderChange({ leaderId, epoch }: LeaderAndEpoch): void {
-    this.told.push(`leader ${leaderId} of epoch ${epoch}`)
+    this.events.push(`leader ${leaderId} of epoch ${epoch}`)
   }
 }
 
@@ -77,10 +77,10 @@ class Machine {
     return driver!
   }
 
-  /** Lets things happen until the condition holds. */
+  /** Runs timers until the condition holds. */
   async until(condition: () => boolean): Promise<void> {
     for (let events = 0; !condition(); events++) {
-      if (events > 10_000) throw new Error('it never came to that')
+      if (events > 10_000) throw new Error('the condition was not met after 10000 events')
       this.clock.runNext()
       await new Promise((resolve) => setImmediate(resolve))
     }
@@ -101,16 +101,16 @@ t.test('a record is committed only after it is on disk', async (t) => {
   const recorder = new Recorder()
   driver.register(recorder)
   t.equal(driver.scheduleAppend(1, bytes('a')), 1)
-  t.strictSame(recorder.told, ['leader 1 of epoch 1'])
-  await machine.until(() => recorder.told.length === 2)
-  t.strictSame(recorder.told, ['leader 1 of epoch 1', '1: a'])
+  t.strictSame(recorder.events, ['leader 1 of epoch 1'])
+  await machine.until(() => recorder.events.length === 2)
+  t.strictSame(recorder.events, ['leader 1 of epoch 1', '1: a'])
 
   driver.stop()
   const again = await machine.started()
   const late = new Recorder()
   again.register(late)
-  await machine.until(() => late.told.length === 2)
-  t.strictSame(late.told, ['1: a', `leader 1 of epoch ${again.leaderAndEpoch.epoch}`])
+  await machine.until(() => late.events.length === 2)
+  t.strictSame(late.events, ['1: a', `leader 1 of epoch ${again.leaderAndEpoch.epoch}`])
 })
 
 t.test('a leader is notified only after it has seen all records before its epoch', async (t) => {
@@ -122,9 +122,9 @@ t.test('a leader is notified only after it has seen all records before its epoch
   const driver = await machine.start()
   const recorder = new Recorder()
   driver.register(recorder)
-  await machine.until(() => recorder.told.some((line) => line.startsWith('leader 1')))
+  await machine.until(() => recorder.events.some((line) => line.startsWith('leader 1')))
   t.ok(
-    recorder.told.indexOf('1: a') < recorder.told.findIndex((line) => line.startsWith('leader 1')),
+    recorder.events.indexOf('1: a') < recorder.events.findIndex((line) => line.startsWith('leader 1')),
   )
 })
 
@@ -151,11 +151,11 @@ t.test('batches are delivered whole and in append order', async (t) => {
   driver.scheduleAppend(1, bytes('a', 'b'))
   driver.scheduleAppend(1, bytes('c'))
   await machine.until(() => driver.highWatermark === 4)
-  t.strictSame(recorder.told.slice(1), ['1: a,b', '3: c'])
+  t.strictSame(recorder.events.slice(1), ['1: a,b', '3: c'])
   driver.unregister(recorder)
   driver.scheduleAppend(1, bytes('d'))
   await machine.until(() => driver.highWatermark === 5)
-  t.equal(recorder.told.length, 3, 'who has left is told nothing')
+  t.equal(recorder.events.length, 3, 'an unregistered listener receives nothing')
 })
 
 t.test('a listener can append from within a callback', async (t) => {
@@ -172,7 +172,7 @@ t.test('a listener can append from within a callback', async (t) => {
   driver.register(recorder)
   driver.scheduleAppend(1, bytes('a'))
   await machine.until(() => driver.highWatermark === 4)
-  t.strictSame(recorder.told.slice(1), ['1: a', '2: after 1', '3: after 2'])
+  t.strictSame(recorder.events.slice(1), ['1: a', '2: after 1', '3: after 2'])
 })
 
 t.test('invalid appends are rejected', async (t) => {
@@ -209,7 +209,7 @@ t.test('a snapshot replaces the log before it', async (t) => {
     await machine.until(() => frozen)
   }
   t.strictSame(driver.latestSnapshotId, { offset: 3, epoch: 1 })
-  t.equal(driver.core.log.startOffset, 3, 'there is more than may be kept')
+  t.equal(driver.core.log.startOffset, 3, 'the log exceeded its retention size')
   t.equal(driver.createSnapshot({ offset: 3, epoch: 1 }, 5), undefined)
   t.throws(() => driver.createSnapshot({ offset: 9, epoch: 1 }, 5), RangeError)
 
@@ -217,19 +217,19 @@ t.test('a snapshot replaces the log before it', async (t) => {
   const again = await machine.started()
   const recorder = new Recorder()
   again.register(recorder)
-  t.equal(recorder.told[0], 'snapshot 3: a+b')
+  t.equal(recorder.events[0], 'snapshot 3: a+b')
 })
 
 t.test('a snapshot that completes during a truncation is harmless', async (t) => {
   const machine = new Machine()
-  let answer: ((response: RaftResponse) => void) | undefined
+  let respond: ((response: RaftResponse) => void) | undefined
   const driver = await machine.start(10, {
     configuredVoters: ['1@localhost:9093', '2@localhost:9095'],
     transport: () => ({
       addressOf: () => undefined,
       close: () => {},
       send: (_to, request, done) => {
-        if (request.type === 'Fetch' && request.epoch === 1) answer = done
+        if (request.type === 'Fetch' && request.epoch === 1) respond = done
       },
     }),
   })
@@ -237,8 +237,8 @@ t.test('a snapshot that completes during a truncation is harmless', async (t) =>
     entryBatches(buildDataBatch(bytes(text), { baseOffset, epoch: 1, timestampMs: 0 })),
   )
   driver.handleRequest(beginQuorumEpoch({ epoch: 1, leaderId: 2, voterId: 1 }), () => {})
-  await machine.until(() => answer !== undefined)
-  answer!(fetched({ batches, highWatermark: 2 }))
+  await machine.until(() => respond !== undefined)
+  respond!(fetchResponse({ batches, highWatermark: 2 }))
   await machine.until(() => driver.highWatermark === 2)
 
   await machine.until(() => !driver.core.log.appending)
@@ -249,9 +249,9 @@ t.test('a snapshot that completes during a truncation is harmless', async (t) =>
     if (offset === 1) await machine.until(() => frozen.length === 1)
   }
   machine.disk.behaviour = { slowestMs: 1_000, failure: 0 }
-  answer!(fetched({ divergingEpoch: { offset: 2, epoch: 1 } }))
+  respond!(fetchResponse({ divergingEpoch: { offset: 2, epoch: 1 } }))
   await machine.until(() => frozen.length === 2)
-  t.equal(driver.core.log.startOffset, 0, 'the log is still being cut')
+  t.equal(driver.core.log.startOffset, 0, 'the truncation is still running')
   await machine.until(() => driver.core.log.startOffset === 2)
   t.strictSame(machine.faults, [])
 })
@@ -296,13 +296,13 @@ t.test(
     await machine.until(() => driver.highWatermark === driver.logEndOffset)
     t.equal(driver.core.kraftVersion, 0)
     const { offset, committed } = driver.changeVoters({ type: 'upgrade' })
-    t.equal(driver.core.kraftVersion, 1, 'at once')
+    t.equal(driver.core.kraftVersion, 1, 'takes effect before the commit')
     await machine.until(() => driver.highWatermark === offset! + 1)
     await committed
     t.equal(
       driver.changeVoters({ type: 'upgrade' }).offset,
       undefined,
-      'there is nothing left to do',
+      'a second upgrade writes nothing',
     )
     driver.stop()
     t.throws(() => driver.changeVoters({ type: 'upgrade' }), {

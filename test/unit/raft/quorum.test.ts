@@ -27,7 +27,7 @@ const DIRECTORY = `${LOG_DIRECTORY}/${METADATA_DIRECTORY}`
 const CAPACITY = 64 * 1024 * 1024
 const golden = (name: string) => join(process.cwd(), 'test/golden/metadata-log', name)
 
-/** A disk that holds what Apache Kafka left in a directory. */
+/** Returns a disk with a copy of a directory that Apache Kafka wrote. */
 function diskOf(name: string): MemoryDisk {
   const disk = new MemoryDisk(CAPACITY)
   for (const entry of readdirSync(golden(name), { recursive: true, withFileTypes: true })) {
@@ -40,13 +40,12 @@ function diskOf(name: string): MemoryDisk {
   return disk
 }
 
-/** `directory.id` of the directory. */
 function directoryIdOf(disk: Disk): string {
   const text = disk.readFile(`${LOG_DIRECTORY}/meta.properties`)?.toString('utf8') ?? ''
   return /^directory\.id=(.*)$/m.exec(text)?.[1] ?? 'ZGlyZWN0b3J5LWlkLTAwMQ'
 }
 
-/** Keeps what it is told. */
+/** Records listener events. */
 class Recorder implements RaftListener {
   readonly batches: CommittedBatch[] = []
   readonly leaders: LeaderAndEpoch[] = []
@@ -115,16 +114,16 @@ t.test('formatting matches kafka-storage', async (t) => {
     nowMs: 0,
   })
   // The times, and with them the checksums, are the only difference.
-  const timeless = (bytes: Buffer, batches: readonly number[]) => {
+  const clearTimestamps = (bytes: Buffer, batches: readonly number[]) => {
     for (const at of batches) bytes.fill(0, at + 17, at + 21).fill(0, at + 27, at + 43)
     return bytes
   }
   const bootstrap = (disk: Disk) =>
-    timeless(disk.readFile(`${LOG_DIRECTORY}/bootstrap.checkpoint`)!, [0, 83, 336])
+    clearTimestamps(disk.readFile(`${LOG_DIRECTORY}/bootstrap.checkpoint`)!, [0, 83, 336])
   t.equal(bootstrap(ours).toString('hex'), bootstrap(theirs).toString('hex'))
   const first = (disk: Disk) => {
     const name = '00000000000000000000-0000000000.checkpoint'
-    const bytes = timeless(disk.readFile(`${DIRECTORY}/${name}`)!, [0, 166])
+    const bytes = clearTimestamps(disk.readFile(`${DIRECTORY}/${name}`)!, [0, 166])
     // The header's lastContainedLogTimestamp.
     return bytes.fill(0, 74, 82)
   }
@@ -170,7 +169,7 @@ t.test('a restart keeps the log and bumps the epoch', async (t) => {
   const recorder = new Recorder()
   driver.register(recorder)
   await until(() => recorder.leaders.some(({ leaderId }) => leaderId === 1), 'leadership')
-  t.ok(driver.leaderAndEpoch.epoch > 1, 'an epoch is led once')
+  t.ok(driver.leaderAndEpoch.epoch > 1, 'the epoch is not reused')
   t.strictSame(recorder.records, ['kept'])
   t.equal(driver.logEndOffset, 5, 'the voters are not written again')
   await driver.close()
@@ -226,13 +225,13 @@ t.test('the configured voters apply again after the voters record is truncated',
   const place = { baseOffset: 0, epoch: 1, timestampMs: 0 }
   disk.writeFile(`${DIRECTORY}/00000000000000000000.log`, encodeEntries(entries, place))
   const leader = { leaderId: 2, epoch: 2, error: ErrorCode.NONE }
-  const asked: number[] = []
+  const fetchOffsets: number[] = []
   const driver = await open(disk, {
     configuredVoters,
     transport: () => ({
       send: (_to, request, done) => {
         if (request.type !== 'Fetch') return
-        asked.push(request.fetchOffset)
+        fetchOffsets.push(request.fetchOffset)
         if (request.fetchOffset === 0) return
         const divergingEpoch = { epoch: 0, offset: 0 }
         const nothing = { highWatermark: -1, logStartOffset: 0, batches: [] }
@@ -243,7 +242,7 @@ t.test('the configured voters apply again after the voters record is truncated',
     }),
   })
   await until(() => driver.logEndOffset === 0)
-  t.equal(asked[0], 2)
+  t.equal(fetchOffsets[0], 2)
   t.equal(driver.core.kraftVersion, 0)
   t.strictSame(driver.voters.ids(), [1, 2, 3])
   driver.stop()

@@ -14,14 +14,14 @@ const second = voter(2, '0tvfZ6zmQQlNWHAUfVpw9g', 32011)
 
 /** From Apache Kafka 4.3.1's log of a quorum that was upgraded, and to which a controller was added. */
 const written: readonly {
-  readonly what: string
+  readonly label: string
   readonly entries: Exclude<Entries, { kind: 'fetched' }>
   readonly baseOffset: number
   readonly timestampMs: number
   readonly bytes: string
 }[] = [
   {
-    what: 'the first entry of an epoch',
+    label: 'the first entry of an epoch',
     entries: {
       kind: 'leaderChange',
       leaderId: 1,
@@ -36,7 +36,7 @@ const written: readonly {
       'AAAAAiYAAAAAAAECAAAAAQACAAAAAQAAAA==',
   },
   {
-    what: 'the upgrade of kraft.version',
+    label: 'the upgrade of kraft.version',
     entries: { kind: 'voters', votersRecord: new VoterSet([first]), isUpgrade: true },
     baseOffset: 31,
     timestampMs: 1798070199021,
@@ -46,7 +46,7 @@ const written: readonly {
       'MX0BAAAAAAEAAAAA',
   },
   {
-    what: 'a voter that is added',
+    label: 'a voter that is added',
     entries: { kind: 'voters', votersRecord: new VoterSet([second, first]), isUpgrade: false },
     baseOffset: 91,
     timestampMs: 1798070227373,
@@ -57,8 +57,8 @@ const written: readonly {
   },
 ]
 
-for (const { what, entries, baseOffset, timestampMs, bytes } of written) {
-  t.test(`${what} is written as Apache Kafka writes it`, async (t) => {
+for (const { label, entries, baseOffset, timestampMs, bytes } of written) {
+  t.test(`${label} is written as Apache Kafka writes it`, async (t) => {
     const encoded = encodeEntries(entries, { baseOffset, epoch: 1, timestampMs })
     t.equal(encoded.toString('base64'), bytes)
   })

@@ -151,7 +151,7 @@ t.test('a snapshot is visible only when complete, and partial files are removed'
   const partName = (disk.list(DIRECTORY) ?? []).map(({ name }) => name)
   t.strictSame(partName, ['00000000000000000007-0000000002-1.checkpoint.part'])
   t.strictSame(new SnapshotFiles(disk, DIRECTORY).list(), [])
-  t.strictSame(disk.list(DIRECTORY), [], 'nothing is left of it')
+  t.strictSame(disk.list(DIRECTORY), [], 'the partial file is removed')
 
   const again = new SnapshotFiles(disk, DIRECTORY)
   const whole = again.create(id)
@@ -297,7 +297,7 @@ t.test('recovery: a log start within a segment is restored from the snapshot', a
   const snapshots = await snapshotAt(disk, { offset: 2, epoch: 1 })
   const log = await logWith(disk, [])
   t.strictSame([log.startOffset, log.endOffset], [0, 4])
-  t.strictSame(log.epochs(), [], 'what it was cut by knows nothing of its beginning')
+  t.strictSame(log.epochs(), [], 'the epochs are unknown before recovery')
   await recoverLog(log, snapshots)
   t.strictSame([log.startOffset, log.endOffset], [2, 4])
   t.strictSame(log.epochs(), [{ epoch: 2, startOffset: 2 }])
@@ -334,7 +334,7 @@ t.test('the simulated disk loses only unsynced data', async (t) => {
     t.ok(content.startsWith('kept'))
     if (content !== 'keptmay be lost') lost++
     while (clock.runNext()) {
-      // Nothing of the crashed process happens any more.
+      // No callback of the crashed process may run.
     }
     t.throws(() => disk.open('/d/f'), /process has ended/)
   }

@@ -7,7 +7,7 @@ import { assertMatch } from '../../support/assert-match.js'
 
 const NOTHING = readControlState([])
 
-/** What a log has at that offset when it says anew who votes. */
+/** Returns a batch that changes the voter set at this offset. */
 function voters(ids: readonly number[], baseOffset: number) {
   const [batch] = entryBatches(encodeSnapshotHeader(1, 0, 0, VoterSet.ofIds(ids)))
   return { ...batch!, baseOffset, endOffset: baseOffset + 3 }

@@ -20,7 +20,7 @@ import { NO_DIRECTORY_ID, type VoterEndpoint, VoterSet } from '../../../../src/r
 export interface ReplicaOptions {
   readonly id?: number
   readonly voters?: readonly number[]
-  /** Instead of configured voters. */
+  /** Overrides `voters`. */
   readonly membership?: VoterHistory
   readonly endpoints?: readonly VoterEndpoint[]
   readonly quorumState?: QuorumState
@@ -33,7 +33,7 @@ export interface ReplicaOptions {
 
 type Of<T extends Effect['type']> = Extract<Effect, { type: T }>
 
-/** A core with its clock in hand; what it asks for is kept until it is looked at. */
+/** A Raft core with a manual clock. Buffers its effects until the test takes them. */
 export class TestReplica {
   readonly core: RaftCore
   readonly id: number
@@ -67,24 +67,24 @@ export class TestReplica {
     this.#effects.push(...this.core.takeEffects())
   }
 
-  /** What was asked for since the last look, in order. */
+  /** Returns and clears the buffered effects. */
   take(): Effect[] {
     this.#collect()
     return this.#effects.splice(0)
   }
 
-  /** The same of one kind; the rest is dropped. */
+  /** Returns the buffered effects of one type and discards the others. */
   takeOnly<T extends Effect['type']>(type: T): Of<T>[] {
     return this.take().filter((effect): effect is Of<T> => effect.type === type)
   }
 
-  /** Requests that went out since the last look. */
+  /** Returns the buffered outgoing requests and discards the other effects. */
   sent(): { to: number; correlationId: number; request: RaftRequest }[] {
     return this.takeOnly('send')
   }
 
-  /** Lets time pass, and does what is due on the way. */
-  pass(ms: number): void {
+  /** Advances the clock and runs the timers that become due. */
+  advance(ms: number): void {
     const end = this.nowMs + ms
     while (this.core.wakeAtMs <= end) {
       this.nowMs = Math.max(this.nowMs + 1, this.core.wakeAtMs)
@@ -96,23 +96,23 @@ export class TestReplica {
     this.#collect()
   }
 
-  /** Until the next wake-up. */
-  passUntilDue(): void {
-    this.pass(Math.max(0, this.core.wakeAtMs - this.nowMs))
+  /** Advances the clock to the next timer. */
+  advanceToNextTimer(): void {
+    this.advance(Math.max(0, this.core.wakeAtMs - this.nowMs))
   }
 
-  /** @returns the effects, the reply among them */
+  /** Handles a request and returns its effects, including any reply. */
   receive(request: RaftRequest): Effect[] {
     this.take()
     this.core.handleRequest(++this.#lastToken, request, this.nowMs)
     return this.take()
   }
 
-  /** The reply to a request that is answered at once. */
-  answerTo(request: RaftRequest): RaftResponse {
+  /** Handles a request and returns its immediate response. */
+  responseTo(request: RaftRequest): RaftResponse {
     const effects = this.receive(request)
     const reply = effects.find((effect) => effect.type === 'reply')
-    if (!reply) throw new Error(`no reply, but ${effects.map(({ type }) => type)}`)
+    if (!reply) throw new Error(`expected a reply, got ${effects.map(({ type }) => type)}`)
     return reply.response
   }
 
@@ -122,40 +122,40 @@ export class TestReplica {
     return this.take()
   }
 
-  /** All appends asked for so far are durable. */
+  /** Marks all pending appends as durable. */
   completeAppends(): Effect[] {
     this.core.appendCompleted(Number.MAX_SAFE_INTEGER, this.nowMs)
     return this.take()
   }
 
-  /** Waits out the election timeout: the replica asks for pre-votes. */
+  /** Advances past the election timeout and returns the pre-vote requests. */
   becomeProspective(): { to: number; correlationId: number; request: RaftRequest }[] {
-    while (this.stateName !== 'prospective') this.passUntilDue()
+    while (this.stateName !== 'prospective') this.advanceToNextTimer()
     return this.sent().filter(({ request }) => request.type === 'Vote')
   }
 
-  /** Is granted everything it asks for, until it leads. */
+  /** Grants the replica's vote requests until it becomes leader. */
   becomeLeader(): void {
-    let asked = this.becomeProspective()
+    let requests = this.becomeProspective()
     while (this.stateName !== 'leader') {
-      const [first, ...rest] = asked
-      if (first?.request.type !== 'Vote') throw new Error('no vote was asked for')
+      const [first, ...rest] = requests
+      if (first?.request.type !== 'Vote') throw new Error('the replica sent no Vote request')
       const effects = this.respond(first, vote({ epoch: this.core.leaderAndEpoch.epoch }))
       const next = effects.filter((effect) => effect.type === 'send')
-      asked = next.length > 0 ? next : rest
+      requests = next.length > 0 ? next : rest
     }
   }
 
-  /** Learns of a leader. */
+  /** Makes the replica follow a leader. */
   follow(leaderId: number, epoch: number): void {
     this.followAndFetch(leaderId, epoch)
   }
 
-  /** @returns the fetch that it sends at once */
+  /** Makes the replica follow a leader and returns its first fetch. */
   followAndFetch(leaderId: number, epoch: number): { to: number; correlationId: number } {
     const effects = this.receive(beginQuorumEpoch({ epoch, leaderId, voterId: this.id }))
     const fetch = effects.find((effect) => effect.type === 'send')
-    if (fetch?.request.type !== 'Fetch') throw new Error('it did not fetch')
+    if (fetch?.request.type !== 'Fetch') throw new Error('the replica sent no Fetch request')
     return fetch
   }
 }
@@ -194,7 +194,7 @@ export const fetchRequest = (fields: Partial<FetchRequest>): FetchRequest => ({
   ...fields,
 })
 
-export const fetched = (fields: Partial<FetchResponse>): FetchResponse => ({
+export const fetchResponse = (fields: Partial<FetchResponse>): FetchResponse => ({
   type: 'Fetch',
   error: ErrorCode.NONE,
   leaderId: 2,

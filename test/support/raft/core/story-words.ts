@@ -9,41 +9,41 @@ import { LeaderChangeMessage } from '../../../../src/protocol/schema/control-rec
 import type { EntryBatch, RaftRequest, RaftResponse } from '../../../../src/raft/core/messages.js'
 import { committedBatch, readControlState } from '../../../../src/raft/records.js'
 
-/** `2..3 of epoch 1: a b` */
-export function entriesOf(batch: EntryBatch): string {
+/** Formats a batch, for example as `2..3 of epoch 1 (a b)`. */
+export function formatBatch(batch: EntryBatch): string {
   const { baseOffset, endOffset, epoch } = batch
   const last = endOffset - 1
   const offsets = last === baseOffset ? `${baseOffset}` : `${baseOffset}..${last}`
-  return `${offsets} of epoch ${epoch} (${contentsOf(batch)})`
+  return `${offsets} of epoch ${epoch} (${formatContents(batch)})`
 }
 
-export function contentsOf(batch: EntryBatch): string {
+export function formatContents(batch: EntryBatch): string {
   const data = committedBatch(batch)
   if (data) return data.records.join(' ')
-  const said: string[] = []
+  const parts: string[] = []
   forEachRecord(batch.bytes, 0, ({ key, value }) => {
     const type = controlRecordType(key)
     if (type === ControlRecordType.LEADER_CHANGE) {
-      said.push(`leader=${decode(LeaderChangeMessage, 0, value!).value.leaderId}`)
+      parts.push(`leader=${decode(LeaderChangeMessage, 0, value!).value.leaderId}`)
     }
   })
   const { kraftVersion, voters } = readControlState([batch])
-  if (kraftVersion > 0) said.push(`kraft.version=${kraftVersion}`)
-  if (voters) said.push(`voters=${voters.ids()}`)
-  return said.join(' ')
+  if (kraftVersion > 0) parts.push(`kraft.version=${kraftVersion}`)
+  if (voters) parts.push(`voters=${voters.ids()}`)
+  return parts.join(' ')
 }
 
-/** What a message says, in a few words. */
+/** Formats a Raft message as one line. */
 export function told(message: RaftRequest | RaftResponse): string {
-  return 'error' in message ? answered(message) : asked(message)
+  return 'error' in message ? formatResponse(message) : formatRequest(message)
 }
 
-function asked(request: RaftRequest): string {
+function formatRequest(request: RaftRequest): string {
   const { type, epoch } = request
   switch (request.type) {
     case 'Vote': {
-      const what = request.preVote ? 'pre-vote' : 'vote'
-      return `${type}: a ${what} in epoch ${epoch}? log ends at ${request.lastOffset}-${request.lastEpoch}`
+      const kind = request.preVote ? 'pre-vote' : 'vote'
+      return `${type}: a ${kind} in epoch ${epoch}? log ends at ${request.lastOffset}-${request.lastEpoch}`
     }
     case 'BeginQuorumEpoch':
       return `${type}: ${request.leaderId} leads epoch ${epoch}`
@@ -60,25 +60,25 @@ function asked(request: RaftRequest): string {
   }
 }
 
-function answered(response: RaftResponse): string {
+function formatResponse(response: RaftResponse): string {
   const { type, error, epoch, leaderId } = response
-  const known = leaderId === -1 ? `epoch ${epoch}` : `${leaderId} leads epoch ${epoch}`
-  if (error !== ErrorCode.NONE) return `${type}: ${errorName(error)}, ${known}`
+  const leadership = leaderId === -1 ? `epoch ${epoch}` : `${leaderId} leads epoch ${epoch}`
+  if (error !== ErrorCode.NONE) return `${type}: ${errorName(error)}, ${leadership}`
   switch (response.type) {
     case 'Vote':
-      return `${type}: ${response.granted ? 'yes' : 'no'}, ${known}`
+      return `${type}: ${response.granted ? 'yes' : 'no'}, ${leadership}`
     case 'Fetch': {
       const { divergingEpoch, snapshotId, batches, highWatermark } = response
       if (divergingEpoch) {
         return `${type}: epoch ${divergingEpoch.epoch} ends at ${divergingEpoch.offset} here`
       }
       if (snapshotId) return `${type}: snapshot ${snapshotId.offset}-${snapshotId.epoch} first`
-      const entries = batches.map(entriesOf).join(', ') || 'nothing new'
+      const entries = batches.map(formatBatch).join(', ') || 'nothing new'
       return `${type}: ${entries}; committed: ${highWatermark}`
     }
     case 'FetchSnapshot':
       return `${type}: bytes ${response.position} to ${response.position + response.bytes.length} of ${response.size}`
     default:
-      return `${type}: ${known}`
+      return `${type}: ${leadership}`
   }
 }

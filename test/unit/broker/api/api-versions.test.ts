@@ -9,7 +9,7 @@ import {
   type Body,
   feature,
   peer,
-  request as sendRequest,
+  sendRequest,
   servicesOf,
   stateOf,
 } from '../admin-fixtures.js'
@@ -51,9 +51,9 @@ t.test("ApiVersions returns the cluster's features", async (t) => {
   ])
   t.ok(names(body.supportedFeatures).includes('group.version'))
   const dynamic = await sendRequest(handlerOf(1), 4, SOFTWARE)
-  t.ok(names(dynamic.finalizedFeatures).includes('kraft.version'), 'of a dynamic quorum')
+  t.ok(names(dynamic.finalizedFeatures).includes('kraft.version'), 'a dynamic quorum finalizes kraft.version')
   const older = await sendRequest(handlerOf(), 3, SOFTWARE)
-  t.strictSame(names(older.supportedFeatures), ['metadata.version'], 'none from level 0 on')
+  t.strictSame(names(older.supportedFeatures), ['metadata.version'], 'version 3 omits features with minimum level 0')
 })
 
 t.test('ApiVersions records the client software', async (t) => {

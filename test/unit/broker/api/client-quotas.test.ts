@@ -1,6 +1,6 @@
 import t from 'tap'
 import { describeClientQuotas } from '../../../../src/broker/api/describe-client-quotas.js'
-import { denyingAuthorizer, request, servicesOf, stateOf } from '../admin-fixtures.js'
+import { denyingAuthorizer, sendRequest, servicesOf, stateOf } from '../admin-fixtures.js'
 
 const user = { entityType: 'user', entityName: 'User1' }
 const clientId = { entityType: 'client-id', entityName: 'Client1' }
@@ -20,7 +20,7 @@ t.test("quotas are returned in Apache Kafka's order, regardless of insertion ord
     state: stateOf(...records),
     authorizer: denyingAuthorizer(() => false),
   })
-  const { entries } = await request(describeClientQuotas(services), 1, {
+  const { entries } = await sendRequest(describeClientQuotas(services), 1, {
     components: [],
     strict: false,
   })

@@ -12,7 +12,7 @@ import {
   configOf,
   denyingAuthorizer,
   ScriptedController,
-  request as sendRequest,
+  sendRequest,
   servicesOf,
   setting,
   stateOf,
@@ -40,8 +40,8 @@ const state = () =>
     setting(CLIENT_METRICS, 'm', 'interval.ms', '1000'),
   )
 
-/** A broker that has taken over what the metadata log sets. */
-function running(authorizer = denyingAuthorizer(() => false)) {
+/** Returns the services of a broker that has applied its dynamic configs. */
+function brokerServices(authorizer = denyingAuthorizer(() => false)) {
   const config = configOf({ 'log.retention.hours': '24', 'num.io.threads': '3' })
   const image = state()
   config.update(image)
@@ -60,7 +60,7 @@ t.test('DescribeConfigs', async (t) => {
   const describe = async (resourceType: number, resourceName: string, keys?: string[]) => {
     const resource = { resourceType, resourceName, configurationKeys: keys ?? null }
     const request = { resources: [resource], includeSynonyms: true }
-    const { results } = await sendRequest(describeConfigs(running()), 4, request)
+    const { results } = await sendRequest(describeConfigs(brokerServices()), 4, request)
     return results[0] as Body
   }
 
@@ -77,7 +77,7 @@ t.test('DescribeConfigs', async (t) => {
     t.strictSame(
       ofTopic.filter((name: string) => sameBucket.includes(name)),
       sameBucket,
-      'within a bucket, as Kafka defines them',
+      'definition order within a bucket',
     )
     t.strictSame((await names(GROUP, 'g')).slice(0, 3), [
       'consumer.session.timeout.ms',
@@ -133,12 +133,12 @@ t.test('DescribeConfigs', async (t) => {
     ] as const) {
       const resource = { resourceType, resourceName, configurationKeys: null }
       const request = { resources: [resource], includeDocumentation: true }
-      const { results } = await sendRequest(describeConfigs(running()), 4, request)
+      const { results } = await sendRequest(describeConfigs(brokerServices()), 4, request)
       const { configs } = results[0]
-      const silent = configs.filter(({ documentation }: Body) => !documentation)
+      const undocumented = configs.filter(({ documentation }: Body) => !documentation)
       t.ok(configs.length > 0)
       t.strictSame(
-        silent.map(({ name }: Body) => name),
+        undocumented.map(({ name }: Body) => name),
         [],
       )
     }
@@ -149,7 +149,7 @@ t.test('DescribeConfigs', async (t) => {
     ]
     const resource = { resourceType: BROKER, resourceName: '1', configurationKeys: keys }
     const request = { resources: [resource], includeDocumentation: true }
-    const { results } = await sendRequest(describeConfigs(running()), 4, request)
+    const { results } = await sendRequest(describeConfigs(brokerServices()), 4, request)
     assertMatch(t, results[0].configs, [
       { documentation: /Minimum allowed value of the group setting consumer.session.timeout.ms/ },
       { documentation: /Default for the topic setting retention.ms/ },
@@ -212,7 +212,7 @@ t.test('DescribeConfigs', async (t) => {
   })
 
   t.test('requires permission to describe the resource', async (t) => {
-    const services = running(
+    const services = brokerServices(
       denyingAuthorizer((_, __, name) => name === 'a' || name === 'kafka-cluster'),
     )
     const resources = [TOPIC, BROKER, GROUP].map((resourceType) => ({
@@ -234,7 +234,7 @@ const op = (configOperation: number, name: string, value: string | null = null) 
   name,
   value,
 })
-const of = (resourceType: number, resourceName: string, ...configs: object[]) => ({
+const resourceOf = (resourceType: number, resourceName: string, ...configs: object[]) => ({
   resourceType,
   resourceName,
   configs,
@@ -242,67 +242,67 @@ const of = (resourceType: number, resourceName: string, ...configs: object[]) =>
 const outcomes = ({ responses }: Body) =>
   responses.map(({ errorCode, errorMessage }: Body) => [errorCode, errorMessage])
 const OK = [0, null]
-const wrong = (message: string) => [INVALID_REQUEST, message]
+const invalidRequest = (message: string) => [INVALID_REQUEST, message]
 
 t.test('IncrementalAlterConfigs', async (t) => {
-  const alter = async (resources: object[], services = running()) => {
+  const alter = async (resources: object[], services = brokerServices()) => {
     const handler = incrementalAlterConfigs(services)
     const body = await sendRequest(handler, 1, { resources, validateOnly: false })
-    return { outcomes: outcomes(body), asked: services.controller.asked }
+    return { outcomes: outcomes(body), requests: services.controller.requests }
   }
 
   t.test('forwards valid changes and responds in request order', async (t) => {
-    const { outcomes, asked } = await alter([
-      of(TOPIC, 'a', op(0, 'retention.ms', null)),
-      of(TOPIC, 'b', op(1, 'retention.ms')),
-      of(BROKER, '1', op(0, 'log.cleaner.threads', '3')),
+    const { outcomes, requests } = await alter([
+      resourceOf(TOPIC, 'a', op(0, 'retention.ms', null)),
+      resourceOf(TOPIC, 'b', op(1, 'retention.ms')),
+      resourceOf(BROKER, '1', op(0, 'log.cleaner.threads', '3')),
     ])
-    t.strictSame(outcomes, [wrong('Null value not supported for : retention.ms'), OK, OK])
-    assertMatch(t, asked, [
+    t.strictSame(outcomes, [invalidRequest('Null value not supported for : retention.ms'), OK, OK])
+    assertMatch(t, requests, [
       { api: 'IncrementalAlterConfigs', request: { resources: [{ resourceName: 'b' }, {}] } },
     ])
   })
 
   t.test('rejects duplicate resources and config names', async (t) => {
-    const twice = wrong('Each resource must appear at most once.')
-    t.strictSame((await alter([of(TOPIC, 'a'), of(TOPIC, 'a')])).outcomes, [twice, twice])
+    const twice = invalidRequest('Each resource must appear at most once.')
+    t.strictSame((await alter([resourceOf(TOPIC, 'a'), resourceOf(TOPIC, 'a')])).outcomes, [twice, twice])
     const keys = [op(0, 'retention.ms', '1'), op(0, 'retention.ms', '2')]
-    const { outcomes, asked } = await alter([of(TOPIC, 'a', ...keys)])
-    t.strictSame(outcomes, [wrong('Error due to duplicate config keys')])
-    t.equal(asked.length, 0)
+    const { outcomes, requests } = await alter([resourceOf(TOPIC, 'a', ...keys)])
+    t.strictSame(outcomes, [invalidRequest('Error due to duplicate config keys')])
+    t.equal(requests.length, 0)
   })
 
   t.test('validates the resulting broker configuration', async (t) => {
-    const isFixed = 'Cannot update these configs dynamically: [node.id, process.roles]'
-    const notForAll =
+    const notDynamic = 'Cannot update these configs dynamically: [node.id, process.roles]'
+    const perBrokerOnly =
       'Cannot update these configs at default cluster level, broker id must be specified: [listeners]'
     const needsPrefix =
       'These security configs can be dynamically updated only per-listener using the listener prefix: [ssl.keystore.password]'
-    const noNumber = 'Invalid value x for configuration num.io.threads: Not a number of type INT'
-    const noNumberEither =
+    const invalidThreads = 'Invalid value x for configuration num.io.threads: Not a number of type INT'
+    const invalidConnections =
       'Invalid value x for configuration max.connections: Not a number of type INT'
-    const noRate =
+    const invalidRate =
       'Invalid value -1 for configuration leader.replication.throttled.rate: Value must be at least 0'
-    const noList = 'Config value append is not allowed for config key: num.io.threads'
+    const notAList = 'Config value append is not allowed for config key: num.io.threads'
     for (const [name, change, expected] of [
-      ['1', [op(0, 'node.id', '1'), op(0, 'process.roles', 'x')], wrong(isFixed)],
+      ['1', [op(0, 'node.id', '1'), op(0, 'process.roles', 'x')], invalidRequest(notDynamic)],
       ['1', [op(1, 'node.id')], OK],
-      ['', [op(0, 'listeners', 'PLAINTEXT://:1')], wrong(notForAll)],
-      ['2', [], wrong('Unexpected broker id, expected 1, but received 2')],
-      ['x', [], wrong('Node id must be an integer, but it is: x')],
-      ['1', [op(0, 'ssl.keystore.password', 'x')], wrong(needsPrefix)],
-      ['1', [op(0, 'num.io.threads', 'x')], wrong(noNumber)],
-      ['1', [op(0, 'listener.name.plaintext.max.connections', 'x')], wrong(noNumberEither)],
-      ['1', [op(0, 'leader.replication.throttled.rate', '-1')], wrong(noRate)],
+      ['', [op(0, 'listeners', 'PLAINTEXT://:1')], invalidRequest(perBrokerOnly)],
+      ['2', [], invalidRequest('Unexpected broker id, expected 1, but received 2')],
+      ['x', [], invalidRequest('Node id must be an integer, but it is: x')],
+      ['1', [op(0, 'ssl.keystore.password', 'x')], invalidRequest(needsPrefix)],
+      ['1', [op(0, 'num.io.threads', 'x')], invalidRequest(invalidThreads)],
+      ['1', [op(0, 'listener.name.plaintext.max.connections', 'x')], invalidRequest(invalidConnections)],
+      ['1', [op(0, 'leader.replication.throttled.rate', '-1')], invalidRequest(invalidRate)],
       ['', [op(0, 'follower.replication.throttled.rate', '0')], OK],
-      ['1', [op(2, 'num.io.threads', '1')], [INVALID_CONFIG, noList]],
+      ['1', [op(2, 'num.io.threads', '1')], [INVALID_CONFIG, notAList]],
       ['1', [op(3, 'no.such', '1')], [INVALID_CONFIG, 'Unknown config name: no.such']],
       ['1', [op(2, 'log.cleanup.policy', 'compact')], OK],
       ['1', [op(3, 'log.cleanup.policy', 'delete')], OK],
-      ['1', [op(9, 'num.io.threads', '1')], wrong('Unknown operations type 9')],
+      ['1', [op(9, 'num.io.threads', '1')], invalidRequest('Unknown operations type 9')],
       ['1', [op(0, 'no.such', 'x')], OK],
     ] as [string, object[], unknown[]][]) {
-      const { outcomes } = await alter([of(BROKER, name, ...change)])
+      const { outcomes } = await alter([resourceOf(BROKER, name, ...change)])
       t.strictSame(outcomes, [expected])
     }
   })
@@ -312,48 +312,48 @@ t.test('IncrementalAlterConfigs', async (t) => {
       [op(0, 'root', 'DEBUG'), [INVALID_CONFIG, 'Logger root does not exist!']],
       [
         op(2, 'root', 'DEBUG'),
-        wrong('APPEND operation is not allowed for the BROKER_LOGGER resource'),
+        invalidRequest('APPEND operation is not allowed for the BROKER_LOGGER resource'),
       ],
     ] as [object, unknown[]][]) {
-      const { outcomes } = await alter([of(BROKER_LOGGER, '1', change)])
+      const { outcomes } = await alter([resourceOf(BROKER_LOGGER, '1', change)])
       t.strictSame(outcomes, [expected])
     }
-    const { outcomes, asked } = await alter([of(BROKER_LOGGER, '1')])
+    const { outcomes, requests } = await alter([resourceOf(BROKER_LOGGER, '1')])
     t.strictSame(outcomes, [OK])
-    t.equal(asked.length, 0)
-    const other = wrong('Unexpected node id. Expected 1, but received 2')
-    t.strictSame((await alter([of(BROKER_LOGGER, '2')])).outcomes, [other])
+    t.equal(requests.length, 0)
+    const other = invalidRequest('Unexpected node id. Expected 1, but received 2')
+    t.strictSame((await alter([resourceOf(BROKER_LOGGER, '2')])).outcomes, [other])
   })
 
   t.test('requires authorization', async (t) => {
-    const services = running(
+    const services = brokerServices(
       denyingAuthorizer((operation) => operation === AclOperation.ALTER_CONFIGS),
     )
-    const { outcomes, asked } = await alter([of(TOPIC, 'a'), of(GROUP, 'g')], services)
+    const { outcomes, requests } = await alter([resourceOf(TOPIC, 'a'), resourceOf(GROUP, 'g')], services)
     t.strictSame(outcomes, [
       [ErrorCode.TOPIC_AUTHORIZATION_FAILED, 'Topic authorization failed.'],
       [ErrorCode.GROUP_AUTHORIZATION_FAILED, 'Group authorization failed.'],
     ])
-    t.equal(asked.length, 0)
+    t.equal(requests.length, 0)
   })
 })
 
 t.test('AlterConfigs', async (t) => {
-  const services = running()
+  const services = brokerServices()
   const resources = [
-    of(TOPIC, 'a', { name: 'retention.ms', value: '1' }),
-    of(BROKER, '1', { name: 'num.io.threads', value: '-1' }),
-    of(BROKER_LOGGER, '1'),
-    of(77, 'x'),
+    resourceOf(TOPIC, 'a', { name: 'retention.ms', value: '1' }),
+    resourceOf(BROKER, '1', { name: 'num.io.threads', value: '-1' }),
+    resourceOf(BROKER_LOGGER, '1'),
+    resourceOf(77, 'x'),
   ]
   const body = await sendRequest(alterConfigs(services), 2, { resources, validateOnly: true })
   t.strictSame(outcomes(body), [
     OK,
-    wrong('Invalid value -1 for configuration num.io.threads: Value must be at least 1'),
-    wrong('Unknown resource type 8'),
-    wrong('Unknown resource type 77'),
+    invalidRequest('Invalid value -1 for configuration num.io.threads: Value must be at least 1'),
+    invalidRequest('Unknown resource type 8'),
+    invalidRequest('Unknown resource type 77'),
   ])
-  assertMatch(t, services.controller.asked, [
+  assertMatch(t, services.controller.requests, [
     { api: 'AlterConfigs', request: { resources: [{ resourceName: 'a' }], validateOnly: true } },
   ])
 })
@@ -361,7 +361,7 @@ t.test('AlterConfigs', async (t) => {
 t.test('ListConfigResources', async (t) => {
   const list = async (version: number, body: object) => {
     const { errorCode, configResources } = await sendRequest(
-      listConfigResources(running()),
+      listConfigResources(brokerServices()),
       version,
       body,
     )

@@ -12,35 +12,35 @@ import {
   type HandlerOutcome,
   newPeer,
 } from '../../../support/broker/data-plane-fixture.js'
-import { batchOf, bodyOf, rigFor, summary, VERSION } from '../../../support/broker/fetch-fixture.js'
+import { batchOf, bodyOf, createFixture, summary, VERSION } from '../../../support/broker/fetch-fixture.js'
 import { MEGABYTE } from '../../../support/storage/storage-fixture.js'
 
 const UNKNOWN_ID = 'ESIzRFVmd4iZqrvM3e7_EA'
 
 t.test('a fetch starts at the batch that contains the offset', async (t) => {
-  const { plane, request: sendRequest } = await rigFor(t)
+  const { plane, sendFetch } = await createFixture(t)
   const topicId = plane.createTopic('pets', 2)
   await plane.append('pets', batchOf('cat', 'dog'))
   await plane.append('pets', batchOf('cow'))
-  const whole = await sendRequest([{ topicId, fetchOffset: 1 }])
+  const whole = await sendFetch([{ topicId, fetchOffset: 1 }])
   t.strictSame(summary(whole), [[0, 0, ['cat', 'dog', 'cow']]])
   const { highWatermark, lastStableOffset, logStartOffset } = whole.responses[0].partitions[0]
   t.strictSame([highWatermark, lastStableOffset, logStartOffset], [3, 3, 0])
-  t.strictSame(summary(await sendRequest([{ topicId, fetchOffset: 2 }])), [[0, 0, ['cow']]])
-  t.strictSame(summary(await sendRequest([{ topicId, fetchOffset: 3 }])), [[0, 0, []]])
-  const outside = await sendRequest([{ topicId, fetchOffset: 4 }])
+  t.strictSame(summary(await sendFetch([{ topicId, fetchOffset: 2 }])), [[0, 0, ['cow']]])
+  t.strictSame(summary(await sendFetch([{ topicId, fetchOffset: 3 }])), [[0, 0, []]])
+  const outside = await sendFetch([{ topicId, fetchOffset: 4 }])
   t.strictSame(summary(outside), [[0, ErrorCode.OFFSET_OUT_OF_RANGE, []]])
   t.equal(outside.responses[0].partitions[0].highWatermark, -1)
 })
 
 t.test('the first batch is returned whole, and later ones are limited by size', async (t) => {
-  const { plane, request: sendRequest } = await rigFor(t)
+  const { plane, sendFetch } = await createFixture(t)
   const topicId = plane.createTopic('sizes', 2)
   const batch = batchOf('x'.repeat(500))
   for (const partition of [0, 1, 0, 1]) await plane.append('sizes', Buffer.from(batch), partition)
   const lengths = async (partitionMaxBytes: number, maxBytes: number) => {
-    const wanted = [0, 1].map((partition) => ({ topicId, partition, partitionMaxBytes }))
-    const response = await sendRequest(wanted, { maxBytes })
+    const requested = [0, 1].map((partition) => ({ topicId, partition, partitionMaxBytes }))
+    const response = await sendFetch(requested, { maxBytes })
     return response.responses[0].partitions.map((each: Body) => each.records.length)
   }
   const size = batch.length
@@ -51,11 +51,11 @@ t.test('the first batch is returned whole, and later ones are limited by size', 
 })
 
 t.test('errors are reported per partition', async (t) => {
-  const { plane, request: sendRequest } = await rigFor(t)
+  const { plane, sendFetch } = await createFixture(t)
   const topicId = plane.createTopic('here')
   const elsewhere = plane.createTopic('elsewhere', 1, {}, 2)
   plane.registerOther(2, 9192)
-  const response = await sendRequest([
+  const response = await sendFetch([
     { topicId: UNKNOWN_ID },
     { topicId: elsewhere },
     { topicId, partition: 7 },
@@ -77,13 +77,13 @@ t.test('errors are reported per partition', async (t) => {
 })
 
 t.test('a waiting fetch learns the new leader and its address', async (t) => {
-  const { plane, request: sendRequest } = await rigFor(t)
+  const { plane, sendFetch } = await createFixture(t)
   plane.registerOther(2, 9192)
   const topicId = plane.createTopic('pets')
-  const heard = sendRequest([{ topicId, currentLeaderEpoch: 0 }], { maxWaitMs: 500 })
+  const received = sendFetch([{ topicId, currentLeaderEpoch: 0 }], { maxWaitMs: 500 })
   await new Promise(setImmediate)
   plane.electLeader(topicId, 0, 2)
-  const response = await heard
+  const response = await received
   const [{ errorCode, currentLeader }] = response.responses[0].partitions
   t.equal(errorCode, ErrorCode.FENCED_LEADER_EPOCH)
   t.strictSame(currentLeader, { leaderId: 2, leaderEpoch: 1 })
@@ -91,11 +91,11 @@ t.test('a waiting fetch learns the new leader and its address', async (t) => {
 })
 
 t.test('a fenced leader is reported without its address', async (t) => {
-  const { plane, request: sendRequest } = await rigFor(t)
+  const { plane, sendFetch } = await createFixture(t)
   plane.registerOther(2, 9192)
   const topicId = plane.createTopic('elsewhere', 1, {}, 2)
   plane.replay({ type: 'FenceBrokerRecord', data: { id: 2, epoch: 5 } })
-  const response = await sendRequest([{ topicId }])
+  const response = await sendFetch([{ topicId }])
   const [{ errorCode, currentLeader }] = response.responses[0].partitions
   t.equal(errorCode, ErrorCode.NOT_LEADER_OR_FOLLOWER)
   t.strictSame(currentLeader, { leaderId: 2, leaderEpoch: 0 })
@@ -103,11 +103,11 @@ t.test('a fenced leader is reported without its address', async (t) => {
 })
 
 t.test('a follower that is not a replica is rejected', async (t) => {
-  const { plane, request: sendRequest } = await rigFor(t)
+  const { plane, sendFetch } = await createFixture(t)
   const topicId = plane.createTopic('pets')
   const replicaState = { replicaId: 5, replicaEpoch: 1 }
   const codes = async (more: object) => {
-    const response = await sendRequest([{ topicId, ...more }], { replicaState })
+    const response = await sendFetch([{ topicId, ...more }], { replicaState })
     return response.responses[0].partitions[0].errorCode
   }
   t.equal(await codes({}), ErrorCode.NOT_LEADER_OR_FOLLOWER)
@@ -115,101 +115,101 @@ t.test('a follower that is not a replica is rejected', async (t) => {
 })
 
 t.test('a client with a diverged log gets the diverging epoch (KIP-595)', async (t) => {
-  const { plane, request: sendRequest } = await rigFor(t)
+  const { plane, sendFetch } = await createFixture(t)
   const topicId = plane.createTopic('pets')
   await plane.append('pets', batchOf('a', 'b', 'c'))
   plane.electLeader(topicId, 0, plane.nodeId)
   await plane.append('pets', batchOf('d'))
-  const diverging = await sendRequest([{ topicId, fetchOffset: 4, lastFetchedEpoch: 0 }])
+  const diverging = await sendFetch([{ topicId, fetchOffset: 4, lastFetchedEpoch: 0 }])
   const [partition] = diverging.responses[0].partitions
   t.strictSame(partition.divergingEpoch, { epoch: 0, endOffset: 3 })
   t.equal(partition.records.length, 0)
-  const agreeing = await sendRequest([{ topicId, fetchOffset: 3, lastFetchedEpoch: 0 }])
+  const agreeing = await sendFetch([{ topicId, fetchOffset: 3, lastFetchedEpoch: 0 }])
   t.strictSame(summary(agreeing), [[0, 0, ['d']]])
-  const later = await sendRequest([{ topicId, fetchOffset: 3, lastFetchedEpoch: 8 }])
+  const later = await sendFetch([{ topicId, fetchOffset: 3, lastFetchedEpoch: 8 }])
   t.strictSame(summary(later), [[0, ErrorCode.OFFSET_OUT_OF_RANGE, []]])
 })
 
 t.test('a fetch waits without holding records in memory', async (t) => {
-  const { plane, handler } = await rigFor(t)
+  const { plane, handler } = await createFixture(t)
   const topicId = plane.createTopic('pets')
   await plane.append('pets', batchOf('cat'))
   const peer = newPeer()
-  const begin = (more: object, wanted: object = {}) => {
-    const heard: HandlerOutcome[] = []
-    const body = bodyOf([{ topicId, ...wanted }], { maxWaitMs: 10_000, ...more })
-    void plane.request(handler, VERSION, body, peer).then((response) => heard.push(response))
-    return heard
+  const startFetch = (more: object, requested: object = {}) => {
+    const received: HandlerOutcome[] = []
+    const body = bodyOf([{ topicId, ...requested }], { maxWaitMs: 10_000, ...more })
+    void plane.request(handler, VERSION, body, peer).then((response) => received.push(response))
+    return received
   }
   const settle = () => new Promise((resolve) => setImmediate(resolve))
 
   await t.test('until enough bytes are available', async (t) => {
-    const heard = begin({ minBytes: 300 })
+    const received = startFetch({ minBytes: 300 })
     await settle()
     t.equal(plane.replicas.purgatory.size, 1)
     await plane.append('pets', batchOf('dog'))
     await settle()
-    t.equal(heard.length, 0)
+    t.equal(received.length, 0)
     await plane.append('pets', batchOf('x'.repeat(200)))
     await settle()
-    t.strictSame(summary(heard[0] as Body), [[0, 0, ['cat', 'dog', 'x'.repeat(200)]]])
+    t.strictSame(summary(received[0] as Body), [[0, 0, ['cat', 'dog', 'x'.repeat(200)]]])
     t.equal(plane.replicas.purgatory.size, 0)
   })
 
   await t.test('at the log end, until any record arrives', async (t) => {
-    const heard = begin({}, { fetchOffset: 3 })
+    const received = startFetch({}, { fetchOffset: 3 })
     await settle()
     await plane.append('pets', batchOf('cow'))
     await settle()
-    t.strictSame(summary(heard[0] as Body), [[0, 0, ['cow']]])
+    t.strictSame(summary(received[0] as Body), [[0, 0, ['cow']]])
   })
 
   await t.test('until the timeout, and then returns the available records', async (t) => {
-    const heard = begin({ minBytes: 100_000 })
+    const received = startFetch({ minBytes: 100_000 })
     plane.clock.advance(9_999)
     await settle()
-    t.equal(heard.length, 0)
+    t.equal(received.length, 0)
     plane.clock.advance(1)
     await settle()
-    t.equal((heard[0] as Body).responses[0].partitions[0].highWatermark, 4)
+    t.equal((received[0] as Body).responses[0].partitions[0].highWatermark, 4)
     t.equal(plane.replicas.purgatory.size, 0)
   })
 
   await t.test('until the client closes its side of the connection', async (t) => {
     const timers = plane.clock.pendingTimers
-    const heard = begin({}, { fetchOffset: 4 })
+    const received = startFetch({}, { fetchOffset: 4 })
     await settle()
     t.equal(peer.endListeners.size, 1)
     for (const listener of peer.endListeners) listener()
     await settle()
-    t.strictSame(summary(heard[0] as Body), [[0, 0, []]])
+    t.strictSame(summary(received[0] as Body), [[0, 0, []]])
     t.equal(plane.replicas.purgatory.size, 0)
     t.equal(plane.clock.pendingTimers, timers)
     t.equal(peer.endListeners.size, 0)
   })
 
   await t.test('until the leader changes', async (t) => {
-    const heard = begin({}, { fetchOffset: 4, currentLeaderEpoch: 0 })
+    const received = startFetch({}, { fetchOffset: 4, currentLeaderEpoch: 0 })
     await settle()
     plane.electLeader(topicId, 0, plane.nodeId)
     await settle()
-    t.strictSame(summary(heard[0] as Body), [[0, ErrorCode.FENCED_LEADER_EPOCH, []]])
+    t.strictSame(summary(received[0] as Body), [[0, ErrorCode.FENCED_LEADER_EPOCH, []]])
   })
 
   await t.test('until its topic is deleted', async (t) => {
-    const heard = begin({}, { fetchOffset: 4 })
+    const received = startFetch({}, { fetchOffset: 4 })
     await settle()
     plane.deleteTopic(topicId)
     await settle()
-    t.strictSame(summary(heard[0] as Body), [[0, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, []]])
+    t.strictSame(summary(received[0] as Body), [[0, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, []]])
   })
 })
 
 t.test('a duplicate partition is read once, from the last requested offset', async (t) => {
-  const { plane, request: sendRequest } = await rigFor(t)
+  const { plane, sendFetch } = await createFixture(t)
   const topicId = plane.createTopic('pets')
   await plane.append('pets', batchOf('cat'))
-  const response = await sendRequest([{ topicId }, { topicId, fetchOffset: 1 }])
+  const response = await sendFetch([{ topicId }, { topicId, fetchOffset: 1 }])
   t.strictSame(summary(response), [[0, 0, []]])
 })
 
@@ -221,14 +221,14 @@ t.test('uncached data is read off the event loop', async (t) => {
   for (const [partition, value] of ['cat', 'dog', 'cow'].entries()) {
     await plane.append('pets', batchOf(value), partition)
   }
-  const wanted = [0, 1, 2].map((partition) => ({ topicId, partition }))
-  const sendRequest = (more: object = {}) => plane.request(handler, VERSION, bodyOf(wanted, more))
-  t.strictSame(summary((await sendRequest()) as Body), [
+  const requested = [0, 1, 2].map((partition) => ({ topicId, partition }))
+  const sendFetch = (more: object = {}) => plane.request(handler, VERSION, bodyOf(requested, more))
+  t.strictSame(summary((await sendFetch()) as Body), [
     [0, 0, ['cat']],
     [1, 0, ['dog']],
     [2, 0, ['cow']],
   ])
-  t.strictSame(summary((await sendRequest({ maxBytes: 1 })) as Body), [
+  t.strictSame(summary((await sendFetch({ maxBytes: 1 })) as Body), [
     [0, 0, ['cat']],
     [1, 0, []],
     [2, 0, []],
@@ -237,7 +237,7 @@ t.test('uncached data is read off the event loop', async (t) => {
     suffix: 'pets-1/00000000000000000000.log',
     error: new DiskError('EIO', 'the disk is broken'),
   }
-  t.strictSame(summary((await sendRequest()) as Body), [
+  t.strictSame(summary((await sendFetch()) as Body), [
     [0, 0, ['cat']],
     [1, ErrorCode.KAFKA_STORAGE_ERROR, []],
     [2, ErrorCode.KAFKA_STORAGE_ERROR, []],
@@ -245,10 +245,10 @@ t.test('uncached data is read off the event loop', async (t) => {
 })
 
 t.test('memory for unsent records is bounded', async (t) => {
-  const { plane, request: sendRequest } = await rigFor(t)
+  const { plane, sendFetch } = await createFixture(t)
   const topicId = plane.createTopic('pets')
   for (let i = 0; i < 4; i++) await plane.append('pets', batchOf('x'.repeat(1000)))
-  const response = await sendRequest([{ topicId }])
+  const response = await sendFetch([{ topicId }])
   const [{ records }] = response.responses[0].partitions
   const memory = new FetchMemory(1500)
   const request = {
@@ -270,7 +270,7 @@ t.test('memory for unsent records is bounded', async (t) => {
   const first = await read()
   t.equal(first.bytes, 1500)
   const second = await read()
-  t.equal(second.bytes, records.length / 4, 'a batch, so that everybody gets on')
+  t.equal(second.bytes, records.length / 4, 'one batch is always returned, to ensure progress')
   t.equal(memory.bytes, first.bytes + second.bytes)
   for (const data of [first, second, first]) data.release()
   t.equal(memory.bytes, 0)
@@ -291,20 +291,20 @@ t.test('reads in flight count against the memory limit', async (t) => {
 })
 
 t.test('a large fetch yields to the event loop', async (t) => {
-  const { plane, handler } = await rigFor(t)
+  const { plane, handler } = await createFixture(t)
   const topicId = plane.createTopic('pets', 10)
   const value = 'x'.repeat(1_000_000)
   for (let i = 0; i < 10; i++) await plane.append('pets', batchOf(value), i)
-  const wanted = Array.from({ length: 10 }, (_, partition) => ({ topicId, partition }))
-  let othersHadTurn = false
+  const requested = Array.from({ length: 10 }, (_, partition) => ({ topicId, partition }))
+  let hasYielded = false
   setImmediate(() => {
-    othersHadTurn = true
+    hasYielded = true
   })
-  const body = bodyOf(wanted.map((each) => ({ ...each, partitionMaxBytes: 2_000_000 })))
-  const asked = plane.request(handler, VERSION, body)
-  t.notOk(othersHadTurn)
-  const response = (await asked) as Body
-  t.ok(othersHadTurn)
+  const body = bodyOf(requested.map((each) => ({ ...each, partitionMaxBytes: 2_000_000 })))
+  const pending = plane.request(handler, VERSION, body)
+  t.notOk(hasYielded)
+  const response = (await pending) as Body
+  t.ok(hasYielded)
   t.equal(summary(response).length, 10)
   for (const [, , values] of summary(response) as [number, number, string[]][]) {
     t.strictSame(values, [value])
@@ -312,15 +312,15 @@ t.test('a large fetch yields to the event loop', async (t) => {
 })
 
 t.test('a fetch of many partitions yields and misses no concurrent appends', async (t) => {
-  const { plane, request: sendRequest } = await rigFor(t)
+  const { plane, sendFetch } = await createFixture(t)
   const topicId = plane.createTopic('pets', 1000)
-  const wanted = Array.from({ length: 1000 }, (_, partition) => ({ topicId, partition }))
-  const asked = sendRequest(wanted, { maxWaitMs: 60_000 })
+  const requested = Array.from({ length: 1000 }, (_, partition) => ({ topicId, partition }))
+  const pending = sendFetch(requested, { maxWaitMs: 60_000 })
   const opened = (): number => [...plane.logs.logs()].length
   await new Promise(setImmediate)
-  t.ok(opened() > 0 && opened() < 1000, 'not all are opened at once')
+  t.ok(opened() > 0 && opened() < 1000, 'logs are opened incrementally')
   await plane.append('pets', batchOf('a'), 0)
-  const found = summary(await asked)
+  const found = summary(await pending)
   t.equal(found.length, 1000)
   t.strictSame(found[0], [0, ErrorCode.NONE, ['a']])
 })

@@ -7,31 +7,31 @@ import type {
 } from '../../../../src/controller/channel.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { AclOperation } from '../../../../src/security/authorizer.js'
-import { denyingAuthorizer, request, servicesOf } from '../admin-fixtures.js'
+import { denyingAuthorizer, sendRequest, servicesOf } from '../admin-fixtures.js'
 
 t.test('a coordinator topic is created as the broker, not as the requesting client', async (t) => {
-  const askers: ControllerRequestContext[] = []
+  const contexts: ControllerRequestContext[] = []
   const controller = {
-    request: async (_api: string, _version: number, _request: object, asker: object) => {
-      askers.push(asker as ControllerRequestContext)
+    request: async (_api: string, _version: number, _request: object, context: object) => {
+      contexts.push(context as ControllerRequestContext)
       return { topics: [] }
     },
   } as unknown as ControllerChannel
   const authorizer = denyingAuthorizer((operation) => operation === AclOperation.CREATE)
   const services = { ...servicesOf({ controller, authorizer }), groups: {}, transactions: {} }
 
-  const found = await request(findCoordinator(services as never), 4, {
+  const found = await sendRequest(findCoordinator(services as never), 4, {
     keyType: 0,
     coordinatorKeys: ['a'],
   })
   t.equal(found.coordinators[0].errorCode, ErrorCode.COORDINATOR_NOT_AVAILABLE)
-  t.equal(askers.length, 1)
-  t.equal(askers[0]!.clientAddress, undefined)
+  t.equal(contexts.length, 1)
+  t.equal(contexts[0]!.clientAddress, undefined)
 
-  const { topics } = await request(metadata(services as never), 12, {
+  const { topics } = await sendRequest(metadata(services as never), 12, {
     topics: [{ name: '__consumer_offsets' }],
     allowAutoTopicCreation: true,
   })
   t.equal(topics[0].errorCode, ErrorCode.TOPIC_AUTHORIZATION_FAILED)
-  t.equal(askers.length, 1)
+  t.equal(contexts.length, 1)
 })

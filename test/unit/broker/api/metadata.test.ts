@@ -14,7 +14,7 @@ import {
   peer,
   replay,
   ScriptedController,
-  request as sendRequest,
+  sendRequest,
   servicesOf,
   stateOf,
   TOPIC_A,
@@ -138,11 +138,11 @@ t.test('Metadata', async (t) => {
 })
 
 t.test('a requested topic that does not exist', async (t) => {
-  const creating = () => {
+  const setUpAutoCreation = () => {
     const state = stateOf(broker(1))
     const controller = new ScriptedController(({ topics }) => {
-      const made = topics.filter(({ name }: Body) => name !== 'refused')
-      for (const { name } of made) replay(state, ...topic(name, TOPIC_A, [[1]]))
+      const created = topics.filter(({ name }: Body) => name !== 'refused')
+      for (const { name } of created) replay(state, ...topic(name, TOPIC_A, [[1]]))
       return {
         topics: topics.map(({ name }: Body) => ({
           name,
@@ -159,15 +159,15 @@ t.test('a requested topic that does not exist', async (t) => {
       [{}, { numPartitions: -1, replicationFactor: -1 }],
       [settings, { numPartitions: 1, replicationFactor: 3 }],
     ] as const) {
-      const { state, controller } = creating()
+      const { state, controller } = setUpAutoCreation()
       const handler = metadata(servicesOf({ state, controller, config: configOf(set) }))
       await sendRequest(handler, 4, { topics: [{ name: 'new' }], allowAutoTopicCreation: true })
-      assertMatch(t, controller.asked, [{ request: { topics: [{ name: 'new', ...expected }] } }])
+      assertMatch(t, controller.requests, [{ request: { topics: [{ name: 'new', ...expected }] } }])
     }
   })
 
   t.test('is created and usable when the response arrives', async (t) => {
-    const { state, controller } = creating()
+    const { state, controller } = setUpAutoCreation()
     const config = configOf({ 'num.partitions': '4' })
     const handler = metadata(servicesOf({ state, controller, config }))
     const body = await sendRequest(handler, 4, {
@@ -175,7 +175,7 @@ t.test('a requested topic that does not exist', async (t) => {
       allowAutoTopicCreation: true,
     })
     assertMatch(t, body.topics, [{ name: 'new', errorCode: 0, partitions: [{ leaderId: 1 }] }])
-    assertMatch(t, controller.asked, [
+    assertMatch(t, controller.requests, [
       {
         api: 'CreateTopics',
         principal: 'User:ANONYMOUS',
@@ -185,7 +185,7 @@ t.test('a requested topic that does not exist', async (t) => {
   })
 
   t.test('is created once for concurrent requests', async (t) => {
-    const { state, controller } = creating()
+    const { state, controller } = setUpAutoCreation()
     const handler = metadata(servicesOf({ state, controller }))
     const topics = [{ name: 'new' }]
     const bodies = await Promise.all([
@@ -193,21 +193,21 @@ t.test('a requested topic that does not exist', async (t) => {
       sendRequest(handler, 13, { topics }),
     ])
     for (const body of bodies) t.strictSame(outcomes(body), [['new', 0]])
-    t.equal(controller.asked.length, 1)
+    t.equal(controller.requests.length, 1)
   })
 
   t.test('is reported as unknown once to the client that just deleted it', async (t) => {
-    const { state, controller } = creating()
+    const { state, controller } = setUpAutoCreation()
     const services = servicesOf({ state, controller })
     services.deletedTopics.add(peer, 'new')
     const [handler, topics] = [metadata(services), [{ name: 'new' }]]
     t.strictSame(outcomes(await sendRequest(handler, 13, { topics })), [['new', UNKNOWN]])
-    t.equal(controller.asked.length, 1, 'it is created all the same')
+    t.equal(controller.requests.length, 1, 'the topic is still created')
     t.strictSame(outcomes(await sendRequest(handler, 13, { topics })), [['new', 0]])
   })
 
   t.test('is unknown if it cannot be created', async (t) => {
-    const { state, controller } = creating()
+    const { state, controller } = setUpAutoCreation()
     const handler = metadata(servicesOf({ state, controller }))
     t.strictSame(outcomes(await sendRequest(handler, 13, { topics: [{ name: 'refused' }] })), [
       ['refused', UNKNOWN],
@@ -215,11 +215,11 @@ t.test('a requested topic that does not exist', async (t) => {
     t.strictSame(outcomes(await sendRequest(handler, 13, { topics: [{ name: 'not legal' }] })), [
       ['not legal', ErrorCode.INVALID_TOPIC_EXCEPTION],
     ])
-    t.equal(controller.asked.length, 1, 'an illegal name is not asked for')
+    t.equal(controller.requests.length, 1, 'an invalid name is not forwarded')
   })
 
   t.test('is unknown if auto-creation is disabled', async (t) => {
-    const { state, controller } = creating()
+    const { state, controller } = setUpAutoCreation()
     const topics = [{ name: 'new' }]
     const off = configOf({ 'auto.create.topics.enable': 'false' })
     const authorizer = denyingAuthorizer((operation) => operation === AclOperation.CREATE)
@@ -232,15 +232,15 @@ t.test('a requested topic that does not exist', async (t) => {
       const body = await sendRequest(handler, 13, { topics, allowAutoTopicCreation })
       t.strictSame(outcomes(body), [['new', code]])
     }
-    t.equal(controller.asked.length, 0)
+    t.equal(controller.requests.length, 0)
   })
 
   t.test('gets dedicated settings if it is internal', async (t) => {
-    const { state, controller } = creating()
+    const { state, controller } = setUpAutoCreation()
     const handler = metadata(servicesOf({ state, controller }))
     const body = await sendRequest(handler, 13, { topics: [{ name: '__consumer_offsets' }] })
     assertMatch(t, body.topics, [{ isInternal: true, errorCode: 0 }])
-    const { request } = controller.asked[0]!
+    const { request } = controller.requests[0]!
     assertMatch(t, request.topics, [{ numPartitions: 50, replicationFactor: 1 }])
     assertMatch(t, request.topics[0].configs, [
       { name: 'cleanup.policy', value: 'compact' },

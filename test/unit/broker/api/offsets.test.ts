@@ -156,7 +156,7 @@ t.test('records before an offset are deleted', async (t) => {
     return errorCode === 0 ? lowWatermark : [errorCode]
   }
   t.equal(await deleteUpTo(2), 2)
-  t.equal(await deleteUpTo(1), 2, 'there is no way back')
+  t.equal(await deleteUpTo(1), 2, 'the log start offset never decreases')
   t.strictSame(await deleteUpTo(4), [ErrorCode.OFFSET_OUT_OF_RANGE])
   t.strictSame(await deleteUpTo(-2), [ErrorCode.OFFSET_OUT_OF_RANGE])
   t.strictSame(await deleteUpTo(0, 'kept'), [ErrorCode.POLICY_VIOLATION])
@@ -205,10 +205,10 @@ t.test('an offset lookup for many partitions yields to the event loop', async (t
   })
   const opened = (): number => [...plane.logs.logs()].length
   const body = { replicaId: -1, topics: [{ name: 'pets', partitions }] }
-  const asked = plane.request(listOffsets(plane), 11, body)
+  const pending = plane.request(listOffsets(plane), 11, body)
   await new Promise(setImmediate)
   t.ok(opened() > 1 && opened() < 1000)
-  const response = (await asked) as Body
+  const response = (await pending) as Body
   t.strictSame(
     response.topics[0].partitions.map(({ offset }: Body) => offset),
     [...Array(999).fill(0), 2],
@@ -228,10 +228,10 @@ t.test('other requests also open many partitions incrementally', async (t) => {
     const plane = await DataPlane.start(t)
     plane.createTopic('pets', 1000)
     await plane.append('pets', batchOf(['a', 'b']), 999)
-    const asked = plane.request(api(plane), version, { topics: [topic], timeoutMs: 1000 })
+    const pending = plane.request(api(plane), version, { topics: [topic], timeoutMs: 1000 })
     await new Promise(setImmediate)
     t.ok([...plane.logs.logs()].length < 1000, api.name)
-    const { partitions } = ((await asked) as Body).topics[0]
+    const { partitions } = ((await pending) as Body).topics[0]
     t.strictSame(
       partitions.map((each: Body) => each[field]),
       [...Array(999).fill(0), api === describeProducers ? ErrorCode.NONE : 2],

@@ -15,7 +15,7 @@ import type { Teardown } from '../../../support/teardown.js'
 
 const VERSION = 12
 
-async function rigFor(t: Teardown) {
+async function createFixture(t: Teardown) {
   const plane = await DataPlane.start(t)
   const handler = produce(plane)
   const send = (
@@ -35,7 +35,7 @@ async function rigFor(t: Teardown) {
   return { plane, handler, send, codeOf }
 }
 
-/** A batch whose records are a zstd frame of `mebibytes` times the same byte, as its header says. */
+/** Returns a batch whose zstd frame decompresses to `mebibytes` MiB of one repeated byte. */
 function zstdBomb(mebibytes: number): Buffer {
   const blocks = 8 * mebibytes
   const frame = Buffer.alloc(14 + 4 * blocks)
@@ -55,16 +55,16 @@ function zstdBomb(mebibytes: number): Buffer {
   return batch
 }
 
-const partitionOf = (heard: HandlerOutcome) => (heard as Body).responses[0].partitionResponses[0]
+const partitionOf = (outcome: HandlerOutcome) => (outcome as Body).responses[0].partitionResponses[0]
 
 t.test('batches are appended in arrival order', async (t) => {
-  const { plane, send } = await rigFor(t)
+  const { plane, send } = await createFixture(t)
   plane.createTopic('pets')
-  const answers = await Promise.all(
+  const results = await Promise.all(
     ['a', 'b', 'c'].map((value) => send('pets', batchOf([value, `${value}2`]))),
   )
   t.strictSame(
-    answers.map((response) => partitionOf(response).baseOffset),
+    results.map((response) => partitionOf(response).baseOffset),
     [0, 2, 4],
   )
   const { log } = plane.replicas.partition('pets', 0)
@@ -73,7 +73,7 @@ t.test('batches are appended in arrival order', async (t) => {
 })
 
 t.test('a batch that is slow to validate keeps its position', async (t) => {
-  const { plane, handler } = await rigFor(t)
+  const { plane, handler } = await createFixture(t)
   plane.createTopic('pets')
   plane.createTopic('tight', 1, { 'compression.type': 'gzip' })
   const peer = newPeer()
@@ -85,7 +85,7 @@ t.test('a batch that is slow to validate keeps its position', async (t) => {
       producerEpoch: 0,
       baseSequence: sequence,
     })
-  const answers = await Promise.all(
+  const results = await Promise.all(
     [large, 'a', large, 'b'].map((value, sequence) => {
       const topicData = ['pets', 'tight'].map((name) => ({
         name,
@@ -95,7 +95,7 @@ t.test('a batch that is slow to validate keeps its position', async (t) => {
     }),
   )
   t.strictSame(
-    answers.map((response) => partitionOf(response).baseOffset),
+    results.map((response) => partitionOf(response).baseOffset),
     [0, 1, 2, 3],
   )
   const { log } = plane.replicas.partition('pets', 0)
@@ -106,7 +106,7 @@ t.test('a batch that is slow to validate keeps its position', async (t) => {
 })
 
 t.test('a batch may decompress to much more than its size', async (t) => {
-  const { plane, send } = await rigFor(t)
+  const { plane, send } = await createFixture(t)
   plane.createTopic('pets', 1, { 'max.message.bytes': '10000000' })
   const value = 'x'.repeat(65 * MEGABYTE)
   for (const compression of [CompressionType.GZIP, CompressionType.ZSTD]) {
@@ -120,7 +120,7 @@ t.test('a batch may decompress to much more than its size', async (t) => {
 })
 
 t.test('each partition gets its own result', async (t) => {
-  const { plane, handler } = await rigFor(t)
+  const { plane, handler } = await createFixture(t)
   plane.createTopic('pets')
   plane.createTopic('elsewhere', 1, {}, 2)
   plane.registerOther(2, 9192)
@@ -157,7 +157,7 @@ t.test('each partition gets its own result', async (t) => {
 })
 
 t.test('acks determines the response', async (t) => {
-  const { plane, send, codeOf } = await rigFor(t)
+  const { plane, send, codeOf } = await createFixture(t)
   plane.createTopic('pets')
   t.equal(await send('pets', batchOf(['a']), { acks: 0 }), NO_RESPONSE)
   t.equal(await send('none', batchOf(['a']), { acks: 0 }), CLOSE_CONNECTION)
@@ -165,7 +165,7 @@ t.test('acks determines the response', async (t) => {
 })
 
 t.test('invalid writes are rejected', async (t) => {
-  const { plane, send, codeOf } = await rigFor(t)
+  const { plane, send, codeOf } = await createFixture(t)
   plane.createTopic('pets')
   plane.createTopic('__consumer_offsets')
   plane.createTopic('small', 1, { 'max.message.bytes': '100' })
@@ -179,7 +179,7 @@ t.test('invalid writes are rejected', async (t) => {
 })
 
 t.test('a duplicate idempotent batch gets the original response', async (t) => {
-  const { plane, send, codeOf } = await rigFor(t)
+  const { plane, send, codeOf } = await createFixture(t)
   plane.createTopic('pets')
   const from = (baseSequence: number) =>
     batchOf(['a', 'b'], { producerId: 5, producerEpoch: 0, baseSequence })
@@ -195,7 +195,7 @@ t.test('a duplicate idempotent batch gets the original response', async (t) => {
 })
 
 t.test('LogAppendTime stamps records with the append time', async (t) => {
-  const { plane, send } = await rigFor(t)
+  const { plane, send } = await createFixture(t)
   plane.createTopic('pets', 1, { 'message.timestamp.type': 'LogAppendTime' })
   plane.clock.advance(500)
   const response = partitionOf(await send('pets', batchOf(['a'], { timestamp: 1 })))
@@ -203,7 +203,7 @@ t.test('LogAppendTime stamps records with the append time', async (t) => {
 })
 
 t.test('the old id of a recreated topic is unknown', async (t) => {
-  const { plane, handler } = await rigFor(t)
+  const { plane, handler } = await createFixture(t)
   const old = plane.createTopic('pets')
   plane.deleteTopic(old)
   plane.createTopic('pets')
@@ -215,13 +215,13 @@ t.test('the old id of a recreated topic is unknown', async (t) => {
   t.equal(partitionOf(response).errorCode, ErrorCode.UNKNOWN_TOPIC_ID)
 })
 
-/** One connection to a topic of so many partitions. `send` gives what `pick` takes of each one's answer. */
+/** Creates a topic and a connection. `send` maps each partition response with `pick`. */
 async function producerOfMany<T>(
-  t: Parameters<typeof rigFor>[0],
+  t: Parameters<typeof createFixture>[0],
   partitions: number,
   pick: (response: Body) => T,
 ) {
-  const { plane, handler } = await rigFor(t)
+  const { plane, handler } = await createFixture(t)
   plane.createTopic('pets', partitions)
   const peer = newPeer()
   const send = async (indexes: number[]): Promise<T[]> => {

@@ -6,7 +6,7 @@ import {
   broker,
   configOf,
   denyingAuthorizer,
-  request,
+  sendRequest,
   ScriptedController,
   servicesOf,
   setting,
@@ -17,8 +17,8 @@ const BROKER = 4
 
 type State = ReturnType<typeof stateOf>
 
-/** DescribeConfigs of a broker that has that state. */
-function describing(state: State): (resource: object, more?: object) => Promise<Body[]> {
+/** Returns a function that sends DescribeConfigs to a broker with this state. */
+function configDescriber(state: State): (resource: object, more?: object) => Promise<Body[]> {
   const config = configOf({})
   config.update(state)
   const services = servicesOf({
@@ -29,14 +29,14 @@ function describing(state: State): (resource: object, more?: object) => Promise<
   })
   return async (resource, more) => {
     const resources = [{ resourceType: BROKER, ...resource }]
-    const { results } = await request(describeConfigs(services), 4, { resources, ...more })
+    const { results } = await sendRequest(describeConfigs(services), 4, { resources, ...more })
     return results[0].configs
   }
 }
 
 t.test('dynamic-only configs have a type and are listed first when set', async (t) => {
   const [leader, follower] = ['leader', 'follower'].map((of) => `${of}.replication.throttled.rate`)
-  const configs = describing(
+  const configs = configDescriber(
     stateOf(
       broker(1),
       setting(BROKER, '1', leader!, '123'),
@@ -45,8 +45,8 @@ t.test('dynamic-only configs have a type and are listed first when set', async (
     ),
   )
   const describe = async (resourceName: string): Promise<Body[]> => {
-    const shown = { includeSynonyms: true, includeDocumentation: false }
-    return (await configs({ resourceName, configurationKeys: null }, shown)).slice(0, 2)
+    const options = { includeSynonyms: true, includeDocumentation: false }
+    return (await configs({ resourceName, configurationKeys: null }, options)).slice(0, 2)
   }
   const rate = { isSensitive: false, readOnly: false, configType: 5 }
   assertMatch(t, await describe('1'), [
@@ -71,11 +71,11 @@ t.test('dynamic-only configs have a type and are listed first when set', async (
 t.test('a listener-prefixed config has the type of its base config', async (t) => {
   const name = 'listener.name.plaintext.ssl.keystore.type'
   const secret = 'listener.name.plaintext.ssl.keystore.password'
-  const configs = describing(
+  const configs = configDescriber(
     stateOf(broker(1), setting(BROKER, '1', name, 'PEM'), setting(BROKER, '1', secret, 'x')),
   )
-  const shown = await configs({ resourceName: '1', configurationKeys: [name, secret] })
-  const entries = new Map(shown.map((entry) => [entry.name, entry]))
+  const described = await configs({ resourceName: '1', configurationKeys: [name, secret] })
+  const entries = new Map(described.map((entry) => [entry.name, entry]))
   t.match(entries.get(name), { value: 'PEM', isSensitive: false, configSource: 2, configType: 2 })
   t.match(entries.get(secret), { value: null, isSensitive: true, configSource: 2, configType: 9 })
 })

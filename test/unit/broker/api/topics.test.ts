@@ -13,7 +13,7 @@ import {
   denyingAuthorizer,
   peer,
   ScriptedController,
-  request as sendRequest,
+  sendRequest,
   servicesOf,
   stateOf,
   TOPIC_A,
@@ -60,7 +60,7 @@ t.test('CreateTopics', async (t) => {
     assertMatch(t, body.topics, [
       { name: 'a', topicId: TOPIC_A, errorCode: 0, numPartitions: 2, configs: [{ value: '1' }] },
     ])
-    assertMatch(t, controller.asked, [
+    assertMatch(t, controller.requests, [
       { api: 'CreateTopics', version: 7, principal: 'User:ANONYMOUS' },
     ])
   })
@@ -78,7 +78,7 @@ t.test('CreateTopics', async (t) => {
       { name: 'a', errorCode: 0 },
       { name: 'twice', errorCode: INVALID_REQUEST, errorMessage: 'Duplicate topic name.' },
     ])
-    assertMatch(t, controller.asked, [{ request: { topics: [{ name: 'a' }] } }])
+    assertMatch(t, controller.requests, [{ request: { topics: [{ name: 'a' }] } }])
   })
 
   t.test('requires CREATE on the topic or the cluster', async (t) => {
@@ -117,9 +117,9 @@ t.test('a request for the controller', async (t) => {
   t.test('is retried while there is no active controller', async (t) => {
     const controller = creator()
     const absent = [1, 2, 3]
-    const request: typeof controller.request = async (...given) => {
+    const request: typeof controller.request = async (...args) => {
       if (absent.pop()) throw new KafkaError(ErrorCode.NOT_CONTROLLER)
-      return ScriptedController.prototype.request.apply(controller, given) as never
+      return ScriptedController.prototype.request.apply(controller, args) as never
     }
     const services = servicesOf({ controller: { request } })
     const { topics } = await sendRequest(createTopics(services), 7, creation(['a']))
@@ -152,7 +152,7 @@ t.test('a request for the controller', async (t) => {
       const { topics } = await sendRequest(createTopics(services), 7, creation(['a'], timeoutMs))
       assertMatch(t, topics, [{ errorCode: REQUEST_TIMED_OUT }])
     }
-    t.equal(controller.asked.length, 0)
+    t.equal(controller.requests.length, 0)
   })
 
   t.test("fails with the controller's error", async (t) => {
@@ -182,7 +182,7 @@ t.test('CreatePartitions', async (t) => {
     { name: 'b', errorCode: TOPIC_AUTHORIZATION_FAILED },
     { name: 'c', errorCode: INVALID_REQUEST, errorMessage: 'Duplicate topic name.' },
   ])
-  assertMatch(t, controller.asked, [{ request: { topics: [{ name: 'a' }], validateOnly: true } }])
+  assertMatch(t, controller.requests, [{ request: { topics: [{ name: 'a' }], validateOnly: true } }])
 })
 
 t.test('DeleteTopics', async (t) => {
@@ -200,18 +200,18 @@ t.test('DeleteTopics', async (t) => {
     const handler = deleteTopics(servicesOf({ state, controller, authorizer }))
     const request = { topics, timeoutMs: 1000 }
     const { responses } = await sendRequest(handler, 6, request)
-    return { responses, asked: controller.asked.flatMap(({ request }) => request.topics) }
+    return { responses, requests: controller.requests.flatMap(({ request }) => request.topics) }
   }
   const named = (name: string) => ({ name, topicId: ZERO_UUID })
   const byId = (topicId: string) => ({ name: null, topicId })
 
   t.test('accepts names and ids, and forwards ids to the controller', async (t) => {
-    const { responses, asked } = await remove([named('a'), byId(TOPIC_B)])
+    const { responses, requests } = await remove([named('a'), byId(TOPIC_B)])
     assertMatch(t, byName(responses), [
       { name: 'a', topicId: TOPIC_A, errorCode: 0 },
       { name: 'b', topicId: TOPIC_B, errorCode: 0 },
     ])
-    t.strictSame(asked.map(({ topicId }: Body) => topicId).sort(), [TOPIC_A, TOPIC_B])
+    t.strictSame(requests.map(({ topicId }: Body) => topicId).sort(), [TOPIC_A, TOPIC_B])
   })
 
   t.test('remembers which topics a client has deleted', async (t) => {
@@ -222,11 +222,11 @@ t.test('DeleteTopics', async (t) => {
     })
     const { deletedTopics } = services
     t.notOk(deletedTopics.take(peer, 'no'))
-    t.notOk(deletedTopics.take({ ...peer }, 'a'), 'nobody else')
+    t.notOk(deletedTopics.take({ ...peer }, 'a'), 'other clients are unaffected')
     t.ok(deletedTopics.take(peer, 'a'))
     t.notOk(deletedTopics.take(peer, 'a'), 'once')
     for (let n = 0; n <= 1000; n++) deletedTopics.add(peer, `t${n}`)
-    t.notOk(deletedTopics.take(peer, 't0'), 'it has a bound')
+    t.notOk(deletedTopics.take(peer, 't0'), 'the oldest entry is evicted')
     t.ok(deletedTopics.take(peer, 't1'))
   })
 
@@ -241,39 +241,39 @@ t.test('DeleteTopics', async (t) => {
       { name: 'a', errorCode: 0, errorMessage: null },
       { name: 'no', errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION },
     ])
-    assertMatch(t, controller.asked, [{ request: { topics: [], topicNames: ['a'] } }])
+    assertMatch(t, controller.requests, [{ request: { topics: [], topicNames: ['a'] } }])
   })
 
   t.test('rejects missing or ambiguous topic references', async (t) => {
-    const nobody = 'dddddddddddddddddddddA'
+    const unknownId = 'dddddddddddddddddddddA'
     for (const [topics, expected] of [
       [[named('no')], { name: 'no', errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }],
-      [[byId(nobody)], { name: null, topicId: nobody, errorCode: ErrorCode.UNKNOWN_TOPIC_ID }],
+      [[byId(unknownId)], { name: null, topicId: unknownId, errorCode: ErrorCode.UNKNOWN_TOPIC_ID }],
       [[byId(ZERO_UUID)], { name: null, errorCode: INVALID_REQUEST }],
       [[{ name: 'a', topicId: TOPIC_A }], { name: 'a', errorCode: INVALID_REQUEST }],
       [[named('a'), named('a')], { name: 'a', errorCode: INVALID_REQUEST }],
       [[byId(TOPIC_A), byId(TOPIC_A)], { name: null, errorCode: INVALID_REQUEST }],
       [[byId(TOPIC_A), named('a')], { name: 'a', topicId: TOPIC_A, errorCode: INVALID_REQUEST }],
     ] as [Body[], Body][]) {
-      const { responses, asked } = await remove(topics)
+      const { responses, requests } = await remove(topics)
       assertMatch(t, responses, [expected])
       t.equal(responses.length, 1)
-      t.strictSame(asked, [])
+      t.strictSame(requests, [])
     }
   })
 
   t.test('reveals nothing about topics to unauthorized clients', async (t) => {
-    const seesNot = denyingAuthorizer((_, type) => type === ResourceType.TOPIC || type === 4)
+    const denyAll = denyingAuthorizer((_, type) => type === ResourceType.TOPIC || type === 4)
     const code = TOPIC_AUTHORIZATION_FAILED
     for (const [given, expected] of [
       [named('a'), { name: 'a', topicId: ZERO_UUID }],
       [named('no'), { name: 'no', topicId: ZERO_UUID }],
       [byId(TOPIC_A), { name: null, topicId: TOPIC_A }],
     ] as [Body, Body][]) {
-      assertMatch(t, (await remove([given], seesNot)).responses, [{ ...expected, errorCode: code }])
+      assertMatch(t, (await remove([given], denyAll)).responses, [{ ...expected, errorCode: code }])
     }
-    const seesOnly = denyingAuthorizer((operation) => operation === DELETE)
-    assertMatch(t, (await remove([byId(TOPIC_A)], seesOnly)).responses, [
+    const denyDelete = denyingAuthorizer((operation) => operation === DELETE)
+    assertMatch(t, (await remove([byId(TOPIC_A)], denyDelete)).responses, [
       { name: 'a', errorCode: code },
     ])
     const mayDeleteAll = denyingAuthorizer(

@@ -6,16 +6,16 @@ import { buildEndTxnMarker, ControlRecordType } from '../../../../src/protocol/r
 import { assertMatch } from '../../../support/assert-match.js'
 import { type Body, DataPlane, newPeer } from '../../../support/broker/data-plane-fixture.js'
 import { type BatchOptions, batchOf, START_MS } from '../../../support/storage/storage-fixture.js'
-import { Asked, settle } from '../../coordinator/asked.js'
+import { TrackedRequest, settle } from '../../coordinator/asked.js'
 
-/** The versions of Produce at which what a producer knows of transactions changes. */
+/** The Produce versions that differ in transaction handling. */
 const VERIFIES = 10
 const KNOWS_ABORTABLE = 11
 const ADDS_PARTITION = 12
 
 type Teardown = Parameters<typeof DataPlane.start>[0]
 
-async function rigFor(t: Teardown, properties: Record<string, string> = {}) {
+async function createFixture(t: Teardown, properties: Record<string, string> = {}) {
   const plane = await DataPlane.start(t, properties)
   plane.createTopic('pets', 2)
   plane.createTopic('__transaction_state')
@@ -64,10 +64,10 @@ function txnBatch(baseSequence: number, more: BatchOptions = {}): Buffer {
 }
 
 t.test('the coordinator is queried once, before the first batch of a transaction', async (t) => {
-  const { plane, sendOne, log } = await rigFor(t)
+  const { plane, sendOne, log } = await createFixture(t)
   t.match(await sendOne(txnBatch(0)), { errorCode: ErrorCode.NONE, baseOffset: 0 })
   t.match(await sendOne(txnBatch(1)), { errorCode: ErrorCode.NONE, baseOffset: 1 })
-  t.strictSame(plane.transactions.asked, [
+  t.strictSame(plane.transactions.requests, [
     {
       transactionalId: 'txn',
       producerId: 5,
@@ -80,9 +80,9 @@ t.test('the coordinator is queried once, before the first batch of a transaction
 })
 
 t.test('older clients add the partition themselves', async (t) => {
-  const { plane, sendOne } = await rigFor(t)
+  const { plane, sendOne } = await createFixture(t)
   await sendOne(txnBatch(0), KNOWS_ABORTABLE)
-  assertMatch(t, plane.transactions.asked, [{ verifyOnly: true }])
+  assertMatch(t, plane.transactions.requests, [{ verifyOnly: true }])
 })
 
 t.test('coordinator errors are mapped for each Produce version', async (t) => {
@@ -106,7 +106,7 @@ t.test('coordinator errors are mapped for each Produce version', async (t) => {
     [TRANSACTION_ABORTABLE, [INVALID_TXN_STATE, TRANSACTION_ABORTABLE, TRANSACTION_ABORTABLE]],
     [CONCURRENT_TRANSACTIONS, [NOT_ENOUGH_REPLICAS, NOT_ENOUGH_REPLICAS, CONCURRENT_TRANSACTIONS]],
   ]
-  const { plane, sendOne, log } = await rigFor(t, {
+  const { plane, sendOne, log } = await createFixture(t, {
     'add.partitions.to.txn.retry.backoff.max.ms': '0',
   })
   for (const [code, codes] of expected) {
@@ -135,7 +135,7 @@ t.test('verification fails when the transaction state topic does not exist', asy
 })
 
 t.test('a transaction waits briefly for the markers of the previous one', async (t) => {
-  const { plane, sendOne } = await rigFor(t)
+  const { plane, sendOne } = await createFixture(t)
   plane.transactions.errorCode = ErrorCode.CONCURRENT_TRANSACTIONS
   const response = sendOne(txnBatch(0))
   await settle()
@@ -144,23 +144,23 @@ t.test('a transaction waits briefly for the markers of the previous one', async 
   plane.transactions.errorCode = ErrorCode.NONE
   plane.clock.advance(20)
   t.match(await response, { errorCode: ErrorCode.NONE })
-  t.equal(plane.transactions.asked.length, 3)
+  t.equal(plane.transactions.requests.length, 3)
   t.equal(plane.transactions.waiting.size, 0)
 })
 
 t.test('a transaction proceeds as soon as the previous one has ended', async (t) => {
-  const { plane, sendOne } = await rigFor(t)
+  const { plane, sendOne } = await createFixture(t)
   plane.transactions.errorCode = ErrorCode.CONCURRENT_TRANSACTIONS
   const response = sendOne(txnBatch(0))
   await settle()
   plane.transactions.errorCode = ErrorCode.NONE
   for (const ended of plane.transactions.waiting) ended()
   t.match(await response, { errorCode: ErrorCode.NONE })
-  t.equal(plane.transactions.asked.length, 2)
+  t.equal(plane.transactions.requests.length, 2)
 })
 
 t.test('a connection keeps its order while one of its batches is verified', async (t) => {
-  const { plane, sendOne, log } = await rigFor(t)
+  const { plane, sendOne, log } = await createFixture(t)
   let release = (): void => {}
   plane.transactions.hold = new Promise((resolve) => {
     release = resolve
@@ -174,11 +174,11 @@ t.test('a connection keeps its order while one of its batches is verified', asyn
     { baseOffset: 1 },
     { baseOffset: 2 },
   ])
-  t.equal(plane.transactions.asked.length, 1)
+  t.equal(plane.transactions.requests.length, 1)
 })
 
 t.test('a verification from before a marker admits no batch after it', async (t) => {
-  const { plane, sendOne, end } = await rigFor(t)
+  const { plane, sendOne, end } = await createFixture(t)
   let release = (): void => {}
   plane.transactions.hold = new Promise((resolve) => {
     release = resolve
@@ -191,7 +191,7 @@ t.test('a verification from before a marker admits no batch after it', async (t)
 })
 
 t.test('transactional epochs and sequences are validated', async (t) => {
-  const { sendOne, end, log } = await rigFor(t)
+  const { sendOne, end, log } = await createFixture(t)
   await sendOne(txnBatch(0))
   t.match(await sendOne(batchOf(['x'], { producerId: 5, producerEpoch: 0, baseSequence: 1 })), {
     errorCode: ErrorCode.INVALID_TXN_STATE,
@@ -206,7 +206,7 @@ t.test('transactional epochs and sequences are validated', async (t) => {
 })
 
 t.test('a request may belong to only one transaction', async (t) => {
-  const { send } = await rigFor(t)
+  const { send } = await createFixture(t)
   const { INVALID_PRODUCER_ID_MAPPING, TRANSACTIONAL_ID_AUTHORIZATION_FAILED } = ErrorCode
   const mixed = await send([txnBatch(0), txnBatch(0, { producerId: 6 })], ADDS_PARTITION)
   assertMatch(t, partitionsOf(mixed), Array(2).fill({ errorCode: INVALID_PRODUCER_ID_MAPPING }))
@@ -215,20 +215,20 @@ t.test('a request may belong to only one transaction', async (t) => {
 })
 
 t.test('with verification disabled, batches of older clients are accepted unchecked', async (t) => {
-  const { plane, sendOne } = await rigFor(t, {
+  const { plane, sendOne } = await createFixture(t, {
     'transaction.partition.verification.enable': 'false',
   })
   t.match(await sendOne(txnBatch(0), VERIFIES), { errorCode: ErrorCode.NONE })
-  t.equal(plane.transactions.asked.length, 0)
+  t.equal(plane.transactions.requests.length, 0)
 })
 
 t.test('a read_committed fetch waits for transactions to end', async (t) => {
-  const { plane, sendOne, end } = await rigFor(t)
+  const { plane, sendOne, end } = await createFixture(t)
   await sendOne(txnBatch(0))
   await sendOne(batchOf(['y'.repeat(500)]))
   const read = (minBytes: number) => {
     const partition = { partition: 0, fetchOffset: 0, partitionMaxBytes: 9999 }
-    return new Asked(
+    return new TrackedRequest(
       plane.request(fetch(plane), 12, {
         maxWaitMs: 1000,
         minBytes,
@@ -238,25 +238,25 @@ t.test('a read_committed fetch waits for transactions to end', async (t) => {
       }),
     )
   }
-  const [some, much, most] = [read(1), read(500), read(5000)]
+  const [small, medium, large] = [read(1), read(500), read(5000)]
   await settle()
-  t.notOk(some.isSettled)
+  t.notOk(small.isSettled)
   await sendOne(batchOf(['more']))
   await settle()
-  t.notOk(some.isSettled, 'nothing more can be seen')
+  t.notOk(small.isSettled, 'the last stable offset has not advanced')
   await end(0, 'ABORT')
   await settle()
-  t.ok(some.isSettled && much.isSettled)
-  t.notOk(most.isSettled, 'all that can be seen is less than that')
-  const [partition] = (much.answer as Body).responses[0].partitions
+  t.ok(small.isSettled && medium.isSettled)
+  t.notOk(large.isSettled, 'fewer than minBytes are readable')
+  const [partition] = (medium.response as Body).responses[0].partitions
   t.strictSame(partition.abortedTransactions, [{ producerId: 5, firstOffset: 0 }])
   plane.clock.advance(1000)
   await settle()
-  t.ok(most.isSettled)
+  t.ok(large.isSettled)
 })
 
 t.test('many partitions are opened over several iterations and verified together', async (t) => {
-  const { plane, send } = await rigFor(t)
+  const { plane, send } = await createFixture(t)
   plane.createTopic('wide', 1000)
   const batches = Array.from({ length: 1000 }, () => txnBatch(0))
   const all = send(batches, ADDS_PARTITION, {}, 'wide')
@@ -267,7 +267,7 @@ t.test('many partitions are opened over several iterations and verified together
   t.strictSame(partitionsOf(await all).map(outcome), Array(1000).fill([ErrorCode.NONE, 0]))
   t.strictSame(partitionsOf(await next).map(outcome), [[ErrorCode.NONE, 1]])
   t.strictSame(
-    plane.transactions.asked.map(({ topics }) => topics),
+    plane.transactions.requests.map(({ topics }) => topics),
     [[{ name: 'wide', partitions: [...batches.keys()] }]],
   )
 })

@@ -29,7 +29,7 @@ const { TRANSACTIONAL_ID_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_OR_PARTITION } = Er
 
 type Teardown = Parameters<typeof DataPlane.start>[0]
 
-/** A broker's transactions, asked as clients ask. */
+/** A broker with a transaction coordinator, accessed through its request handlers. */
 class Broker {
   readonly markers = new FakeMarkerChannel()
   readonly transactions: TransactionCoordinator
@@ -76,8 +76,8 @@ class Broker {
   ): Promise<Body> {
     const { transactions, groups, authorizer } = this
     const { metadata } = this.plane
-    const made = handler({ transactions, groups, authorizer, metadata })
-    return this.plane.request(made, version, body) as Promise<Body>
+    const instance = handler({ transactions, groups, authorizer, metadata })
+    return this.plane.request(instance, version, body) as Promise<Body>
   }
 
   async init(version = 5): Promise<Body> {
@@ -87,7 +87,7 @@ class Broker {
     })
   }
 
-  /** @returns of each partition its error */
+  /** Sends AddPartitionsToTxn and returns the error code of each partition. */
   async add(version: number, topics: Record<string, number[]>): Promise<Record<string, number>> {
     const named = Object.entries(topics).map(([name, partitions]) => ({ name, partitions }))
     const producer = { transactionalId: ID, producerId: 1000, producerEpoch: 0 }

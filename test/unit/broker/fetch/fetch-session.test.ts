@@ -14,58 +14,58 @@ import type { Body } from '../../../support/broker/data-plane-fixture.js'
 import {
   batchOf,
   bodyOf,
-  rigFor,
+  createFixture,
   summary,
   VERSION,
-  type Wanted,
+  type FetchTarget,
 } from '../../../support/broker/fetch-fixture.js'
 import { ManualClock } from '../../../support/storage/storage-fixture.js'
 
 t.test('incremental requests and responses contain only changes (KIP-227)', async (t) => {
-  const { plane, request: sendRequest } = await rigFor(t)
+  const { plane, sendFetch } = await createFixture(t)
   const topicId = plane.createTopic('pets', 3)
   await plane.append('pets', batchOf('cat'))
   const all = [0, 1, 2].map((partition) => ({ topicId, partition }))
-  const { sessionId, responses } = await sendRequest(all, { sessionEpoch: 0 })
+  const { sessionId, responses } = await sendFetch(all, { sessionEpoch: 0 })
   t.ok(sessionId > 0)
   t.equal(responses[0].partitions.length, 3)
-  const go = async (sessionEpoch: number, wanted: readonly Wanted[] = [], more: object = {}) => {
-    const response = await sendRequest(wanted, { sessionId, sessionEpoch, ...more })
+  const fetchIncremental = async (sessionEpoch: number, requested: readonly FetchTarget[] = [], more: object = {}) => {
+    const response = await sendFetch(requested, { sessionId, sessionEpoch, ...more })
     return response.errorCode === 0 ? summary(response) : response.errorCode
   }
-  t.strictSame(await go(1), [[0, 0, ['cat']]], 'what was not taken comes again')
-  t.strictSame(await go(2, [{ topicId, fetchOffset: 1 }]), [])
+  t.strictSame(await fetchIncremental(1), [[0, 0, ['cat']]], 'an unchanged offset returns the same records')
+  t.strictSame(await fetchIncremental(2, [{ topicId, fetchOffset: 1 }]), [])
   await plane.append('pets', batchOf('dog'), 1)
-  t.strictSame(await go(3), [[1, 0, ['dog']]])
-  t.equal(await go(3), ErrorCode.INVALID_FETCH_SESSION_EPOCH)
-  t.equal(await go(9), ErrorCode.INVALID_FETCH_SESSION_EPOCH)
+  t.strictSame(await fetchIncremental(3), [[1, 0, ['dog']]])
+  t.equal(await fetchIncremental(3), ErrorCode.INVALID_FETCH_SESSION_EPOCH)
+  t.equal(await fetchIncremental(9), ErrorCode.INVALID_FETCH_SESSION_EPOCH)
   await plane.append('pets', batchOf('cow'), 2)
   t.strictSame(
-    await go(4),
+    await fetchIncremental(4),
     [
       [2, 0, ['cow']],
       [1, 0, ['dog']],
     ],
-    'what was read last comes last',
+    'the most recently read partition is last',
   )
   const forgottenTopicsData = [{ topicId, partitions: [1, 2] }]
-  t.strictSame(await go(5, [], { forgottenTopicsData }), [])
-  t.equal((await sendRequest([], { sessionId: 99, sessionEpoch: 1 })).errorCode, 70)
+  t.strictSame(await fetchIncremental(5, [], { forgottenTopicsData }), [])
+  t.equal((await sendFetch([], { sessionId: 99, sessionEpoch: 1 })).errorCode, 70)
   const other = fetch({ ...plane, fetchSessions: newFetchSessions(plane) })
   const named = await plane.request(other, 12, { ...bodyOf([]), sessionId, sessionEpoch: 6 })
-  t.equal((named as Body).errorCode, ErrorCode.FETCH_SESSION_ID_NOT_FOUND, 'of another cache')
+  t.equal((named as Body).errorCode, ErrorCode.FETCH_SESSION_ID_NOT_FOUND, 'the session is in another cache')
   t.equal(
-    (await sendRequest([], { sessionId, sessionEpoch: 6 }, 12)).errorCode,
+    (await sendFetch([], { sessionId, sessionEpoch: 6 }, 12)).errorCode,
     ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR,
   )
-  t.equal((await sendRequest([], { sessionId, sessionEpoch: -1 })).errorCode, 0, 'closes it')
-  t.equal(await go(6), ErrorCode.FETCH_SESSION_ID_NOT_FOUND)
+  t.equal((await sendFetch([], { sessionId, sessionEpoch: -1 })).errorCode, 0, 'epoch -1 closes the session')
+  t.equal(await fetchIncremental(6), ErrorCode.FETCH_SESSION_ID_NOT_FOUND)
 })
 
 t.test('a throttled client gets an empty response and misses no records', async (t) => {
-  const { plane, handler, request: sendRequest } = await rigFor(t)
+  const { plane, handler, sendFetch } = await createFixture(t)
   const topicId = plane.createTopic('pets')
-  const { sessionId } = await sendRequest([{ topicId }], { sessionEpoch: 0 })
+  const { sessionId } = await sendFetch([{ topicId }], { sessionEpoch: 0 })
   await plane.append('pets', batchOf('cat'))
   const sizes: number[] = []
   const fetchQuota = { maxBytes: 1000, allows: (bytes: number) => sizes.push(bytes) > 1 }
@@ -82,15 +82,15 @@ t.test('a throttled client gets an empty response and misses no records', async 
 })
 
 t.test('a session keeps reporting an error for a deleted topic', async (t) => {
-  const { plane, request: sendRequest } = await rigFor(t)
+  const { plane, sendFetch } = await createFixture(t)
   const topicId = plane.createTopic('pets')
-  const { sessionId } = await sendRequest([{ topicId }], { sessionEpoch: 0 })
+  const { sessionId } = await sendFetch([{ topicId }], { sessionEpoch: 0 })
   plane.deleteTopic(topicId)
   const gone = [[0, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, []]]
-  t.strictSame(summary(await sendRequest([], { sessionId, sessionEpoch: 1 })), gone)
+  t.strictSame(summary(await sendFetch([], { sessionId, sessionEpoch: 1 })), gone)
   plane.createTopic('pets')
   const other = [[0, ErrorCode.INCONSISTENT_TOPIC_ID, []]]
-  t.strictSame(summary(await sendRequest([], { sessionId, sessionEpoch: 2 })), other)
+  t.strictSame(summary(await sendFetch([], { sessionId, sessionEpoch: 2 })), other)
 })
 
 t.test('the session cache is bounded', async (t) => {

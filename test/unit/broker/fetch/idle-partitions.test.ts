@@ -10,7 +10,7 @@ import {
   bodyOf,
   summary,
   VERSION,
-  type Wanted,
+  type FetchTarget,
 } from '../../../support/broker/fetch-fixture.js'
 import { MAX_LAG_MS } from '../../../support/broker/replication/test-broker.js'
 import type { Teardown } from '../../../support/teardown.js'
@@ -40,12 +40,12 @@ async function idleSession(t: Teardown, more: object = {}) {
   )) as Body
   let sessionEpoch = 1
   const next = async (
-    wanted: readonly Wanted[] = [],
+    requested: readonly FetchTarget[] = [],
     options: object = {},
     peer = newPeer(),
     through: Handler = handler,
   ) => {
-    const body = bodyOf(wanted, { sessionId, sessionEpoch: sessionEpoch++, ...more, ...options })
+    const body = bodyOf(requested, { sessionId, sessionEpoch: sessionEpoch++, ...more, ...options })
     return (await plane.request(through, VERSION, body, peer)) as Body
   }
   await next()
@@ -91,8 +91,8 @@ t.test('a fetch of only idle partitions waits for its timeout', async (t) => {
 
 t.test('a delayed fetch completes when an idle partition gets another leader', async (t) => {
   const { plane, topicId, next } = await idleSession(t)
-  const wanted = [{ topicId, partition: 5, currentLeaderEpoch: 0 }]
-  await next(wanted)
+  const requested = [{ topicId, partition: 5, currentLeaderEpoch: 0 }]
+  await next(requested)
   const pending = next([], LONG_POLL)
   plane.registerOther(2, 9093)
   plane.electLeader(topicId, 5, 2)

@@ -13,12 +13,12 @@ import type {
 } from '../../../../src/protocol/schema/alter-partition.js'
 import { ManualClock } from '../../../support/storage/storage-fixture.js'
 
-type Asked = { readonly request: AlterPartitionRequest; answer(codes?: ErrorCode[]): void }
+type PendingRequest = { readonly request: AlterPartitionRequest; respond(codes?: ErrorCode[]): void }
 
-/** A controller that answers when the test lets it. */
+/** A controller whose responses the test triggers. */
 class TestController {
-  readonly asked: Asked[] = []
-  /** Of the next request; it isn't answered then. */
+  readonly requests: PendingRequest[] = []
+  /** If set, the next request fails with this error. */
   failure: ErrorCode | undefined
 
   readonly channel = {
@@ -29,27 +29,27 @@ class TestController {
         return Promise.reject(error)
       }
       return new Promise((resolve) => {
-        const answer = (codes: ErrorCode[] = []): void => resolve(answerTo(request, codes))
-        this.asked.push({ request, answer })
+        const respond = (codes: ErrorCode[] = []): void => resolve(responseTo(request, codes))
+        this.requests.push({ request, respond })
       })
     },
   } as unknown as ControllerChannel
 }
 
-/** @param codes of the partitions in their order; NONE where it ends */
-function answerTo(request: AlterPartitionRequest, codes: readonly ErrorCode[]) {
+/** @param codes the error codes in partition order (default: NONE) */
+function responseTo(request: AlterPartitionRequest, codes: readonly ErrorCode[]) {
   const left = [...codes]
   const topics: AlterPartitionResponse['topics'] = request.topics.map(
     ({ topicId, partitions }) => ({
       topicId,
-      partitions: partitions.map(({ newIsrWithEpochs, ...wanted }) => ({
-        partitionIndex: wanted.partitionIndex,
+      partitions: partitions.map(({ newIsrWithEpochs, ...requested }) => ({
+        partitionIndex: requested.partitionIndex,
         errorCode: left.shift() ?? ErrorCode.NONE,
         leaderId: 1,
-        leaderEpoch: wanted.leaderEpoch,
+        leaderEpoch: requested.leaderEpoch,
         isr: newIsrWithEpochs.map(({ brokerId }) => brokerId),
         leaderRecoveryState: 0,
-        partitionEpoch: wanted.partitionEpoch + 1,
+        partitionEpoch: requested.partitionEpoch + 1,
       })),
     }),
   )
@@ -58,18 +58,18 @@ function answerTo(request: AlterPartitionRequest, codes: readonly ErrorCode[]) {
 
 class Owner implements IsrOwner {
   readonly topicId = 'ESIzRFVmd4iZqrvM3e7_EA'
-  readonly heard: unknown[] = []
-  wantsAgain = false
+  readonly results: unknown[] = []
+  shouldRetry = false
 
   constructor(readonly partition: number) {}
 
   isrConfirmed(_change: IsrChange, { isr, partitionEpoch }: ConfirmedIsr): void {
-    this.heard.push([isr, partitionEpoch])
+    this.results.push([isr, partitionEpoch])
   }
 
   isrRejected(_change: IsrChange, errorCode: ErrorCode): boolean {
-    this.heard.push(errorCode)
-    return this.wantsAgain
+    this.results.push(errorCode)
+    return this.shouldRetry
   }
 }
 
@@ -78,9 +78,9 @@ const change = (...isr: number[]): IsrChange => ({
   partitionEpoch: 7,
   isr: isr.map((brokerId) => ({ brokerId, brokerEpoch: 100 + brokerId })),
 })
-const turn = (): Promise<void> => new Promise(setImmediate)
+const settle = (): Promise<void> => new Promise(setImmediate)
 
-function rig() {
+function createFixture() {
   const clock = new ManualClock()
   const controller = new TestController()
   const changes = new AlterPartitionManager(clock, silentLogger)
@@ -90,75 +90,75 @@ function rig() {
   return { clock, controller, changes, start, owners: [0, 1, 2].map((index) => new Owner(index)) }
 }
 
-const partitionsOf = ({ request }: Asked) =>
+const partitionsOf = ({ request }: PendingRequest) =>
   request.topics.flatMap(({ partitions }) => partitions.map((each) => each.partitionIndex))
 
 t.test('changes are batched, with one request in flight', async (t) => {
-  const { controller, changes, start, owners } = rig()
+  const { controller, changes, start, owners } = createFixture()
   const [first, second, third] = owners as [Owner, Owner, Owner]
   changes.add(first, change(1, 2))
-  await turn()
-  t.equal(controller.asked.length, 0, 'the controller does not know the broker yet')
+  await settle()
+  t.equal(controller.requests.length, 0, 'the controller does not know the broker yet')
   start()
   changes.add(second, change(1))
-  await turn()
+  await settle()
   changes.add(third, change(1, 3))
-  await turn()
-  t.strictSame(controller.asked.map(partitionsOf), [[0, 1]])
-  t.match(controller.asked[0]!.request, { brokerId: 1, brokerEpoch: 101 })
-  controller.asked[0]!.answer([ErrorCode.NONE, ErrorCode.INELIGIBLE_REPLICA])
-  await turn()
-  t.strictSame(first.heard, [[[1, 2], 8]])
-  t.strictSame(second.heard, [ErrorCode.INELIGIBLE_REPLICA])
-  t.strictSame(controller.asked.slice(1).map(partitionsOf), [[2]])
+  await settle()
+  t.strictSame(controller.requests.map(partitionsOf), [[0, 1]])
+  t.match(controller.requests[0]!.request, { brokerId: 1, brokerEpoch: 101 })
+  controller.requests[0]!.respond([ErrorCode.NONE, ErrorCode.INELIGIBLE_REPLICA])
+  await settle()
+  t.strictSame(first.results, [[[1, 2], 8]])
+  t.strictSame(second.results, [ErrorCode.INELIGIBLE_REPLICA])
+  t.strictSame(controller.requests.slice(1).map(partitionsOf), [[2]])
 })
 
 t.test('a request is retried until it gets a response', async (t) => {
-  const { clock, controller, changes, start, owners } = rig()
+  const { clock, controller, changes, start, owners } = createFixture()
   const [owner] = owners as [Owner]
   start()
   controller.failure = ErrorCode.NOT_CONTROLLER
   changes.add(owner, change(1))
-  await turn()
+  await settle()
   t.equal(clock.pendingTimers, 1)
   clock.advance(50)
-  await turn()
-  owner.wantsAgain = true
-  controller.asked[0]!.answer([ErrorCode.NOT_CONTROLLER])
-  await turn()
-  t.equal(controller.asked.length, 1)
+  await settle()
+  owner.shouldRetry = true
+  controller.requests[0]!.respond([ErrorCode.NOT_CONTROLLER])
+  await settle()
+  t.equal(controller.requests.length, 1)
   clock.advance(50)
-  await turn()
-  controller.asked[1]!.answer()
-  await turn()
-  t.strictSame(owner.heard, [ErrorCode.NOT_CONTROLLER, [[1], 8]])
+  await settle()
+  controller.requests[1]!.respond()
+  await settle()
+  t.strictSame(owner.results, [ErrorCode.NOT_CONTROLLER, [[1], 8]])
   t.equal(clock.pendingTimers, 0)
 })
 
 t.test('a newer change of a partition replaces its queued change', async (t) => {
-  const { controller, changes, start, owners } = rig()
+  const { controller, changes, start, owners } = createFixture()
   const [owner] = owners as [Owner]
   start()
   changes.add(owner, change(1))
-  await turn()
+  await settle()
   changes.add(owner, change(1, 3))
-  controller.asked[0]!.answer()
-  await turn()
-  controller.asked[1]!.answer()
-  await turn()
-  t.strictSame(owner.heard.at(-1), [[1, 3], 8])
-  t.equal(controller.asked.length, 2)
+  controller.requests[0]!.respond()
+  await settle()
+  controller.requests[1]!.respond()
+  await settle()
+  t.strictSame(owner.results.at(-1), [[1, 3], 8])
+  t.equal(controller.requests.length, 2)
 })
 
 t.test('a stopping broker sends no more requests', async (t) => {
-  const { clock, controller, changes, start, owners } = rig()
+  const { clock, controller, changes, start, owners } = createFixture()
   start()
   controller.failure = ErrorCode.NOT_CONTROLLER
   changes.add(owners[0]!, change(1))
-  await turn()
+  await settle()
   changes.close()
   t.equal(clock.pendingTimers, 0)
   changes.add(owners[1]!, change(1))
-  await turn()
-  t.equal(controller.asked.length, 0)
+  await settle()
+  t.equal(controller.requests.length, 0)
 })

@@ -11,15 +11,15 @@ import { batchOf } from '../../../support/storage/storage-fixture.js'
 import type { Teardown } from '../../../support/teardown.js'
 import { ReplicaCluster } from './replica-cluster.js'
 
-/** A follower that is alone, and told by the test what its leader has. */
+/** Creates an isolated follower whose leader responses the test supplies. */
 async function followerFor(t: Teardown) {
   const cluster = await ReplicaCluster.start(t, 2)
   cluster.isolate(2)
   const broker = cluster.brokers[1]!
   const followed = new FollowedPartition(broker.partition)
-  const take = (asked: FetchPosition, ...batches: Buffer[]) =>
-    cluster.world.run(followed.applyResponse(asked, answerOf(...batches)))
-  return { cluster, broker, followed, take }
+  const applyBatches = (requested: FetchPosition, ...batches: Buffer[]) =>
+    cluster.world.run(followed.applyResponse(requested, responseOf(...batches)))
+  return { cluster, broker, followed, applyBatches }
 }
 
 function batchAt(offset: number, epoch: number, ...values: string[]): Buffer {
@@ -29,34 +29,34 @@ function batchAt(offset: number, epoch: number, ...values: string[]): Buffer {
   return batch
 }
 
-function answerOf(...batches: Buffer[]): LeaderResponse {
+function responseOf(...batches: Buffer[]): LeaderResponse {
   const response = { ...emptyPartition(0), highWatermark: 2, logStartOffset: 0 }
   return { ...response, records: Buffer.concat(batches) } as unknown as LeaderResponse
 }
 
 t.test('records from a later epoch than the requested one are rejected', async (t) => {
-  const { broker, followed, take } = await followerFor(t)
+  const { broker, followed, applyBatches } = await followerFor(t)
   const batches = [batchAt(0, 0, 'a'), batchAt(1, 1, 'b'), batchAt(2, 0, 'c')]
-  await take(followed.position, ...batches)
+  await applyBatches(followed.position, ...batches)
   t.strictSame(await broker.values, ['a'])
-  t.equal(broker.partition.highWatermark, 1, 'no further than the log')
+  t.equal(broker.partition.highWatermark, 1, 'capped at the log end offset')
   t.match(followed.position, { fetchOffset: 1, lastFetchedEpoch: 0, currentLeaderEpoch: 0 })
 })
 
 t.test('records corrupted in transit are rejected', async (t) => {
-  const { broker, followed, take } = await followerFor(t)
+  const { broker, followed, applyBatches } = await followerFor(t)
   const damaged = batchAt(0, 0, 'a')
   damaged[damaged.length - 2]! ^= 1
-  const taken = take(followed.position, damaged)
-  await t.rejects(taken, { code: ErrorCode.CORRUPT_MESSAGE })
+  const applied = applyBatches(followed.position, damaged)
+  await t.rejects(applied, { code: ErrorCode.CORRUPT_MESSAGE })
   t.strictSame(await broker.values, [])
 })
 
 t.test('a stale response is ignored after the log has changed', async (t) => {
-  const { broker, followed, take } = await followerFor(t)
+  const { broker, followed, applyBatches } = await followerFor(t)
   const { position } = followed
-  await take(position, batchAt(0, 0, 'a'))
-  await take(position, batchAt(0, 0, 'a'), batchAt(1, 0, 'b'))
+  await applyBatches(position, batchAt(0, 0, 'a'))
+  await applyBatches(position, batchAt(0, 0, 'a'), batchAt(1, 0, 'b'))
   t.strictSame(await broker.values, ['a'])
 })
 
@@ -65,22 +65,22 @@ async function followerAtLeaderStart(t: Teardown, isr: number[]) {
   const { cluster, broker } = await followerFor(t)
   await cluster.world.run(broker.partition.appendFetched(batchAt(0, 0, 'old-0', 'old-1')))
   cluster.elect(1, isr)
-  cluster.tell(broker)
+  cluster.resumeMetadata(broker)
   const followed = new FollowedPartition(broker.partition)
-  const take = (...batches: Buffer[]) =>
+  const applyBatches = (...batches: Buffer[]) =>
     cluster.world.run(
-      followed.applyResponse(followed.position, { ...answerOf(...batches), logStartOffset: 2 }),
+      followed.applyResponse(followed.position, { ...responseOf(...batches), logStartOffset: 2 }),
     )
-  return { log: broker.partition.log, take }
+  return { log: broker.partition.log, applyBatches }
 }
 
 t.test(
   "a diverged tail that ends at the leader's log start offset does not block replication",
   async (t) => {
-    const { log, take } = await followerAtLeaderStart(t, [1])
+    const { log, applyBatches } = await followerAtLeaderStart(t, [1])
     const overlapping = batchAt(1, 1, 'deleted', 'retained')
-    await take(overlapping)
-    await take(overlapping)
+    await applyBatches(overlapping)
+    await applyBatches(overlapping)
     t.strictSame([log.logStartOffset, log.logEndOffset, log.size], [2, 3, overlapping.length])
   },
 )
@@ -89,35 +89,35 @@ t.test(
   'only a follower outside the ISR discards a tail that the leader cannot verify',
   async (t) => {
     for (const isr of [[1], [1, 2]]) {
-      const { log, take } = await followerAtLeaderStart(t, isr)
-      await take()
+      const { log, applyBatches } = await followerAtLeaderStart(t, isr)
+      await applyBatches()
       t.equal(log.size > 0, isr.includes(2))
     }
   },
 )
 
 t.test('a replica elected during a truncation becomes leader after it', async (t) => {
-  const { cluster, broker, followed, take } = await followerFor(t)
-  await take(followed.position, batchAt(0, 0, 'a'), batchAt(1, 0, 'b'))
-  const cut = broker.partition.truncateLog((log, done) => log.truncateTo(1, done))
-  cluster.tell(broker)
+  const { cluster, broker, followed, applyBatches } = await followerFor(t)
+  await applyBatches(followed.position, batchAt(0, 0, 'a'), batchAt(1, 0, 'b'))
+  const truncation = broker.partition.truncateLog((log, done) => log.truncateTo(1, done))
+  cluster.resumeMetadata(broker)
   cluster.elect(2, [2])
   t.throws(() => broker.partition.leaderLog(), { code: ErrorCode.NOT_LEADER_OR_FOLLOWER })
-  let hasHeard = false
+  let isNotified = false
   broker.partition.whenLeading(() => {
-    hasHeard = true
+    isNotified = true
   })
-  t.notOk(hasHeard)
-  await cluster.world.run(cut)
-  t.ok(hasHeard)
+  t.notOk(isNotified)
+  await cluster.world.run(truncation)
+  t.ok(isNotified)
   t.equal(broker.partition.leadership.epochStartOffset, 1)
   t.notOk(followed.isCurrent)
 })
 
 t.test('a replica elected with appends in flight commits them', async (t) => {
-  const { cluster, broker, followed, take } = await followerFor(t)
-  const taken = take(followed.position, batchAt(0, 0, 'a'))
-  cluster.tell(broker)
+  const { cluster, broker, followed, applyBatches } = await followerFor(t)
+  const applied = applyBatches(followed.position, batchAt(0, 0, 'a'))
+  cluster.resumeMetadata(broker)
   cluster.elect(2, [2])
   t.equal(broker.partition.leadership.epochStartOffset, 1)
   t.equal(broker.partition.highWatermark, 0)
@@ -125,8 +125,8 @@ t.test('a replica elected with appends in flight commits them', async (t) => {
   broker.partition.whenLeading(() => {
     readable = broker.partition.log.logEndOffset
   })
-  t.equal(readable, undefined, 'a coordinator would miss them')
-  await taken
+  t.equal(readable, undefined, 'the callback waits for the append')
+  await applied
   t.equal(broker.partition.highWatermark, 1)
   t.equal(readable, 1)
 })

@@ -22,8 +22,8 @@ const IMAGE: PartitionImage = {
   partitionEpoch: 7,
 }
 
-/** Broker 1 leads; each event is followed by what is then committed. */
-class Story {
+/** The replica state on leader 1. Event methods return the resulting high watermark. */
+class Leader {
   readonly brokers = new Map([1, 2, 3].map((id) => [id, registration(id)]))
   readonly replicas = new LeaderReplicas({
     nodeId: 1,
@@ -51,7 +51,7 @@ class Story {
     return this.#commit()
   }
 
-  /** A follower asks for what comes after its log's end. */
+  /** Simulates a follower fetch. */
   fetch(id: number, fetchOffset: number, brokerEpoch = 100 + id): number {
     const { endOffset: leaderEndOffset, nowMs } = this
     const logStartOffset = 5 + id
@@ -61,13 +61,13 @@ class Story {
     return this.#commit()
   }
 
-  pass(ms: number): number {
+  advance(ms: number): number {
     this.nowMs += ms
     this.change = this.replicas.shrinkIsr(this.endOffset, this.nowMs) ?? this.change
     return this.#commit()
   }
 
-  /** The controller does what it was asked for. */
+  /** Confirms the pending ISR change, as the controller would. */
   confirm(): number {
     const { leaderEpoch, partitionEpoch, isr } = this.change!
     const ids = isr.map(({ brokerId }) => brokerId)
@@ -109,39 +109,39 @@ function registration(id: number): BrokerRegistration {
 }
 
 t.test('records on all in-sync replicas are committed', async (t) => {
-  const story = new Story()
-  t.equal(story.fetch(2, 15), 15)
-  t.equal(story.fetch(3, 12), 15, 'who is out of sync and far behind is not waited for')
-  t.equal(story.append(5), 15)
-  t.equal(story.fetch(2, 25), 25)
-  t.equal(story.fetch(2, 22), 25, 'it never goes back')
-  t.strictSame(story.isr, [
+  const leader = new Leader()
+  t.equal(leader.fetch(2, 15), 15)
+  t.equal(leader.fetch(3, 12), 15, 'a lagging replica outside the ISR is ignored')
+  t.equal(leader.append(5), 15)
+  t.equal(leader.fetch(2, 25), 25)
+  t.equal(leader.fetch(2, 22), 25, 'the high watermark never decreases')
+  t.strictSame(leader.isr, [
     [1, 2],
     [1, 2],
   ])
 })
 
 t.test('a sole replica commits its own records', async (t) => {
-  const story = new Story({ replicas: [1], isr: [1] })
-  story.minInsyncReplicas = 3
-  t.equal(story.append(1), 21, 'a partition needs no more replicas than it has')
+  const leader = new Leader({ replicas: [1], isr: [1] })
+  leader.minInsyncReplicas = 3
+  t.equal(leader.append(1), 21, 'the minimum ISR is capped at the replica count')
 })
 
 t.test('nothing is committed below min.insync.replicas', async (t) => {
-  const story = new Story()
-  story.minInsyncReplicas = 3
-  t.equal(story.fetch(2, 20), 10)
-  story.minInsyncReplicas = 2
-  t.equal(story.append(1), 20)
+  const leader = new Leader()
+  leader.minInsyncReplicas = 3
+  t.equal(leader.fetch(2, 20), 10)
+  leader.minInsyncReplicas = 2
+  t.equal(leader.append(1), 20)
 })
 
 t.test('a joining replica holds back the high watermark immediately', async (t) => {
-  const story = new Story({ isr: [1] })
-  t.equal(story.append(0), 20)
-  t.equal(story.fetch(2, 19), 20)
-  t.equal(story.change, undefined, 'it is behind the high watermark')
-  t.equal(story.fetch(2, 20), 20)
-  t.strictSame(story.change, {
+  const leader = new Leader({ isr: [1] })
+  t.equal(leader.append(0), 20)
+  t.equal(leader.fetch(2, 19), 20)
+  t.equal(leader.change, undefined, 'it is behind the high watermark')
+  t.equal(leader.fetch(2, 20), 20)
+  t.strictSame(leader.change, {
     leaderEpoch: 4,
     partitionEpoch: 7,
     isr: [
@@ -149,135 +149,135 @@ t.test('a joining replica holds back the high watermark immediately', async (t) 
       { brokerId: 2, brokerEpoch: 102 },
     ],
   })
-  t.strictSame(story.isr, [[1], [1, 2]])
-  t.equal(story.append(3), 20)
-  t.equal(story.pass(2 * MAX_LAG_MS), 20, 'however long it takes')
-  t.equal(story.confirm(), 20)
-  t.strictSame(story.isr, [
+  t.strictSame(leader.isr, [[1], [1, 2]])
+  t.equal(leader.append(3), 20)
+  t.equal(leader.advance(2 * MAX_LAG_MS), 20, 'even after the maximum lag')
+  t.equal(leader.confirm(), 20)
+  t.strictSame(leader.isr, [
     [1, 2],
     [1, 2],
   ])
-  t.equal(story.replicas.partitionEpoch, 8)
+  t.equal(leader.replicas.partitionEpoch, 8)
 })
 
 t.test('the leader waits for a replica that is about to join', async (t) => {
-  const story = new Story({ isr: [1] }, 10)
-  t.equal(story.fetch(3, 10), 10)
-  t.ok(story.change)
-  t.equal(story.append(5), 10)
-  story.refuse(ErrorCode.INELIGIBLE_REPLICA)
-  t.equal(story.append(1), 10, 'it had everything a moment ago')
-  story.brokers.set(3, { ...registration(3), fenced: true })
-  t.equal(story.append(1), 17, 'but may not join now')
+  const leader = new Leader({ isr: [1] }, 10)
+  t.equal(leader.fetch(3, 10), 10)
+  t.ok(leader.change)
+  t.equal(leader.append(5), 10)
+  leader.refuse(ErrorCode.INELIGIBLE_REPLICA)
+  t.equal(leader.append(1), 10, 'the replica was recently caught up')
+  leader.brokers.set(3, { ...registration(3), fenced: true })
+  t.equal(leader.append(1), 17, 'a fenced replica cannot join')
 })
 
 t.test('a lagging replica leaves the ISR once the controller agrees', async (t) => {
-  const story = new Story({ isr: [1, 2, 3] })
-  story.fetch(2, 20)
-  story.fetch(3, 18)
-  t.equal(story.pass(MAX_LAG_MS), 18)
-  t.equal(story.change, undefined)
-  t.equal(story.pass(1), 18)
+  const leader = new Leader({ isr: [1, 2, 3] })
+  leader.fetch(2, 20)
+  leader.fetch(3, 18)
+  t.equal(leader.advance(MAX_LAG_MS), 18)
+  t.equal(leader.change, undefined)
+  t.equal(leader.advance(1), 18)
   t.strictSame(
-    story.change?.isr.map(({ brokerId }) => brokerId),
+    leader.change?.isr.map(({ brokerId }) => brokerId),
     [1, 2],
-    'one that has everything may be silent',
+    'a caught-up replica stays without fetching',
   )
-  t.strictSame(story.isr, [
+  t.strictSame(leader.isr, [
     [1, 2, 3],
     [1, 2, 3],
   ])
-  t.equal(story.append(2), 18)
-  t.equal(story.fetch(2, 22), 18, 'the high watermark waits for the controller')
-  t.equal(story.confirm(), 22)
+  t.equal(leader.append(2), 18)
+  t.equal(leader.fetch(2, 22), 18, 'the high watermark waits for the controller')
+  t.equal(leader.confirm(), 22)
 })
 
 t.test('a follower that is always slightly behind stays in the ISR', async (t) => {
-  const story = new Story()
+  const leader = new Leader()
   for (let round = 0; round < 5; round++) {
-    story.fetch(2, story.endOffset)
-    story.append(10)
-    story.pass(MAX_LAG_MS - 1)
-    t.equal(story.change, undefined)
+    leader.fetch(2, leader.endOffset)
+    leader.append(10)
+    leader.advance(MAX_LAG_MS - 1)
+    t.equal(leader.change, undefined)
   }
 })
 
 t.test('ineligible replicas cannot join the ISR', async (t) => {
   const mayJoin = (more: Partial<BrokerRegistration>, offset = 20, brokerEpoch = 103): boolean => {
-    const story = new Story()
-    story.brokers.set(3, { ...registration(3), ...more })
-    story.fetch(3, offset, brokerEpoch)
-    return story.change !== undefined
+    const leader = new Leader()
+    leader.brokers.set(3, { ...registration(3), ...more })
+    leader.fetch(3, offset, brokerEpoch)
+    return leader.change !== undefined
   }
   t.equal(mayJoin({}), true)
   t.equal(mayJoin({ fenced: true }), false)
   t.equal(mayJoin({ inControlledShutdown: true }), false)
-  t.equal(mayJoin({ epoch: 104 }), false, 'it has started again since it fetched')
-  t.equal(mayJoin({ epoch: 104 }, 20, -1), true, 'an old one that tells no epoch')
-  t.equal(mayJoin({}, 19), false, 'it has to have what was there when the epoch began')
+  t.equal(mayJoin({ epoch: 104 }), false, 'the broker restarted after its fetch')
+  t.equal(mayJoin({ epoch: 104 }, 20, -1), true, 'an old broker sends no epoch')
+  t.equal(mayJoin({}, 19), false, 'the replica is behind the epoch start offset')
 })
 
 t.test('ISR changes that the controller rejects are handled by error code', async (t) => {
-  const story = (errorCode: ErrorCode) => {
-    const story = new Story()
-    story.fetch(3, 20)
-    return [story.refuse(errorCode), story.isr[1]!.length]
+  const rejectWith = (errorCode: ErrorCode) => {
+    const leader = new Leader()
+    leader.fetch(3, 20)
+    return [leader.refuse(errorCode), leader.isr[1]!.length]
   }
-  t.strictSame(story(ErrorCode.INELIGIBLE_REPLICA), [false, 2], 'as before')
-  t.strictSame(story(ErrorCode.OPERATION_NOT_ATTEMPTED), [false, 2])
-  t.strictSame(story(ErrorCode.INVALID_UPDATE_VERSION), [false, 3], 'the metadata log will tell')
-  t.strictSame(story(ErrorCode.FENCED_LEADER_EPOCH), [false, 3])
-  t.strictSame(story(ErrorCode.NEW_LEADER_ELECTED), [false, 3])
-  t.strictSame(story(ErrorCode.NOT_CONTROLLER), [true, 3], 'again')
+  t.strictSame(rejectWith(ErrorCode.INELIGIBLE_REPLICA), [false, 2], 'the change is reverted')
+  t.strictSame(rejectWith(ErrorCode.OPERATION_NOT_ATTEMPTED), [false, 2])
+  t.strictSame(rejectWith(ErrorCode.INVALID_UPDATE_VERSION), [false, 3], 'waits for a metadata update')
+  t.strictSame(rejectWith(ErrorCode.FENCED_LEADER_EPOCH), [false, 3])
+  t.strictSame(rejectWith(ErrorCode.NEW_LEADER_ELECTED), [false, 3])
+  t.strictSame(rejectWith(ErrorCode.NOT_CONTROLLER), [true, 3], 'the change is retried')
 })
 
 t.test('the response and the metadata update may arrive in either order', async (t) => {
-  const story = new Story()
-  story.fetch(3, 20)
-  const { change } = story
-  story.confirm()
-  story.pass(MAX_LAG_MS + 1)
-  t.not(story.change, change, 'the next change is under way')
-  story.image({ isr: [1, 2, 3], partitionEpoch: 8 })
-  t.strictSame(story.replicas.maximalIsr, [1, 2, 3], 'what is known already changes nothing')
-  story.image({ isr: [1], partitionEpoch: 9 })
-  t.strictSame(story.isr, [[1], [1]])
-  story.confirm()
-  t.equal(story.refuse(ErrorCode.NOT_CONTROLLER), false, 'that is settled')
-  t.strictSame(story.isr, [[1], [1]])
+  const leader = new Leader()
+  leader.fetch(3, 20)
+  const { change } = leader
+  leader.confirm()
+  leader.advance(MAX_LAG_MS + 1)
+  t.not(leader.change, change, 'the next change is in flight')
+  leader.image({ isr: [1, 2, 3], partitionEpoch: 8 })
+  t.strictSame(leader.replicas.maximalIsr, [1, 2, 3], 'a known update has no effect')
+  leader.image({ isr: [1], partitionEpoch: 9 })
+  t.strictSame(leader.isr, [[1], [1]])
+  leader.confirm()
+  t.equal(leader.refuse(ErrorCode.NOT_CONTROLLER), false, 'an obsolete change is not retried')
+  t.strictSame(leader.isr, [[1], [1]])
 })
 
 t.test(
   'an epoch bump with the same leader keeps follower state and restarts the lag timer',
   async (t) => {
-    const story = new Story()
-    story.fetch(2, 20)
-    story.append(5)
-    story.pass(MAX_LAG_MS)
-    t.equal(story.image({ leaderEpoch: 5, partitionEpoch: 8 }), 20)
-    t.equal(story.replicas.epochStartOffset, 25)
-    story.pass(MAX_LAG_MS)
-    t.equal(story.change, undefined)
-    story.pass(1)
-    t.equal(story.change?.leaderEpoch, 5)
+    const leader = new Leader()
+    leader.fetch(2, 20)
+    leader.append(5)
+    leader.advance(MAX_LAG_MS)
+    t.equal(leader.image({ leaderEpoch: 5, partitionEpoch: 8 }), 20)
+    t.equal(leader.replicas.epochStartOffset, 25)
+    leader.advance(MAX_LAG_MS)
+    t.equal(leader.change, undefined)
+    leader.advance(1)
+    t.equal(leader.change?.leaderEpoch, 5)
   },
 )
 
 t.test('the low watermark covers all live replicas', async (t) => {
-  const story = new Story()
-  const low = () => story.replicas.lowWatermark(9)
-  t.equal(low(), -1, 'nobody has said')
-  story.fetch(2, 20)
-  story.fetch(3, 20)
+  const leader = new Leader()
+  const low = () => leader.replicas.lowWatermark(9)
+  t.equal(low(), -1, 'no follower has fetched')
+  leader.fetch(2, 20)
+  leader.fetch(3, 20)
   t.equal(low(), 7)
-  story.brokers.set(2, { ...registration(2), fenced: true })
+  leader.brokers.set(2, { ...registration(2), fenced: true })
   t.equal(low(), 8)
-  story.brokers.delete(3)
+  leader.brokers.delete(3)
   t.equal(low(), 9)
 })
 
 t.test('a follower that ends at the log start offset joins only after adopting it', async (t) => {
-  const { replicas, nowMs } = new Story()
+  const { replicas, nowMs } = new Leader()
   const expandAfterFetch = (logStartOffset: number) => {
     const fetch = { fetchOffset: 20, logStartOffset, brokerEpoch: 103, leaderEndOffset: 20, nowMs }
     replicas.fetched(3, fetch)
@@ -288,16 +288,16 @@ t.test('a follower that ends at the log start offset joins only after adopting i
 })
 
 t.test('a decreasing leader epoch violates an invariant', async (t) => {
-  t.throws(() => new Story().image({ leaderEpoch: 3 }), /Invariant violated: the leader epoch/)
+  t.throws(() => new Leader().image({ leaderEpoch: 3 }), /Invariant violated: the leader epoch/)
 })
 
 t.test('invalid follower fetches and inconsistent metadata violate no invariant', async (t) => {
-  const story = new Story({ isr: [1, 2, 9] })
+  const leader = new Leader({ isr: [1, 2, 9] })
   for (const id of [-1, 1, 2, 3, 9]) {
-    for (const offset of [-5, 2 ** 53 - 1, 0]) t.ok(story.fetch(id, offset) <= story.endOffset)
+    for (const offset of [-5, 2 ** 53 - 1, 0]) t.ok(leader.fetch(id, offset) <= leader.endOffset)
   }
-  story.confirm()
-  story.pass(2 * MAX_LAG_MS)
-  story.confirm()
-  t.strictSame(story.replicas.isr, [1])
+  leader.confirm()
+  leader.advance(2 * MAX_LAG_MS)
+  leader.confirm()
+  t.strictSame(leader.replicas.isr, [1])
 })

@@ -16,7 +16,7 @@ import type { Teardown } from '../../../support/teardown.js'
 const DIRECTORIES = ['/a', '/b']
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
-/** A disk of which what lies under one path can fail. */
+/** A disk on which writes under one path can fail. */
 class FailingDisk extends MemoryDisk {
   failing: string | undefined
 
@@ -32,25 +32,25 @@ class FailingDisk extends MemoryDisk {
   }
 }
 
-/** Takes note of where replicas are, each the only one of its partition. */
+/** Records the directory assignments of single-replica partitions in the metadata. */
 class TestController {
   #waiting: DirectoryAssignment[] = []
-  #isDeaf = false
+  #isPaused = false
 
   constructor(private readonly plane: DataPlane) {
     plane.onPlaced = (placed) => {
       this.#waiting.push(placed)
-      setImmediate(() => this.#note())
+      setImmediate(() => this.#applyAssignments())
     }
   }
 
-  set isDeaf(isDeaf: boolean) {
-    this.#isDeaf = isDeaf
-    this.#note()
+  set isPaused(isPaused: boolean) {
+    this.#isPaused = isPaused
+    this.#applyAssignments()
   }
 
-  #note(): void {
-    if (this.#isDeaf) return
+  #applyAssignments(): void {
+    if (this.#isPaused) return
     for (const { topicId, partition, directoryId } of this.#waiting.splice(0)) {
       if (!this.plane.metadata.topicsById.has(topicId)) continue
       this.plane.changePartition(topicId, partition, { directories: [directoryId] })
@@ -59,18 +59,18 @@ class TestController {
 }
 
 /** A broker with two log directories; its first topic is in `/a`. */
-async function rigFor(t: Teardown, disk = new MemoryDisk(64 * MEGABYTE)) {
+async function createFixture(t: Teardown, disk = new MemoryDisk(64 * MEGABYTE)) {
   const plane = await DataPlane.start(t, {}, disk, DIRECTORIES)
   const controller = new TestController(plane)
-  const altering = alterReplicaLogDirs(plane)
-  const describing = describeLogDirs(plane)
+  const alterHandler = alterReplicaLogDirs(plane)
+  const describeHandler = describeLogDirs(plane)
   const move = async (path: string, topic = 'pets', partition = 0) => {
     const dirs = [{ path, topics: [{ name: topic, partitions: [partition] }] }]
-    const response = (await plane.request(altering, 2, { dirs })) as Body
+    const response = (await plane.request(alterHandler, 2, { dirs })) as Body
     return response.results[0].partitions[0].errorCode
   }
   const describe = async () => {
-    const response = (await plane.request(describing, 4, { topics: null })) as Body
+    const response = (await plane.request(describeHandler, 4, { topics: null })) as Body
     return response.results.flatMap(({ logDir, topics }: Body) =>
       topics.flatMap(({ partitions }: Body) =>
         partitions.map((each: Body) => [logDir, each.offsetLag, each.isFutureKey]),
@@ -78,31 +78,31 @@ async function rigFor(t: Teardown, disk = new MemoryDisk(64 * MEGABYTE)) {
     )
   }
   const isIn = (path: string) => plane.partition('pets').log.directory.startsWith(`${path}/`)
-  const arrives = async (path: string) => {
+  const waitForMove = async (path: string) => {
     for (let i = 0; i < 1000 && !isIn(path); i++) {
       plane.clock.advance(10)
       await settled()
     }
     if (!isIn(path)) throw new Error(`the partition is not in ${path}`)
   }
-  /** Holds moves back once something is copied, until that is lifted. */
+  /** Limits the move rate, in bytes per second. */
   const throttle = (rate: string) => {
     const name = 'replica.alter.log.dirs.io.max.bytes.per.second'
     const data = { resourceType: ConfigResourceType.BROKER, resourceName: '', name, value: rate }
     plane.replay({ type: 'ConfigRecord', data })
     plane.config.update(plane.metadata)
   }
-  const pass = async (ms: number) => {
+  const advance = async (ms: number) => {
     for (let passedMs = 0; passedMs < ms; passedMs += 10) {
       plane.clock.advance(10)
       await settled()
     }
   }
-  return { plane, controller, disk, move, describe, arrives, throttle, pass }
+  return { plane, controller, disk, move, describe, waitForMove, throttle, advance }
 }
 
 t.test('a partition moves to another directory with all its data', async (t) => {
-  const { plane, disk, move, describe, arrives } = await rigFor(t)
+  const { plane, disk, move, describe, waitForMove } = await createFixture(t)
   plane.createTopic('pets')
   for (const value of ['x', 'y', 'z']) await plane.append('pets', batchOf(value))
   t.equal(await move('/b'), ErrorCode.NONE)
@@ -110,7 +110,7 @@ t.test('a partition moves to another directory with all its data', async (t) => 
     ['/a', 0, false],
     ['/b', 3, true],
   ])
-  await arrives('/b')
+  await waitForMove('/b')
   t.strictSame(await valuesOf(plane.partition('pets').log), ['x', 'y', 'z'])
   t.equal(plane.partition('pets').highWatermark, 3)
   await plane.append('pets', batchOf('after'))
@@ -120,7 +120,7 @@ t.test('a partition moves to another directory with all its data', async (t) => 
 })
 
 t.test('a move continues when records are deleted while it reads them', async (t) => {
-  const { plane, move, arrives } = await rigFor(t)
+  const { plane, move, waitForMove } = await createFixture(t)
   plane.createTopic('pets')
   for (const value of ['x', 'y', 'z']) await plane.append('pets', batchOf(value))
   const { log } = plane.partition('pets')
@@ -130,21 +130,21 @@ t.test('a move continues when records are deleted while it reads them', async (t
     return read(...range)
   }
   await move('/b')
-  await arrives('/b')
+  await waitForMove('/b')
   t.strictSame(await valuesOf(plane.partition('pets').log), ['z'])
 })
 
 t.test('a move does not affect producers', async (t) => {
-  const { plane, move, arrives } = await rigFor(t)
+  const { plane, move, waitForMove } = await createFixture(t)
   plane.createTopic('pets')
-  const producing = produce(plane)
+  const produceHandler = produce(plane)
   const offsets: number[] = []
-  let isOver = false
+  let isStopped = false
   const run = async (): Promise<void> => {
-    while (!isOver) {
+    while (!isStopped) {
       const partitionData = [{ index: 0, records: batchOf('x') }]
       const body = { acks: -1, timeoutMs: 1000, topicData: [{ name: 'pets', partitionData }] }
-      const response = (await plane.request(producing, 12, body)) as Body
+      const response = (await plane.request(produceHandler, 12, body)) as Body
       const { errorCode, baseOffset } = response.responses[0].partitionResponses[0]
       if (errorCode !== ErrorCode.NONE) t.equal(errorCode, ErrorCode.NONE)
       offsets.push(baseOffset)
@@ -152,71 +152,71 @@ t.test('a move does not affect producers', async (t) => {
   }
   const producers = [run(), run(), run()]
   t.teardown(() => {
-    isOver = true
+    isStopped = true
   })
   for (const path of ['/b', '/a', '/b']) {
     t.equal(await move(path), ErrorCode.NONE)
-    await arrives(path)
+    await waitForMove(path)
   }
-  isOver = true
+  isStopped = true
   await Promise.all(producers)
   t.strictSame(
     offsets.sort((a, b) => a - b),
     [...offsets.keys()],
-    'each has an offset of its own',
+    'offsets are unique and consecutive',
   )
   t.equal((await valuesOf(plane.partition('pets').log)).length, offsets.length)
 })
 
 t.test('a throttled move resumes after a restart', async (t) => {
-  const { plane, disk, move, describe, throttle, pass } = await rigFor(t)
+  const { plane, disk, move, describe, throttle, advance } = await createFixture(t)
   const topicId = plane.createTopic('pets')
   for (const value of ['x', 'y']) await plane.append('pets', batchOf(value.repeat(700_000)))
   throttle('1000')
   t.equal(await move('/b'), ErrorCode.NONE)
-  await pass(5000)
+  await advance(5000)
   assertMatch(t, await describe(), [
     ['/a', 0, false],
     ['/b', 1, true],
   ])
   plane.replicas.close()
   await plane.logs.close()
-  const again = await rigFor(t, disk)
-  t.equal(again.plane.createTopic('pets'), topicId)
-  assertMatch(t, await again.describe(), [
+  const restarted = await createFixture(t, disk)
+  t.equal(restarted.plane.createTopic('pets'), topicId)
+  assertMatch(t, await restarted.describe(), [
     ['/a', 0, false],
     ['/b', 1, true],
   ])
-  await again.arrives('/b')
-  t.equal((await valuesOf(again.plane.partition('pets').log)).length, 2)
-  await again.pass(100)
-  const { directories } = again.plane.metadata.topicsById.get(topicId)!.partitions.get(0)!
-  t.strictSame(directories, [again.plane.logs.directories[1]!.directoryId])
+  await restarted.waitForMove('/b')
+  t.equal((await valuesOf(restarted.plane.partition('pets').log)).length, 2)
+  await restarted.advance(100)
+  const { directories } = restarted.plane.metadata.topicsById.get(topicId)!.partitions.get(0)!
+  t.strictSame(directories, [restarted.plane.logs.directories[1]!.directoryId])
 })
 
 t.test('a future log that was about to be promoted is promoted at the next startup', async (t) => {
-  const { plane, controller, disk, move, pass } = await rigFor(t)
+  const { plane, controller, disk, move, advance } = await createFixture(t)
   const topicId = plane.createTopic('pets')
   await plane.append('pets', batchOf('x'))
-  controller.isDeaf = true
+  controller.isPaused = true
   await move('/b')
-  await pass(1000)
+  await advance(1000)
   plane.replicas.close()
   await plane.logs.close()
   disk.remove('/a/pets-0')
-  const again = await rigFor(t, disk)
-  t.equal(again.plane.createTopic('pets'), topicId)
-  t.strictSame(await again.describe(), [['/b', 0, false]])
-  t.strictSame(await valuesOf(again.plane.partition('pets').log), ['x'])
+  const restarted = await createFixture(t, disk)
+  t.equal(restarted.plane.createTopic('pets'), topicId)
+  t.strictSame(await restarted.describe(), [['/b', 0, false]])
+  t.strictSame(await valuesOf(restarted.plane.partition('pets').log), ['x'])
 })
 
 t.test('a move to the current directory cancels a pending move', async (t) => {
-  const { plane, controller, disk, move, describe, pass } = await rigFor(t)
+  const { plane, controller, disk, move, describe, advance } = await createFixture(t)
   const topicId = plane.createTopic('pets')
   await plane.append('pets', batchOf('x'))
-  controller.isDeaf = true
+  controller.isPaused = true
   t.equal(await move('/b'), ErrorCode.NONE)
-  await pass(1000)
+  await advance(1000)
   assertMatch(t, await describe(), [
     ['/a', 0, false],
     ['/b', 0, true],
@@ -231,58 +231,58 @@ t.test('a move to the current directory cancels a pending move', async (t) => {
 })
 
 t.test('a truncation during a move also truncates the future log', async (t) => {
-  const { plane, controller, move, arrives, pass, describe } = await rigFor(t)
+  const { plane, controller, move, waitForMove, advance, describe } = await createFixture(t)
   const topicId = plane.createTopic('pets')
   for (const value of ['x', 'y', 'z']) await plane.append('pets', batchOf(value))
-  controller.isDeaf = true
+  controller.isPaused = true
   await move('/b')
-  await pass(200)
+  await advance(200)
   assertMatch(t, (await describe())[1], ['/b', 0, true])
   const partition = plane.partition('pets')
   plane.electLeader(topicId, 0, 2)
   await partition.truncateLog((log, done) => log.truncateTo(1, done))
   plane.electLeader(topicId, 0, plane.nodeId, [plane.nodeId])
   await plane.append('pets', batchOf('other'))
-  controller.isDeaf = false
-  await arrives('/b')
+  controller.isPaused = false
+  await waitForMove('/b')
   t.strictSame(await valuesOf(partition.log), ['x', 'other'])
 })
 
 t.test('deleted records stay deleted, and offsets continue', async (t) => {
-  const { plane, disk, move, arrives } = await rigFor(t)
+  const { plane, disk, move, waitForMove } = await createFixture(t)
   const topicId = plane.createTopic('pets')
   await plane.append('pets', batchOf('x', 'y', 'z'))
   const { log } = plane.partition('pets')
   log.advanceLogStartOffset(1)
   await move('/b')
-  await arrives('/b')
+  await waitForMove('/b')
   t.strictSame(await valuesOf(plane.partition('pets').log), ['y', 'z'])
   plane.partition('pets').log.advanceLogStartOffset(3)
   await move('/a')
-  await arrives('/a')
+  await waitForMove('/a')
   plane.replicas.close()
   await plane.logs.close()
-  const again = await rigFor(t, disk)
-  t.equal(again.plane.createTopic('pets'), topicId)
-  const { logStartOffset, logEndOffset } = again.plane.partition('pets').log
+  const restarted = await createFixture(t, disk)
+  t.equal(restarted.plane.createTopic('pets'), topicId)
+  const { logStartOffset, logEndOffset } = restarted.plane.partition('pets').log
   t.strictSame([logStartOffset, logEndOffset], [3, 3])
 })
 
 t.test('a partition stays in place when the target disk fails', async (t) => {
   const disk = new FailingDisk(64 * MEGABYTE)
-  const { plane, controller, move, describe, pass } = await rigFor(t, disk)
+  const { plane, controller, move, describe, advance } = await createFixture(t, disk)
   const topicId = plane.createTopic('pets')
   await plane.append('pets', batchOf('x'))
-  controller.isDeaf = true
+  controller.isPaused = true
   await move('/b')
-  await pass(200)
+  await advance(200)
   assertMatch(t, (await describe())[1], ['/b', 0, true])
   disk.failing = '/b/'
   await plane.append('pets', batchOf('y'))
-  await pass(200)
+  await advance(200)
   t.strictSame(await describe(), [['/a', 0, false]])
-  controller.isDeaf = false
-  await pass(100)
+  controller.isPaused = false
+  await advance(100)
   const { directories } = plane.metadata.topicsById.get(topicId)!.partitions.get(0)!
   t.strictSame(directories, [plane.logs.directories[0]!.directoryId])
   await plane.append('pets', batchOf('z'))
@@ -291,13 +291,13 @@ t.test('a partition stays in place when the target disk fails', async (t) => {
 })
 
 t.test('invalid moves are rejected', async (t) => {
-  const { plane, move, describe } = await rigFor(t)
+  const { plane, move, describe } = await createFixture(t)
   plane.createTopic('pets')
   const topicId = plane.createTopic('elsewhere', 1, {}, 2)
   t.equal(await move('/c'), ErrorCode.LOG_DIR_NOT_FOUND)
   t.equal(await move('/b', 'none'), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
   t.equal(await move('/b', 'elsewhere'), ErrorCode.REPLICA_NOT_AVAILABLE)
   plane.electLeader(topicId, 0, plane.nodeId, [plane.nodeId, 2])
-  t.ok(plane.partition('elsewhere').log.directory.startsWith('/b/'), 'it was to be there')
+  t.ok(plane.partition('elsewhere').log.directory.startsWith('/b/'), 'the requested directory is used')
   t.ok((await describe()).length > 0)
 })

@@ -44,7 +44,7 @@ export class ReplicaCluster {
   readonly world = new VirtualWorld()
   readonly brokers: TestBroker[] = []
   /** The brokers that receive no metadata, with the records that they have missed. */
-  readonly deaf = new Map<TestBroker, MetadataRecord[]>()
+  readonly missedMetadata = new Map<TestBroker, MetadataRecord[]>()
   /** The controller's metadata. */
   readonly metadata = new MetadataState('cluster')
 
@@ -52,7 +52,7 @@ export class ReplicaCluster {
     const cluster = new ReplicaCluster()
     const { world, brokers } = cluster
     const commit = (records: readonly MetadataRecord[]): void => cluster.commit(...records)
-    const isReached = (nodeId: number): boolean => !cluster.deaf.has(brokers[nodeId - 1]!)
+    const isReached = (nodeId: number): boolean => !cluster.missedMetadata.has(brokers[nodeId - 1]!)
     const { current } = configOf(1)
     const controller = isrController(cluster.metadata, current, commit, isReached)
     for (let nodeId = 1; nodeId <= count; nodeId++) {
@@ -95,7 +95,7 @@ export class ReplicaCluster {
     for (const record of records) this.metadata.replay(record)
     this.metadata.takeDelta()
     for (const broker of this.brokers) {
-      const missed = this.deaf.get(broker)
+      const missed = this.missedMetadata.get(broker)
       if (missed === undefined) broker.replay(records)
       else missed.push(...records)
     }
@@ -110,20 +110,20 @@ export class ReplicaCluster {
   /** Restores the network and delivers all missed metadata. */
   heal(): void {
     this.world.network.heal()
-    for (const broker of this.brokers) this.tell(broker)
+    for (const broker of this.brokers) this.resumeMetadata(broker)
   }
 
   /** Resumes metadata delivery to a broker, including the records that it missed. */
-  tell(broker: TestBroker): void {
-    const missed = this.deaf.get(broker)
-    this.deaf.delete(broker)
+  resumeMetadata(broker: TestBroker): void {
+    const missed = this.missedMetadata.get(broker)
+    this.missedMetadata.delete(broker)
     if (missed !== undefined) broker.replay(missed)
   }
 
   /** Cuts a broker off in both directions until {@link heal}. */
   isolate(nodeId: number): void {
     const broker = this.brokers[nodeId - 1]!
-    if (!this.deaf.has(broker)) this.deaf.set(broker, [])
+    if (!this.missedMetadata.has(broker)) this.missedMetadata.set(broker, [])
     for (const other of this.brokers) {
       if (other.nodeId === nodeId) continue
       this.world.network.cut(machineOf(nodeId), machineOf(other.nodeId))

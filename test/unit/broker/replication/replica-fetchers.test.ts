@@ -12,8 +12,8 @@ import { ReplicaCluster, TOPIC_ID } from './replica-cluster.js'
 
 const SEEDS = 20
 
-/** Three brokers, the first of which leads. */
-async function threeFor(t: Teardown) {
+/** Starts three brokers, with the first as leader. */
+async function startThreeBrokers(t: Teardown) {
   const cluster = await ReplicaCluster.start(t, 3)
   const [first, second, third] = cluster.brokers as [TestBroker, TestBroker, TestBroker]
   const { world } = cluster
@@ -24,7 +24,7 @@ async function threeFor(t: Teardown) {
 }
 
 t.test('followers replicate the log and the high watermark', async (t) => {
-  const { first, second, third, append, committed } = await threeFor(t)
+  const { first, second, third, append, committed } = await startThreeBrokers(t)
   await append(first, 'a', 'b')
   await append(first, 'c')
   await committed(first, 3)
@@ -34,14 +34,14 @@ t.test('followers replicate the log and the high watermark', async (t) => {
 })
 
 t.test('an ordinary leader change logs no warnings', async (t) => {
-  const { cluster, world, first, second, third, append, committed } = await threeFor(t)
+  const { cluster, world, first, second, third, append, committed } = await startThreeBrokers(t)
   await append(first, 'a')
   await committed(third, 1)
   // The third broker keeps fetching with the previous leader epoch.
-  cluster.deaf.set(third, [])
+  cluster.missedMetadata.set(third, [])
   cluster.elect(2, [1, 2, 3])
   await world.pass(2 * MAX_WAIT_MS)
-  cluster.tell(third)
+  cluster.resumeMetadata(third)
   await append(second, 'b')
   await committed(third, 2)
   cluster.elect(1, [1, 2, 3])
@@ -53,7 +53,7 @@ t.test('an ordinary leader change logs no warnings', async (t) => {
 })
 
 t.test('records that only a former leader has are truncated', async (t) => {
-  const { cluster, first, second, third, append, committed } = await threeFor(t)
+  const { cluster, first, second, third, append, committed } = await startThreeBrokers(t)
   await append(first, 'a')
   await committed(first, 1)
   cluster.isolate(1)
@@ -67,7 +67,7 @@ t.test('records that only a former leader has are truncated', async (t) => {
 })
 
 t.test('a follower that is caught up after truncation learns the high watermark', async (t) => {
-  const { cluster, first, second, third, append, committed } = await threeFor(t)
+  const { cluster, first, second, third, append, committed } = await startThreeBrokers(t)
   await append(first, 'a')
   await committed(first, 1)
   await append(first, 'b')
@@ -85,11 +85,11 @@ t.test('a follower that is caught up after truncation learns the high watermark'
 })
 
 t.test('followers learn the high watermark during a leader epoch change', async (t) => {
-  const { cluster, world, first, second, third, append, committed } = await threeFor(t)
+  const { cluster, world, first, second, third, append, committed } = await startThreeBrokers(t)
   for (let round = 1; round <= 20; round++) {
     await append(first, `${round}`)
     await committed(first, round)
-    // Until the leader answers fetches that have waited for records, which only say what is committed.
+    // Elect at about the time when delayed fetches expire and return only the high watermark.
     await world.pass(MAX_WAIT_MS - 10 + round)
     cluster.elect(1, [1, 2, 3])
     for (const follower of [second, third]) await committed(follower, round)
@@ -97,7 +97,7 @@ t.test('followers learn the high watermark during a leader epoch change', async 
 })
 
 t.test('logs that diverged over several epochs converge in several rounds', async (t) => {
-  const { cluster, first, second, append, committed } = await threeFor(t)
+  const { cluster, first, second, append, committed } = await startThreeBrokers(t)
   await append(first, 'a')
   await committed(first, 1)
   for (const [leader, value] of [
@@ -106,9 +106,9 @@ t.test('logs that diverged over several epochs converge in several rounds', asyn
     [first, 'z'],
     [second, 'w'],
   ] as const) {
-    // Unclean elections: each time somebody leads who hasn't heard of the other's last record.
+    // Unclean elections: each new leader lacks the last records of the previous one.
     for (const { nodeId } of cluster.brokers) cluster.isolate(nodeId)
-    cluster.tell(leader)
+    cluster.resumeMetadata(leader)
     cluster.elect(leader.nodeId, [leader.nodeId])
     await append(leader, value, value)
   }
@@ -119,7 +119,7 @@ t.test('logs that diverged over several epochs converge in several rounds', asyn
 })
 
 t.test('a follower behind the log start offset restarts from it', async (t) => {
-  const { cluster, world, first, third, append, committed } = await threeFor(t)
+  const { cluster, world, first, third, append, committed } = await startThreeBrokers(t)
   cluster.isolate(3)
   await append(first, 'a')
   await append(first, 'b', 'c')
@@ -135,7 +135,7 @@ t.test('a follower behind the log start offset restarts from it', async (t) => {
 })
 
 t.test('a follower opens the configured number of connections to its leader', async (t) => {
-  const { cluster, world, first, second, append, committed } = await threeFor(t)
+  const { cluster, world, first, second, append, committed } = await startThreeBrokers(t)
   for (const count of ['3', '2', '1', '4']) {
     cluster.configure(ConfigResourceType.BROKER, 'num.replica.fetchers', count)
     await append(first, count)
@@ -146,7 +146,7 @@ t.test('a follower opens the configured number of connections to its leader', as
 })
 
 t.test('consumers can read committed records from a follower', async (t) => {
-  const { world, first, append, committed } = await threeFor(t)
+  const { world, first, append, committed } = await startThreeBrokers(t)
   const client = new SocketTransport(
     {
       network: world.network.machine('consumer'),
@@ -178,7 +178,7 @@ t.test('consumers can read committed records from a follower', async (t) => {
 })
 
 t.test('a partition moves from broker to broker', async (t) => {
-  const { cluster, world, first, third, append, committed } = await threeFor(t)
+  const { cluster, world, first, third, append, committed } = await startThreeBrokers(t)
   await append(first, 'a')
   await committed(third, 1)
   const { log } = third.partition
@@ -194,20 +194,20 @@ t.test('a partition moves from broker to broker', async (t) => {
 
 t.test('no committed record is lost under leader changes and network partitions', async (t) => {
   for (let seed = 1; seed <= SEEDS; seed++) {
-    const { cluster, world, append } = await threeFor(t)
+    const { cluster, world, append } = await startThreeBrokers(t)
     const random = seededRandom(seed)
     let leader = cluster.brokers[0]!
     let committed: string[] = []
     for (let round = 0; round < 40; round++) {
-      const what = random.int(8)
-      if (what === 0) {
+      const action = random.int(8)
+      if (action === 0) {
         const { isr } = cluster
         leader = cluster.brokers[isr[random.int(isr.length)]! - 1]!
-        cluster.tell(leader)
+        cluster.resumeMetadata(leader)
         cluster.elect(leader.nodeId, isr)
-      } else if (what === 1) cluster.isolate(1 + random.int(3))
-      else if (what === 2) cluster.heal()
-      else if (what === 3) await world.pass(4000)
+      } else if (action === 1) cluster.isolate(1 + random.int(3))
+      else if (action === 2) cluster.heal()
+      else if (action === 3) await world.pass(4000)
       else if (leader.partition.isLeader) await append(leader, `${seed}.${round}`)
       await world.pass(random.int(3) * 400)
       const values = await leader.values

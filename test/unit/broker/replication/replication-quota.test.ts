@@ -10,7 +10,7 @@ import type { Teardown } from '../../../support/teardown.js'
 import { ReplicaCluster } from './replica-cluster.js'
 
 const { BROKER, TOPIC } = ConfigResourceType
-/** As much as is copied at once. */
+/** A value that fills one fetch response. */
 const LARGE = 'x'.repeat(1_000_000)
 const COUNT = 4
 
@@ -33,11 +33,11 @@ t.test('a quota is exceeded until enough time has passed', async (t) => {
   quota.record(1)
   t.ok(quota.isExceeded)
   maxBytesPerSecond = 200
-  t.notOk(quota.isExceeded, 'it has been raised')
+  t.notOk(quota.isExceeded, 'the quota was raised')
   quota.record(1000)
   t.ok(quota.isExceeded)
   clock.advance(3000)
-  t.notOk(quota.isExceeded, 'that was too long ago to count')
+  t.notOk(quota.isExceeded, 'the samples have expired')
 })
 
 t.test('replicas are throttled by name, or all of them', async (t) => {
@@ -47,7 +47,7 @@ t.test('replicas are throttled by name, or all of them', async (t) => {
   t.notOk(new ThrottledReplicas([]).has(0, 1))
 })
 
-/** Seconds that a replica takes that has to copy 4 MB. */
+/** Returns the time in seconds that a replica needs to copy 4 MB. */
 async function secondsToCatchUp(t: Teardown, configure: (cluster: ReplicaCluster) => void) {
   const cluster = await ReplicaCluster.start(t, 2)
   const { world } = cluster

@@ -6,24 +6,24 @@ import { RecordState } from '../../../../src/broker/share/run-list.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import { DataPlane } from '../../../support/broker/data-plane-fixture.js'
 import { until } from '../../../support/until.js'
-import { acquire, batchesFrom, SETTINGS, said, shareRig } from './share-fixture.js'
+import { acquire, batchesFrom, SETTINGS, acks, shareFixture } from './share-fixture.js'
 
 const { ACCEPT, REJECT } = AcknowledgeType
 const { ACKNOWLEDGED, ARCHIVED, ARCHIVING } = RecordState
 const settings = { ...SETTINGS, deadLetterTopic: 'dlq.topic' }
 
 t.test('without a dead-letter topic, the state ARCHIVING is never written', async (t) => {
-  const rig = await shareRig()
-  acquire(rig, 'a', batchesFrom(0, 1))
-  await rig.partition.acknowledge('a', said(0, 0, REJECT))
-  assertMatch(t, rig.persister.writes, [{ stateBatches: [{ deliveryState: ARCHIVED }] }])
+  const fixture = await shareFixture()
+  acquire(fixture, 'a', batchesFrom(0, 1))
+  await fixture.partition.acknowledge('a', acks(0, 0, REJECT))
+  assertMatch(t, fixture.persister.writes, [{ stateBatches: [{ deliveryState: ARCHIVED }] }])
 })
 
 t.test('the next leader writes the dead letters that a stopped broker did not', async (t) => {
-  const first = await shareRig({ settings, writeDeadLetters: async () => false })
+  const first = await shareFixture({ settings, writeDeadLetters: async () => false })
   const { persister } = first
   acquire(first, 'a', batchesFrom(0, 2))
-  await first.partition.acknowledge('a', said(0, 1, REJECT, ACCEPT))
+  await first.partition.acknowledge('a', acks(0, 1, REJECT, ACCEPT))
   const states = () =>
     persister.writes.map(({ stateBatches }) => stateBatches.map((each) => each.deliveryState))
   t.strictSame(states(), [[ARCHIVING, ACKNOWLEDGED]])
@@ -31,7 +31,7 @@ t.test('the next leader writes the dead letters that a stopped broker did not', 
 
   const written: DeadLetters[] = []
   const writeDeadLetters = async (ranges: readonly DeadLetters[]) => written.push(...ranges) > 0
-  const { partition } = await shareRig({ settings, persister, writeDeadLetters })
+  const { partition } = await shareFixture({ settings, persister, writeDeadLetters })
   await until(async () => partition.startOffset === 2, 'the record to be archived')
   assertMatch(t, written, [{ firstOffset: 0, lastOffset: 0, deliveryCount: 1, isRejected: true }])
   t.strictSame(states(), [[ARCHIVING, ACKNOWLEDGED], [ARCHIVED]])

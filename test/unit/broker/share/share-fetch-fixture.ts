@@ -38,20 +38,20 @@ class MemoryPersisters {
   }
 }
 
-/** A member of the group, which keeps count of its session's epochs. */
+/** A group member that tracks its share session epoch. */
 export class Member {
   epoch = 0
   readonly peer: Peer = newPeer()
 
   constructor(
-    private readonly rig: ShareRig,
+    private readonly fixture: ShareFetchFixture,
     readonly memberId: string,
   ) {}
 
-  /** @param topics as in the request */
+  /** Sends a ShareFetch request. */
   async fetch(topics: readonly object[] = [], more: object = {}): Promise<Body> {
-    const answering = this.rig.plane.request(
-      this.rig.fetch,
+    const pending = this.fixture.plane.request(
+      this.fixture.fetch,
       VERSION,
       this.#request(topics, {
         maxWaitMs: 0,
@@ -64,16 +64,16 @@ export class Member {
       }),
       this.peer,
     )
-    // Time stands still in these tests, but who doesn't wait is to get an answer.
-    setImmediate(() => this.rig.plane.clock.advance(0))
-    const response = (await answering) as Body
+    // The clock is manual, so trigger the expiry of a fetch with maxWaitMs 0.
+    setImmediate(() => this.fixture.plane.clock.advance(0))
+    const response = (await pending) as Body
     if (response.errorCode === 0) this.epoch++
     return response
   }
 
   async acknowledge(topics: readonly object[], more: object = {}): Promise<Body> {
     const request = this.#request(topics, more)
-    const response = await this.rig.plane.request(this.rig.acknowledge, VERSION, request, this.peer)
+    const response = await this.fixture.plane.request(this.fixture.acknowledge, VERSION, request, this.peer)
     this.epoch++
     return response as Body
   }
@@ -88,7 +88,7 @@ export class Member {
   }
 }
 
-export class ShareRig {
+export class ShareFetchFixture {
   readonly shareSessions = new ShareSessions(() => this.maxSessions)
   readonly persister = new MemoryPersisters()
   readonly shares: SharePartitions
@@ -114,9 +114,9 @@ export class ShareRig {
   }
 
   static async start(t: Teardown, settings: Readonly<Record<string, string>> = {}) {
-    const rig = new ShareRig(await DataPlane.start(t))
-    t.teardown(() => rig.shares.close())
-    rig.plane.replay({
+    const fixture = new ShareFetchFixture(await DataPlane.start(t))
+    t.teardown(() => fixture.shares.close())
+    fixture.plane.replay({
       type: 'FeatureLevelRecord',
       data: { name: 'share.version', featureLevel: 1 },
     })
@@ -125,9 +125,9 @@ export class ShareRig {
       ...settings,
     })) {
       const data = { resourceType: ConfigResourceType.GROUP, resourceName: GROUP, name, value }
-      rig.plane.replay({ type: 'ConfigRecord', data })
+      fixture.plane.replay({ type: 'ConfigRecord', data })
     }
-    return rig
+    return fixture
   }
 
   member(memberId: string): Member {
@@ -135,13 +135,13 @@ export class ShareRig {
   }
 }
 
-/** A partition in a request, with what the member did: `[first, last, ...types]` for each batch. */
-export const part = (topicId: string, partitionIndex = 0, ...said: readonly number[][]) => ({
+/** Builds a request entry for one partition. Each acknowledgement is `[first, last, ...types]`. */
+export const partitionRequest = (topicId: string, partitionIndex = 0, ...acks: readonly number[][]) => ({
   topicId,
   partitions: [
     {
       partitionIndex,
-      acknowledgementBatches: said.map(([firstOffset, lastOffset, ...acknowledgeTypes]) => ({
+      acknowledgementBatches: acks.map(([firstOffset, lastOffset, ...acknowledgeTypes]) => ({
         firstOffset,
         lastOffset,
         acknowledgeTypes,
@@ -150,8 +150,8 @@ export const part = (topicId: string, partitionIndex = 0, ...said: readonly numb
   ],
 })
 
-/** Partitions of an answer: `[index, error, [[first, last, count], …], values]`. */
-export const shared = (response: Body): unknown[] =>
+/** Returns `[index, error, [[first, last, count], …], values]` for each partition of a response. */
+export const summary = (response: Body): unknown[] =>
   response.responses.flatMap((topic: Body) =>
     topic.partitions.map((each: Body) => [
       each.partitionIndex,

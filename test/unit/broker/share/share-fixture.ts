@@ -16,7 +16,7 @@ import { ManualClock } from '../../../support/storage/storage-fixture.js'
 
 export const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
 
-interface Kept {
+interface OffsetState {
   readonly state: number
   readonly count: number
 }
@@ -31,7 +31,7 @@ export class MemoryPersister implements Pick<SharePersister, 'read' | 'write'> {
   errorCode: ErrorCode = ErrorCode.NONE
   /** While set, responses wait for this promise. */
   hold: Promise<void> | undefined
-  readonly #kept = new Map<number, Kept>()
+  readonly #states = new Map<number, OffsetState>()
 
   async read(_groupId: string, partitions: readonly ShareStateToRead[]) {
     const response = partitions.map(({ topicId, partition, leaderEpoch }) => {
@@ -62,17 +62,17 @@ export class MemoryPersister implements Pick<SharePersister, 'read' | 'write'> {
     this.startOffset = written.startOffset
     for (const { firstOffset, lastOffset, deliveryState, deliveryCount } of written.stateBatches) {
       for (let offset = firstOffset; offset <= lastOffset; offset++) {
-        this.#kept.set(offset, { state: deliveryState, count: deliveryCount })
+        this.#states.set(offset, { state: deliveryState, count: deliveryCount })
       }
     }
-    for (const offset of this.#kept.keys()) {
-      if (offset < this.startOffset) this.#kept.delete(offset)
+    for (const offset of this.#states.keys()) {
+      if (offset < this.startOffset) this.#states.delete(offset)
     }
     return ErrorCode.NONE
   }
 
   #batches(): ShareStateBatch[] {
-    return [...this.#kept]
+    return [...this.#states]
       .sort(([one], [other]) => one - other)
       .map(([offset, { state, count }]) => ({
         firstOffset: offset,
@@ -90,13 +90,13 @@ export const SETTINGS = {
   mayRenew: true,
 }
 
-export interface Rig {
+export interface Fixture {
   readonly clock: ManualClock
   readonly persister: MemoryPersister
   readonly partition: SharePartition
 }
 
-export async function shareRig(options: Partial<SharePartitionOptions> = {}): Promise<Rig> {
+export async function shareFixture(options: Partial<SharePartitionOptions> = {}): Promise<Fixture> {
   const clock = (options.clock as ManualClock | undefined) ?? new ManualClock()
   const persister = (options.persister as MemoryPersister | undefined) ?? new MemoryPersister()
   const partition = new SharePartition({
@@ -128,10 +128,10 @@ export function batchesFrom(firstOffset: number, ...lengths: readonly number[]):
 
 /** Acquires records and returns `[first, last, delivery count]` for each batch. */
 export function acquire(
-  { partition }: Pick<Rig, 'partition'>,
+  { partition }: Pick<Fixture, 'partition'>,
   memberId: string,
   batches: readonly OffsetRange[],
-  wanted: Partial<AcquireRequest> = {},
+  requested: Partial<AcquireRequest> = {},
 ): number[][] {
   const acquired = partition.acquire({
     memberId,
@@ -140,7 +140,7 @@ export function acquire(
     maxRecords: 500,
     batchSize: 500,
     isExact: false,
-    ...wanted,
+    ...requested,
   })
   return acquired.map(({ firstOffset, lastOffset, deliveryCount }: AcquiredRecords) => [
     firstOffset,
@@ -150,6 +150,6 @@ export function acquire(
 }
 
 /** Returns the acknowledgement of one batch, with one type for all offsets or one for each. */
-export const said = (firstOffset: number, lastOffset: number, ...acknowledgeTypes: number[]) => [
+export const acks = (firstOffset: number, lastOffset: number, ...acknowledgeTypes: number[]) => [
   { firstOffset, lastOffset, acknowledgeTypes },
 ]

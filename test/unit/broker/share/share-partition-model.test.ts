@@ -4,7 +4,7 @@ import type { OffsetRange } from '../../../../src/broker/share/run-list.js'
 import { type Random, seededRandom } from '../../../../src/env/random.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { ManualClock } from '../../../support/storage/storage-fixture.js'
-import { MemoryPersister, type Rig, SETTINGS, shareRig } from './share-fixture.js'
+import { MemoryPersister, type Fixture, SETTINGS, shareFixture } from './share-fixture.js'
 
 const RUNS = 60
 const STEPS = 120
@@ -13,23 +13,23 @@ const LOCK_MS = 1000
 const { ACCEPT, RELEASE, REJECT, RENEW } = AcknowledgeType
 const KINDS = [ACCEPT, RELEASE, REJECT, RENEW]
 
-interface Held {
+interface Lock {
   readonly memberId: string
   untilMs: number
-  /** It has said what it did with it, and waits for an answer. */
-  isSaid: boolean
+  /** Whether an acknowledgement is in flight. */
+  isAcknowledging: boolean
 }
 
-interface Said {
+interface Acknowledgement {
   readonly offset: number
-  readonly by: Held
+  readonly lock: Lock
   readonly type: number
 }
 
-/** What members know, and what has to hold whatever they do. */
+/** The members' view of the records. Checks the invariants on each delivery. */
 class History {
-  readonly held = new Map<number, Held>()
-  /** Accepted or rejected, and told so. */
+  readonly held = new Map<number, Lock>()
+  /** The offsets whose acceptance or rejection was confirmed. */
   readonly done = new Set<number>()
   readonly delivered = new Set<number>()
 
@@ -37,13 +37,13 @@ class History {
 
   deliver(offset: number, count: number, memberId: string, nowMs: number): void {
     const holder = this.held.get(offset)
-    if (holder !== undefined && (holder.untilMs > nowMs || holder.isSaid)) {
+    if (holder !== undefined && (holder.untilMs > nowMs || holder.isAcknowledging)) {
       throw new Error(`${memberId} gets ${offset}, which ${holder.memberId} has`)
     }
-    if (this.done.has(offset)) throw new Error(`${offset} comes again after it was complete`)
+    if (this.done.has(offset)) throw new Error(`${offset} was redelivered after completion`)
     if (count > this.maxDeliveryCount) throw new Error(`${offset} is above its limit: ${count}`)
     this.delivered.add(offset)
-    this.held.set(offset, { memberId, untilMs: nowMs + LOCK_MS, isSaid: false })
+    this.held.set(offset, { memberId, untilMs: nowMs + LOCK_MS, isAcknowledging: false })
   }
 }
 
@@ -53,12 +53,12 @@ class Run {
   readonly log: OffsetRange[] = []
   readonly settings: typeof SETTINGS
   readonly history: History
-  rig!: Rig
+  fixture!: Fixture
   leaderEpoch = 0
   #firstRecord = 0
-  /** Lets the persister answer. */
-  #answer = (): void => {}
-  /** Acknowledgements that nobody has waited for yet. */
+  /** Releases the persister's held responses. */
+  #release = (): void => {}
+  /** The acknowledgements in flight. */
   readonly #waiting: Promise<void>[] = []
 
   constructor(private readonly random: Random) {
@@ -70,37 +70,37 @@ class Run {
     while (next < 100) {
       const lastOffset = next + random.int(8)
       this.log.push({ firstOffset: next, lastOffset })
-      // Now and then compaction has left a hole.
+      // Leave occasional gaps, as compaction does.
       next = lastOffset + 1 + (random.int(5) === 0 ? random.int(6) : 0)
     }
   }
 
-  /** A leader comes, the first or another one, and finds what the last one knew. */
+  /** Elects a new leader and checks that it recovers the state of the previous one. */
   async elect(): Promise<void> {
-    await this.hearAnswers()
-    const before = this.rig && this.states()
+    await this.releaseResponses()
+    const before = this.fixture && this.states()
     const { settings, clock, persister } = this
-    this.rig?.partition.close()
-    this.rig = await shareRig({ settings, clock, persister, leaderEpoch: this.leaderEpoch++ })
+    this.fixture?.partition.close()
+    this.fixture = await shareFixture({ settings, clock, persister, leaderEpoch: this.leaderEpoch++ })
     this.history.held.clear()
     if (before === undefined) return
     const after = this.states()
     for (const [offset, { isDone, count }] of before) {
       const now = after.get(offset) ?? { isDone: false, count: 0 }
-      // A delivery of which nobody has said anything isn't written down.
+      // An unacknowledged delivery is not persisted.
       const isSame = now.isDone === isDone && (isDone || [count, count - 1].includes(now.count))
       if (!isSame)
         throw new Error(`${offset} was ${isDone}, ${count}, and is ${Object.values(now)}`)
     }
   }
 
-  /** Of each record that was ever fetched: whether it is done, and how often it was delivered. */
+  /** Returns the completion state and delivery count of each fetched record. */
   states(): Map<number, { readonly isDone: boolean; readonly count: number }> {
-    const { startOffset, progress } = this.rig.partition
-    // Where compaction has left nothing, another leader may begin earlier.
+    const { startOffset, progress } = this.fixture.partition
+    // A new leader may start earlier within a compaction gap.
     const next = this.log.find(({ lastOffset }) => lastOffset >= startOffset)
     const firstRecord = Math.max(startOffset, next?.firstOffset ?? 0)
-    if (firstRecord < this.#firstRecord) throw new Error(`it goes back to ${firstRecord}`)
+    if (firstRecord < this.#firstRecord) throw new Error(`the start offset decreased to ${firstRecord}`)
     this.#firstRecord = firstRecord
     const states = new Map<number, { isDone: boolean; count: number }>()
     for (const { firstOffset, lastOffset } of this.log) {
@@ -120,24 +120,24 @@ class Run {
   }
 
   async step(): Promise<void> {
-    const dice = this.random.int(20)
-    if (dice < 8) this.fetch(this.anyMember())
-    else if (dice < 14) await this.acknowledge(this.anyMember())
-    else if (dice === 14) this.holdAnswers()
-    else if (dice === 15) await this.hearAnswers()
-    else if (dice === 16) this.clock.advance(this.random.int(LOCK_MS))
-    else if (dice === 17) await this.leave(this.anyMember())
-    else if (dice === 18 && this.random.int(4) === 0) await this.elect()
+    const action = this.random.int(20)
+    if (action < 8) this.fetch(this.anyMember())
+    else if (action < 14) await this.acknowledge(this.anyMember())
+    else if (action === 14) this.holdResponses()
+    else if (action === 15) await this.releaseResponses()
+    else if (action === 16) this.clock.advance(this.random.int(LOCK_MS))
+    else if (action === 17) await this.leave(this.anyMember())
+    else if (action === 18 && this.random.int(4) === 0) await this.elect()
   }
 
-  holdAnswers(): void {
+  holdResponses(): void {
     this.persister.hold ??= new Promise((resolve) => {
-      this.#answer = resolve
+      this.#release = resolve
     })
   }
 
-  async hearAnswers(): Promise<void> {
-    this.#answer()
+  async releaseResponses(): Promise<void> {
+    this.#release()
     this.persister.hold = undefined
     await Promise.all(this.#waiting.splice(0))
   }
@@ -147,7 +147,7 @@ class Run {
   }
 
   fetch(memberId: string): number {
-    const { partition } = this.rig
+    const { partition } = this.fixture
     const { fetchOffset } = partition
     if (fetchOffset === undefined) return 0
     const from = this.log.findIndex(({ lastOffset }) => lastOffset >= fetchOffset)
@@ -168,67 +168,67 @@ class Run {
     return acquired.length
   }
 
-  /** A member says something of some records that it has, all of one kind or each another. */
+  /** Acknowledges random records of a member with random types, or all of them with type `only`. */
   async acknowledge(memberId: string, only?: number): Promise<void> {
     const nowMs = this.clock.now()
-    const mine = [...this.history.held].filter(
-      ([, by]) => by.memberId === memberId && by.untilMs > nowMs && !by.isSaid,
+    const owned = [...this.history.held].filter(
+      ([, lock]) => lock.memberId === memberId && lock.untilMs > nowMs && !lock.isAcknowledging,
     )
-    const chosen = mine.filter(() => only !== undefined || this.random.int(3) > 0)
+    const chosen = owned.filter(() => only !== undefined || this.random.int(3) > 0)
     if (chosen.length === 0) return
-    const said = chosen
+    const acks = chosen
       .sort(([one], [other]) => one - other)
-      .map(([offset, by]) => ({ offset, by, type: only ?? KINDS[this.random.int(KINDS.length)]! }))
+      .map(([offset, lock]) => ({ offset, lock, type: only ?? KINDS[this.random.int(KINDS.length)]! }))
     this.persister.errorCode = this.random.int(8) === 0 ? ErrorCode.NOT_COORDINATOR : ErrorCode.NONE
-    const batches = said.map(({ offset, type }) => ({
+    const batches = acks.map(({ offset, type }) => ({
       firstOffset: offset,
       lastOffset: offset,
       acknowledgeTypes: [type],
     }))
-    const heard = this.rig.partition.acknowledge(memberId, batches).then(
-      () => this.noteDone(said),
+    const acknowledged = this.fixture.partition.acknowledge(memberId, batches).then(
+      () => this.recordAcknowledged(acks),
       (error) => {
         if (error.code !== ErrorCode.COORDINATOR_NOT_AVAILABLE) throw error
-        for (const { by } of said) by.isSaid = false
+        for (const { lock } of acks) lock.isAcknowledging = false
       },
     )
     this.persister.errorCode = ErrorCode.NONE
-    for (const { by, type } of said) {
-      if (type === RENEW) by.untilMs = nowMs + LOCK_MS
-      else by.isSaid = true
+    for (const { lock, type } of acks) {
+      if (type === RENEW) lock.untilMs = nowMs + LOCK_MS
+      else lock.isAcknowledging = true
     }
-    if (this.persister.hold === undefined) await heard
-    else this.#waiting.push(heard)
+    if (this.persister.hold === undefined) await acknowledged
+    else this.#waiting.push(acknowledged)
   }
 
-  noteDone(said: readonly Said[]): void {
+  recordAcknowledged(acks: readonly Acknowledgement[]): void {
     const { held, done } = this.history
-    for (const { offset, by, type } of said) {
-      if (type !== RENEW && held.get(offset) === by) held.delete(offset)
+    for (const { offset, lock, type } of acks) {
+      if (type !== RENEW && held.get(offset) === lock) held.delete(offset)
       if (type === ACCEPT || type === REJECT) done.add(offset)
     }
   }
 
   async leave(memberId: string): Promise<void> {
-    await this.hearAnswers()
-    await this.rig.partition.release(memberId)
-    for (const [offset, by] of this.history.held) {
-      if (by.memberId === memberId) this.history.held.delete(offset)
+    await this.releaseResponses()
+    await this.fixture.partition.release(memberId)
+    for (const [offset, lock] of this.history.held) {
+      if (lock.memberId === memberId) this.history.held.delete(offset)
     }
   }
 
-  /** Everybody processes what there is, until there is no more. */
+  /** Consumes all remaining records and checks that each was delivered. */
   async drain(): Promise<void> {
-    await this.hearAnswers()
+    await this.releaseResponses()
     const end = this.log.at(-1)!.lastOffset + 1
-    for (let turn = 0; this.rig.partition.startOffset < end; turn++) {
-      if (turn > 2000) throw new Error(`it stays at ${this.rig.partition.startOffset}`)
+    for (let turn = 0; this.fixture.partition.startOffset < end; turn++) {
+      if (turn > 2000) throw new Error(`the start offset is stuck at ${this.fixture.partition.startOffset}`)
       if (this.fetch('a') === 0) this.clock.advance(LOCK_MS)
       await this.acknowledge('a', ACCEPT)
     }
     for (const { firstOffset, lastOffset } of this.log) {
       for (let offset = firstOffset; offset <= lastOffset; offset++) {
-        if (!this.history.delivered.has(offset)) throw new Error(`nobody got ${offset}`)
+        if (!this.history.delivered.has(offset)) throw new Error(`${offset} was never delivered`)
       }
     }
   }

@@ -3,7 +3,7 @@ import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.
 import { Admin } from '../../../../src/observe/admin/admin.js'
 import { BrokerParts } from '../../../../src/runtime/broker-parts.js'
 import { assertMatch } from '../../../support/assert-match.js'
-import { acquire, batchesFrom, said } from './share-fixture.js'
+import { acquire, batchesFrom, acks } from './share-fixture.js'
 
 t.test('the share coordinator persists the progress of a group', async (t) => {
   const parts = await BrokerParts.create({})
@@ -21,14 +21,14 @@ t.test('the share coordinator persists the progress of a group', async (t) => {
     await partition.load()
     return { partition }
   }
-  const rig = await load()
-  t.strictSame(acquire(rig, 'one', batchesFrom(0, 5, 5), { batchSize: 5 }), [
+  const fixture = await load()
+  t.strictSame(acquire(fixture, 'one', batchesFrom(0, 5, 5), { batchSize: 5 }), [
     [0, 4, 1],
     [5, 9, 1],
   ])
-  await rig.partition.acknowledge('one', said(0, 1, AcknowledgeType.ACCEPT))
-  await rig.partition.acknowledge('one', said(5, 7, AcknowledgeType.ACCEPT))
-  await rig.partition.acknowledge('one', said(8, 9, AcknowledgeType.RELEASE))
+  await fixture.partition.acknowledge('one', acks(0, 1, AcknowledgeType.ACCEPT))
+  await fixture.partition.acknowledge('one', acks(5, 7, AcknowledgeType.ACCEPT))
+  await fixture.partition.acknowledge('one', acks(8, 9, AcknowledgeType.RELEASE))
   shares.evictGroup('group')
 
   const next = await load()

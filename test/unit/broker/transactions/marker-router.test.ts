@@ -22,7 +22,7 @@ const {
   NETWORK_EXCEPTION,
 } = ErrorCode
 
-const written = (
+const responseTo = (
   { markers }: Markers,
   errorCode: ErrorCode = NONE,
 ): { markers: WrittenMarker[] } => ({
@@ -44,12 +44,12 @@ const markerFor = (producerId: number, name: string, partitionIndexes: number[])
   transactionVersion: 2,
 })
 
-/** Broker 1, with others whose topic `pets` has leaders everywhere. */
-function rig() {
+/** Sets up broker 1 in a cluster where every broker leads a partition of `pets`. */
+function createFixture() {
   const metadata = new ClusterMetadata([1, 2, 3])
   metadata.addTopic('pets', [1, 2, 3, -1, 2])
   const brokers = new FakeBrokers<Markers, { markers: WrittenMarker[] }>((request) =>
-    written(request),
+    responseTo(request),
   )
   const own: Markers[] = []
   const router = new MarkerRouter({
@@ -59,7 +59,7 @@ function rig() {
     own: {
       writeMarkers: async (request) => {
         own.push(request)
-        return written(request)
+        return responseTo(request)
       },
     },
     logger: silentLogger,
@@ -74,7 +74,7 @@ function rig() {
 }
 
 t.test('each leader gets the marker for its partitions', async (t) => {
-  const { brokers, own, write } = rig()
+  const { brokers, own, write } = createFixture()
   t.strictSame(await write(markerFor(5, 'pets', [0, 1, 2, 3, 4, 5])), [
     [0, NONE],
     [1, NONE],
@@ -84,31 +84,31 @@ t.test('each leader gets the marker for its partitions', async (t) => {
     [5, UNKNOWN_TOPIC_OR_PARTITION],
   ])
   t.strictSame(own, [{ markers: [markerFor(5, 'pets', [0])] }])
-  t.strictSame(brokers.asked, [
+  t.strictSame(brokers.requests, [
     [2, { markers: [markerFor(5, 'pets', [1, 4])] }],
     [3, { markers: [markerFor(5, 'pets', [2])] }],
   ])
 })
 
 t.test('markers for one broker are batched, at most one per producer', async (t) => {
-  const { brokers, write } = rig()
+  const { brokers, write } = createFixture()
   const markers = [markerFor(5, 'pets', [1]), markerFor(6, 'pets', [1]), markerFor(5, 'pets', [4])]
   t.strictSame(await Promise.all(markers.map(write)), [[[1, NONE]], [[1, NONE]], [[4, NONE]]])
-  t.strictSame(brokers.asked, [
+  t.strictSame(brokers.requests, [
     [2, { markers: [markers[0], markers[1]] }],
     [2, { markers: [markers[2]] }],
   ])
 })
 
 t.test('an unknown partition or a missing response yields a retriable error', async (t) => {
-  const { brokers, write } = rig()
-  brokers.answer = (request) => written(request, UNKNOWN_TOPIC_OR_PARTITION)
+  const { brokers, write } = createFixture()
+  brokers.respond = (request) => responseTo(request, UNKNOWN_TOPIC_OR_PARTITION)
   t.strictSame(await write(markerFor(5, 'pets', [1])), [[1, NOT_LEADER_OR_FOLLOWER]])
-  brokers.answer = () => Promise.reject(new NetworkError('ECONNREFUSED', 'it is gone'))
+  brokers.respond = () => Promise.reject(new NetworkError('ECONNREFUSED', 'connection refused'))
   t.strictSame(await write(markerFor(5, 'pets', [1, 2])), [
     [1, NETWORK_EXCEPTION],
     [2, NETWORK_EXCEPTION],
   ])
-  brokers.answer = () => ({ markers: [] })
+  brokers.respond = () => ({ markers: [] })
   t.strictSame(await write(markerFor(5, 'pets', [1])), [[1, NETWORK_EXCEPTION]])
 })

@@ -13,7 +13,7 @@ import { assertMatch } from '../../../support/assert-match.js'
 import { ClusterMetadata, registered } from '../cluster-metadata.js'
 import { FakeBrokers } from '../fake-brokers.js'
 
-type Answer = Input<typeof AddPartitionsToTxnResponse>
+type TxnResponse = Input<typeof AddPartitionsToTxnResponse>
 
 const transactionOf = (transactionalId: string, partitions = [0]): TransactionToAddTo => ({
   transactionalId,
@@ -23,7 +23,7 @@ const transactionOf = (transactionalId: string, partitions = [0]): TransactionTo
   topics: [{ name: 'pets', partitions }],
 })
 
-const answerTo = ({ transactions }: AddPartitionsToTxnRequest): Answer => ({
+const responseTo = ({ transactions }: AddPartitionsToTxnRequest): TxnResponse => ({
   errorCode: ErrorCode.NONE,
   resultsByTransaction: transactions.map(({ transactionalId, topics }) => ({
     transactionalId,
@@ -37,11 +37,11 @@ const answerTo = ({ transactions }: AddPartitionsToTxnRequest): Answer => ({
   })),
 })
 
-/** Broker 1; the first letter of an id says the partition of its coordinator, which 1, 2 and nobody lead. */
-function rig() {
+/** Sets up broker 1. The coordinators of ids `a*`, `b*` and `c*` are broker 1, broker 2 and offline. */
+function createFixture() {
   const metadata = new ClusterMetadata([1, 2])
   metadata.addTopic('__transaction_state', [1, 2, -1])
-  const brokers = new FakeBrokers<AddPartitionsToTxnRequest, Answer>(answerTo)
+  const brokers = new FakeBrokers<AddPartitionsToTxnRequest, TxnResponse>(responseTo)
   const own: AddPartitionsToTxnRequest[] = []
   const coordinators = new TransactionCoordinators({
     nodeId: 1,
@@ -50,7 +50,7 @@ function rig() {
       partitionFor: (id) => 'abc'.indexOf(id[0]!),
       addPartitionsToTxn: async (_context, request) => {
         own.push(request)
-        return answerTo(request)
+        return responseTo(request)
       },
       whenEnded: () => () => {},
     },
@@ -65,49 +65,49 @@ function rig() {
 }
 
 t.test('the request goes to the coordinator of the id', async (t) => {
-  const { metadata, brokers, own, codes } = rig()
+  const { metadata, brokers, own, codes } = createFixture()
   t.strictSame(await codes(transactionOf('a')), [0])
   assertMatch(t, own, [{ transactions: [transactionOf('a')] }])
-  t.strictSame(brokers.asked, [])
+  t.strictSame(brokers.requests, [])
   t.strictSame(await codes(transactionOf('b', [0, 3])), [0, 3])
-  assertMatch(t, brokers.asked, [[2, { transactions: [transactionOf('b', [0, 3])] }]])
-  const nobody = { code: ErrorCode.COORDINATOR_NOT_AVAILABLE }
-  await t.rejects(codes(transactionOf('c')), nobody)
+  assertMatch(t, brokers.requests, [[2, { transactions: [transactionOf('b', [0, 3])] }]])
+  const unavailable = { code: ErrorCode.COORDINATOR_NOT_AVAILABLE }
+  await t.rejects(codes(transactionOf('c')), unavailable)
   metadata.replay(registered(2, { fenced: true }))
-  await t.rejects(codes(transactionOf('b')), nobody)
+  await t.rejects(codes(transactionOf('b')), unavailable)
 })
 
 t.test('requests to a broker are batched, with one in flight', async (t) => {
-  const { brokers, codes } = rig()
-  let answer = (): void => {}
-  const answered = new Promise<void>((resolve) => {
-    answer = resolve
+  const { brokers, codes } = createFixture()
+  let respond = (): void => {}
+  const released = new Promise<void>((resolve) => {
+    respond = resolve
   })
-  brokers.answer = (request) => answered.then(() => answerTo(request))
+  brokers.respond = (request) => released.then(() => responseTo(request))
   const first = codes(transactionOf('b1'))
   await new Promise((resolve) => setImmediate(resolve))
   const others = [transactionOf('b2', [1]), transactionOf('b3', [2]), transactionOf('b2', [4])]
   const later = others.map(codes)
   await new Promise((resolve) => setImmediate(resolve))
-  t.equal(brokers.asked.length, 1)
-  answer()
+  t.equal(brokers.requests.length, 1)
+  respond()
   t.strictSame(await Promise.all([first, ...later]), [[0], [1], [2], [4]])
   assertMatch(
     t,
-    brokers.asked.map(([, { transactions }]) => transactions.map((each) => each.transactionalId)),
+    brokers.requests.map(([, { transactions }]) => transactions.map((each) => each.transactionalId)),
     [['b1'], ['b2', 'b3'], ['b2']],
   )
 })
 
 t.test('a top-level error fails the whole request', async (t) => {
-  const { brokers, codes } = rig()
+  const { brokers, codes } = createFixture()
   const failsWith = (code: ErrorCode) => t.rejects(codes(transactionOf('b')), { code })
-  brokers.answer = () => Promise.reject(new NetworkError('ECONNREFUSED', 'it is gone'))
+  brokers.respond = () => Promise.reject(new NetworkError('ECONNREFUSED', 'connection refused'))
   await failsWith(ErrorCode.NETWORK_EXCEPTION)
-  brokers.answer = () => ({ errorCode: ErrorCode.INVALID_REQUEST, resultsByTransaction: [] })
+  brokers.respond = () => ({ errorCode: ErrorCode.INVALID_REQUEST, resultsByTransaction: [] })
   await failsWith(ErrorCode.INVALID_REQUEST)
-  brokers.answer = () => ({ errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED })
+  brokers.respond = () => ({ errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED })
   await failsWith(ErrorCode.INVALID_TXN_STATE)
-  brokers.answer = () => ({ errorCode: ErrorCode.NONE, resultsByTransaction: [] })
+  brokers.respond = () => ({ errorCode: ErrorCode.NONE, resultsByTransaction: [] })
   await failsWith(ErrorCode.UNKNOWN_SERVER_ERROR)
 })

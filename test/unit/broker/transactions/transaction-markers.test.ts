@@ -12,7 +12,7 @@ import { ReplicaCluster } from '../replication/replica-cluster.js'
 
 const VERSION = 2
 
-async function rigFor(t: Parameters<typeof DataPlane.start>[0]) {
+async function createFixture(t: Parameters<typeof DataPlane.start>[0]) {
   const plane = await DataPlane.start(t)
   plane.createTopic('pets', 2)
   plane.createTopic('__consumer_offsets', 3)
@@ -61,7 +61,7 @@ function begin(plane: DataPlane, partition: number): Promise<void> {
 }
 
 t.test('a marker ends a transaction in each of its partitions', async (t) => {
-  const { plane, write } = await rigFor(t)
+  const { plane, write } = await createFixture(t)
   for (const partition of [0, 1]) await begin(plane, partition)
   const logs = [0, 1].map((partition) => plane.replicas.partition('pets', partition).log)
   const [first, second] = [logs[0]!, logs[1]!]
@@ -76,7 +76,7 @@ t.test('a marker ends a transaction in each of its partitions', async (t) => {
 })
 
 t.test('each partition gets its own error code', async (t) => {
-  const { plane, write } = await rigFor(t)
+  const { plane, write } = await createFixture(t)
   plane.createTopic('elsewhere', 1, {}, 2)
   plane.registerOther(2, 9192)
   await write({ pets: [0] })
@@ -100,7 +100,7 @@ t.test('each partition gets its own error code', async (t) => {
 })
 
 t.test('the group coordinator completes transactions on the offsets topic', async (t) => {
-  const { plane, ended, write } = await rigFor(t)
+  const { plane, ended, write } = await createFixture(t)
   const response = await write({ __consumer_offsets: [1, 2, 7] }, { transactionVersion: 2 })
   t.strictSame(codesOf(response), [
     0,
@@ -113,15 +113,15 @@ t.test('the group coordinator completes transactions on the offsets topic', asyn
 })
 
 t.test('an invalid producer fails all partitions, and an empty marker is omitted', async (t) => {
-  const { plane, write } = await rigFor(t)
-  const nobody = await write({ pets: [0, 1] }, { producerEpoch: -1 })
-  t.strictSame(codesOf(nobody), [ErrorCode.UNKNOWN_SERVER_ERROR, ErrorCode.UNKNOWN_SERVER_ERROR])
+  const { plane, write } = await createFixture(t)
+  const invalid = await write({ pets: [0, 1] }, { producerEpoch: -1 })
+  t.strictSame(codesOf(invalid), [ErrorCode.UNKNOWN_SERVER_ERROR, ErrorCode.UNKNOWN_SERVER_ERROR])
   t.equal(plane.replicas.partition('pets', 0).log.nextOffset, 0)
   t.strictSame((await write({ pets: [] })).markers, [])
 })
 
 t.test('producers are described', async (t) => {
-  const { plane, write } = await rigFor(t)
+  const { plane, write } = await createFixture(t)
   await begin(plane, 0)
   const handler = describeProducers(plane)
   const describe = async (name: string, partitionIndexes: number[]) => {
@@ -147,7 +147,7 @@ t.test('producers are described', async (t) => {
 })
 
 t.test('a follower describes producers, too', async (t) => {
-  const { plane } = await rigFor(t)
+  const { plane } = await createFixture(t)
   const topicId = plane.createTopic('toys')
   await plane.append('toys', batchOf(['x'], { producerId: 5, producerEpoch: 0, baseSequence: 0 }))
   plane.electLeader(topicId, 0, 2)

@@ -18,7 +18,7 @@ import type {
 } from '../../../../src/protocol/schema/join-group.js'
 import type { SyncGroupResponse } from '../../../../src/protocol/schema/sync-group.js'
 import { ManualClock } from '../../../support/storage/storage-fixture.js'
-import { Asked, settle } from '../asked.js'
+import { TrackedRequest, settle } from '../asked.js'
 import { MemoryCoordinatorLog } from '../runtime/memory-coordinator-log.js'
 import { TestShareStates } from './share/test-share-states.js'
 
@@ -29,8 +29,8 @@ export const INITIAL_DELAY_MS = 3000
 export const RETENTION_MS = 7 * 24 * 3_600_000
 export const CHECK_INTERVAL_MS = 600_000
 
-export type JoinAnswer = Input<typeof JoinGroupResponse>
-export type SyncAnswer = Input<typeof SyncGroupResponse>
+export type JoinResponse = Input<typeof JoinGroupResponse>
+export type SyncResponse = Input<typeof SyncGroupResponse>
 
 const MODERN_GROUPS: ModernGroupConfig = {
   assignmentIntervalMs: 0,
@@ -76,7 +76,7 @@ export const CONFIG: GroupCoordinatorConfig = {
   shareGroupInitializeRetryIntervalMs: 30_000,
 }
 
-/** What a consumer says in a protocol that it is subscribed to. */
+/** Encodes a consumer protocol subscription. */
 export function subscription(...topics: string[]): Buffer {
   const version = Buffer.from([0, 1])
   const body = { topics, ownedPartitions: [] }
@@ -89,20 +89,20 @@ export interface Member {
   generationId: number
 }
 
-/** One partition of groups over a log in memory, on clocks that stand still. */
+/** A group coordinator with one in-memory partition and manual clocks. */
 export class TestGroups {
   readonly logical = new ManualClock()
   readonly pacing = new ManualClock()
   readonly coordinator: GroupCoordinator
-  /** Of the requests' headers. */
+  /** The API version of the requests. */
   apiVersion = 9
   clientId: string | null = 'client'
-  /** Logged as information, with its fields. */
-  readonly told: unknown[] = []
-  /** What the share coordinator knows; it outlives this one. */
+  /** The fields and messages logged at info level. */
+  readonly logged: unknown[] = []
+  /** The share coordinator state, which can outlive this coordinator. */
   readonly shareStates: TestShareStates
 
-  /** @param elapsedMs so much time has passed before it begins */
+  /** @param elapsedMs the time by which the logical clock advances before loading */
   constructor(
     config: Partial<GroupCoordinatorConfig> = {},
     readonly log = new MemoryCoordinatorLog(),
@@ -116,7 +116,7 @@ export class TestGroups {
       executor: inlineExecutor,
       clocks: { logical: this.logical, pacing: this.pacing },
       random: seededRandom(1),
-      logger: { ...silentLogger, info: (...said) => this.told.push(said) },
+      logger: { ...silentLogger, info: (...args) => this.logged.push(args) },
       config: { ...CONFIG, ...config },
       metadata,
       sharePersister: () => this.shareStates,
@@ -130,7 +130,7 @@ export class TestGroups {
     return { apiVersion, clientId, clientAddress: '127.0.0.1' }
   }
 
-  /** Another coordinator takes over the log. */
+  /** Closes the coordinator and loads a new one from the same log. */
   restart(config: Partial<GroupCoordinatorConfig> = {}): TestGroups {
     this.coordinator.partitions.close()
     const next = new TestGroups(config, this.log)
@@ -138,7 +138,7 @@ export class TestGroups {
     return next
   }
 
-  join(more: Partial<JoinGroupRequest> = {}): Asked<JoinAnswer> {
+  join(more: Partial<JoinGroupRequest> = {}): TrackedRequest<JoinResponse> {
     const request: JoinGroupRequest = {
       groupId: GROUP,
       sessionTimeoutMs: SESSION_MS,
@@ -150,18 +150,18 @@ export class TestGroups {
       reason: null,
       ...more,
     }
-    return new Asked(this.coordinator.joinGroup(this.context, request, () => true))
+    return new TrackedRequest(this.coordinator.joinGroup(this.context, request, () => true))
   }
 
-  /** Joins as clients do, with the id that was given first. */
-  async joinTwice(more: Partial<JoinGroupRequest> = {}): Promise<Asked<JoinAnswer>> {
+  /** Joins to obtain a member id, then joins again with that id (KIP-394). */
+  async joinTwice(more: Partial<JoinGroupRequest> = {}): Promise<TrackedRequest<JoinResponse>> {
     const first = this.join(more)
     await settle()
-    return this.join({ ...more, memberId: first.answer!.memberId })
+    return this.join({ ...more, memberId: first.response!.memberId })
   }
 
-  sync(member: Member, assignments: Record<string, string> = {}): Asked<SyncAnswer> {
-    return new Asked(
+  sync(member: Member, assignments: Record<string, string> = {}): TrackedRequest<SyncResponse> {
+    return new TrackedRequest(
       this.coordinator.syncGroup(this.context, {
         groupId: GROUP,
         generationId: member.generationId,
@@ -178,24 +178,24 @@ export class TestGroups {
   }
 
   async heartbeat({ memberId, groupInstanceId, generationId }: Member): Promise<number> {
-    const answer = await this.coordinator.heartbeat(this.context, {
+    const response = await this.coordinator.heartbeat(this.context, {
       groupId: GROUP,
       memberId,
       groupInstanceId,
       generationId,
     })
-    return answer.errorCode
+    return response.errorCode
   }
 
   async leave(
     ...members: { memberId: string; groupInstanceId?: string | null }[]
   ): Promise<number[]> {
-    const answer = await this.coordinator.leaveGroup(this.context, {
+    const response = await this.coordinator.leaveGroup(this.context, {
       groupId: GROUP,
       memberId: '',
       members: members.map((member) => ({ groupInstanceId: null, reason: null, ...member })),
     })
-    return answer.members!.map(({ errorCode }) => errorCode)
+    return response.members!.map(({ errorCode }) => errorCode)
   }
 
   async describe() {
@@ -207,23 +207,23 @@ export class TestGroups {
     return (await this.describe()).groupState
   }
 
-  /** A stable group of dynamic members, or of static ones by their instance ids. */
+  /** Creates a stable group with one member per instance id. Null adds a dynamic member. */
   async stable(...instances: (string | null)[]): Promise<Member[]> {
-    const joins: Asked<JoinAnswer>[] = []
+    const joins: TrackedRequest<JoinResponse>[] = []
     for (const groupInstanceId of instances) {
       joins.push(groupInstanceId === null ? await this.joinTwice() : this.join({ groupInstanceId }))
     }
     await settle()
     this.pacing.advance(INITIAL_DELAY_MS * 2)
     await settle()
-    const members = joins.map(({ answer }, index) => memberOf(answer!, instances[index]))
-    const leader = members.find(({ memberId }) => memberId === joins[0]!.answer!.leader)!
+    const members = joins.map(({ response }, index) => memberOf(response!, instances[index]))
+    const leader = members.find(({ memberId }) => memberId === joins[0]!.response!.leader)!
     const shares = members.map(({ memberId }, index) => [memberId, `share ${index}`])
     const syncs = members.map((each) =>
       this.sync(each, each === leader ? Object.fromEntries(shares) : {}),
     )
     await settle()
-    for (const { answer } of syncs) if (answer?.errorCode !== 0) throw new Error('not synced')
+    for (const { response } of syncs) if (response?.errorCode !== 0) throw new Error('not synced')
     return members
   }
 
@@ -232,7 +232,7 @@ export class TestGroups {
     offsets: Record<string, bigint>,
     more: Partial<Member> & { metadata?: string; retentionTimeMs?: number; topicId?: string } = {},
   ): Promise<number[]> {
-    const answer = await this.coordinator.offsetCommit(this.context, {
+    const response = await this.coordinator.offsetCommit(this.context, {
       groupId: GROUP,
       generationIdOrMemberEpoch: more.generationId ?? -1,
       memberId: more.memberId ?? '',
@@ -252,16 +252,16 @@ export class TestGroups {
         ],
       })),
     })
-    return answer.topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode))
+    return response.topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode))
   }
 
-  /** All committed offsets by topic: of partition 0, -1 and the error where that is one. */
+  /** Returns the committed offset or the error code of partition 0, by topic. */
   async committed(requireStable = false): Promise<Record<string, bigint | number>> {
     const group = { groupId: GROUP, memberId: null, memberEpoch: -1, topics: null }
-    const answer = await this.coordinator.offsetFetch(this.context, group, requireStable)
-    if (answer.errorCode !== 0) throw new Error(`offsets: ${answer.errorCode}`)
+    const response = await this.coordinator.offsetFetch(this.context, group, requireStable)
+    if (response.errorCode !== 0) throw new Error(`offsets: ${response.errorCode}`)
     return Object.fromEntries(
-      answer.topics.map(({ name, partitions: [partition] }) => [
+      response.topics.map(({ name, partitions: [partition] }) => [
         name,
         partition!.errorCode === 0 ? partition!.committedOffset : partition!.errorCode,
       ]),
@@ -270,7 +270,7 @@ export class TestGroups {
 }
 
 export function memberOf(
-  { memberId, generationId = -1 }: JoinAnswer,
+  { memberId, generationId = -1 }: JoinResponse,
   groupInstanceId: string | null = null,
 ): Member {
   return { memberId, groupInstanceId, generationId }

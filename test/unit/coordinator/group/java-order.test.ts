@@ -9,7 +9,7 @@ import { GroupStore } from '../../../../src/coordinator/group/group-store.js'
 import { partitionsInOrder } from '../../../../src/coordinator/group/offsets-topic.js'
 import { inTimelineOrder, javaHashCode } from '../../../../src/protocol/java/hash.js'
 
-/** What Apache Kafka 4.3.1 was seen to do where it takes the first of several. */
+/** The expected orders in this file were observed on Apache Kafka 4.3.1. */
 
 const MEMBERS = ['m0', 'm1', 'm2', 'm3', 'm4', 'm5', 'm6']
 
@@ -37,7 +37,7 @@ t.test('the most recently requested assignor wins a tie', async (t) => {
     const after = { ...b, serverAssignorName: second }
     t.equal(preferredAssignorAfter(group, b, after), second)
     group.putMember(after)
-    t.equal(preferredAssignor(group), 'uniform', 'it is described otherwise')
+    t.equal(preferredAssignor(group), 'uniform', 'a group description breaks the tie differently')
   }
 })
 

@@ -14,7 +14,7 @@ import {
   ControlRecordType,
 } from '../../../../src/protocol/records/index.js'
 import { assertMatch } from '../../../support/assert-match.js'
-import { Asked, settle } from '../asked.js'
+import { TrackedRequest, settle } from '../asked.js'
 import { COMMIT_TIMEOUT_MS, startJournal as start } from './journal.js'
 import { MemoryCoordinatorLog } from './memory-coordinator-log.js'
 
@@ -26,67 +26,67 @@ t.test('an operation is appended and applied, and responds after the commit', as
   const [first, second] = [write('a', 'b'), write('c')]
   await settle()
   t.strictSame(journal().lines, ['loaded', '0 a', '1 b', '2 c'])
-  t.equal(first.isSettled, false, 'the answer waits for the high watermark')
+  t.equal(first.isSettled, false, 'the response waits for the high watermark')
   log.completeAppends()
   await settle()
-  t.strictSame([first.answer, second.answer], [1, 3], 'the second saw what the first has done')
+  t.strictSame([first.response, second.response], [1, 3], 'the second operation sees the first')
 })
 
 t.test('a read responds once the state that it saw is committed', async (t) => {
   const { log, runtime, write } = start()
   log.holdsCommits = true
   write('a')
-  const read = new Asked(runtime.run(0, (machine) => machine.count()))
-  const readAll = new Asked(runtime.readAll((machine) => machine.lines.length))
+  const read = new TrackedRequest(runtime.run(0, (machine) => machine.count()))
+  const readAll = new TrackedRequest(runtime.readAll((machine) => machine.lines.length))
   await settle()
   t.equal(read.isSettled, false)
   t.equal(readAll.isSettled, false)
   log.commit()
   await settle()
-  t.equal(read.answer, 2)
-  t.strictSame(readAll.answer, [2])
+  t.equal(read.response, 2)
+  t.strictSame(readAll.response, [2])
 })
 
 t.test('a rejected append fails only its own operation', async (t) => {
   const { log, journal, write, runtime } = start()
-  log.refusal = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
-  const told: (KafkaError | null)[] = []
-  const failing = new Asked(
+  log.appendError = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
+  const completions: (KafkaError | null)[] = []
+  const failing = new TrackedRequest(
     runtime.run(0, (machine) => ({
       ...machine.write('a'),
-      completed: (error) => told.push(error),
+      completed: (error) => completions.push(error),
     })),
   )
   await settle()
   t.equal(failing.errorCode, ErrorCode.NOT_ENOUGH_REPLICAS)
-  t.strictSame(told, [log.refusal])
+  t.strictSame(completions, [log.appendError])
   t.strictSame(journal().lines, ['loaded'])
-  log.refusal = undefined
+  log.appendError = undefined
   const next = write('b')
   await settle()
-  t.equal(next.answer, 1)
+  t.equal(next.response, 1)
   t.strictSame(journal().lines, ['loaded', '0 b'])
 })
 
 t.test('a batch above the topic size limit is rejected', async (t) => {
   const { log, write } = start()
   log.maxBatchBytes = 100
-  const asked = write('a'.repeat(200))
+  const pending = write('a'.repeat(200))
   await settle()
-  t.equal(asked.errorCode, ErrorCode.RECORD_LIST_TOO_LARGE)
+  t.equal(pending.errorCode, ErrorCode.RECORD_LIST_TOO_LARGE)
   t.equal(log.logEndOffset, 0)
 })
 
 t.test('an operation that throws appends nothing', async (t) => {
   const { log, runtime } = start()
-  const refused = new Asked(
+  const refused = new TrackedRequest(
     runtime.run(0, () => {
       throw new KafkaError(ErrorCode.ILLEGAL_GENERATION)
     }),
   )
-  const broken = new Asked(
+  const broken = new TrackedRequest(
     runtime.run(0, () => {
-      throw new TypeError('a mistake')
+      throw new TypeError('unexpected error')
     }),
   )
   await settle()
@@ -98,23 +98,23 @@ t.test('an operation that throws appends nothing', async (t) => {
 t.test('an operation that is not committed in time fails', async (t) => {
   const { log, pacing, write } = start()
   log.holdsCommits = true
-  const asked = write('a')
+  const pending = write('a')
   pacing.advance(COMMIT_TIMEOUT_MS - 1)
   await settle()
-  t.equal(asked.isSettled, false)
+  t.equal(pending.isSettled, false)
   pacing.advance(1)
   await settle()
-  t.equal(asked.errorCode, ErrorCode.REQUEST_TIMED_OUT)
+  t.equal(pending.errorCode, ErrorCode.REQUEST_TIMED_OUT)
 })
 
 t.test('a disk failure unloads the coordinator', async (t) => {
   const { log, runtime, write, journal } = start()
   const machine = journal()
   log.holdsAppends = true
-  const asked = [write('a'), write('b')]
+  const pending = [write('a'), write('b')]
   log.completeAppends(new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR))
   await settle()
-  for (const { errorCode } of asked) t.equal(errorCode, ErrorCode.NOT_COORDINATOR)
+  for (const { errorCode } of pending) t.equal(errorCode, ErrorCode.NOT_COORDINATOR)
   t.equal(machine.lines.at(-1), 'unloaded NOT_COORDINATOR')
   t.strictSame([...runtime.active()], [])
 })
@@ -131,7 +131,7 @@ t.test('losing leadership fails all pending requests and releases all resources'
   await settle()
   t.equal(appending.errorCode, ErrorCode.NOT_COORDINATOR)
   t.strictSame(machine.lines, ['loaded', '0 a', 'unloaded NOT_COORDINATOR'])
-  t.equal(new Asked(runtime.run(0, (m) => m.count())).isSettled, false)
+  t.equal(new TrackedRequest(runtime.run(0, (m) => m.count())).isSettled, false)
   t.equal(log.listenerCount, 0)
   t.equal(pacing.pendingTimers + logical.pendingTimers, 0)
 })
@@ -162,29 +162,29 @@ t.test('timers', async (t) => {
   }
   timers.set(timer('a'), logical, 100, note('a'))
   timers.set(timer('b'), logical, 100, note('b'))
-  timers.set(timer('a'), logical, 200, note('a, set anew'))
+  timers.set(timer('a'), logical, 200, note('a, rescheduled'))
   timers.cancel(timer('b'))
   logical.advance(199)
   t.strictSame(ran, [])
   t.equal(timers.has(timer('a')), true)
   logical.advance(1)
-  t.strictSame(ran, ['a, set anew'])
+  t.strictSame(ran, ['a, rescheduled'])
   t.equal(timers.has(timer('a')), false)
 })
 
 t.test('operations are rejected while too many await their commit', async (t) => {
   const { log, runtime, journal } = start()
   log.holdsCommits = true
-  const request = () => new Asked(runtime.run(0, (machine) => machine.write('a')))
+  const request = () => new TrackedRequest(runtime.run(0, (machine) => machine.write('a')))
   const waiting = Array.from({ length: MAX_WAITING_FOR_COMMIT }, request)
   const refused = request()
-  journal().context.schedule('own', 'its own', () => ({
+  journal().context.schedule('own', 'internal write', () => ({
     ...journal().write('own'),
     response: undefined,
   }))
   await settle()
   t.equal(refused.errorCode, ErrorCode.COORDINATOR_NOT_AVAILABLE)
-  t.equal(log.logEndOffset, MAX_WAITING_FOR_COMMIT + 1, 'what no client asks for goes on')
+  t.equal(log.logEndOffset, MAX_WAITING_FOR_COMMIT + 1, 'internal operations still run')
   t.equal(
     waiting.some(({ isSettled }) => isSettled),
     false,
@@ -195,10 +195,10 @@ t.test('operations are rejected while too many await their commit', async (t) =>
     waiting.every(({ isSettled }) => isSettled),
     true,
   )
-  const welcome = request()
+  const accepted = request()
   log.commit()
   await settle()
-  t.equal(welcome.errorCode, undefined)
+  t.equal(accepted.errorCode, undefined)
 })
 
 t.test('a log is loaded slice by slice', async (t) => {
@@ -206,7 +206,7 @@ t.test('a log is loaded slice by slice', async (t) => {
   const names = Array.from({ length: 40 }, (_, index) => `${index}`.padEnd(10_000, '.'))
   for (const name of names) log.add(batchOf(groupTombstone(name)))
   const { pacing, runtime, journal } = start(log)
-  const early = new Asked(runtime.run(0, (machine) => machine.count()))
+  const early = new TrackedRequest(runtime.run(0, (machine) => machine.count()))
   await settle()
   t.equal(early.errorCode, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)
   t.equal(runtime.isLoading(0), true)
@@ -242,11 +242,11 @@ t.test('logs are loaded one after the other', async (t) => {
   runtime.elect(1, 1, logs[1]!)
   runtime.elect(2, 1, logs[2]!)
   runtime.elect(3, 1, new MemoryCoordinatorLog())
-  t.equal(runtime.isLoading(3), false, 'nothing needs no turn')
+  t.equal(runtime.isLoading(3), false, 'an empty log loads immediately')
   runtime.resign(1)
   const order: string[] = []
   for (let turn = 0; order.length < 2; turn++) {
-    if (turn > 20) throw new Error('the loading does not end')
+    if (turn > 20) throw new Error('loading did not finish')
     await settle()
     for (const partition of [0, 2]) {
       if (!runtime.isLoading(partition) && !order.includes(`${partition}`)) {
@@ -295,14 +295,14 @@ t.test('loading handles transactions and unknown record types', async (t) => {
 
 t.test('an unreadable log leaves its groups without a coordinator', async (t) => {
   const log = new MemoryCoordinatorLog()
-  // A group's value of a version to come.
+  // A group record with an unknown value version.
   const { key } = bytesOf(groupTombstone('g'))
   log.add(buildBatch({ records: [{ key, value: Buffer.from([0, 99]) }] }))
   const { runtime } = start(log)
   await settle()
-  const asked = new Asked(runtime.run(0, (machine) => machine.count()))
+  const pending = new TrackedRequest(runtime.run(0, (machine) => machine.count()))
   await settle()
-  t.equal(asked.errorCode, ErrorCode.NOT_COORDINATOR)
+  t.equal(pending.errorCode, ErrorCode.NOT_COORDINATOR)
 })
 
 const bytesOf = (record: CoordinatorRecord) => encodeCoordinatorRecords(groupRecords, [record])[0]!

@@ -13,12 +13,12 @@ import { groupRecords } from '../../../../src/protocol/record-types.js'
 import { CompressionType } from '../../../../src/protocol/records/index.js'
 import type { GroupMetadataKey } from '../../../../src/protocol/schema/group-records.js'
 import { ManualClock } from '../../../support/storage/storage-fixture.js'
-import { Asked } from '../asked.js'
+import { TrackedRequest } from '../asked.js'
 import { MemoryCoordinatorLog } from './memory-coordinator-log.js'
 
 export const COMMIT_TIMEOUT_MS = 5000
 
-/** A state machine that does nothing but remember, in order, what was replayed. */
+/** A state machine that only records the replayed events, in order. */
 export class Journal implements StateMachine {
   readonly lines: string[] = []
   constructor(readonly context: StateMachineContext) {}
@@ -40,7 +40,7 @@ export class Journal implements StateMachine {
     this.lines.push(`unloaded ${error.message}`)
   }
 
-  /** Writes names, and answers with how much it had seen before. */
+  /** Writes a record per name and responds with the number of earlier events. */
   write(...names: string[]): Outcome<number> {
     return { records: names.map(groupTombstone), response: this.lines.length }
   }
@@ -65,6 +65,6 @@ export function startJournal(log = new MemoryCoordinatorLog()) {
   runtime.elect(0, 1, log)
   const journal = () => [...runtime.active()][0]!.machine
   const write = (...names: string[]) =>
-    new Asked(runtime.run(0, (machine) => machine.write(...names)))
+    new TrackedRequest(runtime.run(0, (machine) => machine.write(...names)))
   return { log, logical, pacing, runtime, journal, write }
 }

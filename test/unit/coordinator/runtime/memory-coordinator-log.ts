@@ -14,33 +14,33 @@ import { nextOffset, recordsOf, setBaseOffset } from '../../../../src/protocol/r
 import type { LogSlice, TransactionContext } from '../../../../src/storage/log/log.js'
 import type { VerificationGuard } from '../../../../src/storage/producer/transaction-verification.js'
 
-/** A coordinator's log in memory, which a test can make wait and fail. */
+/** An in-memory coordinator log whose appends can be delayed or fail. */
 export class MemoryCoordinatorLog implements CoordinatorLog {
   readonly name = '__consumer_offsets-0'
   leaderEpoch = 1
   logStartOffset = 0
   maxBatchBytes = 1_000_000
   /** Appends throw this while it is set. */
-  refusal: KafkaError | undefined
+  appendError: KafkaError | undefined
   /** While set, appends wait for {@link completeAppends}. */
   holdsAppends = false
   /** While set, the high watermark waits for {@link commit}. */
   holdsCommits = false
-  /** How many slices were read. */
+  /** The number of reads. */
   reads = 0
   highWatermark = 0
-  /** Who was asked about, in order. */
+  /** The writers passed to {@link verifyTransaction}, in order. */
   readonly verified: TransactionalWriter[] = []
-  /** What the transaction coordinator answers; without it, {@link guard}. */
+  /** If set, verification fails with this error instead of returning {@link guard}. */
   verificationError: KafkaError | undefined
   readonly guard = Symbol('guard')
-  /** Of each append. */
+  /** The transaction context of each append. */
   readonly contexts: (TransactionContext | undefined)[] = []
   readonly #batches: Buffer[] = []
   readonly #inFlight: { readonly batch: Buffer; readonly done: CoordinatorAppendCallback }[] = []
   readonly #listeners = new Set<(highWatermark: number) => void>()
 
-  /** @param recordTypes what its records are, as {@link records} is to have them */
+  /** @param recordTypes the schemas with which {@link records} decodes the log */
   constructor(private readonly recordTypes: CoordinatorRecordTypes = groupRecords) {}
 
   get logEndOffset(): number {
@@ -52,12 +52,11 @@ export class MemoryCoordinatorLog implements CoordinatorLog {
     return this.#listeners.size
   }
 
-  /** The batches on the log. */
   get batches(): readonly Buffer[] {
     return this.#batches
   }
 
-  /** What is on the log, decoded. */
+  /** The decoded records in the log. */
   get records(): CoordinatorRecord[] {
     return this.#batches.flatMap((batch) =>
       [...recordsOf(batch, 0)].flatMap(
@@ -88,7 +87,7 @@ export class MemoryCoordinatorLog implements CoordinatorLog {
 
   append(batch: Buffer, done: CoordinatorAppendCallback, context?: TransactionContext): number {
     this.contexts.push(context)
-    if (this.refusal !== undefined) throw this.refusal
+    if (this.appendError !== undefined) throw this.appendError
     const last = this.#inFlight.at(-1)?.batch
     setBaseOffset(batch, 0, last === undefined ? this.logEndOffset : nextOffset(last, 0))
     this.#inFlight.push({ batch, done })
@@ -108,7 +107,7 @@ export class MemoryCoordinatorLog implements CoordinatorLog {
     return () => this.#listeners.delete(listener)
   }
 
-  /** What was appended is on the log, or, with an error, has been lost. */
+  /** Completes the appends in flight, or discards them if an error is given. */
   completeAppends(error: KafkaError | null = null): void {
     const completed = this.#inFlight.splice(0)
     if (error === null) this.#batches.push(...completed.map(({ batch }) => batch))
@@ -122,7 +121,7 @@ export class MemoryCoordinatorLog implements CoordinatorLog {
     for (const listener of [...this.#listeners]) listener(this.highWatermark)
   }
 
-  /** Puts what somebody else has written on the log. */
+  /** Adds and commits a batch, as if another coordinator had written it. */
   add(batch: Buffer): void {
     setBaseOffset(batch, 0, this.logEndOffset)
     this.#batches.push(batch)

@@ -7,53 +7,53 @@ const SESSION = { kind: 'classic', name: 'session', key: 'group', memberId: 'mem
 
 function timersOf() {
   const clock = new ManualClock()
-  const ended: number[] = []
+  const fired: number[] = []
   const timers = new PartitionTimers((_key, _name, operation) => operation())
   const startMs = clock.now()
-  const begin = (delayMs: number) =>
+  const schedule = (delayMs: number) =>
     timers.set(SESSION, clock, delayMs, () => {
-      ended.push(clock.now() - startMs)
+      fired.push(clock.now() - startMs)
       return EMPTY_OUTCOME
     })
-  return { clock, ended, timers, begin }
+  return { clock, fired, timers, schedule }
 }
 
 test('a repeatedly set timer fires once, at the last deadline', async (t) => {
-  const { clock, ended, timers, begin } = timersOf()
+  const { clock, fired, timers, schedule } = timersOf()
   for (let beat = 0; beat < 10; beat++) {
-    begin(45_000)
+    schedule(45_000)
     t.equal(clock.pendingTimers, 1)
     clock.advance(3000)
   }
   clock.advance(41_999)
-  t.strictSame(ended, [])
+  t.strictSame(fired, [])
   clock.advance(1)
-  t.strictSame(ended, [27_000 + 45_000])
+  t.strictSame(fired, [27_000 + 45_000])
   t.equal(timers.isEmpty, true)
   t.equal(clock.pendingTimers, 0)
 })
 
 test('a timer can be set to an earlier time than before', async (t) => {
-  const { clock, ended, begin } = timersOf()
-  begin(45_000)
-  begin(10_000)
+  const { clock, fired, schedule } = timersOf()
+  schedule(45_000)
+  schedule(10_000)
   t.equal(clock.pendingTimers, 1)
   clock.advance(10_000)
-  t.strictSame(ended, [10_000])
+  t.strictSame(fired, [10_000])
   clock.advance(60_000)
-  t.strictSame(ended, [10_000])
+  t.strictSame(fired, [10_000])
 })
 
 test('a timer that was reset and cancelled never fires', async (t) => {
-  const { clock, ended, timers, begin } = timersOf()
-  begin(10_000)
+  const { clock, fired, timers, schedule } = timersOf()
+  schedule(10_000)
   clock.advance(5000)
-  begin(10_000)
+  schedule(10_000)
   clock.advance(6000)
   timers.cancel(SESSION)
   t.equal(clock.pendingTimers, 0)
   clock.advance(60_000)
-  t.strictSame(ended, [])
+  t.strictSame(fired, [])
 })
 
 test('a timer cancelled while its operation is queued does nothing', async (t) => {
@@ -73,27 +73,27 @@ test('a timer cancelled while its operation is queued does nothing', async (t) =
 
 test('clock lateness does not accumulate', async (t) => {
   const clock = new ManualClock()
-  // As on a machine that is busy.
+  // Timers fire late, as on a busy machine.
   const late = {
     now: () => clock.now(),
     monotonicMs: () => clock.monotonicMs(),
     after: (delayMs: number, callback: () => void) => clock.after(delayMs + 10, callback),
   }
   const timers = new PartitionTimers((_key, _name, operation) => operation())
-  let endedMs = 0
-  const begin = () =>
+  let firedMs = 0
+  const schedule = () =>
     timers.set(SESSION, late, 6000, () => {
-      endedMs = clock.now()
+      firedMs = clock.now()
       return EMPTY_OUTCOME
     })
   for (let beat = 0; beat < 5000; beat++) {
-    begin()
+    schedule()
     clock.advance(3000)
   }
   const lastMs = clock.now() - 3000
   clock.advance(60_000)
-  t.ok(endedMs - lastMs >= 6000)
-  t.ok(endedMs - lastMs <= 6020, `after ${endedMs - lastMs} ms`)
+  t.ok(firedMs - lastMs >= 6000)
+  t.ok(firedMs - lastMs <= 6020, `after ${firedMs - lastMs} ms`)
 })
 
 test('timers with different ids fire and are cancelled independently', async (t) => {
@@ -107,29 +107,29 @@ test('timers with different ids fire and are cancelled independently', async (t)
     { ...SESSION, memberId: undefined },
   ]
   for (const cancelled of ids) {
-    const ended: object[] = []
+    const fired: object[] = []
     for (const id of ids) {
       timers.set(id, clock, 1000, () => {
-        ended.push(id)
+        fired.push(id)
         return EMPTY_OUTCOME
       })
     }
     timers.cancel({ ...cancelled })
     clock.advance(1000)
     t.strictSame(
-      ended,
+      fired,
       ids.filter((id) => id !== cancelled),
     )
-    t.ok(timers.isEmpty, 'nothing is kept of them')
+    t.ok(timers.isEmpty, 'no timers remain')
   }
 })
 
 test('a postponed timer fires at the last deadline and can then be set again', async (t) => {
   const { clock, timers } = timersOf()
-  let ends = 0
+  let fireCount = 0
   const renew = (delayMs: number) =>
     timers.set(SESSION, clock, delayMs, () => {
-      ends++
+      fireCount++
       return EMPTY_OUTCOME
     })
   for (const [round, lastMs] of [45_000, 1000].entries()) {
@@ -137,34 +137,34 @@ test('a postponed timer fires at the last deadline and can then be set again', a
     clock.advance(3000)
     renew(lastMs)
     clock.advance(lastMs - 1)
-    t.equal(ends, round)
+    t.equal(fireCount, round)
     clock.advance(1)
-    t.strictSame([ends, clock.pendingTimers], [round + 1, 0])
+    t.strictSame([fireCount, clock.pendingTimers], [round + 1, 0])
   }
 })
 
-test('a timer that is postponed goes off later, with the operation that it had', async (t) => {
-  const { clock, ended, timers, begin } = timersOf()
-  begin(10_000)
+test('a postponed timer fires later with its original operation', async (t) => {
+  const { clock, fired, timers, schedule } = timersOf()
+  schedule(10_000)
   clock.advance(4000)
   t.equal(timers.postpone(SESSION, clock, 10_000), true)
   clock.advance(9999)
-  t.strictSame(ended, [])
+  t.strictSame(fired, [])
   clock.advance(1)
-  t.strictSame(ended, [14_000])
+  t.strictSame(fired, [14_000])
 })
 
-test('a timer is not postponed to an earlier time, to another clock, or when it is over', async (t) => {
-  const { clock, ended, timers, begin } = timersOf()
+test('a timer cannot be postponed to an earlier time, to another clock, or after firing', async (t) => {
+  const { clock, fired, timers, schedule } = timersOf()
   t.equal(timers.postpone(SESSION, clock, 10_000), false)
-  begin(10_000)
+  schedule(10_000)
   t.equal(timers.postpone(SESSION, clock, 9999), false)
   t.equal(timers.postpone(SESSION, new ManualClock(), 20_000), false)
   clock.advance(10_000)
-  t.strictSame(ended, [10_000])
+  t.strictSame(fired, [10_000])
 
   const waiting = new PartitionTimers(() => {})
   waiting.set(SESSION, clock, 1, () => EMPTY_OUTCOME)
   clock.advance(1)
-  t.equal(waiting.postpone(SESSION, clock, 10_000), false, 'its operation waits for its turn')
+  t.equal(waiting.postpone(SESSION, clock, 10_000), false, 'the operation is already queued')
 })

@@ -30,7 +30,7 @@ const CONFIG: ShareCoordinatorConfig = {
   writeTimeoutMs: 5000,
 }
 
-/** One partition of share groups' states over a log in memory. */
+/** A share coordinator with one in-memory partition. */
 class TestShares {
   readonly logical = new ManualClock()
   readonly coordinator: ShareCoordinator
@@ -64,7 +64,7 @@ class TestShares {
     return results[0]!.partitions[0]!
   }
 
-  /** Partition and type of what is on the log; tombstones as `null`. */
+  /** The partition and type of each log record. A tombstone has the type `null`. */
   get written(): [number, number | null][] {
     return this.log.records.map(({ key, type, value }) => [
       (key as ShareSnapshotKey).partition,
@@ -72,7 +72,7 @@ class TestShares {
     ])
   }
 
-  async pass(minutes: number): Promise<void> {
+  async advanceMinutes(minutes: number): Promise<void> {
     this.logical.advance(minutes * MINUTE_MS)
     await settle()
   }
@@ -121,18 +121,18 @@ t.test('cold partitions get a snapshot while others are written to', async (t) =
   await settle()
   await shares.initialize(0)
   await shares.initialize(1)
-  await shares.pass(4)
+  await shares.advanceMinutes(4)
   await shares.initialize(1)
-  await shares.pass(1)
+  await shares.advanceMinutes(1)
   t.strictSame(shares.written.at(-1), [0, SNAPSHOT])
   t.equal(shares.log.logEndOffset, 4)
   const { createTimestamp, writeTimestamp, snapshotEpoch } = shares.log.records.at(-1)!
     .value as ShareSnapshotValue
   t.strictSame([writeTimestamp - createTimestamp, snapshotEpoch], [5 * MINUTE_MS, 1])
-  await shares.pass(5)
+  await shares.advanceMinutes(5)
   t.equal(shares.log.logEndOffset, 6)
-  await shares.pass(5)
-  t.equal(shares.log.logEndOffset, 6, 'all are quiet')
+  await shares.advanceMinutes(5)
+  t.equal(shares.log.logEndOffset, 6, 'all partitions are idle')
   shares.coordinator.close()
 })
 
@@ -142,7 +142,7 @@ t.test('redundant records are pruned from the log', async (t) => {
   await shares.initialize(0)
   for (const offset of [0, 1, 2]) await shares.write([acknowledged(offset)])
   await shares.initialize(1)
-  await shares.pass(7)
+  await shares.advanceMinutes(7)
   const { logStartOffset } = shares.log
   t.ok(logStartOffset >= 3, 'up to the last snapshot')
   shares.coordinator.close()
@@ -174,7 +174,7 @@ t.test('the state of deleted topics is removed', async (t) => {
 t.test('an append failure is reported to the client', async (t) => {
   const shares = new TestShares()
   await settle()
-  shares.log.refusal = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
+  shares.log.appendError = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
   t.match(await shares.initialize(), { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE })
   shares.coordinator.onResignation(0)
   t.match(await shares.initialize(), { errorCode: ErrorCode.NOT_COORDINATOR })
@@ -186,10 +186,10 @@ t.test('pruning keeps the snapshot that later updates build on', async (t) => {
   await settle()
   await shares.initialize()
   // The next cold snapshot is due only after the pruning.
-  await shares.pass(6)
+  await shares.advanceMinutes(6)
   const snapshotOffset = shares.log.logEndOffset - 1
   for (const offset of [3, 7]) await shares.write([acknowledged(offset)])
-  await shares.pass(1)
+  await shares.advanceMinutes(1)
   t.equal(shares.log.logStartOffset, snapshotOffset)
   shares.coordinator.close()
   const reloaded = new TestShares(shares.log)

@@ -1,7 +1,7 @@
 import t from 'tap'
 import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.js'
 import { assertMatch } from '../../../support/assert-match.js'
-import { Asked, settle } from '../asked.js'
+import { TrackedRequest, settle } from '../asked.js'
 import {
   ABORT_INTERVAL_MS,
   EXPIRATION_INTERVAL_MS,
@@ -18,7 +18,7 @@ const { NOT_COORDINATOR, NOT_ENOUGH_REPLICAS, PRODUCER_FENCED, REQUEST_TIMED_OUT
 const { TRANSACTION_COORDINATOR_FENCED, TRANSACTIONAL_ID_NOT_FOUND } = ErrorCode
 const { UNKNOWN_SERVER_ERROR, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode
 
-/** Longer than any pause before markers are sent again. */
+/** At least the maximum retry backoff for markers. */
 const BACKOFF_MS = 1000
 const COMMIT_TIMEOUT_MS = 30_000
 
@@ -38,7 +38,7 @@ t.test('a timed-out transaction is aborted and its producer fenced', async (t) =
   t.strictSame(await transactions.producer(), { ...producer, producerEpoch: 2 })
   transactions.logical.advance(10 * TIMEOUT_MS)
   await settle()
-  t.equal(await transactions.state(), 'Empty', 'what hasn’t begun takes no time')
+  t.equal(await transactions.state(), 'Empty', 'an empty transaction does not time out')
 })
 
 t.test('a two-phase commit transaction never times out', async (t) => {
@@ -125,7 +125,7 @@ t.test('a slow partition leader does not block others', async (t) => {
   await settle()
   t.strictSame(markers.lastPartitions, ['events-0'])
   assertMatch(t, await transactions.describe(), { topics: [{ topic: 'slow', partitions: [0] }] })
-  await markers.answer()
+  await markers.release()
   t.equal(markers.sent.length, 2)
   t.equal(await transactions.state(), 'CompleteCommit')
 })
@@ -136,21 +136,21 @@ t.test('markers are sent only after the prepare record is committed', async (t) 
   const producer = await transactions.producer()
   await transactions.addForBroker(producer)
   log.holdsCommits = true
-  const first = new Asked(transactions.end(producer))
+  const first = new TrackedRequest(transactions.end(producer))
   await settle()
   t.notOk(first.isSettled)
   t.strictSame(markers.sent, [])
   pacing.advance(COMMIT_TIMEOUT_MS)
   await settle()
-  t.equal(first.answer, COORDINATOR_NOT_AVAILABLE)
-  const second = new Asked(transactions.end(producer))
+  t.equal(first.response, COORDINATOR_NOT_AVAILABLE)
+  const second = new TrackedRequest(transactions.end(producer))
   await settle()
   t.strictSame(markers.sent, [])
   log.holdsCommits = false
   log.commit()
   await settle()
-  t.equal(second.answer ?? CONCURRENT_TRANSACTIONS, CONCURRENT_TRANSACTIONS)
-  t.equal(markers.sent.length, 1, 'however long it took')
+  t.equal(second.response ?? CONCURRENT_TRANSACTIONS, CONCURRENT_TRANSACTIONS)
+  t.equal(markers.sent.length, 1, 'the marker is sent after the late commit')
   t.equal(await transactions.state(), 'CompleteCommit')
 })
 
@@ -163,7 +163,7 @@ t.test('a completion record that times out does not affect the next transaction'
   const second = { ...first, producerEpoch: 1 }
   t.strictSame(await transactions.end(first), second)
   log.holdsCommits = true
-  await markers.answer()
+  await markers.release()
   pacing.advance(COMMIT_TIMEOUT_MS)
   log.holdsCommits = false
   log.commit()
@@ -173,7 +173,7 @@ t.test('a completion record that times out does not affect the next transaction'
   pacing.advance(BACKOFF_MS)
   await settle()
   t.equal(await transactions.state(), 'PrepareCommit')
-  await markers.answer()
+  await markers.release()
   t.strictSame(markers.lastPartitions, ['events-5'])
   t.equal(await transactions.state(), 'CompleteCommit')
 })
@@ -189,22 +189,22 @@ t.test('a rejected append fails only its own request', async (t) => {
     const transactions = new TestTransactions()
     const { log } = transactions
     const refused = new KafkaError(cause)
-    log.refusal = refused
+    log.appendError = refused
     t.equal((await transactions.init()).errorCode, code)
-    log.refusal = undefined
+    log.appendError = undefined
     const producer = await transactions.producer()
     const other = await transactions.producer({ transactionalId: 'payments' })
-    log.refusal = refused
+    log.appendError = refused
     t.strictSame(await transactions.add(producer), [code])
-    log.refusal = undefined
+    log.appendError = undefined
     t.strictSame(await transactions.add(other, { events: [1] }, 3, 'payments'), [NONE])
     t.strictSame(await transactions.add(producer), [NONE])
-    log.refusal = refused
+    log.appendError = refused
     t.equal(await transactions.end(producer), code)
-    t.equal((await transactions.init()).errorCode, code, 'nor is it fenced')
+    t.equal((await transactions.init()).errorCode, code, 'fencing fails too')
     await settle()
     t.equal(await transactions.state(), 'Ongoing')
-    log.refusal = undefined
+    log.appendError = undefined
     t.strictSame(await transactions.end(producer), { ...producer, producerEpoch: 1 })
     await settle()
     t.equal(await transactions.state(), 'CompleteCommit')
@@ -228,22 +228,22 @@ t.test('the completion record is retried until it is appended', async (t) => {
   await transactions.add(producer)
   markers.holds = true
   await transactions.endClassic(producer)
-  log.refusal = new KafkaError(NOT_ENOUGH_REPLICAS)
-  await markers.answer()
+  log.appendError = new KafkaError(NOT_ENOUGH_REPLICAS)
+  await markers.release()
   pacing.advance(BACKOFF_MS)
   await settle()
   t.equal(await transactions.state(), 'PrepareCommit')
   t.equal((await transactions.init()).errorCode, CONCURRENT_TRANSACTIONS)
-  log.refusal = undefined
+  log.appendError = undefined
   pacing.advance(BACKOFF_MS)
   await settle()
   t.equal(await transactions.state(), 'CompleteCommit')
-  t.equal(markers.sent.length, 1, 'they were written')
+  t.equal(markers.sent.length, 1, 'the markers are not resent')
 })
 
 t.test('a request gets a retriable error while no producer ids are available', async (t) => {
   const transactions = new TestTransactions()
-  transactions.producerIdsFail = new KafkaError(COORDINATOR_LOAD_IN_PROGRESS)
+  transactions.producerIdError = new KafkaError(COORDINATOR_LOAD_IN_PROGRESS)
   t.equal((await transactions.init()).errorCode, COORDINATOR_LOAD_IN_PROGRESS)
   const idempotent = await transactions.init({ transactionalId: null })
   t.equal(idempotent.errorCode, COORDINATOR_LOAD_IN_PROGRESS)
@@ -255,7 +255,7 @@ t.test('a new coordinator resumes the transaction', async (t) => {
     const first = await before.producer()
     await before.producer(first)
     const after = await before.restart()
-    t.equal((await after.init(first)).errorCode, PRODUCER_FENCED, 'retries aren’t remembered')
+    t.equal((await after.init(first)).errorCode, PRODUCER_FENCED, 'the previous epoch is not persisted')
     t.strictSame(await after.producer(), { ...first, producerEpoch: 2 })
   })
   await t.test('ongoing', async (t) => {
@@ -270,7 +270,7 @@ t.test('a new coordinator resumes the transaction', async (t) => {
       after.logical.advance(ABORT_INTERVAL_MS)
       await settle()
     }
-    t.equal(await after.state(), 'CompleteAbort', 'it has its timeout from when it began')
+    t.equal(await after.state(), 'CompleteAbort', 'the timeout counts from the original start')
   })
   for (const committed of [true, false]) {
     await t.test(`to be ${committed ? 'committed' : 'aborted'}`, async (t) => {
@@ -281,9 +281,9 @@ t.test('a new coordinator resumes the transaction', async (t) => {
       markers.holds = true
       await before.end(producer, committed)
       const after = await before.restart()
-      await markers.answer()
+      await markers.release()
       t.equal(await after.state(), committed ? 'CompleteCommit' : 'CompleteAbort')
-      t.equal(markers.sent.length, 2, 'nobody knew whether the first came')
+      t.equal(markers.sent.length, 2, 'the marker is resent')
       assertMatch(t, markers.sent[1]!, { ...markers.sent[0], coordinatorEpoch: 2 })
       t.strictSame(await after.end(producer, committed), { ...producer, producerEpoch: 1 })
     })
@@ -321,14 +321,14 @@ t.test('resigning fails pending requests and stops sending markers', async (t) =
     const transactions = new TestTransactions()
     const { log } = transactions
     log.holdsCommits = true
-    const init = new Asked(transactions.init())
+    const init = new TrackedRequest(transactions.init())
     await settle()
     transactions.coordinator.onResignation(0)
     await settle()
-    t.equal(init.answer!.errorCode, NOT_COORDINATOR)
+    t.equal(init.response!.errorCode, NOT_COORDINATOR)
     t.equal((await transactions.init()).errorCode, NOT_COORDINATOR)
     t.equal((await transactions.describe()).errorCode, NOT_COORDINATOR)
-    t.strictSame((await transactions.list()).transactionStates, [], 'it has none')
+    t.strictSame((await transactions.list()).transactionStates, [], 'no transactions are listed')
   })
   await t.test('before the prepare record is appended', async (t) => {
     const transactions = new TestTransactions()
@@ -336,11 +336,11 @@ t.test('resigning fails pending requests and stops sending markers', async (t) =
     const producer = await transactions.producer()
     await transactions.addForBroker(producer)
     log.holdsAppends = true
-    const end = new Asked(transactions.end(producer))
+    const end = new TrackedRequest(transactions.end(producer))
     transactions.coordinator.onResignation(0)
     log.completeAppends()
     await settle()
-    t.equal(end.answer, NOT_COORDINATOR)
+    t.equal(end.response, NOT_COORDINATOR)
     t.strictSame(markers.sent, [])
   })
   await t.test('while markers are being sent', async (t) => {
@@ -353,11 +353,11 @@ t.test('resigning fails pending requests and stops sending markers', async (t) =
     await transactions.end(producer)
     const { length } = log.records
     transactions.coordinator.onResignation(0)
-    await markers.answer()
+    await markers.release()
     pacing.advance(BACKOFF_MS)
     await settle()
     t.equal(markers.sent.length, 1)
-    t.equal(log.records.length, length, 'whoever leads it now will end it')
+    t.equal(log.records.length, length, 'completion is left to the new coordinator')
     transactions.coordinator.close()
     t.equal(pacing.pendingTimers + transactions.logical.pendingTimers, 0)
   })
@@ -370,9 +370,9 @@ t.test('requests during a slow load', async (t) => {
   const after = new TestTransactions({}, before.log)
   after.coordinator.onResignation(0)
   const read = before.log.read.bind(before.log)
-  let goOn = () => {}
+  let resume = () => {}
   const gate = new Promise<void>((resolve) => {
-    goOn = resolve
+    resume = resolve
   })
   Object.assign(before.log, {
     read: async (offset: number, maxBytes: number) => {
@@ -384,7 +384,7 @@ t.test('requests during a slow load', async (t) => {
   t.equal((await after.init()).errorCode, COORDINATOR_LOAD_IN_PROGRESS)
   t.equal((await after.list()).errorCode, COORDINATOR_LOAD_IN_PROGRESS)
   t.equal((await after.describe()).errorCode, COORDINATOR_LOAD_IN_PROGRESS)
-  goOn()
+  resume()
   await settle()
   t.equal(await after.state(), 'Empty')
 })

@@ -34,21 +34,21 @@ t.test('a transactional id keeps its producer id and gets a new epoch per produc
   t.strictSame(other, { producerId: FIRST_PRODUCER_ID + 1, producerEpoch: 0 })
   const idempotent = await transactions.producer({ transactionalId: null })
   t.strictSame(idempotent, { producerId: FIRST_PRODUCER_ID + 2, producerEpoch: 0 })
-  t.equal(transactions.log.records.length, 3, 'nothing is kept of who has no id')
+  t.equal(transactions.log.records.length, 3, 'idempotent producers are not stored')
 })
 
 t.test('InitProducerId rejects invalid requests', async (t) => {
   const transactions = new TestTransactions()
-  const asked = async (more: object) => (await transactions.init(more)).errorCode
-  t.equal(await asked({ transactionalId: '' }), INVALID_REQUEST)
-  t.equal(await asked({ transactionTimeoutMs: 0 }), INVALID_TRANSACTION_TIMEOUT)
-  t.equal(await asked({ transactionTimeoutMs: 900_001 }), INVALID_TRANSACTION_TIMEOUT)
-  t.equal(await asked({ transactionTimeoutMs: 900_000 }), NONE)
-  t.equal(await asked({ enable2Pc: true }), TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
-  t.equal(await asked({ keepPreparedTxn: true }), UNSUPPORTED_VERSION)
-  const able = new TestTransactions({ twoPhaseCommitEnable: true })
-  await able.producer({ enable2Pc: true, transactionTimeoutMs: -5 })
-  t.equal(able.stored.transactionTimeoutMs, 2 ** 31 - 1, 'two-phase commit has no timeout')
+  const initError = async (more: object) => (await transactions.init(more)).errorCode
+  t.equal(await initError({ transactionalId: '' }), INVALID_REQUEST)
+  t.equal(await initError({ transactionTimeoutMs: 0 }), INVALID_TRANSACTION_TIMEOUT)
+  t.equal(await initError({ transactionTimeoutMs: 900_001 }), INVALID_TRANSACTION_TIMEOUT)
+  t.equal(await initError({ transactionTimeoutMs: 900_000 }), NONE)
+  t.equal(await initError({ enable2Pc: true }), TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
+  t.equal(await initError({ keepPreparedTxn: true }), UNSUPPORTED_VERSION)
+  const twoPhase = new TestTransactions({ twoPhaseCommitEnable: true })
+  await twoPhase.producer({ enable2Pc: true, transactionTimeoutMs: -5 })
+  t.equal(twoPhase.stored.transactionTimeoutMs, 2 ** 31 - 1, 'two-phase commit has no timeout')
 })
 
 t.test('a producer can bump its epoch and retry the bump', async (t) => {
@@ -56,15 +56,15 @@ t.test('a producer can bump its epoch and retry the bump', async (t) => {
   const first = await transactions.producer()
   const second = await transactions.producer(first)
   t.strictSame(second, { ...first, producerEpoch: 1 })
-  t.strictSame(await transactions.producer(first), second, 'the answer was lost')
+  t.strictSame(await transactions.producer(first), second, 'a retry after a lost response')
   t.strictSame(await transactions.producer(second), { ...first, producerEpoch: 2 })
   t.equal((await transactions.init(first)).errorCode, PRODUCER_FENCED)
   t.equal((await transactions.init(first, 3)).errorCode, INVALID_PRODUCER_EPOCH)
-  const stranger = { producerId: 5, producerEpoch: 2 }
-  t.equal((await transactions.init(stranger)).errorCode, PRODUCER_FENCED)
+  const unknownProducer = { producerId: 5, producerEpoch: 2 }
+  t.equal((await transactions.init(unknownProducer)).errorCode, PRODUCER_FENCED)
   await transactions.producer()
   const third = { ...first, producerEpoch: 2 }
-  t.equal((await transactions.init(third)).errorCode, PRODUCER_FENCED, 'another one has it now')
+  t.equal((await transactions.init(third)).errorCode, PRODUCER_FENCED, 'a newer producer owns the id')
 })
 
 t.test('a producer whose id expired gets a new one', async (t) => {
@@ -77,18 +77,18 @@ t.test('a producer whose id expired gets a new one', async (t) => {
 t.test('completion callbacks run once the markers are written', async (t) => {
   const transactions = new TestTransactions()
   const { markers, coordinator } = transactions
-  const heard: string[] = []
+  const calls: string[] = []
   const producer = await transactions.producer()
   await transactions.add(producer, { events: [0] })
-  coordinator.whenEnded(ID, () => heard.push('before its outcome was decided'))
+  coordinator.whenEnded(ID, () => calls.push('before its outcome was decided'))
   markers.holds = true
   await transactions.endClassic(producer)
-  coordinator.whenEnded(ID, () => heard.push('ended'))
-  coordinator.whenEnded(ID, () => heard.push('given up'))()
-  coordinator.whenEnded('another', () => heard.push('another'))
-  t.strictSame(heard, [])
-  await markers.answer()
-  t.strictSame(heard, ['ended'])
+  coordinator.whenEnded(ID, () => calls.push('ended'))
+  coordinator.whenEnded(ID, () => calls.push('cancelled'))()
+  coordinator.whenEnded('another', () => calls.push('another'))
+  t.strictSame(calls, [])
+  await markers.release()
+  t.strictSame(calls, ['ended'])
   t.strictSame(await transactions.add(producer, { events: [0] }), [NONE])
 })
 
@@ -101,7 +101,7 @@ t.test('a transaction with the classic protocol', async (t) => {
   t.equal(await transactions.state(), 'Ongoing')
   const length = transactions.log.records.length
   t.strictSame(await transactions.add(producer, { events: [1] }), [NONE])
-  t.equal(transactions.log.records.length, length, 'what is in it needn’t be added again')
+  t.equal(transactions.log.records.length, length, 'adding a partition again writes nothing')
   t.equal(await transactions.addOffsets(producer), NONE)
   t.equal(await transactions.endClassic(producer), NONE, 'the outcome is decided')
   t.equal(await transactions.state(), 'PrepareCommit')
@@ -121,10 +121,10 @@ t.test('a transaction with the classic protocol', async (t) => {
       transactionVersion: 0,
     },
   ])
-  await markers.answer()
+  await markers.release()
   t.equal(await transactions.state(), 'CompleteCommit')
   t.strictSame(transactions.stored.transactionPartitions, [])
-  t.equal(await transactions.endClassic(producer), NONE, 'said again')
+  t.equal(await transactions.endClassic(producer), NONE, 'a retry succeeds')
   t.equal(await transactions.endClassic(producer, false), INVALID_TXN_STATE)
   t.strictSame(transactions.history, [0, 1, 1, 2, 4])
 })
@@ -141,7 +141,7 @@ t.test('aborting a classic transaction, and one that never started', async (t) =
   t.equal(transactions.markers.sent[0]!.transactionResult, false)
   t.equal(await transactions.endClassic(producer, false), NONE)
   t.equal(await transactions.endClassic(producer), INVALID_TXN_STATE)
-  t.strictSame(await transactions.add(producer), [NONE], 'the next one, in the same epoch')
+  t.strictSame(await transactions.add(producer), [NONE], 'the next transaction uses the same epoch')
 })
 
 t.test('requests with the wrong producer id or epoch are rejected', async (t) => {
@@ -163,8 +163,8 @@ t.test('requests with the wrong producer id or epoch are rejected', async (t) =>
   t.strictSame(await transactions.add(old, { events: [0] }, 1), [INVALID_PRODUCER_EPOCH])
   t.equal(await transactions.addOffsets(old, 7, 1), INVALID_PRODUCER_EPOCH)
   t.equal(await transactions.endClassic(old, true, 1), INVALID_PRODUCER_EPOCH)
-  const nobody = await transactions.add(producer, { events: [0] }, 3, 'nobody')
-  t.strictSame(nobody, [INVALID_PRODUCER_ID_MAPPING])
+  const unknownId = await transactions.add(producer, { events: [0] }, 3, 'unknown')
+  t.strictSame(unknownId, [INVALID_PRODUCER_ID_MAPPING])
   t.strictSame(await transactions.add(producer, { events: [0] }, 3, ''), [INVALID_REQUEST])
   const verified = await transactions.addForBroker(producer, { events: [0] }, true, '')
   t.strictSame(verified, [INVALID_REQUEST])
@@ -180,7 +180,7 @@ t.test('brokers verify partitions before appending', async (t) => {
   transactions.markers.holds = true
   await transactions.endClassic(producer)
   t.strictSame(await verify(), [CONCURRENT_TRANSACTIONS, CONCURRENT_TRANSACTIONS])
-  await transactions.markers.answer()
+  await transactions.markers.release()
   t.strictSame(await verify(), [TRANSACTION_ABORTABLE, TRANSACTION_ABORTABLE])
 })
 
@@ -193,16 +193,16 @@ t.test('each version 2 transaction has its own epoch', async (t) => {
   markers.holds = true
   const second = { ...first, producerEpoch: 1 }
   t.strictSame(await transactions.end(first), second)
-  t.equal(markers.sent[0]!.producerEpoch, 1, 'what still comes of the old epoch is too late')
+  t.equal(markers.sent[0]!.producerEpoch, 1, 'the marker fences the old epoch')
   t.equal(markers.sent[0]!.transactionVersion, 2)
   t.equal(await transactions.end(first), CONCURRENT_TRANSACTIONS)
   t.strictSame(await transactions.addForBroker(second), [CONCURRENT_TRANSACTIONS])
-  await markers.answer()
-  t.strictSame(await transactions.end(first), second, 'the answer was lost')
+  await markers.release()
+  t.strictSame(await transactions.end(first), second, 'a retry after a lost response')
   t.equal(await transactions.end(first, false), INVALID_TXN_STATE)
   t.strictSame(await transactions.addForBroker(first), [PRODUCER_FENCED])
   t.strictSame(await transactions.addForBroker(second), [NONE])
-  t.equal(await transactions.end(first), PRODUCER_FENCED, 'too late to ask')
+  t.equal(await transactions.end(first), PRODUCER_FENCED, 'the retry is too late')
   t.strictSame(await transactions.end(second, false), { ...first, producerEpoch: 2 })
   await settle()
   t.strictSame(transactions.history, [0, 1, 2, 4, 1, 3, 5])
@@ -226,10 +226,10 @@ t.test('in version 2 an empty transaction can be aborted but not committed', asy
   t.strictSame(await transactions.end(first, false), second)
   await settle()
   t.equal(await transactions.state(), 'CompleteAbort')
-  t.strictSame(transactions.markers.sent, [], 'nobody has to know')
-  t.strictSame(await transactions.end(first, false), second, 'said again')
+  t.strictSame(transactions.markers.sent, [], 'no markers are sent')
+  t.strictSame(await transactions.end(first, false), second, 'a retry succeeds')
   const third = { ...first, producerEpoch: 2 }
-  t.strictSame(await transactions.end(second, false), third, 'said of the next one')
+  t.strictSame(await transactions.end(second, false), third, 'aborts the next transaction')
   await settle()
   await transactions.addForBroker(third)
   const fourth = { ...first, producerEpoch: 3 }
@@ -249,7 +249,7 @@ t.test('a producer id with exhausted epochs is replaced', async (t) => {
     t.strictSame(await transactions.producer(last), fresh)
     t.equal(transactions.stored.previousProducerId, FIRST_PRODUCER_ID)
     const again = await transactions.producer(last)
-    t.strictSame(again, { ...fresh, producerEpoch: 0 }, 'it hasn’t heard of it')
+    t.strictSame(again, { ...fresh, producerEpoch: 0 }, 'a retry with the old id')
   })
   t.test('by EndTxn in version 2, once the transaction completes', async (t) => {
     const transactions = await atLastEpoch()
@@ -264,13 +264,13 @@ t.test('a producer id with exhausted epochs is replaced', async (t) => {
       nextProducerId: fresh.producerId,
     })
     t.equal(transactions.markers.sent[0]!.producerEpoch, LAST_EPOCH + 1)
-    await transactions.markers.answer()
+    await transactions.markers.release()
     t.match(transactions.stored, {
       ...fresh,
       previousProducerId: FIRST_PRODUCER_ID,
       nextProducerId: -1,
     })
-    t.strictSame(await transactions.end(last), fresh, 'the answer was lost')
+    t.strictSame(await transactions.end(last), fresh, 'a retry after a lost response')
     t.strictSame(await transactions.addForBroker(fresh), [NONE])
   })
   t.test('also when the transaction is fenced', async (t) => {
@@ -298,7 +298,7 @@ t.test('a new producer aborts the ongoing transaction and retries', async (t) =>
     assertMatch(t, transactions.markers.sent, [
       { ...first, producerEpoch: 1, transactionResult: false },
     ])
-    await transactions.markers.answer()
+    await transactions.markers.release()
     t.strictSame(await transactions.producer(), { ...first, producerEpoch: 2 })
     t.strictSame(await transactions.add(first), [PRODUCER_FENCED])
   }
@@ -322,7 +322,7 @@ t.test('DescribeTransactions', async (t) => {
     ],
   })
   t.equal((await transactions.describe('')).errorCode, INVALID_REQUEST)
-  t.equal((await transactions.describe('nobody')).errorCode, TRANSACTIONAL_ID_NOT_FOUND)
+  t.equal((await transactions.describe('unknown')).errorCode, TRANSACTIONAL_ID_NOT_FOUND)
 })
 
 t.test('ListTransactions', async (t) => {
@@ -341,10 +341,10 @@ t.test('ListTransactions', async (t) => {
   t.strictSame(await list({ stateFilters: ['Ongoing'] }), ['orders'])
   t.strictSame(await list({ stateFilters: ['Ongoing', 'Empty'] }), ['orders', 'payments'])
   t.strictSame(await list({ producerIdFilters: [producer.producerId + 1] }), ['payments'])
-  t.strictSame(await list({ durationFilter: 5000 }), ['payments'], 'what never began is old')
+  t.strictSame(await list({ durationFilter: 5000 }), ['payments'], 'a transaction that never started matches any duration')
   t.strictSame(await list({ durationFilter: 4999 }), ['orders', 'payments'])
   t.strictSame(await list({ transactionalIdPattern: 'pay.*' }), ['payments'])
-  t.strictSame(await list({ transactionalIdPattern: 'pay' }), [], 'all of the id')
+  t.strictSame(await list({ transactionalIdPattern: 'pay' }), [], 'the pattern must match the whole id')
   t.strictSame(await list({ transactionalIdPattern: '' }), ['orders', 'payments'])
   t.equal(await list({ transactionalIdPattern: '(' }), ErrorCode.INVALID_REGULAR_EXPRESSION)
   const unknown = await transactions.list({ stateFilters: ['Done'] })
@@ -352,7 +352,7 @@ t.test('ListTransactions', async (t) => {
   t.strictSame(unknown.transactionStates, [])
 })
 
-/** What is left of the first producer id is the last epoch that is given out. */
+/** Returns a coordinator whose first producer id has one epoch left. */
 async function atLastEpoch(): Promise<TestTransactions> {
   const transactions = new TestTransactions()
   const { producerId } = await transactions.producer()

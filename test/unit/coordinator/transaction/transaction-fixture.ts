@@ -27,7 +27,6 @@ export const TIMEOUT_MS = 60_000
 export const ABORT_INTERVAL_MS = 10_000
 export const EXPIRATION_INTERVAL_MS = 3_600_000
 export const EXPIRATION_MS = 7 * 24 * 3_600_000
-/** The first producer id that is given out. */
 export const FIRST_PRODUCER_ID = 1000
 
 export const TRANSACTION_CONFIG: TransactionCoordinatorConfig = {
@@ -41,15 +40,12 @@ export const TRANSACTION_CONFIG: TransactionCoordinatorConfig = {
   twoPhaseCommitEnable: false,
 }
 
-/**
- * The leaders of all partitions, each topic's on a broker of its own. They write every marker at once
- * unless a test says otherwise.
- */
+/** Simulates one leader per topic. By default, every marker is written immediately. */
 export class FakeMarkerChannel implements TransactionMarkerChannel {
   readonly sent: TransactionMarker[] = []
-  /** While set, nobody answers until {@link answer}, or only not for that topic. */
+  /** Delays responses until {@link release}: all if true, or those for the named topic. */
   holds: boolean | string = false
-  /** What partitions answer, by `topic-partition`; the others write their markers. */
+  /** The error codes by `topic-partition`. Other partitions succeed. */
   readonly errors = new Map<string, number>()
   readonly #held: (() => void)[] = []
 
@@ -66,9 +62,9 @@ export class FakeMarkerChannel implements TransactionMarkerChannel {
     })
   }
 
-  async answer(): Promise<void> {
+  async release(): Promise<void> {
     this.holds = false
-    for (const answer of this.#held.splice(0)) answer()
+    for (const release of this.#held.splice(0)) release()
     await settle()
   }
 
@@ -81,15 +77,15 @@ export class FakeMarkerChannel implements TransactionMarkerChannel {
   }
 }
 
-/** One partition of transactional ids over a log in memory, on clocks that stand still. */
+/** A transaction coordinator with one in-memory partition and manual clocks. */
 export class TestTransactions {
   readonly logical = new ManualClock()
   readonly pacing = new ManualClock()
   readonly coordinator: TransactionCoordinator
-  /** The cluster's. */
+  /** The finalized `transaction.version`. */
   transactionVersion = 2
-  /** Who waits for the allocation of producer ids, while that takes time. */
-  producerIdsFail: Error | undefined
+  /** If set, producer id allocation fails with this error. */
+  producerIdError: Error | undefined
 
   constructor(
     config: Partial<TransactionCoordinatorConfig> = {},
@@ -103,9 +99,9 @@ export class TestTransactions {
       config: { ...TRANSACTION_CONFIG, ...config },
       producerIds: {
         generate: () =>
-          this.producerIdsFail === undefined
+          this.producerIdError === undefined
             ? Promise.resolve(this.nextProducerId++)
-            : Promise.reject(this.producerIdsFail),
+            : Promise.reject(this.producerIdError),
       },
       markers,
       transactionVersion: () => this.transactionVersion,
@@ -113,7 +109,7 @@ export class TestTransactions {
     this.coordinator.onElection(0, this.log.leaderEpoch, log)
   }
 
-  /** Another coordinator takes over the log. */
+  /** Closes the coordinator and loads a new one from the same log. */
   async restart(config: Partial<TransactionCoordinatorConfig> = {}): Promise<TestTransactions> {
     this.coordinator.close()
     this.log.leaderEpoch++
@@ -136,14 +132,14 @@ export class TestTransactions {
     return this.coordinator.initProducerId({ apiVersion }, request)
   }
 
-  /** @throws Error when there is an error */
+  /** Initializes a producer, and throws on an error response. */
   async producer(more: Partial<InitProducerIdRequest> = {}): Promise<Producer> {
     const { errorCode, producerId, producerEpoch } = await this.init(more)
     if (errorCode !== 0) throw new Error(`InitProducerId: ${errorCode}`)
     return { producerId: producerId!, producerEpoch }
   }
 
-  /** As clients do before version 2 of transactions. @returns the error code of each partition */
+  /** Adds partitions as a client does before transaction version 2, and returns their error codes. */
   async add(
     producer: Producer,
     topics: Record<string, number[]> = { events: [0] },
@@ -165,7 +161,7 @@ export class TestTransactions {
     )
   }
 
-  /** As brokers do for what they are to append. @returns the error code of each partition */
+  /** Adds or verifies partitions as a broker does, and returns their error codes. */
   async addForBroker(
     producer: Producer,
     topics: Record<string, number[]> = { events: [0] },
@@ -196,18 +192,18 @@ export class TestTransactions {
     return (await this.coordinator.addOffsetsToTxn({ apiVersion }, request, offsets)).errorCode
   }
 
-  /** EndTxn of before KIP-890. */
+  /** Sends EndTxn in a version before KIP-890. */
   async endClassic(producer: Producer, committed = true, apiVersion = 4): Promise<number> {
     const request = { transactionalId: ID, ...producer, committed }
     return (await this.coordinator.endTxn({ apiVersion }, request)).errorCode
   }
 
-  /** EndTxn of KIP-890. @returns the next producer, or the error code */
+  /** Sends EndTxn version 5 (KIP-890) and returns the next producer or the error code. */
   async end(producer: Producer, committed = true): Promise<Producer | number> {
     const request = { transactionalId: ID, ...producer, committed }
-    const answer = await this.coordinator.endTxn({ apiVersion: 5 }, request)
-    if (answer.errorCode !== 0) return answer.errorCode
-    return { producerId: answer.producerId!, producerEpoch: answer.producerEpoch! }
+    const response = await this.coordinator.endTxn({ apiVersion: 5 }, request)
+    if (response.errorCode !== 0) return response.errorCode
+    return { producerId: response.producerId!, producerEpoch: response.producerEpoch! }
   }
 
   async describe(transactionalId = ID) {
@@ -229,7 +225,7 @@ export class TestTransactions {
     })
   }
 
-  /** Puts on the log what another coordinator has written. */
+  /** Adds a record to the log, as if another coordinator had written it. */
   append(transaction: Transaction): void {
     const record = transactionRecord(transaction, this.transactionVersion)
     const records = encodeCoordinatorRecords(transactionRecords, [record])
@@ -237,12 +233,12 @@ export class TestTransactions {
     this.log.add(buildBatch({ records, timestamp: this.logical.now(), compression }))
   }
 
-  /** What the log's last record says. */
+  /** The value of the last log record. */
   get stored(): TransactionLogValue {
     return this.log.records.at(-1)!.value as TransactionLogValue
   }
 
-  /** The states that the log has gone through. */
+  /** The transaction status of each log record. */
   get history(): number[] {
     return this.log.records.map(({ value }) => (value as TransactionLogValue).transactionStatus)
   }

@@ -23,8 +23,8 @@ import { assertMatch } from '../../../support/assert-match.js'
 const brokerOf = (properties: Readonly<Record<string, string>> = {}): BrokerConfig =>
   new BrokerConfig(new Map([...singleNodeProperties, ...Object.entries(properties)]))
 
-/** What a value of `topicConfigs` is refused with. */
-function refusal(name: string, value: string): string | undefined {
+/** Returns the validation error for a topic config value, if any. */
+function errorOf(name: string, value: string): string | undefined {
   try {
     new TopicConfig(brokerOf(), new Map([[name, value]]))
     return undefined
@@ -130,7 +130,7 @@ t.test('validates topic settings', async (t) => {
     ],
   ]
   for (const [name, value, message] of cases)
-    t.equal(refusal(name, value), message, `${name}=${value}`)
+    t.equal(errorOf(name, value), message, `${name}=${value}`)
 })
 
 t.test('a topic inherits broker defaults', async (t) => {
@@ -199,8 +199,8 @@ t.test('a controller bound to a wildcard address advertises its host name', asyn
     const config = brokerOf({ listeners, ...more })
     assertMatch(t, config.advertisedControllerListeners, [{ host: null, port: 9093 }])
   }
-  const told = 'PLAINTEXT://localhost:9092,CONTROLLER://0.0.0.0:9093'
-  t.throws(() => brokerOf({ listeners, 'advertised.listeners': told }), { message: /nonroutable/ })
+  const wildcard = 'PLAINTEXT://localhost:9092,CONTROLLER://0.0.0.0:9093'
+  t.throws(() => brokerOf({ listeners, 'advertised.listeners': wildcard }), { message: /nonroutable/ })
 })
 
 t.test('validates constraints between settings', async (t) => {

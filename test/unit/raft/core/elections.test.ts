@@ -5,7 +5,7 @@ import { assertMatch } from '../../../support/assert-match.js'
 import {
   batch,
   beginQuorumEpoch,
-  fetched,
+  fetchResponse,
   fetchRequest,
   TestReplica,
   vote,
@@ -15,10 +15,10 @@ import {
 t.test('a voter without a leader starts a pre-vote without bumping the epoch', async (t) => {
   const replica = new TestReplica()
   t.equal(replica.stateName, 'unattached')
-  assertMatch(t, replica.sent(), [{ request: { type: 'Fetch' } }], 'somebody may know the leader')
-  const asked = replica.becomeProspective()
+  assertMatch(t, replica.sent(), [{ request: { type: 'Fetch' } }], 'a fetch tries to discover the leader')
+  const sent = replica.becomeProspective()
   t.strictSame(
-    asked.map(({ to, request }) => [to, request.type === 'Vote' && request.preVote]),
+    sent.map(({ to, request }) => [to, request.type === 'Vote' && request.preVote]),
     [
       [2, true],
       [3, true],
@@ -32,11 +32,11 @@ t.test('a pre-vote majority starts an election in the next epoch with a self-vot
   const [toTwo] = replica.becomeProspective()
   const effects = replica.respond(toTwo!, vote({ epoch: 0 }))
   t.equal(replica.stateName, 'candidate')
-  const kept = effects.findIndex(({ type }) => type === 'persist')
-  const asked = effects.findIndex(({ type }) => type === 'send')
-  t.match(effects[kept], { state: { epoch: 1, leaderId: -1, votedKey: { id: 1 } } })
-  t.match(effects[asked], { request: { type: 'Vote', epoch: 1, preVote: false } })
-  t.ok(kept < asked, 'the vote is kept before anybody hears of it')
+  const persisted = effects.findIndex(({ type }) => type === 'persist')
+  const sent = effects.findIndex(({ type }) => type === 'send')
+  t.match(effects[persisted], { state: { epoch: 1, leaderId: -1, votedKey: { id: 1 } } })
+  t.match(effects[sent], { request: { type: 'Vote', epoch: 1, preVote: false } })
+  t.ok(persisted < sent, 'the vote is persisted before requests are sent')
 })
 
 t.test(
@@ -44,22 +44,22 @@ t.test(
   async (t) => {
     const preVote = (candidateId: number, voterId: number) =>
       voteRequest({ candidateId, voterId, epoch: 0, preVote: true })
-    const standsAfterMs = (id: number, otherId: number): number => {
+    const candidacyDelayMs = (id: number, otherId: number): number => {
       const replica = new TestReplica({ id })
-      const asked = replica.becomeProspective().find(({ to }) => to === otherId)
-      t.match(replica.answerTo(preVote(otherId, id)), { granted: true })
-      replica.respond(asked!, vote({ epoch: 0 }))
+      const sent = replica.becomeProspective().find(({ to }) => to === otherId)
+      t.match(replica.responseTo(preVote(otherId, id)), { granted: true })
+      replica.respond(sent!, vote({ epoch: 0 }))
       const before = replica.nowMs
-      while (replica.stateName === 'prospective') replica.passUntilDue()
+      while (replica.stateName === 'prospective') replica.advanceToNextTimer()
       t.equal(replica.stateName, 'candidate')
       return replica.nowMs - before
     }
-    t.equal(standsAfterMs(1, 2), 0)
-    t.equal(standsAfterMs(2, 1), 200, 'unless the other has won by then')
+    t.equal(candidacyDelayMs(1, 2), 0)
+    t.equal(candidacyDelayMs(2, 1), 200, 'the voter with the higher id waits')
   },
 )
 
-t.test('a voter without pre-vote support is asked for a real vote immediately', async (t) => {
+t.test('a voter without pre-vote support gets a standard vote request immediately', async (t) => {
   const replica = new TestReplica()
   const [preVote] = replica.becomeProspective()
   const response = vote({ epoch: 0, granted: false })
@@ -79,8 +79,8 @@ t.test('a majority of votes elects a leader, which appends a leader change messa
   const replica = new TestReplica()
   const [preVote] = replica.becomeProspective()
   const candidacy = replica.respond(preVote!, vote({ epoch: 0 }))
-  const asked = candidacy.filter((effect) => effect.type === 'send')
-  const effects = replica.respond(asked[1]!, vote({ epoch: 1 }))
+  const sent = candidacy.filter((effect) => effect.type === 'send')
+  const effects = replica.respond(sent[1]!, vote({ epoch: 1 }))
   t.equal(replica.stateName, 'leader')
   assertMatch(t, effects, [
     { type: 'persist', state: { epoch: 1, leaderId: 1 } },
@@ -107,7 +107,7 @@ t.test('a single voter sends no requests', async (t) => {
 
 t.test('an observer never starts an election', async (t) => {
   const observer = new TestReplica({ id: 4 })
-  observer.pass(60_000)
+  observer.advance(60_000)
   t.equal(observer.stateName, 'unattached')
 })
 
@@ -119,7 +119,7 @@ t.test('a former leader that restarts as an observer discovers the current leade
     endOffset: 2,
   })
   t.equal(former.stateName, 'resigned')
-  former.pass(2000)
+  former.advance(2000)
   t.equal(former.stateName, 'unattached')
   t.ok(former.sent().some(({ request }) => request.type === 'Fetch'))
 })
@@ -136,40 +136,40 @@ t.test('a majority of rejections ends the candidacy', async (t) => {
 t.test('a voter votes once per epoch', async (t) => {
   const replica = new TestReplica()
   const effects = replica.receive(voteRequest({ epoch: 1, candidateId: 2 }))
-  const kept = effects.findIndex(
+  const persisted = effects.findIndex(
     (effect) => effect.type === 'persist' && effect.state.votedKey?.id === 2,
   )
   const replied = effects.findIndex(({ type }) => type === 'reply')
-  t.ok(kept >= 0 && kept < replied, 'the vote is kept before it is given')
+  t.ok(persisted >= 0 && persisted < replied, 'the vote is persisted before the response')
   t.match(effects[replied], { response: { granted: true, epoch: 1 } })
-  t.match(replica.answerTo(voteRequest({ epoch: 1, candidateId: 3 })), { granted: false })
-  t.match(replica.answerTo(voteRequest({ epoch: 1, candidateId: 2 })), { granted: true })
-  t.match(replica.answerTo(voteRequest({ epoch: 2, candidateId: 3 })), { granted: true })
+  t.match(replica.responseTo(voteRequest({ epoch: 1, candidateId: 3 })), { granted: false })
+  t.match(replica.responseTo(voteRequest({ epoch: 1, candidateId: 2 })), { granted: true })
+  t.match(replica.responseTo(voteRequest({ epoch: 2, candidateId: 3 })), { granted: true })
 })
 
 t.test('a vote survives a restart', async (t) => {
   const votedKey = { id: 2, directoryId: 'AAAAAAAAAAAAAAAAAAAAAA' }
   const replica = new TestReplica({ quorumState: { epoch: 4, leaderId: -1, votedKey } })
-  t.match(replica.answerTo(voteRequest({ epoch: 4, candidateId: 3 })), { granted: false })
-  t.match(replica.answerTo(voteRequest({ epoch: 4, candidateId: 2 })), { granted: true })
+  t.match(replica.responseTo(voteRequest({ epoch: 4, candidateId: 3 })), { granted: false })
+  t.match(replica.responseTo(voteRequest({ epoch: 4, candidateId: 2 })), { granted: true })
 })
 
 t.test('a voter rejects a candidate with a less complete log', async (t) => {
   const log = { epochs: [{ epoch: 2, startOffset: 0 }], endOffset: 10 }
-  const sendRequest = (lastEpoch: number, lastOffset: number) =>
-    new TestReplica(log).answerTo(voteRequest({ epoch: 4, lastEpoch, lastOffset }))
-  t.match(sendRequest(2, 9), { granted: false }, 'shorter')
-  t.match(sendRequest(1, 50), { granted: false }, 'longer, but of an older epoch')
-  t.match(sendRequest(2, 10), { granted: true })
-  t.match(sendRequest(3, 1), { granted: true }, 'shorter, but of a later epoch')
+  const requestVote = (lastEpoch: number, lastOffset: number) =>
+    new TestReplica(log).responseTo(voteRequest({ epoch: 4, lastEpoch, lastOffset }))
+  t.match(requestVote(2, 9), { granted: false }, 'shorter')
+  t.match(requestVote(1, 50), { granted: false }, 'longer, but of an older epoch')
+  t.match(requestVote(2, 10), { granted: true })
+  t.match(requestVote(3, 1), { granted: true }, 'shorter, but of a later epoch')
 })
 
 t.test('a granted pre-vote does not bind the voter', async (t) => {
   const replica = new TestReplica()
-  t.match(replica.answerTo(voteRequest({ epoch: 0, candidateId: 2, preVote: true })), {
+  t.match(replica.responseTo(voteRequest({ epoch: 0, candidateId: 2, preVote: true })), {
     granted: true,
   })
-  t.match(replica.answerTo(voteRequest({ epoch: 0, candidateId: 3, preVote: true })), {
+  t.match(replica.responseTo(voteRequest({ epoch: 0, candidateId: 3, preVote: true })), {
     granted: true,
   })
   t.strictSame(
@@ -179,34 +179,34 @@ t.test('a granted pre-vote does not bind the voter', async (t) => {
 })
 
 t.test('a follower with a live leader rejects pre-votes', async (t) => {
-  const sendRequest = voteRequest({ epoch: 1, candidateId: 3, preVote: true })
+  const request = voteRequest({ epoch: 1, candidateId: 3, preVote: true })
   const replica = new TestReplica()
   const fetch = replica.followAndFetch(2, 1)
-  t.match(replica.answerTo(sendRequest), { granted: true }, 'it has only heard of the leader')
-  replica.respond(fetch, fetched({ batches: [batch(0, 1, 1)] }))
+  t.match(replica.responseTo(request), { granted: true }, 'the follower has not fetched yet')
+  replica.respond(fetch, fetchResponse({ batches: [batch(0, 1, 1)] }))
   replica.completeAppends()
-  t.match(replica.answerTo({ ...sendRequest, lastEpoch: 1, lastOffset: 1 }), {
+  t.match(replica.responseTo({ ...request, lastEpoch: 1, lastOffset: 1 }), {
     granted: false,
     leaderId: 2,
   })
 })
 
-t.test('a request with an old epoch is told the new one', async (t) => {
+t.test('a request with an old epoch is rejected with the current epoch', async (t) => {
   const replica = new TestReplica()
   replica.follow(2, 5)
   const expected = { error: ErrorCode.FENCED_LEADER_EPOCH, epoch: 5, leaderId: 2 }
-  t.match(replica.answerTo(voteRequest({ epoch: 4 })), expected)
-  t.match(replica.answerTo(beginQuorumEpoch({ epoch: 4, leaderId: 3, voterId: 1 })), expected)
-  t.match(replica.answerTo(fetchRequest({ epoch: 4 })), expected)
+  t.match(replica.responseTo(voteRequest({ epoch: 4 })), expected)
+  t.match(replica.responseTo(beginQuorumEpoch({ epoch: 4, leaderId: 3, voterId: 1 })), expected)
+  t.match(replica.responseTo(fetchRequest({ epoch: 4 })), expected)
 })
 
 t.test('misaddressed and invalid requests are rejected', async (t) => {
   const replica = new TestReplica()
-  t.match(replica.answerTo(voteRequest({ voterId: 3 })), { error: ErrorCode.INVALID_VOTER_KEY })
-  t.match(replica.answerTo(voteRequest({ epoch: 2, lastEpoch: 2 })), {
+  t.match(replica.responseTo(voteRequest({ voterId: 3 })), { error: ErrorCode.INVALID_VOTER_KEY })
+  t.match(replica.responseTo(voteRequest({ epoch: 2, lastEpoch: 2 })), {
     error: ErrorCode.INVALID_REQUEST,
   })
-  t.match(replica.answerTo(voteRequest({ epoch: 2, lastOffset: -1 })), {
+  t.match(replica.responseTo(voteRequest({ epoch: 2, lastOffset: -1 })), {
     error: ErrorCode.INVALID_REQUEST,
   })
 })
@@ -229,14 +229,14 @@ t.test('a restarted leader never leads the same epoch again', async (t) => {
 t.test('a leader resigns if no majority fetches from it', async (t) => {
   const replica = new TestReplica()
   replica.becomeLeader()
-  replica.pass(2_900)
+  replica.advance(2_900)
   t.equal(replica.stateName, 'leader')
   replica.receive(fetchRequest({ epoch: 1, replicaId: 2 }))
-  replica.pass(2_900)
+  replica.advance(2_900)
   t.equal(replica.stateName, 'leader', 'one of the others makes a majority')
   replica.receive(fetchRequest({ epoch: 1, replicaId: 4 }))
-  replica.pass(200)
-  t.not(replica.stateName, 'leader', 'who is no voter does not count')
+  replica.advance(200)
+  t.not(replica.stateName, 'leader', 'an observer does not count')
 })
 
 t.test('a resigning leader notifies the voters and ranks them by log length', async (t) => {
@@ -267,52 +267,52 @@ t.test('a voter that acknowledged a resignation is not notified again', async (t
   t.equal(replica.stateName, 'resigned')
 })
 
-/** How long a follower waits after its leader has resigned, ms. */
-function waitsFor(candidates: readonly number[], directoryId = NO_DIRECTORY_ID): number {
+/** Returns the time in ms from a leader's resignation until the follower starts an election. */
+function electionDelayMs(candidates: readonly number[], directoryId = NO_DIRECTORY_ID): number {
   const replica = new TestReplica({ voters: [1, 2, 3, 4, 5] })
   replica.follow(2, 1)
   const preferredCandidates = candidates.map((id) => ({ id, directoryId }))
-  replica.answerTo({ type: 'EndQuorumEpoch', epoch: 1, leaderId: 2, preferredCandidates })
+  replica.responseTo({ type: 'EndQuorumEpoch', epoch: 1, leaderId: 2, preferredCandidates })
   const startMs = replica.nowMs
-  while (replica.stateName === 'follower') replica.pass(1)
+  while (replica.stateName === 'follower') replica.advance(1)
   return replica.nowMs - startMs
 }
 
 t.test(
   'the first preferred successor starts an election immediately, the others later',
   async (t) => {
-    t.equal(waitsFor([1, 3, 4, 5]), 0)
-    t.equal(waitsFor([3, 1, 4, 5]), 125)
-    t.equal(waitsFor([3, 4, 1, 5]), 250)
-    t.equal(waitsFor([3, 4, 5, 1]), 500)
-    t.equal(waitsFor([]), 0, 'a leader that has lost its memory names nobody')
+    t.equal(electionDelayMs([1, 3, 4, 5]), 0)
+    t.equal(electionDelayMs([3, 1, 4, 5]), 125)
+    t.equal(electionDelayMs([3, 4, 1, 5]), 250)
+    t.equal(electionDelayMs([3, 4, 5, 1]), 500)
+    t.equal(electionDelayMs([]), 0, 'a restarted leader lists no successors')
   },
 )
 
 t.test('a voter that is not a preferred successor waits longest', async (t) => {
-  t.equal(waitsFor([3, 4, 5]), 1000)
+  t.equal(electionDelayMs([3, 4, 5]), 1000)
   const another = Buffer.alloc(16, 1).toString('base64url')
-  t.equal(waitsFor([1, 3, 4, 5], another), 1000, 'it was meant for another directory')
+  t.equal(electionDelayMs([1, 3, 4, 5], another), 1000, 'the directory id differs')
 })
 
 t.test('a voter that does not fetch is sent BeginQuorumEpoch periodically', async (t) => {
   const replica = new TestReplica()
   replica.becomeLeader()
-  // What it said at once stays without an answer.
-  replica.pass(1_990)
+  // The initial requests get no response.
+  replica.advance(1_990)
   replica.take()
-  const told: number[] = []
+  const notified: number[] = []
   const until = replica.nowMs + 10_000
   while (replica.nowMs < until) {
     for (const { to, correlationId, request } of replica.sent()) {
-      if (request.type === 'BeginQuorumEpoch') told.push(to)
+      if (request.type === 'BeginQuorumEpoch') notified.push(to)
       replica.core.requestFailed(to, correlationId, replica.nowMs)
     }
     replica.core.handleRequest(0, fetchRequest({ replicaId: 2, maxWaitMs: 0 }), replica.nowMs)
-    replica.pass(10)
+    replica.advance(10)
   }
-  const times = (id: number) => told.filter((to) => to === id).length
-  t.equal(times(2), 0, 'it fetches')
+  const times = (id: number) => notified.filter((to) => to === id).length
+  t.equal(times(2), 0, 'a fetching voter is not notified')
   t.equal(times(3), 10, 'once in half a fetch timeout')
 })
 
@@ -320,26 +320,26 @@ t.test('a candidate that shuts down awaits its responses but starts no new elect
   const replica = new TestReplica()
   replica.becomeProspective()
   replica.core.shutdown(replica.nowMs)
-  replica.pass(60_000)
+  replica.advance(60_000)
   t.equal(replica.stateName, 'prospective')
-  t.ok(replica.core.wakeAtMs > replica.nowMs, 'it sleeps meanwhile')
+  t.ok(replica.core.wakeAtMs > replica.nowMs, 'no timer is due')
 })
 
 t.test('a follower starts an election after the fetch timeout', async (t) => {
   const replica = new TestReplica()
   replica.follow(2, 1)
-  replica.pass(1_990)
+  replica.advance(1_990)
   t.equal(replica.stateName, 'follower')
-  replica.pass(20)
+  replica.advance(20)
   t.equal(replica.stateName, 'prospective')
-  t.strictSame(replica.core.leaderAndEpoch, { leaderId: 2, epoch: 1 }, 'the leader may still live')
+  t.strictSame(replica.core.leaderAndEpoch, { leaderId: 2, epoch: 1 }, 'the leader may still be alive')
 })
 
 t.test('an observer that grants a vote sets no election timer', async (t) => {
-  // A voter of whom this replica's log doesn't know yet that it votes.
+  // This replica has not yet received the record that makes it a voter.
   const replica = new TestReplica({ id: 4 })
-  t.match(replica.answerTo(voteRequest({ epoch: 1, voterId: 4 })), { granted: true })
-  replica.pass(10_000)
+  t.match(replica.responseTo(voteRequest({ epoch: 1, voterId: 4 })), { granted: true })
+  replica.advance(10_000)
   t.equal(replica.stateName, 'unattached')
   t.ok(replica.core.wakeAtMs > replica.nowMs)
 })

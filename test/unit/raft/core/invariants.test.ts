@@ -6,7 +6,7 @@ import type { RaftRequest, RaftResponse } from '../../../../src/raft/core/messag
 import {
   batch,
   beginQuorumEpoch,
-  fetched,
+  fetchResponse,
   fetchRequest,
   TestReplica,
   voteRequest,
@@ -64,7 +64,7 @@ function arbitraryResponse(
         { snapshotId: end },
         { batches: [batch(end.offset, end.offset + 2, end.epoch)] },
       ]
-      return fetched({ ...header, highWatermark: random.int(20), ...contents[random.int(3)] })
+      return fetchResponse({ ...header, highWatermark: random.int(20), ...contents[random.int(3)] })
     }
     default:
       return { type: request.type, ...header }
@@ -79,7 +79,7 @@ t.test('arbitrary messages from peers violate no invariant', async (t) => {
     const replica = new TestReplica(seed % 10 === 0 ? { voters: [1] } : {})
     const sent = replica.sent()
     for (let step = 0; step < STEPS; step++) {
-      replica.pass(random.int(300))
+      replica.advance(random.int(300))
       sent.push(...replica.sent())
       const effects = replica.receive(arbitraryRequest(replica, random))
       if (!effects.some(({ type }) => type.startsWith('reply'))) unanswered++
@@ -105,7 +105,7 @@ t.test(
   'a replica stops rather than replace committed records with an older snapshot',
   async (t) => {
     const follower = new TestReplica({ base: { offset: 5, epoch: 1 }, endOffset: 5 })
-    const response = fetched({ epoch: 4, snapshotId: { offset: 3, epoch: 1 } })
+    const response = fetchResponse({ epoch: 4, snapshotId: { offset: 3, epoch: 1 } })
     t.throws(() => follower.respond(follower.followAndFetch(2, 4), response), RaftFault)
   },
 )
@@ -114,5 +114,5 @@ t.test('the loss of committed records violates an invariant', async (t) => {
   const replica = new TestReplica({ voters: [1] })
   replica.completeAppends()
   replica.core.log.truncateTo(0)
-  t.throws(() => replica.pass(1), /Invariant violated: committed records/)
+  t.throws(() => replica.advance(1), /Invariant violated: committed records/)
 })

@@ -1,7 +1,7 @@
 import t from 'tap'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { defaultRaftConfig } from '../../../../src/raft/core/replica.js'
-import { fetched, TestReplica } from '../../../support/raft/core/replica-fixture.js'
+import { fetchResponse, TestReplica } from '../../../support/raft/core/replica-fixture.js'
 
 t.test('a follower with an unresponsive leader asks the other voters for the leader', async (t) => {
   const replica = new TestReplica()
@@ -10,66 +10,66 @@ t.test('a follower with an unresponsive leader asks the other voters for the lea
   const [other, ...more] = replica.sent()
   t.match(other, { to: 3, request: { type: 'Fetch', epoch: 1 } })
   t.strictSame(more, [])
-  const refusal = fetched({ error: ErrorCode.NOT_LEADER_OR_FOLLOWER, leaderId: 2, epoch: 1 })
-  t.strictSame(replica.respond(other!, refusal), [], 'it knows no better, and not at once again')
-  replica.pass(20)
+  const notLeader = fetchResponse({ error: ErrorCode.NOT_LEADER_OR_FOLLOWER, leaderId: 2, epoch: 1 })
+  t.strictSame(replica.respond(other!, notLeader), [], 'the same leader is reported, so the replica backs off')
+  replica.advance(20)
   const [again] = replica.sent()
   t.match(again, { to: 2, request: { type: 'Fetch' } })
 
   replica.core.requestFailed(again!.to, again!.correlationId, replica.nowMs)
   const [late] = replica.sent()
-  const news = fetched({ error: ErrorCode.FENCED_LEADER_EPOCH, leaderId: 3, epoch: 2 })
-  replica.respond(late!, news)
+  const newLeader = fetchResponse({ error: ErrorCode.FENCED_LEADER_EPOCH, leaderId: 3, epoch: 2 })
+  replica.respond(late!, newLeader)
   t.strictSame(replica.core.leaderAndEpoch, { leaderId: 3, epoch: 2 })
 })
 
 t.test('a returning leader is found by a replica whose voter set lacks it', async (t) => {
   const observer = new TestReplica({ id: 5, voters: [4] })
-  const refusal = fetched({ error: ErrorCode.NOT_LEADER_OR_FOLLOWER, leaderId: 1, epoch: 1 })
-  observer.pass(0)
-  const told = observer.respond(observer.sent()[0]!, refusal)
+  const notLeader = fetchResponse({ error: ErrorCode.NOT_LEADER_OR_FOLLOWER, leaderId: 1, epoch: 1 })
+  observer.advance(0)
+  const effects = observer.respond(observer.sent()[0]!, notLeader)
   t.ok(
-    told.some((effect) => effect.type === 'send' && effect.to === 1),
-    'it hears who leads',
+    effects.some((effect) => effect.type === 'send' && effect.to === 1),
+    'the observer contacts the reported leader',
   )
 
-  const isAskedAgain = () => {
-    observer.pass(100)
+  const retriesLeader = () => {
+    observer.advance(100)
     const sent = observer.sent()
-    for (const asked of sent) if (asked.to === 4) observer.respond(asked, refusal)
+    for (const queried of sent) if (queried.to === 4) observer.respond(queried, notLeader)
     return sent.some(({ to }) => to === 1)
   }
-  observer.pass(2 * defaultRaftConfig.fetchTimeoutMs)
-  t.ok(Array.from({ length: 50 }, isAskedAgain).includes(true))
+  observer.advance(2 * defaultRaftConfig.fetchTimeoutMs)
+  t.ok(Array.from({ length: 50 }, retriesLeader).includes(true))
 })
 
 t.test('discovery of the next leader', async (t) => {
   const { requestTimeoutMs, retryBackoffMs } = defaultRaftConfig
-  /** Whom it asks in a second, while all tell it of an election in that epoch. */
-  const askedBy = (observer: TestReplica, epoch: number) => {
-    const refusal = fetched({ error: ErrorCode.NOT_LEADER_OR_FOLLOWER, leaderId: -1, epoch })
-    const asked = new Set<number>()
+  /** Returns the voters queried within one second while all report no leader in `epoch`. */
+  const queriedBy = (observer: TestReplica, epoch: number) => {
+    const notLeader = fetchResponse({ error: ErrorCode.NOT_LEADER_OR_FOLLOWER, leaderId: -1, epoch })
+    const queried = new Set<number>()
     for (let ms = 0; ms < 1000; ms += retryBackoffMs) {
-      observer.pass(retryBackoffMs)
+      observer.advance(retryBackoffMs)
       for (const { to, correlationId } of observer.sent()) {
-        asked.add(to)
-        observer.core.handleResponse(to, correlationId, refusal, observer.nowMs)
+        queried.add(to)
+        observer.core.handleResponse(to, correlationId, notLeader, observer.nowMs)
       }
     }
-    return [...asked].sort()
+    return [...queried].sort()
   }
   const failedAfter = (ms: number) => {
     const observer = new TestReplica({ id: 4 })
     const { to, correlationId } = observer.followAndFetch(2, 1)
-    observer.pass(ms)
+    observer.advance(ms)
     observer.core.requestFailed(to, correlationId, observer.nowMs)
     return observer
   }
 
-  t.strictSame(askedBy(failedAfter(requestTimeoutMs), 1), [1, 3], 'leaves out one that was silent')
+  t.strictSame(queriedBy(failedAfter(requestTimeoutMs), 1), [1, 3], 'skips a leader that timed out')
   const observer = failedAfter(requestTimeoutMs)
-  t.strictSame(askedBy(observer, 2), [1, 3], 'in another epoch, too')
-  askedBy(observer, 2)
-  t.strictSame(askedBy(observer, 2), [1, 2, 3], 'but not for ever')
-  t.strictSame(askedBy(failedAfter(0), 2), [1, 2, 3], 'nor one that refused at once')
+  t.strictSame(queriedBy(observer, 2), [1, 3], 'in another epoch, too')
+  queriedBy(observer, 2)
+  t.strictSame(queriedBy(observer, 2), [1, 2, 3], 'retries that node eventually')
+  t.strictSame(queriedBy(failedAfter(0), 2), [1, 2, 3], 'does not skip a leader that failed immediately')
 })

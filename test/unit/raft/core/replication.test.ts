@@ -5,7 +5,7 @@ import { RaftFault } from '../../../../src/raft/core/follower.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import {
   batch,
-  fetched,
+  fetchResponse,
   fetchRequest,
   TestReplica,
 } from '../../../support/raft/core/replica-fixture.js'
@@ -28,7 +28,7 @@ t.test('a follower fetches from its log end offset and appends', async (t) => {
   })
   const effects = replica.respond(
     fetch,
-    fetched({ epoch: 2, highWatermark: 4, batches: [batch(3, 4, 1), batch(4, 6, 2)] }),
+    fetchResponse({ epoch: 2, highWatermark: 4, batches: [batch(3, 4, 1), batch(4, 6, 2)] }),
   )
   assertMatch(
     t,
@@ -41,7 +41,7 @@ t.test('a follower fetches from its log end offset and appends', async (t) => {
   t.equal(
     effects.some(({ type }) => type === 'send'),
     false,
-    'the next fetch says that all before it is durable',
+    'the next fetch waits until the append is durable',
   )
   const after = replica.completeAppends()
   assertMatch(t, after, [
@@ -55,13 +55,13 @@ t.test('non-contiguous batches are not appended', async (t) => {
   const fetch = replica.followAndFetch(2, 2)
   const effects = replica.respond(
     fetch,
-    fetched({ epoch: 2, batches: [batch(0, 2, 2), batch(2, 3, 1), batch(3, 4, 2)] }),
+    fetchResponse({ epoch: 2, batches: [batch(0, 2, 2), batch(2, 3, 1), batch(3, 4, 2)] }),
   )
   assertMatch(
     t,
     effects.filter(({ type }) => type === 'append'),
     [{ baseOffset: 0, endOffset: 2 }],
-    'an epoch never falls',
+    'the epoch never decreases',
   )
 })
 
@@ -106,7 +106,7 @@ t.test('a voter that lost its log no longer counts towards the majority', async 
   replica.receive(fetch(4, 2))
   t.equal(replica.core.highWatermark, 2)
   replica.receive(fetch(3, 0))
-  t.equal(replica.core.highWatermark, 2, 'and it never goes back')
+  t.equal(replica.core.highWatermark, 2, 'the high watermark never decreases')
 })
 
 t.test('a voter that lost its log no longer counts after the leader took a snapshot', async (t) => {
@@ -136,7 +136,7 @@ t.test('records that are not durable on the leader are neither counted nor sent'
     t,
     effects.filter(({ type }) => type === 'replyWithEntries'),
     [{ fromOffset: 1, upToOffset: 2 }],
-    'the fetch that waited for it is answered',
+    'the waiting fetch completes',
   )
 })
 
@@ -150,7 +150,7 @@ t.test('a fetch without new data waits until its timeout', async (t) => {
     highWatermark: 1,
   })
   t.strictSame(replica.receive(request), [])
-  replica.pass(500)
+  replica.advance(500)
   assertMatch(t, replica.takeOnly('reply'), [
     { response: { error: 0, batches: [], highWatermark: 1 } },
   ])
@@ -160,7 +160,7 @@ t.test('a fetch with a stale high watermark completes immediately (KIP-1166)', a
   const replica = leader()
   replica.receive(fetchRequest({ replicaId: 2, fetchOffset: 1, lastFetchedEpoch: 1 }))
   t.match(
-    replica.answerTo(
+    replica.responseTo(
       fetchRequest({ replicaId: 3, fetchOffset: 1, lastFetchedEpoch: 1, highWatermark: -1 }),
     ),
     { highWatermark: 1 },
@@ -171,7 +171,7 @@ t.test('the number of waiting fetches is bounded', async (t) => {
   const replica = leader({ config: { parkedFetchesMax: 1 } })
   const request = fetchRequest({ fetchOffset: 1, lastFetchedEpoch: 1, highWatermark: 1 })
   replica.receive({ ...request, replicaId: 2 })
-  assertMatch(t, replica.answerTo({ ...request, replicaId: 3 }), {
+  assertMatch(t, replica.responseTo({ ...request, replicaId: 3 }), {
     error: ErrorCode.NONE,
     batches: [],
   })
@@ -180,11 +180,11 @@ t.test('the number of waiting fetches is bounded', async (t) => {
 t.test('a non-leader rejects fetches', async (t) => {
   const replica = new TestReplica()
   replica.follow(2, 1)
-  t.match(replica.answerTo(fetchRequest({ epoch: 1 })), {
+  t.match(replica.responseTo(fetchRequest({ epoch: 1 })), {
     error: ErrorCode.NOT_LEADER_OR_FOLLOWER,
     leaderId: 2,
   })
-  t.match(replica.answerTo(fetchRequest({ epoch: 2 })), { error: ErrorCode.UNKNOWN_LEADER_EPOCH })
+  t.match(replica.responseTo(fetchRequest({ epoch: 2 })), { error: ErrorCode.UNKNOWN_LEADER_EPOCH })
 })
 
 t.test('waiting fetches complete when leadership ends', async (t) => {
@@ -205,8 +205,8 @@ t.test('a diverging log is truncated to the end of the epoch on the leader', asy
     ],
     endOffset: 6,
   })
-  const answer = replica.answerTo(fetchRequest({ epoch: 4, fetchOffset: 7, lastFetchedEpoch: 2 }))
-  t.match(answer, { error: ErrorCode.NONE, divergingEpoch: { epoch: 1, offset: 4 } })
+  const response = replica.responseTo(fetchRequest({ epoch: 4, fetchOffset: 7, lastFetchedEpoch: 2 }))
+  t.match(response, { error: ErrorCode.NONE, divergingEpoch: { epoch: 1, offset: 4 } })
 
   const follower = new TestReplica({
     epochs: [
@@ -218,7 +218,7 @@ t.test('a diverging log is truncated to the end of the epoch on the leader', asy
   const fetch = follower.followAndFetch(2, 4)
   const effects = follower.respond(
     fetch,
-    fetched({ epoch: 4, divergingEpoch: { epoch: 1, offset: 4 } }),
+    fetchResponse({ epoch: 4, divergingEpoch: { epoch: 1, offset: 4 } }),
   )
   assertMatch(t, effects, [
     { type: 'truncate', endOffset: 4 },
@@ -234,7 +234,7 @@ t.test('a replica stops rather than truncate committed records', async (t) => {
   })
   const fetch = follower.followAndFetch(2, 4)
   t.throws(
-    () => follower.respond(fetch, fetched({ epoch: 4, divergingEpoch: { epoch: 1, offset: 3 } })),
+    () => follower.respond(fetch, fetchResponse({ epoch: 4, divergingEpoch: { epoch: 1, offset: 3 } })),
     RaftFault,
   )
 })
@@ -245,7 +245,7 @@ t.test('a fetch below the log start offset is redirected to the snapshot', async
     base: { offset: 10, epoch: 2 },
     endOffset: 10,
   })
-  t.match(replica.answerTo(fetchRequest({ epoch: 3, fetchOffset: 4, lastFetchedEpoch: 1 })), {
+  t.match(replica.responseTo(fetchRequest({ epoch: 3, fetchOffset: 4, lastFetchedEpoch: 1 })), {
     snapshotId: { offset: 10, epoch: 2 },
   })
 })
@@ -256,13 +256,13 @@ t.test(
     const replica = new TestReplica()
     const fetch = replica.followAndFetch(2, 3)
     const snapshotId = { offset: 10, epoch: 2 }
-    const asked = replica
-      .respond(fetch, fetched({ epoch: 3, snapshotId }))
+    const sent = replica
+      .respond(fetch, fetchResponse({ epoch: 3, snapshotId }))
       .filter((effect) => effect.type === 'send')
-    assertMatch(t, asked, [{ request: { type: 'FetchSnapshot', snapshotId, position: 0 } }])
-    const piece = { type: 'FetchSnapshot', error: ErrorCode.NONE, leaderId: 2, epoch: 3 } as const
-    const first = replica.respond(asked[0]!, {
-      ...piece,
+    assertMatch(t, sent, [{ request: { type: 'FetchSnapshot', snapshotId, position: 0 } }])
+    const chunk = { type: 'FetchSnapshot', error: ErrorCode.NONE, leaderId: 2, epoch: 3 } as const
+    const first = replica.respond(sent[0]!, {
+      ...chunk,
       snapshotId,
       size: 5,
       position: 0,
@@ -273,7 +273,7 @@ t.test(
       { type: 'send', request: { type: 'FetchSnapshot', position: 3 } },
     ])
     const last = replica.respond(first.find((effect) => effect.type === 'send')!, {
-      ...piece,
+      ...chunk,
       snapshotId,
       size: 5,
       position: 3,
@@ -292,10 +292,10 @@ t.test('a snapshot that the leader has deleted is abandoned for the current one'
   const replica = new TestReplica()
   const fetch = replica.followAndFetch(2, 3)
   const snapshotId = { offset: 10, epoch: 2 }
-  const [asked] = replica
-    .respond(fetch, fetched({ epoch: 3, snapshotId }))
+  const [sent] = replica
+    .respond(fetch, fetchResponse({ epoch: 3, snapshotId }))
     .filter((effect) => effect.type === 'send')
-  replica.respond(asked!, {
+  replica.respond(sent!, {
     type: 'FetchSnapshot',
     error: ErrorCode.SNAPSHOT_NOT_FOUND,
     leaderId: 2,
@@ -305,7 +305,7 @@ t.test('a snapshot that the leader has deleted is abandoned for the current one'
     position: 0,
     bytes: Buffer.alloc(0),
   })
-  replica.pass(50)
+  replica.advance(50)
   assertMatch(t, replica.sent(), [{ request: { type: 'Fetch', fetchOffset: 0 } }])
 })
 
@@ -321,10 +321,10 @@ t.test('only the leader of the epoch appends', async (t) => {
 t.test('an unexpected response changes nothing', async (t) => {
   const replica = new TestReplica()
   const fetch = replica.followAndFetch(2, 1)
-  const response = fetched({ batches: [batch(0, 1, 1)] })
+  const response = fetchResponse({ batches: [batch(0, 1, 1)] })
   replica.respond(fetch, response)
   t.equal(replica.core.log.endOffset, 1)
-  t.strictSame(replica.respond(fetch, response), [], 'the same once more')
+  t.strictSame(replica.respond(fetch, response), [], 'a duplicate response')
 })
 
 t.test('the fetch wait is shorter than the fetch and request timeouts', async (t) => {
@@ -340,13 +340,13 @@ t.test('the fetch wait is shorter than the fetch and request timeouts', async (t
 
 t.test('an empty replica receives the snapshot even if the log is complete', async (t) => {
   const replica = leader({ voters: [1, 2, 3] })
-  const sendRequest = fetchRequest({
+  const request = fetchRequest({
     replicaId: 3,
     fetchOffset: 0,
     lastFetchedEpoch: 0,
     highWatermark: 9,
   })
-  assertMatch(t, replica.receive(sendRequest), [{ type: 'replyWithEntries' }])
+  assertMatch(t, replica.receive(request), [{ type: 'replyWithEntries' }])
   replica.core.snapshotCreated({ offset: 1, epoch: 1 })
-  t.match(replica.answerTo(sendRequest), { snapshotId: { offset: 1, epoch: 1 } })
+  t.match(replica.responseTo(request), { snapshotId: { offset: 1, epoch: 1 } })
 })

@@ -1,34 +1,39 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { StoryCluster } from './story-cluster.js'
+import { ScenarioCluster } from './story-cluster.js'
 
-// Each story is a text: a line with `>` tells the replicas what to do, and what they did stands under
-// it, all of it. After a change that is meant: REWRITE_STORIES=1 node scripts/test.mjs stories, and
-// read the difference. The verbs, with ids of replicas:
-//   start 1 2 3      voters that have nothing and know of nobody
-//   elected 1 2 3    the same, and the first of them leads
-//   formatted 1 2 3  the same, with voters that the log says (KIP-853)
-//   join 4 1         a replica that votes nowhere, and asks 1 who leads; 3b is 3 with another disk
-//   add 1 4, remove 1 4   1 is to change who votes
-//   update 1 2       1 hears from 2 what it can work with; upgrade 1: the log is to say who votes
-//   timeout 2 3      each for itself, time passes until it takes on another role
-//   tick 1           time passes until it has something to say
-//   deliver          messages arrive, and those that follow from them, until all is quiet
-//   append 1 a b     the leader appends values, as one batch
-//   resign 1         the leader gives its epoch up
-//   cut-off 1, reconnect 1
-//   snapshot 1       it has a snapshot of all that is committed, and no log before that
-//   status           who is what, and has what
-const FOLDER = join(process.cwd(), 'test/unit/raft/core/stories')
+// Runs the Raft scenarios in scenarios/. A line that starts with `>` is a command, and the indented
+// lines below it are its complete expected trace. After an intended change, run
+// `UPDATE_SCENARIOS=1 npm test -- test/unit/raft/core/scenarios.test.ts` and review the diff.
+//
+// Commands (numbers are replica ids):
+//   start 1 2 3       Start static voters with empty logs
+//   elected 1 2 3     Start static voters and elect the first
+//   formatted 1 2 3   Start dynamic voters (KIP-853) and elect the first
+//   join 4 1          Start observer 4 with bootstrap server 1 (3b is replica 3 with another disk)
+//   add 1 4           Request that leader 1 add voter 4
+//   remove 1 4        Request that leader 1 remove voter 4
+//   update 1 2        Report the supported versions of voter 2 to leader 1
+//   upgrade 1         Upgrade kraft.version on leader 1
+//   timeout 2 3       Advance each replica's clock until its role changes
+//   tick 1            Advance the replica's clock until it sends a message
+//   deliver           Deliver messages until none remain
+//   append 1 a b      Append the values as one batch
+//   resign 1          Resign as leader
+//   isolate 1         Drop all messages from and to the replica
+//   reconnect 1       End the isolation
+//   snapshot 1        Take a snapshot at the high watermark and delete the log before it
+//   status            Print the role and log of each replica
+const FOLDER = join(process.cwd(), 'test/unit/raft/core/scenarios')
 
-function retold(story: string): string {
-  const cluster = new StoryCluster()
-  const lines = story.split('\n').filter((line) => !line.startsWith('  '))
+function runScenario(scenario: string): string {
+  const cluster = new ScenarioCluster()
+  const lines = scenario.split('\n').filter((line) => !line.startsWith('  '))
   return lines
     .flatMap((line) => {
       if (!line.startsWith('> ')) return [line]
-      return [line, ...cluster.tell(line.slice(2)).map((happened) => `  ${happened}`)]
+      return [line, ...cluster.execute(line.slice(2)).map((event) => `  ${event}`)]
     })
     .join('\n')
 }
@@ -36,9 +41,9 @@ function retold(story: string): string {
 for (const file of readdirSync(FOLDER)) {
   t.test(file, async (t) => {
     const path = join(FOLDER, file)
-    const story = readFileSync(path, 'utf8')
-    const now = retold(story)
-    if (process.env.REWRITE_STORIES) writeFileSync(path, now)
-    else t.equal(now, story)
+    const scenario = readFileSync(path, 'utf8')
+    const actual = runScenario(scenario)
+    if (process.env.UPDATE_SCENARIOS) writeFileSync(path, actual)
+    else t.equal(actual, scenario)
   })
 }

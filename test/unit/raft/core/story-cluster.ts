@@ -21,14 +21,14 @@ import {
   type Voter,
   VoterSet,
 } from '../../../../src/raft/voter-set.js'
-import { contentsOf, entriesOf, told } from '../../../support/raft/core/story-words.js'
+import { formatContents, formatBatch, told } from '../../../support/raft/core/story-words.js'
 
-/** Small, so that a snapshot goes over in pieces. */
+/** Small enough to split a snapshot into several chunks. */
 const FETCH_BYTES = 100
 
 type Of<T extends Effect['type']> = Extract<Effect, { type: T }>
 
-/** `3`, or `3b` for who has the id of a voter and another disk. */
+/** Parses a voter name: `3`, or `3b` for the same id with another disk. */
 const voterOf = (name: string | number): Voter => ({
   id: Number.parseInt(`${name}`, 10),
   directoryId: `disk-${name}`.padEnd(22, 'A'),
@@ -37,7 +37,7 @@ const voterOf = (name: string | number): Voter => ({
 })
 
 /** A replica with its own clock, and a log and a snapshot in memory. */
-class StoryNode {
+class ScenarioNode {
   nowMs = 1_000_000
   readonly core: RaftCore
   batches: EntryBatch[] = []
@@ -79,37 +79,37 @@ interface Message {
   readonly arrive: () => void
 }
 
-/** Replicas that do nothing but what a story tells them to, and say all of what they do. */
-export class StoryCluster {
-  readonly #nodes = new Map<number, StoryNode>()
-  readonly #cutOff = new Set<number>()
-  /** By token: where the answer goes. */
-  readonly #askers = new Map<number, (response: RaftResponse) => void>()
+/** Replicas that execute scenario commands and trace all their actions. */
+export class ScenarioCluster {
+  readonly #nodes = new Map<number, ScenarioNode>()
+  readonly #isolated = new Set<number>()
+  /** The response callbacks, by request token. */
+  readonly #responders = new Map<number, (response: RaftResponse) => void>()
   #messages: Message[] = []
   #lines: string[] = []
 
-  /** Does what a line of a story says. @returns what came of it */
-  tell(line: string): string[] {
-    const [verb, first, ...words] = line.split(' ')
+  /** Executes a command and returns its trace. */
+  execute(line: string): string[] {
+    const [command, first, ...words] = line.split(' ')
     const ids = [first, ...words].map(Number)
     const node = () => {
       const found = this.#nodes.get(Number(first))
       if (found === undefined) throw new Error(`there is no node ${first}`)
       return found
     }
-    switch (verb) {
+    switch (command) {
       case 'start':
         this.#start(ids)
         break
       case 'elected':
         this.#start(ids)
-        for (const next of ['deliver', 'deliver']) this.tell(next)
-        return this.tell('status')
+        for (const next of ['deliver', 'deliver']) this.execute(next)
+        return this.execute('status')
       case 'formatted':
         this.#start(ids, new VoterSet(ids.map(voterOf)))
-        this.tell('deliver')
-        this.tell('deliver')
-        return this.tell('status')
+        this.execute('deliver')
+        this.execute('deliver')
+        return this.execute('status')
       case 'join':
         this.#join(voterOf(first!), ids[1]!)
         break
@@ -142,82 +142,82 @@ export class StoryCluster {
           node().core.resign(node().core.leaderAndEpoch.epoch, node().nowMs),
         )
         break
-      case 'cut-off':
-        this.#cutOff.add(node().id)
+      case 'isolate':
+        this.#isolated.add(node().id)
         break
       case 'reconnect':
-        this.#cutOff.delete(node().id)
+        this.#isolated.delete(node().id)
         break
       case 'snapshot':
         this.#takeSnapshot(node())
         break
       case 'status':
-        for (const each of this.#nodes.values()) this.#say(statusOf(each))
+        for (const each of this.#nodes.values()) this.#trace(statusOf(each))
         break
       default:
-        throw new Error(`no story knows the verb ${verb}`)
+        throw new Error(`unknown scenario command: ${command}`)
     }
     return this.#lines.splice(0)
   }
 
-  #say(line: string): void {
+  #trace(line: string): void {
     this.#lines.push(line)
   }
 
-  /** @param formatted the voters that a snapshot says; otherwise they are configured */
+  /** @param formatted the voters of the bootstrap snapshot; if omitted, the quorum is static */
   #start(ids: readonly number[], formatted?: VoterSet): void {
     for (const id of ids) {
       const membership = formatted
         ? new VoterHistory({ ...readControlState([]), kraftVersion: 1, voters: formatted })
         : VoterHistory.ofConfigured(VoterSet.ofIds(ids))
-      this.#nodes.set(id, new StoryNode(voterOf(id), membership))
+      this.#nodes.set(id, new ScenarioNode(voterOf(id), membership))
     }
     for (const node of this.#nodes.values()) this.#event(node, () => node.core.tick(node.nowMs))
   }
 
   #join(key: ReplicaKey, bootstrapServer: number): void {
-    const node = new StoryNode(key, VoterHistory.ofConfigured(new VoterSet([])), [bootstrapServer])
+    const node = new ScenarioNode(key, VoterHistory.ofConfigured(new VoterSet([])), [bootstrapServer])
     this.#nodes.set(key.id, node)
     this.#event(node, () => node.core.tick(node.nowMs))
   }
 
-  #change(node: StoryNode, change: VoterChange): void {
+  #change(node: ScenarioNode, change: VoterChange): void {
     this.#event(node, () => {
       try {
         node.core.changeVoters(change, node.nowMs)
       } catch (error) {
         if (!(error instanceof KafkaError)) throw error
-        this.#say(`${node.id} refuses: ${errorName(error.code)}, ${error.message}`)
+        this.#trace(`${node.id} rejects: ${errorName(error.code)}, ${error.message}`)
       }
     })
   }
 
-  /** Time passes for this node alone, until it takes on another role; what it says meanwhile is lost. */
-  #timeout(node: StoryNode): void {
+  /** Advances one node's clock until its role changes, dropping its earlier messages. */
+  #timeout(node: ScenarioNode): void {
     const { role } = node
     while (node.role === role) {
       this.#messages = this.#messages.filter(({ from }) => from !== node.id)
-      this.#pass(node)
+      this.#advance(node)
     }
   }
 
-  /** Time passes for this node alone, until it has something to say. */
-  #tick(node: StoryNode): void {
+  /** Advances one node's clock until it sends a message. */
+  #tick(node: ScenarioNode): void {
     const { length } = this.#messages
-    while (this.#messages.length === length) this.#pass(node)
+    while (this.#messages.length === length) this.#advance(node)
   }
 
-  #pass(node: StoryNode): void {
+  #advance(node: ScenarioNode): void {
     node.nowMs = Math.max(node.nowMs + 1, node.core.wakeAtMs)
     this.#event(node, () => node.core.tick(node.nowMs))
   }
 
-  /** Every message arrives, and those that follow from it, until all is quiet. */
+  /** Delivers messages until none remain. */
   #deliver(): void {
     this.#deliverAll()
-    // Who was refused asks again.
+    // Retry the rejected requests.
     for (const node of this.#nodes.values()) {
-      if (node.core.wakeAtMs <= node.nowMs + defaultRaftConfig.retryBackoffMs) this.#pass(node)
+      if (node.core.wakeAtMs <= node.nowMs + defaultRaftConfig.retryBackoffMs) this.#advance(node)
     }
     this.#deliverAll()
   }
@@ -225,13 +225,13 @@ export class StoryCluster {
   #deliverAll(): void {
     for (let next = this.#messages.shift(); next; next = this.#messages.shift()) {
       const { from, to, body, arrive } = next
-      const isLost = this.#cutOff.has(from) || this.#cutOff.has(to)
-      this.#say(`${from} -> ${to}  ${told(body)}${isLost ? ' (lost)' : ''}`)
+      const isLost = this.#isolated.has(from) || this.#isolated.has(to)
+      this.#trace(`${from} -> ${to}  ${told(body)}${isLost ? ' (lost)' : ''}`)
       if (!isLost) arrive()
     }
   }
 
-  #append(node: StoryNode, values: readonly string[]): void {
+  #append(node: ScenarioNode, values: readonly string[]): void {
     this.#event(node, () => {
       const { epoch } = node.core.leaderAndEpoch
       node.core.append(
@@ -242,8 +242,8 @@ export class StoryCluster {
     })
   }
 
-  /** Of all that is committed; the log before it goes. */
-  #takeSnapshot(node: StoryNode): void {
+  /** Takes a snapshot at the high watermark and deletes the log before it. */
+  #takeSnapshot(node: ScenarioNode): void {
     const offset = node.core.highWatermark!
     const id = { offset, epoch: node.core.log.epochAt(offset - 1)! }
     const { kraftVersion, voters } = node.membership.before(offset)
@@ -256,62 +256,62 @@ export class StoryCluster {
     node.batches = node.batches.filter(({ baseOffset }) => baseOffset >= offset)
     node.core.snapshotCreated(id)
     node.core.logStartAdvanced(id)
-    this.#say(`${node.id} has a snapshot ${offset}-${id.epoch}, and its log begins there`)
+    this.#trace(`${node.id} has a snapshot ${offset}-${id.epoch}, and its log begins there`)
   }
 
-  #event(node: StoryNode, event: () => void): void {
-    // Another has taken its place.
+  #event(node: ScenarioNode, event: () => void): void {
+    // The node has been replaced.
     if (this.#nodes.get(node.id) !== node) return
     const { role } = node
     event()
     const effects = node.core.takeEffects()
-    if (node.role !== role) this.#say(`${node.id} is ${node.role}`)
+    if (node.role !== role) this.#trace(`${node.id} is ${node.role}`)
     for (const effect of effects) this.#perform(node, effect)
     const lastAppend = effects.findLast((effect) => effect.type === 'append')
     if (lastAppend === undefined) return
     this.#event(node, () => node.core.appendCompleted(lastAppend.appendId, node.nowMs))
   }
 
-  #perform(node: StoryNode, effect: Effect): void {
+  #perform(node: ScenarioNode, effect: Effect): void {
     const { id } = node
     switch (effect.type) {
       case 'send':
-        this.#ask(node, effect)
+        this.#send(node, effect)
         return
       case 'reply':
-        this.#answer(effect.token, effect.response)
+        this.#respond(effect.token, effect.response)
         return
       case 'replyWithEntries': {
         const { fromOffset, upToOffset, response, token } = effect
         const batches = node.batches.filter(
           ({ baseOffset, endOffset }) => baseOffset >= fromOffset && endOffset <= upToOffset,
         )
-        this.#answer(token, { ...response, batches })
+        this.#respond(token, { ...response, batches })
         return
       }
       case 'replyWithSnapshot': {
         const { bytes } = node.snapshot!
         const { position } = effect.response
-        const piece = bytes.subarray(position, position + effect.maxBytes)
-        this.#answer(effect.token, { ...effect.response, size: bytes.length, bytes: piece })
+        const chunk = bytes.subarray(position, position + effect.maxBytes)
+        this.#respond(effect.token, { ...effect.response, size: bytes.length, bytes: chunk })
         return
       }
       case 'persist':
-        this.#say(`${id} remembers ${epochAndVote(effect.state)}`)
+        this.#trace(`${id} persists ${epochAndVote(effect.state)}`)
         return
       case 'append':
         node.batches.push(...batchesOf(effect))
-        this.#say(`${id} appends ${batchesOf(effect).map(entriesOf).join(', ')}`)
+        this.#trace(`${id} appends ${batchesOf(effect).map(formatBatch).join(', ')}`)
         return
       case 'truncate':
         node.batches = node.batches.filter(({ endOffset }) => endOffset <= effect.endOffset)
-        this.#say(`${id} cuts its log off at ${effect.endOffset}`)
+        this.#trace(`${id} truncates its log to ${effect.endOffset}`)
         return
       case 'commit':
-        this.#say(`${id} has everything before ${effect.highWatermark} committed`)
+        this.#trace(`${id} advances its high watermark to ${effect.highWatermark}`)
         return
       case 'leaderChange':
-        this.#say(`${id} knows ${leaderOf(effect)}`)
+        this.#trace(`${id} knows ${leaderOf(effect)}`)
         return
       case 'storeSnapshotChunk':
         node.fetchedBytes = Buffer.concat([node.fetchedBytes, effect.bytes])
@@ -319,16 +319,16 @@ export class StoryCluster {
       case 'installSnapshot':
         node.snapshot = { id: effect.snapshotId, bytes: node.fetchedBytes }
         node.batches = []
-        this.#say(`${id} begins its log anew after (${textOf(node.fetchedBytes)})`)
+        this.#trace(`${id} installs the snapshot (${textOf(node.fetchedBytes)})`)
     }
   }
 
-  #ask(node: StoryNode, { to, correlationId, request }: Of<'send'>): void {
+  #send(node: ScenarioNode, { to, correlationId, request }: Of<'send'>): void {
     const from = node.id
     const receiver = this.#nodes.get(to)!
     const arrive = () => {
-      const token = this.#askers.size + 1
-      this.#askers.set(token, (response) => {
+      const token = this.#responders.size + 1
+      this.#responders.set(token, (response) => {
         const arrive = () =>
           this.#event(node, () => node.core.handleResponse(to, correlationId, response, node.nowMs))
         this.#messages.push({ from: to, to: from, body: response, arrive })
@@ -338,8 +338,8 @@ export class StoryCluster {
     this.#messages.push({ from, to, body: request, arrive })
   }
 
-  #answer(token: number, response: RaftResponse): void {
-    this.#askers.get(token)!(response)
+  #respond(token: number, response: RaftResponse): void {
+    this.#responders.get(token)!(response)
   }
 }
 
@@ -350,7 +350,7 @@ function batchesOf({ entries, baseOffset, endOffset, epoch }: Of<'append'>): rea
 }
 
 const textOf = (bytes: Buffer): string =>
-  entryBatches(bytes).map(contentsOf).filter(Boolean).join(' ')
+  entryBatches(bytes).map(formatContents).filter(Boolean).join(' ')
 
 function epochAndVote({ epoch, leaderId, votedKey }: Of<'persist'>['state']): string {
   const vote = votedKey === undefined ? '' : `, a vote for ${votedKey.id}`
@@ -364,7 +364,7 @@ function leaderOf({ leaderId, epoch }: Of<'leaderChange'>): string {
     : `${leaderId} as the leader of epoch ${epoch}`
 }
 
-function statusOf({ id, role, batches, core }: StoryNode): string {
-  const log = batches.map(entriesOf).join(', ') || 'nothing'
-  return `${id} is ${role}; from ${core.log.startOffset} on it has ${log}; committed: ${core.highWatermark ?? '?'}`
+function statusOf({ id, role, batches, core }: ScenarioNode): string {
+  const log = batches.map(formatBatch).join(', ') || 'nothing'
+  return `${id} is ${role}; log from ${core.log.startOffset}: ${log}; committed: ${core.highWatermark ?? '?'}`
 }

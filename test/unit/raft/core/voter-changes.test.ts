@@ -4,20 +4,20 @@ import { defaultRaftConfig } from '../../../../src/raft/core/replica.js'
 import { encodeEntries, readControlState } from '../../../../src/raft/records.js'
 import { VoterHistory } from '../../../../src/raft/voter-history.js'
 import { KRAFT_VERSIONS, type VoterEndpoint, VoterSet } from '../../../../src/raft/voter-set.js'
-import { fetched, fetchRequest, TestReplica } from '../../../support/raft/core/replica-fixture.js'
+import { fetchResponse, fetchRequest, TestReplica } from '../../../support/raft/core/replica-fixture.js'
 
-// What a leader does with changes that it takes, and most that it refuses, is told in the stories.
+// The scenarios cover accepted voter changes and most rejections.
 
 const TIMEOUT_MS = defaultRaftConfig.requestTimeoutMs
 
-/** Voters that a snapshot names. */
-const saidVoters = (voters: VoterSet): VoterHistory =>
+/** Returns a voter history as loaded from a snapshot. */
+const recordedVoters = (voters: VoterSet): VoterHistory =>
   new VoterHistory({ ...readControlState([]), kraftVersion: 1, voters })
 
 const removal = (id: number) => ({ type: 'remove', key: VoterSet.ofIds([id]).get(id)! }) as const
 
 t.test('voter changes are rejected until a record of the current epoch is committed', async (t) => {
-  const leader = new TestReplica({ membership: saidVoters(VoterSet.ofIds([1, 2, 3])) })
+  const leader = new TestReplica({ membership: recordedVoters(VoterSet.ofIds([1, 2, 3])) })
   leader.becomeLeader()
   leader.completeAppends()
   const change = () => leader.core.changeVoters(removal(3), leader.nowMs)
@@ -32,21 +32,21 @@ t.test('voter changes are rejected until a record of the current epoch is commit
 })
 
 t.test('a timed-out change still blocks the next one, with a different error', async (t) => {
-  const leader = new TestReplica({ membership: saidVoters(VoterSet.ofIds([1, 2, 3])) })
+  const leader = new TestReplica({ membership: recordedVoters(VoterSet.ofIds([1, 2, 3])) })
   leader.becomeLeader()
   leader.completeAppends()
   leader.receive(fetchRequest({ fetchOffset: 3, lastFetchedEpoch: 1 }))
   leader.core.changeVoters(removal(3), leader.nowMs)
-  const refusal = (message: string) => ({ code: ErrorCode.REQUEST_TIMED_OUT, message })
+  const expectedError = (message: string) => ({ code: ErrorCode.REQUEST_TIMED_OUT, message })
   const change = () => leader.core.checkVoterChange(removal(2), leader.nowMs)
   t.throws(
     change,
-    refusal('Request timed out waiting for leader to handle previous voter change request'),
+    expectedError('Request timed out waiting for leader to handle previous voter change request'),
   )
   leader.nowMs += TIMEOUT_MS
   t.throws(
     change,
-    refusal(
+    expectedError(
       'Request timed out waiting for voters to commit the latest voter change at Optional[3] with HWM 3',
     ),
   )
@@ -54,11 +54,11 @@ t.test('a timed-out change still blocks the next one, with a different error', a
 
 t.test('a leader corrects its own voter entry if its endpoints changed', async (t) => {
   const [here, there] = ['here', 'there'].map((host) => ({ name: 'CONTROLLER', host, port: 9093 }))
-  const said = (endpoint: VoterEndpoint) => {
+  const writtenEndpoints = (endpoint: VoterEndpoint) => {
     const [voter] = VoterSet.ofIds([1]).voters()
     const known = { ...voter!, ...KRAFT_VERSIONS, endpoints: [here!] }
     const leader = new TestReplica({
-      membership: saidVoters(new VoterSet([known])),
+      membership: recordedVoters(new VoterSet([known])),
       endpoints: [endpoint],
       epochs: [{ epoch: 1, startOffset: 0 }],
       endOffset: 5,
@@ -66,13 +66,13 @@ t.test('a leader corrects its own voter entry if its endpoints changed', async (
     const [first] = leader.takeOnly('append')
     return first?.entries.kind === 'leaderChange' && first.entries.votersRecord?.get(1)?.endpoints
   }
-  t.equal(said(here!), undefined)
-  t.strictSame(said(there!), [there])
+  t.equal(writtenEndpoints(here!), undefined)
+  t.strictSame(writtenEndpoints(there!), [there])
 })
 
 t.test('a follower starts an election if its log lists it as a voter', async (t) => {
-  const stands = (before: readonly number[], after: readonly number[]) => {
-    const replica = new TestReplica({ id: 4, membership: saidVoters(VoterSet.ofIds(before)) })
+  const startsElection = (before: readonly number[], after: readonly number[]) => {
+    const replica = new TestReplica({ id: 4, membership: recordedVoters(VoterSet.ofIds(before)) })
     const fetch = replica.followAndFetch(2, 1)
     const entries = {
       kind: 'voters',
@@ -81,11 +81,11 @@ t.test('a follower starts an election if its log lists it as a voter', async (t)
     } as const
     const bytes = encodeEntries(entries, { baseOffset: 0, epoch: 1, timestampMs: 0 })
     const batches = [{ baseOffset: 0, endOffset: 1, epoch: 1, bytes }]
-    replica.respond(fetch, fetched({ batches, highWatermark: 1 }))
+    replica.respond(fetch, fetchResponse({ batches, highWatermark: 1 }))
     replica.completeAppends()
-    replica.pass(10_000)
+    replica.advance(10_000)
     return replica.sent().some(({ request }) => request.type === 'Vote')
   }
-  t.ok(stands([1, 2, 3], [1, 2, 3, 4]))
-  t.notOk(stands([1, 2, 3, 4], [1, 2, 3]))
+  t.ok(startsElection([1, 2, 3], [1, 2, 3, 4]))
+  t.notOk(startsElection([1, 2, 3, 4], [1, 2, 3]))
 })

@@ -84,17 +84,17 @@ const responses: readonly RaftResponse[] = [
 
 t.test('messages survive an encode and decode round trip', async (t) => {
   const endpoints = [{ name: 'CONTROLLER', host: 'one', port: 9093 }]
-  for (const said of requests) {
-    const api = quorumApis[said.type]
+  for (const message of requests) {
+    const api = quorumApis[message.type]
     const { max } = api.request.versions
-    const bytes = encodeToBuffer(api.request, max, api.encodeRequest(said, endpoints))
-    t.strictSame(api.decodeRequest(decode(api.request, max, bytes).value), said, said.type)
+    const bytes = encodeToBuffer(api.request, max, api.encodeRequest(message, endpoints))
+    t.strictSame(api.decodeRequest(decode(api.request, max, bytes).value), message, message.type)
   }
-  for (const said of responses) {
-    const api = quorumApis[said.type]
+  for (const message of responses) {
+    const api = quorumApis[message.type]
     const { max } = api.response.versions
-    const bytes = encodeToBuffer(api.response, max, api.encodeResponse(said))
-    t.strictSame(api.decodeResponse(decode(api.response, max, bytes).value), said, said.type)
+    const bytes = encodeToBuffer(api.response, max, api.encodeResponse(message))
+    t.strictSame(api.decodeResponse(decode(api.response, max, bytes).value), message, message.type)
   }
 })
 
@@ -107,9 +107,9 @@ t.test('successors without directory ids become candidates too', async (t) => {
 })
 
 t.test('messages that address other partitions are rejected', async (t) => {
-  for (const said of requests) {
-    const { encodeRequest, decodeRequest } = quorumApis[said.type]
-    const { topics } = encodeRequest(said, []) as { topics: object[] }
+  for (const message of requests) {
+    const { encodeRequest, decodeRequest } = quorumApis[message.type]
+    const { topics } = encodeRequest(message, []) as { topics: object[] }
     t.equal(decodeRequest({ topics: [...topics, ...topics] }), undefined)
     t.equal(decodeRequest({ topics: [] }), undefined)
     const other = { topicName: 'orders', name: 'orders', topic: 'orders', topicId: directory('x') }

@@ -6,7 +6,7 @@ import { assertMatch } from '../../../support/assert-match.js'
 import type { Teardown } from '../../../support/teardown.js'
 import { OBSERVER, QuorumOnTheWire } from './quorum-on-the-wire.js'
 
-/** Three that run. */
+/** Starts three voters. */
 async function quorum(t: Teardown): Promise<QuorumOnTheWire> {
   const quorum = new QuorumOnTheWire()
   t.teardown(() => quorum.close())
@@ -42,7 +42,7 @@ t.test('the quorum recovers promptly after waiting for a dead leader', async (t)
   const voters = await quorum(t)
   const observer = await voters.start(OBSERVER)
   const first = await voters.leader()
-  // Whoever learns of it is answered at the same time, and misses the leader at the same time.
+  // The append synchronizes the followers' fetches, so they all time out together.
   await voters.append('a')
   const before = voters.world.passedMs
   await voters.kill(first.nodeId)
@@ -59,14 +59,14 @@ t.test('a broker rediscovers a leader that was unresponsive for a long time', as
   const { network } = voters.world
   network.cut(`node-${nodeId}`, `node-${OBSERVER}`)
   await voters.world.pass(20_000)
-  t.equal(observer.leaderAndEpoch.leaderId, nodeId, 'the others say that it leads')
+  t.equal(observer.leaderAndEpoch.leaderId, nodeId, 'the other voters report the leader')
   network.heal()
   const before = voters.world.passedMs
   await voters.append('a')
   t.ok(voters.world.passedMs - before < 5_000, `${voters.world.passedMs - before} ms`)
 })
 
-t.test('voters older than Kafka 4 are asked for their votes without a pre-vote', async (t) => {
+t.test('voters older than Kafka 4 elect a leader without a pre-vote', async (t) => {
   const voters = new QuorumOnTheWire()
   t.teardown(() => voters.close())
   for (const id of [1, 2, 3]) await voters.start(id, { voteVersion: 1 })
@@ -80,7 +80,7 @@ t.test('a closing leader hands over immediately', async (t) => {
   await voters.append('a')
   const before = voters.world.passedMs
   await voters.world.run(first.close())
-  t.ok(voters.world.passedMs - before < 100, 'the others have heard of it')
+  t.ok(voters.world.passedMs - before < 100, 'the resignation is acknowledged promptly')
   await voters.kill(first.nodeId)
   await voters.leader()
   t.ok(voters.world.passedMs - before < 500, `${voters.world.passedMs - before} ms`)
@@ -152,7 +152,7 @@ t.test('a stopped voter responds with an error', async (t) => {
   const voters = await quorum(t)
   const { leaderAndEpoch } = await voters.leader()
   voters.raft(1).stop()
-  const response = await voters.world.run(voters.askForVote(1, leaderAndEpoch.epoch))
+  const response = await voters.world.run(voters.requestVote(1, leaderAndEpoch.epoch))
   assertMatch(t, response, { errorCode: ErrorCode.BROKER_NOT_AVAILABLE, topics: [] })
 })
 

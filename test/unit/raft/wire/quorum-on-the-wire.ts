@@ -24,10 +24,10 @@ const LOG_DIRECTORY = '/data'
 const PORT = 9093
 export const CLUSTER_ID = 'a-cluster-of-its-own-.'
 const IDS = [1, 2, 3]
-/** Follows and doesn't vote. */
+/** The node id of the observer. */
 export const OBSERVER = 4
 
-/** @param vote the latest version of Vote that it has */
+/** @param vote the highest supported Vote version */
 const apiVersions = (vote: number) =>
   handler(ApiVersionsRequest, ApiVersionsResponse, {
     handle: ({ apis }) => ({
@@ -44,7 +44,7 @@ interface Process {
   readonly server: SocketServer
 }
 
-/** Three voters, and whoever follows them, that reach each other by Kafka's protocol, in time that the test lets pass. */
+/** Three voters and an optional observer that use the Kafka protocol on a virtual network and clock. */
 export class QuorumOnTheWire {
   readonly world = new VirtualWorld()
   readonly #disks = new Map(
@@ -101,7 +101,7 @@ export class QuorumOnTheWire {
     return raft
   }
 
-  /** The process ends; its disk has what was synced. */
+  /** Crashes a node. Unsynced data may be lost. */
   async kill(id: number): Promise<void> {
     const { raft, server } = this.#processes.get(id)!
     this.#processes.delete(id)
@@ -118,7 +118,7 @@ export class QuorumOnTheWire {
     return this.#processes.get(id)!.raft
   }
 
-  /** Whom all that run follow, once they do. */
+  /** Waits until all running nodes agree on a leader, and returns it. */
   async leader(): Promise<RaftDriver> {
     const running = () => [...this.#processes.values()].map(({ raft }) => raft)
     const leading = () => running().find(({ core }) => core.state.name === 'leader')
@@ -129,7 +129,7 @@ export class QuorumOnTheWire {
     return leading()!
   }
 
-  /** Appends, and waits until all that run have it and know it to be committed. */
+  /** Appends records and waits until all running nodes see them committed. */
   async append(...texts: string[]): Promise<void> {
     const leader = await this.leader()
     const records = texts.map((text) => Buffer.from(text))
@@ -140,7 +140,7 @@ export class QuorumOnTheWire {
     )
   }
 
-  askForVote(id: number, epoch: number): Promise<VoteResponse> {
+  requestVote(id: number, epoch: number): Promise<VoteResponse> {
     const { clock, random, network } = this.world
     const client = new SocketTransport(
       {

@@ -3,7 +3,7 @@ import { NEW_MEMBER_JOIN_TIMEOUT_MS } from '../../../../../src/coordinator/group
 import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
 import type { GroupMetadataValue } from '../../../../../src/protocol/schema/group-records.js'
 import { assertMatch } from '../../../../support/assert-match.js'
-import { settle } from '../../asked.js'
+import { settle } from '../../joins.js'
 import {
   INITIAL_DELAY_MS,
   memberOf,
@@ -25,7 +25,7 @@ const {
   UNKNOWN_MEMBER_ID,
 } = ErrorCode
 
-/** What the log's last record says of the group. */
+/** Returns the group metadata in the last log record. */
 function stored(groups: TestGroups): GroupMetadataValue {
   return groups.log.records.at(-1)!.value as GroupMetadataValue
 }
@@ -34,19 +34,19 @@ t.test('the first member creates the group and becomes its leader', async (t) =>
   const groups = new TestGroups()
   const first = groups.join()
   await settle()
-  assertMatch(t, first.answer, { errorCode: MEMBER_ID_REQUIRED, generationId: -1, members: [] })
-  const { memberId } = first.answer!
+  assertMatch(t, first.response, { errorCode: MEMBER_ID_REQUIRED, generationId: -1, members: [] })
+  const { memberId } = first.response!
   t.match(memberId, /^client-[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/)
   assertMatch(t, stored(groups), { generation: 0, protocolType: '', members: [] })
 
   const joined = groups.join({ memberId })
   groups.pacing.advance(INITIAL_DELAY_MS - 1)
   await settle()
-  t.equal(joined.isSettled, false, 'others may come in the initial delay')
+  t.equal(joined.isSettled, false, 'the join waits for the initial delay')
   t.equal(await groups.state(), 'PreparingRebalance')
   groups.pacing.advance(1)
   await settle()
-  t.strictSame(joined.answer, {
+  t.strictSame(joined.response, {
     errorCode: NONE,
     generationId: 1,
     protocolType: 'consumer',
@@ -59,12 +59,12 @@ t.test('the first member creates the group and becomes its leader', async (t) =>
   t.equal(await groups.state(), 'CompletingRebalance')
 
   groups.log.holdsCommits = true
-  const synced = groups.sync(memberOf(joined.answer!), { [memberId]: 'all of it' })
+  const synced = groups.sync(memberOf(joined.response!), { [memberId]: 'all of it' })
   await settle()
   t.equal(synced.isSettled, false, 'the assignment has to be committed')
   groups.log.commit()
   await settle()
-  t.match(synced.answer, { errorCode: NONE, assignment: Buffer.from('all of it') })
+  t.match(synced.response, { errorCode: NONE, assignment: Buffer.from('all of it') })
   assertMatch(t, stored(groups), {
     protocolType: 'consumer',
     generation: 1,
@@ -105,8 +105,8 @@ t.test('each new member extends the initial delay, up to the rebalance timeout',
   const last = await groups.joinTwice({ rebalanceTimeoutMs: 7000 })
   groups.pacing.advance(1000)
   await settle()
-  t.equal(first.answer!.members.length, 4)
-  t.strictSame(last.answer!.members, [], 'only the leader learns of the others')
+  t.equal(first.response!.members.length, 4)
+  t.strictSame(last.response!.members, [], 'only the leader learns of the others')
 })
 
 t.test('a new member makes the others rejoin', async (t) => {
@@ -117,18 +117,18 @@ t.test('a new member makes the others rejoin', async (t) => {
   t.equal(second.isSettled, false)
   const again = groups.join({ memberId: first!.memberId })
   await settle()
-  t.match(again.answer, { generationId: 2, leader: first!.memberId })
-  t.equal(again.answer!.members.length, 2)
+  t.match(again.response, { generationId: 2, leader: first!.memberId })
+  t.equal(again.response!.members.length, 2)
   t.equal(await groups.heartbeat(first!), ILLEGAL_GENERATION)
 
-  const follower = memberOf(second.answer!)
+  const follower = memberOf(second.response!)
   const followerSync = groups.sync(follower)
   await settle()
   t.equal(followerSync.isSettled, false, 'it waits for the leader')
-  const leader = memberOf(again.answer!)
+  const leader = memberOf(again.response!)
   groups.sync(leader, { [leader.memberId]: 'a', [follower.memberId]: 'b' })
   await settle()
-  t.match(followerSync.answer, { errorCode: NONE, assignment: Buffer.from('b') })
+  t.match(followerSync.response, { errorCode: NONE, assignment: Buffer.from('b') })
   t.equal(await groups.heartbeat(follower), NONE)
 })
 
@@ -139,8 +139,8 @@ t.test('a member that does not rejoin in time is removed', async (t) => {
   const again = groups.join({ memberId: second!.memberId })
   groups.pacing.advance(REBALANCE_MS)
   await settle()
-  t.match(again.answer, { generationId: 2, leader: second!.memberId }, 'so another one leads')
-  t.equal(third.answer!.generationId, 2)
+  t.match(again.response, { generationId: 2, leader: second!.memberId }, 'another member becomes leader')
+  t.equal(third.response!.generationId, 2)
   t.equal(await groups.heartbeat(first!), UNKNOWN_MEMBER_ID)
 })
 
@@ -150,8 +150,8 @@ t.test('if no member rejoins, the group waits for the sessions to expire', async
   const newcomer = await groups.joinTwice()
   groups.pacing.advance(REBALANCE_MS)
   await settle()
-  t.equal(newcomer.answer!.generationId, 2, 'a static member has its place without joining')
-  const [gone] = await groups.leave({ memberId: newcomer.answer!.memberId })
+  t.equal(newcomer.response!.generationId, 2, 'a static member stays without rejoining')
+  const [gone] = await groups.leave({ memberId: newcomer.response!.memberId })
   t.equal(gone, NONE)
   groups.pacing.advance(REBALANCE_MS)
   t.equal(await groups.state(), 'PreparingRebalance')
@@ -196,7 +196,7 @@ t.test('a pending join needs no heartbeats, but a new member has a join timeout'
   t.equal(joining.isSettled, false)
   groups.pacing.advance(NEW_MEMBER_JOIN_TIMEOUT_MS)
   await settle()
-  t.match(joining.answer, { errorCode: UNKNOWN_MEMBER_ID, memberId: '' })
+  t.match(joining.response, { errorCode: UNKNOWN_MEMBER_ID, memberId: '' })
 })
 
 t.test('a pending member must rejoin within its session timeout', async (t) => {
@@ -209,8 +209,8 @@ t.test('a pending member must rejoin within its session timeout', async (t) => {
   t.equal(again.isSettled, false, 'the others wait for it')
   groups.logical.advance(SESSION_MS)
   await settle()
-  t.equal(again.answer!.generationId, 2)
-  t.equal(again.answer!.members.length, 1)
+  t.equal(again.response!.generationId, 2)
+  t.equal(again.response!.members.length, 1)
 })
 
 t.test('a repeated JoinGroup replaces the pending one', async (t) => {
@@ -219,7 +219,7 @@ t.test('a repeated JoinGroup replaces the pending one', async (t) => {
   const early = groups.join({ memberId: first!.memberId })
   const late = groups.join({ memberId: first!.memberId })
   await settle()
-  t.equal(early.answer!.errorCode, REBALANCE_IN_PROGRESS)
+  t.equal(early.response!.errorCode, REBALANCE_IN_PROGRESS)
   t.equal(late.isSettled, false)
 })
 
@@ -228,16 +228,16 @@ t.test('a member that rejoins unchanged gets the response that it missed', async
   const joined = await groups.joinTwice()
   groups.pacing.advance(INITIAL_DELAY_MS)
   await settle()
-  const { memberId } = joined.answer!
+  const { memberId } = joined.response!
   const again = groups.join({ memberId })
   await settle()
-  t.strictSame(again.answer, joined.answer, 'the answer may have been lost')
+  t.strictSame(again.response, joined.response, 'the response may have been lost')
   const changed = groups.join({
     memberId,
     protocols: [{ name: 'range', metadata: subscription('other') }],
   })
   await settle()
-  t.equal(changed.answer!.generationId, 2)
+  t.equal(changed.response!.generationId, 2)
 })
 
 t.test(
@@ -247,7 +247,7 @@ t.test(
     const [leader, follower] = await groups.stable(null, null)
     const same = groups.join({ memberId: follower!.memberId })
     await settle()
-    assertMatch(t, same.answer, { errorCode: NONE, generationId: 1, members: [] })
+    assertMatch(t, same.response, { errorCode: NONE, generationId: 1, members: [] })
     groups.join({ memberId: leader!.memberId })
     await settle()
     t.equal(await groups.state(), 'PreparingRebalance')
@@ -265,9 +265,9 @@ t.test('the group selects the most preferred protocol that all members support',
   const otherType = groups.join({ protocolType: 'connect' })
   groups.pacing.advance(REBALANCE_MS)
   await settle()
-  t.equal(first.answer!.protocolName, 'range')
-  t.equal(refused.answer!.errorCode, INCONSISTENT_GROUP_PROTOCOL)
-  t.equal(otherType.answer!.errorCode, INCONSISTENT_GROUP_PROTOCOL)
+  t.equal(first.response!.protocolName, 'range')
+  t.equal(refused.response!.errorCode, INCONSISTENT_GROUP_PROTOCOL)
+  t.equal(otherType.response!.errorCode, INCONSISTENT_GROUP_PROTOCOL)
 })
 
 t.test('old versions join without a member id, and clients without a client id', async (t) => {
@@ -277,8 +277,8 @@ t.test('old versions join without a member id, and clients without a client id',
   const joined = groups.join({ sessionTimeoutMs: 6000, rebalanceTimeoutMs: -1 })
   groups.pacing.advance(INITIAL_DELAY_MS)
   await settle()
-  t.match(joined.answer, { errorCode: NONE, generationId: 1, memberId: /^-[0-9a-f]/ })
-  const member = memberOf(joined.answer!)
+  t.match(joined.response, { errorCode: NONE, generationId: 1, memberId: /^-[0-9a-f]/ })
+  const member = memberOf(joined.response!)
   groups.sync(member, {})
   await settle()
   assertMatch(t, stored(groups), { members: [{ clientId: '', rebalanceTimeout: 6000 }] })
@@ -286,17 +286,17 @@ t.test('old versions join without a member id, and clients without a client id',
 
 t.test('invalid joins are rejected', async (t) => {
   const groups = new TestGroups()
-  const asked = [
+  const joins = [
     groups.join({ groupId: '' }),
     groups.join({ sessionTimeoutMs: 5999 }),
     groups.join({ sessionTimeoutMs: 1_800_001 }),
-    groups.join({ memberId: 'nobody' }),
+    groups.join({ memberId: 'unknown' }),
     groups.join({ protocols: [] }),
     groups.join({ protocolType: '' }),
   ]
   await settle()
   t.strictSame(
-    asked.map(({ answer }) => answer!.errorCode),
+    joins.map(({ response }) => response!.errorCode),
     [
       INVALID_GROUP_ID,
       INVALID_SESSION_TIMEOUT,
@@ -314,12 +314,12 @@ t.test('group.max.size limits the number of members', async (t) => {
   await groups.joinTwice()
   const third = await groups.joinTwice()
   await settle()
-  t.match(third.answer, { errorCode: GROUP_MAX_SIZE_REACHED, memberId: '' })
+  t.match(third.response, { errorCode: GROUP_MAX_SIZE_REACHED, memberId: '' })
   groups.pacing.advance(INITIAL_DELAY_MS * 2)
   await settle()
   const fourth = groups.join()
   await settle()
-  t.equal(fourth.answer!.errorCode, GROUP_MAX_SIZE_REACHED)
+  t.equal(fourth.response!.errorCode, GROUP_MAX_SIZE_REACHED)
 })
 
 t.test('an oversized group shrinks in a rebalance', async (t) => {
@@ -330,8 +330,8 @@ t.test('an oversized group shrinks in a rebalance', async (t) => {
   t.equal(await groups.state(), 'PreparingRebalance')
   const joins = members.map(({ memberId }) => groups.join({ memberId }))
   await settle()
-  t.equal(joins[2]!.answer!.errorCode, GROUP_MAX_SIZE_REACHED)
-  t.equal(joins[0]!.answer!.members.length, 2)
+  t.equal(joins[2]!.response!.errorCode, GROUP_MAX_SIZE_REACHED)
+  t.equal(joins[0]!.response!.members.length, 2)
 })
 
 t.test('a member that does not send SyncGroup in time is removed', async (t) => {
@@ -340,14 +340,14 @@ t.test('a member that does not send SyncGroup in time is removed', async (t) => 
   const second = await groups.joinTwice()
   groups.pacing.advance(INITIAL_DELAY_MS * 2)
   await settle()
-  const leader = memberOf(first.answer!)
+  const leader = memberOf(first.response!)
   groups.sync(leader, {})
   await settle()
   t.equal(await groups.state(), 'Stable')
   groups.pacing.advance(REBALANCE_MS)
   await settle()
   t.equal(await groups.heartbeat(leader), REBALANCE_IN_PROGRESS)
-  t.equal(await groups.heartbeat(memberOf(second.answer!)), UNKNOWN_MEMBER_ID)
+  t.equal(await groups.heartbeat(memberOf(second.response!)), UNKNOWN_MEMBER_ID)
 })
 
 t.test('a failed assignment write triggers a rebalance', async (t) => {
@@ -356,12 +356,12 @@ t.test('a failed assignment write triggers a rebalance', async (t) => {
   const second = await groups.joinTwice()
   groups.pacing.advance(INITIAL_DELAY_MS * 2)
   await settle()
-  groups.log.refusal = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
-  const followerSync = groups.sync(memberOf(second.answer!))
-  const leaderSync = groups.sync(memberOf(first.answer!), {})
+  groups.log.appendError = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
+  const followerSync = groups.sync(memberOf(second.response!))
+  const leaderSync = groups.sync(memberOf(first.response!), {})
   await settle()
-  t.equal(leaderSync.answer!.errorCode, ErrorCode.COORDINATOR_NOT_AVAILABLE)
-  t.equal(followerSync.answer!.errorCode, ErrorCode.COORDINATOR_NOT_AVAILABLE)
+  t.equal(leaderSync.response!.errorCode, ErrorCode.COORDINATOR_NOT_AVAILABLE)
+  t.equal(followerSync.response!.errorCode, ErrorCode.COORDINATOR_NOT_AVAILABLE)
   t.equal(await groups.state(), 'PreparingRebalance')
 })
 
@@ -370,26 +370,26 @@ t.test('a join during the assignment write makes all members rejoin', async (t) 
   const first = await groups.joinTwice()
   groups.pacing.advance(INITIAL_DELAY_MS)
   await settle()
-  const leader = memberOf(first.answer!)
+  const leader = memberOf(first.response!)
   const newcomer = groups.join()
   await settle()
   groups.log.holdsCommits = true
   const sync = groups.sync(leader, { [leader.memberId]: 'all' })
-  groups.join({ memberId: newcomer.answer!.memberId })
+  groups.join({ memberId: newcomer.response!.memberId })
   await settle()
   t.equal(sync.isSettled, false)
   groups.log.commit()
   await settle()
-  t.equal(sync.answer!.errorCode, REBALANCE_IN_PROGRESS)
+  t.equal(sync.response!.errorCode, REBALANCE_IN_PROGRESS)
 })
 
 t.test('a group is discarded if its first record cannot be written', async (t) => {
   const groups = new TestGroups()
-  groups.log.refusal = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
+  groups.log.appendError = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
   const refused = groups.join()
   await settle()
-  t.equal(refused.answer!.errorCode, ErrorCode.COORDINATOR_NOT_AVAILABLE)
-  groups.log.refusal = undefined
+  t.equal(refused.response!.errorCode, ErrorCode.COORDINATOR_NOT_AVAILABLE)
+  groups.log.appendError = undefined
   t.equal(await groups.state(), 'Dead')
-  t.equal(groups.logical.pendingTimers, 1, 'no session is left, only the expiration of offsets')
+  t.equal(groups.logical.pendingTimers, 1, 'only the offset expiration timer remains')
 })

@@ -16,7 +16,7 @@ import {
 const { FENCED_INSTANCE_ID, NONE, NOT_COORDINATOR, REBALANCE_IN_PROGRESS, UNKNOWN_MEMBER_ID } =
   ErrorCode
 
-/** What the log's last record says of the group. */
+/** Returns the group metadata in the last log record. */
 function stored(groups: TestGroups): GroupMetadataValue {
   return groups.log.records.at(-1)!.value as GroupMetadataValue
 }
@@ -26,7 +26,7 @@ t.test('several members leave in one request', async (t) => {
   const [first, second, third] = await groups.stable(null, null, 'static')
   const left = await groups.leave(
     first!,
-    { memberId: 'nobody' },
+    { memberId: 'unknown' },
     { memberId: '', groupInstanceId: 'static' },
     { memberId: '', groupInstanceId: 'other' },
     { memberId: second!.memberId, groupInstanceId: 'static' },
@@ -41,65 +41,65 @@ t.test('several members leave in one request', async (t) => {
 t.test('a restarted static member rejoins without a rebalance', async (t) => {
   const groups = new TestGroups()
   const [leader, follower] = await groups.stable('a', 'b')
-  const back = groups.join({ groupInstanceId: 'b' })
+  const rejoined = groups.join({ groupInstanceId: 'b' })
   await settle()
-  assertMatch(t, back.answer, {
+  assertMatch(t, rejoined.response, {
     errorCode: NONE,
     generationId: 1,
     skipAssignment: false,
     members: [],
   })
-  const restarted = memberOf(back.answer!, 'b')
+  const restarted = memberOf(rejoined.response!, 'b')
   t.not(restarted.memberId, follower!.memberId)
   t.match(stored(groups).members[1], { memberId: restarted.memberId, groupInstanceId: 'b' })
   const sync = groups.sync(restarted)
   await settle()
-  t.match(sync.answer, { errorCode: NONE, assignment: Buffer.from('share 1') })
+  t.match(sync.response, { errorCode: NONE, assignment: Buffer.from('share 1') })
   t.equal(await groups.heartbeat(leader!), NONE)
   t.equal(await groups.heartbeat(follower!), FENCED_INSTANCE_ID)
   t.strictSame(await groups.commit({ topic: 1n }, follower), [FENCED_INSTANCE_ID])
   const fenced = groups.join({ groupInstanceId: 'b', memberId: follower!.memberId })
   await settle()
-  t.match(fenced.answer, { errorCode: FENCED_INSTANCE_ID, memberId: follower!.memberId })
+  t.match(fenced.response, { errorCode: FENCED_INSTANCE_ID, memberId: follower!.memberId })
 })
 
-t.test('a restarted static leader is told whether to skip the assignment', async (t) => {
+t.test('a restarted static leader skips the assignment if its version supports that', async (t) => {
   const groups = new TestGroups()
   const [leader] = await groups.stable('a', 'b')
-  const back = groups.join({ groupInstanceId: 'a' })
+  const rejoined = groups.join({ groupInstanceId: 'a' })
   await settle()
-  const { memberId } = back.answer!
-  t.match(back.answer, { leader: memberId, skipAssignment: true })
-  t.equal(back.answer!.members.length, 2, 'so that it can watch their topics')
+  const { memberId } = rejoined.response!
+  t.match(rejoined.response, { leader: memberId, skipAssignment: true })
+  t.equal(rejoined.response!.members.length, 2, 'so that it can watch their topics')
   groups.apiVersion = 8
   const older = groups.join({ groupInstanceId: 'a' })
   await settle()
-  assertMatch(t, older.answer, { leader: memberId, skipAssignment: false, members: [] })
+  assertMatch(t, older.response, { leader: memberId, skipAssignment: false, members: [] })
   t.not(leader!.memberId, memberId)
 })
 
 t.test('a static member that changes the protocol triggers a rebalance', async (t) => {
   const groups = new TestGroups()
   await groups.stable('a')
-  const back = groups.join({
+  const rejoined = groups.join({
     groupInstanceId: 'a',
     protocols: ['sticky', 'range'].map((name) => ({ name, metadata: subscription('topic') })),
   })
   await settle()
-  t.match(back.answer, { generationId: 2, protocolName: 'sticky' })
+  t.match(rejoined.response, { generationId: 2, protocolName: 'sticky' })
 })
 
 t.test('a static member keeps its old id if the new one cannot be written', async (t) => {
   const groups = new TestGroups()
   const [member] = await groups.stable('a')
-  groups.log.refusal = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
-  const back = groups.join({ groupInstanceId: 'a' })
+  groups.log.appendError = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
+  const rejoined = groups.join({ groupInstanceId: 'a' })
   await settle()
-  t.equal(back.answer!.errorCode, ErrorCode.COORDINATOR_NOT_AVAILABLE)
+  t.equal(rejoined.response!.errorCode, ErrorCode.COORDINATOR_NOT_AVAILABLE)
   t.equal(await groups.heartbeat(member!), NONE)
   groups.logical.advance(SESSION_MS)
   await settle()
-  t.equal(await groups.state(), 'Empty', 'its session goes on, too')
+  t.equal(await groups.state(), 'Empty', 'its session still expires')
 })
 
 t.test('a static member restarting during the assignment makes all members rejoin', async (t) => {
@@ -108,15 +108,15 @@ t.test('a static member restarting during the assignment makes all members rejoi
   await settle()
   groups.pacing.advance(INITIAL_DELAY_MS * 2)
   await settle()
-  const waiting = groups.sync(memberOf(joins[1]!.answer!, 'b'))
-  const back = groups.join({ groupInstanceId: 'b' })
+  const waiting = groups.sync(memberOf(joins[1]!.response!, 'b'))
+  const rejoined = groups.join({ groupInstanceId: 'b' })
   await settle()
-  t.equal(waiting.answer!.errorCode, FENCED_INSTANCE_ID)
-  t.equal(back.isSettled, false)
-  const again = groups.join({ groupInstanceId: 'a', memberId: joins[0]!.answer!.memberId })
+  t.equal(waiting.response!.errorCode, FENCED_INSTANCE_ID)
+  t.equal(rejoined.isSettled, false)
+  const again = groups.join({ groupInstanceId: 'a', memberId: joins[0]!.response!.memberId })
   await settle()
-  t.equal(again.answer!.generationId, 2)
-  t.equal(back.answer!.generationId, 2)
+  t.equal(again.response!.generationId, 2)
+  t.equal(rejoined.response!.generationId, 2)
 })
 
 t.test('pending requests get NOT_COORDINATOR when leadership is lost', async (t) => {
@@ -125,17 +125,17 @@ t.test('pending requests get NOT_COORDINATOR when leadership is lost', async (t)
   await settle()
   groups.coordinator.partitions.onResignation(0)
   await settle()
-  t.equal(joining.answer!.errorCode, NOT_COORDINATOR)
+  t.equal(joining.response!.errorCode, NOT_COORDINATOR)
 
   const others = new TestGroups()
   await others.joinTwice()
   const follower = await others.joinTwice()
   others.pacing.advance(INITIAL_DELAY_MS * 2)
   await settle()
-  const sync = others.sync(memberOf(follower.answer!))
+  const sync = others.sync(memberOf(follower.response!))
   others.coordinator.partitions.close()
   await settle()
-  t.equal(sync.answer!.errorCode, NOT_COORDINATOR)
+  t.equal(sync.response!.errorCode, NOT_COORDINATOR)
   for (const { logical, pacing } of [groups, others]) {
     t.equal(logical.pendingTimers + pacing.pendingTimers, 0)
   }
@@ -156,7 +156,7 @@ t.test('a group survives a restart', async (t) => {
   t.equal(await groups.heartbeat(first!), NONE)
   const sync = groups.sync(second!)
   await settle()
-  t.match(sync.answer, { assignment: Buffer.from('share 1') })
+  t.match(sync.response, { assignment: Buffer.from('share 1') })
   groups.logical.advance(SESSION_MS - 1)
   t.equal(await groups.heartbeat(first!), NONE)
   groups.logical.advance(1)
@@ -204,10 +204,10 @@ t.test('the number of pending member ids is bounded', async (t) => {
   const groups = new TestGroups()
   const joins = Array.from({ length: MAX_PENDING_MEMBERS + 1 }, () => groups.join())
   await settle()
-  t.equal(joins.at(-2)!.answer!.errorCode, ErrorCode.MEMBER_ID_REQUIRED)
-  t.equal(joins.at(-1)!.answer!.errorCode, ErrorCode.GROUP_MAX_SIZE_REACHED)
-  t.strictSame(await groups.leave({ memberId: joins[0]!.answer!.memberId }), [NONE])
+  t.equal(joins.at(-2)!.response!.errorCode, ErrorCode.MEMBER_ID_REQUIRED)
+  t.equal(joins.at(-1)!.response!.errorCode, ErrorCode.GROUP_MAX_SIZE_REACHED)
+  t.strictSame(await groups.leave({ memberId: joins[0]!.response!.memberId }), [NONE])
   const late = groups.join()
   await settle()
-  t.equal(late.answer!.errorCode, ErrorCode.MEMBER_ID_REQUIRED)
+  t.equal(late.response!.errorCode, ErrorCode.MEMBER_ID_REQUIRED)
 })

@@ -23,9 +23,9 @@ type Plain = Record<string, number[]>
 interface GoldenAssignment {
   readonly assignor: 'uniform' | 'range' | 'simple'
   readonly type: 'Homogeneous' | 'Heterogeneous'
-  /** How many, by topic id. */
+  /** The partition count by topic id. */
   readonly partitions: Record<string, number>
-  /** Member id, instance id, topic ids, what it had. */
+  /** Member id, instance id, topic ids and previous assignment. */
   readonly members: [string, string | null, string[], Plain][]
   readonly assigned: Record<string, Plain>
 }
@@ -54,8 +54,8 @@ function golden<Line>(file: string): Line[] {
 function specOf({ type, members }: Pick<GoldenAssignment, 'type' | 'members'>): GroupSpec {
   const ids = members.map(([id]) => id)
   const byId = new Map(
-    members.map(([id, instanceId, topicIds, had]) => {
-      const partitions = Object.entries(had).map(([topic, list]) => [topic, new Set(list)] as const)
+    members.map(([id, instanceId, topicIds, previous]) => {
+      const partitions = Object.entries(previous).map(([topic, list]) => [topic, new Set(list)] as const)
       const subscribedTopicIds = new Set(topicIds)
       return [
         id,
@@ -64,8 +64,8 @@ function specOf({ type, members }: Pick<GoldenAssignment, 'type' | 'members'>): 
     }),
   )
   const assigned = new Set(
-    members.flatMap(([, , , had]) =>
-      Object.entries(had).flatMap(([topic, list]) => list.map((p) => `${topic}-${p}`)),
+    members.flatMap(([, , , previous]) =>
+      Object.entries(previous).flatMap(([topic, list]) => list.map((p) => `${topic}-${p}`)),
     ),
   )
   return {

@@ -7,7 +7,7 @@ import type {
 import type { CoordinatorRecord } from '../../../../../src/coordinator/runtime/record.js'
 import { groupRecords } from '../../../../../src/protocol/record-types.js'
 import type { ConsumerGroupHeartbeatRequest } from '../../../../../src/protocol/schema/consumer-group-heartbeat.js'
-import { Asked, settle } from '../../asked.js'
+import { TrackedRequest, settle } from '../../asked.js'
 import { MemoryCoordinatorLog } from '../../runtime/memory-coordinator-log.js'
 import { GROUP, TestGroups } from '../group-fixture.js'
 
@@ -20,7 +20,7 @@ export type Partitions = Readonly<Record<string, readonly number[]>>
 /** A cluster's topics, which a test creates, grows and deletes. */
 export class TestTopics implements GroupMetadata {
   version = 0
-  /** By group. */
+  /** The configs by group id. */
   readonly configs = new Map<string, ReadonlyMap<string, string>>()
   readonly #topics = new Map<string, GroupTopic>()
 
@@ -51,49 +51,49 @@ export class TestTopics implements GroupMetadata {
   }
 }
 
-/** A uuid that is a topic's for good, so that tests may compute with it. */
+/** Derives a stable UUID from a topic name. */
 export function idOf(topic: string): string {
   return Buffer.from(topic.padEnd(16, '.').slice(0, 16)).toString('base64url')
 }
 
-/** A member, as a client knows itself. */
+/** The client side of a consumer group member. */
 export class TestMember {
   epoch = 0
-  /** What it was told last that it is to have. */
+  /** The last assignment from the coordinator. */
   assigned: Partitions = {}
-  /** What it says that it has. */
+  /** The assignment that the member reports as owned. */
   owned: Partitions = {}
 
   constructor(
     private readonly groups: TestConsumerGroups,
     readonly memberId: string,
-    private readonly about: Partial<ConsumerGroupHeartbeatRequest> = {},
+    private readonly defaults: Partial<ConsumerGroupHeartbeatRequest> = {},
   ) {}
 
-  /** Joins, or joins again, with all that it says of itself. */
+  /** Joins or rejoins with a full request. */
   join(more: Partial<ConsumerGroupHeartbeatRequest> = {}): Promise<ConsumerHeartbeatResponse> {
     this.owned = {}
-    return this.#beat({
+    return this.#sendHeartbeat({
       memberEpoch: 0,
       rebalanceTimeoutMs: REBALANCE_TIMEOUT_MS,
       subscribedTopicNames: ['topic'],
       topicPartitions: [],
-      ...this.about,
+      ...this.defaults,
       ...more,
     })
   }
 
-  /** Says only that it is there, with what it has. */
+  /** Sends a heartbeat with the owned assignment. */
   heartbeat(more: Partial<ConsumerGroupHeartbeatRequest> = {}): Promise<ConsumerHeartbeatResponse> {
-    const { instanceId = null } = this.about
+    const { instanceId = null } = this.defaults
     const topicPartitions = Object.entries(this.owned).map(([topic, partitions]) => ({
       topicId: idOf(topic),
       partitions: [...partitions],
     }))
-    return this.#beat({ instanceId, topicPartitions, ...more })
+    return this.#sendHeartbeat({ instanceId, topicPartitions, ...more })
   }
 
-  /** Takes over what it was told, and says so. */
+  /** Adopts the last assignment and reports it in a heartbeat. */
   acknowledge(): Promise<ConsumerHeartbeatResponse> {
     this.owned = this.assigned
     return this.heartbeat()
@@ -103,11 +103,11 @@ export class TestMember {
     return this.groups.heartbeat({
       memberId: this.memberId,
       memberEpoch,
-      instanceId: this.about.instanceId ?? null,
+      instanceId: this.defaults.instanceId ?? null,
     })
   }
 
-  async #beat(more: Partial<ConsumerGroupHeartbeatRequest>): Promise<ConsumerHeartbeatResponse> {
+  async #sendHeartbeat(more: Partial<ConsumerGroupHeartbeatRequest>): Promise<ConsumerHeartbeatResponse> {
     const { memberId, epoch: memberEpoch } = this
     const response = await this.groups.heartbeat({ memberId, memberEpoch, ...more })
     if (response.errorCode !== 0) return response
@@ -117,10 +117,10 @@ export class TestMember {
   }
 }
 
-/** Consumer groups of one partition over a log in memory, on clocks that stand still. */
+/** A coordinator of consumer groups, with one in-memory partition and manual clocks. */
 export class TestConsumerGroups {
   readonly groups: TestGroups
-  /** Of the requests' headers. */
+  /** The API version of the requests. */
   apiVersion = 1
 
   constructor(
@@ -136,7 +136,7 @@ export class TestConsumerGroups {
     return this.groups.log
   }
 
-  /** Another coordinator takes over the log. */
+  /** Closes the coordinator and loads a new one from the same log. */
   async restart(): Promise<TestConsumerGroups> {
     this.groups.coordinator.partitions.close()
     const next = new TestConsumerGroups(this.config, this.topics, this.log)
@@ -145,8 +145,8 @@ export class TestConsumerGroups {
     return next
   }
 
-  member(memberId: string, about: Partial<ConsumerGroupHeartbeatRequest> = {}): TestMember {
-    return new TestMember(this, memberId, about)
+  member(memberId: string, defaults: Partial<ConsumerGroupHeartbeatRequest> = {}): TestMember {
+    return new TestMember(this, memberId, defaults)
   }
 
   heartbeat(more: Partial<ConsumerGroupHeartbeatRequest>): Promise<ConsumerHeartbeatResponse> {
@@ -167,8 +167,8 @@ export class TestConsumerGroups {
     return this.groups.coordinator.consumerGroupHeartbeat(context, request, () => true)
   }
 
-  request(more: Partial<ConsumerGroupHeartbeatRequest>): Asked<ConsumerHeartbeatResponse> {
-    return new Asked(this.heartbeat(more))
+  request(more: Partial<ConsumerGroupHeartbeatRequest>): TrackedRequest<ConsumerHeartbeatResponse> {
+    return new TrackedRequest(this.heartbeat(more))
   }
 
   async describe(groupId = GROUP) {
@@ -181,7 +181,7 @@ export class TestConsumerGroups {
     return (await this.describe()).groupState
   }
 
-  /** A topic is there from now on, or has so many partitions from now on. */
+  /** Creates a topic or changes its partition count. */
   createTopic(name: string, partitionCount: number, id?: string): void {
     const hasNewTopics = this.topics.topic(name) === undefined
     this.topics.put(name, partitionCount, id)
@@ -195,14 +195,14 @@ export class TestConsumerGroups {
     coordinator.partitions.onMetadataUpdate({ changedTopics: new Set([name]), hasNewTopics: false })
   }
 
-  /** Time passes for sessions, and what they do has been done. */
-  async pass(ms: number): Promise<void> {
+  /** Advances the logical clock, which drives session timeouts, and waits for the effects. */
+  async advanceLogical(ms: number): Promise<void> {
     this.groups.logical.advance(ms)
     await settle()
   }
 
-  /** Time passes for real clients. */
-  async wait(ms: number): Promise<void> {
+  /** Advances the pacing clock, which drives rebalance timeouts and retries. */
+  async advancePacing(ms: number): Promise<void> {
     this.groups.pacing.advance(ms)
     await settle()
   }
@@ -216,7 +216,7 @@ export class TestConsumerGroups {
     )
   }
 
-  /** The names of the records that `run` puts on the log, tombstones with a dash before. */
+  /** Returns the names of the records that `run` appends. Tombstones have the prefix `-`. */
   async recordsOf(run: () => Promise<unknown>): Promise<string[]> {
     const before = this.log.records.length
     await run()
@@ -224,7 +224,7 @@ export class TestConsumerGroups {
   }
 }
 
-/** Its value's name without what all have; a dash before it for a tombstone. */
+/** Returns the short name of a record's type, with the prefix `-` for a tombstone. */
 export function nameOf({ type, value }: CoordinatorRecord): string {
   const name = groupRecords.get(type)!.value.name.replace(/^ConsumerGroup|Value$/g, '')
   return value === null ? `-${name}` : name

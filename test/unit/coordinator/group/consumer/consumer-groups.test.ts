@@ -75,7 +75,7 @@ t.test('a second member receives partitions once the first has revoked them', as
   await a.acknowledge()
   assertMatch(t, await b.join(), { memberEpoch: 3, assignment: { topicPartitions: [] } })
   t.equal(await groups.state(), 'Reconciling')
-  t.match(await a.heartbeat(), { memberEpoch: 2 }, 'it stays where it is')
+  t.match(await a.heartbeat(), { memberEpoch: 2 }, 'the member keeps its epoch')
   t.strictSame(a.assigned, { topic: [0, 1, 2] })
   t.strictSame((await b.heartbeat()).assignment, null, 'nothing is free yet')
   const { members } = await groups.describe()
@@ -117,18 +117,18 @@ t.test('a member is fenced when its session expires', async (t) => {
   const groups = new TestConsumerGroups()
   const [a, b] = [groups.member('a'), groups.member('b')]
   await a.join()
-  await groups.pass(SESSION_TIMEOUT_MS - 1)
+  await groups.advanceLogical(SESSION_TIMEOUT_MS - 1)
   await b.join()
   t.equal((await groups.describe()).members.length, 2)
-  await groups.pass(1)
+  await groups.advanceLogical(1)
   assertMatch(t, (await groups.describe()).members, [{ memberId: 'b' }])
   t.match(await a.heartbeat(), {
     errorCode: UNKNOWN_MEMBER_ID,
     errorMessage: `Member a is not a member of group ${GROUP}.`,
   })
-  await groups.pass(SESSION_TIMEOUT_MS)
+  await groups.advanceLogical(SESSION_TIMEOUT_MS)
   t.equal(await groups.state(), 'Empty')
-  t.equal(groups.groups.logical.pendingTimers, 1, 'the one for expired offsets')
+  t.equal(groups.groups.logical.pendingTimers, 1, 'only the offset expiration timer remains')
 })
 
 t.test('a member that does not revoke partitions in time is fenced', async (t) => {
@@ -138,9 +138,9 @@ t.test('a member that does not revoke partitions in time is fenced', async (t) =
   await a.acknowledge()
   await b.join()
   await a.heartbeat()
-  await groups.wait(999)
+  await groups.advancePacing(999)
   t.equal((await groups.describe()).members.length, 2)
-  await groups.wait(1)
+  await groups.advancePacing(1)
   assertMatch(t, (await groups.describe()).members, [{ memberId: 'b' }])
   await b.heartbeat()
   t.strictSame(b.assigned, { topic: [0, 1, 2, 3, 4, 5] })
@@ -155,7 +155,7 @@ t.test('revoking partitions cancels the rebalance timeout', async (t) => {
   await b.join()
   await a.heartbeat()
   await a.acknowledge()
-  await groups.wait(1000)
+  await groups.advancePacing(1000)
   t.equal((await groups.describe()).members.length, 2)
   t.equal(groups.groups.pacing.pendingTimers, 0)
 })
@@ -234,7 +234,7 @@ t.test('a member with the wrong epoch is fenced', async (t) => {
   await b.join()
   await a.heartbeat()
   a.owned = a.assigned
-  // The answer doesn't reach it: it says the same again, and that is as good.
+  // The response is lost, and a retry with the previous epoch is accepted.
   await a.heartbeat()
   t.equal(a.epoch, 3)
   t.match(await a.heartbeat({ memberEpoch: 2 }), { errorCode: NONE, memberEpoch: 3 })
@@ -292,9 +292,9 @@ t.test('the assignment interval delays a new target assignment', async (t) => {
   assertMatch(t, await b.join(), { memberEpoch: 2, assignment: { topicPartitions: [] } })
   t.match(await c.join(), { memberEpoch: 2 })
   t.match(await groups.describe(), { groupState: 'Assigning', groupEpoch: 4, assignmentEpoch: 2 })
-  await groups.pass(999)
+  await groups.advanceLogical(999)
   t.match(await b.heartbeat(), { memberEpoch: 2 })
-  await groups.pass(1)
+  await groups.advanceLogical(1)
   t.match(await b.heartbeat(), { memberEpoch: 4 }, 'the three are assigned together')
 })
 
@@ -309,7 +309,7 @@ t.test('group configs override the broker defaults within their bounds', async (
     ]),
   )
   t.match(await a.join(), { heartbeatIntervalMs: 7000 })
-  await groups.pass(SESSION_TIMEOUT_MS)
+  await groups.advanceLogical(SESSION_TIMEOUT_MS)
   t.match(await a.heartbeat(), { errorCode: NONE })
   groups.topics.configs.set(GROUP, new Map([['consumer.heartbeat.interval.ms', '99999999']]))
   t.match(await a.heartbeat(), { heartbeatIntervalMs: 15_000 })

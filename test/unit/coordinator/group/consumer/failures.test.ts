@@ -10,14 +10,14 @@ t.test('a rejected append changes nothing and does not affect other members', as
   const groups = new TestConsumerGroups()
   const a = groups.member('a')
   await a.join()
-  groups.log.refusal = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
+  groups.log.appendError = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
   t.match(await groups.member('b').join(), {
     errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE,
     errorMessage: null,
     memberEpoch: 0,
   })
   t.match(await a.leave(), { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE })
-  groups.log.refusal = undefined
+  groups.log.appendError = undefined
   t.match(await a.acknowledge(), { errorCode: NONE, memberEpoch: 2 })
   t.match(await groups.describe(), { groupState: 'Stable', groupEpoch: 2 })
 })
@@ -25,13 +25,13 @@ t.test('a rejected append changes nothing and does not affect other members', as
 t.test('fencing is retried after a failed append', async (t) => {
   const groups = new TestConsumerGroups()
   await groups.member('a').join()
-  groups.log.refusal = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
-  await groups.pass(SESSION_TIMEOUT_MS)
+  groups.log.appendError = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
+  await groups.advanceLogical(SESSION_TIMEOUT_MS)
   t.equal(await groups.state(), 'Stable')
-  await groups.wait(500)
+  await groups.advancePacing(500)
   t.equal(await groups.state(), 'Stable')
-  groups.log.refusal = undefined
-  await groups.wait(500)
+  groups.log.appendError = undefined
+  await groups.advancePacing(500)
   t.equal(await groups.state(), 'Empty')
 })
 
@@ -39,11 +39,11 @@ t.test('a heartbeat before the retry keeps the member alive', async (t) => {
   const groups = new TestConsumerGroups()
   const a = groups.member('a')
   await a.join()
-  groups.log.refusal = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
-  await groups.pass(SESSION_TIMEOUT_MS)
-  groups.log.refusal = undefined
+  groups.log.appendError = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
+  await groups.advanceLogical(SESSION_TIMEOUT_MS)
+  groups.log.appendError = undefined
   t.match(await a.heartbeat(), { errorCode: NONE })
-  await groups.wait(500)
+  await groups.advancePacing(500)
   t.equal(await groups.state(), 'Stable')
 })
 
@@ -61,8 +61,8 @@ t.test('a new coordinator loads all persisted state', async (t) => {
   Object.assign(again, { epoch: a.epoch, owned: a.owned })
   await again.heartbeat()
   t.strictSame(again.assigned, { topic: [0, 1, 2] })
-  await groups.pass(SESSION_TIMEOUT_MS)
-  t.equal(await groups.state(), 'Empty', 'they have a session to report again')
+  await groups.advanceLogical(SESSION_TIMEOUT_MS)
+  t.equal(await groups.state(), 'Empty', 'loaded sessions expire')
 })
 
 t.test('a new coordinator restarts the rebalance timeout', async (t) => {
@@ -73,7 +73,7 @@ t.test('a new coordinator restarts the rebalance timeout', async (t) => {
   await groups.member('b').join()
   await a.heartbeat()
   groups = await groups.restart()
-  await groups.wait(1000)
+  await groups.advancePacing(1000)
   assertMatch(t, (await groups.describe()).members, [{ memberId: 'b' }])
 })
 
@@ -90,6 +90,6 @@ t.test('a heartbeat awaiting its commit fails when leadership is lost', async (t
   t.notOk(joining.isSettled)
   groups.groups.coordinator.partitions.onResignation(0)
   await settle()
-  t.match(joining.answer, { errorCode: NOT_COORDINATOR, errorMessage: null })
+  t.match(joining.response, { errorCode: NOT_COORDINATOR, errorMessage: null })
   t.equal(groups.groups.logical.pendingTimers, 0)
 })

@@ -45,7 +45,7 @@ export interface NewMember {
   partitions: readonly number[]
 }
 
-export const shareOf = (...partitions: number[]) =>
+export const assignmentOf = (...partitions: number[]) =>
   encodeAssignment(new Map([[TOPIC.id, new Set(partitions)]]), subscription(), METADATA)
 
 export const partitionsOf = (assignment: Buffer | undefined) =>
@@ -56,19 +56,19 @@ export class Migration extends TestGroups {
     super(config, log, METADATA)
   }
 
-  /** A stable classic group of one, which has all partitions. */
-  async alone(more: Partial<JoinGroupRequest> = {}, share = shareOf(0, 1, 2, 3)): Promise<Member> {
+  /** Creates a stable classic group whose only member owns all partitions. */
+  async joinSoleMember(more: Partial<JoinGroupRequest> = {}, share = assignmentOf(0, 1, 2, 3)): Promise<Member> {
     const { groupInstanceId = null } = more
     const joining = groupInstanceId === null ? await this.joinTwice(more) : this.join(more)
     await settle()
     this.pacing.advance(10_000)
     await settle()
-    const member = memberOf(joining.answer!, groupInstanceId)
+    const member = memberOf(joining.response!, groupInstanceId)
     await this.assign(member, share)
     return member
   }
 
-  /** A leader of nobody but itself assigns. */
+  /** Sends SyncGroup as the leader of a single-member group. */
   assign({ memberId, generationId, groupInstanceId }: Member, assignment: Buffer) {
     return this.coordinator.syncGroup(this.context, {
       groupId: GROUP,
@@ -81,8 +81,8 @@ export class Migration extends TestGroups {
     })
   }
 
-  /** What it joins with; then what it owns. */
-  async beat(member: NewMember, owned: readonly number[] | null = member.partitions) {
+  /** Sends ConsumerGroupHeartbeat, joining at epoch 0, and updates the member. */
+  async consumerHeartbeat(member: NewMember, owned: readonly number[] | null = member.partitions) {
     const isJoining = member.epoch === 0
     const response = await this.coordinator.consumerGroupHeartbeat(
       { ...this.context, apiVersion: 1 },
@@ -113,7 +113,7 @@ export class Migration extends TestGroups {
     return response
   }
 
-  /** A classic member joins again with what it has, and fetches what it is to have. */
+  /** Rejoins and syncs a classic member, and returns its new assignment. */
   async rejoin(member: Member, owned: readonly number[]): Promise<readonly number[]> {
     const joining = this.join({
       memberId: member.memberId,
@@ -121,12 +121,12 @@ export class Migration extends TestGroups {
       protocols: [{ name: 'range', metadata: subscriptionWith(owned) }],
     })
     await settle()
-    if (joining.answer?.errorCode !== NONE) throw new Error(`join: ${joining.answer?.errorCode}`)
-    member.generationId = joining.answer.generationId!
+    if (joining.response?.errorCode !== NONE) throw new Error(`join: ${joining.response?.errorCode}`)
+    member.generationId = joining.response.generationId!
     const sync = this.sync(member)
     await settle()
-    if (sync.answer?.errorCode !== NONE) throw new Error(`sync: ${sync.answer?.errorCode}`)
-    return partitionsOf(sync.answer.assignment as Buffer)
+    if (sync.response?.errorCode !== NONE) throw new Error(`sync: ${sync.response?.errorCode}`)
+    return partitionsOf(sync.response.assignment as Buffer)
   }
 
   async describeConsumers() {

@@ -42,8 +42,8 @@ async function fetchError(
   memberEpoch: number,
 ): Promise<number> {
   const { coordinator, context } = groups.groups
-  const asked = { groupId: GROUP, memberId, memberEpoch, topics: null }
-  return (await coordinator.offsetFetch(context, asked, false)).errorCode ?? NONE
+  const request = { groupId: GROUP, memberId, memberEpoch, topics: null }
+  return (await coordinator.offsetFetch(context, request, false)).errorCode ?? NONE
 }
 
 t.test('members commit and fetch offsets at their epoch', async (t) => {
@@ -74,8 +74,8 @@ t.test(
     await a.heartbeat({ subscribedTopicNames: ['topic'] })
     t.equal(a.epoch, 3)
     t.equal(await commit(groups, 'a', 2), NONE)
-    t.equal(await commit(groups, 'a', 1), STALE_MEMBER_EPOCH, 'it had nothing then')
-    t.equal(await commit(groups, 'a', 2, 'more'), STALE_MEMBER_EPOCH, 'that is not its own')
+    t.equal(await commit(groups, 'a', 1), STALE_MEMBER_EPOCH, 'the member owned nothing in that epoch')
+    t.equal(await commit(groups, 'a', 2, 'more'), STALE_MEMBER_EPOCH, 'another member owns the partition')
   },
 )
 
@@ -179,12 +179,12 @@ t.test('an offset does not apply to a recreated topic', async (t) => {
   const { coordinator, context } = groups.groups
   const fetched = async (topicId: string) => {
     const topics = [{ name: 'topic', topicId, partitionIndexes: [0] }]
-    const asked = { groupId: GROUP, memberId: null, memberEpoch: -1, topics }
-    const response = await coordinator.offsetFetch(context, asked, false)
+    const request = { groupId: GROUP, memberId: null, memberEpoch: -1, topics }
+    const response = await coordinator.offsetFetch(context, request, false)
     return response.topics[0]!.partitions[0]!.committedOffset
   }
   t.equal(await fetched(idOf('topic')), 7n)
-  t.equal(await fetched(idOf('anew')), -1n)
+  t.equal(await fetched(idOf('recreated')), -1n)
   await coordinator.partitions.onTopicsDeleted([{ name: 'topic', id: idOf('before') }])
   t.equal(await fetched(idOf('topic')), 7n)
   await coordinator.partitions.onTopicsDeleted([{ name: 'topic', id: idOf('topic') }])
@@ -199,10 +199,10 @@ t.test('offsets expire, and a group without offsets is removed', async (t) => {
   await a.join()
   await commit(groups, 'a', 2)
   await commit(groups, 'a', 2, 'other')
-  await groups.pass(RETENTION_MS + CHECK_INTERVAL_MS)
+  await groups.advanceLogical(RETENTION_MS + CHECK_INTERVAL_MS)
   t.strictSame(await groups.groups.committed(), { topic: 7n }, 'a subscribes to it')
   await a.leave()
-  const records = await groups.recordsOf(() => groups.pass(CHECK_INTERVAL_MS))
+  const records = await groups.recordsOf(() => groups.advanceLogical(CHECK_INTERVAL_MS))
   t.strictSame(records, [
     '-OffsetCommit',
     '-TargetAssignmentMetadata',
@@ -251,8 +251,8 @@ t.test('groups are listed by type and state', async (t) => {
   }
   t.strictSame(await listed([], []), [consumer])
   t.strictSame(await listed(['stable'], ['Consumer']), [consumer])
-  t.strictSame(await listed([' STABLE '], []), [consumer], "a state's blanks don't count")
-  t.strictSame(await listed([], [' consumer']), [], "a type's do")
+  t.strictSame(await listed([' STABLE '], []), [consumer], "state filters are trimmed")
+  t.strictSame(await listed([], [' consumer']), [], "type filters are not trimmed")
   t.strictSame(await listed(['Empty', 'Assigning', 'Reconciling', 'Dead'], []), [])
   t.strictSame(await listed([], ['classic']), [])
   groups.groups.apiVersion = 6
@@ -279,9 +279,9 @@ t.test('a classic group is unchanged if the first consumer protocol join fails',
   const groups = new TestConsumerGroups()
   const [member] = await groups.groups.stable(null)
   await groups.groups.leave(member!)
-  groups.log.refusal = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
+  groups.log.appendError = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
   await groups.member('a').join()
-  groups.log.refusal = undefined
+  groups.log.appendError = undefined
   t.equal(await groups.groups.state(), 'Empty')
   t.match(await groups.describe(), { errorMessage: `Group ${GROUP} is not a consumer group.` })
 })
@@ -292,7 +292,7 @@ t.test('an empty consumer group becomes a classic group', async (t) => {
   await a.join()
   const joining = groups.groups.join({ protocolType: 'connect' })
   await settle()
-  t.equal(joining.answer!.errorCode, INCONSISTENT_GROUP_PROTOCOL)
+  t.equal(joining.response!.errorCode, INCONSISTENT_GROUP_PROTOCOL)
   await commit(groups, 'a', 2)
   await a.leave()
   const records = await groups.recordsOf(() => groups.groups.stable(null))
@@ -312,12 +312,12 @@ t.test('a consumer group is unchanged if the first classic join fails', async (t
   const groups = new TestConsumerGroups()
   const a = groups.member('a')
   await a.join()
-  await groups.pass(SESSION_TIMEOUT_MS)
-  groups.log.refusal = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
+  await groups.advanceLogical(SESSION_TIMEOUT_MS)
+  groups.log.appendError = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
   const joining = groups.groups.join({ groupInstanceId: 'i' })
-  await groups.wait(INITIAL_DELAY_MS)
-  t.equal(joining.answer!.errorCode, ErrorCode.COORDINATOR_NOT_AVAILABLE)
-  groups.log.refusal = undefined
+  await groups.advancePacing(INITIAL_DELAY_MS)
+  t.equal(joining.response!.errorCode, ErrorCode.COORDINATOR_NOT_AVAILABLE)
+  groups.log.appendError = undefined
   t.equal(await groups.state(), 'Empty')
   t.equal(groups.log.records.map(nameOf).filter((name) => name === 'GroupMetadata').length, 0)
 })

@@ -12,9 +12,9 @@ const { FENCED_INSTANCE_ID, NONE, UNKNOWN_MEMBER_ID, UNRELEASED_INSTANCE_ID } = 
 const REFRESH_INTERVAL_MS = 600_000
 const ALL = [0, 1, 2, 3, 4, 5]
 
-/** Lets regular expressions be looked up, which takes turns of the event loop. */
+/** Waits for regular expression resolution, which takes several event-loop iterations. */
 async function resolveRegexes(groups: TestConsumerGroups): Promise<void> {
-  for (let turn = 0; turn < 5; turn++) await groups.wait(1)
+  for (let turn = 0; turn < 5; turn++) await groups.advancePacing(1)
 }
 
 function epochRecord(groups: TestConsumerGroups): ConsumerGroupMetadataValue {
@@ -56,7 +56,7 @@ t.test('a deleted topic is revoked', async (t) => {
   groups.deleteTopic('topic')
   await a.heartbeat()
   t.strictSame(a.assigned, { other: [0] })
-  t.equal(a.epoch, 2, 'until it has given up what is gone')
+  t.equal(a.epoch, 2, 'the epoch is unchanged until revocation')
   await a.acknowledge()
   t.equal(a.epoch, 3)
 })
@@ -67,10 +67,10 @@ t.test('a recreated topic is treated as a different topic', async (t) => {
   await a.join()
   await a.acknowledge()
   groups.deleteTopic('topic')
-  groups.createTopic('topic', 1, idOf('topic anew'))
+  groups.createTopic('topic', 1, idOf('recreated topic'))
   const topicPartitions: never[] = []
   assertMatch(t, await a.heartbeat({ topicPartitions }), {
-    assignment: { topicPartitions: [{ topicId: idOf('topic anew'), partitions: [0] }] },
+    assignment: { topicPartitions: [{ topicId: idOf('recreated topic'), partitions: [0] }] },
   })
 })
 
@@ -96,7 +96,7 @@ t.test('a subscription change leads to a new assignment', async (t) => {
     'TargetAssignmentMetadata',
     'CurrentMemberAssignment',
   ])
-  t.strictSame(a.assigned, {}, 'once it has given up what it had')
+  t.strictSame(a.assigned, {}, 'the old partitions must be revoked first')
   t.equal(a.epoch, 2)
   await a.acknowledge()
   t.strictSame(a.assigned, { other: [0, 1] })
@@ -114,7 +114,7 @@ t.test('unsubscribed topics are revoked even before the next assignment', async 
   await a.heartbeat({ subscribedTopicNames: ['other'] })
   t.strictSame(a.assigned, { other: [0] })
   t.match(await groups.describe(), { groupEpoch: 3, assignmentEpoch: 2 })
-  await groups.pass(1000)
+  await groups.advanceLogical(1000)
   await a.acknowledge()
   t.equal(a.epoch, 3)
 })
@@ -164,7 +164,7 @@ t.test('a new matching topic is found after the minimum refresh interval', async
   await resolveRegexes(groups)
   await a.heartbeat()
   t.strictSame(a.assigned, { topic: ALL })
-  await groups.pass(10_001)
+  await groups.advanceLogical(10_001)
   await a.heartbeat()
   await resolveRegexes(groups)
   await a.heartbeat()
@@ -178,10 +178,10 @@ t.test('regular expressions are refreshed periodically', async (t) => {
   const a = groups.member('a', { subscribedTopicNames: null, subscribedTopicRegex: 'to.*' })
   await a.join()
   await resolveRegexes(groups)
-  await groups.pass(REFRESH_INTERVAL_MS)
+  await groups.advanceLogical(REFRESH_INTERVAL_MS)
   await a.heartbeat()
   t.strictSame(await groups.recordsOf(() => resolveRegexes(groups)), [])
-  await groups.pass(1)
+  await groups.advanceLogical(1)
   const records = await groups.recordsOf(async () => {
     await a.heartbeat()
     await resolveRegexes(groups)
@@ -246,8 +246,8 @@ t.test('a new coordinator loads the resolved regular expressions', async (t) => 
 
 t.test('a returning static member keeps its assignment under a new member id', async (t) => {
   const groups = new TestConsumerGroups()
-  const about = { instanceId: 'i' }
-  const [a, b] = [groups.member('a', about), groups.member('b', about)]
+  const defaults = { instanceId: 'i' }
+  const [a, b] = [groups.member('a', defaults), groups.member('b', defaults)]
   await a.join()
   await a.acknowledge()
   t.strictSame(await groups.recordsOf(() => a.leave(-2)), ['CurrentMemberAssignment'])
@@ -262,7 +262,7 @@ t.test('a returning static member keeps its assignment under a new member id', a
     'CurrentMemberAssignment',
     'CurrentMemberAssignment',
   ])
-  t.equal(b.epoch, 2, 'nothing has changed for the others')
+  t.equal(b.epoch, 2, 'the group epoch is unchanged')
   t.strictSame(b.assigned, { topic: ALL })
   assertMatch(t, (await groups.describe()).members, [
     { memberId: 'b', instanceId: 'i', memberEpoch: 2 },
@@ -292,11 +292,11 @@ t.test('a static member that does not return is fenced', async (t) => {
   await a.join()
   await a.leave(-2)
   await b.join()
-  t.strictSame(b.assigned, {}, 'the share is kept for it')
-  await groups.pass(SESSION_TIMEOUT_MS - 1)
+  t.strictSame(b.assigned, {}, 'the static member keeps its partitions')
+  await groups.advanceLogical(SESSION_TIMEOUT_MS - 1)
   await b.heartbeat()
   t.strictSame(b.assigned, {})
-  await groups.pass(1)
+  await groups.advanceLogical(1)
   await b.heartbeat()
   t.strictSame(b.assigned, { topic: ALL })
 })
@@ -308,9 +308,9 @@ t.test('a static member that returns with the same id gets a normal session', as
   await a.leave(-2)
   await a.join()
   t.strictSame(a.assigned, { topic: ALL })
-  await groups.pass(SESSION_TIMEOUT_MS - 1)
+  await groups.advanceLogical(SESSION_TIMEOUT_MS - 1)
   t.equal(await groups.state(), 'Stable')
-  await groups.pass(1)
+  await groups.advanceLogical(1)
   t.equal(await groups.state(), 'Empty')
 })
 
@@ -349,7 +349,7 @@ t.test('a backward step of the wall clock delays neither resolution nor assignme
   groups.createTopic('new', 1)
   await a.heartbeat()
   await resolveRegexes(groups)
-  await groups.pass(1000)
+  await groups.advanceLogical(1000)
   await a.heartbeat()
   t.strictSame(a.assigned, { new: [0] })
 })

@@ -11,7 +11,7 @@ import {
 } from '../../../../../src/coordinator/group/modern/current-assignment.js'
 import { ErrorCode } from '../../../../../src/protocol/errors.js'
 
-/** Partitions of the one topic there is, with the epochs at which they were assigned. */
+/** The assignment epoch by partition. */
 type Epochs = Readonly<Record<number, number>>
 
 const TOPIC = 'topic'
@@ -49,7 +49,7 @@ interface Given {
   readonly epoch?: number
 }
 
-/** One step on the way to a target assignment at epoch 11. */
+/** Runs one reconciliation step towards a target assignment (default epoch: 11). */
 function step(before: Before, given: Given) {
   const { target = [], owned = [], others = [], isSubscribed = true, epoch = 11 } = given
   const ownedPartitions: OwnedPartitions =
@@ -111,7 +111,7 @@ t.test('partitions are revoked before new ones are assigned', async (t) => {
   const before = { state: UNREVOKED_PARTITIONS, assigned: { 2: 5 }, revoking: { 1: 5 } }
   const still = { state: UNREVOKED_PARTITIONS, epoch: 10, assigned: { 2: 5 }, revoking: { 1: 5 } }
   t.match(step(before, { target: [2, 3], owned: [1, 2] }), still)
-  t.match(step(before, { target: [2, 3], owned: null }), still, 'it says nothing of what it has')
+  t.match(step(before, { target: [2, 3], owned: null }), still, 'the request omits the owned partitions')
   t.match(step(before, { target: [2, 3], owned: [2] }), {
     state: STABLE,
     epoch: 11,

@@ -8,13 +8,13 @@ import { inlineExecutor } from '../../../../../src/env/threads/executor.js'
 import { openExecutor } from '../../../../../src/node/open-executor.js'
 import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
 
-const anybody = () => true
+const allowAll = () => true
 const sorted = (topics: ReadonlySet<string> | undefined) => [...(topics ?? [])].sort()
 
 t.test('an expression must match the whole topic name', async (t) => {
   const topics = ['orders', 'orders-eu', 'old-orders', 'payments', '注文']
   const regexes = ['orders', 'orders.*', '(?i)PAY\\w+', '\\p{Han}+', '']
-  const resolved = await new RegularExpressions(inlineExecutor).resolve(regexes, topics, anybody)
+  const resolved = await new RegularExpressions(inlineExecutor).resolve(regexes, topics, allowAll)
   t.strictSame(sorted(resolved.get('orders')), ['orders'])
   t.strictSame(sorted(resolved.get('orders.*')), ['orders', 'orders-eu'])
   t.strictSame(sorted(resolved.get('(?i)PAY\\w+')), ['payments'])
@@ -23,9 +23,9 @@ t.test('an expression must match the whole topic name', async (t) => {
 })
 
 t.test('unauthorized topics are omitted, with one check per topic', async (t) => {
-  const asked: string[] = []
+  const checked: string[] = []
   const mayDescribe = (topic: string) => {
-    asked.push(topic)
+    checked.push(topic)
     return topic !== 'secret'
   }
   const resolved = await new RegularExpressions(inlineExecutor).resolve(
@@ -35,12 +35,12 @@ t.test('unauthorized topics are omitted, with one check per topic', async (t) =>
   )
   t.strictSame(sorted(resolved.get('.*')), ['open', 'shared'])
   t.strictSame(sorted(resolved.get('s.*')), ['shared'])
-  t.strictSame(asked, ['open', 'secret', 'shared'])
+  t.strictSame(checked, ['open', 'secret', 'shared'])
 })
 
 t.test('an invalid expression is rejected as in Apache Kafka and matches nothing', async (t) => {
   const expressions = new RegularExpressions(inlineExecutor)
-  // What re2j 1.8 says of them.
+  // The error messages of re2j 1.8.
   const descriptions = {
     '(': 'missing closing )',
     ')': 'regexp/syntax: internal error',
@@ -67,7 +67,7 @@ t.test('an invalid expression is rejected as in Apache Kafka and matches nothing
       )
     }
   }
-  const resolved = await expressions.resolve(['(', 'a'], ['a'], anybody)
+  const resolved = await expressions.resolve(['(', 'a'], ['a'], allowAll)
   t.strictSame(sorted(resolved.get('(')), [])
   t.strictSame(sorted(resolved.get('a')), ['a'])
 })
@@ -84,7 +84,7 @@ t.test('matching many topics does not block the event loop', async (t) => {
   const executor = openExecutor()
   t.teardown(() => executor.close())
   const expressions = new RegularExpressions(executor)
-  const resolved = await expressions.resolve(['(.*-){4}.*9'], topics, anybody)
+  const resolved = await expressions.resolve(['(.*-){4}.*9'], topics, allowAll)
   done = true
   t.equal(resolved.get('(.*-){4}.*9')?.size, 2000)
   t.ok(turns > 10, `${turns} turns`)
@@ -94,7 +94,7 @@ t.test('expressions still work after eviction from the cache', async (t) => {
   const expressions = new RegularExpressions(inlineExecutor)
   const regexes = Array.from({ length: MAX_COMPILED + 5 }, (_, i) => `topic-${i}`)
   for (const regex of regexes) expressions.require(regex)
-  const resolved = await expressions.resolve(regexes, ['topic-0', 'topic-104'], anybody)
+  const resolved = await expressions.resolve(regexes, ['topic-0', 'topic-104'], allowAll)
   t.strictSame(sorted(resolved.get('topic-0')), ['topic-0'])
   t.strictSame(sorted(resolved.get('topic-104')), ['topic-104'])
 })
@@ -115,7 +115,7 @@ t.test('an expression that is slow to compile is checked in a worker', async (t)
   t.equal(jobs, 2)
   expressions.require(long)
   t.throws(() => expressions.require(`${long}(`), { message: /missing closing \)\.$/ })
-  const resolved = await expressions.resolve([long], ['a', long], anybody)
+  const resolved = await expressions.resolve([long], ['a', long], allowAll)
   t.strictSame(sorted(resolved.get(long)), [long])
 })
 

@@ -15,7 +15,7 @@ import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
 import { ManualClock } from '../../../../support/storage/storage-fixture.js'
 import { idOf, TestTopics } from '../consumer/consumer-fixture.js'
 
-/** A kind of groups with nothing of its own, in which everybody shares everything. */
+/** A minimal group type in which all subscribers share all partitions. */
 class SharingGroup extends SubscribingGroup {
   get state() {
     return this.isEmpty ? 'Empty' : 'Stable'
@@ -34,18 +34,18 @@ const everythingForAll: PartitionAssignor = {
   },
 }
 
-/** A record is what it says, as text in its key. */
-const says = (key: string) => ({ type: -1, key, version: 0, value: null })
+/** Creates a stub record with a description as its key. */
+const stubRecord = (key: string) => ({ type: -1, key, version: 0, value: null })
 
 const kind: GroupKind<SharingGroup, SubscribingMember> = {
   assignorAfter: () => everythingForAll,
   isAssignable: () => true,
   assignmentIntervalMs: () => 1000,
-  groupEpochRecord: (_, epoch) => says(`epoch ${epoch}`),
+  groupEpochRecord: (_, epoch) => stubRecord(`epoch ${epoch}`),
   outdatedRecords: () => [],
   targetAssignmentRecord: (_, memberId, assignment) =>
-    says(`${memberId} has ${[...assignment].map(([id, of]) => `${nameOf(id)} ${[...of]}`)}`),
-  targetAssignmentMetadataRecord: (_, epoch) => says(`assigned ${epoch}`),
+    stubRecord(`${memberId} has ${[...assignment].map(([id, of]) => `${nameOf(id)} ${[...of]}`)}`),
+  targetAssignmentMetadataRecord: (_, epoch) => stubRecord(`assigned ${epoch}`),
 }
 
 const nameOf = (id: string) => Buffer.from(id, 'base64url').toString().replace(/\.+$/, '')
@@ -75,40 +75,40 @@ function start() {
   }
   const targets = new TargetAssignments(services, kind)
   const group = new SharingGroup('group')
-  /** What a heartbeat leads to; the group takes over the epoch, and the target as replay would. */
-  const heard = (updated: SubscribingMember, hasChanged = false) => {
+  /** Simulates a heartbeat, applies the resulting records and returns their keys. */
+  const heartbeat = (updated: SubscribingMember, hasChanged = false) => {
     const before = group.member(updated.memberId) ?? member(updated.memberId)
     const { epoch, assignment, records } = targets.update(group, before, updated, hasChanged)
     group.putMember(updated)
     for (const { key } of records) {
-      const [what, number] = String(key).split(' ')
-      if (what === 'epoch') group.groupEpoch = Number(number)
-      if (what !== 'assigned') continue
+      const [type, number] = String(key).split(' ')
+      if (type === 'epoch') group.groupEpoch = Number(number)
+      if (type !== 'assigned') continue
       group.assignmentEpoch = Number(number)
       group.assignmentTimestampMs = clock.now()
     }
     if (epoch === group.assignmentEpoch) group.targetAssignment.set(updated.memberId, assignment)
     return records.map(({ key }) => key)
   }
-  return { metadata, clock, group, heard }
+  return { metadata, clock, group, heartbeat }
 }
 
 t.test('every group type bumps epochs and computes targets', async (t) => {
-  const { metadata, clock, group, heard } = start()
+  const { metadata, clock, group, heartbeat } = start()
   metadata.put('orders', 2)
-  t.strictSame(heard(member('a', 'orders'), true), ['epoch 2', 'a has orders 0,1', 'assigned 2'])
-  t.strictSame(heard(member('a', 'orders')), [], 'nothing has changed')
-  t.strictSame(heard(member('b', 'orders'), true), ['epoch 3'], 'too soon to assign anew')
+  t.strictSame(heartbeat(member('a', 'orders'), true), ['epoch 2', 'a has orders 0,1', 'assigned 2'])
+  t.strictSame(heartbeat(member('a', 'orders')), [], 'nothing has changed')
+  t.strictSame(heartbeat(member('b', 'orders'), true), ['epoch 3'], 'the assignment interval has not elapsed')
   clock.advance(1000)
-  t.strictSame(heard(member('b', 'orders')), ['b has orders 0,1', 'assigned 3'])
+  t.strictSame(heartbeat(member('b', 'orders')), ['b has orders 0,1', 'assigned 3'])
   t.strictSame([group.state, group.targetAssignment.size], ['Stable', 2])
   t.ok(group.targetAssignment.get('b')!.has(idOf('orders')))
 })
 
 t.test('an assignor failure is reported', async (t) => {
-  const { metadata, heard } = start()
+  const { metadata, heartbeat } = start()
   metadata.put('orders', 3)
   const message = 'Failed to compute a new target assignment for epoch 2: too many'
   const error = new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, message)
-  t.throws(() => heard(member('a', 'orders'), true), error)
+  t.throws(() => heartbeat(member('a', 'orders'), true), error)
 })

@@ -46,7 +46,7 @@ async function deleteOffsets(groups: TestGroups, topic: string) {
     : response.errorCode
 }
 
-/** Lets so much time pass that expired offsets are gone. */
+/** Advances the clock and waits for offset expiration. */
 async function expire(groups: TestGroups, ms: number): Promise<void> {
   groups.logical.advance(ms)
   await settle()
@@ -79,7 +79,7 @@ t.test('members of the current generation can commit', async (t) => {
   t.strictSame(await groups.commit({ a: 1n }, member), [NONE])
   t.strictSame(await groups.commit({ a: 2n }), [UNKNOWN_MEMBER_ID])
   t.strictSame(await groups.commit({ a: 2n }, { ...member, generationId: 7 }), [ILLEGAL_GENERATION])
-  t.strictSame(await groups.commit({ a: 2n }, { ...member, memberId: 'nobody' }), [
+  t.strictSame(await groups.commit({ a: 2n }, { ...member, memberId: 'unknown' }), [
     UNKNOWN_MEMBER_ID,
   ])
   groups.join({ memberId: member!.memberId })
@@ -109,7 +109,7 @@ t.test('offset metadata has a size limit', async (t) => {
 t.test('a commit that cannot be written changes nothing', async (t) => {
   const groups = new TestGroups()
   await groups.commit({ a: 1n })
-  groups.log.refusal = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
+  groups.log.appendError = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
   t.strictSame(await groups.commit({ a: 2n }), [COORDINATOR_NOT_AVAILABLE])
   t.strictSame(await groups.committed(), { a: 1n })
 })
@@ -132,19 +132,19 @@ t.test('offsets of a non-empty group of non-consumers cannot be deleted', async 
   const joined = await groups.joinTwice({ protocolType: 'connect' })
   groups.pacing.advance(INITIAL_DELAY_MS)
   await settle()
-  t.equal(memberOf(joined.answer!).generationId, 1)
+  t.equal(memberOf(joined.response!).generationId, 1)
   t.equal(await deleteOffsets(groups, 'topic'), NON_EMPTY_GROUP)
 })
 
-/** Topics without ids, which all offsets may be of. */
-function gone(...names: string[]) {
+/** Returns topics with the zero id, which matches offsets of any topic id. */
+function topicsWithoutIds(...names: string[]) {
   return names.map((name) => ({ name, id: ZERO_UUID }))
 }
 
 t.test('offsets of deleted topics are removed', async (t) => {
   const groups = new TestGroups()
   await groups.commit({ a: 1n, b: 2n, c: 3n })
-  await groups.coordinator.partitions.onTopicsDeleted(gone('a', 'c', 'unknown'))
+  await groups.coordinator.partitions.onTopicsDeleted(topicsWithoutIds('a', 'c', 'unknown'))
   t.strictSame(await groups.committed(), { b: 2n })
   t.strictSame(await groups.restart().committed(), { b: 2n })
 })
@@ -154,7 +154,7 @@ t.test('offsets of topics deleted during loading are removed too', async (t) => 
   const metadata = 'x'.repeat(100)
   for (let count = 0; count < 2000; count++) await before.commit({ a: 1n, b: 2n }, { metadata })
   const groups = before.restart()
-  const deletion = groups.coordinator.partitions.onTopicsDeleted(gone('a'))
+  const deletion = groups.coordinator.partitions.onTopicsDeleted(topicsWithoutIds('a'))
   const early = await groups.commit({ a: 2n })
   t.strictSame(early, [COORDINATOR_LOAD_IN_PROGRESS])
   for (let slices = 0; slices < 20; slices++) {
@@ -172,8 +172,8 @@ t.test('a simple group expires one retention period after its last commit', asyn
   await groups.commit({ b: 3n })
   await expire(groups, RETENTION_MS / 2 + CHECK_INTERVAL_MS)
   t.strictSame(await groups.committed(), { b: 3n })
-  const told = { groupId: GROUP, offsets: 1, retentionMs: RETENTION_MS }
-  t.strictSame(groups.told, [[told, 'removed expired group offsets']])
+  const logged = { groupId: GROUP, offsets: 1, retentionMs: RETENTION_MS }
+  t.strictSame(groups.logged, [[logged, 'removed expired group offsets']])
   t.equal(await groups.state(), 'Empty')
   await expire(groups, RETENTION_MS / 2)
   t.strictSame(await groups.committed(), {})
@@ -186,7 +186,7 @@ t.test('a group expires one retention period after its last member left', async 
   const [member] = await groups.stable('static')
   await groups.commit({ topic: 1n }, member)
   await expire(groups, RETENTION_MS - 1000)
-  t.equal(await groups.state(), 'Empty', 'its session is long over')
+  t.equal(await groups.state(), 'Empty', 'the session has expired')
   await expire(groups, CHECK_INTERVAL_MS * 2)
   t.strictSame(await groups.committed(), {})
   t.equal(await groups.state(), 'Dead')
@@ -199,7 +199,7 @@ t.test('offsets of unsubscribed topics expire in an active group', async (t) => 
   const days = RETENTION_MS + CHECK_INTERVAL_MS
   for (let passed = 0; passed < days; passed += 5000) {
     groups.logical.advance(5000)
-    if ((await groups.heartbeat(member!)) !== NONE) throw new Error('the session is over')
+    if ((await groups.heartbeat(member!)) !== NONE) throw new Error('the session has expired')
   }
   await settle()
   t.strictSame(await groups.committed(), { topic: 1n })

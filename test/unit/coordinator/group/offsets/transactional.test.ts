@@ -12,7 +12,7 @@ import {
   recordsOf,
 } from '../../../../../src/protocol/records/index.js'
 import { assertMatch } from '../../../../support/assert-match.js'
-import { Asked, settle } from '../../asked.js'
+import { TrackedRequest, settle } from '../../asked.js'
 import {
   CHECK_INTERVAL_MS,
   GROUP,
@@ -81,14 +81,14 @@ t.test('transactional offsets take effect when the marker is appended', async (t
   t.strictSame(await groups.committed(), { a: 1n })
   t.strictSame(await groups.committed(true), { a: ErrorCode.UNSTABLE_OFFSET_COMMIT })
   groups.log.holdsAppends = true
-  const ended = new Asked(end(groups, true))
-  const fetched = new Asked(groups.committed(true))
+  const ended = new TrackedRequest(end(groups, true))
+  const fetched = new TrackedRequest(groups.committed(true))
   await settle()
   t.notOk(ended.isSettled || fetched.isSettled)
   groups.log.completeAppends()
   await settle()
   t.ok(ended.isSettled)
-  t.strictSame(fetched.answer, { a: 5n, b: 6n })
+  t.strictSame(fetched.response, { a: 5n, b: 6n })
   t.strictSame(await groups.restart().committed(true), { a: 5n, b: 6n })
 })
 
@@ -136,13 +136,13 @@ t.test('the transaction is verified first, and the append carries the guard', as
 t.test('nothing is appended if verification fails', async (t) => {
   const groups = new TestGroups()
   const { NETWORK_EXCEPTION, COORDINATOR_LOAD_IN_PROGRESS, INVALID_PRODUCER_EPOCH } = ErrorCode
-  for (const [code, answered] of [
+  for (const [code, expected] of [
     [ErrorCode.CONCURRENT_TRANSACTIONS, ErrorCode.CONCURRENT_TRANSACTIONS],
     [INVALID_PRODUCER_EPOCH, INVALID_PRODUCER_EPOCH],
     [NETWORK_EXCEPTION, COORDINATOR_LOAD_IN_PROGRESS],
   ] as const) {
     groups.log.verificationError = new KafkaError(code)
-    t.strictSame(await txnCommit(groups, { a: 5n, b: 6n }), [answered, answered])
+    t.strictSame(await txnCommit(groups, { a: 5n, b: 6n }), [expected, expected])
   }
   t.equal(groups.log.logEndOffset, 0)
 })
@@ -150,11 +150,11 @@ t.test('nothing is appended if verification fails', async (t) => {
 t.test('a rejected append fails only its own request', async (t) => {
   const groups = new TestGroups()
   await txnCommit(groups, { a: 1n }, { producer: 8 })
-  groups.log.refusal = new KafkaError(ErrorCode.INVALID_TXN_STATE)
+  groups.log.appendError = new KafkaError(ErrorCode.INVALID_TXN_STATE)
   t.strictSame(await txnCommit(groups, { a: 5n }), [ErrorCode.INVALID_TXN_STATE])
-  groups.log.refusal = new KafkaError(ErrorCode.TRANSACTION_COORDINATOR_FENCED)
+  groups.log.appendError = new KafkaError(ErrorCode.TRANSACTION_COORDINATOR_FENCED)
   await t.rejects(end(groups, true, 8), { code: ErrorCode.TRANSACTION_COORDINATOR_FENCED })
-  groups.log.refusal = undefined
+  groups.log.appendError = undefined
   t.strictSame(await groups.committed(), {})
   await end(groups, true, 8)
   t.strictSame(await groups.committed(), { a: 1n })
@@ -178,7 +178,7 @@ t.test('member validation of transactional commits', async (t) => {
   const [member] = await groups.stable(null)
   const { memberId, generationId } = member!
   t.strictSame(await txnCommit(groups, { a: 1n }, member), [0])
-  t.strictSame(await txnCommit(groups, { a: 1n }), [0], 'old clients do not say who they are')
+  t.strictSame(await txnCommit(groups, { a: 1n }), [0], 'old clients send no member id')
   t.strictSame(await txnCommit(groups, { a: 1n }, { generationId, memberId: 'who' }), [
     UNKNOWN_MEMBER_ID,
   ])

@@ -24,7 +24,7 @@ const {
 } = ErrorCode
 const SESSION_TIMEOUT_MS = 45_000
 
-/** Share groups of one partition over a log in memory, on clocks that stand still. */
+/** A coordinator of share groups, with one in-memory partition and manual clocks. */
 class TestShareGroups {
   readonly groups: TestGroups
 
@@ -50,7 +50,7 @@ class TestShareGroups {
     return next
   }
 
-  async beat(
+  async heartbeat(
     memberId: string,
     memberEpoch: number,
     more: Partial<ShareGroupHeartbeatRequest> = {},
@@ -65,7 +65,7 @@ class TestShareGroups {
   }
 
   join(memberId: string, ...topics: string[]): Promise<ShareHeartbeatResponse> {
-    return this.beat(memberId, 0, { subscribedTopicNames: topics.length ? topics : ['topic'] })
+    return this.heartbeat(memberId, 0, { subscribedTopicNames: topics.length ? topics : ['topic'] })
   }
 
   async describe() {
@@ -73,7 +73,7 @@ class TestShareGroups {
     return group!
   }
 
-  /** What a member is told that it has. */
+  /** Returns the assignment in a heartbeat response. */
   assigned({ assignment }: ShareHeartbeatResponse): Partitions | undefined {
     if (!assignment) return undefined
     return Object.fromEntries(
@@ -101,10 +101,10 @@ t.test('members receive partitions once their share state is initialized', async
   t.match(joined, { errorCode: NONE, memberId: 'a', memberEpoch: 2, heartbeatIntervalMs: 5000 })
   t.strictSame(groups.assigned(joined), {})
   t.equal(groups.states.states.size, 4)
-  const next = await groups.beat('a', 2)
+  const next = await groups.heartbeat('a', 2)
   t.match(next, { errorCode: NONE, memberEpoch: 3 })
   t.strictSame(groups.assigned(next), { topic: [0, 1, 2, 3] })
-  const idle = await groups.beat('a', 3)
+  const idle = await groups.heartbeat('a', 3)
   t.match(idle, { memberEpoch: 3, assignment: null })
   assertMatch(t, await groups.describe(), {
     groupState: 'Stable',
@@ -129,31 +129,31 @@ t.test('a rejected initialization is retried at the next heartbeat', async (t) =
   groups.states.errorCode = COORDINATOR_NOT_AVAILABLE
   await groups.join('a')
   groups.states.errorCode = NONE
-  t.strictSame((await groups.beat('a', 2)).memberEpoch, 2)
-  t.strictSame(groups.assigned(await groups.beat('a', 2)), { topic: [0, 1, 2, 3] })
+  t.strictSame((await groups.heartbeat('a', 2)).memberEpoch, 2)
+  t.strictSame(groups.assigned(await groups.heartbeat('a', 2)), { topic: [0, 1, 2, 3] })
 })
 
 t.test('an unanswered initialization is retried after the retry interval', async (t) => {
   const groups = new TestShareGroups()
   groups.states.hold()
   await groups.join('a')
-  await groups.beat('a', 2)
-  const asked = () => groups.groups.log.records.map(nameOf).filter((each) => /State/.test(each))
-  t.equal(asked().length, 1)
+  await groups.heartbeat('a', 2)
+  const stateRecords = () => groups.groups.log.records.map(nameOf).filter((each) => /State/.test(each))
+  t.equal(stateRecords().length, 1)
   groups.groups.logical.advance(CONFIG.shareGroupInitializeRetryIntervalMs)
-  await groups.beat('a', 2)
-  t.equal(asked().length, 2)
+  await groups.heartbeat('a', 2)
+  t.equal(stateRecords().length, 2)
   groups.states.release()
   await settle()
-  t.strictSame(groups.assigned(await groups.beat('a', 2)), { topic: [0, 1, 2, 3] })
+  t.strictSame(groups.assigned(await groups.heartbeat('a', 2)), { topic: [0, 1, 2, 3] })
 })
 
 t.test('partitions are divided among members, and shared if there are too few', async (t) => {
   const groups = new TestShareGroups()
   await groups.join('a')
-  await groups.beat('a', 2)
+  await groups.heartbeat('a', 2)
   const b = await groups.join('b')
-  const a = await groups.beat('a', 3)
+  const a = await groups.heartbeat('a', 3)
   const all = [...groups.assigned(a)!.topic!, ...groups.assigned(b)!.topic!]
   t.strictSame(all.sort(), [0, 1, 2, 3])
   for (const member of ['c', 'd', 'e']) await groups.join(member)
@@ -165,26 +165,26 @@ t.test('partitions are divided among members, and shared if there are too few', 
 
 t.test('invalid heartbeats are rejected', async (t) => {
   const groups = new TestShareGroups({ share: { ...CONFIG.share, maxSize: 1 } })
-  const codeOf = async (asked: Promise<ShareHeartbeatResponse>) => (await asked).errorCode
-  t.equal(await codeOf(groups.beat('', 0, { subscribedTopicNames: ['topic'] })), INVALID_REQUEST)
-  t.equal(await codeOf(groups.beat('a', 0)), INVALID_REQUEST)
-  t.equal(await codeOf(groups.beat('a', -2)), INVALID_REQUEST)
-  t.equal(await codeOf(groups.beat('a', 1)), GROUP_ID_NOT_FOUND)
-  t.equal(await codeOf(groups.beat('a', -1)), GROUP_ID_NOT_FOUND)
+  const codeOf = async (pending: Promise<ShareHeartbeatResponse>) => (await pending).errorCode
+  t.equal(await codeOf(groups.heartbeat('', 0, { subscribedTopicNames: ['topic'] })), INVALID_REQUEST)
+  t.equal(await codeOf(groups.heartbeat('a', 0)), INVALID_REQUEST)
+  t.equal(await codeOf(groups.heartbeat('a', -2)), INVALID_REQUEST)
+  t.equal(await codeOf(groups.heartbeat('a', 1)), GROUP_ID_NOT_FOUND)
+  t.equal(await codeOf(groups.heartbeat('a', -1)), GROUP_ID_NOT_FOUND)
   await groups.join('a')
   t.equal(await codeOf(groups.join('b')), GROUP_MAX_SIZE_REACHED)
-  t.equal(await codeOf(groups.beat('b', -1)), UNKNOWN_MEMBER_ID)
-  t.equal(await codeOf(groups.beat('a', 9)), FENCED_MEMBER_EPOCH)
-  t.equal(await codeOf(groups.beat('a', 1)), FENCED_MEMBER_EPOCH)
-  await groups.beat('a', 2)
-  t.equal(await codeOf(groups.beat('a', 2)), NONE, 'the last answer may have been lost')
+  t.equal(await codeOf(groups.heartbeat('b', -1)), UNKNOWN_MEMBER_ID)
+  t.equal(await codeOf(groups.heartbeat('a', 9)), FENCED_MEMBER_EPOCH)
+  t.equal(await codeOf(groups.heartbeat('a', 1)), FENCED_MEMBER_EPOCH)
+  await groups.heartbeat('a', 2)
+  t.equal(await codeOf(groups.heartbeat('a', 2)), NONE, 'the last response may have been lost')
 })
 
 t.test('members are removed when they leave or their session expires', async (t) => {
   const groups = new TestShareGroups()
   await groups.join('a')
   await groups.join('b')
-  t.match(await groups.beat('a', -1), { errorCode: NONE, memberEpoch: -1 })
+  t.match(await groups.heartbeat('a', -1), { errorCode: NONE, memberEpoch: -1 })
   t.equal((await groups.describe()).members.length, 1)
   const next = await groups.restart()
   next.groups.logical.advance(SESSION_TIMEOUT_MS)
@@ -195,11 +195,11 @@ t.test('members are removed when they leave or their session expires', async (t)
 t.test('a group is the same after a reload', async (t) => {
   const groups = new TestShareGroups()
   await groups.join('a')
-  await groups.beat('a', 2)
+  await groups.heartbeat('a', 2)
   const before = await groups.describe()
   const next = await groups.restart()
   t.strictSame(await next.describe(), before)
-  t.match(await next.beat('a', 3), { errorCode: NONE, memberEpoch: 3, assignment: null })
+  t.match(await next.heartbeat('a', 3), { errorCode: NONE, memberEpoch: 3, assignment: null })
 })
 
 t.test('consumer requests for a share group are rejected', async (t) => {
@@ -207,7 +207,7 @@ t.test('consumer requests for a share group are rejected', async (t) => {
   await groups.join('a')
   const joined = groups.groups.join()
   await settle()
-  t.equal(joined.answer!.errorCode, INCONSISTENT_GROUP_PROTOCOL)
+  t.equal(joined.response!.errorCode, INCONSISTENT_GROUP_PROTOCOL)
   t.strictSame(await groups.groups.commit({ topic: 1n }), [GROUP_ID_NOT_FOUND])
   const request = { statesFilter: [], typesFilter: ['Share'] }
   const listed = await groups.groups.coordinator.listGroups(groups.groups.context, request)
@@ -227,11 +227,11 @@ t.test('offsets of an empty group are altered, described and deleted', async (t)
   const described = await groups.share.describeOffsets({ groupId: GROUP, topics: null })
   const partition = { partitionIndex: 0, startOffset: 3, lag: 7, errorCode: NONE }
   assertMatch(t, described.topics, [{ topicName: 'topic', partitions: [partition] }])
-  const asked = [
+  const requested = [
     { topicName: 'topic', partitions: [1] },
     { topicName: 'other', partitions: [0] },
   ]
-  const others = await groups.share.describeOffsets({ groupId: GROUP, topics: asked })
+  const others = await groups.share.describeOffsets({ groupId: GROUP, topics: requested })
   const none = { partitions: [{ startOffset: -1, lag: -1, errorCode: NONE }] }
   assertMatch(t, others.topics, [none, none])
 
@@ -251,7 +251,7 @@ t.test('a group is deleted only together with its state', async (t) => {
   const groups = new TestShareGroups()
   await groups.join('a')
   t.equal(await groups.delete(), NON_EMPTY_GROUP)
-  await groups.beat('a', -1)
+  await groups.heartbeat('a', -1)
   groups.groups.logical.advance(10 * CHECK_INTERVAL_MS)
   await settle()
   t.match(await groups.describe(), { errorCode: NONE }, 'it does not expire')

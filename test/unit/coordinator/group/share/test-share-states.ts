@@ -13,25 +13,25 @@ import type {
 } from '../../../../../src/coordinator/share/persister.js'
 import { ErrorCode } from '../../../../../src/protocol/errors.js'
 
-/** A share coordinator that keeps all in memory, and can be told to refuse. */
+/** An in-memory share coordinator that can fail or delay its responses. */
 export class TestShareStates implements SharePersister, LatestOffsets {
   /** State by group, topic id and partition. */
   readonly states = new Map<string, ShareStateToInitialize>()
-  /** Of every partition. */
+  /** The end offset of every partition. */
   endOffset = 10
   errorCode: ErrorCode = ErrorCode.NONE
-  /** Nobody answers until it is called. */
-  answer: (() => void) | undefined
+  /** Resumes the held initialization. */
+  resume: (() => void) | undefined
   #isHeld = false
 
-  /** Nobody is answered from now on, until {@link release}. */
+  /** Delays initializations until {@link release}. */
   hold(): void {
     this.#isHeld = true
   }
 
   release(): void {
     this.#isHeld = false
-    this.answer?.()
+    this.resume?.()
   }
 
   async initialize(
@@ -40,7 +40,7 @@ export class TestShareStates implements SharePersister, LatestOffsets {
   ): Promise<SharePersisted[]> {
     if (this.#isHeld) {
       await new Promise<void>((resolve) => {
-        this.answer = resolve
+        this.resume = resolve
       })
     }
     if (this.errorCode === ErrorCode.NONE) {
@@ -76,11 +76,11 @@ export class TestShareStates implements SharePersister, LatestOffsets {
   }
 
   read(): Promise<ShareStateRead[]> {
-    throw new Error('partitions ask for this, not groups')
+    throw new Error('unexpected call from the group coordinator')
   }
 
   write(): Promise<SharePersisted[]> {
-    throw new Error('partitions ask for this, not groups')
+    throw new Error('unexpected call from the group coordinator')
   }
 
   async of(partitions: readonly TopicPartition[]): Promise<LatestOffset[]> {

@@ -14,40 +14,40 @@ const HISTORIES = 15
 const EVENTS = 60
 const MEMBERS = 5
 const MAX_PARTITIONS = 8
-/** So many heartbeats of everybody bring any group to rest. */
+/** The number of heartbeat rounds after which any group must be stable. */
 const MAX_ROUNDS = 12
 const TOPOLOGY = topologyOf({ changelog: 'changelog' })
 const MUST_REJOIN: readonly number[] = [ErrorCode.UNKNOWN_MEMBER_ID, ErrorCode.FENCED_MEMBER_EPOCH]
 
-/** Members that do as they are told, and a coordinator that comes and goes. */
+/** A random sequence of member events and coordinator restarts. */
 class History {
   #groups: TestStreamsGroups
-  /** Those who take part, by id. */
+  /** The live members, by id. */
   readonly #members = new Map<string, TestStreamsMember>()
   #partitions = 2
 
-  constructor(private readonly below: (bound: number) => number) {
+  constructor(private readonly randomInt: (bound: number) => number) {
     this.#groups = new TestStreamsGroups()
     this.#resize()
   }
 
-  /** @returns what happened */
+  /** Applies a random event and returns its description. */
   async next(): Promise<string> {
-    const id = `member ${this.below(MEMBERS)}`
+    const id = `member ${this.randomInt(MEMBERS)}`
     const member = this.#members.get(id)
-    switch (this.below(12)) {
+    switch (this.randomInt(12)) {
       case 0:
         if (member === undefined) break
         this.#members.delete(id)
         await member.leave()
         return `${id} leaves`
       case 1:
-        // It is gone without a word, and all others have said that they are there.
+        // The member's session expires while the others send heartbeats.
         if (member === undefined) break
         this.#members.delete(id)
-        await this.#groups.pass(SESSION_TIMEOUT_MS - 1)
-        for (const each of this.#members.values()) await this.#beat(each)
-        await this.#groups.pass(1)
+        await this.#groups.advanceLogical(SESSION_TIMEOUT_MS - 1)
+        for (const each of this.#members.values()) await this.#sendHeartbeat(each)
+        await this.#groups.advanceLogical(1)
         return `${id} is killed`
       case 2:
         if (this.#partitions < MAX_PARTITIONS) this.#partitions++
@@ -55,20 +55,20 @@ class History {
         return `${this.#partitions} partitions`
       case 3:
         await this.#restart()
-        return 'another coordinator'
+        return 'the coordinator restarts'
       case 4: {
-        const replicas = `${this.below(3)}`
+        const replicas = `${this.randomInt(3)}`
         const configs = new Map([['streams.num.standby.replicas', replicas]])
         this.#groups.topics.configs.set(GROUP, configs)
         return `${replicas} standbys`
       }
     }
     if (member === undefined) await this.#join(id)
-    else await this.#beat(member)
-    return `${id} is heard of`
+    else await this.#sendHeartbeat(member)
+    return `${id} sends a heartbeat`
   }
 
-  /** What two have at once. */
+  /** Returns the tasks that are active on two members. */
   conflicts(): string[] {
     const owners = new Map<string, string>()
     const conflicts: string[] = []
@@ -81,11 +81,11 @@ class History {
     return conflicts
   }
 
-  /** @returns all active tasks that anybody has, once nothing changes any more */
-  async rest(): Promise<string[]> {
+  /** Lets the group stabilize and returns all active tasks. */
+  async stabilize(): Promise<string[]> {
     if (this.#members.size === 0) await this.#join('member 0')
     for (let round = 0; round < MAX_ROUNDS; round++) {
-      for (const member of this.#members.values()) await this.#beat(member)
+      for (const member of this.#members.values()) await this.#sendHeartbeat(member)
     }
     const state = await this.#groups.state()
     if (state !== 'Stable') return [state]
@@ -106,8 +106,8 @@ class History {
     await member.join()
   }
 
-  /** What it was told to have, it has; what it has no more, it says at once. */
-  async #beat(member: TestStreamsMember): Promise<void> {
+  /** Acknowledges the member's assignment, and rejoins if the member was fenced. */
+  async #sendHeartbeat(member: TestStreamsMember): Promise<void> {
     const { errorCode } = await member.acknowledge()
     if (MUST_REJOIN.includes(errorCode)) await this.#join(member.memberId)
     else if (errorCode !== ErrorCode.NONE) throw new Error(`${member.memberId}: ${errorCode}`)
@@ -136,7 +136,7 @@ t.test(
         const conflicts = history.conflicts()
         if (conflicts.length > 0) return t.strictSame(conflicts, [], `seed ${seed}: ${events}`)
       }
-      const tasks = await history.rest()
+      const tasks = await history.stabilize()
       t.strictSame(tasks, history.expected, `seed ${seed}`)
     }
   },

@@ -17,7 +17,7 @@ type TaskLists = StreamsGroupHeartbeatRequest['activeTasks']
 /** Partitions by subtopology. */
 export type Tasks = Readonly<Record<string, readonly number[]>>
 
-/** One subtopology, which reads `topic`. With a changelog it has a state. */
+/** Returns a topology with one subtopology that reads `topic`. A changelog makes it stateful. */
 export function topologyOf(
   { changelog }: { changelog?: string } = {},
   epoch = 0,
@@ -40,41 +40,41 @@ export function topologyOf(
   }
 }
 
-/** A member, as a Kafka Streams application knows itself. */
+/** The client side of a streams group member. */
 export class TestStreamsMember {
   epoch = 0
   endpointEpoch = -1
-  /** What it was told last that it is to have. */
+  /** The last assignment from the coordinator. */
   assigned: { readonly active: Tasks; readonly standby: Tasks } = { active: {}, standby: {} }
-  /** What it says that it has. */
+  /** The assignment that the member reports as owned. */
   owned = this.assigned
 
   constructor(
     private readonly groups: TestStreamsGroups,
     readonly memberId: string,
-    private readonly about: Partial<StreamsGroupHeartbeatRequest> = {},
+    private readonly defaults: Partial<StreamsGroupHeartbeatRequest> = {},
   ) {}
 
-  /** Joins, or joins again, with all that it says of itself. */
+  /** Joins or rejoins with a full request. */
   join(more: Partial<StreamsGroupHeartbeatRequest> = {}): Promise<StreamsHeartbeatResponse> {
     this.owned = { active: {}, standby: {} }
-    return this.#beat({
+    return this.#sendHeartbeat({
       memberEpoch: 0,
       rebalanceTimeoutMs: REBALANCE_TIMEOUT_MS,
       topology: topologyOf(),
       processId: `process of ${this.memberId}`,
       clientTags: [],
-      ...this.about,
+      ...this.defaults,
       ...more,
     })
   }
 
-  /** Says only that it is there, with what it has. */
+  /** Sends a heartbeat with the owned assignment. */
   heartbeat(more: Partial<StreamsGroupHeartbeatRequest> = {}): Promise<StreamsHeartbeatResponse> {
-    return this.#beat(more)
+    return this.#sendHeartbeat(more)
   }
 
-  /** Takes over what it was told, and says so. */
+  /** Adopts the last assignment and reports it in a heartbeat. */
   acknowledge(): Promise<StreamsHeartbeatResponse> {
     this.owned = this.assigned
     return this.heartbeat()
@@ -84,7 +84,7 @@ export class TestStreamsMember {
     return this.groups.heartbeat({ memberId: this.memberId, memberEpoch: -1, ...more })
   }
 
-  async #beat(more: Partial<StreamsGroupHeartbeatRequest>): Promise<StreamsHeartbeatResponse> {
+  async #sendHeartbeat(more: Partial<StreamsGroupHeartbeatRequest>): Promise<StreamsHeartbeatResponse> {
     const response = await this.groups.heartbeat({
       memberId: this.memberId,
       memberEpoch: this.epoch,
@@ -105,7 +105,7 @@ export class TestStreamsMember {
   }
 }
 
-/** Streams groups of one partition over a log in memory, on clocks that stand still. */
+/** A coordinator of streams groups, with one in-memory partition and manual clocks. */
 export class TestStreamsGroups {
   readonly groups: TestGroups
 
@@ -124,7 +124,7 @@ export class TestStreamsGroups {
     return this.groups.log
   }
 
-  /** Another coordinator takes over the log. */
+  /** Closes the coordinator and loads a new one from the same log. */
   async restart(): Promise<TestStreamsGroups> {
     this.groups.coordinator.partitions.close()
     const elapsedMs = this.groups.logical.now() - new ManualClock().now()
@@ -133,12 +133,12 @@ export class TestStreamsGroups {
     return next
   }
 
-  member(memberId: string, about: Partial<StreamsGroupHeartbeatRequest> = {}): TestStreamsMember {
-    return new TestStreamsMember(this, memberId, about)
+  member(memberId: string, defaults: Partial<StreamsGroupHeartbeatRequest> = {}): TestStreamsMember {
+    return new TestStreamsMember(this, memberId, defaults)
   }
 
   async heartbeat(more: Partial<StreamsGroupHeartbeatRequest>): Promise<StreamsHeartbeatResponse> {
-    const { response: response } = await this.groups.coordinator.streams.heartbeat(
+    const { response } = await this.groups.coordinator.streams.heartbeat(
       this.groups.context,
       {
         groupId: GROUP,
@@ -174,7 +174,7 @@ export class TestStreamsGroups {
     return (await this.describe()).groupState
   }
 
-  /** A topic is there from now on, or has so many partitions from now on. */
+  /** Creates a topic or changes its partition count. */
   createTopic(name: string, partitionCount: number): void {
     const hasNewTopics = this.topics.topic(name) === undefined
     this.topics.put(name, partitionCount)
@@ -182,19 +182,19 @@ export class TestStreamsGroups {
     this.groups.coordinator.partitions.onMetadataUpdate(change)
   }
 
-  /** Time passes for sessions, and what they do has been done. */
-  async pass(ms: number): Promise<void> {
+  /** Advances the logical clock, which drives session timeouts, and waits for the effects. */
+  async advanceLogical(ms: number): Promise<void> {
     this.groups.logical.advance(ms)
     await settle()
   }
 
-  /** Time passes for real clients. */
-  async wait(ms: number): Promise<void> {
+  /** Advances the pacing clock, which drives rebalance timeouts and retries. */
+  async advancePacing(ms: number): Promise<void> {
     this.groups.pacing.advance(ms)
     await settle()
   }
 
-  /** The names of the records that `run` puts on the log, tombstones with a dash before. */
+  /** Returns the names of the records that `run` appends. Tombstones have the prefix `-`. */
   async recordsOf(run: () => Promise<unknown>): Promise<string[]> {
     const before = this.log.records.length
     await run()

@@ -59,7 +59,7 @@ t.test('a task moves only after its previous owner has revoked it', async (t) =>
   t.match(await a.heartbeat(), { memberEpoch: 2 })
   t.equal(a.assigned.active[0]!.length, 2)
   t.equal(await groups.state(), 'Reconciling')
-  // It still has all of them.
+  // Member a still owns all tasks.
   await a.heartbeat()
   await b.heartbeat()
   t.strictSame(b.assigned.active, {})
@@ -77,7 +77,7 @@ t.test('a member that does not revoke tasks in time is removed', async (t) => {
   await a.acknowledge()
   await b.join()
   await a.heartbeat()
-  await groups.wait(REBALANCE_TIMEOUT_MS)
+  await groups.advancePacing(REBALANCE_TIMEOUT_MS)
   t.match(await a.heartbeat(), { errorCode: UNKNOWN_MEMBER_ID })
   await b.heartbeat()
   t.strictSame(b.assigned.active, { 0: [0, 1, 2, 3] })
@@ -88,9 +88,9 @@ t.test('a member is removed when its session expires', async (t) => {
   const [a, b] = [groups.member('a'), groups.member('b')]
   await a.join()
   await b.join()
-  await groups.pass(SESSION_TIMEOUT_MS - 1)
+  await groups.advanceLogical(SESSION_TIMEOUT_MS - 1)
   await b.heartbeat()
-  await groups.pass(1)
+  await groups.advanceLogical(1)
   assertMatch(t, await groups.describe(), { members: [{ memberId: 'b' }] })
 })
 
@@ -131,11 +131,11 @@ t.test('a member that missed a response receives its tasks again', async (t) => 
     t,
     await a.heartbeat(),
     { activeTasks: [{ partitions: [0, 1] }] },
-    'has some to give up',
+    'after a revocation',
   )
   await a.acknowledge()
   await lost(b)
-  assertMatch(t, await b.heartbeat(), { activeTasks: [{ partitions: [2, 3] }] }, 'has got some')
+  assertMatch(t, await b.heartbeat(), { activeTasks: [{ partitions: [2, 3] }] }, 'after a new assignment')
   t.match(await b.acknowledge(), { activeTasks: undefined })
 })
 
@@ -151,7 +151,7 @@ t.test('the initial rebalance delay waits for more members', async (t) => {
   assertMatch(t, await a.join(), { memberEpoch: 1, status: delayed })
   assertMatch(t, await b.join(), { memberEpoch: 1, status: delayed })
   t.equal(await groups.state(), 'Assigning')
-  await groups.wait(3000)
+  await groups.advancePacing(3000)
   t.match(await groups.describe(), { groupState: 'Reconciling', assignmentEpoch: 3 })
   assertMatch(t, await a.heartbeat(), { memberEpoch: 3, status: [] })
   await b.heartbeat()
@@ -204,8 +204,8 @@ t.test('a topic change is not lost when the first heartbeat after it is rejected
 t.test('stateful tasks get standbys in other processes if configured', async (t) => {
   const groups = new TestStreamsGroups()
   groups.createTopic('changelog', 4)
-  const about = { topology: topologyOf({ changelog: 'changelog' }) }
-  const [a, b] = [groups.member('a', about), groups.member('b', about)]
+  const defaults = { topology: topologyOf({ changelog: 'changelog' }) }
+  const [a, b] = [groups.member('a', defaults), groups.member('b', defaults)]
   await a.join()
   await a.acknowledge()
   groups.topics.configs.set(GROUP, new Map([['streams.num.standby.replicas', '1']]))
@@ -283,7 +283,7 @@ t.test('a new coordinator loads all persisted state', async (t) => {
   t.strictSame(await groups.describe(), before)
   const again = Object.assign(groups.member('a'), { epoch: a.epoch, owned: a.assigned })
   t.match(await again.heartbeat(), { errorCode: NONE, memberEpoch: 3 })
-  await groups.pass(SESSION_TIMEOUT_MS)
+  await groups.advanceLogical(SESSION_TIMEOUT_MS)
   t.equal(await groups.state(), 'Empty')
 })
 
@@ -291,14 +291,14 @@ t.test('a rejected append changes nothing', async (t) => {
   const groups = new TestStreamsGroups()
   const a = groups.member('a')
   await a.join()
-  groups.log.refusal = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
+  groups.log.appendError = new KafkaError(ErrorCode.NOT_ENOUGH_REPLICAS)
   const response = await groups.member('b').join()
   assertMatch(t, response, {
     errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE,
     memberId: '',
     status: [],
   })
-  groups.log.refusal = undefined
+  groups.log.appendError = undefined
   t.match(await a.acknowledge(), { errorCode: NONE, memberEpoch: 2 })
   t.match(await groups.describe(), { groupState: 'Stable', groupEpoch: 2 })
 })
@@ -326,7 +326,7 @@ t.test('members commit offsets with their epochs', async (t) => {
   await a.acknowledge()
   t.equal(a.epoch, 3)
   t.ok(a.assigned.active[0]!.includes(0))
-  // It got partition 0 with epoch 2, and has it still.
+  // Member a has owned partition 0 since epoch 2.
   t.strictSame(await all.commit({ topic: 2n }, of(2)), [NONE])
   t.strictSame(await all.commit({ other: 2n }, of(2)), [ErrorCode.STALE_MEMBER_EPOCH])
   t.strictSame(await all.committed(), { topic: 2n })
@@ -352,7 +352,7 @@ t.test('groups are listed, deleted, and replaced when empty', async (t) => {
   t.equal(await remove(), NON_EMPTY_GROUP)
   const refused = all.join()
   await settle()
-  t.equal(refused.answer!.errorCode, ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
+  t.equal(refused.response!.errorCode, ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
   await a.leave()
   t.strictSame(await groups.recordsOf(remove), [
     '-TargetAssignmentMetadata',

@@ -34,11 +34,11 @@ t.test('a chain of thousands of subtopologies is resolved in one pass', async (t
       repartitionSinkTopics: [`r${n + 1}`],
     })
   })
-  let looks = 0
+  let lookups = 0
   const { subtopologies } = configureTopology({ epoch: 0, subtopologies: chain }, (topic) => {
-    looks++
+    lookups++
     return topic === 'in' ? 7 : undefined
   })
   t.equal(subtopologies?.get(`${length - 1}`)?.taskCount, 7)
-  t.ok(looks < 10 * length, `${looks}`)
+  t.ok(lookups < 10 * length, `${lookups}`)
 })
