@@ -1,7 +1,7 @@
 import type { Clock } from '../../src/env/time/clock.js'
 import type { RaftCore } from '../../src/raft/core/core.js'
 import type { RaftRequest, RaftResponse } from '../../src/raft/core/messages.js'
-import { told } from '../support/raft/core/story-words.js'
+import { formatMessage } from '../support/raft/core/message-format.js'
 import type { Listener } from './network.js'
 import type { SimulatedNode } from './node.js'
 
@@ -22,12 +22,12 @@ export class Trace implements Listener {
   }
 
   asked(from: number, to: number, request: RaftRequest): void {
-    this.happened(`${from} -> ${to}  ${told(request)}`)
+    this.happened(`${from} -> ${to}  ${formatMessage(request)}`)
   }
 
   /** Only delivered responses are traced. */
   heard(from: number, to: number, _request: RaftRequest, response: RaftResponse): void {
-    this.happened(`${from} -> ${to}  ${told(response)}`)
+    this.happened(`${from} -> ${to}  ${formatMessage(response)}`)
   }
 
   /** Writes the new state of each node that has changed. Runs after every event. */

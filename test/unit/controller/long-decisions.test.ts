@@ -1,7 +1,7 @@
 import t from 'tap'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { SESSION_MS } from './cluster.js'
-import { codeOf, activeController } from './leading.js'
+import { codeOf, activeController } from './active-controller.js'
 
 t.test('partition changes that exceed one batch are split into several', async (t) => {
   const fixture = activeController({ 'metadata.max.idle.interval.ms': '0' })

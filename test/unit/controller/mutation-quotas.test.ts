@@ -3,7 +3,7 @@ import type { ControllerApi, ControllerRequestContext } from '../../../src/contr
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { requestOf } from './cluster.js'
 import { FakeRaft } from './fake-raft.js'
-import { ControllerFixture } from './world.js'
+import { ControllerFixture } from './controller-fixture.js'
 
 const REFUSED = ErrorCode.THROTTLING_QUOTA_EXCEEDED
 

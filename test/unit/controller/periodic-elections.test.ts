@@ -2,7 +2,7 @@ import t from 'tap'
 import { MAX_ELECTIONS } from '../../../src/controller/elections.js'
 import { encodeRecord } from '../../../src/metadata/record.js'
 import { FakeRaft } from './fake-raft.js'
-import { ControllerFixture } from './world.js'
+import { ControllerFixture } from './controller-fixture.js'
 
 /** `leader.imbalance.check.interval.seconds` and `unclean.leader.election.interval.ms` */
 const INTERVAL_MS = 300_000

@@ -13,8 +13,8 @@ import { openMetadataLog } from '../../support/metadata-log.js'
 import { until } from '../../support/until.js'
 import { SESSION_MS, uuid } from './cluster.js'
 import { FakeRaft } from './fake-raft.js'
-import { codeOf, activeController } from './leading.js'
-import { ControllerFixture } from './world.js'
+import { codeOf, activeController } from './active-controller.js'
+import { ControllerFixture } from './controller-fixture.js'
 
 /** `metadata.max.idle.interval.ms` */
 const IDLE_MS = 500

@@ -15,7 +15,7 @@ import {
 } from '../../support/network/server-fixture.js'
 import { ManualClock } from '../../support/storage/storage-fixture.js'
 import { until } from '../../support/until.js'
-import { heartbeat, produce, ScriptedHandlers } from './script.js'
+import { heartbeat, produce, ScriptedHandlers } from './scripted-handlers.js'
 
 t.test('responses are sent in request order', async (t) => {
   const script = new ScriptedHandlers()

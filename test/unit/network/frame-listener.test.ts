@@ -2,7 +2,7 @@ import t from 'tap'
 import { assertMatch } from '../../support/assert-match.js'
 import { serverWith } from '../../support/network/server-fixture.js'
 import { until } from '../../support/until.js'
-import { heartbeat, produce, ScriptedHandlers } from './script.js'
+import { heartbeat, produce, ScriptedHandlers } from './scripted-handlers.js'
 
 t.test('a listener receives all frames while it is registered', async (t) => {
   const script = new ScriptedHandlers()

@@ -5,7 +5,7 @@ import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/pr
 import { dispatchers, serverWith } from '../../support/network/server-fixture.js'
 import { ManualClock } from '../../support/storage/storage-fixture.js'
 import { until } from '../../support/until.js'
-import { heartbeat, produce, ScriptedHandlers } from './script.js'
+import { heartbeat, produce, ScriptedHandlers } from './scripted-handlers.js'
 
 t.test('requests wait until the server is ready', async (t) => {
   const script = new ScriptedHandlers()

@@ -14,7 +14,7 @@ import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { AclOperation, type Authorizer, ResourceType } from '../../../../src/security/authorizer.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import { type Body, DataPlane, NODE_ID } from '../../../support/broker/data-plane-fixture.js'
-import { settle } from '../../coordinator/asked.js'
+import { settle } from '../../coordinator/tracked-request.js'
 import {
   FakeMarkerChannel,
   TRANSACTION_CONFIG,

@@ -8,7 +8,7 @@ import {
 import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import { batchOf } from '../../../support/broker/fetch-fixture.js'
-import { settle } from '../../coordinator/asked.js'
+import { settle } from '../../coordinator/tracked-request.js'
 import { GROUP, partitionRequest, ShareFetchFixture, summary } from './share-fetch-fixture.js'
 
 const ACCEPT = 1

@@ -13,7 +13,7 @@ import { groupRecords } from '../../../../src/protocol/record-types.js'
 import { CompressionType } from '../../../../src/protocol/records/index.js'
 import type { GroupMetadataKey } from '../../../../src/protocol/schema/group-records.js'
 import { ManualClock } from '../../../support/storage/storage-fixture.js'
-import { TrackedRequest } from '../asked.js'
+import { TrackedRequest } from '../tracked-request.js'
 import { MemoryCoordinatorLog } from './memory-coordinator-log.js'
 
 export const COMMIT_TIMEOUT_MS = 5000

@@ -11,7 +11,7 @@ import type {
 } from '../../../../src/protocol/schema/share-state-records.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import { ManualClock } from '../../../support/storage/storage-fixture.js'
-import { settle } from '../asked.js'
+import { settle } from '../tracked-request.js'
 import { MemoryCoordinatorLog } from '../runtime/memory-coordinator-log.js'
 
 const TOPIC = 'ESIzRFVmd4iZqrvM3e7_AA'

@@ -1,7 +1,7 @@
 import t from 'tap'
 import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.js'
 import { assertMatch } from '../../../support/assert-match.js'
-import { TrackedRequest, settle } from '../asked.js'
+import { TrackedRequest, settle } from '../tracked-request.js'
 import {
   ABORT_INTERVAL_MS,
   EXPIRATION_INTERVAL_MS,

@@ -2,7 +2,7 @@ import t from 'tap'
 import { newTransaction } from '../../../../src/coordinator/transaction/transaction.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { assertMatch } from '../../../support/assert-match.js'
-import { settle } from '../asked.js'
+import { settle } from '../tracked-request.js'
 import { FIRST_PRODUCER_ID, ID, TestTransactions, TIMEOUT_MS } from './transaction-fixture.js'
 
 const { CONCURRENT_TRANSACTIONS, INVALID_PRODUCER_EPOCH, INVALID_PRODUCER_ID_MAPPING } = ErrorCode

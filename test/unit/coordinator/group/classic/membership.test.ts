@@ -3,7 +3,7 @@ import { MAX_PENDING_MEMBERS } from '../../../../../src/coordinator/group/classi
 import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
 import type { GroupMetadataValue } from '../../../../../src/protocol/schema/group-records.js'
 import { assertMatch } from '../../../../support/assert-match.js'
-import { settle } from '../../asked.js'
+import { settle } from '../../tracked-request.js'
 import {
   GROUP,
   INITIAL_DELAY_MS,

@@ -7,7 +7,7 @@ import type {
 import type { CoordinatorRecord } from '../../../../../src/coordinator/runtime/record.js'
 import { groupRecords } from '../../../../../src/protocol/record-types.js'
 import type { ConsumerGroupHeartbeatRequest } from '../../../../../src/protocol/schema/consumer-group-heartbeat.js'
-import { TrackedRequest, settle } from '../../asked.js'
+import { TrackedRequest, settle } from '../../tracked-request.js'
 import { MemoryCoordinatorLog } from '../../runtime/memory-coordinator-log.js'
 import { GROUP, TestGroups } from '../group-fixture.js'
 

@@ -1,7 +1,7 @@
 import t from 'tap'
 import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
 import { assertMatch } from '../../../../support/assert-match.js'
-import { settle } from '../../asked.js'
+import { settle } from '../../tracked-request.js'
 import { SESSION_TIMEOUT_MS, TestConsumerGroups } from './consumer-fixture.js'
 
 const { NONE, NOT_COORDINATOR } = ErrorCode

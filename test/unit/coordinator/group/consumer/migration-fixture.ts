@@ -9,7 +9,7 @@ import { decodeAssignment } from '../../../../../src/protocol/consumer-protocol.
 import { ErrorCode } from '../../../../../src/protocol/errors.js'
 import { ConsumerProtocolSubscription } from '../../../../../src/protocol/schema/consumer-protocol.js'
 import type { JoinGroupRequest } from '../../../../../src/protocol/schema/join-group.js'
-import { settle } from '../../asked.js'
+import { settle } from '../../tracked-request.js'
 import { MemoryCoordinatorLog } from '../../runtime/memory-coordinator-log.js'
 import {
   GROUP,

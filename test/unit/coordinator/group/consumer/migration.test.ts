@@ -5,7 +5,7 @@ import { ConsumerProtocolAssignment } from '../../../../../src/protocol/schema/c
 import type { GroupMetadataValue } from '../../../../../src/protocol/schema/group-records.js'
 import type { JoinGroupRequest } from '../../../../../src/protocol/schema/join-group.js'
 import { assertMatch } from '../../../../support/assert-match.js'
-import { settle } from '../../asked.js'
+import { settle } from '../../tracked-request.js'
 import {
   CONFIG,
   GROUP,

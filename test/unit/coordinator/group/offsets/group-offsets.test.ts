@@ -9,7 +9,7 @@ import {
   buildEndTxnMarker,
   ControlRecordType,
 } from '../../../../../src/protocol/records/index.js'
-import { settle } from '../../asked.js'
+import { settle } from '../../tracked-request.js'
 import { MemoryCoordinatorLog } from '../../runtime/memory-coordinator-log.js'
 import {
   CHECK_INTERVAL_MS,

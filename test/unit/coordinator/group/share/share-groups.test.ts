@@ -4,7 +4,7 @@ import type { ShareHeartbeatResponse } from '../../../../../src/coordinator/grou
 import { ErrorCode } from '../../../../../src/protocol/errors.js'
 import type { ShareGroupHeartbeatRequest } from '../../../../../src/protocol/schema/share-group-heartbeat.js'
 import { assertMatch } from '../../../../support/assert-match.js'
-import { settle } from '../../asked.js'
+import { settle } from '../../tracked-request.js'
 import { MemoryCoordinatorLog } from '../../runtime/memory-coordinator-log.js'
 import { idOf, nameOf, type Partitions, TestTopics } from '../consumer/consumer-fixture.js'
 import { CHECK_INTERVAL_MS, CONFIG, GROUP, TestGroups } from '../group-fixture.js'

@@ -4,7 +4,7 @@ import type { StreamsTopology } from '../../../../../src/coordinator/group/strea
 import { groupRecords } from '../../../../../src/protocol/record-types.js'
 import type { StreamsGroupHeartbeatRequest } from '../../../../../src/protocol/schema/streams-group-heartbeat.js'
 import { ManualClock } from '../../../../support/storage/storage-fixture.js'
-import { settle } from '../../asked.js'
+import { settle } from '../../tracked-request.js'
 import { MemoryCoordinatorLog } from '../../runtime/memory-coordinator-log.js'
 import { TestTopics } from '../consumer/consumer-fixture.js'
 import { CONFIG, GROUP, TestGroups } from '../group-fixture.js'

@@ -2,7 +2,7 @@ import t from 'tap'
 import { StreamsStatus } from '../../../../../src/coordinator/group/streams/topology.js'
 import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
 import { assertMatch } from '../../../../support/assert-match.js'
-import { settle } from '../../asked.js'
+import { settle } from '../../tracked-request.js'
 import { GROUP } from '../group-fixture.js'
 import {
   REBALANCE_TIMEOUT_MS,

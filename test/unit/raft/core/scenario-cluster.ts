@@ -21,7 +21,7 @@ import {
   type Voter,
   VoterSet,
 } from '../../../../src/raft/voter-set.js'
-import { formatContents, formatBatch, told } from '../../../support/raft/core/story-words.js'
+import { formatContents, formatBatch, formatMessage } from '../../../support/raft/core/message-format.js'
 
 /** Small enough to split a snapshot into several chunks. */
 const FETCH_BYTES = 100
@@ -226,7 +226,7 @@ export class ScenarioCluster {
     for (let next = this.#messages.shift(); next; next = this.#messages.shift()) {
       const { from, to, body, arrive } = next
       const isLost = this.#isolated.has(from) || this.#isolated.has(to)
-      this.#trace(`${from} -> ${to}  ${told(body)}${isLost ? ' (lost)' : ''}`)
+      this.#trace(`${from} -> ${to}  ${formatMessage(body)}${isLost ? ' (lost)' : ''}`)
       if (!isLost) arrive()
     }
   }

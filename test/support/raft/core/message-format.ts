@@ -34,7 +34,7 @@ export function formatContents(batch: EntryBatch): string {
 }
 
 /** Formats a Raft message as one line. */
-export function told(message: RaftRequest | RaftResponse): string {
+export function formatMessage(message: RaftRequest | RaftResponse): string {
   return 'error' in message ? formatResponse(message) : formatRequest(message)
 }
 

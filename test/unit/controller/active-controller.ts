@@ -1,6 +1,6 @@
 import { type ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
 import { FakeRaft } from './fake-raft.js'
-import { ControllerFixture } from './world.js'
+import { ControllerFixture } from './controller-fixture.js'
 
 /** Creates an active controller whose appends are committed immediately. */
 export function activeController(properties: Readonly<Record<string, string>> = {}): ControllerFixture<FakeRaft> {
