@@ -166,16 +166,12 @@ t.test('a voter rejects a candidate with a less complete log', async (t) => {
 
 t.test('a granted pre-vote does not bind the voter', async (t) => {
   const replica = new TestReplica()
-  t.match(replica.responseTo(voteRequest({ epoch: 0, candidateId: 2, preVote: true })), {
-    granted: true,
-  })
-  t.match(replica.responseTo(voteRequest({ epoch: 0, candidateId: 3, preVote: true })), {
-    granted: true,
-  })
-  t.strictSame(
-    replica.take().filter(({ type }) => type === 'persist'),
-    [],
-  )
+  for (const candidateId of [2, 3]) {
+    const effects = replica.receive(voteRequest({ epoch: 0, candidateId, preVote: true }))
+    const reply = effects.find(({ type }) => type === 'reply')
+    t.match(reply, { response: { granted: true } })
+    t.notOk(effects.some(({ type }) => type === 'persist'))
+  }
 })
 
 t.test('a follower with a live leader rejects pre-votes', async (t) => {
