@@ -203,7 +203,11 @@ t.test(
     }
     await send(1)
     t.strictSame(await consume(0), [ErrorCode.NONE, []])
-    t.strictSame(await consume(2), [ErrorCode.NONE, []], 'an offset above the high watermark is not an error')
+    t.strictSame(
+      await consume(2),
+      [ErrorCode.NONE, []],
+      'an offset above the high watermark is not an error',
+    )
     t.strictSame(await latest(), [ErrorCode.NONE, 0])
     plane.electLeader(topicId, 0, NODE_ID)
     plane.electLeader(topicId, 0, NODE_ID, [NODE_ID, 2])

@@ -113,7 +113,11 @@ t.test('a request that the peer does not support is rejected locally', async (t)
 t.test('ApiVersions falls back to version 0 for an older peer', async (t) => {
   const { world, request } = worldWith()
   const { requested, apiHandler } = versions()
-  const old = { ...apiHandler.request, versions: { min: 0, max: 2 }, advertised: { min: 0, max: 2 } }
+  const old = {
+    ...apiHandler.request,
+    versions: { min: 0, max: 2 },
+    advertised: { min: 0, max: 2 },
+  }
   await world.serve('there', 9093, [{ ...apiHandler, request: old }, heartbeats().apiHandler])
   t.equal(await world.run(request(5)), 5)
   t.strictSame(requested, [0])

@@ -1,9 +1,11 @@
 import { type ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
-import { FakeRaft } from './fake-raft.js'
 import { ControllerFixture } from './controller-fixture.js'
+import { FakeRaft } from './fake-raft.js'
 
 /** Creates an active controller whose appends are committed immediately. */
-export function activeController(properties: Readonly<Record<string, string>> = {}): ControllerFixture<FakeRaft> {
+export function activeController(
+  properties: Readonly<Record<string, string>> = {},
+): ControllerFixture<FakeRaft> {
   const fixture = new ControllerFixture(new FakeRaft(), properties)
   fixture.raft.autoCommit = true
   fixture.raft.elect()

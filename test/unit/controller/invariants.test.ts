@@ -22,8 +22,7 @@ const invariants: Record<string, (partition: PartitionImage, cluster: Cluster) =
   'the ISR and ELR are disjoint': ({ isr, elr }) => !elr.some((id) => isr.includes(id)),
   'no replica is listed twice': ({ isr, elr }) =>
     new Set([...isr, ...elr]).size === isr.length + elr.length,
-  'a non-empty ISR has a leader': ({ leader, isr }) =>
-    isr.length === 0 || leader !== -1,
+  'a non-empty ISR has a leader': ({ leader, isr }) => isr.length === 0 || leader !== -1,
   'there is a leader if an ELR member is active': ({ leader, elr }, { state }) =>
     leader !== -1 || !elr.some((id) => isActive(state, id)),
   'the last leader is remembered while there is none': ({ leader, lastKnownElr }) =>

@@ -57,9 +57,19 @@ t.test('a broker assigns replicas to directories (KIP-858)', async (t) => {
     directories: [],
   })
   cluster.heartbeat(1, { offlineLogDirs: [uuid('b')] })
-  assertMatch(t, cluster.partition('orders'), { leader: 1, isr: [1, 2] }, 'the replica is in the online directory')
+  assertMatch(
+    t,
+    cluster.partition('orders'),
+    { leader: 1, isr: [1, 2] },
+    'the replica is in the online directory',
+  )
   t.equal(codeOf(assign(0, uuid('b'))), ErrorCode.NONE)
-  assertMatch(t, cluster.partition('orders'), { leader: 2, isr: [2] }, 'the replica is in the offline directory')
+  assertMatch(
+    t,
+    cluster.partition('orders'),
+    { leader: 2, isr: [2] },
+    'the replica is in the offline directory',
+  )
 })
 
 t.test('directories are not recorded below metadata.version 3.7-IV2', async (t) => {

@@ -1,15 +1,19 @@
 import t from 'tap'
 import { ErrorCode } from '../../../src/protocol/errors.js'
+import { activeController, codeOf } from './active-controller.js'
 import { SESSION_MS } from './cluster.js'
-import { codeOf, activeController } from './active-controller.js'
 
 t.test('partition changes that exceed one batch are split into several', async (t) => {
   const fixture = activeController({ 'metadata.max.idle.interval.ms': '0' })
   await fixture.register('run 1')
   await fixture.heartbeat()
   const topic = { numPartitions: 9_990, replicationFactor: 1, assignments: [], configs: [] }
-  await fixture.runUntilSettled(fixture.request('CreateTopics', { topics: [{ ...topic, name: 'many' }] }))
-  await fixture.runUntilSettled(fixture.request('CreateTopics', { topics: [{ ...topic, name: 'more' }] }))
+  await fixture.runUntilSettled(
+    fixture.request('CreateTopics', { topics: [{ ...topic, name: 'many' }] }),
+  )
+  await fixture.runUntilSettled(
+    fixture.request('CreateTopics', { topics: [{ ...topic, name: 'more' }] }),
+  )
   const before = fixture.raft.appended.length
   fixture.advance(SESSION_MS)
   t.strictSame(
@@ -41,13 +45,17 @@ t.test('a large decision accounts for concurrent decisions', async (t) => {
   await fixture.register('run 1')
   await fixture.heartbeat()
   const topic = { numPartitions: 1000, replicationFactor: 1, assignments: [], configs: [] }
-  const late = fixture.runUntilSettled(fixture.request('CreateTopics', { topics: [{ ...topic, name: 'orders' }] }))
+  const late = fixture.runUntilSettled(
+    fixture.request('CreateTopics', { topics: [{ ...topic, name: 'orders' }] }),
+  )
   t.equal((await fixture.create('orders')).topics[0]!.errorCode, ErrorCode.NONE)
   t.equal((await late).topics[0]!.errorCode, ErrorCode.TOPIC_ALREADY_EXISTS)
   t.equal(fixture.loader.image.topicsByName.get('orders')!.partitions.size, 1)
 
   const lost = codeOf(
-    fixture.runUntilSettled(fixture.request('CreateTopics', { topics: [{ ...topic, name: 'lost' }] })),
+    fixture.runUntilSettled(
+      fixture.request('CreateTopics', { topics: [{ ...topic, name: 'lost' }] }),
+    ),
   )
   fixture.raft.loseLeadership()
   t.equal(await lost, ErrorCode.NOT_CONTROLLER)

@@ -2,8 +2,8 @@ import t from 'tap'
 import type { ControllerApi, ControllerRequestContext } from '../../../src/controller/channel.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { requestOf } from './cluster.js'
-import { FakeRaft } from './fake-raft.js'
 import { ControllerFixture } from './controller-fixture.js'
+import { FakeRaft } from './fake-raft.js'
 
 const REFUSED = ErrorCode.THROTTLING_QUOTA_EXCEEDED
 

@@ -121,7 +121,11 @@ t.test('a removed replica is no longer an eligible leader when it is added again
 t.test(
   'a removed replica in the ELR does not block the election of the last known leader',
   async (t) => {
-    const settled = { ...reassigningCluster().partition('orders'), removingReplicas: [], addingReplicas: [] }
+    const settled = {
+      ...reassigningCluster().partition('orders'),
+      removingReplicas: [],
+      addingReplicas: [],
+    }
     const partition = { ...settled, leader: -1, isr: [], elr: [4], lastKnownElr: [3] }
     const change = partitionChange({
       topicId: TOPIC_ID,

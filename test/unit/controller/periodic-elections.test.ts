@@ -1,8 +1,8 @@
 import t from 'tap'
 import { MAX_ELECTIONS } from '../../../src/controller/elections.js'
 import { encodeRecord } from '../../../src/metadata/record.js'
-import { FakeRaft } from './fake-raft.js'
 import { ControllerFixture } from './controller-fixture.js'
+import { FakeRaft } from './fake-raft.js'
 
 /** `leader.imbalance.check.interval.seconds` and `unclean.leader.election.interval.ms` */
 const INTERVAL_MS = 300_000
@@ -10,7 +10,9 @@ const SESSION_MS = '100000000'
 const QUIET = { 'metadata.max.idle.interval.ms': '0', 'broker.session.timeout.ms': SESSION_MS }
 
 /** An active controller with brokers 1 and 2. */
-async function twoBrokers(properties: Readonly<Record<string, string>> = {}): Promise<ControllerFixture<FakeRaft>> {
+async function twoBrokers(
+  properties: Readonly<Record<string, string>> = {},
+): Promise<ControllerFixture<FakeRaft>> {
   const fixture = new ControllerFixture(new FakeRaft(), { ...QUIET, ...properties })
   fixture.raft.autoCommit = true
   fixture.raft.elect()
@@ -18,7 +20,11 @@ async function twoBrokers(properties: Readonly<Record<string, string>> = {}): Pr
   return fixture
 }
 
-async function start(fixture: ControllerFixture<FakeRaft>, id: number, run = 'run 1'): Promise<void> {
+async function start(
+  fixture: ControllerFixture<FakeRaft>,
+  id: number,
+  run = 'run 1',
+): Promise<void> {
   await fixture.register(run, id)
   await fixture.heartbeat(id)
 }
@@ -29,7 +35,12 @@ async function stop(fixture: ControllerFixture<FakeRaft>, id: number): Promise<v
   await fixture.runUntilSettled(fixture.heartbeat(id, { wantFence: true, wantShutDown: true }))
 }
 
-function create(fixture: ControllerFixture<FakeRaft>, name: string, partitions = 1, configs: object[] = []) {
+function create(
+  fixture: ControllerFixture<FakeRaft>,
+  name: string,
+  partitions = 1,
+  configs: object[] = [],
+) {
   const assignments = Array.from({ length: partitions }, (_, partitionIndex) => ({
     partitionIndex,
     brokerIds: [1, 2],
@@ -49,7 +60,10 @@ async function rejoin(fixture: ControllerFixture<FakeRaft>, name: string): Promi
       {
         topicId,
         partitions: [...partitions].map(([partitionIndex, { leaderEpoch, partitionEpoch }]) => ({
-           partitionIndex, leaderEpoch, partitionEpoch, newIsrWithEpochs,
+          partitionIndex,
+          leaderEpoch,
+          partitionEpoch,
+          newIsrWithEpochs,
         })),
       },
     ],

@@ -11,10 +11,10 @@ import { METADATA_DIRECTORY, openQuorum } from '../../../src/raft/quorum.js'
 import { assertMatch } from '../../support/assert-match.js'
 import { openMetadataLog } from '../../support/metadata-log.js'
 import { until } from '../../support/until.js'
+import { activeController, codeOf } from './active-controller.js'
 import { SESSION_MS, uuid } from './cluster.js'
-import { FakeRaft } from './fake-raft.js'
-import { codeOf, activeController } from './active-controller.js'
 import { ControllerFixture } from './controller-fixture.js'
+import { FakeRaft } from './fake-raft.js'
 
 /** `metadata.max.idle.interval.ms` */
 const IDLE_MS = 500
@@ -153,7 +153,10 @@ t.test('a non-empty log is not bootstrapped again', async (t) => {
   fixture.raft.elect()
   t.strictSame(fixture.raft.appended, [])
   t.equal(fixture.controller.isActive, true)
-  const { errorCode } = await fixture.request('AllocateProducerIds', { brokerId: 1, brokerEpoch: 1 })
+  const { errorCode } = await fixture.request('AllocateProducerIds', {
+    brokerId: 1,
+    brokerEpoch: 1,
+  })
   t.equal(errorCode, ErrorCode.STALE_BROKER_EPOCH, 'nothing to wait for')
 })
 
@@ -215,7 +218,11 @@ t.test('a suspended controller renews broker sessions instead of fencing', async
   clock.runNext()
   t.equal(fixture.loader.image.brokers.get(1)!.fenced, false)
   clock.runNext()
-  t.equal(fixture.loader.image.brokers.get(1)!.fenced, true, 'fenced when the renewed session expires')
+  t.equal(
+    fixture.loader.image.brokers.get(1)!.fenced,
+    true,
+    'fenced when the renewed session expires',
+  )
 })
 
 t.test('a stalled controller processes queued heartbeats before fencing', async (t) => {

@@ -36,7 +36,8 @@ t.test('lookups stay correct after arbitrary changes', async (t) => {
       const exists = acls.some(
         (each) => JSON.stringify({ ...each, id: acl.id }) === JSON.stringify(acl),
       )
-      if (index.has(acl) !== exists) t.fail(`step ${step}: has() is wrong for ${JSON.stringify(acl)}`)
+      if (index.has(acl) !== exists)
+        t.fail(`step ${step}: has() is wrong for ${JSON.stringify(acl)}`)
       if (exists) continue
       acls.push(acl)
       index.add(acl)

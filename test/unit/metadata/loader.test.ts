@@ -21,9 +21,9 @@ import {
   PAYMENTS,
   partition,
   removeTopic,
+  sampleRecords,
   stateOf,
   topic,
-  sampleRecords,
 } from './records.js'
 
 t.test('a batch publishes each change once, however many records it has', async (t) => {
@@ -182,7 +182,11 @@ t.test('clears the ELRs of one topic or of all topics (KIP-966)', async (t) => {
     .topicsByName.get('orders')!
     .partitions.get(0)!
   for (const topicName of ['orders', '']) {
-    const image = stateOf(...sampleRecords, { type: 'ClearElrRecord', version: 0, data: { topicName } })
+    const image = stateOf(...sampleRecords, {
+      type: 'ClearElrRecord',
+      version: 0,
+      data: { topicName },
+    })
     const after = image.topicsByName.get('orders')!.partitions.get(0)!
     const partitionEpoch = before.partitionEpoch + 1
     t.strictSame(after, { ...before, elr: [], lastKnownElr: [], partitionEpoch })

@@ -19,9 +19,9 @@ import {
   PAYMENTS,
   partition,
   removeTopic,
+  sampleRecords,
   stateOf,
   topic,
-  sampleRecords,
 } from './records.js'
 
 t.test('a snapshot restores the original image', async (t) => {

@@ -78,7 +78,10 @@ t.test('a large frame uses memory for received bytes, not for its declared size'
   const before = process.memoryUsage().arrayBuffers
   const readers = Array.from({ length: 100 }, () => new FrameReader(64 * 1024 * 1024))
   for (const each of readers) read(each, Buffer.concat([head, Buffer.alloc(10_000)]))
-  t.ok(process.memoryUsage().arrayBuffers - before < 10_000_000, '100 partial frames use little memory')
+  t.ok(
+    process.memoryUsage().arrayBuffers - before < 10_000_000,
+    '100 partial frames use little memory',
+  )
   t.equal(readers.length, 100)
 })
 

@@ -25,5 +25,9 @@ const heartbeatHandler = (errorCode: number = ErrorCode.NONE) =>
 
 /** Returns a dispatcher for Heartbeat requests, whose member id selects the behaviour. */
 export function dispatcherWith(...interceptors: RequestInterceptor[]) {
-  return new RequestDispatcher({ handlers: [heartbeatHandler()], logger: silentLogger, interceptors })
+  return new RequestDispatcher({
+    handlers: [heartbeatHandler()],
+    logger: silentLogger,
+    interceptors,
+  })
 }

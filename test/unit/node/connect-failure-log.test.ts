@@ -31,7 +31,10 @@ t.test('a failure is logged with its remedy, once a minute for each node', async
     /SASL authentication failed: invalid credentials; check the credentials in listener\.name\.controller\..*jaas/,
   ])
   t.equal(reasons.length, 1)
-  logFailure({ ...ADDRESS, port: 9094 }, new NetworkError('SELF_SIGNED_CERT_IN_CHAIN', 'self-signed'))
+  logFailure(
+    { ...ADDRESS, port: 9094 },
+    new NetworkError('SELF_SIGNED_CERT_IN_CHAIN', 'self-signed'),
+  )
   t.match(reasons[1], /ssl\.truststore\.location/)
   clock.advanceTo(60_000)
   logFailure(ADDRESS, WRONG_PASSWORD)

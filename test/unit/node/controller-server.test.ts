@@ -176,7 +176,10 @@ t.test('the feature epoch is the offset of the last feature change', async (t) =
   for (const id of IDS) await controllers.stop(id)
   for (const id of IDS) await controllers.start(id)
   const restarted = await controllers.versions((await controllers.leader()).nodeId)
-  t.ok(restarted.finalizedFeaturesEpoch >= committed, 'after a restart, the epoch covers the loaded log')
+  t.ok(
+    restarted.finalizedFeaturesEpoch >= committed,
+    'after a restart, the epoch covers the loaded log',
+  )
 })
 
 t.test("the controller listener has its own APIs, in Apache Kafka's versions", async (t) => {

@@ -14,7 +14,10 @@ function watch(voters: readonly string[], isTakenForLeader = false) {
     raft: { voters: set, addressOf: (id) => set.get(id)?.endpoints[0] },
     isTakenForLeader: () => isTakenForLeader,
     clock: world.clock,
-    logger: { ...silentLogger, warn: (fields: object, text: string) => warnings.push([fields, text]) },
+    logger: {
+      ...silentLogger,
+      warn: (fields: object, text: string) => warnings.push([fields, text]),
+    },
   })
   return { watcher, pass: (ms: number) => world.pass(ms), warnings }
 }
@@ -42,7 +45,9 @@ t.test('a node that waits for a leader logs the cause once', async (t) => {
 t.test('an uninitialized quorum and a duplicate node.id are reported', async (t) => {
   const uninitialized = watch([])
   await uninitialized.pass(10_000)
-  assertMatch(t, uninitialized.warnings, [[{}, /formatted with --standalone or --initial-controllers$/]])
+  assertMatch(t, uninitialized.warnings, [
+    [{}, /formatted with --standalone or --initial-controllers$/],
+  ])
   const duplicate = watch([], true)
   await duplicate.pass(10_000)
   assertMatch(t, duplicate.warnings, [[{ nodeId: 1 }, /^Duplicate node\.id/]])

@@ -173,7 +173,10 @@ t.test('a node detects a leader with its own node id', async (t) => {
   await replicas.world.runUntil(() => leader.core.state.name === 'leader')
   const others = new Replicas(t, replicas.world)
   const bootstrap = { 'controller.quorum.bootstrap.servers': 'node-1:9093' }
-  const [duplicate, broker] = [await others.broker(1, bootstrap), await others.broker(BROKER, bootstrap)]
+  const [duplicate, broker] = [
+    await others.broker(1, bootstrap),
+    await others.broker(BROKER, bootstrap),
+  ]
   await replicas.world.runUntil(() => broker.leaderAndEpoch.leaderId === 1)
   await replicas.world.runUntil(() => others.transports.get(1)!.isReportedAsLeader)
   t.equal(duplicate.leaderAndEpoch.leaderId, -1)

@@ -79,7 +79,8 @@ t.test('a controller is added and removed on request', async (t) => {
   const add = (nodeId = 1) =>
     world.run(
       controllers.clientOf(nodeId).send(AddRaftVoterRequest, AddRaftVoterResponse, LATEST_VERSION, {
-         ...key, timeoutMs: 1000,
+        ...key,
+        timeoutMs: 1000,
         listeners: [{ name: 'CONTROLLER', host: 'node-2', port: 9093 }],
       }),
     )
@@ -89,7 +90,9 @@ t.test('a controller is added and removed on request', async (t) => {
   t.equal((await add()).errorCode, ErrorCode.DUPLICATE_VOTER)
   const removed = await world.run(
     controllers.clientOf(1).send(RemoveRaftVoterRequest, RemoveRaftVoterResponse, LATEST_VERSION, {
-       ...key, voterId: 1, voterDirectoryId: controllers.directoryOf(1),
+      ...key,
+      voterId: 1,
+      voterDirectoryId: controllers.directoryOf(1),
     }),
   )
   t.match(removed, { errorCode: ErrorCode.NONE, errorMessage: null })

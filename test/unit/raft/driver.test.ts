@@ -124,7 +124,8 @@ t.test('a leader is notified only after it has seen all records before its epoch
   driver.register(recorder)
   await machine.until(() => recorder.events.some((line) => line.startsWith('leader 1')))
   t.ok(
-    recorder.events.indexOf('1: a') < recorder.events.findIndex((line) => line.startsWith('leader 1')),
+    recorder.events.indexOf('1: a') <
+      recorder.events.findIndex((line) => line.startsWith('leader 1')),
   )
 })
 

@@ -5,14 +5,7 @@ import { metadata } from '../../../../src/broker/api/metadata.js'
 import type { Handler } from '../../../../src/network/handler.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { assertMatch } from '../../../support/assert-match.js'
-import {
-  type Body,
-  feature,
-  peer,
-  sendRequest,
-  servicesOf,
-  stateOf,
-} from '../admin-fixtures.js'
+import { type Body, feature, peer, sendRequest, servicesOf, stateOf } from '../admin-fixtures.js'
 
 const SOFTWARE = { clientSoftwareName: 'test', clientSoftwareVersion: '1.0' }
 
@@ -51,9 +44,16 @@ t.test("ApiVersions returns the cluster's features", async (t) => {
   ])
   t.ok(names(body.supportedFeatures).includes('group.version'))
   const dynamic = await sendRequest(handlerOf(1), 4, SOFTWARE)
-  t.ok(names(dynamic.finalizedFeatures).includes('kraft.version'), 'a dynamic quorum finalizes kraft.version')
+  t.ok(
+    names(dynamic.finalizedFeatures).includes('kraft.version'),
+    'a dynamic quorum finalizes kraft.version',
+  )
   const older = await sendRequest(handlerOf(), 3, SOFTWARE)
-  t.strictSame(names(older.supportedFeatures), ['metadata.version'], 'version 3 omits features with minimum level 0')
+  t.strictSame(
+    names(older.supportedFeatures),
+    ['metadata.version'],
+    'version 3 omits features with minimum level 0',
+  )
 })
 
 t.test('ApiVersions records the client software', async (t) => {

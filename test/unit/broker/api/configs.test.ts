@@ -265,7 +265,10 @@ t.test('IncrementalAlterConfigs', async (t) => {
 
   t.test('rejects duplicate resources and config names', async (t) => {
     const twice = invalidRequest('Each resource must appear at most once.')
-    t.strictSame((await alter([resourceOf(TOPIC, 'a'), resourceOf(TOPIC, 'a')])).outcomes, [twice, twice])
+    t.strictSame((await alter([resourceOf(TOPIC, 'a'), resourceOf(TOPIC, 'a')])).outcomes, [
+      twice,
+      twice,
+    ])
     const keys = [op(0, 'retention.ms', '1'), op(0, 'retention.ms', '2')]
     const { outcomes, requests } = await alter([resourceOf(TOPIC, 'a', ...keys)])
     t.strictSame(outcomes, [invalidRequest('Error due to duplicate config keys')])
@@ -278,7 +281,8 @@ t.test('IncrementalAlterConfigs', async (t) => {
       'Cannot update these configs at default cluster level, broker id must be specified: [listeners]'
     const needsPrefix =
       'These security configs can be dynamically updated only per-listener using the listener prefix: [ssl.keystore.password]'
-    const invalidThreads = 'Invalid value x for configuration num.io.threads: Not a number of type INT'
+    const invalidThreads =
+      'Invalid value x for configuration num.io.threads: Not a number of type INT'
     const invalidConnections =
       'Invalid value x for configuration max.connections: Not a number of type INT'
     const invalidRate =
@@ -292,7 +296,11 @@ t.test('IncrementalAlterConfigs', async (t) => {
       ['x', [], invalidRequest('Node id must be an integer, but it is: x')],
       ['1', [op(0, 'ssl.keystore.password', 'x')], invalidRequest(needsPrefix)],
       ['1', [op(0, 'num.io.threads', 'x')], invalidRequest(invalidThreads)],
-      ['1', [op(0, 'listener.name.plaintext.max.connections', 'x')], invalidRequest(invalidConnections)],
+      [
+        '1',
+        [op(0, 'listener.name.plaintext.max.connections', 'x')],
+        invalidRequest(invalidConnections),
+      ],
       ['1', [op(0, 'leader.replication.throttled.rate', '-1')], invalidRequest(invalidRate)],
       ['', [op(0, 'follower.replication.throttled.rate', '0')], OK],
       ['1', [op(2, 'num.io.threads', '1')], [INVALID_CONFIG, notAList]],
@@ -329,7 +337,10 @@ t.test('IncrementalAlterConfigs', async (t) => {
     const services = brokerServices(
       denyingAuthorizer((operation) => operation === AclOperation.ALTER_CONFIGS),
     )
-    const { outcomes, requests } = await alter([resourceOf(TOPIC, 'a'), resourceOf(GROUP, 'g')], services)
+    const { outcomes, requests } = await alter(
+      [resourceOf(TOPIC, 'a'), resourceOf(GROUP, 'g')],
+      services,
+    )
     t.strictSame(outcomes, [
       [ErrorCode.TOPIC_AUTHORIZATION_FAILED, 'Topic authorization failed.'],
       [ErrorCode.GROUP_AUTHORIZATION_FAILED, 'Group authorization failed.'],

@@ -12,7 +12,13 @@ import {
   type HandlerOutcome,
   newPeer,
 } from '../../../support/broker/data-plane-fixture.js'
-import { batchOf, bodyOf, createFixture, summary, VERSION } from '../../../support/broker/fetch-fixture.js'
+import {
+  batchOf,
+  bodyOf,
+  createFixture,
+  summary,
+  VERSION,
+} from '../../../support/broker/fetch-fixture.js'
 import { MEGABYTE } from '../../../support/storage/storage-fixture.js'
 
 const UNKNOWN_ID = 'ESIzRFVmd4iZqrvM3e7_EA'

@@ -55,7 +55,8 @@ function zstdBomb(mebibytes: number): Buffer {
   return batch
 }
 
-const partitionOf = (outcome: HandlerOutcome) => (outcome as Body).responses[0].partitionResponses[0]
+const partitionOf = (outcome: HandlerOutcome) =>
+  (outcome as Body).responses[0].partitionResponses[0]
 
 t.test('batches are appended in arrival order', async (t) => {
   const { plane, send } = await createFixture(t)

@@ -182,7 +182,9 @@ t.test('CreatePartitions', async (t) => {
     { name: 'b', errorCode: TOPIC_AUTHORIZATION_FAILED },
     { name: 'c', errorCode: INVALID_REQUEST, errorMessage: 'Duplicate topic name.' },
   ])
-  assertMatch(t, controller.requests, [{ request: { topics: [{ name: 'a' }], validateOnly: true } }])
+  assertMatch(t, controller.requests, [
+    { request: { topics: [{ name: 'a' }], validateOnly: true } },
+  ])
 })
 
 t.test('DeleteTopics', async (t) => {
@@ -248,7 +250,10 @@ t.test('DeleteTopics', async (t) => {
     const unknownId = 'dddddddddddddddddddddA'
     for (const [topics, expected] of [
       [[named('no')], { name: 'no', errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }],
-      [[byId(unknownId)], { name: null, topicId: unknownId, errorCode: ErrorCode.UNKNOWN_TOPIC_ID }],
+      [
+        [byId(unknownId)],
+        { name: null, topicId: unknownId, errorCode: ErrorCode.UNKNOWN_TOPIC_ID },
+      ],
       [[byId(ZERO_UUID)], { name: null, errorCode: INVALID_REQUEST }],
       [[{ name: 'a', topicId: TOPIC_A }], { name: 'a', errorCode: INVALID_REQUEST }],
       [[named('a'), named('a')], { name: 'a', errorCode: INVALID_REQUEST }],

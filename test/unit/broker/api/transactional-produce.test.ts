@@ -6,7 +6,7 @@ import { buildEndTxnMarker, ControlRecordType } from '../../../../src/protocol/r
 import { assertMatch } from '../../../support/assert-match.js'
 import { type Body, DataPlane, newPeer } from '../../../support/broker/data-plane-fixture.js'
 import { type BatchOptions, batchOf, START_MS } from '../../../support/storage/storage-fixture.js'
-import { TrackedRequest, settle } from '../../coordinator/tracked-request.js'
+import { settle, TrackedRequest } from '../../coordinator/tracked-request.js'
 
 /** The Produce versions that differ in transaction handling. */
 const VERIFIES = 10

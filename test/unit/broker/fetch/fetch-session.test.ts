@@ -15,9 +15,9 @@ import {
   batchOf,
   bodyOf,
   createFixture,
+  type FetchTarget,
   summary,
   VERSION,
-  type FetchTarget,
 } from '../../../support/broker/fetch-fixture.js'
 import { ManualClock } from '../../../support/storage/storage-fixture.js'
 
@@ -29,11 +29,19 @@ t.test('incremental requests and responses contain only changes (KIP-227)', asyn
   const { sessionId, responses } = await sendFetch(all, { sessionEpoch: 0 })
   t.ok(sessionId > 0)
   t.equal(responses[0].partitions.length, 3)
-  const fetchIncremental = async (sessionEpoch: number, requested: readonly FetchTarget[] = [], more: object = {}) => {
+  const fetchIncremental = async (
+    sessionEpoch: number,
+    requested: readonly FetchTarget[] = [],
+    more: object = {},
+  ) => {
     const response = await sendFetch(requested, { sessionId, sessionEpoch, ...more })
     return response.errorCode === 0 ? summary(response) : response.errorCode
   }
-  t.strictSame(await fetchIncremental(1), [[0, 0, ['cat']]], 'an unchanged offset returns the same records')
+  t.strictSame(
+    await fetchIncremental(1),
+    [[0, 0, ['cat']]],
+    'an unchanged offset returns the same records',
+  )
   t.strictSame(await fetchIncremental(2, [{ topicId, fetchOffset: 1 }]), [])
   await plane.append('pets', batchOf('dog'), 1)
   t.strictSame(await fetchIncremental(3), [[1, 0, ['dog']]])
@@ -53,12 +61,20 @@ t.test('incremental requests and responses contain only changes (KIP-227)', asyn
   t.equal((await sendFetch([], { sessionId: 99, sessionEpoch: 1 })).errorCode, 70)
   const other = fetch({ ...plane, fetchSessions: newFetchSessions(plane) })
   const named = await plane.request(other, 12, { ...bodyOf([]), sessionId, sessionEpoch: 6 })
-  t.equal((named as Body).errorCode, ErrorCode.FETCH_SESSION_ID_NOT_FOUND, 'the session is in another cache')
+  t.equal(
+    (named as Body).errorCode,
+    ErrorCode.FETCH_SESSION_ID_NOT_FOUND,
+    'the session is in another cache',
+  )
   t.equal(
     (await sendFetch([], { sessionId, sessionEpoch: 6 }, 12)).errorCode,
     ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR,
   )
-  t.equal((await sendFetch([], { sessionId, sessionEpoch: -1 })).errorCode, 0, 'epoch -1 closes the session')
+  t.equal(
+    (await sendFetch([], { sessionId, sessionEpoch: -1 })).errorCode,
+    0,
+    'epoch -1 closes the session',
+  )
   t.equal(await fetchIncremental(6), ErrorCode.FETCH_SESSION_ID_NOT_FOUND)
 })
 

@@ -8,9 +8,9 @@ import { type Body, DataPlane, newPeer } from '../../../support/broker/data-plan
 import {
   batchOf,
   bodyOf,
+  type FetchTarget,
   summary,
   VERSION,
-  type FetchTarget,
 } from '../../../support/broker/fetch-fixture.js'
 import { MAX_LAG_MS } from '../../../support/broker/replication/test-broker.js'
 import type { Teardown } from '../../../support/teardown.js'

@@ -13,7 +13,10 @@ import type {
 } from '../../../../src/protocol/schema/alter-partition.js'
 import { ManualClock } from '../../../support/storage/storage-fixture.js'
 
-type PendingRequest = { readonly request: AlterPartitionRequest; respond(codes?: ErrorCode[]): void }
+type PendingRequest = {
+  readonly request: AlterPartitionRequest
+  respond(codes?: ErrorCode[]): void
+}
 
 /** A controller whose responses the test triggers. */
 class TestController {

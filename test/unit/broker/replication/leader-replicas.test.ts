@@ -225,7 +225,11 @@ t.test('ISR changes that the controller rejects are handled by error code', asyn
   }
   t.strictSame(rejectWith(ErrorCode.INELIGIBLE_REPLICA), [false, 2], 'the change is reverted')
   t.strictSame(rejectWith(ErrorCode.OPERATION_NOT_ATTEMPTED), [false, 2])
-  t.strictSame(rejectWith(ErrorCode.INVALID_UPDATE_VERSION), [false, 3], 'waits for a metadata update')
+  t.strictSame(
+    rejectWith(ErrorCode.INVALID_UPDATE_VERSION),
+    [false, 3],
+    'waits for a metadata update',
+  )
   t.strictSame(rejectWith(ErrorCode.FENCED_LEADER_EPOCH), [false, 3])
   t.strictSame(rejectWith(ErrorCode.NEW_LEADER_ELECTED), [false, 3])
   t.strictSame(rejectWith(ErrorCode.NOT_CONTROLLER), [true, 3], 'the change is retried')

@@ -298,6 +298,9 @@ t.test('invalid moves are rejected', async (t) => {
   t.equal(await move('/b', 'none'), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
   t.equal(await move('/b', 'elsewhere'), ErrorCode.REPLICA_NOT_AVAILABLE)
   plane.electLeader(topicId, 0, plane.nodeId, [plane.nodeId, 2])
-  t.ok(plane.partition('elsewhere').log.directory.startsWith('/b/'), 'the requested directory is used')
+  t.ok(
+    plane.partition('elsewhere').log.directory.startsWith('/b/'),
+    'the requested directory is used',
+  )
   t.ok((await describe()).length > 0)
 })

@@ -6,7 +6,7 @@ import { RecordState } from '../../../../src/broker/share/run-list.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import { DataPlane } from '../../../support/broker/data-plane-fixture.js'
 import { until } from '../../../support/until.js'
-import { acquire, batchesFrom, SETTINGS, acks, shareFixture } from './share-fixture.js'
+import { acks, acquire, batchesFrom, SETTINGS, shareFixture } from './share-fixture.js'
 
 const { ACCEPT, REJECT } = AcknowledgeType
 const { ACKNOWLEDGED, ARCHIVED, ARCHIVING } = RecordState

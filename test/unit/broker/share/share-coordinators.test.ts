@@ -8,7 +8,7 @@ import { NetworkError } from '../../../../src/env/net/network.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import { ManualClock } from '../../../support/storage/storage-fixture.js'
-import { TrackedRequest, settle } from '../../coordinator/pending.js'
+import { settle, TrackedRequest } from '../../coordinator/tracked-request.js'
 import { ClusterMetadata } from '../cluster-metadata.js'
 import { FakeBrokers } from '../fake-brokers.js'
 
@@ -53,11 +53,11 @@ function createFixture({ hasStates = true } = {}) {
     metadata,
     own: {
       partitionFor: (key: string) => Number(key.split(':').at(-1)),
-              initialize: handle,
-        read: handle,
-        write: handle,
-        delete: handle,
-        readSummary: handle,
+      initialize: handle,
+      read: handle,
+      write: handle,
+      delete: handle,
+      readSummary: handle,
     } as never,
     brokers,
     createTopic: async () => {
@@ -70,8 +70,13 @@ function createFixture({ hasStates = true } = {}) {
   const write = (partition: number, startOffset = 0) =>
     persister.write('g', [
       {
-         topicId, partition, startOffset, stateEpoch: 0, leaderEpoch: 0,
-         deliveryCompleteCount: 0, stateBatches: [],
+        topicId,
+        partition,
+        startOffset,
+        stateEpoch: 0,
+        leaderEpoch: 0,
+        deliveryCompleteCount: 0,
+        stateBatches: [],
       },
     ])
   return { persister, metadata, topicId, brokers, own, created, clock, write }

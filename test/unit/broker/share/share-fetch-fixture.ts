@@ -73,7 +73,12 @@ export class Member {
 
   async acknowledge(topics: readonly object[], more: object = {}): Promise<Body> {
     const request = this.#request(topics, more)
-    const response = await this.fixture.plane.request(this.fixture.acknowledge, VERSION, request, this.peer)
+    const response = await this.fixture.plane.request(
+      this.fixture.acknowledge,
+      VERSION,
+      request,
+      this.peer,
+    )
     this.epoch++
     return response as Body
   }
@@ -136,7 +141,11 @@ export class ShareFetchFixture {
 }
 
 /** Builds a request entry for one partition. Each acknowledgement is `[first, last, ...types]`. */
-export const partitionRequest = (topicId: string, partitionIndex = 0, ...acks: readonly number[][]) => ({
+export const partitionRequest = (
+  topicId: string,
+  partitionIndex = 0,
+  ...acks: readonly number[][]
+) => ({
   topicId,
   partitions: [
     {

@@ -124,7 +124,9 @@ t.test('locks are renewed by a request that fetches nothing', async (t) => {
   const renewed = await one.fetch([partitionRequest(topicId, 0, [0, 0, RENEW])], renewal)
   t.match(renewed.responses[0].partitions[0], { acknowledgeErrorCode: 0 })
   fixture.plane.clock.advance(20_000)
-  t.strictSame(summary(await fixture.member('two').fetch([partitionRequest(topicId)])), [[0, 0, [], []]])
+  t.strictSame(summary(await fixture.member('two').fetch([partitionRequest(topicId)])), [
+    [0, 0, [], []],
+  ])
   const wrong = await one.fetch([partitionRequest(topicId, 0, [0, 0, RENEW])], { isRenewAck: true })
   t.equal(wrong.errorCode, ErrorCode.INVALID_REQUEST)
 })
@@ -162,10 +164,13 @@ t.test('invalid sessions are rejected as in Apache Kafka', async (t) => {
   const early = await one.fetch([partitionRequest(topicId, 0, [0, 0, ACCEPT])])
   t.equal(early.errorCode, ErrorCode.INVALID_REQUEST)
   const unknown = 'AAAAAAAAAAAAAAAAAAAAAg'
-  t.strictSame(summary(await one.fetch([partitionRequest(unknown), partitionRequest(topicId, 5)])), [
-    [0, ErrorCode.UNKNOWN_TOPIC_ID, [], []],
-    [5, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, [], []],
-  ])
+  t.strictSame(
+    summary(await one.fetch([partitionRequest(unknown), partitionRequest(topicId, 5)])),
+    [
+      [0, ErrorCode.UNKNOWN_TOPIC_ID, [], []],
+      [5, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, [], []],
+    ],
+  )
   one.epoch = 5
   t.equal((await one.fetch()).errorCode, ErrorCode.INVALID_SHARE_SESSION_EPOCH)
   one.epoch = 0

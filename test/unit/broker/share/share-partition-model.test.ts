@@ -4,7 +4,7 @@ import type { OffsetRange } from '../../../../src/broker/share/run-list.js'
 import { type Random, seededRandom } from '../../../../src/env/random.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { ManualClock } from '../../../support/storage/storage-fixture.js'
-import { MemoryPersister, type Fixture, SETTINGS, shareFixture } from './share-fixture.js'
+import { type Fixture, MemoryPersister, SETTINGS, shareFixture } from './share-fixture.js'
 
 const RUNS = 60
 const STEPS = 120
@@ -81,7 +81,12 @@ class Run {
     const before = this.fixture && this.states()
     const { settings, clock, persister } = this
     this.fixture?.partition.close()
-    this.fixture = await shareFixture({ settings, clock, persister, leaderEpoch: this.leaderEpoch++ })
+    this.fixture = await shareFixture({
+      settings,
+      clock,
+      persister,
+      leaderEpoch: this.leaderEpoch++,
+    })
     this.history.held.clear()
     if (before === undefined) return
     const after = this.states()
@@ -100,7 +105,8 @@ class Run {
     // A new leader may start earlier within a compaction gap.
     const next = this.log.find(({ lastOffset }) => lastOffset >= startOffset)
     const firstRecord = Math.max(startOffset, next?.firstOffset ?? 0)
-    if (firstRecord < this.#firstRecord) throw new Error(`the start offset decreased to ${firstRecord}`)
+    if (firstRecord < this.#firstRecord)
+      throw new Error(`the start offset decreased to ${firstRecord}`)
     this.#firstRecord = firstRecord
     const states = new Map<number, { isDone: boolean; count: number }>()
     for (const { firstOffset, lastOffset } of this.log) {
@@ -178,7 +184,11 @@ class Run {
     if (chosen.length === 0) return
     const acks = chosen
       .sort(([one], [other]) => one - other)
-      .map(([offset, lock]) => ({ offset, lock, type: only ?? KINDS[this.random.int(KINDS.length)]! }))
+      .map(([offset, lock]) => ({
+        offset,
+        lock,
+        type: only ?? KINDS[this.random.int(KINDS.length)]!,
+      }))
     this.persister.errorCode = this.random.int(8) === 0 ? ErrorCode.NOT_COORDINATOR : ErrorCode.NONE
     const batches = acks.map(({ offset, type }) => ({
       firstOffset: offset,
@@ -222,7 +232,8 @@ class Run {
     await this.releaseResponses()
     const end = this.log.at(-1)!.lastOffset + 1
     for (let turn = 0; this.fixture.partition.startOffset < end; turn++) {
-      if (turn > 2000) throw new Error(`the start offset is stuck at ${this.fixture.partition.startOffset}`)
+      if (turn > 2000)
+        throw new Error(`the start offset is stuck at ${this.fixture.partition.startOffset}`)
       if (this.fetch('a') === 0) this.clock.advance(LOCK_MS)
       await this.acknowledge('a', ACCEPT)
     }

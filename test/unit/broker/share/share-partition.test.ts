@@ -2,7 +2,7 @@ import t from 'tap'
 import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { assertMatch } from '../../../support/assert-match.js'
-import { acquire, batchesFrom, SETTINGS, acks, shareFixture } from './share-fixture.js'
+import { acks, acquire, batchesFrom, SETTINGS, shareFixture } from './share-fixture.js'
 
 const { ACCEPT, GAP, REJECT, RELEASE, RENEW } = AcknowledgeType
 
@@ -192,7 +192,11 @@ t.test('a state change is rolled back if it cannot be persisted', async (t) => {
   persister.errorCode = ErrorCode.FENCED_STATE_EPOCH
   const failing = partition.acknowledge('a', acks(2, 3, ACCEPT))
   clock.advance(SETTINGS.recordLockMs)
-  t.strictSame(acquire(fixture, 'b', batchesFrom(2, 2)), [], 'unavailable while the write is in flight')
+  t.strictSame(
+    acquire(fixture, 'b', batchesFrom(2, 2)),
+    [],
+    'unavailable while the write is in flight',
+  )
   release()
   await t.rejects(failing, { code: ErrorCode.NOT_LEADER_OR_FOLLOWER })
   persister.errorCode = ErrorCode.NONE

@@ -31,7 +31,9 @@ t.test('acquired records survive a leader epoch bump with the same leader', asyn
   const { fixture, topicId, accept } = await acquireTwoRecords(t)
   fixture.plane.electLeader(topicId, 0, NODE_ID)
   t.equal(await accept(), ErrorCode.NONE)
-  t.strictSame(summary(await fixture.member('two').fetch([partitionRequest(topicId)])), [[0, 0, [], []]])
+  t.strictSame(summary(await fixture.member('two').fetch([partitionRequest(topicId)])), [
+    [0, 0, [], []],
+  ])
 })
 
 t.test('acquired records are redelivered after leadership moves away and back', async (t) => {

@@ -3,7 +3,7 @@ import { AcknowledgeType } from '../../../../src/broker/share/in-flight-records.
 import { Admin } from '../../../../src/observe/admin/admin.js'
 import { BrokerParts } from '../../../../src/runtime/broker-parts.js'
 import { assertMatch } from '../../../support/assert-match.js'
-import { acquire, batchesFrom, acks } from './share-fixture.js'
+import { acks, acquire, batchesFrom } from './share-fixture.js'
 
 t.test('the share coordinator persists the progress of a group', async (t) => {
   const parts = await BrokerParts.create({})

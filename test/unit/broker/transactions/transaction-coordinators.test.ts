@@ -94,7 +94,9 @@ t.test('requests to a broker are batched, with one in flight', async (t) => {
   t.strictSame(await Promise.all([first, ...later]), [[0], [1], [2], [4]])
   assertMatch(
     t,
-    brokers.requests.map(([, { transactions }]) => transactions.map((each) => each.transactionalId)),
+    brokers.requests.map(([, { transactions }]) =>
+      transactions.map((each) => each.transactionalId),
+    ),
     [['b1'], ['b2', 'b3'], ['b2']],
   )
 })

@@ -18,8 +18,8 @@ import type {
 } from '../../../../src/protocol/schema/join-group.js'
 import type { SyncGroupResponse } from '../../../../src/protocol/schema/sync-group.js'
 import { ManualClock } from '../../../support/storage/storage-fixture.js'
-import { TrackedRequest, settle } from '../tracked-request.js'
 import { MemoryCoordinatorLog } from '../runtime/memory-coordinator-log.js'
+import { settle, TrackedRequest } from '../tracked-request.js'
 import { TestShareStates } from './share/test-share-states.js'
 
 export const GROUP = 'group'

@@ -14,7 +14,7 @@ import {
   ControlRecordType,
 } from '../../../../src/protocol/records/index.js'
 import { assertMatch } from '../../../support/assert-match.js'
-import { TrackedRequest, settle } from '../tracked-request.js'
+import { settle, TrackedRequest } from '../tracked-request.js'
 import { COMMIT_TIMEOUT_MS, startJournal as start } from './journal.js'
 import { MemoryCoordinatorLog } from './memory-coordinator-log.js'
 

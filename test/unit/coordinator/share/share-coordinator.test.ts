@@ -11,8 +11,8 @@ import type {
 } from '../../../../src/protocol/schema/share-state-records.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import { ManualClock } from '../../../support/storage/storage-fixture.js'
-import { settle } from '../tracked-request.js'
 import { MemoryCoordinatorLog } from '../runtime/memory-coordinator-log.js'
+import { settle } from '../tracked-request.js'
 
 const TOPIC = 'ESIzRFVmd4iZqrvM3e7_AA'
 const OTHER = 'ESIzRFVmd4iZqrvM3e7_BA'

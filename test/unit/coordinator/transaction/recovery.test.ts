@@ -1,7 +1,7 @@
 import t from 'tap'
 import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.js'
 import { assertMatch } from '../../../support/assert-match.js'
-import { TrackedRequest, settle } from '../tracked-request.js'
+import { settle, TrackedRequest } from '../tracked-request.js'
 import {
   ABORT_INTERVAL_MS,
   EXPIRATION_INTERVAL_MS,
@@ -255,7 +255,11 @@ t.test('a new coordinator resumes the transaction', async (t) => {
     const first = await before.producer()
     await before.producer(first)
     const after = await before.restart()
-    t.equal((await after.init(first)).errorCode, PRODUCER_FENCED, 'the previous epoch is not persisted')
+    t.equal(
+      (await after.init(first)).errorCode,
+      PRODUCER_FENCED,
+      'the previous epoch is not persisted',
+    )
     t.strictSame(await after.producer(), { ...first, producerEpoch: 2 })
   })
   await t.test('ongoing', async (t) => {

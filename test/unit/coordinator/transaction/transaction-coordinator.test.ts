@@ -64,7 +64,11 @@ t.test('a producer can bump its epoch and retry the bump', async (t) => {
   t.equal((await transactions.init(unknownProducer)).errorCode, PRODUCER_FENCED)
   await transactions.producer()
   const third = { ...first, producerEpoch: 2 }
-  t.equal((await transactions.init(third)).errorCode, PRODUCER_FENCED, 'a newer producer owns the id')
+  t.equal(
+    (await transactions.init(third)).errorCode,
+    PRODUCER_FENCED,
+    'a newer producer owns the id',
+  )
 })
 
 t.test('a producer whose id expired gets a new one', async (t) => {
@@ -341,10 +345,18 @@ t.test('ListTransactions', async (t) => {
   t.strictSame(await list({ stateFilters: ['Ongoing'] }), ['orders'])
   t.strictSame(await list({ stateFilters: ['Ongoing', 'Empty'] }), ['orders', 'payments'])
   t.strictSame(await list({ producerIdFilters: [producer.producerId + 1] }), ['payments'])
-  t.strictSame(await list({ durationFilter: 5000 }), ['payments'], 'a transaction that never started matches any duration')
+  t.strictSame(
+    await list({ durationFilter: 5000 }),
+    ['payments'],
+    'a transaction that never started matches any duration',
+  )
   t.strictSame(await list({ durationFilter: 4999 }), ['orders', 'payments'])
   t.strictSame(await list({ transactionalIdPattern: 'pay.*' }), ['payments'])
-  t.strictSame(await list({ transactionalIdPattern: 'pay' }), [], 'the pattern must match the whole id')
+  t.strictSame(
+    await list({ transactionalIdPattern: 'pay' }),
+    [],
+    'the pattern must match the whole id',
+  )
   t.strictSame(await list({ transactionalIdPattern: '' }), ['orders', 'payments'])
   t.equal(await list({ transactionalIdPattern: '(' }), ErrorCode.INVALID_REGULAR_EXPRESSION)
   const unknown = await transactions.list({ stateFilters: ['Done'] })

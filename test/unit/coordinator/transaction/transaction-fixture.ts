@@ -19,8 +19,8 @@ import type { InitProducerIdRequest } from '../../../../src/protocol/schema/init
 import type { ListTransactionsRequest } from '../../../../src/protocol/schema/list-transactions.js'
 import type { TransactionLogValue } from '../../../../src/protocol/schema/transaction-records.js'
 import { ManualClock } from '../../../support/storage/storage-fixture.js'
-import { settle } from '../tracked-request.js'
 import { MemoryCoordinatorLog } from '../runtime/memory-coordinator-log.js'
+import { settle } from '../tracked-request.js'
 
 export const ID = 'orders'
 export const TIMEOUT_MS = 60_000

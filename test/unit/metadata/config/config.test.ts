@@ -200,7 +200,9 @@ t.test('a controller bound to a wildcard address advertises its host name', asyn
     assertMatch(t, config.advertisedControllerListeners, [{ host: null, port: 9093 }])
   }
   const wildcard = 'PLAINTEXT://localhost:9092,CONTROLLER://0.0.0.0:9093'
-  t.throws(() => brokerOf({ listeners, 'advertised.listeners': wildcard }), { message: /nonroutable/ })
+  t.throws(() => brokerOf({ listeners, 'advertised.listeners': wildcard }), {
+    message: /nonroutable/,
+  })
 })
 
 t.test('validates constraints between settings', async (t) => {

@@ -5,8 +5,8 @@ import { assertMatch } from '../../../support/assert-match.js'
 import {
   batch,
   beginQuorumEpoch,
-  fetchResponse,
   fetchRequest,
+  fetchResponse,
   TestReplica,
   vote,
   voteRequest,
@@ -15,7 +15,12 @@ import {
 t.test('a voter without a leader starts a pre-vote without bumping the epoch', async (t) => {
   const replica = new TestReplica()
   t.equal(replica.stateName, 'unattached')
-  assertMatch(t, replica.sent(), [{ request: { type: 'Fetch' } }], 'a fetch tries to discover the leader')
+  assertMatch(
+    t,
+    replica.sent(),
+    [{ request: { type: 'Fetch' } }],
+    'a fetch tries to discover the leader',
+  )
   const sent = replica.becomeProspective()
   t.strictSame(
     sent.map(({ to, request }) => [to, request.type === 'Vote' && request.preVote]),
@@ -328,7 +333,11 @@ t.test('a follower starts an election after the fetch timeout', async (t) => {
   t.equal(replica.stateName, 'follower')
   replica.advance(20)
   t.equal(replica.stateName, 'prospective')
-  t.strictSame(replica.core.leaderAndEpoch, { leaderId: 2, epoch: 1 }, 'the leader may still be alive')
+  t.strictSame(
+    replica.core.leaderAndEpoch,
+    { leaderId: 2, epoch: 1 },
+    'the leader may still be alive',
+  )
 })
 
 t.test('an observer that grants a vote sets no election timer', async (t) => {

@@ -6,8 +6,8 @@ import type { RaftRequest, RaftResponse } from '../../../../src/raft/core/messag
 import {
   batch,
   beginQuorumEpoch,
-  fetchResponse,
   fetchRequest,
+  fetchResponse,
   TestReplica,
   voteRequest,
 } from '../../../support/raft/core/replica-fixture.js'

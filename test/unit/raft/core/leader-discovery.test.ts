@@ -10,8 +10,16 @@ t.test('a follower with an unresponsive leader asks the other voters for the lea
   const [other, ...more] = replica.sent()
   t.match(other, { to: 3, request: { type: 'Fetch', epoch: 1 } })
   t.strictSame(more, [])
-  const notLeader = fetchResponse({ error: ErrorCode.NOT_LEADER_OR_FOLLOWER, leaderId: 2, epoch: 1 })
-  t.strictSame(replica.respond(other!, notLeader), [], 'the same leader is reported, so the replica backs off')
+  const notLeader = fetchResponse({
+    error: ErrorCode.NOT_LEADER_OR_FOLLOWER,
+    leaderId: 2,
+    epoch: 1,
+  })
+  t.strictSame(
+    replica.respond(other!, notLeader),
+    [],
+    'the same leader is reported, so the replica backs off',
+  )
   replica.advance(20)
   const [again] = replica.sent()
   t.match(again, { to: 2, request: { type: 'Fetch' } })
@@ -25,7 +33,11 @@ t.test('a follower with an unresponsive leader asks the other voters for the lea
 
 t.test('a returning leader is found by a replica whose voter set lacks it', async (t) => {
   const observer = new TestReplica({ id: 5, voters: [4] })
-  const notLeader = fetchResponse({ error: ErrorCode.NOT_LEADER_OR_FOLLOWER, leaderId: 1, epoch: 1 })
+  const notLeader = fetchResponse({
+    error: ErrorCode.NOT_LEADER_OR_FOLLOWER,
+    leaderId: 1,
+    epoch: 1,
+  })
   observer.advance(0)
   const effects = observer.respond(observer.sent()[0]!, notLeader)
   t.ok(
@@ -47,7 +59,11 @@ t.test('discovery of the next leader', async (t) => {
   const { requestTimeoutMs, retryBackoffMs } = defaultRaftConfig
   /** Returns the voters queried within one second while all report no leader in `epoch`. */
   const queriedBy = (observer: TestReplica, epoch: number) => {
-    const notLeader = fetchResponse({ error: ErrorCode.NOT_LEADER_OR_FOLLOWER, leaderId: -1, epoch })
+    const notLeader = fetchResponse({
+      error: ErrorCode.NOT_LEADER_OR_FOLLOWER,
+      leaderId: -1,
+      epoch,
+    })
     const queried = new Set<number>()
     for (let ms = 0; ms < 1000; ms += retryBackoffMs) {
       observer.advance(retryBackoffMs)
@@ -71,5 +87,9 @@ t.test('discovery of the next leader', async (t) => {
   t.strictSame(queriedBy(observer, 2), [1, 3], 'in another epoch, too')
   queriedBy(observer, 2)
   t.strictSame(queriedBy(observer, 2), [1, 2, 3], 'retries that node eventually')
-  t.strictSame(queriedBy(failedAfter(0), 2), [1, 2, 3], 'does not skip a leader that failed immediately')
+  t.strictSame(
+    queriedBy(failedAfter(0), 2),
+    [1, 2, 3],
+    'does not skip a leader that failed immediately',
+  )
 })

@@ -5,8 +5,8 @@ import { RaftFault } from '../../../../src/raft/core/follower.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import {
   batch,
-  fetchResponse,
   fetchRequest,
+  fetchResponse,
   TestReplica,
 } from '../../../support/raft/core/replica-fixture.js'
 
@@ -205,7 +205,9 @@ t.test('a diverging log is truncated to the end of the epoch on the leader', asy
     ],
     endOffset: 6,
   })
-  const response = replica.responseTo(fetchRequest({ epoch: 4, fetchOffset: 7, lastFetchedEpoch: 2 }))
+  const response = replica.responseTo(
+    fetchRequest({ epoch: 4, fetchOffset: 7, lastFetchedEpoch: 2 }),
+  )
   t.match(response, { error: ErrorCode.NONE, divergingEpoch: { epoch: 1, offset: 4 } })
 
   const follower = new TestReplica({
@@ -234,7 +236,8 @@ t.test('a replica stops rather than truncate committed records', async (t) => {
   })
   const fetch = follower.followAndFetch(2, 4)
   t.throws(
-    () => follower.respond(fetch, fetchResponse({ epoch: 4, divergingEpoch: { epoch: 1, offset: 3 } })),
+    () =>
+      follower.respond(fetch, fetchResponse({ epoch: 4, divergingEpoch: { epoch: 1, offset: 3 } })),
     RaftFault,
   )
 })

@@ -21,7 +21,11 @@ import {
   type Voter,
   VoterSet,
 } from '../../../../src/raft/voter-set.js'
-import { formatContents, formatBatch, formatMessage } from '../../../support/raft/core/message-format.js'
+import {
+  formatBatch,
+  formatContents,
+  formatMessage,
+} from '../../../support/raft/core/message-format.js'
 
 /** Small enough to split a snapshot into several chunks. */
 const FETCH_BYTES = 100
@@ -176,7 +180,9 @@ export class ScenarioCluster {
   }
 
   #join(key: ReplicaKey, bootstrapServer: number): void {
-    const node = new ScenarioNode(key, VoterHistory.ofConfigured(new VoterSet([])), [bootstrapServer])
+    const node = new ScenarioNode(key, VoterHistory.ofConfigured(new VoterSet([])), [
+      bootstrapServer,
+    ])
     this.#nodes.set(key.id, node)
     this.#event(node, () => node.core.tick(node.nowMs))
   }

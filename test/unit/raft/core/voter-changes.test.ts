@@ -4,7 +4,11 @@ import { defaultRaftConfig } from '../../../../src/raft/core/replica.js'
 import { encodeEntries, readControlState } from '../../../../src/raft/records.js'
 import { VoterHistory } from '../../../../src/raft/voter-history.js'
 import { KRAFT_VERSIONS, type VoterEndpoint, VoterSet } from '../../../../src/raft/voter-set.js'
-import { fetchResponse, fetchRequest, TestReplica } from '../../../support/raft/core/replica-fixture.js'
+import {
+  fetchRequest,
+  fetchResponse,
+  TestReplica,
+} from '../../../support/raft/core/replica-fixture.js'
 
 // The scenarios cover accepted voter changes and most rejections.
 

@@ -6,11 +6,19 @@ import { describeQuorum } from '../../../../src/raft/wire/describe-quorum.js'
 
 const replica = { replicaId: 1, replicaDirectoryId: 'directory-of-000000001', logEndOffset: 5 }
 const partition = {
-   partitionIndex: 0, errorCode: 0, errorMessage: '', leaderId: 1, leaderEpoch: 1,
-   highWatermark: 5, currentVoters: [replica], observers: [{ ...replica, replicaId: 2 }],
+  partitionIndex: 0,
+  errorCode: 0,
+  errorMessage: '',
+  leaderId: 1,
+  leaderEpoch: 1,
+  highWatermark: 5,
+  currentVoters: [replica],
+  observers: [{ ...replica, replicaId: 2 }],
 }
 const complete = {
-   errorCode: 0, errorMessage: '', nodes: [{ nodeId: 1, listeners: [] }],
+  errorCode: 0,
+  errorMessage: '',
+  nodes: [{ nodeId: 1, listeners: [] }],
   topics: [{ topicName: '__cluster_metadata', partitions: [partition] }],
 } as unknown as DescribeQuorumResponse
 

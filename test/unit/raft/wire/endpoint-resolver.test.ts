@@ -5,7 +5,10 @@ import { EndpointResolver } from '../../../../src/raft/wire/endpoint-resolver.js
 const LISTENER = 'CONTROLLER'
 
 const voter = (id: number, port: number, directoryId = `directory-of-00000000${id}`): Voter => ({
-   id, directoryId, kraftVersionMin: 0, kraftVersionMax: 1,
+  id,
+  directoryId,
+  kraftVersionMin: 0,
+  kraftVersionMax: 1,
   endpoints: [
     { name: 'ANOTHER', host: `node-${id}`, port: 1 },
     { name: LISTENER, host: `node-${id}`, port },
@@ -16,7 +19,10 @@ t.test('voters resolve from the log, and a leader from its own announcement', (t
   let voters = new VoterSet([voter(1, 10), voter(2, 20)])
   const bootstrapServers = new Map([[-2, { host: 'node-2', port: 20 }]])
   const resolver = new EndpointResolver({
-     nodeId: 1, voters: () => voters, listenerName: LISTENER, bootstrapServers,
+    nodeId: 1,
+    voters: () => voters,
+    listenerName: LISTENER,
+    bootstrapServers,
   })
   const portOf = (id: number) => resolver.addressOf(id)?.port
   t.equal(portOf(1), 10)
@@ -38,7 +44,9 @@ t.test('voters resolve from the log, and a leader from its own announcement', (t
 
 t.test('the inter-voter listener is selected in any position', (t) => {
   const resolver = new EndpointResolver({
-     nodeId: 1, voters: () => new VoterSet([]), listenerName: LISTENER,
+    nodeId: 1,
+    voters: () => new VoterSet([]),
+    listenerName: LISTENER,
   })
   resolver.onLeaderEndpoints(2, voter(2, 20).endpoints)
   t.match(resolver.addressOf(2), { host: 'node-2', port: 20 })

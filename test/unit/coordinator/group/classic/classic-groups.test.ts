@@ -3,7 +3,7 @@ import { NEW_MEMBER_JOIN_TIMEOUT_MS } from '../../../../../src/coordinator/group
 import { ErrorCode, KafkaError } from '../../../../../src/protocol/errors.js'
 import type { GroupMetadataValue } from '../../../../../src/protocol/schema/group-records.js'
 import { assertMatch } from '../../../../support/assert-match.js'
-import { settle } from '../../joins.js'
+import { settle } from '../../tracked-request.js'
 import {
   INITIAL_DELAY_MS,
   memberOf,
@@ -139,7 +139,11 @@ t.test('a member that does not rejoin in time is removed', async (t) => {
   const again = groups.join({ memberId: second!.memberId })
   groups.pacing.advance(REBALANCE_MS)
   await settle()
-  t.match(again.response, { generationId: 2, leader: second!.memberId }, 'another member becomes leader')
+  t.match(
+    again.response,
+    { generationId: 2, leader: second!.memberId },
+    'another member becomes leader',
+  )
   t.equal(third.response!.generationId, 2)
   t.equal(await groups.heartbeat(first!), UNKNOWN_MEMBER_ID)
 })

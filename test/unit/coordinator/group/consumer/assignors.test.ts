@@ -55,7 +55,9 @@ function specOf({ type, members }: Pick<GoldenAssignment, 'type' | 'members'>): 
   const ids = members.map(([id]) => id)
   const byId = new Map(
     members.map(([id, instanceId, topicIds, previous]) => {
-      const partitions = Object.entries(previous).map(([topic, list]) => [topic, new Set(list)] as const)
+      const partitions = Object.entries(previous).map(
+        ([topic, list]) => [topic, new Set(list)] as const,
+      )
       const subscribedTopicIds = new Set(topicIds)
       return [
         id,

@@ -7,8 +7,8 @@ import type {
 import type { CoordinatorRecord } from '../../../../../src/coordinator/runtime/record.js'
 import { groupRecords } from '../../../../../src/protocol/record-types.js'
 import type { ConsumerGroupHeartbeatRequest } from '../../../../../src/protocol/schema/consumer-group-heartbeat.js'
-import { TrackedRequest, settle } from '../../tracked-request.js'
 import { MemoryCoordinatorLog } from '../../runtime/memory-coordinator-log.js'
+import { settle, TrackedRequest } from '../../tracked-request.js'
 import { GROUP, TestGroups } from '../group-fixture.js'
 
 export const SESSION_TIMEOUT_MS = 45_000
@@ -107,7 +107,9 @@ export class TestMember {
     })
   }
 
-  async #sendHeartbeat(more: Partial<ConsumerGroupHeartbeatRequest>): Promise<ConsumerHeartbeatResponse> {
+  async #sendHeartbeat(
+    more: Partial<ConsumerGroupHeartbeatRequest>,
+  ): Promise<ConsumerHeartbeatResponse> {
     const { memberId, epoch: memberEpoch } = this
     const response = await this.groups.heartbeat({ memberId, memberEpoch, ...more })
     if (response.errorCode !== 0) return response

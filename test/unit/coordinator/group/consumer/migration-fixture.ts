@@ -9,8 +9,8 @@ import { decodeAssignment } from '../../../../../src/protocol/consumer-protocol.
 import { ErrorCode } from '../../../../../src/protocol/errors.js'
 import { ConsumerProtocolSubscription } from '../../../../../src/protocol/schema/consumer-protocol.js'
 import type { JoinGroupRequest } from '../../../../../src/protocol/schema/join-group.js'
-import { settle } from '../../tracked-request.js'
 import { MemoryCoordinatorLog } from '../../runtime/memory-coordinator-log.js'
+import { settle } from '../../tracked-request.js'
 import {
   GROUP,
   type Member,
@@ -57,7 +57,10 @@ export class Migration extends TestGroups {
   }
 
   /** Creates a stable classic group whose only member owns all partitions. */
-  async joinSoleMember(more: Partial<JoinGroupRequest> = {}, share = assignmentOf(0, 1, 2, 3)): Promise<Member> {
+  async joinSoleMember(
+    more: Partial<JoinGroupRequest> = {},
+    share = assignmentOf(0, 1, 2, 3),
+  ): Promise<Member> {
     const { groupInstanceId = null } = more
     const joining = groupInstanceId === null ? await this.joinTwice(more) : this.join(more)
     await settle()
@@ -121,7 +124,8 @@ export class Migration extends TestGroups {
       protocols: [{ name: 'range', metadata: subscriptionWith(owned) }],
     })
     await settle()
-    if (joining.response?.errorCode !== NONE) throw new Error(`join: ${joining.response?.errorCode}`)
+    if (joining.response?.errorCode !== NONE)
+      throw new Error(`join: ${joining.response?.errorCode}`)
     member.generationId = joining.response.generationId!
     const sync = this.sync(member)
     await settle()

@@ -15,7 +15,7 @@ import {
   SESSION_MS,
   subscription,
 } from '../group-fixture.js'
-import { Migration, newMember, partitionsOf, assignmentOf, TOPIC } from './migration-fixture.js'
+import { assignmentOf, Migration, newMember, partitionsOf, TOPIC } from './migration-fixture.js'
 
 const {
   COORDINATOR_LOAD_IN_PROGRESS,
@@ -38,13 +38,21 @@ t.test('a classic group is upgraded online when a consumer protocol member joins
   const classic = await groups.joinSoleMember()
   await groups.commit({ [TOPIC.name]: 7n }, classic)
   const modern = newMember('modern')
-  t.match(await groups.consumerHeartbeat(modern), { errorCode: NONE, memberEpoch: 2, assignment: {} })
+  t.match(await groups.consumerHeartbeat(modern), {
+    errorCode: NONE,
+    memberEpoch: 2,
+    assignment: {},
+  })
   t.strictSame(modern.partitions, [], 'the classic member still owns all partitions')
   t.match(await groups.describeConsumers(), { groupState: 'Reconciling', groupEpoch: 2 })
   t.match(await groups.describe(), { errorCode: GROUP_ID_NOT_FOUND })
 
   t.equal(await groups.heartbeat(classic), REBALANCE_IN_PROGRESS)
-  t.strictSame(await groups.rejoin(classic, [0, 1, 2, 3]), [0, 1], 'the other partitions must be revoked')
+  t.strictSame(
+    await groups.rejoin(classic, [0, 1, 2, 3]),
+    [0, 1],
+    'the other partitions must be revoked',
+  )
   t.equal(classic.generationId, 1, 'the epoch is unchanged until revocation')
   t.equal(await groups.heartbeat(classic), REBALANCE_IN_PROGRESS)
   t.strictSame(await groups.rejoin(classic, [0, 1]), [0, 1])
@@ -66,7 +74,10 @@ t.test('the group is downgraded when the last consumer protocol member leaves', 
   await groups.rejoin(classic, [0, 1, 2, 3])
   await groups.rejoin(classic, [0, 1])
   await groups.consumerHeartbeat(modern)
-  t.match(await groups.consumerHeartbeat({ ...modern, epoch: -1 }, null), { errorCode: NONE, memberEpoch: -1 })
+  t.match(await groups.consumerHeartbeat({ ...modern, epoch: -1 }, null), {
+    errorCode: NONE,
+    memberEpoch: -1,
+  })
   t.match(await groups.describe(), { errorCode: NONE, groupState: 'PreparingRebalance' })
   t.match(await groups.describeConsumers(), { errorCode: GROUP_ID_NOT_FOUND })
   t.equal(await groups.heartbeat(classic), REBALANCE_IN_PROGRESS)
@@ -95,7 +106,11 @@ t.test('a downgraded group keeps its assignments, also after a reload', async (t
     protocols: [{ name: 'sticky', metadata: subscription(TOPIC.name) }],
   })
   await settle()
-  t.equal(errorCodeOf(other.response), MEMBER_ID_REQUIRED, 'all protocols of the member are retained')
+  t.equal(
+    errorCodeOf(other.response),
+    MEMBER_ID_REQUIRED,
+    'all protocols of the member are retained',
+  )
   const restarted = groups.restart()
   await settle()
   t.match(await restarted.describe(), { groupState: 'Stable', protocolData: 'range' })
@@ -195,7 +210,10 @@ t.test('groups that cannot be upgraded', async (t) => {
   const large = new Migration({ consumer: { ...CONFIG.consumer, maxSize: 1 } })
   await large.joinSoleMember()
   await large.joinTwice()
-  t.match(await upgradeError(large), /because the group size exceeds the consumer group maximum size\.$/)
+  t.match(
+    await upgradeError(large),
+    /because the group size exceeds the consumer group maximum size\.$/,
+  )
 })
 
 t.test('classic members join a consumer group', async (t) => {

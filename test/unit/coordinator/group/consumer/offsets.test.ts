@@ -74,8 +74,16 @@ t.test(
     await a.heartbeat({ subscribedTopicNames: ['topic'] })
     t.equal(a.epoch, 3)
     t.equal(await commit(groups, 'a', 2), NONE)
-    t.equal(await commit(groups, 'a', 1), STALE_MEMBER_EPOCH, 'the member owned nothing in that epoch')
-    t.equal(await commit(groups, 'a', 2, 'more'), STALE_MEMBER_EPOCH, 'another member owns the partition')
+    t.equal(
+      await commit(groups, 'a', 1),
+      STALE_MEMBER_EPOCH,
+      'the member owned nothing in that epoch',
+    )
+    t.equal(
+      await commit(groups, 'a', 2, 'more'),
+      STALE_MEMBER_EPOCH,
+      'another member owns the partition',
+    )
   },
 )
 
@@ -251,8 +259,8 @@ t.test('groups are listed by type and state', async (t) => {
   }
   t.strictSame(await listed([], []), [consumer])
   t.strictSame(await listed(['stable'], ['Consumer']), [consumer])
-  t.strictSame(await listed([' STABLE '], []), [consumer], "state filters are trimmed")
-  t.strictSame(await listed([], [' consumer']), [], "type filters are not trimmed")
+  t.strictSame(await listed([' STABLE '], []), [consumer], 'state filters are trimmed')
+  t.strictSame(await listed([], [' consumer']), [], 'type filters are not trimmed')
   t.strictSame(await listed(['Empty', 'Assigning', 'Reconciling', 'Dead'], []), [])
   t.strictSame(await listed([], ['classic']), [])
   groups.groups.apiVersion = 6

@@ -96,9 +96,17 @@ function start() {
 t.test('every group type bumps epochs and computes targets', async (t) => {
   const { metadata, clock, group, heartbeat } = start()
   metadata.put('orders', 2)
-  t.strictSame(heartbeat(member('a', 'orders'), true), ['epoch 2', 'a has orders 0,1', 'assigned 2'])
+  t.strictSame(heartbeat(member('a', 'orders'), true), [
+    'epoch 2',
+    'a has orders 0,1',
+    'assigned 2',
+  ])
   t.strictSame(heartbeat(member('a', 'orders')), [], 'nothing has changed')
-  t.strictSame(heartbeat(member('b', 'orders'), true), ['epoch 3'], 'the assignment interval has not elapsed')
+  t.strictSame(
+    heartbeat(member('b', 'orders'), true),
+    ['epoch 3'],
+    'the assignment interval has not elapsed',
+  )
   clock.advance(1000)
   t.strictSame(heartbeat(member('b', 'orders')), ['b has orders 0,1', 'assigned 3'])
   t.strictSame([group.state, group.targetAssignment.size], ['Stable', 2])

@@ -9,8 +9,8 @@ import {
   buildEndTxnMarker,
   ControlRecordType,
 } from '../../../../../src/protocol/records/index.js'
-import { settle } from '../../tracked-request.js'
 import { MemoryCoordinatorLog } from '../../runtime/memory-coordinator-log.js'
+import { settle } from '../../tracked-request.js'
 import {
   CHECK_INTERVAL_MS,
   GROUP,

@@ -12,7 +12,7 @@ import {
   recordsOf,
 } from '../../../../../src/protocol/records/index.js'
 import { assertMatch } from '../../../../support/assert-match.js'
-import { TrackedRequest, settle } from '../../tracked-request.js'
+import { settle, TrackedRequest } from '../../tracked-request.js'
 import {
   CHECK_INTERVAL_MS,
   GROUP,

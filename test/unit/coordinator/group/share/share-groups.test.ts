@@ -4,8 +4,8 @@ import type { ShareHeartbeatResponse } from '../../../../../src/coordinator/grou
 import { ErrorCode } from '../../../../../src/protocol/errors.js'
 import type { ShareGroupHeartbeatRequest } from '../../../../../src/protocol/schema/share-group-heartbeat.js'
 import { assertMatch } from '../../../../support/assert-match.js'
-import { settle } from '../../tracked-request.js'
 import { MemoryCoordinatorLog } from '../../runtime/memory-coordinator-log.js'
+import { settle } from '../../tracked-request.js'
 import { idOf, nameOf, type Partitions, TestTopics } from '../consumer/consumer-fixture.js'
 import { CHECK_INTERVAL_MS, CONFIG, GROUP, TestGroups } from '../group-fixture.js'
 import { TestShareStates } from './test-share-states.js'
@@ -138,7 +138,8 @@ t.test('an unanswered initialization is retried after the retry interval', async
   groups.states.hold()
   await groups.join('a')
   await groups.heartbeat('a', 2)
-  const stateRecords = () => groups.groups.log.records.map(nameOf).filter((each) => /State/.test(each))
+  const stateRecords = () =>
+    groups.groups.log.records.map(nameOf).filter((each) => /State/.test(each))
   t.equal(stateRecords().length, 1)
   groups.groups.logical.advance(CONFIG.shareGroupInitializeRetryIntervalMs)
   await groups.heartbeat('a', 2)
@@ -166,7 +167,10 @@ t.test('partitions are divided among members, and shared if there are too few', 
 t.test('invalid heartbeats are rejected', async (t) => {
   const groups = new TestShareGroups({ share: { ...CONFIG.share, maxSize: 1 } })
   const codeOf = async (pending: Promise<ShareHeartbeatResponse>) => (await pending).errorCode
-  t.equal(await codeOf(groups.heartbeat('', 0, { subscribedTopicNames: ['topic'] })), INVALID_REQUEST)
+  t.equal(
+    await codeOf(groups.heartbeat('', 0, { subscribedTopicNames: ['topic'] })),
+    INVALID_REQUEST,
+  )
   t.equal(await codeOf(groups.heartbeat('a', 0)), INVALID_REQUEST)
   t.equal(await codeOf(groups.heartbeat('a', -2)), INVALID_REQUEST)
   t.equal(await codeOf(groups.heartbeat('a', 1)), GROUP_ID_NOT_FOUND)

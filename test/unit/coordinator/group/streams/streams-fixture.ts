@@ -4,8 +4,8 @@ import type { StreamsTopology } from '../../../../../src/coordinator/group/strea
 import { groupRecords } from '../../../../../src/protocol/record-types.js'
 import type { StreamsGroupHeartbeatRequest } from '../../../../../src/protocol/schema/streams-group-heartbeat.js'
 import { ManualClock } from '../../../../support/storage/storage-fixture.js'
-import { settle } from '../../tracked-request.js'
 import { MemoryCoordinatorLog } from '../../runtime/memory-coordinator-log.js'
+import { settle } from '../../tracked-request.js'
 import { TestTopics } from '../consumer/consumer-fixture.js'
 import { CONFIG, GROUP, TestGroups } from '../group-fixture.js'
 
@@ -84,7 +84,9 @@ export class TestStreamsMember {
     return this.groups.heartbeat({ memberId: this.memberId, memberEpoch: -1, ...more })
   }
 
-  async #sendHeartbeat(more: Partial<StreamsGroupHeartbeatRequest>): Promise<StreamsHeartbeatResponse> {
+  async #sendHeartbeat(
+    more: Partial<StreamsGroupHeartbeatRequest>,
+  ): Promise<StreamsHeartbeatResponse> {
     const response = await this.groups.heartbeat({
       memberId: this.memberId,
       memberEpoch: this.epoch,
@@ -133,34 +135,34 @@ export class TestStreamsGroups {
     return next
   }
 
-  member(memberId: string, defaults: Partial<StreamsGroupHeartbeatRequest> = {}): TestStreamsMember {
+  member(
+    memberId: string,
+    defaults: Partial<StreamsGroupHeartbeatRequest> = {},
+  ): TestStreamsMember {
     return new TestStreamsMember(this, memberId, defaults)
   }
 
   async heartbeat(more: Partial<StreamsGroupHeartbeatRequest>): Promise<StreamsHeartbeatResponse> {
-    const { response } = await this.groups.coordinator.streams.heartbeat(
-      this.groups.context,
-      {
-        groupId: GROUP,
-        memberId: '',
-        memberEpoch: 0,
-        endpointInformationEpoch: -1,
-        instanceId: null,
-        rackId: null,
-        rebalanceTimeoutMs: -1,
-        topology: null,
-        activeTasks: null,
-        standbyTasks: null,
-        warmupTasks: null,
-        processId: null,
-        userEndpoint: null,
-        clientTags: null,
-        taskOffsets: null,
-        taskEndOffsets: null,
-        shutdownApplication: false,
-        ...more,
-      },
-    )
+    const { response } = await this.groups.coordinator.streams.heartbeat(this.groups.context, {
+      groupId: GROUP,
+      memberId: '',
+      memberEpoch: 0,
+      endpointInformationEpoch: -1,
+      instanceId: null,
+      rackId: null,
+      rebalanceTimeoutMs: -1,
+      topology: null,
+      activeTasks: null,
+      standbyTasks: null,
+      warmupTasks: null,
+      processId: null,
+      userEndpoint: null,
+      clientTags: null,
+      taskOffsets: null,
+      taskEndOffsets: null,
+      shutdownApplication: false,
+      ...more,
+    })
     await settle()
     return response
   }

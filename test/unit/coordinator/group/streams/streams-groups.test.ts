@@ -135,7 +135,12 @@ t.test('a member that missed a response receives its tasks again', async (t) => 
   )
   await a.acknowledge()
   await lost(b)
-  assertMatch(t, await b.heartbeat(), { activeTasks: [{ partitions: [2, 3] }] }, 'after a new assignment')
+  assertMatch(
+    t,
+    await b.heartbeat(),
+    { activeTasks: [{ partitions: [2, 3] }] },
+    'after a new assignment',
+  )
   t.match(await b.acknowledge(), { activeTasks: undefined })
 })
 
