@@ -204,6 +204,7 @@ export class Partition {
    * @param records already checked by `validateRequest`; must not change until they are appended
    * @param size the result of `validateRequest`
    * @param acks as in {@link append}
+   * @param behindMs extends the limit on future timestamps; see `Clock.behindMs`
    * @throws KafkaError (or rejects with it) if the batch is invalid or the partition cannot accept
    * it
    */
@@ -212,11 +213,14 @@ export class Partition {
     size: number,
     acks: number,
     nowMs: number,
+    behindMs = 0,
   ): PreparedBatch | Promise<PreparedBatch> {
     const { leadership, pause } = this
-    if (pause.end) return pause.end.then(() => this.prepare(records, size, acks, nowMs))
+    if (pause.end) return pause.end.then(() => this.prepare(records, size, acks, nowMs, behindMs))
     if (acks === -1) leadership.requireInSync()
-    const { validation: config, compressionLevel } = this.#settings
+    const { validation, compressionLevel } = this.#settings
+    const messageTimestampAfterMaxMs = validation.messageTimestampAfterMaxMs + behindMs
+    const config = behindMs === 0 ? validation : { ...validation, messageTimestampAfterMaxMs }
     const rules = { topicPartition: this.name, config, nowMs }
     return prepareBatch(this.#options.executor, records, size, rules, compressionLevel)
   }

@@ -71,6 +71,7 @@ export function virtualClocks(turnEnd: (task: () => void) => void): MovableClock
   let rewoundMs = 0
   const now = (): number => logical.now() - rewoundMs
   const monotonicMs = (): number => logical.monotonicMs()
+  const behindMs = (): number => Math.max(0, systemClock.now() - now())
   const inFlight = new Set<Promise<unknown>>()
   const waitFor = (work: Promise<unknown>): void => {
     const ended = (): boolean => inFlight.delete(work)
@@ -96,7 +97,7 @@ export function virtualClocks(turnEnd: (task: () => void) => void): MovableClock
   }
   return {
     clocks: {
-      logical: { ...immediateTimers(logical), now, monotonicMs, waitFor },
+      logical: { ...immediateTimers(logical), now, monotonicMs, waitFor, behindMs },
       pacing: systemClock,
     },
     rewindTo: async (timeMs) => {

@@ -354,10 +354,11 @@ class Produce {
   /** Up-converts a legacy message set to a batch. Completes an empty one and returns undefined. */
   #prepareBatch(partition: Partition, { records, size, response }: Entry, nowMs: number) {
     const { acks } = this.request
-    if (size > 0) return partition.prepare(records, size, acks, nowMs)
+    const behindMs = this.services.clocks.logical.behindMs?.()
+    if (size > 0) return partition.prepare(records, size, acks, nowMs, behindMs)
     const { maxMessageBytes } = partition.settings.validation
     const batch = convertUp(records, partition.name, maxMessageBytes)
-    if (batch !== undefined) return partition.prepare(batch, batch.length, acks, nowMs)
+    if (batch !== undefined) return partition.prepare(batch, batch.length, acks, nowMs, behindMs)
     const emptyBatch = { baseOffset: -1, endOffset: 0, logAppendTimeMs: -1 }
     this.#pending.appended(response, emptyBatch, partition.leaderLog().logStartOffset)
     this.#pending.complete()

@@ -26,6 +26,8 @@ export interface Clock {
    * @param work must need only event-loop iterations to finish
    */
   waitFor?(work: Promise<unknown>): void
+  /** Returns the ms by which a virtual clock trails the system time, which clients use for timestamps. */
+  behindMs?(): number
 }
 
 /**

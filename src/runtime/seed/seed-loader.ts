@@ -192,7 +192,12 @@ export class SeedLoader {
     ]
     try {
       const effective = config.topicConfig(new Map(own))
-      return (name) => effective.text(name)
+      // As for a producer, the system time is never in the future.
+      const behindMs = this.options.running.services.clocks.logical.behindMs?.() ?? 0
+      return (name) =>
+        name === 'message.timestamp.after.max.ms'
+          ? String(effective.get(name) + behindMs)
+          : effective.text(name)
     } catch (error) {
       if (!(error instanceof ConfigException)) throw error
       // The controller rejects the config before any record is written.
