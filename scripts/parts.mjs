@@ -265,6 +265,7 @@ const cleanerCrash = ['unit/storage/cleaner/crash']
 const jsonSchemaPairs = ['unit/schema-registry/json/many-pairs']
 const protobufPairs = ['unit/schema-registry/protobuf/many-pairs']
 const slowIntegration = [
+  'integration/testing/behaviours',
   'integration/labs/labs',
   'integration/schema-registry/many-writers',
   'integration/schema-registry/random-bodies',
@@ -564,6 +565,7 @@ export const parts = [
     tools: ['jdk', 'mvn'],
     timeoutSeconds: 600,
   },
+  { name: 'kit-node', files: ['integration/testing/behaviours'] },
   { name: 'kit-go', files: ['packaging/release/go'], tools: ['go'], timeoutSeconds: 600 },
   {
     name: 'example-schema-registry-pytest',

@@ -74,11 +74,16 @@ export type {
   BrokerOptions,
   Duration,
   JournalOptions,
+  ResetOptions,
   RunningRegistry,
+  SchemaSelector,
   TestedGroup,
   TestedShareGroup,
   TestedTopic,
+  TestOptions,
+  TestScope,
   TopicOptions,
+  TopicSchemas,
 } from './runtime/running-broker.js'
 export type {
   AclBinding,

@@ -48,11 +48,11 @@ type SharedRecord struct {
 
 type sharedRecords struct{ Records []SharedRecord }
 
-// ShareRecords returns the records of a share group with their delivery state.
+// ShareRecords returns all records of a share group with their delivery state.
 func (b *Broker) ShareRecords(group string) []SharedRecord {
 	b.t.Helper()
 	var found sharedRecords
-	b.Call("GET", "/share-groups/"+url.PathEscape(group)+"/records", nil, &found)
+	b.Call("GET", "/share-groups/"+url.PathEscape(group)+"/records?decode=true&max=2147483647", nil, &found)
 	return found.Records
 }
 
@@ -60,7 +60,7 @@ func (b *Broker) ShareRecords(group string) []SharedRecord {
 func (b *Broker) WaitForShareRecords(group string, count int, state string) []SharedRecord {
 	b.t.Helper()
 	var found sharedRecords
-	b.wait("share-records", Spec{"groupId": group, "count": count, "state": state}, &found)
+	b.wait("share-records", Spec{"groupId": group, "count": count, "state": state, "decode": true}, &found)
 	return found.Records
 }
 

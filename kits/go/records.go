@@ -1,5 +1,15 @@
 package samsa
 
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"unicode/utf8"
+)
+
+// The most records per partition that the control API returns in one response.
+const pageRecords = 10000
+
 // Record is a record as consumers see it. Key and Value are decoded as UTF-8; null becomes "".
 type Record struct {
 	Topic      string
@@ -7,6 +17,11 @@ type Record struct {
 	Offset     int64
 	Key, Value string
 	Headers    []Header
+	// KeyBase64 and ValueBase64 are set if the bytes are not valid UTF-8.
+	KeyBase64, ValueBase64 string
+	// DecodedKey and DecodedValue are set if the bytes decode with the registered schema that they reference.
+	// They have the types of json.Unmarshal; a number that a float64 would round is a string.
+	DecodedKey, DecodedValue any
 }
 
 // Header is a record header.
@@ -21,21 +36,79 @@ func (b *Broker) Produce(topic string, values ...string) {
 	for i, value := range values {
 		list[i] = Spec{"value": value}
 	}
-	b.Call("POST", topicPath(topic, "/records"), Spec{"records": list}, nil)
+	b.ProduceRecords(topic, nil, list...)
 }
 
-// Records returns the records of a topic that are visible to consumers.
+// ProduceRecords writes records such as Spec{"key": "a", "value": []byte{1}}. In schemas, "keySchema" and
+// "valueSchema" name the subjects to serialize with; nil selects those of the topic's seed.
+func (b *Broker) ProduceRecords(topic string, schemas Spec, records ...Spec) {
+	b.t.Helper()
+	body := Spec{"records": records}
+	maps.Copy(body, schemas)
+	b.Call("POST", topicPath(topic, "/records"), withBytes(body), nil)
+}
+
+// withBytes marks byte slices, and strings that are not UTF-8, as binary. JSON encoding would change both.
+func withBytes(value any) any {
+	switch value := value.(type) {
+	case []byte:
+		if value != nil {
+			return Spec{"base64": value}
+		}
+	case string:
+		if !utf8.ValidString(value) {
+			return withBytes([]byte(value))
+		}
+	case map[string]any:
+		return withBytes(Spec(value))
+	case Spec:
+		result := maps.Clone(value)
+		for name, member := range value {
+			result[name] = withBytes(member)
+		}
+		return result
+	case []Spec:
+		return eachWithBytes(value)
+	case []map[string]any:
+		return eachWithBytes(value)
+	case []any:
+		return eachWithBytes(value)
+	}
+	return value
+}
+
+func eachWithBytes[T any](values []T) []any {
+	result := make([]any, len(values))
+	for i, value := range values {
+		result[i] = withBytes(value)
+	}
+	return result
+}
+
+// Records returns all records of a topic that are visible to consumers, by partition and offset.
 func (b *Broker) Records(topic string) []Record {
 	b.t.Helper()
-	var found records
-	b.Call("GET", topicPath(topic, "/records"), nil, &found)
-	return found.Records
+	path := topicPath(topic, fmt.Sprintf("/records?decode=true&max=%d", pageRecords))
+	all := []Record{}
+	for pending := []string{path}; len(pending) > 0; pending = pending[1:] {
+		var page struct {
+			Records []Record
+			Next    []struct{ Partition, From int64 }
+		}
+		b.Call("GET", pending[0], nil, &page)
+		all = append(all, page.Records...)
+		for _, next := range page.Next {
+			pending = append(pending, fmt.Sprintf("%s&partition=%d&from=%d", path, next.Partition, next.From))
+		}
+	}
+	slices.SortStableFunc(all, func(a, b Record) int { return a.Partition - b.Partition })
+	return all
 }
 
 // WaitForMessages waits until a topic has at least count records, and returns them.
 func (b *Broker) WaitForMessages(topic string, count int) []Record {
 	b.t.Helper()
 	var found records
-	b.wait("messages", Spec{"topic": topic, "count": count}, &found)
+	b.wait("messages", Spec{"topic": topic, "count": count, "decode": true}, &found)
 	return found.Records
 }

@@ -13,11 +13,11 @@ type Request struct {
 	Request, Response Spec
 }
 
-// Requests returns the latest requests of an API, such as "Produce".
+// Requests returns the journal's requests of an API, such as "Produce".
 func (b *Broker) Requests(api string) []Request {
 	b.t.Helper()
 	var journal struct{ Entries []Request }
-	b.Call("GET", "/journal?api="+url.QueryEscape(api), nil, &journal)
+	b.Call("GET", "/journal?all=true&api="+url.QueryEscape(api), nil, &journal)
 	return journal.Entries
 }
 

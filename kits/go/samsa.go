@@ -15,6 +15,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/url"
 	"os"
@@ -215,7 +216,35 @@ func (b *Broker) Topics(names ...string) {
 // Seed adds topics, records and offsets to the seed, which Reset restores.
 func (b *Broker) Seed(seed Spec) {
 	b.t.Helper()
-	b.Call("POST", "/seed", seed, nil)
+	b.Call("POST", "/seed", withBytes(seed), nil)
+}
+
+var seedMediaTypes = map[string]string{
+	".yaml":   "application/yaml",
+	".yml":    "application/yaml",
+	".json":   "application/json",
+	".jsonl":  "application/jsonl",
+	".ndjson": "application/jsonl",
+	".csv":    "text/csv",
+	".tsv":    "text/tab-separated-values",
+}
+
+// SeedFile is like Seed, for a YAML, JSON, JSONL or CSV file.
+func (b *Broker) SeedFile(path string) {
+	b.t.Helper()
+	extension := filepath.Ext(path)
+	mediaType, found := seedMediaTypes[strings.ToLower(extension)]
+	if !found {
+		b.t.Fatalf("samsa: %s: the name of a seed file must end in one of %v", path, slices.Sorted(maps.Keys(seedMediaTypes)))
+	}
+	content, err := os.ReadFile(path)
+	if err == nil {
+		topic := strings.TrimSuffix(filepath.Base(path), extension)
+		err = b.send("POST", "/seed?topic="+url.QueryEscape(topic), content, mediaType, nil)
+	}
+	if err != nil {
+		b.t.Fatalf("samsa: %s: %v", path, err)
+	}
 }
 
 // Reset restores the seed and the virtual clock, and stops all faults. Clients stay connected.
@@ -258,18 +287,23 @@ func (b *Broker) Call(method, path string, body, result any) {
 }
 
 func (b *Broker) call(method, path string, body, result any) error {
-	var content bytes.Buffer
-	if body != nil {
-		if err := json.NewEncoder(&content).Encode(body); err != nil {
-			return err
-		}
+	if body == nil {
+		return b.send(method, path, nil, "", result)
 	}
-	request, err := http.NewRequest(method, b.ControlURL+path, &content)
+	content, err := json.Marshal(body)
 	if err != nil {
 		return err
 	}
-	if body != nil {
-		request.Header.Set("Content-Type", "application/json")
+	return b.send(method, path, content, "application/json", result)
+}
+
+func (b *Broker) send(method, path string, content []byte, mediaType string, result any) error {
+	request, err := http.NewRequest(method, b.ControlURL+path, bytes.NewReader(content))
+	if err != nil {
+		return err
+	}
+	if mediaType != "" {
+		request.Header.Set("Content-Type", mediaType)
 	}
 	if b.ControlToken != "" {
 		request.Header.Set("Authorization", "Bearer "+b.ControlToken)

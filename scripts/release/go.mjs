@@ -5,7 +5,9 @@ import { zip } from './zip.mjs'
 /** Builds the archive of the Go module and returns its path. */
 export function makeGoArchive({ root, version, out }) {
   const folder = join(root, 'kits/go')
-  const files = readdirSync(folder).map((name) => ({
+  // The tests need files outside of the module.
+  const names = readdirSync(folder).filter((name) => !name.endsWith('_test.go'))
+  const files = names.map((name) => ({
     name,
     content: readFileSync(join(folder, name)),
   }))

@@ -134,6 +134,8 @@ export class RequestJournal implements Journal, RequestInterceptor {
   #entries: Entry[] = []
   #first = 0
   #bytes = 0
+  /** The number of the last evicted entry of each API. */
+  readonly #evicted = new Map<string, number>()
   readonly #inFlight = new WeakMap<RequestContext | HttpRequest, Entry>()
   readonly #listeners = new Set<(entry: JournalEntry) => void>()
 
@@ -147,7 +149,15 @@ export class RequestJournal implements Journal, RequestInterceptor {
     return this.#entries.slice(this.#first).filter(entryMatcher(filter))
   }
 
+  /** Whether an entry of an API (default: any) with a number above `after` was evicted. */
+  hasEvicted(api: JournalEntry['api'] | undefined, after: number): boolean {
+    return [...this.#evicted].some(
+      ([key, number]) => number > after && (api === undefined || key === evictionKey(api)),
+    )
+  }
+
   clear(): void {
+    this.#evicted.clear()
     this.#entries = []
     this.#first = 0
     this.#bytes = 0
@@ -234,7 +244,6 @@ export class RequestJournal implements Journal, RequestInterceptor {
   }
 
   #retain(entry: Entry): void {
-    if (this.#maxEntries <= 0) return
     this.#entries.push(entry)
     this.#bytes += entry.requestBytes
     this.#evict()
@@ -249,7 +258,11 @@ export class RequestJournal implements Journal, RequestInterceptor {
     const entries = this.#entries
     const isFull = () =>
       entries.length - this.#first > this.#maxEntries || this.#bytes > this.#maxBytes
-    while (this.#first < entries.length && isFull()) this.#bytes -= entries[this.#first++]!.bytes
+    while (this.#first < entries.length && isFull()) {
+      const { api, number, bytes } = entries[this.#first++]!
+      this.#bytes -= bytes
+      this.#evicted.set(evictionKey(api), number)
+    }
     // Compact only occasionally, so that eviction takes amortized constant time.
     if (this.#first > this.#maxEntries || this.#first === entries.length) {
       this.#entries = entries.slice(this.#first)
@@ -261,6 +274,9 @@ export class RequestJournal implements Journal, RequestInterceptor {
     for (const listener of [...this.#listeners]) listener(entry)
   }
 }
+
+/** Schema registry requests share a key, because the number of their paths is unbounded. */
+const evictionKey = (api: string): string => (api.includes(' ') ? LISTENER : api)
 
 /** Longer HTTP bodies are omitted. */
 const MAX_BODY_BYTES = 256 * 1024

@@ -28,6 +28,13 @@ export interface RecordView {
   readonly value: string | null
   readonly keyBytes: Buffer | null
   readonly valueBytes: Buffer | null
+  /** Like {@link decodedValue}, for the key. */
+  readonly decodedKey?: unknown
+  /**
+   * The value as JSON data, if it decodes with the registered schema that it references. A number that
+   * JavaScript would round is a string.
+   */
+  readonly decodedValue?: unknown
   /** In record order; names may repeat. */
   readonly headers: readonly HeaderView[]
   /** -1 if the producer is not idempotent. */
@@ -42,12 +49,14 @@ export interface RecordQuery {
   /** First offset to read (default: the log start offset). */
   readonly from?: number
   /**
-   * Maximum number of records per partition (default: 100,000 for `records`, unlimited for
-   * `count`).
+   * Maximum number of records per partition (default: all). Without it, `records` throws a RangeError
+   * beyond 1,000,000 records in total.
    */
   readonly max?: number
   /** `read_committed` (the default) omits records of open and aborted transactions. */
   readonly isolation?: 'read_uncommitted' | 'read_committed'
+  /** Whether to add `decodedKey` and `decodedValue` (default: true). */
+  readonly decode?: boolean
 }
 
 export interface PartitionView {
@@ -67,7 +76,7 @@ export interface PartitionView {
   readonly logEndOffset: number
 }
 
-/** A topic, which does not have to exist yet. */
+/** A topic. Reading one that does not exist throws in a test scope, and logs a warning elsewhere. */
 export interface TopicView {
   readonly name: string
   exists(): boolean
@@ -134,7 +143,8 @@ export interface GroupView {
    * Returns the total lag in one topic, or in all topics that the group consumes. 0 means that
    * nothing is left to read, including in partitions without a committed offset and in open
    * transactions. A remainder of only compacted offsets, aborted records and transaction markers
-   * does not count, and neither does a partition without a leader.
+   * does not count. A missing topic or a partition without a leader throws in a test scope; elsewhere, it
+   * counts as 0 and logs a warning.
    */
   lag(topic?: string): Promise<number>
 }
@@ -159,8 +169,10 @@ export interface ShareRecordQuery {
   readonly state?: ShareRecordState
   /** Minimum delivery count. */
   readonly deliveryCount?: number
-  /** Maximum number of records per partition (default: 100,000). */
+  /** Maximum number of records per partition (default: all). */
   readonly max?: number
+  /** Whether to add `decodedKey` and `decodedValue` (default: true). */
+  readonly decode?: boolean
 }
 
 /** A share group, which does not have to exist yet. */

@@ -7,9 +7,9 @@ import type { Running } from '../observe/running-server.js'
 import type { ShareHistory } from '../observe/share-history.js'
 import type { SchemaRegistry } from '../schema-registry/registry.js'
 import type { MovableClocks } from './broker-clock.js'
-import type { FaultRegistry } from './faults/fault-registry.js'
 import type { RemovedMembers } from './removed-members.js'
 import type { RequestGate } from './request-gate.js'
+import type { ResetOptions, TopicSchemas } from './running-broker.js'
 import type { LoadedSeed } from './seed/loaded-seed.js'
 import { SeedLoader } from './seed/seed-loader.js'
 import { type RecordRun, TransactionWriter } from './seed/seed-transactions.js'
@@ -34,7 +34,6 @@ export interface BrokerContentOptions {
   readonly removedMembers: RemovedMembers
   readonly shareHistory: ShareHistory
   readonly serverFaults: ServerFaults
-  readonly faults: FaultRegistry
   readonly journal: RequestJournal
   readonly clocks: MovableClocks
   readonly registry: () => Promise<SchemaRegistry>
@@ -52,12 +51,6 @@ export interface RestoreResult {
   readonly undo: 'kept' | 'unneeded' | 'impossible'
 }
 
-/** Options of a reset. */
-export interface ResetOptions {
-  /** Keeps topics and running consumers, and deletes only records and groups without members. */
-  readonly keepTopics?: boolean
-}
-
 /** The state that a reset restores: the state after the last seed. */
 export interface Baseline {
   readonly snapshot: BrokerSnapshot
@@ -65,6 +58,8 @@ export interface Baseline {
   readonly timeMs: number
   /** Names of the topics that seeds have created. */
   readonly createdTopics: ReadonlySet<string>
+  /** The subjects that seeds have specified, by topic. */
+  readonly schemas: ReadonlyMap<string, TopicSchemas>
   /** The seeded open transactions, which a snapshot cannot contain. */
   readonly open: readonly RecordRun[]
 }
@@ -91,6 +86,7 @@ export class BrokerContent {
       snapshot,
       timeMs: options.clocks.clock.now(),
       createdTopics: new Set(),
+      schemas: new Map(),
       open: [],
     }
   }
@@ -123,11 +119,25 @@ export class BrokerContent {
   /** Applies the startup seeds (see {@link SeedLoader.begin}) and makes the result the reset baseline. */
   async begin(seeds: readonly LoadedSeed[]): Promise<void> {
     if (seeds.length > 0) await this.#seedExclusively((loader) => loader.begin(seeds))
+    this.#addSchemas(seeds)
   }
 
   /** Records the seeds that an already running broker started with. */
   setStartupSeeds(seeds: readonly LoadedSeed[]): void {
     this.#before = seeds
+    this.#addSchemas(seeds)
+  }
+
+  #addSchemas(seeds: readonly LoadedSeed[]): void {
+    const schemas = new Map(this.#baseline.schemas)
+    for (const [name, topic] of seeds.flatMap(({ topics }) => Object.entries(topics ?? {}))) {
+      const earlier = schemas.get(name)
+      schemas.set(name, {
+        keySchema: topic?.keySchema ?? earlier?.keySchema,
+        valueSchema: topic?.valueSchema ?? earlier?.valueSchema,
+      })
+    }
+    this.#baseline = { ...this.#baseline, schemas }
   }
 
   /**
@@ -138,18 +148,16 @@ export class BrokerContent {
   async seed(seed: LoadedSeed): Promise<readonly string[]> {
     if (this.#dueReset !== undefined) await this.#restoreBaseline(this.#dueReset)
     await this.deleteDiscardedTopics()
-    return this.#seedExclusively((loader) => loader.apply(seed))
+    const warnings = await this.#seedExclusively((loader) => loader.apply(seed))
+    this.#addSchemas([seed])
+    return warnings
   }
 
   /**
-   * Restores the seeded state, or an empty one without seeds. Also clears faults and the journal, and rewinds
+   * Restores the seeded state, or an empty one without seeds. Also clears the journal, and rewinds
    * a virtual clock.
    */
   async reset(options: ResetOptions = {}): Promise<RestoreResult> {
-    // Drop held requests: they refer to data that is about to be deleted, and their clients may be gone.
-    this.options.faults.release()
-    await this.options.faults.clear()
-    this.options.faults.warnOfUnfired()
     await this.options.clocks.rewindTo(this.#baseline.timeMs)
     const replaced = await this.#restoreBaseline(options)
     this.options.journal.clear()
@@ -285,7 +293,13 @@ export class BrokerContent {
     const created = topics().filter((name) => !existing.has(name))
     const createdTopics = new Set([...this.#baseline.createdTopics, ...created])
     const snapshot = await this.#capture()
-    this.#baseline = { snapshot, timeMs: nowMs(), createdTopics, open: [...open.values()] }
+    this.#baseline = {
+      ...this.#baseline,
+      snapshot,
+      timeMs: nowMs(),
+      createdTopics,
+      open: [...open.values()],
+    }
     for (const run of open.values()) await this.#transactions().write(run)
     return warnings
   }

@@ -1,3 +1,5 @@
+import { OFFSETS_TOPIC } from '../coordinator/group/offsets-topic.js'
+import { TRANSACTION_STATE_TOPIC } from '../coordinator/transaction/transaction-config.js'
 import type { HttpHandler } from '../env/net/http.js'
 import type { Clock } from '../env/time/clock.js'
 import type { MetadataImage } from '../metadata/image.js'
@@ -6,7 +8,7 @@ import { Admin } from '../observe/admin/admin.js'
 import { groupIds } from '../observe/inspect/groups.js'
 import { transactionViews } from '../observe/inspect/transactions.js'
 import type { JournalEntry } from '../observe/journal-entry.js'
-import { NotRunningError, type Running } from '../observe/running-server.js'
+import { NotRunningError } from '../observe/running-server.js'
 import type {
   GroupDescription,
   GroupOffsetView,
@@ -16,8 +18,9 @@ import type {
   ShareRecordView,
   TransactionView,
 } from '../observe/views.js'
+import { objectAt } from '../records/record-seed.js'
 import type { RegistryServer } from '../schema-registry/http/registry-server.js'
-import { BrokerContent, type ResetOptions, type RestoreResult } from './broker-content.js'
+import { BrokerContent, type RestoreResult } from './broker-content.js'
 import { ConditionWaiter } from './condition-waiter.js'
 import { configTexts } from './config-texts.js'
 import type { ConsoleLoader, ControlContext } from './control/context.js'
@@ -28,8 +31,17 @@ import type {
   GroupExpectation,
   WaitOptions,
 } from './expectations.js'
+import { IncompleteResultError } from './incomplete-result-error.js'
 import type { Instruments } from './instruments.js'
-import type { BrokerOptions, ManagedBrokers, TopicOptions } from './running-broker.js'
+import type {
+  BrokerOptions,
+  ManagedBrokers,
+  ResetOptions,
+  TestOptions,
+  TestScope,
+  TopicOptions,
+  TopicSchemas,
+} from './running-broker.js'
 import { BrokerAcls } from './security/acls.js'
 import type { BrokerSecurity } from './security/broker-security.js'
 import type { ClientAccess, ClientIdentity } from './security/client-access.js'
@@ -40,7 +52,10 @@ import type { Instrumented } from './server-faults.js'
 import type { BrokerSnapshot } from './snapshot/snapshot.js'
 import type { TestGroup, TestShareGroup } from './test-groups.js'
 import { TestGroups } from './test-groups.js'
+import { TestJournal } from './test-journal.js'
+import type { TestNode } from './test-node.js'
 import { TestReporter } from './test-reporter.js'
+import { RESET_MODES, TestScopes } from './test-scopes.js'
 import { TestTopic } from './test-topic.js'
 
 const INTERNAL_TOPIC = /^__(consumer_offsets|transaction_state|share_group_state)$/
@@ -49,8 +64,6 @@ const INTERNAL_TOPIC = /^__(consumer_offsets|transaction_state|share_group_state
 export interface TestParts extends Instrumented {
   readonly instruments: Instruments
   readonly security: BrokerSecurity
-  /** @throws NotRunningError */
-  readonly running: Running
   /** The fatal error, if a broker has failed. */
   readonly failure: Error | undefined
   /** @throws Error with a user-facing message */
@@ -72,6 +85,7 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
   protected readonly waiting: ConditionWaiter
   readonly #groups: TestGroups
   readonly #reporter: TestReporter
+  readonly #scopes: TestScopes
   #server: ControlServer | undefined
   protected registry: RegistryServer | undefined
   readonly #parts: TestParts
@@ -82,7 +96,7 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
   /** @param parts must be running */
   protected constructor(options: BrokerOptions, parts: TestParts) {
     const { journal, faults, clocks, gate, removedMembers, serverFaults } = parts.instruments
-    const { fetchWatch, shareHistory } = parts.instruments
+    const { fetchWatch, shareHistory, checks } = parts.instruments
     this.#parts = parts
     this.#givenAcls = options.acls
     this.authority = parts.security.tls?.authority.certificate
@@ -92,7 +106,7 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
       () => this.metadata,
     )
     this.profile = options.profile ?? 'test'
-    this.journal = journal
+    this.journal = new TestJournal(journal, checks)
     this.faults = faults
     this.clock = clocks.clock
     this.clusterId = parts.running.services.clusterId
@@ -103,7 +117,6 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
       removedMembers,
       shareHistory,
       serverFaults,
-      faults,
       journal,
       clocks,
       registry: () => parts.instruments.schemas.get(),
@@ -111,17 +124,33 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
     this.content.isUndoEnabled =
       options.directory !== undefined || options.controlPort !== undefined
     this.#groups = new TestGroups({
-      ...{ running: () => parts.running, usable: () => parts.usable },
-      ...{ clock: clocks.clocks.pacing, nowMs: () => this.#nowMs },
-      ...{ topic: (name) => this.topic(name), topics: () => this.topics() },
-      ...{ fetchWatch, shareHistory },
+      running: () => parts.running,
+      usable: () => parts.usable,
+      clock: clocks.clocks.pacing,
+      nowMs: () => this.#nowMs,
+      topic: (name) => this.topic(name),
+      topics: () => this.topics(),
+      fetchWatch,
+      shareHistory,
+      checks,
     })
     this.#reporter = new TestReporter(
       parts.instruments,
       () => parts.usable,
       this.#groups.deliveries,
+      () => this.describeOutages(),
     )
+    this.#scopes = new TestScopes({
+      instruments: parts.instruments,
+      content: this.content,
+      reporter: this.#reporter,
+      nodes: parts.nodes,
+      running: () => parts.running,
+      reset: (options) => this.#reset(options),
+      recover: (nodes) => this.#recover(nodes),
+    })
     this.waiting = new ConditionWaiter({
+      checks,
       clock: clocks.clocks.pacing,
       journal,
       topic: (name) => this.topic(name),
@@ -158,8 +187,11 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
     return this.topic(name)
   }
 
-  topic(name: string): TestTopic {
+  topic(name: string, schemas?: TopicSchemas): TestTopic {
     return new TestTopic(name, {
+      instruments: this.#parts.instruments,
+      schemas: schemas ?? {},
+      seededSchemas: () => this.content.baseline.schemas.get(name),
       running: () => this.#parts.running,
       usable: () => this.#parts.usable,
       clock: this.pacing,
@@ -179,12 +211,25 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
     return [...this.metadata.topicsByName.keys()].filter((n) => !INTERNAL_TOPIC.test(n)).sort()
   }
 
-  groups(): Promise<readonly string[]> {
+  async groups(): Promise<readonly string[]> {
+    this.#checkLeaders('The list of groups', [OFFSETS_TOPIC])
     return groupIds(this.#parts.running)
   }
 
-  transactions(): Promise<readonly TransactionView[]> {
+  async transactions(): Promise<readonly TransactionView[]> {
+    this.#checkLeaders('The list of transactions', [TRANSACTION_STATE_TOPIC])
     return transactionViews(this.#parts.running)
+  }
+
+  /** Reports a result that lacks the data of an unavailable partition. */
+  #checkLeaders(result: string, topics: readonly string[]): void {
+    for (const name of topics) {
+      const partitions = this.topic(name).partitions()
+      const offline = partitions.find(({ isAvailable }) => !isAvailable)
+      if (offline === undefined) continue
+      const message = `${result} is incomplete: ${name}-${offline.partition} has no reachable leader`
+      this.#parts.instruments.checks.reject(new IncompleteResultError(message))
+    }
   }
 
   waitForMessages(
@@ -241,8 +286,25 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
     await this.content.seed(seed)
   }
 
-  async reset(): Promise<void> {
-    await this.#reset()
+  async reset(options: ResetOptions = {}): Promise<void> {
+    this.#parts.instruments.checks.options('reset', options, {
+      keepTopics: true,
+      restartBrokers: true,
+    })
+    await this.#reset(options)
+  }
+
+  async beginTest(options: TestOptions = {}): Promise<TestScope> {
+    objectAt('The argument of beginTest', options, ['reset'])
+    const { reset = 'all' } = options
+    if (!RESET_MODES.includes(reset)) {
+      throw new TypeError(`reset must be one of ${RESET_MODES.join(', ')}, got ${reset}`)
+    }
+    const id = await this.#scopes.begin(reset)
+    const end = async (): Promise<void> => {
+      if (this.#closing === undefined) await this.#scopes.end(id)
+    }
+    return { end, [Symbol.asyncDispose]: end }
   }
 
   async report(): Promise<string> {
@@ -254,16 +316,28 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
   }
 
   async #reset(options?: ResetOptions): Promise<RestoreResult> {
-    if (this.#parts.failure !== undefined) {
-      // Clear the faults first, so that a disk fault does not fail the restart.
-      await this.faults.clear()
-      await this.restart()
-    }
+    // Drop held requests: they refer to data that is about to be deleted, and their clients may be gone.
+    this.faults.release()
+    await this.faults.clear()
+    this.faults.warnOfUnfired()
+    await this.#recover(options?.restartBrokers ? this.#parts.nodes : [])
     await this.#resetAccess()
     const result = await this.content.reset(options)
     this.#reporter.beginTest({ wasReset: true })
     return result
   }
+
+  /** Must be called after the faults have stopped, so that a disk fault does not fail a restart. */
+  async #recover(nodes: readonly TestNode[]): Promise<void> {
+    if (this.#parts.failure !== undefined) await this.restart()
+    await this.afterRestart(() => this.endOutages(nodes))
+  }
+
+  /** Heals the network, starts those of the given nodes that are stopped, and waits until they are usable. */
+  protected abstract endOutages(nodes: readonly TestNode[]): Promise<void>
+
+  /** Describes each stopped, paused or isolated node and each degraded link. */
+  protected abstract describeOutages(): readonly string[]
 
   /** Applies the startup seeds, users and ACLs. */
   protected async begin(seeds: readonly LoadedSeed[]): Promise<void> {
@@ -277,7 +351,8 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
     if (this.#givenAcls !== undefined) await this.acls.replace(this.#givenAcls)
   }
 
-  snapshot(): Promise<BrokerSnapshot> {
+  async snapshot(): Promise<BrokerSnapshot> {
+    this.#checkLeaders('The snapshot', [...this.topics(), OFFSETS_TOPIC])
     return this.content.snapshot()
   }
 
@@ -369,7 +444,6 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
   /** Creates the HTTP handler of the control API and, with `loadConsole`, the console. */
   async controlHandler(loadConsole?: ConsoleLoader): Promise<HttpHandler> {
     const { controlHandler } = await import('./control/control-handler.js')
-    const { TestScopes } = await import('./test-scopes.js')
     const createConsole = await loadConsole?.()
     const parts = this.#parts
     const { instruments } = parts
@@ -384,11 +458,8 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
         undo: () => this.content.undo(),
         restore: (snapshot) => this.content.restore(snapshot),
       },
-      tests: new TestScopes({
-        ...{ instruments, content: this.content, reporter: this.#reporter },
-        reset: (options) => this.#reset(options),
-        cluster: this.controls.cluster,
-      }),
+      tests: this.#scopes,
+      journal: instruments.journal,
       report: () => this.#reporter.report(),
       running,
       admin: new Admin(running),

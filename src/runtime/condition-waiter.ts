@@ -1,7 +1,5 @@
 import type { Clock, Timer } from '../env/time/clock.js'
 import { isHttpSelector } from '../observe/http-selector.js'
-import type { InspectedGroup } from '../observe/inspect/inspected-group.js'
-import { DEFAULT_MAX_RECORDS } from '../observe/inspect/topic-records.js'
 import { entryMatcher } from '../observe/journal.js'
 import type { Journal, JournalEntry } from '../observe/journal-entry.js'
 import type {
@@ -11,12 +9,11 @@ import type {
   GroupReport,
   RecordQuery,
   RecordView,
-  ShareGroupView,
   ShareRecordQuery,
   ShareRecordView,
-  TopicView,
 } from '../observe/views.js'
 import { ApiKey } from '../protocol/api-keys.js'
+import { ErrorCode, KafkaError } from '../protocol/errors.js'
 import type {
   AssignmentExpectation,
   CommitExpectation,
@@ -24,6 +21,15 @@ import type {
   WaitOptions,
 } from './expectations.js'
 import { WaitTimeoutError } from './expectations.js'
+import type { TestGroup, TestShareGroup } from './test-groups.js'
+import type { TestTopic } from './test-topic.js'
+import {
+  type OptionRules,
+  RECORD_QUERY,
+  SHARE_RECORD_QUERY,
+  type UsageChecks,
+  WAIT_OPTIONS,
+} from './usage-checks.js'
 
 const DEFAULT_TIMEOUT_MS = 10_000
 /** Poll interval, for changes that no request causes, such as an expired session. */
@@ -41,12 +47,26 @@ interface CheckResult<T> {
   readonly summary: string
 }
 
+const pending = (summary: string, saw?: unknown): CheckResult<never> => ({
+  found: undefined,
+  saw,
+  summary,
+})
+
+/** Continues a wait during a leader election. */
+function pendingWithoutLeader(error: unknown): CheckResult<never> {
+  if (error instanceof KafkaError && error.code === ErrorCode.LEADER_NOT_AVAILABLE)
+    return pending(error.message)
+  throw error
+}
+
 export interface ConditionWaiterOptions {
   /** The pacing clock. */
   readonly clock: Clock
   readonly journal: Journal
-  readonly topic: (name: string) => TopicView
-  readonly group: (groupId: string) => InspectedGroup
+  readonly topic: (name: string) => TestTopic
+  readonly group: (groupId: string) => TestGroup
+  readonly checks: Pick<UsageChecks, 'options'>
   /** Returns a topic's partition count; undefined if the topic does not exist. */
   readonly partitionCount: (topic: string) => number | undefined
   /** Whether a member has fetched from a partition since it joined. */
@@ -76,6 +96,19 @@ export class ConditionWaiter {
     for (const abort of [...this.#aborts]) abort()
   }
 
+  /** Checks a wait's options: the common ones, and those in `rules`. */
+  checkOptions(method: string, options: object, rules: OptionRules = {}): void {
+    this.#options.checks.options(method, options, { ...rules, ...WAIT_OPTIONS })
+  }
+
+  /** Describes a topic or partition that is specified but does not exist. */
+  #missing(topic: string | undefined, partition?: number): string | undefined {
+    if (topic === undefined) return undefined
+    const count = this.#options.partitionCount(topic)
+    if (count === undefined) return 'the topic does not exist'
+    return (partition ?? 0) < count ? undefined : `partition ${partition} does not exist`
+  }
+
   async messages(
     topic: string,
     n = 1,
@@ -84,21 +117,21 @@ export class ConditionWaiter {
     if (Number.isNaN(Number(n))) throw new TypeError(`The message count must be a number, got ${n}`)
     const view = this.#options.topic(topic)
     const what = `${counted(n, 'message')} in ${topic}`
-    const query = { ...options, max: options.max ?? Math.max(n, DEFAULT_MAX_RECORDS) }
+    this.checkOptions('waitForMessages', options, RECORD_QUERY)
+    const { timeoutMs, signal, ...query } = options
     return this.until(what, options, async (isLast) => {
-      if (!view.exists())
-        return { found: undefined, saw: undefined, summary: 'the topic does not exist' }
+      const missing = this.#missing(topic, query.partition)
+      if (missing !== undefined) return pending(missing)
       // Do not read records until there can be enough: rereading them gets slower as the topic grows.
-      if (!isLast && offsetsIn(view, query) < n) {
-        return { found: undefined, saw: undefined, summary: '' }
-      }
+      if (!isLast && view.offsetCount(query) < n) return pending('')
       const records = await view.records(query)
       const summary = `${records.length}${records.length === 0 ? '' : `: ${listed(records, formatRecord)}`}`
       return { found: records.length >= n ? records : undefined, saw: records, summary }
     })
   }
 
-  group(groupId: string, expected: GroupExpectation = {}): Promise<GroupDescription> {
+  async group(groupId: string, expected: GroupExpectation = {}): Promise<GroupDescription> {
+    this.checkOptions('waitForGroup', expected, { members: true, state: true })
     const { members, state } = expected
     const what = [
       `group ${groupId}`,
@@ -106,13 +139,21 @@ export class ConditionWaiter {
       ...(state === undefined ? [] : [`in state ${state}`]),
     ].join(' ')
     return this.#untilGroup(what, groupId, expected, (group) => {
-      if (members === undefined && state === undefined) return group.state !== 'Dead'
+      if (group.state === 'Dead' && state !== 'Dead') return false
       const isCount = members === undefined || group.members.length === members
       return isCount && (state === undefined || group.state === state)
     })
   }
 
-  assignment(groupId: string, expected: AssignmentExpectation = {}): Promise<GroupDescription> {
+  async assignment(
+    groupId: string,
+    expected: AssignmentExpectation = {},
+  ): Promise<GroupDescription> {
+    this.checkOptions('waitForAssignment', expected, {
+      topics: true,
+      clientId: true,
+      fetching: true,
+    })
     const { clientId, topics } = expected
     const whose = clientId === undefined ? '' : ` to client ${clientId}`
     const of = topics === undefined ? '' : ` of ${topics.join(', ')}`
@@ -120,6 +161,8 @@ export class ConditionWaiter {
     const isMatch = (group: GroupDescription) =>
       this.#isAssigned(group, expected) && this.#idle(group, expected).length === 0
     return this.#untilGroup(what, groupId, expected, isMatch, (group) => {
+      const missing = (topics ?? subscriptionsOf(group)).find((topic) => this.#missing(topic))
+      if (missing !== undefined) return `; topic ${missing} does not exist`
       const idle = this.#isAssigned(group, expected) ? this.#idle(group, expected) : []
       return idle.length === 0 ? '' : `, not yet fetching from ${idle.join(', ')}`
     })
@@ -128,26 +171,36 @@ export class ConditionWaiter {
   async commit(groupId: string, expected: CommitExpectation): Promise<GroupOffsetView> {
     const { topic, partition, offset } = expected ?? {}
     if (topic === undefined) throw new TypeError('waitForCommit requires a topic: { topic }')
+    this.checkOptions('waitForCommit', expected, { topic: true, partition: true, offset: true })
     const where = partition === undefined ? topic : `${topic}-${partition}`
     const least = offset === undefined ? '' : ` of offset ${offset} or later`
     const group = this.#options.group(groupId)
     return this.until(`a commit${least} for ${where} by group ${groupId}`, expected, async () => {
-      const offsets = await group.offsets()
+      const offsets = await group.pollOffsets()
       const found = offsets.find(
         (each) =>
           each.topic === topic &&
           (partition === undefined || each.partition === partition) &&
           (offset === undefined || this.#hasReached(each, offset)),
       )
-      return { found, saw: offsets, summary: listed(offsets, formatOffset) || 'nothing committed' }
+      const committed = listed(offsets, formatOffset) || 'nothing committed'
+      return { found, saw: offsets, summary: this.#missing(topic, partition) ?? committed }
     })
   }
 
   async processed(groupId: string, topic?: string, options: WaitOptions = {}): Promise<void> {
     const group = this.#options.group(groupId)
     const what = `group ${groupId} to process ${topic ?? 'all its topics'}`
+    this.checkOptions('waitForProcessed', options)
     await this.until(what, options, async () => {
+      const description = await group.describe()
+      const missing = this.#missing(topic)
+      if (missing !== undefined) return pending(missing, [])
       const { offsets, lag } = await group.report(topic)
+      const reason = offsets.length === 0 ? this.#whyNotConsuming(description, topic) : undefined
+      if (reason !== undefined) {
+        return pending(lag ? `a lag of ${lag}: nothing committed; ${reason}` : reason, offsets)
+      }
       const committed = listed(offsets, formatOffset) || 'nothing committed'
       return {
         found: lag === 0 || undefined,
@@ -157,8 +210,21 @@ export class ConditionWaiter {
     })
   }
 
+  /** Explains why a group without offsets cannot have processed a topic (default: any), even at a lag of 0. */
+  #whyNotConsuming(group: GroupDescription, topic: string | undefined): string | undefined {
+    if (group.state === 'Dead') return 'the group does not exist'
+    const subscribed = subscriptionsOf(group)
+    if (topic !== undefined) {
+      // A share group has no lag in other topics.
+      const isOther = group.type === 'share' && !subscribed.includes(topic)
+      return isOther ? 'the group does not subscribe to the topic' : undefined
+    }
+    const areMissing = subscribed.length > 0 && subscribed.every((each) => this.#missing(each))
+    return areMissing ? `the subscribed topic ${subscribed[0]} does not exist` : undefined
+  }
+
   async shareRecords(
-    group: ShareGroupView,
+    group: TestShareGroup,
     n = 1,
     options: WaitOptions & ShareRecordQuery = {},
   ): Promise<readonly ShareRecordView[]> {
@@ -169,13 +235,13 @@ export class ConditionWaiter {
     const often = deliveryCount === undefined ? '' : ` delivered ${counted(deliveryCount, 'time')}`
     const kind = state === undefined ? 'record' : `${state} record`
     const what = `${counted(n, kind)}${isWhere}${often} in share group ${group.groupId}`
+    this.checkOptions('waitForShareRecords', options, SHARE_RECORD_QUERY)
     return this.until(what, options, async (isLast) => {
-      const found = await group.records({
-        ...query,
-        max: query.max ?? Math.max(n, DEFAULT_MAX_RECORDS),
-      })
+      const missing = this.#missing(topic, partition)
+      if (missing !== undefined) return pending(missing, [])
+      const found = await group.pollRecords(query)
       if (found.length >= n) return { found, saw: found, summary: '' }
-      const saw = isLast ? await group.records({ topic, partition }) : found
+      const saw = isLast ? await group.pollRecords({ topic, partition, decode: false }) : found
       return { found: undefined, saw, summary: listed(saw, formatDelivery) || 'no records' }
     })
   }
@@ -197,6 +263,7 @@ export class ConditionWaiter {
     const { after = 0 } = options
     if (!Object.hasOwn(ApiKey, api) && !isHttpSelector(api))
       throw new TypeError(`Unknown API ${String(api)}`)
+    this.checkOptions('waitForRequest', options, { after: true })
     const isApi = entryMatcher({ api })
     return this.until(`a matching ${api} request`, options, async () => {
       const entries = journal.entries({ after })
@@ -229,7 +296,7 @@ export class ConditionWaiter {
   #isAssigned(group: GroupDescription, { topics, clientId }: AssignmentExpectation): boolean {
     const { members, state } = group
     if (state !== 'Stable' || members.length === 0) return false
-    const wanted = topics ?? [...new Set(members.flatMap(({ subscription }) => subscription))]
+    const wanted = topics ?? subscriptionsOf(group)
     const holders = members.filter((each) => clientId === undefined || each.clientId === clientId)
     const owned = new Set(
       (topics !== undefined || clientId === undefined ? holders : members).flatMap((member) =>
@@ -293,7 +360,7 @@ export class ConditionWaiter {
         signal?.throwIfAborted()
         if (this.#isClosed) throw new Error(`The broker was closed while waiting for ${what}`)
         const leftMs = deadlineMs - this.#clock.monotonicMs()
-        const { found, saw, summary } = await check(leftMs <= 0)
+        const { found, saw, summary } = await check(leftMs <= 0).catch(pendingWithoutLeader)
         if (found !== undefined) return found
         if (leftMs <= 0) {
           // A documented example asserts this text, so users' tests may too.
@@ -346,15 +413,9 @@ class RequestSignal {
   }
 }
 
-/** Returns an upper bound on the record count. Transactions and compaction can leave fewer records. */
-function offsetsIn(view: TopicView, { partition, from = 0 }: RecordQuery): number {
-  return view
-    .partitions()
-    .filter((each) => partition === undefined || each.partition === partition)
-    .reduce((sum, { logStartOffset, highWatermark }) => {
-      return sum + Math.max(0, highWatermark - Math.max(from, logStartOffset))
-    }, 0)
-}
+const subscriptionsOf = ({ members }: GroupDescription): readonly string[] => [
+  ...new Set(members.flatMap(({ subscription }) => subscription)),
+]
 
 /** Summarizes requests by API, client and errors, for an error message. */
 export function describeRequests(entries: readonly JournalEntry[]): string {

@@ -18,6 +18,7 @@ import type { BrokerOptions } from './running-broker.js'
 import type { Instrumented } from './server-faults.js'
 import { ServerFaults } from './server-faults.js'
 import type { NodeInstruments, TestNode } from './test-node.js'
+import { UsageChecks } from './usage-checks.js'
 import { loggerOf } from './user-logger.js'
 
 const RECENT_REQUESTS = 50
@@ -27,6 +28,7 @@ export class Instruments implements NodeInstruments {
   readonly clocks: MovableClocks
   readonly logger: Logger
   readonly journal: RequestJournal
+  readonly checks: UsageChecks
   readonly faults: FaultRegistry
   readonly serverFaults: ServerFaults
   /** Records wire traffic while a viewer is attached, or permanently after its `begin`. */
@@ -59,7 +61,9 @@ export class Instruments implements NodeInstruments {
     this.journal = new RequestJournal({ clock: pacing, ...journal })
     this.recording = new Recording(() => instrumented.nodes, pacing)
     this.serverFaults = new ServerFaults(instrumented, pacing, this.fetchWatch, this.logger)
+    this.checks = new UsageChecks(() => instrumented.running, this.logger)
     this.faults = new FaultRegistry({
+      checks: this.checks,
       brokers: this.serverFaults,
       groups: new GroupFaults(() => instrumented.usable, this.gate),
       logger: this.logger,

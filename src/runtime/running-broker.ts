@@ -112,11 +112,47 @@ export interface TopicOptions {
   readonly configs?: Readonly<Record<string, string | number | boolean>>
 }
 
+/** A registered schema: a subject name for its latest version, or a specific version or Protobuf message. */
+export type SchemaSelector =
+  | string
+  | { readonly subject: string; readonly version?: number; readonly message?: string }
+
+/** The schemas with which a topic handle produces (default: those of the topic's seed). Null selects none. */
+export interface TopicSchemas {
+  readonly keySchema?: SchemaSelector | null | undefined
+  readonly valueSchema?: SchemaSelector | null | undefined
+}
+
+/** Options of `reset`. */
+export interface ResetOptions {
+  /** Keeps topics and running consumers, and deletes only records and groups without members. */
+  readonly keepTopics?: boolean
+  /** Also starts the brokers that are stopped or killed. */
+  readonly restartBrokers?: boolean
+}
+
+/** Options of `beginTest`. */
+export interface TestOptions {
+  /** The reset before the test (default: `all`). `keep-topics` is `reset({ keepTopics: true })`. */
+  readonly reset?: 'all' | 'keep-topics' | 'none'
+}
+
+/** A test in progress. */
+export interface TestScope {
+  /**
+   * Reverts the test's seeds, faults, client quotas, advertised address and virtual time, heals the network, and
+   * starts the brokers that the test stopped. Later calls have no effect.
+   */
+  end(): Promise<void>
+  /** Calls {@link end} at the end of an `await using` block. */
+  [Symbol.asyncDispose](): Promise<void>
+}
+
 /** A topic handle for reading and producing records. */
 export interface TestedTopic extends TopicView {
   /**
    * Produces records, partitioned as by the Java client unless they specify a partition. A missing topic is
-   * auto-created, as for any producer.
+   * auto-created, as for any producer. Keys and values are serialized with the handle's {@link TopicSchemas}.
    * @param records a string is a value without a key
    * @throws TypeError, KafkaError
    */
@@ -183,7 +219,7 @@ export interface ManagedBrokers {
    */
   createTopic(name: string, options?: TopicOptions): Promise<TestedTopic>
   /** Returns a handle to a topic, which need not exist yet. */
-  topic(name: string): TestedTopic
+  topic(name: string, schemas?: TopicSchemas): TestedTopic
   /** Returns a handle to a group, which need not exist yet. */
   group(groupId: string): TestedGroup
   /** Returns a handle to a share group (KIP-932). */
@@ -201,14 +237,15 @@ export interface ManagedBrokers {
     n?: number,
     options?: WaitOptions & RecordQuery,
   ): Promise<readonly RecordView[]>
-  /** Resolves when the group has the expected member count and state or, without either, when it exists. */
+  /** Resolves when the group exists and has the expected member count and state. */
   waitForGroup(groupId: string, expected?: GroupExpectation): Promise<GroupDescription>
   /** Resolves when all partitions are assigned and the members are fetching from them. */
   waitForAssignment(groupId: string, expected?: AssignmentExpectation): Promise<GroupDescription>
   /** Resolves with the committed offset when the group has committed the expected one. */
   waitForCommit(groupId: string, expected: CommitExpectation): Promise<GroupOffsetView>
   /**
-   * Resolves when the group has committed all available records, so its lag is 0.
+   * Resolves when the group has committed all available records, so its lag is 0. The group and the topic
+   * must exist.
    * @param topic default: all topics that the group consumes
    */
   waitForProcessed(groupId: string, topic?: string, options?: WaitOptions): Promise<void>
@@ -248,8 +285,14 @@ export interface ManagedBrokers {
    * Restores the seeded state, or an empty one, in milliseconds and while clients stay connected. Topics and
    * groups are recreated and transactions are aborted. Faults are stopped, connections that they were holding
    * are closed, the journal is cleared, and a virtual clock returns to the time of the last seed or the start.
+   * In a cluster, the network is healed and paused brokers resume. Stopped brokers stay stopped by default.
    */
-  reset(): Promise<void>
+  reset(options?: ResetOptions): Promise<void>
+  /**
+   * Resets the broker and starts a test scope, as the kits do for each test. Until it ends, a misspelt topic or
+   * option and an incomplete list throw instead of logging a warning. Scopes can be nested, but not concurrent.
+   */
+  beginTest(options?: TestOptions): Promise<TestScope>
   /**
    * Explains a failed test in a few lines of text: the error responses since the last {@link reset}, each
    * group's state and lag, open transactions, topics that were never read, and faults that never fired.

@@ -24,6 +24,8 @@ const FENCING_BACKOFF_MS = 10
 export interface Instrumented {
   readonly nodes: readonly TestNode[]
   readonly security: BrokerSecurity
+  /** @throws NotRunningError */
+  readonly running: Running
   /** @throws NotRunningError or BrokerFailedError if the brokers cannot accept changes */
   readonly usable: Running
 }
@@ -57,6 +59,7 @@ export class ServerFaults implements FaultyBrokers {
   }
 
   async openPorts(isDown: (broker: number) => boolean): Promise<void> {
+    if (this.#isStopped) return
     const opened = this.#running(undefined).filter(({ server }) => !isDown(server.nodeId))
     await Promise.all(opened.map(({ server }) => server.sockets.resume()))
   }
@@ -70,6 +73,7 @@ export class ServerFaults implements FaultyBrokers {
   }
 
   async setFenced(isFenced: boolean, broker: number | undefined): Promise<void> {
+    if (!isFenced && this.#isStopped) return
     const running = this.#running(broker)
     await Promise.all(running.map(({ server }) => server.lifecycle.setFenced(isFenced)))
   }
@@ -110,6 +114,11 @@ export class ServerFaults implements FaultyBrokers {
 
   overrideCertificate(problem: CertificateProblem, fire: () => boolean): Promise<() => void> {
     return this.instrumented.security.certificateFaults.add(problem, fire)
+  }
+
+  /** Whether all brokers are stopped. Ending a fault then has nothing to undo. */
+  get #isStopped(): boolean {
+    return !this.instrumented.nodes.some(({ isRunning }) => isRunning)
   }
 
   #nodes(broker: number | undefined): readonly TestNode[] {

@@ -103,6 +103,14 @@ export class TestBroker extends BrokersUnderTest implements ManagedBroker {
     return { advertise: (address) => this.advertise(address) }
   }
 
+  protected async endOutages(nodes: readonly TestNode[]): Promise<void> {
+    if (nodes.some(({ isRunning }) => !isRunning)) await this.parts.start()
+  }
+
+  protected describeOutages(): readonly string[] {
+    return this.parts.node.isRunning ? [] : [`Broker ${this.nodeId} is stopped`]
+  }
+
   stop(): Promise<void> {
     return this.afterRestart(() => this.parts.stop())
   }

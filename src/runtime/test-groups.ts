@@ -3,17 +3,22 @@ import { Admin } from '../observe/admin/admin.js'
 import type { FetchWatch, WatchedPartition } from '../observe/fetch-watch.js'
 import { type GroupContext, InspectedGroup } from '../observe/inspect/inspected-group.js'
 import { ShareDeliveries } from '../observe/inspect/share-deliveries.js'
+import { shareOffsets } from '../observe/inspect/share-groups.js'
 import type { Running } from '../observe/running-server.js'
 import type { ShareHistory } from '../observe/share-history.js'
 import type {
   GroupMemberView,
+  GroupOffsetView,
+  GroupReport,
   ShareRecordQuery,
   ShareRecordView,
-  TopicView,
 } from '../observe/views.js'
+import { ErrorCode, KafkaError } from '../protocol/errors.js'
 import type { TestedGroup, TestedShareGroup } from './running-broker.js'
 import { checkSeed, type GroupSeed, type Seed } from './seed/seed.js'
 import { SeedLoader } from './seed/seed-loader.js'
+import type { TestTopic } from './test-topic.js'
+import { SHARE_RECORD_QUERY, type UsageChecks } from './usage-checks.js'
 
 export interface TestGroupsOptions {
   /** Called on each use, because a restart replaces the result. */
@@ -24,7 +29,8 @@ export interface TestGroupsOptions {
   readonly clock: Clock
   /** The logical time, used for record timestamps. */
   readonly nowMs: () => number
-  readonly topic: (name: string) => TopicView
+  readonly topic: (name: string) => TestTopic
+  readonly checks: UsageChecks
   /** Returns the names of all non-internal topics. */
   readonly topics: () => readonly string[]
   readonly fetchWatch: FetchWatch
@@ -53,13 +59,11 @@ export class TestGroups {
   }
 
   group(groupId: string): TestGroup {
-    const { usable, nowMs } = this.options
-    return new TestGroup(groupId, this.#context, usable, nowMs)
+    return new TestGroup(groupId, this.#context, this.options)
   }
 
   shareGroup(groupId: string): TestShareGroup {
-    const { usable, nowMs } = this.options
-    return new TestShareGroup(groupId, this.#context, this.deliveries, usable, nowMs)
+    return new TestShareGroup(groupId, this.#context, this.deliveries, this.options)
   }
 
   /** Whether a member has fetched from a partition since it joined. */
@@ -94,10 +98,40 @@ export class TestGroup extends InspectedGroup implements TestedGroup {
   constructor(
     groupId: string,
     context: GroupContext,
-    private readonly usable: () => Running,
-    private readonly nowMs: () => number,
+    protected readonly options: TestGroupsOptions,
   ) {
     super(groupId, context)
+  }
+
+  override async offsets(): Promise<readonly GroupOffsetView[]> {
+    const offsets = await super.offsets()
+    if (offsets.length === 0) await this.warnIfMissing()
+    return offsets
+  }
+
+  override async lag(topic?: string): Promise<number> {
+    const { lag, offsets } = await this.report(topic)
+    if (offsets.length === 0) await this.warnIfMissing()
+    if (lag !== null) return lag
+    const message = `The lag of group ${this.groupId} is unknown: a partition has no leader`
+    this.options.checks.reject(new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, message))
+    return super.lag(topic)
+  }
+
+  override async report(topic?: string): Promise<GroupReport> {
+    this.options.checks.topic(topic)
+    return super.report(topic)
+  }
+
+  /** Returns the committed offsets without a warning, for a caller that waits for the group. */
+  pollOffsets(): Promise<readonly GroupOffsetView[]> {
+    return super.offsets()
+  }
+
+  /** Never throws, because tests poll the lag of a consumer that is still starting. */
+  async warnIfMissing(): Promise<void> {
+    if ((await this.describe()).state !== 'Dead') return
+    this.options.checks.warn(`Group ${this.groupId} does not exist, so it has no offsets`)
   }
 
   async commit(offsets: GroupSeed['offsets']): Promise<void> {
@@ -108,7 +142,7 @@ export class TestGroup extends InspectedGroup implements TestedGroup {
 
   /** @throws TypeError, KafkaError */
   protected async seed(seed: Seed): Promise<void> {
-    const { nowMs, usable } = this
+    const { nowMs, usable } = this.options
     const loader = new SeedLoader({ running: usable(), admin: new Admin(usable), nowMs })
     await loader.apply(checkSeed(seed))
   }
@@ -120,14 +154,34 @@ export class TestShareGroup extends TestGroup implements TestedShareGroup {
     groupId: string,
     context: GroupContext,
     private readonly deliveries: ShareDeliveries,
-    usable: () => Running,
-    nowMs: () => number,
+    options: TestGroupsOptions,
   ) {
-    super(groupId, context, usable, nowMs)
+    super(groupId, context, options)
   }
 
-  async records(query?: ShareRecordQuery): Promise<readonly ShareRecordView[]> {
-    return this.deliveries.records(await this.describe(), query)
+  async records(query: ShareRecordQuery = {}): Promise<readonly ShareRecordView[]> {
+    const { checks } = this.options
+    checks.options('records', query, SHARE_RECORD_QUERY)
+    checks.topic(query.topic, query.partition)
+    await checks.group(this.groupId)
+    return this.pollRecords(query)
+  }
+
+  /** Like {@link records}, for a caller that waits for the group or the topic. */
+  async pollRecords(query: ShareRecordQuery): Promise<readonly ShareRecordView[]> {
+    const { topic, running } = this.options
+    const group = await this.describe()
+    if (group.state === 'Dead') return []
+    const started = (await shareOffsets(running(), this.groupId)).map((each) => each.topic)
+    for (const name of new Set(started)) {
+      if (name === (query.topic ?? name)) topic(name).requireLeaders(query.partition)
+    }
+    const records = await this.deliveries.records(group, query)
+    if (query.decode === false) return records
+    const decoded = [...new Set(records.map((each) => each.topic))].map((name) =>
+      topic(name).decode(records.filter((each) => each.topic === name)),
+    )
+    return (await Promise.all(decoded)).flat()
   }
 
   setOffsets(offsets: GroupSeed['offsets']): Promise<void> {

@@ -65,6 +65,8 @@ export class TestNode {
   failure: Error | undefined
   /** Whether its network traffic is suspended. */
   isPaused = false
+  /** Whether it was killed and has not started since. */
+  isKilled = false
   readonly #properties: Map<string, string>
   #listener: (() => FrameListener) | undefined
   #running: RunningServer | undefined
@@ -159,6 +161,7 @@ export class TestNode {
         server.endpoints.every(({ host }) => LOOPBACK.has(host))
     }
     this.failure = undefined
+    this.isKilled = false
     const listener = server.endpoints[0]!.name
     const client = new InProcessTransport({
       handlers: server.handlers,
@@ -207,6 +210,7 @@ export class TestNode {
   async kill(): Promise<void> {
     const server = this.#running?.server
     if (server === undefined) return
+    this.isKilled = true
     server.lifecycle.close()
     await server.sockets.suspend()
     await this.stop()

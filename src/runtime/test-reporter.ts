@@ -15,6 +15,7 @@ export class TestReporter {
     private readonly instruments: Instruments,
     private readonly running: () => Running,
     private readonly deliveries: ShareDeliveries,
+    private readonly outages: () => readonly string[],
   ) {
     instruments.journal.listen((entry) => this.#reads.add(entry))
   }
@@ -41,6 +42,7 @@ export class TestReporter {
         exchanges: exchanges.filter(({ number }) => number > since.exchange),
         nowMs: nowMs(),
       },
+      outages: this.outages(),
       reads: this.#reads,
       unfiredFaults: faults.unfired
         .filter(({ id }) => id > since.fault)

@@ -1,7 +1,10 @@
-import type { Baseline, BrokerContent, ResetOptions } from './broker-content.js'
-import type { ClusterBroker, ManagedCluster } from './cluster/running-cluster.js'
-import { WaitTimeoutError } from './expectations.js'
+import type { Running } from '../observe/running-server.js'
+import type { AdvertisedAddress } from './advertised-address.js'
+import type { Baseline, BrokerContent } from './broker-content.js'
 import type { Instruments } from './instruments.js'
+import { captureQuotas, type Quotas, restoreQuotas } from './restore-quotas.js'
+import type { ResetOptions } from './running-broker.js'
+import type { TestNode } from './test-node.js'
 import type { TestReporter } from './test-reporter.js'
 
 export const RESET_MODES = ['all', 'keep-topics', 'none'] as const
@@ -15,7 +18,10 @@ export interface TestScopesOptions {
   readonly content: BrokerContent
   readonly reporter: TestReporter
   readonly reset: (options: ResetOptions) => Promise<unknown>
-  readonly cluster: ManagedCluster | undefined
+  readonly nodes: readonly TestNode[]
+  readonly running: () => Running
+  /** Heals the network, and ensures that the given nodes are running. */
+  readonly recover: (nodes: readonly TestNode[]) => Promise<void>
 }
 
 /** The state at the start of a test. */
@@ -24,7 +30,11 @@ interface Scope {
   readonly baseline: Baseline
   readonly timeMs: number
   readonly lastFaultId: number
-  readonly runningBrokers: readonly ClusterBroker[]
+  readonly lastRequest: number
+  readonly runningNodes: readonly TestNode[]
+  readonly addresses: readonly AdvertisedAddress['fixed'][]
+  /** Undefined if no broker was running. */
+  readonly quotas: Quotas | undefined
 }
 
 /** Confines seeds, faults and changes to the clock to the test that made them. Scopes can be nested. */
@@ -36,7 +46,7 @@ export class TestScopes {
 
   /** Resets the broker and starts a test. @returns its id */
   async begin(mode: ResetMode): Promise<number> {
-    const { instruments, content, reporter, cluster } = this.options
+    const { instruments, content, reporter, nodes, running } = this.options
     const reset = mode === 'none' ? undefined : { keepTopics: mode === 'keep-topics' }
     if (reset !== undefined) await this.options.reset(reset)
     else {
@@ -45,13 +55,18 @@ export class TestScopes {
     }
     // The report's diagnosis reads the captured traffic.
     instruments.recording.begin()
+    const runningNodes = nodes.filter(({ isRunning }) => isRunning)
+    instruments.checks.testStart = instruments.journal.lastNumber
     this.#scopes.delete(++this.#lastId - MAX_SCOPES)
     this.#scopes.set(this.#lastId, {
       reset,
       baseline: content.baseline,
       timeMs: instruments.clocks.clock.now(),
       lastFaultId: instruments.faults.lastId,
-      runningBrokers: cluster?.brokers.filter(({ state }) => state === 'running') ?? [],
+      lastRequest: instruments.journal.lastNumber,
+      runningNodes,
+      addresses: nodes.map(({ address }) => address.fixed),
+      quotas: runningNodes.length > 0 ? captureQuotas(running()) : undefined,
     })
     return this.#lastId
   }
@@ -61,21 +76,14 @@ export class TestScopes {
     const scope = this.#scopes.get(id)
     if (scope === undefined) return false
     this.#scopes.delete(id)
-    const { instruments, content, cluster } = this.options
+    const { instruments, content, nodes, running, recover } = this.options
+    instruments.checks.testStart = [...this.#scopes.values()].at(-1)?.lastRequest
     content.revertTo(scope.baseline, scope.reset)
     await instruments.clocks.rewindTo(scope.timeMs)
     await instruments.faults.discardAfter(scope.lastFaultId)
-    if (cluster === undefined) return true
-    cluster.heal()
-    for (const broker of scope.runningBrokers) broker.resume()
-    for (const broker of scope.runningBrokers) if (broker.state === 'stopped') await broker.start()
-    // A broker that was paused or isolated stays fenced until its next heartbeat.
-    if (cluster.brokers.every(({ state }) => state === 'running')) {
-      await cluster.waitForInSync().catch((error) => {
-        // The test may have caused this deliberately, with a replication throttle for example.
-        if (!(error instanceof WaitTimeoutError)) throw error
-      })
-    }
+    for (const [i, { address }] of nodes.entries()) address.fixed = scope.addresses[i]
+    await recover(scope.runningNodes)
+    if (scope.quotas !== undefined) await restoreQuotas(running(), scope.quotas)
     return true
   }
 }

@@ -1,13 +1,30 @@
+import type { Logger } from '../env/logger.js'
 import type { Clock } from '../env/time/clock.js'
 import { Admin } from '../observe/admin/admin.js'
 import { InspectedTopic } from '../observe/inspect/topics.js'
 import type { Running } from '../observe/running-server.js'
+import type { RecordQuery, RecordView } from '../observe/views.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
-import { checkRecord, type RecordSeed } from '../records/record-seed.js'
-import type { TestedTopic } from './running-broker.js'
+import { checkRecord, objectAt, type RecordSeed } from '../records/record-seed.js'
+import type { LazyRegistry } from '../schema-registry/lazy-registry.js'
+import { IncompleteResultError } from './incomplete-result-error.js'
+import type { TestedTopic, TopicSchemas } from './running-broker.js'
 import { SeedLoader } from './seed/seed-loader.js'
+import { SCHEMAS_TOPIC } from './snapshot/shift-offsets.js'
+import { RECORD_QUERY, type UsageChecks } from './usage-checks.js'
+
+/** Limit on the records of a query without `max`, so that they fit in the heap. */
+const MAX_RECORDS = 1_000_000
 
 export interface TestTopicOptions {
+  readonly instruments: {
+    readonly checks: UsageChecks
+    readonly schemas: LazyRegistry
+    readonly logger: Logger
+  }
+  /** The caller's schemas, which override those of the seeds. */
+  readonly schemas: TopicSchemas
+  readonly seededSchemas: () => TopicSchemas | undefined
   readonly running: () => Running
   /** Like {@link running}. @throws BrokerFailedError if a broker has failed */
   readonly usable: () => Running
@@ -24,6 +41,48 @@ export class TestTopic extends InspectedTopic implements TestedTopic {
     private readonly options: TestTopicOptions,
   ) {
     super(name, options.running, options.clock)
+    objectAt('schemas', options.schemas, ['keySchema', 'valueSchema'])
+  }
+
+  override async records(query: RecordQuery = {}): Promise<readonly RecordView[]> {
+    this.#check('records', query)
+    const mayExceed = query.max === undefined && this.offsetCount(query) > MAX_RECORDS
+    if (mayExceed && (await super.count({ ...query, max: MAX_RECORDS + 1 })) > MAX_RECORDS) {
+      throw new IncompleteResultError(
+        `Topic ${this.name} has more than ${MAX_RECORDS} records: read it in parts with partition, from and max`,
+      )
+    }
+    const records = await super.records(query)
+    return query.decode === false ? records : this.decode(records)
+  }
+
+  override async count(query: RecordQuery = {}): Promise<number> {
+    this.#check('count', query)
+    return super.count(query)
+  }
+
+  /** Returns an upper bound on the record count. Transactions and compaction can leave fewer records. */
+  offsetCount({ partition, from = 0 }: RecordQuery): number {
+    return this.#selected(partition).reduce(
+      (sum, each) => sum + Math.max(0, each.highWatermark - Math.max(from, each.logStartOffset)),
+      0,
+    )
+  }
+
+  /** @throws KafkaError if a partition (default: any) has no leader, so that its records would be missing */
+  requireLeaders(partition?: number): void {
+    const offline = this.#selected(partition).find(({ isAvailable }) => !isAvailable)
+    if (offline === undefined) return
+    const message = `Partition ${this.name}-${offline.partition} has no reachable leader`
+    throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, message)
+  }
+
+  /** Adds the decoded keys and values to records of this topic. */
+  async decode<R extends RecordView>(records: readonly R[]): Promise<readonly R[]> {
+    const { schemas, logger } = this.options.instruments
+    if (!this.options.running().services.metadata.topicsByName.has(SCHEMAS_TOPIC)) return records
+    const { decodeRecords } = await import('./record-schemas.js')
+    return decodeRecords({ schemas: () => schemas.get(), logger }, this.name, records)
   }
 
   async produce(...records: readonly (RecordSeed | string)[]): Promise<void> {
@@ -37,9 +96,44 @@ export class TestTopic extends InspectedTopic implements TestedTopic {
         `Topic ${this.name} does not exist`,
       )
     }
+    const serialized = await this.#serialize('value', await this.#serialize('key', seeds))
     const loader = new SeedLoader({ running: usable(), admin: new Admin(usable), nowMs })
     // Unlike a seed, a producer does not get more partitions by naming them.
     const created = this.exists() ? {} : { partitions: config.current.get('num.partitions') }
-    await loader.apply({ topics: { [this.name]: { ...created, records: seeds } } })
+    await loader.apply({ topics: { [this.name]: { ...created, records: serialized } } })
+  }
+
+  async #serialize(
+    part: 'key' | 'value',
+    records: readonly RecordSeed[],
+  ): Promise<readonly RecordSeed[]> {
+    const { schemas, seededSchemas, instruments } = this.options
+    const option = `${part}Schema` as const
+    const isSeeded = schemas[option] === undefined
+    const selected = isSeeded ? seededSchemas()?.[option] : schemas[option]
+    if (selected === undefined || selected === null) return records
+    const schema = typeof selected === 'string' ? { subject: selected } : selected
+    if (typeof objectAt(option, schema, ['subject', 'version', 'message']).subject !== 'string') {
+      throw new TypeError(`${option}.subject must be a subject name`)
+    }
+    // Tests write text to a topic with a schema to provoke a deserialization error.
+    const warn = (): void =>
+      instruments.checks.warn(
+        `A string ${part} for topic ${this.name} does not match subject ${schema.subject}, and is written as plain text. Pass an object to serialize it, or bytes to avoid this warning`,
+      )
+    const { serializeRecords } = await import('./record-schemas.js')
+    const registry = await instruments.schemas.get()
+    return serializeRecords(registry, schema, part, records, isSeeded ? warn : undefined)
+  }
+
+  #check(method: string, query: RecordQuery): void {
+    const { checks } = this.options.instruments
+    checks.options(method, query, RECORD_QUERY)
+    checks.topic(this.name, query.partition)
+    this.requireLeaders(query.partition)
+  }
+
+  #selected(partition: number | undefined) {
+    return this.partitions().filter((each) => each.partition === (partition ?? each.partition))
   }
 }

@@ -4,7 +4,7 @@ import { isError } from '../util/realms.js'
 /** Beyond this number of distinct warnings, earlier ones may be repeated. */
 const MAX_REMEMBERED_WARNINGS = 1000
 /** Fields that mark a warning about something that the user specified. */
-const USER_MISTAKES = ['config', 'configs', 'faultId', 'selector']
+const USER_MISTAKES = ['config', 'configs', 'faultId', 'selector', 'seed', 'usage']
 const LEVELS = ['debug', 'info', 'warn', 'error'] as const
 type Level = (typeof LEVELS)[number]
 
@@ -26,7 +26,7 @@ export function loggerOf(given: Logger | undefined): Logger {
 
 /**
  * Adds the default logger to options that have none. It is silent except for warnings about the
- * configuration, a seed or a fault. Each becomes one process warning, however many nodes log it.
+ * configuration, a seed, a fault or a test's calls. Each becomes one process warning, however many nodes log it.
  */
 export function withDefaultLogger<T extends { readonly logger?: Logger }>(options: T): T {
   if (options.logger !== undefined) return options

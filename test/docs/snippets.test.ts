@@ -70,7 +70,7 @@ async function compile(chosen: readonly Snippet[], format: 'esm' | 'cjs'): Promi
 function testFileOf({ code }: Snippet): string {
   if (!code.includes('require(')) return code
   const runner = JSON.stringify(join(GIVEN, 'runner.ts'))
-  return `const { afterAll, beforeAll, beforeEach, expect, test } = require(${runner})\n${code}`
+  return `const { afterAll, afterEach, beforeAll, beforeEach, expect, jest, test } = require(${runner})\n${code}`
 }
 
 const isCommonJs = ({ code }: Snippet): boolean => code.includes('require(')

@@ -12,10 +12,14 @@ const { startBroker } = require('samsa')
  */
 function useBroker(options) {
   let broker
+  let scope
   beforeAll(async () => {
     broker = await startBroker(options)
   })
-  beforeEach(() => broker.reset())
+  beforeEach(async () => {
+    scope = await broker.beginTest()
+  })
+  afterEach(() => scope.end())
   afterAll(() => broker.close())
   return () => broker
 }

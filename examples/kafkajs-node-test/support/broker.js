@@ -1,4 +1,4 @@
-import { after, beforeEach } from 'node:test'
+import { after, afterEach, beforeEach } from 'node:test'
 import { startBroker } from 'samsa'
 
 /**
@@ -9,7 +9,11 @@ import { startBroker } from 'samsa'
  */
 export async function useBroker(options) {
   const broker = await startBroker(options)
-  beforeEach(() => broker.reset())
+  let scope
+  beforeEach(async () => {
+    scope = await broker.beginTest()
+  })
+  afterEach(() => scope.end())
   after(() => broker.close())
   return broker
 }

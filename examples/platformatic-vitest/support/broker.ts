@@ -1,5 +1,5 @@
-import { type BrokerOptions, type RunningBroker, startBroker } from 'samsa'
-import { afterAll, beforeEach } from 'vitest'
+import { type BrokerOptions, type RunningBroker, startBroker, type TestScope } from 'samsa'
+import { afterAll, afterEach, beforeEach } from 'vitest'
 
 /**
  * Starts one broker for this test file, resets it to the seed before each test, and closes it
@@ -9,7 +9,15 @@ import { afterAll, beforeEach } from 'vitest'
  */
 export async function useBroker(options: BrokerOptions = {}): Promise<RunningBroker> {
   const broker = await startBroker(options)
-  beforeEach(() => broker.reset())
+  let scope: TestScope
+  beforeEach(async () => {
+    scope = await broker.beginTest()
+  })
+  // Runs before `onTestFinished` callbacks close the clients, so the report still includes them.
+  afterEach(async ({ task }) => {
+    if (task.result?.state === 'fail') console.error(await broker.report())
+    await scope.end()
+  })
   afterAll(() => broker.close())
   return broker
 }

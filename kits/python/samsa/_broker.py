@@ -1,3 +1,4 @@
+import base64
 import json
 import os
 import re
@@ -5,6 +6,8 @@ import shutil
 import subprocess
 import sysconfig
 from contextlib import contextmanager
+from datetime import date
+from pathlib import Path
 from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Union
 from urllib.error import HTTPError
 from urllib.parse import quote, urlencode
@@ -15,6 +18,19 @@ __tracebackhide__ = True
 
 STOP_TIMEOUT_SECONDS = 10
 TOKEN_VARIABLE = "SAMSA_CONTROL_TOKEN"
+# The most records per partition that the control API returns in one response.
+PAGE_RECORDS = 10_000
+ALL_RECORDS = 2**31 - 1
+SEED_MEDIA_TYPES = {
+    ".yaml": "application/yaml",
+    ".yml": "application/yaml",
+    ".json": "application/json",
+    ".jsonl": "application/jsonl",
+    ".ndjson": "application/jsonl",
+    ".csv": "text/csv",
+    ".tsv": "text/tab-separated-values",
+}
+Seed = Union[Mapping[str, Any], str, "os.PathLike[str]"]
 # The broker is local, so ignore any configured HTTP proxy.
 _opener = build_opener(ProxyHandler({}))
 
@@ -38,7 +54,7 @@ class Samsa:
     def __init__(
         self,
         *options: str,
-        seed: Optional[Mapping[str, Any]] = None,
+        seed: Union[Seed, Sequence[Seed], None] = None,
         config: Optional[Mapping[str, Any]] = None,
         clock: str = "system",
         as_version: Optional[str] = None,
@@ -50,7 +66,7 @@ class Samsa:
         """Starts a broker.
 
         :param options: passed to ``samsa start``, such as ``"--brokers", "3"``
-        :param seed: initial topics, records and offsets, which :meth:`reset` restores
+        :param seed: the initial data, which :meth:`reset` restores: a seed, its path, or a list of these
         :param config: broker settings, with Kafka's names
         :param clock: ``"virtual"`` lets :meth:`advance_clock` drive session timeouts and retention
         :param as_version: advertise the API versions of this Apache Kafka release
@@ -95,7 +111,8 @@ class Samsa:
             #: The ``host:port`` that clients connect to.
             self.bootstrap_servers: str = self.call("GET", "/health")["bootstrapServers"]
             if seed is not None:
-                self.seed(seed)
+                for each in seed if isinstance(seed, (list, tuple)) else [seed]:
+                    self.seed(each)
         except BaseException:
             self.close()
             raise
@@ -155,9 +172,22 @@ class Samsa:
 
     # Data
 
-    def seed(self, seed: Mapping[str, Any]) -> None:
-        """Adds topics, records and offsets to the seed, which :meth:`reset` restores."""
-        self.call("POST", "/seed", seed)
+    def seed(self, seed: Seed) -> None:
+        """Adds topics, records and offsets to the seed, which :meth:`reset` restores.
+
+        :param seed: a dictionary, or the path of a YAML, JSON, JSONL or CSV file
+        """
+        if not isinstance(seed, (str, os.PathLike)):
+            self.call("POST", "/seed", seed)
+            return
+        path = Path(seed)
+        media_type = SEED_MEDIA_TYPES.get(path.suffix.lower())
+        if media_type is None:
+            raise SamsaError(f"{path}: the name of a seed file must end in {', '.join(SEED_MEDIA_TYPES)}")
+        try:
+            self._send("POST", f"/seed?topic={_name(path.stem)}", path.read_bytes(), media_type)
+        except SamsaError as error:
+            raise SamsaError(f"{path}: {error}", error.code) from None
 
     def reset(self) -> None:
         """Restores the seed and the virtual clock, and stops all faults. Clients stay connected."""
@@ -186,16 +216,30 @@ class Samsa:
     def restore(self, snapshot: str) -> None:
         self.call("POST", f"/snapshots/{snapshot}/restore")
 
-    def produce(self, topic: str, *values: Union[str, Mapping[str, Any]]) -> None:
-        """Produces strings, or records such as ``{"key": "a", "value": "b", "partition": 0}``."""
-        records = [{"value": value} if isinstance(value, str) else value for value in values]
-        self.call("POST", f"/topics/{_name(topic)}/records", {"records": records})
+    def produce(self, topic: str, *values: Union[str, bytes, Mapping[str, Any]], **schemas: Any) -> None:
+        """Produces strings, bytes, or records such as ``{"key": "a", "value": b"b", "partition": 0}``.
+
+        ``key_schema`` and ``value_schema`` name the subjects to serialize with (default: those of the topic's seed).
+        """
+        records = [value if isinstance(value, Mapping) else {"value": value} for value in values]
+        self.call("POST", f"/topics/{_name(topic)}/records", {**_json_names(schemas), "records": records})
 
     def records(self, topic: str, **options: Any) -> List[Dict[str, Any]]:
-        """Returns the records visible to consumers. Options: ``partition``, ``from_``, ``max``,
-        ``isolation``.
+        """Returns all records visible to consumers, with ``decodedKey`` and ``decodedValue`` if they have a schema.
+
+        Options: ``partition``, ``from_``, ``max`` (per partition), ``isolation``.
         """
-        return self.call("GET", f"/topics/{_name(topic)}/records{_query(options)}")["records"]
+        query = {"decode": True, **_json_names(options)}
+        limit = query.pop("max", ALL_RECORDS)
+        records: List[Dict[str, Any]] = []
+        pending = [(query, limit)]
+        while pending:
+            query, left = pending.pop()
+            page = self.call("GET", f"/topics/{_name(topic)}/records{_query({**query, 'max': min(left, PAGE_RECORDS)})}")
+            records += page["records"]
+            if left > PAGE_RECORDS:
+                pending += [({**query, **position}, left - PAGE_RECORDS) for position in page.get("next", [])]
+        return sorted(records, key=lambda record: record["partition"])
 
     def offsets(self, group_id: str) -> Dict[str, Any]:
         """Returns a group's committed ``offsets`` and its ``lag``."""
@@ -206,11 +250,12 @@ class Samsa:
 
         Options: ``topic``, ``partition``, ``state``.
         """
-        return self.call("GET", f"/share-groups/{_name(group_id)}/records{_query(options)}")["records"]
+        query = _query({"decode": True, "max": ALL_RECORDS, **options})
+        return self.call("GET", f"/share-groups/{_name(group_id)}/records{query}")["records"]
 
     def requests(self, **match: Any) -> List[Dict[str, Any]]:
-        """Returns recent requests and responses. Filters: ``api``, ``client_id``, ``error``, ``after``."""
-        return self.call("GET", f"/journal{_query(match)}")["entries"]
+        """Returns the journal's requests and responses. Filters: ``api``, ``client_id``, ``error``, ``after``."""
+        return self.call("GET", f"/journal{_query({'all': True, **match})}")["entries"]
 
     # Fault injection
 
@@ -253,7 +298,7 @@ class Samsa:
 
     def wait_for_messages(self, topic: str, count: int = 1, **more: Any) -> List[Dict[str, Any]]:
         """Waits until a topic has at least ``count`` records, and returns them."""
-        return self._wait("messages", topic=topic, count=count, **more)["records"]
+        return self._wait("messages", topic=topic, count=count, **{"decode": True, **more})["records"]
 
     def wait_for_assignment(self, group_id: str, **more: Any) -> Dict[str, Any]:
         """Waits until a group's members fetch from all partitions of their topics, and returns the group."""
@@ -261,10 +306,10 @@ class Samsa:
 
     def wait_for_processed(self, group_id: str, topic: Optional[str] = None, **more: Any) -> None:
         """Waits until a group has committed all records, optionally of one topic only."""
-        self._wait("processed", group_id=group_id, **({"topic": topic} if topic else {}), **more)
+        self._wait("processed", group_id=group_id, **({"topic": topic} if topic is not None else {}), **more)
 
     def wait_for_commit(self, group_id: str, topic: str, offset: int, **more: Any) -> Dict[str, Any]:
-        """Waits until the group has committed this offset, or a later one, in partition 0 or ``partition``."""
+        """Waits until the group has committed this offset, or a later one, in ``partition`` (default: any)."""
         return self._wait("commit", group_id=group_id, topic=topic, offset=offset, **more)
 
     def wait_for_group(self, group_id: str, **more: Any) -> Dict[str, Any]:
@@ -273,7 +318,7 @@ class Samsa:
 
     def wait_for_share_records(self, group_id: str, count: int = 1, **more: Any) -> List[Dict[str, Any]]:
         """Waits until ``count`` records have the given ``state`` or ``delivery_count``, and returns them."""
-        return self._wait("share-records", group_id=group_id, count=count, **more)["records"]
+        return self._wait("share-records", group_id=group_id, count=count, **{"decode": True, **more})["records"]
 
     def wait_for_request(self, api: str, **more: Any) -> Dict[str, Any]:
         """Waits for a completed request of an API, and returns it."""
@@ -284,8 +329,11 @@ class Samsa:
 
     def call(self, method: str, path: str, body: Optional[Mapping[str, Any]] = None) -> Any:
         """Sends a request to the control API, which is described at ``/openapi.json``."""
-        data = None if body is None else json.dumps(body).encode()
-        headers = {} if body is None else {"Content-Type": "application/json"}
+        data = None if body is None else json.dumps(body, default=_json_value).encode()
+        return self._send(method, path, data, "application/json")
+
+    def _send(self, method: str, path: str, data: Optional[bytes], media_type: str) -> Any:
+        headers = {} if data is None else {"Content-Type": media_type}
         if self.control_token is not None:
             headers["Authorization"] = f"Bearer {self.control_token}"
         request = Request(self.control_url + path, data, headers, method=method)
@@ -350,7 +398,17 @@ def _name(text: str) -> str:
 
 
 def _query(options: Mapping[str, Any]) -> str:
-    return "?" + urlencode(_json_names(options)) if options else ""
+    values = {name: json.dumps(value) if isinstance(value, bool) else value for name, value in options.items()}
+    return "?" + urlencode(_json_names(values))
+
+
+def _json_value(value: Any) -> Any:
+    """Converts a value that JSON lacks to the form that a seed accepts."""
+    if isinstance(value, (bytes, bytearray, memoryview)):
+        return {"base64": base64.b64encode(value).decode()}
+    if isinstance(value, date):
+        return value.isoformat()
+    raise TypeError(f"Cannot serialize {type(value).__name__} as JSON; convert it to a string")
 
 
 def _json_names(options: Mapping[str, Any]) -> Dict[str, Any]:

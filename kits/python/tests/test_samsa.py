@@ -64,7 +64,7 @@ def test_reports_share_group_records(samsa):
     samsa.seed({"shareGroups": {"workers": {"offsets": {"orders": 0}}}})
     [record] = samsa.wait_for_share_records("workers", state="available")
     assert (record["value"], record["deliveryCount"]) == ("seeded", 0)
-    assert samsa.share_records("workers", topic="payments") == []
+    assert samsa.share_records("workers", state="archived") == []
     assert samsa.expire_locks("workers", topic="orders") == 0
 
 
@@ -188,3 +188,10 @@ def test_each_failure_is_reported_and_leaves_nothing_behind(pytester):
     result = pytester.runpytest_subprocess()
     result.assert_outcomes(failed=2, passed=1)
     result.stdout.fnmatch_lines(["*samsa report*", "  orders: 1 record", "*odrers*"] * 2)
+
+
+def test_options_apply_across_pages(samsa):
+    samsa.produce("many", *["a"] * 20_010)
+    records = samsa.records("many", from_=2, max=10_001)
+    expected = [(partition, offset) for partition in (0, 1) for offset in range(2, 10_003)]
+    assert [(record["partition"], record["offset"]) for record in records] == expected

@@ -24,11 +24,11 @@ export const journalCommands: readonly CommandForm[] = [
         clientId: value('client'),
         error: value('error'),
         after: integer('after'),
-        // One more entry shows whether the default limit applies.
-        max: max ?? DEFAULT_MAX_ENTRIES + 1,
+        max: max ?? DEFAULT_MAX_ENTRIES,
       })
-      if (max === undefined && json.entries.length > DEFAULT_MAX_ENTRIES) {
-        json.entries.shift()
+      if (json.truncated && json.entries.length < (max ?? DEFAULT_MAX_ENTRIES)) {
+        notify('the journal is full and has evicted older entries')
+      } else if (json.truncated && max === undefined) {
         notify(`the output has only the last ${DEFAULT_MAX_ENTRIES} entries; use --max N for more`)
       }
       return { json, lines: journalTable(json.entries) }

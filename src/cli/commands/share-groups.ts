@@ -35,17 +35,11 @@ export const shareGroupCommands: readonly CommandForm[] = [
     run: async (call) => {
       const at = path`/share-groups/${call.args[0]!}/records`
       const max = call.integer('max') ?? DEFAULT_MAX_RECORDS
-      // One more record per partition shows whether the limit applies.
-      const json = await call.api.get(at, { ...shareRecordQuery(call), max: max + 1 })
-      const all: readonly ApiResponse[] = json.records
-      const records = all.filter(
-        ({ topic, partition }, i) =>
-          all[i - max]?.topic !== topic || all[i - max].partition !== partition,
-      )
-      if (records.length < all.length) {
+      const json = await call.api.get(at, { ...shareRecordQuery(call), max })
+      if (json.truncated) {
         call.notify(`the output stops at ${max} records per partition; use --max N for more`)
       }
-      return shareRecordsOutput({ ...json, records })
+      return shareRecordsOutput(json)
     },
   },
   {

@@ -28,7 +28,12 @@ export class ControlOperations implements Operations {
   }
 
   produce(topic: string, records: readonly RecordSeed[]) {
-    return this.api.post(path`/topics/${topic}/records`, { records })
+    // The command serializes records itself, with the same result over either connection.
+    return this.api.post(path`/topics/${topic}/records`, {
+      records,
+      keySchema: null,
+      valueSchema: null,
+    })
   }
 
   groups() {

@@ -37,6 +37,8 @@ export interface ReportSource {
   readonly reads: TopicReads
   /** A description of each fault that never fired. */
   readonly unfiredFaults: readonly string[]
+  /** A description of each stopped, paused or isolated node and each degraded link. */
+  readonly outages: readonly string[]
 }
 
 export interface ReportSection {
@@ -65,6 +67,7 @@ const SECTIONS: readonly SectionDefinition[] = [
   { id: 'unreadTopics', title: 'Topics written but never read', linesOf: unreadTopics },
   { id: 'warnings', title: 'Risky client behaviour', linesOf: warnings },
   { id: 'unfiredFaults', title: 'Faults that never fired', linesOf: (each) => each.unfiredFaults },
+  { id: 'outages', title: 'Brokers and network', linesOf: (each) => each.outages },
 ]
 
 const NOTHING =

@@ -16,7 +16,6 @@ import type {
 import { lagAt } from './lag.js'
 import { byTopicPartition } from './offsets.js'
 import { shareOffsets } from './share-groups.js'
-import { DEFAULT_MAX_RECORDS } from './topic-records.js'
 import { InspectedTopic } from './topics.js'
 
 const STATES: Readonly<Record<RecordState, ShareRecordState>> = {
@@ -145,7 +144,7 @@ export class ShareDeliveries {
   ): Promise<readonly ShareRecordView[]> {
     const runs = this.#deliveries(groupId, shared).filter((each) => matchesQuery(each, query))
     const { topic, partition, leader } = shared
-    const { max = DEFAULT_MAX_RECORDS } = query
+    const { max = Number.POSITIVE_INFINITY } = query
     const isCommitted = leader.shares.settingsOf(groupId).isolation === 'lastStable'
     const isolation = isCommitted ? 'read_committed' : 'read_uncommitted'
     const log = new InspectedTopic(topic, this.running, this.clock)

@@ -5,9 +5,6 @@ import type { PartitionView, RecordQuery, RecordView } from '../views.js'
 import { readRecords, recordView } from './records.js'
 import { waitForMarkers } from './transactions.js'
 
-/** Default limit of `all` per partition. */
-export const DEFAULT_MAX_RECORDS = 100_000
-
 /** A topic whose partition offsets are available locally or by request. */
 export interface TopicSource {
   readonly name: string
@@ -28,10 +25,9 @@ export class TopicRecords {
 
   /** Returns records sorted by partition and offset. */
   async all(query: RecordQuery = {}): Promise<readonly RecordView[]> {
-    const { max = DEFAULT_MAX_RECORDS } = query
     const { name } = this.topic
     const found: RecordView[] = []
-    await this.#visit({ ...query, max }, (...at) => found.push(recordView(name, ...at)))
+    await this.#visit(query, (...at) => found.push(recordView(name, ...at)))
     return found
   }
 

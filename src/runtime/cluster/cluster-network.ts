@@ -28,6 +28,9 @@ export interface DegradedLink {
 export class ClusterNetwork {
   readonly #inside = new MemoryNetwork(promptClock)
   readonly #nodes = new Map<string, PausableNetwork>()
+  readonly #paused = new Set<string>()
+  /** The isolated nodes, by blocked direction. */
+  readonly #isolated = { in: new Set<string>(), out: new Set<string>() }
   readonly #random: Random
   #links: readonly DegradedLink[] = []
 
@@ -60,26 +63,36 @@ export class ClusterNetwork {
   /** Stops all traffic to and from the node, but leaves its connections open. */
   pause(name: string): void {
     this.#nodes.get(name)?.hold()
-    this.cut(name, { in: true, out: true })
+    this.#paused.add(name)
+    this.#updateLinks()
   }
 
   resume(name: string): void {
     this.#nodes.get(name)?.release()
-    this.open(name)
+    this.#paused.delete(name)
+    this.#updateLinks()
   }
 
   /** Partitions a node from the others. */
   cut(name: string, ways: { readonly in: boolean; readonly out: boolean }): void {
-    for (const other of this.#nodes.keys()) {
-      if (other === name) continue
-      if (ways.in) this.#inside.cut(other, name)
-      if (ways.out) this.#inside.cut(name, other)
-    }
+    if (ways.in) this.#isolated.in.add(name)
+    if (ways.out) this.#isolated.out.add(name)
+    this.#updateLinks()
   }
 
-  /** Restores all links to and from a node. */
-  open(name: string): void {
-    this.#inside.heal((from, to) => from === name || to === name)
+  /** Blocks exactly the links of paused and isolated nodes. */
+  #updateLinks(): void {
+    const isBlocked = (from: string, to: string): boolean =>
+      this.#paused.has(from) ||
+      this.#paused.has(to) ||
+      this.#isolated.out.has(from) ||
+      this.#isolated.in.has(to)
+    for (const from of this.#nodes.keys()) {
+      for (const to of this.#nodes.keys()) {
+        if (from !== to && isBlocked(from, to)) this.#inside.cut(from, to)
+      }
+    }
+    this.#inside.heal((from, to) => !isBlocked(from, to))
   }
 
   /** Adds latency or packet loss to the matching links. */
@@ -94,7 +107,9 @@ export class ClusterNetwork {
   /** Removes all partitions, latency and packet loss. */
   heal(): void {
     this.#links = []
-    this.#inside.heal()
+    this.#isolated.in.clear()
+    this.#isolated.out.clear()
+    this.#updateLinks()
   }
 
   isCut(from: string, to: string): boolean {

@@ -131,9 +131,21 @@ export class ClusterParts implements Instrumented {
     await this.view.waitForMetadata()
   }
 
+  heal(): void {
+    this.isolated.clear()
+    this.network.heal()
+  }
+
+  resume(node: TestNode): void {
+    if (!node.isPaused) return
+    node.isPaused = false
+    this.network.resume(machineOf(node.nodeId))
+  }
+
   async stop(): Promise<void> {
     // Controlled shutdown needs a working network.
-    this.network.heal()
+    this.heal()
+    for (const node of this.nodes) this.resume(node)
     const stopped = this.nodes.map((node) => node.stop())
     this.instruments.faults.release()
     await Promise.all(stopped)

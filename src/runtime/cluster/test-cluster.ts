@@ -4,7 +4,7 @@ import type { Log } from '../../storage/log/log.js'
 import { BrokersUnderTest, seedsOf } from '../brokers-under-test.js'
 import { checkClusterOptions, checkIsolation, checkLink } from '../check-options.js'
 import type { ConsoleLoader, ControlContext } from '../control/context.js'
-import type { WaitOptions } from '../expectations.js'
+import { type WaitOptions, WaitTimeoutError } from '../expectations.js'
 import type { FaultSpec } from '../faults/fault-spec.js'
 import { BrokerSecurity } from '../security/broker-security.js'
 import { loadSeed } from '../seed/seed-file.js'
@@ -109,11 +109,67 @@ export class TestCluster extends BrokersUnderTest implements ManagedCluster {
   }
 
   heal(): void {
-    this.parts.isolated.clear()
-    this.parts.network.heal()
+    this.parts.heal()
+  }
+
+  protected async endOutages(nodes: readonly TestNode[]): Promise<void> {
+    const { parts } = this
+    parts.heal()
+    for (const node of parts.nodes) parts.resume(node)
+    await Promise.all(nodes.filter(({ isRunning }) => !isRunning).map((node) => node.start()))
+    if (!parts.nodes.some(({ isRunning }) => isRunning)) return
+    try {
+      await this.waiting.until('the cluster to recover', {}, async () => {
+        await parts.view.waitForMetadata()
+        return { found: this.#hasRecovered() || undefined, saw: undefined, summary: '' }
+      })
+    } catch (error) {
+      // The test may have caused this deliberately, with a replication throttle for example.
+      if (!(error instanceof WaitTimeoutError)) throw error
+      parts.instruments.checks.warn(
+        'Some brokers are still fenced or out of sync after the faults ended',
+      )
+    }
+    await parts.view.waitForMetadata()
+  }
+
+  /** Whether exactly the running brokers are unfenced, and their replicas are in sync. */
+  #hasRecovered(): boolean {
+    const { nodes } = this.parts
+    const { brokers, topicsByName } = this.metadata
+    const isStopped = (nodeId: number): boolean => !nodes[nodeId]?.isRunning
+    const partitions = [...topicsByName.values()].flatMap((topic) => [...topic.partitions.values()])
+    return (
+      nodes.every(({ nodeId }) => (brokers.get(nodeId)?.fenced ?? true) === isStopped(nodeId)) &&
+      partitions.every(({ leader, replicas, isr }) =>
+        leader < 0
+          ? replicas.some(isStopped)
+          : replicas.every((id) => isStopped(id) || isr.includes(id)),
+      )
+    )
+  }
+
+  protected describeOutages(): readonly string[] {
+    const { nodes, isolated, network } = this.parts
+    const named = (nodeId?: number): string =>
+      nodeId === undefined ? 'any node' : `node ${nodeId}`
+    return [
+      ...this.brokers
+        .filter(({ state }) => state !== 'running')
+        .map(
+          ({ nodeId, state }) =>
+            `Broker ${nodeId} ${nodes[nodeId]!.isKilled ? 'was killed' : `is ${state}`}`,
+        ),
+      ...[...isolated].map((nodeId) => `Node ${nodeId} is isolated`),
+      ...network.degraded.map(
+        ({ from, to, delayMs, loss }) =>
+          `Traffic from ${named(from)} to ${named(to)} is degraded: delay ${delayMs} ms, loss ${loss}`,
+      ),
+    ]
   }
 
   async waitForInSync(topic?: string, options: WaitOptions = {}): Promise<void> {
+    this.waiting.checkOptions('waitForInSync', options)
     const isCommitted = this.#committedCheck()
     await this.waiting.until(
       `all replicas of ${topic ?? 'all topics'} to be in sync`,
@@ -162,9 +218,13 @@ export class TestCluster extends BrokersUnderTest implements ManagedCluster {
     partition = 0,
     options: WaitOptions & { readonly not?: number } = {},
   ): Promise<ClusterBroker> {
+    this.waiting.checkOptions('waitForLeader', options, { not: true })
     const { not } = options
     const what = `a leader of ${topic}-${partition}${not === undefined ? '' : ` other than broker ${not}`}`
     const broker = await this.waiting.until(what, options, async () => {
+      if (!this.metadata.topicsByName.get(topic)?.partitions.has(partition)) {
+        return { found: undefined, saw: undefined, summary: 'none: the partition does not exist' }
+      }
       const leader = this.leaderOf(topic, partition)
       const found = leader?.nodeId === not ? undefined : leader
       return {
@@ -206,6 +266,7 @@ class ClusterNode implements ClusterBroker {
   async kill(): Promise<void> {
     this.parts.network.kill(machineOf(this.nodeId))
     await this.node.kill()
+    this.resume()
   }
 
   async start(): Promise<void> {
@@ -220,8 +281,6 @@ class ClusterNode implements ClusterBroker {
   }
 
   resume(): void {
-    if (!this.node.isPaused) return
-    this.node.isPaused = false
-    this.parts.network.resume(machineOf(this.nodeId))
+    this.parts.resume(this.node)
   }
 }

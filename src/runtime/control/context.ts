@@ -4,14 +4,15 @@ import type { HttpError } from '../../http/http-error.js'
 import type { Admin } from '../../observe/admin/admin.js'
 import type { TestReport } from '../../observe/diagnosis/test-report.js'
 import type { ShareDeliveries } from '../../observe/inspect/share-deliveries.js'
+import type { RequestJournal } from '../../observe/journal.js'
 import type { BrokerMetrics } from '../../observe/metrics/broker-metrics.js'
 import type { Running } from '../../observe/running-server.js'
 import type { SchemaRegistry } from '../../schema-registry/registry.js'
 import type { Recording } from '../../wire/capture/recording.js'
-import type { ResetOptions, RestoreResult } from '../broker-content.js'
+import type { RestoreResult } from '../broker-content.js'
 import type { ClusterParts } from '../cluster/cluster-parts.js'
 import type { ManagedCluster } from '../cluster/running-cluster.js'
-import type { ManagedBrokers } from '../running-broker.js'
+import type { ManagedBrokers, ResetOptions } from '../running-broker.js'
 import type { LoadedSeed } from '../seed/loaded-seed.js'
 import type { BrokerSnapshot } from '../snapshot/snapshot.js'
 import type { TestGroup, TestShareGroup } from '../test-groups.js'
@@ -32,6 +33,8 @@ export interface ControlContext {
     undo(): Promise<RestoreResult>
     restore(snapshot: BrokerSnapshot): Promise<RestoreResult>
   }
+  /** The retained requests. Unlike the broker's journal, it never reports evictions as errors. */
+  readonly journal: RequestJournal
   readonly tests: TestScopes
   readonly report: () => Promise<TestReport>
   /**

@@ -8,6 +8,7 @@ import { anyObject } from '../../http/schema.js'
 import { BrokerFailedError, NotRunningError } from '../../observe/running-server.js'
 import { RegistryError } from '../../schema-registry/registry-error.js'
 import { Mutex } from '../../util/mutex.js'
+import { IncompleteResultError } from '../incomplete-result-error.js'
 import type { ConsoleFactory, ControlContext } from './context.js'
 import { API_HEADER, API_VERSION, CONSOLE_PATH } from './endpoint.js'
 import { brokerRoutes } from './routes/broker.js'
@@ -65,6 +66,8 @@ const after = (prepare: () => void, handler: HttpHandler): HttpHandler => ({
 function failureOf(error: unknown): HttpError | undefined {
   if (error instanceof NotRunningError) return new HttpError(503, 'NOT_RUNNING', error.message)
   if (error instanceof BrokerFailedError) return new HttpError(503, 'BROKER_FAILED', error.message)
+  if (error instanceof IncompleteResultError)
+    return new HttpError(409, 'INCOMPLETE_RESULT', error.message)
   if (error instanceof RegistryError) {
     const status = error.status >= 500 ? 503 : 400
     return new HttpError(status, 'SCHEMA_REGISTRY_ERROR', error.message)

@@ -117,13 +117,18 @@ const recordFields = {
   producerEpoch: integer(),
   isTransactional: flag(),
 }
-const base64Fields = {
+const optionalRecordFields = {
   keyBase64: text('The key in Base64, if it is not valid UTF-8.'),
   valueBase64: text('The value in Base64, if it is not valid UTF-8.'),
+  decodedKey: anything('Like decodedValue, for the key.'),
+  decodedValue: anything(
+    'With decode, the value as decoded with its schema. A number that a double would round is a string.',
+  ),
 }
+export const decode = flag('Decode keys and values with their registered schemas (default: false).')
 
 /** A key or value that is not valid UTF-8 is also given in Base64. */
-export const RecordModel = object(recordFields, base64Fields)
+export const RecordModel = object(recordFields, optionalRecordFields)
 export type RecordModel = Of<typeof RecordModel>
 export const Records = object({ records: list(RecordModel) })
 export const RecordPage = object(
@@ -147,16 +152,20 @@ const ShareRecordModel = object(
       integer('When the acquisition lock expires, in ms since the Unix epoch.'),
     ),
   },
-  base64Fields,
+  optionalRecordFields,
 )
 export type ShareRecordModel = Of<typeof ShareRecordModel>
-export const ShareRecords = object({ records: list(ShareRecordModel) })
+export const ShareRecords = object(
+  { records: list(ShareRecordModel) },
+  { truncated: flag('True if a partition has more than max records; otherwise omitted.') },
+)
 export const shareRecordQuery = {
   topic: text('Only this topic.'),
   partition: integer('Only this partition.', 0),
   state: ShareState,
   deliveryCount: integer('Minimum delivery count.', 0),
   max: integer('Maximum number of records per partition.', 0),
+  decode,
 }
 export const Expired = object({ expired: integer('Number of records.') })
 
@@ -189,7 +198,17 @@ const SeededRecord = object(
     ),
   },
 )
-export const NewRecords = object({ records: list(NewRecord) })
+const SchemaSelector = nullable(
+  either(
+    text(),
+    object({ subject: text() }, { version: integer(undefined, 1), message: text() }),
+    "The subject to serialize with, or null for none (default: that of the topic's seed).",
+  ),
+)
+export const NewRecords = object(
+  { records: list(NewRecord) },
+  { keySchema: SchemaSelector, valueSchema: SchemaSelector },
+)
 export const Produced = object({ produced: integer('Number of records.') })
 
 const Assignment = object({ topic: text(), partitions: list(integer()) })
@@ -327,10 +346,13 @@ export const Entry = object({
   response: nullable(anyObject()),
 })
 export type Entry = Of<typeof Entry>
-export const Entries = object({
-  entries: list(Entry),
-  lastNumber: integer('Number of the last request; 0 before the first.'),
-})
+export const Entries = object(
+  {
+    entries: list(Entry),
+    lastNumber: integer('Number of the last request; 0 before the first.'),
+  },
+  { truncated: flag('True if entries exceed max or may have been evicted; otherwise omitted.') },
+)
 
 export const Warnings = object({
   warnings: list(

@@ -7,6 +7,7 @@ import { ApiKey } from '../../protocol/api-keys.js'
 import type { Versions } from '../../protocol/codec/index.js'
 import { type ErrorName, KafkaError } from '../../protocol/errors.js'
 import type { NameSelector } from '../../util/name-matcher.js'
+import type { UsageChecks } from '../usage-checks.js'
 import { ActiveFault, describeFault } from './active-fault.js'
 import { checkFaultSpec, kindRules } from './check-spec.js'
 import { AROUND, applyFault } from './fault-handlers.js'
@@ -54,6 +55,8 @@ export interface FaultyBrokers extends BrokerKnowledge {
 export interface FaultRegistryOptions {
   readonly brokers: FaultyBrokers
   readonly groups: Pick<GroupFaults, 'rebalance' | 'evict' | 'redeliver'>
+  /** Reports one-time faults that affect nothing. */
+  readonly checks?: UsageChecks
   readonly logger: Logger
   /** The pacing clock. */
   readonly clock: Clock
@@ -217,24 +220,37 @@ export class FaultRegistry implements Faults, RequestInterceptor {
     return whenReady(this.#added({ kind: 'certificate', problem }, options))
   }
 
-  fenceProducer(transactionalId: string): Promise<{ producerId: number; producerEpoch: number }> {
+  async fenceProducer(
+    transactionalId: string,
+  ): Promise<{ producerId: number; producerEpoch: number }> {
+    await this.#options.checks?.transactionalId(transactionalId)
     return this.#options.brokers.fenceProducer(transactionalId)
   }
 
-  expireLocks(groupId: string, records: LockedRecords = {}): Promise<number> {
-    return this.#options.brokers.expireLocks(groupId, records)
+  async expireLocks(groupId: string, records: LockedRecords = {}): Promise<number> {
+    const { brokers, checks } = this.#options
+    checks?.options('expireLocks', records, { topic: true, partition: true, offset: true })
+    checks?.topic(records.topic, records.partition)
+    const count = await brokers.expireLocks(groupId, records)
+    if (count === 0) await checks?.group(groupId)
+    return count
   }
 
   rebalance(groupId: string): Promise<number> {
     return this.#options.groups.rebalance(groupId)
   }
 
-  evict(groupId: string, members: EvictedMembers = {}): Promise<number> {
-    return this.#options.groups.evict(groupId, members)
+  async evict(groupId: string, members: EvictedMembers = {}): Promise<number> {
+    const count = await this.#options.groups.evict(groupId, members)
+    if (count === 0)
+      this.#options.checks?.warn(`No member of group ${groupId} matches the eviction`)
+    return count
   }
 
-  redeliver(groupId: string, records: RedeliveredRecords = {}): Promise<number> {
-    return this.#options.groups.redeliver(groupId, records)
+  async redeliver(groupId: string, records: RedeliveredRecords = {}): Promise<number> {
+    const count = await this.#options.groups.redeliver(groupId, records)
+    if (count === 0) this.#options.checks?.topic(records.topic, records.partition)
+    return count
   }
 
   async fenceBroker(): Promise<Fault> {
@@ -321,7 +337,7 @@ export class FaultRegistry implements Faults, RequestInterceptor {
 
   readonly #removeMember = async (groupId: string, memberId: string): Promise<void> => {
     try {
-      await this.evict(groupId, { memberId })
+      await this.#options.groups.evict(groupId, { memberId })
     } catch (error) {
       // The injected error is also the right response if the group is missing or unavailable.
       if (!(error instanceof KafkaError)) throw error

@@ -1,9 +1,7 @@
 import { Kafka } from 'kafkajs'
 import t from 'tap'
-import { systemClock } from '../../../src/env/time/clock.js'
-import { type PartitionView, type TopicView, WaitTimeoutError } from '../../../src/index.js'
-import { RequestJournal } from '../../../src/observe/journal.js'
-import { ConditionWaiter } from '../../../src/runtime/condition-waiter.js'
+import { WaitTimeoutError } from '../../../src/index.js'
+import { TestTopic } from '../../../src/runtime/test-topic.js'
 import { assertMatch } from '../../support/assert-match.js'
 import { Fixture, metadataBody } from '../../support/broker-fixture.js'
 import { until } from '../../support/until.js'
@@ -106,7 +104,8 @@ t.test("describes a group's members, assignments, offsets and lag", async (t) =>
   const others = { clientId: 'other', topics: ['payments'], ...SHORT }
   const assignment = await complaint(broker.waitForAssignment('workers', others))
   const wanted = 'an assignment of payments to client other in group workers'
-  t.equal(assignment.message, `waited 30 ms for ${wanted}, and saw instead: ${there}`)
+  const saw = `${there}; topic payments does not exist`
+  t.equal(assignment.message, `waited 30 ms for ${wanted}, and saw instead: ${saw}`)
   await fixture.client().produce({ orders: [1] })
   const commit = await broker.waitForCommit('workers', {
     topic: 'orders',
@@ -196,35 +195,19 @@ t.test('a wait detects changes that no request causes', async (t) => {
 })
 
 t.test('a wait does not read records until there can be enough', async (t) => {
-  let reads = 0
-  const partition = { partition: 0, logStartOffset: 2, highWatermark: 4 } as PartitionView
-  const topic = {
-    exists: () => true,
-    partitions: () => [partition],
-    records: async () => {
-      reads++
-      return []
-    },
-  } as Partial<TopicView> as TopicView
-  const clock = systemClock
-  const waiting = new ConditionWaiter({
-    clock,
-    journal: new RequestJournal({ clock }),
-    topic: () => topic,
-    group: () => {
-      throw new Error('there is no group')
-    },
-    partitionCount: () => 1,
-    isFetching: () => false,
-  })
+  const { broker } = await Fixture.start(t)
+  await (await broker.createTopic('orders', { partitions: 2 })).produce(
+    { partition: 0 },
+    { partition: 0 },
+  )
+  const reads = t.capture(TestTopic.prototype, 'records', async () => [])
   for (const [n, query] of [
     [3, {}],
-    [2, { from: 3 }],
+    [2, { from: 1 }],
     [1, { partition: 1 }],
   ] as const) {
-    reads = 0
-    await complaint(waiting.messages('orders', n, { ...query, timeoutMs: 100 }))
-    t.equal(reads, 1, 'for the message')
+    await complaint(broker.waitForMessages('orders', n, { ...query, timeoutMs: 100 }))
+    t.equal(reads().length, 1, 'for the message')
   }
 })
 
@@ -235,7 +218,7 @@ t.test('counts and waits for all records of a partition', async (t) => {
   const orders = broker.topic('orders')
   t.equal(await orders.count(), count)
   t.equal(await orders.count({ max: 7 }), 7)
-  t.equal((await orders.records()).length, 100_000)
+  t.equal((await orders.records()).length, count)
   t.equal((await broker.waitForMessages('orders', count)).length, count)
 })
 

@@ -8,7 +8,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import type { Test } from 'tap'
 import { installedCommand, installPackages, packedTarball, runWithoutTap } from './package.js'
 import { junitTests, type ReportedTest } from './report.js'
@@ -17,6 +17,9 @@ const TESTING_MS = 300_000
 const TESTS_MIN = 6
 /** The build output that local runs leave in an example's directory. */
 const LEFTOVERS = /[\\/](node_modules|target|__pycache__|\.pytest_cache|\.venv)$/
+
+/** The table that the kits' tests run. They read its path from the variable of this name. */
+export const SAMSA_BEHAVIOURS = resolve('kits/behaviours.json')
 
 /** The command that runs an example's tests, and the location of its report. */
 export interface ExampleRun {

@@ -1,7 +1,7 @@
 import { cpSync } from 'node:fs'
 import t from 'tap'
 import { temporaryDirectory } from '../../support/teardown.js'
-import { reportIn, tryExample } from '../examples/example.js'
+import { reportIn, SAMSA_BEHAVIOURS, tryExample } from '../examples/example.js'
 import { goTests } from '../examples/report.js'
 import { pathWithSamsa } from './built.js'
 
@@ -11,7 +11,7 @@ t.test('the Go kit', async (t) => {
   await tryExample(t, folder, {
     command: 'sh',
     args: ['-c', 'go vet . && go test -json > report.json'],
-    env: { PATH: await pathWithSamsa(t) },
+    env: { SAMSA_BEHAVIOURS, PATH: await pathWithSamsa(t) },
     report: reportIn('report.json', goTests),
   })
 })

@@ -1,7 +1,7 @@
 import { cpSync } from 'node:fs'
 import t from 'tap'
 import { temporaryDirectory } from '../../support/teardown.js'
-import { surefireReports, tryExample } from '../examples/example.js'
+import { SAMSA_BEHAVIOURS, surefireReports, tryExample } from '../examples/example.js'
 import { pathWithSamsa } from './built.js'
 
 t.test('the Java kit', async (t) => {
@@ -10,7 +10,7 @@ t.test('the Java kit', async (t) => {
   await tryExample(t, folder, {
     command: 'mvn',
     args: ['-q', '-B', 'test'],
-    env: { PATH: await pathWithSamsa(t) },
+    env: { SAMSA_BEHAVIOURS, PATH: await pathWithSamsa(t) },
     report: surefireReports,
   })
 })

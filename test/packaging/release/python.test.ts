@@ -2,7 +2,7 @@ import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { temporaryDirectory } from '../../support/teardown.js'
-import { reportIn, tryExample } from '../examples/example.js'
+import { reportIn, SAMSA_BEHAVIOURS, tryExample } from '../examples/example.js'
 import { mustRun } from '../examples/package.js'
 import { junitTests } from '../examples/report.js'
 import { released } from './built.js'
@@ -20,7 +20,7 @@ t.test('the Python kit installs from its wheel and runs without Node', async (t)
   await tryExample(t, folder, {
     command: python,
     args: ['-m', 'pytest', '--junitxml=report.xml'],
-    env: { PATH: '/nowhere' },
+    env: { SAMSA_BEHAVIOURS, PATH: '/nowhere' },
     report: reportIn('report.xml', junitTests),
   })
 })

@@ -1,8 +1,9 @@
 // Runs project/scenario.cjs with the packed package under other runtimes, test runners and installers.
-import { cpSync, writeFileSync } from 'node:fs'
+import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { build } from 'esbuild'
 import t, { type Test } from 'tap'
+import { snippetsOf } from '../../support/doc-snippets.js'
 import type { RunOptions } from '../../support/run.js'
 import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
 import { installPackages, packedTarball, runWithoutTap } from '../examples/package.js'
@@ -66,6 +67,28 @@ t.test('Jest with global fake timers', (t) =>
 t.test('Vitest with global fake timers', (t) =>
   expectRun(t, [tool('vitest'), 'run', '--globals', 'vitest.spec'], /Tests +6 passed \(6\)/),
 )
+
+t.test("the manual's Vitest setup explains a failed wait before its cleanup", async (t) => {
+  const page = 'docs/testing.md'
+  const setup = snippetsOf(page, readFileSync(page, 'utf8')).find(({ code }) =>
+    code.includes("from 'vitest'"),
+  )!
+  const failing = `
+    import { Kafka } from 'kafkajs'
+    test('fails', async () => {
+      const consumer = new Kafka(broker.clients.kafkajs()).consumer({ groupId: 'billing', maxWaitTimeInMs: 100 })
+      clients.push(consumer)
+      await consumer.connect()
+      await consumer.subscribe({ topic: 'orders' })
+      await consumer.run({ eachMessage: async () => {} })
+      await broker.waitForMessages('orders')
+    })`
+  writeFileSync(join(project, 'manual.spec.mts'), setup.code + failing)
+  const options = { cwd: project, timeoutMs: TIMEOUT_MS, env: { NO_COLOR: '1' } }
+  const { stdout, stderr } = await runWithoutTap(tool('vitest'), ['run', 'manual.spec'], options)
+  t.match(stdout + stderr, 'waited 10000 ms for 1 message in orders')
+  t.match(stdout + stderr, 'billing: Stable, 1 member')
+})
 
 t.test("Yarn Plug'n'Play", async (t) => {
   const registry = (await runWithoutTap('npm', ['config', 'get', 'registry'])).stdout.trim()

@@ -68,11 +68,12 @@ const resetRoutes = (changeLock: Mutex): readonly Route<ControlContext>[] => [
     path: '/reset',
     operationId: 'reset',
     summary:
-      'Restore the seeded state and the virtual clock, stop all faults and clear the journal',
+      'Restore the seeded state and the virtual clock, stop all faults, heal the network and clear the journal',
     query: {
       keepTopics: flag(
         'Keep topics and running consumers; delete records and groups without members.',
       ),
+      restartBrokers: flag('Also start the brokers that are stopped or killed.'),
     },
     responseSchema: ResetResult,
     handle: async ({ context: { content }, query }) =>

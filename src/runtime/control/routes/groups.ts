@@ -53,8 +53,12 @@ export const groupRoutes = (): readonly Route<ControlContext>[] => [
     summary: "Get a group's committed offsets and lag",
     query: { topic: text('Only this topic.') },
     responseSchema: CommittedOffsets,
-    handle: ({ context, params, query }) =>
-      context.broker.group(params.groupId!).report(query.topic),
+    handle: async ({ context, params, query }) => {
+      const group = context.broker.group(params.groupId!)
+      const report = await group.report(query.topic)
+      if (report.offsets.length === 0) await group.warnIfMissing()
+      return report
+    },
   }),
   route({
     method: 'PUT',

@@ -1,7 +1,7 @@
 import { withBadRequestErrors } from '../../../http/http-error.js'
 import { toJsonValue } from '../../../http/json.js'
 import { type Route, route } from '../../../http/route.js'
-import { either, integer, matching, oneOf, text } from '../../../http/schema.js'
+import { either, flag, integer, matching, oneOf, text } from '../../../http/schema.js'
 import { clientWarnings } from '../../../observe/diagnosis/client-warnings.js'
 import { HTTP_SELECTOR, type HttpSelector } from '../../../observe/http-selector.js'
 import type { JournalEntry, JournalError, JournalFilter } from '../../../observe/journal-entry.js'
@@ -39,6 +39,7 @@ export const journalRoutes = (): readonly Route<ControlContext>[] => [
     summary: 'List recent requests and responses, oldest first',
     query: {
       ...journalFilter,
+      all: flag('Without max, return all entries. During a test, fail if some were evicted.'),
       max: integer(
         `Maximum number of most recent entries (default: ${DEFAULT_MAX_ENTRIES}).`,
         1,
@@ -46,12 +47,16 @@ export const journalRoutes = (): readonly Route<ControlContext>[] => [
       ),
     },
     responseSchema: Entries,
-    handle: async ({ context: { broker }, query }) => {
-      const { max = DEFAULT_MAX_ENTRIES, ...filter } = query
-      const entries = await withBadRequestErrors(() =>
-        broker.journal.entries(filter as JournalFilter),
+    handle: async ({ context: { broker, journal }, query }) => {
+      const { all, max, ...filter } = query
+      const isAll = all === true && max === undefined
+      const found = await withBadRequestErrors(() =>
+        (isAll ? broker.journal : journal).entries(filter as JournalFilter),
       )
-      return { entries: entries.slice(-max).map(entryModel), lastNumber: broker.journal.lastNumber }
+      const entries = (isAll ? found : found.slice(-(max ?? DEFAULT_MAX_ENTRIES))).map(entryModel)
+      const truncated =
+        entries.length < found.length || journal.hasEvicted(filter.api, filter.after ?? 0)
+      return { entries, lastNumber: journal.lastNumber, ...(truncated && { truncated }) }
     },
   }),
   route({
@@ -60,10 +65,10 @@ export const journalRoutes = (): readonly Route<ControlContext>[] => [
     operationId: 'getJournalWarnings',
     summary: 'List risky client behaviour in the journal, with the requests that show it',
     responseSchema: Warnings,
-    handle: ({ context: { broker, running } }) => {
+    handle: ({ context: { journal, running } }) => {
       const { topicsById } = running().services.metadata
       return {
-        warnings: clientWarnings(broker.journal.entries(), (id) => topicsById.get(id)?.name),
+        warnings: clientWarnings(journal.entries(), (id) => topicsById.get(id)?.name),
       }
     },
   }),

@@ -23,8 +23,16 @@ export const shareGroupRoutes = (): readonly Route<ControlContext>[] => [
     responseSchema: ShareRecords,
     handle: async ({ context, params, query }) => {
       const group = context.broker.shareGroup(params.groupId!)
-      const records = await group.records({ max: DEFAULT_MAX_RECORDS, ...query })
-      return { records: records.map(shareRecordModel) }
+      const { max = DEFAULT_MAX_RECORDS } = query
+      // One more record per partition shows whether the limit applies.
+      const all = await group.records({ decode: false, ...query, max: max + 1 })
+      const records = all
+        .filter(
+          ({ topic, partition }, i) =>
+            all[i - max]?.topic !== topic || all[i - max]!.partition !== partition,
+        )
+        .map(shareRecordModel)
+      return records.length < all.length ? { records, truncated: true } : { records }
     },
   }),
   route({

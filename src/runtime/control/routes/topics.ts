@@ -11,6 +11,7 @@ import type { ControlContext } from '../context.js'
 import {
   DEFAULT_MAX_RECORDS,
   Done,
+  decode,
   MAX_RECORDS,
   NewRecords,
   NewTopic,
@@ -35,6 +36,7 @@ export const recordQuery = {
     ['read_uncommitted', 'read_committed'],
     'read_committed (the default) omits records of open and aborted transactions.',
   ),
+  decode,
 } as const
 
 export const topicRoutes = (): readonly Route<ControlContext>[] => [
@@ -90,7 +92,7 @@ export const topicRoutes = (): readonly Route<ControlContext>[] => [
     handle: async ({ context, params, query }) => {
       const topic = existing(context, params.name!)
       const { max = DEFAULT_MAX_RECORDS } = query
-      return pageOf(await topic.records({ ...query, max: max + 1 }), max)
+      return pageOf(await topic.records({ decode: false, ...query, max: max + 1 }), max)
     },
   }),
   route({
@@ -103,7 +105,9 @@ export const topicRoutes = (): readonly Route<ControlContext>[] => [
     responseSchema: Produced,
     handle: async ({ context, params, body }) => {
       const records = body.records as readonly RecordSeed[]
-      await withBadRequestErrors(() => context.broker.topic(params.name!).produce(...records))
+      const { keySchema, valueSchema } = body
+      const topic = context.broker.topic(params.name!, { keySchema, valueSchema })
+      await withBadRequestErrors(() => topic.produce(...records))
       return { produced: records.length }
     },
   }),

@@ -41,7 +41,7 @@ export const waitRoutes = (): readonly Route<ControlContext>[] => [
     ),
     responseSchema: Records,
     handle: async (call) => {
-      const { topic, count, ...options } = call.body
+      const { topic, count, ...options } = { decode: false, ...call.body }
       const { broker } = call.context
       const waiting = broker.waitForMessages(topic, count, withDisconnectSignal(call, options))
       const records = await withTimeoutResponse(waiting, recordModel)
@@ -142,7 +142,7 @@ export const waitRoutes = (): readonly Route<ControlContext>[] => [
     ),
     responseSchema: ShareRecords,
     handle: async (call) => {
-      const { groupId, count, ...options } = call.body
+      const { groupId, count, ...options } = { decode: false, ...call.body }
       const { broker } = call.context
       const waiting = broker.waitForShareRecords(
         groupId,

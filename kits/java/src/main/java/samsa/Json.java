@@ -1,6 +1,8 @@
 package samsa;
 
+import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -113,11 +115,15 @@ final class Json {
       case "null" -> null;
       case "true" -> true;
       case "false" -> false;
-      default -> word.matches("-?\\d+") ? (Object) Long.valueOf(word) : Double.valueOf(word);
+      default -> isLong(word) ? (Object) Long.valueOf(word) : Double.valueOf(word);
     };
   }
 
-  /** @param value made of maps, lists, strings, numbers, booleans and null */
+  private static boolean isLong(String word) {
+    return word.matches("-?\\d+") && new BigInteger(word).bitLength() < Long.SIZE;
+  }
+
+  /** @param value made of maps, lists, strings, byte arrays, numbers, booleans and null */
   static String write(Object value) {
     StringBuilder json = new StringBuilder();
     write(value, json);
@@ -146,8 +152,13 @@ final class Json {
       json.append('"');
       string.chars().forEach(unit -> writeUnit((char) unit, json));
       json.append('"');
-    } else {
+    } else if (value instanceof byte[] bytes) {
+      write(Map.of("base64", Base64.getEncoder().encodeToString(bytes)), json);
+    } else if (value == null || value instanceof Number || value instanceof Boolean) {
       json.append(value);
+    } else {
+      throw new IllegalArgumentException(
+          "Cannot serialize " + value.getClass().getName() + " as JSON; convert it to a string or a map");
     }
   }
 

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,8 @@ public final class Samsa
   private static final Pattern LOGIN = Pattern.compile("in with (.*)$");
   private static final Pattern SECURED = Pattern.compile("--(tls|users?)(=.*)?", Pattern.DOTALL);
   private static final long STOP_TIMEOUT_SECONDS = 10;
+  /** The most records per partition that the control API returns in one response. */
+  private static final int PAGE_RECORDS = 10_000;
   /** The brokers that run until the JVM exits, by their options. */
   private static final Map<List<String>, Samsa> SHARED = new ConcurrentHashMap<>();
 
@@ -70,7 +73,7 @@ public final class Samsa
           .proxy(ProxySelector.of(null))
           .build();
   private final List<String> options;
-  private final List<String> seeds = new ArrayList<>();
+  private final List<Seed> seeds = new ArrayList<>();
   private Duration timeout = Duration.ofSeconds(10);
   /** The number of test classes using the broker. Nested classes share it with their outer class. */
   private int users;
@@ -119,11 +122,24 @@ public final class Samsa
    * a test, or in {@code @BeforeAll}, ends with that test or class.
    */
   public Samsa seed(String json) {
+    return addSeed(new Seed(json, "application/json", ""));
+  }
+
+  /** Like {@link #seed(String)}, for a YAML, JSON, JSONL or CSV file. */
+  public Samsa seed(Path file) {
+    return addSeed(Seed.read(file));
+  }
+
+  private void load(Seed seed) {
+    send("POST", "/seed?topic=" + name(seed.topic()), seed.content(), seed.mediaType());
+  }
+
+  private Samsa addSeed(Seed seed) {
     boolean isPermanent = users == 0;
     // Several classes may declare the shared broker with the same seed.
-    if (isShared && isPermanent && seeds.contains(json)) return this;
-    if (process != null) call("POST", "/seed", json);
-    if (isPermanent) seeds.add(json);
+    if (isShared && isPermanent && seeds.contains(seed)) return this;
+    if (process != null) load(seed);
+    if (isPermanent) seeds.add(seed);
     return this;
   }
 
@@ -216,7 +232,7 @@ public final class Samsa
       throw new UncheckedIOException(e);
     }
     bootstrapServers = (String) call("GET", "/health", null).get("bootstrapServers");
-    for (String seed : seeds) call("POST", "/seed", seed);
+    seeds.forEach(this::load);
     return this;
   }
 
@@ -302,21 +318,54 @@ public final class Samsa
 
   /** Produces one record for each value. */
   public void produce(String topic, String... values) {
-    List<?> records = Stream.of(values).map(value -> Map.of("value", value)).toList();
-    call("POST", "/topics/" + name(topic) + "/records", Json.write(Map.of("records", records)));
-  }
-
-  /** Returns the records of a topic that are visible to consumers. */
-  public List<Message> records(String topic) {
-    return Message.listOf(call("GET", "/topics/" + name(topic) + "/records", null));
+    produce(topic, Stream.of(values).map(value -> Map.of("value", value)).toList());
   }
 
   /**
-   * Returns recent requests of an API, such as {@code "Produce"}, with their responses. The maps use the
+   * Produces records such as {@code Map.of("key", "a", "value", Map.of("total", 12.5))}, with the schemas of the
+   * topic's seed. A {@code byte[]} is written unchanged.
+   */
+  public void produce(String topic, List<? extends Map<String, ?>> records) {
+    produce(topic, records, Map.of());
+  }
+
+  /** @param schemas the subjects to serialize with, as {@code "keySchema"} and {@code "valueSchema"} */
+  public void produce(String topic, List<? extends Map<String, ?>> records, Map<String, ?> schemas) {
+    Map<String, Object> body = new HashMap<>(schemas);
+    body.put("records", records);
+    call("POST", "/topics/" + name(topic) + "/records", Json.write(body));
+  }
+
+  /** Returns all records of a topic that are visible to consumers, by partition and offset. */
+  public List<Message> records(String topic) {
+    return readRecords(topic, false).map(Message::of).toList();
+  }
+
+  /** Like {@link #records}, with the exact bytes, and with keys and values decoded by their schemas. */
+  public List<DecodedMessage> decodedRecords(String topic) {
+    return readRecords(topic, true).map(DecodedMessage::of).toList();
+  }
+
+  private Stream<Map<String, Object>> readRecords(String topic, boolean decode) {
+    String path = "/topics/" + name(topic) + "/records?decode=" + decode + "&max=" + PAGE_RECORDS;
+    List<Map<String, Object>> records = new ArrayList<>();
+    List<String> pages = new ArrayList<>(List.of(path));
+    for (int i = 0; i < pages.size(); i++) {
+      Map<String, Object> page = call("GET", pages.get(i), null);
+      records.addAll(Json.objects(page.get("records")));
+      for (Map<String, Object> next : Json.objects(page.getOrDefault("next", List.of()))) {
+        pages.add(path + "&partition=" + next.get("partition") + "&from=" + next.get("from"));
+      }
+    }
+    return records.stream().sorted(Comparator.comparing(record -> (Long) record.get("partition")));
+  }
+
+  /**
+   * Returns the journal's requests of an API, such as {@code "Produce"}, with their responses. The maps use the
    * control API's field names: {@code "clientId"}, {@code "errors"}, {@code "request"} and so on.
    */
   public List<Map<String, Object>> requests(String api) {
-    return Json.objects(call("GET", "/journal?api=" + name(api), null).get("entries"));
+    return Json.objects(call("GET", "/journal?all=true&api=" + name(api), null).get("entries"));
   }
 
   /** Returns the total consumer lag of a group, in records. */
@@ -330,7 +379,8 @@ public final class Samsa
 
   /** Returns the records of a share group, each with its state and delivery count. */
   public List<SharedMessage> shareRecords(String groupId) {
-    return SharedMessage.listOf(call("GET", "/share-groups/" + name(groupId) + "/records", null));
+    String path = "/share-groups/" + name(groupId) + "/records?max=" + Integer.MAX_VALUE;
+    return SharedMessage.listOf(call("GET", path, null));
   }
 
   /** Injects a fault that takes no parameters, such as {@code "down"}. */
@@ -462,13 +512,17 @@ public final class Samsa
    * @throws SamsaException if the request fails; after a timeout, the message describes the actual state
    */
   public Map<String, Object> call(String method, String path, String json) {
+    return send(method, path, json, "application/json");
+  }
+
+  private Map<String, Object> send(String method, String path, String body, String mediaType) {
     var request = HttpRequest.newBuilder(URI.create(url + path));
     String token = controlToken();
     if (!token.isEmpty()) request.header("Authorization", "Bearer " + token);
-    if (json == null) request.method(method, BodyPublishers.noBody());
+    if (body == null) request.method(method, BodyPublishers.noBody());
     else {
-      request.header("Content-Type", "application/json");
-      request.method(method, BodyPublishers.ofString(json));
+      request.header("Content-Type", mediaType);
+      request.method(method, BodyPublishers.ofString(body));
     }
     HttpResponse<String> response;
     try {

@@ -1,0 +1,156 @@
+package samsa_test
+
+import (
+	"cmp"
+	"encoding/base64"
+	"encoding/binary"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"samsa"
+)
+
+// scope is a test whose fatal errors can be recovered from.
+type scope struct{ failedTest }
+type fatal string
+
+func (*scope) Failed() bool                      { return false }
+func (*scope) Fatalf(format string, args ...any) { panic(fatal(fmt.Sprintf(format, args...))) }
+
+func check(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
+func must[T any](value T, err error) T {
+	check(err)
+	return value
+}
+
+// TestBehaviours runs kits/behaviours.json, which the Node API and all kits must satisfy.
+func TestBehaviours(t *testing.T) {
+	var table []struct {
+		Name  string
+		Steps []struct {
+			Do     []any
+			Equals any
+			Fails  string
+		}
+	}
+	check(json.Unmarshal(must(os.ReadFile(cmp.Or(os.Getenv("SAMSA_BEHAVIOURS"), "../behaviours.json"))), &table))
+	cluster := samsa.Start(t, "--brokers", "3", "--set", "default.replication.factor=1", "--set", "broker.session.timeout.ms=9000")
+	cluster.Timeout = 200 * time.Millisecond
+	for _, behaviour := range table {
+		t.Run(behaviour.Name, func(t *testing.T) {
+			test := &scope{failedTest{TB: t}}
+			defer test.end()
+			broker := cluster.For(test)
+			for _, step := range behaviour.Steps {
+				if step.Do[0] == "nextTest" {
+					test.end()
+					test.cleanups = nil
+					broker = cluster.For(test)
+					continue
+				}
+				result, failure := perform(t, broker, step.Do)
+				if (failure == "") != (step.Fails == "") || !strings.Contains(string(failure), step.Fails) {
+					t.Fatalf("%v: got the failure %q, want %q", step.Do, failure, step.Fails)
+				}
+				if step.Equals != nil {
+					expect(t, string(must(json.Marshal(result))), string(must(json.Marshal(step.Equals))))
+				}
+			}
+		})
+	}
+}
+
+func perform(t *testing.T, broker *samsa.Broker, call []any) (result any, failure fatal) {
+	defer func() {
+		cause := recover()
+		if failure, _ = cause.(fatal); cause != nil && failure == "" {
+			panic(cause)
+		}
+	}()
+	text := func(i int) string { return call[i].(string) }
+	number := func(i int) int { return int(call[i].(float64)) }
+	spec := func(i int) samsa.Spec { return call[i].(map[string]any) }
+	mapRecords := func(convert func(samsa.Record) any) (values []any) {
+		for _, record := range broker.Records(text(1)) {
+			values = append(values, convert(record))
+		}
+		return values
+	}
+	switch call[0] {
+	case "reset":
+		broker.Reset()
+	case "seed":
+		broker.Seed(spec(1))
+	case "seedFile":
+		path := filepath.Join(t.TempDir(), text(1))
+		check(os.WriteFile(path, []byte(text(2)), 0o600))
+		broker.SeedFile(path)
+	case "produce":
+		broker.ProduceRecords(text(1), spec(3), spec(2))
+	case "produceMany":
+		broker.Produce(text(1), slices.Repeat([]string{"a"}, number(2))...)
+	case "produceHex":
+		broker.ProduceRecords(text(1), nil, samsa.Spec{"value": must(hex.DecodeString(text(2)))})
+	case "sendListGroups":
+		sendListGroups(strings.Split(broker.BootstrapServers, ",")[0], number(1))
+	case "recordCount":
+		result = len(broker.Records(text(1)))
+	case "shareRecordCount":
+		result = len(broker.ShareRecords(text(1)))
+	case "requestCount":
+		result = len(broker.Requests(text(1)))
+	case "hexValues":
+		result = mapRecords(func(record samsa.Record) any {
+			raw := must(base64.StdEncoding.DecodeString(record.ValueBase64))
+			return fmt.Sprintf("%x", cmp.Or(string(raw), record.Value))
+		})
+	case "decodedValues":
+		result = mapRecords(func(record samsa.Record) any { return record.DecodedValue })
+	case "waitForMessages":
+		result = len(broker.WaitForMessages(text(1), number(2)))
+	case "waitForProcessed":
+		broker.WaitForProcessed(text(1), text(2))
+	case "waitForCommit":
+		broker.WaitForCommit(text(1), text(2), int64(number(3)))
+	case "waitForGroup":
+		broker.WaitForGroup(text(1), number(2))
+	case "fault":
+		broker.Fault(text(1), spec(2))
+	case "redeliver":
+		broker.Redeliver(text(1), spec(2))
+	case "expireLocks":
+		broker.ExpireLocks(text(1))
+	case "reportHas":
+		result = strings.Contains(broker.Report(), text(1))
+	case "post":
+		broker.Call("POST", text(1), call[2], nil)
+	default:
+		t.Fatalf("unknown operation %v", call[0])
+	}
+	return result, ""
+}
+
+func sendListGroups(address string, count int) {
+	connection := must(net.Dial("tcp", address))
+	defer connection.Close()
+	for range count {
+		must(connection.Write(must(hex.DecodeString("0000000a0010000000000007ffff"))))
+		var size int32
+		check(binary.Read(connection, binary.BigEndian, &size))
+		must(io.CopyN(io.Discard, connection, int64(size)))
+	}
+}

@@ -1,0 +1,96 @@
+import t from 'tap'
+import { silentLogger } from '../../../src/env/logger.js'
+import { Fixture } from '../../support/broker-fixture.js'
+import { until } from '../../support/until.js'
+
+const seed = { topics: { orders: {} } }
+
+t.test('a suspicious call warns outside of a test scope, and throws in one', async (t) => {
+  const warnings: string[] = []
+  const logger = { ...silentLogger, warn: (_: object, message: string) => warnings.push(message) }
+  const { broker } = await Fixture.start(t, { seed, logger })
+  const orders = broker.topic('orders')
+  const calls: Readonly<Record<string, () => unknown>> = {
+    'Topic odrers does not exist': () => broker.topic('odrers').count(),
+    'Partition orders-1 does not exist': () => orders.records({ partition: 1 }),
+    'Topic order does not exist': () => broker.group('billing').lag('order'),
+    'Group workers does not exist': () => broker.shareGroup('workers').records(),
+    'isolation must be one of': () => orders.count({ isolation: 'uncommitted' as never }),
+    'unknown option timeout': () => broker.waitForMessages('orders', 0, { timeout: 1 } as never),
+    'unknown option client': () => broker.journal.entries({ client: 'shop' } as never),
+    'Unknown error NOT_LEADER': () => broker.journal.entries({ error: 'NOT_LEADER' as never }),
+  }
+  for (const [message, call] of Object.entries(calls)) {
+    await call()
+    t.match(warnings.splice(0).join(), message)
+    await using _ = await broker.beginTest()
+    await t.rejects(async () => call(), { message })
+  }
+  await broker.faults.fenceProducer('paymnets')
+  t.match(warnings.join(), 'transactional id paymnets does not exist')
+})
+
+t.test('a stop, a quota and an advertised address end with their test', async (t) => {
+  const fixture = await Fixture.start(t)
+  const { broker } = fixture
+  const { bootstrapServers } = broker
+  const setQuota = (key: string, value: number) => {
+    const entity = [{ entityType: 'client-id', entityName: 'shop' }]
+    const entries = [{ entity, ops: [{ key, value, remove: false }] }]
+    return fixture.client().request('AlterClientQuotas', 1, { entries, validateOnly: false })
+  }
+  await setQuota('producer_byte_rate', 1000)
+  const scope = await broker.beginTest()
+  await setQuota('producer_byte_rate', 1)
+  await setQuota('consumer_byte_rate', 1)
+  broker.advertise('localhost:1')
+  await broker.faults.down()
+  await broker.stop()
+  t.match(await broker.report(), `Broker ${broker.nodeId} is stopped`)
+  await scope.end()
+
+  t.equal(broker.bootstrapServers, bootstrapServers)
+  const { entries } = await fixture
+    .client()
+    .request('DescribeClientQuotas', 1, { components: [], strict: false })
+  t.same(entries[0].values, [{ key: 'producer_byte_rate', value: 1000 }])
+})
+
+t.test('a virtual clock that trails the system time accepts current timestamps', async (t) => {
+  const config = { 'log.message.timestamp.after.max.ms': '1' }
+  const fixture = await Fixture.start(t, { clock: 'virtual', config, seed })
+  const { broker } = fixture
+  await until(() => Date.now() > broker.clock.now() + 1, 'the clock to fall behind')
+  await broker.reset()
+  const orders = broker.topic('orders')
+  await fixture.client().produce({ orders: [0] })
+  await orders.produce({ timestamp: new Date() })
+  t.equal(await orders.count(), 2)
+  await t.rejects(
+    orders.produce({ timestamp: Date.now() + 3_600_000 }),
+    /message.timestamp.after.max.ms/,
+  )
+})
+
+t.test('keys, Protobuf messages, waits and share groups use schemas', async (t) => {
+  const schema = 'syntax = "proto3"; message A {} message B { repeated int32 records = 1; }'
+  const { broker } = await Fixture.start(t, {
+    seed: {
+      schemas: {
+        'orders-key': { versions: [{ schema: '"string"' }] },
+        events: { versions: [{ schemaType: 'PROTOBUF', schema }] },
+      },
+      topics: { orders: { keySchema: 'orders-key' } },
+      shareGroups: { workers: { offsets: { orders: 0 } } },
+    },
+  })
+  await broker.reset()
+  const record = { key: 'a', value: { records: [1, 2] } }
+  await broker.topic('orders', { valueSchema: { subject: 'events', message: 'B' } }).produce(record)
+  for (const [found] of [
+    await broker.waitForMessages('orders'),
+    await broker.waitForShareRecords('workers'),
+  ]) {
+    t.strictSame({ key: found?.decodedKey, value: found?.decodedValue }, record)
+  }
+})
