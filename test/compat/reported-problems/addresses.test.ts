@@ -49,7 +49,7 @@ t.test('by default, the broker advertises the address that the client connected 
   const story = await Story.begin(t)
   const port = portOf(story.broker.bootstrapServers)
   const admin = await story.admin(story.kafka({ brokers: [`127.0.0.1:${port}`] }))
-  t.match((await admin.describeCluster()).brokers, [{ host: '127.0.0.1', port }])
+  assertMatch(t, (await admin.describeCluster()).brokers, [{ host: '127.0.0.1', port }])
   if (!hasIpv6) return t.pass('IPv6', { skip: 'this machine has no ::1' })
   const kafka = story.kafka({ brokers: [`localhost:${port}`], socketFactory: ipv6First })
   const other = await story.admin(kafka)
@@ -83,7 +83,7 @@ t.test(
       }
       t.equal(await story.broker.topic('orders').count(), 2)
       const connections = story.broker.journal.entries({ api: 'Produce' })
-      t.match(connections, [{ connection: /^127\.0\.0\.1:/ }, { connection: /^::1:|^\[::1\]:/ }])
+      assertMatch(t, connections, [{ connection: /^127\.0\.0\.1:/ }, { connection: /^::1:|^\[::1\]:/ }])
     })
   },
 )

@@ -72,7 +72,7 @@ for (const committed of [true, false]) {
       errorCode: 0,
     })
     await awaitCompleted(to, 'txn')
-    t.match(await read(), {
+    assertMatch(t, await read(), {
       lastStableOffset: 3,
       abortedTransactions: committed ? [] : [{ firstOffset: 0 }],
     })

@@ -2,6 +2,7 @@ import t from 'tap'
 import { runCommand } from '../../../src/cli/commands/run.js'
 import { UsageError } from '../../../src/cli/usage.js'
 import { labs } from '../../../src/labs/index.js'
+import { assertMatch } from '../../support/assert-match.js'
 
 const NO_WAIT = '--no-wait'
 
@@ -21,7 +22,7 @@ t.test('samsa lab NAME narrates a lab or prints its findings as JSON', async (t)
   t.equal(told[0], 'Ordering within and across partitions')
   t.ok(told.some((line) => /http:\/\/127\.0\.0\.1:\d+\/console\/#\/topics\/by-player/.test(line)))
   const [json] = await runCommand('lab', ['order', '--json'], {})
-  t.match(JSON.parse(json!), { name: 'order', steps: [{ findings: { 0: { rows: [{}, {}, {}] } } }, {}, {}] })
+  assertMatch(t, JSON.parse(json!), { name: 'order', steps: [{ findings: { 0: { rows: [{}, {}, {}] } } }, {}, {}] })
 })
 
 t.test('an unknown lab name is rejected with a suggestion', (t) =>

@@ -226,7 +226,7 @@ t.test('compatibility can be checked before registration', async (t) => {
   t.strictSame(await request('', LATER), { is_compatible: true })
   t.strictSame(await request('/', BROKEN), { is_compatible: false })
   t.strictSame(await request('/1', BROKEN), { is_compatible: false })
-  t.match(await request('/1?verbose=true', BROKEN), { is_compatible: false, messages: [/price/, '{oldSchemaVersion: 1}', /oldSchema:/, /BACKWARD/] })
+  assertMatch(t, await request('/1?verbose=true', BROKEN), { is_compatible: false, messages: [/price/, '{oldSchemaVersion: 1}', /oldSchema:/, /BACKWARD/] })
   t.strictSame(await request('?verbose=true', LATER), { is_compatible: true, messages: [] })
   const path = '/compatibility/subjects/orders/versions'
   await refuses(t, [

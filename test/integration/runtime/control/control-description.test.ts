@@ -67,7 +67,7 @@ t.test(
       400,
       'the body.partitions must be between 1 and 2147483647',
     ])
-    t.match(await told('POST', '/seed', tooMany), [409, /numPartitions must be an int32/])
+    assertMatch(t, await told('POST', '/seed', tooMany), [409, /numPartitions must be an int32/])
     assertMatch(t, await told('PUT', '/groups/g/offsets', { offsets: { a: { [2 ** 31]: 1 } } }), [409, /partitionIndex must be an int32/])
     await control.post('/topics', { name: 'a' })
     assertMatch(t, await told('PUT', '/groups/g/offsets', { offsets: { a: { 7: 1 } } }), [

@@ -149,7 +149,7 @@ t.test('markers are sent only after the prepare record is committed', async (t) 
   log.holdsCommits = false
   log.commit()
   await settle()
-  t.equal(second.response ?? CONCURRENT_TRANSACTIONS, CONCURRENT_TRANSACTIONS)
+  t.equal(second.response, CONCURRENT_TRANSACTIONS)
   t.equal(markers.sent.length, 1, 'the marker is sent after the late commit')
   t.equal(await transactions.state(), 'CompleteCommit')
 })

@@ -1,4 +1,4 @@
-import t from 'tap'
+import t, { type Test } from 'tap'
 import {
   type ConsumerGroupMember,
   newMember,
@@ -77,8 +77,13 @@ function step(before: Before, given: Given) {
   }
 }
 
+/** Compares the listed fields exactly. `t.match` would accept additional partitions. */
+function assertFields(t: Test, actual: object, expected: object): void {
+  t.strictSame(actual, { ...actual, ...expected })
+}
+
 t.test('a stable member at the target epoch is unchanged', async (t) => {
-  t.match(step({ epoch: 11, assigned: { 1: 5 } }, { target: [1] }), {
+  assertFields(t, step({ epoch: 11, assigned: { 1: 5 } }, { target: [1] }), {
     state: STABLE,
     epoch: 11,
     previous: 10,
@@ -110,13 +115,13 @@ t.test('partitions are revoked before new ones are assigned', async (t) => {
   })
   const before = { state: UNREVOKED_PARTITIONS, assigned: { 2: 5 }, revoking: { 1: 5 } }
   const still = { state: UNREVOKED_PARTITIONS, epoch: 10, assigned: { 2: 5 }, revoking: { 1: 5 } }
-  t.match(step(before, { target: [2, 3], owned: [1, 2] }), still)
+  assertFields(t, step(before, { target: [2, 3], owned: [1, 2] }), still)
   t.match(
     step(before, { target: [2, 3], owned: null }),
     still,
     'the request omits the owned partitions',
   )
-  t.match(step(before, { target: [2, 3], owned: [2] }), {
+  assertFields(t, step(before, { target: [2, 3], owned: [2] }), {
     state: STABLE,
     epoch: 11,
     assigned: { 2: 5, 3: 11 },
@@ -125,7 +130,7 @@ t.test('partitions are revoked before new ones are assigned', async (t) => {
 })
 
 t.test('partitions that the member does not own need no revocation', async (t) => {
-  t.match(step({ assigned: { 1: 5, 2: 5 } }, { target: [2], owned: [2] }), {
+  assertFields(t, step({ assigned: { 1: 5, 2: 5 } }, { target: [2], owned: [2] }), {
     state: STABLE,
     epoch: 11,
     assigned: { 2: 5 },
@@ -134,17 +139,17 @@ t.test('partitions that the member does not own need no revocation', async (t) =
 })
 
 t.test('a partition is assigned once its previous owner has released it', async (t) => {
-  t.match(step({ assigned: { 1: 5 } }, { target: [1, 2, 3], owned: [1], others: [2] }), {
+  assertFields(t, step({ assigned: { 1: 5 } }, { target: [1, 2, 3], owned: [1], others: [2] }), {
     state: UNRELEASED_PARTITIONS,
     epoch: 11,
     assigned: { 1: 5, 3: 11 },
   })
   const before = { state: UNRELEASED_PARTITIONS, epoch: 11, assigned: { 1: 5, 3: 11 } }
-  t.match(step(before, { target: [1, 2, 3], owned: [1, 3], others: [2] }), {
+  assertFields(t, step(before, { target: [1, 2, 3], owned: [1, 3], others: [2] }), {
     state: UNRELEASED_PARTITIONS,
     assigned: { 1: 5, 3: 11 },
   })
-  t.match(step(before, { target: [1, 2, 3], owned: [1, 3] }), {
+  assertFields(t, step(before, { target: [1, 2, 3], owned: [1, 3] }), {
     state: STABLE,
     epoch: 11,
     assigned: { 1: 5, 2: 11, 3: 11 },
@@ -153,13 +158,13 @@ t.test('a partition is assigned once its previous owner has released it', async 
 
 t.test('reconciliation follows the latest target', async (t) => {
   const before = { state: UNREVOKED_PARTITIONS, assigned: { 2: 5 }, revoking: { 1: 5 } }
-  t.match(step(before, { target: [1], owned: [2], epoch: 12 }), {
+  assertFields(t, step(before, { target: [1], owned: [2], epoch: 12 }), {
     state: UNREVOKED_PARTITIONS,
     epoch: 10,
     assigned: {},
     revoking: { 2: 5 },
   })
-  t.match(step(before, { target: [1, 2], owned: [2], epoch: 12 }), {
+  assertFields(t, step(before, { target: [1, 2], owned: [2], epoch: 12 }), {
     state: STABLE,
     epoch: 12,
     assigned: { 1: 12, 2: 5 },
@@ -168,13 +173,13 @@ t.test('reconciliation follows the latest target', async (t) => {
 
 t.test('unsubscribed topics are revoked before the next target assignment', async (t) => {
   const before = { epoch: 11, assigned: { 1: 5 } }
-  t.match(step(before, { target: [1], owned: [1], isSubscribed: false }), {
+  assertFields(t, step(before, { target: [1], owned: [1], isSubscribed: false }), {
     state: UNREVOKED_PARTITIONS,
     epoch: 11,
     assigned: {},
     revoking: { 1: 5 },
   })
-  t.match(step(before, { target: [1], owned: [], isSubscribed: false }), {
+  assertFields(t, step(before, { target: [1], owned: [], isSubscribed: false }), {
     state: STABLE,
     epoch: 11,
     previous: 11,
@@ -186,7 +191,7 @@ t.test('unsubscribed topics are revoked before the next target assignment', asyn
     assigned: { 2: 5 },
     revoking: { 1: 5 },
   }
-  t.match(step(revoking, { target: [2], owned: [1, 2], isSubscribed: false }), {
+  assertFields(t, step(revoking, { target: [2], owned: [1, 2], isSubscribed: false }), {
     state: UNREVOKED_PARTITIONS,
     epoch: 10,
     assigned: {},
@@ -199,7 +204,7 @@ t.test('a member in an unknown state restarts with no partitions', async (t) => 
   const fenced = { code: ErrorCode.FENCED_MEMBER_EPOCH }
   t.throws(() => step(before, { target: [1], owned: [1] }), fenced)
   t.throws(() => step(before, { target: [1], owned: null }), fenced)
-  t.match(step(before, { target: [1, 2], owned: [] }), {
+  assertFields(t, step(before, { target: [1, 2], owned: [] }), {
     state: STABLE,
     epoch: 11,
     assigned: { 1: 5, 2: 11 },
