@@ -31,18 +31,14 @@ export class TestReporter {
   async report(): Promise<TestReport> {
     const { testReport } = await import('../observe/diagnosis/test-report.js')
     const { journal, recording, faults, clocks } = this.instruments
-    const { exchanges, nowMs } = recording.capture
     const since = this.#since
     return testReport({
       running: this.running,
       deliveries: this.deliveries,
       clocks: clocks.clocks,
       requests: journal.entries({ after: since.request }),
-      capture: {
-        exchanges: exchanges.filter(({ number }) => number > since.exchange),
-        nowMs: nowMs(),
-      },
       outages: this.outages(),
+      capture: recording.capture.window(since.exchange),
       reads: this.#reads,
       unfiredFaults: faults.unfired
         .filter(({ id }) => id > since.fault)

@@ -13,10 +13,18 @@ export function listed(all: readonly string[], most = MAX_NAMED): string {
 export const counted = (count: number, one: string, many = `${one}s`): string =>
   `${count} ${count === 1 ? one : many}`
 
-/** Formats a duration as `0.4 ms`, `12 ms` or `1.5 s`. */
+/** Formats a duration as `0.4 ms`, `12 ms`, `1.5 s`, `14 min 19 s` or `2 h 5 min`. */
 export function formatDuration(ms: number): string {
   if (ms < 10) return `${Number(ms.toFixed(1))} ms`
-  return ms < 1000 ? `${Math.round(ms)} ms` : `${Number((ms / 1000).toFixed(1))} s`
+  if (ms < 1000) return `${Math.round(ms)} ms`
+  if (ms < 120_000) return `${Number((ms / 1000).toFixed(1))} s`
+  return ms < 3_600_000 ? sexagesimal(ms / 1000, 'min', 's') : sexagesimal(ms / 60_000, 'h', 'min')
+}
+
+function sexagesimal(amount: number, largeUnit: string, unit: string): string {
+  const rounded = Math.round(amount)
+  const rest = rounded % 60
+  return `${Math.floor(rounded / 60)} ${largeUnit}${rest === 0 ? '' : ` ${rest} ${unit}`}`
 }
 
 export const placed = (topic: string, partition: number): string => `${topic}-${partition}`

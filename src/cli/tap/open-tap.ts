@@ -60,6 +60,7 @@ export async function openTap(options: OpenTapOptions): Promise<OpenedTap> {
   }
   const security = await clientSecurity(properties, environment)
   const recording = new Recording(() => [], systemClock)
+  recording.begin()
   const tap = await Tap.open({
     network: systemNetwork,
     clock: systemClock,

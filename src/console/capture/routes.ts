@@ -2,7 +2,7 @@ import { badRequest, notFound } from '../../http/http-error.js'
 import { type Route, route } from '../../http/route.js'
 import { integer, type Of, object, text } from '../../http/schema.js'
 import type { Capture } from '../../wire/capture/capture.js'
-import type { Exchange } from '../../wire/capture/exchange.js'
+import type { CaptureGap, Exchange } from '../../wire/capture/exchange.js'
 import { exchangeMatcher, FilterError } from '../../wire/capture/filter.js'
 import { OpenedFiles } from '../../wire/capture/opened-files.js'
 import { pcapngOf } from '../../wire/capture/pcap/write.js'
@@ -28,6 +28,7 @@ export interface ExchangeList {
   readonly goOnBefore: number | null
   /** Number of exchanges that arrived too fast to be captured. */
   readonly onlyCounted: number
+  readonly gaps: readonly CaptureGap[]
 }
 
 const DEFAULT_LIMIT = 200
@@ -56,6 +57,14 @@ export function captureRoutes(): readonly Route<ConsoleContext>[] {
   const captureOf = ({ recording }: ConsoleContext, file: number | undefined) =>
     file === undefined ? recording.capture : files.capture(file)
   return [
+    route({
+      method: 'GET',
+      path: '/capture',
+      handle: ({ context: { recording } }) => {
+        recording.keepAlive()
+        return { gaps: recording.capture.gaps }
+      },
+    }),
     route({
       method: 'GET',
       path: '/exchanges',
@@ -130,11 +139,11 @@ async function listExchanges(
   recording.keepAlive()
   await capture.changed(after, waitMs)
   const collect = () => {
-    const { revision, onlyCounted, exchanges: all } = capture
+    const { revision, onlyCounted, gaps, exchanges: all } = capture
     const { exchanges, goOnBefore = null } = search(all, { matches, after, before, limit })
     const background = names.background(all, session)
     const summaries = exchanges.map((each) => summaryOf(each, background))
-    return { found: exchanges, list: { revision, exchanges: summaries, goOnBefore, onlyCounted } }
+    return { found: exchanges, list: { revision, exchanges: summaries, goOnBefore, onlyCounted, gaps } }
   }
   const { found, list } = await recording.pace.run(collect, waitMs)
   if (!(await names.learn(found, brokers))) return list

@@ -1,3 +1,5 @@
+import { bySeverity, type Finding } from '../../observe/diagnosis/finding.js'
+import { lagAt } from '../../observe/inspect/lag.js'
 import type { Brokers } from '../../client/brokers.js'
 import {
   type GroupDetail,
@@ -6,17 +8,16 @@ import {
 } from '../../observe/diagnosis/group-detail.js'
 import {
   diagnoseGroup,
-  type Finding,
   membershipFindings,
 } from '../../observe/diagnosis/group-diagnosis.js'
 import { GroupTraffic } from '../../observe/diagnosis/group-traffic.js'
 import {
   type ClusterState,
   diagnoseIdleConsumer,
-  type FetchPosition,
 } from '../../observe/diagnosis/idle-consumer.js'
 import {
   AbortedPartitions,
+  type PartitionState,
   type TopicStates,
   topicStates,
 } from '../../observe/diagnosis/topic-state.js'
@@ -25,18 +26,17 @@ import {
   transactionsOverview,
 } from '../../observe/diagnosis/transactions.js'
 import { groupIds } from '../../observe/inspect/groups.js'
-import type { Exchange } from '../../wire/capture/exchange.js'
+import type { CaptureGap, CaptureWindow, Exchange } from '../../wire/capture/exchange.js'
 import type { Background } from '../../wire/explain/story/sentence.js'
-import { describeExchange, type ExchangeDescription } from '../../wire/explain/story/story.js'
+import { clientNameOf, describeExchange, type ExchangeDescription } from '../../wire/explain/story/story.js'
 import { MAX_DESCRIBED_GROUPS } from '../groups/overview.js'
-import { failedRequestFindings, metadataLoopFindings, smallRequestFindings } from './diagnostics.js'
+import { failedRequestFindings } from './diagnostics.js'
 import {
   fetchPositions,
   isCommittedOnly,
-  isEmptyFetch,
   lastFetches,
   lastGroups,
-  produceStats,
+  RECENT_MS,
   type RecentClient,
   recentClients,
 } from './recent-clients.js'
@@ -55,13 +55,17 @@ export interface ClientSummary {
   readonly story: ExchangeDescription | null
   /** Number of that request. */
   readonly exchange: number | null
-  /** Problems that affect the client, most severe first. */
+  /** Observations about the client, most severe first. */
   readonly findings: readonly Finding[]
 }
 
 export interface ClientsOverview {
   /** Sorted by name. */
   readonly clients: readonly ClientSummary[]
+  /** The client IDs with which brokers and controllers recently sent requests. */
+  readonly brokers: readonly string[]
+  /** The gaps in the capture that affect this overview. */
+  readonly gaps: readonly CaptureGap[]
   /** Groups that have lag but no members. */
   readonly left: readonly { readonly groupId: string; readonly findings: readonly Finding[] }[]
   /** Whether the list is truncated. */
@@ -69,15 +73,10 @@ export interface ClientsOverview {
 }
 
 /** Inputs of the client diagnosis. */
-export interface DiagnosisInput {
+export interface DiagnosisInput extends CaptureWindow {
   readonly brokers: Brokers
-  /** Recently captured exchanges, oldest first. */
-  readonly exchanges: readonly Exchange[]
+  readonly gaps: readonly CaptureGap[]
   readonly background: Background
-  /** Current time on the capture's clock. */
-  readonly nowMs: number
-  /** Current time on the clock used for record timestamps. */
-  readonly recordsNowMs: number
   readonly hasFault: (api: string) => boolean
   /** Available only for brokers in this process. */
   readonly shareState?: ShareStateLookup | undefined
@@ -87,6 +86,8 @@ export interface DiagnosisInput {
 interface ClusterSnapshot extends DiagnosisInput {
   readonly groups: readonly GroupDetail[]
   readonly topics: TopicStates
+  /** All captured exchanges since the last gap, by client name. */
+  readonly history: ReadonlyMap<string, readonly Exchange[]>
   /** Fetched on first use. */
   readonly transactions: () => Promise<TransactionsOverview>
 }
@@ -99,8 +100,8 @@ export class ClientsView {
     const { exchanges, nowMs } = input
     const snapshot = await takeSnapshot(input)
     const { groups } = snapshot
-    const recent = recentClients(exchanges, nowMs)
-    const traffic = new GroupTraffic(exchanges, nowMs)
+    const { clients: recent, brokers } = recentClients(exchanges, nowMs)
+    const traffic = new GroupTraffic(input)
     const seen = groups.map((group) => {
       return { ...group, findings: membershipFindings(group, traffic) }
     })
@@ -122,7 +123,8 @@ export class ClientsView {
       .filter(({ groupId, members }) => members.length === 0 && !shown.has(groupId))
       .map((group) => ({ groupId: group.groupId, findings: diagnoseGroup(group, traffic) }))
       .filter(({ findings }) => findings.length > 0)
-    return { clients, left, isCut: names.length > MAX_CLIENTS }
+    const gaps = input.gaps.filter(({ toMs }) => nowMs - toMs < RECENT_MS)
+    return { clients, brokers, gaps, left, isCut: names.length > MAX_CLIENTS }
   }
 
   /** Explains why one Fetch returned no records or is still waiting. */
@@ -156,16 +158,14 @@ export class ClientsView {
     })
     const problems = [
       ...failedRequestFindings(client, snapshot),
-      ...metadataLoopFindings(client, snapshot.topics),
       ...membership,
-      ...smallRequestFindings(produceStats(client)),
     ]
     const fetches = lastFetches(client)
     const emptyFetchFindings =
-      problems.some(({ tone }) => tone === 'bad') || (fetches.length === 0 && groups.length === 0)
+      problems.some(({ tone }) => tone === 'bad') || fetches.length === 0
         ? []
-        : await this.#diagnoseEmptyFetch(fetches, exchanges, groups, snapshot)
-    const findings = [...problems, ...emptyFetchFindings]
+        : await this.#diagnoseEmptyFetch(fetches, snapshot.history.get(name)!, groups, snapshot)
+    const findings = [...problems, ...emptyFetchFindings].sort(bySeverity)
     const isCovered =
       findings.some(({ exchange }) => exchange === significant?.number) ||
       (findings.length > 0 && HOUSEKEEPING_APIS.has(significant?.api ?? ''))
@@ -186,54 +186,39 @@ export class ClientsView {
     fetches: readonly Exchange[],
     earlier: readonly Exchange[],
     groups: readonly GroupDetail[],
-    { brokers, background, recordsNowMs, topics, transactions }: ClusterSnapshot,
+    { brokers, background, topics, transactions }: ClusterSnapshot,
   ): Promise<readonly Finding[]> {
     const committedOnly = fetches.some(isCommittedOnly)
-    const partitions =
-      fetchPositions(fetches, earlier, background) ??
-      (fetches.every(isEmptyFetch) ? inferPositions(fetches, groups, topics, committedOnly) : [])
+    const partitions = fetchPositions(fetches, earlier, background) ?? []
     const all = partitions.flatMap((at) => {
       const now = topics.get(at.topic)?.find(({ partition }) => partition === at.partition)
       return now === undefined ? [] : [{ ...at, ...now }]
     })
     const isHeld = committedOnly && all.some((at) => at.lastStableOffset < at.highWatermark)
-    const ended = committedOnly ? all.filter((at) => at.fetchOffset >= at.highWatermark) : []
+    const ended = all.filter((at) => at.fetchOffset >= at.highWatermark)
     const [held, aborted] = await Promise.all([
       isHeld ? transactions() : undefined,
-      Promise.all(ended.map(async (at) => ((await this.#aborted.has(brokers, at)) ? [at] : []))),
+      Promise.all(ended.map(async (at) => (committedOnly && (await this.#aborted.has(brokers, at)) ? [at] : []))),
     ])
     const supply: ClusterState = {
       topics,
       heldBack: held?.heldBack ?? [],
       aborted: aborted.flat(),
-      nowMs: recordsNowMs,
     }
-    return diagnoseIdleConsumer({ partitions, isCommittedOnly: committedOnly, groups }, supply)
+    const exact = await Promise.all(groups.map((group) => withExactLag(brokers, group, ended)))
+    return diagnoseIdleConsumer({ partitions, isCommittedOnly: committedOnly, groups: exact }, supply)
   }
 }
 
-/**
- * Infers the positions of a client whose fetch sessions predate the capture. The group assignment gives its
- * partitions, and empty responses imply that it has reached their ends.
- */
-function inferPositions(
-  fetches: readonly Exchange[],
-  groups: readonly GroupDetail[],
-  topics: TopicStates,
-  committedOnly: boolean,
-): readonly FetchPosition[] {
-  const clients = new Set(fetches.map(({ clientId }) => clientId))
-  return groups.flatMap(({ members, partitions }) => {
-    const own = new Set(
-      members.flatMap(({ clientId, memberId }) => (clients.has(clientId) ? [memberId] : [])),
-    )
-    return partitions.flatMap(({ topic, partition, owner }) => {
-      const now = topics.get(topic)?.find((each) => each.partition === partition)
-      if (now === undefined || owner === null || !own.has(owner)) return []
-      const fetchOffset = committedOnly ? now.lastStableOffset : now.highWatermark
-      return [{ topic, partition, fetchOffset, hasReceived: false }]
-    })
+/** Sets the lag to 0 where only markers and aborted records remain, however many there are. */
+async function withExactLag(brokers: Brokers, group: GroupDetail, states: readonly PartitionState[]): Promise<GroupDetail> {
+  const partitions = group.partitions.map(async (each) => {
+    const { topic, partition, committed: offset, lag } = each
+    const state = lag && states.find((at) => at.topic === topic && at.partition === partition)
+    if (!state || offset === null) return each
+    return { ...each, lag: await lagAt(brokers, { topic, partition, offset }, state) }
   })
+  return { ...group, partitions: await Promise.all(partitions) }
 }
 
 async function takeSnapshot(input: DiagnosisInput): Promise<ClusterSnapshot> {
@@ -244,7 +229,13 @@ async function takeSnapshot(input: DiagnosisInput): Promise<ClusterSnapshot> {
     pending ??= transactionsOverview(brokers)
     return pending
   }
-  return { ...input, groups, topics, transactions }
+  const history = new Map<string, Exchange[]>()
+  for (const each of input.exchanges) {
+    const name = clientNameOf(each)
+    if (!history.has(name)) history.set(name, [])
+    history.get(name)!.push(each)
+  }
+  return { ...input, groups, history, topics, transactions }
 }
 
 async function allGroups({ brokers, shareState }: DiagnosisInput): Promise<readonly GroupDetail[]> {

@@ -1,36 +1,22 @@
 import type { FetchPosition } from '../../observe/diagnosis/idle-consumer.js'
 import { MEMBERSHIP_APIS } from '../../observe/diagnosis/routine-errors.js'
 import { FetchRequest, FetchResponse } from '../../protocol/schema/fetch.js'
-import { ProduceRequest, ProduceResponse } from '../../protocol/schema/produce.js'
+import { ListOffsetsRequest, ListOffsetsResponse } from '../../protocol/schema/list-offsets.js'
+import { ShareFetchRequest } from '../../protocol/schema/share-fetch.js'
+import { isFromBroker } from '../../wire/capture/inter-broker.js'
+import { placed } from '../../wire/format.js'
 import type { Exchange } from '../../wire/capture/exchange.js'
 import type { KnownPartition } from '../../wire/explain/story/fetch-sessions.js'
-import { readExchange } from '../../wire/explain/story/reading.js'
-import { countRecords } from '../../wire/explain/story/record-counts.js'
+import { readExchange, readRequest } from '../../wire/explain/story/reading.js'
 import type { Background } from '../../wire/explain/story/sentence.js'
 import { clientNameOf } from '../../wire/explain/story/story.js'
 
 /** Older requests say nothing about a client's current state. */
-const RECENT_MS = 30_000
+export const RECENT_MS = 30_000
 /** Maximum number of recent exchanges to scan. */
 const MAX_SCANNED = 5000
-/** Number of recent Produce requests used for producer statistics. */
-const MAX_WRITES = 1000
 const READ_COMMITTED = 1
-/** APIs that only brokers and controllers send. */
-const BROKER_APIS: ReadonlySet<string> = new Set([
-  'AllocateProducerIds',
-  'AlterPartition',
-  'AssignReplicasToDirs',
-  'BeginQuorumEpoch',
-  'BrokerHeartbeat',
-  'BrokerRegistration',
-  'ControllerRegistration',
-  'EndQuorumEpoch',
-  'Envelope',
-  'FetchSnapshot',
-  'Vote',
-  'WriteTxnMarkers',
-])
+const LATEST_TIMESTAMP = -1n
 
 /** A client and its recent requests. */
 export interface RecentClient {
@@ -41,11 +27,11 @@ export interface RecentClient {
   readonly exchanges: readonly Exchange[]
 }
 
-/** Groups recent requests by client name, excluding brokers. */
+/** Groups recent requests by client name. Brokers are only listed by name. */
 export function recentClients(
   exchanges: readonly Exchange[],
   nowMs: number,
-): ReadonlyMap<string, RecentClient> {
+): { readonly clients: ReadonlyMap<string, RecentClient>; readonly brokers: readonly string[] } {
   const clients = new Map<string, RecentClient & { exchanges: Exchange[] }>()
   const brokers = new Set<string>()
   const readers = new Set<string>()
@@ -66,13 +52,7 @@ export function recentClients(
       clients.set(name, { name, clientId: exchange.clientId || undefined, exchanges: [exchange] })
     } else known.exchanges.push(exchange)
   }
-  return clients
-}
-
-function isFromBroker(exchange: Exchange): boolean {
-  if (exchange.api !== 'Fetch') return BROKER_APIS.has(exchange.api!)
-  const { replicaId, replicaState } = requestOf(exchange)
-  return replicaId >= 0 || replicaState.replicaId >= 0
+  return { clients, brokers: [...brokers].sort() }
 }
 
 const requestOf = (exchange: Exchange): FetchRequest =>
@@ -82,19 +62,23 @@ const requestOf = (exchange: Exchange): FetchRequest =>
 export const lastGroups = ({ exchanges }: RecentClient): readonly string[] =>
   exchanges.findLast(({ api }) => MEMBERSHIP_APIS.has(api!))?.groups ?? []
 
-/** Returns the last Fetch on each connection, oldest first. */
+/** A refused request may have a version that cannot be decoded. */
+const isFetch = ({ api, refusal }: Exchange): boolean => api === 'Fetch' && refusal === undefined
+
+/** Returns the last Fetch on each connection that was not closed during it, oldest first. */
 export function lastFetches({ exchanges }: RecentClient): readonly Exchange[] {
   const last = new Map<string, Exchange>()
-  for (const each of exchanges) if (each.api === 'Fetch') last.set(each.connection.id, each)
-  return [...last.values()].sort((a, b) => a.number - b.number)
+  for (const each of exchanges) if (isFetch(each)) last.set(each.connection.id, each)
+  return [...last.values()].filter(({ outcome }) => outcome !== 'closed').sort((a, b) => a.number - b.number)
 }
 
-/** Returns whether a Fetch response has neither records nor errors. */
-export const isEmptyFetch = (fetch: Exchange): boolean =>
-  readExchange(FetchRequest, FetchResponse, fetch).response?.responses.length === 0
-
-/** Returns how long the broker may delay a Fetch while waiting for records. */
-export const fetchMaxWaitMs = (fetch: Exchange): number => requestOf(fetch).maxWaitMs
+/** Returns how long the broker may delay a request while waiting for records. */
+export function fetchMaxWaitMs(exchange: Exchange): number {
+  const { api, version, request, refusal } = exchange
+  if (isFetch(exchange)) return requestOf(exchange).maxWaitMs
+  if (api !== 'ShareFetch' || refusal !== undefined) return 0
+  return readRequest(ShareFetchRequest, version!, request).maxWaitMs
+}
 
 export const isCommittedOnly = (fetch: Exchange): boolean =>
   requestOf(fetch).isolationLevel === READ_COMMITTED
@@ -112,47 +96,36 @@ export function fetchPositions(
 ): readonly FetchPosition[] | undefined {
   const known = fetches.map((fetch) => background.fetched?.(fetch))
   if (known.some((each) => each === undefined)) return undefined
-  const keyOf = ({ topic, topicId, partition }: KnownPartition) =>
-    `${partition}/${topic}/${topicId}`
+  const topicOf = ({ topic, topicId }: KnownPartition) => topic || background.topicName(topicId)
+  const keyOf = (place: KnownPartition) => placed(topicOf(place), place.partition)
   // For each partition, the newest connection supersedes older ones.
   const last = new Map(known.flatMap((all) => all!.map((each) => [keyOf(each), each] as const)))
   const first = new Map<string, number>()
+  const lookups = new Map<string, number>()
   const unseen = new Set(last.keys())
   for (const each of earlier) {
     if (unseen.size === 0) break
-    if (each.api !== 'Fetch') continue
+    for (const [key, offset] of latestOffsetsIn(each)) if (unseen.has(key)) lookups.set(key, offset)
+    if (!isFetch(each) || each.errors.includes('OFFSET_OUT_OF_RANGE')) continue
     for (const place of background.fetched?.(each) ?? []) {
       if (unseen.delete(keyOf(place))) first.set(keyOf(place), place.fetchOffset)
     }
   }
-  return [...last.values()].map((each) => ({
-    topic: each.topic || background.topicName(each.topicId),
-    partition: each.partition,
-    fetchOffset: each.fetchOffset,
-    hasReceived: first.get(keyOf(each))! < each.fetchOffset,
-  }))
+  return [...last].map(([key, each]) => {
+    const { partition, fetchOffset } = each
+    const hasReceived = first.get(key)! < fetchOffset
+    const isStart = !hasReceived && lookups.get(key) === fetchOffset
+    return { topic: topicOf(each), partition, fetchOffset, hasReceived, isStart }
+  })
 }
 
-/** Statistics of a client's recent Produce requests. */
-export interface ProduceStats {
-  readonly requests: number
-  readonly records: number
-  readonly bytes: number
-  /** Time from the first request to the last. */
-  readonly overMs: number
-}
-
-export function produceStats({ exchanges }: RecentClient): ProduceStats {
-  const all = exchanges.filter(({ api }) => api === 'Produce').slice(-MAX_WRITES)
-  let records = 0
-  let bytes = 0
-  for (const each of all) {
-    bytes += each.request.length
-    const { request } = readExchange(ProduceRequest, ProduceResponse, each)
-    for (const { partitionData } of request.topicData) {
-      for (const one of partitionData) records += countRecords(one.records).all
-    }
-  }
-  const overMs = all.length < 2 ? 0 : all.at(-1)!.atMs - all[0]!.atMs
-  return { requests: all.length, records, bytes, overMs }
+/** Returns the results of a lookup of the latest offsets, by partition name. */
+function latestOffsetsIn(exchange: Exchange): readonly (readonly [string, number])[] {
+  if (exchange.api !== 'ListOffsets' || exchange.outcome !== 'answered') return []
+  const { request, response } = readExchange(ListOffsetsRequest, ListOffsetsResponse, exchange)
+  const wanted = request.topics.flatMap(({ partitions }) => partitions)
+  if (wanted.some(({ timestamp }) => timestamp !== LATEST_TIMESTAMP)) return []
+  return response!.topics.flatMap(({ name, partitions }) =>
+    partitions.map(({ partitionIndex, offset }) => [placed(name, partitionIndex), offset] as const),
+  )
 }

@@ -12,10 +12,10 @@ export function clientsRoutes(): readonly Route<ConsoleContext>[] {
     const { brokers, recording, hasFault = () => false, sharing: shareState } = context
     recording.keepAlive()
     await names.renew(brokers)
-    const { exchanges, nowMs } = recording.capture
-    const background = names.background(exchanges, context.fetchSession)
-    const times = { nowMs: nowMs(), recordsNowMs: context.nowMs() }
-    return { brokers: brokers(), exchanges, background, hasFault, shareState, ...times }
+    const { capture } = recording
+    const traffic = capture.window()
+    const background = names.background(traffic.exchanges, context.fetchSession)
+    return { ...traffic, gaps: capture.gaps, brokers: brokers(), background, hasFault, shareState }
   }
   return [
     route({
@@ -30,7 +30,7 @@ export function clientsRoutes(): readonly Route<ConsoleContext>[] {
         const input = await inputOf(context)
         const fetch = input.exchanges.find(({ number }) => number === Number(params.number))
         if (fetch?.api !== 'Fetch')
-          throw notFound(`Request ${params.number} is not a captured Fetch request`)
+          throw notFound(`Request ${params.number} is not a Fetch request that was captured since the last gap`)
         return { findings: await view.whyEmpty(fetch, input) }
       },
     }),

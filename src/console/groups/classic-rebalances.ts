@@ -2,21 +2,25 @@ import type { GroupExchange } from '../../observe/diagnosis/group-exchanges.js'
 import {
   byName,
   inOrder,
+  intersection,
   listText,
   namesOf,
   type Rebalance,
   type RebalancedMember,
 } from '../../observe/diagnosis/rebalance.js'
 import { ErrorCode } from '../../protocol/errors.js'
-import type { JoinGroupRequest } from '../../protocol/schema/join-group.js'
-import { assignedIn, subscribedIn } from '../../wire/explain/consumer-protocol.js'
-import { formatDuration } from '../../wire/format.js'
+import { assignedIn, ownedIn, subscribedIn } from '../../wire/explain/consumer-protocol.js'
 import { classicArrows, leavingMemberIds, leavingMembers, memberIdOf } from './classic-arrows.js'
 
-/** A member's JoinGroup data in one generation. */
+/** Standard assignors that support only the eager protocol, whatever a member reports as owned. */
+const EAGER_ASSIGNORS: ReadonlySet<string | null> = new Set(['range', 'roundrobin', 'sticky'])
+
+/** A member's JoinGroup data in one generation, as far as it was captured. */
 interface Joined {
-  readonly request: JoinGroupRequest | undefined
-  readonly topics: readonly string[] | undefined
+  readonly instanceId?: string | null
+  readonly topics?: readonly string[] | undefined
+  /** The partitions that it had not revoked when it joined. */
+  readonly owned?: readonly string[] | undefined
 }
 
 /** A rebalance whose exchanges are being collected. */
@@ -48,12 +52,12 @@ function inferPrevious({ captured, joined, generation }: Round): Round | undefin
   const left = captured.flatMap(leavingMemberIds)
   const before = [...joined].filter(([memberId]) => !newMembers.has(memberId))
   const gone = left.map(
-    (memberId) => [memberId, { request: undefined, topics: undefined }] as const,
+    (memberId) => [memberId, {}] as const,
   )
   return {
     generation: generation - 1,
     captured: [],
-    joined: new Map([...before, ...gone]),
+    joined: new Map<string, Joined>([...before, ...gone]),
     assigned: new Map(),
   }
 }
@@ -62,8 +66,9 @@ function roundsOf(captured: readonly GroupExchange[]): readonly Round[] {
   const rounds: Round[] = []
   /** Exchanges that lead up to a generation whose ID is not known yet. */
   let early: GroupExchange[] = []
-  const roundOf = (generation: number): Round => {
-    const last = rounds.findLast((each) => each.generation === generation)
+  const roundOf = (generation: number, isJoin: boolean): Round => {
+    // A SyncGroup can be late. A JoinGroup in an earlier generation belongs to a recreated group.
+    const last = rounds.slice(isJoin ? -1 : -2).findLast((each) => each.generation === generation)
     if (last !== undefined) return last
     const round = { generation, captured: [], joined: new Map(), assigned: new Map() }
     rounds.push(round)
@@ -72,7 +77,7 @@ function roundsOf(captured: readonly GroupExchange[]): readonly Round[] {
   for (const each of captured) {
     const generation = generationOf(each)
     if (generation !== undefined) {
-      const round = roundOf(generation)
+      const round = roundOf(generation, each.api === 'JoinGroup')
       round.captured.push(...early, each)
       early = []
       applyExchange(round, each)
@@ -102,14 +107,16 @@ function isPartOfRebalance({ api, response }: GroupExchange, hasBegun: boolean):
 
 function applyExchange({ joined, assigned }: Round, captured: GroupExchange): void {
   if (captured.api === 'JoinGroup') {
-    const { memberId, members } = captured.response!
-    const known = (metadata: Buffer | undefined) => metadata && subscribedIn(metadata)?.toSorted()
-    for (const each of members) {
-      const { request } = joined.get(each.memberId) ?? { request: undefined }
-      joined.set(each.memberId, { request, topics: known(each.metadata) })
+    const { memberId, members, protocolName } = captured.response!
+    const { groupInstanceId, protocols } = captured.request
+    const metadata = protocols.find(({ name }) => name === protocolName)?.metadata
+    for (const each of [...members, { memberId, groupInstanceId, metadata }]) {
+      joined.set(each.memberId, {
+        instanceId: each.groupInstanceId,
+        topics: each.metadata && subscribedIn(each.metadata)?.toSorted(),
+        owned: EAGER_ASSIGNORS.has(protocolName) ? [] : each.metadata && ownedIn(each.metadata),
+      })
     }
-    const topics = known(captured.request.protocols[0]?.metadata)
-    joined.set(memberId, { request: captured.request, topics })
   } else if (captured.api === 'SyncGroup') {
     for (const { memberId, assignment } of captured.request.assignments) {
       const partitions = assignedIn(assignment)
@@ -151,12 +158,16 @@ function membersOf(
   const taking = captured.map(memberIdOf).filter((id) => !joined.has(id) && !before.has(id))
   return [...new Set([...before.keys(), ...joined.keys(), ...taking])].map((memberId) => {
     const isIn = joined.has(memberId) || (generation === undefined && !left.has(memberId))
+    const { owned } = joined.get(memberId) ?? {}
+    const after = isIn ? assigned.get(memberId) : []
+    const assignedBefore = before.has(memberId) ? previous!.assigned.get(memberId) : []
     return {
       memberId,
       name: names.get(memberId) ?? memberId,
       fate: isIn ? (before.has(memberId) ? 'stayed' : 'came') : 'left',
-      before: before.has(memberId) ? previous!.assigned.get(memberId) : [],
-      after: isIn ? assigned.get(memberId) : [],
+      before: assignedBefore ?? (owned?.length ? owned : undefined),
+      after,
+      retained: intersection(owned, after),
     }
   })
 }
@@ -190,20 +201,31 @@ function causesOf(
       causes.push(`${name(memberId)} changed its subscription to ${listText(topics)}.`)
     }
   }
-  for (const [memberId, { request }] of before ?? []) {
+  // A static member gets a new member ID when it restarts.
+  const instances = new Set([...joined.values()].map(({ instanceId }) => instanceId))
+  for (const [memberId, { instanceId }] of before ?? []) {
     if (joined.has(memberId) || left.has(memberId)) continue
-    causes.push(`${name(memberId)} was removed: ${timeoutReason(request)}.`)
+    if (instanceId && instances.has(instanceId)) continue
+    causes.push(`${name(memberId)} was removed without a captured LeaveGroup request.`)
   }
+  if (previous?.generation === generation - 1) causes.push(...secondRoundCause(previous, name))
   return causes.length > 0 ? causes : [rejoinCause(captured, name)]
 }
 
-function timeoutReason(request: JoinGroupRequest | undefined): string {
-  if (request === undefined) return 'it timed out'
-  const { sessionTimeoutMs, rebalanceTimeoutMs } = request
-  return `it sent no heartbeat for ${formatDuration(sessionTimeoutMs)}, or did not rejoin within ${formatDuration(Math.max(rebalanceTimeoutMs, sessionTimeoutMs))}`
+/** A cooperative member must rejoin after an assignment that lacks some of its partitions. */
+function secondRoundCause(
+  { joined, assigned }: Round,
+  name: (memberId: string) => string,
+): readonly string[] {
+  const revocations = [...joined].flatMap(([memberId, { owned = [] }]) => {
+    const retained = new Set(assigned.get(memberId) ?? owned)
+    const revoked = owned.filter((each) => !retained.has(each))
+    return revoked.length === 0 ? [] : `${name(memberId)} revoked ${listText(revoked)}`
+  })
+  if (revocations.length === 0) return []
+  return [`Second round of a cooperative rebalance (KIP-429): ${listText(revocations.sort(inOrder))}.`]
 }
 
-/** With no membership or subscription change, the first member to rejoin probably saw new topic metadata. */
 function rejoinCause(
   captured: readonly GroupExchange[],
   name: (memberId: string) => string,
@@ -211,8 +233,8 @@ function rejoinCause(
   const first = captured.find((each) => each.api === 'JoinGroup')
   if (first === undefined) return 'The cause was not captured.'
   const { reason } = first.request
-  const why = reason ? `“${reason}”` : 'the partition count of a subscribed topic probably changed'
-  return `${name(memberIdOf(first))} rejoined: ${why}.`
+  const why = reason ? `: “${reason}”` : ', and its request gives no reason'
+  return `${name(memberIdOf(first))} rejoined first${why}.`
 }
 
 function clientIdsOf(captured: readonly GroupExchange[]): ReadonlyMap<string, string> {

@@ -3,6 +3,7 @@ import {
   type Arrow,
   arrowsOf,
   byName,
+  intersection,
   listText,
   namesOf,
   type Rebalance,
@@ -152,8 +153,9 @@ class Group {
   #describeRequest(request: Heartbeat['request'], member: Member, name: string) {
     const { memberEpoch, subscribedTopicNames, subscribedTopicRegex, topicPartitions } = request
     const wanted = subscribedTopicNames?.toSorted().join(', ') || subscribedTopicRegex || ''
-    const isOther = wanted !== '' && wanted !== member.topics
-    if (isOther) member.topics = wanted
+    // A member also repeats its subscription after an error, so the first captured one is no change.
+    const isOther = wanted !== '' && member.topics !== '' && wanted !== member.topics
+    if (wanted !== '') member.topics = wanted
     const owned = topicPartitions === null ? undefined : this.#partitions(topicPartitions)
     const isOtherOwned = owned !== undefined && String(owned) !== member.owned
     if (owned !== undefined) member.owned = String(owned)
@@ -212,11 +214,11 @@ class Group {
     )
     for (const [memberId] of gone) this.#members.delete(memberId)
     if (gone.length === 0) {
-      return this.rounds.length === 0 ? [] : ['The metadata of a subscribed topic changed.']
+      return this.rounds.length === 0 ? [] : ['The coordinator started a new epoch. The captured requests do not show why.']
     }
     return gone.map(([memberId, { lastMs }]) => {
       const name = this.names.get(memberId)
-      return `${name} was removed: it sent no heartbeat for ${formatDuration(nowMs - lastMs)}.`
+      return `No heartbeat from ${name} was captured for ${formatDuration(nowMs - lastMs)}.`
     })
   }
 
@@ -262,6 +264,7 @@ function rebalanceOf(round: Round, names: ReadonlyMap<string, string>): Rebalanc
           fate: after.has(memberId) ? (before.has(memberId) ? 'stayed' : 'came') : 'left',
           before: before.has(memberId) ? before.get(memberId) : [],
           after: after.has(memberId) ? after.get(memberId) : [],
+          retained: before.has(memberId) && after.has(memberId) ? intersection(before.get(memberId), after.get(memberId)) : [],
         }),
       )
       .sort(byName),

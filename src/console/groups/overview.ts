@@ -7,7 +7,7 @@ import {
   type ReadPartition,
   type ShareStateLookup,
 } from '../../observe/diagnosis/group-detail.js'
-import type { Finding } from '../../observe/diagnosis/group-diagnosis.js'
+import type { Finding } from '../../observe/diagnosis/finding.js'
 import { lacksCoordinator } from '../../observe/inspect/coordinators.js'
 import { broadcast } from '../../observe/inspect/offsets.js'
 import { ListGroupsRequest, ListGroupsResponse } from '../../protocol/schema/list-groups.js'

@@ -1,6 +1,6 @@
 import { groupExchanges } from '../../observe/diagnosis/group-exchanges.js'
 import type { Rebalance } from '../../observe/diagnosis/rebalance.js'
-import type { Exchange } from '../../wire/capture/exchange.js'
+import type { Capture } from '../../wire/capture/capture.js'
 import { classicRebalances } from './classic-rebalances.js'
 import { consumerRebalances } from './consumer-rebalances.js'
 
@@ -14,12 +14,16 @@ const MAX_REBALANCES = 50
  * @param topics topic names by ID
  */
 export function rebalancesOf(
-  exchanges: readonly Exchange[],
+  { exchanges, gaps }: Pick<Capture, 'exchanges' | 'gaps'>,
   groupId: string,
   topics: ReadonlyMap<string, string>,
 ): readonly Rebalance[] {
   const captured = groupExchanges(exchanges, groupId)
-  return [...classicRebalances(captured), ...consumerRebalances(captured, topics)]
+  // The group can change in a gap, so each period between gaps is reconstructed separately.
+  const ends = [...gaps.map(({ after }) => after), Infinity]
+  return ends
+    .map((end, i) => captured.filter(({ exchange }) => exchange > (ends[i - 1] ?? 0) && exchange <= end))
+    .flatMap((period) => [...classicRebalances(period), ...consumerRebalances(period, topics)])
     .sort((a, b) => b.startedMs - a.startedMs)
     .slice(0, MAX_REBALANCES)
 }

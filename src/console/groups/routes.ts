@@ -1,9 +1,10 @@
+import type { Finding } from '../../observe/diagnosis/finding.js'
 import { fetchMetadata } from '../../client/metadata.js'
 import { notFound } from '../../http/http-error.js'
 import { type Route, route } from '../../http/route.js'
 import { flag, integer, list, number, object, oneOf, text } from '../../http/schema.js'
 import { type GroupDetail, groupDetail } from '../../observe/diagnosis/group-detail.js'
-import { diagnoseGroup, type Finding } from '../../observe/diagnosis/group-diagnosis.js'
+import { diagnoseGroup } from '../../observe/diagnosis/group-diagnosis.js'
 import { GroupTraffic } from '../../observe/diagnosis/group-traffic.js'
 import { describeGroup } from '../../observe/inspect/groups.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
@@ -75,7 +76,7 @@ export const groupsRoutes = (): readonly Route<ConsoleContext>[] => [
       const { topics } = await fetchMetadata(context.brokers())
       const names = new Map(topics.map(({ topicId, name }) => [topicId, name!]))
       const { capture } = context.recording
-      return { rebalances: rebalancesOf(capture.exchanges, params.groupId!, names) }
+      return { rebalances: rebalancesOf(capture, params.groupId!, names), gaps: capture.gaps }
     },
   }),
   route({
@@ -109,8 +110,7 @@ export const groupsRoutes = (): readonly Route<ConsoleContext>[] => [
 ]
 
 function groupTraffic({ recording }: ConsoleContext): GroupTraffic {
-  const { exchanges, nowMs } = recording.capture
-  return new GroupTraffic(exchanges, nowMs())
+  return new GroupTraffic(recording.capture.window())
 }
 
 /** @param applies false to return the plan without applying it */

@@ -1,3 +1,4 @@
+import { useCapture } from './inspector/capture.js'
 import { useEffect } from 'preact/hooks'
 import type { About } from '../about.js'
 import { get, useQuery } from './api.js'
@@ -10,6 +11,7 @@ import { type Page, pages } from './pages.js'
 const POLL_MS = 1000
 
 export function App() {
+  useCapture()
   const place = useLocation()
   const { value: about, error } = useQuery(
     (signal) => get<About>('api/about', { signal }),

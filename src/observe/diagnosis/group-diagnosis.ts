@@ -1,69 +1,36 @@
+import { bySeverity, type Finding, finding } from './finding.js'
 import type { Exchange } from '../../wire/capture/exchange.js'
 import { counted, formatDuration } from '../../wire/format.js'
-import type { GroupMemberView } from '../views.js'
 import type { GroupDetail, ReadPartition } from './group-detail.js'
 import { groupExchanges } from './group-exchanges.js'
 import type { GroupTraffic } from './group-traffic.js'
 import { listText, namesOf } from './rebalance.js'
 import { MEMBERSHIP_APIS, ROUTINE_ERRORS } from './routine-errors.js'
 
-/** A reason why a group does not consume, or a common pitfall. */
-export interface Finding {
-  readonly tone: 'bad' | 'warn' | 'info'
-  /** Complete sentences. */
-  readonly text: string
-  /** Number of a captured exchange that shows the problem. */
-  readonly exchange?: number
-  /** Path segments of a related console page. */
-  readonly see?: readonly string[]
-  /** Ids of the affected members; all members by default. */
-  readonly members?: readonly string[]
-  /** The affected client, if its member id has changed. */
-  readonly clientId?: string
-}
-
-/** An active consumer fetches more often than this. */
+/** Duration of a rebalance, or of a pause in fetches or acknowledgements, that is worth reporting. */
 const INACTIVE_MS = 10_000
 /** States in which the coordinator waits for members to rejoin. */
 const WAITING: ReadonlySet<string> = new Set(['PreparingRebalance', 'CompletingRebalance'])
 
-/** Explains why a group receives no records, most severe findings first. */
+/** Reports the observations that affect a group's progress, most severe first. */
 export function diagnoseGroup(group: GroupDetail, traffic: GroupTraffic): readonly Finding[] {
-  const subject = createContext(group, traffic)
-  if (group.type === 'share')
-    return [...commonFindings(subject), ...failedRequests(subject), ...sharingFindings(group)]
-  const findings = [
-    ...withoutLeader(group.partitions),
-    ...unstableMembership(subject),
-    ...failedRequests(subject),
-    ...pendingRebalance(subject),
-    ...notFetching(subject),
-    ...openTransactions(group.partitions),
-    ...idle(subject),
-  ]
-  // Missing offsets are the likely cause only if there is no other finding.
-  const others = findings.length > 0 ? findings : withoutCommittedOffset(subject)
-  return [...others, ...skewedPartitions(group.partitions)]
+  const findings = [...membershipFindings(group, traffic), ...failedRequests(group, traffic)]
+  if (group.type !== 'share') {
+    const { partitions } = group
+    findings.push(...openTransactions(partitions), ...withoutCommittedOffset(partitions), ...skewedPartitions(partitions))
+  }
+  return findings.sort(bySeverity)
 }
 
 /** Returns the subset of {@link diagnoseGroup} that prevents members from fetching. */
 export function membershipFindings(group: GroupDetail, traffic: GroupTraffic): readonly Finding[] {
-  const subject = createContext(group, traffic)
-  if (group.type === 'share') return [...commonFindings(subject), ...sharingFindings(group)]
-  return [
-    ...withoutLeader(group.partitions),
-    ...unstableMembership(subject),
-    ...pendingRebalance(subject),
-    ...notFetching(subject),
-    ...idle(subject),
-  ]
+  const context = createContext(group, traffic)
+  const rules =
+    group.type === 'share'
+      ? [emptyGroup, sharingFindings]
+      : [repeatedJoins, emptyGroup, pendingRebalance, notFetching, withoutAssignment]
+  return [...withoutLeader(group.partitions), ...rules.flatMap((rule) => rule(context))]
 }
-
-/** Findings that apply to every group type. */
-const commonFindings = (subject: DiagnosisContext): readonly Finding[] => [
-  ...withoutLeader(subject.group.partitions),
-  ...emptyGroup(subject),
-]
 
 function createContext(group: GroupDetail, traffic: GroupTraffic): DiagnosisContext {
   const names = namesOf(
@@ -83,34 +50,28 @@ const partitionName = ({ topic, partition }: ReadPartition): string => `${topic}
 function withoutLeader(partitions: readonly ReadPartition[]): readonly Finding[] {
   const without = partitions.filter(({ leader }) => leader < 0).map(partitionName)
   if (without.length === 0) return []
-  const text = `No leader is available for ${listText(without)}, because the brokers with the replicas are offline.`
-  return [{ tone: 'bad', text }]
+  return [finding('no-leader', `No leader is available for ${listText(without)}.`)]
 }
 
-/** Reports an empty group with unread records. */
+const ago = ({ nowMs }: GroupTraffic, { atMs }: Exchange): string =>
+  `${formatDuration(nowMs - atMs)} ago`
+
+/** Reports an empty group with lag. Consumers with manual assignment commit without being members. */
 function emptyGroup({ group, traffic }: DiagnosisContext): readonly Finding[] {
-  const { members, partitions } = group
-  if (members.length > 0 || !partitions.some(hasMore)) return []
+  const { groupId, members, partitions } = group
   const lag = partitions.reduce((sum, each) => sum + (each.lag ?? 0), 0)
-  const subject = lag === 0 ? 'the available records' : `the remaining ${lag} records`
-  const none = `The group has no members, so ${subject} are not being consumed.`
-  const last = traffic.requestsOf(group.groupId).findLast(({ api }) => MEMBERSHIP_APIS.has(api!))
-  if (last === undefined)
-    return [{ tone: 'warn', text: `${none} Its consumers have stopped, or ${BUSY}.` }]
-  const since = `${formatDuration(traffic.nowMs - last.atMs)} ago`
-  const how =
-    last.api === 'LeaveGroup'
-      ? `left ${since}: it was stopped, or ${BUSY}.`
-      : `sent its last heartbeat ${since}: it has exited, or ${BUSY}.`
-  const text = `${none} ${last.clientId} ${how}`
-  return [{ tone: 'bad', text, exchange: last.number }]
+  if (members.length > 0 || lag === 0) return []
+  const state = `The group has no members, and a lag of ${lag}.`
+  const last = traffic.requestsOf(groupId).findLast(({ api }) => api !== 'OffsetFetch')
+  if (last === undefined) return [finding('no-members', state)]
+  const [leave] = last.api === 'LeaveGroup' ? groupExchanges([last], groupId) : []
+  const reason = leave?.api === 'LeaveGroup' && leave.request.members[0]?.reason
+  const text = `${state} Its last captured request was ${last.api} from ${last.clientId}, ${ago(traffic, last)}${reason ? `: “${reason}”` : ''}.`
+  return [finding('no-members', text, { exchange: last.number })]
 }
-
-const BUSY =
-  'processing took longer than `max.poll.interval.ms`, which makes a consumer leave the group'
 
 /** Reports group and fetch requests whose latest response was an error. */
-function failedRequests({ group, traffic }: DiagnosisContext): readonly Finding[] {
+function failedRequests(group: GroupDetail, traffic: GroupTraffic): readonly Finding[] {
   const last = new Map<string, Exchange>()
   const fetches = group.members.flatMap(
     ({ clientId }) => traffic.fetchesOf(clientId).findLast(hasResponse) ?? [],
@@ -121,11 +82,12 @@ function failedRequests({ group, traffic }: DiagnosisContext): readonly Finding[
       continue
     last.set(`${api} ${clientId}`, each)
   }
-  return [...last.values()].flatMap(({ number, api, clientId, errors }) => {
+  return [...last.values()].flatMap((exchange) => {
+    const { number, api, clientId, errors } = exchange
     const real = errors.filter((each) => !ROUTINE_ERRORS.includes(each))
     if (real.length === 0) return []
-    const text = `The last ${api} request from ${clientId} failed with ${listText(real)}.${real.includes('UNKNOWN_MEMBER_ID') ? REMOVED_FROM_GROUP : ''}`
-    return [{ tone: 'bad' as const, text, exchange: number }]
+    const text = `The last ${api} request from ${clientId} failed with ${listText(real)}, ${ago(traffic, exchange)}.`
+    return [finding('failed-request', text, { exchange: number })]
   })
 }
 
@@ -133,42 +95,26 @@ const hasResponse = ({ outcome }: Exchange): boolean => outcome === 'answered'
 
 /** Older errors are ignored. */
 const RECENT_ERROR_MS = 30_000
-const REMOVED_FROM_GROUP =
-  ' Its session timed out, or it did not rejoin in time. It stays out of the group until it polls again.'
 
-/** Reports a rebalance that is waiting for members, which stops consumption. */
+/** Reports a rebalance, and the members that it waits for. */
 function pendingRebalance({ group, traffic, nameOf }: DiagnosisContext): readonly Finding[] {
   if (!WAITING.has(group.state)) return []
   const joining = traffic
     .requestsOf(group.groupId)
     .filter(({ api, outcome }) => api === 'JoinGroup' && outcome === 'waiting')
   const [first] = joining
-  if (first === undefined) {
-    const text =
-      'The group is rebalancing, and no member receives records until it finishes. If this persists, a member has not rejoined: it may still be processing records, or be stuck.'
-    return [{ tone: 'warn', text }]
-  }
+  if (first === undefined) return [finding('rebalancing', 'The group is rebalancing.')]
   const here = new Set(joining.map(({ clientId }) => clientId))
   const missing = group.members.filter(({ clientId }) => !here.has(clientId))
   const memberNames = listText(missing.map(({ memberId }) => nameOf(memberId)))
-  const sinceText = ` for ${formatDuration(traffic.nowMs - first.atMs)}`
-  const text =
-    missing.length === 0
-      ? `The group has been rebalancing${sinceText}. No member receives records until it finishes.`
-      : `The group has been waiting${sinceText} for ${memberNames} to rejoin, and no member receives records until then. A consumer rejoins on its next poll: it may still be processing records, or be stuck.`
-  return [{ tone: 'bad', text, exchange: first.number }]
+  const waitMs = traffic.nowMs - first.atMs
+  const state = `The group is rebalancing, and ${first.clientId} has waited ${formatDuration(waitMs)} to join.`
+  const text = missing.length === 0 ? state : `${state} The capture has no pending JoinGroup request from ${memberNames}.`
+  return [finding(waitMs < INACTIVE_MS ? 'rebalancing' : 'long-rebalance', text, { exchange: first.number })]
 }
 
-/**
- * A client that keeps rejoining leaves the group empty at times, so only the rejoining is reported.
- */
-function unstableMembership(subject: DiagnosisContext): readonly Finding[] {
-  const found = frequentRejoins(subject)
-  return found.length > 0 ? found : emptyGroup(subject)
-}
-
-/** Reports clients that rejoin repeatedly, causing a rebalance each time. */
-function frequentRejoins({ group, traffic }: DiagnosisContext): readonly Finding[] {
+/** Reports client ids with which members repeatedly join and leave. */
+function repeatedJoins({ group, traffic }: DiagnosisContext): readonly Finding[] {
   const joining = traffic
     .requestsOf(group.groupId)
     .filter(
@@ -183,7 +129,7 @@ function frequentRejoins({ group, traffic }: DiagnosisContext): readonly Finding
     joining,
     group.groupId,
   )) {
-    // Members of the new protocol keep their id when they come again.
+    // Members of the new protocol keep their id when they rejoin.
     const isNew = api === 'ConsumerGroupHeartbeat' && request.memberEpoch === 0
     const join = isNew ? `${exchange}` : api === 'JoinGroup' ? response?.memberId : undefined
     if (join !== undefined) joins.set(clientId, (joins.get(clientId) ?? new Set()).add(join))
@@ -191,8 +137,8 @@ function frequentRejoins({ group, traffic }: DiagnosisContext): readonly Finding
   return [...joins].flatMap(([clientId, { size }]) => {
     const here = group.members.filter((each) => each.clientId === clientId).length
     if (size - here < MIN_REJOINS) return []
-    const text = `${clientId} has joined the group ${size} times within ${formatDuration(traffic.nowMs - joining[0]!.atMs)}. Each join triggers a rebalance. Either the client keeps crashing and restarting, or ${BUSY}.`
-    return [{ tone: 'bad' as const, text, clientId, see: ['groups', group.groupId, 'rebalances'] }]
+    const text = `${clientId} has joined the group ${size} times within ${formatDuration(traffic.nowMs - joining[0]!.atMs)}.`
+    return [finding('repeated-joins', text, { clientId, see: ['groups', group.groupId, 'rebalances'] })]
   })
 }
 
@@ -201,29 +147,28 @@ const REJOIN_WINDOW_MS = 60_000
 /** Fewer departed members could be a manual restart. */
 const MIN_REJOINS = 2
 
-/** Reports members that have unread records but do not fetch. */
+/** Reports members that have lag but do not fetch. They may be processing earlier records. */
 function notFetching({ group, traffic, nameOf }: DiagnosisContext): readonly Finding[] {
-  const { nowMs, sinceMs: captureStartMs = nowMs } = traffic
-  if (nowMs - captureStartMs < INACTIVE_MS) return []
+  const { nowMs, completeSinceMs } = traffic
   return group.members.flatMap(({ memberId, clientId }) => {
     const behind = group.partitions.filter((each) => each.owner === memberId && hasMore(each))
-    const last = traffic.fetchesOf(clientId).at(-1)
-    const sinceMs = nowMs - (last?.atMs ?? captureStartMs)
-    if (behind.length === 0 || sinceMs < INACTIVE_MS || last?.outcome === 'waiting') return []
-    const lastHeartbeat = traffic
-      .requestsOf(group.groupId)
-      .findLast(({ api, clientId: by }) => MEMBERSHIP_APIS.has(api!) && by === clientId)
-    const why = nowMs - (lastHeartbeat?.atMs ?? 0) < INACTIVE_MS ? PAUSED : GONE
-    const text = `${nameOf(memberId)} has not fetched for ${formatDuration(sinceMs)}, although records are available in ${listText(behind.map(partitionName))}. ${why}`
-    const members = [memberId]
-    return [{ tone: 'bad' as const, text, members, ...(last && { exchange: last.number }) }]
+    const fetches = traffic.fetchesOf(clientId)
+    if (behind.length === 0 || fetches.some(({ outcome }) => outcome === 'waiting')) return []
+    const requests = traffic.requestsOf(group.groupId).filter((each) => each.clientId === clientId)
+    const last = fetches.at(-1)
+    const fetchedMs = (last?.atMs ?? 0) + (last?.durationMs ?? 0)
+    const idleMs = nowMs - Math.max(completeSinceMs, fetchedMs, requests[0]?.atMs ?? 0)
+    if (idleMs < INACTIVE_MS) return []
+    const heartbeat = requests.findLast(({ api }) => MEMBERSHIP_APIS.has(api!))
+    const commit = requests.findLast(({ api }) => api === 'OffsetCommit')
+    const sentences = [
+      `${nameOf(memberId)} has not fetched in the last ${formatDuration(idleMs)}, and its group has not committed the end of ${listText(behind.map(partitionName))}.`,
+      heartbeat ? `Its last heartbeat was ${ago(traffic, heartbeat)}.` : 'It sent no heartbeat in that time.',
+      ...(commit ? [`Its last OffsetCommit request was ${ago(traffic, commit)}.`] : []),
+    ]
+    return [finding('not-fetching', sentences.join(' '), { members: [memberId], exchange: last?.number })]
   })
 }
-
-const PAUSED =
-  'It is still sending heartbeats, so the application is slow or stuck, or has paused these partitions.'
-const GONE =
-  'It has also stopped sending heartbeats: it exited without leaving the group, or is stuck. Its partitions are reassigned when its session times out.'
 
 const hasMore = ({ lag, committed, highWatermark = 0, logStartOffset = 0 }: ReadPartition) =>
   committed === null ? highWatermark > logStartOffset : lag !== null && lag > 0
@@ -234,52 +179,39 @@ function openTransactions(partitions: readonly ReadPartition[]): readonly Findin
   )
   if (held.length === 0) return []
   const text = `A transaction is open in ${listText(held.map(partitionName))}. Consumers with isolation.level=read_committed cannot read past its first offset until it commits or aborts.`
-  return [{ tone: 'warn', text }]
+  return [finding('open-transaction', text, { see: ['transactions'] })]
 }
 
-function idle({
-  group: { members, partitions, state },
-  nameOf,
-}: DiagnosisContext): readonly Finding[] {
-  const hasNothing = ({ assignment }: GroupMemberView) =>
-    assignment.every((each) => each.partitions.length === 0)
-  const without = members.filter(hasNothing)
-  if (state !== 'Stable' || without.length === 0) return []
-  const memberNames = listText(without.map(({ memberId }) => nameOf(memberId)))
-  const has = without.length === 1 ? 'has' : 'have'
-  const text = `${memberNames} ${has} no assigned partitions: ${whyIdle(members, partitions)}`
-  return [{ tone: 'warn', text, members: without.map(({ memberId }) => memberId) }]
-}
-
-function whyIdle(
-  members: readonly GroupMemberView[],
-  partitions: readonly ReadPartition[],
-): string {
-  if (partitions.length === 0) return 'the subscribed topics do not exist.'
-  const own =
-    'If these are different applications, give each its own `group.id`, so that each receives all records.'
-  const subscriptions = new Set(
-    members.map(({ subscription }) => [...subscription].sort().join(', ')),
+/** Ignores members without a subscription, such as Kafka Connect workers. */
+function withoutAssignment({ group, nameOf }: DiagnosisContext): readonly Finding[] {
+  const { members, partitions, state } = group
+  const idle = members.filter(
+    ({ subscription, assignment }) =>
+      subscription.length > 0 && assignment.every((each) => each.partitions.length === 0),
   )
-  if (subscriptions.size > 1) {
-    return `the members subscribe to different topics (${listText([...subscriptions])}), which not every assignor supports. ${own}`
+  if (state !== 'Stable' || idle.length === 0) return []
+  const links = { members: idle.map(({ memberId }) => memberId) }
+  const start = `${listText(links.members.map(nameOf))} ${idle.length === 1 ? 'has' : 'have'} no assigned partitions`
+  const topics = new Set(idle.flatMap(({ subscription }) => subscription))
+  const count = partitions.filter(({ topic }) => topics.has(topic)).length
+  if (count === 0) {
+    return [finding('missing-topic', `${start}: the cluster's metadata does not list ${listText([...topics])}.`, links)]
   }
-  const subject = partitions.length === 1 ? 'one partition' : `${partitions.length} partitions`
-  const shared = `${members.length} members share ${subject}, and each partition is assigned to only one member.`
-  const isOneApplication = new Set(members.map(({ clientId }) => clientId)).size === 1
-  return isOneApplication ? shared : `${shared} ${own}`
+  const subscriptions = new Set(members.map(({ subscription }) => subscription.toSorted().join(', ')))
+  let detail = ''
+  if (subscriptions.size > 1) {
+    detail = `. The members subscribe to different topics (${listText([...subscriptions])})`
+  } else if (members.length > count) {
+    detail = `: ${members.length} members share ${count === 1 ? 'one partition' : `${count} partitions`}, and each partition is assigned to only one member`
+  }
+  return [finding('no-assignment', `${start}${detail}.`, links)]
 }
 
-/** Reports partitions without a committed offset, the most common cause of confusion. */
-function withoutCommittedOffset({
-  group: { members, partitions },
-}: DiagnosisContext): readonly Finding[] {
-  const unread = partitions.filter(
-    (each) => each.owner !== null && each.committed === null && hasMore(each),
-  )
-  if (members.length === 0 || unread.length === 0) return []
-  const text = `No offset is committed for ${listText(unread.map(partitionName))}. The consumer starts where auto.offset.reset specifies: by default at the end, so it receives only new records.`
-  return [{ tone: 'info', text }]
+function withoutCommittedOffset(partitions: readonly ReadPartition[]): readonly Finding[] {
+  const unread = partitions.filter((each) => each.owner !== null && each.committed === null && hasMore(each))
+  if (unread.length === 0) return []
+  const text = `No offset is committed for ${listText(unread.map(partitionName))}. Without one, auto.offset.reset decides where a consumer starts.`
+  return [finding('no-committed-offset', text)]
 }
 
 /** Fewer records are too small a sample to show skew. */
@@ -300,45 +232,38 @@ function skewedPartitions(partitions: readonly ReadPartition[]): readonly Findin
     const share = sizeOf(most) / total
     if (total < MANY_RECORDS || all.length < 2 || share < Math.max(0.5, SKEW_FACTOR / all.length))
       return []
-    const text = `${partitionName(most)} has ${Math.round(share * 100)} % of the records of ${topic}, so its consumer does most of the work. Records with the same key go to the same partition, so a few keys probably dominate.`
-    return [{ tone: 'info' as const, text, see: ['topics', topic] }]
+    const text = `${partitionName(most)} has ${Math.round(share * 100)} % of the offsets of ${topic}.`
+    return [finding('skewed-partitions', text, { see: ['topics', topic] })]
   })
 }
 
-/** A member that holds records for this long may be slow. */
-const SLOW_MS = 10_000
-
 /** Returns the findings specific to share groups. */
-function sharingFindings(group: GroupDetail): readonly Finding[] {
+function sharingFindings({ group, nameOf }: DiagnosisContext): readonly Finding[] {
   const { sharing, members, groupId } = group
   if (sharing === undefined) return []
-  const names = namesOf(
-    new Map(members.map(({ memberId, clientId }) => [memberId, clientId] as const)),
-  )
-  const nameOf = (memberId: string) => names.get(memberId) ?? memberId
   const { holdings, available, givenUp, maxDeliveries, passedOver } = sharing
   const found: Finding[] = []
   if (givenUp > 0) {
     const were = givenUp === 1 ? 'One record was' : `${givenUp} records were`
     const text = `${were} delivered ${counted(maxDeliveries, 'time')} without being accepted, which is the delivery limit (\`share.delivery.count.limit\`).`
-    found.push({ tone: 'warn', text, see: ['groups', groupId, 'records'] })
+    found.push(finding('delivery-limit', text, { see: ['groups', groupId, 'records'] }))
   }
   for (const { memberId, records, forMs, leftMs } of holdings) {
-    if (forMs < SLOW_MS) continue
-    const text = `${nameOf(memberId)} has held ${counted(records, 'record')} for ${formatDuration(forMs)} without acknowledging. The application is slow or stuck. The acquisition lock expires in ${formatDuration(leftMs)}, and other members can then acquire the records.`
-    found.push({ tone: 'warn', text, members: [memberId], see: ['groups', groupId, 'records'] })
+    if (forMs < INACTIVE_MS) continue
+    const text = `${nameOf(memberId)} has held ${counted(records, 'record')} for ${formatDuration(forMs)} without acknowledging. The acquisition lock expires in ${formatDuration(leftMs)}, and other members can then acquire the records.`
+    found.push(finding('records-held', text, { members: [memberId], see: ['groups', groupId, 'records'] }))
   }
   const without = members.filter((each) => holdings.every((one) => one.memberId !== each.memberId))
   if (holdings.length > 0 && available === 0 && without.length > 0) {
     const memberNames = listText(holdings.map(({ memberId }) => nameOf(memberId)))
     const isAre = without.length === 1 ? 'is' : 'are'
     const text = `${listText(without.map((each) => nameOf(each.memberId)))} ${isAre} idle: all remaining records are acquired by ${memberNames}.`
-    found.push({ tone: 'info', text, members: without.map(({ memberId }) => memberId) })
+    found.push(finding('all-acquired', text, { members: without.map(({ memberId }) => memberId) }))
   }
   if (passedOver.length > 0 && members.length > 0) {
     const places = passedOver.map(({ topic, partition }) => `\`${topic}-${partition}\``)
-    const text = `The group started at the end of ${listText(places)}, after the existing records, and receives only new records. To read older records, set the group's \`share.auto.offset.reset\` to \`earliest\` before its first consumer joins, or stop its consumers and reset its offsets.`
-    found.push({ tone: 'warn', text, see: ['groups', groupId] })
+    const text = `The group's start offset is the end of ${listText(places)}, and no delivery of the earlier records was observed. A new share group starts where \`share.auto.offset.reset\` specifies (default: \`latest\`).`
+    found.push(finding('share-at-end', text, { see: ['groups', groupId] }))
   }
   return found
 }

@@ -1,24 +1,19 @@
-import type { Exchange } from '../../wire/capture/exchange.js'
+import type { CaptureWindow, Exchange } from '../../wire/capture/exchange.js'
 import { MEMBERSHIP_APIS } from './routine-errors.js'
 
 const GROUP_APIS: ReadonlySet<string> = new Set([...MEMBERSHIP_APIS, 'OffsetCommit', 'OffsetFetch'])
 
 /** Recently captured exchanges, indexed by group and client. */
 export class GroupTraffic {
-  /** Time of the oldest exchange; undefined if there is none. */
-  readonly sinceMs: number | undefined
+  /** Time since which no request is missing. */
+  readonly completeSinceMs: number
+  readonly nowMs: number
   readonly #ofGroups = new Map<string, Exchange[]>()
   readonly #fetches = new Map<string | null | undefined, Exchange[]>()
 
-  /**
-   * @param exchanges oldest first
-   * @param nowMs the current time by the capture's clock
-   */
-  constructor(
-    exchanges: readonly Exchange[],
-    readonly nowMs: number,
-  ) {
-    this.sinceMs = exchanges[0]?.atMs
+  constructor({ exchanges, completeSinceMs, nowMs }: CaptureWindow) {
+    this.completeSinceMs = completeSinceMs
+    this.nowMs = nowMs
     for (const each of exchanges) {
       const { api } = each
       if (api === 'Fetch' || api === 'ShareFetch') add(this.#fetches, each.clientId, each)

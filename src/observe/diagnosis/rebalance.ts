@@ -22,6 +22,18 @@ export interface RebalancedMember {
   /** Partitions such as `orders-0`; undefined if the assignment was not captured. */
   readonly before: readonly string[] | undefined
   readonly after: readonly string[] | undefined
+  /** The partitions that it owned throughout. An eager member revokes all before it rejoins. */
+  readonly retained: readonly string[] | undefined
+}
+
+/** Returns the partitions that are in both lists; undefined if that depends on an unknown list. */
+export function intersection(
+  some: readonly string[] | undefined,
+  others: readonly string[] | undefined,
+): readonly string[] | undefined {
+  if (some?.length === 0 || others?.length === 0) return []
+  const included = new Set(others)
+  return others && some?.filter((each) => included.has(each))
 }
 
 /** Natural order: `worker-2` sorts before `worker-10`. */

@@ -1,6 +1,7 @@
 import type { Clocks, Timer } from '../../env/time/clock.js'
 import { nearestName } from '../../metadata/config/nearest-name.js'
-import type { Exchange } from '../../wire/capture/exchange.js'
+import { isBrokerClientId } from '../../wire/capture/inter-broker.js'
+import type { CaptureWindow } from '../../wire/capture/exchange.js'
 import { counted, formatDuration, listed, placed } from '../../wire/format.js'
 import { groupIds } from '../inspect/groups.js'
 import type { ShareDeliveries } from '../inspect/share-deliveries.js'
@@ -33,7 +34,7 @@ export interface ReportSource {
   readonly clocks: Clocks
   /** Oldest first. */
   readonly requests: readonly JournalEntry[]
-  readonly capture: { readonly exchanges: readonly Exchange[]; readonly nowMs: number }
+  readonly capture: CaptureWindow
   readonly reads: TopicReads
   /** A description of each fault that never fired. */
   readonly unfiredFaults: readonly string[]
@@ -116,7 +117,7 @@ function errorResponses({ requests }: ReportSource): readonly string[] {
     const isInjected = faults.length > 0
     const unusual = errors.filter((each) => isInjected || !ROUTINE_ERRORS.includes(each))
     const result = outcome === 'disconnected' ? 'connection closed' : unusual.join(', ')
-    if (result === '') continue
+    if (result === '' || (isBrokerClientId(clientId) && !isInjected)) continue
     const from = clientId ? ` from ${clientId}` : ''
     const line = `${api}${from}${subjectOf(entry)}: ${result}${isInjected ? ' (injected)' : ''}`
     counts.set(line, (counts.get(line) ?? 0) + 1)
@@ -139,7 +140,7 @@ async function groups(source: ReportSource): Promise<readonly string[]> {
   const running = source.running()
   const ids = (await groupIds(running)).slice(0, MAX_GROUPS)
   const details = await groupDetails(running, ids, (group) => shareStateOf(deliveries, group))
-  const traffic = new GroupTraffic(capture.exchanges, capture.nowMs)
+  const traffic = new GroupTraffic(capture)
   return details
     .map((group) => ({ group, findings: diagnoseGroup(group, traffic).map(({ text }) => text) }))
     .sort((a, b) => b.findings.length - a.findings.length)

@@ -1,4 +1,5 @@
-import type { FetchResponse } from '../../protocol/schema/fetch.js'
+import { fetchingReplica } from '../../protocol/fetch-replica.js'
+import type { FetchRequest, FetchResponse } from '../../protocol/schema/fetch.js'
 import type { JournalEntry } from '../journal-entry.js'
 
 /** Maximum number of topics to remember. Beyond it, every topic counts as read. */
@@ -9,8 +10,9 @@ export class TopicReads {
   /** Names or ids, depending on the version of the response. */
   readonly #topics = new Set<string>()
 
-  add({ api, response }: JournalEntry): void {
+  add({ api, request, response }: JournalEntry): void {
     if (response === undefined || (api !== 'Fetch' && api !== 'ShareFetch')) return
+    if (api === 'Fetch' && fetchingReplica(request as FetchRequest) >= 0) return
     for (const { topic, topicId, partitions } of (response as FetchResponse).responses) {
       const hasRecords = partitions.some(({ records }) => records !== null && records.length > 0)
       if (hasRecords && this.#topics.size < MAX_TOPICS) {

@@ -53,14 +53,19 @@ export class AbortedPartitions {
     const key = `${logStartOffset}/${endOffset}/${partition}/${topic}`
     const known = this.#known.get(key)
     if (known !== undefined) return known
-    let isReadable = false
-    const range = { topic, partition, logStartOffset, endOffset }
-    await readRecords(brokers.leader(topic, partition), range, () => {
-      isReadable = true
-      return false
-    })
+    const hasRecord = async (isolation: 'read_committed' | 'read_uncommitted') => {
+      let isFound = false
+      const range = { topic, partition, logStartOffset, endOffset, isolation }
+      await readRecords(brokers.leader(topic, partition), range, () => {
+        isFound = true
+        return false
+      })
+      return isFound
+    }
+    // Deletion and compaction can leave only transaction markers.
+    const isAborted = !(await hasRecord('read_committed')) && (await hasRecord('read_uncommitted'))
     if (this.#known.size >= MAX_CACHED) this.#known.clear()
-    this.#known.set(key, !isReadable)
-    return !isReadable
+    this.#known.set(key, isAborted)
+    return isAborted
   }
 }

@@ -3,7 +3,7 @@ import type { FrameListener } from '../../network/frame-listener.js'
 import type { Peer } from '../../network/handler.js'
 import { ChangeNotifier } from './change-notifier.js'
 import { Conversation } from './conversation.js'
-import type { Exchange, Frame, Outcome } from './exchange.js'
+import type { CaptureGap, CaptureWindow, Exchange, Frame, Outcome } from './exchange.js'
 import { ExchangeRing } from './exchange-ring.js'
 import { FrameStore } from './frame-store.js'
 import { redactRequest, redactResponse } from './secrets.js'
@@ -70,6 +70,9 @@ export class Capture {
   readonly #bytesLeft: TokenBucket
   readonly #onExchange: CaptureOptions['onExchange']
   #lastNumber = 0
+  #gaps: readonly CaptureGap[] = []
+  #stoppedMs: number | undefined
+  #lastDroppedMs = 0
 
   constructor({ clock, nowMs, limits, onExchange }: CaptureOptions) {
     this.#onExchange = onExchange
@@ -85,6 +88,37 @@ export class Capture {
   /** All retained exchanges, oldest first. */
   get exchanges(): readonly Exchange[] {
     return this.#ring.all
+  }
+
+  /** The gaps after the oldest retained exchange, oldest first. */
+  get gaps(): readonly CaptureGap[] {
+    return this.#gaps.filter(({ after }) => this.#ring.has({ number: after }))
+  }
+
+  /** Returns the traffic since the last gap. @param after excludes exchanges up to this number */
+  window(after = 0): CaptureWindow {
+    const nowMs = this.nowMs()
+    const start = Math.max(after, this.#gaps.at(-1)?.after ?? 0)
+    const isRunning = this.#stoppedMs === undefined
+    const exchanges = isRunning ? this.exchanges.filter(({ number }) => number > start) : []
+    const completeSinceMs = Math.max(exchanges[0]?.atMs ?? nowMs, this.#lastDroppedMs)
+    return { exchanges, completeSinceMs, nowMs }
+  }
+
+  /** Starts a gap. Call it when the listeners are detached, and miss the pending responses. */
+  markStopped(): void {
+    this.#stoppedMs ??= this.nowMs()
+    for (const each of this.#ring.all) if (each.outcome === 'waiting') this.#end(each, 'unknown')
+  }
+
+  /** Ends the current gap. Gaps without an exchange between them are merged. */
+  markResumed(): void {
+    if (this.#stoppedMs === undefined) return
+    const after = this.#lastNumber
+    const fromMs = this.#gaps.find((each) => each.after === after)?.fromMs ?? this.#stoppedMs
+    const earlier = this.gaps.filter((each) => each.after < after)
+    this.#gaps = [...earlier, { fromMs, toMs: this.nowMs(), after }]
+    this.#stoppedMs = undefined
   }
 
   /** Increases whenever an exchange is added or changed. */
@@ -150,6 +184,7 @@ export class Capture {
       exchange.revision = this.#changes.add()
     } else {
       this.onlyCounted++
+      this.#lastDroppedMs = nowMs
     }
     this.#end(conversation.enqueue(frame, content, exchange), 'silent')
   }
@@ -202,6 +237,7 @@ export class Capture {
   #end(exchange: StoredExchange | undefined, outcome: Outcome): void {
     if (exchange === undefined) return
     exchange.outcome = outcome
+    if (outcome === 'closed') exchange.closedMs = this.nowMs()
     exchange.revision = this.#changes.add()
   }
 

@@ -16,7 +16,7 @@ export class ExchangeRing {
     return this.#kept.slice(this.#begin)
   }
 
-  has({ number }: StoredExchange): boolean {
+  has({ number }: Pick<StoredExchange, 'number'>): boolean {
     const oldest = this.#kept[this.#begin]
     return oldest !== undefined && number >= oldest.number
   }

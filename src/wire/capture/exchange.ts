@@ -30,8 +30,9 @@ export interface CapturedConnection {
  * - `answered`: the response was sent.
  * - `silent`: there is no response, because of `acks=0` or because it was skipped.
  * - `closed`: the connection closed first.
+ * - `unknown`: the capture stopped first.
  */
-export type Outcome = 'waiting' | 'answered' | 'silent' | 'closed'
+export type Outcome = 'waiting' | 'answered' | 'silent' | 'closed' | 'unknown'
 
 /** A request and its outcome. */
 export interface Exchange {
@@ -55,6 +56,8 @@ export interface Exchange {
   readonly atMs: number
   /** Fractional ms from the request's arrival until the response was sent. */
   readonly durationMs: number | undefined
+  /** Time at which the connection closed, if the outcome is `closed`. */
+  readonly closedMs?: number | undefined
   /** The distinct errors in the response. This field and the next two are computed on demand. */
   readonly errors: readonly ErrorName[]
   /** The topic names and ids in the request or response. */
@@ -62,4 +65,21 @@ export interface Exchange {
   readonly groups: readonly string[]
   /** The reason, if this request caused the connection to be closed. */
   readonly refusal: string | undefined
+}
+
+/** A period in which the capture was stopped. Times are in ms since the Unix epoch. */
+export interface CaptureGap {
+  readonly fromMs: number
+  readonly toMs: number
+  /** Number of the last exchange before the gap. */
+  readonly after: number
+}
+
+/** The traffic since the last gap, which is all that describes the present. */
+export interface CaptureWindow {
+  /** Oldest first. */
+  readonly exchanges: readonly Exchange[]
+  /** Time since which no request is missing because of a gap, sampling or eviction. */
+  readonly completeSinceMs: number
+  readonly nowMs: number
 }

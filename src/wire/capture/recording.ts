@@ -3,8 +3,11 @@ import { monotonicMs } from '../../env/time/machine-time.js'
 import type { FrameListener } from '../../network/frame-listener.js'
 import { Capture } from './capture.js'
 
-/** Recording stops after this long without a viewer. Recorded exchanges are retained. */
-const IDLE_MS = 60_000
+/**
+ * Recording stops after this long without an open console. Browsers run the timers of a hidden tab
+ * only once a minute, so it must be longer than that.
+ */
+const IDLE_MS = 75_000
 
 /** A broker whose traffic can be captured. */
 export interface CaptureSource {
@@ -19,6 +22,7 @@ export class Recording {
   /** Throttles responses to long polls. */
   readonly pace: Pacer
   #isOn = false
+  #isPermanent = false
   #idle: Timer | undefined
 
   /** @param clock the pacing clock */
@@ -30,31 +34,39 @@ export class Recording {
     this.pace = new Pacer(clock)
   }
 
-  /** Starts recording, or resets the idle timeout. */
+  /** Starts recording, or resets the idle timeout. Has no effect after {@link begin}. */
   keepAlive(): void {
-    this.#idle?.cancel()
-    this.#idle = this.clock.after(IDLE_MS, () => this.end())
-    this.begin()
+    if (this.#isPermanent) return
+    this.#start()
+    this.#idle = this.clock.after(IDLE_MS, () => this.#stop())
   }
 
-  /** Records until {@link end} is called or an idle timeout set by {@link keepAlive} expires. */
+  /** Records until {@link close} is called. */
   begin(): void {
-    if (this.#isOn) return
-    this.#isOn = true
-    for (const broker of this.brokers())
-      broker.setFrameListener(() => this.capture.listener(broker.nodeId))
+    this.#isPermanent = true
+    this.#start()
   }
 
   /** Stops recording and resolves pending long polls. */
   close(): void {
-    this.end()
+    this.#stop()
     this.capture.close()
   }
 
-  end(): void {
+  #start(): void {
+    this.#idle?.cancel()
+    if (this.#isOn) return
+    this.#isOn = true
+    this.capture.markResumed()
+    for (const broker of this.brokers())
+      broker.setFrameListener(() => this.capture.listener(broker.nodeId))
+  }
+
+  #stop(): void {
     this.#idle?.cancel()
     this.#isOn = false
     for (const broker of this.brokers()) broker.setFrameListener(undefined)
+    this.capture.markStopped()
   }
 }
 

@@ -1,3 +1,4 @@
+import { hasVersion } from '../../protocol/codec/message.js'
 import type { Annotation, AnnotationType } from '../../protocol/annotate/annotation.js'
 import { annotateRequest, annotateResponse } from '../../protocol/annotate/frame.js'
 import { type Api, apis } from '../../protocol/apis.js'
@@ -85,8 +86,19 @@ function redact(
   for (const part of annotations) {
     const { type, offset, length } = part
     if (UNREAD.has(type)) frame.fill(BLANK, Math.max(offset, HEADER_START), offset + length)
-    else if (isSecret(part)) redactValue(frame, part, isCompact)
+    else if (isSecret(part) && !redactForwarded(frame, part)) redactValue(frame, part, isCompact)
   }
+}
+
+/** Redacts only the secrets of the request in an Envelope. @returns false for any other part */
+function redactForwarded(frame: Buffer, { content, value, offset, length }: Annotation): boolean {
+  if (content?.kind !== 'request' || !Buffer.isBuffer(value)) return false
+  const request = frame.subarray(offset + length - value.length, offset + length)
+  const { api, version = -1, annotations } = annotateRequest(request)
+  const isKnown = api !== undefined && api.name !== 'Envelope' && hasVersion(api.request, version)
+  if (!isKnown || annotations.some(({ type }) => UNREAD.has(type))) return false
+  redactRequest(request, api, version)
+  return true
 }
 
 /** Redacts a string or bytes value but not its length prefix. */

@@ -14,6 +14,7 @@ export class StoredExchange implements Exchange {
   response: Frame | undefined
   outcome: Outcome = 'waiting'
   durationMs: number | undefined
+  closedMs: number | undefined
   refusal: string | undefined
   revision = 0
   #header: RequestHeader | null | undefined

@@ -6,6 +6,12 @@ import { placed } from '../format.js'
 export const subscribedIn = (metadata: Buffer): readonly string[] | undefined =>
   read(decodeSubscription, metadata)?.topics
 
+/** Returns the partitions that a member reports as owned when it joins (KIP-429). */
+export const ownedIn = (metadata: Buffer): readonly string[] | undefined =>
+  read(decodeSubscription, metadata)?.ownedPartitions.flatMap(({ topic, partitions }) =>
+    partitions.map((partition) => placed(topic, partition)),
+  )
+
 /** Returns a member's assigned partitions as `topic-0`; undefined if it does not use the consumer protocol. */
 export function assignedIn(assignment: Buffer): readonly string[] | undefined {
   if (assignment.length === 0) return []

@@ -17,6 +17,7 @@ export type IsSecret = (part: Pick<Annotation, 'path' | 'value' | 'secret'>) => 
  * @param message the message name
  */
 export function secretsOf(message: string): IsSecret {
+  if (message === 'Envelope') return ({ path, value }) => path.endsWith('Data') && isRedacted(value)
   if (!HAS_CONFIGS.test(message)) return ({ secret }) => secret === true
   let resourceType: number = ConfigResourceType.UNKNOWN
   let isPassword = false
@@ -27,6 +28,10 @@ export function secretsOf(message: string): IsSecret {
     return secret === true || (isPassword && field === 'value')
   }
 }
+
+/** Whether the capture has replaced an embedded message as a whole. */
+const isRedacted = (value: unknown): boolean =>
+  Buffer.isBuffer(value) && value.length > 0 && value.every((byte) => byte === BLANK.charCodeAt(0))
 
 /**
  * Returns the bytes with every hidden part replaced by `*`.

@@ -1,3 +1,4 @@
+import { CaptureGaps } from '../inspector/capture.js'
 import type { ClientSummary, ClientsOverview } from '../../clients/clients.js'
 import { get, useQuery } from '../api.js'
 import { EmptyState, ErrorAlert, InlineMarkdown } from '../components/display.js'
@@ -16,15 +17,16 @@ export function ClientsPage({ about }: PageProps) {
     POLL_MS,
   )
   if (value === undefined) return error ? <ErrorAlert error={error} /> : null
-  const { clients, left, isCut } = value
+  const { clients, brokers, gaps, left, isCut } = value
   return (
     <>
       {error && <ErrorAlert error={error} />}
+      <CaptureGaps gaps={gaps} />
       {clients.length > 0 && (
         <>
           <div class="clients-head">
             <h1>Clients</h1>
-            <p>Recent activity and problems of each client.</p>
+            <p>Recent activity of each client ID.</p>
           </div>
           <ul class="clients" aria-label="Clients">
             {clients.map((client) => (
@@ -37,9 +39,21 @@ export function ClientsPage({ about }: PageProps) {
       {about.has.includes('controls') && <Warnings />}
       {left.length > 0 && <EmptyGroups groups={left} />}
       {clients.length === 0 && <NoClients kafka={about.kafka} />}
+      {brokers.length > 0 && <BrokerClients names={brokers} />}
     </>
   )
 }
+
+const BrokerClients = ({ names }: { names: readonly string[] }) => (
+  <details>
+    <summary>Client IDs of the brokers ({names.length})</summary>
+    <ul>
+      {names.map((name) => (
+        <li key={name}>{name}</li>
+      ))}
+    </ul>
+  </details>
+)
 
 const EmptyGroups = ({ groups }: { groups: ClientsOverview['left'] }) => (
   <>

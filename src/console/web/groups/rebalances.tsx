@@ -1,3 +1,5 @@
+import { CaptureGaps } from '../inspector/capture.js'
+import type { CaptureGap } from '../../../wire/capture/exchange.js'
 import { useState } from 'preact/hooks'
 import type { Rebalance } from '../../../observe/diagnosis/rebalance.js'
 import { get, useQuery } from '../api.js'
@@ -12,7 +14,7 @@ export function Rebalances({ groupId }: { groupId: string }) {
   const [chosen, setChosen] = useState<number>()
   const { value, error } = useQuery(
     (signal) =>
-      get<{ rebalances: readonly Rebalance[] }>(
+      get<{ rebalances: readonly Rebalance[]; gaps: readonly CaptureGap[] }>(
         `api/groups/${encodeURIComponent(groupId)}/rebalances`,
         { signal },
       ),
@@ -20,7 +22,7 @@ export function Rebalances({ groupId }: { groupId: string }) {
     POLL_MS,
   )
   if (value === undefined) return error ? <ErrorAlert error={error} /> : null
-  const { rebalances } = value
+  const { rebalances, gaps } = value
   const shown = rebalances.find(({ id }) => id === chosen) ?? rebalances[0]
   if (shown === undefined) {
     return (
@@ -31,6 +33,7 @@ export function Rebalances({ groupId }: { groupId: string }) {
           coordinator. To trigger a rebalance, remove a member on the <i>Members</i> tab; its client
           rejoins.
         </p>
+        <CaptureGaps gaps={gaps} />
       </EmptyState>
     )
   }
@@ -49,13 +52,14 @@ export function Rebalances({ groupId }: { groupId: string }) {
                 {formatTime(each.startedMs)}{' '}
                 <small>{formatDuration(each.endedMs - each.startedMs)}</small>
               </span>
-              {each.causes[0] ?? 'Started before the capture.'}
+              {each.causes[0] ?? 'No cause was captured.'}
               {each.causes.length > 1 && <small> and {each.causes.length - 1} more</small>}
             </button>
           </li>
         ))}
       </ol>
       <section aria-label="Rebalance details">
+        <CaptureGaps gaps={gaps} />
         <Summary rebalance={shown} />
         <Sequence key={shown.id} rebalance={shown} />
       </section>
@@ -87,10 +91,9 @@ const Summary = ({ rebalance: { generation, causes, members } }: { rebalance: Re
         </tr>
       </thead>
       <tbody>
-        {members.map(({ memberId, name, fate, before, after }) => {
-          const retained = after?.filter((each) => before?.includes(each))
-          const revoked = after && before?.filter((each) => !after.includes(each))
-          const added = before && after?.filter((each) => !before.includes(each))
+        {members.map(({ memberId, name, fate, before, after, retained }) => {
+          const revoked = retained && before?.filter((each) => !retained.includes(each))
+          const added = retained && after?.filter((each) => !retained.includes(each))
           return (
             <tr key={memberId}>
               <th title={memberId}>

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
-import type { Finding } from '../../../observe/diagnosis/group-diagnosis.js'
+import type { Finding } from '../../../observe/diagnosis/finding.js'
 import type { ExchangeDetail } from '../../../wire/capture/views.js'
 import { get, useQuery } from '../api.js'
 import { ErrorAlert, InlineMarkdown } from '../components/display.js'
@@ -112,6 +112,7 @@ const NO_RESPONSE_REASONS: Readonly<Record<ExchangeDetail['outcome'], string>> =
   silent:
     'The broker sent no response. This is normal for Produce with acks=0; any other request was ignored.',
   closed: 'The connection was closed before the broker responded.',
+  unknown: 'The capture stopped while this request was pending.',
 }
 
 function Origin({ exchange, file, onFilter }: ExchangeViewProps) {

@@ -25,6 +25,7 @@ export interface Exchanges extends Listed {
   readonly hasSkipped: boolean
   /** Number of exchanges that arrived too fast to be captured. */
   readonly onlyCounted: number
+  readonly gaps: ExchangeList['gaps']
   /** Whether the server may have older matches. */
   readonly hasOlder: boolean
   readonly loadOlder: () => void
@@ -38,6 +39,7 @@ export function useExchanges(filter: string, file: string | undefined, paused: b
   const [{ rows, shift }, setListed] = useState(NONE)
   const [hasSkipped, setSkipped] = useState(false)
   const [onlyCounted, setOnlyCounted] = useState(0)
+  const [gaps, setGaps] = useState<Exchanges['gaps']>([])
   const [older, setOlder] = useState<number | null>(null)
   const [isLoaded, setLoaded] = useState(false)
   const loading = useRef<AbortController | undefined>(undefined)
@@ -74,6 +76,7 @@ export function useExchanges(filter: string, file: string | undefined, paused: b
       if (isFirst) setOlder(list.goOnBefore)
       setSkipped((last) => last || !(isFirst || list.goOnBefore === null))
       setOnlyCounted(list.onlyCounted)
+      setGaps(list.gaps)
       return list.revision
     },
     [filter, file],
@@ -96,7 +99,7 @@ export function useExchanges(filter: string, file: string | undefined, paused: b
     }
   }
   return {
-    ...{ rows, shift, isLoaded, hasSkipped, onlyCounted, hasOlder: older !== null },
+    ...{ rows, shift, isLoaded, hasSkipped, onlyCounted, gaps, hasOlder: older !== null },
     ...{ loadOlder, clear, error },
   }
 }

@@ -1,3 +1,4 @@
+import { CaptureGaps } from './capture.js'
 import type { ComponentChildren } from 'preact'
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import { request } from '../api.js'
@@ -97,6 +98,7 @@ function Exchanges({ file, filter, selected, kafka }: ExchangesProps) {
           onFollow={setFollowing}
         />
       )}
+      <CaptureGaps gaps={exchanges.gaps} />
     </>
   )
   if (selected === undefined) return list

@@ -44,6 +44,7 @@ const LATENCY_PLACEHOLDERS: Readonly<Record<ExchangeSummary['outcome'], Componen
   answered: '',
   silent: '–',
   closed: 'closed',
+  unknown: 'unknown',
 }
 
 /** Formats a latency, such as `0.42 ms`, `12 ms` or `1.50 s`. */

@@ -88,15 +88,19 @@ function partitionsFromBroker(exchange: Exchange, known: KnownSession): Partitio
   )
 }
 
-/** Yields the exchange and the earlier ones in its session, newest first. */
+/** Yields the exchange and the earlier ones in its session, newest first, until one is missing. */
 function* sessionHistory(exchange: Exchange, all: readonly Exchange[]): Generator<Exchange> {
   yield exchange
   const id = read(exchange).request.sessionId
+  let epoch = read(exchange).request.sessionEpoch
   for (let i = all.lastIndexOf(exchange) - 1; i >= 0; i--) {
     const each = all[i]!
     if (each.api !== 'Fetch' || each.connection.id !== exchange.connection.id) continue
     const { request, response } = read(each)
-    if (request.sessionId === id || response?.sessionId === id) yield each
+    if (request.sessionId !== id && response?.sessionId !== id) continue
+    if (request.sessionEpoch < epoch - 1 || each.outcome === 'unknown') return
+    epoch = request.sessionEpoch
+    yield each
   }
 }
 

@@ -91,27 +91,21 @@ function waiting({ request, exchange }: DecodedFetch): Partial<Summary> {
   }
 }
 
-function describeEmptyRequest({ request, response }: DecodedFetch): Partial<Summary> {
+function describeEmptyRequest({ request, response, exchange, background }: DecodedFetch): Partial<Summary> {
+  if (exchange.errors.length > 0) return {}
   const count = response!.responses.flatMap(({ partitions }) => partitions).length
-  if (request.sessionEpoch > 0 && count === 0) {
+  if (request.sessionEpoch > 0 && count === 0 && background.fetched?.(exchange) === undefined) {
     return {
       result: 'no new records',
       tone: 'quiet',
       causes: [
-        'Incremental fetch requests and responses contain only changes. This session began before recording ' +
-          'started, so its partitions are unknown. Restart the client to see them.',
+        'Incremental fetch requests and responses contain only changes. Earlier requests of this session ' +
+          'were not captured, so its partitions are unknown.',
       ],
     }
   }
   if (count > 0) return { result: `a response for ${counted(count, 'partition')}`, tone: 'good' }
-  return {
-    result: 'empty response',
-    tone: 'warn',
-    causes: [
-      'The request lists no partitions. Either the consumer has paused all of them, or its group assigned it none: ' +
-        'each partition goes to one member, so members beyond the partition count are idle.',
-    ],
-  }
+  return { result: 'empty response', tone: 'quiet' }
 }
 
 function outcomeOf(
@@ -122,8 +116,7 @@ function outcomeOf(
   if (partitionResponse !== undefined && partitionResponse.errorCode !== ErrorCode.NONE) {
     return failed(errorName(partitionResponse.errorCode), requested)
   }
-  const aborted = new Set(partitionResponse?.abortedTransactions?.map((each) => each.producerId))
-  const counts = countRecords(partitionResponse?.records ?? null, aborted)
+  const counts = countRecords(partitionResponse?.records ?? null, partitionResponse?.abortedTransactions ?? [])
   if (counts.all > 0) return received(counts)
   const { highWatermark = -1, lastStableOffset = -1 } = partitionResponse ?? requested
   const { fetchOffset } = requested
@@ -145,10 +138,7 @@ function outcomeOf(
   if (fetchOffset >= highWatermark) return caughtUp(highWatermark, exchange.durationMs)
   return {
     result: `no records in this response, although the high watermark is ${highWatermark}`,
-    tone: 'warn',
-    cause:
-      `Other partitions filled the response, which is limited to ${request.maxBytes} bytes (\`fetch.max.bytes\`). ` +
-      'This partition is served first in the next fetch.',
+    tone: 'quiet',
     records: 0,
   }
 }
@@ -158,9 +148,7 @@ const caughtUp = (end: number, durationMs = 0): Outcome => ({
   tone: 'quiet',
   cause:
     `Offset ${end} is the end of the readable log: the consumer has caught up, and the broker waited ` +
-    `${formatDuration(durationMs)} for more records. If earlier records seem to be missing, the consumer started after ` +
-    'them. Without a committed offset, it starts at the end of the log unless it sets ' +
-    '`auto.offset.reset=earliest` (kafkajs: `fromBeginning: true`). With a committed offset, it resumes there.',
+    `${formatDuration(durationMs)} for more records.`,
   records: 0,
 })
 

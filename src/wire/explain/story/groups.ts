@@ -76,14 +76,7 @@ function assigned(partitionNames: readonly string[] | undefined) {
   if (partitionNames === undefined) return {}
   if (partitionNames.length > 0)
     return { result: `assigned ${listed(partitionNames)}`, tone: 'good' } as const
-  return {
-    result: 'assigned no partitions',
-    tone: 'warn',
-    causes: [
-      'Each partition is assigned to one member of the group. Either there are more members than partitions, or the ' +
-        'subscribed topic has no partitions yet.',
-    ],
-  } as const
+  return { result: 'assigned no partitions', tone: 'quiet' } as const
 }
 
 const heartbeat = summarizer(HeartbeatRequest, HeartbeatResponse, ({ request, response }) => {
@@ -147,8 +140,8 @@ const offsetFetch = summarizer(OffsetFetchRequest, OffsetFetchResponse, (decoded
     result: 'no committed offsets',
     tone: 'quiet',
     causes: [
-      'Without a committed offset, `auto.offset.reset` decides where a consumer starts. Unless it is `earliest` ' +
-        '(kafkajs: `fromBeginning: true`), the consumer starts at the end of the log and receives only new records.',
+      'Without a committed offset, `auto.offset.reset` decides where a consumer starts. With `latest` ' +
+        '(kafkajs: `fromBeginning: false`), the consumer starts at the end of the log and receives only new records.',
     ],
   }
 })
@@ -165,7 +158,7 @@ const consumerHeartbeat = summarizer(
         : memberEpoch === LEAVE_EPOCH || memberEpoch === STATIC_LEAVE_EPOCH
           ? `leaves group ${groupId}`
           : `sends a heartbeat to group ${groupId}`
-    if (response?.errorCode !== ErrorCode.NONE) return { action }
+    if (response?.errorCode !== ErrorCode.NONE || memberEpoch < 0) return { action }
     if (response.assignment === null)
       return { action, result: 'assignment unchanged', tone: 'quiet' }
     const partitionNames = response.assignment.topicPartitions.flatMap(({ topicId, partitions }) =>

@@ -4,7 +4,7 @@ import { MetadataRequest, MetadataResponse } from '../../../protocol/schema/meta
 import { ProduceRequest, ProduceResponse } from '../../../protocol/schema/produce.js'
 import { counted, listed, placed } from '../../format.js'
 import { countRecords } from './record-counts.js'
-import { summarizer, topicOf } from './sentence.js'
+import { describeFailures, summarizer, topicOf } from './sentence.js'
 
 const ACKS: Readonly<Record<number, string>> = {
   0: 'with acks=0',
@@ -40,10 +40,17 @@ const produce = summarizer(ProduceRequest, ProduceResponse, (decoded) => {
     return { action: `${action} ${acks}`, result: 'no response expected', tone: 'quiet' }
   }
   if (response === undefined) return { action: `${action} ${acks}` }
-  const results = response.responses.flatMap(({ partitionResponses }) => partitionResponses)
-  if (results.length === 0 || results.some(({ errorCode }) => errorCode !== ErrorCode.NONE)) {
+  const results = response.responses.flatMap(({ name, topicId, partitionResponses }) =>
+    partitionResponses.map((each) => ({
+      ...each,
+      name: placed(topicOf(background, name, topicId), each.index),
+    })),
+  )
+  if (results.length === 0) return { action }
+  const failure = describeFailures(results)
+  if (failure !== undefined) {
     const messages = results.flatMap(({ errorMessage }) => errorMessage ?? [])
-    return { action, causes: [...new Set(messages)] }
+    return { action, ...failure, causes: [...messages, ...failure.causes] }
   }
   const [first] = results
   const result =
@@ -65,13 +72,15 @@ const listOffsets = summarizer(ListOffsetsRequest, ListOffsetsResponse, ({ reque
   const what = SPECIAL_TIMES[String(time)] ?? `the first offset at or after ${dated(time)}`
   const action = `looks up ${what} in ${listed(wanted.map(({ partitionName }) => partitionName))}`
   const found = response?.topics.flatMap(({ name, partitions }) =>
-    partitions.map((each) => ({ partitionName: placed(name, each.partitionIndex), ...each })),
+    partitions.map((each) => ({ name: placed(name, each.partitionIndex), ...each })),
   )
-  if (!found || found.some(({ errorCode }) => errorCode !== ErrorCode.NONE)) return { action }
+  if (found === undefined) return { action }
+  const failure = describeFailures(found)
+  if (failure !== undefined) return { action, ...failure }
   const result =
     found.length === 1
       ? offsetText(found[0]!.offset)
-      : listed(found.map(({ partitionName, offset }) => `${partitionName}: ${offsetText(offset)}`))
+      : listed(found.map(({ name, offset }) => `${offsetText(offset)} in ${name}`))
   return { action, result, tone: 'good' }
 })
 
@@ -96,8 +105,17 @@ const metadata = summarizer(
           ? 'requests the broker list'
           : `requests metadata for ${listed(names)}`
     if (response === undefined) return { action }
-    const failed = response.topics.filter(({ errorCode }) => errorCode !== ErrorCode.NONE)
-    if (failed.length > 0) return { action }
+    const failure = describeFailures(
+      response.topics.flatMap(({ name, topicId, errorCode, partitions }) => {
+        const topic = topicOf(background, name, topicId)
+        const failed = partitions
+          .filter((each) => each.errorCode !== ErrorCode.NONE)
+          .map((each) => ({ name: placed(topic, each.partitionIndex), errorCode: each.errorCode }))
+        return [{ name: topic, errorCode }, ...failed]
+      }),
+    )
+    if (failure !== undefined) return { action, ...failure }
+    if (response.errorCode !== ErrorCode.NONE) return { action }
     const brokers = counted(response.brokers.length, 'broker')
     if (names.length === 0) {
       const count = topics === null ? ` and ${counted(response.topics.length, 'topic')}` : ''
@@ -105,7 +123,8 @@ const metadata = summarizer(
     }
     const leaders = response.topics.map(({ name, partitions }) => {
       const ids = [...new Set(partitions.map(({ leaderId }) => leaderId))].sort((a, b) => a - b)
-      return `led by broker ${listed(ids.map(String))} (${name}, ${counted(partitions.length, 'partition')})`
+      const leaders = `${ids.length === 1 ? 'broker' : 'brokers'} ${listed(ids.map(String))}`
+      return `${name} has ${counted(partitions.length, 'partition')} (led by ${leaders})`
     })
     return { action, result: listed(leaders), tone: 'good' }
   },

@@ -1,4 +1,5 @@
 import {
+  baseOffset,
   batchSize,
   HEADER_SIZE,
   isControl,
@@ -17,13 +18,15 @@ export interface RecordCounts {
   readonly aborted: number
 }
 
-/** @param abortedProducers the ids of producers with aborted transactions */
+/** @param abortedTransactions from a Fetch response; each lasts until its producer's next marker */
 export function countRecords(
   records: Buffer | null,
-  abortedProducers: ReadonlySet<number> = new Set(),
+  abortedTransactions: readonly { readonly producerId: number; readonly firstOffset: number }[] = [],
 ): RecordCounts {
   const counts = { all: 0, control: 0, aborted: 0 }
   if (records === null) return counts
+  const upcoming = abortedTransactions.toSorted((a, b) => b.firstOffset - a.firstOffset)
+  const abortedProducers = new Set<number>()
   for (let at = 0; at + HEADER_SIZE <= records.length; at += Math.max(1, batchSize(records, at))) {
     if (magic(records, at) !== MAGIC_V2) {
       counts.all++
@@ -31,8 +34,13 @@ export function countRecords(
     }
     const count = recordsCount(records, at)
     counts.all += count
-    if (isControl(records, at)) counts.control += count
-    else if (abortedProducers.has(producerId(records, at))) counts.aborted += count
+    while (upcoming.length > 0 && upcoming.at(-1)!.firstOffset <= baseOffset(records, at)) {
+      abortedProducers.add(upcoming.pop()!.producerId)
+    }
+    if (isControl(records, at)) {
+      counts.control += count
+      abortedProducers.delete(producerId(records, at))
+    } else if (abortedProducers.has(producerId(records, at))) counts.aborted += count
   }
   return counts
 }

@@ -1,5 +1,6 @@
 import type { Message } from '../../../protocol/codec/index.js'
-import type { ErrorName } from '../../../protocol/errors.js'
+import { listed } from '../../format.js'
+import { ErrorCode, type ErrorName, errorName } from '../../../protocol/errors.js'
 import { errorReferences } from '../../../protocol/reference/errors.js'
 import type { Exchange } from '../../capture/exchange.js'
 import type { KnownPartition } from './fetch-sessions.js'
@@ -54,12 +55,32 @@ export function summarizer<Q, QI, A, AI>(
 export const topicOf = ({ topicName }: Background, name: string | null, id: string): string =>
   name || topicName(id)
 
-/** Describes each error: its meaning, its cause and how clients react. */
-export function describeErrors(errors: readonly string[]): string[] {
-  return errors.flatMap((error) => {
-    const known = errorReferences[error as ErrorName]
-    if (!Object.hasOwn(errorReferences, error)) return []
-    const reaction = known.reaction.replace(/^It /, 'The client ')
-    return [known.meaning, known.cause, reaction].filter((text) => text !== '').join(' ')
+const referencesOf = (errors: readonly string[]) =>
+  errors
+    .filter((error) => Object.hasOwn(errorReferences, error))
+    .map((error) => ({ error, ...errorReferences[error as ErrorName] }))
+
+/** Returns the meaning of each error. */
+export const describeErrors = (errors: readonly string[]): string[] =>
+  referencesOf(errors).map(({ meaning }) => meaning)
+
+/** Returns the reference's general causes of each error, which need not apply to one exchange. */
+export const typicalCauses = (errors: readonly string[]): string[] =>
+  referencesOf(errors).flatMap(({ error, cause, reaction }) => {
+    const text = `${cause} ${reaction.replace(/^It /, 'The client ')}`.trim()
+    return text === '' ? [] : `Typical for ${error}: ${text}`
   })
+
+/** Describes the topics or partitions that have errors; undefined if none has one. */
+export function describeFailures(
+  results: readonly { readonly name: string; readonly errorCode: number }[],
+): Required<Omit<Summary, 'action'>> | undefined {
+  const failed = results.filter(({ errorCode }) => errorCode !== ErrorCode.NONE)
+  if (failed.length === 0) return undefined
+  const codes = [...new Set(failed.map(({ errorCode }) => errorCode))]
+  const clauses = codes.map((code) => {
+    const names = failed.filter(({ errorCode }) => errorCode === code).map(({ name }) => name)
+    return `${results.length > 1 ? `${listed(names)} ` : ''}failed with ${errorName(code)}`
+  })
+  return { result: clauses.join('; '), tone: 'bad', causes: describeErrors(codes.map(errorName)) }
 }

@@ -33,7 +33,7 @@ const heartbeat = summarizer(
     const joins = memberEpoch === 0 ? `joins share group ${groupId}${topics}` : undefined
     const leaves = memberEpoch === LEAVE_EPOCH ? `leaves share group ${groupId}` : undefined
     const action = joins ?? leaves ?? `sends a heartbeat to share group ${groupId}`
-    if (response?.errorCode !== ErrorCode.NONE) return { action }
+    if (response?.errorCode !== ErrorCode.NONE || leaves) return { action }
     if (response.assignment === null)
       return { action, result: 'assignment unchanged', tone: 'quiet' }
     const partitionNames = response.assignment.topicPartitions.flatMap(({ topicId, partitions }) =>
@@ -90,12 +90,9 @@ const fetch = summarizer(
     const ranges = acquired(response, background)
     return ranges.length > 0
       ? { action, result: `acquired ${listed(ranges)}`, tone: 'good' }
-      : { action, result: 'no records available', tone: 'quiet', causes: [NO_RECORDS_CAUSE] }
+      : { action, result: 'no records available', tone: 'quiet' }
   },
 )
-
-const NO_RECORDS_CAUSE =
-  "Either the group has processed all records, or other members have acquired the remaining ones. See the group's page."
 
 /** Lists the acquired records as `3 records from orders-0`. */
 const acquired = ({ responses }: ShareFetchResponse, background: Background): readonly string[] =>

@@ -1,3 +1,4 @@
+import { isFromBroker } from '../../capture/inter-broker.js'
 import { ApiKey } from '../../../protocol/api-keys.js'
 import { apis } from '../../../protocol/apis.js'
 import { hasVersion } from '../../../protocol/codec/message.js'
@@ -9,7 +10,7 @@ import { groupSummarizers } from './groups.js'
 import { recordSummarizers } from './produce.js'
 import { readExchange } from './reading.js'
 import type { Background, Summary, Tone } from './sentence.js'
-import { describeErrors } from './sentence.js'
+import { describeErrors, typicalCauses } from './sentence.js'
 import { shareSummarizers } from './share-groups.js'
 import { streamsSummarizer } from './streams-groups.js'
 import { topicSummarizers } from './topics.js'
@@ -37,12 +38,19 @@ const summarizers = new Map(
   ].map((each) => [each.request.key, each]),
 )
 
-/** Summarizes a request and its result. */
+/** Summarizes a request and its result, followed by the typical causes of its errors. */
 export function describeExchange(exchange: Exchange, background: Background): ExchangeDescription {
+  const observed = describeObserved(exchange, background)
+  if (observed.tone !== 'bad') return observed
+  return { ...observed, causes: [...observed.causes, ...typicalCauses(exchange.errors)] }
+}
+
+/** Summarizes a request and its result. */
+export function describeObserved(exchange: Exchange, background: Background): ExchangeDescription {
   const { action, result, tone, causes = [] } = summarizeExchange(exchange, background)
   const outcome = outcomeOf(exchange)
   return {
-    text: `${clientNameOf(exchange)} ${action}: ${result ?? outcome.result}`,
+    text: `${subjectOf(exchange)} ${action}: ${result ?? outcome.result}`,
     tone: tone ?? outcome.tone,
     causes: [...new Set([...causes, ...(result === undefined ? outcome.causes : [])])],
   }
@@ -51,6 +59,13 @@ export function describeExchange(exchange: Exchange, background: Background): Ex
 /** Returns the client id or, without one, the client's address. */
 export const clientNameOf = ({ clientId, connection }: Exchange): string =>
   clientId || `the client at ${connection.clientAddress}:${connection.clientPort}`
+
+/** Nodes use their node id as the client id, which does not read as a name. */
+function subjectOf(exchange: Exchange): string {
+  const name = clientNameOf(exchange)
+  if (!/^\d+$/.test(name)) return name
+  return `${isFromBroker(exchange) ? 'node' : 'client'} ${name}`
+}
 
 function summarizeExchange(exchange: Exchange, background: Background): Summary {
   const { api: name, version } = exchange
@@ -93,6 +108,8 @@ function outcomeOf({
       }
     case 'closed':
       return { result: 'connection closed before the response', tone: 'warn', causes: [] }
+    case 'unknown':
+      return { result: 'the capture stopped before the response', tone: 'quiet', causes: [] }
     default:
       return { result: 'OK', tone: 'good', causes: [] }
   }

@@ -25,12 +25,12 @@ export const streamsSummarizer = summarizer(
     const leaves = memberEpoch === LEAVE_EPOCH || memberEpoch === STATIC_LEAVE_EPOCH
     const does = leaves ? 'leaves' : memberEpoch === 0 ? 'joins' : 'sends a heartbeat to'
     const action = `${does} streams group ${groupId}`
-    if (response?.errorCode !== ErrorCode.NONE) return { action }
+    if (response?.errorCode !== ErrorCode.NONE || leaves) return { action }
     const { activeTasks, standbyTasks, warmupTasks, status } = response
     const causes = (status ?? []).map(({ statusDetail }) => statusDetail)
     if (activeTasks === null) {
       const isWarned = causes.length > 0
-      const result = isWarned ? 'assigned no tasks yet' : 'assignment unchanged'
+      const result = isWarned && memberEpoch === 0 ? 'assigned no tasks yet' : 'assignment unchanged'
       return { action, result, tone: isWarned ? 'warn' : 'quiet', causes }
     }
     const spare = [...namesOf(standbyTasks), ...namesOf(warmupTasks)]
