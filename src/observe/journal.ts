@@ -10,7 +10,7 @@ import {
   type RequestContext,
 } from '../network/handler.js'
 import type { Exchange, Proceed, RequestInterceptor, SentResponse } from '../network/interceptor.js'
-import { apiName } from '../protocol/api-keys.js'
+import { ApiKey, apiName } from '../protocol/api-keys.js'
 import { nameMatcher } from '../util/name-matcher.js'
 import { type HttpSelector, httpMatcher, isHttpSelector } from './http-selector.js'
 import type {
@@ -59,6 +59,7 @@ class Entry implements JournalEntry {
   durationMs: number | undefined
   faults: readonly number[] = []
   #errors: readonly JournalError[] | undefined
+  #applied: Body | undefined
 
   constructor(
     readonly number: number,
@@ -87,7 +88,20 @@ class Entry implements JournalEntry {
   get bytes(): number {
     return this.requestBytes + this.responseBytes
   }
+
+  /** An accessor, so that it is not among the entry's public fields. */
+  get applied(): Body | undefined {
+    return this.#applied
+  }
+
+  set applied(response: Body | undefined) {
+    this.#applied = response
+  }
 }
+
+/** Returns the result of a Produce or EndTxn request before a fault dropped or replaced it. */
+export const appliedResponse = (entry: JournalEntry): Body | undefined =>
+  (entry instanceof Entry ? entry.applied : undefined) ?? entry.response
 
 /**
  * Creates a predicate for a filter.
@@ -191,6 +205,21 @@ export class RequestJournal implements Journal, RequestInterceptor {
     }
     this.#inFlight.set(context, this.#begin(head, errorsIn))
     return proceed()
+  }
+
+  /** Records each {@link appliedResponse}. It must run inside the faults. */
+  readonly insideFaults: RequestInterceptor = {
+    intercept: ({ context }, proceed) => {
+      if (context.apiKey !== ApiKey.Produce && context.apiKey !== ApiKey.EndTxn) return proceed()
+      const record = (response: HandlerResponse<unknown>) => {
+        const entry = this.#inFlight.get(context)
+        const isMessage = response !== NO_RESPONSE && response !== CLOSE_CONNECTION
+        if (entry !== undefined && isMessage) entry.applied = response as Body
+        return response
+      }
+      const response = proceed()
+      return response instanceof Promise ? response.then(record) : record(response)
+    },
   }
 
   /** Like {@link intercept}, for a schema registry request. */

@@ -95,6 +95,7 @@ export class Instruments implements NodeInstruments {
       ...(metrics === undefined ? [] : [metrics]),
       ...(this.#isRecording ? [journal] : []),
       ...[faults, ...this.#added, node.address, gate, fetchWatch, removedMembers],
+      ...(this.#isRecording ? [journal.insideFaults] : []),
     ]
   }
 

@@ -143,7 +143,10 @@ async function listExchanges(
     const { exchanges, goOnBefore = null } = search(all, { matches, after, before, limit })
     const background = names.background(all, session)
     const summaries = exchanges.map((each) => summaryOf(each, background))
-    return { found: exchanges, list: { revision, exchanges: summaries, goOnBefore, onlyCounted, gaps } }
+    return {
+      found: exchanges,
+      list: { revision, exchanges: summaries, goOnBefore, onlyCounted, gaps },
+    }
   }
   const { found, list } = await recording.pace.run(collect, waitMs)
   if (!(await names.learn(found, brokers))) return list

@@ -1,20 +1,13 @@
-import { bySeverity, type Finding } from '../../observe/diagnosis/finding.js'
-import { lagAt } from '../../observe/inspect/lag.js'
 import type { Brokers } from '../../client/brokers.js'
+import { bySeverity, type Finding } from '../../observe/diagnosis/finding.js'
 import {
   type GroupDetail,
   groupDetails,
   type ShareStateLookup,
 } from '../../observe/diagnosis/group-detail.js'
-import {
-  diagnoseGroup,
-  membershipFindings,
-} from '../../observe/diagnosis/group-diagnosis.js'
+import { diagnoseGroup, membershipFindings } from '../../observe/diagnosis/group-diagnosis.js'
 import { GroupTraffic } from '../../observe/diagnosis/group-traffic.js'
-import {
-  type ClusterState,
-  diagnoseIdleConsumer,
-} from '../../observe/diagnosis/idle-consumer.js'
+import { type ClusterState, diagnoseIdleConsumer } from '../../observe/diagnosis/idle-consumer.js'
 import {
   AbortedPartitions,
   type PartitionState,
@@ -26,9 +19,14 @@ import {
   transactionsOverview,
 } from '../../observe/diagnosis/transactions.js'
 import { groupIds } from '../../observe/inspect/groups.js'
+import { lagAt } from '../../observe/inspect/lag.js'
 import type { CaptureGap, CaptureWindow, Exchange } from '../../wire/capture/exchange.js'
 import type { Background } from '../../wire/explain/story/sentence.js'
-import { clientNameOf, describeExchange, type ExchangeDescription } from '../../wire/explain/story/story.js'
+import {
+  clientNameOf,
+  describeExchange,
+  type ExchangeDescription,
+} from '../../wire/explain/story/story.js'
 import { MAX_DESCRIBED_GROUPS } from '../groups/overview.js'
 import { failedRequestFindings } from './diagnostics.js'
 import {
@@ -156,10 +154,7 @@ export class ClientsView {
           (members?.some((id) => own.has(id)) ?? true) && (clientId ?? name) === name,
       )
     })
-    const problems = [
-      ...failedRequestFindings(client, snapshot),
-      ...membership,
-    ]
+    const problems = [...failedRequestFindings(client, snapshot), ...membership]
     const fetches = lastFetches(client)
     const emptyFetchFindings =
       problems.some(({ tone }) => tone === 'bad') || fetches.length === 0
@@ -198,7 +193,11 @@ export class ClientsView {
     const ended = all.filter((at) => at.fetchOffset >= at.highWatermark)
     const [held, aborted] = await Promise.all([
       isHeld ? transactions() : undefined,
-      Promise.all(ended.map(async (at) => (committedOnly && (await this.#aborted.has(brokers, at)) ? [at] : []))),
+      Promise.all(
+        ended.map(async (at) =>
+          committedOnly && (await this.#aborted.has(brokers, at)) ? [at] : [],
+        ),
+      ),
     ])
     const supply: ClusterState = {
       topics,
@@ -206,12 +205,19 @@ export class ClientsView {
       aborted: aborted.flat(),
     }
     const exact = await Promise.all(groups.map((group) => withExactLag(brokers, group, ended)))
-    return diagnoseIdleConsumer({ partitions, isCommittedOnly: committedOnly, groups: exact }, supply)
+    return diagnoseIdleConsumer(
+      { partitions, isCommittedOnly: committedOnly, groups: exact },
+      supply,
+    )
   }
 }
 
 /** Sets the lag to 0 where only markers and aborted records remain, however many there are. */
-async function withExactLag(brokers: Brokers, group: GroupDetail, states: readonly PartitionState[]): Promise<GroupDetail> {
+async function withExactLag(
+  brokers: Brokers,
+  group: GroupDetail,
+  states: readonly PartitionState[],
+): Promise<GroupDetail> {
   const partitions = group.partitions.map(async (each) => {
     const { topic, partition, committed: offset, lag } = each
     const state = lag && states.find((at) => at.topic === topic && at.partition === partition)

@@ -3,13 +3,13 @@ import { MEMBERSHIP_APIS } from '../../observe/diagnosis/routine-errors.js'
 import { FetchRequest, FetchResponse } from '../../protocol/schema/fetch.js'
 import { ListOffsetsRequest, ListOffsetsResponse } from '../../protocol/schema/list-offsets.js'
 import { ShareFetchRequest } from '../../protocol/schema/share-fetch.js'
-import { isFromBroker } from '../../wire/capture/inter-broker.js'
-import { placed } from '../../wire/format.js'
 import type { Exchange } from '../../wire/capture/exchange.js'
+import { isFromBroker } from '../../wire/capture/inter-broker.js'
 import type { KnownPartition } from '../../wire/explain/story/fetch-sessions.js'
 import { readExchange, readRequest } from '../../wire/explain/story/reading.js'
 import type { Background } from '../../wire/explain/story/sentence.js'
 import { clientNameOf } from '../../wire/explain/story/story.js'
+import { placed } from '../../wire/format.js'
 
 /** Older requests say nothing about a client's current state. */
 export const RECENT_MS = 30_000
@@ -69,7 +69,9 @@ const isFetch = ({ api, refusal }: Exchange): boolean => api === 'Fetch' && refu
 export function lastFetches({ exchanges }: RecentClient): readonly Exchange[] {
   const last = new Map<string, Exchange>()
   for (const each of exchanges) if (isFetch(each)) last.set(each.connection.id, each)
-  return [...last.values()].filter(({ outcome }) => outcome !== 'closed').sort((a, b) => a.number - b.number)
+  return [...last.values()]
+    .filter(({ outcome }) => outcome !== 'closed')
+    .sort((a, b) => a.number - b.number)
 }
 
 /** Returns how long the broker may delay a request while waiting for records. */

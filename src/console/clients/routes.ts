@@ -30,7 +30,9 @@ export function clientsRoutes(): readonly Route<ConsoleContext>[] {
         const input = await inputOf(context)
         const fetch = input.exchanges.find(({ number }) => number === Number(params.number))
         if (fetch?.api !== 'Fetch')
-          throw notFound(`Request ${params.number} is not a Fetch request that was captured since the last gap`)
+          throw notFound(
+            `Request ${params.number} is not a Fetch request that was captured since the last gap`,
+          )
         return { findings: await view.whyEmpty(fetch, input) }
       },
     }),

@@ -51,9 +51,7 @@ function inferPrevious({ captured, joined, generation }: Round): Round | undefin
   )
   const left = captured.flatMap(leavingMemberIds)
   const before = [...joined].filter(([memberId]) => !newMembers.has(memberId))
-  const gone = left.map(
-    (memberId) => [memberId, {}] as const,
-  )
+  const gone = left.map((memberId) => [memberId, {}] as const)
   return {
     generation: generation - 1,
     captured: [],
@@ -223,7 +221,9 @@ function secondRoundCause(
     return revoked.length === 0 ? [] : `${name(memberId)} revoked ${listText(revoked)}`
   })
   if (revocations.length === 0) return []
-  return [`Second round of a cooperative rebalance (KIP-429): ${listText(revocations.sort(inOrder))}.`]
+  return [
+    `Second round of a cooperative rebalance (KIP-429): ${listText(revocations.sort(inOrder))}.`,
+  ]
 }
 
 function rejoinCause(

@@ -214,7 +214,9 @@ class Group {
     )
     for (const [memberId] of gone) this.#members.delete(memberId)
     if (gone.length === 0) {
-      return this.rounds.length === 0 ? [] : ['The coordinator started a new epoch. The captured requests do not show why.']
+      return this.rounds.length === 0
+        ? []
+        : ['The coordinator started a new epoch. The captured requests do not show why.']
     }
     return gone.map(([memberId, { lastMs }]) => {
       const name = this.names.get(memberId)
@@ -264,7 +266,10 @@ function rebalanceOf(round: Round, names: ReadonlyMap<string, string>): Rebalanc
           fate: after.has(memberId) ? (before.has(memberId) ? 'stayed' : 'came') : 'left',
           before: before.has(memberId) ? before.get(memberId) : [],
           after: after.has(memberId) ? after.get(memberId) : [],
-          retained: before.has(memberId) && after.has(memberId) ? intersection(before.get(memberId), after.get(memberId)) : [],
+          retained:
+            before.has(memberId) && after.has(memberId)
+              ? intersection(before.get(memberId), after.get(memberId))
+              : [],
         }),
       )
       .sort(byName),

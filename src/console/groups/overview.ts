@@ -1,13 +1,13 @@
 import type { Brokers } from '../../client/brokers.js'
 import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.js'
 import { yieldToEventLoop } from '../../env/time/scheduler.js'
+import type { Finding } from '../../observe/diagnosis/finding.js'
 import {
   type GroupDetail,
   groupDetails,
   type ReadPartition,
   type ShareStateLookup,
 } from '../../observe/diagnosis/group-detail.js'
-import type { Finding } from '../../observe/diagnosis/finding.js'
 import { lacksCoordinator } from '../../observe/inspect/coordinators.js'
 import { broadcast } from '../../observe/inspect/offsets.js'
 import { ListGroupsRequest, ListGroupsResponse } from '../../protocol/schema/list-groups.js'

@@ -22,7 +22,9 @@ export function rebalancesOf(
   // The group can change in a gap, so each period between gaps is reconstructed separately.
   const ends = [...gaps.map(({ after }) => after), Infinity]
   return ends
-    .map((end, i) => captured.filter(({ exchange }) => exchange > (ends[i - 1] ?? 0) && exchange <= end))
+    .map((end, i) =>
+      captured.filter(({ exchange }) => exchange > (ends[i - 1] ?? 0) && exchange <= end),
+    )
     .flatMap((period) => [...classicRebalances(period), ...consumerRebalances(period, topics)])
     .sort((a, b) => b.startedMs - a.startedMs)
     .slice(0, MAX_REBALANCES)

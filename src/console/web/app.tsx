@@ -1,9 +1,9 @@
-import { useCapture } from './inspector/capture.js'
 import { useEffect } from 'preact/hooks'
 import type { About } from '../about.js'
 import { get, useQuery } from './api.js'
 import { ErrorAlert } from './components/display.js'
 import { ClusterFaults } from './faults/cluster-faults.js'
+import { useCapture } from './inspector/capture.js'
 import { linkTo, useLocation } from './location.js'
 import { type Page, pages } from './pages.js'
 

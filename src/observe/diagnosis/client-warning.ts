@@ -1,4 +1,4 @@
-/** Client behaviour that can lose or duplicate records, or stall a consumer. */
+/** Duplicated, aborted or repeatedly fetched records that the journal shows. */
 export interface ClientWarning {
   readonly kind:
     | 'retry-without-idempotence'
@@ -8,7 +8,7 @@ export interface ClientWarning {
     | 'consumer-loop'
   /** The client or group, and the topic. There is one warning for each kind and subject. */
   readonly subject: string
-  /** The behaviour, its risk and the remedy. */
+  /** The observation and, if the evidence proves its cause, the remedy. */
   readonly message: string
   /** The requests that show the behaviour, with their numbers in the journal. */
   readonly evidence: readonly { readonly number: number; readonly text: string }[]

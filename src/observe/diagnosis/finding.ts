@@ -14,7 +14,7 @@ export const FINDING_TONES = {
   'offset-deleted': 'warn',
   'delivery-limit': 'warn',
   'no-members': 'info',
-  'rebalancing': 'info',
+  rebalancing: 'info',
   'repeated-joins': 'info',
   'not-fetching': 'info',
   'open-transaction': 'info',

@@ -1,6 +1,6 @@
-import { bySeverity, type Finding, finding } from './finding.js'
 import type { Exchange } from '../../wire/capture/exchange.js'
 import { counted, formatDuration } from '../../wire/format.js'
+import { bySeverity, type Finding, finding } from './finding.js'
 import type { GroupDetail, ReadPartition } from './group-detail.js'
 import { groupExchanges } from './group-exchanges.js'
 import type { GroupTraffic } from './group-traffic.js'
@@ -17,7 +17,11 @@ export function diagnoseGroup(group: GroupDetail, traffic: GroupTraffic): readon
   const findings = [...membershipFindings(group, traffic), ...failedRequests(group, traffic)]
   if (group.type !== 'share') {
     const { partitions } = group
-    findings.push(...openTransactions(partitions), ...withoutCommittedOffset(partitions), ...skewedPartitions(partitions))
+    findings.push(
+      ...openTransactions(partitions),
+      ...withoutCommittedOffset(partitions),
+      ...skewedPartitions(partitions),
+    )
   }
   return findings.sort(bySeverity)
 }
@@ -109,8 +113,15 @@ function pendingRebalance({ group, traffic, nameOf }: DiagnosisContext): readonl
   const memberNames = listText(missing.map(({ memberId }) => nameOf(memberId)))
   const waitMs = traffic.nowMs - first.atMs
   const state = `The group is rebalancing, and ${first.clientId} has waited ${formatDuration(waitMs)} to join.`
-  const text = missing.length === 0 ? state : `${state} The capture has no pending JoinGroup request from ${memberNames}.`
-  return [finding(waitMs < INACTIVE_MS ? 'rebalancing' : 'long-rebalance', text, { exchange: first.number })]
+  const text =
+    missing.length === 0
+      ? state
+      : `${state} The capture has no pending JoinGroup request from ${memberNames}.`
+  return [
+    finding(waitMs < INACTIVE_MS ? 'rebalancing' : 'long-rebalance', text, {
+      exchange: first.number,
+    }),
+  ]
 }
 
 /** Reports client ids with which members repeatedly join and leave. */
@@ -138,7 +149,9 @@ function repeatedJoins({ group, traffic }: DiagnosisContext): readonly Finding[]
     const here = group.members.filter((each) => each.clientId === clientId).length
     if (size - here < MIN_REJOINS) return []
     const text = `${clientId} has joined the group ${size} times within ${formatDuration(traffic.nowMs - joining[0]!.atMs)}.`
-    return [finding('repeated-joins', text, { clientId, see: ['groups', group.groupId, 'rebalances'] })]
+    return [
+      finding('repeated-joins', text, { clientId, see: ['groups', group.groupId, 'rebalances'] }),
+    ]
   })
 }
 
@@ -163,10 +176,14 @@ function notFetching({ group, traffic, nameOf }: DiagnosisContext): readonly Fin
     const commit = requests.findLast(({ api }) => api === 'OffsetCommit')
     const sentences = [
       `${nameOf(memberId)} has not fetched in the last ${formatDuration(idleMs)}, and its group has not committed the end of ${listText(behind.map(partitionName))}.`,
-      heartbeat ? `Its last heartbeat was ${ago(traffic, heartbeat)}.` : 'It sent no heartbeat in that time.',
+      heartbeat
+        ? `Its last heartbeat was ${ago(traffic, heartbeat)}.`
+        : 'It sent no heartbeat in that time.',
       ...(commit ? [`Its last OffsetCommit request was ${ago(traffic, commit)}.`] : []),
     ]
-    return [finding('not-fetching', sentences.join(' '), { members: [memberId], exchange: last?.number })]
+    return [
+      finding('not-fetching', sentences.join(' '), { members: [memberId], exchange: last?.number }),
+    ]
   })
 }
 
@@ -195,9 +212,17 @@ function withoutAssignment({ group, nameOf }: DiagnosisContext): readonly Findin
   const topics = new Set(idle.flatMap(({ subscription }) => subscription))
   const count = partitions.filter(({ topic }) => topics.has(topic)).length
   if (count === 0) {
-    return [finding('missing-topic', `${start}: the cluster's metadata does not list ${listText([...topics])}.`, links)]
+    return [
+      finding(
+        'missing-topic',
+        `${start}: the cluster's metadata does not list ${listText([...topics])}.`,
+        links,
+      ),
+    ]
   }
-  const subscriptions = new Set(members.map(({ subscription }) => subscription.toSorted().join(', ')))
+  const subscriptions = new Set(
+    members.map(({ subscription }) => subscription.toSorted().join(', ')),
+  )
   let detail = ''
   if (subscriptions.size > 1) {
     detail = `. The members subscribe to different topics (${listText([...subscriptions])})`
@@ -208,7 +233,9 @@ function withoutAssignment({ group, nameOf }: DiagnosisContext): readonly Findin
 }
 
 function withoutCommittedOffset(partitions: readonly ReadPartition[]): readonly Finding[] {
-  const unread = partitions.filter((each) => each.owner !== null && each.committed === null && hasMore(each))
+  const unread = partitions.filter(
+    (each) => each.owner !== null && each.committed === null && hasMore(each),
+  )
   if (unread.length === 0) return []
   const text = `No offset is committed for ${listText(unread.map(partitionName))}. Without one, auto.offset.reset decides where a consumer starts.`
   return [finding('no-committed-offset', text)]
@@ -251,7 +278,9 @@ function sharingFindings({ group, nameOf }: DiagnosisContext): readonly Finding[
   for (const { memberId, records, forMs, leftMs } of holdings) {
     if (forMs < INACTIVE_MS) continue
     const text = `${nameOf(memberId)} has held ${counted(records, 'record')} for ${formatDuration(forMs)} without acknowledging. The acquisition lock expires in ${formatDuration(leftMs)}, and other members can then acquire the records.`
-    found.push(finding('records-held', text, { members: [memberId], see: ['groups', groupId, 'records'] }))
+    found.push(
+      finding('records-held', text, { members: [memberId], see: ['groups', groupId, 'records'] }),
+    )
   }
   const without = members.filter((each) => holdings.every((one) => one.memberId !== each.memberId))
   if (holdings.length > 0 && available === 0 && without.length > 0) {

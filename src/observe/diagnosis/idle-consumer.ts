@@ -1,7 +1,7 @@
 import { nearestName } from '../../metadata/config/nearest-name.js'
 import type { TopicPartition } from '../inspect/offsets.js'
-import type { GroupDetail, ReadPartition } from './group-detail.js'
 import { type Finding, finding } from './finding.js'
+import type { GroupDetail, ReadPartition } from './group-detail.js'
 import { listText } from './rebalance.js'
 import type { PartitionState, TopicStates } from './topic-state.js'
 import type { BlockedPartition } from './transactions.js'
@@ -75,7 +75,11 @@ function openTransaction(at: PartitionPosition, { heldBack }: ClusterState): Fin
   const text = `There are records in ${nameOf(at)} from offset ${at.lastStableOffset}, but ${transaction} is still open there, and this client reads committed records only (\`isolation.level=read_committed\`).`
   const links = { see: ['transactions'] }
   if (by?.isHanging) {
-    return finding('hanging-transaction', `${text} It is a hanging transaction, unknown to the coordinator, so you must abort it.`, links)
+    return finding(
+      'hanging-transaction',
+      `${text} It is a hanging transaction, unknown to the coordinator, so you must abort it.`,
+      links,
+    )
   }
   return finding('open-transaction', text, links)
 }
@@ -92,8 +96,7 @@ function atTheEnd(
   const withRecords = positions.filter((each) => countIn([each]) > 0)
   if (withRecords.length === 0) return [elsewhere(topic, positions, all)]
   const isAborted = (at: PartitionPosition) =>
-    reader.isCommittedOnly &&
-    aborted.some((each) => isSame(each, at))
+    reader.isCommittedOnly && aborted.some((each) => isSame(each, at))
   const [abortedOnly, readable] = [
     withRecords.filter(isAborted),
     withRecords.filter((at) => !isAborted(at)),
@@ -121,7 +124,11 @@ function emptyTopic(topic: string, all: readonly PartitionState[], topics: Topic
 }
 
 /** Reports that the topic's records are in partitions that the consumer does not fetch. */
-function elsewhere(topic: string, positions: readonly PartitionPosition[], all: readonly PartitionState[]): Finding {
+function elsewhere(
+  topic: string,
+  positions: readonly PartitionPosition[],
+  all: readonly PartitionState[],
+): Finding {
   const others = all.filter((each) => countIn([each]) > 0)
   const text = `The client fetches ${namesOf(positions)}, which ${positions.length === 1 ? 'is' : 'are'} empty. The records of \`${topic}\` are in ${namesOf(others)}.`
   return finding('records-elsewhere', text, { see: ['topics', topic] })
@@ -152,11 +159,16 @@ const END_TEXTS = {
 type EndRule = keyof typeof END_TEXTS
 
 /** Reports how the consumer reached the end of partitions that have records. */
-function afterAllRecords(positions: readonly PartitionPosition[], { groups }: Reader): readonly Finding[] {
+function afterAllRecords(
+  positions: readonly PartitionPosition[],
+  { groups }: Reader,
+): readonly Finding[] {
   const found = new Map<string, { readonly rule: EndRule; readonly all: EndPosition[] }>()
   for (const position of positions) {
     const readers = groups.flatMap(({ groupId, partitions }) =>
-      partitions.filter((each) => each.owner !== null && isSame(each, position)).map((each) => ({ ...each, groupId })),
+      partitions
+        .filter((each) => each.owner !== null && isSame(each, position))
+        .map((each) => ({ ...each, groupId })),
     )
     // A Fetch names no group, so the position is ambiguous if several groups share the client id.
     if (readers.length > 1) continue
@@ -170,7 +182,11 @@ function afterAllRecords(positions: readonly PartitionPosition[], { groups }: Re
   }
   return [...found.values()].map(({ rule, all }) => {
     const { groupId } = all[0]!
-    return finding(rule, END_TEXTS[rule](all), groupId === undefined ? {} : { see: ['groups', groupId] })
+    return finding(
+      rule,
+      END_TEXTS[rule](all),
+      groupId === undefined ? {} : { see: ['groups', groupId] },
+    )
   })
 }
 

@@ -1,4 +1,5 @@
 // Reduces journal entries to the writes, deliveries and commits of each partition.
+
 import { fetchingReplica } from '../../protocol/fetch-replica.js'
 import { batchSize, HEADER_SIZE, MAGIC_V2, magic } from '../../protocol/records/batch.js'
 import type { FetchRequest, FetchResponse } from '../../protocol/schema/fetch.js'
@@ -7,6 +8,7 @@ import type {
   OffsetCommitResponse,
 } from '../../protocol/schema/offset-commit.js'
 import type { ProduceRequest, ProduceResponse } from '../../protocol/schema/produce.js'
+import { appliedResponse } from '../journal.js'
 import type { JournalEntry } from '../journal-entry.js'
 
 interface PartitionEvent {
@@ -15,23 +17,30 @@ interface PartitionEvent {
   readonly topic: string
   /** The topic and partition, as `orders-0`. */
   readonly place: string
+  /** The successful EndTxn request of its transaction, if it has one in the journal. */
+  readonly end: JournalEntry | undefined
 }
 
 export interface Write extends PartitionEvent {
   readonly type: 'write'
   /** The start of the batch, including its header. */
   readonly batch: Buffer
-  readonly transactionalId: string | null
-  /** Undefined unless the response has no error. */
+  /** Undefined unless the batch was appended. */
   readonly baseOffset: number | undefined
+  /** Whether the response to the client reported the append. */
+  readonly isAcknowledged: boolean
 }
 
 export interface Delivery extends PartitionEvent {
   readonly type: 'delivery'
   /** Undefined if the request that set it is no longer in the journal. */
   readonly fetchOffset: number | undefined
+  /** The offset that the connection requested next, if any. */
+  nextOffset?: number
   readonly highWatermark: number
   readonly isReadCommitted: boolean
+  /** Whether the response lists aborted transactions, whose records the consumer skips. */
+  readonly hasAborted: boolean
   /** The first batches, each starting with a complete header. */
   readonly batches: readonly Buffer[]
 }
@@ -54,17 +63,30 @@ type Locate = (
   partition: number,
 ) => PartitionEvent
 
+/** A connection's fetch offset in a partition, and the latest delivery from that offset. */
+interface Position {
+  readonly fetchOffset: number
+  delivery?: Delivery
+}
+
 /** Returns the events in the order of their requests. A fetch counts at the time of its response. */
 export function journalEvents(
   entries: readonly JournalEntry[],
   topicName: TopicNameLookup,
 ): readonly JournalEvent[] {
   /** An incremental fetch omits the partitions whose offset has not changed. */
-  const positions = new Map<string, number>()
+  const positions = new Map<string, Position>()
+  const ends = transactionEnds(entries)
   const events = entries.flatMap((entry): readonly JournalEvent[] => {
     const locate: Locate = (name, id, partition) => {
       const topic = name || (topicName(id ?? '') ?? `${id}`)
-      return { entry, client: entry.clientId || '(no id)', topic, place: `${topic}-${partition}` }
+      return {
+        entry,
+        client: entry.clientId || '(no id)',
+        topic,
+        place: `${topic}-${partition}`,
+        end: ends.get(entry),
+      }
     }
     if (entry.api === 'Produce') return writes(entry, locate)
     if (entry.api === 'Fetch') return deliveries(entry, locate, positions)
@@ -75,23 +97,47 @@ export function journalEvents(
   return events.sort((a, b) => timeOf(a) - timeOf(b))
 }
 
-export const timeOf = ({ type, entry }: JournalEvent): number =>
+const timeOf = ({ type, entry }: JournalEvent): number =>
   entry.monotonicMs + (type === 'delivery' ? (entry.durationMs ?? 0) : 0)
 
-function writes({ request, response }: JournalEntry, locate: Locate): readonly Write[] {
-  const { topicData, transactionalId } = request as ProduceRequest
+/** Maps the requests of each transaction to its successful EndTxn request. */
+function transactionEnds(
+  entries: readonly JournalEntry[],
+): ReadonlyMap<JournalEntry, JournalEntry> {
+  const ends = new Map<JournalEntry, JournalEntry>()
+  const next = new Map<unknown, JournalEntry>()
+  for (const entry of entries.toReversed()) {
+    const { transactionalId: id } = entry.request
+    if (entry.api === 'InitProducerId') next.delete(id)
+    else if (entry.api === 'EndTxn' && appliedResponse(entry)?.errorCode === 0) next.set(id, entry)
+    else if (next.has(id)) ends.set(entry, next.get(id)!)
+  }
+  return ends
+}
+
+function baseOffsetsIn(
+  response: JournalEntry['response'],
+  locate: Locate,
+): ReadonlyMap<string, number> {
   const offsets = new Map<string, number>()
   for (const each of (response as ProduceResponse | undefined)?.responses ?? []) {
     for (const { index, errorCode, baseOffset } of each.partitionResponses) {
       if (!errorCode) offsets.set(locate(each.name, each.topicId, index).place, baseOffset)
     }
   }
-  return topicData.flatMap(({ name, topicId, partitionData }) =>
+  return offsets
+}
+
+function writes(entry: JournalEntry, locate: Locate): readonly Write[] {
+  const appended = baseOffsetsIn(appliedResponse(entry), locate)
+  const acknowledged = baseOffsetsIn(entry.response, locate)
+  return (entry.request as ProduceRequest).topicData.flatMap(({ name, topicId, partitionData }) =>
     partitionData.flatMap(({ index, records }) => {
       const [batch] = batchesIn(records)
       if (batch === undefined) return []
       const at = locate(name, topicId, index)
-      return { type: 'write', ...at, batch, transactionalId, baseOffset: offsets.get(at.place) }
+      const isAcknowledged = acknowledged.has(at.place)
+      return { type: 'write', ...at, batch, baseOffset: appended.get(at.place), isAcknowledged }
     }),
   )
 }
@@ -99,23 +145,37 @@ function writes({ request, response }: JournalEntry, locate: Locate): readonly W
 function deliveries(
   { request, response, connection }: JournalEntry,
   locate: Locate,
-  positions: Map<string, number>,
+  positions: Map<string, Position>,
 ): readonly Delivery[] {
   const fetch = request as FetchRequest
   if (fetchingReplica(fetch) >= 0) return []
   for (const { topic, topicId, partitions } of fetch.topics) {
     for (const { partition, fetchOffset } of partitions) {
-      positions.set(`${connection} ${locate(topic, topicId, partition).place}`, fetchOffset)
+      const key = `${connection} ${locate(topic, topicId, partition).place}`
+      const { delivery } = positions.get(key) ?? {}
+      if (delivery !== undefined) delivery.nextOffset = fetchOffset
+      positions.set(key, { fetchOffset })
     }
   }
   const isReadCommitted = fetch.isolationLevel === 1
   return ((response as FetchResponse | undefined)?.responses ?? []).flatMap((each) =>
-    each.partitions.flatMap(({ partitionIndex, highWatermark, records }) => {
+    each.partitions.flatMap(({ partitionIndex, highWatermark, records, abortedTransactions }) => {
       const batches = batchesIn(records)
       if (batches.length === 0) return []
       const at = locate(each.topic, each.topicId, partitionIndex)
-      const fetchOffset = positions.get(`${connection} ${at.place}`)
-      return { type: 'delivery', ...at, fetchOffset, highWatermark, isReadCommitted, batches }
+      const position = positions.get(`${connection} ${at.place}`)
+      const { fetchOffset } = position ?? {}
+      const delivery: Delivery = {
+        type: 'delivery',
+        ...at,
+        fetchOffset,
+        highWatermark,
+        isReadCommitted,
+        hasAborted: !!abortedTransactions?.length,
+        batches,
+      }
+      if (position !== undefined) position.delivery = delivery
+      return delivery
     }),
   )
 }

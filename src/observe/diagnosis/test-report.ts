@@ -1,7 +1,7 @@
 import type { Clocks, Timer } from '../../env/time/clock.js'
 import { nearestName } from '../../metadata/config/nearest-name.js'
-import { isBrokerClientId } from '../../wire/capture/inter-broker.js'
 import type { CaptureWindow } from '../../wire/capture/exchange.js'
+import { isBrokerClientId } from '../../wire/capture/inter-broker.js'
 import { counted, formatDuration, listed, placed } from '../../wire/format.js'
 import { groupIds } from '../inspect/groups.js'
 import type { ShareDeliveries } from '../inspect/share-deliveries.js'
@@ -16,7 +16,7 @@ import { GroupTraffic } from './group-traffic.js'
 import { ROUTINE_ERRORS } from './routine-errors.js'
 import { shareStateOf } from './share-state.js'
 import type { TopicReads } from './topic-reads.js'
-import { topicStates } from './topic-state.js'
+import { countRecords, topicStates } from './topic-state.js'
 
 /** Maximum number of lines per section, and of characters per line. */
 const MAX_LINES = 10
@@ -175,17 +175,19 @@ async function unreadTopics(source: ReportSource): Promise<readonly string[]> {
     count: partitions.reduce((sum, each) => sum + each.highWatermark - each.logStartOffset, 0),
   }))
   const empty = counts.filter(({ count }) => count === 0).map(({ name }) => name)
-  return counts
+  const lines = counts
     .filter(({ name, count }) => {
       const topic = topicsByName.get(name)
       // The schema registry reads its topic in-process.
       return count > 0 && topic !== undefined && !source.reads.has(topic) && name !== '_schemas'
     })
-    .map(({ name, count }, index) => {
+    .map(async ({ name, count }, index) => {
+      const exact = index < MAX_LINES ? await countRecords(running, topics.get(name)!) : undefined
       const similar = index < MAX_LINES ? nearestName(name, empty) : undefined
       const hint = similar === undefined ? '' : `. The similar topic ${similar} is empty.`
-      return `${name}: ${counted(count, 'record')}${hint}`
+      return `${name}: ${exact === undefined ? 'up to ' : ''}${counted(exact ?? count, 'record')}${hint}`
     })
+  return Promise.all(lines)
 }
 
 function warnings({ requests, running }: ReportSource): readonly string[] {

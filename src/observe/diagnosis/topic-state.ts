@@ -69,3 +69,27 @@ export class AbortedPartitions {
     return isAborted
   }
 }
+
+/** Counts records, without markers and compacted offsets; undefined if there are too many offsets. */
+export async function countRecords(
+  brokers: Brokers,
+  partitions: readonly PartitionState[],
+): Promise<number | undefined> {
+  const size = partitions.reduce((sum, each) => sum + each.highWatermark - each.logStartOffset, 0)
+  if (size > MAX_SCANNED_OFFSETS) return undefined
+  let count = 0
+  for (const { topic, partition, logStartOffset, highWatermark: endOffset } of partitions) {
+    const range = {
+      topic,
+      partition,
+      logStartOffset,
+      endOffset,
+      isolation: 'read_uncommitted',
+    } as const
+    await readRecords(brokers.leader(topic, partition), range, () => {
+      count++
+      return true
+    })
+  }
+  return count
+}

@@ -6,6 +6,10 @@ import {
   DescribeProducersRequest,
   DescribeProducersResponse,
 } from '../../protocol/schema/describe-producers.js'
+import {
+  ListTransactionsRequest,
+  ListTransactionsResponse,
+} from '../../protocol/schema/list-transactions.js'
 import { lacksCoordinator } from '../inspect/coordinators.js'
 import { describeGroup, groupIds } from '../inspect/groups.js'
 import {
@@ -80,14 +84,13 @@ export async function transactionsOverview(brokers: Brokers): Promise<Transactio
     partitionOffsets(brokers, places),
   ])
   const isCoordinatorMissing = await lacksCoordinator(brokers, TRANSACTION_STATE_TOPIC)
+  const suspects = isCoordinatorMissing ? [] : withoutTransaction(found, transactions)
+  const hanging = await confirmHanging(brokers, suspects)
   const ids = new Map(transactions.map((each) => [each.producerId, each.transactionalId]))
   const producers = found.toSorted(byTopicPartition).map((each) => ({
     ...each,
     transactionalId: ids.get(each.producerId) ?? null,
-    isHanging:
-      !isCoordinatorMissing &&
-      each.transactionStart !== null &&
-      !transactions.some((one) => covers(one, each)),
+    isHanging: hanging.has(keyOf(each)),
   }))
   const unstable = [...places].flatMap(([topic, partitions]) =>
     partitions.flatMap((partition) => {
@@ -115,6 +118,39 @@ export async function transactionsOverview(brokers: Brokers): Promise<Transactio
 async function reachableTransactions({ clients }: Brokers): Promise<readonly TransactionView[]> {
   const views = await broadcast(clients, (client) => transactionViews({ clients: [client] }))
   return views.flat().sort((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1))
+}
+
+const withoutTransaction = (
+  producers: readonly Found[],
+  transactions: readonly TransactionView[],
+) =>
+  producers.filter(
+    (each) => each.transactionStart !== null && !transactions.some((one) => covers(one, each)),
+  )
+
+const keyOf = ({ topic, partition, producerId, transactionStart }: Found): string =>
+  `${topic} ${partition} ${producerId} ${transactionStart}`
+
+/**
+ * Returns the keys of the transactions that are open both before and after all coordinators report
+ * that they do not know them. Others have just started or ended, or their coordinator is unavailable.
+ */
+async function confirmHanging(
+  brokers: Brokers,
+  suspects: readonly Found[],
+): Promise<ReadonlySet<string>> {
+  if (suspects.length === 0 || (await isCoordinatorLoading(brokers))) return new Set()
+  const unknown = withoutTransaction(suspects, await reachableTransactions(brokers))
+  const stillOpen = new Set((await activeProducers(brokers, groupByTopic(unknown))).map(keyOf))
+  return new Set(unknown.map(keyOf).filter((key) => stillOpen.has(key)))
+}
+
+async function isCoordinatorLoading(brokers: Brokers): Promise<boolean> {
+  const request = { stateFilters: [], producerIdFilters: [] }
+  const responses = await broadcast(brokers.clients, (client) =>
+    client.send(ListTransactionsRequest, ListTransactionsResponse, 0, request),
+  )
+  return responses.some(({ errorCode }) => errorCode !== ErrorCode.NONE)
 }
 
 async function withReaders(

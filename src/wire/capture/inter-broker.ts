@@ -1,6 +1,6 @@
+import { hasVersion } from '../../protocol/codec/message.js'
 import { fetchingReplica } from '../../protocol/fetch-replica.js'
 import { FetchRequest } from '../../protocol/schema/fetch.js'
-import { hasVersion } from '../../protocol/codec/message.js'
 import { readRequest } from '../explain/story/reading.js'
 import type { Exchange } from './exchange.js'
 

@@ -1,9 +1,9 @@
-import { hasVersion } from '../../protocol/codec/message.js'
 import type { Annotation, AnnotationType } from '../../protocol/annotate/annotation.js'
 import { annotateRequest, annotateResponse } from '../../protocol/annotate/frame.js'
 import { type Api, apis } from '../../protocol/apis.js'
 import { type Fields, structFields } from '../../protocol/codec/field.js'
 import { type AnyMessage, includes } from '../../protocol/codec/index.js'
+import { hasVersion } from '../../protocol/codec/message.js'
 import { METADATA_TOPIC, METADATA_TOPIC_ID } from '../../protocol/metadata-topic.js'
 import { type IsSecret, secretsOf } from '../explain/secrets.js'
 

@@ -1,10 +1,10 @@
-import { CaptureGaps } from '../inspector/capture.js'
-import type { CaptureGap } from '../../../wire/capture/exchange.js'
 import { useState } from 'preact/hooks'
 import type { Rebalance } from '../../../observe/diagnosis/rebalance.js'
+import type { CaptureGap } from '../../../wire/capture/exchange.js'
 import { get, useQuery } from '../api.js'
 import { EmptyState, ErrorAlert } from '../components/display.js'
 import { formatDuration, formatTime } from '../components/format.js'
+import { CaptureGaps } from '../inspector/capture.js'
 import { Sequence } from './sequence.js'
 
 const POLL_MS = 1000

@@ -91,7 +91,12 @@ function waiting({ request, exchange }: DecodedFetch): Partial<Summary> {
   }
 }
 
-function describeEmptyRequest({ request, response, exchange, background }: DecodedFetch): Partial<Summary> {
+function describeEmptyRequest({
+  request,
+  response,
+  exchange,
+  background,
+}: DecodedFetch): Partial<Summary> {
   if (exchange.errors.length > 0) return {}
   const count = response!.responses.flatMap(({ partitions }) => partitions).length
   if (request.sessionEpoch > 0 && count === 0 && background.fetched?.(exchange) === undefined) {
@@ -116,7 +121,10 @@ function outcomeOf(
   if (partitionResponse !== undefined && partitionResponse.errorCode !== ErrorCode.NONE) {
     return failed(errorName(partitionResponse.errorCode), requested)
   }
-  const counts = countRecords(partitionResponse?.records ?? null, partitionResponse?.abortedTransactions ?? [])
+  const counts = countRecords(
+    partitionResponse?.records ?? null,
+    partitionResponse?.abortedTransactions ?? [],
+  )
   if (counts.all > 0) return received(counts)
   const { highWatermark = -1, lastStableOffset = -1 } = partitionResponse ?? requested
   const { fetchOffset } = requested

@@ -21,7 +21,10 @@ export interface RecordCounts {
 /** @param abortedTransactions from a Fetch response; each lasts until its producer's next marker */
 export function countRecords(
   records: Buffer | null,
-  abortedTransactions: readonly { readonly producerId: number; readonly firstOffset: number }[] = [],
+  abortedTransactions: readonly {
+    readonly producerId: number
+    readonly firstOffset: number
+  }[] = [],
 ): RecordCounts {
   const counts = { all: 0, control: 0, aborted: 0 }
   if (records === null) return counts

@@ -30,7 +30,8 @@ export const streamsSummarizer = summarizer(
     const causes = (status ?? []).map(({ statusDetail }) => statusDetail)
     if (activeTasks === null) {
       const isWarned = causes.length > 0
-      const result = isWarned && memberEpoch === 0 ? 'assigned no tasks yet' : 'assignment unchanged'
+      const result =
+        isWarned && memberEpoch === 0 ? 'assigned no tasks yet' : 'assignment unchanged'
       return { action, result, tone: isWarned ? 'warn' : 'quiet', causes }
     }
     const spare = [...namesOf(standbyTasks), ...namesOf(warmupTasks)]

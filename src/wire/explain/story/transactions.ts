@@ -48,7 +48,9 @@ const addPartitions = summarizer(
       partitions.map((each) => placed(name, each)),
     )
     if (transactions.length > 0 && transactions.every(({ verifyOnly }) => verifyOnly)) {
-      return { action: `verifies that transaction ${listed(ids)} includes ${listed(partitionNames)}` }
+      return {
+        action: `verifies that transaction ${listed(ids)} includes ${listed(partitionNames)}`,
+      }
     }
     return { action: `adds ${listed(partitionNames)} to transaction ${listed(ids)}` }
   },

@@ -1,0 +1,63 @@
+import { isControl } from '../../../protocol/records/index.js'
+import type { JournalEntry } from '../../journal-entry.js'
+import type { ClientWarning } from '../client-warning.js'
+import { type Events, evidenceOf, groupBy, groupsByClient } from './evidence.js'
+
+/** Number of deliveries of one offset that count as a loop. */
+const LOOP_DELIVERIES = 5
+
+/** Counts each client id's rebalances as an existing member, after which it fetches again. */
+function rejoinsByClient(entries: readonly JournalEntry[]): ReadonlyMap<string | null, number> {
+  const members = new Set<unknown>()
+  const counts = new Map<string | null, number>()
+  for (const { api, clientId, request } of entries) {
+    if (api !== 'SyncGroup') continue
+    if (members.has(request.memberId)) counts.set(clientId, (counts.get(clientId) ?? 0) + 1)
+    members.add(request.memberId)
+  }
+  return counts
+}
+
+/** Finds a group that repeatedly receives a record and does not commit it. */
+export function* consumerLoops(
+  events: Events,
+  entries: readonly JournalEntry[],
+): Iterable<ClientWarning> {
+  const groupsOf = groupsByClient(entries)
+  const rejoins = rejoinsByClient(entries)
+  const committed = new Map<string, number>()
+  for (const each of events) {
+    if (each.type === 'commit') committed.set(`${each.place} ${each.groupId}`, each.offset)
+  }
+  const deliveries = events
+    .filter((each) => each.type === 'delivery')
+    .filter(({ entry }) => groupsOf.has(entry.clientId) && entry.faults.length === 0)
+    .filter(
+      ({ batches, hasAborted }) => !hasAborted && batches.some((batch) => !isControl(batch, 0)),
+    )
+  const latest = new Map(deliveries.map((each) => [`${each.place} ${each.client}`, each]))
+  for (const same of groupBy(
+    deliveries,
+    (each) => `${each.place} ${each.fetchOffset} ${each.client}`,
+  )) {
+    const last = same.at(-1)!
+    const { client, topic, place, fetchOffset, entry } = last
+    const groups = groupsOf.get(entry.clientId)!
+    const explained = groups.size - 1 + (rejoins.get(entry.clientId) ?? 0)
+    if (fetchOffset === undefined || same.length - explained < LOOP_DELIVERIES) continue
+    const offsets = [...groups].flatMap((groupId) => committed.get(`${place} ${groupId}`) ?? [])
+    // A consumer that never commits reads its partitions again after each start.
+    const isStuck =
+      offsets.length > 0
+        ? offsets.every((offset) => offset === fetchOffset)
+        : latest.get(`${place} ${client}`) === last &&
+          same.every(({ nextOffset = 0 }) => nextOffset <= fetchOffset)
+    if (!isStuck) continue
+    yield {
+      kind: 'consumer-loop',
+      subject: `${client} ${topic}`,
+      message: `Client ${client} fetched offset ${fetchOffset} of ${place} ${same.length} times, and its group has not committed a later offset.`,
+      evidence: evidenceOf(same[0]!, same[1]!, last),
+    }
+  }
+}
