@@ -414,6 +414,12 @@ export const parts = [
   },
   { name: 'wine', files: ['packaging/wine'], tools: ['wine', 'windows node'], timeoutSeconds: 600 },
   { name: 'labs-whole', files: ['integration/labs/labs'] },
+  {
+    name: 'diagnoses',
+    files: ['compat/diagnoses'],
+    tools: ['jdk', 'maven', 'kafka', 'go', 'python', 'confluent-kafka'],
+    timeoutSeconds: 900,
+  },
   { name: 'go', files: ['compat/go'], tools: ['go'], timeoutSeconds: 600 },
   {
     name: 'registry-go',

@@ -21,7 +21,7 @@ t.test('the Clients page explains why a consumer receives no records', async (t)
   await consumer.subscribe({ topic: 'orders' })
   await consumer.run({ eachMessage: async () => {} })
   const client = page.getByRole('listitem').filter({ hasText: 'All requests' })
-  const reason = 'started at the end of orders-0, after the 2 records there'
+  const reason = 'started at the end of orders-0, after the existing records'
   await client.getByText(reason).waitFor()
 
   await client.getByRole('link', { name: /^billing fetches orders-0 from offset 2/ }).click()
@@ -43,6 +43,9 @@ t.test('the Clients page lists warnings with their evidence', async (t) => {
 
   const page = await openPage(t, broker.controlUrl!)
   const text = await page.getByRole('list', { name: 'Warnings' }).textContent()
-  t.match(text, /^Client shop retried a write to orders.*Journal entry \d+: .* \(no response\)/)
+  t.match(
+    text,
+    /^Client shop retried .* orders-0 has its records twice.*Journal entry \d+: .* \(no response\)/,
+  )
   await screenshot(page, 'warnings')
 })

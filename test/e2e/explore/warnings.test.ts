@@ -1,8 +1,10 @@
 // Each risky behaviour next to its safe counterpart, with a real client.
+
 import { type Consumer, type EachMessagePayload, Kafka, logLevel, Partitioners } from 'kafkajs'
 import t, { type Test } from 'tap'
 import { type ClientWarning, startBroker } from '../../../src/index.js'
 import { samsa } from '../../support/samsa-command.js'
+import { until } from '../../support/until.js'
 
 async function setUp(t: Test) {
   const records = [{ value: 'a' }, { value: 'b' }, { value: 'c' }]
@@ -43,13 +45,17 @@ async function setUp(t: Test) {
     for (const { message } of warnings) t.ok(report.includes(message), 'it is in the test report')
     return warnings.map(({ kind }) => kind)
   }
-  return { broker, producer, consume, kinds }
+  return { broker, producer, consume, disconnect, kinds }
 }
 
 const RESULT = { topic: 'results', messages: [{ value: 'x' }] }
 const TRANSACTIONAL = { transactionalId: 'tx', idempotent: true, maxInFlightRequests: 1 }
-const commit = ({ topic, partition, message }: EachMessagePayload, consumer: Consumer, add = 1) =>
-  consumer.commitOffsets([{ topic, partition, offset: `${Number(message.offset) + add}` }])
+const commit = ({ topic, partition, message }: EachMessagePayload, consumer: Consumer) =>
+  consumer.commitOffsets([{ topic, partition, offset: `${Number(message.offset) + 1}` }])
+const offsetsOf = ({ topic, partition, message }: EachMessagePayload, add: number) => ({
+  consumerGroupId: 'billing',
+  topics: [{ topic, partitions: [{ partition, offset: `${Number(message.offset) + add}` }] }],
+})
 
 for (const isRisky of [true, false]) {
   const expected = (kind: ClientWarning['kind']) => (isRisky ? [kind] : [])
@@ -71,39 +77,57 @@ for (const isRisky of [true, false]) {
     )
   })
 
-  t.test(`${variant}: offsets and transactions`, async (t) => {
+  for (const kind of ['offsets-outside-transaction', 'commit-one-short'] as const) {
+    t.test(`${variant}: a restart, for ${kind}`, async (t) => {
+      const { broker, producer, consume, disconnect, kinds } = await setUp(t)
+      for (const last of ['c', 'd']) {
+        const sender = await producer(TRANSACTIONAL)
+        let processed = ''
+        await consume('orders', async (payload, consumer) => {
+          const transaction = await sender.transaction()
+          await transaction.send(RESULT)
+          const isOutside = isRisky && kind === 'offsets-outside-transaction'
+          if (!isOutside) await transaction.sendOffsets(offsetsOf(payload, isRisky ? 0 : 1))
+          await transaction.commit()
+          // The service stops between the two commits of its last record.
+          if (isOutside && `${payload.message.value}` !== last) await commit(payload, consumer)
+          processed = `${payload.message.value}`
+        })
+        await until(() => processed === last)
+        await disconnect()
+        await broker.produce('orders', [{ value: 'd' }])
+      }
+      t.same(await kinds(), expected(kind))
+    })
+  }
+
+  t.test(`${variant}: commits in both ways`, async (t) => {
     const { broker, producer, consume, kinds } = await setUp(t)
     const sender = await producer(TRANSACTIONAL)
     await consume('orders', async (payload, consumer) => {
       const transaction = await sender.transaction()
-      await transaction.send(RESULT)
-      const partitions = [{ partition: 0, offset: `${Number(payload.message.offset) + 1}` }]
-      const topics = [{ topic: 'orders', partitions }]
-      if (!isRisky) await transaction.sendOffsets({ consumerGroupId: 'billing', topics })
-      await transaction.commit()
+      await transaction.sendOffsets(offsetsOf(payload, 1))
       if (isRisky) await commit(payload, consumer)
+      await transaction.commit()
+      await commit(payload, consumer)
     })
-    await broker.waitForProcessed('billing', 'orders', { timeoutMs: 30_000 })
+    await until(() => broker.journal.entries({ api: 'OffsetCommit' }).length === (isRisky ? 6 : 3))
     t.same(await kinds(), expected('offsets-outside-transaction'))
   })
 
-  // The safe variant also commits one before the end, where the transaction marker is.
-  t.test(`${variant}: isolation`, async (t) => {
-    const { broker, producer, consume, kinds } = await setUp(t)
-    const transaction = await (await producer(TRANSACTIONAL)).transaction()
-    await transaction.send(RESULT)
-    await transaction.commit()
-    await consume('results', commit, { readUncommitted: isRisky })
-    await broker.waitForRequest('OffsetCommit')
-    t.same(await kinds(), expected('read-uncommitted'))
-  })
-
-  t.test(`${variant}: committed offset`, async (t) => {
-    const { broker, consume, kinds } = await setUp(t)
-    await consume('orders', (payload, consumer) => commit(payload, consumer, isRisky ? 0 : 1))
-    await broker.waitForCommit('billing', { topic: 'orders', offset: isRisky ? 2 : 3 })
-    t.same(await kinds(), expected('commit-one-short'))
-  })
+  for (const isWriteInJournal of [true, false]) {
+    t.test(`${variant}: read_uncommitted, write in the journal: ${isWriteInJournal}`, async (t) => {
+      const { broker, producer, consume, kinds } = await setUp(t)
+      const transaction = await (await producer(TRANSACTIONAL)).transaction()
+      await transaction.send(RESULT)
+      await (isRisky ? transaction.abort() : transaction.commit())
+      await until(async () => (await broker.transactions())[0]?.state.startsWith('Complete'))
+      if (!isWriteInJournal) broker.journal.clear()
+      await consume('results', commit, { readUncommitted: true })
+      await broker.waitForRequest('OffsetCommit')
+      t.same(await kinds(), expected('read-uncommitted'))
+    })
+  }
 
   t.test(`${variant}: failing handler`, async (t) => {
     const { consume, kinds } = await setUp(t)
@@ -119,3 +143,24 @@ for (const isRisky of [true, false]) {
     t.same(await kinds(), expected('consumer-loop'))
   })
 }
+
+t.test('a retry of a write that was not appended is harmless', async (t) => {
+  const { broker, producer, kinds } = await setUp(t)
+  const sender = await producer()
+  broker.faults.error('Produce', 'NOT_LEADER_OR_FOLLOWER').once()
+  await sender.send(RESULT)
+  broker.faults.disconnect('Produce', 'before').once()
+  await sender.send(RESULT)
+  t.same(await kinds(), [])
+})
+
+t.test('correct commits and a failure on the last record are only a loop', async (t) => {
+  const { consume, kinds } = await setUp(t)
+  let failures = 0
+  await consume('orders', async (payload, consumer) => {
+    if (payload.message.offset !== '2') return commit(payload, consumer)
+    throw new Error(`failure ${++failures}`)
+  })
+  await until(() => failures > 7)
+  t.same(await kinds(), ['consumer-loop'])
+})

@@ -12,7 +12,7 @@ import { Capture } from '../../../src/wire/capture/capture.js'
 import type { Exchange } from '../../../src/wire/capture/exchange.js'
 import { FetchSessions } from '../../../src/wire/explain/story/fetch-sessions.js'
 import { describeExchange } from '../../../src/wire/explain/story/story.js'
-import { assertMatch } from '../../support/assert-match.js'
+import { formatDuration } from '../../../src/wire/format.js'
 import { newPeer } from '../../support/broker/data-plane-fixture.js'
 import { requestFrame } from '../../support/network/server-fixture.js'
 import { ManualClock } from '../../support/storage/storage-fixture.js'
@@ -140,6 +140,8 @@ t.test('summarizes the records that a Fetch returns', async (t) => {
     records: [{ type: ControlRecordType.COMMIT, value: Buffer.alloc(0) }],
   })
   t.equal(got(marker), 'only transaction markers')
+  const abortedLater = { abortedTransactions: [{ producerId: 7, firstOffset: 43 }] }
+  t.equal(got(records(2, { producerId: 7 }), abortedLater), '2 records')
 })
 
 t.test('tracks partitions across a fetch session', async (t) => {
@@ -283,4 +285,37 @@ t.test('summarizes Kafka Streams task assignments', (t) => {
     causes: ['Source topics lines are missing.'],
   })
   t.end()
+})
+
+t.test('a fetch session is unknown after a missing request', async (t) => {
+  const { say } = talk()
+  say('Fetch', 11, reading(42, { sessionId: 0, sessionEpoch: 0 }), answering({}, { sessionId: 9 }))
+  const later = reading(0, { topics: [], sessionId: 9, sessionEpoch: 5 })
+  t.match(say('Fetch', 11, later).text, 'fetches incrementally in fetch session 9')
+})
+
+t.test('summarizes leaves, offset lookups and verifications as sentences', async (t) => {
+  const { say } = talk()
+  const leave = { groupId: 'j', memberId: 'm', memberEpoch: -1 }
+  t.equal(
+    say('ConsumerGroupHeartbeat', 1, leave, { errorCode: 0, memberEpoch: -1 }).text,
+    'test leaves group j: OK',
+  )
+  const partitions = [0, 1].map((partitionIndex) => ({
+    partitionIndex,
+    errorCode: 0,
+    timestamp: -1n,
+    offset: 7,
+  }))
+  const lookup = { replicaId: -1, topics: [{ name: 'a', partitions }] }
+  t.match(say('ListOffsets', 2, lookup, lookup).text, /a-1: offset 7 in a-0 and offset 7 in a-1$/)
+  const topics = [{ name: 'a', partitions: [0] }]
+  const transactions = [
+    { transactionalId: 'tx', producerId: 1, producerEpoch: 0, verifyOnly: true, topics },
+  ]
+  t.match(
+    say('AddPartitionsToTxn', 4, { transactions }).text,
+    'verifies that transaction tx includes a-0',
+  )
+  t.strictSame([1500, 858_600, 7_200_000].map(formatDuration), ['1.5 s', '14 min 19 s', '2 h'])
 })

@@ -64,7 +64,7 @@ t.test('diagnoses why consumers receive no records', async (t) => {
   assertMatch(t, left, [
     {
       groupId: 'left',
-      findings: [{ text: /has no members, so the remaining 15 records are not being consumed/ }],
+      findings: [{ text: /has no members, and a lag of 15/ }],
     },
   ])
 
@@ -84,9 +84,9 @@ t.test('diagnoses why consumers receive no records', async (t) => {
   await said(
     broker,
     'typo',
-    /^No records have been produced to `order` yet\. Did you mean `orders`/,
+    /^No records have been produced to `order-0` yet\. The similar topic `orders`/,
   )
-  await said(broker, 'again', /^Group `again` has read all/)
+  await said(broker, 'again', /^Group `again` has committed the end/)
   await Promise.any(
     ['one', 'two'].map((each) =>
       said(broker, each, /has no assigned partitions: 2 members share one/),
@@ -122,4 +122,28 @@ t.test('attributes errors to injected faults', async (t) => {
     /KAFKA_STORAGE_ERROR.* An injected fault is active/,
   )
   assertMatch(t, findings, [{ tone: 'bad', see: ['faults'] }])
+})
+
+t.test('markers and aborted records after the committed offset are no finding', async (t) => {
+  const broker = await start(t)
+  const producer = new Kafka(broker.clients.kafkajs('shop')).producer({ transactionalId: 'tx' })
+  t.teardown(() => producer.disconnect())
+  await producer.connect()
+  const transaction = await producer.transaction()
+  await transaction.send({ topic: 'orders', messages: records(12) })
+  await transaction.abort()
+  const consumer = new Kafka(broker.clients.kafkajs('books')).consumer({
+    groupId: 'again',
+    maxWaitTimeInMs: 50,
+  })
+  t.teardown(() => consumer.disconnect())
+  await consumer.subscribe({ topic: 'orders' })
+  await consumer.run({ autoCommit: false, eachMessage: async () => {} })
+  const books = await until(async () => {
+    const { clients } = await ask<ClientsOverview>(broker, 'clients')
+    return clients.find(({ story }) =>
+      story?.text.startsWith('books fetches orders-0 from offset 33'),
+    )
+  })
+  t.strictSame(books.findings, [])
 })

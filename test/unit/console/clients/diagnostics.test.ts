@@ -1,10 +1,6 @@
 import t from 'tap'
-import {
-  failedRequestFindings,
-  metadataLoopFindings,
-  smallRequestFindings,
-} from '../../../../src/console/clients/diagnostics.js'
-import { produceStats, recentClients } from '../../../../src/console/clients/recent-clients.js'
+import { failedRequestFindings } from '../../../../src/console/clients/diagnostics.js'
+import { recentClients } from '../../../../src/console/clients/recent-clients.js'
 import type { PartitionState } from '../../../../src/observe/diagnosis/topic-state.js'
 import { ApiKey } from '../../../../src/protocol/api-keys.js'
 import { apis } from '../../../../src/protocol/apis.js'
@@ -30,6 +26,7 @@ function talk() {
   let id = 0
   return {
     clock,
+    disconnect: () => listener.closed(peer),
     say(api: keyof typeof ApiKey, version: number, request: object, answer?: object) {
       const key = ApiKey[api]
       listener.requested(peer, requestFrame(key, version, ++id, request).subarray(SIZE_BYTES))
@@ -37,7 +34,7 @@ function talk() {
       const { response } = apis.get(key)!
       listener.responded(peer, encodeResponseFrame(response, version, id, answer))
     },
-    client: () => [...recentClients(capture.exchanges, clock.now()).values()][0]!,
+    client: () => [...recentClients(capture.window().exchanges, clock.now()).clients.values()][0]!,
     troubles() {
       const background = { topicName: (id: string) => id }
       const about = { topics, background, nowMs: clock.now(), hasFault: () => false }
@@ -84,36 +81,21 @@ t.test('reports a Produce request without a response', async (t) => {
   ])
 })
 
-t.test('detects a producer that sends small requests', async (t) => {
-  const { say, clock, client } = talk()
-  for (let i = 0; i < 41; i++) {
-    say('Produce', 9, write, written(ErrorCode.NONE))
-    clock.advance(50)
-  }
-  assertMatch(t, smallRequestFindings(produceStats(client())), [
-    { text: /^The producer sends 21 small requests per second/ },
-  ])
-  const few = { requests: 5, records: 5, bytes: 500, overMs: 2000 }
-  t.strictSame(smallRequestFindings(few), [])
+t.test('a request that was pending when its client stopped is not reported', async (t) => {
+  const session = talk()
+  session.say('Fetch', 11, { maxWaitMs: 500, minBytes: 1, topics: [] })
+  session.disconnect()
+  session.clock.advance(10_000)
+  t.strictSame(session.troubles(), [])
 })
 
-t.test('detects a client that keeps looking for a missing partition', async (t) => {
-  const { say, clock, client } = talk()
-  const partitions = [
-    { errorCode: 0, partitionIndex: 0, leaderId: 2, replicaNodes: [], isrNodes: [] },
-  ]
-  const answer = {
-    brokers: [],
-    clusterId: null,
-    controllerId: 1,
-    topics: [{ errorCode: 0, name: 'orders', isInternal: false, partitions }],
-  }
-  const sendRequest = () => say('Metadata', 5, { topics: [{ name: 'orders' }] }, answer)
-  sendRequest()
-  t.strictSame(metadataLoopFindings(client(), topics), [])
-  clock.advance(10_000)
-  sendRequest()
-  assertMatch(t, metadataLoopFindings(client(), topics), [
-    { text: /the topic has only `orders-0`\.$/ },
-  ])
+t.test('a Metadata error names the failing partition instead of healthy topics', async (t) => {
+  const session = talk()
+  const topics = ['a', 'b', 'c', 'd'].map((name) => {
+    const [errorCode, leaderId] = name === 'd' ? [ErrorCode.LEADER_NOT_AVAILABLE, -1] : [0, 2]
+    const partition = { errorCode, partitionIndex: 0, leaderId, replicaNodes: [], isrNodes: [] }
+    return { errorCode: 0, name, isInternal: false, partitions: [partition] }
+  })
+  session.say('Metadata', 5, { topics }, { brokers: [], clusterId: null, controllerId: 1, topics })
+  t.match(session.troubles().join('\n'), /^[^:]+: d-0 failed with LEADER_NOT_AVAILABLE .*$/)
 })

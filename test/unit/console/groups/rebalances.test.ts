@@ -34,7 +34,7 @@ async function start(t: Teardown) {
         const group = await describeGroup(running, 'billing')
         return group.state === 'Stable' && group.members.length === members
       }),
-    rebalances: () => rebalancesOf(capture.exchanges, 'billing', names),
+    rebalances: () => rebalancesOf(capture, 'billing', names),
     topicId: topics[0]!.topicId,
   }
 }
@@ -63,11 +63,17 @@ t.test('reconstructs classic rebalances with their causes and assignments', asyn
   await until(() => rebalances().length === 3 && rebalances()[0]!.members[0]!.after?.length === 4)
 
   const [left, came, began] = rebalances()
-  assertMatch(t, began, { generation: 1, causes: ['first joined.'] })
-  assertMatch(t, came, { generation: 2, causes: ['second joined.'] })
-  assertMatch(t, left, { generation: 3, causes: ['second left.'] })
-  assertMatch(t, came!.members, [
-    { name: 'first', fate: 'stayed', before: { length: 4 }, after: { length: 2 } },
+  t.match(began, { generation: 1, causes: ['first joined.'] })
+  t.match(came, { generation: 2, causes: ['second joined.'] })
+  t.match(left, { generation: 3, causes: ['second left.'] })
+  t.match(came!.members, [
+    {
+      name: 'first',
+      fate: 'stayed',
+      before: { length: 4 },
+      after: { length: 2 },
+      retained: { length: 0 },
+    },
     { name: 'second', fate: 'came', before: [], after: { length: 2 } },
   ])
   assertMatch(t, left!.members[1], {
@@ -131,11 +137,17 @@ t.test('reconstructs consumer protocol rebalances from heartbeats', async (t) =>
 
   const [left, came, began] = rebalances()
   t.equal(rebalances().length, 3)
-  assertMatch(t, began, { generation: first, causes: ['a joined.'] })
-  assertMatch(t, came, { generation: second, causes: ['b joined.'] })
-  assertMatch(t, left, { generation: second + 1, causes: ['b left.'] })
-  assertMatch(t, came!.members, [
-    { name: 'a', fate: 'stayed', before: { length: 4 }, after: { length: 2 } },
+  t.match(began, { generation: first, causes: ['a joined.'] })
+  t.match(came, { generation: second, causes: ['b joined.'] })
+  t.match(left, { generation: second + 1, causes: ['b left.'] })
+  t.match(came!.members, [
+    {
+      name: 'a',
+      fate: 'stayed',
+      before: { length: 4 },
+      after: { length: 2 },
+      retained: { length: 2 },
+    },
     { name: 'b', fate: 'came', before: [], after: { length: 2 } },
   ])
   const told = came!.arrows.map(({ text }) => text)

@@ -2,6 +2,7 @@ import t from 'tap'
 import type { GroupDetail, ReadPartition } from '../../../../src/observe/diagnosis/group-detail.js'
 import { diagnoseGroup } from '../../../../src/observe/diagnosis/group-diagnosis.js'
 import { GroupTraffic } from '../../../../src/observe/diagnosis/group-traffic.js'
+import type { ShareState } from '../../../../src/observe/diagnosis/share-state.js'
 import { ApiKey } from '../../../../src/protocol/api-keys.js'
 import { encodeResponseFrame } from '../../../../src/protocol/codec/headers.js'
 import { JoinGroupResponse } from '../../../../src/protocol/schema/join-group.js'
@@ -59,68 +60,114 @@ const exchange = (api: string, atMs: number, more: object = {}) =>
     ...more,
   }) as unknown as Exchange
 
-const texts = (seen: GroupDetail, exchanges: readonly Exchange[] = []) =>
-  diagnoseGroup(seen, new GroupTraffic(exchanges, NOW_MS)).map(({ text }) => text)
+const traffic = (exchanges: readonly Exchange[], nowMs = NOW_MS, completeSinceMs = 0) =>
+  new GroupTraffic({ exchanges, nowMs, completeSinceMs })
+
+/** Returns one line for each finding. */
+const diagnose = (seen: GroupDetail, exchanges: readonly Exchange[] = []) =>
+  diagnoseGroup(seen, traffic(exchanges))
+    .map(({ rule, text }) => `${rule}: ${text}`)
+    .join('\n')
+
+const behind = [partition(0, { lag: 3, highWatermark: 8, lastStableOffset: 8 })]
 
 t.test('a healthy group has no findings', async (t) => {
-  t.strictSame(texts(group(), [exchange('Fetch', 0), exchange('Heartbeat', 99_000)]), [])
+  t.equal(diagnose(group(), [exchange('Fetch', 0), exchange('Heartbeat', 99_000)]), '')
 })
 
-t.test('the reasons why a group cannot consume are reported', async (t) => {
-  const behind = [partition(0, { lag: 3, highWatermark: 8, lastStableOffset: 8 })]
-  const hangs = [exchange('Fetch', 70_000), exchange('Heartbeat', 99_000)]
-  assertMatch(t, texts(group({ partitions: behind }), hangs), [
-    /^packer has not fetched for 30 s, although records are available in orders-0/,
-  ])
-  const waits = [...hangs, exchange('Fetch', 80_000, { outcome: 'waiting' })]
-  t.strictSame(texts(group({ partitions: behind }), waits), [], 'it does ask')
+t.test(
+  'a member that does not fetch is reported only for the time that was captured',
+  async (t) => {
+    const lagging = group({ partitions: behind })
+    const heartbeat = exchange('Heartbeat', 99_000)
+    const stopped = [exchange('Heartbeat', 0), exchange('Fetch', 70_000), heartbeat]
+    t.equal(
+      diagnose(lagging, stopped),
+      'not-fetching: packer has not fetched in the last 30 s, and its group has not committed the end of orders-0. Its last heartbeat was 1 s ago.',
+    )
+    t.equal(diagnose(lagging, [...stopped, exchange('Fetch', 80_000, { outcome: 'waiting' })]), '')
+    t.equal(diagnose(lagging, [heartbeat]), '', 'a new member')
+    t.strictSame(
+      diagnoseGroup(lagging, traffic(stopped, NOW_MS, 95_000)),
+      [],
+      'an incomplete capture',
+    )
+  },
+)
 
-  const away = [partition(0, { leader: -1, lag: null })]
-  assertMatch(t, texts(group({ partitions: away })), [/^No leader is available for orders-0/])
-
+t.test('missing leaders, open transactions, errors and missing members are reported', async (t) => {
+  const offline = [partition(0, { leader: -1, lag: null })]
+  t.equal(
+    diagnose(group({ partitions: offline })),
+    'no-leader: No leader is available for orders-0.',
+  )
   const open = [partition(0, { highWatermark: 9, lastStableOffset: 5 })]
-  assertMatch(t, texts(group({ partitions: open })), [/^A transaction is open in orders-0/])
-
-  const refused = [exchange('Fetch', 99_000, { errors: ['TOPIC_AUTHORIZATION_FAILED'] })]
-  assertMatch(t, texts(group(), refused), [
-    /^The last Fetch request from packer .* TOPIC_AUTHORIZATION_FAILED/,
-  ])
-
-  const left = [exchange('Heartbeat', 60_000)]
-  assertMatch(t, texts(group({ members: [], state: 'Empty', partitions: behind }), left), [
-    /^The group has no members, .* packer sent its last heartbeat 40 s ago/,
-  ])
+  t.match(diagnose(group({ partitions: open })), /^open-transaction: .* open in orders-0.*$/)
+  t.equal(
+    diagnose(group(), [exchange('Fetch', 99_000, { errors: ['TOPIC_AUTHORIZATION_FAILED'] })]),
+    'failed-request: The last Fetch request from packer failed with TOPIC_AUTHORIZATION_FAILED, 1 s ago.',
+  )
+  t.equal(
+    diagnose(group({ members: [], state: 'Empty', partitions: behind }), [
+      exchange('Heartbeat', 60_000),
+    ]),
+    'no-members: The group has no members, and a lag of 3. Its last captured request was Heartbeat from packer, 40 s ago.',
+  )
 })
 
 t.test('a pending rebalance names the members that it waits for', async (t) => {
-  const joining = exchange('JoinGroup', 90_000, { clientId: 'other', outcome: 'waiting' })
+  const join = (atMs: number) => [
+    exchange('JoinGroup', atMs, { clientId: 'other', outcome: 'waiting' }),
+  ]
   const rebalancing = group({
     state: 'PreparingRebalance',
     members: [member('packer'), member('other')],
   })
-  const [finding] = diagnoseGroup(rebalancing, new GroupTraffic([joining], NOW_MS))
-  t.match(finding, { text: /waiting for 10 s for packer to rejoin/, exchange: joining.number })
+  t.match(diagnose(rebalancing, join(90_000)), /^long-rebalance: .* waited 10 s .* from packer\.$/)
+  t.match(diagnose(rebalancing, join(99_000)), /^rebalancing: .* waited 1 s .*$/)
 })
 
 t.test('members without partitions and partitions without commits are reported', async (t) => {
   const members = [member('packer', [0]), member('idle')]
-  assertMatch(t, texts(group({ members })), [
-    /^idle has no assigned partitions: 2 members share one partition,/,
-  ])
-  const fresh = [partition(0, { committed: null, lag: null })]
-  assertMatch(t, texts(group({ partitions: fresh })), [/auto.offset.reset/])
+  t.match(diagnose(group({ members })), /^no-assignment: idle .* 2 members share one partition.*$/)
+  t.match(
+    diagnose(group({ members: [member('idle')], partitions: [] })),
+    /^missing-topic: .* orders\.$/,
+  )
+  const worker = { ...member('worker'), subscription: [] }
+  t.equal(diagnose(group({ members: [worker], partitions: [] })), '', 'a Kafka Connect worker')
+  const fresh = group({ partitions: [partition(0, { committed: null, lag: null })] })
+  t.match(diagnose(fresh, [exchange('Fetch', 99_000)]), /^no-committed-offset: .*$/)
 })
 
-t.test('a partition that has most of the records is reported', async (t) => {
+t.test('a partition that has most of the offsets is reported', async (t) => {
   const sized = (sizes: readonly number[]) =>
     group({
       partitions: sizes.map((highWatermark, i) =>
         partition(i, { highWatermark, lastStableOffset: highWatermark }),
       ),
     })
-  assertMatch(t, texts(sized([3, 190, 4, 3])), [/^orders-1 has 95 % of the records of orders/])
-  t.strictSame(texts(sized([60, 50, 40, 50])), [])
-  t.strictSame(texts(sized([1, 90])), [], 'too few to tell')
+  t.equal(
+    diagnose(sized([3, 190, 4, 3])),
+    'skewed-partitions: orders-1 has 95 % of the offsets of orders.',
+  )
+  t.equal(diagnose(sized([60, 50, 40, 50])), '')
+  t.equal(diagnose(sized([1, 90])), '', 'too few records')
+})
+
+t.test('the delivery state of a share group is reported', async (t) => {
+  const sharing: ShareState = {
+    holdings: [{ memberId: 'packer-id', records: 2, forMs: 12_000, leftMs: 18_000 }],
+    available: 0,
+    givenUp: 1,
+    maxDeliveries: 5,
+    passedOver: [{ topic: 'orders', partition: 1 }],
+  }
+  const shared = group({ type: 'share', sharing, members: [member('packer'), member('idle')] })
+  t.strictSame(
+    diagnoseGroup(shared, traffic([])).map(({ rule }) => rule),
+    ['delivery-limit', 'records-held', 'all-acquired', 'share-at-end'],
+  )
 })
 
 t.test('a client that keeps rejoining is reported', async (t) => {
@@ -147,26 +194,18 @@ t.test('a client that keeps rejoining is reported', async (t) => {
   }
   const [{ clientId }] = capture.exchanges as [Exchange]
   const elsewhere = exchange('JoinGroup', NOW_MS - 30_000, { groups: ['shipping'] })
-  const heard = new GroupTraffic([elsewhere, ...capture.exchanges], NOW_MS + 20_000)
-  const found = diagnoseGroup(group(), heard)
-  assertMatch(t, found, [
-    { text: `${clientId} has joined the group 3 times within 20 s.`, tone: 'bad' },
-  ])
-  const here = [1, 2].map((id) => ({ ...member(clientId!, [0]), memberId: `m${id}` }))
+  const found = diagnoseGroup(group(), traffic([elsewhere, ...capture.exchanges], NOW_MS + 20_000))
   t.strictSame(
-    diagnoseGroup(group({ members: here }), new GroupTraffic(capture.exchanges, NOW_MS)),
-    [],
+    found.map(({ rule, text }) => [rule, text]),
+    [['repeated-joins', `${clientId} has joined the group 3 times within 20 s.`]],
   )
+  const here = [1, 2].map((id) => ({ ...member(clientId!, [0]), memberId: `m${id}` }))
+  t.strictSame(diagnoseGroup(group({ members: here }), traffic(capture.exchanges)), [])
 })
 
-t.test('two applications with the same group id are reported', async (t) => {
+t.test('different subscriptions in one group are reported', async (t) => {
   const other = { ...member('shipper'), subscription: ['parcels'] }
-  const mixed = group({ members: [member('packer', [0]), other] })
-  assertMatch(t, texts(mixed), [
-    /^shipper has no assigned .* subscribe to different topics \(orders and parcels\)/,
-  ])
-  const same = group({ members: [member('packer', [0]), member('shipper')] })
-  assertMatch(t, texts(same), [
-    /^shipper has .* 2 members share one partition.* different applications/,
-  ])
+  const partitions = [partition(0), partition(0, { topic: 'parcels', owner: null })]
+  const mixed = group({ members: [member('packer', [0]), other], partitions })
+  t.match(diagnose(mixed), /^no-assignment: shipper .* different topics \(orders and parcels\)\.$/)
 })

@@ -14,6 +14,7 @@ const at = (fetchOffset: number, more: Partial<FetchPosition> = {}): FetchPositi
   partition: 0,
   fetchOffset,
   hasReceived: false,
+  isStart: false,
   ...more,
 })
 
@@ -40,7 +41,6 @@ const supply = (
   ),
   heldBack: [],
   aborted: [],
-  nowMs: 10_000,
   ...more,
 })
 
@@ -51,13 +51,13 @@ const reader = (partitions: readonly FetchPosition[], more: Partial<Reader> = {}
   ...more,
 })
 
-/** One that has committed so far in orders-0, and whose member `m` reads it. */
-const group = (committed: number | null, index = 0): GroupDetail => ({
+/** A group whose member reads orders-0. */
+const group = (committed: number | null, lag: number | null): GroupDetail => ({
   groupId: 'billing',
   type: 'classic',
   state: 'Stable',
   members: [],
-  partitions: [{ topic: 'orders', partition: index, owner: 'm', committed } as ReadPartition],
+  partitions: [{ topic: 'orders', partition: 0, owner: 'm', committed, lag } as ReadPartition],
 })
 
 const first = (who: Reader, what: ClusterState) => diagnoseIdleConsumer(who, what)[0]
@@ -69,31 +69,31 @@ t.test('a consumer with records to read has no findings', async (t) => {
   t.strictSame(diagnoseIdleConsumer(reader([at(0, { topic: 'gone' })]), there), [])
 })
 
-t.test('an empty topic suggests a mistaken name', async (t) => {
+t.test('an empty topic is reported with a similar one', async (t) => {
   const empty = at(0, { topic: 'order' })
   const found = first(reader([empty]), supply([partition('order', 0), partition('orders', 20)]))
   t.match(found, {
-    text: /^No records have been produced to `order` yet\. Did you mean `orders`\?/,
+    rule: 'empty-topic',
+    text: /^No records .* `order-0` yet\. The similar topic `orders` has records/,
   })
   t.strictSame(found!.see, ['topics', 'orders'])
   const alone = first(reader([empty]), supply([partition('order', 0), partition('bills', 20)]))
-  assertMatch(t, alone, { text: /^No records .* check the topic name/, see: ['topics', 'order'] })
+  t.match(alone, { text: /^No records .* yet\.$/, see: ['topics', 'order'] })
 })
 
 t.test('a topic whose records were all deleted is reported', async (t) => {
   const gone = supply([partition('orders', 20, { logStartOffset: 20 })])
-  t.match(first(reader([at(20)]), gone), { text: /^All records of `orders` were deleted/ })
+  t.match(first(reader([at(20)]), gone), {
+    rule: 'records-deleted',
+    text: /^All records of `orders-0` were deleted/,
+  })
 })
 
 t.test('records in another partition are reported', async (t) => {
   const others = supply([partition('orders', 0), partition('orders', 9, { partition: 1 })])
   t.match(first(reader([at(0)]), others), {
-    tone: 'bad',
-    text: /^`orders-0` is empty: .* are in `orders-1`\. This client uses manual assignment/,
-  })
-  t.match(first(reader([at(0)], { groups: [group(null, 1)] }), others), {
-    tone: 'info',
-    text: /Those are assigned to other members of its group\.$/,
+    rule: 'records-elsewhere',
+    text: /`orders-0`, which is empty\. .* are in `orders-1`\.$/,
   })
 })
 
@@ -102,10 +102,13 @@ t.test('an open transaction that blocks a consumer is reported', async (t) => {
   const by = { transactionalId: 'shop', lastTimestampMs: 4000, isHanging: false }
   const held = [{ topic: 'orders', partition: 0, by }] as unknown as ClusterState['heldBack']
   const waiting = first(reader([at(5)]), supply(places, { heldBack: held }))
-  assertMatch(t, waiting, {
-    text: /from offset 5, but the transaction of `shop` is still open .* written 6 s ago/,
+  t.match(waiting, {
+    text: /from offset 5, but the transaction of `shop` is still open/,
+    rule: 'open-transaction',
     see: ['transactions'],
   })
+  by.isHanging = true
+  t.equal(first(reader([at(5)]), supply(places, { heldBack: held }))?.rule, 'hanging-transaction')
   t.match(first(reader([at(5)]), supply(places)), { text: /but a transaction is still open/ })
   t.strictSame(
     diagnoseIdleConsumer(reader([at(5)], { isCommittedOnly: false }), supply(places)),
@@ -115,29 +118,25 @@ t.test('an open transaction that blocks a consumer is reported', async (t) => {
 
 t.test('skipped records of aborted transactions are reported', async (t) => {
   const what = supply([partition('orders', 9)], { aborted: [{ topic: 'orders', partition: 0 }] })
-  t.match(first(reader([at(9)]), what), { text: /^All records .* aborted transactions/ })
+  t.match(first(reader([at(9)]), what), {
+    rule: 'only-aborted',
+    text: /^All records .* aborted transactions/,
+  })
 })
 
 t.test('committed offsets explain how a consumer reached the log end', async (t) => {
-  const texts = (committed: number | null, standing: FetchPosition, logStartOffset = 0) =>
+  const rules = (position: Partial<FetchPosition>, ...groups: GroupDetail[]) =>
     diagnoseIdleConsumer(
-      reader([standing], { groups: [group(committed)] }),
-      supply([partition('orders', 20, { logStartOffset })]),
-    ).map(({ text }) => text)
-  assertMatch(t, texts(null, at(20)), [/^The client started at the end .* the 20 records there/])
-  assertMatch(t, texts(20, at(20)), [
-    /^Group `billing` has read all .* committed offset 20, the end/,
-  ])
-  assertMatch(t, texts(5, at(20), 10), [/^Group `billing` committed offset 5 .* starts at 10/])
-  assertMatch(t, texts(5, at(20)), [
-    /^The client has fetched all .* not committed the last 15 records/,
-  ])
-  assertMatch(t, texts(null, at(20, { hasReceived: true })), [/^The client has read all records/])
-})
-
-t.test('a consumer without a group has no stored position', async (t) => {
-  const what = supply([partition('orders', 20)])
-  t.match(first(reader([at(20)]), what), { text: /has no group with committed offsets/ })
-  const done = first(reader([at(20, { hasReceived: true })]), what)
-  t.match(done, { text: /^The client has read all records in `orders-0`/ })
+      reader([at(20, position)], { groups }),
+      supply([partition('orders', 20, { logStartOffset: 10 })]),
+    ).map(({ rule }) => rule)
+  t.strictSame(rules({ isStart: true }, group(null, null)), ['started-at-end'])
+  t.strictSame(rules({}, group(null, null)), ['at-end'], 'the start was not captured')
+  t.strictSame(rules({}), ['at-end'], 'no group')
+  t.strictSame(rules({}, group(20, 0)), ['committed-to-end'])
+  t.strictSame(rules({ isStart: true }, group(5, 10)), ['offset-deleted'])
+  t.strictSame(rules({}, group(5, 10)), ['fetched-uncommitted'])
+  t.strictSame(rules({}, group(19, 0)), [], 'only a marker remains')
+  t.strictSame(rules({ hasReceived: true }, group(null, null)), [])
+  t.strictSame(rules({}, group(15, 5), group(20, 0)), [], 'two groups share the client id')
 })

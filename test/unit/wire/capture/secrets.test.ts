@@ -10,7 +10,7 @@ import {
 import { decode } from '../../../../src/protocol/codec/index.js'
 import { METADATA_TOPIC, METADATA_TOPIC_ID } from '../../../../src/protocol/metadata-topic.js'
 import { Capture } from '../../../../src/wire/capture/capture.js'
-import { assertMatch } from '../../../support/assert-match.js'
+import { explainRequest } from '../../../../src/wire/explain/explain.js'
 import { newPeer } from '../../../support/broker/data-plane-fixture.js'
 import { requestFrame, sized } from '../../../support/network/server-fixture.js'
 import { sampleMessage } from '../../../support/runtime/faults/sample-message.js'
@@ -213,3 +213,32 @@ t.test('redacts a secret in a truncated frame', async (t) => {
 })
 
 const HEARTBEAT = { groupId: 'billing', generationId: 1, memberId: 'm' }
+
+t.test('a forwarded request is decoded with only its secrets hidden', async (t) => {
+  const envelope = (requestData: Buffer) =>
+    requestFrame(ApiKey.Envelope, 0, 1, {
+      requestData,
+      requestPrincipal: null,
+      clientHostAddress: Buffer.alloc(4),
+    }).subarray(4)
+  const forwarded = (request: Buffer) => {
+    const stored = captured().asked(envelope(request))
+    t.notOk(stored.includes(SECRET))
+    return explainRequest(stored).parts.find(({ path }) => path === 'requestData')!
+  }
+  const configs = [
+    { name: 'ssl.key.password', value: SECRET },
+    { name: 'log.retention.ms', value: '600000' },
+  ]
+  const resources = [{ resourceType: 4, resourceName: '1', configs }]
+  const request = requestFrame(ApiKey.AlterConfigs, 1, 1, { resources }).subarray(4)
+  const values = forwarded(request).inside!.parts.filter(({ path }) => path.endsWith('.value'))
+  t.strictSame(
+    values.map(({ value }) => value),
+    ['[hidden]', '600000'],
+  )
+  for (const unreadable of [request.subarray(0, -3), envelope(request)]) {
+    const { value, inside } = forwarded(unreadable)
+    t.strictSame([value, inside], ['[hidden]', undefined])
+  }
+})
