@@ -57,14 +57,7 @@ export function captureRoutes(): readonly Route<ConsoleContext>[] {
   const captureOf = ({ recording }: ConsoleContext, file: number | undefined) =>
     file === undefined ? recording.capture : files.capture(file)
   return [
-    route({
-      method: 'GET',
-      path: '/capture',
-      handle: ({ context: { recording } }) => {
-        recording.keepAlive()
-        return { gaps: recording.capture.gaps }
-      },
-    }),
+    keepAliveRoute(),
     route({
       method: 'GET',
       path: '/exchanges',
@@ -125,6 +118,17 @@ export function captureRoutes(): readonly Route<ConsoleContext>[] {
     }),
   ]
 }
+
+/** Every open tab requests this route periodically. */
+const keepAliveRoute = (): Route<ConsoleContext> =>
+  route({
+    method: 'GET',
+    path: '/capture',
+    handle: ({ context: { recording } }) => {
+      recording.keepAlive()
+      return { gaps: recording.capture.gaps }
+    },
+  })
 
 async function listExchanges(
   context: ConsoleContext,

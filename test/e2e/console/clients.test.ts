@@ -49,3 +49,12 @@ t.test('the Clients page lists warnings with their evidence', async (t) => {
   )
   await screenshot(page, 'warnings')
 })
+
+t.test('a page that shows no requests also keeps the capture running', async (t) => {
+  const broker = await startBroker({ controlPort: 0 })
+  t.teardown(() => broker.close())
+  const page = await openPage(t, broker.controlUrl!)
+  await page.getByRole('link', { name: 'Topics', exact: true }).click()
+  const [response] = await Promise.all([page.waitForResponse('**/api/capture'), page.reload()])
+  t.strictSame(await response.json(), { gaps: [] })
+})

@@ -95,7 +95,7 @@ for (const isRisky of [true, false]) {
         })
         await until(() => processed === last)
         await disconnect()
-        await broker.produce('orders', [{ value: 'd' }])
+        await broker.topic('orders').produce('d')
       }
       t.same(await kinds(), expected(kind))
     })

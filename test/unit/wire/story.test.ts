@@ -93,7 +93,7 @@ t.test('explains why a Fetch returns no records', async (t) => {
   assertMatch(t, say('Fetch', 11, reading(42), answering({}), 500), {
     text: 'test fetches orders-0 from offset 42: no new records, the high watermark is 42',
     tone: 'quiet',
-    causes: [/waited 500 ms for more.*auto\.offset\.reset=earliest/],
+    causes: [/waited 500 ms for more records\.$/],
   })
   const held = answering({ lastStableOffset: 40 })
   assertMatch(t, say('Fetch', 11, reading(41, { isolationLevel: READ_COMMITTED }), held), {
@@ -101,15 +101,11 @@ t.test('explains why a Fetch returns no records', async (t) => {
     tone: 'warn',
     causes: [/neither committed nor aborted/],
   })
-  assertMatch(
-    t,
-    say('Fetch', 11, reading(50), answering({ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE })),
-    {
-      text: /offset 50 is out of range \(OFFSET_OUT_OF_RANGE\)$/,
-      tone: 'bad',
-      causes: [/auto\.offset\.reset/],
-    },
-  )
+  t.match(say('Fetch', 11, reading(50), answering({ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE })), {
+    text: /offset 50 is out of range \(OFFSET_OUT_OF_RANGE\)$/,
+    tone: 'bad',
+    causes: [/outside the range/, /^Typical for .*auto\.offset\.reset/],
+  })
   for (const code of [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.NOT_LEADER_OR_FOLLOWER]) {
     const story = say('Fetch', 11, reading(42), answering({ errorCode: code, highWatermark: -1 }))
     assertMatch(t, story, { text: new RegExp(`: ${errorName(code)}$`), tone: 'bad', causes: [/./] })
@@ -122,7 +118,7 @@ t.test('explains why a Fetch returns no records', async (t) => {
   })
   assertMatch(t, say('Fetch', 11, reading(42, { topics: [] }), { responses: [] }), {
     text: 'test fetches no partitions: empty response',
-    causes: [/paused all of them/],
+    tone: 'quiet',
   })
 })
 
@@ -169,7 +165,7 @@ t.test('handles a fetch session that started before recording', async (t) => {
   const goesOn = { maxWaitMs: 500, minBytes: 1, topics: [], sessionId: 9, sessionEpoch: 5 }
   assertMatch(t, talk().say('Fetch', 11, goesOn, { sessionId: 9, responses: [] }), {
     text: 'test fetches incrementally in fetch session 9: no new records',
-    causes: [/began before/],
+    causes: [/were not captured/],
   })
 })
 
@@ -209,7 +205,7 @@ t.test('falls back to a generic summary for other APIs and for errors', async (t
     {
       text: 'test sends a heartbeat to group g: failed with REBALANCE_IN_PROGRESS',
       tone: 'bad',
-      causes: [/rejoins the group/],
+      causes: [/is rebalancing/, /^Typical for .*rejoins the group/],
     },
   )
 })

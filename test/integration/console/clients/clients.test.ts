@@ -140,7 +140,7 @@ t.test('markers and aborted records after the committed offset are no finding', 
   await consumer.subscribe({ topic: 'orders' })
   await consumer.run({ autoCommit: false, eachMessage: async () => {} })
   const books = await until(async () => {
-    const { clients } = await ask<ClientsOverview>(broker, 'clients')
+    const { clients } = await request<ClientsOverview>(broker, 'clients')
     return clients.find(({ story }) =>
       story?.text.startsWith('books fetches orders-0 from offset 33'),
     )
