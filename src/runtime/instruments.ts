@@ -139,7 +139,14 @@ export class Instruments implements NodeInstruments {
   metricsOf(node: TestNode): BrokerMetrics {
     let metrics = this.#metrics.get(node)
     if (metrics === undefined) {
-      metrics = new BrokerMetrics(() => node.running, this.clocks.clocks.pacing, this.#loopDelay)
+      const topicName = (id: string) =>
+        node.isRunning ? node.running.services.metadata.topicsById.get(id)?.name : undefined
+      metrics = new BrokerMetrics(
+        () => node.running,
+        this.clocks.clocks.pacing,
+        this.#loopDelay,
+        topicName,
+      )
       this.#metrics.set(node, metrics)
       node.attach(this)
     }

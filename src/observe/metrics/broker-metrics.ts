@@ -48,16 +48,15 @@ export class BrokerMetrics {
    * @param running called for each scrape, because the broker may restart
    * @param clock the system clock
    * @param loopDelay shared by all brokers of the process
+   * @param topicName resolves a topic id; also called while the broker stops
    */
   constructor(
     private readonly running: () => RunningServer,
     clock: Clock,
     private readonly loopDelay: EventLoopDelay,
+    topicName: (id: string) => string | undefined,
   ) {
-    this.requests = new RequestMetrics(
-      clock,
-      (id) => running().server.services.metadata.topicsById.get(id)?.name,
-    )
+    this.requests = new RequestMetrics(clock, topicName)
   }
 
   /** Returns the metrics in the Prometheus text format. */
