@@ -101,16 +101,20 @@ t.test('explains why a Fetch returns no records', async (t) => {
     tone: 'warn',
     causes: [/neither committed nor aborted/],
   })
-  t.match(say('Fetch', 11, reading(50), answering({ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE })), {
-    text: /offset 50 is out of range \(OFFSET_OUT_OF_RANGE\)$/,
-    tone: 'bad',
-    causes: [/outside the range/, /^Typical for .*auto\.offset\.reset/],
-  })
+  assertMatch(
+    t,
+    say('Fetch', 11, reading(50), answering({ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE })),
+    {
+      text: /offset 50 is out of range \(OFFSET_OUT_OF_RANGE\)$/,
+      tone: 'bad',
+      causes: [/outside the range/, /^Typical for .*auto\.offset\.reset/],
+    },
+  )
   for (const code of [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.NOT_LEADER_OR_FOLLOWER]) {
     const story = say('Fetch', 11, reading(42), answering({ errorCode: code, highWatermark: -1 }))
     assertMatch(t, story, { text: new RegExp(`: ${errorName(code)}$`), tone: 'bad', causes: [/./] })
   }
-  t.match(say('Fetch', 11, reading(7), answering({})), {
+  assertMatch(t, say('Fetch', 11, reading(7), answering({})), {
     text: /although the high watermark is 42$/,
   })
   assertMatch(t, say('Fetch', 11, reading(42), answering({}, { throttleTimeMs: 300 })), {

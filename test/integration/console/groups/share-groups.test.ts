@@ -65,7 +65,7 @@ t.test('explains why a share group that started at the end is idle', async (t) =
   const { control, member, request, said } = await start(t, 'latest')
   const late = await member('late')
   await late.fetch()
-  t.match(await said('late'), [
+  assertMatch(t, await said('late'), [
     /^The group's start offset is the end of `jobs-0`.*share\.auto\.offset/,
   ])
 
@@ -76,6 +76,6 @@ t.test('explains why a share group that started at the end is idle', async (t) =
   const done = await control.request('POST', `/console/api/groups/${GROUP}/reset`, reset)
   assertMatch(t, done.body, { steps: [{ topic: 'jobs', partition: 0, to: 0 }] })
   const { partitions, findings } = await request<DiagnosedGroup>(`groups/${GROUP}`)
-  t.match(partitions, [{ committed: 0, lag: 2 }])
-  t.match(findings, [{ text: /^The group has no members, and a lag of 2/ }])
+  assertMatch(t, partitions, [{ committed: 0, lag: 2 }])
+  assertMatch(t, findings, [{ text: /^The group has no members, and a lag of 2/ }])
 })

@@ -66,7 +66,7 @@ t.test('reconstructs classic rebalances with their causes and assignments', asyn
   t.match(began, { generation: 1, causes: ['first joined.'] })
   t.match(came, { generation: 2, causes: ['second joined.'] })
   t.match(left, { generation: 3, causes: ['second left.'] })
-  t.match(came!.members, [
+  assertMatch(t, came!.members, [
     {
       name: 'first',
       fate: 'stayed',
@@ -140,7 +140,7 @@ t.test('reconstructs consumer protocol rebalances from heartbeats', async (t) =>
   t.match(began, { generation: first, causes: ['a joined.'] })
   t.match(came, { generation: second, causes: ['b joined.'] })
   t.match(left, { generation: second + 1, causes: ['b left.'] })
-  t.match(came!.members, [
+  assertMatch(t, came!.members, [
     {
       name: 'a',
       fate: 'stayed',

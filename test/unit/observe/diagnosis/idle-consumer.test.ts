@@ -7,7 +7,6 @@ import {
   type Reader,
 } from '../../../../src/observe/diagnosis/idle-consumer.js'
 import type { PartitionState } from '../../../../src/observe/diagnosis/topic-state.js'
-import { assertMatch } from '../../../support/assert-match.js'
 
 const at = (fetchOffset: number, more: Partial<FetchPosition> = {}): FetchPosition => ({
   topic: 'orders',
