@@ -40,6 +40,7 @@ export function failedRequestFindings(
     last.set(each.api!, each)
   }
   return [...last.values()].flatMap((each) => {
+    if (isResolvedLookup(each, context)) return []
     const found = describeFailure(each, context)
     if (found === undefined) return []
     const { api, number: exchange, response, refusal } = each
@@ -50,6 +51,16 @@ export function failedRequestFindings(
   })
 }
 
+/** Clients such as Kafka Streams look up a topic before they create it. */
+const isResolvedLookup = (
+  { api, errors, topics: named }: Exchange,
+  { topics, background, hasFault }: ErrorContext,
+): boolean =>
+  (api === 'Metadata' || api === 'DescribeTopicPartitions') &&
+  !hasFault(api) &&
+  String(errors) === 'UNKNOWN_TOPIC_OR_PARTITION' &&
+  named.every((topic) => topics.has(background.topicName(topic)))
+
 function isOverdue(exchange: Exchange, nowMs: number): boolean {
   const { api, atMs, closedMs = nowMs } = exchange
   return !REBALANCE_APIS.has(api!) && closedMs - atMs > fetchMaxWaitMs(exchange) + SLOW_MS
@@ -59,7 +70,7 @@ function describeFailure(exchange: Exchange, context: ErrorContext): string | un
   const { api, outcome, errors, atMs, refusal } = exchange
   const { text, causes, tone } = describeObserved(exchange, context.background)
   const age = formatDuration(context.nowMs - atMs)
-  if (outcome === 'waiting') return `The broker has not responded to a ${api} request for ${age}.`
+  if (outcome === 'waiting') return `The broker has not responded to its ${api} request for ${age}.`
   // A client that stops closes its connections without waiting for its last Fetch.
   const isLost =
     (outcome === 'silent' && tone === 'bad') ||

@@ -109,8 +109,9 @@ function atTheEnd(
 
 function emptyTopic(topic: string, all: readonly PartitionState[], topics: TopicStates): Finding {
   const see = ['topics', topic]
-  if (all.some(({ highWatermark }) => highWatermark > 0)) {
-    const text = `All records of ${namesOf(all)} were deleted, by retention or by a DeleteRecords request.`
+  const written = all.filter(({ highWatermark }) => highWatermark > 0)
+  if (written.length > 0) {
+    const text = `All records of ${namesOf(written)} were deleted, by retention or by a DeleteRecords request.`
     return finding('records-deleted', text, { see })
   }
   const others = [...topics].filter(([, partitions]) => countIn(partitions) > 0)

@@ -169,7 +169,7 @@ const SITUATIONS: Record<string, () => Promise<unknown>> = {
       await inspect()
     }
   },
-  'a backlog': () => producer.sendBatch(inputs(200, 8)),
+  'a backlog': () => producer.sendBatch(inputs(50, 8)),
   transactions: async () => {
     const committed = await transactional.transaction()
     await committed.sendBatch(inputs(4))

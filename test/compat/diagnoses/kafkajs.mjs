@@ -7,7 +7,12 @@ const brokers = process.argv[2].split(',')
 const kafka = new Kafka({ brokers, logLevel: logLevel.NOTHING, retry: { retries: 8 } })
 
 async function consume(groupId, topic, eachMessage) {
-  const consumer = kafka.consumer({ groupId, maxWaitTimeInMs: 500, heartbeatInterval: 500 })
+  const consumer = kafka.consumer({
+    groupId,
+    maxWaitTimeInMs: 500,
+    heartbeatInterval: 500,
+    sessionTimeout: 10_000,
+  })
   await consumer.subscribe({ topic, fromBeginning: true })
   await consumer.run({ eachMessage })
   return consumer

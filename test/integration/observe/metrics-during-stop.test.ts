@@ -9,7 +9,7 @@ t.test('a broker with metrics responds to a Fetch with topic ids while it stops'
   const cluster = await startCluster({
     brokers: 2,
     controlPort: 0,
-    seed: { topics: { orders: {} } },
+    seed: { topics: { orders: { replicationFactor: 2 } } },
   })
   t.teardown(() => cluster.close())
   const leader = await cluster.waitForLeader('orders')
@@ -24,5 +24,9 @@ t.test('a broker with metrics responds to a Fetch with topic ids while it stops'
   const entry = await until(() => cluster.journal.entries({ clientId: 'reader' })[0])
   await leader.stop()
   await fetched
-  t.strictSame(entry.errors, ['NOT_LEADER_OR_FOLLOWER'])
+  t.strictSame(
+    entry.errors,
+    ['NOT_LEADER_OR_FOLLOWER'],
+    JSON.stringify([entry.outcome, entry.response]),
+  )
 })

@@ -77,7 +77,7 @@ t.test('reports a Produce request without a response', async (t) => {
   t.strictSame(talking.troubles(), [])
   talking.clock.advance(4000)
   assertMatch(t, talking.troubles(), [
-    /^The broker has not responded to a Produce request for 4 s\./,
+    /^The broker has not responded to its Produce request for 4 s\./,
   ])
 })
 
@@ -98,4 +98,17 @@ t.test('a Metadata error names the failing partition instead of healthy topics',
   })
   session.say('Metadata', 5, { topics }, { brokers: [], clusterId: null, controllerId: 1, topics })
   t.match(session.troubles().join('\n'), /^[^:]+: d-0 failed with LEADER_NOT_AVAILABLE .*$/)
+})
+
+t.test('an unknown topic is reported only until it exists', async (t) => {
+  const lookUp = (name: string) => {
+    const session = talk()
+    const topics = [{ errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, name, partitions: [] }]
+    session.say('Metadata', 5, { topics }, { brokers: [], topics })
+    return session.troubles()
+  }
+  assertMatch(t, lookUp('order'), [
+    /UNKNOWN_TOPIC_OR_PARTITION.* The similar topic `orders` exists/,
+  ])
+  t.strictSame(lookUp('orders'), [])
 })

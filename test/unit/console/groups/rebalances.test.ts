@@ -63,9 +63,9 @@ t.test('reconstructs classic rebalances with their causes and assignments', asyn
   await until(() => rebalances().length === 3 && rebalances()[0]!.members[0]!.after?.length === 4)
 
   const [left, came, began] = rebalances()
-  t.match(began, { generation: 1, causes: ['first joined.'] })
-  t.match(came, { generation: 2, causes: ['second joined.'] })
-  t.match(left, { generation: 3, causes: ['second left.'] })
+  assertMatch(t, began, { generation: 1, causes: ['first joined.'] })
+  assertMatch(t, came, { generation: 2, causes: ['second joined.'] })
+  assertMatch(t, left, { generation: 3, causes: ['second left.'] })
   assertMatch(t, came!.members, [
     {
       name: 'first',
@@ -137,9 +137,9 @@ t.test('reconstructs consumer protocol rebalances from heartbeats', async (t) =>
 
   const [left, came, began] = rebalances()
   t.equal(rebalances().length, 3)
-  t.match(began, { generation: first, causes: ['a joined.'] })
-  t.match(came, { generation: second, causes: ['b joined.'] })
-  t.match(left, { generation: second + 1, causes: ['b left.'] })
+  assertMatch(t, began, { generation: first, causes: ['a joined.'] })
+  assertMatch(t, came, { generation: second, causes: ['b joined.'] })
+  assertMatch(t, left, { generation: second + 1, causes: ['b left.'] })
   assertMatch(t, came!.members, [
     {
       name: 'a',

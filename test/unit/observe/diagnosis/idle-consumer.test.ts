@@ -7,6 +7,7 @@ import {
   type Reader,
 } from '../../../../src/observe/diagnosis/idle-consumer.js'
 import type { PartitionState } from '../../../../src/observe/diagnosis/topic-state.js'
+import { assertMatch } from '../../../support/assert-match.js'
 
 const at = (fetchOffset: number, more: Partial<FetchPosition> = {}): FetchPosition => ({
   topic: 'orders',
@@ -77,7 +78,7 @@ t.test('an empty topic is reported with a similar one', async (t) => {
   })
   t.strictSame(found!.see, ['topics', 'orders'])
   const alone = first(reader([empty]), supply([partition('order', 0), partition('bills', 20)]))
-  t.match(alone, { text: /^No records .* yet\.$/, see: ['topics', 'order'] })
+  assertMatch(t, alone, { text: /^No records .* yet\.$/, see: ['topics', 'order'] })
 })
 
 t.test('a topic whose records were all deleted is reported', async (t) => {
@@ -101,7 +102,7 @@ t.test('an open transaction that blocks a consumer is reported', async (t) => {
   const by = { transactionalId: 'shop', lastTimestampMs: 4000, isHanging: false }
   const held = [{ topic: 'orders', partition: 0, by }] as unknown as ClusterState['heldBack']
   const waiting = first(reader([at(5)]), supply(places, { heldBack: held }))
-  t.match(waiting, {
+  assertMatch(t, waiting, {
     text: /from offset 5, but the transaction of `shop` is still open/,
     rule: 'open-transaction',
     see: ['transactions'],
