@@ -113,7 +113,11 @@ t.test('explains why a Fetch returns no records', async (t) => {
   )
   for (const code of [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.NOT_LEADER_OR_FOLLOWER]) {
     const story = say('Fetch', 11, reading(42), answering({ errorCode: code, highWatermark: -1 }))
-    assertMatch(t, story, { text: new RegExp(`: ${errorName(code)}$`), tone: 'bad', causes: [/./] })
+    assertMatch(t, story, {
+      text: new RegExp(`: ${errorName(code)}$`),
+      tone: 'bad',
+      causes: [/./, /^Typical for/],
+    })
   }
   assertMatch(t, say('Fetch', 11, reading(7), answering({})), {
     text: /although the high watermark is 42$/,

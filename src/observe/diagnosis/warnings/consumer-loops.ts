@@ -6,17 +6,29 @@ import { type Events, evidenceOf, groupBy, groupsByClient } from './evidence.js'
 /** Number of deliveries of one offset that count as a loop. */
 const LOOP_DELIVERIES = 5
 
-/** Counts each client id's rebalances as an existing member, after which it fetches again. */
-function rejoinsByClient(entries: readonly JournalEntry[]): ReadonlyMap<string | null, number> {
-  const members = new Set<unknown>()
-  const counts = new Map<string | null, number>()
-  for (const { api, clientId, request } of entries) {
-    if (api !== 'SyncGroup') continue
-    if (members.has(request.memberId)) counts.set(clientId, (counts.get(clientId) ?? 0) + 1)
-    members.add(request.memberId)
-  }
-  return counts
+/** A rebalance of an existing member. The numbers are those of its SyncGroup requests. */
+interface Rejoin {
+  readonly clientId: string | null
+  readonly first: number
+  readonly number: number
 }
+
+function rejoinsIn(entries: readonly JournalEntry[]): readonly Rejoin[] {
+  const syncs = entries.filter(({ api }) => api === 'SyncGroup')
+  return [...groupBy(syncs, ({ request }) => `${request.memberId}`)].flatMap(([first, ...later]) =>
+    later.map(({ clientId, number }) => ({ clientId, first: first!.number, number })),
+  )
+}
+
+/** Whether a rebalance interrupted a member between two fetches, which makes it fetch again. */
+const isInterrupted = (rejoins: readonly Rejoin[], from: JournalEntry, to: JournalEntry): boolean =>
+  rejoins.some(
+    ({ clientId, first, number }) =>
+      clientId === from.clientId &&
+      first < from.number &&
+      from.number < number &&
+      number < to.number,
+  )
 
 /** Finds a group that repeatedly receives a record and does not commit it. */
 export function* consumerLoops(
@@ -24,7 +36,7 @@ export function* consumerLoops(
   entries: readonly JournalEntry[],
 ): Iterable<ClientWarning> {
   const groupsOf = groupsByClient(entries)
-  const rejoins = rejoinsByClient(entries)
+  const rejoins = rejoinsIn(entries)
   const committed = new Map<string, number>()
   for (const each of events) {
     if (each.type === 'commit') committed.set(`${each.place} ${each.groupId}`, each.offset)
@@ -43,8 +55,10 @@ export function* consumerLoops(
     const last = same.at(-1)!
     const { client, topic, place, fetchOffset, entry } = last
     const groups = groupsOf.get(entry.clientId)!
-    const explained = groups.size - 1 + (rejoins.get(entry.clientId) ?? 0)
-    if (fetchOffset === undefined || same.length - explained < LOOP_DELIVERIES) continue
+    const attempts = same.filter(
+      (each, i) => i === 0 || !isInterrupted(rejoins, same[i - 1]!.entry, each.entry),
+    )
+    if (fetchOffset === undefined || attempts.length - (groups.size - 1) < LOOP_DELIVERIES) continue
     const offsets = [...groups].flatMap((groupId) => committed.get(`${place} ${groupId}`) ?? [])
     // A consumer that never commits reads its partitions again after each start.
     const isStuck =
