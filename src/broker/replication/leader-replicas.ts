@@ -70,6 +70,7 @@ const STALE_STATE: ReadonlySet<ErrorCode> = new Set([
  */
 export class LeaderReplicas {
   #leaderEpoch = -1
+  #firstEpoch = 0
   #epochStartOffset = -1
   #partitionEpoch = -1
   #isr: readonly number[] = []
@@ -77,6 +78,11 @@ export class LeaderReplicas {
   #followers = new Map<number, FollowerProgress>()
 
   constructor(private readonly options: LeaderReplicasOptions) {}
+
+  /** The leader epoch since which no other broker can have been the leader. */
+  get firstEpoch(): number {
+    return this.#firstEpoch
+  }
 
   /** The log end offset at the start of the current leader epoch. */
   get epochStartOffset(): number {
@@ -120,6 +126,11 @@ export class LeaderReplicas {
     const { leaderEpoch, partitionEpoch, isr, replicas } = image
     invariant(leaderEpoch >= this.#leaderEpoch, 'the leader epoch never decreases')
     const isNewEpoch = leaderEpoch !== this.#leaderEpoch
+    // One metadata update can span the epoch of another leader, for which followers truncated their logs.
+    if (leaderEpoch > this.#leaderEpoch + 1) {
+      this.#followers.clear()
+      this.#firstEpoch = leaderEpoch
+    }
     const others = replicas.filter((id) => id !== this.options.nodeId)
     const progress = (id: number): FollowerProgress => {
       const known = this.#followers.get(id) ?? NEVER_FETCHED

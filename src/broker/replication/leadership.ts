@@ -53,8 +53,6 @@ interface LeaderPartition {
 export class Leadership implements IsrOwner {
   readonly topicId: string
   readonly partition: number
-  /** The leader epoch in which this node became the leader. */
-  readonly firstEpoch: number
   readonly #replica: LeaderPartition
   readonly #options: LeadershipOptions
   readonly #replicas: LeaderReplicas
@@ -64,10 +62,14 @@ export class Leadership implements IsrOwner {
   constructor(replica: LeaderPartition, options: LeadershipOptions) {
     this.topicId = replica.topicId
     this.partition = replica.partition
-    this.firstEpoch = replica.leaderEpoch
     this.#replica = replica
     this.#options = options
     this.#replicas = new LeaderReplicas(options)
+  }
+
+  /** The leader epoch since which no other broker can have been the leader. */
+  get firstEpoch(): number {
+    return this.#replicas.firstEpoch
   }
 
   get partitionEpoch(): number {

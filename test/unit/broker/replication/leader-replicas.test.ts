@@ -305,3 +305,18 @@ t.test('invalid follower fetches and inconsistent metadata violate no invariant'
   leader.confirm()
   t.strictSame(leader.replicas.isr, [1])
 })
+
+t.test('a skipped leader epoch invalidates the positions of the followers', async (t) => {
+  for (const [leaderEpoch, highWatermark, firstEpoch] of [
+    [5, 20, 4],
+    [6, 10, 6],
+  ] as const) {
+    const isr = [1, 2, 3]
+    const story = new Story({ isr })
+    story.fetch(2, 20)
+    story.image({ isr, leaderEpoch, partitionEpoch: 9 })
+    t.equal(story.fetch(3, 20), highWatermark, 'follower 2 may have truncated for another leader')
+    t.equal(story.replicas.firstEpoch, firstEpoch)
+    t.equal(story.fetch(2, 20), 20)
+  }
+})
