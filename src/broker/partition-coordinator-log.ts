@@ -42,8 +42,7 @@ export class PartitionCoordinatorLog implements CoordinatorLog {
   }
 
   read(offset: number, maxBytes: number): LogSlice | Promise<LogSlice> {
-    const { log } = this.partition
-    return log.read(offset, maxBytes, log.logEndOffset, true)
+    return this.partition.readToEnd(offset, maxBytes)
   }
 
   append(batch: Buffer, done: CoordinatorAppendCallback, context?: TransactionContext): number {

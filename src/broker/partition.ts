@@ -7,6 +7,7 @@ import {
   type Log,
   type LogAppendInfo,
   type LogCallback,
+  type LogSlice,
   type TransactionContext,
 } from '../storage/log/log.js'
 import type {
@@ -87,6 +88,17 @@ export class Partition {
     log.onChange = this.changes.notify
     this.changes.notify()
     if (this.isLeader) log.assignEpochStartOffset(this.leaderEpoch, log.nextOffset)
+  }
+
+  /** Reads at least one batch, up to the log end offset. Retries if the log moves to another directory. */
+  readToEnd(offset: number, maxBytes: number): LogSlice | Promise<LogSlice> {
+    const { log } = this
+    const slice = log.read(offset, maxBytes, log.logEndOffset, true)
+    if (!(slice instanceof Promise)) return slice
+    return slice.catch((error: unknown) => {
+      if (this.log === log) throw error
+      return this.readToEnd(offset, maxBytes)
+    })
   }
 
   get settings(): TopicSettings {

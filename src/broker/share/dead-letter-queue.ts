@@ -37,8 +37,10 @@ const ALL_REPLICAS = -1
 const TIMEOUT_MS = 30_000
 const BACKOFF_MS = 200
 const isTransient = retriable(
+  ErrorCode.KAFKA_STORAGE_ERROR,
   ErrorCode.NETWORK_EXCEPTION,
   ErrorCode.NOT_ENOUGH_REPLICAS,
+  ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
   ErrorCode.REQUEST_TIMED_OUT,
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
 )

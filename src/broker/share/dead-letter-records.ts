@@ -3,7 +3,7 @@ import { batchSize, HEADER_SIZE, lastOffset } from '../../protocol/records/batch
 import { buildBatch, type RecordInput } from '../../protocol/records/builder.js'
 import { MAX_BUFFERED_BYTES } from '../../protocol/records/compression.js'
 import { type LogRecord, recordsOf } from '../../protocol/records/record.js'
-import type { Log } from '../../storage/log/log.js'
+import type { Partition } from '../partition.js'
 import type { OffsetRange } from './run-list.js'
 
 /** Records that a share group gives up on. */
@@ -17,8 +17,8 @@ export interface DeadLetterSource {
   readonly groupId: string
   readonly topic: string
   readonly partition: number
-  /** The log to copy keys and values from, or undefined to write only headers. */
-  readonly log: Log | undefined
+  /** The replica to copy keys and values from, or undefined to write only headers. */
+  readonly replica: Partition | undefined
 }
 
 const READ_BYTES = 1024 * 1024
@@ -39,7 +39,7 @@ export async function* deadLetterBatches(
   maxBytes: number,
   timestamp: number,
 ): AsyncGenerator<Buffer> {
-  const originals = source.log && new OriginalRecords(source.log)
+  const originals = source.replica && new OriginalRecords(source.replica)
   let records: RecordInput[] = []
   let bytes = HEADER_SIZE
   for (const range of ranges) {
@@ -89,7 +89,7 @@ class OriginalRecords {
   #records = new Map<number, LogRecord>()
   #lastOffset = -1
 
-  constructor(private readonly log: Log) {}
+  constructor(private readonly replica: Partition) {}
 
   async at(offset: number): Promise<LogRecord | undefined> {
     try {
@@ -104,7 +104,7 @@ class OriginalRecords {
   /** @returns false at the end of the log */
   async #nextBatch(offset: number): Promise<boolean> {
     if (!this.#hasBatch()) {
-      const slice = await this.log.read(offset, READ_BYTES, this.log.logEndOffset, true)
+      const slice = await this.replica.readToEnd(offset, READ_BYTES)
       this.#batches = Buffer.from(slice.records)
       slice.release()
       if (!this.#hasBatch()) return false

@@ -191,7 +191,7 @@ export class SharePartitions {
       resetOffset: () => this.#resetOffset(replica, settings),
       writeDeadLetters: async (ranges) => {
         const { deadLetterTopic, copiesRecords } = settings
-        const source = { groupId, ...id, log: copiesRecords ? replica.log : undefined }
+        const source = { groupId, ...id, replica: copiesRecords ? replica : undefined }
         return deadLetterTopic === undefined || deadLetters.write(deadLetterTopic, source, ranges)
       },
       onChange,

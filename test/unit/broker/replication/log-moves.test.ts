@@ -3,6 +3,7 @@ import { alterReplicaLogDirs } from '../../../../src/broker/api/alter-replica-lo
 import { describeLogDirs } from '../../../../src/broker/api/describe-log-dirs.js'
 import { produce } from '../../../../src/broker/api/produce.js'
 import type { DirectoryAssignment } from '../../../../src/broker/cluster/directory-assignments.js'
+import { PartitionCoordinatorLog } from '../../../../src/broker/partition-coordinator-log.js'
 import { DiskError, type DiskFile } from '../../../../src/env/disk/disk.js'
 import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
 import { ConfigResourceType } from '../../../../src/metadata/config/resource.js'
@@ -303,4 +304,23 @@ t.test('invalid moves are rejected', async (t) => {
     'the requested directory is used',
   )
   t.ok((await describe()).length > 0)
+})
+
+t.test("a coordinator's read continues in the new directory after a move", async (t) => {
+  const { plane, move, arrives } = await rigFor(t)
+  plane.createTopic('pets')
+  await plane.append('pets', batchOf('x'))
+  const partition = plane.partition('pets')
+  const { log } = partition
+  const { size } = log
+  const read = log.read.bind(log)
+  log.read = async (...args) => {
+    log.read = read
+    await move('/b')
+    await arrives('/b')
+    return read(...args)
+  }
+  const slice = await new PartitionCoordinatorLog(partition, 1, plane.partitionsToTxn).read(0, size)
+  t.equal(slice.records.length, size)
+  slice.release()
 })

@@ -1,0 +1,45 @@
+import t from 'tap'
+import {
+  DeadLetterQueue,
+  type DeadLetterQueueOptions,
+} from '../../../../src/broker/share/dead-letter-queue.js'
+import { ErrorCode, errorName } from '../../../../src/protocol/errors.js'
+import { DataPlane } from '../../../support/broker/data-plane-fixture.js'
+import type { Teardown } from '../../../support/teardown.js'
+import { until } from '../../../support/until.js'
+
+const TOPIC = 'dlq.jobs'
+
+/** Starts a write to a remote leader, which takes its responses from `errorCodes`. */
+async function startWrite(t: Teardown, errorCodes: number[]) {
+  const plane = await DataPlane.start(t)
+  plane.createTopic(TOPIC, 1, { 'errors.deadletterqueue.group.enable': 'true' }, plane.nodeId + 1)
+  const send = async () => ({
+    responses: [{ partitionResponses: [{ errorCode: errorCodes.shift() }] }],
+  })
+  const options = { ...plane, brokers: { to: () => ({ send }) } }
+  const queue = new DeadLetterQueue(options as unknown as DeadLetterQueueOptions)
+  const source = { groupId: 'workers', topic: 'jobs', partition: 0, replica: undefined }
+  const written = queue.write(TOPIC, source, [
+    { firstOffset: 0, lastOffset: 0, deliveryCount: 1, isRejected: true },
+  ])
+  return { clock: plane.clock, queue, written }
+}
+
+for (const code of [ErrorCode.KAFKA_STORAGE_ERROR, ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND]) {
+  t.test(`a dead letter is written again after ${errorName(code)}`, async (t) => {
+    const errorCodes = [code, ErrorCode.NONE]
+    const { clock, written } = await startWrite(t, errorCodes)
+    await until(() => {
+      clock.advance(200)
+      return errorCodes.length === 0
+    }, 'the retry')
+    t.equal(await written, true)
+  })
+}
+
+t.test('a write that fails during a shutdown is left to the next leader', async (t) => {
+  const { queue, written } = await startWrite(t, [ErrorCode.NOT_LEADER_OR_FOLLOWER])
+  queue.close()
+  t.equal(await written, false)
+})
