@@ -61,7 +61,7 @@ export class Checker {
 
   /** @returns whether all replicas of all topics are in sync */
   async isInSync(): Promise<boolean> {
-    const response = await this.#client.askAny(MetadataRequest, MetadataResponse, { topics: null })
+    const response = await this.#client.requestAny(MetadataRequest, MetadataResponse, { topics: null })
     const partitions = response?.topics.flatMap((topic) => topic.partitions) ?? []
     return (
       partitions.length > 0 &&
@@ -75,7 +75,7 @@ export class Checker {
   /** Checks that every replica holds exactly the batches that were consumed. */
   async compareReplicas(): Promise<void> {
     const response = await this.#client.until(() =>
-      this.#client.askAny(MetadataRequest, MetadataResponse, { topics: null }),
+      this.#client.requestAny(MetadataRequest, MetadataResponse, { topics: null }),
     )
     for (const partition of this.#partitions) {
       const topic = response.topics.find(({ name }) => name === partition.topic)
@@ -157,7 +157,7 @@ export class Checker {
     })
     const found = response?.responses[0]?.partitions[0]
     if (found?.errorCode !== ErrorCode.NONE) {
-      this.#client.forget(topic)
+      this.#client.evictMetadata(topic)
       return undefined
     }
     const records = found.records ?? Buffer.alloc(0)

@@ -77,7 +77,7 @@ export class Cluster implements ClientEnvironment {
     return { host: HOST, port: this.#brokerPorts.get(nodeId)! }
   }
 
-  tell(text: string): void {
+  trace(text: string): void {
     this.options.timeline.add(text)
   }
 

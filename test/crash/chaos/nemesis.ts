@@ -91,7 +91,7 @@ export class Nemesis {
   }
 
   #log(text: string): void {
-    this.cluster.tell(`${NEMESIS} ${text}`)
+    this.cluster.trace(`${NEMESIS} ${text}`)
   }
 }
 

@@ -125,7 +125,7 @@ class Scenario {
   }
 
   async #waitFor(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
-    this.#cluster.tell(`waits until ${what}`)
+    this.#cluster.trace(`waits until ${what}`)
     const isMet = await until(condition, what, RECOVERY_MS).catch(() => false)
     assertInvariant(
       'the cluster recovers',

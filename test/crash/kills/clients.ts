@@ -59,7 +59,7 @@ export class TransactionalProducer {
       } catch (error) {
         if (error instanceof AssertionError) throw error
         this.counts.failed++
-        cluster.tell(`${transactionalId} failed: ${error}`)
+        cluster.trace(`${transactionalId} failed: ${error}`)
         await sleep(100)
       } finally {
         await producer.disconnect()
@@ -77,7 +77,7 @@ export class TransactionalProducer {
     await (outcome === 'committed' ? sender.commit() : sender.abort())
     transaction.observe(outcome, `its producer ${outcome} it`)
     this.counts[outcome]++
-    this.cluster.tell(`${transaction.name} ${outcome}`)
+    this.cluster.trace(`${transaction.name} ${outcome}`)
     await sleep(20)
   }
 

@@ -137,7 +137,7 @@ class KillSoak {
       await sleep(downMs)
       if (waitsForFailover) await this.#waitForCommits()
       this.#failure.signal.throwIfAborted()
-      this.#cluster.tell(`start node ${node.id}`)
+      this.#cluster.trace(`start node ${node.id}`)
       await node.start()
     }
     await Promise.all([...nodes, ...nodes].slice(first, first + count).map(restart))
@@ -151,7 +151,7 @@ class KillSoak {
     const peers = nodes.filter((other) => other !== node).map(({ id }) => nodeName(id))
     for (const peer of peers) network.block(name, peer)
     await sleep(random.int(100))
-    this.#cluster.tell(`kill -9 node ${node.id}`)
+    this.#cluster.trace(`kill -9 node ${node.id}`)
     await node.end('SIGKILL')
     for (const peer of peers) network.disconnect(name, peer)
     network.heal()
@@ -237,7 +237,7 @@ class KillSoak {
 
   /** Polls a condition. Rejects as soon as a node exits or a client finds a violation. */
   #waitFor<T>(description: string, condition: () => Promise<T>): Promise<NonNullable<T>> {
-    this.#cluster.tell(`wait for ${description}`)
+    this.#cluster.trace(`wait for ${description}`)
     const poll = async (): Promise<T> => {
       await sleep(50)
       this.#failure.signal.throwIfAborted()

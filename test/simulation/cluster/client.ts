@@ -5,6 +5,10 @@ import type { Random } from '../../../src/env/random.js'
 import type { Clock } from '../../../src/env/time/clock.js'
 import type { Message } from '../../../src/protocol/codec/index.js'
 import { ErrorCode, errorName } from '../../../src/protocol/errors.js'
+import {
+  CreateTopicsRequest,
+  CreateTopicsResponse,
+} from '../../../src/protocol/schema/create-topics.js'
 import { MetadataRequest, MetadataResponse } from '../../../src/protocol/schema/metadata.js'
 
 const REQUEST_TIMEOUT_MS = 4_000
@@ -20,9 +24,11 @@ export interface ClientEnvironment {
   /** Returns the network as seen from a client's machine. */
   clientNetwork(name: string): Network
   brokerAddress(nodeId: number): NetworkAddress
-  tell(text: string): void
+  trace(text: string): void
   /** The request timeout of clients in ms (default: 4000). */
   readonly requestTimeoutMs?: number
+  /** Whether an I/O error has been injected. */
+  readonly hasDiskErrors?: boolean
 }
 
 /** A client's cached metadata for a topic. */
@@ -43,14 +49,14 @@ export class Client {
   readonly #leaderEpochs = new Map<string, number>()
 
   constructor(
-    private readonly surroundings: ClientEnvironment,
+    private readonly environment: ClientEnvironment,
     readonly name: string,
   ) {
-    this.random = surroundings.fork()
-    this.timeoutMs = surroundings.requestTimeoutMs ?? REQUEST_TIMEOUT_MS
+    this.random = environment.fork()
+    this.timeoutMs = environment.requestTimeoutMs ?? REQUEST_TIMEOUT_MS
     this.#clients = new NodeClients({
-      network: surroundings.clientNetwork(name),
-      clock: surroundings.clock,
+      network: environment.clientNetwork(name),
+      clock: environment.clock,
       random: this.random,
       clientId: name,
       requestTimeoutMs: this.timeoutMs,
@@ -63,10 +69,11 @@ export class Client {
     request: Message<V, I>,
     response: Message<RV, RI>,
     body: I,
+    version = LATEST_VERSION,
   ): Promise<RV | undefined> {
     try {
-      const address = this.surroundings.brokerAddress(nodeId)
-      return await this.#clients.to(nodeId, address).send(request, response, LATEST_VERSION, body)
+      const address = this.environment.brokerAddress(nodeId)
+      return await this.#clients.to(nodeId, address).send(request, response, version, body)
     } catch (error) {
       if (error instanceof NetworkError) return undefined
       throw error
@@ -74,25 +81,57 @@ export class Client {
   }
 
   /** Sends a request to a random broker. */
-  askAny<V, I, RV, RI>(
+  requestAny<V, I, RV, RI>(
     request: Message<V, I>,
     response: Message<RV, RI>,
     body: I,
   ): Promise<RV | undefined> {
-    const { brokerIds } = this.surroundings
+    const { brokerIds } = this.environment
     return this.request(brokerIds[this.random.int(brokerIds.length)]!, request, response, body)
   }
 
-  tell(text: string): void {
-    this.surroundings.tell(`${this.name} ${text}`)
+  trace(text: string): void {
+    this.environment.trace(`${this.name} ${text}`)
+  }
+
+  pick<T>(choices: readonly T[]): T {
+    return choices[this.random.int(choices.length)]!
+  }
+
+  /** Creates a topic, retrying until it exists. */
+  async createTopic(
+    name: string,
+    numPartitions: number,
+    replicationFactor: number,
+    config: Readonly<Record<string, string | number | boolean>> = {},
+  ): Promise<void> {
+    const configs = Object.entries(config).map(([key, value]) => ({ name: key, value: `${value}` }))
+    await this.until(async () => {
+      const response = await this.requestAny(CreateTopicsRequest, CreateTopicsResponse, {
+        topics: [{ name, numPartitions, replicationFactor, assignments: [], configs }],
+      })
+      const errorCode = response?.topics[0]?.errorCode ?? ErrorCode.REQUEST_TIMED_OUT
+      // The first broker may respond before the others have registered.
+      if (errorCode === ErrorCode.INVALID_REPLICATION_FACTOR) return undefined
+      return (
+        errorCode === ErrorCode.TOPIC_ALREADY_EXISTS ||
+        succeeded(errorCode, 'CreateTopics') ||
+        undefined
+      )
+    })
+  }
+
+  /** Returns whether an error code reports an injected disk failure, after which a client retries. */
+  isDiskFailure(errorCode: number | undefined): boolean {
+    return errorCode === ErrorCode.KAFKA_STORAGE_ERROR && this.environment.hasDiskErrors === true
   }
 
   now(): number {
-    return Math.floor(this.surroundings.clock.now())
+    return Math.floor(this.environment.clock.now())
   }
 
   pause(ms = RETRY_MS): Promise<void> {
-    return new Promise((resolve) => this.surroundings.clock.after(ms, resolve))
+    return new Promise((resolve) => this.environment.clock.after(ms, resolve))
   }
 
   /** Retries `attempt` until it returns a value. */
@@ -115,22 +154,22 @@ export class Client {
   }
 
   /** Drops the cached metadata of a topic, because its leaders may have changed. */
-  forget(topic: string): void {
+  evictMetadata(topic: string): void {
     this.#topics.delete(topic)
   }
 
   async #findTopic(name: string): Promise<Topic | undefined> {
-    const answer = await this.askAny(MetadataRequest, MetadataResponse, {
+    const reply = await this.requestAny(MetadataRequest, MetadataResponse, {
       topics: [{ name }],
       allowAutoTopicCreation: false,
     })
-    const found = answer?.topics[0]
+    const found = reply?.topics[0]
     if (found === undefined || found.errorCode !== ErrorCode.NONE) return undefined
     const leaders = new Map(found.partitions.map((each) => [each.partitionIndex, each.leaderId]))
     if ([...leaders.values()].some((leader) => leader < 0)) return undefined
     if (
       found.partitions.some(
-        (each) => !this.#isNews(`${found.topicId}-${each.partitionIndex}`, each),
+        (each) => !this.#isCurrent(`${found.topicId}-${each.partitionIndex}`, each),
       )
     ) {
       return undefined
@@ -141,7 +180,7 @@ export class Client {
   }
 
   /** Rejects the stale metadata of a partitioned node, as real clients do. */
-  #isNews(partition: string, { leaderEpoch }: { readonly leaderEpoch: number }): boolean {
+  #isCurrent(partition: string, { leaderEpoch }: { readonly leaderEpoch: number }): boolean {
     if (leaderEpoch < (this.#leaderEpochs.get(partition) ?? -1)) return false
     this.#leaderEpochs.set(partition, leaderEpoch)
     return true

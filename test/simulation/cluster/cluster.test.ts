@@ -1,11 +1,14 @@
 import { appendFileSync, writeFileSync } from 'node:fs'
 import t from 'tap'
-import { addCounts, newCounters } from './counters.js'
-import { scenarioOf } from './scenario.js'
+import { addCounts, COUNTER_NAMES, canOccur } from './counters.js'
+import { FAULT_KINDS } from './nemesis.js'
+import { scenarioOf, type WorkloadName } from './scenario.js'
 import { simulateCluster } from './simulation.js'
 
 /** The seeds that `npm test` runs. They do not overlap with those of the soak test. */
-const SEEDS = [1_000_006, 1_000_007]
+const SEEDS = [1_000_008, 1_000_002, 1_000_005, 1_000_017, 1_000_027, 1_000_032, 1_000_040]
+/** A change of the broker changes every run. If the sample then lacks an event, these seeds extend it. */
+const SPARE_SEEDS = Array.from({ length: 100 }, (_, index) => 1_000_100 + index)
 
 const chosen = process.env.CLUSTER_SEED
 if (chosen) {
@@ -17,28 +20,31 @@ if (chosen) {
   })
 }
 
-t.test('clusters keep their invariants on the file systems of Windows and macOS', async (t) => {
-  for (const [seed, platform] of [
-    [1_000_008, 'windows'],
-    [1_000_009, 'macos'],
-  ] as const) {
-    t.equal(scenarioOf(seed).platform, platform)
-    await t.resolves(simulateCluster(seed))
-  }
+t.test('the sample has every workload, group protocol and file system', async (t) => {
+  const scenarios = SEEDS.map(scenarioOf)
+  const protocolsOf = (name: WorkloadName) =>
+    scenarios.flatMap(({ workloads, groupProtocol }) =>
+      workloads.includes(name) ? groupProtocol : [],
+    )
+  t.equal(new Set(scenarios.flatMap(({ workloads }) => workloads)).size, 5)
+  t.equal(new Set(scenarios.map(({ platform }) => platform)).size, 3)
+  t.equal(new Set(protocolsOf('pipeline')).size, 2)
+  t.equal(new Set(protocolsOf('groups')).size, 2)
 })
 
 t.test('clusters keep their invariants under all faults', async (t) => {
-  const stories: string[][] = []
   const totals: Record<string, number> = {}
-  // The first seed runs twice, to check determinism.
-  for (const seed of [...SEEDS, SEEDS[0]!]) {
-    const story: string[] = []
-    const { troubles, counters } = await simulateCluster(seed, (line) => story.push(line))
-    addCounts(totals, { ...troubles, ...counters })
-    stories.push(story)
+  const run = async (seed: number): Promise<string> => {
+    const lines: string[] = []
+    const { faults, counters } = await simulateCluster(seed, (line) => lines.push(line))
+    addCounts(totals, { ...faults, ...counters })
+    return lines.join('\n')
   }
-  for (const name of [...Object.keys(newCounters()), 'kill', 'power failure']) {
-    t.ok(totals[name], `the sample includes: ${name}`)
+  t.equal(await run(SEEDS[0]!), await run(SEEDS[0]!), 'the same seed produces the same trace')
+  for (const seed of SEEDS.slice(1)) await run(seed)
+  const missing = () => [...COUNTER_NAMES, ...FAULT_KINDS].filter((name) => !totals[name])
+  for (const seed of SPARE_SEEDS) {
+    if (missing().some((name) => canOccur(name, scenarioOf(seed)))) await run(seed)
   }
-  t.strictSame(stories.at(-1), stories[0], 'the same seed produces the same trace')
+  t.strictSame(missing(), [], 'the sample includes every fault and event')
 })

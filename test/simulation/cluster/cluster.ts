@@ -5,11 +5,20 @@ import type { Clock } from '../../../src/env/time/clock.js'
 import { VirtualWorld } from '../../support/virtual-world.js'
 import { assertInvariant } from '../broken-invariant.js'
 import type { ClientEnvironment } from './client.js'
-import { Machine, machineName, type Roles } from './machine.js'
+import { newCounters } from './counters.js'
+import { DATA_DIRECTORY, LOG_DIRECTORIES, Machine, machineName, type Roles } from './machine.js'
+import type { Observer } from './observer.js'
 
 const CLIENT_PORT = 9092
 const CONTROLLER_PORT = 9093
 const EVENTS_MAX = 2_000_000
+
+/** The largest relative deviation of a machine's clock rate. */
+const MAX_DRIFT = 0.05
+
+/** Returns whether a timeout on a machine's clock, in whole ms, can expire within `trueMs`. */
+export const mayHaveElapsed = (timeoutMs: number, trueMs: number): boolean =>
+  trueMs * (1 + MAX_DRIFT) + 1 >= timeoutMs
 
 /** Broker settings for durability and fast failure detection. */
 export const FAST_FAILOVER_CONFIG = {
@@ -28,7 +37,7 @@ export const FAST_FAILOVER_CONFIG = {
 }
 
 /** Shorter timeouts, so that a short run covers many failures, and longer waits while idle. */
-const QUICKER = {
+const SIMULATION_CONFIG = {
   'controller.quorum.fetch.timeout.ms': 1_000,
   'controller.quorum.election.timeout.ms': 500,
   'broker.session.timeout.ms': 2_000,
@@ -56,6 +65,9 @@ export interface ClusterOptions {
   readonly platform?: DiskPlatform
   /** Additional settings for all nodes. */
   readonly settings?: Readonly<Record<string, number>>
+  /** Whether each broker has two log directories and a separate metadata log directory. */
+  readonly hasSeveralDisks?: boolean
+  readonly observer?: Observer
   /** Receives the trace, one line at a time. */
   readonly write?: ((line: string) => void) | undefined
   /** Called after every event. */
@@ -66,13 +78,15 @@ export interface ClusterOptions {
 export class SimulatedCluster implements ClientEnvironment {
   readonly requestTimeoutMs = 2_000
   readonly world = new VirtualWorld()
+  readonly counters = newCounters()
+  /** The names of the client machines. */
+  readonly clients = new Set<string>()
   readonly random: Random
   readonly machines: readonly Machine[]
   events = 0
 
   constructor(private readonly options: ClusterOptions) {
     this.random = seededRandom(options.seed)
-    const { settings = {} } = options
     this.machines = options.roles.map((roles, index) => {
       const id = index + 1
       return new Machine({
@@ -82,9 +96,15 @@ export class SimulatedCluster implements ClientEnvironment {
         clock: this.world.clock,
         network: this.world.network,
         random: this.fork(),
-        skew: { offsetMs: this.random.int(10_000), rate: 0.95 + this.random.fraction() * 0.1 },
-        properties: propertiesOf(id, options.roles, settings),
-        tell: (text) => this.tell(`${machineName(id)} ${text}`),
+        skew: {
+          offsetMs: this.random.int(10_000),
+          rate: 1 + (2 * this.random.fraction() - 1) * MAX_DRIFT,
+        },
+        properties: propertiesOf(id, options),
+        observer: options.observer,
+        counters: this.counters,
+        hasDiskErrors: () => this.hasDiskErrors,
+        trace: (text) => this.trace(`${machineName(id)} ${text}`),
       })
     })
     this.world.onEvent = () => {
@@ -105,15 +125,20 @@ export class SimulatedCluster implements ClientEnvironment {
     return this.machines.filter(({ hasBroker }) => hasBroker).map(({ id }) => id)
   }
 
+  get hasDiskErrors(): boolean {
+    return this.machines.some(({ hasDiskErrors }) => hasDiskErrors)
+  }
+
   fork(): Random {
     return seededRandom(this.random.int(2 ** 32))
   }
 
-  tell(text: string): void {
+  trace(text: string): void {
     this.options.write?.(`${this.world.passedMs.toFixed(1)} ${text}`)
   }
 
   clientNetwork(name: string): Network {
+    this.clients.add(name)
     return this.world.network.machine(name)
   }
 
@@ -130,8 +155,7 @@ export class SimulatedCluster implements ClientEnvironment {
 
 function propertiesOf(
   id: number,
-  all: readonly Roles[],
-  settings: Readonly<Record<string, number>>,
+  { roles: all, settings, hasSeveralDisks }: ClusterOptions,
 ): ReadonlyMap<string, string> {
   const roles = all[id - 1]!
   const controllers = all.flatMap((each, index) => (each.includes('controller') ? index + 1 : []))
@@ -150,9 +174,10 @@ function propertiesOf(
       .split(',')
       .map((role) => listeners[role as keyof typeof listeners])
       .join(),
-    'log.dirs': '/data',
+    'log.dirs': hasSeveralDisks && roles !== 'controller' ? LOG_DIRECTORIES : DATA_DIRECTORY,
+    'metadata.log.dir': DATA_DIRECTORY,
     ...FAST_FAILOVER_CONFIG,
-    ...QUICKER,
+    ...SIMULATION_CONFIG,
     ...settings,
   }
   return new Map(Object.entries(properties).map(([name, value]) => [name, `${value}`]))

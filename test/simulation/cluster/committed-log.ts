@@ -37,10 +37,11 @@ export class CommittedLog {
         ? 'the metadata log never diverges'
         : 'replicas are equal up to the high watermark',
       known?.equals(batch) === true,
-      () => `${this.name} has ${told(batch)} on node ${nodeId}, and had ${known && told(known)}`,
+      () =>
+        `${this.name} has ${describe(batch)} on node ${nodeId}, and had ${known && describe(known)}`,
     )
   }
 }
 
-const told = (batch: Buffer): string =>
+const describe = (batch: Buffer): string =>
   `${baseOffset(batch, 0)} to ${nextOffset(batch, 0)} of epoch ${partitionLeaderEpoch(batch, 0)}`

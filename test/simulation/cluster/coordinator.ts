@@ -8,7 +8,7 @@ import type { Client } from './client.js'
 
 export const KeyType = { GROUP: 0, TRANSACTION: 1 } as const
 
-const ELSEWHERE: ReadonlySet<number> = new Set([
+const WRONG_COORDINATOR: ReadonlySet<number> = new Set([
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
   ErrorCode.NOT_COORDINATOR,
 ])
@@ -31,23 +31,24 @@ export class Coordinator {
     request: Message<V, I>,
     response: Message<RV, RI>,
     body: I,
-    errorOf: (answer: RV) => number | undefined,
+    errorOf: (reply: RV) => number | undefined,
+    version?: number,
   ): Promise<RV | undefined> {
     this.#nodeId ??= await this.#find()
     if (this.#nodeId === undefined) return undefined
-    const answer = await this.client.request(this.#nodeId, request, response, body)
-    const errorCode = answer && errorOf(answer)
-    if (errorCode !== undefined && !ELSEWHERE.has(errorCode)) return answer
+    const reply = await this.client.request(this.#nodeId, request, response, body, version)
+    const errorCode = reply && errorOf(reply)
+    if (errorCode !== undefined && !WRONG_COORDINATOR.has(errorCode)) return reply
     this.#nodeId = undefined
     return undefined
   }
 
   async #find(): Promise<number | undefined> {
-    const answer = await this.client.askAny(FindCoordinatorRequest, FindCoordinatorResponse, {
+    const reply = await this.client.requestAny(FindCoordinatorRequest, FindCoordinatorResponse, {
       keyType: this.keyType,
       coordinatorKeys: [this.key],
     })
-    const found = answer?.coordinators[0]
+    const found = reply?.coordinators[0]
     return found?.errorCode === ErrorCode.NONE ? found.nodeId : undefined
   }
 }

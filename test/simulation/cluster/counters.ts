@@ -1,23 +1,61 @@
-const NAMES = [
-  'config changes',
-  'record deletions',
-  'topic deletions',
-  'committed transactions',
-  'aborted transactions',
-  'delivered batches',
-  'skipped aborted batches',
-  'compactions',
-  'retention deletions',
-  'flushes',
-  'truncations',
-  'reloaded replicas',
-] as const
+import type { Scenario } from './scenario.js'
+
+/** The counted events, by the part of a scenario that mainly causes them. */
+const EVENTS = {
+  any: ['flushes', 'truncations', 'reloaded replicas', 'ELR elections'],
+  churn: [
+    'config changes',
+    'record deletions',
+    'topic deletions',
+    'committed transactions',
+    'aborted transactions',
+    'delivered batches',
+    'skipped aborted batches',
+    'compactions',
+    'retention deletions',
+    'offset lookups',
+    'late transactional writes',
+  ],
+  pipeline: [
+    'records copied exactly once',
+    'aborted copies',
+    'stable offset fetches',
+    'unstable offset fetches',
+  ],
+  groups: [
+    'offset commits',
+    'fenced offset commits',
+    'classic assignments',
+    'KIP-848 assignments',
+    'KIP-848 revocations',
+    'KIP-848 session timeouts',
+  ],
+  share: ['share acknowledgements', 'share redeliveries', 'share snapshots', 'dead letters'],
+  unclean: ['unclean elections', 'losses by unclean elections'],
+  disks: [
+    'directory moves',
+    'offline directories',
+    'I/O errors during startup',
+    'exits after I/O errors',
+    'replaced disks',
+    'returned disks',
+  ],
+} as const
+
+export const COUNTER_NAMES = Object.values(EVENTS).flat()
+
+/** Returns whether a scenario has the part that causes an event or fault. */
+export function canOccur(name: string, { workloads, hasSeveralDisks }: Scenario): boolean {
+  const [part = 'any'] =
+    Object.entries<readonly string[]>(EVENTS).find(([, names]) => names.includes(name)) ?? []
+  return part === 'disks' ? hasSeveralDisks : ['any', ...workloads].includes(part)
+}
 
 /** How often each operation took effect in a run. Tests use this to prove that a run is not idle. */
-export type Counters = Record<(typeof NAMES)[number], number>
+export type Counters = Record<(typeof COUNTER_NAMES)[number], number>
 
 export const newCounters = (): Counters =>
-  Object.fromEntries(NAMES.map((name) => [name, 0])) as Counters
+  Object.fromEntries(COUNTER_NAMES.map((name) => [name, 0])) as Counters
 
 export function addCounts(
   totals: Record<string, number>,

@@ -3,12 +3,10 @@ import { assertInvariant } from '../broken-invariant.js'
 import { DATA_DIRECTORY } from './machine.js'
 
 const PATH = `${DATA_DIRECTORY}/__cluster_metadata-0/quorum-state`
-const NOBODY = -1
+const NO_NODE = -1
 
 /** Checks the election state that the nodes of the metadata quorum have persisted. */
 export class Elections {
-  /** The last modification time of each node's state file. */
-  readonly #changedMs = new Map<number, number>()
   /** The chosen candidate, by node and epoch. */
   readonly #votes = new Map<string, number>()
   /** The leader of each epoch. */
@@ -19,13 +17,12 @@ export class Elections {
     private readonly onVote: (nodeId: number, candidateId: number) => void,
   ) {}
 
-  /** Checks one node. Runs after every event. */
+  /** Checks one node. Runs whenever its state file may have changed. */
   check(nodeId: number, disk: Disk): void {
-    const changedMs = disk.stat(PATH)?.modifiedMs
-    if (changedMs === undefined || changedMs === this.#changedMs.get(nodeId)) return
-    this.#changedMs.set(nodeId, changedMs)
-    const { leaderId, leaderEpoch, votedId } = JSON.parse(`${disk.readFile(PATH)}`)
-    if (votedId !== NOBODY) {
+    const content = disk.readFile(PATH)
+    if (content === undefined) return
+    const { leaderId, leaderEpoch, votedId } = JSON.parse(`${content}`)
+    if (votedId !== NO_NODE) {
       const key = `${nodeId} ${leaderEpoch}`
       const known = this.#votes.get(key)
       assertInvariant('a voter votes once per epoch', (known ?? votedId) === votedId, () => {
@@ -34,7 +31,7 @@ export class Elections {
       this.#votes.set(key, votedId)
       if (known === undefined && votedId !== nodeId) this.onVote(nodeId, votedId)
     }
-    if (leaderId === NOBODY) return
+    if (leaderId === NO_NODE) return
     const known = this.#leaders.get(leaderEpoch) ?? leaderId
     this.#leaders.set(leaderEpoch, known)
     assertInvariant('one leader per epoch', known === leaderId, () => {

@@ -5,7 +5,9 @@ import { snapshotRecords } from '../../../src/metadata/snapshot-records.js'
 import type { PartitionImage, TopicImage } from '../../../src/metadata/topic.js'
 import type { BrokerServer } from '../../../src/node/broker-server.js'
 import { ControllerServer } from '../../../src/node/controller-server.js'
+import type { LogManager } from '../../../src/storage/directories/log-manager.js'
 import type { Log } from '../../../src/storage/log/log.js'
+import type { PartitionLog } from '../../../src/storage/log/partition-log.js'
 import { assertInvariant } from '../broken-invariant.js'
 import { CommittedLog } from './committed-log.js'
 import type { Counters } from './counters.js'
@@ -15,8 +17,10 @@ import { BrokerChecker } from './model/broker-checker.js'
 import { checkConfig } from './model/check-config.js'
 import type { Histories } from './model/histories.js'
 import type { PartitionHistory } from './model/partition-history.js'
+import type { BatchListener, Observer } from './observer.js'
 import type { TopicPartition } from './operator.js'
 import { ReplicaReader } from './replica-reader.js'
+import { RECREATED_TOPIC, UNCLEAN_TOPIC } from './topics.js'
 
 const METADATA = '__cluster_metadata-0'
 
@@ -30,8 +34,6 @@ interface Replica {
   readonly partition: Partition
   /** The last epoch in which the replica was observed as the leader. */
   ledEpoch: number
-  /** The ISR when the replica was last observed as the leader. */
-  inSync: readonly Machine[]
 }
 
 interface KnownPartition {
@@ -39,6 +41,8 @@ interface KnownPartition {
   readonly index: number
   readonly image: PartitionImage
   readonly history: PartitionHistory
+  /** The committed offset at which the ISR and ELR were last checked. */
+  checkedEnd: number
 }
 
 /** Checks the invariants of a cluster against everything observed so far. */
@@ -54,6 +58,8 @@ export class Invariants {
   /** The leader, by partition and epoch. */
   readonly #leaders = new Map<string, number>()
   readonly #latestEpochs = new Map<PartitionHistory, number>()
+  /** The logs of each broker's last process that completed its startup. */
+  readonly #lastLogs = new Map<number, LogManager>()
   #metadataOffset = -1
   /** From the newest metadata that any node has had. */
   #partitions: readonly KnownPartition[] = []
@@ -61,12 +67,20 @@ export class Invariants {
   constructor(
     private readonly machines: readonly Machine[],
     private readonly histories: Histories,
-    counters: Counters,
-    trace: (line: string) => void,
+    private readonly counters: Counters,
+    observer: Observer,
+    private readonly trace: ((line: string) => void) | undefined,
   ) {
     this.#brokers = new Map(
       machines.map((machine) => {
-        const context = { counters, trace, onTruncation: () => this.onTruncation(machine) }
+        const onAppended: BatchListener = (batch, history) =>
+          observer.appended(batch, history, machine.id)
+        const context = {
+          counters,
+          trace,
+          onAppended,
+          onTruncation: () => this.onTruncation(machine),
+        }
         return [machine.id, new BrokerChecker(machine, histories, context)]
       }),
     )
@@ -77,6 +91,13 @@ export class Invariants {
       ?.image
   }
 
+  /** The partitions that have records and are never deleted, including those of the coordinators. */
+  get failbackCandidates(): TopicPartition[] {
+    return this.#partitions
+      .filter(({ topic, history }) => topic.name !== RECREATED_TOPIC && history.endOffset > 0)
+      .map(({ topic, index }) => ({ topic: topic.name, partition: index }))
+  }
+
   get leaderEpochs(): number {
     return this.#leaders.size
   }
@@ -85,10 +106,11 @@ export class Invariants {
   check(): void {
     for (const broker of this.#brokers.values()) broker.check()
     for (const machine of this.machines) this.#checkNode(machine)
+    for (const partition of this.#partitions) this.#checkElectable(partition)
   }
 
   /** Whether no reassignment is in progress and every replica is in sync. */
-  get isWhole(): boolean {
+  get isComplete(): boolean {
     const isMoving = this.#partitions.some(
       ({ image }) => image.addingReplicas.length + image.removingReplicas.length > 0,
     )
@@ -109,7 +131,8 @@ export class Invariants {
       this.#partitions.every(({ topic, index, image, history }) => {
         if (!image.replicas.includes(id)) return true
         const log = process.logs?.log(topic.name, index)
-        return image.isr.includes(id) && log?.highWatermark === history.endOffset
+        if (!image.isr.includes(id) || log === undefined || log.offline) return false
+        return topic.name === UNCLEAN_TOPIC || log.highWatermark === history.endOffset
       })
     )
   }
@@ -141,92 +164,96 @@ export class Invariants {
         ]
         return `${id}: ${offsets?.join('/') ?? 'down'}`
       })
-      return `${history.name}: leader ${image.leader}, ISR ${image.isr}, start/LSO/HW/end ${replicas.join(', ')}`
+      return `${history.name}: leader ${image.leader}, ISR ${image.isr}, ELR ${image.elr}, start/LSO/HW/end ${replicas.join(', ')}`
     })
     return lines.join('\n')
   }
 
-  #updatePartitions(topics: Iterable<TopicImage>): void {
-    this.#partitions = [...topics].flatMap((topic) =>
+  #updatePartitions({ topicsByName, brokers }: MetadataImage): void {
+    const before = new Map(this.#partitions.map(({ history, image }) => [history, image]))
+    this.#partitions = [...topicsByName.values()].flatMap((topic) =>
       [...topic.partitions].map(([index, image]) => {
-        return { topic, index, image, history: this.histories.of(topic.name, topic.id, index) }
+        return {
+          topic,
+          index,
+          image,
+          history: this.histories.of(topic.name, topic.id, index),
+          checkedEnd: 0,
+        }
       }),
     )
     for (const { image, history } of this.#partitions) {
+      if (before.get(history) !== image) this.trace?.(`${history.name} is ${JSON.stringify(image)}`)
+      if (before.get(history)?.elr.includes(image.leader)) this.counters['ELR elections']++
       for (const [id, broker] of this.#brokers) {
         if (!image.replicas.includes(id)) broker.release(history)
       }
+    }
+    for (const machine of this.machines) {
+      const { id, crashedEpoch } = machine
+      if (crashedEpoch === undefined || brokers.get(id)!.epoch <= crashedEpoch) continue
+      machine.crashedEpoch = undefined
+      // Only the metadata of started nodes is visible, so the broker may have rejoined already.
+      if (!brokers.get(id)!.fenced) continue
+      const stale = this.#partitions.find(({ image }) => [...image.isr, ...image.elr].includes(id))
+      assertInvariant('a crashed broker leaves all ISRs and ELRs when it registers', !stale, () => {
+        return `${id} can still be elected for ${stale?.history.name}`
+      })
     }
   }
 
   #checkNode({ id, process }: Machine): void {
     if (process === undefined) return
-    this.#elections.check(id, process.disk)
+    if (process.hasReplacedFile) this.#elections.check(id, process.disk)
+    process.hasReplacedFile = false
     const { server } = process
     if (server === undefined) return
     const replicas = this.#replicasOf(process)
     const { metadata } = replicas
-    const { provenance, topicsByName } = imageOf(server)
+    const { provenance } = imageOf(server)
     const hasNewMetadata = metadata.nextOffset <= provenance.offset
     if (hasNewMetadata) {
       for (const batch of metadata.readTo(provenance.offset + 1)) this.#metadataLog.add(batch, id)
     }
     if (provenance.offset > this.#metadataOffset) {
       this.#metadataOffset = provenance.offset
-      this.#updatePartitions(topicsByName.values())
+      this.#updatePartitions(imageOf(server))
     }
     if (server instanceof ControllerServer) return
     const { services } = server
+    this.#lastLogs.set(id, services.logs)
     for (const log of services.logs.logs()) {
-      // `BrokerChecker` accepts an offline log only during a clean shutdown.
+      // `BrokerChecker` accepts an offline log only during a clean shutdown or after an I/O error.
       if (log.offline) continue
       if (hasNewMetadata) checkConfig(log, services.metadata, id)
       let replica = replicas.byLog.get(log)
       if (replica === undefined) {
         const partition = services.replicas.partition(log.topic, log.partition)
-        replica = { partition, ledEpoch: -1, inSync: [] }
+        replica = { partition, ledEpoch: -1 }
         replicas.byLog.set(log, replica)
       }
       const { partition } = replica
       if (partition.isLeader && partition.leaderEpoch !== replica.ledEpoch) {
         replica.ledEpoch = partition.leaderEpoch
         this.#leads(id, partition)
-        replica.inSync = this.#inSyncWith(partition)
       }
-      if (partition.isLeader) this.#checkInSync(id, replica)
     }
   }
 
-  #inSyncWith({ leadership }: Partition): readonly Machine[] {
-    return this.machines.filter(({ id }) => leadership.isInSync(id))
-  }
-
-  #checkInSync(leaderId: number, replica: Replica): void {
-    const { partition, inSync: before } = replica
-    const { leadership } = partition
-    if (this.machines.every((each) => leadership.isInSync(each.id) === before.includes(each)))
-      return
-    const inSync = this.#inSyncWith(partition)
-    replica.inSync = inSync
-    const { name, log } = partition
-    const known = this.#partitions.find(
-      ({ topic, index }) => topic.id === log.topicId && index === log.partition,
-    )?.image
-    for (const machine of inSync) {
-      const server = machine.process?.server
-      // A broker that has restarted since may have lost records before the leader learns that it is out of
-      // sync.
-      if (before.includes(machine) || !known?.isr.includes(machine.id)) continue
-      if (server === undefined || server instanceof ControllerServer) continue
-      const own = server.services.logs.log(log.topic, log.partition)
-      if (own === undefined) continue
+  #checkElectable(partition: KnownPartition): void {
+    const { topic, index, image, history } = partition
+    if (partition.checkedEnd === history.endOffset) return
+    partition.checkedEnd = history.endOffset
+    for (const id of [...image.isr, ...image.elr]) {
+      // A broker that is down or starting has at most the records of its last process.
+      const log = this.#lastLogs.get(id)?.log(topic.name, index)
+      const hasFailed = log?.offline && !(log as PartitionLog).isClosed
+      if (log === undefined || hasFailed || log.topicId !== topic.id) continue
       assertInvariant(
-        'a replica that joins the ISR has all committed records',
-        own.logEndOffset >= log.highWatermark,
-        () => {
-          const has = `${own.logEndOffset} of ${log.highWatermark}`
-          return `${machine.id} is in sync with ${leaderId}, and has ${has} of ${name}`
-        },
+        'every replica in the ISR or ELR has all committed records',
+        log.logEndOffset >= history.endOffset,
+        () =>
+          `${id} has ${log.logEndOffset} of ${history.endOffset} in ${history.name} ${JSON.stringify(image)}`,
       )
     }
   }

@@ -1,3 +1,4 @@
+import type { BrokerServices } from '../../../src/broker/services.js'
 import type { Disk } from '../../../src/env/disk/disk.js'
 import type { Logger } from '../../../src/env/logger.js'
 import type { MemoryNetwork } from '../../../src/env/net/memory-network.js'
@@ -11,14 +12,23 @@ import { ControllerServer } from '../../../src/node/controller-server.js'
 import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
 import type { LogManager } from '../../../src/storage/directories/log-manager.js'
 import type { TopicPartition } from '../../../src/storage/log/log.js'
+import type { Counters } from './counters.js'
+import { type DiskFault, failingDisk, INJECTED_ERROR } from './disks/failing-disk.js'
+import type { Observer } from './observer.js'
 import { slowDownReads } from './slow-reads.js'
 
 export const CLUSTER_ID = 'c2Ftc2EtdGVzdC1jbHVzdA'
+/** The directory of the metadata log, and of all other logs on a node with one directory. */
 export const DATA_DIRECTORY = '/data'
+/** `log.dirs` of a broker with several directories. */
+export const LOG_DIRECTORIES = ['/disk-a', '/disk-b']
+/** The delay before a node that exited after an I/O error is restarted. */
+const RESTART_MS = 1_000
+/** An outage of the share coordinator is logged as an error, and a later heartbeat retries. */
+const RETRIED_ERROR = /initialize share partitions.*(NETWORK_EXCEPTION|COORDINATOR)/
 const DAMAGE: ReadonlySet<number> = new Set([
   ErrorCode.CORRUPT_MESSAGE,
   ErrorCode.INVALID_RECORD,
-  ErrorCode.KAFKA_STORAGE_ERROR,
   ErrorCode.UNKNOWN_SERVER_ERROR,
 ])
 
@@ -37,14 +47,23 @@ export interface MachineOptions {
   readonly roles: Roles
   /** The complete configuration of the node. */
   readonly properties: ReadonlyMap<string, string>
+  readonly observer: Observer | undefined
+  readonly counters: Counters
+  /** Returns whether any node has had an injected I/O error. */
+  readonly hasDiskErrors: () => boolean
   /** Receives the node's log lines and lifecycle events. */
-  readonly tell: (text: string) => void
+  readonly trace: (text: string) => void
 }
 
 /** One run of a node's process. */
 export interface NodeProcess {
   readonly clock: ProcessClock
+  /** The disk without injected errors. */
   readonly disk: Disk
+  /** The directories in which this process has had an I/O error. */
+  readonly failedDirectories: Set<string>
+  /** Whether a file has been replaced since the election state was last checked. */
+  hasReplacedFile: boolean
   /** Set once startup has completed. A controller-only node has a `ControllerServer`. */
   server: BrokerServer | ControllerServer | undefined
   /** Available before `server`, while the logs are recovered. */
@@ -58,10 +77,17 @@ export class Machine {
   readonly id: number
   readonly name: string
   readonly disk: SimulatedDisk
-  /** The first fatal or logged error. No disk errors are injected, so each one is a bug. */
+  diskFault: DiskFault | undefined
+  hasDiskErrors = false
+  /** The replaced directories that the checker has not processed yet. */
+  readonly replacedDisks: string[] = []
+  /** The broker epoch in which the node last crashed while it was running. */
+  crashedEpoch: number | undefined
+  /** The first fatal or logged error that no injected I/O error explains. */
   failure: string | undefined
   /** Maximum additional delay of an uncached read, in ms. */
   slowestReadMs = 0
+  #wallOffsetMs = 0
   #process: NodeProcess | undefined
 
   constructor(private readonly options: MachineOptions) {
@@ -87,38 +113,113 @@ export class Machine {
     return this.options.roles.includes('broker')
   }
 
+  get hasController(): boolean {
+    return this.options.roles.includes('controller')
+  }
+
+  /** The services of a broker that has started. */
+  get broker(): BrokerServices | undefined {
+    const server = this.#process?.server
+    return server instanceof BrokerServer ? server.services : undefined
+  }
+
   start(): void {
     if (this.#process !== undefined) return
-    const { clock: time, skew, network, properties, tell } = this.options
+    const { clock: time, skew, network, properties, observer, trace } = this.options
     const clock = new ProcessClock(time, skew)
+    clock.stepWallTime(this.#wallOffsetMs)
     const disk = this.disk.mount(clock)
     slowDownReads(disk, clock, () => this.options.random.fraction() * this.slowestReadMs)
-    const process: NodeProcess = { clock, disk, server: undefined, isClosing: false }
+    const process: NodeProcess = {
+      clock,
+      disk,
+      server: undefined,
+      isClosing: false,
+      failedDirectories: new Set(),
+      hasReplacedFile: true,
+    }
+    const replaceFile = disk.replaceFile.bind(disk)
+    disk.replaceFile = (path, content, done) =>
+      replaceFile(path, content, (error) => {
+        process.hasReplacedFile = true
+        done(error)
+      })
     this.#process = process
-    tell('starts')
+    trace('starts')
     const Server = this.hasBroker ? BrokerServer : ControllerServer
     Server.start({
       properties,
-      directories: [DATA_DIRECTORY],
-      disk,
+      directories: properties.get('log.dirs')!.split(','),
+      disk: failingDisk(disk, (path, isRead) => this.#failsIo(process, path, isRead)),
+      interceptors: observer
+        ? [observer.interceptor(() => (this.#process === process ? this.broker : undefined))]
+        : [],
       network: network.machine(this.name),
       clocks: { logical: clock, pacing: clock },
       random: this.#newRandom(),
       executor: inlineExecutor,
-      logger: loggerOf(tell, (line) => this.#failed(process, line)),
+      logger: loggerOf(trace, (line) => this.#failed(process, line), this.options.hasDiskErrors),
       hostName: this.name,
       clusterId: CLUSTER_ID,
       onLogManager: (logs) => {
         process.logs = logs
       },
-      onFault: (error) => this.#failed(process, error),
+      onFault: (error) => this.#exit(process, error),
     }).then(
       (server) => {
         process.server = server
-        tell('has started')
+        trace('has started')
       },
-      (error) => this.#failed(process, error),
+      (error) => this.#exit(process, error),
     )
+  }
+
+  /** Steps the wall clock to an offset from its original time. The offset survives restarts. */
+  setWallOffset(offsetMs: number): void {
+    this.options.trace(`has its wall clock stepped by ${offsetMs - this.#wallOffsetMs} ms`)
+    this.#process?.clock.stepWallTime(offsetMs - this.#wallOffsetMs)
+    this.#wallOffsetMs = offsetMs
+  }
+
+  /** Replaces a directory with an empty one. The node must be down. */
+  replaceDisk(directory: string): void {
+    this.options.trace(`gets an empty ${directory}`)
+    const disk = this.disk.mount(this.options.clock)
+    disk.remove(directory)
+    disk.makeDirectory(directory)
+    // Windows syncs only a locked directory.
+    void disk.lock(directory)
+    for (const path of ['/', directory]) disk.syncDirectory(path)
+    this.disk.kill()
+    this.replacedDisks.push(directory)
+  }
+
+  #failsIo(process: NodeProcess, path: string, isRead: boolean): boolean {
+    const fault = this.diskFault
+    if (fault === undefined || !path.startsWith(fault.directory)) return false
+    if ((isRead && !fault.failsReads) || fault.delay-- > 0 || fault.errors-- <= 0) return false
+    this.options.trace(`fails to ${isRead ? 'read' : 'write'} ${path}`)
+    if (process.server === undefined) this.options.counters['I/O errors during startup']++
+    process.failedDirectories.add(fault.directory)
+    this.hasDiskErrors = true
+    return true
+  }
+
+  /** Handles a fatal error. Only the loss of the metadata log directory justifies one. */
+  #exit(process: NodeProcess, error: Error): void {
+    if (this.#process !== process) return
+    if (!process.failedDirectories.has(DATA_DIRECTORY)) {
+      this.failure ??= error.stack
+      return
+    }
+    const { clock, counters, trace } = this.options
+    trace(`exits: ${error.message}`)
+    counters['exits after I/O errors']++
+    process.clock.after(0, async () => {
+      if (process.server === undefined) this.kill()
+      else await this.close()
+      clock.after(RESTART_MS, () => this.start())
+    })
   }
 
   /** Starts a flush of one log, as `flush.ms` would. */
@@ -129,7 +230,7 @@ export class Machine {
   /** Kills the process. Its writes survive. */
   kill(): void {
     if (this.#process === undefined) return
-    this.options.tell('is killed')
+    this.options.trace('is killed')
     this.#end()
     this.disk.kill()
   }
@@ -137,7 +238,7 @@ export class Machine {
   /** Cuts the power. Unsynced writes may be lost. */
   crash(): void {
     if (this.#process === undefined) return
-    this.options.tell('loses power')
+    this.options.trace('loses power')
     this.#process.hasLostPower = true
     this.#end()
     this.disk.crash()
@@ -147,42 +248,51 @@ export class Machine {
   async close(): Promise<void> {
     const process = this.#process
     if (process?.server === undefined || process.isClosing) return
-    this.options.tell('is closed')
+    this.options.trace('is closed')
     process.isClosing = true
     await process.server.close()
     if (this.#process !== process) return
-    this.options.tell('has closed')
+    this.options.trace('has closed')
     this.#end()
     this.disk.kill()
   }
 
   #end(): void {
+    const server = this.#process?.server
+    if (this.isUp && server instanceof BrokerServer)
+      this.crashedEpoch = server.lifecycle.brokerEpoch
     this.#process?.clock.kill()
     this.#process = undefined
     this.options.network.kill(this.name)
   }
 
-  #failed(process: NodeProcess, error: unknown): void {
-    if (this.#process !== process) return
-    this.failure ??= error instanceof Error ? error.stack : `${error}`
+  #failed(process: NodeProcess, line: string): void {
+    if (this.#process === process && !line.includes(INJECTED_ERROR) && !RETRIED_ERROR.test(line))
+      this.failure ??= line
   }
 }
 
 /** Returns whether the cause of a warning cannot result from an injected fault. */
-function isUnexpected(error: unknown): boolean {
+function isUnexpected(error: unknown, hasDiskErrors: boolean): boolean {
+  if (error instanceof KafkaError && error.code === ErrorCode.KAFKA_STORAGE_ERROR)
+    return !hasDiskErrors
   if (error instanceof KafkaError) return DAMAGE.has(error.code)
   return error !== undefined && !(error instanceof NetworkError)
 }
 
-function loggerOf(tell: (text: string) => void, onError: (line: string) => void): Logger {
+function loggerOf(
+  trace: (text: string) => void,
+  onError: (line: string) => void,
+  hasDiskErrors: () => boolean,
+): Logger {
   const write =
     (level: string) =>
     (fields: Record<string, unknown>, message: string): void => {
       const { err, ...others } = fields
-      const reason = err instanceof Error ? ` ${err}` : ''
+      const reason = err instanceof Error ? ` ${err} ${err.cause ?? ''}` : ''
       const line = `${level}: ${message} ${JSON.stringify(others)}${reason}`
-      tell(line)
-      if (level === 'error' || isUnexpected(err)) onError(line)
+      trace(line)
+      if (level === 'error' || isUnexpected(err, hasDiskErrors())) onError(line)
     }
   return { debug: () => {}, info: write('info'), warn: write('warn'), error: write('error') }
 }

@@ -6,7 +6,9 @@ import {
   OffsetFetchResponse,
 } from '../../../src/protocol/schema/offset-fetch.js'
 import type { Client } from './client.js'
-import { GroupMember, type Membership } from './group-member.js'
+import { ClassicMember } from './groups/classic-member.js'
+import { ConsumerMember } from './groups/consumer-member.js'
+import type { GroupMember, GroupProtocol, Membership } from './groups/group-member.js'
 import type { Moves } from './moves.js'
 import { Transactions } from './transactions.js'
 
@@ -17,6 +19,7 @@ export interface MoverOptions {
   readonly client: Client
   readonly moves: Moves
   readonly groupId: string
+  readonly groupProtocol: GroupProtocol
   readonly from: string
   readonly to: string
   /** The partition count of both topics. */
@@ -39,7 +42,10 @@ export class Mover {
 
   constructor(private readonly options: MoverOptions) {
     const { client, groupId, partitions } = options
-    this.#member = new GroupMember(client, groupId, partitions)
+    this.#member =
+      options.groupProtocol === 'classic'
+        ? new ClassicMember(client, groupId, partitions)
+        : new ConsumerMember(client, groupId, options.from)
     this.#transactions = new Transactions(client, options.to, partitions)
   }
 
@@ -93,7 +99,7 @@ export class Mover {
     if (!(await this.#transactions.commit(values, offset, membership, this.#member.coordinator))) {
       return false
     }
-    client.tell(`has moved ${from}-${partition} from ${position} to ${end}`)
+    client.trace(`has moved ${from}-${partition} from ${position} to ${end}`)
     moves.promised(`${from}-${partition}`, end)
     this.#positions.set(partition, end)
     this.moved += offsets.length
@@ -105,7 +111,7 @@ export class Mover {
     const { from } = this.options
     const { groupId } = membership
     const { id } = await this.options.client.topic(from)
-    const answer = await this.#member.coordinator.request(
+    const reply = await this.#member.coordinator.request(
       OffsetFetchRequest,
       OffsetFetchResponse,
       {
@@ -114,7 +120,7 @@ export class Mover {
       },
       (response) => response.groups[0]?.errorCode,
     )
-    const found = answer?.groups[0]?.topics[0]?.partitions[0]
+    const found = reply?.groups[0]?.topics[0]?.partitions[0]
     if (found?.errorCode !== ErrorCode.NONE) return undefined
     return Math.max(0, Number(found.committedOffset))
   }
@@ -124,17 +130,17 @@ export class Mover {
     const { client, from } = this.options
     const { id, leaders } = await client.topic(from)
     const partitions = [{ partition, fetchOffset: position, partitionMaxBytes: 100_000 }]
-    const answer = await client.request(leaders.get(partition)!, FetchRequest, FetchResponse, {
+    const reply = await client.request(leaders.get(partition)!, FetchRequest, FetchResponse, {
       maxWaitMs: MAX_WAIT_MS,
       minBytes: 1,
       isolationLevel: READ_COMMITTED,
       topics: [{ topic: from, topicId: id, partitions }],
       forgottenTopicsData: [],
     })
-    const found = answer?.responses[0]?.partitions[0]
+    const found = reply?.responses[0]?.partitions[0]
     if (found === undefined || found.errorCode !== ErrorCode.NONE) {
-      client.tell(`can't read ${from}-${partition}: ${found && errorName(found.errorCode)}`)
-      client.forget(from)
+      client.trace(`can't read ${from}-${partition}: ${found && errorName(found.errorCode)}`)
+      client.evictMetadata(from)
       return []
     }
     return [...offsetsIn(found.records ?? Buffer.alloc(0))]

@@ -70,7 +70,7 @@ export class Moves {
    * Returns whether every target partition has all source records.
    * @param sources the end offsets of the source partitions
    */
-  isWhole(partitions: number, sources: ReadonlyMap<string, number>): boolean {
+  isComplete(partitions: number, sources: ReadonlyMap<string, number>): boolean {
     if (this.#ends.size < partitions) return false
     return [...this.#ends.values()].every((ends) =>
       [...sources].every(([source, end]) => ends.get(source) === end),
@@ -78,9 +78,11 @@ export class Moves {
   }
 
   describe(): string {
-    const told = (ends: ReadonlyMap<string, number>): string =>
+    const describe = (ends: ReadonlyMap<string, number>): string =>
       [...ends].map(([source, end]) => `${source} to ${end}`).join(', ')
-    return [...this.#ends].map(([partition, ends]) => `${partition} has ${told(ends)}`).join('; ')
+    return [...this.#ends]
+      .map(([partition, ends]) => `${partition} has ${describe(ends)}`)
+      .join('; ')
   }
 
   #moved(partition: string, value: string): void {

@@ -1,28 +1,30 @@
 import type { Random } from '../../../src/env/random.js'
-import { LONG_LIVED_TOPIC } from './churn/churn-client.js'
+import { NO_LEADER } from '../../../src/metadata/topic.js'
+import { isControl } from '../../../src/protocol/records/index.js'
 import type { SimulatedCluster } from './cluster.js'
 import type { Crash, CrashBudget } from './crash-budget.js'
 import { failBack } from './failback.js'
 import type { Invariants } from './invariants.js'
 import type { Machine } from './machine.js'
-import { ORDERS } from './workload.js'
+import type { Observer } from './observer.js'
 
 /** The possible mean intervals in ms of each kind of fault. A run picks one; NEVER disables the fault. */
 const NEVER = Number.POSITIVE_INFINITY
-const PACES = {
+const MEAN_INTERVALS_MS = {
   'power failure': [1_000, 3_000],
   kill: [1_000, 3_000],
   restart: [2_000, 5_000, NEVER],
   'rolling restart': [5_000, NEVER],
   partition: [1_000, 3_000, NEVER],
   disconnection: [300, 2_000, NEVER],
-  weather: [2_000],
+  latency: [2_000],
   'slow disk': [1_500, NEVER],
   'slow reads': [1_000, 1_000, NEVER],
   failback: [500, 2_000, NEVER],
+  'wall-clock step': [500, 2_000, NEVER],
 }
-export type FaultKind = keyof typeof PACES
-const TROUBLES = Object.keys(PACES) as FaultKind[]
+export type FaultKind = keyof typeof MEAN_INTERVALS_MS
+export const FAULT_KINDS = Object.keys(MEAN_INTERVALS_MS) as FaultKind[]
 
 /** The faults that often leave the cluster without a controller, and therefore idle. */
 const OUTAGES: ReadonlySet<FaultKind> = new Set([
@@ -31,21 +33,25 @@ const OUTAGES: ReadonlySet<FaultKind> = new Set([
   'restart',
   'rolling restart',
   'partition',
-  'weather',
+  'latency',
 ])
-/** Half of the runs have outages this many times less often, so that their logs change more. */
-const MILD_FACTOR = 4
+/** A run has outages this many times less often. With fewer of them, its logs change more. */
+const OUTAGE_FACTORS = [1, 4, 8]
 /** Maximum time in ms from a truncation to the crash that it triggers. */
 const AFTER_TRUNCATION_MS = 200
 
 /** The delay before a fault that is not possible yet is retried. */
-const AGAIN_MS = 100
+const RETRY_MS = 100
+/** One in this many transaction markers is interrupted. */
+const INTERRUPTED_MARKERS = 12
 const DOWN_MS = 2_000
 /** One in this many voters loses power, and restarts while others still request its vote. */
 const AMBUSHED = 3
 const AMBUSH_DOWN_MS = 5
 /** The time for which the chosen candidate is cut off from the other nodes. */
 const AMBUSH_SILENCE_MS = 500
+/** Limits of a wall clock's error. Brokers reject timestamps that are more than an hour ahead. */
+const WALL_OFFSETS_MS = [5_000, 1_500_000]
 const CALM_LATENCY_MS = 10
 const CALM_DISK = { slowestMs: 2, failure: 0 }
 /** The delay of a TCP retransmission. */
@@ -54,7 +60,7 @@ const RETRANSMISSION_MS = 200
 /** Injects the faults that a cluster must survive. */
 export class Nemesis {
   /** The number of faults of each kind. Disabled kinds have no entry. */
-  readonly troubles = new Map<FaultKind, number>()
+  readonly faults = new Map<FaultKind, number>()
   readonly #random: Random
   readonly #actions: Readonly<Record<FaultKind, () => boolean>> = {
     'power failure': () => this.#end('power failure'),
@@ -63,10 +69,11 @@ export class Nemesis {
     'rolling restart': () => this.#restartAll(),
     partition: () => this.#partition(),
     disconnection: () => this.#disconnect(),
-    weather: () => this.#changeWeather(),
+    latency: () => this.#changeLatency(),
     'slow disk': () => this.#changeDisk(),
     'slow reads': () => this.#changeReads(),
     failback: () => this.#failBack(),
+    'wall-clock step': () => this.#stepClock(),
   }
   #isRolling = false
   #failback: Promise<void> | undefined
@@ -76,13 +83,14 @@ export class Nemesis {
     private readonly cluster: SimulatedCluster,
     private readonly invariants: Invariants,
     private readonly budget: CrashBudget,
-    /** The names of the client machines. */
-    private readonly clients: readonly string[],
   ) {
     this.#random = cluster.fork()
   }
 
-  begin(): void {
+  begin(observer: Observer): void {
+    observer.onAppended.push((batch, _history, nodeId) => {
+      if (isControl(batch, 0)) this.#interruptMarker(this.cluster.machines[nodeId - 1]!)
+    })
     this.invariants.onVote = (nodeId, candidateId) => {
       if (this.#random.int(AMBUSHED) > 0) return
       const [voter, candidate] = [nodeId, candidateId].map((id) => this.cluster.machines[id - 1]!)
@@ -91,12 +99,12 @@ export class Nemesis {
       )
     }
     this.invariants.onTruncation = (machine) => this.#crashSoon(machine)
-    const factor = this.#pick([1, MILD_FACTOR])
-    for (const trouble of TROUBLES) {
-      const meanMs = this.#pick(PACES[trouble]) * (OUTAGES.has(trouble) ? factor : 1)
+    const factor = this.#pick(OUTAGE_FACTORS)
+    for (const fault of FAULT_KINDS) {
+      const meanMs = this.#pick(MEAN_INTERVALS_MS[fault]) * (OUTAGES.has(fault) ? factor : 1)
       if (meanMs === NEVER) continue
-      this.troubles.set(trouble, 0)
-      this.#after(this.#random.fraction() * meanMs, trouble, meanMs)
+      this.faults.set(fault, 0)
+      this.#after(this.#random.fraction() * meanMs, fault, meanMs)
     }
   }
 
@@ -104,7 +112,7 @@ export class Nemesis {
   async end(): Promise<void> {
     this.#hasEnded = true
     const { machines, world } = this.cluster
-    this.cluster.tell('all faults are cleared')
+    this.cluster.trace('all faults are cleared')
     world.network.latencyMs = () => CALM_LATENCY_MS
     world.network.heal()
     for (const machine of machines) {
@@ -115,15 +123,15 @@ export class Nemesis {
     await this.#failback
   }
 
-  #after(delayMs: number, trouble: FaultKind, meanMs: number): void {
+  #after(delayMs: number, fault: FaultKind, meanMs: number): void {
     this.cluster.world.clock.after(delayMs, () => {
       if (this.#hasEnded) return
-      if (!this.#actions[trouble]()) {
-        this.#after(AGAIN_MS, trouble, meanMs)
+      if (!this.#actions[fault]()) {
+        this.#after(RETRY_MS, fault, meanMs)
         return
       }
-      this.troubles.set(trouble, this.troubles.get(trouble)! + 1)
-      this.#after(-Math.log(1 - this.#random.fraction()) * meanMs, trouble, meanMs)
+      this.faults.set(fault, this.faults.get(fault)! + 1)
+      this.#after(-Math.log(1 - this.#random.fraction()) * meanMs, fault, meanMs)
     })
   }
 
@@ -155,10 +163,22 @@ export class Nemesis {
     })
   }
 
+  /** Sometimes breaks a leader's connections before a marker is replicated, which forces a retry. */
+  #interruptMarker(leader: Machine): void {
+    if (this.#hasEnded || this.#random.int(INTERRUPTED_MARKERS) > 0) return
+    const { machines, world } = this.cluster
+    this.cluster.trace(`the connections between ${leader.name} and all nodes break`)
+    for (const { name } of machines) world.network.disconnect(leader.name, name)
+  }
+
   #failBack(): boolean {
-    const partition = { topic: this.#pick([LONG_LIVED_TOPIC, ORDERS]), partition: 0 }
+    const all = this.invariants.failbackCandidates
+    const candidates = this.#pick([all, all.filter(({ topic }) => !topic.startsWith('__'))])
+    if (candidates.length === 0) return false
+    const partition = this.#pick(candidates)
     const image = this.invariants.imageOf(partition)!
-    if (this.#failback !== undefined || image.isr.length < 2) return false
+    if (this.#failback !== undefined || image.isr.length < 2 || image.leader === NO_LEADER)
+      return false
     const follower = this.#pick(image.isr.filter((id) => id !== image.leader))
     this.#failback = failBack(this.cluster, partition, image, follower).then(() => {
       this.#failback = undefined
@@ -201,7 +221,7 @@ export class Nemesis {
         return
       }
       if (this.cluster.machines.every(({ isUp }) => isUp) && this.#restart(machine)) waiting.shift()
-      this.cluster.world.clock.after(AGAIN_MS, next)
+      this.cluster.world.clock.after(RETRY_MS, next)
     }
     next()
     return true
@@ -212,10 +232,10 @@ export class Nemesis {
     world.network.heal()
     const kind = this.#random.int(5)
     if (kind === 0) {
-      this.cluster.tell('the network is healed')
+      this.cluster.trace('the network is healed')
       return true
     }
-    const names = [...machines.map(({ name }) => name), ...this.clients]
+    const names = [...machines.map(({ name }) => name), ...this.cluster.clients]
     const alone = this.#pick(machines).name
     const side = new Set(kind < 3 ? [alone] : names.filter(() => this.#random.int(2) === 0))
     const cuts: string[] = []
@@ -230,7 +250,7 @@ export class Nemesis {
         cuts.push(`${from} > ${to}`)
       }
     }
-    this.cluster.tell(`blocked links: ${cuts.join(', ')}`)
+    this.cluster.trace(`blocked links: ${cuts.join(', ')}`)
     return true
   }
 
@@ -238,33 +258,40 @@ export class Nemesis {
   #disconnect(): boolean {
     const { machines, world } = this.cluster
     const one = this.#pick(machines).name
-    const other = this.#pick([...machines.map(({ name }) => name), ...this.clients])
-    this.cluster.tell(`the connections between ${one} and ${other} break`)
+    const other = this.#pick([...machines.map(({ name }) => name), ...this.cluster.clients])
+    this.cluster.trace(`the connections between ${one} and ${other} break`)
     world.network.disconnect(other, one)
     world.network.disconnect(one, other)
     return true
   }
 
-  #changeWeather(): boolean {
+  #changeLatency(): boolean {
     const slowestMs = this.#pick([CALM_LATENCY_MS, 50, 300])
     const loss = this.#pick([0, 0.01, 0.1])
-    this.cluster.tell(`latency is up to ${slowestMs} ms, packet loss ${loss}`)
+    this.cluster.trace(`latency is up to ${slowestMs} ms, packet loss ${loss}`)
     this.cluster.world.network.latencyMs = () =>
       this.#random.fraction() * slowestMs + (this.#random.fraction() < loss ? RETRANSMISSION_MS : 0)
+    return true
+  }
+
+  /** The clocks stay wrong after the faults have ended, and the cluster must recover regardless. */
+  #stepClock(): boolean {
+    const offsetMs = this.#pick([-1, 1]) * this.#random.int(this.#pick(WALL_OFFSETS_MS))
+    this.#pick(this.cluster.machines).setWallOffset(offsetMs)
     return true
   }
 
   #changeReads(): boolean {
     const slowestMs = this.#pick([0, 200, 800])
     for (const machine of this.cluster.machines) machine.slowestReadMs = slowestMs
-    this.cluster.tell(`uncached reads take up to ${slowestMs} ms`)
+    this.cluster.trace(`uncached reads take up to ${slowestMs} ms`)
     return true
   }
 
   #changeDisk(): boolean {
     const machine = this.#pick(this.cluster.machines)
     const slowestMs = this.#pick([2, 30, 500])
-    this.cluster.tell(`${machine.name}: its disk takes up to ${slowestMs} ms`)
+    this.cluster.trace(`${machine.name}: its disk takes up to ${slowestMs} ms`)
     machine.disk.behaviour = { slowestMs, failure: 0 }
     return true
   }

@@ -19,6 +19,7 @@ export interface TopicPartition {
 /** Reassigns partitions and elects leaders at random until it is stopped. */
 export class Operator {
   #isStopped = false
+  #wake = (): void => {}
 
   constructor(
     private readonly client: Client,
@@ -30,12 +31,16 @@ export class Operator {
 
   stop(): void {
     this.#isStopped = true
+    this.#wake()
   }
 
   async run(): Promise<void> {
     const { client } = this
     while (!this.#isStopped) {
-      await client.pause(client.random.fraction() * 2 * this.pauseMs)
+      await new Promise<void>((resolve) => {
+        this.#wake = resolve
+        void client.pause(client.random.fraction() * 2 * this.pauseMs).then(resolve)
+      })
       if (client.random.int(2) === 0) await this.#electPreferred()
       else await this.#reassign()
     }
@@ -72,7 +77,7 @@ export class Operator {
     replicas: readonly number[] | null,
   ): Promise<number | undefined> {
     const { client } = this
-    const answer = await client.askAny(
+    const reply = await client.requestAny(
       AlterPartitionReassignmentsRequest,
       AlterPartitionReassignmentsResponse,
       {
@@ -80,8 +85,8 @@ export class Operator {
         topics: [{ name: topic, partitions: [{ partitionIndex, replicas }] }],
       },
     )
-    const errorCode = answer?.responses[0]?.partitions[0]?.errorCode ?? answer?.errorCode
-    this.#tell(
+    const errorCode = reply?.responses[0]?.partitions[0]?.errorCode ?? reply?.errorCode
+    this.#trace(
       `reassigns ${topic}-${partitionIndex} to ${replicas ?? 'its original replicas'}`,
       errorCode,
     )
@@ -90,15 +95,15 @@ export class Operator {
 
   async #electPreferred(): Promise<void> {
     const { client } = this
-    const answer = await client.askAny(ElectLeadersRequest, ElectLeadersResponse, {
+    const reply = await client.requestAny(ElectLeadersRequest, ElectLeadersResponse, {
       electionType: PREFERRED,
       topicPartitions: null,
       timeoutMs: client.timeoutMs / 2,
     })
-    this.#tell('elects preferred leaders', answer?.errorCode)
+    this.#trace('elects preferred leaders', reply?.errorCode)
   }
 
-  #tell(what: string, errorCode: number = ErrorCode.REQUEST_TIMED_OUT): void {
-    this.client.tell(`${what}: ${errorName(errorCode)}`)
+  #trace(what: string, errorCode: number = ErrorCode.REQUEST_TIMED_OUT): void {
+    this.client.trace(`${what}: ${errorName(errorCode)}`)
   }
 }

@@ -27,6 +27,8 @@ export class Producer {
   #producerEpoch = -1
   /** The number of records sent to each partition. */
   readonly #counts: number[]
+  /** Sends the last batch of each partition again. */
+  readonly #resend: (() => Promise<void>)[] = []
 
   constructor(private readonly options: ProducerOptions) {
     this.#counts = Array.from({ length: options.partitions }, () => 0)
@@ -51,22 +53,34 @@ export class Producer {
   }
 
   async #identify(): Promise<true | undefined> {
-    const answer = await this.options.client.askAny(InitProducerIdRequest, InitProducerIdResponse, {
-      transactionalId: null,
-      transactionTimeoutMs: 60_000,
-    })
-    if (answer === undefined || !succeeded(answer.errorCode, 'InitProducerId')) return undefined
-    this.#producerId = answer.producerId
-    this.#producerEpoch = answer.producerEpoch
+    const reply = await this.options.client.requestAny(
+      InitProducerIdRequest,
+      InitProducerIdResponse,
+      {
+        transactionalId: null,
+        transactionTimeoutMs: 60_000,
+      },
+    )
+    if (reply === undefined || !succeeded(reply.errorCode, 'InitProducerId')) return undefined
+    this.#producerId = reply.producerId
+    this.#producerEpoch = reply.producerEpoch
     return true
   }
 
   async #send(partition: number): Promise<void> {
-    const { client, written, topic, acks } = this.options
+    const { client, acks } = this.options
+    // Every leader must recognize a duplicate of the last batch, even after rebuilding its producer state.
+    if (acks === -1 && client.random.int(4) === 0) await this.#resend[partition]?.()
     const first = this.#counts[partition]!
     const count = 1 + client.random.int(3)
     this.#counts[partition] = first + count
     const values = Array.from({ length: count }, (_, index) => `${client.name} ${first + index}`)
+    this.#resend[partition] = () => this.#deliver(partition, first, values)
+    await this.#deliver(partition, first, values)
+  }
+
+  async #deliver(partition: number, first: number, values: readonly string[]): Promise<void> {
+    const { client, written, topic, acks } = this.options
     const attempt = () => this.#produce(partition, first, values)
     const offset = acks === -1 ? await client.until(attempt) : await attempt()
     if (offset === undefined) return
@@ -92,18 +106,19 @@ export class Producer {
     const { id, leaders } = await client.topic(topic)
     const leader = leaders.get(partition)!
     const what = `writes ${values.length} from ${first} to ${topic}-${partition} on ${leader}`
-    client.tell(what)
-    const answer = await client.request(leader, ProduceRequest, ProduceResponse, {
+    client.trace(what)
+    const reply = await client.request(leader, ProduceRequest, ProduceResponse, {
       acks,
       timeoutMs: client.timeoutMs / 2,
       topicData: [{ name: topic, topicId: id, partitionData: [{ index: partition, records }] }],
     })
-    const result = answer?.responses[0]?.partitionResponses[0]
-    client.tell(
+    const result = reply?.responses[0]?.partitionResponses[0]
+    client.trace(
       `${what}: ${result ? errorName(result.errorCode) : 'no response'}, ${result?.baseOffset}`,
     )
-    if (result !== undefined && succeeded(result.errorCode, what)) return result.baseOffset
-    client.forget(topic)
+    if (result && !client.isDiskFailure(result.errorCode) && succeeded(result.errorCode, what))
+      return result.baseOffset
+    client.evictMetadata(topic)
     return undefined
   }
 }

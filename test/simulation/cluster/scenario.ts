@@ -1,6 +1,7 @@
 import { seededRandom } from '../../../src/env/random.js'
 import type { DiskPlatform } from '../../../src/env/simulated/simulated-disk.js'
 import { SNAPSHOTS } from './cluster.js'
+import type { GroupProtocol } from './groups/group-member.js'
 import type { Roles } from './machine.js'
 
 const COMBINED = 'broker,controller'
@@ -20,18 +21,62 @@ const PLATFORMS: readonly DiskPlatform[] = [
   'linux',
 ]
 
-/** The topology and the broker settings of a run. */
+export type WorkloadName = 'churn' | 'pipeline' | 'groups' | 'share' | 'unclean'
+
+/** A run has only some of the workloads, which keeps it short. */
+const WORKLOADS: readonly (readonly WorkloadName[])[] = [
+  ['churn'],
+  ['churn'],
+  ['pipeline'],
+  ['pipeline'],
+  ['share'],
+  ['share', 'groups'],
+  ['unclean', 'groups'],
+]
+
+/** The session timeout of consumer groups and share groups. */
+export const SESSION_TIMEOUT_MS = 2_000
+export const RECORD_LOCK_MS = 1_000
+export const DELIVERY_LIMIT = 3
+
+const COORDINATOR_SETTINGS = {
+  'group.consumer.assignment.interval.ms': 200,
+  'group.consumer.min.heartbeat.interval.ms': 500,
+  'group.consumer.heartbeat.interval.ms': 500,
+  'group.consumer.min.session.timeout.ms': SESSION_TIMEOUT_MS,
+  'group.consumer.session.timeout.ms': SESSION_TIMEOUT_MS,
+  'group.share.assignment.interval.ms': 0,
+  'group.share.initialize.retry.interval.ms': 5_000,
+  'group.share.min.heartbeat.interval.ms': 500,
+  'group.share.heartbeat.interval.ms': 500,
+  'group.share.min.session.timeout.ms': SESSION_TIMEOUT_MS,
+  'group.share.session.timeout.ms': SESSION_TIMEOUT_MS,
+  'group.share.min.record.lock.duration.ms': RECORD_LOCK_MS,
+  'group.share.record.lock.duration.ms': RECORD_LOCK_MS,
+  'group.share.delivery.count.limit': DELIVERY_LIMIT,
+  'share.coordinator.state.topic.num.partitions': 1,
+  'share.coordinator.state.topic.prune.interval.ms': 700,
+  'share.coordinator.snapshot.update.records.per.snapshot': 6,
+  'share.coordinator.cold.partition.snapshot.interval.ms': 2_000,
+  'transaction.abort.timed.out.transaction.cleanup.interval.ms': 1_000,
+}
+
+/** The topology, workloads and broker settings of a run. */
 export interface Scenario {
   readonly roles: readonly Roles[]
   readonly platform: DiskPlatform
   readonly settings: Readonly<Record<string, number>>
   /** Every topic has `flush.messages=1`. */
   readonly flushesEveryAppend: boolean
+  readonly workloads: readonly WorkloadName[]
+  readonly groupProtocol: GroupProtocol
+  /** Brokers have several directories, between which replicas move, and which fail. */
+  readonly hasSeveralDisks: boolean
 }
 
 export function scenarioOf(seed: number): Scenario {
   const random = seededRandom(seed)
-  const pick = (...values: number[]): number => values[random.int(values.length)]!
+  const pick = <T>(...values: T[]): T => values[random.int(values.length)]!
   const flushesEveryAppend = seed % 5 === 0
   const settings = {
     ...(seed % 2 === 0 && SNAPSHOTS),
@@ -45,8 +90,18 @@ export function scenarioOf(seed: number): Scenario {
     'replica.fetch.backoff.ms': pick(200, 1_000),
     // With short segments, the coordinators' topics are compacted too.
     'log.roll.ms': pick(2_000, 600_000, 600_000),
-    'transaction.abort.timed.out.transaction.cleanup.interval.ms': 1_000,
+    'num.replica.alter.log.dirs.threads': pick(1, 4),
+    ...COORDINATOR_SETTINGS,
   }
   const platform = PLATFORMS[seed % PLATFORMS.length]!
-  return { roles: TOPOLOGIES[seed % TOPOLOGIES.length]!, platform, settings, flushesEveryAppend }
+  return {
+    roles: TOPOLOGIES[seed % TOPOLOGIES.length]!,
+    platform,
+    settings,
+    flushesEveryAppend,
+    workloads: pick(...WORKLOADS),
+    groupProtocol: pick('classic', 'consumer', 'consumer'),
+    // Simultaneous power failures leave no margin for the loss of a disk.
+    hasSeveralDisks: pick(false, true) && !flushesEveryAppend,
+  }
 }

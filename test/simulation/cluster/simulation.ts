@@ -1,154 +1,156 @@
 import { assertInvariant, BrokenInvariant } from '../broken-invariant.js'
 import { ChurnWorkload } from './churn/churn-workload.js'
 import { SimulatedCluster } from './cluster.js'
-import { type Counters, newCounters } from './counters.js'
+import { ClassicGroupModel } from './coordinators/classic-group-model.js'
+import { ConsumerGroupModel } from './coordinators/consumer-group-model.js'
+import { OffsetModel } from './coordinators/offset-model.js'
+import { TransactionModel } from './coordinators/transaction-model.js'
+import type { Counters } from './counters.js'
 import { CrashBudget } from './crash-budget.js'
+import { DiskWorkload } from './disks/disk-workload.js'
+import { GroupWorkload } from './groups/group-workload.js'
 import { Invariants } from './invariants.js'
+import { checkProduceResponses } from './model/check-produce.js'
 import { Histories } from './model/histories.js'
 import { type FaultKind, Nemesis } from './nemesis.js'
-import { scenarioOf } from './scenario.js'
-import { Workload } from './workload.js'
+import { Observer } from './observer.js'
+import { PipelineWorkload } from './pipeline-workload.js'
+import { type Scenario, scenarioOf, type WorkloadName } from './scenario.js'
+import { ShareWorkload } from './share/share-workload.js'
+import type { SimulatedWorkload, SimulationContext } from './simulated-workload.js'
+import { UncleanWorkload } from './unclean/unclean-workload.js'
 
 /** Virtual time in ms before the first fault, in which the logs fill. */
-const WARM_UP_MS = 1_000
+const WARM_UP_MS = 1_500
 /** The duration of the fault phase and the time limit for recovery, in virtual ms. */
-const TROUBLE_MS = 10_000
+const FAULT_PHASE_MS = 10_000
 const RECOVERY_MS = 60_000
-/** The number of trace lines that a failure includes. */
-const TOLD_LINES = 40
 
 /** The statistics of a run. */
 export interface Outcome {
   readonly seed: number
   readonly events: number
   readonly virtualMs: number
-  /** The number of acknowledged operations of each client. */
-  readonly progress: Readonly<Record<string, number>>
   readonly leaderEpochs: number
   /** The number of faults of each kind. */
-  readonly troubles: Readonly<Partial<Record<FaultKind, number>>>
+  readonly faults: Readonly<Partial<Record<FaultKind, number>>>
   readonly counters: Readonly<Counters>
 }
 
+const WORKLOADS: Record<WorkloadName, new (context: SimulationContext) => SimulatedWorkload> = {
+  churn: ChurnWorkload,
+  pipeline: PipelineWorkload,
+  groups: GroupWorkload,
+  share: ShareWorkload,
+  unclean: UncleanWorkload,
+}
+
+type Write = (line: string) => void
+
 /** A cluster and its clients in virtual time. The seed determines every event. */
-class Simulation {
-  readonly #cluster: SimulatedCluster
+class Simulation implements SimulationContext {
+  readonly scenario: Scenario
+  readonly cluster: SimulatedCluster
+  readonly counters: Counters
+  readonly observer = new Observer()
+  readonly histories = new Histories((batch, history) => this.observer.committed(batch, history))
   readonly #invariants: Invariants
-  readonly #workload: Workload
-  readonly #churn: ChurnWorkload
-  readonly #counters = newCounters()
+  readonly #transactions: TransactionModel
+  readonly #workloads: SimulatedWorkload[]
+  readonly #disks: DiskWorkload | undefined
   readonly #nemesis: Nemesis
   #error: unknown
 
   constructor(
     private readonly seed: number,
-    write: (line: string) => void,
+    write: Write | undefined,
   ) {
-    const { roles, platform, settings, flushesEveryAppend } = scenarioOf(seed)
-    const check = (): void => this.#check()
-    this.#cluster = new SimulatedCluster({ seed, roles, platform, settings, write, check })
-    this.#workload = new Workload(this.#cluster, {
-      partitions: 2,
-      pauseMs: 250,
-      recordsMax: 50,
+    const { observer, histories } = this
+    const scenario = scenarioOf(seed)
+    const cluster = new SimulatedCluster({
+      ...scenario,
+      seed,
+      observer,
+      write,
+      check: () => this.#check(),
     })
-    const histories = new Histories((partition, batch) =>
-      this.#workload.committed(partition, batch),
-    )
-    this.#churn = new ChurnWorkload(this.#cluster, histories, this.#counters, flushesEveryAppend)
-    this.#invariants = new Invariants(this.#cluster.machines, histories, this.#counters, (line) =>
-      this.#cluster.tell(line),
-    )
+    this.scenario = scenario
+    this.cluster = cluster
+    this.counters = cluster.counters
+    const trace = write && ((line: string) => cluster.trace(line))
+    this.#invariants = new Invariants(cluster.machines, histories, this.counters, observer, trace)
+    this.#transactions = new TransactionModel(this)
+    for (const Model of [OffsetModel, ClassicGroupModel, ConsumerGroupModel]) new Model(this)
+    checkProduceResponses(this)
     const budget = new CrashBudget(
       (machine) => this.#invariants.isInSync(machine),
-      flushesEveryAppend,
+      scenario.flushesEveryAppend,
     )
-    this.#nemesis = new Nemesis(this.#cluster, this.#invariants, budget, this.#workload.names)
+    this.#workloads = scenario.workloads.map((name) => new WORKLOADS[name](this))
+    this.#disks = scenario.hasSeveralDisks ? new DiskWorkload(this, budget) : undefined
+    this.#nemesis = new Nemesis(cluster, this.#invariants, budget)
   }
 
-  /** Fails the run after the current event. */
   readonly fail = (error: unknown): void => {
     this.#error ??= error
   }
 
+  readonly waitUntil = async (goal: string, condition: () => boolean): Promise<void> => {
+    const { world } = this.cluster
+    const deadline = world.clock.now() + RECOVERY_MS
+    await world.runUntil(() => condition() || world.clock.now() > deadline, 2 * RECOVERY_MS)
+    assertInvariant('the cluster recovers', condition(), () => {
+      return `timed out waiting until ${goal}\n${this.#invariants.describe()}`
+    })
+  }
+
   async run(): Promise<Outcome> {
-    const { world } = this.#cluster
-    await this.#cluster.start()
-    await world.run(this.#workload.createTopics())
-    await world.run(this.#churn.createTopics())
-    this.#workload.start(this.fail)
-    this.#churn.start(this.fail)
+    const { cluster } = this
+    const { world } = cluster
+    await cluster.start()
+    if (this.#disks) await world.run(this.#disks.setUp())
+    for (const workload of this.#workloads) await world.run(workload.setUp())
+    for (const workload of this.#workloads) workload.start()
     await world.pass(WARM_UP_MS)
-    this.#nemesis.begin()
-    await world.pass(TROUBLE_MS)
-    await world.run(this.#nemesis.end())
-    await this.#recovers()
+    this.#disks?.start()
+    this.#nemesis.begin(this.observer)
+    await world.pass(FAULT_PHASE_MS)
+    const ended = this.#nemesis.end()
+    await this.#disks?.stop()
+    await world.run(ended)
+    for (const workload of this.#workloads) await workload.finish()
+    await this.waitUntil(
+      'every transaction ends',
+      () => !this.#invariants.hasOpenTransactions && !this.#transactions.hasPreparedTransactions,
+    )
+    await this.#disks?.finish()
+    await this.waitUntil('all replicas are in sync', () => this.#invariants.isComplete)
+    this.#invariants.checkMetadata()
     return {
       seed: this.seed,
-      events: this.#cluster.events,
+      events: cluster.events,
       virtualMs: Math.round(world.passedMs),
-      progress: Object.fromEntries(this.#workload.progress),
       leaderEpochs: this.#invariants.leaderEpochs,
-      troubles: Object.fromEntries(this.#nemesis.troubles),
-      counters: this.#counters,
+      faults: Object.fromEntries(this.#nemesis.faults),
+      counters: this.counters,
     }
   }
 
   #check(): void {
     if (this.#error !== undefined) throw this.#error
     this.#invariants.check()
-    this.#workload.check()
-  }
-
-  /**
-   * Checks that after the faults end, every producer makes progress, all records are copied, and all replicas
-   * converge.
-   */
-  async #recovers(): Promise<void> {
-    const workload = this.#workload
-    const before = workload.acknowledged
-    const { world } = this.#cluster
-    await world.run(Promise.all([workload.stopOperating(), this.#churn.stop()]))
-    await this.#comesTo('every producer makes progress', () =>
-      [...workload.acknowledged].every(([name, count]) => count > before.get(name)!),
-    )
-    await world.run(workload.stopProducing())
-    await this.#comesTo('all records are copied', () => workload.isAllMoved)
-    await world.run(workload.stopMoving())
-    await this.#comesTo('every transaction ends', () => !this.#invariants.hasOpenTransactions)
-    await this.#comesTo('all replicas are in sync', () => this.#invariants.isWhole)
-    this.#invariants.checkMetadata()
-  }
-
-  async #comesTo(what: string, condition: () => boolean): Promise<void> {
-    const { world } = this.#cluster
-    const deadline = world.clock.now() + RECOVERY_MS
-    await world.runUntil(() => condition() || world.clock.now() > deadline, 2 * RECOVERY_MS)
-    assertInvariant('the cluster recovers', condition(), () =>
-      [
-        `timed out waiting until ${what}`,
-        this.#workload.describe(),
-        this.#invariants.describe(),
-      ].join('; '),
-    )
+    this.observer.endEvent()
+    for (const workload of this.#workloads) workload.check?.()
   }
 }
 
 /**
  * Runs the cluster simulation for a seed.
  * @param write receives the trace, one line at a time
- * @throws Error with the broken invariant, the end of the trace and the command to reproduce it
+ * @throws Error with the broken invariant and the command that writes the trace
  */
-export async function simulateCluster(
-  seed: number,
-  write?: (line: string) => void,
-): Promise<Outcome> {
-  const story: string[] = []
-  const tell = (line: string): void => {
-    story.push(line)
-    write?.(line)
-  }
-  const simulation = new Simulation(seed, tell)
+export async function simulateCluster(seed: number, write?: Write): Promise<Outcome> {
+  const simulation = new Simulation(seed, write)
   // An unhandled rejection would end a real broker's process.
   process.on('unhandledRejection', simulation.fail)
   try {
@@ -157,8 +159,10 @@ export async function simulateCluster(
     const replay = `CLUSTER_SEED=${seed} CLUSTER_TRACE=trace.txt node scripts/test.mjs simulation/cluster`
     const { message, stack } = error as Error
     const reason = error instanceof BrokenInvariant ? message : stack
-    const last = story.slice(-TOLD_LINES).join('\n')
-    throw new Error(`seed ${seed}: ${reason}\n${last}\nto reproduce: ${replay}`, { cause: error })
+    const atMs = simulation.cluster.world.passedMs.toFixed(1)
+    throw new Error(`seed ${seed} at ${atMs} ms: ${reason}\nto reproduce: ${replay}`, {
+      cause: error,
+    })
   } finally {
     process.off('unhandledRejection', simulation.fail)
   }

@@ -12,17 +12,15 @@ import {
 } from '../../../src/protocol/schema/txn-offset-commit.js'
 import { type Client, isRetriable } from './client.js'
 import { Coordinator, KeyType } from './coordinator.js'
-import type { Membership } from './group-member.js'
+import { commitMetadata, MEMBER_FENCED, type Membership } from './groups/group-member.js'
 
 const TRANSACTION_TIMEOUT_MS = 5_000
 /** The maximum number of attempts for a request before the transaction is abandoned. */
 const ATTEMPTS_MAX = 20
 
 /** The errors that mean that the producer or member was fenced, or the transaction was aborted. */
-const OVER: ReadonlySet<number> = new Set([
-  ErrorCode.ILLEGAL_GENERATION,
-  ErrorCode.UNKNOWN_MEMBER_ID,
-  ErrorCode.REBALANCE_IN_PROGRESS,
+const FENCED: ReadonlySet<number> = new Set([
+  ...MEMBER_FENCED,
   ErrorCode.INVALID_PRODUCER_EPOCH,
   ErrorCode.PRODUCER_FENCED,
   ErrorCode.INVALID_TXN_STATE,
@@ -90,6 +88,9 @@ export class Transactions {
     }
     const commitsOffset = () => this.#commitOffset(producer, readTo, membership, group)
     if (!(await this.#done('committing offsets', commitsOffset))) return false
+    // The client sometimes stalls or crashes while its offsets are pending.
+    if (this.client.random.int(4) === 0) await this.client.pause()
+    if (this.client.random.int(8) === 0) return false
     return this.#done('committing', () => this.#end(producer))
   }
 
@@ -101,13 +102,19 @@ export class Transactions {
     for (let attempts = 0; attempts < ATTEMPTS_MAX; attempts++) {
       const errorCode = await attempt()
       if (errorCode === ErrorCode.NONE) return true
-      this.client.tell(`${what}: ${errorCode === undefined ? 'no response' : errorName(errorCode)}`)
+      this.client.trace(
+        `${what}: ${errorCode === undefined ? 'no response' : errorName(errorCode)}`,
+      )
       if (errorCode === ErrorCode.INVALID_PRODUCER_ID_MAPPING) {
         this.#deniedId = this.#producer?.producerId
         return false
       }
-      if (errorCode !== undefined && OVER.has(errorCode)) return false
-      if (errorCode !== undefined && !isRetriable(errorCode)) {
+      if (errorCode !== undefined && FENCED.has(errorCode)) return false
+      if (
+        errorCode !== undefined &&
+        !isRetriable(errorCode) &&
+        !this.client.isDiskFailure(errorCode)
+      ) {
         throw new Error(`${this.client.name}, ${what}: ${errorName(errorCode)}`)
       }
       await this.client.pause()
@@ -116,15 +123,17 @@ export class Transactions {
   }
 
   async #identify(): Promise<ProducerState | undefined> {
-    const answer = await this.#coordinator.request(
+    const reply = await this.#coordinator.request(
       InitProducerIdRequest,
       InitProducerIdResponse,
       { transactionalId: this.#transactionalId, transactionTimeoutMs: TRANSACTION_TIMEOUT_MS },
       ({ errorCode }) => errorCode,
     )
-    if (answer === undefined) return undefined
-    const { errorCode, producerId, producerEpoch } = answer
-    this.client.tell(`is producer ${producerId} in epoch ${producerEpoch}: ${errorName(errorCode)}`)
+    if (reply === undefined) return undefined
+    const { errorCode, producerId, producerEpoch } = reply
+    this.client.trace(
+      `is producer ${producerId} in epoch ${producerEpoch}: ${errorName(errorCode)}`,
+    )
     if (errorCode === ErrorCode.NONE) return { producerId, producerEpoch }
     if (isRetriable(errorCode)) return undefined
     throw new Error(`${this.client.name}, InitProducerId: ${errorName(errorCode)}`)
@@ -144,32 +153,33 @@ export class Transactions {
       baseSequence: 0,
       transactional: true,
     })
-    const answer = await client.request(leaders.get(index)!, ProduceRequest, ProduceResponse, {
+    const reply = await client.request(leaders.get(index)!, ProduceRequest, ProduceResponse, {
       transactionalId: this.#transactionalId,
       acks: -1,
       timeoutMs: client.timeoutMs / 2,
       topicData: [{ name: topic, topicId: id, partitionData: [{ index, records }] }],
     })
-    const errorCode = answer?.responses[0]?.partitionResponses[0]?.errorCode
-    if (errorCode !== ErrorCode.NONE) client.forget(topic)
+    const errorCode = reply?.responses[0]?.partitionResponses[0]?.errorCode
+    if (errorCode !== ErrorCode.NONE) client.evictMetadata(topic)
     return errorCode
   }
 
   async #commitOffset(
     producer: ProducerState,
     { topic: name, partition: partitionIndex, offset }: OffsetToCommit,
-    { groupId, memberId, generationId }: Membership,
+    membership: Membership,
     group: Coordinator,
   ): Promise<number | undefined> {
+    const { groupId, memberId, generationId } = membership
     const partition = {
       partitionIndex,
       committedOffset: BigInt(offset),
-      committedMetadata: null,
+      committedMetadata: commitMetadata(membership),
     }
     const { id: topicId } = await this.client.topic(name)
     const errorOf = (response: TxnOffsetCommitResponse): number | undefined =>
       response.topics[0]?.partitions[0]?.errorCode
-    const answer = await group.request(
+    const reply = await group.request(
       TxnOffsetCommitRequest,
       TxnOffsetCommitResponse,
       {
@@ -182,20 +192,20 @@ export class Transactions {
       },
       errorOf,
     )
-    return answer && errorOf(answer)
+    return reply && errorOf(reply)
   }
 
   async #end(producer: ProducerState): Promise<number | undefined> {
-    const answer = await this.#coordinator.request(
+    const reply = await this.#coordinator.request(
       EndTxnRequest,
       EndTxnResponse,
       { transactionalId: this.#transactionalId, ...producer, committed: true },
       ({ errorCode }) => errorCode,
     )
-    if (answer?.errorCode === ErrorCode.NONE) {
-      const { producerId, producerEpoch } = answer
+    if (reply?.errorCode === ErrorCode.NONE) {
+      const { producerId, producerEpoch } = reply
       this.#producer = { producerId, producerEpoch }
     }
-    return answer?.errorCode
+    return reply?.errorCode
   }
 }

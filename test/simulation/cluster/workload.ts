@@ -1,9 +1,5 @@
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import {
-  CreateTopicsRequest,
-  CreateTopicsResponse,
-} from '../../../src/protocol/schema/create-topics.js'
-import { Client, type ClientEnvironment, succeeded } from './client.js'
+import { Client, type ClientEnvironment } from './client.js'
+import type { GroupProtocol } from './groups/group-member.js'
 import { Mover } from './mover.js'
 import { Moves } from './moves.js'
 import { Operator, type TopicPartition } from './operator.js'
@@ -12,6 +8,7 @@ import { RETRYING_PREFIX, Written } from './written.js'
 
 export const ORDERS = 'orders'
 export const INVOICES = 'invoices'
+export const MOVER_GROUP = 'movers'
 const PRODUCERS = [`${RETRYING_PREFIX}-1`, `${RETRYING_PREFIX}-2`, 'once-1']
 const MOVERS = ['mover-1', 'mover-2']
 
@@ -24,6 +21,8 @@ export interface WorkloadOptions {
   readonly pauseMs: number
   /** The maximum number of records copied in one transaction. */
   readonly recordsMax: number
+  /** The protocol of the transactional clients' group (default: classic). */
+  readonly groupProtocol?: GroupProtocol
 }
 
 /** The client workload: producers write orders, and transactional clients turn them into invoices. */
@@ -42,19 +41,19 @@ export class Workload {
   #moving: Promise<unknown> = Promise.resolve()
 
   constructor(
-    surroundings: ClientEnvironment,
+    environment: ClientEnvironment,
     private readonly options: WorkloadOptions,
   ) {
     const { partitions: count, pauseMs, recordsMax } = options
-    this.#admin = new Client(surroundings, OPERATOR)
+    this.#admin = new Client(environment, OPERATOR)
     this.partitions = [ORDERS, INVOICES].flatMap((topic) =>
       Array.from({ length: count }, (_, partition) => ({ topic, partition })),
     )
-    const restMs = [1_000, 4_000][surroundings.random.int(2)]!
-    this.#operator = new Operator(this.#admin, surroundings.brokerIds, this.partitions, restMs)
+    const restMs = [1_000, 4_000][environment.random.int(2)]!
+    this.#operator = new Operator(this.#admin, environment.brokerIds, this.partitions, restMs)
     this.#producers = PRODUCERS.map((name) => {
       return new Producer({
-        client: new Client(surroundings, name),
+        client: new Client(environment, name),
         written: this.#written,
         topic: ORDERS,
         partitions: count,
@@ -64,9 +63,10 @@ export class Workload {
     })
     this.#movers = MOVERS.map((name) => {
       return new Mover({
-        client: new Client(surroundings, name),
+        client: new Client(environment, name),
         moves: this.#moves,
-        groupId: 'movers',
+        groupId: MOVER_GROUP,
+        groupProtocol: options.groupProtocol ?? 'classic',
         from: ORDERS,
         to: INVOICES,
         partitions: count,
@@ -88,8 +88,15 @@ export class Workload {
     ])
   }
 
+  /** The number of records in confirmed transactions. */
+  get moved(): number {
+    return this.#movers.reduce((sum, { moved }) => sum + moved, 0)
+  }
+
   async createTopics(): Promise<void> {
-    for (const name of [ORDERS, INVOICES]) await this.#admin.until(() => this.#createTopic(name))
+    for (const name of [ORDERS, INVOICES]) {
+      await this.#admin.createTopic(name, this.options.partitions, 3)
+    }
   }
 
   /** @param onError receives unexpected client errors */
@@ -127,7 +134,7 @@ export class Workload {
 
   /** Whether every order has become an invoice. */
   get isAllMoved(): boolean {
-    return this.#moves.isWhole(this.options.partitions, this.#written.ends)
+    return this.#moves.isComplete(this.options.partitions, this.#written.ends)
   }
 
   async stopMoving(): Promise<void> {
@@ -137,17 +144,5 @@ export class Workload {
 
   describe(): string {
     return `${[...this.progress].map((each) => each.join(' '))}; ${this.#moves.describe()}`
-  }
-
-  async #createTopic(name: string): Promise<true | undefined> {
-    const topic = { name, numPartitions: this.options.partitions, replicationFactor: 3 }
-    const answer = await this.#admin.askAny(CreateTopicsRequest, CreateTopicsResponse, {
-      topics: [{ ...topic, assignments: [], configs: [] }],
-    })
-    const { errorCode } = answer?.topics[0] ?? { errorCode: ErrorCode.REQUEST_TIMED_OUT }
-    // The first broker may respond before two others have registered.
-    if (errorCode === ErrorCode.INVALID_REPLICATION_FACTOR) return undefined
-    const exists = errorCode === ErrorCode.TOPIC_ALREADY_EXISTS
-    return exists || succeeded(errorCode, 'CreateTopics') ? true : undefined
   }
 }

@@ -7,7 +7,7 @@ export type SeedResult = { readonly failure: string } | { readonly counts: Recor
 const { from, to, step } = workerData as Record<'from' | 'to' | 'step', number>
 for (let seed = from; seed <= to; seed += step) {
   const result: SeedResult = await simulateCluster(seed).then(
-    ({ troubles, counters }) => ({ counts: { ...troubles, ...counters } }),
+    ({ faults, counters }) => ({ counts: { ...faults, ...counters } }),
     (error: Error) => ({ failure: error.message }),
   )
   parentPort!.postMessage(result)

@@ -1,95 +1,68 @@
-import type { ClientEnvironment } from '../client.js'
-import type { Counters } from '../counters.js'
-import type { Histories } from '../model/histories.js'
+import { Actors } from '../actors.js'
+import type { ModelClient } from '../model-client.js'
 import { Operator } from '../operator.js'
-import { ChurnClient, LONG_LIVED_TOPIC, TOPICS } from './churn-client.js'
+import type { SimulatedWorkload, SimulationContext } from '../simulated-workload.js'
+import { LONG_LIVED_TOPIC, TOPICS } from '../topics.js'
 import { KeyedProducer } from './keyed-producer.js'
 import { randomFetch } from './random-fetch.js'
+import { randomLookup } from './random-lookup.js'
 import { TopicAdmin } from './topic-admin.js'
 import { TransactionalProducer } from './transactional-producer.js'
 
 /** Writes and reads topics while they are reconfigured, compacted, reassigned, deleted and recreated. */
-export class ChurnWorkload {
+export class ChurnWorkload implements SimulatedWorkload {
+  readonly #actors: Actors
   readonly #operator: Operator
-  readonly #running: Promise<void>[] = []
-  #isStopped = false
+  #operating = Promise.resolve()
 
-  constructor(
-    private readonly surroundings: ClientEnvironment,
-    private readonly histories: Histories,
-    private readonly counters: Counters,
-    private readonly flushesEveryAppend: boolean,
-  ) {
+  constructor(private readonly context: SimulationContext) {
+    this.#actors = new Actors(context)
     const partitions = [{ topic: LONG_LIVED_TOPIC, partition: 0 }]
-    this.#operator = new Operator(
-      this.#client('reassigner'),
-      surroundings.brokerIds,
-      partitions,
-      3_000,
-    )
+    const client = this.#actors.client('reassigner')
+    this.#operator = new Operator(client, context.cluster.brokerIds, partitions, 3_000)
   }
 
-  async createTopics(): Promise<void> {
-    const admin = this.#admin(this.#client('creator'))
+  async setUp(): Promise<void> {
+    const admin = this.#admin(this.#actors.client('creator'))
     for (const topic of TOPICS) await admin.createTopic(topic)
   }
 
-  start(onError: (error: unknown) => void): void {
-    this.#repeat('configurer', 500, (client) => () => this.#admin(client).alterConfigs())
-    this.#repeat('trimmer', 700, (client) => () => this.#admin(client).deleteRecords())
-    this.#repeat('recreator', 1_500, (client) => () => this.#admin(client).recreateTopic())
+  start(): void {
+    const actors = this.#actors
+    const { cluster, fail } = this.context
+    actors.repeat('configurer', 500, (client) => () => this.#admin(client).alterConfigs())
+    actors.repeat('trimmer', 700, (client) => () => this.#admin(client).deleteRecords())
+    actors.repeat('recreator', 1_500, (client) => () => this.#admin(client).recreateTopic())
+    actors.repeat('seeker', 200, (client) => () => randomLookup(client))
     for (const acks of [1, -1] as const) {
-      this.#repeat(acks === 1 ? 'acks-1' : 'acks-all', 100, (client) => {
+      actors.repeat(acks === 1 ? 'acks-1' : 'acks-all', 100, (client) => {
         const producer = new KeyedProducer(client)
-        return () => producer.produce(acks)
+        return () => producer.produce(client.pick(TOPICS), acks)
       })
     }
-    for (const index of [1, 2]) {
-      this.#repeat(`txn-${index}`, 150, (client) => {
-        const producer = new TransactionalProducer(client)
+    for (const version of [1, 2] as const) {
+      actors.repeat(`txn-${version}`, 150, (client) => {
+        const producer = new TransactionalProducer(client, version)
         return () => producer.runTransaction()
       })
     }
     for (const index of [1, 2, 3, 4]) {
-      this.#repeat(
+      actors.repeat(
         `reader-${index}`,
         120,
-        (client) => () => randomFetch(client, this.surroundings.brokerIds),
+        (client) => () => randomFetch(client, cluster.brokerIds),
       )
     }
-    this.#running.push(this.#operator.run())
-    Promise.all(this.#running).catch(onError)
+    this.#operating = this.#operator.run().catch(fail)
   }
 
-  async stop(): Promise<void> {
-    this.#isStopped = true
+  async finish(): Promise<void> {
     this.#operator.stop()
-    await Promise.all(this.#running)
+    await this.#actors.stop()
+    await this.context.cluster.world.run(this.#operating)
   }
 
-  /** Starts a client that repeats one action, with random pauses. */
-  #repeat(
-    name: string,
-    meanPauseMs: number,
-    actionOf: (client: ChurnClient) => () => Promise<void>,
-  ): void {
-    const client = this.#client(name)
-    const action = actionOf(client)
-    const run = async (): Promise<void> => {
-      for (;;) {
-        await client.pause(client.random.fraction() * 2 * meanPauseMs)
-        if (this.#isStopped) return
-        await action()
-      }
-    }
-    this.#running.push(run())
-  }
-
-  #client(name: string): ChurnClient {
-    return new ChurnClient(this.surroundings, name, this.histories, this.counters)
-  }
-
-  #admin(client: ChurnClient): TopicAdmin {
-    return new TopicAdmin(client, this.flushesEveryAppend)
+  #admin(client: ModelClient): TopicAdmin {
+    return new TopicAdmin(client, this.context.scenario.flushesEveryAppend)
   }
 }

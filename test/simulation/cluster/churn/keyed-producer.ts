@@ -3,7 +3,7 @@ import { buildBatch } from '../../../../src/protocol/records/index.js'
 import { ProduceRequest, ProduceResponse } from '../../../../src/protocol/schema/produce.js'
 import { assertInvariant } from '../../broken-invariant.js'
 import { recordsIn } from '../model/batch.js'
-import type { ChurnClient, Target } from './churn-client.js'
+import type { ModelClient, Target } from '../model-client.js'
 
 const HOT_KEYS = 4
 
@@ -17,11 +17,11 @@ export interface TransactionalWrite {
 export class KeyedProducer {
   #sent = 0
 
-  constructor(private readonly client: ChurnClient) {}
+  constructor(private readonly client: ModelClient) {}
 
-  /** Sends one non-transactional batch to a random topic, without retries. */
-  async produce(acks: 1 | -1): Promise<void> {
-    const target = await this.client.pickTarget()
+  /** Sends one non-transactional batch, without retries. */
+  async produce(topic: string, acks: 1 | -1): Promise<void> {
+    const target = await this.client.target(topic)
     if (target !== undefined) await this.send(target, this.newBatch(), acks)
   }
 
@@ -43,19 +43,29 @@ export class KeyedProducer {
     { topic, topicId, leader, history }: Target,
     records: Buffer,
     acks: 1 | -1,
-    transaction?: { readonly id: string; readonly expectedErrors: () => number[] },
+    transaction?: {
+      readonly id: string
+      readonly apiVersion: number | undefined
+      readonly expectedErrors: () => number[]
+    },
   ): Promise<number | undefined> {
     const { client } = this
-    const response = await client.request(leader, ProduceRequest, ProduceResponse, {
-      transactionalId: transaction?.id ?? null,
-      acks,
-      timeoutMs: client.timeoutMs / 2,
-      topicData: [{ name: topic, topicId, partitionData: [{ index: 0, records }] }],
-    })
+    const response = await client.request(
+      leader,
+      ProduceRequest,
+      ProduceResponse,
+      {
+        transactionalId: transaction?.id ?? null,
+        acks,
+        timeoutMs: client.timeoutMs / 2,
+        topicData: [{ name: topic, topicId, partitionData: [{ index: 0, records }] }],
+      },
+      transaction?.apiVersion,
+    )
     const { errorCode, baseOffset = -1 } = response?.responses[0]?.partitionResponses[0] ?? {}
     const request = `Produce ${topic} at ${baseOffset} on ${leader}`
     if (!client.succeeded(request, errorCode, transaction?.expectedErrors())) {
-      client.forget(topic)
+      client.evictMetadata(topic)
       return undefined
     }
     if (acks === 1) return baseOffset

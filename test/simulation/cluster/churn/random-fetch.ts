@@ -11,7 +11,8 @@ import { FetchRequest, FetchResponse } from '../../../../src/protocol/schema/fet
 import { assertInvariant } from '../../broken-invariant.js'
 import { outcomeOf, splitBatches, type TransactionOutcome } from '../model/batch.js'
 import { checkRecords } from '../model/check-records.js'
-import type { ChurnClient } from './churn-client.js'
+import type { ModelClient } from '../model-client.js'
+import { TOPICS } from '../topics.js'
 
 const READ_COMMITTED = 1
 
@@ -19,10 +20,10 @@ type PartitionData = FetchResponse['responses'][number]['partitions'][number]
 
 /** Sends one `read_committed` fetch to a leader or follower, and compares the response with the model. */
 export async function randomFetch(
-  client: ChurnClient,
+  client: ModelClient,
   brokerIds: readonly number[],
 ): Promise<void> {
-  const target = await client.pickTarget()
+  const target = await client.target(client.pick(TOPICS))
   if (target === undefined) return
   const { topic, topicId, leader, history } = target
   const { deletableEnd, endOffset } = history
@@ -43,7 +44,7 @@ export async function randomFetch(
   const request = `Fetch ${topic} from ${from} on ${nodeId}`
   const expected = [ErrorCode.OFFSET_OUT_OF_RANGE, ErrorCode.INCONSISTENT_TOPIC_ID]
   if (!client.succeeded(request, data?.errorCode, expected)) {
-    if (nodeId === leader) client.forget(topic)
+    if (nodeId === leader) client.evictMetadata(topic)
     return
   }
   const { records, lastStableOffset, abortedTransactions } = data!

@@ -16,7 +16,8 @@ import {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
 } from '../../../../src/protocol/schema/incremental-alter-configs.js'
-import { type ChurnClient, RECREATED_TOPIC, TOPICS } from './churn-client.js'
+import type { ModelClient } from '../model-client.js'
+import { RECREATED_TOPIC, TOPICS } from '../topics.js'
 
 const SET = 0
 const CONFIG_VALUES: Readonly<Record<string, readonly (string | number)[]>> = {
@@ -35,7 +36,7 @@ const CONFIG_VALUES: Readonly<Record<string, readonly (string | number)[]>> = {
 /** Creates, reconfigures and deletes topics, and deletes records. */
 export class TopicAdmin {
   constructor(
-    private readonly client: ChurnClient,
+    private readonly client: ModelClient,
     /** Leaves `flush.messages` at the broker's default. */
     private readonly flushesEveryAppend: boolean,
   ) {}
@@ -46,7 +47,7 @@ export class TopicAdmin {
     await client.until(async () => {
       const configs = this.#randomConfigs()
       const replicationFactor = client.pick([2, 3])
-      const response = await client.askAny(CreateTopicsRequest, CreateTopicsResponse, {
+      const response = await client.requestAny(CreateTopicsRequest, CreateTopicsResponse, {
         topics: [{ name, numPartitions: 1, replicationFactor, assignments: [], configs }],
       })
       const errorCode = response?.topics[0]?.errorCode
@@ -59,10 +60,10 @@ export class TopicAdmin {
   async recreateTopic(): Promise<void> {
     const { client } = this
     const name = RECREATED_TOPIC
-    client.forget(name)
+    client.evictMetadata(name)
     const topic = await client.tryTopic(name)
     if (topic !== undefined) {
-      const response = await client.askAny(DeleteTopicsRequest, DeleteTopicsResponse, {
+      const response = await client.requestAny(DeleteTopicsRequest, DeleteTopicsResponse, {
         topics: [{ topicId: topic.id }],
         topicNames: [],
         timeoutMs: client.timeoutMs / 2,
@@ -79,7 +80,7 @@ export class TopicAdmin {
     const configs = this.#randomConfigs()
       .filter(() => client.random.int(2) === 0)
       .map((config) => ({ ...config, configOperation: SET }))
-    const response = await client.askAny(
+    const response = await client.requestAny(
       IncrementalAlterConfigsRequest,
       IncrementalAlterConfigsResponse,
       {
@@ -95,7 +96,7 @@ export class TopicAdmin {
   /** Deletes up to a random committed offset, which can be inside a batch or a transaction. */
   async deleteRecords(): Promise<void> {
     const { client } = this
-    const target = await client.pickTarget()
+    const target = await client.target(client.pick(TOPICS))
     if (target === undefined) return
     const { topic, leader, history } = target
     const { deletableEnd, endOffset } = history
@@ -109,7 +110,7 @@ export class TopicAdmin {
     const errorCode = response?.topics[0]?.partitions[0]?.errorCode
     const expected = [ErrorCode.POLICY_VIOLATION, ErrorCode.OFFSET_OUT_OF_RANGE]
     client.succeeded(`DeleteRecords ${topic} before ${offset} on ${leader}`, errorCode, expected)
-    client.forget(topic)
+    client.evictMetadata(topic)
   }
 
   #randomConfigs(): Config[] {

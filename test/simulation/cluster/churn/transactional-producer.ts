@@ -1,14 +1,20 @@
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { recordsCount } from '../../../../src/protocol/records/index.js'
+import {
+  AddPartitionsToTxnRequest,
+  AddPartitionsToTxnResponse,
+} from '../../../../src/protocol/schema/add-partitions-to-txn.js'
 import { EndTxnRequest, EndTxnResponse } from '../../../../src/protocol/schema/end-txn.js'
 import {
   InitProducerIdRequest,
   InitProducerIdResponse,
 } from '../../../../src/protocol/schema/init-producer-id.js'
+import { assertInvariant } from '../../broken-invariant.js'
 import { Coordinator, KeyType } from '../coordinator.js'
 import type { TransactionOutcome } from '../model/batch.js'
 import type { PartitionHistory } from '../model/partition-history.js'
-import type { ChurnClient, Target } from './churn-client.js'
+import type { ModelClient, Target } from '../model-client.js'
+import { LONG_LIVED_TOPIC, TOPICS } from '../topics.js'
 import { KeyedProducer } from './keyed-producer.js'
 
 const TRANSACTION_TIMEOUT_MS = 5_000
@@ -20,6 +26,9 @@ const FENCED = [
   ErrorCode.INVALID_TXN_STATE,
   ErrorCode.TRANSACTION_ABORTABLE,
 ]
+
+/** The last API versions of transaction version 1, in which the client adds partitions itself. */
+const VERSIONS_OF_TV1 = { produce: 11, addPartitions: 3, endTxn: 4 }
 
 interface Identity {
   readonly producerId: number
@@ -37,9 +46,14 @@ interface Write {
 export class TransactionalProducer {
   readonly #producer: KeyedProducer
   readonly #coordinator: Coordinator
+  readonly #versions: typeof VERSIONS_OF_TV1 | undefined
   #identity: Identity | undefined
 
-  constructor(private readonly client: ChurnClient) {
+  constructor(
+    private readonly client: ModelClient,
+    transactionVersion: 1 | 2,
+  ) {
+    this.#versions = transactionVersion === 1 ? VERSIONS_OF_TV1 : undefined
     this.#producer = new KeyedProducer(client)
     this.#coordinator = new Coordinator(client, KeyType.TRANSACTION, client.name)
   }
@@ -47,14 +61,17 @@ export class TransactionalProducer {
   async runTransaction(): Promise<void> {
     const { client } = this
     this.#identity ??= await this.#initProducerId()
-    if (this.#identity === undefined) return
+    const identity = this.#identity
+    if (identity === undefined) return
     const writes: Write[] = []
     let outcome = client.pick<TransactionOutcome>(['committed', 'aborted'])
     for (let left = 1 + client.random.int(4); left > 0; left--) {
-      const target = await client.pickTarget()
+      // An old Produce version has no topic id to distinguish the incarnations of a topic.
+      const target = await client.target(this.#versions ? LONG_LIVED_TOPIC : client.pick(TOPICS))
       if (target === undefined) continue
       const previous = writes.findLast(({ history }) => history === target.history)
-      const write = await this.#write(target, this.#identity, previous)
+      const isAdded = previous !== undefined || (await this.#addPartition(target, identity))
+      const write = isAdded ? await this.#write(target, identity, previous) : undefined
       if (write === undefined) {
         outcome = 'aborted'
         break
@@ -62,11 +79,52 @@ export class TransactionalProducer {
       writes.push(write)
     }
     if (writes.length === 0 && outcome === 'committed') return
-    this.#identity = await this.#end(this.#identity, outcome)
+    const next = await this.#end(identity, outcome)
+    // Version 1 needs a new epoch from InitProducerId, or a late request could join the next transaction.
+    this.#identity = this.#versions === undefined ? next : undefined
     // An unconfirmed commit can have either outcome.
-    if (this.#identity === undefined && outcome === 'committed') return
+    if (next === undefined && outcome === 'committed') return
     for (const { history, offset } of writes) history.reportOutcome(offset, outcome, client.name)
     if (writes.length > 0) client.counters[`${outcome} transactions`]++
+    if (next !== undefined && client.random.int(3) === 0) await this.#writeLate(identity, writes)
+  }
+
+  /** Sends a batch after EndTxn. It may precede the marker, but must not open a new transaction. */
+  async #writeLate(identity: Identity, writes: readonly Write[]): Promise<void> {
+    const { client } = this
+    const target = await client.target(LONG_LIVED_TOPIC)
+    if (target === undefined) return
+    const previous = writes.findLast(({ history }) => history === target.history)
+    if (previous === undefined) return
+    await client.pause(client.pick([0, 200]))
+    const late = await this.#write(target, identity, previous)
+    const { entries, name } = target.history
+    assertInvariant(
+      'an ended transaction cannot be reopened',
+      late === undefined ||
+        entries[late.offset]!.transaction === entries[previous.offset]!.transaction,
+      () => `${name} accepted a late write of ${client.name} at offset ${late?.offset}`,
+    )
+    client.counters['late transactional writes']++
+  }
+
+  async #addPartition({ topic }: Target, identity: Identity): Promise<boolean> {
+    if (this.#versions === undefined) return true
+    const errorOf = (response: AddPartitionsToTxnResponse | undefined): number | undefined =>
+      response?.resultsByTopicV3AndBelow[0]?.resultsByPartition[0]?.partitionErrorCode
+    const response = await this.#coordinator.request(
+      AddPartitionsToTxnRequest,
+      AddPartitionsToTxnResponse,
+      {
+        v3AndBelowTransactionalId: this.client.name,
+        v3AndBelowProducerId: identity.producerId,
+        v3AndBelowProducerEpoch: identity.producerEpoch,
+        v3AndBelowTopics: [{ name: topic, partitions: [0] }],
+      },
+      errorOf,
+      this.#versions.addPartitions,
+    )
+    return this.client.succeeded(`AddPartitionsToTxn ${topic}`, errorOf(response), FENCED)
   }
 
   async #write(
@@ -84,6 +142,7 @@ export class TransactionalProducer {
         : FENCED
     const offset = await this.#producer.send(target, batch, -1, {
       id: this.client.name,
+      apiVersion: this.#versions?.produce,
       expectedErrors,
     })
     if (offset === undefined) return undefined
@@ -109,6 +168,7 @@ export class TransactionalProducer {
       EndTxnResponse,
       { transactionalId: this.client.name, ...identity, committed: outcome === 'committed' },
       ({ errorCode }) => errorCode,
+      this.#versions?.endTxn,
     )
     const request = `EndTxn ${outcome} as ${identity.producerId}/${identity.producerEpoch}`
     return this.client.succeeded(request, response?.errorCode, FENCED)

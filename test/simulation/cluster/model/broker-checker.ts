@@ -2,6 +2,7 @@ import type { Log } from '../../../../src/storage/log/log.js'
 import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
 import { assertInvariant } from '../../broken-invariant.js'
 import type { Machine, NodeProcess } from '../machine.js'
+import { UNCLEAN_TOPIC } from '../topics.js'
 import type { Histories } from './histories.js'
 import type { PartitionHistory } from './partition-history.js'
 import { ReplicaChecker, type ReplicaContext } from './replica-checker.js'
@@ -9,12 +10,16 @@ import { ReplicaChecker, type ReplicaContext } from './replica-checker.js'
 interface Survivor {
   committedEnd: number
   readonly flushedEnd: number
+  readonly directory: string
 }
 
 /** Checks every replica on one machine, and tracks the records that must survive its restarts. */
 export class BrokerChecker {
   #process: NodeProcess | undefined
   readonly #replicas = new Map<Log, ReplicaChecker>()
+  /** The replica that each future log replaces. */
+  readonly #futures = new WeakMap<Log, ReplicaChecker>()
+  readonly #destinations = new WeakMap<Log, string>()
   /** The replicas that are on disk and have not been loaded again yet. */
   readonly #survivors = new Map<PartitionHistory, Survivor>()
 
@@ -29,13 +34,17 @@ export class BrokerChecker {
     const { process, name } = this.machine
     if (process !== this.#process) this.#processEnded()
     this.#process = process
+    if (this.machine.replacedDisks.length > 0) this.#disksReplaced()
     if (process?.logs === undefined) return
     for (const log of process.logs.logs() as Iterable<PartitionLog>) {
-      assertInvariant(
-        'no log goes offline',
-        !log.offline || log.isClosed,
-        () => `${log.directory} on ${name}`,
-      )
+      if (log.offline && !log.isClosed) {
+        assertInvariant(
+          'only an I/O error takes a log offline',
+          process.failedDirectories.has(this.#directoryOf(log)),
+          () => `${log.directory} on ${name}`,
+        )
+      }
+      if (log.topic === UNCLEAN_TOPIC) continue
       const replica = this.#replicas.get(log) ?? this.#open(log, process)
       replica?.check()
     }
@@ -46,11 +55,25 @@ export class BrokerChecker {
     this.#survivors.delete(history)
   }
 
-  #open(log: PartitionLog, { clock }: NodeProcess): ReplicaChecker | undefined {
+  /** If the last rename of a move fails, the records of the old log exist only at its destination. */
+  #directoryOf(log: PartitionLog): string {
+    return this.#destinations.get(log) ?? log.logDirectory
+  }
+
+  #disksReplaced(): void {
+    const replaced = this.machine.replacedDisks.splice(0)
+    for (const [history, { directory }] of this.#survivors) {
+      if (replaced.includes(directory)) this.#survivors.delete(history)
+    }
+  }
+
+  #open(log: PartitionLog, { clock, logs }: NodeProcess): ReplicaChecker | undefined {
     // Without `partition.metadata`, a log has no topic id until the broker assigns it to a partition.
-    if (log.topicId === undefined) return undefined
+    if (log.topicId === undefined || log.offline) return undefined
     const history = this.histories.of(log.topic, log.topicId, log.partition)
-    const survivingEnd = this.#survivors.get(history)?.committedEnd ?? 0
+    const moved = this.#futures.get(log)
+    if (moved !== undefined) this.context.counters['directory moves']++
+    const survivingEnd = (moved ?? this.#survivors.get(history))?.committedEnd ?? 0
     if (this.#survivors.delete(history)) this.context.counters['reloaded replicas']++
     const name = `${history.name} on ${this.machine.name}`
     const context = { ...this.context, clock }
@@ -60,6 +83,11 @@ export class BrokerChecker {
     const abandon = log.abandon.bind(log)
     log.abandon = (code) => {
       replica.check()
+      const future = logs!.futures.log(log.topic, log.partition)
+      if (future !== undefined) {
+        this.#futures.set(future, replica)
+        this.#destinations.set(log, logs!.directoryOf(future).path)
+      }
       abandon(code)
     }
     return replica
@@ -70,7 +98,11 @@ export class BrokerChecker {
       const replica = this.#replicas.get(log)
       if (replica === undefined) continue
       const { history, committedEnd, flushedEnd } = replica
-      this.#survivors.set(history, { committedEnd, flushedEnd })
+      this.#survivors.set(history, {
+        committedEnd,
+        flushedEnd,
+        directory: this.#directoryOf(replica.log),
+      })
     }
     this.#replicas.clear()
     if (!this.#process?.hasLostPower) return

@@ -8,7 +8,7 @@ export class Histories {
 
   constructor(
     /** Receives each committed batch once, in order. */
-    private readonly onCommitted: (partition: string, batch: Buffer) => void,
+    private readonly onCommitted: (batch: Buffer, history: PartitionHistory) => void,
   ) {}
 
   of(topic: string, topicId: string, partition: number): PartitionHistory {
@@ -18,7 +18,7 @@ export class Histories {
       const name = `${topic}-${partition}`
       const starts = this.#requestedStarts.get(name) ?? new Set()
       this.#requestedStarts.set(name, starts)
-      history = new PartitionHistory(name, starts, (batch) => this.onCommitted(name, batch))
+      history = new PartitionHistory(topic, name, starts, this.onCommitted)
       this.#byId.set(key, history)
     }
     return history

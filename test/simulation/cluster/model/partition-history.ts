@@ -35,15 +35,18 @@ export class PartitionHistory {
   deletableEnd = 0
   /** The highest last stable offset that a replica had while compaction was enabled. */
   compactableEnd = 0
+  /** The highest end offset that any replica has written in each leader epoch. */
+  readonly appendedEnds = new Map<number, number>()
   readonly #transactions: Transaction[] = []
   readonly #openByProducer = new Map<number, Transaction>()
   readonly #latestByKey = new Map<string, Entry>()
 
   constructor(
+    readonly topic: string,
     readonly name: string,
     /** The offsets sent in DeleteRecords requests. */
     readonly requestedStarts: Set<number>,
-    private readonly onCommitted: (batch: Buffer) => void,
+    private readonly onCommitted: (batch: Buffer, history: PartitionHistory) => void,
   ) {}
 
   get endOffset(): number {
@@ -70,7 +73,7 @@ export class PartitionHistory {
       if (previous !== undefined) previous.successor = entry
       this.#latestByKey.set(key, entry)
     }
-    this.onCommitted(batch)
+    this.onCommitted(batch, this)
   }
 
   /** Records the outcome of the transaction at `offset`. All sources must report the same one. */

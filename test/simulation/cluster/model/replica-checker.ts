@@ -1,12 +1,13 @@
 import type { Clock } from '../../../../src/env/time/clock.js'
 import {
-  baseOffset,
   lastOffset,
+  nextOffset,
   partitionLeaderEpoch,
 } from '../../../../src/protocol/records/index.js'
 import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
 import { assertInvariant } from '../../broken-invariant.js'
 import type { Counters } from '../counters.js'
+import type { BatchListener } from '../observer.js'
 import { describeBatch, readBatches } from './batch.js'
 import { checkLastStableOffset } from './check-last-stable-offset.js'
 import { checkRecords } from './check-records.js'
@@ -17,7 +18,8 @@ export interface ReplicaContext {
   /** The broker's clock. */
   readonly clock: Clock
   readonly counters: Counters
-  readonly trace: (line: string) => void
+  readonly trace: ((line: string) => void) | undefined
+  readonly onAppended: BatchListener
   readonly onTruncation: () => void
 }
 
@@ -56,14 +58,36 @@ export class ReplicaChecker {
     if (isRebuilt || log.size < previous.size || log.cleanedTo !== previous.cleanedTo) {
       this.#checkedEnd = 0
     }
-    this.context.trace(`${this.name}: ${describeLog(log)}`)
+    this.context.trace?.(`${this.name}: ${describeLog(log)}`)
     if (previous !== undefined) this.#count(previous)
+    if (!isRebuilt) this.#reportAppends(previous.logEndOffset)
+    this.#extendHistory()
     this.#checkStart()
     this.#checkEnd()
     this.#checkRecords()
     checkLastStableOffset(history, log, Math.max(this.#rebuiltAt, this.committedEnd), this.name)
     if (log.config.compact) {
       history.compactableEnd = Math.max(history.compactableEnd, log.lastStableOffset)
+    }
+  }
+
+  #reportAppends(from: number): void {
+    const { log, history } = this
+    const endOf = (epoch = -1): number => history.appendedEnds.get(epoch) ?? 0
+    if (log.logEndOffset <= Math.max(from, endOf(log.latestEpoch))) return
+    for (const batch of readBatches(log, Math.max(from, history.endOffset), log.logEndOffset)) {
+      const epoch = partitionLeaderEpoch(batch, 0)
+      if (nextOffset(batch, 0) <= endOf(epoch)) continue
+      history.appendedEnds.set(epoch, nextOffset(batch, 0))
+      this.context.onAppended(batch, history)
+    }
+  }
+
+  #extendHistory(): void {
+    const { log, history } = this
+    if (log.highWatermark <= history.endOffset) return
+    for (const batch of readBatches(log, history.endOffset, log.highWatermark)) {
+      history.append(Buffer.from(batch))
     }
   }
 
@@ -91,9 +115,6 @@ export class ReplicaChecker {
     const from = Math.max(this.#checkedEnd, log.logStartOffset)
     if (from >= to) return
     const batches = readBatches(log, from, to)
-    for (const batch of batches) {
-      if (baseOffset(batch, 0) >= history.endOffset) history.append(Buffer.from(batch))
-    }
     checkRecords(history, batches, { from, to }, this.name)
     for (const batch of batches) {
       const epoch = log.epochForOffset(lastOffset(batch, 0))

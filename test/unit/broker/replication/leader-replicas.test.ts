@@ -312,11 +312,11 @@ t.test('a skipped leader epoch invalidates the positions of the followers', asyn
     [6, 10, 6],
   ] as const) {
     const isr = [1, 2, 3]
-    const story = new Story({ isr })
-    story.fetch(2, 20)
-    story.image({ isr, leaderEpoch, partitionEpoch: 9 })
-    t.equal(story.fetch(3, 20), highWatermark, 'follower 2 may have truncated for another leader')
-    t.equal(story.replicas.firstEpoch, firstEpoch)
-    t.equal(story.fetch(2, 20), 20)
+    const leader = new Leader({ isr })
+    leader.fetch(2, 20)
+    leader.image({ isr, leaderEpoch, partitionEpoch: 9 })
+    t.equal(leader.fetch(3, 20), highWatermark, 'follower 2 may have truncated for another leader')
+    t.equal(leader.replicas.firstEpoch, firstEpoch)
+    t.equal(leader.fetch(2, 20), 20)
   }
 })

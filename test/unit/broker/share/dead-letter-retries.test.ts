@@ -23,7 +23,7 @@ async function startWrite(t: Teardown, errorCodes: number[]) {
   const written = queue.write(TOPIC, source, [
     { firstOffset: 0, lastOffset: 0, deliveryCount: 1, isRejected: true },
   ])
-  return { clock: plane.clock, queue, written }
+  return { clock: plane.clock, written }
 }
 
 for (const code of [ErrorCode.KAFKA_STORAGE_ERROR, ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND]) {
@@ -37,9 +37,3 @@ for (const code of [ErrorCode.KAFKA_STORAGE_ERROR, ErrorCode.NOT_ENOUGH_REPLICAS
     t.equal(await written, true)
   })
 }
-
-t.test('a write that fails during a shutdown is left to the next leader', async (t) => {
-  const { queue, written } = await startWrite(t, [ErrorCode.NOT_LEADER_OR_FOLLOWER])
-  queue.close()
-  t.equal(await written, false)
-})

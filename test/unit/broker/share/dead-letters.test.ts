@@ -46,7 +46,7 @@ t.test('a write that a shutdown interrupts is unfinished, unlike one that fails'
     brokers: { to: () => void attempts++ },
     controller: { request: () => Promise.reject(new Error('unexpected controller request')) },
   })
-  const source = { groupId: 'g', topic: 'jobs', partition: 0, log: undefined }
+  const source = { groupId: 'g', topic: 'jobs', partition: 0, replica: undefined }
   const ranges = [{ firstOffset: 0, lastOffset: 0, deliveryCount: 1, isRejected: true }]
   t.equal(await queue.write('dlq.missing', source, ranges), true)
 

@@ -1,22 +1,19 @@
-import { ErrorCode } from '../../../src/protocol/errors.js'
-import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.js'
-import { JoinGroupRequest, JoinGroupResponse } from '../../../src/protocol/schema/join-group.js'
-import { SyncGroupRequest, SyncGroupResponse } from '../../../src/protocol/schema/sync-group.js'
-import type { Client } from './client.js'
-import { Coordinator, KeyType } from './coordinator.js'
+import { ErrorCode } from '../../../../src/protocol/errors.js'
+import { HeartbeatRequest, HeartbeatResponse } from '../../../../src/protocol/schema/heartbeat.js'
+import { JoinGroupRequest, JoinGroupResponse } from '../../../../src/protocol/schema/join-group.js'
+import {
+  LeaveGroupRequest,
+  LeaveGroupResponse,
+} from '../../../../src/protocol/schema/leave-group.js'
+import { SyncGroupRequest, SyncGroupResponse } from '../../../../src/protocol/schema/sync-group.js'
+import type { Client } from '../client.js'
+import { Coordinator, KeyType } from '../coordinator.js'
+import type { GroupMember, Membership } from './group-member.js'
 
-const PROTOCOL = { protocolType: 'consumer', protocolName: 'dealt' }
-
-/** A member's identity and assignment in one generation of its group. */
-export interface Membership {
-  readonly groupId: string
-  readonly memberId: string
-  readonly generationId: number
-  readonly partitions: readonly number[]
-}
+const PROTOCOL = { protocolType: 'consumer', protocolName: 'roundrobin' }
 
 /** A member of a classic group whose leader assigns partitions round-robin. */
-export class GroupMember {
+export class ClassicMember implements GroupMember {
   readonly coordinator: Coordinator
   #memberId = ''
 
@@ -57,27 +54,37 @@ export class GroupMember {
     const synced = await this.coordinator.request(
       SyncGroupRequest,
       SyncGroupResponse,
-      { groupId, memberId, generationId, ...PROTOCOL, assignments: this.#deal(members) },
-      (answer) => answer.errorCode,
+      { groupId, memberId, generationId, ...PROTOCOL, assignments: this.#assign(members) },
+      (reply) => reply.errorCode,
     )
     if (synced?.errorCode !== ErrorCode.NONE) return undefined
     const partitions = [...synced.assignment]
-    this.client.tell(`has ${partitions} in generation ${generationId}`)
+    this.client.trace(`has ${partitions} in generation ${generationId}`)
     return { groupId, memberId, generationId, partitions }
   }
 
   /** Sends a heartbeat. Returns false if the generation has ended. */
   async remains({ groupId, memberId, generationId }: Membership): Promise<boolean> {
-    const answer = await this.coordinator.request(
+    const reply = await this.coordinator.request(
       HeartbeatRequest,
       HeartbeatResponse,
       { groupId, memberId, generationId },
       ({ errorCode }) => errorCode,
     )
-    return answer === undefined || answer.errorCode === ErrorCode.NONE
+    return reply === undefined || reply.errorCode === ErrorCode.NONE
   }
 
-  #deal(members: readonly string[]): { memberId: string; assignment: Buffer }[] {
+  async leave(): Promise<void> {
+    const memberId = this.#memberId
+    await this.coordinator.request(
+      LeaveGroupRequest,
+      LeaveGroupResponse,
+      { groupId: this.groupId, members: [{ memberId }] },
+      ({ errorCode }) => errorCode,
+    )
+  }
+
+  #assign(members: readonly string[]): { memberId: string; assignment: Buffer }[] {
     const all = Array.from({ length: this.partitions }, (_, index) => index)
     return members.map((memberId, place) => ({
       memberId,

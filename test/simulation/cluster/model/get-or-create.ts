@@ -1,0 +1,4 @@
+export function getOrCreate<K, V>(map: Map<K, V>, key: K, create: () => NoInfer<V>): V {
+  if (!map.has(key)) map.set(key, create())
+  return map.get(key)!
+}

@@ -1,0 +1,72 @@
+import type { BrokerServices } from '../../../src/broker/services.js'
+import { PooledResponse } from '../../../src/network/handler.js'
+import type { Exchange, RequestInterceptor } from '../../../src/network/interceptor.js'
+import type { Message } from '../../../src/protocol/codec/index.js'
+import type { PartitionHistory } from './model/partition-history.js'
+
+/** Receives a batch of a partition. */
+export type BatchListener = (batch: Buffer, history: PartitionHistory) => void
+
+/** Receives a request when it reaches a broker. It may return a check of the response. */
+type RequestListener<Request, Response> = (
+  request: Request,
+  broker: BrokerServices,
+) => ((response: Response) => void) | undefined
+
+/**
+ * Reports appends, commits and requests to the models. Listeners of appends and responses run at the
+ * end of the same event, when the histories include everything that this event committed.
+ */
+export class Observer {
+  /** Receive each committed batch once, in order. */
+  readonly onCommitted: BatchListener[] = []
+  /** Receive each batch when the first replica has written it. It may never be committed. */
+  readonly onAppended: ((batch: Buffer, history: PartitionHistory, nodeId: number) => void)[] = []
+  readonly #listeners = new Map<unknown, RequestListener<never, never>>()
+  #deferred: (() => void)[] = []
+
+  /** Sets the listener of one API. */
+  onRequest<V, I, RV, RI>(
+    request: Message<V, I>,
+    _response: Message<RV, RI>,
+    listener: RequestListener<V, RI>,
+  ): void {
+    this.#listeners.set(request, listener)
+  }
+
+  committed(batch: Buffer, history: PartitionHistory): void {
+    for (const listener of this.onCommitted) listener(batch, history)
+  }
+
+  appended(batch: Buffer, history: PartitionHistory, nodeId: number): void {
+    this.#deferred.push(() => {
+      for (const listener of this.onAppended) listener(batch, history, nodeId)
+    })
+  }
+
+  /** @param brokerOf returns undefined unless the broker is running */
+  interceptor(brokerOf: () => BrokerServices | undefined): RequestInterceptor {
+    const checks = new WeakMap<Exchange, (response: never) => void>()
+    return {
+      intercept: (exchange, proceed) => {
+        const listener = this.#listeners.get(exchange.handler.request)
+        const broker = listener && brokerOf()
+        const check = broker && listener?.(exchange.request as never, broker)
+        if (check) checks.set(exchange, check)
+        return proceed()
+      },
+      responded: (exchange, { response }) => {
+        const check = checks.get(exchange)
+        // The code of a killed process can still run, but its responses are not sent.
+        if (check === undefined || typeof response === 'symbol' || !brokerOf()) return
+        const message = response instanceof PooledResponse ? response.message : response
+        this.#deferred.push(() => check(message as never))
+      },
+    }
+  }
+
+  endEvent(): void {
+    if (this.#deferred.length === 0) return
+    for (const task of this.#deferred.splice(0)) task()
+  }
+}
