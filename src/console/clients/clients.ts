@@ -1,4 +1,5 @@
 import type { Brokers } from '../../client/brokers.js'
+import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.js'
 import { bySeverity, type Finding } from '../../observe/diagnosis/finding.js'
 import {
   type GroupDetail,
@@ -18,6 +19,7 @@ import {
   type TransactionsOverview,
   transactionsOverview,
 } from '../../observe/diagnosis/transactions.js'
+import { lacksCoordinator } from '../../observe/inspect/coordinators.js'
 import { groupIds } from '../../observe/inspect/groups.js'
 import { lagAt } from '../../observe/inspect/lag.js'
 import type { CaptureGap, CaptureWindow, Exchange } from '../../wire/capture/exchange.js'
@@ -66,6 +68,8 @@ export interface ClientsOverview {
   readonly gaps: readonly CaptureGap[]
   /** Groups that have lag but no members. */
   readonly left: readonly { readonly groupId: string; readonly findings: readonly Finding[] }[]
+  /** Whether a group coordinator is unreachable, so that groups may be missing. */
+  readonly isCoordinatorMissing: boolean
   /** Whether the list is truncated. */
   readonly isCut: boolean
 }
@@ -122,7 +126,8 @@ export class ClientsView {
       .map((group) => ({ groupId: group.groupId, findings: diagnoseGroup(group, traffic) }))
       .filter(({ findings }) => findings.length > 0)
     const gaps = input.gaps.filter(({ toMs }) => nowMs - toMs < RECENT_MS)
-    return { clients, brokers, gaps, left, isCut: names.length > MAX_CLIENTS }
+    const isCoordinatorMissing = await lacksCoordinator(input.brokers, OFFSETS_TOPIC)
+    return { clients, brokers, gaps, left, isCoordinatorMissing, isCut: names.length > MAX_CLIENTS }
   }
 
   /** Explains why one Fetch returned no records or is still waiting. */

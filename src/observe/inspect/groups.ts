@@ -123,7 +123,9 @@ export async function groupIds({ clients }: Pick<Brokers, 'clients'>): Promise<r
   const responses = await Promise.all(
     clients.map((each) => each.send(ListGroupsRequest, ListGroupsResponse, LIST_VERSION, request)),
   )
-  return responses.flatMap(({ groups }) => groups.map(({ groupId }) => groupId)).sort()
+  const ids = responses.flatMap(({ groups }) => groups.map(({ groupId }) => groupId))
+  // A deposed coordinator still lists its groups until it receives the new metadata.
+  return [...new Set(ids)].sort()
 }
 
 type ClassicMember = DescribeGroupsResponse['groups'][number]['members'][number]

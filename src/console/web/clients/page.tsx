@@ -21,6 +21,11 @@ export function ClientsPage({ about }: PageProps) {
   return (
     <>
       {error && <ErrorAlert error={error} />}
+      {value.isCoordinatorMissing && (
+        <div class="problem" role="alert">
+          A group coordinator is unavailable, so the findings about its groups are missing.
+        </div>
+      )}
       <CaptureGaps gaps={gaps} />
       {clients.length > 0 && (
         <>
