@@ -116,7 +116,7 @@ t.test('partitions are revoked before new ones are assigned', async (t) => {
   const before = { state: UNREVOKED_PARTITIONS, assigned: { 2: 5 }, revoking: { 1: 5 } }
   const still = { state: UNREVOKED_PARTITIONS, epoch: 10, assigned: { 2: 5 }, revoking: { 1: 5 } }
   assertFields(t, step(before, { target: [2, 3], owned: [1, 2] }), still)
-  t.match(
+  assertFields(t,
     step(before, { target: [2, 3], owned: null }),
     still,
     'the request omits the owned partitions',
