@@ -14,8 +14,8 @@ t.test('docs/settings.md is up to date (npm run settings)', (t) => {
   t.end()
 })
 
-t.test('docs/command.md covers every command and option, with valid examples', async (t) => {
-  const page = readFileSync('docs/command.md', 'utf8')
+t.test('docs/cli.md covers every command and option, with valid examples', async (t) => {
+  const page = readFileSync('docs/cli.md', 'utf8')
   const documented = new Set([...page.matchAll(/^\|.*$/gm)].flatMap(([row]) => codeIn(row)))
   const named = new Set([...page.matchAll(FIRST_CELL)].flatMap(([, cell]) => codeIn(cell!)))
   const examples = [...page.matchAll(EXAMPLE)].map(([, words]) => wordsOf(words!))
