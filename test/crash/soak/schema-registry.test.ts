@@ -5,7 +5,7 @@ import { tryBodies } from '../../support/schema-registry/random-bodies.js'
 import { RegistryFixture } from '../../support/schema-registry/registry-fixture.js'
 
 t.test('10,000 compatible pairs of JSON Schemas', async (t) => {
-  t.strictSame(tryJsonSchemas({ seed: 2_000_000, compatible: 10_000 }).unread, [])
+  t.strictSame(tryJsonSchemas({ seed: 2_000_000, compatible: 10_000 }).counterexamples, [])
 })
 
 t.test('10,000 compatible pairs of Protobuf schemas', async (t) => {

@@ -1,4 +1,4 @@
-/** What an answer may have in a field: anything, another entity, or a list or map of them. */
+/** The type of a response field: any value, an entity, or a list of entities. */
 type Field = true | Entity | readonly [Entity]
 interface Entity {
   readonly [name: string]: Field
@@ -34,8 +34,8 @@ const mode: Entity = { mode: true }
 const verdict: Entity = { is_compatible: true, messages: true }
 const failure: Entity = { error_code: true, message: true }
 
-/** What each route answers; a list is one of entities, undefined is no object. */
-const ANSWERS: readonly (readonly [RegExp, Field | undefined])[] = [
+/** The response type of each route; undefined if the response contains no entity. */
+const RESPONSES: readonly (readonly [RegExp, Field | undefined])[] = [
   [/^GET \/$/, {}],
   [/^GET \/v1\/metadata\/id$/, { id: true, scope: true }],
   [/^GET \/v1\/metadata\/version$/, { version: true, commitId: true }],
@@ -56,8 +56,8 @@ const ANSWERS: readonly (readonly [RegExp, Field | undefined])[] = [
   [/^(GET|PUT|DELETE) \/mode/, mode],
 ]
 
-/** The fields of an answer that Java's clients don't know, by their paths. */
-export function undeclared(
+/** Returns the paths of the response fields that the Java client does not declare. */
+export function undeclaredFields(
   method: string,
   path: string,
   status: number,
@@ -66,8 +66,8 @@ export function undeclared(
   if (status >= 400) return unknownIn(failure, response, '')
   const bare = path.replace(/\?.*/, '').replace(/^\/contexts\/[^/]+(?=\/)/, '')
   const route = `${method} ${bare.replace(/(?<=.)\/$/, '')}`
-  const known = ANSWERS.find(([pattern]) => pattern.test(route))
-  if (known === undefined) throw new Error(`${route} is on no list`)
+  const known = RESPONSES.find(([pattern]) => pattern.test(route))
+  if (known === undefined) throw new Error(`${route} is missing from RESPONSES`)
   return known[1] === undefined ? [] : unknownIn(known[1], response, '')
 }
 

@@ -24,7 +24,7 @@ const ROUTES = [
 ] as const
 const MAX_DEPTH = 3
 const MAX_FIELDS = 5
-const AT_ONCE = 32
+const CONCURRENCY = 32
 
 /** Sends `count` random bodies, 32 at a time, and returns the problems with the responses. */
 export async function tryBodies(registry: RegistryFixture, count: number): Promise<string[]> {
@@ -34,11 +34,11 @@ export async function tryBodies(registry: RegistryFixture, count: number): Promi
   const send = async (_: unknown, sender: number) => {
     const bodies = new RandomBodies(seededRandom(seed + sender))
     while (left-- > 0) {
-      const wrong = await bodies.try(registry)
-      if (wrong !== undefined) problems.push(`seed ${seed + sender}: ${wrong}`)
+      const problem = await bodies.try(registry)
+      if (problem !== undefined) problems.push(`seed ${seed + sender}: ${problem}`)
     }
   }
-  await Promise.all(Array.from({ length: AT_ONCE }, send))
+  await Promise.all(Array.from({ length: CONCURRENCY }, send))
   return problems
 }
 
@@ -48,7 +48,7 @@ class RandomBodies {
 
   /** Sends one body. Returns a problem, or undefined for a success or a 4xx with a message. */
   async try(registry: RegistryFixture): Promise<string | undefined> {
-    const [method, path] = this.#one(ROUTES)
+    const [method, path] = this.#pick(ROUTES)
     const body = this.#body()
     const { status, body: response } = await registry.request(method, path, body)
     if (status === 200 || (status >= 400 && status < 500 && response?.message.length > 0)) return
@@ -68,19 +68,19 @@ class RandomBodies {
 
   #object(depth: number): object {
     const fields = Array.from({ length: this.random.int(MAX_FIELDS + 1) }, () => {
-      return [this.#one(NAMES), this.#value(depth)] as const
+      return [this.#pick(NAMES), this.#value(depth)] as const
     })
-    const schema = depth === 0 ? [['schema', this.#one(VALUES)]] : []
+    const schema = depth === 0 ? [['schema', this.#pick(VALUES)]] : []
     return Object.fromEntries([...schema, ...fields])
   }
 
   #value(depth: number): unknown {
     const kind = depth < MAX_DEPTH ? this.random.int(4) : 0
     if (kind === 2) return this.#object(depth + 1)
-    return kind === 3 ? [this.#object(depth + 1)] : this.#one(VALUES)
+    return kind === 3 ? [this.#object(depth + 1)] : this.#pick(VALUES)
   }
 
-  #one<T>(values: readonly T[]): T {
+  #pick<T>(values: readonly T[]): T {
     return values[this.random.int(values.length)]!
   }
 }

@@ -4,15 +4,15 @@ import { text as textOf } from 'node:stream/consumers'
 import type { BrokerOptions, RunningBroker } from '../../../src/index.js'
 import { startBroker } from '../../../src/index.js'
 import type { Teardown } from '../teardown.js'
-import { undeclared } from './java-entities.js'
+import { undeclaredFields } from './java-entities.js'
 
 export const V1 = 'application/vnd.schemaregistry.v1+json'
 
-export interface RegistryAnswer {
+export interface RegistryResponse {
   readonly status: number
   readonly type: string | null
   readonly text: string
-  // biome-ignore lint/suspicious/noExplicitAny: tests pick fields of any answer
+  // biome-ignore lint/suspicious/noExplicitAny: tests pick fields of any response
   readonly body: any
 }
 
@@ -39,7 +39,7 @@ export class RegistryFixture {
     path: string,
     body?: unknown,
     headers: Readonly<Record<string, string>> = {},
-  ): Promise<RegistryAnswer> {
+  ): Promise<RegistryResponse> {
     const isRaw = typeof body === 'string' || body instanceof Uint8Array
     const sent = isRaw ? body : JSON.stringify(body)
     const request = httpRequest(this.url + path, {
@@ -50,10 +50,10 @@ export class RegistryFixture {
     const [response] = (await once(request, 'response')) as [IncomingMessage]
     const text = await textOf(response)
     const status = response.statusCode!
-    const answer = asJson(text)
-    const unknown = undeclared(method, path, status, answer)
-    if (unknown.length > 0) throw new Error(`${method} ${path} answers with ${unknown.join(', ')}`)
-    return { status, type: response.headers['content-type'] ?? null, text, body: answer }
+    const result = asJson(text)
+    const unknown = undeclaredFields(method, path, status, result)
+    if (unknown.length > 0) throw new Error(`${method} ${path} returned undeclared fields: ${unknown.join(', ')}`)
+    return { status, type: response.headers['content-type'] ?? null, text, body: result }
   }
 
   /** Returns the body of a successful GET, or throws. */
@@ -67,9 +67,9 @@ export class RegistryFixture {
   async register(subject: string, schema: unknown, more: object = {}): Promise<number> {
     const text = typeof schema === 'string' ? schema : JSON.stringify(schema)
     const path = `/subjects/${encodeURIComponent(subject)}/versions`
-    const answer = await this.request('POST', path, { schema: text, ...more })
-    if (answer.status !== 200) throw new Error(`${subject}: ${answer.status} ${answer.text}`)
-    return answer.body.id
+    const result = await this.request('POST', path, { schema: text, ...more })
+    if (result.status !== 200) throw new Error(`${subject}: ${result.status} ${result.text}`)
+    return result.body.id
   }
 }
 

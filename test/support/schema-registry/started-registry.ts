@@ -10,7 +10,7 @@ import type { Teardown } from '../teardown.js'
 
 /** A minimal schema format for testing the registry: JSON records with named fields. */
 export const plainFormat: Executor = {
-  run: async (_, input) => formatted(input as FormatWork) as never,
+  run: async (_, input) => runFormat(input as FormatWork) as never,
   close: async () => {},
 }
 
@@ -18,7 +18,7 @@ interface Plain {
   readonly fields?: readonly { readonly name: string; readonly default?: unknown }[]
 }
 
-function formatted({ work }: FormatWork): FormatResult {
+function runFormat({ work }: FormatWork): FormatResult {
   try {
     if (work.kind === 'compare') {
       const [reader, writer] = [work.reader, work.writer].map(

@@ -28,8 +28,8 @@ export function* pairs(rounds: number): Generator<Pair> {
       const version = min + (n % (max - min + 1))
       const random = seededRandom(++seed)
       const header = { correlationId: seed, clientId: 'tea' }
-      const request = sensible(randomMessage(api.request, version, random), random)
-      const response = sensible(randomMessage(api.response, version, random), random)
+      const request = sanitize(randomMessage(api.request, version, random), random)
+      const response = sanitize(randomMessage(api.response, version, random), random)
       yield {
         api,
         version,
@@ -82,7 +82,7 @@ const contentOf: Readonly<Record<string, string>> = {
 }
 
 /** Replaces bytes fields with valid contents and removes unusual characters from strings. */
-function sensible<T>(value: T, random: Random, name = ''): T {
+function sanitize<T>(value: T, random: Random, name = ''): T {
   const content = contents[contentOf[name] ?? name]
   if (content !== undefined && (Buffer.isBuffer(value) || ALWAYS.includes(name))) {
     return content(random) as T
@@ -90,8 +90,8 @@ function sensible<T>(value: T, random: Random, name = ''): T {
   if (typeof value === 'string' && !/^[\w-]{22}$/.test(value)) {
     return value.replace(/[^\w.-]/g, 'x') as T
   }
-  if (Array.isArray(value)) return value.map((each) => sensible(each, random, name)) as T
+  if (Array.isArray(value)) return value.map((each) => sanitize(each, random, name)) as T
   if (value === null || typeof value !== 'object' || Buffer.isBuffer(value)) return value
-  const entries = Object.entries(value).map(([key, each]) => [key, sensible(each, random, key)])
+  const entries = Object.entries(value).map(([key, each]) => [key, sanitize(each, random, key)])
   return Object.fromEntries(entries) as T
 }

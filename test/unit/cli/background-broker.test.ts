@@ -3,8 +3,8 @@ import { BackgroundBroker } from '../../../src/cli/background/background-broker.
 import { NodeDisk } from '../../../src/env/disk/node-disk.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 
-/** The broker ends, and removes its directory, just before anybody tries its lock. */
-class Vanishing extends NodeDisk {
+/** Simulates a broker that exits and removes its directory just before the lock is tested. */
+class VanishingDisk extends NodeDisk {
   override lock(path: string) {
     this.remove(path)
     return super.lock(path)
@@ -13,7 +13,7 @@ class Vanishing extends NodeDisk {
 
 t.test('a broker that exits during a status check is reported as stopped', async (t) => {
   const environment = { XDG_STATE_HOME: temporaryDirectory(t) }
-  const disk = new Vanishing()
+  const disk = new VanishingDisk()
   const directory = `${environment.XDG_STATE_HOME}/samsa/one`
   disk.makeDirectory(directory)
   const none = { directories: null, controlUrl: null, schemaRegistryUrl: null, logins: null }

@@ -2,10 +2,10 @@ import t from 'tap'
 import { buildConfiguration } from '../../../src/cli/configuration.js'
 import { containerClusterId, containerProperties } from '../../../src/cli/container.js'
 import type { Environment } from '../../../src/cli/environment.js'
-import { startOf } from './start-arguments.js'
+import { parseStart } from './start-arguments.js'
 
-function configured(environment: Environment, ...args: string[]): ReadonlyMap<string, string> {
-  const { disk, args: all } = startOf('--container', '--data-dir', '/data', ...args)
+function propertiesFor(environment: Environment, ...args: string[]): ReadonlyMap<string, string> {
+  const { disk, args: all } = parseStart('--container', '--data-dir', '/data', ...args)
   return buildConfiguration(all, disk, disk, environment).properties
 }
 
@@ -32,12 +32,12 @@ t.test('variables map to configs as in the Apache Kafka image', (t) => {
 t.test('KAFKA_OPTS may name a JAAS file', async (t) => {
   const name = 'java.security.auth.login.config'
   const KAFKA_OPTS = `-Xmx1g -D${name}=/etc/kafka/jaas.conf -Dother=1`
-  t.equal(configured({ KAFKA_OPTS }).get(name), '/etc/kafka/jaas.conf')
-  t.equal(configured({ KAFKA_OPTS: '-Dother=1' }).get(name), undefined)
+  t.equal(propertiesFor({ KAFKA_OPTS }).get(name), '/etc/kafka/jaas.conf')
+  t.equal(propertiesFor({ KAFKA_OPTS: '-Dother=1' }).get(name), undefined)
 })
 
 t.test('by default, the broker listens on all interfaces and advertises localhost', (t) => {
-  const properties = configured({})
+  const properties = propertiesFor({})
   t.equal(properties.get('listeners'), 'PLAINTEXT://0.0.0.0:9092,CONTROLLER://localhost:9093')
   t.equal(properties.get('advertised.listeners'), 'PLAINTEXT://localhost:9092')
   t.equal(properties.get('log.dirs'), '/data')
@@ -45,7 +45,7 @@ t.test('by default, the broker listens on all interfaces and advertises localhos
 })
 
 t.test('listener ports are derived from advertised listeners', (t) => {
-  const properties = configured({
+  const properties = propertiesFor({
     KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://kafka:9092,EXTERNAL://[::1]:19092',
   })
   t.equal(
@@ -58,7 +58,7 @@ t.test('listener ports are derived from advertised listeners', (t) => {
 
 t.test('the legacy host and port variables are supported', (t) => {
   const addresses = (environment: Environment): (string | undefined)[] => {
-    const properties = configured({ KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181', ...environment })
+    const properties = propertiesFor({ KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181', ...environment })
     return ['listeners', 'advertised.listeners'].map((name) => properties.get(name))
   }
   const controller = 'CONTROLLER://localhost:9093'
@@ -75,15 +75,15 @@ t.test('the legacy host and port variables are supported', (t) => {
   t.strictSame(
     addresses({ ...host, KAFKA_PORT: 'tcp://10.0.0.1:9092' }),
     addresses(host),
-    'a variable of Kubernetes is no port',
+    'a Kubernetes service variable is ignored',
   )
   const listeners = { KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://other:9092' }
-  t.strictSame(addresses({ ...host, ...listeners }), addresses(listeners), 'listeners go over them')
+  t.strictSame(addresses({ ...host, ...listeners }), addresses(listeners), 'listeners take precedence')
   t.end()
 })
 
 t.test('the variables of the Bitnami image are supported', (t) => {
-  const properties = configured({
+  const properties = propertiesFor({
     KAFKA_CFG_NODE_ID: '0',
     KAFKA_CFG_PROCESS_ROLES: 'controller,broker',
     KAFKA_CFG_LISTENERS: 'PLAINTEXT://:9092,CONTROLLER://:9093',
@@ -94,12 +94,12 @@ t.test('the variables of the Bitnami image are supported', (t) => {
   t.equal(properties.get('advertised.listeners'), 'PLAINTEXT://kafka:9092')
   t.equal(containerClusterId({ KAFKA_KRAFT_CLUSTER_ID: 'a' }), 'a')
   const both = { KAFKA_NUM_PARTITIONS: '1', KAFKA_CFG_NUM_PARTITIONS: '3' }
-  t.equal(configured(both).get('num.partitions'), '1', "those of Apache Kafka's go over them")
+  t.equal(propertiesFor(both).get('num.partitions'), '1', "Apache Kafka's variables take precedence")
   t.end()
 })
 
 t.test('without roles, the controller listener is added to the protocol map', (t) => {
-  const properties = configured({
+  const properties = propertiesFor({
     KAFKA_ADVERTISED_LISTENERS: 'INSIDE://kafka:9092,OUTSIDE://localhost:19092',
     KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'INSIDE:PLAINTEXT,OUTSIDE:PLAINTEXT',
     KAFKA_INTER_BROKER_LISTENER_NAME: 'INSIDE',
@@ -109,7 +109,7 @@ t.test('without roles, the controller listener is added to the protocol map', (t
     'INSIDE:PLAINTEXT,OUTSIDE:PLAINTEXT,CONTROLLER:PLAINTEXT',
   )
   const whole = 'PLAINTEXT:PLAINTEXT, CONTROLLER:PLAINTEXT'
-  const unchanged = configured({ KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: whole })
+  const unchanged = propertiesFor({ KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: whole })
   t.equal(unchanged.get('listener.security.protocol.map'), whole)
   t.end()
 })
@@ -129,7 +129,7 @@ t.test('values are parsed as in a properties file', (t) => {
 
 t.test('the node id is also used for the quorum', (t) => {
   for (const name of ['KAFKA_NODE_ID', 'KAFKA_BROKER_ID']) {
-    const properties = configured({ [name]: '7' })
+    const properties = propertiesFor({ [name]: '7' })
     t.equal(properties.get('node.id'), '7', name)
     t.equal(properties.get('controller.quorum.voters'), '7@localhost:9093', name)
   }
@@ -143,7 +143,7 @@ t.test('an empty CLUSTER_ID is treated as unset', (t) => {
 })
 
 t.test('listeners are advertised unchanged by default', (t) => {
-  const properties = configured({ KAFKA_LISTENERS: 'PLAINTEXT://:29092' })
+  const properties = propertiesFor({ KAFKA_LISTENERS: 'PLAINTEXT://:29092' })
   t.equal(properties.get('listeners'), 'PLAINTEXT://:29092,CONTROLLER://localhost:9093')
   t.equal(properties.has('advertised.listeners'), false)
   t.end()
@@ -151,29 +151,29 @@ t.test('listeners are advertised unchanged by default', (t) => {
 
 t.test("an environment with roles defaults to Kafka's data directory", (t) => {
   const roles = { KAFKA_PROCESS_ROLES: 'broker,controller' }
-  const { disk, args } = startOf('--container')
+  const { disk, args } = parseStart('--container')
   t.strictSame(buildConfiguration(args, disk, disk, roles).directories, ['/tmp/kafka-logs'])
-  t.equal(configured(roles).get('log.dirs'), '/data')
-  const elsewhere = configured({ ...roles, KAFKA_LOG_DIRS: '/mnt/a, /mnt/b' })
+  t.equal(propertiesFor(roles).get('log.dirs'), '/data')
+  const elsewhere = propertiesFor({ ...roles, KAFKA_LOG_DIRS: '/mnt/a, /mnt/b' })
   t.equal(elsewhere.get('log.dirs'), '/mnt/a,/mnt/b')
   t.end()
 })
 
 t.test('a container serves legacy clients unless that is disabled', (t) => {
   const legacy = 'samsa.legacy.api.versions.enable'
-  t.equal(configured({}).get(legacy), 'true')
-  t.equal(configured({ KAFKA_SAMSA_LEGACY_API_VERSIONS_ENABLE: 'false' }).get(legacy), 'false')
+  t.equal(propertiesFor({}).get(legacy), 'true')
+  t.equal(propertiesFor({ KAFKA_SAMSA_LEGACY_API_VERSIONS_ENABLE: 'false' }).get(legacy), 'false')
   t.end()
 })
 
 t.test('the command line overrides the environment', (t) => {
-  const properties = configured({ KAFKA_NUM_PARTITIONS: '3' }, '--set', 'num.partitions=5')
+  const properties = propertiesFor({ KAFKA_NUM_PARTITIONS: '3' }, '--set', 'num.partitions=5')
   t.equal(properties.get('num.partitions'), '5')
   t.end()
 })
 
 t.test('a container finds keystores and their passwords by file name', (t) => {
-  const { disk, args } = startOf('--container', '--data-dir', '/data')
+  const { disk, args } = parseStart('--container', '--data-dir', '/data')
   const environment = {
     KAFKA_SSL_KEYSTORE_FILENAME: 'kafka.keystore.jks',
     KAFKA_SSL_KEYSTORE_CREDENTIALS: 'creds',

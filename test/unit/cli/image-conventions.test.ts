@@ -7,14 +7,14 @@ import { BrokerConfig } from '../../../src/metadata/config/broker-config.js'
 import { parseProperties } from '../../../src/protocol/java/properties.js'
 import { serverModules } from '../../../src/security/sasl/server-config.js'
 import { assertMatch } from '../../support/assert-match.js'
-import { startOf } from './start-arguments.js'
+import { parseStart } from './start-arguments.js'
 
 const CERTS = '/opt/bitnami/kafka/config/certs'
 const ZOOKEEPER = { KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181' }
 
 /** Builds and validates the configuration of a container with these variables and mounted files. */
 function container(environment: Environment, files: Readonly<Record<string, string>> = {}) {
-  const { disk, args } = startOf('--container', '--data-dir', '/data')
+  const { disk, args } = parseStart('--container', '--data-dir', '/data')
   for (const [path, content] of Object.entries(files)) {
     disk.makeDirectory(dirname(path))
     disk.writeFile(path, Buffer.from(content))

@@ -2,7 +2,7 @@ import t from 'tap'
 import { createLogger, type LogFormat } from '../../../src/cli/log.js'
 
 /** Returns what a warning has written by the time the call returns. */
-function logged(
+function logOutput(
   format: LogFormat,
   fields: Record<string, unknown>,
   message = 'it happened',
@@ -19,10 +19,10 @@ const failure = Object.assign(new Error('no answer', { cause: new Error('reset')
 
 t.test('JSON lines have level, time, the fields and msg', async (t) => {
   t.match(
-    logged('json', { partition: 1 }, '100%s'),
+    logOutput('json', { partition: 1 }, '100%s'),
     /^\{"level":40,"time":\d+,"partition":1,"msg":"100%s"\}\n$/,
   )
-  const { err, time: _, ...others } = JSON.parse(logged('json', { err: failure, partition: 1 }))
+  const { err, time: _, ...others } = JSON.parse(logOutput('json', { err: failure, partition: 1 }))
   t.same(others, { level: 40, partition: 1, msg: 'it happened' })
   t.same(Object.keys(err).sort(), ['code', 'message', 'stack', 'type'])
   t.match(err, { type: 'Error', message: 'no answer: reset', code: 'X' })
@@ -32,25 +32,25 @@ t.test('JSON lines have level, time, the fields and msg', async (t) => {
 t.test('circular values and bigints are logged', async (t) => {
   const circle: { self?: object } = {}
   circle.self = circle
-  t.match(JSON.parse(logged('json', { circle })), { circle: { self: '[Circular]' } })
-  t.match(logged('text', { size: 5n }), /it happened \{"size":5\}\n$/)
+  t.match(JSON.parse(logOutput('json', { circle })), { circle: { self: '[Circular]' } })
+  t.match(logOutput('text', { size: 5n }), /it happened \{"size":5\}\n$/)
   const itself = new Error('itself')
   itself.cause = itself
-  t.match(JSON.parse(logged('json', { err: itself })), { msg: 'it happened' })
+  t.match(JSON.parse(logOutput('json', { err: itself })), { msg: 'it happened' })
 })
 
 t.test('text lines have the error below them', async (t) => {
-  t.match(logged('text', {}), /^\[\d\d:\d\d:\d\d\.\d{3}\] WARN: it happened\n$/)
-  t.match(logged('text', { level: 1, err: 'x' }), /\] WARN: it happened \{"level":1,"err":"x"\}\n$/)
+  t.match(logOutput('text', {}), /^\[\d\d:\d\d:\d\d\.\d{3}\] WARN: it happened\n$/)
+  t.match(logOutput('text', { level: 1, err: 'x' }), /\] WARN: it happened \{"level":1,"err":"x"\}\n$/)
   t.match(
-    logged('text', { err: failure }),
+    logOutput('text', { err: failure }),
     /\] WARN: it happened\n {4}Error: no answer\n {8}at .*cause.*reset/s,
   )
-  t.match(logged('coloured', {}), /.\[33mWARN.\[39m: it happened\n$/)
+  t.match(logOutput('coloured', {}), /.\[33mWARN.\[39m: it happened\n$/)
 })
 
 t.test('text lines escape control characters', async (t) => {
-  const line = logged('text', { client: '\u009b2J', err: new Error('\u001b[2J') }, 'from \u001b[2J')
+  const line = logOutput('text', { client: '\u009b2J', err: new Error('\u001b[2J') }, 'from \u001b[2J')
   t.match(line, 'from \\x1b[2J {"client":"\\x9b2J"}')
   t.notMatch(line.replaceAll('\n', ''), /\p{Cc}/u)
 })

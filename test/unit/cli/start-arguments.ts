@@ -3,7 +3,7 @@ import { MemoryDisk } from '../../../src/env/disk/memory-disk.js'
 
 const MEMORY_BYTES = 1_000_000
 
-/** What `samsa start` is told, and a disk for it. */
-export function startOf(...args: string[]): { disk: MemoryDisk; args: StartArguments } {
+/** Parses the arguments of `samsa start`, and creates an in-memory disk. */
+export function parseStart(...args: string[]): { disk: MemoryDisk; args: StartArguments } {
   return { disk: new MemoryDisk(MEMORY_BYTES), args: parseStartArguments(args) }
 }

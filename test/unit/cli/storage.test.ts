@@ -5,7 +5,7 @@ import { runCommand } from '../../../src/cli/commands/run.js'
 import { runTool } from '../../../src/cli/tools/run.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 
-// What is expected here is what Apache Kafka 4.3.1's storage tool prints, and writes.
+// The expected output and files are those of Apache Kafka 4.3.1's storage tool.
 
 const folder = temporaryDirectory(t)
 const CLUSTER = ['-t', 'c2Ftc2EtdGVzdC1jbHVzdA']
@@ -40,29 +40,29 @@ function node(roles: string, more: Readonly<Record<string, string>> = {}) {
 }
 
 async function storage(...args: string[]) {
-  const [out, told]: string[][] = [[], []]
+  const [stdout, stderr]: string[][] = [[], []]
   const code = await runTool('kafka-storage', args, {
-    print: (line) => out!.push(line),
-    printStderr: (line) => told!.push(line),
+    print: (line) => stdout!.push(line),
+    printStderr: (line) => stderr!.push(line),
   })
-  return { code, out: out!.join('\n'), told: told!.join('\n') }
+  return { code, stdout: stdout!.join('\n'), stderr: stderr!.join('\n') }
 }
 
 const format = (file: string, ...args: string[]) =>
   storage('format', '-c', file, ...CLUSTER, ...args)
 
-/** The levels that a directory begins with, as they are printed. */
-const levelsIn = (out: string) =>
-  [...out.matchAll(/name='([\w.]+)', featureLevel=(\d+)/g)].map(
+/** Extracts the initial feature levels from the output. */
+const levelsIn = (stdout: string) =>
+  [...stdout.matchAll(/name='([\w.]+)', featureLevel=(\d+)/g)].map(
     ([, name, level]) => `${name}=${level}`,
   )
 
 t.test('storage can be formatted in three quorum modes', async (t) => {
-  const formatted = async (roles: string, ...args: string[]) => {
+  const formatKind = async (roles: string, ...args: string[]) => {
     const { path, directory } = node(roles)
-    const { code, out, told } = await format(path, ...args)
-    t.strictSame([code, told], [0, ''])
-    const [bootstrap, line] = out.split('\n')
+    const { code, stdout, stderr } = await format(path, ...args)
+    t.strictSame([code, stderr], [0, ''])
+    const [bootstrap, line] = stdout.split('\n')
     t.match(bootstrap, /^Bootstrap metadata: BootstrapMetadata\(records=\[ApiMessageAndVersion\(/)
     t.match(bootstrap, /\], metadataVersionLevel=30, source=format command\)$/)
     t.ok(line!.endsWith(` ${directory} with metadata.version 4.3-IV0.`))
@@ -70,19 +70,19 @@ t.test('storage can be formatted in three quorum modes', async (t) => {
   }
   const initial = `1@127.0.0.1:9093:${DIRECTORY_ID}`
   const other = `2@127.0.0.1:9094:${DIRECTORY_ID}`
-  t.equal(await formatted('broker,controller', '-s'), 'dynamic metadata voter directory')
-  t.equal(await formatted('controller', '-I', initial), 'dynamic metadata voter directory')
-  t.equal(await formatted('controller', '-I', other), 'dynamic metadata directory')
-  t.equal(await formatted('controller', '-N'), 'metadata directory')
-  t.equal(await formatted('broker'), 'metadata directory')
+  t.equal(await formatKind('broker,controller', '-s'), 'dynamic metadata voter directory')
+  t.equal(await formatKind('controller', '-I', initial), 'dynamic metadata voter directory')
+  t.equal(await formatKind('controller', '-I', other), 'dynamic metadata directory')
+  t.equal(await formatKind('controller', '-N'), 'metadata directory')
+  t.equal(await formatKind('broker'), 'metadata directory')
 })
 
 t.test('every directory is formatted, and the metadata directory gets the voters', async (t) => {
   const directories = ['b', 'a'].map((name) => join(folder, name))
   const { path } = node('controller', { 'log.dirs': directories.join(',') })
-  const { out } = await format(path, '--initial-controllers', `1@[::1]:9093:${DIRECTORY_ID}`)
+  const { stdout } = await format(path, '--initial-controllers', `1@[::1]:9093:${DIRECTORY_ID}`)
   const [b, a] = directories
-  t.strictSame(out.split('\n').slice(1), [
+  t.strictSame(stdout.split('\n').slice(1), [
     `Formatting data directory ${a} with metadata.version 4.3-IV0.`,
     `Formatting dynamic metadata voter directory ${b} with metadata.version 4.3-IV0.`,
   ])
@@ -94,8 +94,8 @@ t.test('every directory is formatted, and the metadata directory gets the voters
   )
   t.strictSame(await storage('info', '-c', path), {
     code: 0,
-    out: `Found log directories:\n  ${a}\n  ${b}\n\nFound metadata: {cluster.id=c2Ftc2EtdGVzdC1jbHVzdA, directory.id=${idIn(a!)}, node.id=1, version=1}\n`,
-    told: '',
+    stdout: `Found log directories:\n  ${a}\n  ${b}\n\nFound metadata: {cluster.id=c2Ftc2EtdGVzdC1jbHVzdA, directory.id=${idIn(a!)}, node.id=1, version=1}\n`,
+    stderr: '',
   })
 })
 
@@ -116,9 +116,9 @@ t.test('feature levels come from a release, from explicit features, or both', as
     ],
   ]
   for (const [args, version, levels] of cases) {
-    const { out } = await format(node('controller').path, '-s', ...args.split(' '))
-    t.equal(levelsIn(out).join(' '), levels, args)
-    t.ok(out.endsWith(` with metadata.version ${version}.`), args)
+    const { stdout } = await format(node('controller').path, '-s', ...args.split(' '))
+    t.equal(levelsIn(stdout).join(' '), levels, args)
+    t.ok(stdout.endsWith(` with metadata.version ${version}.`), args)
   }
 })
 
@@ -126,7 +126,7 @@ t.test('invalid arguments are rejected with a reason', async (t) => {
   const [controller, broker] = [node('controller').path, node('broker').path]
   const configured = node('controller', { 'controller.quorum.voters': '1@127.0.0.1:9093' }).path
   const dynamic = 'For dynamic controllers support, try'
-  const cases: readonly (readonly [file: string, args: readonly string[], told: string])[] = [
+  const cases: readonly (readonly [file: string, args: readonly string[], stderr: string])[] = [
     [
       controller,
       [],
@@ -199,11 +199,11 @@ t.test('invalid arguments are rejected with a reason', async (t) => {
       'SCRAM is only supported in metadata.version 3.5-IV2 or later.',
     ],
   ]
-  for (const [file, args, told] of cases) {
-    t.strictSame(await format(file, ...args), { code: 1, out: '', told }, args.join(' '))
+  for (const [file, args, stderr] of cases) {
+    t.strictSame(await format(file, ...args), { code: 1, stdout: '', stderr }, args.join(' '))
   }
   t.match(
-    (await format(controller, '-s', '-r', '4.5-IV0')).told,
+    (await format(controller, '-s', '-r', '4.5-IV0')).stderr,
     /^Unknown metadata\.version '4\.5-IV0'\. Supported metadata\.version are: 3\.3-IV3, .*, 4\.4-IV2$/,
   )
 })
@@ -213,42 +213,42 @@ t.test('already formatted directories are detected', async (t) => {
   await format(path, '-N')
   t.strictSame(await format(path, '-N'), {
     code: 1,
-    out: '',
-    told: `Log directory ${directory} is already formatted. Use --ignore-formatted to ignore this directory and format the others.`,
+    stdout: '',
+    stderr: `Log directory ${directory} is already formatted. Use --ignore-formatted to ignore this directory and format the others.`,
   })
-  const already = { code: 0, out: 'All of the log directories are already formatted.', told: '' }
+  const already = { code: 0, stdout: 'All of the log directories are already formatted.', stderr: '' }
   t.strictSame(await format(path, '-Ng'), already)
   t.match(await storage('format', '-c', path, '-Ngt', 'other'), {
     code: 1,
-    told: `Invalid cluster.id in: ${directory}/meta.properties. Expected other, but read c2Ftc2EtdGVzdC1jbHVzdA`,
+    stderr: `Invalid cluster.id in: ${directory}/meta.properties. Expected other, but read c2Ftc2EtdGVzdC1jbHVzdA`,
   })
   const file = join(folder, 'file')
   writeFileSync(file, '')
   const broken = node('controller', { 'log.dirs': file }).path
   t.strictSame(await format(broken, '-N'), {
     code: 1,
-    out: `I/O error trying to read log directory ${file}. Ignoring...`,
-    told: 'No available log directories to format.',
+    stdout: `I/O error trying to read log directory ${file}. Ignoring...`,
+    stderr: 'No available log directories to format.',
   })
   t.strictSame(await storage('info', '-c', broken), {
     code: 1,
-    out: `Found problem:\n  ${file} is not a directory\n`,
-    told: '',
+    stdout: `Found problem:\n  ${file} is not a directory\n`,
+    stderr: '',
   })
 })
 
 t.test('usage errors and informational commands need no cluster', async (t) => {
-  const told = async (...args: string[]) => (await storage(...args)).told.split('\n').at(-1)
-  t.equal(await told(), 'kafka-storage: error: too few arguments')
-  t.match(await told('nope'), /: error: invalid choice: 'nope' \(choose from 'info', 'format', /)
-  t.match(await told('info'), /: error: argument --config\/-c is required$/)
-  t.match(await told('random-uuid', 'x'), /: error: unrecognized arguments: 'x'$/)
+  const errorLine = async (...args: string[]) => (await storage(...args)).stderr.split('\n').at(-1)
+  t.equal(await errorLine(), 'kafka-storage: error: too few arguments')
+  t.match(await errorLine('nope'), /: error: invalid choice: 'nope' \(choose from 'info', 'format', /)
+  t.match(await errorLine('info'), /: error: argument --config\/-c is required$/)
+  t.match(await errorLine('random-uuid', 'x'), /: error: unrecognized arguments: 'x'$/)
   t.match(
-    await told('format', '-sN'),
+    await errorLine('format', '-sN'),
     /: error: argument --no-initial-controllers\/-N: not allowed with argument --standalone\/-s$/,
   )
-  t.match(await told('format', '-t'), /: error: argument --cluster-id\/-t: expected one argument$/)
-  const usage = (await storage('format')).told.split('\n').slice(0, -1)
+  t.match(await errorLine('format', '-t'), /: error: argument --cluster-id\/-t: expected one argument$/)
+  const usage = (await storage('format')).stderr.split('\n').slice(0, -1)
   t.strictSame(usage, [
     'usage: kafka-storage format [-h] --config CONFIG --cluster-id CLUSTER_ID',
     '                     [--add-scram ADD_SCRAM] [--ignore-formatted]',
@@ -259,11 +259,11 @@ t.test('usage errors and informational commands need no cluster', async (t) => {
   ])
   t.match(await storage('format', '--help'), {
     code: 0,
-    told: '',
-    out: /--cluster-id CLUSTER_ID, -t/,
+    stderr: '',
+    stdout: /--cluster-id CLUSTER_ID, -t/,
   })
-  t.match(await storage('random-uuid'), { code: 0, out: /^\w[\w-]{21}$/ })
-  t.strictSame((await storage('version-mapping', '-r', '4.1')).out.split('\n'), [
+  t.match(await storage('random-uuid'), { code: 0, stdout: /^\w[\w-]{21}$/ })
+  t.strictSame((await storage('version-mapping', '-r', '4.1')).stdout.split('\n'), [
     'metadata.version=27 (4.1)',
     'kraft.version=1',
     'transaction.version=2',
@@ -274,7 +274,7 @@ t.test('usage errors and informational commands need no cluster', async (t) => {
   ])
   const features = ['eligible.leader.replicas.version=1', 'metadata.version=31', 'group.version=0']
   t.strictSame(
-    (await storage('feature-dependencies', ...features.flatMap((each) => ['-f', each]))).out.split(
+    (await storage('feature-dependencies', ...features.flatMap((each) => ['-f', each]))).stdout.split(
       '\n',
     ),
     [
@@ -284,7 +284,7 @@ t.test('usage errors and informational commands need no cluster', async (t) => {
       'group.version=0 has no dependencies.',
     ],
   )
-  t.equal(await told('feature-dependencies', '-f', 'a=1'), 'Unknown feature: a')
+  t.equal(await errorLine('feature-dependencies', '-f', 'a=1'), 'Unknown feature: a')
 })
 
 t.test('samsa format works with defaults', async (t) => {
@@ -293,7 +293,7 @@ t.test('samsa format works with defaults', async (t) => {
     runCommand('format', ['--data-dir', data, ...args], {}, () => {})
   const [line] = await samsa()
   t.match(line, /^The cluster's id is [\w-]{22}\.$/)
-  t.strictSame(await samsa('-g'), [], 'which is that of the directory from then on')
+  t.strictSame(await samsa('-g'), [], 'the existing cluster id is reused')
   const voting = ['--data-dir', join(folder, 'voting'), '--standalone', '--json', '-t', 'mine']
   t.strictSame(await runCommand('format', voting, {}), [
     JSON.stringify({ clusterId: 'mine', directories: [join(folder, 'voting')] }),
@@ -312,9 +312,9 @@ t.test('samsa format works with defaults', async (t) => {
 
 t.test('SCRAM credentials are redacted in the output', async (t) => {
   const user = 'SCRAM-SHA-512=[name=alice,password=alice-secret]'
-  const { out } = await format(node('controller').path, '-s', '--add-scram', user)
+  const { stdout } = await format(node('controller').path, '-s', '--add-scram', user)
   t.match(
-    out,
+    stdout,
     /UserScramCredentialRecord\(name='alice', mechanism=2, salt=\(redacted\), storedKey=\(redacted\), serverKey=\(redacted\), iterations=4096\) at version 0/,
   )
 })

@@ -24,7 +24,7 @@ t.test('the system clock', async (t) => {
     let calls = 0
     const timer = systemClock.after(Number.MAX_SAFE_INTEGER, () => calls++)
     await new Promise<void>((resolve) => systemClock.after(5, resolve))
-    t.equal(calls, 0, 'and not for a millisecond, as setTimeout would')
+    t.equal(calls, 0, 'setTimeout would fire after 1 ms')
     timer.cancel()
   })
 })

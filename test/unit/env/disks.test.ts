@@ -11,14 +11,14 @@ import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
 
 const MEGABYTE = 1024 * 1024
 
-/** A disk, a directory on it that is empty, and what makes its operations end. */
-interface Place {
+/** A disk with an empty directory. `settle` completes its pending operations. */
+interface DiskFixture {
   readonly disk: Disk
   readonly root: string
   settle(): void
 }
 
-const places: Record<string, (t: Teardown) => Place> = {
+const fixtures: Record<string, (t: Teardown) => DiskFixture> = {
   memory: () => {
     const disk = new MemoryDisk(64 * MEGABYTE)
     disk.makeDirectory('/data')
@@ -38,7 +38,7 @@ const places: Record<string, (t: Teardown) => Place> = {
     disk.makeDirectory('/data')
     const settle = () => {
       while (clock.runNext()) {
-        // Everything under way ends.
+        // Complete all pending operations.
       }
     }
     return { disk, root: '/data', settle }
@@ -60,9 +60,9 @@ function codeOf(work: () => unknown): string | undefined {
   }
 }
 
-for (const [name, placeFor] of Object.entries(places)) {
+for (const [name, createFixture] of Object.entries(fixtures)) {
   t.test(`a disk: ${name}`, async (t) => {
-    const { disk, root, settle } = placeFor(t)
+    const { disk, root, settle } = createFixture(t)
     const path = (name: string) => `${root}/${name}`
     /** Waits for an operation that calls back. */
     const done = <T extends unknown[]>(start: (callback: (...args: T) => void) => void) =>
@@ -149,7 +149,7 @@ for (const [name, placeFor] of Object.entries(places)) {
       t.equal(file.length, 4)
       t.equal(text(file), '0123')
       file.truncate(6)
-      t.equal(text(file), '0123\0\0', 'what was cut off does not come back')
+      t.equal(text(file), '0123\0\0', 'truncated data does not reappear')
       await done((callback) => file.write([Buffer.from('x')], 6, callback))
       t.equal(text(file), '0123\0\0x')
       file.close()
@@ -229,7 +229,7 @@ for (const [name, placeFor] of Object.entries(places)) {
       t.equal(disk.list(path('from')), undefined)
       t.equal(disk.readFile(path('to/deep/file'))!.toString(), 'kept')
       disk.rename(path('to/deep/file'), path('to/other'))
-      t.equal(disk.readFile(path('to/other'))!.toString(), 'kept', 'what was there is replaced')
+      t.equal(disk.readFile(path('to/other'))!.toString(), 'kept', 'the target is replaced')
       t.equal(
         codeOf(() => disk.rename(path('none'), path('any'))),
         'ENOENT',
@@ -243,11 +243,11 @@ for (const [name, placeFor] of Object.entries(places)) {
     t.test('discards unused files', async (t) => {
       disk.makeDirectory(path('unused/deep'))
       disk.writeFile(path('unused/deep/file'), Buffer.from('old'))
-      const discarded = () =>
+      const discard = () =>
         new Promise<DiskError | null>((resolve) => disk.discard(path('unused'), resolve))
-      t.equal(await discarded(), null)
+      t.equal(await discard(), null)
       t.equal(disk.stat(path('unused')), undefined)
-      t.equal(await discarded(), null, 'what is gone already is no error')
+      t.equal(await discard(), null, 'a missing path is not an error')
     })
 
     t.test('keeps the content of an open file after a rename or unlink', async (t) => {
@@ -297,7 +297,7 @@ t.test('the in-memory disk is bounded', async (t) => {
   )
   t.match(disk.space(), { totalBytes: 100 * 1024 })
   disk.remove('/large')
-  t.equal(disk.usedBytes, before, 'what is removed makes room')
+  t.equal(disk.usedBytes, before, 'removing a file frees its space')
   disk.writeFile('/other', Buffer.alloc(60 * 1024))
   disk.writeFile('/other', Buffer.alloc(10))
   disk.remove('/small')
@@ -308,14 +308,14 @@ t.test('the in-memory disk is bounded', async (t) => {
 t.test('few descriptors serve many files', async (t) => {
   const path = temporaryDirectory(t)
   const disk = new NodeDisk(10)
-  const openHere = () => {
+  const openDescriptors = () => {
     if (process.platform !== 'linux') return 0
     const directory = fs.readdirSync('/proc/self/fd')
     return directory.length
   }
-  const before = openHere()
+  const before = openDescriptors()
   const files = Array.from({ length: 100 }, (_, i) => disk.open(`${path}/${i}`, { create: true }))
-  t.ok(openHere() - before <= 10)
+  t.ok(openDescriptors() - before <= 10)
   for (let round = 0; round < 3; round++) {
     const writes = files.map(
       (file, i) =>
@@ -326,21 +326,21 @@ t.test('few descriptors serve many files', async (t) => {
     t.ok((await Promise.all(writes)).every((error) => error === null))
   }
   for (const [i, file] of files.entries()) t.equal(text(file), `${i} `.repeat(3))
-  t.ok(openHere() - before <= 11)
+  t.ok(openDescriptors() - before <= 11)
   for (const file of files) file.close()
-  t.ok(openHere() <= before)
-  let most = 0
+  t.ok(openDescriptors() <= before)
+  let peak = 0
   const replacements = files.map(
     (_, i) =>
       new Promise<unknown>((resolve) => {
         disk.replaceFile(`${path}/${i}`, Buffer.from('new'), (error) => {
-          most = Math.max(most, openHere() - before)
+          peak = Math.max(peak, openDescriptors() - before)
           resolve(error)
         })
       }),
   )
   t.ok((await Promise.all(replacements)).every((error) => error === null))
-  t.ok(most <= 20, `${most} descriptors for 100 replacements`)
+  t.ok(peak <= 20, `${peak} descriptors for 100 replacements`)
   await new Promise<void>((resolve) => {
     files[0]!.write([Buffer.from('x')], 0, (error) => {
       t.equal(error?.code, 'EBADF')

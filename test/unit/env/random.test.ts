@@ -13,11 +13,11 @@ t.test('random buffers are distinct and independent', async (t) => {
 })
 
 t.test('integers are uniform below the bound', async (t) => {
-  const drawn = (bound: number) => Array.from({ length: 1000 }, () => systemRandom.int(bound))
-  t.strictSame([...new Set(drawn(7))].sort(), [0, 1, 2, 3, 4, 5, 6])
-  // Half of them, and not the two thirds that a remainder alone would make of it.
+  const draw = (bound: number) => Array.from({ length: 1000 }, () => systemRandom.int(bound))
+  t.strictSame([...new Set(draw(7))].sort(), [0, 1, 2, 3, 4, 5, 6])
+  // Modulo bias would put two thirds of the values in the lower half.
   const bound = Math.floor((2 ** 48 * 2) / 3)
-  const many = Array.from({ length: 10 }, () => drawn(bound)).flat()
+  const many = Array.from({ length: 10 }, () => draw(bound)).flat()
   t.ok(many.every((int) => int < bound))
   const low = many.filter((int) => int < bound / 2).length
   t.ok(low > 4500 && low < 5500, `${low} of 10,000 are in the lower half`)

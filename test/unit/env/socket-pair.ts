@@ -4,18 +4,18 @@ import { systemNetwork } from '../../../src/env/net/node-network.js'
 import type { Teardown } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 
-/** Both ends of a connection, with what each of them heard. */
-export async function pair(t: Teardown) {
+/** Opens a loopback connection, and records the data and events of its server side. */
+export async function socketPair(t: Teardown) {
   const accepted: NetworkSocket[] = []
-  const heard: string[] = []
+  const events: string[] = []
   const received: Buffer[] = []
   let drains = 0
   const listener = await systemNetwork.listen('127.0.0.1', 0, (socket) => {
     socket.start({
       onData: (bytes) => received.push(bytes),
       onDrain: () => drains++,
-      onEnd: () => heard.push('end'),
-      onClose: () => heard.push('close'),
+      onEnd: () => events.push('end'),
+      onClose: () => events.push('close'),
     })
     accepted.push(socket)
   })
@@ -32,7 +32,7 @@ export async function pair(t: Teardown) {
     listener,
     socket,
     client,
-    heard,
+    events,
     received: () => Buffer.concat(received),
     drains: () => drains,
     close,

@@ -12,75 +12,75 @@ const authority = Authority.create()
 const { key, certificate: cert } = authority.forServer(['127.0.0.1'])
 const trusted = { ca: authority.certificate, host: '127.0.0.1' }
 
-/** A connection whose handshake waits until the test gives it its turn. */
-async function waiting(t: Teardown) {
+/** Opens a connection whose TLS handshake is deferred until the test starts it. */
+async function connectDeferred(t: Teardown) {
   const server = createServer({ allowHalfOpen: true }).listen(0, '127.0.0.1')
   await once(server, 'listening')
   const client = connect((server.address() as AddressInfo).port, '127.0.0.1').on('error', () => {})
   const [wire] = (await once(server, 'connection')) as [Socket]
-  const heard: string[] = []
-  const turns: (() => void)[] = []
+  const events: string[] = []
+  const deferred: (() => void)[] = []
   const context = () => {
-    heard.push('begun')
+    events.push('begun')
     return createSecureContext({ key, cert })
   }
-  const defer = (begin: () => void) => turns.push(begin)
+  const defer = (begin: () => void) => deferred.push(begin)
   const socket = new TlsServerSocket(wire, { context, clientAuth: 'none' }, { defer })
   socket.start({
-    onSecured: () => heard.push('secured'),
-    onInsecure: ({ code }) => heard.push(code),
+    onSecured: () => events.push('secured'),
+    onInsecure: ({ code }) => events.push(code),
     onData: () => {},
     onDrain: () => {},
     onEnd: () => {},
-    onClose: () => heard.push('close'),
+    onClose: () => events.push('close'),
   })
   t.teardown(() => {
     client.destroy()
     socket.destroy()
     server.close()
   })
-  return { client, wire, heard, turn: () => until(() => turns[0], 'the wait for a turn') }
+  return { client, wire, events, deferredHandshake: () => until(() => deferred[0], 'the handshake to be deferred') }
 }
 
 t.test('a client that disconnects while waiting is closed without a handshake', async (t) => {
-  const { client, heard, turn } = await waiting(t)
+  const { client, events, deferredHandshake } = await connectDeferred(t)
   const secure = connectTls({ ...trusted, socket: client }).on('error', () => {})
-  const begin = await turn()
+  const begin = await deferredHandshake()
   secure.destroy()
-  await until(() => heard.length > 0, 'the end')
+  await until(() => events.length > 0, 'the end')
   begin()
-  t.strictSame(heard, ['close'])
+  t.strictSame(events, ['close'])
 })
 
 t.test('plaintext is reported even if the client has already closed', async (t) => {
-  const { client, wire, heard, turn } = await waiting(t)
+  const { client, wire, events, deferredHandshake } = await connectDeferred(t)
   client.end('GET / HTTP/1.1\r\n\r\n')
-  const begin = await turn()
+  const begin = await deferredHandshake()
   const { _readableState: state } = wire as unknown as { _readableState: { ended: boolean } }
   await until(() => state.ended, 'the end')
   begin()
-  await until(() => heard.length > 1, 'the refusal')
-  t.strictSame(heard.slice(0, 2), ['begun', 'ERR_SSL_HTTP_REQUEST'])
+  await until(() => events.length > 1, 'the refusal')
+  t.strictSame(events.slice(0, 2), ['begun', 'ERR_SSL_HTTP_REQUEST'])
 })
 
 t.test('data that arrives while waiting keeps its order', async (t) => {
-  const { client, wire, heard, turn } = await waiting(t)
+  const { client, wire, events, deferredHandshake } = await connectDeferred(t)
   const written: Buffer[] = []
-  const between = new Duplex({
+  const relay = new Duplex({
     read: () => {},
     write: (bytes, _encoding, done) => {
       if (written.push(bytes) > 1) client.write(bytes)
       done()
     },
   })
-  client.on('data', (bytes) => between.push(bytes))
-  connectTls({ ...trusted, socket: between }).on('error', () => {})
+  client.on('data', (bytes) => relay.push(bytes))
+  connectTls({ ...trusted, socket: relay }).on('error', () => {})
   const hello = await until(() => written[0], 'the hello')
   client.write(hello.subarray(0, 10))
-  const begin = await turn()
+  const begin = await deferredHandshake()
   client.write(hello.subarray(10))
   await until(() => wire.bytesRead === hello.length, 'the rest of it')
   begin()
-  await until(() => heard.length > 1, 'the handshake')
-  t.strictSame(heard, ['begun', 'secured'])
+  await until(() => events.length > 1, 'the handshake')
+  t.strictSame(events, ['begun', 'secured'])
 })

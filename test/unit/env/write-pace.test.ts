@@ -4,8 +4,8 @@ import { WritePace } from '../../../src/env/disk/node-file.js'
 const QUICK_MS = 1
 const SLOW_MS = 6
 
-/** Writes every millisecond, each for so long. @returns how many of the writes were on the event loop */
-function writesAtOnce(pace: WritePace, fromMs: number, toMs: number, writeMs: number): number {
+/** Simulates writes that take `writeMs` each, and counts those that run on the event loop. */
+function countSyncWrites(pace: WritePace, fromMs: number, toMs: number, writeMs: number): number {
   let count = 0
   for (let nowMs = fromMs; nowMs < toMs; nowMs++) {
     if (pace.mayWait(100, nowMs)) continue
@@ -18,7 +18,7 @@ function writesAtOnce(pace: WritePace, fromMs: number, toMs: number, writeMs: nu
 
 t.test('fast writes run synchronously, and large ones never do', async (t) => {
   const pace = new WritePace()
-  t.equal(writesAtOnce(pace, 0, 1000, QUICK_MS), 500)
+  t.equal(countSyncWrites(pace, 0, 1000, QUICK_MS), 500)
   t.notOk(pace.mayWait(512 * 1024, 1000))
   t.ok(pace.mayWait(512 * 1024 + 1, 1000))
 })
@@ -29,7 +29,7 @@ t.test('one slow write moves writes off the event loop only briefly', async (t) 
   t.ok(pace.mayWait(100, 1010))
   t.notOk(pace.mayWait(100, 1050))
   t.test('the same holds for the next slow write after fast ones', async (t) => {
-    writesAtOnce(pace, 1050, 2000, QUICK_MS)
+    countSyncWrites(pace, 1050, 2000, QUICK_MS)
     pace.note(2000, 2000 + SLOW_MS)
     t.notOk(pace.mayWait(100, 2050))
   })
@@ -37,7 +37,7 @@ t.test('one slow write moves writes off the event loop only briefly', async (t) 
 
 t.test('while all writes are slow, about one per second runs on the event loop', async (t) => {
   const pace = new WritePace()
-  t.ok(writesAtOnce(pace, 0, 1000, SLOW_MS) <= 4)
-  const perMinute = writesAtOnce(pace, 1000, 61_000, SLOW_MS)
+  t.ok(countSyncWrites(pace, 0, 1000, SLOW_MS) <= 4)
+  const perMinute = countSyncWrites(pace, 1000, 61_000, SLOW_MS)
   t.ok(perMinute >= 55 && perMinute <= 60)
 })

@@ -69,11 +69,11 @@ t.test('no codec exceeds the output limit', async (t) => {
 t.test('input truncated at any point is rejected', async (t) => {
   const text = samples.text!
   for (const { name, type } of codecs.filter(({ type }) => type !== CompressionType.NONE)) {
-    const whole = compress(type, text)
-    for (let length = 1; length < whole.length; length++) {
-      // A header of snappy's framing is an empty stream, also with a part of a chunk's length.
+    const intact = compress(type, text)
+    for (let length = 1; length < intact.length; length++) {
+      // A snappy framing header is a valid empty stream, even with a partial chunk length after it.
       if (type === CompressionType.SNAPPY && length >= 16 && length < 20) continue
-      t.throws(() => decompress(type, whole.subarray(0, length)), CORRUPT, `${name} ${length}`)
+      t.throws(() => decompress(type, intact.subarray(0, length)), CORRUPT, `${name} ${length}`)
     }
   }
 })
@@ -81,10 +81,10 @@ t.test('input truncated at any point is rejected', async (t) => {
 t.test('input corrupted at any byte is rejected or decodes safely', async (t) => {
   const text = samples.text!
   for (const { name, type } of codecs.filter(({ type }) => type !== CompressionType.NONE)) {
-    const whole = compress(type, text)
-    for (let at = 0; at < whole.length; at++) {
+    const intact = compress(type, text)
+    for (let at = 0; at < intact.length; at++) {
       for (const flip of [0x01, 0x80, 0xff]) {
-        const damaged = Buffer.from(whole)
+        const damaged = Buffer.from(intact)
         damaged[at]! ^= flip
         try {
           decompress(type, damaged, MEGABYTE)
@@ -102,10 +102,10 @@ t.test(
     const random = seededRandom(2)
     const text = readFileSync('CHANGELOG.md')
     for (const { name, type } of codecs.slice(1)) {
-      const whole = [200, 5000, 70_000].map((size) => compress(type, text.subarray(0, size)))
+      const intact = [200, 5000, 70_000].map((size) => compress(type, text.subarray(0, size)))
       let refused = 0
       for (let attempt = 0; attempt < 1500; attempt++) {
-        const damaged = Buffer.from(whole[attempt % whole.length]!)
+        const damaged = Buffer.from(intact[attempt % intact.length]!)
         // Headers and tables are at the front.
         const end = random.int(2) === 0 ? 60 : damaged.length
         damaged[random.int(end)] = random.int(256)
@@ -117,7 +117,7 @@ t.test(
         }
       }
       t.ok(refused > 0, name)
-      t.ok(decompress(type, whole[2]!).equals(text.subarray(0, 70_000)), `${name} goes on`)
+      t.ok(decompress(type, intact[2]!).equals(text.subarray(0, 70_000)), `${name} still works`)
     }
   },
 )
@@ -126,19 +126,19 @@ t.test('matches of every distance and length round-trip', async (t) => {
   const random = randomBytes(5000)
   for (const name of ['snappy', 'lz4'] as const) {
     const type = COMPRESSION_NAMES.indexOf(name) as CompressionType
-    const isKept = (bytes: Buffer) => decompress(type, compress(type, bytes)).equals(bytes)
+    const roundTrips = (bytes: Buffer) => decompress(type, compress(type, bytes)).equals(bytes)
     for (let distance = 1; distance < 40; distance++) {
       for (let length = 0; length < 600; length += 7) {
         const bytes = Buffer.concat([Buffer.alloc(length, random.subarray(0, distance)), random])
-        if (!isKept(bytes)) t.fail(`${name}: ${length} bytes that repeat after ${distance}`)
+        if (!roundTrips(bytes)) t.fail(`${name}: ${length} bytes that repeat after ${distance}`)
       }
     }
-    // Few matches, and short ones: as long as snappy gets.
+    // A few short matches produce the largest snappy output.
     const words = Array.from({ length: 8000 }, (_, index) => {
       const at = (index * 61) % 4900
       return random.subarray(at, at + 4 + (index % 70))
     })
-    t.ok(isKept(Buffer.concat(words)), name)
+    t.ok(roundTrips(Buffer.concat(words)), name)
   }
 })
 
@@ -203,7 +203,7 @@ t.test('lz4', async (t) => {
     readonly bytes: Buffer
     readonly stored?: boolean
   }
-  /** A frame with this flag byte and these blocks; `content` for the checksum over it. */
+  /** Builds an LZ4 frame. `content` is used for the content size and checksum. */
   const frame = (flags: number, blocks: readonly Block[], content = Buffer.alloc(0), id = 4) => {
     const sizeField = flags & 0x08 ? [uint32(content.length), uint32(0)] : []
     const descriptor = Buffer.concat([Buffer.from([flags, id << 4]), ...sizeField])
@@ -224,9 +224,9 @@ t.test('lz4', async (t) => {
 
   t.test('multi-block frames with checksums and sizes are read', async (t) => {
     const blocks = [matched, stored('stored'), matched]
-    const whole = `${text}stored${text}`
+    const intact = `${text}stored${text}`
     for (const flags of [0x60, 0x70, 0x64, 0x68, 0x7c]) {
-      t.equal(decode(frame(flags, blocks, Buffer.from(whole))), whole, flags.toString(16))
+      t.equal(decode(frame(flags, blocks, Buffer.from(intact))), intact, flags.toString(16))
     }
     t.equal(decode(frame(0x60, [])), '')
     const followed = Buffer.concat([frame(0x60, [matched]), frame(0x60, [stored('x')])])
@@ -249,7 +249,7 @@ t.test('lz4', async (t) => {
   })
   t.test('wrong checksums, versions and sizes are rejected', async (t) => {
     const content = Buffer.from('other than what is there')
-    t.equal(decode(frame(0x64, [matched], content)), text, 'only that of the content may be wrong')
+    t.equal(decode(frame(0x64, [matched], content)), text, 'the content checksum is not verified')
     const block = frame(0x70, [matched])
     block[block.length - 5]! ^= 1
     t.throws(() => decode(block), { ...CORRUPT, message: /LZ4 block checksum/ })
@@ -278,7 +278,7 @@ t.test('lz4', async (t) => {
 t.test('zstd', async (t) => {
   const decode = (bytes: Buffer) => decompress(CompressionType.ZSTD, bytes).toString()
   const MAGIC = '28b52ffd'
-  // A block's header: bit 0 the last one, bits 1 and 2 its type, then its size.
+  // Block header: bit 0 marks the last block, bits 1 and 2 are the type, and the rest is the size.
   const block = (type: number, size: number, last: boolean) => {
     const header = Buffer.alloc(3)
     header.writeUIntLE((size << 3) | (type << 1) | (last ? 1 : 0), 0, 3)
@@ -304,8 +304,8 @@ t.test('zstd', async (t) => {
       // Codes of many lengths, and few matches.
       'half random': halfRandom,
       'a few values': (size) => halfRandom(size).map((byte) => byte % 3) as Buffer,
-      'what repeats soon': (size) => Buffer.alloc(size, random.subarray(0, 7)),
-      'what repeats late': (size) => Buffer.concat([random, words.subarray(0, size), random]),
+      'short-distance matches': (size) => Buffer.alloc(size, random.subarray(0, 7)),
+      'long-distance matches': (size) => Buffer.concat([random, words.subarray(0, size), random]),
       'long matches': (size) => Buffer.concat([random, Buffer.alloc(size), random, random]),
     }
     for (const [kind, make] of Object.entries(kinds)) {
@@ -339,7 +339,7 @@ t.test('zstd', async (t) => {
       'reserved block': `${MAGIC}0058${block(3, 5, true)}${hello}`,
       'reserved flag': `${MAGIC}0858${block(0, 5, true)}${hello}`,
       'no frame': `${'00'.repeat(12)}`,
-      'bytes behind it': `${MAGIC}0058${block(0, 5, true)}${hello}aa`,
+      'trailing bytes': `${MAGIC}0058${block(0, 5, true)}${hello}aa`,
     }
     for (const [name, hex] of Object.entries(refused)) {
       t.throws(() => decode(Buffer.from(hex, 'hex')), CORRUPT, name)

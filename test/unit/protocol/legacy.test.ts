@@ -23,14 +23,14 @@ import {
   writeMessageSet,
 } from '../../../src/protocol/records/legacy/message-set.js'
 
-/** What Apache Kafka 3.9 wrote: test/golden/GoldenLegacy.java. */
+/** A message set written by Apache Kafka 3.9; see test/golden/GoldenLegacy.java. */
 interface Golden {
   readonly kind: 'set' | 'converted'
   readonly magic: LegacyMagic
   readonly compression: CompressionType
   readonly appendTime: boolean
   readonly bytes: string
-  /** What a converted set was made of. */
+  /** The source batches of a converted set. */
   readonly batches: string
 }
 
@@ -45,12 +45,12 @@ const golden = readFileSync(join(process.cwd(), 'test/golden/legacy-sets.jsonl')
 const nameOf = ({ kind, magic, compression, appendTime }: Golden) =>
   `${kind} v${magic} compression ${compression}${appendTime ? ' append time' : ''}`
 
-const flatOf = (bytes: Buffer): LegacyMessage[] =>
+const flatten = (bytes: Buffer): LegacyMessage[] =>
   [...messagesOf(bytes)].flatMap((message) =>
     isPlain(message) ? [message] : unwrapMessages(message, MAX_BYTES),
   )
 
-/** What the golden sets hold; converted ones begin with what was asked for, if not compressed. */
+/** Returns the expected records. An uncompressed converted set starts at the fetch offset. */
 function expected({ kind, magic, compression, appendTime }: Golden) {
   const time = (own: number) => (magic === 0 ? -1 : appendTime ? TIME + 999 : own)
   const all = [
@@ -69,7 +69,7 @@ const text = (bytes: Buffer | null) => bytes?.toString() ?? null
 
 t.test('message sets of Apache Kafka are read', async (t) => {
   for (const each of golden) {
-    const messages = flatOf(Buffer.from(each.bytes, 'base64'))
+    const messages = flatten(Buffer.from(each.bytes, 'base64'))
     t.strictSame(
       messages.map(({ offset, timestamp, key, value }) => ({
         offset,
@@ -95,8 +95,8 @@ t.test('down-conversion matches Apache Kafka', async (t) => {
     const theirs = Buffer.from(each.bytes, 'base64')
     const ours = convertDown(batches, each.magic, 42)
     if (each.compression === CompressionType.NONE) t.same(ours, theirs, nameOf(each))
-    // Compressors differ in their output; what they have compressed doesn't.
-    t.strictSame(flatOf(ours), flatOf(theirs), nameOf(each))
+    // Compressed bytes differ between libraries, so compare the decompressed messages.
+    t.strictSame(flatten(ours), flatten(theirs), nameOf(each))
     const outer = (bytes: Buffer) =>
       [...messagesOf(bytes)].map(({ value, ...rest }) => ({ ...rest, isNull: value === null }))
     t.strictSame(outer(ours), outer(theirs), `${nameOf(each)}: wrappers`)
@@ -195,7 +195,7 @@ t.test('invalid message sets are rejected', async (t) => {
   t.throws(up(short), { code: CORRUPT_MESSAGE, message: /minimum record overhead/ })
   const other = writeMessageSet({ ...FORMAT, magic: 0 }, [record('x')])
   t.throws(up(Buffer.concat([good, other])), { code: INVALID_RECORD, message: /first batch/ })
-  t.equal(recordsCount(up(good.subarray(0, good.length - 1))()!, 0), 1, 'the end is cut off')
+  t.equal(recordsCount(up(good.subarray(0, good.length - 1))()!, 0), 1, 'a partial message is dropped')
   t.equal(up(Buffer.alloc(0))(), undefined)
   t.equal(up(good.subarray(0, 11))(), undefined)
 })
@@ -254,7 +254,7 @@ t.test('down-conversion rejects zstd and drops markers and headers', async (t) =
     code: ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
   })
   t.equal(convertDown(batch({ control: true }), 1, 0).length, 0, 'markers')
-  t.strictSame(flatOf(convertDown(batch({}), 1, 0)), [{ ...FORMAT, ...record('x') }])
+  t.strictSame(flatten(convertDown(batch({}), 1, 0)), [{ ...FORMAT, ...record('x') }])
   t.equal(convertDown(Buffer.alloc(0), 1, 0).length, 0)
 })
 

@@ -9,7 +9,7 @@ import { VarintReader } from '../../../src/protocol/records/varint.js'
 const NOW = 1_700_000_000_000
 const random = seededRandom(18)
 const pick = <T>(values: readonly T[]): T => values[random.int(values.length)]!
-/** Where a varint takes a byte more. */
+/** Values at the boundaries of varint lengths. */
 const SIZES = [0, 1, 63, 64, 8191, 8192]
 const DELTAS = [0, 63, -64, 64, 8192, -8193, 2 ** 20, 2 ** 27 - 1, -(2 ** 27)]
 
@@ -26,8 +26,8 @@ function records(count: number, sizes: readonly number[]): Buffer {
   }).subarray(HEADER_SIZE)
 }
 
-/** What reading record by record finds; undefined if something is wrong, or an offset is out of line. */
-function outlined(bytes: Buffer, count: number) {
+/** Computes a survey with the full reader. Returns undefined for malformed records or offset gaps. */
+function readFully(bytes: Buffer, count: number) {
   const reader = new VarintReader(bytes)
   reader.reset(bytes, 0, bytes.length)
   const outline = emptyOutline()
@@ -61,12 +61,12 @@ t.test('typical producer records are surveyed', async (t) => {
   t.notOk(surveys.includes(undefined))
   t.strictSame(
     surveys,
-    batches.map(({ bytes, count }) => outlined(bytes, count)),
+    batches.map(({ bytes, count }) => readFully(bytes, count)),
   )
 })
 
 t.test('a survey of corrupt records never disagrees with the full reader', async (t) => {
-  const wrong: string[] = []
+  const mismatches: string[] = []
   let surveyed = 0
   for (let round = 0; round < 20_000; round++) {
     const written = 1 + random.int(3)
@@ -79,21 +79,21 @@ t.test('a survey of corrupt records never disagrees with the full reader', async
     const survey = surveyRecords(bytes, count)
     if (survey === undefined) continue
     surveyed++
-    if (JSON.stringify(survey) !== JSON.stringify(outlined(bytes, count))) {
-      wrong.push(`${count} in ${bytes.toString('hex')}`)
+    if (JSON.stringify(survey) !== JSON.stringify(readFully(bytes, count))) {
+      mismatches.push(`${count} in ${bytes.toString('hex')}`)
     }
   }
-  t.strictSame(wrong, [])
-  t.ok(surveyed > 1000, 'much of the damage is to what may be anything')
+  t.strictSame(mismatches, [])
+  t.ok(surveyed > 1000, 'many corrupted records are still well-formed')
 })
 
 t.test('unusual records fall back to the full reader', async (t) => {
   const days = [NOW, NOW + 2 ** 27].map((timestamp) => ({ key: null, value: null, timestamp }))
   const apart = buildBatch({ records: days }).subarray(HEADER_SIZE)
-  t.equal(surveyRecords(apart, 2), undefined, 'a time in five bytes')
-  t.equal(outlined(apart, 2)?.maxTimestampDelta, 2 ** 27)
+  t.equal(surveyRecords(apart, 2), undefined, 'a five-byte timestamp delta')
+  t.equal(readFully(apart, 2)?.maxTimestampDelta, 2 ** 27)
   t.equal(surveyRecords(Buffer.alloc(0), 0), undefined, 'no records')
-  t.equal(surveyRecords(records(1, [1]), 2 ** 31 - 1), undefined, 'far more than there are')
+  t.equal(surveyRecords(records(1, [1]), 2 ** 31 - 1), undefined, 'an excessive record count')
   const headers = Buffer.from('120000000101feffff7f', 'hex')
-  t.equal(surveyRecords(headers, 1), undefined, 'far more headers than there are')
+  t.equal(surveyRecords(headers, 1), undefined, 'an excessive header count')
 })

@@ -70,7 +70,7 @@ const pair = (timestamp: number, key: string, value: string): RecordInput => ({
 function words(): RecordInput[] {
   let seed = 1
   const next = () => {
-    // The product as a Java int would be congruent: it fits a double exactly.
+    // The same pseudo-random sequence as in GoldenBatches.java.
     seed = Number((BigInt(seed) * 48271n) % 0x7fffffffn)
     return seed
   }
@@ -81,7 +81,7 @@ function words(): RecordInput[] {
   })
 }
 
-/** What the golden batches hold, by the first part of their names. */
+/** The contents of the golden batches, by name prefix. */
 const contents: Record<string, BatchInput> = {
   small: {
     records: [0, 1, 2].map((i) => pair(TIME + 7 * i, `key-${i}`, `value-${i}`)),
@@ -138,7 +138,7 @@ function recordsIn(batch: Buffer): LogRecord[] {
   return [...recordsOf(batch, 0)]
 }
 
-/** What the records of an input come out as. */
+/** Returns the records that the batch should decode to. */
 function expected(input: BatchInput) {
   const { baseOffset = 0, baseSequence = -1 } = input
   return input.records.map((record, i) => ({
@@ -169,7 +169,7 @@ t.test('batches built by Apache Kafka', async (t) => {
         t.equal(timestampType(batch, 0), input.timestampType ?? TimestampType.CREATE_TIME)
         t.equal(deleteHorizonMs(batch, 0), undefined)
         const records = recordsIn(batch)
-        // Deep comparison of megabytes takes its time where bytes can be compared at once.
+        // Buffer.equals is much faster than a deep comparison for large values.
         t.ok(expected(input).every((record, i) => record.value?.equals(records[i]!.value!) ?? true))
         const rest = ({ value, ...record }: { value: Buffer | null }) => ({
           ...record,
@@ -288,10 +288,10 @@ t.test('malformed records', async (t) => {
   })
   t.test('are rejected if truncated at any point', async (t) => {
     for (let length = HEADER_SIZE; length < batch.length; length++) {
-      const cut = Buffer.from(batch.subarray(0, length))
-      t.equal(nextBatch(cut, 0), -1)
-      cut.writeInt32BE(length - 12, 8)
-      t.throws(() => recordsIn(cut), { code: ErrorCode.INVALID_RECORD })
+      const truncated = Buffer.from(batch.subarray(0, length))
+      t.equal(nextBatch(truncated, 0), -1)
+      truncated.writeInt32BE(length - 12, 8)
+      t.throws(() => recordsIn(truncated), { code: ErrorCode.INVALID_RECORD })
     }
   })
   t.test('are rejected if their count is wrong', async (t) => {

@@ -32,57 +32,57 @@ function* cases(rounds: number): Generator<Case> {
   }
 }
 
-/** The cases of which `check` says that they are wrong, and why. */
-function wrongOnes(rounds: number, check: (each: Case) => string | undefined): string[] {
-  const wrong: string[] = []
+/** Runs `check` on each case and returns the failure descriptions. */
+function findFailures(rounds: number, check: (each: Case) => string | undefined): string[] {
+  const failures: string[] = []
   for (const each of cases(rounds)) {
     const reason = check(each)
     if (reason === undefined) continue
-    wrong.push(`${each.message.name} v${each.version}, seed ${each.seed}: ${reason}`)
+    failures.push(`${each.message.name} v${each.version}, seed ${each.seed}: ${reason}`)
   }
-  return wrong
+  return failures
 }
 
-const encoded = ({ message, version, value }: Case) => encodeToBuffer(message, version, value)
+const encodeCase = ({ message, version, value }: Case) => encodeToBuffer(message, version, value)
 
 t.test('every message round-trips in every version', async (t) => {
-  const wrong = wrongOnes(12, (each) => {
-    const bytes = encoded(each)
+  const failures = findFailures(12, (each) => {
+    const bytes = encodeCase(each)
     const { value, end } = decode(each.message, each.version, bytes)
     if (end !== bytes.length) return `ends at ${end} of ${bytes.length}`
     return isDeepStrictEqual(value, each.value) ? undefined : inspect(value, { depth: 9 })
   })
-  t.strictSame(wrong, [])
+  t.strictSame(failures, [])
 })
 
 t.test('a message decodes from the middle of a buffer', async (t) => {
-  const wrong = wrongOnes(1, (each) => {
+  const failures = findFailures(1, (each) => {
     const chunks = encode(each.message, each.version, each.value)
     const bytes = Buffer.concat([Buffer.alloc(3, 0xff), ...chunks, Buffer.alloc(5, 0xff)])
     const { value, end } = decode(each.message, each.version, bytes, 3)
     if (end !== bytes.length - 5) return `ends at ${end}`
     return isDeepStrictEqual(value, each.value) ? undefined : inspect(value, { depth: 9 })
   })
-  t.strictSame(wrong, [])
+  t.strictSame(failures, [])
 })
 
 t.test('a message truncated at any point is a DecodeError', async (t) => {
-  const wrong = wrongOnes(1, (each) => {
-    const bytes = encoded(each)
+  const failures = findFailures(1, (each) => {
+    const bytes = encodeCase(each)
     const step = bytes.length > 400 ? 5 : 1
     for (let length = 0; length < bytes.length; length += step) {
       const error = decodeError(each, bytes.subarray(0, length))
-      if (!(error instanceof DecodeError)) return `cut to ${length}: ${error}`
+      if (!(error instanceof DecodeError)) return `truncated to ${length}: ${error}`
     }
     return undefined
   })
-  t.strictSame(wrong, [])
+  t.strictSame(failures, [])
 })
 
 t.test('corrupt bytes decode or throw a DecodeError, and annotation agrees', async (t) => {
-  const wrong = wrongOnes(4, (each) => {
+  const failures = findFailures(4, (each) => {
     const random = seededRandom(each.seed)
-    const bytes = encoded(each)
+    const bytes = encodeCase(each)
     for (let i = 0; i < 8 && bytes.length > 0; i++) {
       bytes[random.int(bytes.length)] = [0, 0x7f, 0x80, 0xff][random.int(4)]!
       const error = decodeError(each, bytes)
@@ -92,17 +92,17 @@ t.test('corrupt bytes decode or throw a DecodeError, and annotation agrees', asy
     }
     return undefined
   })
-  t.strictSame(wrong, [])
+  t.strictSame(failures, [])
 })
 
 t.test('the annotations cover every byte once', async (t) => {
   t.strictSame(
-    wrongOnes(2, (each) => findGap(each, encoded(each), false)),
+    findFailures(2, (each) => findGap(each, encodeCase(each), false)),
     [],
   )
 })
 
-/** What is wrong with the annotations of these bytes, if anything. */
+/** Returns a problem with the annotations of these bytes, if there is one. */
 function findGap(each: Case, bytes: Buffer, malformed: boolean): string | undefined {
   const annotations = annotate(each.message, each.version, bytes)
   let offset = 0
@@ -110,14 +110,14 @@ function findGap(each: Case, bytes: Buffer, malformed: boolean): string | undefi
     if (annotation.offset !== offset) return `gap at ${offset}`
     offset += annotation.length
   }
-  const saysSo = annotations.at(-1)?.type === 'malformed'
-  if (saysSo !== malformed) return `malformed is ${saysSo}`
+  const reportsMalformed = annotations.at(-1)?.type === 'malformed'
+  if (reportsMalformed !== malformed) return `malformed is ${reportsMalformed}`
   const end = malformed ? bytes.length : decode(each.message, each.version, bytes).end
   return offset === end ? undefined : `covers ${offset} of ${end}`
 }
 
 function decodeError(each: Case, bytes: Buffer): unknown {
-  // Hundreds of thousands of errors, whose stacks nobody reads.
+  // Capturing stack traces for hundreds of thousands of errors is slow.
   const { stackTraceLimit } = Error
   Error.stackTraceLimit = 0
   try {

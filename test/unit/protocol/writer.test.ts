@@ -55,17 +55,17 @@ t.test('each type is encoded identically for any remaining capacity', async (t) 
     (writer) => writer.compactBytes(Buffer.from('abc'), 'field'),
     (writer) => writer.compactRecords(Buffer.alloc(600, 'abc'), 'field'),
   ]
-  const withRoom = (room: number, write: (writer: Writer) => void) => {
+  const encodeWithCapacity = (capacity: number, write: (writer: Writer) => void) => {
     const writer = new Writer()
-    writer.raw(Buffer.alloc(INITIAL_BYTES - room))
+    writer.raw(Buffer.alloc(INITIAL_BYTES - capacity))
     write(writer)
     writer.byte(0x7e)
-    return hex(writer.chunks()).slice(2 * (INITIAL_BYTES - room))
+    return hex(writer.chunks()).slice(2 * (INITIAL_BYTES - capacity))
   }
-  const rooms = Array.from({ length: INITIAL_BYTES }, (_, room) => room)
+  const capacities = Array.from({ length: INITIAL_BYTES }, (_, capacity) => capacity)
   for (const [index, write] of writes.entries()) {
-    const expected = withRoom(INITIAL_BYTES, write)
-    const wrong = rooms.filter((room) => withRoom(room, write) !== expected)
+    const expected = encodeWithCapacity(INITIAL_BYTES, write)
+    const wrong = capacities.filter((capacity) => encodeWithCapacity(capacity, write) !== expected)
     t.strictSame(wrong, [], `value ${index}`)
   }
 })

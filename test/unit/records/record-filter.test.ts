@@ -31,7 +31,7 @@ t.test('a path selects fields, single elements and all elements', async (t) => {
   t.strictSame(at("customer['e.mail']"), ['z@example.org'])
   t.strictSame(at('$'), [ORDER])
   t.strictSame(at('customer.age'), [])
-  t.strictSame(at('customer.constructor'), [], 'only what the JSON itself has')
+  t.strictSame(at('customer.constructor'), [], 'inherited properties are ignored')
   t.throws(() => jsonPath('items[one]'), {
     message: 'items[one] is not a valid JSON path: syntax error at “[one]”',
   })

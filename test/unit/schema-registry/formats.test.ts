@@ -31,7 +31,7 @@ t.test('each format works in a worker thread', async (t) => {
     t.equal(await formats.print(kind, source(schema)), printed)
     t.strictSame(await formats.compare(kind, source(schema), source(printed)), [])
     t.not((await formats.compare(kind, source(schema), source(other))).length, 0)
-    for (const _ of ['asked', 'remembered']) {
+    for (const _ of ['uncached', 'cached']) {
       await t.rejects(formats.print(kind, source(wrong)), {
         name: 'RegistryError',
         errorCode: 42201,

@@ -40,12 +40,12 @@ t.test('the state is reset when the topic is emptied or recreated', async (t) =>
 })
 
 t.test('the first schema is registered even if the leader learns of the topic late', async (t) => {
-  for (let unaware = 1; unaware <= 6; unaware++) {
+  for (let failures = 1; failures <= 6; failures++) {
     const { parts } = await startRegistry(t)
     const { running } = parts
-    let asked = 0
+    let requests = 0
     const send: typeof running.client.send = async (request, ...rest) => {
-      if (asked++ >= unaware) return running.client.send(request, ...rest)
+      if (requests++ >= failures) return running.client.send(request, ...rest)
       const isById = [FetchRequest, ProduceRequest].some((each) => Object.is(each, request))
       throw new KafkaError(
         isById ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,

@@ -11,7 +11,7 @@ import {
   startRegistry,
 } from '../../support/schema-registry/started-registry.js'
 
-const refused = (errorCode: number, message = /./) => ({
+const registryError = (errorCode: number, message = /./) => ({
   name: 'RegistryError',
   errorCode,
   message,
@@ -57,14 +57,14 @@ t.test('a schema has one id in all subjects of a context, and versions without g
   t.strictSame(await registry.subjects({ subjectPrefix: '' }), ['one', 'two'])
   t.strictSame(await registry.subjects({ subjectPrefix: ':*:o' }), [':.other:one', 'one'])
   t.strictSame(await registry.contexts(), ['.', '.other'])
-  await t.rejects(registry.schemaById(3), refused(40403))
+  await t.rejects(registry.schemaById(3), registryError(40403))
 })
 
 t.test('an incompatible schema is rejected with the reasons', async (t) => {
   const { registry } = await startRegistry(t)
   await registry.register('orders', { schema: fields('a') })
   const wrong = { schema: fields('a', 'b') }
-  await t.rejects(registry.register('orders', wrong), refused(409, /field 'b' of the new schema/))
+  await t.rejects(registry.register('orders', wrong), registryError(409, /field 'b' of the new schema/))
   const verdict = await registry.compatibility('orders', 'latest', wrong)
   t.notOk(verdict.isCompatible)
   assertMatch(t, verdict.messages, [
@@ -76,7 +76,7 @@ t.test('an incompatible schema is rejected with the reasons', async (t) => {
   await registry.updateConfig('orders', { compatibilityLevel: 'FORWARD' })
   t.match(await registry.register('orders', wrong), { version: 2 })
   t.strictSame(await registry.config('orders'), { compatibilityLevel: 'FORWARD' })
-  await t.rejects(registry.config('others'), refused(40408))
+  await t.rejects(registry.config('others'), registryError(40408))
 })
 
 t.test('versions are soft-deleted first, and their ids are never reused', async (t) => {
@@ -84,20 +84,20 @@ t.test('versions are soft-deleted first, and their ids are never reused', async 
   for (const names of [['a'], ['a', 'b?'], ['a', 'c?']]) {
     await registry.register('orders', { schema: fields(...names) })
   }
-  await t.rejects(registry.deleteVersion('orders', 3, { permanent: true }), refused(40407))
+  await t.rejects(registry.deleteVersion('orders', 3, { permanent: true }), registryError(40407))
   t.equal(await registry.deleteVersion('orders', 'latest'), 3)
-  await t.rejects(registry.deleteVersion('orders', 3), refused(40406))
-  await t.rejects(registry.version('orders', 3), refused(40402))
+  await t.rejects(registry.deleteVersion('orders', 3), registryError(40406))
+  await t.rejects(registry.version('orders', 3), registryError(40402))
   t.match(await registry.version('orders', '3', { deleted: true }), { id: 3, deleted: true })
   t.match(await registry.schemaById(3), { schema: fields('a', 'c?') })
   t.equal(await registry.deleteVersion('orders', 3, { permanent: true }), 3)
-  await t.rejects(registry.schemaById(3), refused(40403))
+  await t.rejects(registry.schemaById(3), registryError(40403))
   t.strictSame(await registry.deleteSubject('orders'), [1, 2])
-  await t.rejects(registry.deleteSubject('orders'), refused(40404))
-  await t.rejects(registry.versions('orders'), refused(40401))
+  await t.rejects(registry.deleteSubject('orders'), registryError(40404))
+  await t.rejects(registry.versions('orders'), registryError(40401))
   t.strictSame(await registry.deleteSubject('orders', { permanent: true }), [1, 2])
   t.strictSame(await registry.subjects({ deleted: true }), [])
-  await t.rejects(registry.deleteSubject('orders'), refused(40401))
+  await t.rejects(registry.deleteSubject('orders'), registryError(40401))
 
   const another = registryOn(() => parts.running)
   t.match(await another.register('orders', { schema: fields('a') }), { id: 4, version: 1 })
@@ -115,33 +115,33 @@ t.test('referenced schemas cannot be deleted', async (t) => {
     schema: fields('address'),
     references: [{ name: 'Address', schema: fields('city') }],
   })
-  await t.rejects(registry.deleteSubject('address'), refused(42206))
-  await t.rejects(registry.deleteVersion('address', 1), refused(42206))
+  await t.rejects(registry.deleteSubject('address'), registryError(42206))
+  await t.rejects(registry.deleteVersion('address', 1), registryError(42206))
   const missing = [{ name: 'Address', subject: 'nobody', version: 1 }]
   await t.rejects(
     registry.register('x', { schema: '{}', references: missing }),
-    refused(42201, /^Invalid schema: /),
+    registryError(42201, /^Invalid schema: /),
   )
 })
 
 t.test('modes restrict writes', async (t) => {
   const { registry } = await startRegistry(t)
   const schema = fields('a')
-  await t.rejects(registry.register('orders', { schema, id: 7 }), refused(42205))
+  await t.rejects(registry.register('orders', { schema, id: 7 }), registryError(42205))
   await registry.setMode('orders', 'IMPORT')
-  await t.rejects(registry.register('orders', { schema }), refused(42205))
+  await t.rejects(registry.register('orders', { schema }), registryError(42205))
   t.match(await registry.register('orders', { schema, id: 7, version: 3 }), { id: 7, version: 3 })
-  await t.rejects(registry.register('orders', { schema: fields('b'), id: 7 }), refused(42205))
-  await t.rejects(registry.setMode(undefined, 'IMPORT'), refused(42205))
+  await t.rejects(registry.register('orders', { schema: fields('b'), id: 7 }), registryError(42205))
+  await t.rejects(registry.setMode(undefined, 'IMPORT'), registryError(42205))
   t.equal(await registry.deleteMode('orders'), 'IMPORT')
   t.match(await registry.register('orders', { schema: fields('a', 'b?') }), { id: 8, version: 4 })
   await registry.setMode(undefined, 'READONLY')
-  await t.rejects(registry.register('orders', { schema: fields('a', 'c?') }), refused(42205))
+  await t.rejects(registry.register('orders', { schema: fields('a', 'c?') }), registryError(42205))
   t.match(await registry.register('orders', { schema }), { id: 7, version: 3 })
-  await t.rejects(registry.deleteSubject('orders'), refused(42205))
-  await t.rejects(registry.mode('orders'), refused(40409))
+  await t.rejects(registry.deleteSubject('orders'), registryError(42205))
+  await t.rejects(registry.mode('orders'), registryError(40409))
   t.equal(await registry.mode('orders', { defaultToGlobal: true }), 'READONLY')
-  await t.rejects(registry.setMode('orders', 'SOME'), refused(42204))
+  await t.rejects(registry.setMode('orders', 'SOME'), registryError(42204))
 })
 
 t.test('metadata and rules are stored, merged with the config and inherited', async (t) => {
@@ -168,17 +168,17 @@ t.test('metadata and rules are stored, merged with the config and inherited', as
   assertMatch(t, await registry.register('orders', next), { version: 2, metadata: first.metadata })
   t.match(await registry.lookUp('orders', { schema: fields('a') }), { version: 1 })
   t.match(await registry.latestWithMetadata('orders', { owner: 'me' }), { version: 2 })
-  await t.rejects(registry.latestWithMetadata('orders', { owner: 'you' }), refused(40403))
+  await t.rejects(registry.latestWithMetadata('orders', { owner: 'you' }), registryError(40403))
   const twice = { domainRules: [rule, rule] }
-  await t.rejects(registry.register('orders', { schema: '{}', ruleSet: twice }), refused(42210))
+  await t.rejects(registry.register('orders', { schema: '{}', ruleSet: twice }), registryError(42210))
 })
 
 t.test('without a leader, reads use cached state and only the first one waits', async (t) => {
   const { parts } = await startRegistry(t)
   let hasLeader = true
-  let asked = 0
+  let lookups = 0
   const brokers = () => {
-    asked++
+    lookups++
     if (hasLeader) return parts.running
     throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE)
   }
@@ -191,13 +191,13 @@ t.test('without a leader, reads use cached state and only the first one waits', 
   hasLeader = false
   const attempts: number[] = []
   for (const _ of ['first', 'second']) {
-    asked = 0
+    lookups = 0
     t.match(await registry.schemaById(1), { subject: 'orders' })
-    attempts.push(asked)
+    attempts.push(lookups)
   }
   t.ok(attempts[0]! > 5)
   t.equal(attempts[1], 1)
-  await t.rejects(registry.register('orders', { schema: fields('a', 'c?') }), refused(50004))
+  await t.rejects(registry.register('orders', { schema: fields('a', 'c?') }), registryError(50004))
   hasLeader = true
   t.match(await registry.register('orders', { schema: fields('a', 'b?') }), { id: 2, version: 2 })
 })

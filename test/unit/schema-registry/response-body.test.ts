@@ -6,13 +6,13 @@ function* schemas(count: number, length: number) {
   for (let id = 0; id < count; id++) yield { id, schema: 'ä'.repeat(length) }
 }
 
-/** Counts for how many turns of the event loop was asked. */
+/** Counts the yields to the event loop. */
 class CountingClock implements Clock {
-  turns = 0
+  yields = 0
   readonly now = promptClock.now
   readonly monotonicMs = promptClock.monotonicMs
   after(...timer: Parameters<Clock['after']>) {
-    this.turns++
+    this.yields++
     return promptClock.after(...timer)
   }
 }
@@ -27,7 +27,7 @@ t.test('long lists are written completely over several iterations', async (t) =>
     const clock = new CountingClock()
     const text = String(await serializeResponse(schemas(count, length), clock))
     t.equal(text, JSON.stringify([...schemas(count, length)]))
-    t.equal(clock.turns >= Math.floor((count * length) / 300_000), true)
+    t.equal(clock.yields >= Math.floor((count * length) / 300_000), true)
   }
 })
 

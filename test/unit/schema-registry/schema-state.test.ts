@@ -15,8 +15,8 @@ const replay = (records: readonly RegistryRecord[]): SchemaState => {
   return state
 }
 
-/** As a cleaner leaves them: the last of each key, and no tombstones. */
-const compacted = (records: readonly RegistryRecord[]): readonly RegistryRecord[] => {
+/** Simulates log compaction: keeps the last record of each key and drops tombstones. */
+const compact = (records: readonly RegistryRecord[]): readonly RegistryRecord[] => {
   const last = new Map(records.map((record) => [record.key.toString(), record]))
   return records.filter((each) => each.value !== null && last.get(each.key.toString()) === each)
 }
@@ -42,7 +42,7 @@ t.test('a compacted topic replays to the same state', async (t) => {
     lastIdRecord('.', 3),
     removedSchema('b', 1),
   ]
-  for (const state of [replay(records), replay(compacted(records))]) {
+  for (const state of [replay(records), replay(compact(records))]) {
     t.strictSame([...state.subjects], ['a'])
     assertMatch(t, state.versions('a'), [{ deleted: true }, { deleted: false }])
     t.equal(state.lastId('.'), 3)

@@ -34,7 +34,7 @@ t.test('the password of a token is its HMAC in Base64', async (t) => {
     const lifetimeMs = TOKEN.expirationTimestamp - clock.now()
     t.strictSame(rest, { owner: 'User:alice', lifetimeMs })
     t.strictSame(credential, scramCredential(mechanism, password, credential))
-    t.equal(lookup(mechanism, TOKEN.tokenId)!.credential, credential, 'worked out once')
+    t.equal(lookup(mechanism, TOKEN.tokenId)!.credential, credential, 'the credential is cached')
   }
 })
 

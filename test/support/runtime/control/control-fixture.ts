@@ -7,14 +7,14 @@ import { controlRoutes } from '../../../../src/runtime/control/control-handler.j
 import { type Body, Fixture } from '../../broker-fixture.js'
 import type { Teardown } from '../../teardown.js'
 
-export interface ControlAnswer {
+export interface ControlResponse {
   readonly status: number
   readonly headers: Headers
   readonly text: string
   readonly body: Body
 }
 
-/** A broker with its control API, whose every answer is held against what the API says of itself. */
+/** A broker and a control API client that validates each response against the route's schema. */
 export class ControlFixture {
   static async start(t: Teardown, options: BrokerOptions = {}): Promise<ControlFixture> {
     return new ControlFixture(await Fixture.start(t, { controlPort: 0, ...options }))
@@ -34,13 +34,13 @@ export class ControlFixture {
     return Number(this.url.port)
   }
 
-  /** @param body sent as JSON, or as it is with a media type of its own */
+  /** @param body sent as JSON, or unchanged if `headers` has a content type */
   async request(
     method: string,
     path: string,
     body?: unknown,
     headers: Readonly<Record<string, string>> = {},
-  ): Promise<ControlAnswer> {
+  ): Promise<ControlResponse> {
     const isText = headers['content-type'] !== undefined
     const response = await fetch(new URL(path, this.url), {
       method,
@@ -49,43 +49,43 @@ export class ControlFixture {
     })
     const text = await response.text()
     const isJson = response.headers.get('content-type')?.startsWith('application/json') === true
-    const answer = isJson ? JSON.parse(text) : {}
-    if (response.ok && isJson) requireDescribed(method, path, answer)
-    return { status: response.status, headers: response.headers, text, body: answer }
+    const json = isJson ? JSON.parse(text) : {}
+    if (response.ok && isJson) validateResponse(method, path, json)
+    return { status: response.status, headers: response.headers, text, body: json }
   }
 
-  /** The body of an answer, which must be a success. */
+  /** Returns the body of a successful GET, or throws. */
   async get(path: string): Promise<Body> {
-    return this.#done('GET', path, await this.request('GET', path))
+    return this.#successBody('GET', path, await this.request('GET', path))
   }
 
   async post(path: string, body?: unknown): Promise<Body> {
-    return this.#done('POST', path, await this.request('POST', path, body))
+    return this.#successBody('POST', path, await this.request('POST', path, body))
   }
 
-  #done(method: string, path: string, { status, text, body }: ControlAnswer): Body {
+  #successBody(method: string, path: string, { status, text, body }: ControlResponse): Body {
     if (status !== 200) throw new Error(`${method} ${path}: ${status} ${text}`)
     return body
   }
 
-  /** A connection that says what it likes. */
+  /** Opens a connection for sending raw HTTP. */
   raw(): Promise<RawHttp> {
     return RawHttp.connect(this.port)
   }
 }
 
-/** Of an answer that isn't as the route describes it. */
-function requireDescribed(method: string, path: string, answer: unknown): void {
-  const asked = path.split('?')[0]!.split('/').slice(1)
+/** Throws if a response does not match the schema of its route. */
+function validateResponse(method: string, path: string, json: unknown): void {
+  const segmentsOfPath = path.split('?')[0]!.split('/').slice(1)
   const route = controlRoutes().find(
     (each) =>
       each.method === method &&
-      each.segments.length === asked.length &&
-      each.segments.every((segment, i) => isParameter(segment) || segment === asked[i]),
+      each.segments.length === segmentsOfPath.length &&
+      each.segments.every((segment, i) => isParameter(segment) || segment === segmentsOfPath[i]),
   )
   if (route === undefined || 'mediaType' in route.responseSchema) return
-  const wrong = validationError(route.responseSchema, answer, 'the answer')
-  if (wrong !== undefined) throw new Error(`${method} ${path}: ${wrong}`)
+  const problem = validationError(route.responseSchema, json, 'the response')
+  if (problem !== undefined) throw new Error(`${method} ${path}: ${problem}`)
 }
 
 export class RawHttp {

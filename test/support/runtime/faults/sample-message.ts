@@ -13,7 +13,7 @@ type Struct = Readonly<Record<string, unknown>>
 
 const random = seededRandom(5)
 
-/** A message that has two of everything, each with a name of its own. */
+/** Builds a message with two elements in each array and a unique value in each string. */
 export function sampleMessage({ fields, flexible }: AnyMessage, version: number): Struct {
   let last = 0
   return sample(fields, version, () => ++last, includes(flexible, version))
@@ -22,16 +22,16 @@ export function sampleMessage({ fields, flexible }: AnyMessage, version: number)
 function sample(fields: Fields, version: number, next: () => number, flexible: boolean): Struct {
   const has = (name: string) => includes(fields[name]?.modifiers.versions ?? NO_VERSIONS, version)
   const isNamed = has('name') && has('topicId')
-  const made = (name: string, type: WireType): unknown => {
+  const valueFor = (name: string, type: WireType): unknown => {
     switch (type.kind) {
       case 'array':
-        return [made(name, type.element), made(name, type.element)]
+        return [valueFor(name, type.element), valueFor(name, type.element)]
       case 'struct':
         return sample(type.fields, version, next, flexible)
       case 'string':
         return `${name}-${next()}`
       case 'uuid':
-        // A topic of Metadata before version 12 has its name.
+        // Before version 12, Metadata identifies topics by name.
         return version < 12 && isNamed && name === 'topicId' ? ZERO_UUID : randomUuid(random)
       case 'bool':
         return false
@@ -41,15 +41,15 @@ function sample(fields: Fields, version: number, next: () => number, flexible: b
       case 'bigint':
         return BigInt(next())
       default:
-        return SMALL[name] ?? next()
+        return ENUM_VALUES[name] ?? next()
     }
   }
   return Object.fromEntries(
     planStruct(fields, version, flexible)
       .fields.filter(({ present }) => present)
-      .map(({ name, type }) => [name, made(name, type)]),
+      .map(({ name, type }) => [name, valueFor(name, type)]),
   )
 }
 
-/** Of what a number stands for in another field. */
-const SMALL: Readonly<Record<string, number>> = { keyType: 0, resourceType: 2, acks: 1 }
+/** Valid values for the numeric fields that are enums. */
+const ENUM_VALUES: Readonly<Record<string, number>> = { keyType: 0, resourceType: 2, acks: 1 }

@@ -1,7 +1,7 @@
 import type { Random } from './random.js'
 import { NAMES, type Part, type Schema, VALUES } from './schemas.js'
 
-/** Data that a schema may well allow: what it names is there, and often as it says. */
+/** Generates data that is likely to satisfy the schema. */
 export function randomData(random: Random, schema: Schema, root: Part, depth = 4): unknown {
   if (typeof schema === 'boolean' || depth <= 0 || random.chance(0.1)) return random.pick(VALUES)
   const part = schema

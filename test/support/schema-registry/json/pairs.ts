@@ -52,9 +52,9 @@ const compile = (schema: unknown) =>
 export interface Outcome {
   readonly isCompatible: boolean
   /** The number of samples that the old schema accepted. */
-  readonly read: number
+  readonly samples: number
   /** A sample that the old schema accepts and the new one rejects. */
-  readonly unread?: { readonly old: Schema; readonly new: Schema; readonly data: unknown }
+  readonly counterexample?: { readonly old: Schema; readonly new: Schema; readonly data: unknown }
 }
 
 /** Generates a schema and a new version, and validates random data of the old one against the new one. */
@@ -65,41 +65,41 @@ export function tryPair(seed: number): Outcome {
   // With `contains`, ajv treats all items as evaluated.
   const texts = JSON.stringify([old, changed])
   if (texts.includes('"contains"') && texts.includes('"unevaluatedItems"')) {
-    return { isCompatible: false, read: 0 }
+    return { isCompatible: false, samples: 0 }
   }
   let isCompatible: boolean
   try {
     isCompatible = json.compare(source(changed), source(old)).length === 0
   } catch (error) {
     // For example, a $ref that refers to itself.
-    if (error instanceof SyntaxError) return { isCompatible: false, read: 0 }
+    if (error instanceof SyntaxError) return { isCompatible: false, samples: 0 }
     throw error
   }
-  if (!isCompatible) return { isCompatible, read: 0 }
-  const isWritten = compile(old)
-  const isRead = compile(asDocumented(changed))
-  let read = 0
+  if (!isCompatible) return { isCompatible, samples: 0 }
+  const writerAccepts = compile(old)
+  const readerAccepts = compile(asDocumented(changed))
+  let samples = 0
   for (let tries = 0; tries < 60; tries++) {
     const schema = random.chance(0.5) ? old : changed
     const data = randomData(random, schema, schema)
-    if (!isWritten(data)) continue
-    read++
-    if (!isRead(data)) return { isCompatible, read, unread: { old, new: changed, data } }
+    if (!writerAccepts(data)) continue
+    samples++
+    if (!readerAccepts(data)) return { isCompatible, samples, counterexample: { old, new: changed, data } }
   }
-  return { isCompatible, read }
+  return { isCompatible, samples }
 }
 
 /** Tries seeds until enough pairs were compatible and accepted some data. Returns the counterexamples. */
 export function tryPairs(wanted: { readonly seed: number; readonly compatible: number }) {
-  const unread: object[] = []
+  const counterexamples: object[] = []
   let compatible = 0
-  let read = 0
+  let samples = 0
   for (let seed = wanted.seed; compatible < wanted.compatible; seed++) {
     const outcome = tryPair(seed)
-    if (outcome.read === 0) continue
+    if (outcome.samples === 0) continue
     compatible++
-    read += outcome.read
-    if (outcome.unread) unread.push({ seed, ...outcome.unread })
+    samples += outcome.samples
+    if (outcome.counterexample) counterexamples.push({ seed, ...outcome.counterexample })
   }
-  return { compatible, read, unread }
+  return { compatible, samples, counterexamples }
 }

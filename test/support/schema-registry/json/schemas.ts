@@ -25,7 +25,7 @@ export interface Part {
 }
 export type Schema = boolean | Part
 
-// Few names and values, so that schemas and data meet.
+// The sets are small so that random data often matches a random schema.
 export const NAMES = ['a', 'b', 'c', 'x1', 'x2']
 export const VALUES = [
   null,
@@ -49,22 +49,22 @@ export const VALUES = [
 const PATTERNS = ['^a', 'b', '^x', '[0-9]$']
 const TYPES = ['null', 'boolean', 'integer', 'number', 'string', 'array', 'object']
 
-type Make = (random: Random, depth: number) => unknown
+type Generate = (random: Random, depth: number) => unknown
 
-const part: Make = (random, depth) => randomSchema(random, depth - 1)
-const parts: Make = (random, depth) =>
+const part: Generate = (random, depth) => randomSchema(random, depth - 1)
+const parts: Generate = (random, depth) =>
   Array.from({ length: 1 + random.below(3) }, () => part(random, depth))
 const table =
-  (names: readonly string[], make: Make): Make =>
+  (names: readonly string[], make: Generate): Generate =>
   (random, depth) =>
     Object.fromEntries(random.some(names).map((name) => [name, make(random, depth)]))
-const count: Make = (random) => random.below(4)
-const number: Make = (random) => random.pick([-1, 0, 0.5, 1, 2, 3, 4])
-const names: Make = (random) => random.some(NAMES, 0.3)
-const closed: Make = (random, depth) => (random.chance(0.6) ? false : part(random, depth))
+const count: Generate = (random) => random.below(4)
+const number: Generate = (random) => random.pick([-1, 0, 0.5, 1, 2, 3, 4])
+const names: Generate = (random) => random.some(NAMES, 0.3)
+const closed: Generate = (random, depth) => (random.chance(0.6) ? false : part(random, depth))
 
-/** The keywords that say something of a type of data, with how often they are there. */
-const KEYWORDS: Record<string, Record<string, readonly [make: Make, probability: number]>> = {
+/** The keywords of each data type, with a generator and a probability. */
+const KEYWORDS: Record<string, Record<string, readonly [make: Generate, probability: number]>> = {
   number: {
     minimum: [number, 0.4],
     maximum: [number, 0.4],
@@ -111,7 +111,7 @@ const KEYWORDS: Record<string, Record<string, readonly [make: Make, probability:
     $ref: [(random) => `#/$defs/${random.pick(['one', 'two'])}`, 0.25],
   },
 }
-const MAKE = new Map(
+const GENERATORS = new Map(
   Object.values(KEYWORDS).flatMap((table) =>
     Object.entries(table).map(([keyword, [make]]) => [keyword, make] as const),
   ),
@@ -130,7 +130,7 @@ function randomSchema(random: Random, depth: number): Schema {
   return schema
 }
 
-/** A whole schema, whose parts may refer to each other and to themselves. */
+/** Generates a root schema, which may contain recursive references. */
 export function randomDocument(random: Random): Part {
   const root = randomSchema(random, 2)
   return {
@@ -141,43 +141,43 @@ export function randomDocument(random: Random): Part {
 }
 
 const TABLES = ['$defs', 'properties', 'patternProperties', 'dependentSchemas']
-const NO_SCHEMAS = ['enum', 'const', 'default', 'required', 'dependentRequired']
+const DATA_KEYWORDS = ['enum', 'const', 'default', 'required', 'dependentRequired']
 
-/** The schemas right inside of one. */
-function partsOf(schema: Part): Part[] {
+/** Returns the direct subschemas. */
+function subschemasOf(schema: Part): Part[] {
   const inner = Object.entries(schema).flatMap(([keyword, value]) => {
-    if (NO_SCHEMAS.includes(keyword) || typeof value !== 'object') return []
+    if (DATA_KEYWORDS.includes(keyword) || typeof value !== 'object') return []
     return TABLES.includes(keyword) ? Object.values(value as object) : [value].flat()
   })
   return inner.filter((part) => typeof part === 'object')
 }
 
-/** Changes a schema in some places: keywords come, go, or say something else. */
+/** Returns a copy with one to three keywords added, removed or changed. */
 export function mutate(random: Random, document: Part): Part {
   const changed = structuredClone(document)
   for (let changes = 1 + random.below(3); changes > 0; changes--) {
     let part = changed
-    while (random.chance(0.5) && partsOf(part).length > 0) part = random.pick(partsOf(part))
+    while (random.chance(0.5) && subschemasOf(part).length > 0) part = random.pick(subschemasOf(part))
     mutatePart(random, part)
   }
   return changed
 }
 
 function mutatePart(random: Random, part: Part): void {
-  const present = Object.keys(part).filter((keyword) => MAKE.has(keyword))
-  const isKept = random.chance(0.7) && present.length > 0
-  const keyword = random.pick(isKept ? present : [...MAKE.keys()])
+  const present = Object.keys(part).filter((keyword) => GENERATORS.has(keyword))
+  const usesExisting = random.chance(0.7) && present.length > 0
+  const keyword = random.pick(usesExisting ? present : [...GENERATORS.keys()])
   const value = part[keyword]
-  const anew = () => MAKE.get(keyword)!(random, 1)
-  if (value === undefined) part[keyword] = anew()
+  const generate = () => GENERATORS.get(keyword)!(random, 1)
+  if (value === undefined) part[keyword] = generate()
   else if (random.chance(0.3)) delete part[keyword]
   else if (typeof value === 'number') part[keyword] = Math.max(0, value + random.pick([-1, 1]))
   else if (Array.isArray(value)) {
     if (value.length > 1 && random.chance(0.5)) value.splice(random.below(value.length), 1)
-    else part[keyword] = [...new Set([...value, ...(anew() as unknown[])])]
+    else part[keyword] = [...new Set([...value, ...(generate() as unknown[])])]
   } else if (TABLES.includes(keyword)) {
     const name = random.pick(Object.keys(value as object).concat(NAMES))
     if (name in (value as object)) delete (value as Part)[name]
     else (value as Part)[name] = randomSchema(random, 1)
-  } else part[keyword] = anew()
+  } else part[keyword] = generate()
 }

@@ -17,7 +17,7 @@ const KINDS = [
   ['fixed64', 'sfixed64'],
 ]
 
-/** What people do to a schema, each to one place of it. */
+/** Typical schema changes. */
 const CHANGES: Record<string, (random: Random, model: Model) => void> = {
   'add a field': (random, model) =>
     addField(random, model, pick(random, allMessages(model.messages))),
@@ -75,8 +75,8 @@ function onField(random: Random, { messages }: Model, change: (field: Field) => 
   if (fields.length > 0) change(pick(random, fields))
 }
 
-/** A copy with one to three changes. */
-export function changed(random: Random, model: Model): Model {
+/** Returns a copy with one to three changes. */
+export function mutate(random: Random, model: Model): Model {
   const copy: Model = structuredClone(model)
   for (let left = 1 + random.int(3); left > 0; left--) {
     CHANGES[pick(random, Object.keys(CHANGES))]!(random, copy)

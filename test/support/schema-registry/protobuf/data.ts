@@ -5,10 +5,10 @@ import type { Random } from '../../../../src/env/random.js'
 import { pick } from './model.js'
 
 const DEPTH_MAX = 3
-/** Text that bytes may be read as too: exception "bytes that are no text" of the compatibility test. */
+/** Also used for bytes fields, which may be read as strings and so must be valid UTF-8. */
 const TEXTS = ['', 'a', 'žluťoučký', '🙂', 'x'.repeat(200)]
 
-/** Fills a message at random; all that is required is there. */
+/** Generates a random message with all required fields. */
 export function randomMessage(random: Random, desc: DescMessage, depth = 0): ReflectMessage {
   const message = reflect(desc, create(desc))
   for (const field of desc.fields) {

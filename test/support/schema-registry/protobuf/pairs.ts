@@ -4,10 +4,10 @@ import { seededRandom } from '../../../../src/env/random.js'
 import { compareFiles } from '../../../../src/schema-registry/protobuf/compare.js'
 import { protobuf } from '../../../../src/schema-registry/protobuf/index.js'
 import { load } from '../../../../src/schema-registry/protobuf/load.js'
-import { changed } from './changes.js'
+import { mutate } from './changes.js'
 import { randomMessage } from './data.js'
 import { decorate, randomModel, textOf } from './model.js'
-import { type EXCEPTIONS, Reading } from './reading.js'
+import { type EXCEPTIONS, DataLossChecker } from './data-loss-checker.js'
 
 const RECORDS = 3
 
@@ -24,18 +24,18 @@ function tryPair(seed: number): Pair {
   const random = seededRandom(seed)
   const model = randomModel(random)
   const writer = load({ schema: textOf(model), references: [] }).file
-  const reader = load({ schema: textOf(changed(random, model)), references: [] }).file
-  const reading = new Reading()
+  const reader = load({ schema: textOf(mutate(random, model)), references: [] }).file
+  const checker = new DataLossChecker()
   const isCompatible = compareFiles(reader, writer).length === 0
   for (const message of isCompatible ? writer.messages : []) {
     const other = reader.messages.find(({ name }) => name === message.name)!
     for (let left = RECORDS; left > 0; left--) {
       const record = randomMessage(random, message)
       const bytes = toBinary(message, record.message)
-      reading.compare(record, reflect(other, fromBinary(other, bytes)), message.name)
+      checker.compare(record, reflect(other, fromBinary(other, bytes)), message.name)
     }
   }
-  return { isCompatible, lost: reading.lost, exceptions: reading.used }
+  return { isCompatible, lost: checker.lost, exceptions: checker.used }
 }
 
 /** Tries seeds until `wanted` pairs were compatible. Returns the pairs that lost data. */
@@ -62,7 +62,7 @@ export function tryForms(seed: number): readonly string[] {
   const printed = protobuf.print(source)
   const normal = protobuf.normalise(source)
   const descriptor = protobuf.print(sourceOf(protobuf.present(source, 'serialized')!))
-  const others = {
+  const differences = {
     printed: protobuf.print(sourceOf(printed)) !== printed,
     // A descriptor keeps the map entry types that affect message indexes, until it is normalized.
     descriptor: descriptor.includes('map_entry')
@@ -70,5 +70,5 @@ export function tryForms(seed: number): readonly string[] {
       : descriptor !== printed,
     normalised: protobuf.normalise(sourceOf(normal)) !== normal,
   }
-  return Object.entries(others).flatMap(([form, isOther]) => (isOther ? [form] : []))
+  return Object.entries(differences).flatMap(([form, differs]) => (differs ? [form] : []))
 }

@@ -1,5 +1,5 @@
 /**
- * Texts of .proto files, and whether protoc takes them: `protobuf-protoc` asks it. A line that ends with `\` goes on.
+ * Schemas that protoc accepts or rejects. The `protobuf-protoc` part checks both lists against protoc.
  */
 const P2 = 'syntax = "proto2";'
 const P3 = 'syntax = "proto3";'

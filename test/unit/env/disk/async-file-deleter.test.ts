@@ -11,42 +11,42 @@ import { completed } from '../../../../src/util/completed.js'
 import { skipOnWindows, skipUnderWine } from '../../../support/platform.js'
 import { temporaryDirectory } from '../../../support/teardown.js'
 
-function filesIn(directory: string, count: number): string[] {
+function createFiles(directory: string, count: number): string[] {
   fs.mkdirSync(directory)
   const paths = Array.from({ length: count }, (_, i) => join(directory, `${i}.log`))
   for (const path of paths) fs.writeFileSync(path, 'old')
   return paths
 }
 
-function discardAll(paths: readonly string[]): Promise<unknown> {
-  const discards = new AsyncFileDeleter(new OpenFiles())
-  return Promise.all(paths.map((path) => completed((done) => discards.add(path, done))))
+function deleteAll(paths: readonly string[]): Promise<unknown> {
+  const deleter = new AsyncFileDeleter(new OpenFiles())
+  return Promise.all(paths.map((path) => completed((done) => deleter.add(path, done))))
 }
 
-const underWay = (): number =>
+const inFlight = (): number =>
   process.getActiveResourcesInfo().filter((type) => type.startsWith('FSReq')).length
 
-/** How many operations on files were with Node's threads at the end of a turn, at most. */
-async function mostUnderWay(work: () => Promise<unknown>): Promise<number> {
-  // Of tests that have run before.
-  while (underWay() > 0) await setImmediate()
+/** Returns the peak number of file operations in the thread pool during `work`. */
+async function peakInFlight(work: () => Promise<unknown>): Promise<number> {
+  // Wait for the operations of earlier tests.
+  while (inFlight() > 0) await setImmediate()
   let isDone = false
   const working = work().finally(() => {
     isDone = true
   })
-  let most = 0
-  for (; !isDone; await setImmediate()) most = Math.max(most, underWay())
+  let peak = 0
+  for (; !isDone; await setImmediate()) peak = Math.max(peak, inFlight())
   await working
-  return most
+  return peak
 }
 
 t.test('deleting many files or a directory leaves threads for other work', async (t) => {
   const root = temporaryDirectory(t)
-  const files = filesIn(join(root, 'kept'), 100)
-  filesIn(join(root, 'gone'), 100)
-  const most = await mostUnderWay(() => discardAll([join(root, 'gone'), ...files]))
-  // One that has just ended may still be listed.
-  t.ok(most > 0 && most <= 2 * MAX_DELETIONS_IN_FLIGHT, `${most} at a time`)
+  const files = createFiles(join(root, 'kept'), 100)
+  createFiles(join(root, 'gone'), 100)
+  const peak = await peakInFlight(() => deleteAll([join(root, 'gone'), ...files]))
+  // A completed operation may still be listed.
+  t.ok(peak > 0 && peak <= 2 * MAX_DELETIONS_IN_FLIGHT, `${peak} at a time`)
   t.strictSame(fs.readdirSync(root, { recursive: true }), ['kept'])
 })
 
@@ -55,11 +55,11 @@ t.test(
   skipUnderWine('Wine 8 cannot create links'),
   async (t) => {
     const root = temporaryDirectory(t)
-    const [file] = filesIn(join(root, 'kept'), 1)
-    filesIn(join(root, 'gone'), 1)
+    const [file] = createFiles(join(root, 'kept'), 1)
+    createFiles(join(root, 'gone'), 1)
     for (const link of ['link', 'gone/link'])
       fs.symlinkSync(join(root, 'kept'), join(root, link), 'junction')
-    await discardAll([join(root, 'link'), join(root, 'gone')])
+    await deleteAll([join(root, 'link'), join(root, 'gone')])
     t.strictSame(fs.readdirSync(root), ['kept'])
     t.ok(fs.existsSync(file!))
   },
@@ -70,11 +70,11 @@ t.test(
   skipOnWindows('Windows reports a name that is too long as a missing file'),
   async (t) => {
     const root = temporaryDirectory(t)
-    const [file] = filesIn(join(root, 'logs'), 1)
-    const discards = new AsyncFileDeleter(new OpenFiles())
+    const [file] = createFiles(join(root, 'logs'), 1)
+    const deleter = new AsyncFileDeleter(new OpenFiles())
     const impossible = Array(MAX_DELETIONS_IN_FLIGHT).fill(join(root, 'x'.repeat(300)))
     const results = await Promise.allSettled(
-      [...impossible, file].map((path) => completed((done) => discards.add(path, done))),
+      [...impossible, file].map((path) => completed((done) => deleter.add(path, done))),
     )
     t.match(results[0], { reason: { code: 'ENAMETOOLONG' } })
     t.notOk(fs.existsSync(file!))

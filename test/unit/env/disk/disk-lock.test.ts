@@ -18,8 +18,8 @@ function directoryFor(t: Teardown, name = 'data'): string {
   return path
 }
 
-/** A process that holds the directory until it is killed; its first line says that it does. */
-async function holderOf(path: string) {
+/** Starts a process that holds the directory lock until it is killed. */
+async function spawnLockHolder(path: string) {
   const script = `
     import { lockDirectory } from ${MODULE}
     await lockDirectory(${JSON.stringify(path)})
@@ -54,7 +54,7 @@ t.test('a path that is too long for a socket can be locked', async (t) => {
 
 t.test('another process holds the lock until it exits or is killed', async (t) => {
   const path = directoryFor(t)
-  const holder = await holderOf(path)
+  const holder = await spawnLockHolder(path)
   // A file lock, which macOS and Windows use, does not identify its holder.
   const message = process.platform === 'linux' ? `(process ${holder.pid})` : 'in use by another'
   await t.rejects(lockDirectory(path), { code: 'ELOCKED', message })

@@ -30,7 +30,7 @@ t.test('idle files are closed when the process runs out of descriptors', async (
   t.throws(() => files.attempt(failing('EMFILE', 4)), { code: 'EMFILE' }, 'all others are in use')
   let attempts = 0
   const waiting = files.attemptAsync(async () => failing(++attempts < 4 ? 'ENFILE' : 'EIO', 4)())
-  await t.rejects(waiting, { code: 'EIO' }, 'who can wait tries again')
+  await t.rejects(waiting, { code: 'EIO' }, 'an asynchronous open retries')
   t.equal(attempts, 4)
 })
 

@@ -5,7 +5,7 @@ import { NetworkError, type NetworkSocket } from '../../../../src/env/net/networ
 import { systemNetwork } from '../../../../src/env/net/node-network.js'
 import { VirtualClock } from '../../../../src/env/time/virtual-clock.js'
 import { until } from '../../../support/until.js'
-import { pair } from '../socket-pair.js'
+import { socketPair } from '../socket-pair.js'
 
 t.test('the port that the system chose is reported', async (t) => {
   const listener = await systemNetwork.listen('127.0.0.1', 0, () => {})
@@ -28,157 +28,157 @@ t.test('a listener that is attached late learns that the peer has closed', async
   const clients = ['first', 'second'].map(() => connect(listener.address.port, '127.0.0.1').end())
   t.teardown(() => clients.map((client) => client.destroy()))
   await until(() => accepted.length === 2, 'both')
-  const heard: string[] = []
-  const events = (name: string) => ({
+  const events: string[] = []
+  const listenerFor = (name: string) => ({
     ...{ onData: () => {}, onDrain: () => {}, onClose: () => {} },
-    onEnd: () => heard.push(name),
+    onEnd: () => events.push(name),
   })
-  accepted[1]!.start(events('second'))
-  await until(() => heard.length === 1, 'the end of the second')
-  accepted[0]!.start(events('first'))
-  await until(() => heard.length === 2, 'the end of the first')
-  t.strictSame(heard, ['second', 'first'])
+  accepted[1]!.start(listenerFor('second'))
+  await until(() => events.length === 1, 'the end of the second')
+  accepted[0]!.start(listenerFor('first'))
+  await until(() => events.length === 2, 'the end of the first')
+  t.strictSame(events, ['second', 'first'])
   for (const socket of accepted) socket.destroy()
   await listener.close()
 })
 
 t.test('bytes arrive in order, in both directions', async (t) => {
-  const both = await pair(t)
-  t.equal(both.socket.remote.port, both.client.localPort)
-  t.equal(both.socket.remote.host, '127.0.0.1')
-  t.equal(both.socket.local.port, both.listener.address.port)
-  both.client.write('hello ')
-  both.client.write('there')
-  await until(() => both.received().toString() === 'hello there')
+  const connection = await socketPair(t)
+  t.equal(connection.socket.remote.port, connection.client.localPort)
+  t.equal(connection.socket.remote.host, '127.0.0.1')
+  t.equal(connection.socket.local.port, connection.listener.address.port)
+  connection.client.write('hello ')
+  connection.client.write('there')
+  await until(() => connection.received().toString() === 'hello there')
   let back = ''
-  both.client.on('data', (bytes) => {
+  connection.client.on('data', (bytes) => {
     back += bytes
   })
-  const handedOver: string[] = []
-  both.socket.write([Buffer.from('a'), Buffer.from('b')], () => handedOver.push('first'))
-  both.socket.write([], () => handedOver.push('nothing'))
-  both.socket.write([Buffer.from('c')], () => handedOver.push('second'))
-  await until(() => back === 'abc' && handedOver.length === 3)
-  t.ok(handedOver.indexOf('first') < handedOver.indexOf('second'))
-  await both.close()
+  const completed: string[] = []
+  connection.socket.write([Buffer.from('a'), Buffer.from('b')], () => completed.push('first'))
+  connection.socket.write([], () => completed.push('nothing'))
+  connection.socket.write([Buffer.from('c')], () => completed.push('second'))
+  await until(() => back === 'abc' && completed.length === 3)
+  t.ok(completed.indexOf('first') < completed.indexOf('second'))
+  await connection.close()
 })
 
 t.test('unread data stays in the system and counts as queued', async (t) => {
-  const both = await pair(t)
+  const connection = await socketPair(t)
   const piece = Buffer.alloc(1024 * 1024, 'x')
-  let handedOver = 0
-  both.socket.write([Buffer.from('first')], () => handedOver++)
-  await until(() => handedOver === 1)
-  for (let i = 0; i < 32; i++) both.socket.write([piece], () => handedOver++)
+  let completed = 0
+  connection.socket.write([Buffer.from('first')], () => completed++)
+  await until(() => completed === 1)
+  for (let i = 0; i < 32; i++) connection.socket.write([piece], () => completed++)
   for (let turn = 0; turn < 10; turn++) await new Promise((resolve) => setImmediate(resolve))
-  const accepted = Math.floor((both.socket.sentBytes - 'first'.length) / piece.length)
-  t.equal(handedOver, 1 + accepted, 'only writes that the system has accepted are called back')
-  t.ok(both.socket.queuedBytes > 4 * piece.length, 'the peer does not read')
-  t.equal(both.drains(), 0)
+  const accepted = Math.floor((connection.socket.sentBytes - 'first'.length) / piece.length)
+  t.equal(completed, 1 + accepted, 'only writes that the system has accepted are called back')
+  t.ok(connection.socket.queuedBytes > 4 * piece.length, 'the peer does not read')
+  t.equal(connection.drains(), 0)
   let read = 0
-  both.client.on('data', (bytes) => {
+  connection.client.on('data', (bytes) => {
     read += bytes.length
   })
   await until(() => read === 32 * piece.length + 'first'.length)
-  t.equal(handedOver, 33)
-  await until(() => both.drains() > 0)
-  t.equal(both.socket.queuedBytes, 0)
-  await both.close()
+  t.equal(completed, 33)
+  await until(() => connection.drains() > 0)
+  t.equal(connection.socket.queuedBytes, 0)
+  await connection.close()
 })
 
 t.test('a paused socket receives nothing until it is resumed', async (t) => {
-  const both = await pair(t)
-  both.socket.pause()
-  both.client.write('late')
+  const connection = await socketPair(t)
+  connection.socket.pause()
+  connection.client.write('late')
   let echoed = ''
-  both.client.on('data', (bytes) => {
+  connection.client.on('data', (bytes) => {
     echoed += bytes
   })
-  both.socket.write([Buffer.from('ping')])
+  connection.socket.write([Buffer.from('ping')])
   await until(() => echoed === 'ping')
-  t.equal(both.received().length, 0)
-  both.socket.resume()
-  await until(() => both.received().toString() === 'late')
-  await both.close()
+  t.equal(connection.received().length, 0)
+  connection.socket.resume()
+  await until(() => connection.received().toString() === 'late')
+  await connection.close()
 })
 
 t.test('end() flushes queued data, and each side reports the end once', async (t) => {
-  const both = await pair(t)
+  const connection = await socketPair(t)
   let read = 0
   let ended = false
-  both.client.on('data', (bytes) => {
+  connection.client.on('data', (bytes) => {
     read += bytes.length
   })
-  both.client.on('end', () => {
+  connection.client.on('end', () => {
     ended = true
   })
-  both.socket.write([Buffer.alloc(8 * 1024 * 1024)])
-  both.socket.end()
+  connection.socket.write([Buffer.alloc(8 * 1024 * 1024)])
+  connection.socket.end()
   await until(() => ended)
   t.equal(read, 8 * 1024 * 1024)
-  await until(() => both.heard.includes('close'))
-  both.socket.destroy()
-  await both.close()
-  t.strictSame(both.heard, ['end', 'close'])
+  await until(() => connection.events.includes('close'))
+  connection.socket.destroy()
+  await connection.close()
+  t.strictSame(connection.events, ['end', 'close'])
 })
 
 t.test('a half-closed peer can still receive data', async (t) => {
-  const both = await pair(t)
+  const connection = await socketPair(t)
   let response = ''
-  both.client.on('data', (bytes) => {
+  connection.client.on('data', (bytes) => {
     response += bytes
   })
-  both.client.end('question')
-  await until(() => both.heard.length > 0)
-  t.equal(both.received().toString(), 'question')
-  both.socket.write([Buffer.from('answer')])
-  both.socket.end()
-  await until(() => both.heard.length > 1)
+  connection.client.end('question')
+  await until(() => connection.events.length > 0)
+  t.equal(connection.received().toString(), 'question')
+  connection.socket.write([Buffer.from('answer')])
+  connection.socket.end()
+  await until(() => connection.events.length > 1)
   t.equal(response, 'answer')
-  t.strictSame(both.heard, ['end', 'close'])
+  t.strictSame(connection.events, ['end', 'close'])
 })
 
 t.test('data sent before a reset is delivered, also to a paused socket', async (t) => {
-  const both = await pair(t)
-  both.socket.pause()
-  await new Promise((resolve) => both.client.write('before', resolve))
-  both.client.resetAndDestroy()
-  both.socket.resume()
-  await until(() => both.heard.length > 0)
-  t.equal(both.received().toString(), 'before')
+  const connection = await socketPair(t)
+  connection.socket.pause()
+  await new Promise((resolve) => connection.client.write('before', resolve))
+  connection.client.resetAndDestroy()
+  connection.socket.resume()
+  await until(() => connection.events.length > 0)
+  t.equal(connection.received().toString(), 'before')
 })
 
 t.test('the progress of a write is visible', async (t) => {
-  const both = await pair(t)
+  const connection = await socketPair(t)
   const bytes = 32 * 1024 * 1024
-  both.socket.write([Buffer.alloc(bytes)])
-  await until(() => both.socket.sentBytes > 0)
-  const atFirst = both.socket.sentBytes
+  connection.socket.write([Buffer.alloc(bytes)])
+  await until(() => connection.socket.sentBytes > 0)
+  const atFirst = connection.socket.sentBytes
   t.ok(atFirst < bytes, 'the peer does not read')
-  both.client.once('data', () => both.client.on('data', () => {}))
-  await until(() => both.socket.sentBytes === bytes)
+  connection.client.once('data', () => connection.client.on('data', () => {}))
+  await until(() => connection.socket.sentBytes === bytes)
 })
 
 t.test('a disconnect is reported, and queued writes call back', async (t) => {
-  const both = await pair(t)
+  const connection = await socketPair(t)
   let calls = 0
-  both.socket.write([Buffer.alloc(32 * 1024 * 1024)], () => calls++)
-  both.client.resetAndDestroy()
-  await until(() => both.heard.length > 0 && calls > 0)
-  t.strictSame(both.heard, ['close'])
+  connection.socket.write([Buffer.alloc(32 * 1024 * 1024)], () => calls++)
+  connection.client.resetAndDestroy()
+  await until(() => connection.events.length > 0 && calls > 0)
+  t.strictSame(connection.events, ['close'])
   t.equal(calls, 1)
-  both.socket.write([Buffer.from('x')], () => calls++)
+  connection.socket.write([Buffer.from('x')], () => calls++)
   await until(() => calls === 2)
-  await both.close()
+  await connection.close()
 })
 
 t.test('a closed port accepts no new connections and keeps existing ones', async (t) => {
-  const both = await pair(t)
-  await both.listener.close()
-  await t.rejects(systemNetwork.connect('127.0.0.1', both.listener.address.port))
-  both.client.write('still here')
-  await until(() => both.received().toString() === 'still here')
-  await both.close()
+  const connection = await socketPair(t)
+  await connection.listener.close()
+  await t.rejects(systemNetwork.connect('127.0.0.1', connection.listener.address.port))
+  connection.client.write('still here')
+  await until(() => connection.received().toString() === 'still here')
+  await connection.close()
 })
 
 t.test('an aborted connect yields no connection', async (t) => {
@@ -196,43 +196,43 @@ t.test('an aborted connect yields no connection', async (t) => {
   for (const each of accepted) each.destroy()
 })
 
-/** Machines, what is heard on them, and time that passes until nothing more comes. */
+/** Creates an in-memory network. `settle` runs all timers and returns the new socket events. */
 function inMemory() {
   const clock = new VirtualClock(0)
   const network = new MemoryNetwork(clock)
-  const heard: string[] = []
+  const events: string[] = []
   const listenerOf = (name: string) => ({
-    onData: (bytes: Buffer) => heard.push(`${name}: ${bytes}`),
+    onData: (bytes: Buffer) => events.push(`${name}: ${bytes}`),
     onDrain: () => {},
-    onEnd: () => heard.push(`${name}: end`),
-    onClose: () => heard.push(`${name}: close`),
+    onEnd: () => events.push(`${name}: end`),
+    onClose: () => events.push(`${name}: close`),
   })
   const settle = async (): Promise<string[]> => {
     do await new Promise((resolve) => setImmediate(resolve))
     while (clock.runNext())
-    return heard.splice(0)
+    return events.splice(0)
   }
   return { network, listenerOf, settle }
 }
 
 t.test('the in-memory network behaves like the system network', async (t) => {
   const { network, listenerOf, settle } = inMemory()
-  const [here, there] = [network.machine('here'), network.machine('there')]
+  const [local, remote] = [network.machine('here'), network.machine('there')]
   const accepted: NetworkSocket[] = []
-  const { address } = await there.listen('', 0, (socket) => {
+  const { address } = await remote.listen('', 0, (socket) => {
     accepted.push(socket)
     socket.start(listenerOf('there'))
   })
   await t.rejects(
-    there.listen('', address.port, () => {}),
+    remote.listen('', address.port, () => {}),
     { code: 'EADDRINUSE' },
   )
-  const connecting = here.connect('there', address.port)
+  const connecting = local.connect('there', address.port)
   await settle()
   const socket = await connecting
   socket.start(listenerOf('here'))
   t.strictSame(accepted[0]!.remote, socket.local)
-  t.match(socket.local.host, /^10\.\d+\.\d+\.\d+$/, 'as clients are known by')
+  t.match(socket.local.host, /^10\.\d+\.\d+\.\d+$/, 'the host is an IP address')
 
   network.cut('here', 'there')
   socket.write([Buffer.from('a'), Buffer.from('b')])
@@ -247,14 +247,14 @@ t.test('the in-memory network behaves like the system network', async (t) => {
   t.strictSame(await settle(), [])
   accepted[0]!.resume()
   accepted[0]!.write([Buffer.from('e')])
-  t.strictSame(await settle(), ['there: end', 'here: e'], 'half of it is closed')
+  t.strictSame(await settle(), ['there: end', 'here: e'], 'the connection is half-closed')
   accepted[0]!.end()
   t.strictSame((await settle()).sort(), ['here: close', 'here: end', 'there: close'])
 })
 
 t.test('the in-memory network simulates process exits and broken connections', async (t) => {
   const { network, listenerOf, settle } = inMemory()
-  const here = network.machine('here')
+  const local = network.machine('here')
   const accepted: NetworkSocket[] = []
   const open = (process = network.machine('there')) =>
     process.listen('', 1, (socket) => {
@@ -262,7 +262,7 @@ t.test('the in-memory network simulates process exits and broken connections', a
       socket.start(listenerOf('there'))
     })
   const connect = async (): Promise<NetworkSocket> => {
-    const connecting = here.connect('there', 1)
+    const connecting = local.connect('there', 1)
     await settle()
     const socket = await connecting
     socket.start(listenerOf('here'))
@@ -286,10 +286,10 @@ t.test('the in-memory network simulates process exits and broken connections', a
   await connect()
   network.cut('there', 'here')
   network.kill('there')
-  t.strictSame(await settle(), [], 'nobody can be told')
+  t.strictSame(await settle(), [], 'the partition delays the close')
   network.heal()
   t.strictSame(await settle(), ['here: close'])
-  const refused = t.rejects(here.connect('there', 1), { code: 'ECONNREFUSED' })
+  const refused = t.rejects(local.connect('there', 1), { code: 'ECONNREFUSED' })
   await settle()
   await refused
   let isOpen = false
@@ -297,14 +297,14 @@ t.test('the in-memory network simulates process exits and broken connections', a
     isOpen = true
   })
   await settle()
-  t.notOk(isOpen, 'what has ended opens nothing')
+  t.notOk(isOpen, 'a killed process cannot listen')
   t.ok(opening)
   await open()
   await connect()
 })
 
 t.test('a listener may keep the buffers that it receives', async (t) => {
-  const { client, received } = await pair(t)
+  const { client, received } = await socketPair(t)
   client.write('first')
   await until(() => received().length === 5, 'the first read')
   client.write('other')
@@ -313,10 +313,10 @@ t.test('a listener may keep the buffers that it receives', async (t) => {
 })
 
 t.test('connections outlive their port, and each reports its close', async (t) => {
-  let [accepted, heard, closed] = [0, 0, 0]
+  let [accepted, events, closed] = [0, 0, 0]
   const listener = await systemNetwork.listen('127.0.0.1', 0, (socket) => {
     socket.start({
-      onData: () => heard++,
+      onData: () => events++,
       onDrain: () => {},
       onEnd: () => {},
       onClose: () => closed++,
@@ -329,7 +329,7 @@ t.test('connections outlive their port, and each reports its close', async (t) =
   await listener.close()
   const open = clients.filter((each) => !each.destroyed)
   for (const client of open) client.write('a')
-  await until(() => heard === 40, 'the others to be heard')
+  await until(() => events === 40, 'data from the other clients')
   t.equal(closed, 20)
   for (const client of open) client.resetAndDestroy()
   await until(() => closed === 60, 'all to be closed')

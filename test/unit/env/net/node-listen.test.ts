@@ -11,15 +11,15 @@ t.test('a port is bound, and a used or invalid port is rejected', async (t) => {
   t.teardown(() => server.close())
   const { address, port } = server.address() as net.AddressInfo
   t.equal(address, '127.0.0.1')
-  const [said] = await once(net.connect(port, address), 'data')
-  t.equal(String(said), 'hello')
+  const [greeting] = await once(net.connect(port, address), 'data')
+  t.equal(String(greeting), 'hello')
 
   await t.rejects(listen(create(), { host: address, port }), {
     code: 'EADDRINUSE',
     message: `listen EADDRINUSE: address already in use 127.0.0.1:${port}`,
   })
-  for (const none of [-1, 65536, 0.5]) {
-    await t.rejects(listen(create(), { host: address, port: none }), {
+  for (const invalid of [-1, 65536, 0.5]) {
+    await t.rejects(listen(create(), { host: address, port: invalid }), {
       code: 'ERR_SOCKET_BAD_PORT',
     })
   }

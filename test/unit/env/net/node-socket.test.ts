@@ -1,9 +1,9 @@
 import t from 'tap'
 import { until } from '../../../support/until.js'
-import { pair } from '../socket-pair.js'
+import { socketPair } from '../socket-pair.js'
 
 t.test('small writes keep their order when the system takes only some of them', async (t) => {
-  const { socket, client } = await pair(t)
+  const { socket, client } = await socketPair(t)
   client.pause()
   const written: Buffer[] = []
   let calledBack = 0
@@ -26,7 +26,7 @@ t.test('small writes keep their order when the system takes only some of them', 
 })
 
 t.test('a write to a destroyed socket calls back and is not counted as sent', async (t) => {
-  const { socket } = await pair(t)
+  const { socket } = await socketPair(t)
   const calledBack = new Promise<void>((resolve) => socket.write([Buffer.from('lost')], resolve))
   socket.destroy()
   await calledBack
@@ -35,7 +35,7 @@ t.test('a write to a destroyed socket calls back and is not counted as sent', as
 })
 
 t.test('end() waits for writes that span several slices', async (t) => {
-  const { socket, client } = await pair(t)
+  const { socket, client } = await socketPair(t)
   const pieces = [256 * 1024, 0, 1, 700_000, 0].map((bytes, at) => Buffer.alloc(bytes, `${at}abc`))
   socket.write(pieces)
   socket.end()

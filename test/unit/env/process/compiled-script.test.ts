@@ -7,7 +7,7 @@ import {
   compileCacheDirectory,
 } from '../../../../src/env/process/compiled-script.js'
 
-/** V8 takes what it has compiled in this process already, so each script here is another one. */
+/** Makes each script unique, because V8 reuses code that it compiled in this process. */
 let scripts = 0
 
 function scriptIn(t: Test) {
@@ -55,7 +55,7 @@ t.test('the script runs without a cache when the directory cannot be created', (
   t.teardown(() => rmSync(folder, { recursive: true, force: true }))
   const path = join(folder, 'script.js')
   writeFileSync(path, '(1 + 1)')
-  // A file is where the directory would be, and a home that isn't there isn't made.
+  // A file blocks the first path. The second has a missing home, which must not be created.
   for (const directory of [
     join(path, 'samsa/compiled'),
     join(folder, 'home/me/.cache/samsa/compiled'),

@@ -15,7 +15,7 @@ import { batchOf, MEGABYTE, START_MS } from '../../../support/storage/storage-fi
 import type { Teardown } from '../../../support/teardown.js'
 import { until } from '../../../support/until.js'
 
-/** What a thread of these tests does: gives back what it got, or ends. */
+/** A worker that echoes its input, fails, exits or hangs, depending on the job name. */
 const SCRIPT = `((require) => {
   const { parentPort, threadId } = require('node:worker_threads')
   parentPort.on('message', ({ name, input }) => {
@@ -47,7 +47,7 @@ t.test('threads start with the first job and stop when idle', async (t) => {
   t.ok(Buffer.isBuffer(echoed.bytes))
   t.strictSame(echoed.bytes.toString(), 'abc')
   t.ok(echoed.threadId > 0)
-  t.equal(bytes.toString(), 'abc', 'what was given is still there')
+  t.equal(bytes.toString(), 'abc', 'the input buffer is not detached')
   await until(() => executor.threads === 0)
   t.ok((await executor.run(job('echo'), { bytes })).threadId > echoed.threadId)
 })
@@ -57,7 +57,7 @@ t.test('a job that arrives while a thread is stopping gets a new thread', async 
   const executor = open(t, { idleMs })
   const input = { bytes: Buffer.from('abc') }
   const first = await executor.run(job('echo'), input)
-  // Goes off right after the thread's own timer.
+  // Fires just after the thread's idle timer.
   await setTimeout(idleMs)
   t.ok((await executor.run(job('echo'), input)).threadId > first.threadId)
 })
@@ -134,7 +134,7 @@ t.test('worker threads and inline execution give the same result for a batch', a
   t.equal((executor as ThreadExecutor).threads, 1)
   const errorOf = (size: number): Promise<KafkaError & Partial<RecordValidationError>> =>
     prepare(size, undefined, true).then(
-      () => t.fail('records without keys were taken'),
+      () => t.fail('records without keys were accepted'),
       (error) => error,
     )
   const [inline, threaded] = [await errorOf(10), await errorOf(3 * MEGABYTE)]
@@ -143,13 +143,13 @@ t.test('worker threads and inline execution give the same result for a batch', a
   t.equal(threaded.constructor, inline.constructor)
 })
 
-/** Holds the event loop, so that what a thread answers meanwhile is still unread. */
-const holdLoop = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50)
+/** Blocks the event loop, so that a worker's result stays unread. */
+const blockEventLoop = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50)
 
 t.test("close completes while a thread's result is in flight", async (t) => {
   const executor = open(t)
   await executor.run(job('echo'), { bytes: Buffer.alloc(1) })
   const last = executor.run(job('echo'), { bytes: Buffer.alloc(1) }).catch(() => {})
-  holdLoop()
+  blockEventLoop()
   await t.resolves(Promise.all([executor.close(), last]))
 })

@@ -34,15 +34,15 @@ import { ProduceRequest } from '../../../../src/protocol/schema/produce.js'
 import { PushTelemetryRequest } from '../../../../src/protocol/schema/push-telemetry.js'
 import { SyncGroupResponse } from '../../../../src/protocol/schema/sync-group.js'
 import { counter, gauge, metricsData } from '../otlp-message.js'
-import { findGap } from './put-together.js'
+import { findGap } from './reassemble.js'
 
 const header = { correlationId: 7, clientId: 'me' }
 const timestamp = Date.UTC(2026, 0, 1)
 const bytes = (text: string) => Buffer.from(text)
 const int16 = (value: number) => Buffer.from([value >> 8, value])
 
-/** An answer to a fetch with these records, explained. */
-function fetched(topic: string, records: Buffer, options = {}) {
+/** Returns the annotations of these records in a Fetch response. */
+function annotateFetch(topic: string, records: Buffer, options = {}) {
   const partition = { partitionIndex: 0, errorCode: 0, highWatermark: 9, abortedTransactions: null }
   const frame = Buffer.concat(
     encodeResponseFrame(FetchResponse, 12, 1, {
@@ -65,7 +65,7 @@ const valueAt = (annotations: readonly Annotation[], path: string) => at(annotat
 t.test('a batch is annotated down to each varint', async (t) => {
   const headers = [{ key: 'trace', value: bytes('1') }]
   const record = { key: bytes('k'), value: bytes('apple'), headers }
-  const found = fetched('fruit', buildBatch({ records: [record], timestamp, baseOffset: 40 }))
+  const found = annotateFetch('fruit', buildBatch({ records: [record], timestamp, baseOffset: 40 }))
   t.strictSame(
     found.slice(-14).map(({ path, value }) => [path.replace('batches[0].', ''), value]),
     [
@@ -95,7 +95,7 @@ t.test('a corrupt batch and the following batch are annotated', async (t) => {
   const damaged = Buffer.from(batch)
   // A record longer than its batch.
   damaged[61] = 0x7e
-  const found = fetched('fruit', Buffer.concat([damaged, batch]))
+  const found = annotateFetch('fruit', Buffer.concat([damaged, batch]))
   t.match(at(found, 'batches[0].crc')?.note, /^invalid/)
   t.match(at(found, 'batches[0].records[0].length'), {
     offset: 61,
@@ -109,10 +109,10 @@ t.test('compressed records are decompressed within a size limit', async (t) => {
   const records = [{ key: null, value: Buffer.alloc(50_000, 'a') }]
   for (const compression of [1, 2, 3, 4] as const) {
     const batch = buildBatch({ records, timestamp, compression })
-    const found = fetched('fruit', batch)
+    const found = annotateFetch('fruit', batch)
     const inside = insideOf(found, 'batches[0].records')
     t.strictSame(valueAt(inside, 'records[0].value'), records[0]!.value)
-    const bounded = fetched('fruit', batch, { maxOpenedBytes: 1_000 })
+    const bounded = annotateFetch('fruit', batch, { maxOpenedBytes: 1_000 })
     t.match(at(bounded, 'batches[0].records')?.note, /exceeds 1000 bytes/)
   }
 })
@@ -126,7 +126,7 @@ t.test('many oversized batches cost little more than one', async (t) => {
     compression: 1,
   })
   const frames = [bomb, small, ...Array.from({ length: 30 }, () => bomb)]
-  const found = fetched('fruit', Buffer.concat(frames), { maxOpenedBytes: 100_000 })
+  const found = annotateFetch('fruit', Buffer.concat(frames), { maxOpenedBytes: 100_000 })
   t.match(at(found, 'batches[0].records')?.note, /exceeds 100000 bytes/)
   t.strictSame(valueAt(insideOf(found, 'batches[1].records'), 'records[0].value'), bytes('a'))
   t.match(at(found, 'batches[31].records')?.note, /decompression limit/)
@@ -135,7 +135,7 @@ t.test('many oversized batches cost little more than one', async (t) => {
 t.test('a partial last batch is allowed in Fetch but not in Produce', async (t) => {
   const batch = buildBatch({ records: [{ key: null, value: bytes('apple') }], timestamp })
   const records = Buffer.concat([batch, batch.subarray(0, 40)])
-  t.match(fetched('fruit', records).at(-1), { type: 'omitted', value: /40 of 73 bytes/ })
+  t.match(annotateFetch('fruit', records).at(-1), { type: 'omitted', value: /40 of 73 bytes/ })
 
   const topicData = [{ name: 'fruit', partitionData: [{ index: 0, records }] }]
   const body = { acks: 1, timeoutMs: 1, topicData }
@@ -152,12 +152,12 @@ t.test('legacy messages and their wrappers are annotated', async (t) => {
   const records = [{ offset: 3, timestamp, key: bytes('k'), value: bytes('old') }]
   for (const magic of [0, 1] as const) {
     const format = { magic, timestampType: 0 } as const
-    const plain = fetched('fruit', writeMessageSet({ ...format, compression: 0 }, records))
+    const plain = annotateFetch('fruit', writeMessageSet({ ...format, compression: 0 }, records))
     t.equal(valueAt(plain, 'messages[0].offset'), 3)
     t.strictSame(valueAt(plain, 'messages[0].value'), bytes('old'))
     t.match(at(plain, 'messages[0].crc')?.note, /^valid/)
     t.equal(valueAt(plain, 'messages[0].timestamp'), magic === 0 ? undefined : timestamp)
-    const wrapped = fetched('fruit', writeMessageSet({ ...format, compression: 3 }, records))
+    const wrapped = annotateFetch('fruit', writeMessageSet({ ...format, compression: 3 }, records))
     t.strictSame(valueAt(insideOf(wrapped, 'messages[0].value'), 'messages[0].value'), bytes('old'))
   }
 })
@@ -177,7 +177,7 @@ t.test("Apache Kafka's data is annotated in every format and codec", async (t) =
   t.ok(golden.length > 70)
   for (const line of golden) {
     const { batch, bytes: set } = JSON.parse(line) as { batch?: string; bytes?: string }
-    const types = typesIn(fetched('fruit', Buffer.from((batch ?? set)!, 'base64')))
+    const types = typesIn(annotateFetch('fruit', Buffer.from((batch ?? set)!, 'base64')))
     const wrong = types.filter((type) => ['malformed', 'omitted', 'closed'].includes(type))
     t.strictSame(wrong, [], line.slice(0, 60))
   }
@@ -185,7 +185,7 @@ t.test("Apache Kafka's data is annotated in every format and codec", async (t) =
 
 t.test("Kafka's internal records are annotated", async (t) => {
   const marker = { producerId: 5, producerEpoch: 1, coordinatorEpoch: 3, timestamp }
-  const commit = fetched('fruit', buildEndTxnMarker({ ...marker, type: ControlRecordType.COMMIT }))
+  const commit = annotateFetch('fruit', buildEndTxnMarker({ ...marker, type: ControlRecordType.COMMIT }))
   t.equal(valueAt(insideOf(commit, 'batches[0].records[0].key'), 'type'), ControlRecordType.COMMIT)
   t.equal(valueAt(insideOf(commit, 'batches[0].records[0].value'), 'coordinatorEpoch'), 3)
 
@@ -200,10 +200,10 @@ t.test("Kafka's internal records are annotated", async (t) => {
     value: Buffer.concat([int16(3), value]),
   }
   const batch = buildBatch({ records: [record], timestamp })
-  const offsets = fetched('__consumer_offsets', batch)
+  const offsets = annotateFetch('__consumer_offsets', batch)
   t.equal(valueAt(insideOf(offsets, 'batches[0].records[0].key'), 'group'), 'g')
   t.equal(valueAt(insideOf(offsets, 'batches[0].records[0].value'), 'offset'), 17n)
-  t.strictSame(insideOf(fetched('fruit', batch), 'batches[0].records[0].value'), [])
+  t.strictSame(insideOf(annotateFetch('fruit', batch), 'batches[0].records[0].value'), [])
 })
 
 t.test('consumer protocol payloads are annotated', async (t) => {
@@ -212,22 +212,22 @@ t.test('consumer protocol payloads are annotated', async (t) => {
     ownedPartitions: [],
   })
   const metadata = Buffer.concat([int16(3), subscription])
-  const explained = (protocolType: string, version: number, bytes = metadata) => {
+  const annotateJoin = (protocolType: string, version: number, bytes = metadata) => {
     const protocols = [{ name: 'range', metadata: bytes }]
     const body = { groupId: 'g', sessionTimeoutMs: 1, memberId: '', protocolType, protocols }
     const frame = Buffer.concat(encodeRequestFrame(JoinGroupRequest, version, header, body))
     const found = expandAnnotations(annotateRequest(frame.subarray(4)).annotations, contextOf())
     return insideOf(found, 'protocols[0].metadata')
   }
-  t.equal(valueAt(explained('consumer', 9), 'topics[0]'), 'fruit')
-  t.strictSame(explained('connect', 9), [])
-  t.match(explained('consumer', 9, metadata.subarray(0, 9)).at(-1), { type: 'malformed' })
+  t.equal(valueAt(annotateJoin('consumer', 9), 'topics[0]'), 'fruit')
+  t.strictSame(annotateJoin('connect', 9), [])
+  t.match(annotateJoin('consumer', 9, metadata.subarray(0, 9)).at(-1), { type: 'malformed' })
 
-  // Versions that don't say of which kind the group is.
+  // Older versions do not include the protocol type.
   const assignment = encodeToBuffer(ConsumerProtocolAssignment, 0, {
     assignedPartitions: [{ topic: 'fruit', partitions: [0] }],
   })
-  const assigned = (bytes: Buffer) => {
+  const annotateSync = (bytes: Buffer) => {
     const frame = Buffer.concat(
       encodeResponseFrame(SyncGroupResponse, 3, 1, { errorCode: 0, assignment: bytes }),
     )
@@ -236,10 +236,10 @@ t.test('consumer protocol payloads are annotated', async (t) => {
     return insideOf(expandAnnotations(annotations, contextOf()), 'assignment')
   }
   t.equal(
-    valueAt(assigned(Buffer.concat([int16(0), assignment])), 'assignedPartitions[0].topic'),
+    valueAt(annotateSync(Buffer.concat([int16(0), assignment])), 'assignedPartitions[0].topic'),
     'fruit',
   )
-  t.strictSame(assigned(bytes('something else')), [])
+  t.strictSame(annotateSync(bytes('something else')), [])
 })
 
 t.test('a request in an envelope is annotated, with limited nesting', async (t) => {
@@ -295,7 +295,7 @@ t.test('arbitrary bytes in a records field are fully covered', async (t) => {
     const bytes = random.int(3) === 0 ? random.bytes(random.int(200)) : Buffer.from(good)
     for (let i = 0; i < 3 && bytes.length > 0; i++)
       bytes[random.int(bytes.length)] = random.int(256)
-    const cut = bytes.subarray(0, random.int(bytes.length + 1))
-    t.doesNotThrow(() => fetched('__consumer_offsets', cut))
+    const truncated = bytes.subarray(0, random.int(bytes.length + 1))
+    t.doesNotThrow(() => annotateFetch('__consumer_offsets', truncated))
   }
 })

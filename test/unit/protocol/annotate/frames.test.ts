@@ -8,12 +8,12 @@ import { type Api, apis } from '../../../../src/protocol/apis.js'
 import { encodeRequestFrame, encodeResponseFrame } from '../../../../src/protocol/codec/headers.js'
 import { type AnyMessage, encodeToBuffer } from '../../../../src/protocol/codec/index.js'
 import { randomMessage } from '../../../support/protocol/random-message.js'
-import { findGap, putTogether } from './put-together.js'
+import { findGap, reassemble } from './reassemble.js'
 
 const ROUNDS = 2
 const header = { correlationId: 7, clientId: 'me' }
 
-/** Each API in each version, those of Kafka 3.9 among them. */
+/** Yields every version of every API, including the legacy versions of Kafka 3.9. */
 function* everyVersion(): Generator<{ api: Api; version: number }> {
   for (const api of apis.values()) {
     for (const { min, max } of [api.request.legacy, api.request.versions]) {
@@ -22,7 +22,7 @@ function* everyVersion(): Generator<{ api: Api; version: number }> {
   }
 }
 
-/** What is wrong with the explanation of a frame of this message. */
+/** Returns a problem with the annotations of a frame, if there is one. */
 function check(
   message: AnyMessage,
   version: number,
@@ -35,14 +35,14 @@ function check(
   )
   if (gap !== undefined) return gap
   const body = annotations.filter(({ path }) => !/^header\b/.test(path))
-  const again = encodeToBuffer(message, version, putTogether(body))
-  return frame.subarray(body[0]?.offset ?? frame.length).equals(again)
+  const encoded = encodeToBuffer(message, version, reassemble(body))
+  return frame.subarray(body[0]?.offset ?? frame.length).equals(encoded)
     ? undefined
-    : 'its values make another message'
+    : 'the annotated values encode to a different message'
 }
 
 t.test('every byte of every request and response version is annotated', async (t) => {
-  const wrong: string[] = []
+  const problems: string[] = []
   let seed = 0
   for (const { api, version } of everyVersion()) {
     for (let round = 0; round < ROUNDS; round++) {
@@ -59,10 +59,10 @@ t.test('every byte of every request and response version is annotated', async (t
           ? annotateRequest(frame)
           : annotateResponse(frame, api, version)
         const reason = check(message, version, frame, annotations)
-        if (reason !== undefined) wrong.push(`${message.name} v${version}, seed ${seed}: ${reason}`)
+        if (reason !== undefined) problems.push(`${message.name} v${version}, seed ${seed}: ${reason}`)
       }
     }
   }
   t.ok(seed > 600)
-  t.strictSame(wrong, [])
+  t.strictSame(problems, [])
 })

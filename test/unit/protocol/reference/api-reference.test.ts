@@ -15,16 +15,16 @@ for (const { name, request, response } of apis.values()) {
     t.not(reference.purpose, '')
     const known = Object.keys(reference.versions).map(Number)
     for (let version = 0; version <= request.versions.max; version++) {
-      const isThere = includes(request.versions, version) || includes(request.legacy, version)
-      t.equal(known.includes(version), isThere, `version ${version}`)
+      const isSupported = includes(request.versions, version) || includes(request.legacy, version)
+      t.equal(known.includes(version), isSupported, `version ${version}`)
     }
     t.ok(known.every((version) => version <= request.versions.max))
 
     const texts = apiTexts[name]!
     for (const side of ['request', 'response'] as const) {
       const { fields } = side === 'request' ? request : response
-      const without = Object.entries(reference[side].fields).filter(([, text]) => text === '')
-      t.strictSame(without, [], `fields of the ${side} without a text`)
+      const undocumented = Object.entries(reference[side].fields).filter(([, text]) => text === '')
+      t.strictSame(undocumented, [], `fields of the ${side} without a text`)
       const used = new Set(fieldPaths(fields).map((path) => keyOf(texts[side], path)))
       const inherited = fieldPaths(fields).filter(
         (path) => path.includes('.') && Object.hasOwn(fields, keyOf(texts[side], path) ?? ''),
@@ -40,12 +40,12 @@ t.test('an API without versions has no reference', async (t) => {
   await t.rejects(apiReference('StopReplica'), RangeError)
 })
 
-/** Errors that any request can get, and that no API names as its own. */
+/** Errors that any API can return, which the reference does not list per API. */
 const GENERAL = ['UNKNOWN_SERVER_ERROR', 'INVALID_REQUEST', 'UNSUPPORTED_VERSION']
 
 t.test('an API lists the errors that Apache Kafka has returned for it', async (t) => {
   const recordings = 'test/oracle/recordings'
-  const answered = new Map<string, Set<string>>()
+  const errorsByApi = new Map<string, Set<string>>()
   for (const file of readdirSync(recordings)) {
     const entries: unknown = JSON.parse(readFileSync(`${recordings}/${file}`, 'utf8'))
     if (!Array.isArray(entries)) continue
@@ -53,13 +53,13 @@ t.test('an API lists the errors that Apache Kafka has returned for it', async (t
       const api = /(\w+) v\d+/.exec(label ?? '')?.[1]
       if (api === undefined || !(api in ApiKey)) continue
       const codes = JSON.stringify(response).matchAll(/[eE]rrorCode":(-?\d+)/g)
-      const errors = answered.get(api) ?? new Set()
+      const errors = errorsByApi.get(api) ?? new Set()
       for (const [, code] of codes) errors.add(errorName(Number(code)))
-      answered.set(api, errors)
+      errorsByApi.set(api, errors)
     }
   }
-  t.ok(answered.size > 50)
-  for (const [name, errors] of answered) {
+  t.ok(errorsByApi.size > 50)
+  for (const [name, errors] of errorsByApi) {
     const reference = await apiReference(name as ApiName)
     const named = ['NONE', ...GENERAL, ...reference.errors]
     t.strictSame([...errors].filter((error) => !named.includes(error)).sort(), [], name)

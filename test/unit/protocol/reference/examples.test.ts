@@ -16,10 +16,10 @@ t.test('each API has a fully annotated example', async (t) => {
     t.equal(version, api.request.advertised.max)
     for (const frame of [request, response]) t.equal(frame.readInt32BE(), frame.length - 4)
 
-    const asked = annotateRequest(request.subarray(4))
-    const answered = annotateResponse(response.subarray(4), api, version)
-    t.equal(asked.api, api)
-    for (const { annotations } of [asked, answered]) {
+    const annotatedRequest = annotateRequest(request.subarray(4))
+    const annotatedResponse = annotateResponse(response.subarray(4), api, version)
+    t.equal(annotatedRequest.api, api)
+    for (const { annotations } of [annotatedRequest, annotatedResponse]) {
       t.strictSame(
         annotations.filter(({ type }) => BROKEN.includes(type)),
         [],

@@ -12,8 +12,8 @@ t.test('every message and field is documented, with no unused text', async (t) =
   for (const { name, fields } of others) {
     const reference = await messageReference(name)
     t.ok(reference?.purpose, name)
-    const without = Object.entries(reference?.fields ?? {}).filter(([, text]) => text === '')
-    t.strictSame(without, [], `fields of ${name} without a text`)
+    const undocumented = Object.entries(reference?.fields ?? {}).filter(([, text]) => text === '')
+    t.strictSame(undocumented, [], `fields of ${name} without a text`)
     const own = messageTexts[name]?.fields ?? {}
     const used = new Set(fieldPaths(fields).map((path) => keyOf(own, path)))
     const unused = Object.keys(own).filter((key) => !used.has(key))

@@ -61,14 +61,14 @@ t.test('equivalent schemas are identical when normalized', async (t) => {
     { name: 'rate', type: 'float', default: 0.1 },
   ]
   t.equal(text({ type: 'record', name: 'shop.Day', fields, aliases: ['B', 'A'] }), normal)
-  const turned = [
+  const reordered = [
     { type: Object.fromEntries(Object.entries(date).reverse()), name: 'at', order: 'ascending' },
     { default: '0.1', type: { type: 'float' }, name: 'rate' },
   ]
   const other = {
     doc: '',
     aliases: ['A', 'shop.B'],
-    fields: turned,
+    fields: reordered,
     name: 'Day',
     namespace: 'shop',
   }

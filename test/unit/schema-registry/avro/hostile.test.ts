@@ -8,7 +8,7 @@ const record = (name: string, ...types: string[]) => {
 }
 const numbers = (count: number) => Array.from({ length: count }, (_, index) => index)
 
-/** Types of which each has the one before it, `fields` times. */
+/** Builds a chain of record types, each with `fields` fields of the previous type. */
 const chain = (length: number, fields: number, first = '"int"') =>
   numbers(length).map((index) => {
     const types = numbers(fields).map(() => (index === 0 ? first : `"R${index - 1}"`))

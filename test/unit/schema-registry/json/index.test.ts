@@ -62,7 +62,7 @@ t.test('$schema selects the validation rules', async (t) => {
   t.strictSame(valid({ items: [{ type: 'string' }] }), [4, 6, 7, 2019])
   t.strictSame(valid({ prefixItems: 'no list' }), [4, 6, 7, 2019])
   t.strictSame(valid({ dependentRequired: 'no list' }), [4, 6, 7])
-  t.equal(isValid(undefined, { exclusiveMaximum: true }), false, 'it is draft 7 without it')
+  t.equal(isValid(undefined, { exclusiveMaximum: true }), false, 'the default is draft 7')
 })
 
 t.test('an error names the cause and the location', async (t) => {
@@ -92,19 +92,19 @@ t.test('an error names the cause and the location', async (t) => {
 t.test('$ref resolves pointers, references, anchors and ids', async (t) => {
   const text = { type: 'string' }
   const number = { type: 'number' }
-  const leadsTo = (schema: object, type: object, references = {}) => {
-    const here = source(schema, references)
-    const there = source({ properties: { a: type } })
-    t.strictSame(json.compare(here, there), [], JSON.stringify(schema))
-    t.strictSame(json.compare(there, here), [], JSON.stringify(schema))
+  const assertResolves = (schema: object, type: object, references = {}) => {
+    const referencing = source(schema, references)
+    const inlined = source({ properties: { a: type } })
+    t.strictSame(json.compare(referencing, inlined), [], JSON.stringify(schema))
+    t.strictSame(json.compare(inlined, referencing), [], JSON.stringify(schema))
   }
   const a = ($ref: string) => ({ properties: { a: { $ref } } })
-  leadsTo({ ...a('#/definitions/x~1y%20z'), definitions: { 'x/y z': text } }, text)
-  leadsTo(a('text.json'), text, { 'text.json': text })
-  leadsTo({ $id: 'http://example.com/here.json', ...a('text.json') }, text, { 'text.json': text })
-  leadsTo(a('all.json#/$defs/n'), number, { 'all.json': { $defs: { n: number } } })
-  leadsTo(a('http://example.com/n'), number, { n: { $id: 'http://example.com/n', ...number } })
+  assertResolves({ ...a('#/definitions/x~1y%20z'), definitions: { 'x/y z': text } }, text)
+  assertResolves(a('text.json'), text, { 'text.json': text })
+  assertResolves({ $id: 'http://example.com/here.json', ...a('text.json') }, text, { 'text.json': text })
+  assertResolves(a('all.json#/$defs/n'), number, { 'all.json': { $defs: { n: number } } })
+  assertResolves(a('http://example.com/n'), number, { n: { $id: 'http://example.com/n', ...number } })
   const $schema = DRAFTS[2020]
-  leadsTo({ $schema, ...a('#here'), $defs: { x: { $anchor: 'here', ...text } } }, text)
-  leadsTo({ $schema, ...a('inner'), $defs: { x: { $id: 'inner', ...text } } }, text)
+  assertResolves({ $schema, ...a('#here'), $defs: { x: { $anchor: 'here', ...text } } }, text)
+  assertResolves({ $schema, ...a('inner'), $defs: { x: { $id: 'inner', ...text } } }, text)
 })

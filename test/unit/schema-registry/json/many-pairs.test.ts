@@ -6,10 +6,10 @@ import { ciOrSoak } from '../../../support/soak.js'
 const PAIRS = ciOrSoak(500, 2_000)
 
 t.test('a new schema that is reported as compatible accepts the data of the old one', async (t) => {
-  const { compatible, read, unread } = tryPairs({ seed: 1_000_000, compatible: PAIRS })
+  const { compatible, samples, counterexamples } = tryPairs({ seed: 1_000_000, compatible: PAIRS })
   t.equal(compatible, PAIRS)
-  t.ok(read > 10 * PAIRS, `${read} pieces of data`)
-  t.strictSame(unread, [])
+  t.ok(samples > 10 * PAIRS, `${samples} samples`)
+  t.strictSame(counterexamples, [])
 })
 
 t.test('a long schema is handled', async (t) => {

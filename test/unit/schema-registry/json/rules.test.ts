@@ -19,8 +19,8 @@ const nested = (leaf: object): object =>
   ].reduce<object>((inner, branch) => ({ anyOf: [branch, inner] }), leaf)
 
 /**
- * What changes, and how an old schema becomes a new one. `backward` is why the new one can't read data of the old
- * one, and `forward` why the old one can't read data of the new one: nothing where it can.
+ * A schema change. `backward` lists why the new schema cannot read old data, and `forward` why the
+ * old schema cannot read new data. Each is omitted if that direction is compatible.
  */
 interface Rule {
   readonly old: unknown
@@ -29,7 +29,7 @@ interface Rule {
   readonly forward?: readonly string[]
 }
 
-/** By the sentences of Confluent's documentation ("JSON Schema compatibility rules"). */
+/** Follows "JSON Schema compatibility rules" in Confluent's documentation. */
 const RULES: Record<string, Rule> = {
   'integer is promoted to number': {
     old: integer,
@@ -42,13 +42,13 @@ const RULES: Record<string, Rule> = {
     backward: ['TYPE_CHANGED #'],
     forward: ['TYPE_CHANGED #'],
   },
-  'one type more': { old: text, new: { type: ['string', 'null'] }, forward: ['TYPE_NARROWED #'] },
+  'one type added': { old: text, new: { type: ['string', 'null'] }, forward: ['TYPE_NARROWED #'] },
   'a smaller minLength': {
     old: { ...text, minLength: 2 },
     new: { ...text, minLength: 1 },
     forward: ['MIN_LENGTH_INCREASED #/minLength'],
   },
-  'no minLength any more': {
+  'no minLength constraint': {
     old: { ...text, minLength: 2 },
     new: text,
     forward: ['MIN_LENGTH_ADDED #/minLength'],
@@ -58,12 +58,12 @@ const RULES: Record<string, Rule> = {
     new: { ...text, maxLength: 3 },
     forward: ['MAX_LENGTH_DECREASED #/maxLength'],
   },
-  'no maxLength any more': {
+  'no maxLength constraint': {
     old: { ...text, maxLength: 2 },
     new: text,
     forward: ['MAX_LENGTH_ADDED #/maxLength'],
   },
-  'no pattern any more': {
+  'no pattern constraint': {
     old: { ...text, pattern: '^a' },
     new: text,
     forward: ['PATTERN_ADDED #/pattern'],
@@ -79,7 +79,7 @@ const RULES: Record<string, Rule> = {
     new: { ...integer, minimum: 1 },
     forward: ['MINIMUM_INCREASED #/minimum'],
   },
-  'no minimum any more': {
+  'no minimum constraint': {
     old: { ...integer, minimum: 2 },
     new: integer,
     forward: ['MINIMUM_ADDED #/minimum'],
@@ -89,7 +89,7 @@ const RULES: Record<string, Rule> = {
     new: '{"type":"integer","maximum":9007199254740993}',
     forward: ['MAXIMUM_DECREASED #/maximum'],
   },
-  'no maximum any more': {
+  'no maximum constraint': {
     old: { ...integer, maximum: 2 },
     new: integer,
     forward: ['MAXIMUM_ADDED #/maximum'],
@@ -99,7 +99,7 @@ const RULES: Record<string, Rule> = {
     new: { ...integer, exclusiveMinimum: 1 },
     forward: ['EXCLUSIVE_MINIMUM_INCREASED #/exclusiveMinimum'],
   },
-  'no exclusiveMinimum any more': {
+  'no exclusiveMinimum constraint': {
     old: { ...integer, exclusiveMinimum: 2 },
     new: integer,
     forward: ['EXCLUSIVE_MINIMUM_ADDED #/exclusiveMinimum'],
@@ -109,7 +109,7 @@ const RULES: Record<string, Rule> = {
     new: { ...integer, exclusiveMaximum: 3 },
     forward: ['EXCLUSIVE_MAXIMUM_DECREASED #/exclusiveMaximum'],
   },
-  'no exclusiveMaximum any more': {
+  'no exclusiveMaximum constraint': {
     old: { ...integer, exclusiveMaximum: 2 },
     new: integer,
     forward: ['EXCLUSIVE_MAXIMUM_ADDED #/exclusiveMaximum'],
@@ -119,13 +119,13 @@ const RULES: Record<string, Rule> = {
     new: { ...integer, multipleOf: 2 },
     forward: ['MULTIPLE_OF_EXPANDED #/multipleOf'],
   },
-  'a multipleOf that has nothing to do with the old one': {
+  'a multipleOf unrelated to the old one': {
     old: { ...integer, multipleOf: 0.3 },
     new: { ...integer, multipleOf: 0.2 },
     backward: ['MULTIPLE_OF_CHANGED #/multipleOf'],
     forward: ['MULTIPLE_OF_CHANGED #/multipleOf'],
   },
-  'no multipleOf any more': {
+  'no multipleOf constraint': {
     old: { ...integer, multipleOf: 4 },
     new: integer,
     forward: ['MULTIPLE_OF_ADDED #/multipleOf'],
@@ -139,35 +139,35 @@ const RULES: Record<string, Rule> = {
     new: object({ a: { items: { type: 'number' } } }),
     forward: ['TYPE_NARROWED #/properties/a/items'],
   },
-  'an optional field more, open content model': {
+  'an optional field added, open content model': {
     old: object({ a: text }),
     new: object({ a: text, 'b/c': text }),
     backward: ['PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL #/properties/b~1c'],
   },
-  'an optional field of any type more, open content model': {
+  'an optional field of any type added, open content model': {
     old: object({ a: text }),
     new: object({ a: text, b: { description: 'anything' } }),
   },
-  'an optional field more, closed content model': {
+  'an optional field added, closed content model': {
     old: object({ a: text }, closed),
     new: object({ a: text, b: text }, closed),
     forward: ['PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL #/properties/b'],
   },
-  'an optional field more, which the partially open content model captures': {
+  'an optional field added, which the partially open content model captures': {
     old: object({ a: text }, onlyText),
     new: object({ a: text, b: text }, onlyText),
   },
-  'an optional field more, which the partially open content model does not capture': {
+  'an optional field added, which the partially open content model does not capture': {
     old: object({ a: text }, onlyText),
     new: object({ a: text, b: integer }, onlyText),
     backward: ['PROPERTY_ADDED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL #/properties/b'],
     forward: ['PROPERTY_REMOVED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL #/properties/b'],
   },
-  'an optional field more, which patternProperties captures': {
+  'an optional field added, which patternProperties captures': {
     old: object({}, { patternProperties: { '^b': text }, ...closed }),
     new: object({ b1: text }, { patternProperties: { '^b': text }, ...closed }),
   },
-  'a required field more, open content model': {
+  'a required field added, open content model': {
     old: object({}),
     new: object({ a: text }, { required: ['a'] }),
     backward: [
@@ -175,13 +175,13 @@ const RULES: Record<string, Rule> = {
       'REQUIRED_ATTRIBUTE_ADDED #/properties/a',
     ],
   },
-  'a required field more, closed content model': {
+  'a required field added, closed content model': {
     old: object({}, closed),
     new: object({ a: text }, { required: ['a'], ...closed }),
     backward: ['REQUIRED_PROPERTY_ADDED_TO_UNOPEN_CONTENT_MODEL #/properties/a'],
     forward: ['PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL #/properties/a'],
   },
-  'a required field with a default more, closed content model': {
+  'a required field with a default added, closed content model': {
     old: object({}, closed),
     new: object({ a: { ...text, default: '' } }, { required: ['a'], ...closed }),
     forward: ['PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL #/properties/a'],
@@ -200,7 +200,7 @@ const RULES: Record<string, Rule> = {
     new: { type: 'object', minProperties: 1 },
     forward: ['MIN_PROPERTIES_INCREASED #/minProperties'],
   },
-  'no minProperties any more': {
+  'no minProperties constraint': {
     old: { type: 'object', minProperties: 2 },
     new: { type: 'object' },
     forward: ['MIN_PROPERTIES_ADDED #/minProperties'],
@@ -210,7 +210,7 @@ const RULES: Record<string, Rule> = {
     new: { type: 'object', maxProperties: 3 },
     forward: ['MAX_PROPERTIES_DECREASED #/maxProperties'],
   },
-  'no maxProperties any more': {
+  'no maxProperties constraint': {
     old: { type: 'object', maxProperties: 2 },
     new: { type: 'object' },
     forward: ['MAX_PROPERTIES_ADDED #/maxProperties'],
@@ -220,7 +220,7 @@ const RULES: Record<string, Rule> = {
     new: { type: 'object', dependencies: { a: ['b'] } },
     forward: ['DEPENDENCY_ARRAY_EXTENDED #/dependencies/a'],
   },
-  'no dependencies any more': {
+  'no dependencies constraint': {
     old: { type: 'object', dependencies: { a: ['b'], b: { minProperties: 2 } } },
     new: { type: 'object' },
     forward: [
@@ -243,12 +243,12 @@ const RULES: Record<string, Rule> = {
     new: object({}),
     forward: ['ADDITIONAL_PROPERTIES_NARROWED #/additionalProperties'],
   },
-  'symbols of an enum more': {
+  'symbols of an enum added': {
     old: { enum: ['a', 1] },
     new: '{"enum":["b",1.0,"a"]}',
     forward: ['ENUM_ARRAY_NARROWED #/enum'],
   },
-  'no enum any more': { old: { enum: ['a'] }, new: text, forward: ['ENUM_ARRAY_NARROWED #/enum'] },
+  'no enum constraint': { old: { enum: ['a'] }, new: text, forward: ['ENUM_ARRAY_NARROWED #/enum'] },
   'items of another type': {
     old: { type: 'array', items: integer },
     new: { type: 'array', items: { type: 'number' } },
@@ -259,7 +259,7 @@ const RULES: Record<string, Rule> = {
     new: { type: 'array', minItems: 1 },
     forward: ['MIN_ITEMS_INCREASED #/minItems'],
   },
-  'no minItems any more': {
+  'no minItems constraint': {
     old: { type: 'array', minItems: 2 },
     new: { type: 'array' },
     forward: ['MIN_ITEMS_ADDED #/minItems'],
@@ -269,27 +269,27 @@ const RULES: Record<string, Rule> = {
     new: { type: 'array', maxItems: 3 },
     forward: ['MAX_ITEMS_DECREASED #/maxItems'],
   },
-  'no maxItems any more': {
+  'no maxItems constraint': {
     old: { type: 'array', maxItems: 2 },
     new: { type: 'array' },
     forward: ['MAX_ITEMS_ADDED #/maxItems'],
   },
-  'no uniqueItems any more': {
+  'no uniqueItems constraint': {
     old: { type: 'array', uniqueItems: true },
     new: { type: 'array' },
     forward: ['UNIQUE_ITEMS_ADDED #/uniqueItems'],
   },
-  'an item more, open content model': {
+  'an item added, open content model': {
     old: tuple(text),
     new: tuple(text, text),
     backward: ['ITEM_ADDED_TO_OPEN_CONTENT_MODEL #/items/1'],
   },
-  'an item more, closed content model': {
+  'an item added, closed content model': {
     old: { ...tuple(text), additionalItems: false },
     new: { ...tuple(text, text), additionalItems: false },
     forward: ['ITEM_REMOVED_FROM_CLOSED_CONTENT_MODEL #/items/1'],
   },
-  'an item more, partially open content model': {
+  'an item added, partially open content model': {
     old: { ...tuple(text), additionalItems: text },
     new: { ...tuple(text, integer), additionalItems: text },
     backward: ['ITEM_ADDED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL #/items/1'],
@@ -305,7 +305,7 @@ const RULES: Record<string, Rule> = {
     new: tuple(text),
     forward: ['ADDITIONAL_ITEMS_NARROWED #/additionalItems'],
   },
-  'a union has one schema more': {
+  'a union has one schema added': {
     old: { oneOf: [text, integer] },
     new: { oneOf: [text, integer, { type: 'null' }] },
     forward: ['SUM_TYPE_NARROWED #/oneOf'],
@@ -327,12 +327,12 @@ const RULES: Record<string, Rule> = {
     backward: ['TYPE_CHANGED #/oneOf'],
     forward: ['TYPE_CHANGED #'],
   },
-  'anyOf becomes oneOf of schemas that go together': {
+  'anyOf becomes oneOf of schemas that overlap': {
     old: { anyOf: [{ minLength: 1 }, { maxLength: 1 }] },
     new: { oneOf: [{ minLength: 1 }, { maxLength: 1 }] },
     backward: ['COMBINED_TYPE_CHANGED #/oneOf'],
   },
-  'a product has one schema less': {
+  'a product has one schema removed': {
     old: { allOf: [{ minLength: 1 }, { maxLength: 2 }] },
     new: { allOf: [{ minLength: 1 }] },
     forward: ['PRODUCT_TYPE_EXTENDED #/allOf'],

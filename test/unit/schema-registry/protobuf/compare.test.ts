@@ -1,11 +1,11 @@
 import t from 'tap'
 import { protobuf } from '../../../../src/schema-registry/protobuf/index.js'
 
-/** What each change is called when the new schema reads old records, and when the old one reads new records. */
-const RULES: readonly [what: string, old: string, next: string, back: string[], forth: string[]][] =
+/** Schema changes with their expected backward and forward incompatibilities. */
+const RULES: readonly [title: string, old: string, next: string, backward: string[], forward: string[]][] =
   [
     ['nothing', 'message A { int32 a = 1; }', 'message A { int32 a = 1; }', [], []],
-    ['a field more', 'message A {}', 'message A { int32 a = 1; }', [], []],
+    ['a field added', 'message A {}', 'message A { int32 a = 1; }', [], []],
     [
       'another name for a field',
       'message A { int32 a = 1; }',
@@ -20,25 +20,25 @@ const RULES: readonly [what: string, old: string, next: string, back: string[], 
       [],
       [],
     ],
-    ['a message more', 'message A {}', 'message A {} message B {}', [], ['MESSAGE_REMOVED #/B']],
+    ['a message added', 'message A {}', 'message A {} message B {}', [], ['MESSAGE_REMOVED #/B']],
     [
-      'a nested message more',
+      'a nested message added',
       'message A {}',
       'message A { message B {} }',
       [],
       ['MESSAGE_REMOVED #/A/B'],
     ],
-    ['a map more', 'message A {}', 'message A { map<string, string> a = 1; }', [], []],
+    ['a map added', 'message A {}', 'message A { map<string, string> a = 1; }', [], []],
     ['messages in another order', 'message A {} message B {}', 'message B {} message A {}', [], []],
-    ['an enum more', 'message A {}', 'message A {} enum E { X = 0; }', [], []],
+    ['an enum added', 'message A {}', 'message A {} enum E { X = 0; }', [], []],
     [
-      'a value more',
+      'a value added',
       'message A { E e = 1; } enum E { X = 0; }',
       'message A { E e = 1; } enum E { X = 0; Y = 1; }',
       [],
       [],
     ],
-    ...both(
+    ...symmetric(
       'another package',
       ['message A { A a = 1; }', 'package p; message A { A a = 1; }'],
       ['PACKAGE_CHANGED #/'],
@@ -58,32 +58,32 @@ const RULES: readonly [what: string, old: string, next: string, back: string[], 
       [],
     ],
     ['bytes for a string', 'message A { string a = 1; }', 'message A { bytes a = 1; }', [], []],
-    ...both(
+    ...symmetric(
       'a type of another kind',
       ['message A { int32 a = 1; }', 'message A { sint32 a = 1; }'],
       ['FIELD_SCALAR_KIND_CHANGED #/A/1'],
     ),
-    ...both(
+    ...symmetric(
       'a number for a string',
       ['message A { string a = 1; }', 'message A { int32 a = 1; }'],
       ['FIELD_SCALAR_KIND_CHANGED #/A/1'],
     ),
-    ...both(
+    ...symmetric(
       'a double for 64 bits',
       ['message A { fixed64 a = 1; }', 'message A { double a = 1; }'],
       ['FIELD_SCALAR_KIND_CHANGED #/A/1'],
     ),
-    ...both(
+    ...symmetric(
       'a message for a string',
       ['message A { string a = 1; }', 'message A { A a = 1; }'],
       ['FIELD_KIND_CHANGED #/A/1'],
     ),
-    ...both(
+    ...symmetric(
       'a map for a message',
       ['message A { A a = 1; }', 'message A { map<string, A> a = 1; }'],
       ['FIELD_KIND_CHANGED #/A/1'],
     ),
-    ...both(
+    ...symmetric(
       'another message',
       [
         'message A { B a = 1; } message B {} message C {}',
@@ -91,22 +91,22 @@ const RULES: readonly [what: string, old: string, next: string, back: string[], 
       ],
       ['FIELD_NAMED_TYPE_CHANGED #/A/1'],
     ),
-    ...both(
+    ...symmetric(
       'other keys and values of a map',
       ['message A { map<string, int32> a = 1; }', 'message A { map<int32, string> a = 1; }'],
       ['FIELD_SCALAR_KIND_CHANGED #/A/1/1', 'FIELD_SCALAR_KIND_CHANGED #/A/1/2'],
     ),
-    ...both(
-      'several numbers for one',
+    ...symmetric(
+      'a number becomes repeated',
       ['message A { optional int32 a = 1; }', 'message A { repeated int32 a = 1; }'],
       ['FIELD_NUMERIC_LABEL_CHANGED #/A/1'],
     ),
-    ...both(
+    ...symmetric(
       'a label for a number that had none',
       ['message A { int32 a = 1; }', 'message A { repeated int32 a = 1; }'],
       [],
     ),
-    ...both(
+    ...symmetric(
       'a required string for an optional one',
       [
         'syntax = "proto2"; message A { optional string a = 1; }',
@@ -114,7 +114,7 @@ const RULES: readonly [what: string, old: string, next: string, back: string[], 
       ],
       [],
     ),
-    ...both(
+    ...symmetric(
       'an added group',
       [
         'syntax = "proto2"; message A {}',
@@ -137,14 +137,14 @@ const RULES: readonly [what: string, old: string, next: string, back: string[], 
       [],
     ],
     [
-      'several texts and messages for one',
+      'strings and messages become repeated',
       'message A { string a = 1; A b = 2; }',
       'message A { repeated string a = 1; repeated A b = 2; }',
       [],
       [],
     ],
     [
-      'a required field more',
+      'a required field added',
       'syntax = "proto2"; message A {}',
       'syntax = "proto2"; message A { required int32 a = 1; }',
       ['REQUIRED_FIELD_ADDED #/A/1'],
@@ -158,13 +158,13 @@ const RULES: readonly [what: string, old: string, next: string, back: string[], 
       ['FIELD_NUMERIC_LABEL_CHANGED #/A/1'],
     ],
     [
-      'a field more in a oneof',
+      'a field added to a oneof',
       'message A { oneof o { int32 a = 1; } }',
       'message A { oneof o { int32 a = 1; int32 b = 2; } }',
       [],
       ['ONEOF_FIELD_REMOVED #/A/o/2'],
     ],
-    ['a oneof more', 'message A {}', 'message A { oneof o { int32 a = 1; int32 b = 2; } }', [], []],
+    ['a oneof added', 'message A {}', 'message A { oneof o { int32 a = 1; int32 b = 2; } }', [], []],
     [
       'a field in a new oneof',
       'message A { int32 a = 1; }',
@@ -180,7 +180,7 @@ const RULES: readonly [what: string, old: string, next: string, back: string[], 
       [],
     ],
     [
-      'a field in a oneof that was there',
+      'a field moved into an existing oneof',
       'message A { int32 a = 1; oneof o { int32 b = 2; } }',
       'message A { oneof o { int32 b = 2; int32 a = 1; } }',
       ['FIELD_MOVED_TO_EXISTING_ONEOF #/A/o'],
@@ -188,13 +188,13 @@ const RULES: readonly [what: string, old: string, next: string, back: string[], 
     ],
   ]
 
-/** A change that has the same name in both directions. */
-function both(
-  what: string,
+/** Builds a rule with the same incompatibilities in both directions. */
+function symmetric(
+  title: string,
   [old, next]: [string, string],
   found: string[],
 ): [string, string, string, string[], string[]][] {
-  return [[what, old, next, found, found]]
+  return [[title, old, next, found, found]]
 }
 
 const source = (schema: string, references: { name: string; schema: string }[] = []) => ({
@@ -202,16 +202,16 @@ const source = (schema: string, references: { name: string; schema: string }[] =
   references,
 })
 
-/** `TYPE path` of each. */
+/** Returns each incompatibility as `TYPE path`. */
 const compare = (reader: ReturnType<typeof source>, writer: ReturnType<typeof source>) =>
   protobuf
     .compare(reader, writer)
     .map(({ errorType, description }) => `${errorType} ${/'(.*)'/.exec(description)?.[1]}`)
 
-for (const [what, old, next, back, forth] of RULES) {
-  t.test(what, async (t) => {
-    t.strictSame(compare(source(next), source(old)), back, 'new reads old')
-    t.strictSame(compare(source(old), source(next)), forth, 'old reads new')
+for (const [title, old, next, backward, forward] of RULES) {
+  t.test(title, async (t) => {
+    t.strictSame(compare(source(next), source(old)), backward, 'new reads old')
+    t.strictSame(compare(source(old), source(next)), forward, 'old reads new')
   })
 }
 

@@ -14,18 +14,18 @@ const P3 = 'syntax = "proto3";'
 const print = (schema: string, references: { name: string; schema: string }[] = []) =>
   protobuf.print({ schema, references })
 
-/** Each has to be refused, quickly and with a short message. */
+/** Schemas that must be rejected quickly and with a short message. */
 const REFUSED: Record<string, string> = {
-  'messages in each other': 'message A {'.repeat(DEPTH) + '}'.repeat(DEPTH),
-  'groups in each other': `message A { ${'optional group B = 1 {'.repeat(DEPTH)}`,
+  'messages nested deeply': 'message A {'.repeat(DEPTH) + '}'.repeat(DEPTH),
+  'groups nested deeply': `message A { ${'optional group B = 1 {'.repeat(DEPTH)}`,
   'an option with many parts': `option a${'.b'.repeat(DEPTH)} = 1;`,
-  'an option with messages in each other': `${P3} import "confluent/meta.proto"; \
+  'an option with messages nested deeply': `${P3} import "confluent/meta.proto"; \
     option (confluent.file_meta) = ${'{ a '.repeat(DEPTH)}${'}'.repeat(DEPTH)};`,
   'a message with many options': `message A { optional int32 a = 1 [${'deprecated = true,'.repeat(MANY)}`,
   'a long name': `message A { optional ${'a'.repeat(MANY)} b = 1; }`,
   'a package with many parts': `package a${'.a'.repeat(DEPTH)};`,
   'a long number': `enum E { A = ${'9'.repeat(MANY)}; }`,
-  'a string without an end': `option java_package = "${'a'.repeat(MANY)}`,
+  'an unterminated string': `option java_package = "${'a'.repeat(MANY)}`,
   'broken base64': 'AAAA'.repeat(MANY),
   'base64 of nested messages': Buffer.from([0x22, 0x7f, 0x1a, 0x7d, 0x1a, 0x7b]).toString('base64'),
   'zero bytes': '\0'.repeat(MANY),

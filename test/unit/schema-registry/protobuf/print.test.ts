@@ -1,7 +1,7 @@
 import t from 'tap'
 import { protobuf } from '../../../../src/schema-registry/protobuf/index.js'
 
-const alone = (schema: string) => ({ schema, references: [] })
+const sourceOf = (schema: string) => ({ schema, references: [] })
 
 t.test("a schema is returned in the registry's format", async (t) => {
   const printed = `syntax = "proto3";
@@ -93,11 +93,11 @@ service Trees {
   rpc Find (Outer) returns (stream b.Outer);
 }
 `
-  t.equal(protobuf.print(alone(text)), text)
+  t.equal(protobuf.print(sourceOf(text)), text)
 })
 
 t.test("optional fields from Confluent's Java client are supported", async (t) => {
-  const schema = (fields: string) => alone(`syntax = "proto3"; message A { ${fields} }`)
+  const schema = (fields: string) => sourceOf(`syntax = "proto3"; message A { ${fields} }`)
   t.equal(
     protobuf.print(schema('oneof _a { optional string a = 1; }')),
     protobuf.print(schema('optional string a = 1;')),
@@ -112,13 +112,13 @@ t.test('an invalid schema is a SyntaxError', async (t) => {
     'import "a.proto";',
     'AAAA',
   ]) {
-    t.throws(() => protobuf.print(alone(schema)), SyntaxError, schema)
+    t.throws(() => protobuf.print(sourceOf(schema)), SyntaxError, schema)
   }
 })
 
 t.test('changing the type of a field is incompatible', async (t) => {
-  const before = alone('syntax = "proto3"; message Car { string name = 1; }')
-  const after = alone('syntax = "proto3"; message Car { int32 name = 1; }')
+  const before = sourceOf('syntax = "proto3"; message Car { string name = 1; }')
+  const after = sourceOf('syntax = "proto3"; message Car { int32 name = 1; }')
   t.strictSame(protobuf.compare(after, after), [])
   t.strictSame(protobuf.compare(after, before), [
     {

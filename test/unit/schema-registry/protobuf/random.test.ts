@@ -1,7 +1,7 @@
 import t from 'tap'
 import { tryForms, tryPairs } from '../../../support/schema-registry/protobuf/pairs.js'
 
-// The part `protobuf` tries more.
+// many-pairs.test.ts runs the same checks with more seeds.
 
 t.test('schemas that are reported as compatible can read the data', async (t) => {
   t.strictSame(tryPairs(20).wrong, [])

@@ -29,22 +29,22 @@ const RULE = {
 }
 
 function logOf() {
-  const said: [fields: object, text: string][] = []
+  const entries: [fields: object, text: string][] = []
   const clock = new VirtualClock(0)
-  const say = (fields: object, text: string) => said.push([fields, text])
-  const logger = { ...silentLogger, info: say, warn: say }
-  return { said, clock, denials: new DenialLog(logger, clock) }
+  const log = (fields: object, text: string) => entries.push([fields, text])
+  const logger = { ...silentLogger, info: log, warn: log }
+  return { entries, clock, denials: new DenialLog(logger, clock) }
 }
 
 t.test('logs denials in the format of Apache Kafka', async (t) => {
-  const { said, denials } = logOf()
+  const { entries, denials } = logOf()
   denials.add({ ...DENIAL, acl: RULE })
   denials.add(DENIAL)
   const start =
     'Principal = User:a is Denied operation = READ from host = 0:0:0:0:0:0:0:1 ' +
     'on resource = TransactionalId:LITERAL:abc for request = Produce based on rule '
   t.strictSame(
-    said.map(([, text]) => text),
+    entries.map(([, text]) => text),
     [
       `${start}MatchingAcl(acl=StandardAcl[resourceType=TRANSACTIONAL_ID, resourceName=ab, ` +
         'patternType=PREFIXED, principal=User:a, host=*, operation=READ, permissionType=DENY])',
@@ -54,27 +54,27 @@ t.test('logs denials in the format of Apache Kafka', async (t) => {
 })
 
 t.test('repeated denials cannot flood the log', async (t) => {
-  const { said, clock, denials } = logOf()
+  const { entries, clock, denials } = logOf()
   for (let i = 0; i < 5; i++) denials.add(DENIAL)
-  t.equal(said.length, 1)
+  t.equal(entries.length, 1)
   clock.advanceTo(PERIOD_MS)
   denials.add(DENIAL)
-  t.strictSame(said[1]![0], { moreDenials: 4 })
+  t.strictSame(entries[1]![0], { moreDenials: 4 })
   for (let i = 0; i < 2 * MAX_DENIALS; i++) denials.add({ ...DENIAL, resourceName: `${i}` })
-  t.equal(said.length, 1 + MAX_DENIALS)
+  t.equal(entries.length, 1 + MAX_DENIALS)
 })
 
 t.test('warns about a non-super user before the ACLs are loaded', async (t) => {
-  const { said, denials } = logOf()
+  const { entries, denials } = logOf()
   denials.addNotReady(DENIAL.subject)
   denials.addNotReady(DENIAL.subject)
-  assertMatch(t, said, [[{}, /^Denied User:a at ::1 because .* must be listed in super\.users$/]])
-  t.equal(said.length, 1)
+  assertMatch(t, entries, [[{}, /^Denied User:a at ::1 because .* must be listed in super\.users$/]])
+  t.equal(entries.length, 1)
 })
 
 t.test('escapes and truncates names', async (t) => {
-  const { said, denials } = logOf()
+  const { entries, denials } = logOf()
   denials.add({ ...DENIAL, resourceName: `a\nb${'c'.repeat(32_000)}` })
-  t.match(said[0]![1], /LITERAL:a\\u000abc+… for request/)
-  t.ok(said[0]![1].length < 600)
+  t.match(entries[0]![1], /LITERAL:a\\u000abc+… for request/)
+  t.ok(entries[0]![1].length < 600)
 })

@@ -29,7 +29,7 @@ const ORDERS: Acl = {
   permissionType: 3,
 }
 
-/** @param acls what each has otherwise than {@link ORDERS} */
+/** @param acls overrides of {@link ORDERS}, one per ACL */
 function authorizerWith(acls: Partial<Acl>[], settings = {}) {
   const index = new AclIndex()
   for (const acl of acls) index.add({ ...ORDERS, ...acl })
@@ -99,7 +99,7 @@ t.test(
     t.notOk(strict.isAllowed(bob, READ, TOPIC, 'news'))
     const open = authorizerWith([{}], { allowsWithoutAcls: true })
     t.ok(open.isAllowed(bob, READ, TOPIC, 'news'))
-    t.notOk(open.isAllowed(bob, READ, TOPIC, 'orders'), 'there is a rule for somebody else')
+    t.notOk(open.isAllowed(bob, READ, TOPIC, 'orders'), 'there is a rule for another user')
   },
 )
 
@@ -126,7 +126,7 @@ t.test('authorizes by resource type', async (t) => {
   t.notOk(allowed({}, { ...denied, resourceName: 'o', patternType: PREFIXED }))
   t.notOk(allowed({}, { ...denied, resourceName: '*' }))
   t.ok(allowed({}, { ...denied, resourceName: 'orders2' }))
-  t.ok(allowed({ patternType: PREFIXED }, denied), 'others begin so, too')
+  t.ok(allowed({ patternType: PREFIXED }, denied), 'other topics match the prefix')
 })
 
 t.test('a host in CIDR notation matches the addresses of its subnet', async (t) => {

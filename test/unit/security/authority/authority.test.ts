@@ -12,12 +12,12 @@ const HOSTS = ['localhost', 'kafka.example', '127.0.0.1', '::1']
 interface Handshake {
   readonly server: Identity
   readonly client?: Identity
-  /** What the client trusts, and the server. */
+  /** The CA that both sides trust. */
   readonly trusted?: Identity
 }
 
-/** @returns who the server says has come; rejects with what either has against the other */
-async function shakeHands(
+/** Returns the client's common name as the server sees it. Rejects if the handshake fails. */
+async function handshake(
   t: Test,
   { server, client, trusted = authority }: Handshake,
 ): Promise<string | undefined> {
@@ -57,30 +57,30 @@ t.test('a server certificate covers its host names and addresses', async (t) => 
   t.equal(certificate.checkIP('127.0.0.2'), undefined)
   t.equal(certificate.ca, false)
   t.ok(certificate.verify(new X509Certificate(authority.certificate).publicKey))
-  t.equal(await shakeHands(t, { server: authority.forServer(HOSTS) }), undefined)
+  t.equal(await handshake(t, { server: authority.forServer(HOSTS) }), undefined)
 })
 
 t.test('a client certificate identifies its user', async (t) => {
   const server = authority.forServer(HOSTS)
   t.equal(
-    await shakeHands(t, { server, client: authority.forUser('zoë, "the boss"') }),
+    await handshake(t, { server, client: authority.forUser('zoë, "the boss"') }),
     'zoë, "the boss"',
   )
 })
 
 t.test('a peer that trusts the authority rejects invalid certificates', async (t) => {
-  const refused = (server: Identity) => shakeHands(t, { server })
-  await t.rejects(refused(authority.forServer(HOSTS, EXPIRED_VALIDITY)), {
+  const connectTo = (server: Identity) => handshake(t, { server })
+  await t.rejects(connectTo(authority.forServer(HOSTS, EXPIRED_VALIDITY)), {
     code: 'CERT_HAS_EXPIRED',
   })
-  await t.rejects(refused(authority.forServer(['elsewhere.example'])), {
+  await t.rejects(connectTo(authority.forServer(['elsewhere.example'])), {
     code: 'ERR_TLS_CERT_ALTNAME_INVALID',
   })
-  await t.rejects(refused(Authority.create().forServer(HOSTS)), { message: /certificate/ })
+  await t.rejects(connectTo(Authority.create().forServer(HOSTS)), { message: /certificate/ })
 })
 
 t.test('an authority can be restored from its key and certificate', async (t) => {
   const { key, certificate } = authority
-  const again = new Authority({ key, certificate })
-  t.equal(await shakeHands(t, { server: again.forServer(HOSTS) }), undefined)
+  const restored = new Authority({ key, certificate })
+  t.equal(await handshake(t, { server: restored.forServer(HOSTS) }), undefined)
 })

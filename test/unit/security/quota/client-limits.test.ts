@@ -5,7 +5,7 @@ import { ClientUsage, MAX_CLIENTS } from '../../../../src/security/quota/client-
 
 type Names = readonly [user: string | null | undefined, clientId: string | null | undefined]
 
-/** From the one that holds before all others to the one that holds last. */
+/** Quota entities in descending order of precedence. */
 const LEVELS: readonly Names[] = [
   ['alice', 'app'],
   ['alice', null],

@@ -12,7 +12,7 @@ interface Golden {
   readonly uses: readonly (readonly [atMs: number, amount: number, pauseMs: number])[]
 }
 
-/** A function that takes a use of the quota and returns how long the client pauses for it. */
+/** Returns a function that records usage and returns the throttle time in ms. */
 function quotaOf({ kind, limit, ...window }: Golden) {
   const rate = new SampledRate()
   const bucket = new TokenBucket()

@@ -45,15 +45,14 @@ const credentials: CredentialSource = {
       : undefined,
 }
 
-/** Tells who asks. */
-const whoAmI = handler(ApiVersionsRequest, ApiVersionsResponse, {
+const recordPrincipal = handler(ApiVersionsRequest, ApiVersionsResponse, {
   handle: ({ peer, apis }) => {
-    asked.push(`${peer.principal}${peer.tokenAuthenticated ? ' by token' : ''}`)
+    principals.push(`${peer.principal}${peer.tokenAuthenticated ? ' by token' : ''}`)
     return { errorCode: 0, apiKeys: apis }
   },
   refuse: (_, { code }) => ({ errorCode: code, apiKeys: [] }),
 })
-const asked: string[] = []
+const principals: string[] = []
 
 async function nodeWith(t: Teardown, clock: Clock) {
   const now = () => clock.now()
@@ -72,7 +71,7 @@ async function nodeWith(t: Teardown, clock: Clock) {
     clock,
     logger: silentLogger,
   })
-  const handlers = [whoAmI, saslHandshake({ logger: silentLogger }), saslAuthenticate()]
+  const handlers = [recordPrincipal, saslHandshake({ logger: silentLogger }), saslAuthenticate()]
   const { port } = await serverWith(t, handlers, { maxIdleMs: -1 }, clock, () => ({ sasl }))
   return (mechanism: string, options: Readonly<Record<string, string>>): SocketTransport => {
     const name = mechanism.startsWith('SCRAM')
@@ -123,7 +122,7 @@ t.test('a node authenticates with each mechanism', async (t) => {
   ]
   for (const [mechanism, options, principal] of logins) {
     await request(clientWith(mechanism, options))
-    t.equal(asked.at(-1), principal, `${mechanism}: ${principal}`)
+    t.equal(principals.at(-1), principal, `${mechanism}: ${principal}`)
   }
 })
 
@@ -146,5 +145,5 @@ t.test('a node re-authenticates before its session expires', async (t) => {
     clock.advanceTo(clock.now() + 0.9 * SESSION_MS)
   }
   await request(client)
-  t.equal(asked.at(-1), `User:${USER}`)
+  t.equal(principals.at(-1), `User:${USER}`)
 })

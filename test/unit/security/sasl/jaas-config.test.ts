@@ -2,15 +2,15 @@ import { readFileSync } from 'node:fs'
 import t from 'tap'
 import { parseJaasConfig, parseJaasFile } from '../../../../src/security/sasl/jaas-config.js'
 
-type Read = { readonly name: string; readonly options: Record<string, string> } | string
+type ParseResult = { readonly name: string; readonly options: Record<string, string> } | string
 
-/** Texts, and what Apache Kafka makes of them: its module, or its message. */
-const texts: [string, Read][] = readFileSync('test/golden/jaas.jsonl', 'utf8')
+/** JAAS configs, each with the module or error message that Apache Kafka returns. */
+const texts: [string, ParseResult][] = readFileSync('test/golden/jaas.jsonl', 'utf8')
   .trim()
   .split('\n')
   .map((line) => JSON.parse(line))
 
-function read(text: string): Read {
+function read(text: string): ParseResult {
   try {
     const { name, options } = parseJaasConfig(text)
     return { name, options: Object.fromEntries(options) }

@@ -47,64 +47,64 @@ const handshake = (id = 1): Buffer =>
   requestFrame(ApiKey.SaslHandshake, 1, id, { mechanism: 'PLAIN' })
 const token = (text: string, id = 2): Buffer =>
   requestFrame(ApiKey.SaslAuthenticate, 2, id, { authBytes: Buffer.from(text) })
-const answerOf = (client: RawClient) =>
+const lastResponse = (client: RawClient) =>
   decodeResponseFrame(SaslAuthenticateResponse, 2, client.frames.at(-1)!).body
 
 t.test('delays a failed authentication without blocking other clients', async (t) => {
   const { client, clock } = await fixture(t)
-  const wrong = await client()
-  wrong.send(handshake(), token('\0alice\0wrong'))
+  const rejected = await client()
+  rejected.send(handshake(), token('\0alice\0wrong'))
   await until(() => clock.nextDueMs !== undefined, 'the login to fail')
 
-  const right = await client()
-  right.send(handshake(), token('\0alice\0secret'))
-  t.strictSame(await right.waitForResponses(2), [1, 2])
-  t.strictSame(wrong.correlationIds, [1])
+  const accepted = await client()
+  accepted.send(handshake(), token('\0alice\0secret'))
+  t.strictSame(await accepted.waitForResponses(2), [1, 2])
+  t.strictSame(rejected.correlationIds, [1])
 
   clock.runNext()
-  t.strictSame(await wrong.waitForResponses(2), [1, 2])
-  t.equal(answerOf(wrong).errorMessage, 'Authentication failed: Invalid username or password')
-  await wrong.closed()
+  t.strictSame(await rejected.waitForResponses(2), [1, 2])
+  t.equal(lastResponse(rejected).errorMessage, 'Authentication failed: Invalid username or password')
+  await rejected.closed()
 })
 
 t.test('releases the state of a disconnected client', async (t) => {
   const { client, clock, server } = await fixture(t)
-  const wrong = await client()
-  wrong.send(handshake(), token('\0alice\0wrong'))
+  const rejected = await client()
+  rejected.send(handshake(), token('\0alice\0wrong'))
   await until(() => clock.nextDueMs !== undefined, 'the login to fail')
-  wrong.socket.resetAndDestroy()
-  await until(() => server.connectionCount === 0, 'the connection to be forgotten')
+  rejected.socket.resetAndDestroy()
+  await until(() => server.connectionCount === 0, 'the connection to be removed')
   t.equal(clock.nextDueMs, undefined)
 })
 
 t.test('a session expires unless the client re-authenticates', async (t) => {
   const { client, clock } = await fixture(t, SESSION_MS)
-  const [faithful, idle] = [await client(), await client()]
-  for (const each of [faithful, idle]) {
+  const [renewing, idle] = [await client(), await client()]
+  for (const each of [renewing, idle]) {
     each.send(handshake(), token('\0alice\0secret'))
     await each.waitForResponses(2)
-    t.equal(answerOf(each).sessionLifetimeMs, SESSION_MS)
+    t.equal(lastResponse(each).sessionLifetimeMs, SESSION_MS)
   }
   clock.advanceTo(clock.now() + SESSION_MS / 2)
-  faithful.send(handshake(3), token('\0alice\0secret', 4))
-  await faithful.waitForResponses(4)
-  t.equal(answerOf(faithful).sessionLifetimeMs, SESSION_MS)
+  renewing.send(handshake(3), token('\0alice\0secret', 4))
+  await renewing.waitForResponses(4)
+  t.equal(lastResponse(renewing).sessionLifetimeMs, SESSION_MS)
 
   clock.advanceTo(clock.now() + SESSION_MS / 2 + 1)
   // Any request will do.
-  for (const each of [faithful, idle]) each.send(token('', 5))
+  for (const each of [renewing, idle]) each.send(token('', 5))
   await idle.closed()
-  t.strictSame(await faithful.waitForResponses(5), [1, 2, 3, 4, 5])
+  t.strictSame(await renewing.waitForResponses(5), [1, 2, 3, 4, 5])
 })
 
 t.test('limits the request size before authentication', async (t) => {
   const { client } = await fixture(t)
-  const [stranger, alice] = [await client(), await client()]
+  const [anonymous, alice] = [await client(), await client()]
   const large = token('x'.repeat(MAX_RECEIVE_BYTES), 3)
-  stranger.send(handshake())
-  await stranger.waitForResponses(1)
-  stranger.send(large.subarray(0, 8))
-  await stranger.closed()
+  anonymous.send(handshake())
+  await anonymous.waitForResponses(1)
+  anonymous.send(large.subarray(0, 8))
+  await anonymous.closed()
 
   alice.send(handshake(), token('\0alice\0secret'))
   await alice.waitForResponses(2)
@@ -118,7 +118,7 @@ t.test('accepts a token that arrives in chunks', async (t) => {
   const bytes = Buffer.concat([handshake(), token('\0alice\0secret')])
   for (const byte of bytes) alice.send(Buffer.of(byte))
   await alice.waitForResponses(2)
-  t.equal(answerOf(alice).errorCode, 0)
+  t.equal(lastResponse(alice).errorCode, 0)
 })
 
 t.test('accepts a token whose lifetime exceeds the response field', async (t) => {
@@ -128,13 +128,13 @@ t.test('accepts a token whose lifetime exceeds the response field', async (t) =>
   const alice = await client()
   alice.send(handshake(), token('for ever'))
   t.strictSame(await alice.waitForResponses(2), [1, 2])
-  t.equal(Number(answerOf(alice).sessionLifetimeMs), Number.MAX_SAFE_INTEGER)
+  t.equal(Number(lastResponse(alice).sessionLifetimeMs), Number.MAX_SAFE_INTEGER)
 })
 
 t.test('client input cannot flood the log', async (t) => {
-  const said: unknown[] = []
-  const say = (...line: unknown[]) => said.push(line)
-  const logger = { ...silentLogger, warn: say, error: say } as Logger
+  const entries: unknown[] = []
+  const log = (...line: unknown[]) => entries.push(line)
+  const logger = { ...silentLogger, warn: log, error: log } as Logger
   const sasl = new SaslServer({
     mechanisms: new Map(),
     maxReceiveBytes: MAX_RECEIVE_BYTES,
@@ -143,8 +143,8 @@ t.test('client input cannot flood the log', async (t) => {
     logger,
   })
   sasl.failed(newPeer(), 'x'.repeat(9000), 'y'.repeat(9000))
-  t.equal(said.length, 1)
-  t.ok(JSON.stringify(said).length < 1000)
+  t.equal(entries.length, 1)
+  t.ok(JSON.stringify(entries).length < 1000)
   sasl.explain(new Error('a file is missing'), 'OAUTHBEARER')
-  t.equal(said.length, 1, 'an unexpected failure is told as often as others')
+  t.equal(entries.length, 1, 'unexpected failures share the rate limit')
 })

@@ -4,11 +4,11 @@ import { saltedPassword } from '../../../../src/security/sasl/scram/formulas.js'
 import { parseScramArgument } from '../../../../src/security/sasl/scram/scram-argument.js'
 
 const random = seededRandom(7)
-const added = (text: string) => parseScramArgument(text, random)
+const parse = (text: string) => parseScramArgument(text, random)
 
 t.test('creates the same credential as kafka-storage', async (t) => {
   const salt = Buffer.from('salt').toString('base64')
-  const byPassword = added(
+  const byPassword = parse(
     `SCRAM-SHA-512=[name=alice,password=secret,salt=${salt},iterations=5000]`,
   )
   t.match(byPassword, { type: 'UserScramCredentialRecord', data: { name: 'alice', mechanism: 2 } })
@@ -17,9 +17,9 @@ t.test('creates the same credential as kafka-storage', async (t) => {
     iterations: 5000,
   })
   const settings = `saltedpassword=${salted.toString('base64')},salt=${salt},iterations=5000`
-  t.strictSame(added(`SCRAM-SHA-512=[name=alice,${settings}]`), byPassword)
+  t.strictSame(parse(`SCRAM-SHA-512=[name=alice,${settings}]`), byPassword)
   const quoted = `SCRAM-SHA-512=[name="alice",password="secret",salt="${salt}",iterations=5000]`
-  t.strictSame(added(quoted), byPassword)
+  t.strictSame(parse(quoted), byPassword)
 })
 
 t.test('rejects invalid arguments without revealing the password', async (t) => {
@@ -55,5 +55,5 @@ t.test('rejects invalid arguments without revealing the password', async (t) => 
       'Unknown SCRAM configurations: a, other',
     ],
   ]
-  for (const [text, reason] of refused) t.throws(() => added(text), { message: reason })
+  for (const [text, reason] of refused) t.throws(() => parse(text), { message: reason })
 })

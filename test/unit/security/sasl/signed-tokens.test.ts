@@ -45,27 +45,27 @@ function validatorWith(url: string, settings: Readonly<Record<string, string>> =
   return async (token: string) => validator.validate(token)
 }
 
-/** What Apache Kafka refuses and takes, asked with the same claims. */
-const refused: Readonly<Record<string, object>> = {
+/** Claims that Apache Kafka also rejects. */
+const rejected: Readonly<Record<string, object>> = {
   'for another audience': { aud: 'x' },
-  'for nobody': { aud: undefined },
+  'without an audience': { aud: undefined },
   'of another issuer': { iss: 'x' },
   'of no issuer': { iss: undefined },
   expired: { exp: NOW_SECONDS - 60 },
-  'not good yet': { nbf: NOW_SECONDS + 600 },
-  'without an end': { exp: undefined },
-  'without a beginning': { iat: undefined },
+  'not valid yet': { nbf: NOW_SECONDS + 600 },
+  'without an expiration time': { exp: undefined },
+  'without an issue time': { iat: undefined },
   'without a subject': { sub: undefined },
   'with a blank subject': { sub: '  ' },
   'with a number for a subject': { sub: 5 },
   'with a scope twice': { scope: ['a', 'a'] },
   'with a blank scope': { scope: ' ' },
 }
-const taken: Readonly<Record<string, object>> = {
-  'as it should be': {},
-  'for several': { aud: ['x', 'other'] },
+const accepted: Readonly<Record<string, object>> = {
+  'with the default claims': {},
+  'for several audiences': { aud: ['x', 'other'] },
   'expired a moment ago': { iat: NOW_SECONDS - 100, exp: NOW_SECONDS - 10 },
-  'of the future': { iat: NOW_SECONDS + 600 },
+  'issued in the future': { iat: NOW_SECONDS + 600 },
   'with spaces around its subject': { sub: ' alice ' },
   'with a number for a scope': { scope: 5 },
   'without a scope': { scope: undefined },
@@ -76,16 +76,16 @@ t.test('verifies tokens with a JWKS file', async (t) => {
   writeFileSync(file, keys)
   const url = `${pathToFileURL(file)}`
   const validate = validatorWith(url)
-  for (const [what, claims] of Object.entries(refused)) {
+  for (const [what, claims] of Object.entries(rejected)) {
     await t.rejects(validate(await tokenOf(claims)), { name: 'TokenError' }, what)
   }
-  for (const [what, claims] of Object.entries(taken)) {
+  for (const [what, claims] of Object.entries(accepted)) {
     const { principalName } = await validate(await tokenOf(claims))
     t.equal(principalName, 'alice', what)
   }
   await t.rejects(validate(await tokenOf({}, unknown)), { name: 'TokenError' })
-  const validateForAnybody = validatorWith(url, { [AUDIENCE]: '' })
-  await t.rejects(validateForAnybody(await tokenOf()), /expected.audience is not set/)
+  const validateWithoutAudience = validatorWith(url, { [AUDIENCE]: '' })
+  await t.rejects(validateWithoutAudience(await tokenOf()), /expected.audience is not set/)
   const unverified = { [AUDIENCE]: '', 'sasl.oauthbearer.allow.unverified.audience': 'true' }
   t.match(await validatorWith(url, unverified)(await tokenOf()), { principalName: 'alice' })
   const withoutIssuer = new Map([

@@ -28,9 +28,9 @@ function tokenFrom(url: string, settings: object = {}, options: object = {}) {
 }
 
 t.test('a node retrieves its token with client credentials', async (t) => {
-  const asked: string[] = []
+  const requests: string[] = []
   const server = createServer(async (request, response) => {
-    asked.push(`${request.method} ${request.headers.authorization} ${await text(request)}`)
+    requests.push(`${request.method} ${request.headers.authorization} ${await text(request)}`)
     const isKnown = request.headers.authorization === `Basic ${btoa('node:secret')}`
     response.writeHead(isKnown ? 200 : 401, { connection: 'close' })
     if (request.url === '/text') response.end('a.secret.token')
@@ -45,7 +45,7 @@ t.test('a node retrieves its token with client credentials', async (t) => {
     'sasl.oauthbearer.scope': 'a b',
   }
   t.equal(await tokenFrom(url, settings)(), 'a.b.c')
-  t.strictSame(asked, [`POST Basic ${btoa('node:secret')} grant_type=client_credentials&scope=a+b`])
+  t.strictSame(requests, [`POST Basic ${btoa('node:secret')} grant_type=client_credentials&scope=a+b`])
   t.equal(await tokenFrom(url, {}, { clientId: 'node', clientSecret: 'secret' })(), 'a.b.c')
   const wrong = tokenFrom(url, {}, { clientId: 'node', clientSecret: 'x' })
   await t.rejects(wrong(), /returned no access token \(status 401\)$/)

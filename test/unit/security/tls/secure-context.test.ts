@@ -29,8 +29,8 @@ const contextOf = (settings: Record<string, string>, isClient = false) => {
   return secureContext(config, configuredStores(config), { isClient, trusts: false })
 }
 
-/** What a client agrees on with a server; the code of its error when they don't. */
-async function agreed(
+/** Returns the negotiated protocol and cipher suite, or the error code of the handshake. */
+async function negotiate(
   t: Teardown,
   settings: Record<string, string>,
   options: ConnectionOptions = {},
@@ -55,24 +55,24 @@ async function agreed(
 
 t.test('applies the configured versions and Java cipher suite names', async (t) => {
   const old = { maxVersion: 'TLSv1.2' } as const
-  t.match(await agreed(t, {}), /^TLSv1.3 /)
-  t.match(await agreed(t, {}, old), /^TLSv1.2 /)
-  t.match(await agreed(t, { 'ssl.enabled.protocols': 'TLSv1.2' }), /^TLSv1.2 /)
-  t.match(await agreed(t, { 'ssl.enabled.protocols': 'TLSv1.3' }, old), /VERSION/)
-  t.match(await agreed(t, { 'ssl.enabled.protocols': 'TLSv1.1,TLSv1.2' }), /^TLSv1.2 /)
+  t.match(await negotiate(t, {}), /^TLSv1.3 /)
+  t.match(await negotiate(t, {}, old), /^TLSv1.2 /)
+  t.match(await negotiate(t, { 'ssl.enabled.protocols': 'TLSv1.2' }), /^TLSv1.2 /)
+  t.match(await negotiate(t, { 'ssl.enabled.protocols': 'TLSv1.3' }, old), /VERSION/)
+  t.match(await negotiate(t, { 'ssl.enabled.protocols': 'TLSv1.1,TLSv1.2' }), /^TLSv1.2 /)
   const suites = 'TLS_CHACHA20_POLY1305_SHA256,TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA256'
-  t.equal(await agreed(t, { 'ssl.cipher.suites': suites }), `TLSv1.3 ${suites.split(',')[0]}`)
-  t.equal(await agreed(t, { 'ssl.cipher.suites': suites }, old), `TLSv1.2 ${suites.split(',')[1]}`)
+  t.equal(await negotiate(t, { 'ssl.cipher.suites': suites }), `TLSv1.3 ${suites.split(',')[0]}`)
+  t.equal(await negotiate(t, { 'ssl.cipher.suites': suites }, old), `TLSv1.2 ${suites.split(',')[1]}`)
   for (const only of suites.split(',')) {
-    t.match(await agreed(t, { 'ssl.cipher.suites': only }), new RegExp(` ${only}$`))
+    t.match(await negotiate(t, { 'ssl.cipher.suites': only }), new RegExp(` ${only}$`))
   }
 })
 
 t.test('ssl.protocol applies to clients but not servers, as in Java', async (t) => {
   const secureContext = contextOf({ 'ssl.protocol': 'TLSv1.2' }, true)
   const options = { secureContext, checkServerIdentity: () => undefined, rejectUnauthorized: false }
-  t.match(await agreed(t, {}, options), /^TLSv1.2 /)
-  t.match(await agreed(t, { 'ssl.protocol': 'TLSv1.2' }), /^TLSv1.3 /)
+  t.match(await negotiate(t, {}, options), /^TLSv1.2 /)
+  t.match(await negotiate(t, { 'ssl.protocol': 'TLSv1.2' }), /^TLSv1.3 /)
 })
 
 t.test('every cipher suite that Java enables has an OpenSSL name', async (t) => {

@@ -12,12 +12,12 @@ const KEY = 'key-secret'
 const fileOf = (name: string) => readFileSync(join(process.cwd(), 'test/golden/key-stores', name))
 const subjectOf = (certificate: Buffer) => subjectName(certificate)
 
-/** What Java lists of a store; that a key belongs to its certificate is checked. */
-function listed({ keys, trusted }: KeyStore): string[] {
+/** Lists the entries of a store, and marks keys that do not match their certificate. */
+function listEntries({ keys, trusted }: KeyStore): string[] {
   return [
     ...keys.map(({ alias, key, chain }) => {
-      const isHis = new X509Certificate(chain[0]!).checkPrivateKey(key())
-      return `${alias}: ${chain.map(subjectOf).join(' by ')}${isHis ? '' : ', another key'}`
+      const keyMatches = new X509Certificate(chain[0]!).checkPrivateKey(key())
+      return `${alias}: ${chain.map(subjectOf).join(' by ')}${keyMatches ? '' : ', another key'}`
     }),
     ...trusted.map(({ alias, certificate }) => `${alias}: trusted ${subjectOf(certificate)}`),
   ]
@@ -40,7 +40,7 @@ t.test('reads keystores written by keytool and openssl', async (t) => {
   }
   for (const [name, entries] of Object.entries(expected)) {
     const store = readStore(fileOf(name), STORE, name === 'java8.jks' ? KEY : undefined)
-    t.strictSame(listed(store).sort(), entries.sort(), name)
+    t.strictSame(listEntries(store).sort(), entries.sort(), name)
   }
 })
 
@@ -50,9 +50,9 @@ t.test('reports a wrong password', async (t) => {
     const { keys } = readStore(fileOf(name), STORE, 'other')
     t.throws(() => keys[0]!.key(), { message: /password.* is wrong/ }, `a key of ${name}`)
   }
-  t.strictSame(listed(readStore(fileOf('trust.jks'), undefined)), ['ca: trusted CN=ca'])
+  t.strictSame(listEntries(readStore(fileOf('trust.jks'), undefined)), ['ca: trusted CN=ca'])
   t.strictSame(
-    listed(readStore(fileOf('trust.p12'), undefined)),
+    listEntries(readStore(fileOf('trust.p12'), undefined)),
     [],
     'as in Java: all is encrypted',
   )
@@ -73,7 +73,7 @@ t.test('rejects invalid and truncated keystores', async (t) => {
 t.test('reads PEM like Kafka', async (t) => {
   const read = (name: string, password?: string) => {
     const text = fileOf(name).toString()
-    return listed({ keys: [readPemKey(text, text, password)], trusted: [] })
+    return listEntries({ keys: [readPemKey(text, text, password)], trusted: [] })
   }
   t.strictSame(read('plain.pem'), ['kafka: CN=one'])
   t.strictSame(read('encrypted.pem', KEY), ['kafka: CN=one by CN=ca'])

@@ -1,6 +1,6 @@
 import type { Annotation } from '../../../../src/protocol/annotate/annotation.js'
 
-/** What is wrong with annotations of so many bytes, with those inside of them: a gap, an overlap. */
+/** Describes the first gap or overlap in the annotations, including nested ones. */
 export function findGap(annotations: readonly Annotation[], length: number): string | undefined {
   let end = 0
   for (const { path, offset, length: size, inside } of annotations) {
@@ -14,15 +14,15 @@ export function findGap(annotations: readonly Annotation[], length: number): str
 
 type Node = Record<string, unknown>
 
-/** The message whose values the annotations have; what its version lacks is left out. */
-export function putTogether(annotations: readonly Annotation[]): Node {
+/** Rebuilds a message from its annotated values. */
+export function reassemble(annotations: readonly Annotation[]): Node {
   const message: Node = {}
   let tag = 0
   for (const { path, type, value } of annotations) {
     if (type === 'tag') tag = value as number
     else if (type === 'tag size') continue
     else if (type === 'unknown tag') addTag(message, path, { tag, data: value })
-    else if (type === 'tag count') reach(message, path)
+    else if (type === 'tag count') structAt(message, path)
     else if (type === 'struct') put(message, path, value === null ? null : {})
     else put(message, path, type === 'array' && value !== null ? [] : value)
   }
@@ -31,8 +31,8 @@ export function putTogether(annotations: readonly Annotation[]): Node {
 
 const steps = (path: string): string[] => path.match(/[^.[\]]+/g) ?? []
 
-/** The struct at a path, made where there is none yet. */
-function reach(message: Node, path: string): Node {
+/** Returns the struct at a path, creating it if necessary. */
+function structAt(message: Node, path: string): Node {
   let at = message
   for (const step of steps(path)) {
     at[step] ??= {}
@@ -43,11 +43,11 @@ function reach(message: Node, path: string): Node {
 
 function put(message: Node, path: string, value: unknown): void {
   const last = path.search(/(\.|\[)[^.[]*$/)
-  const parent = reach(message, last < 0 ? '' : path.slice(0, last))
+  const parent = structAt(message, last < 0 ? '' : path.slice(0, last))
   parent[steps(path).at(-1)!] = value
 }
 
 function addTag(message: Node, path: string, tag: unknown): void {
-  const at = reach(message, path)
+  const at = structAt(message, path)
   at.unknownTags = [...((at.unknownTags as unknown[]) ?? []), tag]
 }

@@ -3,17 +3,16 @@ import type { ReflectMessage } from '@bufbuild/protobuf/reflect'
 import { FeatureSet_FieldPresence as Presence } from '@bufbuild/protobuf/wkt'
 
 /**
- * What gets lost between schemas that Confluent's registry calls compatible. Protobuf's documentation on updating a
- * message names each of them.
+ * Data loss that is possible between schemas that Confluent's registry considers compatible.
  */
 export const EXCEPTIONS = [
-  'a number that the new type cannot hold is cut off',
-  'of several texts or messages, a single field keeps the last',
+  'a number that the new type cannot hold is truncated',
+  'a singular field keeps only the last repeated value',
   'fields of two oneofs that became one: only the last is kept',
-  'a closed enum keeps values that it does not know aside',
+  'a closed enum moves unknown values to the unknown fields',
 ] as const
 
-/** Bits by which integers of other sizes and signs are compared. */
+/** Converts an integer to the width and sign of each type. */
 const INTEGERS: Partial<Record<ScalarType, (value: bigint) => bigint>> = {
   [ScalarType.INT32]: (value) => BigInt.asIntN(32, value),
   [ScalarType.SINT32]: (value) => {
@@ -31,9 +30,9 @@ const INTEGERS: Partial<Record<ScalarType, (value: bigint) => bigint>> = {
   [ScalarType.BOOL]: (value) => (value === 0n ? 0n : 1n),
 }
 
-/** Compares a message as it was written with what a reader made of it. */
-export class Reading {
-  /** Which exceptions there were. */
+/** Compares a written message with the message that a reader decoded. */
+export class DataLossChecker {
+  /** The exceptions that occurred. */
   readonly used = new Set<(typeof EXCEPTIONS)[number]>()
   readonly lost: string[] = []
 
@@ -42,14 +41,14 @@ export class Reading {
       const before = written.desc.fields.find(({ number }) => number === field.number)
       const place = `${path}/${field.number}`
       if (!before || !written.isSet(before)) {
-        if (read.isSet(field)) this.lost.push(`${place} is there, but was not written`)
+        if (read.isSet(field)) this.lost.push(`${place} is set, but was not written`)
       } else if (!this.#merged(written, read, before, field)) {
         this.#values(valuesOf(written, before), valuesOf(read, field), before, field, place)
       }
     }
   }
 
-  /** Whether a field gave way to one that stands in the same oneof only for the reader. */
+  /** Returns whether a field was overwritten because the reader merged two oneofs. */
   #merged(written: ReflectMessage, read: ReflectMessage, before: DescField, field: DescField) {
     if (!field.oneof || read.isSet(field)) return false
     const wasAlone = !field.oneof.fields.some(({ number }) => {
@@ -70,7 +69,7 @@ export class Reading {
   ): void {
     const isSingle = field.fieldKind !== 'list' && field.fieldKind !== 'map'
     if (before.fieldKind === 'list' && isSingle && written.length > 1) {
-      this.used.add('of several texts or messages, a single field keeps the last')
+      this.used.add('a singular field keeps only the last repeated value')
       if (field.message) return
       written = written.slice(-1)
     }
@@ -78,7 +77,7 @@ export class Reading {
       // Some libraries keep them in lists and maps.
       const isKnown = (value: unknown) => field.enum!.value[Number(value)] !== undefined
       if (!written.every(isKnown)) {
-        this.used.add('a closed enum keeps values that it does not know aside')
+        this.used.add('a closed enum moves unknown values to the unknown fields')
         written = written.filter(isKnown)
         read = read.filter(isKnown)
       }
@@ -104,18 +103,18 @@ export class Reading {
       return written === read
     }
     const before = BigInt(written as number)
-    const cut = INTEGERS[field.scalar ?? ScalarType.INT32]!(before)
-    if (cut !== before) this.used.add('a number that the new type cannot hold is cut off')
-    return cut === BigInt(read as number)
+    const truncated = INTEGERS[field.scalar ?? ScalarType.INT32]!(before)
+    if (truncated !== before) this.used.add('a number that the new type cannot hold is truncated')
+    return truncated === BigInt(read as number)
   }
 }
 
-/** All values of a field in order; a map's are by their keys. */
+/** Returns the values of a field in order. Map values are sorted by key. */
 function valuesOf(message: ReflectMessage, field: DescField): unknown[] {
   if (field.fieldKind === 'list') return [...message.get(field)]
   if (field.fieldKind !== 'map') {
-    const isThere = message.isSet(field) || field.presence === Presence.IMPLICIT
-    return isThere ? [message.get(field)] : []
+    const isPresent = message.isSet(field) || field.presence === Presence.IMPLICIT
+    return isPresent ? [message.get(field)] : []
   }
   const entries = [...message.get(field)].map(([key, value]) => [String(key), value] as const)
   return entries.sort(([a], [b]) => (a < b ? -1 : 1)).map(([, value]) => value)
