@@ -14,7 +14,7 @@ type Body = Record<string, any>
 const GROUP = 'group'
 const CONFIG = { 'group.initial.rebalance.delay.ms': '0' }
 
-/** A client that is answered, whatever the answer. */
+/** A client that returns response bodies without checking their error codes. */
 class Client {
   readonly #wire: WireClient
 
@@ -68,7 +68,7 @@ t.test('a group is usable as soon as its coordinator is found', async (t) => {
   t.strictSame(
     await client.committed(),
     [`error ${ErrorCode.NOT_COORDINATOR}`],
-    'there is none before somebody looks for it',
+    'there is no coordinator before the first FindCoordinator',
   )
   const found = await client.request(ApiKey.FindCoordinator, 4, {
     keyType: 0,
@@ -119,5 +119,5 @@ t.test('members and offsets survive a broker restart', async (t) => {
 
   await client.request(ApiKey.DeleteTopics, 4, { topicNames: ['deleted'], timeoutMs: 10_000 })
   await until(async () => (await client.committed()).length === 1)
-  t.strictSame(await client.committed(), ['kept'], 'offsets of deleted topics go')
+  t.strictSame(await client.committed(), ['kept'], 'offsets of deleted topics are removed')
 })

@@ -19,48 +19,48 @@ import {
 import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
 import { splitAddress } from '../../support/wire-client.js'
 
-function talkTo(t: Teardown, { bootstrapServers }: RunningBroker): Session {
+function openSession(t: Teardown, { bootstrapServers }: RunningBroker): Session {
   const session = new Session(...splitAddress(bootstrapServers), () => {})
   t.teardown(() => session.close())
   return session
 }
 
 for (const committed of [true, false]) {
-  const how = committed ? 'committed' : 'aborted'
-  t.test(`a transaction survives a restart and is then ${how}`, async (t) => {
+  const outcome = committed ? 'committed' : 'aborted'
+  t.test(`a transaction survives a restart and is then ${outcome}`, async (t) => {
     const directory = temporaryDirectory(t)
     const first = await startBroker({ directory })
-    let to = talkTo(t, first)
-    await prepareTransactions(to)
-    await prepareEveryGroup(to)
-    const topic = { name: 'kept', topicId: await createTopic(to, 'kept') }
-    const producer = await initProducer(to, 'txn')
+    let client = openSession(t, first)
+    await prepareTransactions(client)
+    await prepareEveryGroup(client)
+    const topic = { name: 'kept', topicId: await createTopic(client, 'kept') }
+    const producer = await initProducer(client, 'txn')
     const { transactionalId } = producer
     const batch = transactionalBatch(producer, 0)
-    await to.requestUnrecorded(
+    await client.requestUnrecorded(
       ApiKey.Produce,
       12,
       produceBody(12, topic, batch, { transactionalId }),
     )
     const partitions = [{ partitionIndex: 0, committedOffset: 42n, committedMetadata: '' }]
     const offsets = { ...producer, groupId: 'group', topics: [{ name: 'kept', partitions }] }
-    const response = await to.requestUnrecorded(ApiKey.TxnOffsetCommit, 5, offsets)
+    const response = await client.requestUnrecorded(ApiKey.TxnOffsetCommit, 5, offsets)
     t.equal(response.topics[0].partitions[0].errorCode, ErrorCode.NONE)
     await first.close()
 
     const second = await startBroker({ directory })
     t.teardown(() => second.close())
-    to = talkTo(t, second)
-    await prepareTransactions(to)
-    await prepareEveryGroup(to)
+    client = openSession(t, second)
+    await prepareTransactions(client)
+    await prepareEveryGroup(client)
     const read = async (): Promise<Body> => {
       const body = fetchBody(12, { topic: 'kept' }, [{}], { isolationLevel: 1 })
-      return (await to.requestUnrecorded(ApiKey.Fetch, 12, body)).responses[0].partitions[0]
+      return (await client.requestUnrecorded(ApiKey.Fetch, 12, body)).responses[0].partitions[0]
     }
     const offset = async (): Promise<Body> => {
       const topics = [{ name: 'kept', partitionIndexes: [0] }]
       const groups = [{ groupId: 'group', topics }]
-      const fetched = await to.requestUnrecorded(ApiKey.OffsetFetch, 8, {
+      const fetched = await client.requestUnrecorded(ApiKey.OffsetFetch, 8, {
         groups,
         requireStable: true,
       })
@@ -68,10 +68,10 @@ for (const committed of [true, false]) {
     }
     assertMatch(t, await read(), { highWatermark: 2, lastStableOffset: 0, abortedTransactions: [] })
     t.match(await offset(), { errorCode: ErrorCode.UNSTABLE_OFFSET_COMMIT })
-    t.match(await to.requestUnrecorded(ApiKey.EndTxn, 5, { ...producer, committed }), {
+    t.match(await client.requestUnrecorded(ApiKey.EndTxn, 5, { ...producer, committed }), {
       errorCode: 0,
     })
-    await awaitCompleted(to, 'txn')
+    await awaitCompleted(client, 'txn')
     assertMatch(t, await read(), {
       lastStableOffset: 3,
       abortedTransactions: committed ? [] : [{ firstOffset: 0 }],

@@ -21,15 +21,15 @@ t.test('records are decoded with their schemas from any registry', async (t) => 
   const response = await fetch(`${url}/subjects/orders-value/versions/1`)
   const { guid } = (await response.json()) as { guid: string }
   const order = avro.encode({ schema: SCHEMA, references: [] }, parseJson('{"total": 7}'))
-  const named = Buffer.from(`01${guid.replaceAll('-', '')}`, 'hex')
+  const guidHeader = Buffer.from(`01${guid.replaceAll('-', '')}`, 'hex')
   await broker
     .topic('orders')
     .produce(
       { value: Buffer.concat([Buffer.from([0, 0, 0, 0, 1]), order]) },
-      { value: order, headers: { __value_schema_id: named } },
+      { value: order, headers: { __value_schema_id: guidHeader } },
       'plain',
     )
-  const told = async (...more: string[]) => {
+  const printRecords = async (...more: string[]) => {
     const args = ['orders', '--bootstrap', broker.bootstrapServers, ...more]
     const printed: string[] = []
     const last = await runCommand('records', args, {}, (line) => printed.push(line))
@@ -37,9 +37,9 @@ t.test('records are decoded with their schemas from any registry', async (t) => 
   }
   const followed = ['--follow', '--max', '3']
   for (const more of [[], ['--schema-registry', url], ['--from', '1h'], followed]) {
-    t.match(await told(...more), / {"total":7}\n.* {"total":7}\n.* plain$/, more.join())
+    t.match(await printRecords(...more), / {"total":7}\n.* {"total":7}\n.* plain$/, more.join())
   }
-  const { records } = JSON.parse(await told('--json'))
+  const { records } = JSON.parse(await printRecords('--json'))
   assertMatch(t, records, [
     { value: '\u0000\u0000\u0000\u0000\u0001\u000e', decodedValue: { total: 7 } },
     {},
@@ -47,5 +47,5 @@ t.test('records are decoded with their schemas from any registry', async (t) => 
   ])
   t.notOk('decodedValue' in records[2])
   await broker.faults.error('GET /schemas/**', 503).ready
-  await t.rejects(told('--schema-registry', url), { message: /responded: Injected fault/ })
+  await t.rejects(printRecords('--schema-registry', url), { message: /responded: Injected fault/ })
 })

@@ -5,7 +5,7 @@ import { runTool } from '../../../src/cli/tools/run.js'
 import { startBroker } from '../../../src/index.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 
-// What is expected here is what Apache Kafka 4.3.1's own tools print.
+// The expected output is that of Apache Kafka 4.3.1's tools.
 
 const broker = await startBroker({ profile: 'kafka' })
 t.teardown(() => broker.close())
@@ -13,19 +13,19 @@ const folder = temporaryDirectory(t)
 const DIRECTORY_ID = 'JEXY6aqzQY-32P5TStzaFg'
 const SERVER = ['--bootstrap-server', broker.bootstrapServers]
 
-async function ran(tool: string, ...args: string[]) {
-  const [out, told]: string[][] = [[], []]
+async function run(tool: string, ...args: string[]) {
+  const [stdout, stderr]: string[][] = [[], []]
   const code = await runTool(`kafka-${tool}`, args, {
-    print: (line) => out!.push(line),
-    printStderr: (line) => told!.push(line),
+    print: (line) => stdout!.push(line),
+    printStderr: (line) => stderr!.push(line),
   })
-  return { code, out: out!.join('\n'), told: told!.join('\n') }
+  return { code, stdout: stdout!.join('\n'), stderr: stderr!.join('\n') }
 }
 
-const features = (...args: string[]) => ran('features', ...SERVER, ...args)
-const quorum = (...args: string[]) => ran('metadata-quorum', ...SERVER, ...args)
+const features = (...args: string[]) => run('features', ...SERVER, ...args)
+const quorum = (...args: string[]) => run('metadata-quorum', ...SERVER, ...args)
 
-/** A properties file. */
+/** Writes a properties file and returns its path. */
 function file(name: string, properties: Readonly<Record<string, string>>): string {
   const path = join(folder, name)
   const lines = Object.entries(properties).map(([key, value]) => `${key}=${value}\n`)
@@ -34,9 +34,9 @@ function file(name: string, properties: Readonly<Record<string, string>>): strin
 }
 
 t.test('kafka-features lists the features', async (t) => {
-  const { code, out } = await features('describe')
+  const { code, stdout } = await features('describe')
   t.equal(code, 0)
-  const lines = out.replace(/Epoch: \d+$/gm, 'Epoch: N').split('\n')
+  const lines = stdout.replace(/Epoch: \d+$/gm, 'Epoch: N').split('\n')
   t.equal(lines.length, 7)
   t.equal(
     lines[3],
@@ -49,7 +49,7 @@ t.test('kafka-features lists the features', async (t) => {
 })
 
 t.test('kafka-features changes levels', async (t) => {
-  const cases: readonly (readonly [args: string, code: number, out: string, told?: string])[] = [
+  const cases: readonly (readonly [args: string, code: number, stdout: string, stderr?: string])[] = [
     ['upgrade --feature group.version=1', 0, 'group.version was upgraded to 1.'],
     [
       'upgrade --feature group.version=9',
@@ -77,30 +77,30 @@ t.test('kafka-features changes levels', async (t) => {
     ],
     ['upgrade --feature a=1 --feature a=1', 1, '', 'Feature a was specified more than once.'],
   ]
-  for (const [args, code, out, told = ''] of cases) {
-    t.strictSame(await features(...args.split(' ')), { code, out, told }, args)
+  for (const [args, code, stdout, stderr = ''] of cases) {
+    t.strictSame(await features(...args.split(' ')), { code, stdout, stderr }, args)
   }
   t.equal(
-    (await ran('features', 'describe')).told,
+    (await run('features', 'describe')).stderr,
     'Command line error: You must specify either --bootstrap-controller or --bootstrap-server.. Type --help for help.',
   )
-  t.match(await ran('features', 'version-mapping'), { code: 0, out: /^metadata\.version=30 / })
+  t.match(await run('features', 'version-mapping'), { code: 0, stdout: /^metadata\.version=30 / })
 })
 
 t.test('kafka-metadata-quorum describes the quorum', async (t) => {
-  const { out } = await quorum('describe', '--status')
-  const titles = out.split('\n').map((line) => line.slice(0, 24).trim())
+  const { stdout } = await quorum('describe', '--status')
+  const titles = stdout.split('\n').map((line) => line.slice(0, 24).trim())
   t.strictSame(titles, [
     ...['ClusterId:', 'LeaderId:', 'LeaderEpoch:', 'HighWatermark:'],
     ...['MaxFollowerLag:', 'MaxFollowerLagTimeMs:', 'CurrentVoters:', 'CurrentObservers:'],
   ])
-  t.match(out, /^LeaderId: {15}1$/m)
-  t.match(out, /^CurrentVoters: {10}\[\{"id": 1, "endpoints": \["CONTROLLER:\/\//m)
+  t.match(stdout, /^LeaderId: {15}1$/m)
+  t.match(stdout, /^CurrentVoters: {10}\[\{"id": 1, "endpoints": \["CONTROLLER:\/\//m)
   const table = await quorum('describe', '--replication', '--human-readable')
-  const [head, leader] = table.out.split('\n')
+  const [head, leader] = table.stdout.split('\n')
   t.match(head, /^NodeId\tDirectoryId +\tLogEndOffset\tLag\tLastFetchTimestamp\tLastCaughtUpTimes/)
   t.match(leader, /^1 {5}\t\S{22}\t\d+ +\t0 {2}\t\d+ ms ago +\t\d+ ms ago +\tLeader\t$/)
-  for (const [args, told] of [
+  for (const [args, stderr] of [
     ['', 'One of --status or --replication must be specified with describe sub-command'],
     [
       '--status --replication',
@@ -111,9 +111,9 @@ t.test('kafka-metadata-quorum describes the quorum', async (t) => {
       'The option --human-readable is only supported along with --replication',
     ],
   ] as const) {
-    t.match(await quorum('describe', ...args.split(' ').filter(Boolean)), { code: 1, told })
+    t.match(await quorum('describe', ...args.split(' ').filter(Boolean)), { code: 1, stderr })
   }
-  t.match((await ran('metadata-quorum', 'describe')).told, /: error: one of the arguments --boot/)
+  t.match((await run('metadata-quorum', 'describe')).stderr, /: error: one of the arguments --boot/)
 })
 
 t.test('kafka-metadata-quorum reports the controller that it would add or remove', async (t) => {
@@ -127,40 +127,40 @@ t.test('kafka-metadata-quorum reports the controller that it would add or remove
     'log.dirs': directory,
   }
   const add = (config: string) => quorum('--command-config', config, 'add-controller', '--dry-run')
-  const whole = file('2.properties', controller)
-  t.match((await add(whole)).told, `Unable to read meta.properties from ${directory}`)
+  const complete = file('2.properties', controller)
+  t.match((await add(complete)).stderr, `Unable to read meta.properties from ${directory}`)
   writeFileSync(
     join(directory, 'meta.properties'),
     `version=1\nnode.id=2\ncluster.id=a\ndirectory.id=${DIRECTORY_ID}\n`,
   )
-  t.strictSame(await add(whole), {
+  t.strictSame(await add(complete), {
     code: 0,
-    out: `DRY RUN of adding controller 2 with directory id ${DIRECTORY_ID} and endpoints: CONTROLLER://localhost:9093`,
-    told: '',
+    stdout: `DRY RUN of adding controller 2 with directory id ${DIRECTORY_ID} and endpoints: CONTROLLER://localhost:9093`,
+    stderr: '',
   })
   const valid = 'Is this a valid controller configuration file?'
   t.match(await add(file('empty.properties', {})), {
     code: 1,
-    told: `node.id not found in configuration file. ${valid}`,
+    stderr: `node.id not found in configuration file. ${valid}`,
   })
   t.match(await add(file('broker.properties', { ...controller, 'process.roles': 'broker' })), {
-    told: `process.roles did not contain 'controller' in configuration file. ${valid}`,
+    stderr: `process.roles did not contain 'controller' in configuration file. ${valid}`,
   })
-  t.match(await add('nowhere'), { told: 'Properties file nowhere does not exists!' })
+  t.match(await add('nowhere'), { stderr: 'Properties file nowhere does not exists!' })
 
   const remove = (id: string, ...args: string[]) => quorum('remove-controller', '-i', id, ...args)
   t.strictSame(await remove('2', '-d', DIRECTORY_ID, '--dry-run'), {
     code: 0,
-    out: `DRY RUN of removing  KRaft controller 2 with directory id ${DIRECTORY_ID}`,
-    told: '',
+    stdout: `DRY RUN of removing  KRaft controller 2 with directory id ${DIRECTORY_ID}`,
+    stderr: '',
   })
   t.match(await remove('2', '-d', 'bad'), {
-    told: 'Failed to parse --controller-directory-id: Input string `bad` decoded as 2 bytes, which is not equal to the expected 16 bytes of a base64-encoded UUID',
+    stderr: 'Failed to parse --controller-directory-id: Input string `bad` decoded as 2 bytes, which is not equal to the expected 16 bytes of a base64-encoded UUID',
   })
-  t.match(await remove('-2', '-d', 'bad'), { told: 'Invalid negative --controller-id: -2' })
-  t.match((await remove('2')).told, /: error: argument --controller-directory-id\/-d is required$/)
+  t.match(await remove('-2', '-d', 'bad'), { stderr: 'Invalid negative --controller-id: -2' })
+  t.match((await remove('2')).stderr, /: error: argument --controller-directory-id\/-d is required$/)
   t.match(await remove('2', '-d', DIRECTORY_ID), {
     code: 1,
-    told: /^org\.apache\.kafka\.common\.errors\.UnsupportedVersionException: Cluster doesn't support removing voter because the kraft\.version feature is 0/,
+    stderr: /^org\.apache\.kafka\.common\.errors\.UnsupportedVersionException: Cluster doesn't support removing voter because the kraft\.version feature is 0/,
   })
 })

@@ -30,7 +30,7 @@ async function run(broker: RunningBroker, command: string, ...args: string[]) {
 const values = async (broker: RunningBroker, ...args: string[]) =>
   (await run(broker, 'records', ...args, '-f', '%s ')).out.trim()
 
-t.test('output that a limit cuts short says so', async (t) => {
+t.test('truncated output is reported', async (t) => {
   const records = Array.from({ length: 1500 }, (_, i) => ({ value: `${i}` }))
   const topics = { many: { records }, exact: { records: records.slice(0, 1000) } }
   await using broker = await startBroker({ controlPort: 0, seed: { topics } })

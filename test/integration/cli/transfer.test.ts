@@ -317,7 +317,7 @@ test('an import checks everything first, and counts the records if writing fails
 })
 
 test('progress appears only for long tasks', async (t) => {
-  const shown = (isTerminal: boolean): string => {
+  const render = (isTerminal: boolean): string => {
     let [now, text] = [0, '']
     const progress = new Progress({ monotonicMs: () => now }, isTerminal, (more) => {
       text += more
@@ -326,6 +326,6 @@ test('progress appears only for long tasks', async (t) => {
     progress.clear()
     return text
   }
-  t.equal(shown(true), '\r\x1b[Kat 1000\r\x1b[Kat 1200\r\x1b[K')
-  t.equal(shown(false), 'at 1000\n')
+  t.equal(render(true), '\r\x1b[Kat 1000\r\x1b[Kat 1200\r\x1b[K')
+  t.equal(render(false), 'at 1000\n')
 })

@@ -40,11 +40,11 @@ t.test('a reader waits for a leaderless partition instead of treating it as empt
   for (const options of [[], ['--key', 'k']]) {
     const fenced = await broker.faults.fenceBroker()
     broker.journal.clear()
-    const shown = runCommand('records', ['orders', ...options], environment)
-    const isAskedAgain = () => broker.journal.entries({ api: 'Metadata' }).length > 5
-    await Promise.race([shown, until(isAskedAgain)])
+    const output = runCommand('records', ['orders', ...options], environment)
+    const hasRetried = () => broker.journal.entries({ api: 'Metadata' }).length > 5
+    await Promise.race([output, until(hasRetried)])
     await fenced.stop()
-    t.match(await shown, /there/)
+    t.match(await output, /there/)
   }
 })
 
@@ -62,15 +62,15 @@ t.test('a listener that requires TLS or SASL is reported', async (t) => {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   t.teardown(() => server.close())
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`
-  const asked = new LazyConnections((name) => (name === 'bootstrap' ? address : undefined), {})
-  await t.rejects(asked.kafka(), { name: 'UnreachableError', message: /TLS or SASL/ })
+  const connections = new LazyConnections((name) => (name === 'bootstrap' ? address : undefined), {})
+  await t.rejects(connections.kafka(), { name: 'UnreachableError', message: /TLS or SASL/ })
 })
 
 t.test('all operations work after the first broker has died', async (t) => {
   const orders = { partitions: 3, records: [{ value: 'a', partition: 0 }] }
   const { cluster, kafka } = await startKafkaCluster(t, { seed: { topics: { orders } } })
   await cluster.brokers[0]!.kill()
-  // Some partitions are still led by the dead one, for all that the others know.
+  // The metadata still lists the dead broker as the leader of some partitions.
   assertMatch(t, await kafka.topics(), { topics: [{ name: 'orders', messageCount: 1 }] })
   assertMatch(t, await kafka.groups(), { groups: [] })
   t.match(await kafka.createTopic({ name: 'payments' }), { name: 'payments' })

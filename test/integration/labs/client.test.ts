@@ -24,18 +24,18 @@ const ASSIGNORS: Record<string, Assign> = {
 }
 
 t.test('the assignors match those of the Java consumer', async (t) => {
-  const wrong = lines('client-assignments.jsonl').flatMap((golden, at) => {
+  const mismatches = lines('client-assignments.jsonl').flatMap((golden, at) => {
     const assign = ASSIGNORS[golden.assignor]!
     const assigned = assign(
       new Map(Object.entries(golden.topics)),
       new Map(Object.entries(golden.owned)),
     )
     const sorted = (all: readonly (readonly [string, readonly string[]])[]) =>
-      JSON.stringify(all.map(([member, those]) => [member, [...those].sort()]).sort())
+      JSON.stringify(all.map(([member, partitionNames]) => [member, [...partitionNames].sort()]).sort())
     const [found, wanted] = [sorted([...assigned]), sorted(Object.entries(golden.assigned))]
     return found === wanted ? [] : [`line ${at + 1} ${golden.assignor}: ${found}, not ${wanted}`]
   })
-  t.strictSame(wrong.slice(0, 3), [])
+  t.strictSame(mismatches.slice(0, 3), [])
 })
 
 t.test('the sticky partitioner switches partitions when the Java producer does', async (t) => {

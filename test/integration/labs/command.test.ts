@@ -17,10 +17,10 @@ t.test('samsa lab lists all labs', async (t) => {
 })
 
 t.test('samsa lab NAME narrates a lab or prints its findings as JSON', async (t) => {
-  const told: string[] = []
-  await runCommand('lab', ['order', NO_WAIT], {}, (line) => told.push(line))
-  t.equal(told[0], 'Ordering within and across partitions')
-  t.ok(told.some((line) => /http:\/\/127\.0\.0\.1:\d+\/console\/#\/topics\/by-player/.test(line)))
+  const output: string[] = []
+  await runCommand('lab', ['order', NO_WAIT], {}, (line) => output.push(line))
+  t.equal(output[0], 'Ordering within and across partitions')
+  t.ok(output.some((line) => /http:\/\/127\.0\.0\.1:\d+\/console\/#\/topics\/by-player/.test(line)))
   const [json] = await runCommand('lab', ['order', '--json'], {})
   assertMatch(t, JSON.parse(json!), { name: 'order', steps: [{ findings: { 0: { rows: [{}, {}, {}] } } }, {}, {}] })
 })

@@ -50,9 +50,9 @@ t.test('every step links to an existing console page', async (t) => {
   const pages = [...source.matchAll(/\{ name: '([\w-]+)'/g)].map(([, name]) => name!)
   for (const lab of labs) {
     const steps = lab.steps({ cluster: { topic: () => {} } } as unknown as Stage)
-    const strange = steps.flatMap(({ look }) =>
+    const brokenLinks = steps.flatMap(({ look }) =>
       look === undefined || pages.includes(look.split(/[/?]/)[0]!) ? [] : look,
     )
-    t.strictSame(strange, [], lab.name)
+    t.strictSame(brokenLinks, [], lab.name)
   }
 })

@@ -29,7 +29,7 @@ const lab = (holds: boolean): Lab => ({
   ],
 })
 
-async function told(example: Lab): Promise<{ lines: string[]; error: unknown; pauses: number }> {
+async function narrate(example: Lab): Promise<{ lines: string[]; error: unknown; pauses: number }> {
   const lines: string[] = []
   let pauses = 0
   const enter = async () => {
@@ -41,7 +41,7 @@ async function told(example: Lab): Promise<{ lines: string[]; error: unknown; pa
 }
 
 t.test('a lab prints its steps and findings and pauses after each step', async (t) => {
-  const { lines, error, pauses } = await told(lab(true))
+  const { lines, error, pauses } = await narrate(lab(true))
   t.equal(error, undefined)
   t.equal(pauses, 2)
   t.equal(lines[0], 'An example')
@@ -56,7 +56,7 @@ t.test('a lab prints its steps and findings and pauses after each step', async (
 })
 
 t.test('a failed claim stops the lab after that step', async (t) => {
-  const { lines, error, pauses } = await told(lab(false))
+  const { lines, error, pauses } = await narrate(lab(false))
   t.type(error, LabFailure)
   t.match((error as Error).message, 'lab example: check failed: There is one record.')
   t.ok(lines.includes('  ✗ There is one record.'))

@@ -14,14 +14,14 @@ export function optionsOf(
   disk: MemoryDisk,
   properties: Record<string, string> = {},
 ): ServerOptions {
-  const ofNode = nodeProperties(new Map(), {
+  const defaults = nodeProperties(new Map(), {
     disk,
     directories: [DIRECTORY],
     host: '127.0.0.1',
     port: 0,
   })
   return {
-    properties: new Map([...ofNode, ...Object.entries(properties)]),
+    properties: new Map([...defaults, ...Object.entries(properties)]),
     disk,
     network: systemNetwork,
     clocks: systemClocks,

@@ -58,7 +58,7 @@ t.test('a full disk is reported to producers and the owner, and the broker close
   }
   t.equal(codes[0], ErrorCode.NONE)
   t.equal(codes.at(-1), ErrorCode.KAFKA_STORAGE_ERROR)
-  await until(() => fault, 'the owner to be told')
+  await until(() => fault, 'the owner to be notified')
   t.match(fault, { message: /directories have failed/ })
   client.close()
   await server.close()
@@ -156,11 +156,11 @@ t.test('topics are spread over several directories', async (t) => {
   client.close()
   await server.close()
   t.ok(disk.stat('/a/meta.properties') && disk.stat('/b/meta.properties'))
-  const again = await BrokerServer.start(optionsOf(disk, { 'log.dirs': '/a,/b' }))
-  const second = clientOf(again)
-  t.equal(await produce(second, 10), ErrorCode.NONE, 'and found again')
+  const restarted = await BrokerServer.start(optionsOf(disk, { 'log.dirs': '/a,/b' }))
+  const second = clientOf(restarted)
+  t.equal(await produce(second, 10), ErrorCode.NONE, 'the partition is found after a restart')
   second.close()
-  await again.close()
+  await restarted.close()
 })
 
 t.test('threads stay available to the cleaner until the logs are closed', async (t) => {
@@ -210,6 +210,6 @@ t.test('a directory of the oldest metadata.version is served', async (t) => {
   const directoryId = server.services.logs.directories[0]?.directoryId
   await until(
     () => directories().every(([id]) => id === directoryId) && metadata.controllers.has(1),
-    'the cluster to know the directories and the controller, too',
+    'the directories and the controller to be registered',
   )
 })

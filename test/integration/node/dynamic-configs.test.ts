@@ -28,7 +28,7 @@ interface Produced {
 }
 
 /** A running broker with a topic that has been written to, so that its log is open. */
-class Running {
+class BrokerFixture {
   readonly disk = new MemoryDisk(64 * MEGABYTE)
   #server: BrokerServer | undefined
   #client: WireClient | undefined
@@ -53,7 +53,7 @@ class Running {
       onFault: (error) => t.fail(error.message),
     })
     this.#client = new WireClient('127.0.0.1', this.#server.endpoints[0]!.port)
-    await this.#ask(ApiKey.CreateTopics, 7, {
+    await this.#request(ApiKey.CreateTopics, 7, {
       topics: [
         { name: TOPIC, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] },
       ],
@@ -75,7 +75,7 @@ class Running {
       configOperation: 0,
       value,
     }))
-    const { responses } = await this.#ask<{ responses: object[] }>(
+    const { responses } = await this.#request<{ responses: object[] }>(
       ApiKey.IncrementalAlterConfigs,
       1,
       { resources: [{ resourceType, resourceName, configs }], validateOnly: false },
@@ -87,16 +87,16 @@ class Running {
     return this.set(ConfigResourceType.TOPIC, TOPIC, settings)
   }
 
-  /** Sets what holds for all brokers. */
+  /** Sets cluster-wide broker defaults. */
   setBrokers(settings: Settings): Promise<void> {
     return this.set(ConfigResourceType.BROKER, '', settings)
   }
 
-  async produce(of: { bytes?: number; key?: Buffer | null; ageMs?: number }): Promise<Produced> {
-    const { bytes = 10, key = Buffer.from('k'), ageMs = 0 } = of
+  async produce(options: { bytes?: number; key?: Buffer | null; ageMs?: number }): Promise<Produced> {
+    const { bytes = 10, key = Buffer.from('k'), ageMs = 0 } = options
     const timestamp = systemClocks.logical.now() - ageMs
     const records = buildBatch({ records: [{ key, value: Buffer.alloc(bytes), timestamp }] })
-    const { responses } = await this.#ask<{ responses: { partitionResponses: Produced[] }[] }>(
+    const { responses } = await this.#request<{ responses: { partitionResponses: Produced[] }[] }>(
       ApiKey.Produce,
       9,
       {
@@ -109,13 +109,13 @@ class Running {
     return responses[0]!.partitionResponses[0]!
   }
 
-  async codeOf(of: Parameters<Running['produce']>[0]): Promise<number> {
-    return (await this.produce(of)).errorCode
+  async produceErrorCode(options: Parameters<BrokerFixture['produce']>[0]): Promise<number> {
+    return (await this.produce(options)).errorCode
   }
 
-  /** @param timestamp -1 for the end, -2 for the begin */
+  /** @param timestamp -1 for the latest offset, -2 for the earliest */
   async offset(timestamp: bigint): Promise<number> {
-    const { topics } = await this.#ask<{ topics: { partitions: { offset: number }[] }[] }>(
+    const { topics } = await this.#request<{ topics: { partitions: { offset: number }[] }[] }>(
       ApiKey.ListOffsets,
       5,
       {
@@ -132,7 +132,7 @@ class Running {
     return names.filter((name) => name.endsWith('.log')).length
   }
 
-  /** The last batch on the log. */
+  /** Returns the compression type of the last batch in the log. */
   lastCompression(): number {
     const log = this.disk.readFile(`/data/${TOPIC}-0/00000000000000000000.log`)!
     let at = 0
@@ -140,7 +140,7 @@ class Running {
     return compressionType(log, at)
   }
 
-  async #ask<T>(apiKey: number, version: number, body: object): Promise<T> {
+  async #request<T>(apiKey: number, version: number, body: object): Promise<T> {
     const response = await this.#client!.send(apiKey, version, body)
     if (response.kind !== 'response') throw new Error(response.kind)
     return response.body as T
@@ -148,16 +148,16 @@ class Running {
 }
 
 t.test('a topic config change applies to its open log immediately', async (t) => {
-  const broker = await new Running().start({ 'log.retention.check.interval.ms': '20' })
+  const broker = await new BrokerFixture().start({ 'log.retention.check.interval.ms': '20' })
   t.teardown(() => broker.close())
 
   await broker.setTopic({ 'max.message.bytes': '1000' })
-  t.equal(await broker.codeOf({ bytes: 2000 }), ErrorCode.MESSAGE_TOO_LARGE)
+  t.equal(await broker.produceErrorCode({ bytes: 2000 }), ErrorCode.MESSAGE_TOO_LARGE)
   await broker.setTopic({ 'max.message.bytes': String(2 * MEGABYTE) })
-  t.equal(await broker.codeOf({ bytes: 2000 }), ErrorCode.NONE)
+  t.equal(await broker.produceErrorCode({ bytes: 2000 }), ErrorCode.NONE)
 
   await broker.setTopic({ 'message.timestamp.before.max.ms': '1000' })
-  t.equal(await broker.codeOf({ ageMs: DAY_MS }), ErrorCode.INVALID_TIMESTAMP)
+  t.equal(await broker.produceErrorCode({ ageMs: DAY_MS }), ErrorCode.INVALID_TIMESTAMP)
   await broker.setTopic({ 'message.timestamp.type': 'LogAppendTime' })
   const { errorCode, logAppendTimeMs } = await broker.produce({ ageMs: DAY_MS })
   t.equal(errorCode, ErrorCode.NONE)
@@ -165,21 +165,21 @@ t.test('a topic config change applies to its open log immediately', async (t) =>
 
   for (const type of ['gzip', 'snappy', 'lz4', 'zstd'] as const) {
     await broker.setTopic({ 'compression.type': type })
-    t.equal(await broker.codeOf({ bytes: 1000 }), ErrorCode.NONE)
+    t.equal(await broker.produceErrorCode({ bytes: 1000 }), ErrorCode.NONE)
     const name = type.toUpperCase() as Uppercase<typeof type>
     t.equal(broker.lastCompression(), CompressionType[name], type)
   }
   await broker.setTopic({ 'compression.type': 'producer' })
 
   await broker.setTopic({ 'cleanup.policy': 'compact' })
-  t.equal(await broker.codeOf({ key: null }), ErrorCode.INVALID_RECORD)
+  t.equal(await broker.produceErrorCode({ key: null }), ErrorCode.INVALID_RECORD)
   await broker.setTopic({ 'cleanup.policy': 'delete' })
-  t.equal(await broker.codeOf({ key: null }), ErrorCode.NONE)
+  t.equal(await broker.produceErrorCode({ key: null }), ErrorCode.NONE)
 
   await broker.setTopic({ 'segment.bytes': String(MEGABYTE) })
   const { segments } = broker
-  for (let i = 0; i < 3; i++) t.equal(await broker.codeOf({ bytes: 600_000 }), ErrorCode.NONE)
-  t.ok(broker.segments >= segments + 2, 'segments end earlier')
+  for (let i = 0; i < 3; i++) t.equal(await broker.produceErrorCode({ bytes: 600_000 }), ErrorCode.NONE)
+  t.ok(broker.segments >= segments + 2, 'segments roll earlier')
 
   t.equal(await broker.offset(-2n), 0)
   await broker.setTopic({ 'retention.bytes': '1' })
@@ -190,19 +190,19 @@ t.test('a topic config change applies to its open log immediately', async (t) =>
 })
 
 t.test('a broker default applies to open logs without an override', async (t) => {
-  const broker = await new Running().start({ 'log.retention.check.interval.ms': '20' })
+  const broker = await new BrokerFixture().start({ 'log.retention.check.interval.ms': '20' })
   t.teardown(() => broker.close())
 
   await broker.setBrokers({ 'message.max.bytes': '1000' })
-  t.equal(await broker.codeOf({ bytes: 2000 }), ErrorCode.MESSAGE_TOO_LARGE)
+  t.equal(await broker.produceErrorCode({ bytes: 2000 }), ErrorCode.MESSAGE_TOO_LARGE)
   await broker.setTopic({ 'max.message.bytes': '5000' })
-  t.equal(await broker.codeOf({ bytes: 2000 }), ErrorCode.NONE, 'the topic has the last word')
+  t.equal(await broker.produceErrorCode({ bytes: 2000 }), ErrorCode.NONE, 'the topic config takes precedence')
 
   await broker.setBrokers({ 'log.message.timestamp.type': 'LogAppendTime' })
   t.ok((await broker.produce({})).logAppendTimeMs > 0)
 
   await broker.setBrokers({ 'compression.type': 'lz4' })
-  t.equal(await broker.codeOf({ bytes: 1000 }), ErrorCode.NONE)
+  t.equal(await broker.produceErrorCode({ bytes: 1000 }), ErrorCode.NONE)
   t.equal(broker.lastCompression(), CompressionType.LZ4)
 
   t.equal(await broker.offset(-2n), 0)

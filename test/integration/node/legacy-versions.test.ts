@@ -29,10 +29,10 @@ async function clientFor(t: Teardown, config: Record<string, string> = LEGACY) {
       throw new Error(`${apiName(apiKey)} v${version}: ${response.kind}`)
     return response.body
   }
-  return { client, request: sendRequest }
+  return { client, sendRequest }
 }
 
-type Requester = Awaited<ReturnType<typeof clientFor>>['request']
+type Requester = Awaited<ReturnType<typeof clientFor>>['sendRequest']
 
 const create = (sendRequest: Requester, name: string, version = 0, configs: object[] = []) =>
   sendRequest(ApiKey.CreateTopics, version, {
@@ -98,7 +98,7 @@ async function versionsOf(sendRequest: Requester): Promise<Map<number, number[]>
 }
 
 t.test('without the option, versions removed in Kafka 4 close the connection', async (t) => {
-  const { client, request: sendRequest } = await clientFor(t, {})
+  const { client, sendRequest } = await clientFor(t, {})
   const versions = await versionsOf(sendRequest)
   for (const { key, request } of apis.values()) {
     const served = versions.get(key)
@@ -110,7 +110,7 @@ t.test('without the option, versions removed in Kafka 4 close the connection', a
 })
 
 t.test('with the option, legacy versions are advertised and served', async (t) => {
-  const { request: sendRequest } = await clientFor(t)
+  const { sendRequest } = await clientFor(t)
   const versions = await versionsOf(sendRequest)
   for (const [key, name, min] of [
     [0, 'Produce', 0],
@@ -132,7 +132,7 @@ t.test('with the option, legacy versions are advertised and served', async (t) =
 t.test(
   'message sets of both formats are stored as batches and fetched in either format',
   async (t) => {
-    const { request: sendRequest } = await clientFor(t)
+    const { sendRequest } = await clientFor(t)
     await create(sendRequest, 'pets')
     const set = (magic: 0 | 1, compression: CompressionType, ...values: string[]) =>
       writeMessageSet(
@@ -168,7 +168,7 @@ t.test(
 )
 
 t.test('invalid message sets are rejected, and an empty one appends nothing', async (t) => {
-  const { request: sendRequest } = await clientFor(t)
+  const { sendRequest } = await clientFor(t)
   await create(sendRequest, 'pets', 1, [{ name: 'max.message.bytes', value: '500' }])
   const format = { magic: 1, compression: NONE, timestampType: CREATE_TIME } as const
   const codeOf = async (records: Buffer) => (await produce(sendRequest, 2, records)).errorCode
@@ -186,7 +186,7 @@ t.test('invalid message sets are rejected, and an empty one appends nothing', as
 })
 
 t.test('a compacted topic requires keys, and LogAppendTime sets timestamps', async (t) => {
-  const { request: sendRequest } = await clientFor(t)
+  const { sendRequest } = await clientFor(t)
   await create(sendRequest, 'pets', 0, [{ name: 'message.timestamp.type', value: 'LogAppendTime' }])
   await create(sendRequest, 'kept', 0, [{ name: 'cleanup.policy', value: 'compact' }])
   const format = { magic: 0, compression: NONE, timestampType: CREATE_TIME } as const
@@ -202,25 +202,25 @@ t.test('a compacted topic requires keys, and LogAppendTime sets timestamps', asy
 })
 
 t.test('an oversized message is returned partially, so that the client fetches more', async (t) => {
-  const { request: sendRequest } = await clientFor(t)
+  const { sendRequest } = await clientFor(t)
   await create(sendRequest, 'pets')
   await produce(
     sendRequest,
     3,
     buildBatch({ records: [{ value: Buffer.alloc(500), timestamp: TIME }] }),
   )
-  const little = { partitionMaxBytes: 100 }
+  const smallLimit = { partitionMaxBytes: 100 }
   for (const version of [0, 1, 2]) {
-    const { records } = await fetch(sendRequest, version, little)
+    const { records } = await fetch(sendRequest, version, smallLimit)
     t.equal(records.length, 12)
     t.ok(records.readInt32BE(8) > 500)
   }
-  const whole = await fetch(sendRequest, 3, little, { maxBytes: 100 })
-  t.equal([...messagesOf(whole.records)].length, 1, 'from version 3 on it comes whole')
+  const whole = await fetch(sendRequest, 3, smallLimit, { maxBytes: 100 })
+  t.equal([...messagesOf(whole.records)].length, 1, 'version 3 returns the complete message')
 })
 
 t.test('zstd batches cannot be sent to legacy clients', async (t) => {
-  const { request: sendRequest } = await clientFor(t)
+  const { sendRequest } = await clientFor(t)
   await create(sendRequest, 'pets')
   const compression = CompressionType.ZSTD
   const zstd = buildBatch({ records: [{ value: Buffer.alloc(500), timestamp: TIME }], compression })
@@ -232,7 +232,7 @@ t.test('zstd batches cannot be sent to legacy clients', async (t) => {
 })
 
 t.test('legacy ListOffsets returns segment offsets', async (t) => {
-  const { request: sendRequest } = await clientFor(t)
+  const { sendRequest } = await clientFor(t)
   await create(sendRequest, 'pets', 0, [{ name: 'segment.bytes', value: '1048576' }])
   const list = async (timestamp: bigint, maxNumOffsets: number, name = 'pets') => {
     const { topics } = await sendRequest(ApiKey.ListOffsets, 0, {
@@ -255,7 +255,7 @@ t.test('legacy ListOffsets returns segment offsets', async (t) => {
 })
 
 t.test('legacy versions commit and fetch group offsets', async (t) => {
-  const { request: sendRequest } = await clientFor(t)
+  const { sendRequest } = await clientFor(t)
   await create(sendRequest, 'pets')
   await until(async () => {
     const { errorCode } = await sendRequest(ApiKey.FindCoordinator, 0, { key: 'g' })
@@ -296,7 +296,7 @@ t.test('legacy versions commit and fetch group offsets', async (t) => {
 })
 
 t.test('legacy versions serve topics, configs, directories and epochs', async (t) => {
-  const { request: sendRequest } = await clientFor(t)
+  const { sendRequest } = await clientFor(t)
   for (const version of [0, 1]) {
     const { topics } = await create(sendRequest, `pets-${version}`, version, [
       { name: 'retention.ms', value: '5' },

@@ -18,8 +18,8 @@ import { WireClient } from '../../support/wire-client.js'
 
 const TOPIC = 'spread'
 
-/** A disk of which what lies under one path can fail. */
-class TwoDisks extends MemoryDisk {
+/** A disk that fails I/O under the path prefix `failing`. */
+class FailingDisk extends MemoryDisk {
   failing: string | undefined
 
   #check(path: string): void {
@@ -61,14 +61,14 @@ class TwoDisks extends MemoryDisk {
   }
 }
 
-interface PartitionSeen {
+interface PartitionInfo {
   readonly partitionIndex: number
   readonly errorCode: number
   readonly leaderId: number
   readonly offlineReplicas: readonly number[]
 }
 
-interface DirectorySeen {
+interface DirectoryInfo {
   readonly logDir: string
 }
 
@@ -80,7 +80,7 @@ class Broker {
 
   /** @param settings may change from one start to the next */
   constructor(
-    readonly disk: TwoDisks,
+    readonly disk: FailingDisk,
     readonly settings = new Map<string, string>(),
   ) {}
 
@@ -112,7 +112,7 @@ class Broker {
     await this.#server?.close()
   }
 
-  /** How many of its directories the cluster knows. */
+  /** The number of directories in the broker's registration. */
   get registeredDirectories(): number {
     const { metadata, nodeId } = this.#server!.services
     return metadata.brokers.get(nodeId)!.directories.length
@@ -124,8 +124,8 @@ class Broker {
     return response.body as T
   }
 
-  async partitions(): Promise<PartitionSeen[]> {
-    const { topics } = await this.request<{ topics: { partitions: PartitionSeen[] }[] }>(
+  async partitions(): Promise<PartitionInfo[]> {
+    const { topics } = await this.request<{ topics: { partitions: PartitionInfo[] }[] }>(
       ApiKey.Metadata,
       9,
       { topics: [{ name: TOPIC }], allowAutoTopicCreation: false },
@@ -146,7 +146,7 @@ class Broker {
     return responses[0]!.partitionResponses[0]!.errorCode
   }
 
-  /** Where a partition ends; an error code where it can't be told. */
+  /** Returns the end offset of a partition, or an error code. */
   async endOf(partitionIndex: number): Promise<{ errorCode: number; offset: number }> {
     const { topics } = await this.request<{
       topics: { partitions: { errorCode: number; offset: number }[] }[]
@@ -167,7 +167,7 @@ class Broker {
   }
 
   async move(partition: number, path: string): Promise<number> {
-    const { results } = await this.request<{ results: { partitions: PartitionSeen[] }[] }>(
+    const { results } = await this.request<{ results: { partitions: PartitionInfo[] }[] }>(
       ApiKey.AlterReplicaLogDirs,
       2,
       { dirs: [{ path, topics: [{ name: TOPIC, partitions: [partition] }] }] },
@@ -178,7 +178,7 @@ class Broker {
   /** Returns the partitions in each directory, according to DescribeLogDirs. */
   async placement(): Promise<number[][]> {
     const { results } = await this.request<{
-      results: { topics: { partitions: PartitionSeen[] }[] }[]
+      results: { topics: { partitions: PartitionInfo[] }[] }[]
     }>(ApiKey.DescribeLogDirs, 4, { topics: null })
     return results.map(
       ({ topics }) => topics[0]?.partitions.map((each) => each.partitionIndex) ?? [],
@@ -212,34 +212,34 @@ class Broker {
   }
 }
 
-/** A broker with a record in each directory, and which partition is where. */
-async function started(disk: TwoDisks, settings?: Map<string, string>) {
+/** Starts a broker with one record in each directory, and returns the partition in each. */
+async function startWithRecords(disk: FailingDisk, settings?: Map<string, string>) {
   const broker = await new Broker(disk, settings).start()
   await broker.createTopic(2)
   for (const index of [0, 1]) t.equal(await broker.produce(index), ErrorCode.NONE)
   return { broker, inA: broker.partitionIn('/a'), inB: broker.partitionIn('/b') }
 }
 
-const isOffline = ({ leaderId, offlineReplicas, errorCode }: PartitionSeen): boolean =>
+const isOffline = ({ leaderId, offlineReplicas, errorCode }: PartitionInfo): boolean =>
   leaderId === -1 && offlineReplicas.length === 1 && errorCode === ErrorCode.LEADER_NOT_AVAILABLE
 
 t.test('a directory failure affects only its own partitions', async (t) => {
-  const { broker, inA, inB } = await started(new TwoDisks(64 * 1024 * 1024))
+  const { broker, inA, inB } = await startWithRecords(new FailingDisk(64 * 1024 * 1024))
   broker.disk.failing = '/b'
   t.equal(await broker.produce(inB), ErrorCode.KAFKA_STORAGE_ERROR)
-  await until(async () => isOffline((await broker.partitions())[inB]!), 'clients to be told')
+  await until(async () => isOffline((await broker.partitions())[inB]!), 'the partition to be offline')
   assertMatch(t, (await broker.partitions())[inA], {
     errorCode: 0,
     leaderId: 1,
     offlineReplicas: [],
   })
   t.equal(await broker.produce(inA), ErrorCode.NONE)
-  t.strictSame(broker.faults, [], 'the broker goes on')
+  t.strictSame(broker.faults, [], 'the broker keeps running')
   await broker.close()
 })
 
 t.test('starting without a directory does not recreate its logs', async (t) => {
-  const { broker, inA, inB } = await started(new TwoDisks(64 * 1024 * 1024))
+  const { broker, inA, inB } = await startWithRecords(new FailingDisk(64 * 1024 * 1024))
   await broker.close()
   broker.disk.failing = '/b'
   await broker.start()
@@ -250,14 +250,14 @@ t.test('starting without a directory does not recreate its logs', async (t) => {
   await broker.close()
   broker.disk.failing = undefined
   await broker.start()
-  t.match(await broker.endOf(inB), { errorCode: 0, offset: 1 }, 'and is back with its directory')
+  t.match(await broker.endOf(inB), { errorCode: 0, offset: 1 }, 'the log returns with its directory')
   t.match(await broker.endOf(inA), { errorCode: 0, offset: 2 })
   t.equal(await broker.produce(inB), ErrorCode.NONE)
   await broker.close()
 })
 
 t.test('a directory that returns empty is a new directory without the old logs', async (t) => {
-  const { broker, inA, inB } = await started(new TwoDisks(64 * 1024 * 1024))
+  const { broker, inA, inB } = await startWithRecords(new FailingDisk(64 * 1024 * 1024))
   await broker.close()
   broker.disk.remove('/b')
   await broker.start()
@@ -269,7 +269,7 @@ t.test('a directory that returns empty is a new directory without the old logs',
 })
 
 t.test('a new partition gets its directory before its first use', async (t) => {
-  const broker = await new Broker(new TwoDisks(64 * 1024 * 1024)).start()
+  const broker = await new Broker(new FailingDisk(64 * 1024 * 1024)).start()
   t.teardown(() => broker.close())
   t.equal(await broker.move(0, '/b'), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
   await broker.createTopic(4)
@@ -287,7 +287,7 @@ t.test('a new partition gets its directory before its first use', async (t) => {
 
 /** Returns a stopped broker whose partition 1 has two records in `/b`, and `/old` with a copy of the first. */
 async function withOldCopy(t: Teardown): Promise<Broker> {
-  const { broker } = await started(new TwoDisks(64 * 1024 * 1024))
+  const { broker } = await startWithRecords(new FailingDisk(64 * 1024 * 1024))
   t.teardown(() => broker.close())
   broker.disk.copyLog('/b/spread-1', '/old')
   await broker.produce(1)
@@ -312,7 +312,7 @@ for (const file of ['meta.properties', 'spread-1/partition.metadata', 'spread-1/
 }
 
 t.test('a copy in the assigned directory waits for its offline source', async (t) => {
-  const { broker } = await started(new TwoDisks(64 * 1024 * 1024))
+  const { broker } = await startWithRecords(new FailingDisk(64 * 1024 * 1024))
   t.teardown(() => broker.close())
   broker.disk.copyLog('/a/spread-0', '/a/spread-0.0123-future')
   await broker.produce(0)
@@ -366,7 +366,7 @@ t.test('a returning directory may hold a topic that has been recreated', async (
 })
 
 t.test('the first append does not overwrite a log that was copied to its path', async (t) => {
-  const broker = await new Broker(new TwoDisks(64 * 1024 * 1024)).start()
+  const broker = await new Broker(new FailingDisk(64 * 1024 * 1024)).start()
   t.teardown(() => broker.close())
   await broker.createTopic(2)
   await broker.produce(0)
@@ -377,11 +377,11 @@ t.test('the first append does not overwrite a log that was copied to its path', 
 
 t.test('the metadata log can have its own directory', async (t) => {
   const withMetadata = new Map([['metadata.log.dir', '/meta']])
-  const startedSo = () => started(new TwoDisks(64 * 1024 * 1024), new Map(withMetadata))
+  const startWithMetadataDir = () => startWithRecords(new FailingDisk(64 * 1024 * 1024), new Map(withMetadata))
 
   t.test("the metadata directory is not one of the broker's log directories", async (t) => {
-    const { broker, inA } = await startedSo()
-    const { results } = await broker.request<{ results: DirectorySeen[] }>(
+    const { broker, inA } = await startWithMetadataDir()
+    const { results } = await broker.request<{ results: DirectoryInfo[] }>(
       ApiKey.DescribeLogDirs,
       4,
       {
@@ -394,21 +394,21 @@ t.test('the metadata log can have its own directory', async (t) => {
     t.notOk(broker.disk.stat('/a/__cluster_metadata-0'))
     await broker.close()
     await broker.start()
-    t.match(await broker.endOf(inA), { errorCode: 0, offset: 1 }, 'and is found again')
+    t.match(await broker.endOf(inA), { errorCode: 0, offset: 1 }, 'the data survives a restart')
     await broker.close()
   })
 
   t.test('a failed metadata directory is fatal', async (t) => {
-    const { broker } = await startedSo()
+    const { broker } = await startWithMetadataDir()
     broker.disk.failing = '/meta'
-    await until(() => broker.faults[0], 'its owner to be told')
+    await until(() => broker.faults[0], 'its owner to be notified')
     assertMatch(t, broker.faults, [{ message: 'The metadata log directory /meta has failed' }])
     await broker.close()
     await t.rejects(broker.start(), { message: /^\/meta can't be used: .*I\/O error/ })
   })
 
   t.test('startup fails if partitions exist but the metadata log is missing', async (t) => {
-    const { broker, inA } = await startedSo()
+    const { broker, inA } = await startWithMetadataDir()
     await broker.close()
     broker.settings.set('metadata.log.dir', '/new')
     await t.rejects(broker.start(), {
@@ -421,7 +421,7 @@ t.test('the metadata log can have its own directory', async (t) => {
   })
 
   t.test('startup fails if the metadata log is outside metadata.log.dir', async (t) => {
-    const { broker, inA } = await started(new TwoDisks(64 * 1024 * 1024), new Map())
+    const { broker, inA } = await startWithRecords(new FailingDisk(64 * 1024 * 1024), new Map())
     await broker.close()
     broker.settings.set('metadata.log.dir', '/meta')
     await t.rejects(broker.start(), {

@@ -21,10 +21,10 @@ const POISON = 0xdb
 const TOPIC = 'produced'
 const PRODUCERS = 6
 const BATCHES = 40
-/** Of the values: in one read, in several, compressed in another thread. */
+/** Value sizes that cover one socket read, several reads, and decompression in a worker thread. */
 const SIZES = [10, 3000, 5000, 20_000, 90_000, 700_000]
 
-/** Writes each batch later than it was asked to, as it is by then. */
+/** Delays each write, so that a buffer that is released too early corrupts the log. */
 class SlowDisk extends MemoryDisk {
   override open(path: string, options?: { readonly create?: boolean }): DiskFile {
     const file = super.open(path, options)
@@ -35,31 +35,31 @@ class SlowDisk extends MemoryDisk {
   }
 }
 
-/** Whoever looks at a request's bytes after they were given back sees poison. */
-function poisonWhatIsGivenBack(): { readonly reused: number; end(): void } {
+/** Overwrites released buffers to expose any use after release. */
+function poisonReleasedBuffers(): { readonly reused: number; end(): void } {
   const { allocate, release } = BufferPool.prototype
   const idle = new Set<ArrayBufferLike>()
-  const seen = { reused: 0, end: () => Object.assign(BufferPool.prototype, { allocate, release }) }
+  const stats = { reused: 0, end: () => Object.assign(BufferPool.prototype, { allocate, release }) }
   BufferPool.prototype.allocate = function (bytes) {
     const taken = allocate.call(this, bytes)
-    if (idle.delete(taken.buffer)) seen.reused++
+    if (idle.delete(taken.buffer)) stats.reused++
     return taken
   }
   BufferPool.prototype.release = function (frame) {
-    if (idle.has(frame.buffer)) throw new Error('given back twice')
+    if (idle.has(frame.buffer)) throw new Error('buffer released twice')
     frame.fill(POISON)
     const before = this.idleBytes
     release.call(this, frame)
     if (this.idleBytes > before) idle.add(frame.buffer)
   }
-  return seen
+  return stats
 }
 
-const valueBy = (producer: number, index: number, bytes: number): Buffer =>
+const expectedValue = (producer: number, index: number, bytes: number): Buffer =>
   Buffer.alloc(bytes, `${producer}:${index} `)
 
 function produceFrame(random: Random, producer: number, index: number): Buffer {
-  const value = valueBy(producer, index, SIZES[random.int(SIZES.length)]!)
+  const value = expectedValue(producer, index, SIZES[random.int(SIZES.length)]!)
   const compression = [CompressionType.NONE, CompressionType.NONE, CompressionType.GZIP][
     random.int(3)
   ]!
@@ -78,8 +78,7 @@ function produceFrame(random: Random, producer: number, index: number): Buffer {
   })
 }
 
-/** The values that are on a log. */
-function writtenTo(disk: MemoryDisk, partition: number): Buffer[] {
+function valuesInLog(disk: MemoryDisk, partition: number): Buffer[] {
   const log = disk.readFile(`${DIRECTORY}/${TOPIC}-${partition}/${'0'.repeat(20)}.log`)!
   const values: Buffer[] = []
   for (let at = 0; at < log.length; at += batchSize(log, at)) {
@@ -90,7 +89,7 @@ function writtenTo(disk: MemoryDisk, partition: number): Buffer[] {
 }
 
 t.test('a request buffer is reused only after its bytes are in the log', async (t) => {
-  const poison = poisonWhatIsGivenBack()
+  const poison = poisonReleasedBuffers()
   t.teardown(poison.end)
   const disk = new SlowDisk(2 ** 30)
   const server = await BrokerServer.start(optionsOf(disk, { 'num.partitions': `${PRODUCERS}` }))
@@ -110,18 +109,18 @@ t.test('a request buffer is reused only after its bytes are in the log', async (
     }),
   )
   const [leaving, ...staying] = producers
-  await until(() => leaving!.frames.length > 5, 'some answers')
+  await until(() => leaving!.frames.length > 5, 'some responses')
   leaving!.socket.resetAndDestroy()
-  for (const client of staying) await until(() => client.frames.length === BATCHES, 'all answers')
+  for (const client of staying) await until(() => client.frames.length === BATCHES, 'all responses')
   for (const client of staying) client.close()
   await until(() => server.sockets.connectionCount === 0, 'the end')
 
   for (let producer = 0; producer < PRODUCERS; producer++) {
-    const values = writtenTo(disk, producer)
+    const values = valuesInLog(disk, producer)
     if (producer > 0) t.equal(values.length, BATCHES)
-    const isRight = (value: Buffer, index: number) =>
-      value.equals(valueBy(producer, index, value.length))
-    t.ok(values.every(isRight), `of producer ${producer}, in order`)
+    const isExpected = (value: Buffer, index: number) =>
+      value.equals(expectedValue(producer, index, value.length))
+    t.ok(values.every(isExpected), `the values of producer ${producer} are in order`)
   }
-  t.ok(poison.reused > BATCHES, `memory was used again ${poison.reused} times`)
+  t.ok(poison.reused > BATCHES, `memory was reused ${poison.reused} times`)
 })

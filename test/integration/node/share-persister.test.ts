@@ -11,13 +11,13 @@ import { MetadataRequest, MetadataResponse } from '../../../src/protocol/schema/
 import { assertMatch } from '../../support/assert-match.js'
 import { bootstrapFor } from '../../support/bootstrap.js'
 
-/** What a broker elsewhere in the cluster has, whose one coordinator is the broker at `bootstrap`. */
-async function elsewhere(bootstrap: string) {
+/** Creates the persister of a second broker, whose share coordinator is at `bootstrap`. */
+async function remotePersister(bootstrap: string) {
   const [host, port] = bootstrap.split(':') as [string, string]
   const client = new SocketTransport(
     {
-      ...{ network: systemNetwork, clock: systemClock, random: systemRandom },
-      ...{ clientId: 'broker-2', requestTimeoutMs: 10_000 },
+       network: systemNetwork, clock: systemClock, random: systemRandom,
+       clientId: 'broker-2', requestTimeoutMs: 10_000,
     },
     { host, port: Number(port) },
   )
@@ -37,7 +37,7 @@ async function elsewhere(bootstrap: string) {
     } as never,
     own: { partitionFor: () => 0 } as never,
     brokers: { to: () => client },
-    createTopic: () => Promise.reject(new Error('it is there')),
+    createTopic: () => Promise.reject(new Error('the topic already exists')),
     clock: systemClock,
     logger: silentLogger,
   })
@@ -50,23 +50,23 @@ async function elsewhere(bootstrap: string) {
 
 t.test('share group state is persisted by its coordinating broker', async (t) => {
   const config = { 'share.coordinator.state.topic.num.partitions': '1' }
-  const { persister, topicId, close } = await elsewhere(await bootstrapFor(t, config))
+  const { persister, topicId, close } = await remotePersister(await bootstrapFor(t, config))
   t.teardown(close)
   const pets = { topicId, partition: 0 }
   const { NONE, FENCED_LEADER_EPOCH } = ErrorCode
-  const begun = await persister.initialize('g', [{ ...pets, stateEpoch: 1, startOffset: 5 }])
-  assertMatch(t, begun, [{ ...pets, errorCode: NONE }])
+  const initialized = await persister.initialize('g', [{ ...pets, stateEpoch: 1, startOffset: 5 }])
+  assertMatch(t, initialized, [{ ...pets, errorCode: NONE }])
   const read = await persister.read('g', [{ ...pets, leaderEpoch: 3 }])
   assertMatch(t, read, [
     { ...pets, errorCode: NONE, stateEpoch: 1, startOffset: 5, stateBatches: [] },
   ])
   const stateBatches = [{ firstOffset: 6, lastOffset: 8, deliveryState: 2, deliveryCount: 1 }]
   const change = { ...pets, stateEpoch: 1, startOffset: 5, deliveryCompleteCount: 3, stateBatches }
-  const [late, written] = await Promise.all([
+  const [stale, written] = await Promise.all([
     persister.write('g', [{ ...change, leaderEpoch: 2 }]),
     persister.write('g', [{ ...change, leaderEpoch: 3 }]),
   ])
-  assertMatch(t, [late, written], [[{ errorCode: FENCED_LEADER_EPOCH }], [{ errorCode: NONE }]])
+  assertMatch(t, [stale, written], [[{ errorCode: FENCED_LEADER_EPOCH }], [{ errorCode: NONE }]])
   assertMatch(t, await persister.read('g', [{ ...pets, leaderEpoch: 3 }]), [{ stateBatches }])
   assertMatch(t, await persister.readSummary('g', [pets]), [
     { errorCode: NONE, leaderEpoch: 3, startOffset: 5, deliveryCompleteCount: 3 },

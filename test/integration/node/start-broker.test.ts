@@ -58,8 +58,8 @@ t.test('concurrently started brokers form separate clusters', async (t) => {
   const found = await Promise.all(brokers.map((each) => topicsOf(each.bootstrapServers)))
   t.strictSame(found, [['mine: 1'], ['mine: 2'], ['mine: 3'], ['mine: 4'], ['mine: 5']])
   await brokers[0]!.close()
-  await t.rejects(topicsOf(brokers[0]!.bootstrapServers), 'the first is gone')
-  t.strictSame(await topicsOf(brokers[1]!.bootstrapServers), ['mine: 2'], 'and no other')
+  await t.rejects(topicsOf(brokers[0]!.bootstrapServers), 'the first broker is closed')
+  t.strictSame(await topicsOf(brokers[1]!.bootstrapServers), ['mine: 2'], 'the others keep running')
   await Promise.all(brokers.map((broker) => broker.close()))
 })
 
@@ -82,7 +82,7 @@ t.test('a lone listener is accepted, and a misspelled config name causes a warni
 
 t.test("if the host name does not resolve, the connection's address is advertised", async (t) => {
   const { hostname } = os
-  // No name by its form: nobody is asked for its address.
+  // A malformed name fails without a DNS query.
   os.hostname = () => 'no..where'
   t.teardown(() => {
     os.hostname = hostname
@@ -146,7 +146,7 @@ t.test('a data directory persists its data', async (t) => {
   const directory = join(temporaryDirectory(t), 'Data, new')
   const first = await startBroker({ directory })
   await createTopic(first.bootstrapServers, 'kept')
-  await t.rejects(startBroker({ directory }), /in use by another/, 'it has one user at a time')
+  await t.rejects(startBroker({ directory }), /in use by another/, 'the directory is locked')
   await first.close()
   const second = await startBroker({ directory })
   t.equal(second.clusterId, first.clusterId)

@@ -32,7 +32,7 @@ import { until } from '../../support/until.js'
 const MEGABYTE = 1024 * 1024
 const HOSTS = ['127.0.0.1', 'localhost']
 const authority = Authority.create()
-const anybody = createSecureContext({ ca: authority.certificate })
+const anonymous = createSecureContext({ ca: authority.certificate })
 const other = authority.forServer(HOSTS)
 const pem = ({ key, certificate }: Identity) => `${key}${certificate}`
 const trust = {
@@ -45,13 +45,13 @@ const inline = ({ key, certificate }: Identity) => ({
   'ssl.keystore.certificate.chain': certificate,
 })
 
-/** A node with a listener that speaks TLS; it notes who asks, and what its log says. */
-async function node(t: Teardown, settings: Record<string, string>) {
+/** Starts a node with a TLS listener, and records its request principals and log entries. */
+async function startNode(t: Teardown, settings: Record<string, string>) {
   const disk = new MemoryDisk(16 * MEGABYTE)
   const principals: string[] = []
   const logged: string[] = []
-  const note = (fields: object) => logged.push(JSON.stringify(fields))
-  const logger: Logger = { ...silentLogger, info: note, warn: note, error: note }
+  const log = (fields: object) => logged.push(JSON.stringify(fields))
+  const logger: Logger = { ...silentLogger, info: log, warn: log, error: log }
   const properties = nodeProperties(new Map(), {
     disk,
     directories: ['/data'],
@@ -87,12 +87,12 @@ async function node(t: Teardown, settings: Record<string, string>) {
   const portOf = (name: string) => server.endpoints.find((each) => each.name === name)!.port
   const client = (listener: string, tls?: TlsClient) => {
     const options = { network: systemNetwork, clock: systemClock, random: systemRandom }
-    const made = new SocketTransport(
+    const transport = new SocketTransport(
       { ...options, clientId: 'test', requestTimeoutMs: 10_000, ...(tls && { security: { tls } }) },
       { host: '127.0.0.1', port: portOf(listener) },
     )
-    t.teardown(() => made.close())
-    return made
+    t.teardown(() => transport.close())
+    return transport
   }
   return { server, principals, logged, portOf, client }
 }
@@ -104,8 +104,8 @@ const clientTls = ({ key, certificate }: Identity): TlsClient => ({
 const request = (client: SocketTransport) =>
   client.send(MetadataRequest, MetadataResponse, LATEST_VERSION, { topics: [] })
 
-/** Hosts and owner of the certificate that a port shows. */
-function shown(port: number): Promise<{ readonly owner: string; readonly hosts: string }> {
+/** Returns the subject and alternative names of a listener's certificate. */
+function serverCertificate(port: number): Promise<{ readonly owner: string; readonly hosts: string }> {
   return new Promise((resolve, reject) => {
     const socket = connect({ port, host: '127.0.0.1', ca: authority.certificate }, () => {
       const { subject, subjectAltName } = socket.getPeerX509Certificate()!
@@ -117,7 +117,7 @@ function shown(port: number): Promise<{ readonly owner: string; readonly hosts: 
 }
 
 t.test('the principal of a client comes from its certificate', async (t) => {
-  const { principals, logged, client } = await node(t, {
+  const { principals, logged, client } = await startNode(t, {
     ...inline(authority.forServer(HOSTS)),
     ...trust,
     'ssl.client.auth': 'requested',
@@ -128,15 +128,15 @@ t.test('the principal of a client comes from its certificate', async (t) => {
   )
   t.match(await request(alice!), { clusterId: String })
   await request(bob!)
-  await request(client('SSL', { ...clientTls(authority.forUser('x')), context: () => anybody }))
+  await request(client('SSL', { ...clientTls(authority.forUser('x')), context: () => anonymous }))
   t.strictSame([...new Set(principals)], ['User:ALICE', 'User:CN=bob', 'User:ANONYMOUS'])
-  await t.rejects(request(carol!), 'no rule is for her')
+  await t.rejects(request(carol!), 'no mapping rule matches')
   t.match(logged.join(), /no rule for CN=carol/)
   t.notMatch(logged.join(), /PRIVATE KEY/)
 })
 
 t.test('listener-specific settings override global ones', async (t) => {
-  const { portOf } = await node(t, {
+  const { portOf } = await startNode(t, {
     listeners:
       'SSL://127.0.0.1:0,OTHER://127.0.0.1:0,PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
     'listener.security.protocol.map': 'SSL:SSL,OTHER:SSL,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT',
@@ -144,8 +144,8 @@ t.test('listener-specific settings override global ones', async (t) => {
     'listener.name.other.ssl.keystore.key': other.key,
     'listener.name.other.ssl.keystore.certificate.chain': other.certificate,
   })
-  t.match(await shown(portOf('OTHER')), { owner: 'CN=127.0.0.1' })
-  await t.rejects(shown(portOf('SSL')), { code: 'ERR_TLS_CERT_ALTNAME_INVALID' })
+  t.match(await serverCertificate(portOf('OTHER')), { owner: 'CN=127.0.0.1' })
+  await t.rejects(serverCertificate(portOf('SSL')), { code: 'ERR_TLS_CERT_ALTNAME_INVALID' })
 })
 
 t.test('a running listener reloads compatible certificates', async (t) => {
@@ -154,7 +154,7 @@ t.test('a running listener reloads compatible certificates', async (t) => {
   const path = join(directory, 'first.pem')
   const second = join(directory, 'second.pem')
   writeFileSync(path, pem(authority.forServer(HOSTS)))
-  const { client, portOf } = await node(t, {
+  const { client, portOf } = await startNode(t, {
     'ssl.keystore.type': 'PEM',
     'ssl.keystore.location': path,
   })
@@ -170,17 +170,17 @@ t.test('a running listener reloads compatible certificates', async (t) => {
     )
     return responses[0]!
   }
-  const isShown = (host: string) =>
+  const waitForCertificate = (host: string) =>
     until(
-      async () => (await shown(portOf('SSL'))).hosts.includes(host),
+      async () => (await serverCertificate(portOf('SSL'))).hosts.includes(host),
       `a certificate for ${host}`,
     )
   writeFileSync(second, pem(authority.forServer([...HOSTS, 'second.example'])))
   t.match(await alter(second), { errorCode: ErrorCode.NONE })
-  await isShown('second.example')
+  await waitForCertificate('second.example')
   writeFileSync(second, pem(authority.forServer([...HOSTS, 'second.example', 'third.example'])))
-  t.match(await alter(second), { errorCode: ErrorCode.NONE }, 'the same path with something else')
-  await isShown('third.example')
+  t.match(await alter(second), { errorCode: ErrorCode.NONE }, 'the same path with new content')
+  await waitForCertificate('third.example')
   const refusals: [content: string, message: RegExp][] = [
     [pem(authority.forServer(['localhost', '127.0.0.1'])), /DistinguishedName/],
     [pem(authority.forServer(HOSTS)), /SubjectAltNames.*ssl.allow.san.changes/],
@@ -190,13 +190,13 @@ t.test('a running listener reloads compatible certificates', async (t) => {
     writeFileSync(path, content)
     t.match(await alter(path), { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: message })
   }
-  await isShown('third.example')
+  await waitForCertificate('third.example')
 })
 
 t.test('certificate problems are reported at startup', async (t) => {
   const server = authority.forServer(HOSTS)
-  const old = authority.forServer(HOSTS, EXPIRED_VALIDITY)
-  const inner = { 'inter.broker.listener.name': 'SSL' }
+  const expired = authority.forServer(HOSTS, EXPIRED_VALIDITY)
+  const interBroker = { 'inter.broker.listener.name': 'SSL' }
   const cases: [settings: Record<string, string>, message: RegExp][] = [
     [{ 'ssl.keystore.location': '/absent.jks' }, /absent.jks needs ssl.keystore.password/],
     [
@@ -213,19 +213,19 @@ t.test('certificate problems are reported at startup', async (t) => {
     ],
     [{ ...inline(server), 'ssl.enabled.protocols': 'TLSv1.1' }, /no usable TLS version/],
     [{ ...inline(server), 'ssl.principal.mapping.rules': 'RULE:x' }, /Invalid rule/],
-    [{ ...inline(server), ...inner }, /CN=127.0.0.1 is not signed by a CA in the truststore/],
-    [{ ...inline(old), ...trust, ...inner }, /CN=127.0.0.1 expired/],
-    [{ ...trust, ...inner }, /there is no key/],
+    [{ ...inline(server), ...interBroker }, /CN=127.0.0.1 is not signed by a CA in the truststore/],
+    [{ ...inline(expired), ...trust, ...interBroker }, /CN=127.0.0.1 expired/],
+    [{ ...trust, ...interBroker }, /there is no key/],
   ]
-  for (const [settings, message] of cases) await t.rejects(node(t, settings), { message })
-  const { logged } = await node(t, inline(old))
-  t.match(logged.join(), /expired on/, 'Kafka starts, too')
-  const empty = await node(t, {})
+  for (const [settings, message] of cases) await t.rejects(startNode(t, settings), { message })
+  const { logged } = await startNode(t, inline(expired))
+  t.match(logged.join(), /expired on/, 'an expired certificate does not prevent startup, as in Kafka')
+  const empty = await startNode(t, {})
   t.match(empty.logged.join(), /no key or certificate is configured/)
 })
 
 t.test('non-TLS clients are identified in the log', async (t) => {
-  const { logged, portOf } = await node(t, inline(authority.forServer(HOSTS)))
+  const { logged, portOf } = await startNode(t, inline(authority.forServer(HOSTS)))
   const plain = new SocketTransport(
     {
       network: systemNetwork,
@@ -238,7 +238,7 @@ t.test('non-TLS clients are identified in the log', async (t) => {
   )
   t.teardown(() => plain.close())
   await t.rejects(request(plain))
-  await t.rejects(shown(portOf('PLAINTEXT')))
+  await t.rejects(serverCertificate(portOf('PLAINTEXT')))
   await until(() => logged.join().includes('a TLS handshake'), 'the second reason')
   t.match(logged.join(), /sent plaintext to a TLS listener/)
 })

@@ -31,22 +31,22 @@ t.test('lag is zero after transactions and deleted records', async (t) => {
   await commit(2)
   t.equal(await group.lag(), 2)
   await commit(3)
-  t.equal(await group.lag(), 0, 'a marker is nothing to read')
+  t.equal(await group.lag(), 0, 'a marker does not count')
   t.match(await broker.waitForCommit('g', { topic: 'orders', offset: 4 }), { offset: 3 })
   await t.rejects(broker.waitForCommit('g', { topic: 'orders', offset: 5, timeoutMs: 1 }))
   t.strictSame((await group.offsets())[0]!.lag, 0)
 
   const open = await send(2)
-  t.equal(await group.lag(), 3, 'what is open may be read yet')
+  t.equal(await group.lag(), 3, 'an open transaction counts')
   await open.abort()
-  t.equal(await group.lag(), 0, 'what is aborted is not read')
+  t.equal(await group.lag(), 0, 'aborted records do not count')
 
   await producer.send({ topic: 'orders', messages: messages(2) })
   t.not(await group.lag(), 0)
   const { highWatermark: offset } = broker.topic('orders').partitions()[0]!
   const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, offset }] }]
   await fixture.client().request('DeleteRecords', 2, { topics, timeoutMs: 10_000 })
-  t.equal(await group.lag(), 0, 'what is deleted is not read')
+  t.equal(await group.lag(), 0, 'deleted records do not count')
 })
 
 t.test('all records count as lag in a partition without a committed offset', async (t) => {
@@ -57,7 +57,7 @@ t.test('all records count as lag in a partition without a committed offset', asy
       groups: { g: { offsets: { orders: { 0: 2 } } } },
     },
   })
-  t.equal(await broker.group('g').lag(), 1, 'nor does it read other topics')
+  t.equal(await broker.group('g').lag(), 1, 'other topics do not count')
 })
 
 t.test("lag counts from a consumer's start position, with or without a commit", async (t) => {
@@ -92,13 +92,13 @@ t.test("lag counts from a consumer's start position, with or without a commit", 
       isHeld = false
     }
   }
-  t.equal(await broker.group('latest').lag(), 3, 'it may read any topic')
+  t.equal(await broker.group('latest').lag(), 3, 'all topics count for an unknown group')
   await consume('latest', ['orders'], false)
   await broker.waitForAssignment('latest')
-  t.equal(await broker.group('latest').lag(), 0, 'it begins at the end')
+  t.equal(await broker.group('latest').lag(), 0, 'the consumer starts at the end')
   await broker.seed({ topics: { orders: { records: [{ value: 'd', partition: 1 }] } } })
   await broker.waitForCommit('latest', { topic: 'orders', partition: 1, offset: 2 })
-  t.equal(await broker.group('latest').lag(), 0, 'the other partition has nothing for it')
+  t.equal(await broker.group('latest').lag(), 0, 'the other partition has no new records')
 
   const release = await consume('earliest', ['orders', 'payments'], true)
   await broker.waitForCommit('earliest', { topic: 'orders', partition: 1, offset: 2 })

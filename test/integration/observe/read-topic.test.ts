@@ -28,10 +28,10 @@ t.test('a read stops at the initial end offset although a producer continues', a
   const { brokers } = kafka
   const leader = brokers.leader.bind(brokers)
   let writes = 0
-  // Whenever somebody fetches, there is more.
+  // Append a record before every request to the leader.
   brokers.leader = (topic, partition) => ({
     send: async (...request) => {
-      if (++writes > 10) throw new Error('it goes on and on')
+      if (++writes > 10) throw new Error('the read does not stop')
       await broker.topic('orders').produce('later')
       return leader(topic, partition).send(...request)
     },

@@ -19,12 +19,12 @@ t.test('a transaction that commits during a read is included', async (t) => {
   const views = broker.topic('orders').partitions()
   await transaction.commit()
 
-  let looks = 0
+  let lookups = 0
   const partitions = () => {
-    looks++
+    lookups++
     return views
   }
   const records = new TopicRecords({ name: 'orders', partitions }, () => kafka.brokers, systemClock)
   assertMatch(t, await records.all(), [{ value: 'a' }])
-  t.equal(looks, 1)
+  t.equal(lookups, 1)
 })

@@ -36,7 +36,7 @@ async function join(client: FixtureClient, groupId: string, memberId = ''): Prom
   })
 }
 
-async function joined(client: FixtureClient, groupId: string): Promise<Body> {
+async function joinAndSync(client: FixtureClient, groupId: string): Promise<Body> {
   const { memberId } = await join(client, groupId)
   const response = await join(client, groupId, memberId)
   const { generationId } = response
@@ -114,18 +114,18 @@ t.test('effects of a reset on connected clients', async (t) => {
 
   await t.test('a classic group member is removed and rejoins', async (t) => {
     const client = fixture.client()
-    const { memberId, generationId } = await joined(client, 'g')
+    const { memberId, generationId } = await joinAndSync(client, 'g')
     await broker.reset()
-    const beat = { groupId: 'g', memberId, generationId }
-    const { errorCode } = await client.request('Heartbeat', 4, beat)
+    const heartbeat = { groupId: 'g', memberId, generationId }
+    const { errorCode } = await client.request('Heartbeat', 4, heartbeat)
     t.equal(errorCode, ErrorCode.UNKNOWN_MEMBER_ID)
-    const { generationId: anew } = await joined(client, 'g')
-    t.equal(anew, 1, 'a new group')
+    const { generationId: newGeneration } = await joinAndSync(client, 'g')
+    t.equal(newGeneration, 1, 'a new group')
   })
 
   await t.test('a pending JoinGroup gets an error', async (t) => {
     const [leader, other] = [fixture.client(), fixture.client()]
-    await joined(leader, 'w')
+    await joinAndSync(leader, 'w')
     const { memberId } = await join(other, 'w')
     const waiting = join(other, 'w', memberId)
     await broker.waitForGroup('w', { state: 'PreparingRebalance' })
@@ -136,7 +136,7 @@ t.test('effects of a reset on connected clients', async (t) => {
   await t.test('a consumer-protocol member rejoins too', async (t) => {
     const client = fixture.client()
     const memberId = 'AAAAAAAAAAAAAAAAAAAAAQ'
-    const beat = (memberEpoch: number) =>
+    const heartbeat = (memberEpoch: number) =>
       client.request('ConsumerGroupHeartbeat', 1, {
         groupId: 'c',
         memberId,
@@ -145,16 +145,16 @@ t.test('effects of a reset on connected clients', async (t) => {
         subscribedTopicNames: ['a'],
         topicPartitions: [],
       })
-    const { memberEpoch } = await beat(0)
+    const { memberEpoch } = await heartbeat(0)
     await broker.reset()
-    // GROUP_ID_NOT_FOUND, which a group that is gone has, is fatal to librdkafka and to the Java client.
-    t.equal((await beat(memberEpoch)).errorCode, ErrorCode.UNKNOWN_MEMBER_ID)
-    t.equal((await beat(memberEpoch)).errorCode, ErrorCode.GROUP_ID_NOT_FOUND, 'told once')
-    t.equal((await beat(0)).errorCode, ErrorCode.NONE)
+    // A deleted group normally returns GROUP_ID_NOT_FOUND, which is fatal to librdkafka and the Java client.
+    t.equal((await heartbeat(memberEpoch)).errorCode, ErrorCode.UNKNOWN_MEMBER_ID)
+    t.equal((await heartbeat(memberEpoch)).errorCode, ErrorCode.GROUP_ID_NOT_FOUND, 'only the first error is replaced')
+    t.equal((await heartbeat(0)).errorCode, ErrorCode.NONE)
     await broker.reset()
     await broker.reset()
     t.strictSame((await broker.groups()).includes('c'), false)
-    t.equal((await beat(1)).errorCode, ErrorCode.UNKNOWN_MEMBER_ID)
+    t.equal((await heartbeat(1)).errorCode, ErrorCode.UNKNOWN_MEMBER_ID)
   })
 
   await t.test('a long poll ends, and its old offset may be out of range', async (t) => {
@@ -214,7 +214,7 @@ t.test('effects of a reset on connected clients', async (t) => {
     t.equal(ended.errorCode, ErrorCode.PRODUCER_FENCED)
   })
 
-  await t.test('requests during a reset are answered after it', async (t) => {
+  await t.test('requests during a reset are processed after it', async (t) => {
     const client = fixture.client()
     const resetting = broker.reset()
     const produced = await client.produce({ a: [0] })
@@ -297,9 +297,9 @@ t.test('a snapshot survives a structured clone', async (t) => {
       groups: { g: { offsets: { a: 1 } } },
     },
   })
-  const kept = serialize(await broker.snapshot())
+  const serialized = serialize(await broker.snapshot())
   const another = await Fixture.start(t)
-  await another.broker.restore(deserialize(kept))
+  await another.broker.restore(deserialize(serialized))
   assertMatch(t, await another.broker.topic('a').records(), [{ key: 'k', value: 'x', offset: 0 }])
   t.equal(await another.broker.group('g').lag(), 0)
 })

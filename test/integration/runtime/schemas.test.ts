@@ -34,21 +34,21 @@ async function start(t: Teardown, options: BrokerOptions): Promise<RunningBroker
   return broker
 }
 
-interface Answer {
+interface ResponseBody {
   readonly id?: number
 }
 
-/** What a client gets. */
-async function asked(broker: RunningBroker, path: string, body?: object) {
+/** Sends a request to the registry and returns the response body. */
+async function request(broker: RunningBroker, path: string, body?: object) {
   const response = await fetch(`${broker.schemaRegistry!.url}${path}`, {
     ...(body && { method: 'POST', body: JSON.stringify(body) }),
     headers: { 'content-type': 'application/vnd.schemaregistry.v1+json' },
   })
-  return (await response.json()) as Answer
+  return (await response.json()) as ResponseBody
 }
 
 const register = (broker: RunningBroker, subject: string, title: string) =>
-  asked(broker, `/subjects/${subject}/versions`, {
+  request(broker, `/subjects/${subject}/versions`, {
     schemaType: 'JSON',
     schema: JSON.stringify({ title }),
   })
@@ -58,13 +58,13 @@ t.test('a seed registers schemas, and a second start leaves them unchanged', asy
   const seed = join(temporaryDirectory(t), 'seed.yaml')
   writeFileSync(seed, YAML)
   const first = await start(t, { seed, directory })
-  t.strictSame(await asked(first, '/subjects'), ['customer-value', 'orders-value'])
-  t.match(await asked(first, '/subjects/orders-value/versions/2'), { id: 3, schemaType: 'JSON' })
-  t.match(await asked(first, '/config/orders-value'), { compatibilityLevel: 'FULL' })
+  t.strictSame(await request(first, '/subjects'), ['customer-value', 'orders-value'])
+  t.match(await request(first, '/subjects/orders-value/versions/2'), { id: 3, schemaType: 'JSON' })
+  t.match(await request(first, '/config/orders-value'), { compatibilityLevel: 'FULL' })
   await fetch(`${first.schemaRegistry!.url}/subjects/customer-value`, { method: 'DELETE' })
   await first.close()
   const second = await start(t, { seed, directory })
-  t.strictSame(await asked(second, '/subjects'), ['orders-value'])
+  t.strictSame(await request(second, '/subjects'), ['orders-value'])
 })
 
 const CUSTOMER = 'syntax = "proto3"; message Customer { string name = 1; int64 visits = 2; }'
@@ -89,18 +89,18 @@ t.test('seed records are serialized with the named schemas', async (t) => {
     },
   }
   const broker = await start(t, { seed: { schemas: SCHEMAS, topics } })
-  const written = async (topic: string) =>
+  const storedBytes = async (topic: string) =>
     (await broker.topic(topic).records()).map(({ keyBytes, valueBytes }) => {
       return [keyBytes, valueBytes].map((each) => each && Buffer.from(each).toString('latin1'))
     })
-  // The ids are those of the order in which the seed has the schemas.
-  t.strictSame(await written('orders'), [
+  // Schema ids are assigned in seed order.
+  t.strictSame(await storedBytes('orders'), [
     ['\0\0\0\0\x03{"id":7}', '\0\0\0\0\x01\x01'],
     [null, null],
     [null, 'as it is'],
   ])
   const customer = '\0\0\0\0\x02\0\x0a\x03Ann\x10\x81\x80\x80\x80\x80\x80\x80\x10'
-  t.strictSame(await written('customers'), [[null, customer]])
+  t.strictSame(await storedBytes('customers'), [[null, customer]])
 
   const wrong: [valueSchema: string, value: object, message: RegExp][] = [
     [
@@ -109,7 +109,7 @@ t.test('seed records are serialized with the named schemas', async (t) => {
       /^topics\.a\.records\[1\]\.value: "x" does not match the type int/,
     ],
     ['customers-value', { age: 1 }, /^topics\.a\.records\[1\]\.value: .*age/],
-    ['nobodys', {}, /^topics\.a\.valueSchema: Subject 'nobodys' not found/],
+    ['missing', {}, /^topics\.a\.valueSchema: Subject 'missing' not found/],
   ]
   for (const [valueSchema, value, message] of wrong) {
     const records = [{ value: null }, { value }]
@@ -138,26 +138,26 @@ t.test('resets and snapshots include schemas, without stale responses', async (t
   const broker = await start(t, { controlPort: 0 })
   t.match(await register(broker, 'a', 'of the test before'), { id: 1 })
   await broker.reset()
-  t.strictSame(await asked(broker, '/subjects'), [])
-  t.match(await asked(broker, '/schemas/ids/1'), { error_code: 40403 })
-  t.match(await register(broker, 'b', 'other'), { id: 1 }, 'ids begin anew')
-  t.match(await asked(broker, '/schemas/ids/1'), { schema: '{"title":"other"}' })
+  t.strictSame(await request(broker, '/subjects'), [])
+  t.match(await request(broker, '/schemas/ids/1'), { error_code: 40403 })
+  t.match(await register(broker, 'b', 'other'), { id: 1 }, 'ids restart at 1')
+  t.match(await request(broker, '/schemas/ids/1'), { schema: '{"title":"other"}' })
 
   await broker.undoReset()
-  t.match(await asked(broker, '/schemas/ids/1'), { schema: '{"title":"of the test before"}' })
-  t.match(await register(broker, 'a2', 'goes on'), { id: 2 })
+  t.match(await request(broker, '/schemas/ids/1'), { schema: '{"title":"of the test before"}' })
+  t.match(await register(broker, 'a2', 'after the undo'), { id: 2 })
 
   const snapshot = await broker.snapshot()
   await register(broker, 'c', 'later')
   await broker.restore(snapshot)
-  t.strictSame(await asked(broker, '/subjects'), ['a', 'a2'])
+  t.strictSame(await request(broker, '/subjects'), ['a', 'a2'])
   t.match(await register(broker, 'd', 'after that'), { id: 3 })
 
   await broker.seed({ schemas: { seeded: { versions: [{ schema: {}, schemaType: 'JSON' }] } } })
-  t.match(await asked(broker, '/subjects/seeded/versions/1'), { id: 4 })
+  t.match(await request(broker, '/subjects/seeded/versions/1'), { id: 4 })
   await register(broker, 'e', 'of a test')
   await broker.reset()
-  t.strictSame(await asked(broker, '/subjects'), ['a', 'a2', 'd', 'seeded'])
+  t.strictSame(await request(broker, '/subjects'), ['a', 'a2', 'd', 'seeded'])
 })
 
 t.test('a registration waits for a reset in progress and then takes effect', async (t) => {
@@ -167,5 +167,5 @@ t.test('a registration waits for a reset in progress and then takes effect', asy
   const responses = await Promise.all(['x', 'y', 'z'].map((each) => register(broker, each, each)))
   await resets
   t.strictSame(responses.map(({ id }) => id).sort(), [1, 2, 3])
-  t.strictSame(await asked(broker, '/subjects'), ['x', 'y', 'z'])
+  t.strictSame(await request(broker, '/subjects'), ['x', 'y', 'z'])
 })

@@ -12,7 +12,7 @@ import { assertHas, assertMatch } from '../../support/assert-match.js'
 import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
 
 t.test('keys go to the partitions that the Java client would choose', (t) => {
-  // KafkaProducer's own partitioner, asked for these.
+  // Recorded from KafkaProducer's default partitioner.
   const chosen: [key: string, partition: number][] = [
     ['', 681],
     ['a', 524],
@@ -35,7 +35,7 @@ t.teardown(() => broker.close())
 const empty = await broker.snapshot()
 
 /** Seeds an empty broker with a file, and returns the records of `orders`. */
-async function seeded(t: Teardown, name: string, content: string | Uint8Array) {
+async function seedFile(t: Teardown, name: string, content: string | Uint8Array) {
   const path = join(temporaryDirectory(t), name)
   writeFileSync(path, content)
   await broker.restore(empty)
@@ -58,7 +58,7 @@ groups:
 `
   const files = { 'seed.yaml': yaml, 'seed.json': JSON.stringify(YAML.parse(yaml)) }
   for (const [name, content] of Object.entries(files)) {
-    assertHas(t, await seeded(t, name, content), [
+    assertHas(t, await seedFile(t, name, content), [
       { key: 'a', value: '{"total":12.5}', headers: [{ name: 'trace', value: 'x' }] },
       { key: 'b', value: null, timestampMs: Date.UTC(2026, 0) },
     ])
@@ -69,10 +69,10 @@ groups:
 
 t.test('JSONL and CSV records default to the topic named after the file', async (t) => {
   const lines = '{"key":"a","value":1}\n\n{"topic":"__proto__","value":"x","partition":2}\n'
-  assertHas(t, await seeded(t, 'orders.jsonl', lines), [{ key: 'a', value: '1' }])
+  assertHas(t, await seedFile(t, 'orders.jsonl', lines), [{ key: 'a', value: '1' }])
   assertHas(t, await broker.topic('__proto__').records(), [{ value: 'x', partition: 2 }])
   const rows = 'key,value,partition,timestamp,header.trace\na,"1,5",1,1700000000000,x\nb,,,,\n'
-  assertHas(t, await seeded(t, 'orders.csv', rows), [
+  assertHas(t, await seedFile(t, 'orders.csv', rows), [
     { key: 'b', value: '', partition: 0 },
     {
       key: 'a',
@@ -152,7 +152,7 @@ t.test('reads files saved by editors, shells and spreadsheets', async (t) => {
     ),
   }
   for (const [how, bytes] of Object.entries(saved)) {
-    const stored = await seeded(t, 'orders.csv', bytes)
+    const stored = await seedFile(t, 'orders.csv', bytes)
     t.strictSame(
       stored.map(({ key, value, headers }) => ({ key, value, headers })),
       records,
@@ -260,5 +260,5 @@ t.test('a seeded directory is not seeded again', async (t) => {
   t.strictSame(await committed('shipping'), [0, 0])
   await broker.seed({ topics: { orders: { records: [{ value: 'of a test' }] } } })
   await broker.reset()
-  t.equal(await broker.topic('orders').count(), 4, 'what was seeded while it ran counts')
+  t.equal(await broker.topic('orders').count(), 4, 'a seed applied at run time survives a reset')
 })

@@ -5,7 +5,7 @@ import { RegistryFixture, V1 } from '../../support/schema-registry/registry-fixt
 
 const PATH = '/subjects/x/versions'
 const MEBIBYTE = 1024 * 1024
-/** The part `registry-bodies` tries more. */
+/** random-bodies.test.ts sends more. */
 const SAMPLE = 100
 
 t.test('random bodies are accepted, or rejected with a reason', async (t) => {
@@ -16,37 +16,37 @@ t.test('random bodies are accepted, or rejected with a reason', async (t) => {
 
 t.test('oversized or deeply nested schemas are rejected with a reason', async (t) => {
   const registry = await RegistryFixture.start(t)
-  const refusal = async (body: unknown) => {
+  const errorFor = async (body: unknown) => {
     const response = await registry.request('POST', PATH, body)
     t.equal(String(response.status), String(response.body.error_code).slice(0, 3))
     return `${response.body.error_code} ${response.body.message}`
   }
   const large = { schema: JSON.stringify({ type: 'string', doc: 'x'.repeat(3 * MEBIBYTE) }) }
-  t.match(await refusal(large), /^413 HTTP 413 Request Entity Too Large: .* 2 MiB/)
+  t.match(await errorFor(large), /^413 HTTP 413 Request Entity Too Large: .* 2 MiB/)
   const record = { type: 'record', name: 'A', fields: [], doc: 'x'.repeat(1.5 * MEBIBYTE) }
   const full = { schema: JSON.stringify(record) }
-  t.match(await refusal(full), /^42209 /, 'no record of Kafka has so much')
+  t.match(await errorFor(full), /^42209 /, 'exceeds the maximum record size')
   const nested = (open: string, close: string, depth = 10_000) =>
     open.repeat(depth) + close.repeat(depth)
-  t.match(await refusal(nested('[', ']')), /^400 .*must be an object/)
+  t.match(await errorFor(nested('[', ']')), /^400 .*must be an object/)
   t.match(
-    await refusal(`{"schema":${nested('[', ']', 100_000)}}`),
+    await errorFor(`{"schema":${nested('[', ']', 100_000)}}`),
     /^400 .*schema must be a string/,
   )
-  t.match(await refusal({ schema: nested('[', ']') }), /^42201 ./)
-  t.match(await refusal({ schema: nested('{"type":', '}') }), /^4\d+ ./)
+  t.match(await errorFor({ schema: nested('[', ']') }), /^42201 ./)
+  t.match(await errorFor({ schema: nested('{"type":', '}') }), /^4\d+ ./)
   const array = `${'{"type":"array","items":'.repeat(10_000)}"int"${'}'.repeat(10_000)}`
-  t.match(await refusal({ schema: array }), /^42201 ./)
+  t.match(await errorFor({ schema: array }), /^42201 ./)
   const json = { schema: nested('{"not":', '}').replace('}', '{}}'), schemaType: 'JSON' }
-  t.match(await refusal(json), /^42201 ./)
+  t.match(await errorFor(json), /^42201 ./)
   const messages = { schema: nested('message A {', '}'), schemaType: 'PROTOBUF' }
-  t.match(await refusal(messages), /^42201 ./)
+  t.match(await errorFor(messages), /^42201 ./)
   const tags = Object.fromEntries(Array.from({ length: 40_000 }, (_, i) => [`${i}`, ['PII']]))
   t.match(
-    await refusal({ schema: '"int"', metadata: { tags } }),
+    await errorFor({ schema: '"int"', metadata: { tags } }),
     /^400 .*256 KiB, not counting the schema/,
   )
-  t.equal(await registry.register('x', '"string"'), 1, 'it goes on')
+  t.equal(await registry.register('x', '"string"'), 1, 'the registry still works')
 })
 
 t.test('a slow or stalled request body blocks no other client', async (t) => {

@@ -7,8 +7,8 @@ const basic = (login: string) => ({
   authorization: `Basic ${Buffer.from(login).toString('base64')}`,
 })
 
-/** @returns the status and the body's error code; undefined where the connection is closed */
-function askByTls(url: string, options: https.RequestOptions): Promise<string | undefined> {
+/** Returns the status and body, or undefined if the connection fails. */
+function getOverTls(url: string, options: https.RequestOptions): Promise<string | undefined> {
   return new Promise((resolve) => {
     const request = https.get(url, { ...options, agent: false }, (response) => {
       response.setEncoding('utf8')
@@ -43,7 +43,7 @@ t.test('the registry requires the same authentication and users as the broker', 
     'alice:x',
     'alice:',
     ':sec:ret',
-    'nobody:x',
+    'unknown:x',
     'alice',
     'alice:sec:ret\0',
     '',
@@ -77,8 +77,8 @@ t.test('ACLs on the _schemas topic control read and write access', async (t) => 
   })
   const schema = { schema: '"string"' }
   const statusOf = async (login: string, method: string, path: string, body?: object) => {
-    const { body: answer } = await registry.request(method, path, body, basic(login))
-    return answer?.error_code === 40301 ? answer.message : 'allowed'
+    const { body: result } = await registry.request(method, path, body, basic(login))
+    return result?.error_code === 40301 ? result.message : 'allowed'
   }
   const writing: [string, string, object?][] = [
     ['POST', '/subjects/x/versions', schema],
@@ -93,11 +93,11 @@ t.test('ACLs on the _schemas topic control read and write access', async (t) => 
     ['POST', '/compatibility/subjects/x/versions/latest', schema],
   ]
   const denied = 'User:reader is denied: the operation WRITE on the topic _schemas is required'
-  for (const asked of writing) {
-    t.equal(await statusOf('reader:r', ...asked), denied, asked.join(' '))
-    t.equal(await statusOf('writer:w', ...asked), 'allowed', asked.join(' '))
+  for (const args of writing) {
+    t.equal(await statusOf('reader:r', ...args), denied, args.join(' '))
+    t.equal(await statusOf('writer:w', ...args), 'allowed', args.join(' '))
   }
-  for (const asked of reading) t.equal(await statusOf('reader:r', ...asked), 'allowed', `${asked}`)
+  for (const args of reading) t.equal(await statusOf('reader:r', ...args), 'allowed', `${args}`)
   await registry.broker.acls.remove({ user: 'reader' })
   t.match(await statusOf('reader:r', 'GET', '/subjects'), 'READ on the topic _schemas')
 })
@@ -107,12 +107,12 @@ t.test('the registry uses TLS if the broker does, also after a restart', async (
   const { broker, url } = registry
   t.match(url, /^https:\/\/localhost:\d+$/)
   const ca = broker.authority!
-  t.equal(await askByTls(url, { ca, auth: 'alice:secret' }), '200 {}')
-  t.match(await askByTls(url, { ca }), /^401 /)
-  t.equal(await askByTls(url, { auth: 'alice:secret' }), undefined, 'nobody trusts it unasked')
+  t.equal(await getOverTls(url, { ca, auth: 'alice:secret' }), '200 {}')
+  t.match(await getOverTls(url, { ca }), /^401 /)
+  t.equal(await getOverTls(url, { auth: 'alice:secret' }), undefined, 'the CA is not trusted by default')
   await t.rejects(fetch(url.replace('https', 'http')), 'plain text')
   await broker.restart()
-  t.equal(await askByTls(url, { ca, auth: 'alice:secret' }), '200 {}')
+  t.equal(await getOverTls(url, { ca, auth: 'alice:secret' }), '200 {}')
 })
 
 t.test('a client certificate determines the principal', async (t) => {
@@ -126,9 +126,9 @@ t.test('a client certificate determines the principal', async (t) => {
     const options = broker.clients.librdkafka({ user })
     return { cert: options['ssl.certificate.pem'], key: options['ssl.key.pem'] }
   }
-  t.equal(await askByTls(url, { ca, ...certificateOf('alice') }), '200 {}')
-  t.match(await askByTls(url, { ca, ...certificateOf('bob') }), /^403 .*User:bob is denied/)
-  t.equal(await askByTls(url, { ca }), undefined, 'none at all')
+  t.equal(await getOverTls(url, { ca, ...certificateOf('alice') }), '200 {}')
+  t.match(await getOverTls(url, { ca, ...certificateOf('bob') }), /^403 .*User:bob is denied/)
+  t.equal(await getOverTls(url, { ca }), undefined, 'no client certificate')
 })
 
 t.test('the registry of a cluster enforces the same access rules', async (t) => {

@@ -23,7 +23,7 @@ t.test('the registry listens as configured and is disabled by default', async (t
   await t.rejects(first.request('GET', '/'))
   const second = await RegistryFixture.start(t, { schemaRegistry: { port } })
   t.equal(second.url, first.url)
-  // @ts-expect-error it is a mistake
+  // @ts-expect-error unknown option
   await t.rejects(startBroker({ schemaRegistry: { ports: 1 } }), {
     message: /Unknown option ports/,
   })
@@ -48,41 +48,41 @@ t.test('a cluster has one shared registry', async (t) => {
 
 t.test('invalid requests get the matching HTTP status', async (t) => {
   const registry = await RegistryFixture.start(t)
-  const refused = async (
+  const assertRejected = async (
     status: number,
     message: string,
-    ...asked: Parameters<typeof registry.request>
+    ...args: Parameters<typeof registry.request>
   ) => {
-    const answer = await registry.request(...asked)
-    t.match(answer, { status, body: { error_code: status } }, `${asked}`)
-    t.match(answer.body.message, message)
+    const result = await registry.request(...args)
+    t.match(result, { status, body: { error_code: status } }, `${args}`)
+    t.match(result.body.message, message)
   }
-  await refused(404, 'HTTP 404 Not Found: no route matches /nothing', 'GET', '/nothing')
+  await assertRejected(404, 'HTTP 404 Not Found: no route matches /nothing', 'GET', '/nothing')
   for (const path of ['/dek-registry/v1/keks', '/exporters', '/associations', '/roles']) {
-    await refused(404, 'HTTP 404 Not Found', 'GET', path)
+    await assertRejected(404, 'HTTP 404 Not Found', 'GET', path)
   }
-  await refused(404, 'the schema id must be an integer, not one', 'GET', '/schemas/ids/one')
-  await refused(404, 'the schema id must be an integer', 'GET', '/schemas/ids/99999999999')
-  await refused(
+  await assertRejected(404, 'the schema id must be an integer, not one', 'GET', '/schemas/ids/one')
+  await assertRejected(404, 'the schema id must be an integer', 'GET', '/schemas/ids/99999999999')
+  await assertRejected(
     405,
     'HTTP 405 Method Not Allowed: /subjects allows only GET',
     'DELETE',
     '/subjects',
   )
-  await refused(
+  await assertRejected(
     400,
     'invalid percent-encoding in the path segment %ff',
     'GET',
     '/subjects/%ff/versions',
   )
-  await refused(400, 'offset must be an integer', 'GET', '/subjects?offset=x')
+  await assertRejected(400, 'offset must be an integer', 'GET', '/subjects?offset=x')
   const text = { 'content-type': 'text/plain' }
-  await refused(415, 'HTTP 415 Unsupported Media Type', 'POST', '/subjects/x', '{}', text)
+  await assertRejected(415, 'HTTP 415 Unsupported Media Type', 'POST', '/subjects/x', '{}', text)
   const html = { accept: 'text/html' }
-  await refused(406, 'HTTP 406 Not Acceptable', 'GET', '/subjects', undefined, html)
-  await refused(400, 'the body is not valid JSON', 'POST', '/subjects/x', '{')
-  await refused(400, 'the body must be an object', 'POST', '/subjects/x', '[]')
-  await refused(400, 'the body.schema must be a string', 'POST', '/subjects/x', { schema: {} })
+  await assertRejected(406, 'HTTP 406 Not Acceptable', 'GET', '/subjects', undefined, html)
+  await assertRejected(400, 'the body is not valid JSON', 'POST', '/subjects/x', '{')
+  await assertRejected(400, 'the body must be an object', 'POST', '/subjects/x', '[]')
+  await assertRejected(400, 'the body.schema must be a string', 'POST', '/subjects/x', { schema: {} })
 })
 
 t.test('a response has the requested media type', async (t) => {
@@ -113,25 +113,25 @@ t.test('a broker can close while registry requests are in flight', async (t) => 
   const errors: unknown[] = []
   const logger = { ...silentLogger, error: (...error: unknown[]) => errors.push(error) }
   const registry = await RegistryFixture.start(t, { logger })
-  const asked = Array.from({ length: 40 }, (_, i) => {
+  const pending = Array.from({ length: 40 }, (_, i) => {
     const body = { schema: JSON.stringify({ type: 'record', name: `r${i}`, fields: [] }) }
-    const answer = registry.request('POST', `/subjects/s${i % 4}/versions`, body)
-    return answer.then(
+    const result = registry.request('POST', `/subjects/s${i % 4}/versions`, body)
+    return result.then(
       ({ status }) => status,
-      () => 'cut off',
+      () => 'disconnected',
     )
   })
-  await Promise.race(asked)
+  await Promise.race(pending)
   await registry.broker.close()
-  const outcomes = new Set(await Promise.all(asked))
+  const outcomes = new Set(await Promise.all(pending))
   t.ok(outcomes.size > 0)
-  for (const outcome of outcomes) t.ok([200, 409, 500, 'cut off'].includes(outcome), `${outcome}`)
+  for (const outcome of outcomes) t.ok([200, 409, 500, 'disconnected'].includes(outcome), `${outcome}`)
   t.strictSame(errors, [])
 })
 
 t.test('an internal error is logged and hidden from clients', async (t) => {
   const fault = new TypeError('x is undefined')
-  const told: object[] = []
+  const logged: object[] = []
   const handler = new RegistryHandler({
     registry: registryOn(() => {
       throw fault
@@ -139,15 +139,15 @@ t.test('an internal error is logged and hidden from clients', async (t) => {
     clusterId: () => 'x',
     around: () => undefined,
     access: { admit() {}, async requireAllowed() {} } as unknown as RegistryAccess,
-    logger: { ...silentLogger, error: (fields: object) => told.push(fields) },
+    logger: { ...silentLogger, error: (fields: object) => logged.push(fields) },
   })
   const head = { method: 'GET', target: '/subjects', headers: {} }
-  const answer = await handler.respond({
+  const result = await handler.respond({
     ...head,
     body: Buffer.alloc(0),
     onAbandoned() {},
   } as never)
   const body = { error_code: 50001, message: 'internal schema registry error' }
-  t.match(answer, { status: 500, body: JSON.stringify(body) })
-  t.strictSame(told, [{ err: fault }])
+  t.match(result, { status: 500, body: JSON.stringify(body) })
+  t.strictSame(logged, [{ err: fault }])
 })

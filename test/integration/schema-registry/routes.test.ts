@@ -12,15 +12,15 @@ const record = (name: string, ...fields: string[]) => ({
       : { name: field, type: 'string' },
   ),
 })
-const sent = (schema: unknown, more: object = {}) => ({ schema: JSON.stringify(schema), ...more })
+const schemaBody = (schema: unknown, more: object = {}) => ({ schema: JSON.stringify(schema), ...more })
 const ORDER = record('Order', 'id')
-const LATER = record('Order', 'id', 'note?')
-const BROKEN = record('Order', 'id', 'price')
+const ORDER_V2 = record('Order', 'id', 'note?')
+const INCOMPATIBLE = record('Order', 'id', 'price')
 
 const registry = await RegistryFixture.start(t)
 
-/** Requests that are refused: each with its error code, and what its message has to have. */
-type Refusals = readonly (readonly [
+/** Invalid requests, each with the expected error code and message. */
+type ErrorCases = readonly (readonly [
   code: number,
   message: string | RegExp,
   method: string,
@@ -28,8 +28,8 @@ type Refusals = readonly (readonly [
   body?: unknown,
 ])[]
 
-async function refuses(t: Test, refusals: Refusals): Promise<void> {
-  for (const [code, message, method, path, body] of refusals) {
+async function assertErrors(t: Test, cases: ErrorCases): Promise<void> {
+  for (const [code, message, method, path, body] of cases) {
     const response = await registry.request(method, path, body)
     t.match(
       response,
@@ -46,7 +46,7 @@ t.test('schemas are registered, and found by id, guid, subject and version', asy
   const get = (path: string) => registry.get(path)
   t.strictSame(await get('/subjects'), [])
   t.strictSame(await get('/schemas'), [])
-  const first = await registry.request('POST', '/subjects/orders-value/versions', sent(ORDER))
+  const first = await registry.request('POST', '/subjects/orders-value/versions', schemaBody(ORDER))
   const text = JSON.stringify(ORDER)
   t.match(first, { status: 200, type: V1, body: { id: 1, version: 1, schema: text } })
   const { guid } = first.body
@@ -55,12 +55,12 @@ t.test('schemas are registered, and found by id, guid, subject and version', asy
   const { ts } = (await get('/schemas/ids/1')) as { ts: number }
   t.type(ts, 'number')
   const stored = { ...content, ts, deleted: false }
-  t.equal(await registry.register('orders-value', LATER), 2)
+  t.equal(await registry.register('orders-value', ORDER_V2), 2)
   t.equal(await registry.register('others-value', ORDER), 1, 'one id for one schema')
 
   t.strictSame(await get('/schemas/ids/1'), { subject: 'orders-value', version: 1, ...stored })
   t.match(await get('/schemas/ids/1?fetchMaxId=true'), { maxId: 2 })
-  t.strictSame(await get('/schemas/ids/1/schema'), ORDER, 'as it is')
+  t.strictSame(await get('/schemas/ids/1/schema'), ORDER, 'the raw schema')
   t.strictSame(await get('/schemas/ids/1/subjects'), ['orders-value', 'others-value'])
   t.strictSame(await get('/schemas/ids/1/subjects?offset=1&limit=5'), ['others-value'])
   const versions = [
@@ -88,8 +88,8 @@ t.test('schemas are registered, and found by id, guid, subject and version', asy
   for (const name of ['2', 'latest', '-1']) {
     t.match(await get(`/subjects/orders-value/versions/${name}`), { version: 2 }, name)
   }
-  t.strictSame(await get('/subjects/orders-value/versions/latest/schema'), LATER)
-  t.match(await registry.request('POST', '/subjects/orders-value', sent(ORDER)), { body: version })
+  t.strictSame(await get('/subjects/orders-value/versions/latest/schema'), ORDER_V2)
+  t.match(await registry.request('POST', '/subjects/orders-value', schemaBody(ORDER)), { body: version })
   assertMatch(t, await get('/schemas'), [
     { version: 1 },
     { version: 2 },
@@ -102,7 +102,7 @@ t.test('schemas are registered, and found by id, guid, subject and version', asy
   t.equal(head.status, 200)
   t.equal(await head.text(), '')
   const none = '00000000-0000-0000-0000-000000000000'
-  await refuses(t, [
+  await assertErrors(t, [
     [40403, 'Schema 9 not found', 'GET', '/schemas/ids/9'],
     [40403, 'Schema 9 not found', 'GET', '/schemas/ids/9/schema'],
     [40403, 'Schema 9 not found', 'GET', '/schemas/ids/9/subjects'],
@@ -113,11 +113,11 @@ t.test('schemas are registered, and found by id, guid, subject and version', asy
     [40401, "Subject 'x' not found.", 'GET', '/subjects/x/versions/1'],
     [40401, "Subject 'x' not found.", 'GET', '/subjects/x/versions/1/schema'],
     [40401, "Subject 'x' not found.", 'GET', '/subjects/x/versions/1/referencedby'],
-    [40401, "Subject 'x' not found.", 'POST', '/subjects/x', sent(ORDER)],
+    [40401, "Subject 'x' not found.", 'POST', '/subjects/x', schemaBody(ORDER)],
     [40402, 'Version 3 not found.', 'GET', '/subjects/orders-value/versions/3'],
     [40402, 'Version 3 not found.', 'GET', '/subjects/orders-value/versions/3/schema'],
     [40402, 'Version 3 not found.', 'GET', '/subjects/orders-value/versions/3/referencedby'],
-    [40403, 'Schema not found', 'POST', '/subjects/orders-value', sent(BROKEN)],
+    [40403, 'Schema not found', 'POST', '/subjects/orders-value', schemaBody(INCOMPATIBLE)],
     [42201, /./, 'POST', '/subjects/orders-value', { schema: '{"type":"nothing"}' }],
     [42202, "version 'one' is not a valid", 'GET', '/subjects/orders-value/versions/one'],
     [42202, "version '0' is not a valid", 'GET', '/subjects/orders-value/versions/0/schema'],
@@ -130,41 +130,41 @@ t.test('invalid registrations are rejected with the cause', async (t) => {
   await registry.register('orders', ORDER)
   const path = '/subjects/orders/versions'
   const rule = { name: 'a b', kind: 'CONDITION', mode: 'WRITE', type: 'CEL', expr: 'true' }
-  await refuses(t, [
+  await assertErrors(t, [
     [
       409,
       /incompatible with an earlier schema for subject "orders".*price/,
       'POST',
       path,
-      sent(BROKEN),
+      schemaBody(INCOMPATIBLE),
     ],
     [42201, 'Invalid schema: the type requires', 'POST', path, { schema: '{"type":"record"}' }],
     [42201, 'Empty schema', 'POST', path, {}],
-    [42201, 'Invalid schema type XML', 'POST', path, sent(ORDER, { schemaType: 'XML' })],
-    [42205, 'is not in import mode', 'POST', path, sent(LATER, { id: 7 })],
-    [42208, "subject '__GLOBAL' is not", 'POST', '/subjects/__GLOBAL/versions', sent(ORDER)],
-    [42210, "Invalid rule 'a b'", 'POST', path, sent(LATER, { ruleSet: { domainRules: [rule] } })],
+    [42201, 'Invalid schema type XML', 'POST', path, schemaBody(ORDER, { schemaType: 'XML' })],
+    [42205, 'is not in import mode', 'POST', path, schemaBody(ORDER_V2, { id: 7 })],
+    [42208, "subject '__GLOBAL' is not", 'POST', '/subjects/__GLOBAL/versions', schemaBody(ORDER)],
+    [42210, "Invalid rule 'a b'", 'POST', path, schemaBody(ORDER_V2, { ruleSet: { domainRules: [rule] } })],
     [
       400,
       'the body.references[0] requires version',
       'POST',
       path,
-      sent(ORDER, { references: [{ name: 'a', subject: 'b' }] }),
+      schemaBody(ORDER, { references: [{ name: 'a', subject: 'b' }] }),
     ],
-    [400, 'the body.references[0] must be', 'POST', path, sent(ORDER, { references: [null] })],
-    [400, 'the body.id must be an integer', 'POST', path, sent(ORDER, { id: 1.5 })],
+    [400, 'the body.references[0] must be', 'POST', path, schemaBody(ORDER, { references: [null] })],
+    [400, 'the body.id must be an integer', 'POST', path, schemaBody(ORDER, { id: 1.5 })],
   ])
   await registry.request('PUT', '/mode/orders', { mode: 'READONLY' })
-  await refuses(t, [[42205, 'read-only mode', 'POST', path, sent(LATER)]])
-  t.equal(await registry.register('orders', ORDER), 1, 'what is there has its id')
+  await assertErrors(t, [[42205, 'read-only mode', 'POST', path, schemaBody(ORDER_V2)]])
+  t.equal(await registry.register('orders', ORDER), 1, 'an existing schema returns its id')
 })
 
 t.test('subjects and versions are soft-deleted, then permanently deleted', async (t) => {
   await registry.broker.reset()
   const remove = async (path: string) => (await registry.request('DELETE', path)).body
   await registry.register('orders', ORDER)
-  await registry.register('orders', LATER)
-  await refuses(t, [
+  await registry.register('orders', ORDER_V2)
+  await assertErrors(t, [
     [40401, "Subject 'x' not found.", 'DELETE', '/subjects/x'],
     [40401, "Subject 'x' not found.", 'DELETE', '/subjects/x/versions/1'],
     [40402, 'Version 9 not found.', 'DELETE', '/subjects/orders/versions/9'],
@@ -177,15 +177,15 @@ t.test('subjects and versions are soft-deleted, then permanently deleted', async
   t.strictSame(await registry.get('/subjects/orders/versions?deleted=true'), [1, 2])
   t.strictSame(await registry.get('/subjects/orders/versions?deletedOnly=true'), [1])
   t.match(await registry.get('/subjects/orders/versions/1?deleted=true'), { deleted: true })
-  t.match(await registry.get('/schemas/ids/1'), { deleted: true }, 'data of it can be read')
+  t.match(await registry.get('/schemas/ids/1'), { deleted: true }, 'the schema is still available by id')
   t.strictSame(await registry.get('/schemas/ids/1/subjects'), [])
   t.strictSame(await registry.get('/schemas/ids/1/subjects?deleted=true'), ['orders'])
-  const found = await registry.request('POST', '/subjects/orders?deleted=true', sent(ORDER))
+  const found = await registry.request('POST', '/subjects/orders?deleted=true', schemaBody(ORDER))
   t.match(found.body, { version: 1 })
-  await refuses(t, [
+  await assertErrors(t, [
     [40406, 'was soft deleted', 'DELETE', '/subjects/orders/versions/1'],
     [40402, 'Version 1 not found.', 'GET', '/subjects/orders/versions/1'],
-    [40403, 'Schema not found', 'POST', '/subjects/orders', sent(ORDER)],
+    [40403, 'Schema not found', 'POST', '/subjects/orders', schemaBody(ORDER)],
   ])
   t.equal(await remove('/subjects/orders/versions/1?permanent=true'), 1)
   t.strictSame(await remove('/subjects/orders'), [2])
@@ -195,7 +195,7 @@ t.test('subjects and versions are soft-deleted, then permanently deleted', async
   assertMatch(t, await registry.get('/schemas?deleted=true'), [
     { subject: 'orders', deleted: true },
   ])
-  await refuses(t, [[40404, 'was soft deleted', 'DELETE', '/subjects/orders']])
+  await assertErrors(t, [[40404, 'was soft deleted', 'DELETE', '/subjects/orders']])
   t.strictSame(await remove('/subjects/orders?permanent=true'), [2])
   t.strictSame(await registry.get('/subjects?deleted=true'), [])
 })
@@ -210,7 +210,7 @@ t.test('schemas can reference others, which then cannot be deleted', async (t) =
   assertMatch(t, await registry.get('/subjects/orders/versions/1'), { references })
   t.strictSame(await registry.get('/subjects/id/versions/1/referencedby'), [id])
   t.strictSame(await registry.get('/subjects/id/versions/1/referencedby?offset=1'), [])
-  await refuses(t, [
+  await assertErrors(t, [
     [42206, 'One or more references exist', 'DELETE', '/subjects/id'],
     [42206, 'One or more references exist', 'DELETE', '/subjects/id/versions/1'],
   ])
@@ -220,21 +220,21 @@ t.test('compatibility can be checked before registration', async (t) => {
   await registry.broker.reset()
   await registry.register('orders', ORDER)
   const request = async (path: string, schema: object) =>
-    (await registry.request('POST', `/compatibility/subjects/orders/versions${path}`, sent(schema)))
+    (await registry.request('POST', `/compatibility/subjects/orders/versions${path}`, schemaBody(schema)))
       .body
-  t.strictSame(await request('/latest', LATER), { is_compatible: true })
-  t.strictSame(await request('', LATER), { is_compatible: true })
-  t.strictSame(await request('/', BROKEN), { is_compatible: false })
-  t.strictSame(await request('/1', BROKEN), { is_compatible: false })
-  assertMatch(t, await request('/1?verbose=true', BROKEN), { is_compatible: false, messages: [/price/, '{oldSchemaVersion: 1}', /oldSchema:/, /BACKWARD/] })
-  t.strictSame(await request('?verbose=true', LATER), { is_compatible: true, messages: [] })
+  t.strictSame(await request('/latest', ORDER_V2), { is_compatible: true })
+  t.strictSame(await request('', ORDER_V2), { is_compatible: true })
+  t.strictSame(await request('/', INCOMPATIBLE), { is_compatible: false })
+  t.strictSame(await request('/1', INCOMPATIBLE), { is_compatible: false })
+  assertMatch(t, await request('/1?verbose=true', INCOMPATIBLE), { is_compatible: false, messages: [/price/, '{oldSchemaVersion: 1}', /oldSchema:/, /BACKWARD/] })
+  t.strictSame(await request('?verbose=true', ORDER_V2), { is_compatible: true, messages: [] })
   const path = '/compatibility/subjects/orders/versions'
-  await refuses(t, [
-    [40401, "Subject 'x' not found.", 'POST', '/compatibility/subjects/x/versions/1', sent(ORDER)],
-    [40402, 'Version 2 not found.', 'POST', `${path}/2`, sent(ORDER)],
+  await assertErrors(t, [
+    [40401, "Subject 'x' not found.", 'POST', '/compatibility/subjects/x/versions/1', schemaBody(ORDER)],
+    [40402, 'Version 2 not found.', 'POST', `${path}/2`, schemaBody(ORDER)],
     [42201, 'a schema requires', 'POST', path, { schema: '{}' }],
     [42201, 'a schema requires', 'POST', `${path}/1`, { schema: '{}' }],
-    [42202, "version 'x' is not", 'POST', `${path}/x`, sent(ORDER)],
+    [42202, "version 'x' is not", 'POST', `${path}/x`, schemaBody(ORDER)],
   ])
 })
 
@@ -242,7 +242,7 @@ t.test('configs apply globally, to a context or to a subject', async (t) => {
   await registry.broker.reset()
   const put = async (path: string, body: object) => (await registry.request('PUT', path, body)).body
   t.strictSame(await registry.get('/config'), { compatibilityLevel: 'BACKWARD' })
-  await refuses(t, [
+  await assertErrors(t, [
     [40408, "Subject 'x' does not have subject-level compatibility", 'GET', '/config/x'],
     [40401, "Subject 'x' not found.", 'DELETE', '/config/x'],
     [42203, 'Invalid compatibility level.', 'PUT', '/config', { compatibility: 'SOME' }],
@@ -254,8 +254,8 @@ t.test('configs apply globally, to a context or to a subject', async (t) => {
   t.strictSame(await put('/config/x', own), { compatibility: 'NONE', normalize: true })
   t.match(await registry.get('/config/x'), { compatibilityLevel: 'NONE', normalize: true })
   const kept = {
-    ...{ aliasForDeks: 'y', validateNewSchemas: true, validateRules: true },
-    ...{ validateFields: false, compatibilityPolicy: 'STRICT' },
+     aliasForDeks: 'y', validateNewSchemas: true, validateRules: true,
+     validateFields: false, compatibilityPolicy: 'STRICT',
   }
   t.strictSame(await put('/config/x', kept), kept)
   t.match(await registry.get('/config/x'), { compatibilityLevel: 'NONE', ...kept })
@@ -265,7 +265,7 @@ t.test('configs apply globally, to a context or to a subject', async (t) => {
 
   t.strictSame(await registry.get('/mode'), { mode: 'READWRITE' })
   await registry.register('orders', ORDER)
-  await refuses(t, [
+  await assertErrors(t, [
     [40409, "Subject 'x' does not have subject-level mode", 'GET', '/mode/x'],
     [40401, "Subject 'x' not found.", 'DELETE', '/mode/x'],
     [42204, 'Invalid mode.', 'PUT', '/mode', { mode: 'OPEN' }],
@@ -281,7 +281,7 @@ t.test('configs apply globally, to a context or to a subject', async (t) => {
   t.strictSame((await registry.request('DELETE', '/mode/x')).body, { mode: 'READONLY' })
   t.strictSame((await registry.request('DELETE', '/mode?recursive=true')).body, { mode: 'IMPORT' })
   await put('/mode', { mode: 'READONLY' })
-  await refuses(t, [
+  await assertErrors(t, [
     [42205, 'read-only mode', 'DELETE', '/subjects/orders'],
     [42205, 'read-only mode', 'DELETE', '/subjects/orders/versions/1'],
   ])
@@ -293,12 +293,12 @@ t.test('metadata and rules are returned and can be used to find versions', async
   const rule = { name: 'notEmpty', kind: 'CONDITION', mode: 'WRITE', type: 'CEL', expr: 'true' }
   const ruleSet = { domainRules: [rule] }
   await registry.register('orders', ORDER, { metadata, ruleSet })
-  await registry.register('orders', LATER, { metadata: { properties: { major: '2' } } })
+  await registry.register('orders', ORDER_V2, { metadata: { properties: { major: '2' } } })
   assertMatch(t, await registry.get('/subjects/orders/versions/1'), { metadata, ruleSet })
   const path = '/subjects/orders/metadata'
   t.match(await registry.get(`${path}?key=major&value=1&key=owner&value=Ann`), { version: 1 })
   t.match(await registry.get(`${path}?key=major&value=2`), { version: 2 })
-  await refuses(t, [
+  await assertErrors(t, [
     [40401, "Subject 'x' not found.", 'GET', '/subjects/x/metadata?key=a&value=b'],
     [40403, 'Schema not found', 'GET', `${path}?key=major&value=3`],
     [400, 'the query has 1 key parameters but 0 value parameters', 'GET', `${path}?key=major`],
@@ -318,7 +318,7 @@ t.test('subjects may have any name and belong to contexts', async (t) => {
   }
 
   const schema = record('Sale', 'id')
-  t.equal(await registry.register(':.sales:orders', schema), 1, 'ids of its own')
+  t.equal(await registry.register(':.sales:orders', schema), 1, 'each context has its own ids')
   const sales = '/contexts/:.sales:'
   t.strictSame(await registry.get('/contexts'), ['.', '.sales'])
   t.strictSame(await registry.get('/contexts?contextPrefix=.s'), ['.sales'])
@@ -344,7 +344,7 @@ t.test('subjects may have any name and belong to contexts', async (t) => {
   const qualified = { references: [{ subject: ':.sales:orders' }] }
   assertMatch(t, await registry.get(`${all}?referenceFormat=qualified`), qualified)
 
-  await refuses(t, [[42211, 'is not empty', 'DELETE', '/contexts/.sales']])
+  await assertErrors(t, [[42211, 'is not empty', 'DELETE', '/contexts/.sales']])
   for (const subject of ['all', 'orders']) {
     await registry.request('DELETE', `${sales}/subjects/${subject}`)
     await registry.request('DELETE', `${sales}/subjects/${subject}?permanent=true`)

@@ -17,7 +17,7 @@ async function clusterFor(t: Test, brokers = 3): Promise<RunningCluster> {
   return cluster
 }
 
-/** A producer that has each record on all replicas in sync. */
+/** Returns a function that produces a record with acks=all. */
 async function producerFor(t: Test, cluster: RunningCluster) {
   const producer = new Kafka(cluster.clients.kafkajs()).producer()
   await producer.connect()
@@ -53,19 +53,19 @@ t.test('stop, start and waitForLeader wait for brokers with delayed metadata', a
   cluster.degrade({ from: 3000, to: late!.nodeId, delayMs: 100 })
   const wire = WireClient.to(late!.address)
   t.teardown(() => wire.close())
-  const told = () => new FixtureClient(wire, 'test').request('Metadata', 9, metadataBody([TOPIC]))
+  const fetchMetadata = () => new FixtureClient(wire, 'test').request('Metadata', 9, metadataBody([TOPIC]))
   await early!.stop()
-  t.equal((await told()).brokers.length, 2)
+  t.equal((await fetchMetadata()).brokers.length, 2)
   await early!.start()
-  t.equal((await told()).brokers.length, 3)
+  t.equal((await fetchMetadata()).brokers.length, 3)
   await cluster.waitForInSync()
-  t.equal((await told()).topics[0].partitions[0].isrNodes.length, 3)
+  t.equal((await fetchMetadata()).topics[0].partitions[0].isrNodes.length, 3)
   await leader.kill()
   const { nodeId } = await cluster.waitForLeader(TOPIC)
-  t.equal((await told()).topics[0].partitions[0].leaderId, nodeId)
+  t.equal((await fetchMetadata()).topics[0].partitions[0].leaderId, nodeId)
   cluster.heal()
   const stopped = cluster.brokers.map((each) => each.stop())
-  await t.resolves(Promise.all(stopped), 'nobody is left to know')
+  await t.resolves(Promise.all(stopped), 'all brokers can stop concurrently')
 })
 
 t.test('a killed or paused leader is replaced', async (t) => {
@@ -108,9 +108,9 @@ t.test('only unreplicated records are lost with the leader', async (t) => {
 
 t.test('an isolated leader is replaced until the network heals', async (t) => {
   const cluster = await clusterFor(t)
-  for (const ways of ['both', 'in', 'out'] as const) {
+  for (const direction of ['both', 'in', 'out'] as const) {
     const leader = cluster.leaderOf(TOPIC)!
-    cluster.isolate(leader.nodeId, ways)
+    cluster.isolate(leader.nodeId, direction)
     t.not(await cluster.waitForLeader(TOPIC), leader)
     cluster.heal()
     await cluster.waitForInSync()
@@ -172,7 +172,7 @@ t.test(
     const admin = new Kafka(cluster.clients.kafkajs()).admin()
     await admin.connect()
     t.teardown(() => admin.disconnect())
-    // kafkajs deletes only of topics that it has looked at.
+    // kafkajs deletes records only from topics whose metadata it has loaded.
     await admin.fetchTopicOffsets(TOPIC)
     await admin.deleteTopicRecords({ topic: TOPIC, partitions: [{ partition: 0, offset: '1' }] })
     await cluster.restore(await cluster.snapshot())
@@ -182,8 +182,8 @@ t.test(
 
 t.test('each log line names its node', async (t) => {
   const nodes = new Set<unknown>()
-  const hear = ({ node }: Record<string, unknown>) => nodes.add(node)
-  const logger = { debug: hear, info: hear, warn: hear, error: hear }
+  const log = ({ node }: Record<string, unknown>) => nodes.add(node)
+  const logger = { debug: log, info: log, warn: log, error: log }
   const cluster = await startCluster({ brokers: 2, logger })
   await cluster.close()
   t.strictSame([...nodes].sort(), [0, 1, 3000])

@@ -40,19 +40,19 @@ t.test('the advertised address can be changed after startup', async (t) => {
   const fixture = await Fixture.start(t)
   const { broker } = fixture
   const client = fixture.client()
-  const told = async () => {
+  const advertisedAddress = async () => {
     const { brokers } = await client.request('Metadata', 9, metadataBody([]))
     return `${brokers[0].host}:${brokers[0].port}`
   }
   const own = broker.bootstrapServers
   broker.advertise('kafka.test:19092')
-  t.equal(await told(), 'kafka.test:19092')
+  t.equal(await advertisedAddress(), 'kafka.test:19092')
   t.equal(broker.bootstrapServers, 'kafka.test:19092')
   t.strictSame(broker.clients.kafkajs().brokers, ['kafka.test:19092'])
   broker.advertise('[::1]:19092')
-  t.equal(await told(), '::1:19092')
+  t.equal(await advertisedAddress(), '::1:19092')
   broker.advertise(null)
-  t.equal(await told(), own)
+  t.equal(await advertisedAddress(), own)
   for (const wrong of ['kafka', 'kafka:0', 'kafka:70000', ':1', 'a b:1', '::1:9092']) {
     t.throws(() => broker.advertise(wrong), TypeError, wrong)
   }
@@ -66,12 +66,12 @@ t.test('advertised.listeners takes precedence', async (t) => {
 })
 
 t.test('the profile determines the initial rebalance delay', async (t) => {
-  // A delay would never end on a clock that stands still.
-  const still = await Fixture.start(t, { clock: 'virtual' })
-  const { broker } = still
+  // A rebalance delay would never elapse on a virtual clock.
+  const frozen = await Fixture.start(t, { clock: 'virtual' })
+  const { broker } = frozen
   const join = { groupId: 'g', sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 10_000, memberId: '' }
   const protocols = [{ name: 'range', metadata: Buffer.alloc(0) }]
-  const client = still.client()
+  const client = frozen.client()
   await client.request('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] })
   await until(async () => {
     const response = await client.request('JoinGroup', 3, { ...join, protocolType: 'x', protocols })
@@ -217,7 +217,7 @@ t.test('close completes pending fetches and joins', async (t) => {
   })
 })
 
-/** As winston's loggers are made: the message comes first, and of an error what is in it by name. */
+/** Mimics winston: the message comes first, and only enumerable error fields are logged. */
 class WinstonLike {
   readonly transports = []
   readonly format = JSON
@@ -240,27 +240,27 @@ t.test("common loggers show an error's message and stack", async (t) => {
     winston: (out: Writable) => new WinstonLike(out) as unknown as Console,
   }
   for (const [name, loggerTo] of Object.entries(loggers)) {
-    let said = ''
+    let logged = ''
     const write = (text: Buffer, _: string, done: () => void) => {
-      said += text
+      logged += text
       done()
     }
     const { broker } = await Fixture.start(t, { logger: loggerTo(new Writable({ write })) })
     broker.faults.ioError({ operation: 'write' })
     await t.rejects(broker.seed({ topics: { a: { records: [{ value: 'x' }] } } }), name)
-    await until(() => said.includes('Fatal error in the broker'), name)
-    t.match(said, /All log directories have failed/, name)
-    t.match(said, / at .*shared-server/, name)
+    await until(() => logged.includes('Fatal error in the broker'), name)
+    t.match(logged, /All log directories have failed/, name)
+    t.match(logged, / at .*shared-server/, name)
   }
   const write = () => {}
   const old = { debug: write, info: write, warn: write, error: write }
   await (await startBroker({ logger: { ...old, child: write } })).close()
-  const deaf = { logger: { info: () => {} } as unknown as Console }
-  await t.rejects(startBroker(deaf), /logger.debug must be a function/)
+  const incomplete = { logger: { info: () => {} } as unknown as Console }
+  await t.rejects(startBroker(incomplete), /logger.debug must be a function/)
 })
 
 t.test('kafkajs logs handler errors, but not errors caused by a restart', async (t) => {
-  const said = t.capture(console, 'error')
+  const logged = t.capture(console, 'error')
   const { broker } = await Fixture.start(t, {
     seed: { topics: { a: { records: [{ value: '1' }] } } },
   })
@@ -279,11 +279,11 @@ t.test('kafkajs logs handler errors, but not errors caused by a restart', async 
   await consume('g', broker.clients.kafkajs())
   await broker.restart()
   await broker.waitForRequest('Fetch', undefined, { after: broker.journal.lastNumber })
-  const own = said()
+  const own = logged()
   assertMatch(t, own, [
     { args: [/calling eachMessage for a-0 at offset 0:$/, { message: 'mine' }] },
   ])
   t.equal(own.length, 1)
   await consume('h', { ...broker.clients.kafkajs(), logLevel: logLevel.ERROR })
-  t.match(said()[0]?.args[0], /^\{"level":"ERROR",.*"message":"\[/, "as kafkajs's own")
+  t.match(logged()[0]?.args[0], /^\{"level":"ERROR",.*"message":"\[/, "uses kafkajs's default format")
 })

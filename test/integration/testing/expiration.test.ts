@@ -9,8 +9,8 @@ import { until } from '../../support/until.js'
 const MINUTE_MS = 60_000
 const CONSUMER_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
 
-/** The answer, once the coordinator has loaded. */
-const answered = (request: () => Promise<Body>): Promise<Body> =>
+/** Retries a request until the coordinator has loaded. */
+const retryUntilSuccess = (request: () => Promise<Body>): Promise<Body> =>
   until(async () => {
     const response = await request()
     return response.errorCode === ErrorCode.NONE ? response : undefined
@@ -36,7 +36,7 @@ t.test('offsets.retention.minutes expires groups of both protocols', async (t) =
     return response.topics[0].partitions[0].errorCode
   }
   await client.request('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['modern', 'simple'] })
-  const { memberEpoch } = await answered(() =>
+  const { memberEpoch } = await retryUntilSuccess(() =>
     client.request('ConsumerGroupHeartbeat', 1, {
       groupId: 'modern',
       memberId: CONSUMER_ID,
@@ -47,14 +47,14 @@ t.test('offsets.retention.minutes expires groups of both protocols', async (t) =
     }),
   )
   t.equal(await commit('modern', CONSUMER_ID, memberEpoch), ErrorCode.NONE)
-  t.equal(await commit('modern', '', -1), ErrorCode.UNKNOWN_MEMBER_ID, 'who is no member may not')
+  t.equal(await commit('modern', '', -1), ErrorCode.UNKNOWN_MEMBER_ID, 'a non-member cannot commit')
   t.equal(await commit('simple', '', -1), ErrorCode.NONE)
-  // Nothing is heard of the member, so that its session ends.
+  // The member sends no heartbeats, so its session expires.
   await broker.clock.advance('9m')
   t.match(await broker.group('modern').describe(), { type: 'consumer', state: 'Empty' })
   t.strictSame((await broker.groups()).toSorted(), ['modern', 'simple'])
   await broker.clock.advance('3m')
-  await until(async () => (await broker.groups()).length === 0, 'the groups to be forgotten')
+  await until(async () => (await broker.groups()).length === 0, 'the groups to expire')
 })
 
 t.test('transactional.id.expiration.ms expires idle transactional ids', async (t) => {
@@ -69,11 +69,11 @@ t.test('transactional.id.expiration.ms expires idle transactional ids', async (t
   const client = fixture.client()
   await client.request('FindCoordinator', 4, { keyType: 1, coordinatorKeys: ['payments'] })
   const init = { transactionalId: 'payments', transactionTimeoutMs: 60_000 }
-  await answered(() => client.request('InitProducerId', 4, init))
+  await retryUntilSuccess(() => client.request('InitProducerId', 4, init))
   await broker.clock.advance('58m')
   assertMatch(t, await broker.transactions(), [{ transactionalId: 'payments', state: 'Empty' }])
   await broker.clock.advance('4m')
-  await until(async () => (await broker.transactions()).length === 0, 'the id to be forgotten')
+  await until(async () => (await broker.transactions()).length === 0, 'the id to expire')
 })
 
 t.test("producer.id.expiration.ms expires a partition's producer state", async (t) => {
@@ -107,7 +107,7 @@ t.test("producer.id.expiration.ms expires a partition's producer state", async (
   }
   assertMatch(t, await producers(), [{ producerId: 5 }])
   await broker.clock.advance('4m')
-  await until(async () => (await producers()).length === 0, 'the producer to be forgotten')
+  await until(async () => (await producers()).length === 0, 'the producer to expire')
 })
 
 t.test('retention.ms: a log with many segments does not delay the others', async (t) => {

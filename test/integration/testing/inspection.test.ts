@@ -8,15 +8,15 @@ import { until } from '../../support/until.js'
 
 const SHORT = { timeoutMs: 30 }
 
-/** What a wait in vain says. */
-async function complaint(waiting: Promise<unknown>): Promise<WaitTimeoutError> {
+/** Returns the error of a wait that is expected to time out. */
+async function timeoutOf(waiting: Promise<unknown>): Promise<WaitTimeoutError> {
   try {
     await waiting
   } catch (error) {
     if (error instanceof WaitTimeoutError) return error
     throw error
   }
-  throw new Error('it was not in vain')
+  throw new Error('the wait did not time out')
 }
 
 t.test('reads decoded records and omits uncommitted ones', async (t) => {
@@ -65,7 +65,7 @@ t.test('reads decoded records and omits uncommitted ones', async (t) => {
   t.equal(await topic.count({ partition: 7 }), 0)
   assertMatch(t, topic.partitions(), [{ partition: 0, leader: broker.nodeId, logStartOffset: 0 }])
   t.strictSame(broker.topics(), ['orders'])
-  await until(async () => (await broker.transactions())[0]?.state === 'CompleteCommit', 'its end')
+  await until(async () => (await broker.transactions())[0]?.state === 'CompleteCommit', 'the commit')
   assertMatch(t, await broker.transactions(), [{ transactionalId: 'shop', timeoutMs: 60_000 }])
   const open = await producer.transaction()
   await open.send({ topic: 'orders', messages: [{ value: 'fourth' }] })
@@ -95,16 +95,16 @@ t.test("describes a group's members, assignments, offsets and lag", async (t) =>
   t.strictSame(members[0]!.assignment, [{ topic: 'orders', partitions: [0, 1, 2] }])
   t.strictSame(members[0]!.subscription, ['orders'])
   await broker.waitForAssignment('workers', { topics: ['orders'], clientId: 'worker' })
-  const there = 'a classic group in state Stable with 1 member: worker with orders-[0,1,2]'
-  const more = await complaint(broker.waitForGroup('workers', { members: 2, ...SHORT }))
-  t.equal(more.message, `waited 30 ms for group workers with 2 members, and saw instead: ${there}`)
+  const observed = 'a classic group in state Stable with 1 member: worker with orders-[0,1,2]'
+  const more = await timeoutOf(broker.waitForGroup('workers', { members: 2, ...SHORT }))
+  t.equal(more.message, `waited 30 ms for group workers with 2 members, and saw instead: ${observed}`)
   assertMatch(t, more.saw, { state: 'Stable', members: [{ clientId: 'worker' }] })
-  const empty = await complaint(broker.waitForGroup('workers', { state: 'Empty', ...SHORT }))
-  t.equal(empty.message, `waited 30 ms for group workers in state Empty, and saw instead: ${there}`)
+  const empty = await timeoutOf(broker.waitForGroup('workers', { state: 'Empty', ...SHORT }))
+  t.equal(empty.message, `waited 30 ms for group workers in state Empty, and saw instead: ${observed}`)
   const others = { clientId: 'other', topics: ['payments'], ...SHORT }
-  const assignment = await complaint(broker.waitForAssignment('workers', others))
+  const assignment = await timeoutOf(broker.waitForAssignment('workers', others))
   const wanted = 'an assignment of payments to client other in group workers'
-  const saw = `${there}; topic payments does not exist`
+  const saw = `${observed}; topic payments does not exist`
   t.equal(assignment.message, `waited 30 ms for ${wanted}, and saw instead: ${saw}`)
   await fixture.client().produce({ orders: [1] })
   const commit = await broker.waitForCommit('workers', {
@@ -114,7 +114,7 @@ t.test("describes a group's members, assignments, offsets and lag", async (t) =>
   })
   t.match(commit, { topic: 'orders', partition: 1, offset: 1, lag: 0 })
   const later = { topic: 'orders', partition: 1, offset: 2, ...SHORT }
-  const early = await complaint(broker.waitForCommit('workers', later))
+  const early = await timeoutOf(broker.waitForCommit('workers', later))
   t.match(early.message, /of offset 2 or later for orders-1 .*: .*orders-1 at 1, lag 0/)
   await consumer.stop()
   await fixture.client().produce({ orders: [1] })
@@ -127,12 +127,12 @@ t.test('waits for a future or past request', async (t) => {
   const fixture = await Fixture.start(t)
   const { broker } = fixture
   const client = fixture.client('asker')
-  const coming = broker.waitForRequest('Metadata', ({ request }) => {
+  const pending = broker.waitForRequest('Metadata', ({ request }) => {
     return (request as { topics: { name: string }[] }).topics[0]?.name === 'second'
   })
   await client.request('Metadata', 9, metadataBody(['first']))
   await client.request('Metadata', 9, metadataBody(['second']))
-  assertMatch(t, await coming, {
+  assertMatch(t, await pending, {
     number: 2,
     clientId: 'asker',
     errors: ['UNKNOWN_TOPIC_OR_PARTITION'],
@@ -147,27 +147,27 @@ t.test('waits for a future or past request', async (t) => {
 t.test('a timed-out wait reports the observed state', async (t) => {
   const fixture = await Fixture.start(t)
   const { broker } = fixture
-  const none = await complaint(broker.waitForMessages('orders', 1, SHORT))
+  const none = await timeoutOf(broker.waitForMessages('orders', 1, SHORT))
   t.equal(
     none.message,
     'waited 30 ms for 1 message in orders, and saw instead: the topic does not exist',
   )
   await fixture.createTopic('orders', 2)
   await fixture.client('maker').produce({ orders: [1] })
-  const one = await complaint(broker.waitForMessages('orders', 2, SHORT))
+  const one = await timeoutOf(broker.waitForMessages('orders', 2, SHORT))
   t.match(one.message, /for 2 messages in orders, and saw instead: 1: orders-1@0 key: value$/)
   assertMatch(t, one.saw, [{ offset: 0 }])
-  const group = await complaint(broker.waitForGroup('g', { members: 2, state: 'Stable', ...SHORT }))
+  const group = await timeoutOf(broker.waitForGroup('g', { members: 2, state: 'Stable', ...SHORT }))
   t.match(group.message, /group g with 2 members in state Stable, .*: the group does not exist$/)
-  const assignment = await complaint(broker.waitForAssignment('g', SHORT))
+  const assignment = await timeoutOf(broker.waitForAssignment('g', SHORT))
   t.match(assignment.message, /for an assignment in group g, .*: the group does not exist$/)
   const wanted = { topic: 'orders', offset: 5, ...SHORT }
-  const commit = await complaint(broker.waitForCommit('g', wanted))
+  const commit = await timeoutOf(broker.waitForCommit('g', wanted))
   t.match(
     commit.message,
     /a commit of offset 5 or later for orders by group g, .*nothing committed/,
   )
-  const request = await complaint(broker.waitForRequest('EndTxn', undefined, SHORT))
+  const request = await timeoutOf(broker.waitForRequest('EndTxn', undefined, SHORT))
   t.match(
     request.message,
     /a matching EndTxn request, .*CreateTopics from test; Produce from maker/,
@@ -206,8 +206,8 @@ t.test('a wait does not read records until there can be enough', async (t) => {
     [2, { from: 1 }],
     [1, { partition: 1 }],
   ] as const) {
-    await complaint(broker.waitForMessages('orders', n, { ...query, timeoutMs: 100 }))
-    t.equal(reads().length, 1, 'for the message')
+    await timeoutOf(broker.waitForMessages('orders', n, { ...query, timeoutMs: 100 }))
+    t.equal(reads().length, 1, 'one read, for the error message')
   }
 })
 

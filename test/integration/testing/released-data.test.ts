@@ -12,7 +12,7 @@ import { until } from '../../support/until.js'
 const RELEASED = 'test/golden/released'
 const LOG = '00000000000000000000.log'
 /** Nothing expires, however old the data is by now. */
-const FOR_EVER = {
+const NO_EXPIRATION = {
   'log.retention.ms': '-1',
   'offsets.retention.minutes': '2147483647',
   'transactional.id.expiration.ms': '2147483647',
@@ -30,14 +30,14 @@ async function open(t: Teardown, directory?: string): Promise<RunningBroker> {
   const broker = await startBroker({
     ...(directory === undefined ? {} : { directory, seed: `${RELEASED}/seed.yaml` }),
     clock: 'virtual',
-    config: FOR_EVER,
+    config: NO_EXPIRATION,
   })
   t.teardown(() => broker.close())
   return broker
 }
 
 /** Takes the last batch off a log's only segment. */
-function cutLastBatch(log: string): void {
+function removeLastBatch(log: string): void {
   const path = join(log, LOG)
   truncateSync(path, [...batchesOf(readFileSync(path))].at(-1)!)
 }
@@ -48,7 +48,7 @@ t.test('reads and appends to a directory from the first release', async (t) => {
   t.strictSame(await contentOf(broker), content)
 
   const kafka = new Kafka(broker.clients.kafkajs())
-  // The transaction that it has left open ends with this.
+  // Reusing the transactional id aborts the transaction that the fixture left open.
   const producer = kafka.producer({ transactionalId: 'open', maxInFlightRequests: 1 })
   await producer.connect()
   const transaction = await producer.transaction()
@@ -66,7 +66,7 @@ t.test('reads and appends to a directory from the first release', async (t) => {
       values.push(message.value?.toString())
     },
   })
-  await until(() => values.length > 0, 'what comes after the committed offsets')
+  await until(() => values.length > 0, 'records after the committed offsets')
   await consumer.disconnect()
   t.strictSame(values, ['new'])
 
@@ -80,7 +80,7 @@ t.test('reads and appends to a directory from the first release', async (t) => {
 t.test('recovers a first-release directory that crashed with a prepared transaction', async (t) => {
   const directory = copyOfData(t)
   rmSync(join(directory, '.kafka_cleanshutdown'))
-  for (const log of ['prepared-0', '__transaction_state-0']) cutLastBatch(join(directory, log))
+  for (const log of ['prepared-0', '__transaction_state-0']) removeLastBatch(join(directory, log))
   const broker = await open(t, directory)
   const prepared = broker.topic('prepared')
   await until(async () => (await prepared.count()) === 2, 'the transaction to be committed')

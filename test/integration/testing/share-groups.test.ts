@@ -17,7 +17,7 @@ const seed = {
   shareGroups: { [GROUP]: { configs: { 'share.auto.offset.reset': 'earliest' } } },
 }
 
-async function worker(t: Teardown, options: object = {}, topics = ['jobs']) {
+async function startWorker(t: Teardown, options: object = {}, topics = ['jobs']) {
   const fixture = await Fixture.start(t, { seed, ...options })
   const member = new ShareMember(fixture.client('one'), GROUP, 'm1', topics)
   await member.join()
@@ -25,17 +25,17 @@ async function worker(t: Teardown, options: object = {}, topics = ['jobs']) {
   return { fixture, broker, group: broker.shareGroup(GROUP), member }
 }
 
-const told = (records: readonly ShareRecordView[]) =>
+const summarize = (records: readonly ShareRecordView[]) =>
   records.map(({ value, state, deliveryCount }) => `${value} ${state} ${deliveryCount}`)
 
 t.test('shows the delivery state of each record', async (t) => {
-  const { broker, group, member } = await worker(t)
+  const { broker, group, member } = await startWorker(t)
   assertMatch(t, await group.describe(), {
     type: 'share',
     state: 'Stable',
     members: [{ clientId: 'one', assignment: [{ topic: 'jobs', partitions: [0] }] }],
   })
-  t.strictSame(told(await group.records()), ['a available 0', 'b available 0', 'c available 0'])
+  t.strictSame(summarize(await group.records()), ['a available 0', 'b available 0', 'c available 0'])
   t.equal(await group.lag(), 3)
 
   t.strictSame(await member.fetch(), [0, 1, 2])
@@ -43,12 +43,12 @@ t.test('shows the delivery state of each record', async (t) => {
   t.match(first, { topic: 'jobs', offset: 0, value: 'a', state: 'acquired', memberId: 'm1' })
   t.equal(first!.lockedUntilMs! > Date.now(), true)
 
-  const said = [{ first: 0 }, { first: 1, type: REJECT }, { first: 2, type: RELEASE }]
-  t.strictSame(await member.say(...said.map((each) => ({ topic: 'jobs', ...each }))), [0, 0, 0])
+  const acknowledgements = [{ first: 0 }, { first: 1, type: REJECT }, { first: 2, type: RELEASE }]
+  t.strictSame(await member.acknowledge(...acknowledgements.map((each) => ({ topic: 'jobs', ...each }))), [0, 0, 0])
   const after = ['a acknowledged 1', 'b archived 1', 'c available 1']
-  t.strictSame(told(await group.records()), after)
-  t.strictSame(told(await group.records({ state: 'archived' })), ['b archived 1'])
-  t.strictSame(told(await group.records({ topic: 'others' })), [])
+  t.strictSame(summarize(await group.records()), after)
+  t.strictSame(summarize(await group.records({ state: 'archived' })), ['b archived 1'])
+  t.strictSame(summarize(await group.records({ topic: 'others' })), [])
   assertMatch(t, await group.offsets(), [{ topic: 'jobs', partition: 0, offset: 2, lag: 1 }])
   t.equal(await broker.group(GROUP).lag(), 1)
 })
@@ -56,13 +56,13 @@ t.test('shows the delivery state of each record', async (t) => {
 t.test('finds records that are far apart', async (t) => {
   const records = Array.from({ length: 1500 }, (_, i) => ({ value: `${i}` }))
   const topics = { jobs: { partitions: 1, records } }
-  const { group, member } = await worker(t, { seed: { ...seed, topics } })
+  const { group, member } = await startWorker(t, { seed: { ...seed, topics } })
   await member.fetch()
   const last = (await member.fetch()).at(-1)!
   t.equal(last, 1499)
   const rejected = [0, last].map((first) => ({ topic: 'jobs', first, type: REJECT }))
-  t.strictSame(await member.say(...rejected), [0, 0])
-  t.strictSame(told(await group.records({ state: 'archived' })), [
+  t.strictSame(await member.acknowledge(...rejected), [0, 0])
+  t.strictSame(summarize(await group.records({ state: 'archived' })), [
     '0 archived 1',
     '1499 archived 1',
   ])
@@ -71,21 +71,21 @@ t.test('finds records that are far apart', async (t) => {
 })
 
 t.test('waits for delivery, redelivery and completion', async (t) => {
-  const { fixture, broker, member } = await worker(t)
-  const isThere = broker.waitForShareRecords(GROUP, 3, { state: 'acquired' })
+  const { fixture, broker, member } = await startWorker(t)
+  const allAcquired = broker.waitForShareRecords(GROUP, 3, { state: 'acquired' })
   const assigned = broker.waitForAssignment(GROUP)
   t.strictSame(await member.fetch({ maxRecords: 3 }), [0, 1, 2])
-  assertMatch(t, await isThere, [{ offset: 0 }, { offset: 1 }, { offset: 2 }])
+  assertMatch(t, await allAcquired, [{ offset: 0 }, { offset: 1 }, { offset: 2 }])
   t.match(await assigned, { type: 'share' })
 
-  const again = broker.waitForShareRecords(GROUP, 1, { topic: 'jobs', deliveryCount: 2 })
-  await member.say({ topic: 'jobs', first: 0, last: 1 }, { topic: 'jobs', first: 2, type: RELEASE })
+  const redelivered = broker.waitForShareRecords(GROUP, 1, { topic: 'jobs', deliveryCount: 2 })
+  await member.acknowledge({ topic: 'jobs', first: 0, last: 1 }, { topic: 'jobs', first: 2, type: RELEASE })
   const processed = broker.waitForProcessed(GROUP)
   const other = new ShareMember(fixture.client('two'), GROUP, 'm2', ['jobs'])
   await other.join()
   t.strictSame(await other.fetch(), [2])
-  assertMatch(t, await again, [{ value: 'c', memberId: 'm2', deliveryCount: 2 }])
-  await other.say({ topic: 'jobs', first: 2 })
+  assertMatch(t, await redelivered, [{ value: 'c', memberId: 'm2', deliveryCount: 2 }])
+  await other.acknowledge({ topic: 'jobs', first: 2 })
   await processed
 
   const never = broker.waitForShareRecords(GROUP, 1, { state: 'archived', timeoutMs: 50 })
@@ -98,68 +98,68 @@ t.test('waits for delivery, redelivery and completion', async (t) => {
 })
 
 t.test('expires locks on demand, even with a virtual clock', async (t) => {
-  const { broker, group, member } = await worker(t, { clock: 'virtual' })
+  const { broker, group, member } = await startWorker(t, { clock: 'virtual' })
   await member.fetch()
   t.equal(await broker.faults.expireLocks(GROUP, { topic: 'jobs', partition: 0, offset: 1 }), 1)
-  t.strictSame(told(await group.records()), ['a acquired 1', 'b available 1', 'c acquired 1'])
-  t.strictSame(await member.say({ topic: 'jobs', first: 1 }), [121], 'it is too late')
+  t.strictSame(summarize(await group.records()), ['a acquired 1', 'b available 1', 'c acquired 1'])
+  t.strictSame(await member.acknowledge({ topic: 'jobs', first: 1 }), [121], 'the lock has expired')
   t.equal(await broker.faults.expireLocks(GROUP), 2)
   t.equal(await broker.faults.expireLocks(GROUP), 0)
-  t.equal(await broker.faults.expireLocks('nobody'), 0)
+  t.equal(await broker.faults.expireLocks('missing'), 0)
   while ((await group.lag()) > 0) {
     const offsets = await member.fetch()
     t.equal(await broker.faults.expireLocks(GROUP, { topic: 'jobs' }), offsets.length)
   }
-  t.strictSame(told(await group.records()), ['a archived 5', 'b archived 5', 'c archived 5'])
+  t.strictSame(summarize(await group.records()), ['a archived 5', 'b archived 5', 'c archived 5'])
 })
 
 t.test('a reset restores the seeded share group state', async (t) => {
   const shareGroups = { [GROUP]: { ...seed.shareGroups[GROUP], offsets: { jobs: 1 } } }
-  const { broker, group, member } = await worker(t, { seed: { ...seed, shareGroups } })
+  const { broker, group, member } = await startWorker(t, { seed: { ...seed, shareGroups } })
   t.strictSame(await member.fetch(), [1, 2])
-  await member.say({ topic: 'jobs', first: 1, last: 2 })
+  await member.acknowledge({ topic: 'jobs', first: 1, last: 2 })
   t.equal(await group.lag(), 0)
   await broker.reset()
   t.strictSame(await broker.groups(), [GROUP])
-  t.strictSame(told(await group.records()), ['b available 0', 'c available 0'])
+  t.strictSame(summarize(await group.records()), ['b available 0', 'c available 0'])
 
   const { errorCode } = await member.heartbeat()
-  t.equal(errorCode, 25, 'a member that was there joins anew')
+  t.equal(errorCode, 25, 'an existing member must rejoin')
   member.memberEpoch = 0
   await member.join()
   t.equal(await group.lag(), 2)
 })
 
 t.test('a snapshot includes share group state', async (t) => {
-  const { broker, group, member } = await worker(t)
+  const { broker, group, member } = await startWorker(t)
   await member.fetch()
-  await member.say({ topic: 'jobs', first: 1 })
+  await member.acknowledge({ topic: 'jobs', first: 1 })
   const snapshot = await broker.snapshot()
-  await member.say({ topic: 'jobs', first: 0 }, { topic: 'jobs', first: 2 })
+  await member.acknowledge({ topic: 'jobs', first: 0 }, { topic: 'jobs', first: 2 })
   t.equal(await group.lag(), 0)
 
   await broker.restore(snapshot)
   const records = ['a available 1', 'b acknowledged 1', 'c available 1']
-  t.strictSame(told(await group.records()), records)
+  t.strictSame(summarize(await group.records()), records)
   assertMatch(t, await group.offsets(), [{ topic: 'jobs', partition: 0, offset: 0, lag: 2 }])
   const other = await Fixture.start(t)
   await other.broker.restore(snapshot)
-  t.strictSame(told(await other.broker.shareGroup(GROUP).records()), records)
+  t.strictSame(summarize(await other.broker.shareGroup(GROUP).records()), records)
 })
 
 t.test('sets the start offsets of a group without members', async (t) => {
-  const { broker, group, member } = await worker(t)
+  const { broker, group, member } = await startWorker(t)
   await t.rejects(group.setOffsets({ jobs: 2 }), { code: 68 })
   await member.leave()
   await group.setOffsets({ jobs: { 0: 2 } })
-  t.strictSame(told(await group.records()), ['c available 0'])
+  t.strictSame(summarize(await group.records()), ['c available 0'])
   await t.rejects(group.setOffsets({ jobs: -1 }), TypeError)
   await broker.shareGroup('new').setOffsets({ jobs: 0 })
   t.equal(await broker.shareGroup('new').lag(), 3)
 })
 
 t.test('faults select share groups by group, topic and client', async (t) => {
-  const { fixture, broker, member } = await worker(t)
+  const { fixture, broker, member } = await startWorker(t)
   await member.fetch()
   broker.faults.error('ShareFetch', 'GROUP_AUTHORIZATION_FAILED', { group: GROUP }).once()
   await t.rejects(member.fetch(), /^30/)
@@ -187,14 +187,14 @@ t.test('the control API exposes share groups, and metrics use Kafka names', asyn
   const control = await ControlFixture.start(t, { seed })
   const member = new ShareMember(control.fixture.client('one'), GROUP, 'm1', ['jobs'])
   await member.join()
-  const isThere = control.post('/wait/share-records', {
+  const allAcquired = control.post('/wait/share-records', {
     groupId: GROUP,
     count: 3,
     state: 'acquired',
   })
   await member.fetch()
-  assertMatch(t, await isThere, { records: [{ value: 'a', memberId: 'm1' }, {}, {}] })
-  await member.say({ topic: 'jobs', first: 0 })
+  assertMatch(t, await allAcquired, { records: [{ value: 'a', memberId: 'm1' }, {}, {}] })
+  await member.acknowledge({ topic: 'jobs', first: 0 })
   const at = `/share-groups/${GROUP}`
   const where = { topic: 'jobs', partition: 0, offset: 1 }
   t.strictSame(await control.post(`${at}/expire-locks`, where), { expired: 1 })
@@ -207,15 +207,15 @@ t.test('the control API exposes share groups, and metrics use Kafka names', asyn
   assertMatch(t, await control.get('/groups'), { groups: [{ groupId: GROUP, type: 'share' }] })
 
   const { text } = await control.request('GET', '/metrics')
-  const place = `{group="${GROUP}",topic="jobs",partition="0"}`
+  const labels = `{group="${GROUP}",topic="jobs",partition="0"}`
   for (const line of [
     'kafka_server_group_coordinator_metrics_group_count{protocol="share"} 1',
     'kafka_server_group_coordinator_metrics_share_group_count{state="Stable"} 1',
     'kafka_server_sharegroupmetrics_recordacknowledgements_total{ackType="Accept"} 1',
     'kafka_server_sharesessioncache_sharesessionscount 1',
     'kafka_server_sharesessioncache_sharepartitionscount 1',
-    `kafka_server_sharepartitionmetrics_inflightmessagecount${place} 2`,
-    `kafka_server_sharepartitionmetrics_acquisitionlocktimeout_total${place} 1`,
+    `kafka_server_sharepartitionmetrics_inflightmessagecount${labels} 2`,
+    `kafka_server_sharepartitionmetrics_acquisitionlocktimeout_total${labels} 1`,
   ]) {
     t.ok(text.includes(`\n${line}\n`), line)
   }
@@ -236,7 +236,7 @@ t.test('share group operations work in a cluster, whichever broker leads', async
   const leaders = new Set([0, 1, 2].map((partition) => cluster.leaderOf('jobs', partition)?.nodeId))
   t.ok(leaders.size > 1)
   const group = cluster.shareGroup(GROUP)
-  t.strictSame(told(await group.records()), ['0 available 0', '1 available 0', '2 available 0'])
+  t.strictSame(summarize(await group.records()), ['0 available 0', '1 available 0', '2 available 0'])
   t.equal(await group.lag(), 3)
   await cluster.reset()
   t.equal(await group.lag(), 3)
@@ -244,13 +244,13 @@ t.test('share group operations work in a cluster, whichever broker leads', async
 
 t.test('a held partition is not acquired until the fault stops', async (t) => {
   const topics = { ...seed.topics, mails: { partitions: 1, records: [{ value: 'm' }] } }
-  const { broker, group, member } = await worker(t, { seed: { ...seed, topics } }, [
+  const { broker, group, member } = await startWorker(t, { seed: { ...seed, topics } }, [
     'jobs',
     'mails',
   ])
   const hold = broker.faults.hold('jobs')
   t.strictSame(await member.fetch(), [0])
-  t.strictSame(told(await group.records({ state: 'acquired' })), ['m acquired 1'])
+  t.strictSame(summarize(await group.records({ state: 'acquired' })), ['m acquired 1'])
 
   const waiting = member.fetch({ maxWaitMs: 60_000 })
   await hold.waitForHits(2)
@@ -276,7 +276,7 @@ t.test('writes dead letters to a partition on another broker', async (t) => {
   await client.request('UpdateFeatures', 2, { featureUpdates, timeoutMs: 10_000 })
   const other = cluster.brokers.find((each) => each !== leader)!
   const topic = {
-    ...{ name: 'dlq.jobs', numPartitions: -1, replicationFactor: -1 },
+     name: 'dlq.jobs', numPartitions: -1, replicationFactor: -1,
     assignments: [{ partitionIndex: 0, brokerIds: [other.nodeId] }],
     configs: [{ name: 'errors.deadletterqueue.group.enable', value: 'true' }],
   }
@@ -293,7 +293,7 @@ t.test('writes dead letters to a partition on another broker', async (t) => {
 
   const member = new ShareMember(client, GROUP, 'm1', ['jobs'])
   t.strictSame(await member.fetch({ maxWaitMs: 10_000 }), [0, 1, 2])
-  t.strictSame(await member.say({ topic: 'jobs', first: 1, type: REJECT }), [0])
+  t.strictSame(await member.acknowledge({ topic: 'jobs', first: 1, type: REJECT }), [0])
   const [letter] = await cluster.waitForMessages(topic.name, 1)
   t.equal(letter!.value, 'b')
   t.equal(letter!.headers.find(({ name }) => name === '__dlq.errors.offset')?.value, '1')

@@ -4,17 +4,17 @@ const JOIN = 0
 const LEAVE = -1
 const ACCEPT = 1
 
-/** What a member says of records. */
-export interface Said {
+/** An acknowledgement of a range of offsets. */
+export interface Acknowledgement {
   readonly topic: string
   readonly partition?: number
   readonly first: number
   readonly last?: number
-  /** Of Kafka's `AcknowledgeType`; accepted by default. */
+  /** Kafka's `AcknowledgeType` (default: ACCEPT). */
   readonly type?: number
 }
 
-/** A member of a share group, as Java's share consumer is one, step by step. */
+/** A share group member whose requests the test sends one at a time. */
 export class ShareMember {
   memberEpoch = JOIN
   #sessionEpoch = 0
@@ -27,7 +27,7 @@ export class ShareMember {
     private readonly topics: readonly string[],
   ) {}
 
-  /** Heartbeats until it has partitions, and says what it has. */
+  /** Sends heartbeats until partitions are assigned, and returns the assignment. */
   async join(): Promise<Body> {
     await this.client.request('FindCoordinator', 4, { keyType: 0, coordinatorKeys: [this.groupId] })
     for (;;) {
@@ -51,7 +51,7 @@ export class ShareMember {
     return this.heartbeat(LEAVE)
   }
 
-  /** @returns the offsets that it has got */
+  /** Fetches records and returns the acquired offsets. */
   async fetch({ maxWaitMs = 0, maxRecords = 100 } = {}): Promise<number[]> {
     const names = this.#sessionEpoch === 0 ? this.topics : []
     const partitions = [{ partitionIndex: 0, acknowledgementBatches: [] }]
@@ -64,8 +64,8 @@ export class ShareMember {
       maxRecords,
       batchSize: maxRecords,
     }
-    const asked = { ...this.#member, ...limits, topics, forgottenTopicsData: [] }
-    const response = await this.client.request('ShareFetch', 2, asked)
+    const fetchRequest = { ...this.#member, ...limits, topics, forgottenTopicsData: [] }
+    const response = await this.client.request('ShareFetch', 2, fetchRequest)
     if (response.errorCode !== 0) throw new Error(`${response.errorCode}: ${response.errorMessage}`)
     this.#sessionEpoch++
     return response.responses.flatMap(({ partitions }: Body) =>
@@ -77,10 +77,10 @@ export class ShareMember {
     )
   }
 
-  /** @returns the error code of each */
-  async say(...all: readonly Said[]): Promise<number[]> {
+  /** Acknowledges records and returns the partition error codes. */
+  async acknowledge(...acknowledgements: readonly Acknowledgement[]): Promise<number[]> {
     const topics = await Promise.all(
-      all.map(async ({ topic, partition = 0, first, last = first, type = ACCEPT }) => {
+      acknowledgements.map(async ({ topic, partition = 0, first, last = first, type = ACCEPT }) => {
         const batch = { firstOffset: first, lastOffset: last, acknowledgeTypes: [type] }
         const partitions = [{ partitionIndex: partition, acknowledgementBatches: [batch] }]
         return { topicId: await this.#topicId(topic), partitions }
@@ -99,8 +99,8 @@ export class ShareMember {
   }
 
   async #topicId(name: string): Promise<string> {
-    const known = this.#topicIds.get(name)
-    if (known !== undefined) return known
+    const cached = this.#topicIds.get(name)
+    if (cached !== undefined) return cached
     const body = { topics: [{ name }], allowAutoTopicCreation: false }
     const { topics } = await this.client.request('Metadata', 12, body)
     this.#topicIds.set(name, topics[0].topicId)

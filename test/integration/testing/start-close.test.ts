@@ -9,7 +9,7 @@ import { WireClient } from '../../support/wire-client.js'
 
 const CYCLES = 20
 
-/** A record goes in and comes out again. */
+/** Starts a broker, produces and fetches one record, and closes the broker. */
 async function cycle(options: BrokerOptions): Promise<void> {
   const broker = await startBroker(options)
   const connection = WireClient.to(broker.bootstrapServers)
@@ -22,7 +22,7 @@ async function cycle(options: BrokerOptions): Promise<void> {
   await broker.close()
 }
 
-/** What descriptors are open on, where the system tells. */
+/** Returns the targets of the open file descriptors (Linux only). */
 function openFiles(): readonly string[] {
   const directory = '/proc/self/fd'
   if (!existsSync(directory)) return []
@@ -30,7 +30,7 @@ function openFiles(): readonly string[] {
     try {
       return [readlinkSync(join(directory, fd)).replace(/\d+/g, 'N')]
     } catch {
-      // That of this very listing.
+      // The descriptor of the directory listing is already closed.
       return []
     }
   })
@@ -40,19 +40,19 @@ function openFiles(): readonly string[] {
 const resources = () => process.getActiveResourcesInfo().sort()
 
 t.test(`${CYCLES} brokers leave no handle, timer or file behind`, async (t) => {
-  const [home, temporary] = [process.cwd(), process.env.TMPDIR]
-  const place = mkdtempSync(join(tmpdir(), 'samsa-start-close-'))
-  const [here, there, data] = ['cwd', 'tmp', 'data'].map((name) => join(place, name))
-  for (const directory of [here!, there!]) mkdirSync(directory)
-  process.chdir(here!)
-  process.env.TMPDIR = there!
+  const [originalCwd, originalTmp] = [process.cwd(), process.env.TMPDIR]
+  const root = mkdtempSync(join(tmpdir(), 'samsa-start-close-'))
+  const [workDir, tempDir, data] = ['cwd', 'tmp', 'data'].map((name) => join(root, name))
+  for (const directory of [workDir!, tempDir!]) mkdirSync(directory)
+  process.chdir(workDir!)
+  process.env.TMPDIR = tempDir!
   t.teardown(() => {
-    process.chdir(home)
-    if (temporary === undefined) delete process.env.TMPDIR
-    else process.env.TMPDIR = temporary
-    rmSync(place, { recursive: true, force: true })
+    process.chdir(originalCwd)
+    if (originalTmp === undefined) delete process.env.TMPDIR
+    else process.env.TMPDIR = originalTmp
+    rmSync(root, { recursive: true, force: true })
   })
-  // Some of Node's own are there from the first use on.
+  // Warm up: Node opens some handles on first use and keeps them.
   await cycle({})
   await cycle({ directory: data! })
   await until(() => !resources().some((kind) => /Timeout|Req/.test(kind)), 'an idle process')
@@ -61,22 +61,22 @@ t.test(`${CYCLES} brokers leave no handle, timer or file behind`, async (t) => {
     const kinds: readonly BrokerOptions[] = [{}, { clock: 'virtual' }, { directory: data! }]
     await cycle(kinds[n % kinds.length]!)
   }
-  await until(() => resources().join() === before.resources.join(), 'handles and timers to go')
-  // A request that its disk can't take any more waits for a controller.
+  await until(() => resources().join() === before.resources.join(), 'handles and timers to be released')
+  // After a disk failure, a request is left waiting for a controller.
   const failed = await startBroker()
   failed.faults.ioError({ operation: 'write' })
   await t.rejects(failed.seed({ topics: { a: null } }))
   await failed.close()
   await until(
     () => resources().join() === before.resources.join(),
-    'those of a failed broker',
+    'the failed broker to release its handles',
     5000,
   )
   t.strictSame(resources(), before.resources)
   t.strictSame(openFiles(), before.files)
-  t.strictSame(readdirSync(here!), [])
-  t.strictSame(readdirSync(there!), [])
-  t.notOk(existsSync('/samsa-data'), 'what is in memory is not on the disk')
+  t.strictSame(readdirSync(workDir!), [])
+  t.strictSame(readdirSync(tempDir!), [])
+  t.notOk(existsSync('/samsa-data'), 'an in-memory broker writes no files')
 })
 
 t.test('a process exits as soon as its broker is closed', async (t) => {

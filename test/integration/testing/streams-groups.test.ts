@@ -14,21 +14,21 @@ t.test('a streams group shows its tasks and is recreated after a reset', async (
   const fixture = await Fixture.start(t, { seed })
   const { broker } = fixture
   const client = fixture.client('counter')
-  const beat = async (more: object) => {
+  const heartbeat = async (more: object) => {
     const body = streamsBody(GROUP, 'm1', more)
     return client.request('StreamsGroupHeartbeat', 0, body)
   }
   const join = async () => {
-    let response = await beat({ topology: statelessTopology('lines') })
+    let response = await heartbeat({ topology: statelessTopology('lines') })
     while (response.errorCode === 0 && !(response.activeTasks?.length > 0)) {
-      response = await beat({ memberEpoch: response.memberEpoch })
+      response = await heartbeat({ memberEpoch: response.memberEpoch })
     }
     const { memberEpoch, activeTasks } = response
-    return beat({ memberEpoch, activeTasks })
+    return heartbeat({ memberEpoch, activeTasks })
   }
-  const isThere = broker.waitForGroup(GROUP, { members: 1, state: 'Stable' })
+  const stable = broker.waitForGroup(GROUP, { members: 1, state: 'Stable' })
   const { memberEpoch } = await join()
-  const group = await isThere
+  const group = await stable
   assertMatch(t, group, {
     type: 'streams',
     members: [{ clientId: 'counter', subscription: ['lines'] }],
@@ -38,13 +38,13 @@ t.test('a streams group shows its tasks and is recreated after a reset', async (
   t.equal(await broker.group(GROUP).lag(), 1)
 
   await broker.reset()
-  const gone: Body = await beat({
+  const rejected: Body = await heartbeat({
     memberEpoch,
     activeTasks: null,
     standbyTasks: null,
     warmupTasks: null,
   })
-  t.equal(gone.errorCode, 25, 'a member that was there joins anew')
+  t.equal(rejected.errorCode, 25, 'an existing member must rejoin')
   await join()
   assertMatch(t, await broker.group(GROUP).describe(), { type: 'streams', members: [{}] })
 })

@@ -5,8 +5,8 @@ import { type RunningBroker, startBroker, WaitTimeoutError } from '../../../src/
 import { assertMatch } from '../../support/assert-match.js'
 import { Fixture } from '../../support/broker-fixture.js'
 
-/** As fake timers do it that are never moved: nothing is called, and it is always noon. */
-function standStill(t: { teardown(end: () => void): void }): void {
+/** Installs fake timers that never fire, and freezes `Date.now`. */
+function freezeTimers(t: { teardown(end: () => void): void }): void {
   const replaced = {
     setTimeout: () => 0,
     setInterval: () => 0,
@@ -28,7 +28,7 @@ function standStill(t: { teardown(end: () => void): void }): void {
 t.test('a broker starts and runs under fake timers', async (t) => {
   const running = await startBroker()
   t.teardown(() => running.close())
-  standStill(t)
+  freezeTimers(t)
   const another = await startBroker()
   for (const broker of [running, another]) {
     await broker.seed({ topics: { orders: { records: [{ value: 'a' }] } } })
@@ -46,15 +46,15 @@ t.test('a broker starts and runs under fake timers', async (t) => {
 t.test('accepts objects from another realm', async (t) => {
   const fixture = await Fixture.start(t)
   const { broker } = fixture
-  const theirs = <T>(expression: string): T => runInNewContext(expression) as T
+  const inOtherRealm = <T>(expression: string): T => runInNewContext(expression) as T
   await broker.seed({
     topics: {
       orders: {
         records: [
           { key: Buffer.from('a'), value: Buffer.from([0, 255]), timestamp: new Date(1) },
           {
-            value: theirs<Uint8Array>('new Uint8Array([7, 8, 9]).subarray(1)'),
-            timestamp: theirs<Date>('new Date(2)'),
+            value: inOtherRealm<Uint8Array>('new Uint8Array([7, 8, 9]).subarray(1)'),
+            timestamp: inOtherRealm<Date>('new Date(2)'),
           },
         ],
       },
@@ -68,7 +68,7 @@ t.test('accepts objects from another realm', async (t) => {
       [null, Buffer.from([8, 9]), 2],
     ],
   )
-  const fault = broker.faults.drop('Heartbeat').until(theirs<Promise<void>>('Promise.resolve()'))
+  const fault = broker.faults.drop('Heartbeat').until(inOtherRealm<Promise<void>>('Promise.resolve()'))
   await new Promise(setImmediate)
   t.equal(fault.isActive, false)
 })

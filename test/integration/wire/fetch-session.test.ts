@@ -13,7 +13,7 @@ t.test('looks up a fetch session that started before recording in its broker', a
     const response = await fetch(`${broker.controlUrl}/console/api/${path}`, { method, ...sent })
     return (await response.json()) as ExchangeDetail
   }
-  const fetching = (body: object) =>
+  const sendFetch = (body: object) =>
     request('POST', 'requests', {
       api: 'Fetch',
       version: 12,
@@ -21,15 +21,15 @@ t.test('looks up a fetch session that started before recording in its broker', a
     })
 
   const partitions = [{ partition: 0, fetchOffset: 1, partitionMaxBytes: 1000 }]
-  const first = await fetching({ sessionEpoch: 0, topics: [{ topic: 'orders', partitions }] })
+  const first = await sendFetch({ sessionEpoch: 0, topics: [{ topic: 'orders', partitions }] })
   const parts = first.response!.explanation!.parts
   const sessionId = parts.find(({ path }) => path === 'sessionId')!.value
   await request('DELETE', 'exchanges')
-  const next = await fetching({ sessionId, sessionEpoch: 1 })
+  const next = await sendFetch({ sessionId, sessionEpoch: 1 })
   t.equal(
     next.story.text,
     'samsa-console fetches orders-0 from offset 1: no new records, the high watermark is 1',
   )
-  const gone = await fetching({ sessionId: 1, sessionEpoch: 1 })
-  assertMatch(t, gone.story, { tone: 'bad', causes: [/session/] })
+  const unknownSession = await sendFetch({ sessionId: 1, sessionEpoch: 1 })
+  assertMatch(t, unknownSession.story, { tone: 'bad', causes: [/session/] })
 })

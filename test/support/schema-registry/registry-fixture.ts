@@ -43,7 +43,7 @@ export class RegistryFixture {
     const isRaw = typeof body === 'string' || body instanceof Uint8Array
     const sent = isRaw ? body : JSON.stringify(body)
     const request = httpRequest(this.url + path, {
-      ...{ method, agent: this.#agent },
+       method, agent: this.#agent,
       headers: { ...(body === undefined ? {} : { 'content-type': V1 }), ...headers },
     })
     request.end(sent)

@@ -7,7 +7,7 @@ import { ZERO_UUID } from '../../../src/protocol/codec/index.js'
 
 const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
 
-/** A connection of a client, as far as the watch looks at it. */
+/** A fake client connection with only the fields that FetchWatch uses. */
 class Client {
   readonly #peer = { closeListeners: new Set<() => void>() } as unknown as Peer
 
@@ -53,14 +53,14 @@ t.test('a member counts as fetching once it has requested a partition after join
   const client = new Client(watch, 'c')
   client.fetch(-1, [0])
   client.request('SyncGroup', { groupId: 'g', memberId: 'm' })
-  t.notOk(isFetching(watch, 0), 'that was before')
+  t.notOk(isFetching(watch, 0), 'a fetch before the join does not count')
   client.fetch(-1, [0])
   t.ok(isFetching(watch, 0))
   t.notOk(isFetching(watch, 1))
   client.request('SyncGroup', { groupId: 'g', memberId: 'm' })
-  t.ok(isFetching(watch, 0), 'it goes on through rebalances')
+  t.ok(isFetching(watch, 0), 'the state survives a rebalance')
   client.request('ConsumerGroupHeartbeat', { groupId: 'g', memberId: 'm', memberEpoch: 0 })
-  t.notOk(isFetching(watch, 0), 'it has joined anew')
+  t.notOk(isFetching(watch, 0), 'a rejoin resets the state')
 })
 
 t.test('fetches by topic name are tracked too', async (t) => {
@@ -126,7 +126,7 @@ t.test('the start offset of each member is tracked', async (t) => {
   t.equal(start('n'), undefined)
   client.fetch(2, [])
   client.fetch(3, [0], [], 12)
-  t.equal(start('n'), 9, 'its session goes on from there')
+  t.equal(start('n'), 9, 'the session continues at its last offset')
   t.equal(start('m'), 5)
 })
 
@@ -138,6 +138,6 @@ t.test('a session that predates the watch may fetch any partition', async (t) =>
   client.fetch(0, [1])
   client.request('SyncGroup', { groupId: 'g', memberId: 'm' })
   client.fetch(1, [])
-  t.notOk(isFetching(watch, 0), 'the next one is known')
+  t.notOk(isFetching(watch, 0), 'the next session is tracked')
   t.ok(isFetching(watch, 1))
 })

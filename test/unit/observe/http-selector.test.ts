@@ -6,7 +6,7 @@ import {
 } from '../../../src/observe/http-selector.js'
 
 t.test('a selector matches only its requests', async (t) => {
-  const cases: [HttpSelector, method: string, path: string, isMeant: boolean][] = [
+  const cases: [HttpSelector, method: string, path: string, matches: boolean][] = [
     ['POST /subjects/*/versions', 'POST', '/subjects/orders-value/versions', true],
     ['POST /subjects/*/versions', 'GET', '/subjects/orders-value/versions', false],
     ['POST /subjects/*/versions', 'POST', '/subjects/orders-value', false],
@@ -18,8 +18,8 @@ t.test('a selector matches only its requests', async (t) => {
     ['/**', 'DELETE', '/subjects', true],
     ['/subjects/%', 'GET', '/subjects/%', true],
   ]
-  for (const [selector, method, path, isMeant] of cases) {
-    t.equal(httpMatcher(selector)(method, path), isMeant, `${selector}: ${method} ${path}`)
+  for (const [selector, method, path, matches] of cases) {
+    t.equal(httpMatcher(selector)(method, path), matches, `${selector}: ${method} ${path}`)
   }
   for (const text of ['Produce', '*', 'PATCH /x', 'GET', 'GET x', '/a b']) {
     t.notOk(isHttpSelector(text), text)

@@ -18,13 +18,13 @@ function journalWith(options: { maxEntries?: number; maxBytes?: number } = {}) {
   const journal = new RequestJournal({ clock, ...options })
   const dispatcher = dispatcherWith(journal)
   const sendRequest = (body: object = heartbeat) => dispatcher.dispatch(frameOf(body), newPeer())
-  return { clock, journal, request: sendRequest }
+  return { clock, journal, sendRequest }
 }
 
 t.test('the journal records requests and their outcomes', async (t) => {
-  const { journal, request: sendRequest } = journalWith()
-  const told: string[] = []
-  const stop = journal.listen(({ number, outcome }) => told.push(`${number} ${outcome}`))
+  const { journal, sendRequest } = journalWith()
+  const events: string[] = []
+  const stop = journal.listen(({ number, outcome }) => events.push(`${number} ${outcome}`))
   await sendRequest()
   for (const memberId of ['thrower', 'silent', 'closer'])
     await sendRequest({ ...heartbeat, memberId })
@@ -48,7 +48,7 @@ t.test('the journal records requests and their outcomes', async (t) => {
     { number: 4, outcome: 'disconnected' },
     { number: 5 },
   ])
-  t.strictSame(told, [
+  t.strictSame(events, [
     '1 undefined',
     '1 answered',
     '2 undefined',
@@ -70,29 +70,29 @@ t.test('the journal records requests and their outcomes', async (t) => {
 t.test('the journal is bounded by entries and by bytes', async (t) => {
   const numbers = (journal: RequestJournal) => journal.entries().map(({ number }) => number)
   const few = journalWith({ maxEntries: 3 })
-  for (let n = 0; n < 20; n++) await few.request()
+  for (let n = 0; n < 20; n++) await few.sendRequest()
   t.strictSame(numbers(few.journal), [18, 19, 20])
   const [{ requestBytes, responseBytes }] = few.journal.entries() as never as [
     { requestBytes: number; responseBytes: number },
   ]
   const small = journalWith({ maxBytes: 2 * (requestBytes + responseBytes) })
-  for (let n = 0; n < 9; n++) await small.request()
+  for (let n = 0; n < 9; n++) await small.sendRequest()
   t.strictSame(numbers(small.journal), [8, 9])
   const none = journalWith({ maxEntries: 0 })
-  await none.request()
+  await none.sendRequest()
   t.strictSame(numbers(none.journal), [])
 })
 
 t.test('the journal stores no passwords', async (t) => {
   const journal = new RequestJournal({ clock: new ManualClock() })
-  const asked = async (apiKey: number, version: number, body: object) => {
+  const journalRequest = async (apiKey: number, version: number, body: object) => {
     const { request, response } = apis.get(apiKey)!
-    const answering = handler(request, response, {
+    const closingHandler = handler(request, response, {
       handle: () => CLOSE_CONNECTION,
       refuse: () => CLOSE_CONNECTION,
     })
     const dispatcher = new RequestDispatcher({
-      handlers: [answering],
+      handlers: [closingHandler],
       logger: silentLogger,
       interceptors: [journal],
     })
@@ -100,11 +100,11 @@ t.test('the journal stores no passwords', async (t) => {
     return journal.entries().at(-1)!.request
   }
   const authBytes = Buffer.from('\0alice\0secret')
-  t.strictSame(await asked(ApiKey.SaslAuthenticate, 2, { authBytes }), { authBytes: '[hidden]' })
+  t.strictSame(await journalRequest(ApiKey.SaslAuthenticate, 2, { authBytes }), { authBytes: '[hidden]' })
   const credential = { name: 'alice', mechanism: 1, iterations: 4096 }
   const secrets = { salt: Buffer.from('salt'), saltedPassword: Buffer.from('secret') }
   const alteration = { deletions: [], upsertions: [{ ...credential, ...secrets }] }
-  assertMatch(t, await asked(ApiKey.AlterUserScramCredentials, 0, alteration), {
+  assertMatch(t, await journalRequest(ApiKey.AlterUserScramCredentials, 0, alteration), {
     upsertions: [{ ...credential, salt: '[hidden]', saltedPassword: '[hidden]' }],
   })
   const config = (name: string, value: string | null) => ({ name, configOperation: 0, value })
@@ -115,7 +115,7 @@ t.test('the journal stores no passwords', async (t) => {
     config('plugin.key', 'secret'),
   ]
   const resources = [{ resourceType: 4, resourceName: '1', configs }]
-  const altered = await asked(ApiKey.IncrementalAlterConfigs, 1, { resources, validateOnly: true })
+  const altered = await journalRequest(ApiKey.IncrementalAlterConfigs, 1, { resources, validateOnly: true })
   const [resource] = altered.resources as typeof resources
   t.strictSame(
     resource!.configs.map(({ value }) => value),

@@ -39,7 +39,7 @@ t.test('metrics report under-replication, replica lag and ISR changes', async (t
   await world.runUntil(() => manager(first, 'isrshrinks_total') === 1)
   t.equal(manager(first, 'underreplicatedpartitions'), 1)
   t.equal(manager(first, 'atminisrpartitioncount'), 1)
-  t.equal(manager(second, 'underreplicatedpartitions'), 0, 'its leader counts it')
+  t.equal(manager(second, 'underreplicatedpartitions'), 0, 'only the leader counts it')
   cluster.isolate(2)
   await world.run(first.append('c'))
   await world.runUntil(() => cluster.isr.length === 1)
@@ -53,5 +53,5 @@ t.test('metrics report under-replication, replica lag and ISR changes', async (t
   const ofPartition = 'kafka_server_fetcherlagmetrics_consumerlag'
   const labels = '{clientId="ReplicaFetcherThread-0-1",topic="pets",partition="0"}'
   t.equal(metricsOf(third).get(ofPartition + labels), 0)
-  t.equal(metricsOf(first).get(ofPartition + labels), undefined, 'it leads')
+  t.equal(metricsOf(first).get(ofPartition + labels), undefined, 'a leader has no fetcher lag')
 })

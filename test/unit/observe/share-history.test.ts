@@ -34,6 +34,6 @@ t.test('the history of inactive partitions is evicted first', async (t) => {
   t.strictSame(counts, [0, 0, 60_000])
   for (let offset = 60_000; offset < 110_000; offset++) history.add('group', id(2), one(offset))
   const left = history.of('group', id(2))
-  t.ok(left.length >= 50_000 && left.length < 100_000, 'half of it, when it is the only one')
+  t.ok(left.length >= 50_000 && left.length < 100_000, 'the only remaining history is halved')
   t.equal(left.at(-1)?.lastOffset, 109_999)
 })

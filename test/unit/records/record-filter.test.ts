@@ -72,7 +72,7 @@ t.test('long ids are compared by all their digits', async (t) => {
 
 t.test('all conditions have to hold', async (t) => {
   const key: Condition = { place: 'key', operator: 'contains', text: 'order' }
-  const other: Condition = { place: 'value', operator: 'contains', text: 'nobody' }
+  const other: Condition = { place: 'value', operator: 'contains', text: 'missing' }
   t.ok(recordFilter([])(record))
   t.notOk(recordFilter([key, other])(record))
 })

@@ -117,7 +117,7 @@ t.test('referenced schemas cannot be deleted', async (t) => {
   })
   await t.rejects(registry.deleteSubject('address'), registryError(42206))
   await t.rejects(registry.deleteVersion('address', 1), registryError(42206))
-  const missing = [{ name: 'Address', subject: 'nobody', version: 1 }]
+  const missing = [{ name: 'Address', subject: 'unknown', version: 1 }]
   await t.rejects(
     registry.register('x', { schema: '{}', references: missing }),
     registryError(42201, /^Invalid schema: /),
@@ -148,7 +148,7 @@ t.test('metadata and rules are stored, merged with the config and inherited', as
   const { registry } = await startRegistry(t)
   const rule = { name: 'check', type: 'CEL', expr: 'true' }
   await registry.updateConfig('orders', {
-    defaultMetadata: { properties: { owner: 'nobody', team: 'a' } },
+    defaultMetadata: { properties: { owner: 'unknown', team: 'a' } },
     overrideRuleSet: { domainRules: [{ ...rule, name: 'always' }] },
   })
   const first = await registry.register('orders', {

@@ -48,7 +48,7 @@ async function read(
 }
 
 /** Waits until a client has a finding that matches `text`. */
-async function said(broker: RunningBroker, name: string, text: RegExp): Promise<ClientSummary> {
+async function waitForFinding(broker: RunningBroker, name: string, text: RegExp): Promise<ClientSummary> {
   let found: ClientSummary | undefined
   await until(async () => {
     const { clients } = await request<ClientsOverview>(broker, 'clients')
@@ -75,21 +75,21 @@ t.test('diagnoses why consumers receive no records', async (t) => {
     read(t, broker, 'one', 'orders', 'pair'),
     read(t, broker, 'two', 'orders', 'pair'),
   ])
-  const late = await said(broker, 'late', /^The client started at the end/)
+  const late = await waitForFinding(broker, 'late', /^The client started at the end/)
   assertMatch(t, late, {
     groups: ['late'],
     filter: 'client:"late"',
     story: { text: /^late fetches orders-0/ },
   })
-  await said(
+  await waitForFinding(
     broker,
     'typo',
     /^No records have been produced to `order-0` yet\. The similar topic `orders`/,
   )
-  await said(broker, 'again', /^Group `again` has committed the end/)
+  await waitForFinding(broker, 'again', /^Group `again` has committed the end/)
   await Promise.any(
     ['one', 'two'].map((each) =>
-      said(broker, each, /has no assigned partitions: 2 members share one/),
+      waitForFinding(broker, each, /has no assigned partitions: 2 members share one/),
     ),
   )
 
@@ -106,9 +106,9 @@ t.test('diagnoses open and aborted transactions', async (t) => {
   await read(t, broker, 'billing', 'paid')
   const transaction = await producer.transaction()
   await transaction.send({ topic: 'paid', messages: [{ value: 'a' }] })
-  await said(broker, 'billing', /the transaction of `tx` is still open/)
+  await waitForFinding(broker, 'billing', /the transaction of `tx` is still open/)
   await transaction.abort()
-  await said(broker, 'billing', /^All records in `paid-0` belong to aborted transactions/)
+  await waitForFinding(broker, 'billing', /^All records in `paid-0` belong to aborted transactions/)
 })
 
 t.test('attributes errors to injected faults', async (t) => {
@@ -116,7 +116,7 @@ t.test('attributes errors to injected faults', async (t) => {
   await request(broker, 'clients')
   broker.faults.error('Fetch', 'KAFKA_STORAGE_ERROR')
   await read(t, broker, 'billing', 'orders')
-  const { findings } = await said(
+  const { findings } = await waitForFinding(
     broker,
     'billing',
     /KAFKA_STORAGE_ERROR.* An injected fault is active/,

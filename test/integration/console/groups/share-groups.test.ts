@@ -24,15 +24,15 @@ async function start(t: Teardown, reset = 'earliest') {
   }
   const request = async <T>(path: string): Promise<T> =>
     (await control.request('GET', `/console/api/${path}`)).body as T
-  const said = async (name: string) => {
+  const findingsOf = async (name: string) => {
     const { clients } = await request<ClientsOverview>('clients')
     return clients.find((each) => each.name === name)!.findings.map(({ text }) => text)
   }
-  return { control, member, request, said }
+  return { control, member, request, findingsOf }
 }
 
 t.test('lists a share group with its members and record states', async (t) => {
-  const { control, member, request, said } = await start(t)
+  const { control, member, request, findingsOf } = await start(t)
   const [fast, slow] = [await member('fast'), await member('slow')]
   await slow.fetch()
   await fast.fetch()
@@ -41,10 +41,10 @@ t.test('lists a share group with its members and record states', async (t) => {
   const { groups } = await request<GroupsOverview>('groups')
   assertMatch(t, groups, [{ groupId: GROUP, type: 'share', members: 2, topics: ['jobs'] }])
   t.match(groups[0]!.finding?.text, /^slow has held 2 records for 12 s without acknowledging/)
-  assertMatch(t, await said('fast'), [/^fast is idle: all remaining records are acquired by slow/])
-  assertMatch(t, await said('slow'), [/^slow has held 2 records.* lock expires in 18 s/])
+  assertMatch(t, await findingsOf('fast'), [/^fast is idle: all remaining records are acquired by slow/])
+  assertMatch(t, await findingsOf('slow'), [/^slow has held 2 records.* lock expires in 18 s/])
 
-  await slow.say({ topic: 'jobs', first: 0 })
+  await slow.acknowledge({ topic: 'jobs', first: 0 })
   while ((await control.broker.shareGroup(GROUP).lag()) > 0) {
     await control.broker.faults.expireLocks(GROUP)
     await fast.fetch()
@@ -62,10 +62,10 @@ t.test('lists a share group with its members and record states', async (t) => {
 })
 
 t.test('explains why a share group that started at the end is idle', async (t) => {
-  const { control, member, request, said } = await start(t, 'latest')
+  const { control, member, request, findingsOf } = await start(t, 'latest')
   const late = await member('late')
   await late.fetch()
-  assertMatch(t, await said('late'), [
+  assertMatch(t, await findingsOf('late'), [
     /^The group's start offset is the end of `jobs-0`.*share\.auto\.offset/,
   ])
 

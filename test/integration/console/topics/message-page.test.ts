@@ -14,27 +14,27 @@ import { startKafka } from '../../../support/client/kafka-fixture.js'
 const NEWEST = { at: { edge: 'newest' }, direction: 'before' } as const
 const OLDEST = { at: { edge: 'oldest' }, direction: 'after' } as const
 const preview = (stored: StoredRecord) => messageRow(stored, 400)
-const named = ({ rows }: MessagePage) => rows.map((row) => row.value.text)
+const valuesOf = ({ rows }: MessagePage) => rows.map((row) => row.value.text)
 
-type Asked = Partial<PageQuery> & Pick<PageQuery, 'at' | 'direction'>
+type Query = Partial<PageQuery> & Pick<PageQuery, 'at' | 'direction'>
 const reader =
   (brokers: Brokers, topic: string, partitions: readonly number[]) =>
-  (asked: Asked, budget = { bytes: 64_000_000, ms: 60_000 }) =>
-    messagePage(brokers, systemClock, { topic, partitions, max: 100, ...asked }, preview, budget)
+  (query: Query, budget = { bytes: 64_000_000, ms: 60_000 }) =>
+    messagePage(brokers, systemClock, { topic, partitions, max: 100, ...query }, preview, budget)
 
 /** Reads all values page by page. */
-async function all(read: ReturnType<typeof reader>, first: Asked): Promise<string[]> {
+async function readAll(read: ReturnType<typeof reader>, first: Query): Promise<string[]> {
   const { direction } = first
   const values: string[] = []
-  let asked = first
+  let query = first
   for (;;) {
-    const page = await read(asked)
-    const isOnward = direction === 'after'
-    if (isOnward) values.push(...named(page))
-    else values.unshift(...named(page))
-    const [offsets, ends] = isOnward ? [page.after, page.ends] : [page.before, page.starts]
+    const page = await read(query)
+    const isForward = direction === 'after'
+    if (isForward) values.push(...valuesOf(page))
+    else values.unshift(...valuesOf(page))
+    const [offsets, ends] = isForward ? [page.after, page.ends] : [page.before, page.starts]
     if (Object.keys(ends).every((each) => offsets[+each] === ends[+each])) return values
-    asked = { ...asked, at: { offsets } }
+    query = { ...query, at: { offsets } }
   }
 }
 
@@ -48,17 +48,17 @@ t.test('pages through partitions in timestamp order in both directions', async (
   const { kafka } = await startKafka(t, { seed: { topics } })
   const read = reader(kafka.brokers, 'orders', [0, 1, 2])
   const inOrder = records.map(({ value }) => value)
-  t.strictSame(await all(read, { ...OLDEST, max: 33 }), inOrder)
-  t.strictSame(await all(read, { ...NEWEST, max: 33 }), inOrder)
+  t.strictSame(await readAll(read, { ...OLDEST, max: 33 }), inOrder)
+  t.strictSame(await readAll(read, { ...NEWEST, max: 33 }), inOrder)
 
-  t.strictSame(named(await read({ ...NEWEST, max: 2 })), ['v498', 'v499'])
+  t.strictSame(valuesOf(await read({ ...NEWEST, max: 2 })), ['v498', 'v499'])
   const since = { at: { timeMs: 1_000_250 }, direction: 'after', max: 3 } as const
-  t.strictSame(named(await read(since)), ['v250', 'v251', 'v252'])
+  t.strictSame(valuesOf(await read(since)), ['v250', 'v251', 'v252'])
   const middle = await read({ at: { part: 0.5 }, direction: 'after', max: 3 })
   const [first] = middle.rows
   t.ok(Math.abs(first!.timestampMs - 1_000_250) < 10, `${first!.timestampMs} is in the middle`)
   const offset = await read({ at: { offset: 10 }, direction: 'after', partitions: [1], max: 1 })
-  t.strictSame(named(offset), ['v70'])
+  t.strictSame(valuesOf(offset), ['v70'])
 })
 
 t.test('a filtered scan stops at its budget and resumes from there', async (t) => {
@@ -69,19 +69,19 @@ t.test('a filtered scan stops at its budget and resumes from there', async (t) =
   const { kafka } = await startKafka(t, { seed: { topics: { orders: { records } } } })
   const read = reader(kafka.brokers, 'orders', [0])
   const filter = recordFilter([{ place: 'json', name: 'n', operator: 'is', text: '2900' }])
-  const little = { bytes: 1024 * 1024, ms: 60_000 }
-  const page = await read({ ...OLDEST, filter }, little)
+  const smallBudget = { bytes: 1024 * 1024, ms: 60_000 }
+  const page = await read({ ...OLDEST, filter }, smallBudget)
   t.strictSame(page.rows, [])
   t.ok(page.after[0]! > 900 && page.after[0]! < 2000, `looked at ${page.looked.records}`)
-  const found = async (asked: Asked) => {
+  const search = async (query: Query) => {
     for (let requests = 1; ; requests++) {
-      const { rows, before, after } = await read(asked, little)
+      const { rows, before, after } = await read(query, smallBudget)
       if (rows.length > 0) return { requests, offset: rows[0]!.offset }
-      asked = { ...asked, at: { offsets: asked.direction === 'after' ? after : before } }
+      query = { ...query, at: { offsets: query.direction === 'after' ? after : before } }
     }
   }
-  t.match(await found({ ...OLDEST, filter, max: 1 }), { offset: 2900 })
-  t.strictSame(await found({ ...NEWEST, filter, max: 1 }), { offset: 2900, requests: 1 })
+  t.match(await search({ ...OLDEST, filter, max: 1 }), { offset: 2900 })
+  t.strictSame(await search({ ...NEWEST, filter, max: 1 }), { offset: 2900, requests: 1 })
 })
 
 t.test('reports transaction states and optionally includes markers', async (t) => {
@@ -141,10 +141,10 @@ t.test('skips compaction gaps in both directions', async (t) => {
   let values: string[] = []
   while (values.length !== expected.length) {
     await new Promise((resolve) => setTimeout(resolve, 100))
-    values = await all(read, { ...OLDEST, max: 1000 })
+    values = await readAll(read, { ...OLDEST, max: 1000 })
   }
   t.strictSame(values, expected)
-  t.strictSame(await all(read, { ...NEWEST, max: 3 }), expected)
+  t.strictSame(await readAll(read, { ...NEWEST, max: 3 }), expected)
 })
 
 t.test('truncates large values and reads them individually when paging backwards', async (t) => {
@@ -154,8 +154,8 @@ t.test('truncates large values and reads them individually when paging backwards
     await kafka.produce('files', [{ value: letter.repeat(8_000_000), partition: 0 }])
   }
   const read = reader(kafka.brokers, 'files', [0])
-  for (const asked of [OLDEST, NEWEST]) {
-    const { rows } = await read(asked)
+  for (const query of [OLDEST, NEWEST]) {
+    const { rows } = await read(query)
     t.strictSame(
       rows.map(({ value }) => [value.text.length, value.text[0], value.length]),
       [...'abc'].map((letter) => [400, letter, 8_000_000]),

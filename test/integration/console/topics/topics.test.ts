@@ -38,20 +38,20 @@ t.test('describes and alters topics', async (t) => {
 })
 
 t.test('detects the format of bytes and truncates at character boundaries', async (t) => {
-  const shown = (bytes: Buffer | string | null, max = 100) => {
+  const display = (bytes: Buffer | string | null, max = 100) => {
     const { kind, text } = displayBytes(typeof bytes === 'string' ? Buffer.from(bytes) : bytes, max)
     return [kind, text]
   }
-  t.strictSame(shown(null), ['none', ''])
-  t.strictSame(shown(''), ['text', ''])
-  t.strictSame(shown('{"a":1}\n'), ['json', '{"a":1}\n'])
-  t.strictSame(shown('{a}'), ['text', '{a}'])
-  t.strictSame(shown(`{"a":"${'x'.repeat(200)}"}`, 4), ['json', '{"a"'])
-  t.strictSame(shown('12'), ['text', '12'])
-  t.strictSame(shown('a😀', 3), ['text', 'a'])
-  t.strictSame(shown(Buffer.of(0, 0, 0, 1, 2)), ['bytes', 'AAAAAQI='])
-  t.strictSame(shown(Buffer.of(0xff, 0xfe), 1), ['bytes', '/w=='])
-  t.strictSame(shown('\u001b[31mred'), ['text', '\u001b[31mred'])
+  t.strictSame(display(null), ['none', ''])
+  t.strictSame(display(''), ['text', ''])
+  t.strictSame(display('{"a":1}\n'), ['json', '{"a":1}\n'])
+  t.strictSame(display('{a}'), ['text', '{a}'])
+  t.strictSame(display(`{"a":"${'x'.repeat(200)}"}`, 4), ['json', '{"a"'])
+  t.strictSame(display('12'), ['text', '12'])
+  t.strictSame(display('a😀', 3), ['text', 'a'])
+  t.strictSame(display(Buffer.of(0, 0, 0, 1, 2)), ['bytes', 'AAAAAQI='])
+  t.strictSame(display(Buffer.of(0xff, 0xfe), 1), ['bytes', '/w=='])
+  t.strictSame(display('\u001b[31mred'), ['text', '\u001b[31mred'])
 })
 
 t.test('export and import preserve records byte for byte', async (t) => {

@@ -5,29 +5,29 @@ import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { startKafka, startKafkaCluster } from '../../../support/client/kafka-fixture.js'
 import { until } from '../../../support/until.js'
 
-const replicasAfter = (before: readonly number[][], emptying: DrainOptions) =>
+const replicasAfter = (before: readonly number[][], options: DrainOptions) =>
   planDrain(
     before.map((replicas, partition) => ({ topic: 'orders', partition, replicas })),
-    emptying,
+    options,
   ).map(({ partition, replicas }) => [partition, ...replicas])
 
 t.test('replicas are reassigned to other brokers round-robin', (t) => {
-  const alone = [[1], [1], [1], [1]]
-  t.strictSame(replicasAfter(alone, { brokers: [1], to: [2, 3, 4] }), [
+  const unreplicated = [[1], [1], [1], [1]]
+  t.strictSame(replicasAfter(unreplicated, { brokers: [1], to: [2, 3, 4] }), [
     [0, 2],
     [1, 3],
     [2, 4],
     [3, 2],
   ])
   t.strictSame(
-    replicasAfter(alone, { brokers: [1], to: [2, 3, 4], replicas: 2 }),
+    replicasAfter(unreplicated, { brokers: [1], to: [2, 3, 4], replicas: 2 }),
     [
       [0, 2, 3],
       [1, 3, 4],
       [2, 4, 2],
       [3, 2, 3],
     ],
-    'each leads about as many',
+    'leaders are balanced',
   )
   const three = [
     [1, 2, 3],
@@ -40,7 +40,7 @@ t.test('replicas are reassigned to other brokers round-robin', (t) => {
       [0, 2, 3, 4],
       [2, 3, 2, 4],
     ],
-    'who has it keeps it, and what the broker never had stays as it is',
+    'other replicas and unaffected partitions do not move',
   )
   t.strictSame(
     replicasAfter(three, { brokers: [1, 2, 3], to: [4] }),
@@ -49,7 +49,7 @@ t.test('replicas are reassigned to other brokers round-robin', (t) => {
       [1, 4],
       [2, 4],
     ],
-    'there are too few for as many replicas',
+    'the replication factor shrinks if too few brokers remain',
   )
   t.end()
 })
@@ -63,11 +63,11 @@ t.test('a drained broker can be removed', async (t) => {
   const brokers = (...args: string[]) => runCommand('brokers', args, environment)
   await runCommand('groups', ['commit', 'billing', 'payments=1'], environment)
 
-  const said: string[] = []
+  const output: string[] = []
   const args = ['empty', '0', '--replicas', '1']
-  const lines = await runCommand('brokers', args, environment, (line) => said.push(line))
+  const lines = await runCommand('brokers', args, environment, (line) => output.push(line))
   t.strictSame(lines, ['no partitions remain on 0'])
-  t.match(said.at(-1), /^moved (\d+) of \1 partitions$/)
+  t.match(output.at(-1), /^moved (\d+) of \1 partitions$/)
   const [{ replicas }] = JSON.parse((await brokers('--json'))[0]!).brokers
   t.equal(replicas, 0)
   t.strictSame(JSON.parse((await brokers('empty', '0', '--json'))[0]!), { moved: 0 })
@@ -98,11 +98,11 @@ t.test('waiting for an offline broker is reported', async (t) => {
   const environment = { SAMSA_BOOTSTRAP: cluster.bootstrapServers }
   const from = cluster.brokers.indexOf(cluster.leaderOf('orders', 0)!)
   const to = (from + 1) % 3
-  const said: string[] = []
+  const output: string[] = []
   await cluster.brokers[to]!.kill()
   const args = ['empty', `${from}`, '--to', `${to}`, '--replicas', '1']
-  const emptied = runCommand('brokers', args, environment, (line) => said.push(line))
-  await until(() => said.includes(`moved 0 of 1 partitions; waiting for ${to} to come back`))
+  const emptied = runCommand('brokers', args, environment, (line) => output.push(line))
+  await until(() => output.includes(`moved 0 of 1 partitions; waiting for ${to} to come back`))
   await cluster.brokers[to]!.start()
   t.strictSame(await emptied, [`no partitions remain on ${from}`])
 })

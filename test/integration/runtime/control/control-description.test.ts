@@ -22,7 +22,7 @@ t.test('the OpenAPI document lists exactly the routes that exist', async (t) => 
       if (!needsBody) continue
       const { status, body } = await control.request(method.toUpperCase(), at, {})
       t.not(status, 405, `${method} ${path}`)
-      t.not(body.error?.code, 'NOT_FOUND', `${method} ${path} is there`)
+      t.not(body.error?.code, 'NOT_FOUND', `${method} ${path} exists`)
     }
     const known = Object.keys(operations).map((each) => each.toUpperCase())
     for (const method of ['GET', 'POST', 'PUT', 'DELETE', 'PATCH', 'OPTIONS']) {
@@ -46,31 +46,31 @@ t.test(
     const { content } = paths['/seed'].post.requestBody
     t.match(content['application/json'].schema, { type: 'object', properties: { topics: {} } })
     t.match(content['text/csv'].schema, { type: 'string' })
-    const told = async (method: string, path: string, body: unknown) => {
+    const errorFor = async (method: string, path: string, body: unknown) => {
       const { status, body: response } = await control.request(method, path, body)
       return [status, response.error?.message]
     }
-    assertMatch(t, await told('POST', '/topics', { name: 'a', configs: { 'retention.ms': {} } }), [
+    assertMatch(t, await errorFor('POST', '/topics', { name: 'a', configs: { 'retention.ms': {} } }), [
       400,
       /^the body.configs.retention.ms must be a string$/,
     ])
-    assertMatch(t, await told('POST', '/wait/request', { api: 'produce' }), [
+    assertMatch(t, await errorFor('POST', '/wait/request', { api: 'produce' }), [
       400,
       'the body.api must be Produce (case-sensitive)',
     ])
-    assertMatch(t, await told('POST', '/wait/request', { api: 'Foo' }), [
+    assertMatch(t, await errorFor('POST', '/wait/request', { api: 'Foo' }), [
       400,
       /^the body.api must be one of Produce, Fetch, ListOffsets, \.\.\./,
     ])
     const tooMany = { topics: { b: { partitions: 2 ** 31 } } }
-    assertMatch(t, await told('POST', '/topics', { name: 'b', partitions: 2 ** 31 }), [
+    assertMatch(t, await errorFor('POST', '/topics', { name: 'b', partitions: 2 ** 31 }), [
       400,
       'the body.partitions must be between 1 and 2147483647',
     ])
-    assertMatch(t, await told('POST', '/seed', tooMany), [409, /numPartitions must be an int32/])
-    assertMatch(t, await told('PUT', '/groups/g/offsets', { offsets: { a: { [2 ** 31]: 1 } } }), [409, /partitionIndex must be an int32/])
+    assertMatch(t, await errorFor('POST', '/seed', tooMany), [409, /numPartitions must be an int32/])
+    assertMatch(t, await errorFor('PUT', '/groups/g/offsets', { offsets: { a: { [2 ** 31]: 1 } } }), [409, /partitionIndex must be an int32/])
     await control.post('/topics', { name: 'a' })
-    assertMatch(t, await told('PUT', '/groups/g/offsets', { offsets: { a: { 7: 1 } } }), [
+    assertMatch(t, await errorFor('PUT', '/groups/g/offsets', { offsets: { a: { 7: 1 } } }), [
       404,
       'offset of group g for a-7: UNKNOWN_TOPIC_OR_PARTITION',
     ])

@@ -18,7 +18,7 @@ t.test('rejects DNS rebinding and cross-origin requests', async (t) => {
     const raw = await control.raw()
     t.teardown(() => raw.close())
     raw.send(head('POST /reset HTTP/1.1', ...headers, 'Content-Length: 0'))
-    await until(() => raw.statuses.length > 0, 'the answer')
+    await until(() => raw.statuses.length > 0, 'the response')
     return raw.statuses[0]
   }
   const allowed = [
@@ -50,17 +50,17 @@ t.test('rejects DNS rebinding and cross-origin requests', async (t) => {
   ]
   for (const headers of refused) t.equal(await status(...headers), 403, headers.join())
   t.equal(await status(), 400, 'no Host at all')
-  const answer = await control.request('GET', '/health')
-  t.notOk(answer.headers.has('access-control-allow-origin'))
+  const response = await control.request('GET', '/health')
+  t.notOk(response.headers.has('access-control-allow-origin'))
 })
 
 t.test('HTML form submissions have no effect', async (t) => {
   const control = await ControlFixture.start(t)
   for (const type of ['text/plain', 'application/x-www-form-urlencoded', 'multipart/form-data']) {
-    const answer = await control.request('POST', '/faults', '{"kind":"down"}', {
+    const response = await control.request('POST', '/faults', '{"kind":"down"}', {
       'content-type': type,
     })
-    t.match(answer, { status: 415, body: { error: { code: 'UNSUPPORTED_MEDIA_TYPE' } } })
+    t.match(response, { status: 415, body: { error: { code: 'UNSUPPORTED_MEDIA_TYPE' } } })
   }
   t.strictSame(control.broker.faults.active, [])
 })
@@ -69,8 +69,8 @@ t.test('rejects malformed bodies', async (t) => {
   const control = await ControlFixture.start(t)
   const json = { 'content-type': 'application/json' }
   for (const text of ['{', '[]', 'null', '"x"', '{"kind"', `${'['.repeat(100_000)}`, '\0']) {
-    const answer = await control.request('POST', '/faults', text, json)
-    t.match(answer, { status: 400, body: { error: { code: 'BAD_REQUEST' } } }, text.slice(0, 10))
+    const response = await control.request('POST', '/faults', text, json)
+    t.match(response, { status: 400, body: { error: { code: 'BAD_REQUEST' } } }, text.slice(0, 10))
   }
   t.match(await control.request('POST', '/faults'), { status: 400 })
   t.match(await control.request('POST', '/clock', { advance: '1s', further: 1 }), { status: 400 })
@@ -93,9 +93,9 @@ t.test('rejects other charsets and content encodings instead of altering the tex
     body: string | Buffer,
     headers: Record<string, string>,
   ) => {
-    const answer = await produce(body, headers)
-    const told = (await answer.json()) as { readonly error: { readonly message: string } }
-    t.equal(answer.status, status, `${JSON.stringify(headers)}: ${told.error.message}`)
+    const response = await produce(body, headers)
+    const result = (await response.json()) as { readonly error: { readonly message: string } }
+    t.equal(response.status, status, `${JSON.stringify(headers)}: ${result.error.message}`)
   }
   await refused(415, latin, { 'content-type': `${type}; charset=iso-8859-1` })
   await refused(415, '{}', { 'content-type': `${type};charset="UTF-16"` })
@@ -113,16 +113,16 @@ t.test('rejects other charsets and content encodings instead of altering the tex
 
 t.test('HTTP-level rejections are JSON too', async (t) => {
   const control = await ControlFixture.start(t)
-  const told = async (...headers: string[]) => {
+  const responseText = async (...headers: string[]) => {
     const raw = await control.raw()
     t.teardown(() => raw.close())
     raw.send(head('GET /health HTTP/1.1', ...headers))
-    await until(() => raw.received.includes('}'), 'the answer')
+    await until(() => raw.received.includes('}'), 'the response')
     return raw.received
   }
-  t.match(await told(), /^HTTP\/1.1 400 .*"message":"the request has no Host header"/s)
+  t.match(await responseText(), /^HTTP\/1.1 400 .*"message":"the request has no Host header"/s)
   t.match(
-    await told('Host: localhost', 'Expect: the unexpected'),
+    await responseText('Host: localhost', 'Expect: the unexpected'),
     /^HTTP\/1.1 200 .*"status":"ok"/s,
   )
 })
@@ -160,7 +160,7 @@ t.test('paths reach only the defined routes', async (t) => {
     const raw = await control.raw()
     t.teardown(() => raw.close())
     raw.send(head(`GET ${target} HTTP/1.1`, 'Host: localhost'))
-    await until(() => raw.statuses.length > 0, 'the answer')
+    await until(() => raw.statuses.length > 0, 'the response')
     return raw.statuses[0]
   }
   for (const target of [
@@ -190,7 +190,7 @@ t.test('rejects an oversized body', async (t) => {
   t.teardown(() => declared.close())
   const lines = ['POST /seed HTTP/1.1', 'Host: localhost', 'Content-Type: application/json']
   declared.send(head(...lines, `Content-Length: ${LIMITS.maxBodyBytes + 1}`))
-  await until(() => declared.statuses.length > 0, 'the answer')
+  await until(() => declared.statuses.length > 0, 'the response')
   t.strictSame(declared.statuses, [413])
   const chunked = await control.raw()
   t.teardown(() => chunked.close())
@@ -199,7 +199,7 @@ t.test('rejects an oversized body', async (t) => {
   for (let sent = 0; sent <= LIMITS.maxBodyBytes; sent += chunk.length) {
     chunked.send(`${chunk.length.toString(16)}\r\n${chunk}\r\n`)
   }
-  await until(() => chunked.statuses.length > 0, 'the answer')
+  await until(() => chunked.statuses.length > 0, 'the response')
   t.strictSame(chunked.statuses, [413])
   t.match(chunked.received, /"code":"BODY_TOO_LARGE"/)
   t.match(await control.get('/health'), { status: 'ok' })
@@ -225,7 +225,7 @@ t.test('rejects non-HTTP data and oversized headers', async (t) => {
   }
   const kafka = await control.raw()
   kafka.send('\0\0\0\x10\0\x12\0\0\0\0\0\x01\0\x04test')
-  await until(() => kafka.isClosed, 'a client of Kafka to be sent away')
+  await until(() => kafka.isClosed, 'the Kafka client to be disconnected')
 })
 
 t.test('answers pipelined requests in order', async (t) => {
@@ -249,12 +249,12 @@ t.test('answers pipelined requests in order', async (t) => {
       head('GET /nope HTTP/1.1', 'Host: localhost'),
     ].join(''),
   )
-  await until(() => raw.statuses.length === 4, 'all answers')
+  await until(() => raw.statuses.length === 4, 'all responses')
   t.strictSame(raw.statuses, [200, 403, 408, 404])
 })
 
-/** A server that answers when it is told to. */
-async function patientServer(t: Test, limits: Partial<HttpLimits>, tls?: TlsServer) {
+/** Starts a server that holds each response until the test releases it. */
+async function startManualServer(t: Test, limits: Partial<HttpLimits>, tls?: TlsServer) {
   const waiting: (() => void)[] = []
   const ok = { status: 200, headers: {}, body: 'ok' }
   const handler: HttpHandler = {
@@ -276,7 +276,7 @@ async function patientServer(t: Test, limits: Partial<HttpLimits>, tls?: TlsServ
 }
 
 t.test('times out slow bodies and headers', async (t) => {
-  const { raw } = await patientServer(t, { requestTimeoutMs: 100 })
+  const { raw } = await startManualServer(t, { requestTimeoutMs: 100 })
   const slowBody = await raw()
   slowBody.send(head('POST /x HTTP/1.1', 'Host: x', 'Content-Length: 10'))
   slowBody.send('1')
@@ -293,7 +293,7 @@ t.test('times out slow handshakes, headers and bodies over TLS', async (t) => {
   const { key, certificate: cert } = authority.forServer(['127.0.0.1'])
   const context = createSecureContext({ key, cert })
   const tls = { context: () => context, clientAuth: 'none' } as const
-  const { waiting, raw, port } = await patientServer(t, { requestTimeoutMs: 1000 }, tls)
+  const { waiting, raw, port } = await startManualServer(t, { requestTimeoutMs: 1000 }, tls)
   const send = async (text: string) => {
     const socket = connect({ host: '127.0.0.1', port, ca: authority.certificate })
     const connection = new RawHttp(socket)
@@ -316,7 +316,7 @@ t.test('times out slow handshakes, headers and bodies over TLS', async (t) => {
 })
 
 t.test('releases queued requests when their connection closes', async (t) => {
-  const { waiting, raw } = await patientServer(t, { maxRequests: 20 })
+  const { waiting, raw } = await startManualServer(t, { maxRequests: 20 })
   const first = await raw()
   first.send(head('GET /x HTTP/1.1', 'Host: x').repeat(20))
   await until(() => waiting.length === 20, 'all requests')
@@ -325,34 +325,34 @@ t.test('releases queued requests when their connection closes', async (t) => {
   await until(() => {
     second.send(head('GET /x HTTP/1.1', 'Host: x'))
     return waiting.length > 20
-  }, 'room again')
+  }, 'free capacity')
 })
 
 t.test('limits requests, bytes and connections', async (t) => {
   const limits = { maxRequests: 2, maxHeldBytes: 1000, maxConnections: 4 }
-  const { waiting, raw } = await patientServer(t, limits)
+  const { waiting, raw } = await startManualServer(t, limits)
   const request = head('POST /x HTTP/1.1', 'Host: x', 'Content-Length: 1')
   const [first, second, third] = [await raw(), await raw(), await raw()] as const
   first.send(`${request}x`)
   second.send(`${request}x`)
   await until(() => waiting.length === 2, 'two requests')
   third.send(`${request}x`)
-  await until(() => third.statuses.length === 1, 'the answer')
+  await until(() => third.statuses.length === 1, 'the response')
   t.match(third.received, /tooMany$/)
-  for (const answer of waiting.splice(0)) answer()
-  await until(() => first.statuses.length === 1 && second.statuses.length === 1, 'the answers')
+  for (const respond of waiting.splice(0)) respond()
+  await until(() => first.statuses.length === 1 && second.statuses.length === 1, 'the responses')
   const large = head('POST /x HTTP/1.1', 'Host: x', 'Content-Length: 1000')
   first.send(large + 'x'.repeat(1000))
   await until(() => waiting.length === 1, 'the large one')
   second.send(`${request}x`)
-  await until(() => second.statuses.length === 2, 'the answer')
+  await until(() => second.statuses.length === 2, 'the response')
   t.match(second.received, /tooMany$/)
   first.close()
   await until(async () => {
     second.send(`${request}x`)
-    await until(() => waiting.length === 2 || second.received.endsWith('tooMany'), 'any answer')
+    await until(() => waiting.length === 2 || second.received.endsWith('tooMany'), 'any response')
     return waiting.length === 2
-  }, 'room again')
+  }, 'free capacity')
   await raw()
   await raw()
   const oneTooMany = await raw()

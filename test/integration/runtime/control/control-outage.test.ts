@@ -6,7 +6,7 @@ t.test('a failed broker rejects changes, and a reset recovers it', async (t) => 
   await control.post('/topics', { name: 'orders' })
   await control.post('/faults', { kind: 'diskFull' })
   const changes: [method: string, path: string, body?: unknown][] = [
-    // The first one finds the disk full, while it waits for what it has written.
+    // The first change hits the full disk while it waits for its write.
     ['POST', '/topics', { name: 'more' }],
     ['POST', '/topics/new/records', { records: [{ value: 'x' }] }],
     ['DELETE', '/topics/orders'],

@@ -72,7 +72,7 @@ t.test('topics and records', async (t) => {
   assertMatch(t, await control.get('/topics/orders'), {
     partitions: [{ highWatermark: 1 }, { highWatermark: 2 }],
   })
-  await control.post('/topics/new/records', { records: [{ value: 'made as for a producer' }] })
+  await control.post('/topics/new/records', { records: [{ value: 'creates the topic' }] })
   t.match(await control.get('/topics/new'), { name: 'new' })
   t.match(await control.request('POST', '/topics', { name: 'orders' }), {
     status: 409,
@@ -165,12 +165,12 @@ t.test('faults', async (t) => {
   assertMatch(t, responses, [{ partitionResponses: [{ errorCode: 6 }] }])
   assertMatch(t, await control.get('/faults'), { faults: [] })
   t.match(await control.get('/faults/1'), { id: 1, calls: 1, hits: 1, isActive: false })
-  control.broker.faults.blackhole(/nobody/)
+  control.broker.faults.blackhole(/missing/)
   assertMatch(t, await control.get('/faults'), {
-    faults: [{ id: 2, spec: { clientId: '/nobody/' } }],
+    faults: [{ id: 2, spec: { clientId: '/missing/' } }],
   })
   t.match(await control.request('DELETE', '/faults/2'), { status: 200, body: { isActive: false } })
-  t.match(await control.get('/faults/2'), { id: 2, hits: 0 }, 'it is known once it was stopped')
+  t.match(await control.get('/faults/2'), { id: 2, hits: 0 }, 'a stopped fault can still be read')
   t.match(await control.post('/wait/fault', { id: 1 }), { id: 1, hits: 1 })
   t.match(await control.request('POST', '/wait/fault', { id: 1, hits: 2, timeoutMs: 1 }), {
     status: 408,
@@ -210,7 +210,7 @@ t.test('the clock', async (t) => {
     t.match(
       await control.request('POST', '/clock', { advance }),
       { status: 400 },
-      'no end in sight',
+      'an excessive or invalid duration',
     )
   }
   const real = await ControlFixture.start(t)
@@ -283,20 +283,20 @@ t.test('an assignment wait includes fetching unless that is disabled', async (t)
   const waiting = { groupId: 'g', fetching: false }
   assertMatch(t, await control.post('/wait/assignment', waiting), { members: assigned })
   const message = /not yet fetching from orders-0$/
-  const over = { status: 408, body: { error: { code: 'WAIT_TIMEOUT', message } } }
-  t.match(await control.request('POST', '/wait/assignment', { groupId: 'g', timeoutMs: 30 }), over)
+  const timedOut = { status: 408, body: { error: { code: 'WAIT_TIMEOUT', message } } }
+  t.match(await control.request('POST', '/wait/assignment', { groupId: 'g', timeoutMs: 30 }), timedOut)
   const url = control.broker.controlUrl!
-  const told = await runCommand('wait', ['assignment', 'g', '--assigned', '--control', url], {})
-  t.match(told.join('\n'), /paused .*orders-\[0\]/)
+  const output = await runCommand('wait', ['assignment', 'g', '--assigned', '--control', url], {})
+  t.match(output.join('\n'), /paused .*orders-\[0\]/)
 })
 
 t.test('a wait can be aborted', async (t) => {
   const { broker } = await ControlFixture.start(t)
-  const calledOff = new AbortController()
-  const waiting = broker.waitForGroup('nobody', { signal: calledOff.signal })
-  calledOff.abort(new Error('enough'))
+  const controller = new AbortController()
+  const waiting = broker.waitForGroup('missing', { signal: controller.signal })
+  controller.abort(new Error('enough'))
   await t.rejects(waiting, /enough/)
-  const { signal } = calledOff
+  const { signal } = controller
   await t.rejects(broker.waitForMessages('none', 1, { signal }), /enough/)
 })
 
@@ -305,14 +305,14 @@ t.test('a wait ends when its client disconnects or the broker closes', async (t)
   const body = JSON.stringify({ topic: 'orders', count: 1, timeoutMs: 200_000 })
   const head = `Host: localhost\r\nContent-Type: application/json\r\nContent-Length: ${body.length}`
   const request = `POST /wait/messages HTTP/1.1\r\n${head}\r\n\r\n${body}`
-  const gone = await control.raw()
-  gone.send(request)
-  gone.close()
-  const stays = await control.raw()
-  stays.send(request)
+  const disconnected = await control.raw()
+  disconnected.send(request)
+  disconnected.close()
+  const connected = await control.raw()
+  connected.send(request)
   t.match(await control.get('/health'), { status: 'ok' })
   await control.broker.close()
-  await until(() => stays.isClosed, 'the connection to be closed')
+  await until(() => connected.isClosed, 'the connection to be closed')
 })
 
 t.test('seeds in every format, resets and snapshots', async (t) => {
@@ -349,7 +349,7 @@ t.test('seeds in every format, resets and snapshots', async (t) => {
 t.test('concurrent changes run one at a time', async (t) => {
   const control = await ControlFixture.start(t)
   const seed = (n: number) => control.request('POST', '/seed', { topics: { [`t${n}`]: null } })
-  const answers = await Promise.all([
+  const results = await Promise.all([
     ...[1, 2, 3, 4].map(seed),
     control.request('POST', '/snapshots'),
     control.request('POST', '/restart'),
@@ -357,15 +357,15 @@ t.test('concurrent changes run one at a time', async (t) => {
     control.request('POST', '/reset'),
   ])
   t.ok(
-    answers.every(({ status }) => status === 200),
-    answers.map(({ text }) => text).join(),
+    results.every(({ status }) => status === 200),
+    results.map(({ text }) => text).join(),
   )
   t.equal((await control.get('/topics')).topics.length, 4)
 })
 
 t.test('sets the advertised address', async (t) => {
   const control = await ControlFixture.start(t)
-  const told = async () =>
+  const advertisedBroker = async () =>
     (await control.fixture.client().request('Metadata', 9, metadataBody([]))).brokers[0]
   t.match(await control.request('PUT', '/advertised-listeners', { address: 'kafka.test:19092' }), {
     status: 200,
@@ -375,7 +375,7 @@ t.test('sets the advertised address', async (t) => {
     status: 400,
   })
   await control.request('PUT', '/advertised-listeners', { address: null })
-  t.match(await told(), { host: '127.0.0.1' })
+  t.match(await advertisedBroker(), { host: '127.0.0.1' })
 })
 
 t.test('reports a port that is in use', async (t) => {

@@ -17,7 +17,7 @@ t.test('a token in the URL sets a cookie that grants access', async (t) => {
   const first = request(`/console/?token=${TOKEN}`)
   t.equal(first.status, 200)
   t.not(first.body, 'inside')
-  t.match(first.body, 'url=/console/"', 'the browser goes on without the token')
+  t.match(first.body, 'url=/console/"', 'the browser is redirected without the token')
   const [cookie, ...attributes] = first.headers['set-cookie']!.split('; ')
   t.strictSame(attributes, ['Path=/', 'HttpOnly', 'SameSite=Strict'])
   for (const target of ['/console/', '/console/api/about', '/faults']) {
@@ -25,7 +25,7 @@ t.test('a token in the URL sets a cookie that grants access', async (t) => {
   }
   t.equal(request('/faults', { authorization: `Bearer ${TOKEN}` }).body, 'inside')
   const elsewhere = { cookie, host: 'localhost:21002' }
-  t.equal(request('/console/', elsewhere).status, 401, 'that of another broker on this machine')
+  t.equal(request('/console/', elsewhere).status, 401, 'the cookie is not valid for another port')
 })
 
 t.test('without a token, the response only explains how to get one', async (t) => {
@@ -39,7 +39,7 @@ t.test('without a token, the response only explains how to get one', async (t) =
     t.equal(request('/console/', { cookie: `samsa-console-21001=${wrong}` }).status, 401)
     t.equal(request('/console/', { authorization: `Bearer ${wrong}` }).status, 401)
   }
-  t.equal(request(`/faults?token=${TOKEN}`).status, 401, 'only the page takes it from its address')
+  t.equal(request(`/faults?token=${TOKEN}`).status, 401, 'only the page accepts a token in the URL')
   const foreign = request(`/console/?token=${TOKEN}`, { host: '<b>evil</b>' })
   t.equal(foreign.status, 403)
   t.notMatch(foreign.body, /<b>/)
@@ -57,19 +57,19 @@ t.test('the console of a secured broker requires a token', async (t) => {
   t.equal((await fetch(new URL('/console/', url))).status, 401)
   t.equal((await fetch(new URL('/reset', url), { method: 'POST' })).status, 401)
   t.equal((await fetch(url)).status, 200)
-  const asked = await startBroker({ users: { alice: 'secret' }, controlPort: 0 })
-  t.teardown(() => asked.close())
-  t.equal((await fetch(`${asked.controlUrl}/health`)).status, 200, 'a control API is as it was')
-  t.equal((await fetch(`${asked.controlUrl}/console/api/about`)).status, 401)
+  const withControl = await startBroker({ users: { alice: 'secret' }, controlPort: 0 })
+  t.teardown(() => withControl.close())
+  t.equal((await fetch(`${withControl.controlUrl}/health`)).status, 200, 'the health route needs no token')
+  t.equal((await fetch(`${withControl.controlUrl}/console/api/about`)).status, 401)
 })
 
 t.test('the console can be disabled', async (t) => {
   const broker = await startBroker({ consolePort: false })
   t.teardown(() => broker.close())
   t.equal(broker.consoleUrl, undefined)
-  const asked = await startBroker({ consolePort: false, controlPort: 0 })
-  t.teardown(() => asked.close())
-  t.equal(asked.consoleUrl, undefined)
-  t.equal((await fetch(`${asked.controlUrl}/health`)).status, 200)
-  t.equal((await fetch(`${asked.controlUrl}/console/`)).status, 404)
+  const withControl = await startBroker({ consolePort: false, controlPort: 0 })
+  t.teardown(() => withControl.close())
+  t.equal(withControl.consoleUrl, undefined)
+  t.equal((await fetch(`${withControl.controlUrl}/health`)).status, 200)
+  t.equal((await fetch(`${withControl.controlUrl}/console/`)).status, 404)
 })

@@ -17,7 +17,7 @@ t.test('down closes connections and refuses new ones until up', async (t) => {
   const down = await broker.faults.down()
   t.match(await client.send('Metadata', 9, metadataBody([])), { kind: 'closed' })
   await t.rejects(fixture.client().request('Metadata', 9, metadataBody([])), /ECONNREFUSED/)
-  t.equal(await broker.topic('orders').count(), 1, 'one can still look')
+  t.equal(await broker.topic('orders').count(), 1, 'inspection still works')
   t.ok(down.isActive)
   await broker.faults.up()
   t.notOk(down.isActive)
@@ -44,10 +44,10 @@ t.test('a fenced broker leads no partitions until it is unfenced', async (t) => 
 t.test('down and fenceBroker faults survive a restart', async (t) => {
   const fixture = await Fixture.start(t)
   const { broker } = fixture
-  const refused = () => fixture.client().request('Metadata', 9, metadataBody([]))
+  const requestMetadata = () => fixture.client().request('Metadata', 9, metadataBody([]))
   const down = await broker.faults.down()
   await broker.restart()
-  await t.rejects(refused(), /ECONNREFUSED/)
+  await t.rejects(requestMetadata(), /ECONNREFUSED/)
   await down.stop()
   const fenced = await broker.faults.fenceBroker()
   await broker.restart()
@@ -98,22 +98,22 @@ t.test('a full disk fails produce requests and reports the broker failure', asyn
   await fault.stop()
   await broker.restart()
   await fixture.client().produce({ orders: [0] })
-  t.equal(await broker.topic('orders').count(), 2, 'after a restart it goes on')
+  t.equal(await broker.topic('orders').count(), 2, 'a restart recovers the broker')
 })
 
 t.test('the broker survives the failure of one of two log directories', async (t) => {
   const fixture = await Fixture.start(t, { config: { 'log.dirs': '/first,/second' } })
   const { broker } = fixture
   for (let n = 0; n < 4; n++) await fixture.createTopic(`t${n}`)
-  const produced = async (topic: string) => {
+  const produceTo = async (topic: string) => {
     const { responses } = await fixture.client().produce({ [topic]: [0] })
     return responses[0].partitionResponses[0].errorCode
   }
-  for (let n = 0; n < 4; n++) t.equal(await produced(`t${n}`), ErrorCode.NONE)
+  for (let n = 0; n < 4; n++) t.equal(await produceTo(`t${n}`), ErrorCode.NONE)
   broker.faults.ioError({ operation: 'write', path: '/^.second/' })
   const codes = new Set<number>()
-  for (let n = 0; n < 4; n++) codes.add(await produced(`t${n}`))
-  t.ok(codes.has(ErrorCode.KAFKA_STORAGE_ERROR) && codes.has(ErrorCode.NONE), 'some go on')
+  for (let n = 0; n < 4; n++) codes.add(await produceTo(`t${n}`))
+  t.ok(codes.has(ErrorCode.KAFKA_STORAGE_ERROR) && codes.has(ErrorCode.NONE), 'only some partitions fail')
 })
 
 t.test('injected disk failures complete in submission order', async (t) => {
@@ -121,9 +121,9 @@ t.test('injected disk failures complete in submission order', async (t) => {
   const disk = new FaultyDisk(slow)
   disk.makeDirectory('/data')
   const file = disk.open('/data/log', { create: true })
-  const ended: string[] = []
+  const completed: string[] = []
   const write = (name: string, at: number) =>
-    file.write([Buffer.from(name)], at, (error) => ended.push(`${name} ${error?.code ?? 'done'}`))
+    file.write([Buffer.from(name)], at, (error) => completed.push(`${name} ${error?.code ?? 'done'}`))
   write('a', 0)
   let operations = 0
   const stop = disk.add((operation, path) => {
@@ -134,9 +134,9 @@ t.test('injected disk failures complete in submission order', async (t) => {
   write('b', 1)
   stop()
   write('c', 2)
-  t.strictSame(ended, [])
+  t.strictSame(completed, [])
   slow.finish()
-  t.strictSame(ended, ['a done', 'b ENOSPC', 'c done'])
+  t.strictSame(completed, ['a done', 'b ENOSPC', 'c done'])
   t.equal(operations, 1)
   t.throws(
     () => {
@@ -152,7 +152,7 @@ t.test('injected disk failures complete in submission order', async (t) => {
   t.equal(disk.stat('/data/other'), undefined)
 })
 
-/** Whose writes end when it is said. */
+/** A disk whose writes complete only when `finish` is called. */
 class SlowDisk extends MemoryDisk {
   readonly #waiting: (() => void)[] = []
 

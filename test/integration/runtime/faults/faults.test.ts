@@ -154,13 +154,13 @@ t.test('a delay also holds later requests on the connection', async (t) => {
   const slow = fixture.client('slow')
   const startedMs = Date.now()
   await slow.produce({ orders: [0] })
-  t.ok(Date.now() - startedMs >= 59, 'it is held back')
+  t.ok(Date.now() - startedMs >= 59, 'the request is delayed')
   assertMatch(t, broker.journal.entries({ clientId: 'slow' }), [{ faults: [1] }])
   const fault = broker.faults.delay('*', 3_600_000)
   const held = slow.produce({ orders: [0] })
   await fault.waitForHits()
   await fault.stop()
-  t.strictSame(codesOf(await held), { orders: [[0, NONE]] }, 'it goes on when the fault ends')
+  t.strictSame(codesOf(await held), { orders: [[0, NONE]] }, 'the request continues when the fault ends')
 })
 
 t.test('drop withholds the response until the fault stops or the client disconnects', async (t) => {
@@ -170,7 +170,7 @@ t.test('drop withholds the response until the fault stops or the client disconne
   const drop = broker.faults.drop('Produce').once()
   const lost = await fixture.client().send('Produce', 12, produceBody({ orders: [0] }), SILENCE_MS)
   t.match(lost, { kind: 'silence' })
-  t.equal(await broker.topic('orders').count(), 0, 'and nothing has happened')
+  t.equal(await broker.topic('orders').count(), 0, 'the request was not processed')
   t.equal(drop.hits, 1)
   const hole = broker.faults.blackhole('victim')
   const late = fixture.client('victim').request('Metadata', 9, metadataBody([]))
@@ -198,8 +198,8 @@ t.test('detects the disconnection of a client with pipelined requests', async (t
     const { outcome } = await broker.waitForRequest('Metadata', undefined, { after })
     t.equal(outcome, 'unanswered')
     await drop.stop()
-    const behind = await broker.waitForRequest('Metadata', undefined, { after: after + 1 })
-    t.equal(behind.outcome, 'answered', 'what it asked behind that is carried out')
+    const pipelined = await broker.waitForRequest('Metadata', undefined, { after: after + 1 })
+    t.equal(pipelined.outcome, 'answered', 'the pipelined request is processed')
   }
 })
 
@@ -236,7 +236,7 @@ t.test('corrupt returns batches with an invalid CRC', async (t) => {
   await until(() => broker.journal.entries({ api: 'Fetch', after: lastNumber }).length === 1)
   const late = faults.corrupt('later').once()
   await fixture.client().produce({ later: [0] })
-  t.strictSame(areValid(await waiting), [false], 'a fetch that waited already')
+  t.strictSame(areValid(await waiting), [false], 'a fetch that was already waiting')
   t.strictSame(areValid(await client.fetch('later')), [true])
   t.equal(late.hits, 1)
 })
@@ -255,7 +255,7 @@ t.test('selectors: transactional id, group, connection, broker', async (t) => {
   const { COORDINATOR_LOAD_IN_PROGRESS: LOADING } = ErrorCode
   broker.faults.error('FindCoordinator', LOADING, { group: 'a' })
   t.match(await find(0, 'a', 'b'), { a: LOADING, b: NONE })
-  t.match(await find(1, 'a'), { a: NONE }, 'a transactional id of that name is no group')
+  t.match(await find(1, 'a'), { a: NONE }, 'a transactional id does not match a group selector')
   broker.faults.error('FindCoordinator', LOADING, { transactionalId: '/^t/' })
   t.match(await find(1, 'a', 't1'), { a: NONE, t1: LOADING })
   await broker.faults.clear()
@@ -277,31 +277,31 @@ t.test('triggers: the nth call, a probability from a seed, until', async (t) => 
   const fixture = await Fixture.start(t)
   const { faults } = fixture.broker
   const client = fixture.client()
-  const strikes = async (n: number) => {
-    const struck: number[] = []
+  const failingCalls = async (n: number) => {
+    const failedCalls: number[] = []
     for (let call = 1; call <= n; call++) {
       const { errorCode } = await client.request('ListGroups', 4, { statesFilter: [] })
-      if (errorCode !== NONE) struck.push(call)
+      if (errorCode !== NONE) failedCalls.push(call)
     }
-    return struck
+    return failedCalls
   }
   const error = () => faults.error('ListGroups', 'COORDINATOR_NOT_AVAILABLE')
   error().onCall(3)
-  t.strictSame(await strikes(5), [3])
+  t.strictSame(await failingCalls(5), [3])
   error().onCall(2).times(2)
-  t.strictSame(await strikes(5), [2, 3])
+  t.strictSame(await failingCalls(5), [2, 3])
   const first = error().probability(0.5, 7)
-  const drawn = await strikes(12)
+  const drawn = await failingCalls(12)
   t.ok(drawn.length > 2 && drawn.length < 10)
   await first.stop()
   const second = error().probability(0.5, 7)
-  t.strictSame(await strikes(12), drawn, 'the same seed, the same strikes')
+  t.strictSame(await failingCalls(12), drawn, 'the same seed fails the same calls')
   await second.stop()
   const controller = new AbortController()
   const third = error().until(controller.signal)
-  t.strictSame(await strikes(1), [1])
+  t.strictSame(await failingCalls(1), [1])
   controller.abort()
-  t.strictSame(await strikes(1), [])
+  t.strictSame(await failingCalls(1), [])
   t.notOk(third.isActive)
   let stop = (): void => {}
   const stopped = new Promise<void>((resolve) => {
@@ -309,10 +309,10 @@ t.test('triggers: the nth call, a probability from a seed, until', async (t) => 
   })
   const until = stopped
   const fourth = faults.error('ListGroups', 'COORDINATOR_NOT_AVAILABLE', { until })
-  t.strictSame(await strikes(1), [1])
+  t.strictSame(await failingCalls(1), [1])
   stop()
   await stopped
-  t.strictSame(await strikes(1), [])
+  t.strictSame(await failingCalls(1), [])
   t.notOk(fourth.isActive)
   t.strictSame(faults.active, [])
 })

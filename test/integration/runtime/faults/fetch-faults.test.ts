@@ -22,7 +22,7 @@ async function start(t: Teardown) {
 /** Fetches partition 0 of each topic, and returns its values or its error code. */
 async function fetchAll(client: FixtureClient, maxWaitMs = 0, offsets: Body = {}) {
   const { responses } = await client.request('Fetch', 12, {
-    ...{ maxWaitMs, minBytes: 1, forgottenTopicsData: [] },
+     maxWaitMs, minBytes: 1, forgottenTopicsData: [],
     topics: TOPICS.map((topic) => ({
       topic,
       partitions: [{ partition: 0, fetchOffset: offsets[topic] ?? 0, partitionMaxBytes: 100_000 }],
@@ -56,13 +56,13 @@ t.test('a record does not bypass a fault that was added during a long poll', asy
     { kind: 'hold' },
   ] as const
   for (const spec of specs) {
-    const rig = await start(t)
-    const { response } = await waitingFetch(rig)
-    const fault = rig.broker.faults.add({ ...spec, topic: 'orders' } as FaultSpec)
-    await rig.broker.topic('orders').produce(record('a'))
+    const setup = await start(t)
+    const { response } = await waitingFetch(setup)
+    const fault = setup.broker.faults.add({ ...spec, topic: 'orders' } as FaultSpec)
+    await setup.broker.topic('orders').produce(record('a'))
     t.strictSame(await response, { orders: [], payments: [] }, spec.kind)
     await fault.stop()
-    t.strictSame(await fetchAll(rig.client), { orders: ['a'], payments: [] })
+    t.strictSame(await fetchAll(setup.client), { orders: ['a'], payments: [] })
   }
 })
 
@@ -133,7 +133,7 @@ t.test('record selectors fail only the partitions of a Produce request that matc
   const produce = async (selectors: object, when: 'before' | 'after' = 'before') => {
     await using _ = broker.faults.error('Produce', 'INVALID_RECORD', { ...selectors, when })
     const { responses } = await client.request('Produce', 12, {
-      ...{ acks: -1, timeoutMs: 10_000 },
+       acks: -1, timeoutMs: 10_000,
       topicData: [
         {
           name: 'orders',

@@ -30,19 +30,19 @@ t.test('classic group', async (t) => {
   const { broker } = await Fixture.start(t, { seed })
   const { faults } = broker
   const { memberIds, values } = await classicMember(t, broker)
-  const joined = (count: number) => until(() => memberIds.length === count)
+  const waitForJoins = (count: number) => until(() => memberIds.length === count)
 
   t.equal(await faults.rebalance('billing'), 1)
-  await joined(2)
+  await waitForJoins(2)
   t.equal(memberIds[1], memberIds[0], 'a rebalance keeps the member')
 
   t.equal(await faults.evict('billing', { clientId: 'other' }), 0)
   t.equal(await faults.evict('billing', { clientId: /^bill/ }), 1)
-  await joined(3)
+  await waitForJoins(3)
   t.not(memberIds[2], memberIds[1], 'an evicted member rejoins under a new id')
 
   await faults.error('Heartbeat', 'UNKNOWN_MEMBER_ID').once().waitForHits()
-  await joined(4)
+  await waitForJoins(4)
   t.equal((await broker.group('billing').describe()).members.length, 1, 'no stale member remains')
   t.strictSame(values, ['a', 'b', 'c'])
 
@@ -65,20 +65,20 @@ t.test('consumer group (KIP-848)', async (t) => {
   /** Sends a heartbeat that acknowledges the last assignment, and returns the partitions or the error. */
   const heartbeat = async (): Promise<number[] | number> => {
     const response = await client.request('ConsumerGroupHeartbeat', 1, {
-      ...{ groupId: 'billing', memberId: 'm', rebalanceTimeoutMs: 60_000 },
-      ...{ subscribedTopicNames: ['orders'], ...member },
+       groupId: 'billing', memberId: 'm', rebalanceTimeoutMs: 60_000,
+       subscribedTopicNames: ['orders'], ...member,
     })
     if (response.errorCode !== ErrorCode.NONE) return response.errorCode
     member.memberEpoch = response.memberEpoch
     member.topicPartitions = response.assignment?.topicPartitions ?? member.topicPartitions
     return member.topicPartitions.flatMap(({ partitions }) => partitions)
   }
-  const assigned = () => until(async () => `${await heartbeat()}` === '0')
-  await assigned()
+  const waitForPartition = () => until(async () => `${await heartbeat()}` === '0')
+  await waitForPartition()
 
   t.equal(await broker.faults.rebalance('billing'), 1)
   t.strictSame(await heartbeat(), [], 'the partition is revoked')
-  await assigned()
+  await waitForPartition()
   await broker.waitForGroup('billing', { state: 'Stable', members: 1 })
 
   t.equal(await broker.faults.redeliver('billing', { offset: 2 }), 1)
@@ -86,7 +86,7 @@ t.test('consumer group (KIP-848)', async (t) => {
   assertMatch(t, await broker.group('billing').offsets(), [{ topic: 'orders', offset: 2 }])
 
   Object.assign(member, { memberEpoch: 0, topicPartitions: [] })
-  await assigned()
+  await waitForPartition()
   t.equal(await broker.faults.evict('billing', { memberId: 'm' }), 1)
   t.equal(await heartbeat(), ErrorCode.UNKNOWN_MEMBER_ID)
 })

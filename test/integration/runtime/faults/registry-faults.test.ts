@@ -3,7 +3,7 @@ import { startBroker } from '../../../../src/index.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import type { Teardown } from '../../../support/teardown.js'
 
-/** A broker with a schema registry, and who asks that. */
+/** Starts a broker with a schema registry, and returns a function that sends it requests. */
 async function start(t: Teardown) {
   const broker = await startBroker({ schemaRegistry: true, controlPort: 0 })
   t.teardown(() => broker.close())
@@ -41,9 +41,9 @@ t.test('fails only the next registration', async (t) => {
 t.test('delays and drops registry responses', async (t) => {
   const { broker, request } = await start(t)
   const delay = broker.faults.delay('GET /schemas/types', 150)
-  const beganMs = performance.now()
+  const startMs = performance.now()
   t.equal((await types(request)).status, 200)
-  t.ok(performance.now() - beganMs >= 149)
+  t.ok(performance.now() - startMs >= 149)
   await delay.stop()
 
   for (const when of ['before', 'after'] as const) {
@@ -54,27 +54,27 @@ t.test('delays and drops registry responses', async (t) => {
   const dropped = types(request)
   await drop.waitForHits()
   await drop.stop()
-  t.equal((await dropped).status, 200, 'it is answered when the fault is stopped')
+  t.equal((await dropped).status, 200, 'the response is sent when the fault is stopped')
 
   broker.faults.drop('/**')
   const lost = types(request)
   lost.catch(() => {})
   await broker.faults.active[0]!.waitForHits()
   await broker.reset()
-  await t.rejects(lost, 'a reset closes what is held back')
+  await t.rejects(lost, 'a reset closes held connections')
   t.equal((await types(request)).status, 200)
 })
 
 t.test('rejects faults that the registry does not support', async (t) => {
   const { broker } = await start(t)
-  const none: [spec: object, message: RegExp][] = [
+  const unsupported: [spec: object, message: RegExp][] = [
     [{ kind: 'throttle', api: '/**', ms: 1 }, /support only error, delay, disconnect, drop/],
     [{ kind: 'delay', api: '/**', ms: 1, topic: 'orders' }, /do not support the topic selector/],
     [{ kind: 'error', api: '/**', error: 'NOT_CONTROLLER' }, /error_code such as 42201/],
     [{ kind: 'error', api: '/**', error: 200 }, /error_code such as 42201/],
     [{ kind: 'delay', api: ['/**', 'Produce'], ms: 1 }, /must be a Kafka API name/],
   ]
-  for (const [spec, message] of none) {
+  for (const [spec, message] of unsupported) {
     t.throws(() => broker.faults.add(spec as never), { message }, JSON.stringify(spec))
   }
 })

@@ -2,11 +2,11 @@ import { Kafka } from 'kafkajs'
 import t from 'tap'
 import { startBroker } from '../../../../src/index.js'
 
-const ANYBODY = 'ANONYMOUS'
+const ANONYMOUS = 'ANONYMOUS'
 
 t.test('denies what is not allowed, but not internal requests', async (t) => {
   const broker = await startBroker({
-    acls: [{ user: ANYBODY, allow: ['write', 'describe'], topic: 'orders' }],
+    acls: [{ user: ANONYMOUS, allow: ['write', 'describe'], topic: 'orders' }],
     seed: { topics: { orders: {}, secrets: { records: [{ value: 'hush' }] } } },
   })
   t.teardown(() => broker.close())
@@ -19,7 +19,7 @@ t.test('denies what is not allowed, but not internal requests', async (t) => {
   await send('orders')
   await t.rejects(send('secrets'), denied)
 
-  await broker.acls.add({ user: ANYBODY, allow: 'write', topic: { prefix: 'sec' } })
+  await broker.acls.add({ user: ANONYMOUS, allow: 'write', topic: { prefix: 'sec' } })
   await send('secrets')
   await broker.topic('secrets').produce('by the broker')
   t.equal(await broker.topic('secrets').count(), 3)

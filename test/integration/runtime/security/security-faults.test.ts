@@ -2,7 +2,7 @@ import { Kafka, type KafkaConfig } from 'kafkajs'
 import t, { type Test } from 'tap'
 import { startBroker, startCluster } from '../../../../src/index.js'
 
-async function connected(t: Test, config: KafkaConfig) {
+async function connectAdmin(t: Test, config: KafkaConfig) {
   const admin = new Kafka({ ...config, retry: { retries: 0 } }).admin()
   t.teardown(() => admin.disconnect())
   await admin.connect()
@@ -13,7 +13,7 @@ t.test('presents each kind of bad certificate', async (t) => {
   const broker = await startBroker({ tls: true })
   t.teardown(() => broker.close())
   const client = broker.clients.kafkajs()
-  const admin = await connected(t, client)
+  const admin = await connectAdmin(t, client)
   const problems = {
     expired: /certificate has expired/,
     foreign: /unable to verify the first certificate/,
@@ -21,22 +21,22 @@ t.test('presents each kind of bad certificate', async (t) => {
   } as const
   for (const [problem, message] of Object.entries(problems)) {
     const fault = await broker.faults.certificate(problem as keyof typeof problems)
-    await t.rejects(connected(t, client), { message })
+    await t.rejects(connectAdmin(t, client), { message })
     t.equal(fault.hits, 1)
     await fault.stop()
-    await connected(t, client)
+    await connectAdmin(t, client)
   }
   await admin.listTopics()
   await broker.faults.certificate('expired', { times: 1 })
   await broker.reset()
-  await connected(t, client)
+  await connectAdmin(t, client)
 })
 
 t.test('certificate faults work in a cluster and require TLS', async (t) => {
   const cluster = await startCluster({ brokers: 2, tls: true })
   t.teardown(() => cluster.close())
   await cluster.faults.certificate('foreign')
-  await t.rejects(connected(t, cluster.clients.kafkajs()), { message: /certificate/ })
+  await t.rejects(connectAdmin(t, cluster.clients.kafkajs()), { message: /certificate/ })
   const plain = await startBroker()
   t.teardown(() => plain.close())
   await t.rejects(plain.faults.certificate('expired'), {
@@ -50,13 +50,13 @@ t.test('authentication fails while the client is connected', async (t) => {
     config: { 'connections.max.reauth.ms': '1000' },
   })
   t.teardown(() => broker.close())
-  const admin = await connected(t, {
+  const admin = await connectAdmin(t, {
     ...broker.clients.kafkajs(),
     reauthenticationThreshold: 900,
   })
   await admin.listTopics()
   const fault = broker.faults.error('SaslAuthenticate', 'SASL_AUTHENTICATION_FAILED')
-  // What kafkajs says of it depends on the request that finds out.
+  // The kafkajs error depends on which request triggers the re-authentication.
   await t.rejects(async () => {
     for (;;) await admin.listTopics()
   })

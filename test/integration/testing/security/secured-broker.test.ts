@@ -6,7 +6,7 @@ import { ConfigResourceType } from '../../../../src/metadata/config/resource.js'
 
 const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const
 
-/** Produces a record, as a client that gives up at once. */
+/** Produces a record without retries. */
 async function produce(t: Test, config: KafkaConfig, topic = 'orders'): Promise<void> {
   const producer = new Kafka({ ...config, retry: { retries: 0 } }).producer()
   t.teardown(() => producer.disconnect())
@@ -14,7 +14,7 @@ async function produce(t: Test, config: KafkaConfig, topic = 'orders'): Promise<
   await producer.send({ topic, messages: [{ value: 'a' }] })
 }
 
-async function started(t: Test, options: BrokerOptions) {
+async function start(t: Test, options: BrokerOptions) {
   const broker = await startBroker(options)
   t.teardown(() => broker.close())
   return broker
@@ -22,7 +22,7 @@ async function started(t: Test, options: BrokerOptions) {
 
 for (const tls of [false, true]) {
   t.test(`users authenticate with every mechanism, with tls: ${tls}`, async (t) => {
-    const broker = await started(t, { tls, users: { alice: 'secret', 'zoe, "z"': 'p=ä"\\;\n$' } })
+    const broker = await start(t, { tls, users: { alice: 'secret', 'zoe, "z"': 'p=ä"\\;\n$' } })
     for (const mechanism of MECHANISMS) {
       await produce(t, broker.clients.kafkajs({ user: 'alice', mechanism }))
       await produce(t, broker.clients.kafkajs({ user: 'zoe, "z"', mechanism }))
@@ -35,7 +35,7 @@ for (const tls of [false, true]) {
 }
 
 t.test('users can be added and removed', async (t) => {
-  const broker = await started(t, { users: { alice: 'secret' } })
+  const broker = await start(t, { users: { alice: 'secret' } })
   const alice = broker.clients.kafkajs()
   broker.users!.set('bob', 'other')
   await produce(t, broker.clients.kafkajs({ user: 'bob' }))
@@ -47,7 +47,7 @@ t.test('users can be added and removed', async (t) => {
 })
 
 t.test('a client certificate determines the principal', async (t) => {
-  const broker = await started(t, {
+  const broker = await start(t, {
     tls: { clientCertificates: 'required' },
     acls: [{ user: 'alice', allow: ['write', 'create', 'describe'], topic: 'orders' }],
   })
@@ -76,12 +76,12 @@ t.test('a cluster enforces security, and its nodes still communicate', async (t)
 
 t.test('passwords and keys are never exposed', async (t) => {
   const log: unknown[] = []
-  const note = (...said: unknown[]): void => void log.push(...said)
-  const broker = await started(t, {
+  const record = (...args: unknown[]): void => void log.push(...args)
+  const broker = await start(t, {
     tls: true,
     users: { alice: 'hushhush' },
     controlPort: 0,
-    logger: { debug: note, info: note, warn: note, error: note },
+    logger: { debug: record, info: record, warn: record, error: record },
   })
   for (const mechanism of MECHANISMS) await produce(t, broker.clients.kafkajs({ mechanism }))
   const wrong = broker.clients.kafkajs({ password: 'hushhush2' })
@@ -90,7 +90,7 @@ t.test('passwords and keys are never exposed', async (t) => {
   t.teardown(() => admin.disconnect())
   await admin.connect()
   const resources = [{ type: ConfigResourceType.BROKER, name: `${broker.nodeId}` }]
-  const shown = [
+  const outputs = [
     log,
     broker.journal.entries(),
     await admin.describeConfigs({ includeSynonyms: true, resources }),
@@ -101,7 +101,7 @@ t.test('passwords and keys are never exposed', async (t) => {
       ),
     )),
   ]
-  const text = inspect(shown, { depth: 20, maxArrayLength: null, maxStringLength: null })
+  const text = inspect(outputs, { depth: 20, maxArrayLength: null, maxStringLength: null })
   t.match(text, /SaslAuthenticate/)
   t.match(text, /ssl\.keystore\.key/)
   for (const secret of [

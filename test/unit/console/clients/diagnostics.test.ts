@@ -18,7 +18,7 @@ const place = { topic: 'orders', partition: 0, leader: 2 } as PartitionState
 const topics = new Map([['orders', [place]]])
 
 /** Simulates a client of broker 1 and exposes its diagnostics. */
-function talk() {
+function simulateClient() {
   const clock = new ManualClock()
   const capture = new Capture({ clock, nowMs: () => clock.now() })
   const listener = capture.listener(1)
@@ -27,23 +27,23 @@ function talk() {
   return {
     clock,
     disconnect: () => listener.closed(peer),
-    say(api: keyof typeof ApiKey, version: number, request: object, answer?: object) {
+    exchange(api: keyof typeof ApiKey, version: number, request: object, responseBody?: object) {
       const key = ApiKey[api]
       listener.requested(peer, requestFrame(key, version, ++id, request).subarray(SIZE_BYTES))
-      if (answer === undefined) return
+      if (responseBody === undefined) return
       const { response } = apis.get(key)!
-      listener.responded(peer, encodeResponseFrame(response, version, id, answer))
+      listener.responded(peer, encodeResponseFrame(response, version, id, responseBody))
     },
     client: () => [...recentClients(capture.window().exchanges, clock.now()).clients.values()][0]!,
-    troubles() {
+    failures() {
       const background = { topicName: (id: string) => id }
-      const about = { topics, background, nowMs: clock.now(), hasFault: () => false }
-      return failedRequestFindings(this.client(), about).map(({ text }) => text)
+      const context = { topics, background, nowMs: clock.now(), hasFault: () => false }
+      return failedRequestFindings(this.client(), context).map(({ text }) => text)
     },
   }
 }
 
-const write = {
+const produceRequest = {
   transactionalId: null,
   acks: -1,
   timeoutMs: 1000,
@@ -56,56 +56,56 @@ const write = {
     },
   ],
 }
-const written = (errorCode: number) => ({
+const produceResponse = (errorCode: number) => ({
   responses: [{ name: 'orders', partitionResponses: [{ index: 0, errorCode, baseOffset: 0 }] }],
 })
 
 t.test('reports a produce error until a later request succeeds', async (t) => {
-  const { say, troubles, client } = talk()
-  const it = { client, troubles }
-  say('Produce', 9, write, written(ErrorCode.NOT_LEADER_OR_FOLLOWER))
-  assertMatch(t, it.troubles(), [
+  const { exchange, failures, client } = simulateClient()
+  const it = { client, failures }
+  exchange('Produce', 9, produceRequest, produceResponse(ErrorCode.NOT_LEADER_OR_FOLLOWER))
+  assertMatch(t, it.failures(), [
     /The request went to broker 1; the leader of `orders-0` is broker 2\.$/,
   ])
-  say('Produce', 9, write, written(ErrorCode.NONE))
-  t.strictSame(it.troubles(), [], 'a later request succeeded')
+  exchange('Produce', 9, produceRequest, produceResponse(ErrorCode.NONE))
+  t.strictSame(it.failures(), [], 'a later request succeeded')
 })
 
 t.test('reports a Produce request without a response', async (t) => {
-  const talking = talk()
-  talking.say('Produce', 9, write)
-  t.strictSame(talking.troubles(), [])
-  talking.clock.advance(4000)
-  assertMatch(t, talking.troubles(), [
+  const simulated = simulateClient()
+  simulated.exchange('Produce', 9, produceRequest)
+  t.strictSame(simulated.failures(), [])
+  simulated.clock.advance(4000)
+  assertMatch(t, simulated.failures(), [
     /^The broker has not responded to its Produce request for 4 s\./,
   ])
 })
 
 t.test('a request that was pending when its client stopped is not reported', async (t) => {
-  const session = talk()
-  session.say('Fetch', 11, { maxWaitMs: 500, minBytes: 1, topics: [] })
+  const session = simulateClient()
+  session.exchange('Fetch', 11, { maxWaitMs: 500, minBytes: 1, topics: [] })
   session.disconnect()
   session.clock.advance(10_000)
-  t.strictSame(session.troubles(), [])
+  t.strictSame(session.failures(), [])
 })
 
 t.test('a Metadata error names the failing partition instead of healthy topics', async (t) => {
-  const session = talk()
+  const session = simulateClient()
   const topics = ['a', 'b', 'c', 'd'].map((name) => {
     const [errorCode, leaderId] = name === 'd' ? [ErrorCode.LEADER_NOT_AVAILABLE, -1] : [0, 2]
     const partition = { errorCode, partitionIndex: 0, leaderId, replicaNodes: [], isrNodes: [] }
     return { errorCode: 0, name, isInternal: false, partitions: [partition] }
   })
-  session.say('Metadata', 5, { topics }, { brokers: [], clusterId: null, controllerId: 1, topics })
-  t.match(session.troubles().join('\n'), /^[^:]+: d-0 failed with LEADER_NOT_AVAILABLE .*$/)
+  session.exchange('Metadata', 5, { topics }, { brokers: [], clusterId: null, controllerId: 1, topics })
+  t.match(session.failures().join('\n'), /^[^:]+: d-0 failed with LEADER_NOT_AVAILABLE .*$/)
 })
 
 t.test('an unknown topic is reported only until it exists', async (t) => {
   const lookUp = (name: string) => {
-    const session = talk()
+    const session = simulateClient()
     const topics = [{ errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, name, partitions: [] }]
-    session.say('Metadata', 5, { topics }, { brokers: [], topics })
-    return session.troubles()
+    session.exchange('Metadata', 5, { topics }, { brokers: [], topics })
+    return session.failures()
   }
   assertMatch(t, lookUp('order'), [
     /UNKNOWN_TOPIC_OR_PARTITION.* The similar topic `orders` exists/,

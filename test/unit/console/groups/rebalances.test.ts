@@ -62,11 +62,11 @@ t.test('reconstructs classic rebalances with their causes and assignments', asyn
   await stable(1)
   await until(() => rebalances().length === 3 && rebalances()[0]!.members[0]!.after?.length === 4)
 
-  const [left, came, began] = rebalances()
-  assertMatch(t, began, { generation: 1, causes: ['first joined.'] })
-  assertMatch(t, came, { generation: 2, causes: ['second joined.'] })
+  const [left, joined, initial] = rebalances()
+  assertMatch(t, initial, { generation: 1, causes: ['first joined.'] })
+  assertMatch(t, joined, { generation: 2, causes: ['second joined.'] })
   assertMatch(t, left, { generation: 3, causes: ['second left.'] })
-  assertMatch(t, came!.members, [
+  assertMatch(t, joined!.members, [
     {
       name: 'first',
       fate: 'stayed',
@@ -82,24 +82,24 @@ t.test('reconstructs classic rebalances with their causes and assignments', asyn
     before: { length: 2 },
     after: [],
   })
-  const told = came!.arrows.map(({ api, text }) => `${api} ${text}`)
+  const labels = joined!.arrows.map(({ api, text }) => `${api} ${text}`)
   for (const expected of [
     'JoinGroup requests to join, subscribing to orders',
     'JoinGroup receives a member ID and must rejoin with it',
     'Heartbeat must rejoin',
     'SyncGroup requests its assignment',
   ]) {
-    t.ok(told.includes(expected), expected)
+    t.ok(labels.includes(expected), expected)
   }
-  t.ok(told.some((each) => /^SyncGroup sends the group assignment \(first: orders-/.test(each)))
-  t.ok(told.some((each) => /^SyncGroup is assigned orders-\d and orders-\d$/.test(each)))
+  t.ok(labels.some((each) => /^SyncGroup sends the group assignment \(first: orders-/.test(each)))
+  t.ok(labels.some((each) => /^SyncGroup is assigned orders-\d and orders-\d$/.test(each)))
 })
 
 t.test('reconstructs consumer protocol rebalances from heartbeats', async (t) => {
   const { address, rebalances, topicId } = await start(t)
   const client = WireClient.to(address)
   t.teardown(() => client.close())
-  const beat = async (
+  const heartbeat = async (
     memberId: string,
     memberEpoch: number,
     partitions: number[] | null = null,
@@ -121,26 +121,26 @@ t.test('reconstructs consumer protocol rebalances from heartbeats', async (t) =>
   // FindCoordinator creates the offsets topic.
   await client.send(ApiKey.FindCoordinator, 4, { keyType: 0, coordinatorKeys: ['billing'] })
   const { memberEpoch: first } = await until(async () => {
-    const response = await beat('a', 0, [])
+    const response = await heartbeat('a', 0, [])
     return response.errorCode === 0 && response
   })
-  await beat('a', first, [0, 1, 2, 3])
-  const { memberEpoch: second } = await beat('b', 0, [])
-  const { assignment } = await beat('a', first)
+  await heartbeat('a', first, [0, 1, 2, 3])
+  const { memberEpoch: second } = await heartbeat('b', 0, [])
+  const { assignment } = await heartbeat('a', first)
   const kept: number[] = assignment.topicPartitions[0].partitions
   t.equal(kept.length, 2)
-  await beat('a', first, kept)
-  await beat('b', second)
-  await beat('a', second)
-  await beat('b', -1)
-  await beat('a', second)
+  await heartbeat('a', first, kept)
+  await heartbeat('b', second)
+  await heartbeat('a', second)
+  await heartbeat('b', -1)
+  await heartbeat('a', second)
 
-  const [left, came, began] = rebalances()
+  const [left, joined, initial] = rebalances()
   t.equal(rebalances().length, 3)
-  assertMatch(t, began, { generation: first, causes: ['a joined.'] })
-  assertMatch(t, came, { generation: second, causes: ['b joined.'] })
+  assertMatch(t, initial, { generation: first, causes: ['a joined.'] })
+  assertMatch(t, joined, { generation: second, causes: ['b joined.'] })
   assertMatch(t, left, { generation: second + 1, causes: ['b left.'] })
-  assertMatch(t, came!.members, [
+  assertMatch(t, joined!.members, [
     {
       name: 'a',
       fate: 'stayed',
@@ -150,10 +150,10 @@ t.test('reconstructs consumer protocol rebalances from heartbeats', async (t) =>
     },
     { name: 'b', fate: 'came', before: [], after: { length: 2 } },
   ])
-  const told = came!.arrows.map(({ text }) => text)
+  const labels = joined!.arrows.map(({ text }) => text)
   t.ok(
-    told.some((each) => /^must revoke orders-\d and orders-\d$/.test(each)),
-    told.join('\n'),
+    labels.some((each) => /^must revoke orders-\d and orders-\d$/.test(each)),
+    labels.join('\n'),
   )
   t.match(left!.members[0], { name: 'a', after: { length: 4 } })
 })

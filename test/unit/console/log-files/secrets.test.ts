@@ -25,10 +25,10 @@ t.test('redacts passwords from the bytes of the metadata log', async (t) => {
     batchDetail(place, segment!.baseOffset, position),
   )
   const log = `${place.path}/${'0'.repeat(20)}.log`
-  const shown = [...batches, ...(await fileSections(place.disk, log))]
-  const texts = shown.map(({ bytes }) => Buffer.from(bytes, 'base64').toString('latin1'))
+  const sections = [...batches, ...(await fileSections(place.disk, log))]
+  const texts = sections.map(({ bytes }) => Buffer.from(bytes, 'base64').toString('latin1'))
   t.equal(texts.filter((text) => text.includes(name)).length, 2, 'the config name is not redacted')
   t.notOk(texts.some((text) => text.includes(PASSWORD)))
-  t.notMatch(JSON.stringify(shown), new RegExp(Buffer.from(PASSWORD).toString('hex')))
-  t.notMatch(JSON.stringify(shown), new RegExp(PASSWORD))
+  t.notMatch(JSON.stringify(sections), new RegExp(Buffer.from(PASSWORD).toString('hex')))
+  t.notMatch(JSON.stringify(sections), new RegExp(PASSWORD))
 })

@@ -4,16 +4,16 @@ import { SNIPPETS } from '../../../../src/console/web/topics/snippets.js'
 import { displayBytes } from '../../../../src/records/display-bytes.js'
 import { skipOnWindows } from '../../../support/platform.js'
 
-const shown = (bytes: string | Buffer | null) =>
+const display = (bytes: string | Buffer | null) =>
   displayBytes(typeof bytes === 'string' ? Buffer.from(bytes) : bytes, 1000)
 
 const record = {
   topic: 'orders',
   partition: 2,
   offset: 7,
-  key: shown("it's\na key"),
-  value: shown('{"a": "$HOME `x`"}\n'),
-  headers: [{ name: 'trace', value: shown('é "1"') }],
+  key: display("it's\na key"),
+  value: display('{"a": "$HOME `x`"}\n'),
+  headers: [{ name: 'trace', value: display('é "1"') }],
 }
 
 t.test(
@@ -25,12 +25,12 @@ t.test(
     const options = '<-P><-b><h:1><-t><orders><-H><trace=é "1"><-D><\\x01\\x02\\x01>'
     const command = SNIPPETS['kcat, send'](record, 'h:1')
     t.equal(run(command, 'cat'), `${options}<-k><it's\na key>{"a": "$HOME \`x\`"}\n`)
-    const bytes = { ...record, headers: [], key: shown(null), value: shown(Buffer.of(0xff, 0x0a)) }
+    const bytes = { ...record, headers: [], key: display(null), value: display(Buffer.of(0xff, 0x0a)) }
     t.match(
       SNIPPETS['kcat, send'](bytes, 'h:1'),
       "base64 -d <<< '/wo=' | kcat -P -b h:1 -t orders -D",
     )
-    const tombstone = { ...record, headers: [], value: shown(null) }
+    const tombstone = { ...record, headers: [], value: display(null) }
     t.match(SNIPPETS['kcat, send'](tombstone, 'h:1'), / -K '\\x01' -Z$/)
     const sent = `it's\na key\u0001`
     t.equal(run(SNIPPETS['kcat, send'](tombstone, 'h:1'), 'cat').split('>').at(-1), sent)

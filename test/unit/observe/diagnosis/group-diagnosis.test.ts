@@ -63,8 +63,8 @@ const traffic = (exchanges: readonly Exchange[], nowMs = NOW_MS, completeSinceMs
   new GroupTraffic({ exchanges, nowMs, completeSinceMs })
 
 /** Returns one line for each finding. */
-const diagnose = (seen: GroupDetail, exchanges: readonly Exchange[] = []) =>
-  diagnoseGroup(seen, traffic(exchanges))
+const diagnose = (detail: GroupDetail, exchanges: readonly Exchange[] = []) =>
+  diagnoseGroup(detail, traffic(exchanges))
     .map(({ rule, text }) => `${rule}: ${text}`)
     .join('\n')
 

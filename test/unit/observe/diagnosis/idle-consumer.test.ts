@@ -32,7 +32,7 @@ const partition = (
   ...more,
 })
 
-const supply = (
+const clusterState = (
   all: readonly PartitionState[],
   more: Partial<ClusterState> = {},
 ): ClusterState => ({
@@ -60,29 +60,29 @@ const group = (committed: number | null, lag: number | null): GroupDetail => ({
   partitions: [{ topic: 'orders', partition: 0, owner: 'm', committed, lag } as ReadPartition],
 })
 
-const first = (who: Reader, what: ClusterState) => diagnoseIdleConsumer(who, what)[0]
+const first = (consumer: Reader, state: ClusterState) => diagnoseIdleConsumer(consumer, state)[0]
 
 t.test('a consumer with records to read has no findings', async (t) => {
-  const there = supply([partition('orders', 20)])
-  t.strictSame(diagnoseIdleConsumer(reader([at(3)]), there), [])
-  t.strictSame(diagnoseIdleConsumer(reader([]), there), [])
-  t.strictSame(diagnoseIdleConsumer(reader([at(0, { topic: 'gone' })]), there), [])
+  const withRecords = clusterState([partition('orders', 20)])
+  t.strictSame(diagnoseIdleConsumer(reader([at(3)]), withRecords), [])
+  t.strictSame(diagnoseIdleConsumer(reader([]), withRecords), [])
+  t.strictSame(diagnoseIdleConsumer(reader([at(0, { topic: 'gone' })]), withRecords), [])
 })
 
 t.test('an empty topic is reported with a similar one', async (t) => {
   const empty = at(0, { topic: 'order' })
-  const found = first(reader([empty]), supply([partition('order', 0), partition('orders', 20)]))
+  const found = first(reader([empty]), clusterState([partition('order', 0), partition('orders', 20)]))
   t.match(found, {
     rule: 'empty-topic',
     text: /^No records .* `order-0` yet\. The similar topic `orders` has records/,
   })
   t.strictSame(found!.see, ['topics', 'orders'])
-  const alone = first(reader([empty]), supply([partition('order', 0), partition('bills', 20)]))
+  const alone = first(reader([empty]), clusterState([partition('order', 0), partition('bills', 20)]))
   assertMatch(t, alone, { text: /^No records .* yet\.$/, see: ['topics', 'order'] })
 })
 
 t.test('a topic whose records were all deleted is reported', async (t) => {
-  const gone = supply([partition('orders', 20, { logStartOffset: 20 })])
+  const gone = clusterState([partition('orders', 20, { logStartOffset: 20 })])
   t.match(first(reader([at(20)]), gone), {
     rule: 'records-deleted',
     text: /^All records of `orders-0` were deleted/,
@@ -90,7 +90,7 @@ t.test('a topic whose records were all deleted is reported', async (t) => {
 })
 
 t.test('records in another partition are reported', async (t) => {
-  const others = supply([partition('orders', 0), partition('orders', 9, { partition: 1 })])
+  const others = clusterState([partition('orders', 0), partition('orders', 9, { partition: 1 })])
   t.match(first(reader([at(0)]), others), {
     rule: 'records-elsewhere',
     text: /`orders-0`, which is empty\. .* are in `orders-1`\.$/,
@@ -101,24 +101,24 @@ t.test('an open transaction that blocks a consumer is reported', async (t) => {
   const places = [partition('orders', 9, { lastStableOffset: 5 })]
   const by = { transactionalId: 'shop', lastTimestampMs: 4000, isHanging: false }
   const held = [{ topic: 'orders', partition: 0, by }] as unknown as ClusterState['heldBack']
-  const waiting = first(reader([at(5)]), supply(places, { heldBack: held }))
+  const waiting = first(reader([at(5)]), clusterState(places, { heldBack: held }))
   assertMatch(t, waiting, {
     text: /from offset 5, but the transaction of `shop` is still open/,
     rule: 'open-transaction',
     see: ['transactions'],
   })
   by.isHanging = true
-  t.equal(first(reader([at(5)]), supply(places, { heldBack: held }))?.rule, 'hanging-transaction')
-  t.match(first(reader([at(5)]), supply(places)), { text: /but a transaction is still open/ })
+  t.equal(first(reader([at(5)]), clusterState(places, { heldBack: held }))?.rule, 'hanging-transaction')
+  t.match(first(reader([at(5)]), clusterState(places)), { text: /but a transaction is still open/ })
   t.strictSame(
-    diagnoseIdleConsumer(reader([at(5)], { isCommittedOnly: false }), supply(places)),
+    diagnoseIdleConsumer(reader([at(5)], { isCommittedOnly: false }), clusterState(places)),
     [],
   )
 })
 
 t.test('skipped records of aborted transactions are reported', async (t) => {
-  const what = supply([partition('orders', 9)], { aborted: [{ topic: 'orders', partition: 0 }] })
-  t.match(first(reader([at(9)]), what), {
+  const state = clusterState([partition('orders', 9)], { aborted: [{ topic: 'orders', partition: 0 }] })
+  t.match(first(reader([at(9)]), state), {
     rule: 'only-aborted',
     text: /^All records .* aborted transactions/,
   })
@@ -128,7 +128,7 @@ t.test('committed offsets explain how a consumer reached the log end', async (t)
   const rules = (position: Partial<FetchPosition>, ...groups: GroupDetail[]) =>
     diagnoseIdleConsumer(
       reader([at(20, position)], { groups }),
-      supply([partition('orders', 20, { logStartOffset: 10 })]),
+      clusterState([partition('orders', 20, { logStartOffset: 10 })]),
     ).map(({ rule }) => rule)
   t.strictSame(rules({ isStart: true }, group(null, null)), ['started-at-end'])
   t.strictSame(rules({}, group(null, null)), ['at-end'], 'the start was not captured')

@@ -25,17 +25,17 @@ function captureWith(limits: Partial<CaptureLimits> = {}) {
     listener.requested(peer, requestFrame(key, version, id, body).subarray(SIZE_BYTES))
   const heartbeat = (id: number, groupId = 'billing') =>
     request(ApiKey.Heartbeat, 4, id, { groupId, generationId: 1, memberId: 'm' })
-  const beat = (id: number, errorCode = 0) =>
+  const respond = (id: number, errorCode = 0) =>
     listener.responded(peer, encodeResponseFrame(HeartbeatResponse, 4, id, { errorCode }))
-  return { clock, capture, listener, peer, request, heartbeat, beat }
+  return { clock, capture, listener, peer, request, heartbeat, respond }
 }
 
 t.test('pairs a request and its response into one exchange', async (t) => {
-  const { clock, capture, peer, heartbeat, beat } = captureWith()
+  const { clock, capture, peer, heartbeat, respond } = captureWith()
   heartbeat(7)
   assertMatch(t, capture.exchanges, [{ outcome: 'waiting', response: undefined, errors: [] }])
   clock.advance(5)
-  beat(7, 25)
+  respond(7, 25)
   t.equal(capture.exchanges.length, 1)
   assertMatch(t, capture.exchanges[0], {
     number: 1,
@@ -56,10 +56,10 @@ t.test('pairs a request and its response into one exchange', async (t) => {
 })
 
 t.test('matches responses to requests when some have no response', async (t) => {
-  const { capture, listener, peer, heartbeat, beat } = captureWith()
-  beat(1)
+  const { capture, listener, peer, heartbeat, respond } = captureWith()
+  respond(1)
   for (const id of [2, 3, 4, 5]) heartbeat(id)
-  beat(3)
+  respond(3)
   listener.responded(peer, [])
   listener.closed(peer)
   t.strictSame(
@@ -89,7 +89,7 @@ t.test('records why a connection was closed and which request caused it', async 
 t.test('stays within its limits and counts dropped exchanges', async (t) => {
   const few = captureWith({ maxExchanges: 3 })
   for (let id = 1; id <= 20; id++) few.heartbeat(id)
-  few.beat(2)
+  few.respond(2)
   t.strictSame(
     few.capture.exchanges.map(({ number }) => number),
     [18, 19, 20],
@@ -100,7 +100,7 @@ t.test('stays within its limits and counts dropped exchanges', async (t) => {
   t.match(small.capture.exchanges[0]!.request, { bytes: { length: 12 }, length: 31 })
   const slow = captureWith({ maxExchangesPerSecond: 2, maxBytesPerSecond: 1, shortBytes: 9 })
   for (let id = 1; id <= 11; id++) slow.heartbeat(id)
-  for (let id = 1; id <= 11; id++) slow.beat(id)
+  for (let id = 1; id <= 11; id++) slow.respond(id)
   slow.clock.advance(1000)
   slow.heartbeat(12)
   t.strictSame(
@@ -135,26 +135,26 @@ t.test('long polls resolve on a change or on timeout', async (t) => {
   const { clock, capture, heartbeat } = captureWith()
   heartbeat(1)
   await capture.changed(0, 1000)
-  const told: string[] = []
+  const events: string[] = []
   const { revision } = capture
-  const news = capture.changed(revision, 1000).then(() => told.push('news'))
+  const changedPoll = capture.changed(revision, 1000).then(() => events.push('change'))
   heartbeat(2)
   clock.advance(100)
-  await news
-  const late = capture.changed(capture.revision, 1000).then(() => told.push('nothing'))
+  await changedPoll
+  const late = capture.changed(capture.revision, 1000).then(() => events.push('timeout'))
   clock.advance(999)
   await Promise.resolve()
-  t.strictSame(told, ['news'])
+  t.strictSame(events, ['change'])
   clock.advance(1)
   await late
-  t.strictSame(told, ['news', 'nothing'])
+  t.strictSame(events, ['change', 'timeout'])
 })
 
 t.test('filters exchanges by their content', async (t) => {
-  const { clock, capture, listener, peer, request, heartbeat, beat } = captureWith()
+  const { clock, capture, listener, peer, request, heartbeat, respond } = captureWith()
   heartbeat(1)
   clock.advance(20)
-  beat(1, 27)
+  respond(1, 27)
   request(ApiKey.Fetch, 12, 2, {
     maxWaitMs: 1,
     minBytes: 1,

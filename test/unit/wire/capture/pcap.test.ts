@@ -13,7 +13,7 @@ import { ManualClock } from '../../../support/storage/storage-fixture.js'
 const TOPICS = 3000
 
 /** Two concurrent connections, one with responses that span many packets. */
-function said(): readonly Exchange[] {
+function sampleExchanges(): readonly Exchange[] {
   const clock = new ManualClock()
   const capture = new Capture({ clock, nowMs: () => clock.now() })
   const listener = capture.listener(1)
@@ -28,10 +28,10 @@ function said(): readonly Exchange[] {
     const request = requestFrame(ApiKey.Metadata, 12, id, { topics: [{ name: `t${id}` }] })
     listener.requested(peer, request.subarray(4))
     clock.advance(3)
-    const answer = id % 2 === 0 ? topics : []
+    const responseTopics = id % 2 === 0 ? topics : []
     listener.responded(
       peer,
-      encodeResponseFrame(MetadataResponse, 12, id, { brokers: [], topics: answer }),
+      encodeResponseFrame(MetadataResponse, 12, id, { brokers: [], topics: responseTopics }),
     )
     clock.advance(1000)
   }
@@ -46,7 +46,7 @@ function read(bytes: Buffer, pieceBytes = bytes.length) {
   return file
 }
 
-const told = (exchanges: readonly Exchange[]) =>
+const summarize = (exchanges: readonly Exchange[]) =>
   exchanges.map(({ api, correlationId, request, response, durationMs, outcome }) => ({
     api,
     correlationId,
@@ -57,11 +57,11 @@ const told = (exchanges: readonly Exchange[]) =>
   }))
 
 t.test('round-trips exchanges through pcapng', async (t) => {
-  const exchanges = said()
+  const exchanges = sampleExchanges()
   const bytes = pcapngOf(exchanges)
   for (const pieceBytes of [bytes.length, 1000]) {
     const file = read(bytes, pieceBytes)
-    t.strictSame(told(file.capture.exchanges), told(exchanges))
+    t.strictSame(summarize(file.capture.exchanges), summarize(exchanges))
     t.strictSame(file.notes, [])
   }
   const { connection, atMs } = read(bytes).capture.exchanges[0]!
@@ -75,7 +75,7 @@ t.test('parses or cleanly rejects arbitrary bytes', async (t) => {
     'The file is truncated.',
     'The file contains no TCP packets.',
   ])
-  const bytes = pcapngOf(said())
+  const bytes = pcapngOf(sampleExchanges())
   t.strictSame(read(bytes.subarray(0, -7)).notes, ['The file is truncated.'])
   let seed = 7
   const random = (below: number) => {

@@ -23,17 +23,17 @@ const BLANK = '******'
 type Body = Record<string, unknown>
 
 /** Captures the frames that a client sends and receives. */
-function captured() {
+function startCapture() {
   const clock = new ManualClock()
   const capture = new Capture({ clock, nowMs: () => clock.now() })
   const listener = capture.listener()
   const peer = newPeer()
   return {
-    asked: (frame: Buffer) => {
+    captureRequest: (frame: Buffer) => {
       listener.requested(peer, frame)
       return capture.exchanges.at(-1)!.request.bytes
     },
-    answered: (frame: readonly Buffer[]) => {
+    captureResponse: (frame: readonly Buffer[]) => {
       listener.responded(peer, frame)
       return capture.exchanges.at(-1)!.response!.bytes
     },
@@ -41,21 +41,21 @@ function captured() {
 }
 
 /** Returns the value with each selected field replaced. */
-function filled(
+function replaceFields(
   value: unknown,
   fields: Fields,
-  isMeant: (field: AnyField) => boolean,
-  by: unknown,
+  isSelected: (field: AnyField) => boolean,
+  replacement: unknown,
 ) {
   const body = value as Body
   for (const [name, field] of Object.entries(fields)) {
     if (!(name in body)) continue
     const { type } = field
     const inner = type.kind === 'array' ? type.element : type
-    if (isMeant(field)) body[name] = by
+    if (isSelected(field)) body[name] = replacement
     else if (inner.kind === 'struct') {
       for (const each of type.kind === 'array' ? (body[name] as unknown[]) : [body[name]]) {
-        filled(each, inner.fields, isMeant, by)
+        replaceFields(each, inner.fields, isSelected, replacement)
       }
     }
   }
@@ -63,15 +63,15 @@ function filled(
 }
 
 /** Captures a request and response in this version, and decodes the stored copies. */
-function exchanged(api: Api, version: number, request: Body, response: Body) {
-  const { asked, answered } = captured()
-  const question = asked(requestFrame(api.key, version, 1, request).subarray(4))
-  const answer = answered(encodeResponseFrame(api.response, version, 1, response))
-  const { bodyOffset } = decodeRequestHeader(question)
+function captureExchange(api: Api, version: number, request: Body, response: Body) {
+  const { captureRequest, captureResponse } = startCapture()
+  const requestBytes = captureRequest(requestFrame(api.key, version, 1, request).subarray(4))
+  const responseBytes = captureResponse(encodeResponseFrame(api.response, version, 1, response))
+  const { bodyOffset } = decodeRequestHeader(requestBytes)
   return {
-    bytes: Buffer.concat([question, answer]),
-    request: decode(api.request, version, question, bodyOffset).value,
-    response: decodeResponseFrame(api.response, version, answer).body,
+    bytes: Buffer.concat([requestBytes, responseBytes]),
+    request: decode(api.request, version, requestBytes, bodyOffset).value,
+    response: decodeResponseFrame(api.response, version, responseBytes).body,
   }
 }
 
@@ -89,8 +89,8 @@ t.test('redacts only the secrets in every version of every message', async (t) =
     for (let version = min; version <= max; version++) {
       const bodies = [api.request, api.response].map((message) => {
         const body = sampleMessage(message, version)
-        const make = (by: string) =>
-          filled(structuredClone(body), message.fields, isSecret, Buffer.from(by))
+        const make = (replacement: string) =>
+          replaceFields(structuredClone(body), message.fields, isSecret, Buffer.from(replacement))
         return { message, secret: make(SECRET), blank: make(BLANK) }
       })
       const [request, response] = bodies as [(typeof bodies)[0], (typeof bodies)[0]]
@@ -100,10 +100,10 @@ t.test('redacts only the secrets in every version of every message', async (t) =
         response.secret.authBytes = Buffer.from(SECRET)
         response.blank.authBytes = Buffer.from(BLANK)
       }
-      const kept = exchanged(api, version, request.secret, response.secret)
-      t.notOk(kept.bytes.includes(SECRET), `${api.name} v${version}`)
-      assertMatch(t, kept.request, request.blank, `${api.name}Request v${version}`)
-      assertMatch(t, kept.response, response.blank, `${api.name}Response v${version}`)
+      const redacted = captureExchange(api, version, request.secret, response.secret)
+      t.notOk(redacted.bytes.includes(SECRET), `${api.name} v${version}`)
+      assertMatch(t, redacted.request, request.blank, `${api.name}Request v${version}`)
+      assertMatch(t, redacted.response, response.blank, `${api.name}Response v${version}`)
     }
   }
   t.strictSame([...names].sort(), [
@@ -129,7 +129,7 @@ t.test('redacts passwords in broker configuration', async (t) => {
   for (const key of [ApiKey.AlterConfigs, ApiKey.IncrementalAlterConfigs]) {
     const api = apis.get(key)!
     for (const version of [0, 1]) {
-      const { request } = exchanged(api, version, { resources }, { responses: [] })
+      const { request } = captureExchange(api, version, { resources }, { responses: [] })
       const [ofTopic, ofBroker] = (request as { resources: { configs: Body[] }[] }).resources
       assertMatch(t, ofTopic!.configs, [{ value: '600000' }])
       assertMatch(t, ofBroker!.configs, [{ value: BLANK }, { value: BLANK }, { value: '600000' }])
@@ -138,7 +138,7 @@ t.test('redacts passwords in broker configuration', async (t) => {
 })
 
 t.test('redacts forwarded requests and the metadata log', async (t) => {
-  const envelope = exchanged(
+  const envelope = captureExchange(
     apis.get(ApiKey.Envelope)!,
     0,
     {
@@ -151,15 +151,15 @@ t.test('redacts forwarded requests and the metadata log', async (t) => {
   t.notOk(envelope.bytes.includes(SECRET))
   t.match(envelope.request, { clientHostAddress: Buffer.from('addr') })
   const snapshot = sampleMessage(apis.get(ApiKey.FetchSnapshot)!.response, 1)
-  const { answered, asked } = captured()
+  const { captureResponse, captureRequest } = startCapture()
   for (const version of [12, 17]) {
     for (const isMetadata of [true, false]) {
-      const topic = isMetadata ? METADATA_TOPIC : 'a-topic-of-somebody'
+      const topic = isMetadata ? METADATA_TOPIC : 'an-ordinary-topic'
       const topicId = isMetadata ? METADATA_TOPIC_ID : 'abcdefghijklmnopqrstuQ'
       const partitions = [
         { partitionIndex: 0, errorCode: 0, highWatermark: 1, records: Buffer.from(SECRET) },
       ]
-      const fetched = exchanged(
+      const fetched = captureExchange(
         apis.get(ApiKey.Fetch)!,
         version,
         { maxWaitMs: 0, minBytes: 0, topics: [] },
@@ -173,44 +173,44 @@ t.test('redacts forwarded requests and the metadata log', async (t) => {
     }
   }
   const { request } = apis.get(ApiKey.FetchSnapshot)!
-  asked(requestFrame(ApiKey.FetchSnapshot, 1, 1, sampleMessage(request, 1)).subarray(4))
+  captureRequest(requestFrame(ApiKey.FetchSnapshot, 1, 1, sampleMessage(request, 1)).subarray(4))
   const { response } = apis.get(ApiKey.FetchSnapshot)!
   const records = { topics: structuredClone(snapshot.topics) }
-  filled(records, response.fields, ({ type }) => type.kind === 'records', Buffer.from(SECRET))
-  const kept = answered(encodeResponseFrame(response, 1, 1, { ...snapshot, ...records }))
-  t.notOk(kept.includes(SECRET))
+  replaceFields(records, response.fields, ({ type }) => type.kind === 'records', Buffer.from(SECRET))
+  const redacted = captureResponse(encodeResponseFrame(response, 1, 1, { ...snapshot, ...records }))
+  t.notOk(redacted.includes(SECRET))
 })
 
 t.test('redacts raw SASL tokens in both directions', async (t) => {
   const handshake = requestFrame(ApiKey.SaslHandshake, 0, 1, { mechanism: 'PLAIN' }).subarray(4)
-  const told = encodeResponseFrame(apis.get(ApiKey.SaslHandshake)!.response, 0, 1, {
+  const handshakeResponse = encodeResponseFrame(apis.get(ApiKey.SaslHandshake)!.response, 0, 1, {
     errorCode: 0,
     mechanisms: ['PLAIN'],
   })
   const tokens = [`\0alice\0${SECRET}`, `n,,n=alice,r=${SECRET}`, SECRET, `\0A\0${SECRET}`]
   for (const token of tokens) {
-    const { asked, answered } = captured()
-    asked(handshake)
-    answered(told)
-    t.equal(asked(Buffer.from(token)).toString(), '*'.repeat(token.length))
-    t.equal(answered([sized(Buffer.from(SECRET))]).toString(), BLANK)
-    const next = asked(requestFrame(ApiKey.Heartbeat, 4, 2, HEARTBEAT).subarray(4))
-    t.match(next.toString('latin1'), /billing/, 'what follows is a request again')
+    const { captureRequest, captureResponse } = startCapture()
+    captureRequest(handshake)
+    captureResponse(handshakeResponse)
+    t.equal(captureRequest(Buffer.from(token)).toString(), '*'.repeat(token.length))
+    t.equal(captureResponse([sized(Buffer.from(SECRET))]).toString(), BLANK)
+    const next = captureRequest(requestFrame(ApiKey.Heartbeat, 4, 2, HEARTBEAT).subarray(4))
+    t.match(next.toString('latin1'), /billing/, 'the next request is not redacted')
   }
   // Connections whose handshake was not captured.
   for (const token of tokens.filter((each) => each !== SECRET)) {
-    t.notOk(captured().asked(Buffer.from(token)).includes(SECRET), JSON.stringify(token))
+    t.notOk(startCapture().captureRequest(Buffer.from(token)).includes(SECRET), JSON.stringify(token))
   }
 })
 
 t.test('redacts a secret in a truncated frame', async (t) => {
   const whole = requestFrame(ApiKey.SaslAuthenticate, 2, 1, { authBytes: Buffer.from(SECRET) })
-  const cut = captured().asked(whole.subarray(4, whole.length - 2))
-  t.notOk(cut.includes('S3'))
-  t.equal(cut.readInt16BE(0), ApiKey.SaslAuthenticate)
+  const truncated = startCapture().captureRequest(whole.subarray(4, whole.length - 2))
+  t.notOk(truncated.includes('S3'))
+  t.equal(truncated.readInt16BE(0), ApiKey.SaslAuthenticate)
   const unknownVersion = Buffer.from(whole.subarray(4))
   unknownVersion.writeInt16BE(9, 2)
-  t.notOk(captured().asked(unknownVersion).includes('S3'))
+  t.notOk(startCapture().captureRequest(unknownVersion).includes('S3'))
 })
 
 const HEARTBEAT = { groupId: 'billing', generationId: 1, memberId: 'm' }
@@ -223,7 +223,7 @@ t.test('a forwarded request is decoded with only its secrets hidden', async (t) 
       clientHostAddress: Buffer.alloc(4),
     }).subarray(4)
   const forwarded = (request: Buffer) => {
-    const stored = captured().asked(envelope(request))
+    const stored = startCapture().captureRequest(envelope(request))
     t.notOk(stored.includes(SECRET))
     return explainRequest(stored).parts.find(({ path }) => path === 'requestData')!
   }

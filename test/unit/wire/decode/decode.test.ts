@@ -19,7 +19,7 @@ const heartbeat = Buffer.concat(
 )
 
 /** Decodes bytes that arrive in chunks of a given length. */
-async function decoded(
+async function decodeChunks(
   bytes: Buffer,
   path?: string,
   options: DecodeOptions = {},
@@ -34,16 +34,16 @@ async function decoded(
 }
 
 const titles = (sections: readonly Section[]) => sections.map(({ title }) => title)
-const hasWrong = (parts: readonly Part[]): boolean =>
+const hasInvalidPart = (parts: readonly Part[]): boolean =>
   parts.some(({ type, note = '', inside }) => {
-    const isWrong = ['malformed', 'omitted', 'left over'].includes(type) || /^invalid/.test(note)
-    return isWrong || hasWrong(inside?.parts ?? [])
+    const isInvalid = ['malformed', 'omitted', 'left over'].includes(type) || /^invalid/.test(note)
+    return isInvalid || hasInvalidPart(inside?.parts ?? [])
   })
 
 t.test('decodes frames with and without size prefixes', async (t) => {
-  t.strictSame(titles(await decoded(heartbeat)), ['Heartbeat request v4'])
-  t.strictSame(titles(await decoded(heartbeat.subarray(4))), ['Heartbeat request v4'])
-  const two = await decoded(Buffer.concat([heartbeat, heartbeat]))
+  t.strictSame(titles(await decodeChunks(heartbeat)), ['Heartbeat request v4'])
+  t.strictSame(titles(await decodeChunks(heartbeat.subarray(4))), ['Heartbeat request v4'])
+  const two = await decodeChunks(Buffer.concat([heartbeat, heartbeat]))
   t.strictSame(
     two.map(({ offset, title }) => [offset, title]),
     [
@@ -51,23 +51,23 @@ t.test('decodes frames with and without size prefixes', async (t) => {
       [heartbeat.length + 4, 'Heartbeat request v4'],
     ],
   )
-  const [cut] = await decoded(heartbeat.subarray(0, 20))
-  assertMatch(t, cut, { title: 'Heartbeat request v4', notes: ['truncated: 7 bytes are missing'] })
+  const [truncated] = await decodeChunks(heartbeat.subarray(0, 20))
+  assertMatch(t, truncated, { title: 'Heartbeat request v4', notes: ['truncated: 7 bytes are missing'] })
 })
 
 t.test('decodes text input, including Windows encodings', async (t) => {
   const text = heartbeat.toString('hex')
   for (const bytes of [Buffer.from(text), Buffer.from(`\ufeff${text}\r\n`, 'utf16le')]) {
-    t.strictSame(titles(await decoded(bytes)), ['Heartbeat request v4'])
+    t.strictSame(titles(await decodeChunks(bytes)), ['Heartbeat request v4'])
   }
-  await t.rejects(decoded(Buffer.from('dear diary')), /not hexadecimal, base64 or a hex dump/)
+  await t.rejects(decodeChunks(Buffer.from('dear diary')), /not hexadecimal, base64 or a hex dump/)
 })
 
 t.test('decodes a response with a specified or guessed API', async (t) => {
   const frame = Buffer.concat(encodeResponseFrame(HeartbeatResponse, 4, 7, { errorCode: 27 }))
   const answered = parseResponseTo('heartbeat:4')!
   t.strictSame(answered, { api: 'Heartbeat', version: 4 })
-  t.strictSame(titles(await decoded(frame, undefined, { answered })), ['Heartbeat response v4'])
+  t.strictSame(titles(await decodeChunks(frame, undefined, { answered })), ['Heartbeat response v4'])
   const metadata = Buffer.concat(
     encodeResponseFrame(MetadataResponse, 12, 7, {
       brokers: [{ nodeId: 1, host: 'localhost', port: 9092 }],
@@ -76,7 +76,7 @@ t.test('decodes a response with a specified or guessed API', async (t) => {
       topics: [],
     }),
   )
-  const [guessed] = await decoded(metadata)
+  const [guessed] = await decodeChunks(metadata)
   assertMatch(t, guessed, { title: /^Metadata response v1\d$/, notes: [/^guessed.*--response-to/] })
   for (const wrong of ['Heartbeat:99', 'Nothing:1', '']) t.equal(parseResponseTo(wrong), undefined)
 })
@@ -112,7 +112,7 @@ t.test('decodes large frames in a packet capture completely', async (t) => {
   const topics = names.map((name) => ({ errorCode: 0, name, partitions: [] }))
   const response = encodeResponseFrame(MetadataResponse, 1, 7, { brokers: [], topics })
   const file = pcapOf(['client', Buffer.concat(request)], ['broker', Buffer.concat(response)])
-  const sections = await decoded(file, undefined, { maxAnnotations: 100_000 }, file.length)
+  const sections = await decodeChunks(file, undefined, { maxAnnotations: 100_000 }, file.length)
   t.strictSame(
     sections.map(({ parts }) => parts.findLast(({ path }) => path.endsWith('.name'))?.value),
     [names.at(-1), names.at(-1)],
@@ -123,7 +123,7 @@ t.test('a packet capture keeps a request while many later ones arrive', async (t
   const other = Buffer.concat(encodeRequestFrame(MetadataRequest, 1, header, { topics: [] }))
   const file = pcapOf(['client', heartbeat], ['client', Buffer.alloc(25_000 * other.length, other)])
   const isWanted = ({ api }: { readonly api: string | undefined }) => api === 'Heartbeat'
-  t.strictSame(titles(await decoded(file, undefined, { isWanted }, file.length)), [
+  t.strictSame(titles(await decodeChunks(file, undefined, { isWanted }, file.length)), [
     '1: Heartbeat request v4',
   ])
 })
@@ -143,14 +143,14 @@ t.test('decodes every broker file completely', async (t) => {
     if (kind === undefined) continue
     kinds.add(kind.what)
     const bytes = readFileSync(path)
-    const sections = await decoded(bytes, path, {}, 50)
+    const sections = await decodeChunks(bytes, path, {}, 50)
     t.equal(
       sections.reduce((sum, section) => sum + section.bytes.length, 0),
       bytes.length,
       path,
     )
     t.notOk(
-      sections.some(({ parts }) => hasWrong(parts)),
+      sections.some(({ parts }) => hasInvalidPart(parts)),
       `${path} is understood`,
     )
   }
@@ -160,10 +160,10 @@ t.test('decodes every broker file completely', async (t) => {
 t.test('handles truncated and invalid log segments', async (t) => {
   const batch = buildBatch({ records: [{ key: null, value: Buffer.from('tea') }], timestamp: 0 })
   const name = '/data/orders-0/00000000000000000000.log'
-  const torn = await decoded(Buffer.concat([batch, batch.subarray(0, 30)]), name)
+  const torn = await decodeChunks(Buffer.concat([batch, batch.subarray(0, 30)]), name)
   t.equal(torn.length, 2)
   t.match(torn[1]!.parts.at(-1), { type: 'omitted', value: /30 of 71 bytes/ })
-  const [zeros, ...others] = await decoded(Buffer.alloc(10_000), name)
+  const [zeros, ...others] = await decodeChunks(Buffer.alloc(10_000), name)
   assertMatch(t, zeros, { notes: ['9936 more unreadable bytes follow'] })
   t.equal(others.length, 0)
 })
@@ -179,7 +179,7 @@ t.test('explains or cleanly rejects arbitrary input', async (t) => {
     const names = [undefined, '00000000000000000000.log', '00000000000000000009.timeindex']
     const name = names[random.int(3)]
     await t.resolves(
-      decoded(bytes, name).catch((error: Error) => {
+      decodeChunks(bytes, name).catch((error: Error) => {
         if (error.name !== 'TextBytesError') throw error
       }),
     )

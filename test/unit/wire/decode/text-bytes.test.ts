@@ -32,18 +32,18 @@ const forms: Readonly<Record<string, string>> = {
   'bytes with spaces': pairs.join(' '),
   'words with spaces': hex.match(/.{1,4}/g)!.join(' '),
   'with 0x before it': `0x${hex}`,
-  'an array of C': `{ ${pairs.map((pair) => `0x${pair}`).join(', ')} };`,
-  'with colons, as openssl has it': pairs.join(':'),
+  'a C array': `{ ${pairs.map((pair) => `0x${pair}`).join(', ')} };`,
+  'with colons, as openssl prints it': pairs.join(':'),
   'escapes, as Wireshark copies them': `"${pairs.map((pair) => `\\x${pair}`).join('')}"`,
-  'a Buffer of JavaScript': `<Buffer ${pairs.join(' ')}>`,
-  'a Buffer of JavaScript as JSON': JSON.stringify(bytes),
-  'an array of Java': `[${[...new Int8Array(bytes)].join(', ')}]`,
-  'a slice of Go': `[${numbers.join(' ')}]`,
-  'bytes of Python': `b'${numbers
+  'a Node Buffer': `<Buffer ${pairs.join(' ')}>`,
+  'a Node Buffer as JSON': JSON.stringify(bytes),
+  'a Java array': `[${[...new Int8Array(bytes)].join(', ')}]`,
+  'a Go slice': `[${numbers.join(' ')}]`,
+  'Python bytes': `b'${numbers
     .map((n) => (n < 32 ? `\\x${n.toString(16).padStart(2, '0')}` : String.fromCharCode(n)))
     .join('')}'`,
   base64: bytes.toString('base64'),
-  'base64 for addresses': bytes.toString('base64url'),
+  'URL-safe base64': bytes.toString('base64url'),
   'base64 in lines': bytes.toString('base64').replace(/(.{20})/g, '$1\n'),
   xxd,
   'xxd with a byte order mark': `\ufeff${xxd}\n`,
@@ -77,17 +77,17 @@ t.test('expands the repeated lines that hexdump omits', async (t) => {
 })
 
 t.test('explains why invalid text cannot be parsed', async (t) => {
-  const said = (text: string) => {
+  const parseOrError = (text: string) => {
     try {
       return bytesOfText(text).toString('hex')
     } catch (error) {
       return (error as Error).message
     }
   }
-  t.match(said('  '), /the input is empty/)
-  t.match(said('00000'), /odd number of hexadecimal digits \(5\).*missing/)
-  t.match(said('<Buffer 00 00 00 29 ... 41 more bytes>'), /41 more bytes were omitted/)
-  t.match(said('what is this?'), /"what is this\?" is not hexadecimal, base64 or a hex dump/)
+  t.match(parseOrError('  '), /the input is empty/)
+  t.match(parseOrError('00000'), /odd number of hexadecimal digits \(5\).*missing/)
+  t.match(parseOrError('<Buffer 00 00 00 29 ... 41 more bytes>'), /41 more bytes were omitted/)
+  t.match(parseOrError('what is this?'), /"what is this\?" is not hexadecimal, base64 or a hex dump/)
 })
 
 t.test('parses the word formats and offset radixes of od', async (t) => {

@@ -8,11 +8,11 @@ import { requestFrame, sized } from '../../../support/network/server-fixture.js'
 
 const HEARTBEAT = { groupId: 'g', generationId: 1, memberId: 'm' }
 
-function answers() {
+function createForwarder() {
   const sent: Buffer[] = []
   let opened: (() => void) | undefined
   const known = new Set<string>()
-  const all = new ResponseForwarder({
+  const forwarder = new ResponseForwarder({
     isKnown: ({ host }) => known.has(host),
     proxyAddressOf: (host) => (known.has(host) ? { host: 'here', port: 21_300 } : undefined),
     open: (addresses) =>
@@ -25,11 +25,11 @@ function answers() {
     send: (pieces) => sent.push(...pieces),
   })
   const request = (key: number, version: number, id: number, body: object) =>
-    all.expect(requestFrame(key, version, id, body).subarray(4))
-  return { all, request, text: () => Buffer.concat(sent).toString('latin1'), open: () => opened!() }
+    forwarder.expect(requestFrame(key, version, id, body).subarray(4))
+  return { forwarder, request, text: () => Buffer.concat(sent).toString('latin1'), open: () => opened!() }
 }
 
-const beat = (id: number) =>
+const heartbeatResponse = (id: number) =>
   Buffer.concat(encodeResponseFrame(HeartbeatResponse, 4, id, { errorCode: 0 }))
 
 const coordinator = (id: number, host: string) =>
@@ -44,30 +44,30 @@ const coordinator = (id: number, host: string) =>
   )
 
 t.test('holds later responses while a proxy port is being opened', async (t) => {
-  const { all, request, text, open } = answers()
+  const { forwarder, request, text, open } = createForwarder()
   request(ApiKey.Heartbeat, 4, 1, HEARTBEAT)
   request(ApiKey.FindCoordinator, 1, 2, { key: 'g', keyType: 0 })
   request(ApiKey.Heartbeat, 4, 3, HEARTBEAT)
-  const bytes = Buffer.concat([beat(1), coordinator(2, 'kafka1'), beat(3)])
-  for (const byte of bytes) all.push(Buffer.from([byte]))
-  t.equal(text(), beat(1).toString('latin1'))
-  t.ok(all.isBusy)
+  const bytes = Buffer.concat([heartbeatResponse(1), coordinator(2, 'kafka1'), heartbeatResponse(3)])
+  for (const byte of bytes) forwarder.push(Buffer.from([byte]))
+  t.equal(text(), heartbeatResponse(1).toString('latin1'))
+  t.ok(forwarder.isBusy)
   open()
   await new Promise((resolve) => setImmediate(resolve))
-  t.notOk(all.isBusy)
+  t.notOk(forwarder.isBusy)
   t.equal(text().indexOf('here') > 0 && text().includes('kafka1'), false)
-  t.ok(text().endsWith(beat(3).toString('latin1')))
+  t.ok(text().endsWith(heartbeatResponse(3).toString('latin1')))
 })
 
 t.test('forwards unmatched responses unchanged', async (t) => {
-  const { all, request, text } = answers()
+  const { forwarder, request, text } = createForwarder()
   const empty = sized(Buffer.alloc(0))
   const token = sized(Buffer.from('r=nonce,s=salt,i=4096'))
   const foreign = Buffer.from('HTTP/1.1 400 Bad Request\r\n\r\n')
   request(ApiKey.Produce, 9, 5, { acks: 0, timeoutMs: 1, topicData: [] })
   request(ApiKey.Heartbeat, 4, 6, HEARTBEAT)
-  const bytes = Buffer.concat([token, empty, beat(6), beat(99), foreign])
-  for (let at = 0; at < bytes.length; at += 7) all.push(bytes.subarray(at, at + 7))
-  all.end()
+  const bytes = Buffer.concat([token, empty, heartbeatResponse(6), heartbeatResponse(99), foreign])
+  for (let at = 0; at < bytes.length; at += 7) forwarder.push(bytes.subarray(at, at + 7))
+  forwarder.end()
   t.equal(text(), bytes.toString('latin1'))
 })
