@@ -55,7 +55,8 @@ t.test('holds later responses while a proxy port is being opened', async (t) => 
   open()
   await new Promise((resolve) => setImmediate(resolve))
   t.notOk(forwarder.isBusy)
-  t.equal(text().indexOf('here') > 0 && text().includes('kafka1'), false)
+  t.ok(text().includes('here'))
+  t.notOk(text().includes('kafka1'))
   t.ok(text().endsWith(heartbeatResponse(3).toString('latin1')))
 })
 
