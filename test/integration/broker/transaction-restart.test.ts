@@ -1,8 +1,8 @@
 import t from 'tap'
-import { assertMatch } from '../../support/assert-match.js'
 import { type RunningBroker, startBroker } from '../../../src/index.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { fetchBody } from '../../support/requests/fetch-requests.js'
 import {
   createTopic,

@@ -67,10 +67,7 @@ t.test('commands manage groups and transactions', async (t) => {
   t.equal(await commands.run('groups', 'describe', 'a/b'), 'a/b: classic, Empty, 0 members')
   t.equal(await commands.run('groups', 'delete', 'a/b'), 'deleted group a/b')
   t.match(await commands.run('transactions', 'fence', 'payer'), /^payer has epoch \d+ now$/)
-  t.match(
-    await commands.run('transactions'),
-    /^TRANSACTIONAL-ID .*\npayer +Empty +\d+ +\d+ +- +-$/,
-  )
+  t.match(await commands.run('transactions'), /^TRANSACTIONAL-ID .*\npayer +Empty +\d+ +\d+ +- +-$/)
 })
 
 t.test('samsa wait blocks until its condition holds', async (t) => {

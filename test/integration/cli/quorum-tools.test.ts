@@ -49,34 +49,35 @@ t.test('kafka-features lists the features', async (t) => {
 })
 
 t.test('kafka-features changes levels', async (t) => {
-  const cases: readonly (readonly [args: string, code: number, stdout: string, stderr?: string])[] = [
-    ['upgrade --feature group.version=1', 0, 'group.version was upgraded to 1.'],
+  const cases: readonly (readonly [args: string, code: number, stdout: string, stderr?: string])[] =
     [
-      'upgrade --feature group.version=9',
-      1,
-      'Could not upgrade group.version to 9. The update failed for all features since the following feature had an error: Invalid update version 9 for feature group.version. Local controller 1 only supports versions 0-1',
-      '1 out of 1 operation(s) failed.',
-    ],
-    [
-      'downgrade --feature transaction.version=0 --dry-run',
-      0,
-      'transaction.version can be downgraded to 0.',
-    ],
-    ['disable --feature share.version', 0, 'share.version was disabled.'],
-    [
-      'upgrade --metadata 4.3',
-      0,
-      ' `metadata` flag is deprecated and may be removed in a future release.\nmetadata.version was upgraded to 30.',
-    ],
-    ['disable', 1, '', 'You must specify at least one feature to disable'],
-    [
-      'upgrade --release-version 4.3 --feature a=1',
-      1,
-      '',
-      'Can not specify `release-version` with other feature flags.',
-    ],
-    ['upgrade --feature a=1 --feature a=1', 1, '', 'Feature a was specified more than once.'],
-  ]
+      ['upgrade --feature group.version=1', 0, 'group.version was upgraded to 1.'],
+      [
+        'upgrade --feature group.version=9',
+        1,
+        'Could not upgrade group.version to 9. The update failed for all features since the following feature had an error: Invalid update version 9 for feature group.version. Local controller 1 only supports versions 0-1',
+        '1 out of 1 operation(s) failed.',
+      ],
+      [
+        'downgrade --feature transaction.version=0 --dry-run',
+        0,
+        'transaction.version can be downgraded to 0.',
+      ],
+      ['disable --feature share.version', 0, 'share.version was disabled.'],
+      [
+        'upgrade --metadata 4.3',
+        0,
+        ' `metadata` flag is deprecated and may be removed in a future release.\nmetadata.version was upgraded to 30.',
+      ],
+      ['disable', 1, '', 'You must specify at least one feature to disable'],
+      [
+        'upgrade --release-version 4.3 --feature a=1',
+        1,
+        '',
+        'Can not specify `release-version` with other feature flags.',
+      ],
+      ['upgrade --feature a=1 --feature a=1', 1, '', 'Feature a was specified more than once.'],
+    ]
   for (const [args, code, stdout, stderr = ''] of cases) {
     t.strictSame(await features(...args.split(' ')), { code, stdout, stderr }, args)
   }
@@ -155,12 +156,17 @@ t.test('kafka-metadata-quorum reports the controller that it would add or remove
     stderr: '',
   })
   t.match(await remove('2', '-d', 'bad'), {
-    stderr: 'Failed to parse --controller-directory-id: Input string `bad` decoded as 2 bytes, which is not equal to the expected 16 bytes of a base64-encoded UUID',
+    stderr:
+      'Failed to parse --controller-directory-id: Input string `bad` decoded as 2 bytes, which is not equal to the expected 16 bytes of a base64-encoded UUID',
   })
   t.match(await remove('-2', '-d', 'bad'), { stderr: 'Invalid negative --controller-id: -2' })
-  t.match((await remove('2')).stderr, /: error: argument --controller-directory-id\/-d is required$/)
+  t.match(
+    (await remove('2')).stderr,
+    /: error: argument --controller-directory-id\/-d is required$/,
+  )
   t.match(await remove('2', '-d', DIRECTORY_ID), {
     code: 1,
-    stderr: /^org\.apache\.kafka\.common\.errors\.UnsupportedVersionException: Cluster doesn't support removing voter because the kraft\.version feature is 0/,
+    stderr:
+      /^org\.apache\.kafka\.common\.errors\.UnsupportedVersionException: Cluster doesn't support removing voter because the kraft\.version feature is 0/,
   })
 })

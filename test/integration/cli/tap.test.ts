@@ -77,7 +77,9 @@ t.test('a tap can start before its broker and reports why it is unreachable', as
   await waitForClose(net.connect(address.port, HOST))
   const { exchanges } = await request('exchanges')
   t.match(exchanges[0], {
-    refusal: new RegExp(`cannot connect to the upstream broker at ${HOST}:${closedPort},.*ECONNREFUSED`),
+    refusal: new RegExp(
+      `cannot connect to the upstream broker at ${HOST}:${closedPort},.*ECONNREFUSED`,
+    ),
   })
   const broker = await startBroker({ port, seed: { topics: { orders: {} } } })
   t.teardown(() => broker.close())

@@ -59,7 +59,10 @@ t.test('kafka-topics', async (t) => {
   t.match(await topics('--describe', '--topic', 'a.b'), {
     stdout: /Configs: min\.insync\.replicas=1,cleanup\.policy=compact,retention\.ms=1000\n/,
   })
-  t.match(await topics('--alter', '--topic', 'orders', '--partitions', '3'), { code: 0, stdout: '' })
+  t.match(await topics('--alter', '--topic', 'orders', '--partitions', '3'), {
+    code: 0,
+    stdout: '',
+  })
   t.match(await topics('--describe', '--topic', 'orders'), { stdout: 'PartitionCount: 3' })
   t.match(await topics('--delete', '--topic', 'missing'), {
     code: 1,
@@ -71,7 +74,10 @@ t.test('kafka-topics', async (t) => {
 })
 
 t.test('unsupported operations are rejected', async (t) => {
-  t.match(await run('topics', '--list'), { code: 1, stderr: /--bootstrap-server must be specified/ })
+  t.match(await run('topics', '--list'), {
+    code: 1,
+    stderr: /--bootstrap-server must be specified/,
+  })
   t.match(await topics(), { code: 1, stderr: /Command must include exactly one action/ })
   t.match(await topics('--zookeeper', 'a'), {
     code: 1,
@@ -153,7 +159,12 @@ t.test('kafka-acls, and kafka-configs for users', async (t) => {
   t.teardown(() => secured.close())
   const config = join(temporaryDirectory(t), 'client.properties')
   writeFileSync(config, propertiesText(Object.entries(secured.clients.java())))
-  const connectionArgs = ['--bootstrap-server', secured.bootstrapServers, '--command-config', config]
+  const connectionArgs = [
+    '--bootstrap-server',
+    secured.bootstrapServers,
+    '--command-config',
+    config,
+  ]
   const acls = (...args: string[]) => run('acls', ...connectionArgs, ...args)
   const orders = '`ResourcePattern(resourceType=TOPIC, name=orders, patternType=LITERAL)`'
   const line = (operation: string) =>

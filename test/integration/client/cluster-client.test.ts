@@ -62,7 +62,10 @@ t.test('a listener that requires TLS or SASL is reported', async (t) => {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   t.teardown(() => server.close())
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`
-  const connections = new LazyConnections((name) => (name === 'bootstrap' ? address : undefined), {})
+  const connections = new LazyConnections(
+    (name) => (name === 'bootstrap' ? address : undefined),
+    {},
+  )
   await t.rejects(connections.kafka(), { name: 'UnreachableError', message: /TLS or SASL/ })
 })
 

@@ -31,7 +31,9 @@ t.test('the assignors match those of the Java consumer', async (t) => {
       new Map(Object.entries(golden.owned)),
     )
     const sorted = (all: readonly (readonly [string, readonly string[]])[]) =>
-      JSON.stringify(all.map(([member, partitionNames]) => [member, [...partitionNames].sort()]).sort())
+      JSON.stringify(
+        all.map(([member, partitionNames]) => [member, [...partitionNames].sort()]).sort(),
+      )
     const [found, wanted] = [sorted([...assigned]), sorted(Object.entries(golden.assigned))]
     return found === wanted ? [] : [`line ${at + 1} ${golden.assignor}: ${found}, not ${wanted}`]
   })

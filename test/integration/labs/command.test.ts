@@ -22,7 +22,10 @@ t.test('samsa lab NAME narrates a lab or prints its findings as JSON', async (t)
   t.equal(output[0], 'Ordering within and across partitions')
   t.ok(output.some((line) => /http:\/\/127\.0\.0\.1:\d+\/console\/#\/topics\/by-player/.test(line)))
   const [json] = await runCommand('lab', ['order', '--json'], {})
-  assertMatch(t, JSON.parse(json!), { name: 'order', steps: [{ findings: { 0: { rows: [{}, {}, {}] } } }, {}, {}] })
+  assertMatch(t, JSON.parse(json!), {
+    name: 'order',
+    steps: [{ findings: { 0: { rows: [{}, {}, {}] } } }, {}, {}],
+  })
 })
 
 t.test('an unknown lab name is rejected with a suggestion', (t) =>

@@ -92,7 +92,11 @@ class BrokerFixture {
     return this.set(ConfigResourceType.BROKER, '', settings)
   }
 
-  async produce(options: { bytes?: number; key?: Buffer | null; ageMs?: number }): Promise<Produced> {
+  async produce(options: {
+    bytes?: number
+    key?: Buffer | null
+    ageMs?: number
+  }): Promise<Produced> {
     const { bytes = 10, key = Buffer.from('k'), ageMs = 0 } = options
     const timestamp = systemClocks.logical.now() - ageMs
     const records = buildBatch({ records: [{ key, value: Buffer.alloc(bytes), timestamp }] })
@@ -178,7 +182,8 @@ t.test('a topic config change applies to its open log immediately', async (t) =>
 
   await broker.setTopic({ 'segment.bytes': String(MEGABYTE) })
   const { segments } = broker
-  for (let i = 0; i < 3; i++) t.equal(await broker.produceErrorCode({ bytes: 600_000 }), ErrorCode.NONE)
+  for (let i = 0; i < 3; i++)
+    t.equal(await broker.produceErrorCode({ bytes: 600_000 }), ErrorCode.NONE)
   t.ok(broker.segments >= segments + 2, 'segments roll earlier')
 
   t.equal(await broker.offset(-2n), 0)
@@ -196,7 +201,11 @@ t.test('a broker default applies to open logs without an override', async (t) =>
   await broker.setBrokers({ 'message.max.bytes': '1000' })
   t.equal(await broker.produceErrorCode({ bytes: 2000 }), ErrorCode.MESSAGE_TOO_LARGE)
   await broker.setTopic({ 'max.message.bytes': '5000' })
-  t.equal(await broker.produceErrorCode({ bytes: 2000 }), ErrorCode.NONE, 'the topic config takes precedence')
+  t.equal(
+    await broker.produceErrorCode({ bytes: 2000 }),
+    ErrorCode.NONE,
+    'the topic config takes precedence',
+  )
 
   await broker.setBrokers({ 'log.message.timestamp.type': 'LogAppendTime' })
   t.ok((await broker.produce({})).logAppendTimeMs > 0)

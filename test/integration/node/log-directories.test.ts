@@ -1,5 +1,4 @@
 import t from 'tap'
-import { assertMatch } from '../../support/assert-match.js'
 import { DiskError, type DiskFile } from '../../../src/env/disk/disk.js'
 import { MemoryDisk } from '../../../src/env/disk/memory-disk.js'
 import { silentLogger } from '../../../src/env/logger.js'
@@ -12,6 +11,7 @@ import { nodeProperties } from '../../../src/node/node-properties.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { buildBatch } from '../../../src/protocol/records/builder.js'
+import { assertMatch } from '../../support/assert-match.js'
 import type { Teardown } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 import { WireClient } from '../../support/wire-client.js'
@@ -227,7 +227,10 @@ t.test('a directory failure affects only its own partitions', async (t) => {
   const { broker, inA, inB } = await startWithRecords(new FailingDisk(64 * 1024 * 1024))
   broker.disk.failing = '/b'
   t.equal(await broker.produce(inB), ErrorCode.KAFKA_STORAGE_ERROR)
-  await until(async () => isOffline((await broker.partitions())[inB]!), 'the partition to be offline')
+  await until(
+    async () => isOffline((await broker.partitions())[inB]!),
+    'the partition to be offline',
+  )
   assertMatch(t, (await broker.partitions())[inA], {
     errorCode: 0,
     leaderId: 1,
@@ -250,7 +253,11 @@ t.test('starting without a directory does not recreate its logs', async (t) => {
   await broker.close()
   broker.disk.failing = undefined
   await broker.start()
-  t.match(await broker.endOf(inB), { errorCode: 0, offset: 1 }, 'the log returns with its directory')
+  t.match(
+    await broker.endOf(inB),
+    { errorCode: 0, offset: 1 },
+    'the log returns with its directory',
+  )
   t.match(await broker.endOf(inA), { errorCode: 0, offset: 2 })
   t.equal(await broker.produce(inB), ErrorCode.NONE)
   await broker.close()
@@ -377,7 +384,8 @@ t.test('the first append does not overwrite a log that was copied to its path', 
 
 t.test('the metadata log can have its own directory', async (t) => {
   const withMetadata = new Map([['metadata.log.dir', '/meta']])
-  const startWithMetadataDir = () => startWithRecords(new FailingDisk(64 * 1024 * 1024), new Map(withMetadata))
+  const startWithMetadataDir = () =>
+    startWithRecords(new FailingDisk(64 * 1024 * 1024), new Map(withMetadata))
 
   t.test("the metadata directory is not one of the broker's log directories", async (t) => {
     const { broker, inA } = await startWithMetadataDir()

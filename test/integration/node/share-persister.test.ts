@@ -16,8 +16,11 @@ async function remotePersister(bootstrap: string) {
   const [host, port] = bootstrap.split(':') as [string, string]
   const client = new SocketTransport(
     {
-       network: systemNetwork, clock: systemClock, random: systemRandom,
-       clientId: 'broker-2', requestTimeoutMs: 10_000,
+      network: systemNetwork,
+      clock: systemClock,
+      random: systemRandom,
+      clientId: 'broker-2',
+      requestTimeoutMs: 10_000,
     },
     { host, port: Number(port) },
   )

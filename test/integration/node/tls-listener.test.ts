@@ -105,7 +105,9 @@ const request = (client: SocketTransport) =>
   client.send(MetadataRequest, MetadataResponse, LATEST_VERSION, { topics: [] })
 
 /** Returns the subject and alternative names of a listener's certificate. */
-function serverCertificate(port: number): Promise<{ readonly owner: string; readonly hosts: string }> {
+function serverCertificate(
+  port: number,
+): Promise<{ readonly owner: string; readonly hosts: string }> {
   return new Promise((resolve, reject) => {
     const socket = connect({ port, host: '127.0.0.1', ca: authority.certificate }, () => {
       const { subject, subjectAltName } = socket.getPeerX509Certificate()!
@@ -219,7 +221,11 @@ t.test('certificate problems are reported at startup', async (t) => {
   ]
   for (const [settings, message] of cases) await t.rejects(startNode(t, settings), { message })
   const { logged } = await startNode(t, inline(expired))
-  t.match(logged.join(), /expired on/, 'an expired certificate does not prevent startup, as in Kafka')
+  t.match(
+    logged.join(),
+    /expired on/,
+    'an expired certificate does not prevent startup, as in Kafka',
+  )
   const empty = await startNode(t, {})
   t.match(empty.logged.join(), /no key or certificate is configured/)
 })

@@ -149,7 +149,11 @@ t.test('effects of a reset on connected clients', async (t) => {
     await broker.reset()
     // A deleted group normally returns GROUP_ID_NOT_FOUND, which is fatal to librdkafka and the Java client.
     t.equal((await heartbeat(memberEpoch)).errorCode, ErrorCode.UNKNOWN_MEMBER_ID)
-    t.equal((await heartbeat(memberEpoch)).errorCode, ErrorCode.GROUP_ID_NOT_FOUND, 'only the first error is replaced')
+    t.equal(
+      (await heartbeat(memberEpoch)).errorCode,
+      ErrorCode.GROUP_ID_NOT_FOUND,
+      'only the first error is replaced',
+    )
     t.equal((await heartbeat(0)).errorCode, ErrorCode.NONE)
     await broker.reset()
     await broker.reset()

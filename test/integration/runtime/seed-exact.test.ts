@@ -85,8 +85,14 @@ test('text keeps its quotes and Unicode line separators', async (t) => {
   await seed('tsv', 'value\n{"a":1,"b":2}')
   await seed('jsonl', '{"value":"a\u2028b\u0085c"}\r{"value":{"base64":"aGVs\\nbG8"}}')
   t.strictSame(await values(), [
-    '{"a": "", "b": "x"}', 'say "hi"', '"hi" there', '"a', '"b', '{"a":1,"b":2}',
-    'a\u2028b\u0085c', 'hello',
+    '{"a": "", "b": "x"}',
+    'say "hi"',
+    '"hi" there',
+    '"a',
+    '"b',
+    '{"a":1,"b":2}',
+    'a\u2028b\u0085c',
+    'hello',
   ])
 })
 

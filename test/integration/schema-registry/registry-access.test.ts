@@ -109,7 +109,11 @@ t.test('the registry uses TLS if the broker does, also after a restart', async (
   const ca = broker.authority!
   t.equal(await getOverTls(url, { ca, auth: 'alice:secret' }), '200 {}')
   t.match(await getOverTls(url, { ca }), /^401 /)
-  t.equal(await getOverTls(url, { auth: 'alice:secret' }), undefined, 'the CA is not trusted by default')
+  t.equal(
+    await getOverTls(url, { auth: 'alice:secret' }),
+    undefined,
+    'the CA is not trusted by default',
+  )
   await t.rejects(fetch(url.replace('https', 'http')), 'plain text')
   await broker.restart()
   t.equal(await getOverTls(url, { ca, auth: 'alice:secret' }), '200 {}')

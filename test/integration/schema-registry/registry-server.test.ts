@@ -82,7 +82,9 @@ t.test('invalid requests get the matching HTTP status', async (t) => {
   await assertRejected(406, 'HTTP 406 Not Acceptable', 'GET', '/subjects', undefined, html)
   await assertRejected(400, 'the body is not valid JSON', 'POST', '/subjects/x', '{')
   await assertRejected(400, 'the body must be an object', 'POST', '/subjects/x', '[]')
-  await assertRejected(400, 'the body.schema must be a string', 'POST', '/subjects/x', { schema: {} })
+  await assertRejected(400, 'the body.schema must be a string', 'POST', '/subjects/x', {
+    schema: {},
+  })
 })
 
 t.test('a response has the requested media type', async (t) => {
@@ -125,7 +127,8 @@ t.test('a broker can close while registry requests are in flight', async (t) => 
   await registry.broker.close()
   const outcomes = new Set(await Promise.all(pending))
   t.ok(outcomes.size > 0)
-  for (const outcome of outcomes) t.ok([200, 409, 500, 'disconnected'].includes(outcome), `${outcome}`)
+  for (const outcome of outcomes)
+    t.ok([200, 409, 500, 'disconnected'].includes(outcome), `${outcome}`)
   t.strictSame(errors, [])
 })
 

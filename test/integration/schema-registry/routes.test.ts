@@ -12,7 +12,10 @@ const record = (name: string, ...fields: string[]) => ({
       : { name: field, type: 'string' },
   ),
 })
-const schemaBody = (schema: unknown, more: object = {}) => ({ schema: JSON.stringify(schema), ...more })
+const schemaBody = (schema: unknown, more: object = {}) => ({
+  schema: JSON.stringify(schema),
+  ...more,
+})
 const ORDER = record('Order', 'id')
 const ORDER_V2 = record('Order', 'id', 'note?')
 const INCOMPATIBLE = record('Order', 'id', 'price')
@@ -89,7 +92,9 @@ t.test('schemas are registered, and found by id, guid, subject and version', asy
     t.match(await get(`/subjects/orders-value/versions/${name}`), { version: 2 }, name)
   }
   t.strictSame(await get('/subjects/orders-value/versions/latest/schema'), ORDER_V2)
-  t.match(await registry.request('POST', '/subjects/orders-value', schemaBody(ORDER)), { body: version })
+  t.match(await registry.request('POST', '/subjects/orders-value', schemaBody(ORDER)), {
+    body: version,
+  })
   assertMatch(t, await get('/schemas'), [
     { version: 1 },
     { version: 2 },
@@ -143,7 +148,13 @@ t.test('invalid registrations are rejected with the cause', async (t) => {
     [42201, 'Invalid schema type XML', 'POST', path, schemaBody(ORDER, { schemaType: 'XML' })],
     [42205, 'is not in import mode', 'POST', path, schemaBody(ORDER_V2, { id: 7 })],
     [42208, "subject '__GLOBAL' is not", 'POST', '/subjects/__GLOBAL/versions', schemaBody(ORDER)],
-    [42210, "Invalid rule 'a b'", 'POST', path, schemaBody(ORDER_V2, { ruleSet: { domainRules: [rule] } })],
+    [
+      42210,
+      "Invalid rule 'a b'",
+      'POST',
+      path,
+      schemaBody(ORDER_V2, { ruleSet: { domainRules: [rule] } }),
+    ],
     [
       400,
       'the body.references[0] requires version',
@@ -151,7 +162,13 @@ t.test('invalid registrations are rejected with the cause', async (t) => {
       path,
       schemaBody(ORDER, { references: [{ name: 'a', subject: 'b' }] }),
     ],
-    [400, 'the body.references[0] must be', 'POST', path, schemaBody(ORDER, { references: [null] })],
+    [
+      400,
+      'the body.references[0] must be',
+      'POST',
+      path,
+      schemaBody(ORDER, { references: [null] }),
+    ],
     [400, 'the body.id must be an integer', 'POST', path, schemaBody(ORDER, { id: 1.5 })],
   ])
   await registry.request('PUT', '/mode/orders', { mode: 'READONLY' })
@@ -177,7 +194,11 @@ t.test('subjects and versions are soft-deleted, then permanently deleted', async
   t.strictSame(await registry.get('/subjects/orders/versions?deleted=true'), [1, 2])
   t.strictSame(await registry.get('/subjects/orders/versions?deletedOnly=true'), [1])
   t.match(await registry.get('/subjects/orders/versions/1?deleted=true'), { deleted: true })
-  t.match(await registry.get('/schemas/ids/1'), { deleted: true }, 'the schema is still available by id')
+  t.match(
+    await registry.get('/schemas/ids/1'),
+    { deleted: true },
+    'the schema is still available by id',
+  )
   t.strictSame(await registry.get('/schemas/ids/1/subjects'), [])
   t.strictSame(await registry.get('/schemas/ids/1/subjects?deleted=true'), ['orders'])
   const found = await registry.request('POST', '/subjects/orders?deleted=true', schemaBody(ORDER))
@@ -220,17 +241,31 @@ t.test('compatibility can be checked before registration', async (t) => {
   await registry.broker.reset()
   await registry.register('orders', ORDER)
   const request = async (path: string, schema: object) =>
-    (await registry.request('POST', `/compatibility/subjects/orders/versions${path}`, schemaBody(schema)))
-      .body
+    (
+      await registry.request(
+        'POST',
+        `/compatibility/subjects/orders/versions${path}`,
+        schemaBody(schema),
+      )
+    ).body
   t.strictSame(await request('/latest', ORDER_V2), { is_compatible: true })
   t.strictSame(await request('', ORDER_V2), { is_compatible: true })
   t.strictSame(await request('/', INCOMPATIBLE), { is_compatible: false })
   t.strictSame(await request('/1', INCOMPATIBLE), { is_compatible: false })
-  assertMatch(t, await request('/1?verbose=true', INCOMPATIBLE), { is_compatible: false, messages: [/price/, '{oldSchemaVersion: 1}', /oldSchema:/, /BACKWARD/] })
+  assertMatch(t, await request('/1?verbose=true', INCOMPATIBLE), {
+    is_compatible: false,
+    messages: [/price/, '{oldSchemaVersion: 1}', /oldSchema:/, /BACKWARD/],
+  })
   t.strictSame(await request('?verbose=true', ORDER_V2), { is_compatible: true, messages: [] })
   const path = '/compatibility/subjects/orders/versions'
   await assertErrors(t, [
-    [40401, "Subject 'x' not found.", 'POST', '/compatibility/subjects/x/versions/1', schemaBody(ORDER)],
+    [
+      40401,
+      "Subject 'x' not found.",
+      'POST',
+      '/compatibility/subjects/x/versions/1',
+      schemaBody(ORDER),
+    ],
     [40402, 'Version 2 not found.', 'POST', `${path}/2`, schemaBody(ORDER)],
     [42201, 'a schema requires', 'POST', path, { schema: '{}' }],
     [42201, 'a schema requires', 'POST', `${path}/1`, { schema: '{}' }],
@@ -254,8 +289,11 @@ t.test('configs apply globally, to a context or to a subject', async (t) => {
   t.strictSame(await put('/config/x', own), { compatibility: 'NONE', normalize: true })
   t.match(await registry.get('/config/x'), { compatibilityLevel: 'NONE', normalize: true })
   const kept = {
-     aliasForDeks: 'y', validateNewSchemas: true, validateRules: true,
-     validateFields: false, compatibilityPolicy: 'STRICT',
+    aliasForDeks: 'y',
+    validateNewSchemas: true,
+    validateRules: true,
+    validateFields: false,
+    compatibilityPolicy: 'STRICT',
   }
   t.strictSame(await put('/config/x', kept), kept)
   t.match(await registry.get('/config/x'), { compatibilityLevel: 'NONE', ...kept })

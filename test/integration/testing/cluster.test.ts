@@ -1,7 +1,7 @@
 import kafkajs from 'kafkajs'
 import t, { type Test } from 'tap'
-import { assertMatch } from '../../support/assert-match.js'
 import { type RunningCluster, startCluster } from '../../../src/index.js'
+import { assertMatch } from '../../support/assert-match.js'
 import { FixtureClient, metadataBody } from '../../support/broker-fixture.js'
 import { WireClient } from '../../support/wire-client.js'
 
@@ -53,7 +53,8 @@ t.test('stop, start and waitForLeader wait for brokers with delayed metadata', a
   cluster.degrade({ from: 3000, to: late!.nodeId, delayMs: 100 })
   const wire = WireClient.to(late!.address)
   t.teardown(() => wire.close())
-  const fetchMetadata = () => new FixtureClient(wire, 'test').request('Metadata', 9, metadataBody([TOPIC]))
+  const fetchMetadata = () =>
+    new FixtureClient(wire, 'test').request('Metadata', 9, metadataBody([TOPIC]))
   await early!.stop()
   t.equal((await fetchMetadata()).brokers.length, 2)
   await early!.start()

@@ -285,5 +285,9 @@ t.test('kafkajs logs handler errors, but not errors caused by a restart', async 
   ])
   t.equal(own.length, 1)
   await consume('h', { ...broker.clients.kafkajs(), logLevel: logLevel.ERROR })
-  t.match(logged()[0]?.args[0], /^\{"level":"ERROR",.*"message":"\[/, "uses kafkajs's default format")
+  t.match(
+    logged()[0]?.args[0],
+    /^\{"level":"ERROR",.*"message":"\[/,
+    "uses kafkajs's default format",
+  )
 })

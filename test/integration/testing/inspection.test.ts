@@ -65,7 +65,10 @@ t.test('reads decoded records and omits uncommitted ones', async (t) => {
   t.equal(await topic.count({ partition: 7 }), 0)
   assertMatch(t, topic.partitions(), [{ partition: 0, leader: broker.nodeId, logStartOffset: 0 }])
   t.strictSame(broker.topics(), ['orders'])
-  await until(async () => (await broker.transactions())[0]?.state === 'CompleteCommit', 'the commit')
+  await until(
+    async () => (await broker.transactions())[0]?.state === 'CompleteCommit',
+    'the commit',
+  )
   assertMatch(t, await broker.transactions(), [{ transactionalId: 'shop', timeoutMs: 60_000 }])
   const open = await producer.transaction()
   await open.send({ topic: 'orders', messages: [{ value: 'fourth' }] })
@@ -97,10 +100,16 @@ t.test("describes a group's members, assignments, offsets and lag", async (t) =>
   await broker.waitForAssignment('workers', { topics: ['orders'], clientId: 'worker' })
   const observed = 'a classic group in state Stable with 1 member: worker with orders-[0,1,2]'
   const more = await timeoutOf(broker.waitForGroup('workers', { members: 2, ...SHORT }))
-  t.equal(more.message, `waited 30 ms for group workers with 2 members, and saw instead: ${observed}`)
+  t.equal(
+    more.message,
+    `waited 30 ms for group workers with 2 members, and saw instead: ${observed}`,
+  )
   assertMatch(t, more.saw, { state: 'Stable', members: [{ clientId: 'worker' }] })
   const empty = await timeoutOf(broker.waitForGroup('workers', { state: 'Empty', ...SHORT }))
-  t.equal(empty.message, `waited 30 ms for group workers in state Empty, and saw instead: ${observed}`)
+  t.equal(
+    empty.message,
+    `waited 30 ms for group workers in state Empty, and saw instead: ${observed}`,
+  )
   const others = { clientId: 'other', topics: ['payments'], ...SHORT }
   const assignment = await timeoutOf(broker.waitForAssignment('workers', others))
   const wanted = 'an assignment of payments to client other in group workers'

@@ -35,7 +35,11 @@ t.test('shows the delivery state of each record', async (t) => {
     state: 'Stable',
     members: [{ clientId: 'one', assignment: [{ topic: 'jobs', partitions: [0] }] }],
   })
-  t.strictSame(summarize(await group.records()), ['a available 0', 'b available 0', 'c available 0'])
+  t.strictSame(summarize(await group.records()), [
+    'a available 0',
+    'b available 0',
+    'c available 0',
+  ])
   t.equal(await group.lag(), 3)
 
   t.strictSame(await member.fetch(), [0, 1, 2])
@@ -44,7 +48,10 @@ t.test('shows the delivery state of each record', async (t) => {
   t.equal(first!.lockedUntilMs! > Date.now(), true)
 
   const acknowledgements = [{ first: 0 }, { first: 1, type: REJECT }, { first: 2, type: RELEASE }]
-  t.strictSame(await member.acknowledge(...acknowledgements.map((each) => ({ topic: 'jobs', ...each }))), [0, 0, 0])
+  t.strictSame(
+    await member.acknowledge(...acknowledgements.map((each) => ({ topic: 'jobs', ...each }))),
+    [0, 0, 0],
+  )
   const after = ['a acknowledged 1', 'b archived 1', 'c available 1']
   t.strictSame(summarize(await group.records()), after)
   t.strictSame(summarize(await group.records({ state: 'archived' })), ['b archived 1'])
@@ -79,7 +86,10 @@ t.test('waits for delivery, redelivery and completion', async (t) => {
   t.match(await assigned, { type: 'share' })
 
   const redelivered = broker.waitForShareRecords(GROUP, 1, { topic: 'jobs', deliveryCount: 2 })
-  await member.acknowledge({ topic: 'jobs', first: 0, last: 1 }, { topic: 'jobs', first: 2, type: RELEASE })
+  await member.acknowledge(
+    { topic: 'jobs', first: 0, last: 1 },
+    { topic: 'jobs', first: 2, type: RELEASE },
+  )
   const processed = broker.waitForProcessed(GROUP)
   const other = new ShareMember(fixture.client('two'), GROUP, 'm2', ['jobs'])
   await other.join()
@@ -236,7 +246,11 @@ t.test('share group operations work in a cluster, whichever broker leads', async
   const leaders = new Set([0, 1, 2].map((partition) => cluster.leaderOf('jobs', partition)?.nodeId))
   t.ok(leaders.size > 1)
   const group = cluster.shareGroup(GROUP)
-  t.strictSame(summarize(await group.records()), ['0 available 0', '1 available 0', '2 available 0'])
+  t.strictSame(summarize(await group.records()), [
+    '0 available 0',
+    '1 available 0',
+    '2 available 0',
+  ])
   t.equal(await group.lag(), 3)
   await cluster.reset()
   t.equal(await group.lag(), 3)
@@ -276,7 +290,9 @@ t.test('writes dead letters to a partition on another broker', async (t) => {
   await client.request('UpdateFeatures', 2, { featureUpdates, timeoutMs: 10_000 })
   const other = cluster.brokers.find((each) => each !== leader)!
   const topic = {
-     name: 'dlq.jobs', numPartitions: -1, replicationFactor: -1,
+    name: 'dlq.jobs',
+    numPartitions: -1,
+    replicationFactor: -1,
     assignments: [{ partitionIndex: 0, brokerIds: [other.nodeId] }],
     configs: [{ name: 'errors.deadletterqueue.group.enable', value: 'true' }],
   }

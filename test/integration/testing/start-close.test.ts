@@ -61,7 +61,10 @@ t.test(`${CYCLES} brokers leave no handle, timer or file behind`, async (t) => {
     const kinds: readonly BrokerOptions[] = [{}, { clock: 'virtual' }, { directory: data! }]
     await cycle(kinds[n % kinds.length]!)
   }
-  await until(() => resources().join() === before.resources.join(), 'handles and timers to be released')
+  await until(
+    () => resources().join() === before.resources.join(),
+    'handles and timers to be released',
+  )
   // After a disk failure, a request is left waiting for a controller.
   const failed = await startBroker()
   failed.faults.ioError({ operation: 'write' })

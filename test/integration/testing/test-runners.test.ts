@@ -68,7 +68,9 @@ t.test('accepts objects from another realm', async (t) => {
       [null, Buffer.from([8, 9]), 2],
     ],
   )
-  const fault = broker.faults.drop('Heartbeat').until(inOtherRealm<Promise<void>>('Promise.resolve()'))
+  const fault = broker.faults
+    .drop('Heartbeat')
+    .until(inOtherRealm<Promise<void>>('Promise.resolve()'))
   await new Promise(setImmediate)
   t.equal(fault.isActive, false)
 })

@@ -9,24 +9,51 @@ interface Entity {
 const reference: Entity = { name: true, subject: true, version: true }
 const metadata: Entity = { tags: true, properties: true, sensitive: true }
 const rule: Entity = {
-   name: true, doc: true, kind: true, mode: true, type: true, tags: true, params: true,
-   expr: true, onSuccess: true, onFailure: true, disabled: true,
+  name: true,
+  doc: true,
+  kind: true,
+  mode: true,
+  type: true,
+  tags: true,
+  params: true,
+  expr: true,
+  onSuccess: true,
+  onFailure: true,
+  disabled: true,
 }
 const ruleSet: Entity = {
-   migrationRules: [rule], domainRules: [rule], encodingRules: [rule], enableAt: true,
+  migrationRules: [rule],
+  domainRules: [rule],
+  encodingRules: [rule],
+  enableAt: true,
 }
 const content: Entity = {
-   version: true, guid: true, schemaType: true, schema: true, ts: true, deleted: true,
-   references: [reference], metadata, ruleSet,
+  version: true,
+  guid: true,
+  schemaType: true,
+  schema: true,
+  ts: true,
+  deleted: true,
+  references: [reference],
+  metadata,
+  ruleSet,
 }
 const schema: Entity = { ...content, subject: true, id: true, schemaTags: true }
 const schemaString: Entity = { ...content, subject: true, maxId: true, schemaTags: true }
 const registered: Entity = { ...content, id: true }
 const settings: Entity = {
-   alias: true, aliasForDeks: true, normalize: true, validateFields: true,
-   validateNewSchemas: true, validateRules: true, compatibilityPolicy: true,
-   compatibilityGroup: true, defaultMetadata: metadata, overrideMetadata: metadata,
-   defaultRuleSet: ruleSet, overrideRuleSet: ruleSet,
+  alias: true,
+  aliasForDeks: true,
+  normalize: true,
+  validateFields: true,
+  validateNewSchemas: true,
+  validateRules: true,
+  compatibilityPolicy: true,
+  compatibilityGroup: true,
+  defaultMetadata: metadata,
+  overrideMetadata: metadata,
+  defaultRuleSet: ruleSet,
+  overrideRuleSet: ruleSet,
 }
 const config: Entity = { ...settings, compatibilityLevel: true }
 const configUpdate: Entity = { ...settings, compatibility: true }

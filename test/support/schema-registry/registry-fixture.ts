@@ -43,7 +43,8 @@ export class RegistryFixture {
     const isRaw = typeof body === 'string' || body instanceof Uint8Array
     const sent = isRaw ? body : JSON.stringify(body)
     const request = httpRequest(this.url + path, {
-       method, agent: this.#agent,
+      method,
+      agent: this.#agent,
       headers: { ...(body === undefined ? {} : { 'content-type': V1 }), ...headers },
     })
     request.end(sent)
@@ -52,7 +53,8 @@ export class RegistryFixture {
     const status = response.statusCode!
     const result = asJson(text)
     const unknown = undeclaredFields(method, path, status, result)
-    if (unknown.length > 0) throw new Error(`${method} ${path} returned undeclared fields: ${unknown.join(', ')}`)
+    if (unknown.length > 0)
+      throw new Error(`${method} ${path} returned undeclared fields: ${unknown.join(', ')}`)
     return { status, type: response.headers['content-type'] ?? null, text, body: result }
   }
 

@@ -78,7 +78,11 @@ t.test('the legacy host and port variables are supported', (t) => {
     'a Kubernetes service variable is ignored',
   )
   const listeners = { KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://other:9092' }
-  t.strictSame(addresses({ ...host, ...listeners }), addresses(listeners), 'listeners take precedence')
+  t.strictSame(
+    addresses({ ...host, ...listeners }),
+    addresses(listeners),
+    'listeners take precedence',
+  )
   t.end()
 })
 
@@ -94,7 +98,11 @@ t.test('the variables of the Bitnami image are supported', (t) => {
   t.equal(properties.get('advertised.listeners'), 'PLAINTEXT://kafka:9092')
   t.equal(containerClusterId({ KAFKA_KRAFT_CLUSTER_ID: 'a' }), 'a')
   const both = { KAFKA_NUM_PARTITIONS: '1', KAFKA_CFG_NUM_PARTITIONS: '3' }
-  t.equal(propertiesFor(both).get('num.partitions'), '1', "Apache Kafka's variables take precedence")
+  t.equal(
+    propertiesFor(both).get('num.partitions'),
+    '1',
+    "Apache Kafka's variables take precedence",
+  )
   t.end()
 })
 

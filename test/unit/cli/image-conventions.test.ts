@@ -22,7 +22,9 @@ function container(environment: Environment, files: Readonly<Record<string, stri
   const built = buildConfiguration(args, disk, disk, environment)
   const config = new BrokerConfig(built.properties)
   return {
-     disk, config, warnings: built.warnings,
+    disk,
+    config,
+    warnings: built.warnings,
     settings: Object.fromEntries(built.properties),
     clusterId: selectClusterId(environment, built, disk),
     scramUsers: built.initialUsers!.map(({ data }) => (data as { name: string }).name),

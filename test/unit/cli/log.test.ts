@@ -41,7 +41,10 @@ t.test('circular values and bigints are logged', async (t) => {
 
 t.test('text lines have the error below them', async (t) => {
   t.match(logOutput('text', {}), /^\[\d\d:\d\d:\d\d\.\d{3}\] WARN: it happened\n$/)
-  t.match(logOutput('text', { level: 1, err: 'x' }), /\] WARN: it happened \{"level":1,"err":"x"\}\n$/)
+  t.match(
+    logOutput('text', { level: 1, err: 'x' }),
+    /\] WARN: it happened \{"level":1,"err":"x"\}\n$/,
+  )
   t.match(
     logOutput('text', { err: failure }),
     /\] WARN: it happened\n {4}Error: no answer\n {8}at .*cause.*reset/s,
@@ -50,7 +53,11 @@ t.test('text lines have the error below them', async (t) => {
 })
 
 t.test('text lines escape control characters', async (t) => {
-  const line = logOutput('text', { client: '\u009b2J', err: new Error('\u001b[2J') }, 'from \u001b[2J')
+  const line = logOutput(
+    'text',
+    { client: '\u009b2J', err: new Error('\u001b[2J') },
+    'from \u001b[2J',
+  )
   t.match(line, 'from \\x1b[2J {"client":"\\x9b2J"}')
   t.notMatch(line.replaceAll('\n', ''), /\p{Cc}/u)
 })

@@ -216,7 +216,11 @@ t.test('already formatted directories are detected', async (t) => {
     stdout: '',
     stderr: `Log directory ${directory} is already formatted. Use --ignore-formatted to ignore this directory and format the others.`,
   })
-  const already = { code: 0, stdout: 'All of the log directories are already formatted.', stderr: '' }
+  const already = {
+    code: 0,
+    stdout: 'All of the log directories are already formatted.',
+    stderr: '',
+  }
   t.strictSame(await format(path, '-Ng'), already)
   t.match(await storage('format', '-c', path, '-Ngt', 'other'), {
     code: 1,
@@ -240,14 +244,20 @@ t.test('already formatted directories are detected', async (t) => {
 t.test('usage errors and informational commands need no cluster', async (t) => {
   const errorLine = async (...args: string[]) => (await storage(...args)).stderr.split('\n').at(-1)
   t.equal(await errorLine(), 'kafka-storage: error: too few arguments')
-  t.match(await errorLine('nope'), /: error: invalid choice: 'nope' \(choose from 'info', 'format', /)
+  t.match(
+    await errorLine('nope'),
+    /: error: invalid choice: 'nope' \(choose from 'info', 'format', /,
+  )
   t.match(await errorLine('info'), /: error: argument --config\/-c is required$/)
   t.match(await errorLine('random-uuid', 'x'), /: error: unrecognized arguments: 'x'$/)
   t.match(
     await errorLine('format', '-sN'),
     /: error: argument --no-initial-controllers\/-N: not allowed with argument --standalone\/-s$/,
   )
-  t.match(await errorLine('format', '-t'), /: error: argument --cluster-id\/-t: expected one argument$/)
+  t.match(
+    await errorLine('format', '-t'),
+    /: error: argument --cluster-id\/-t: expected one argument$/,
+  )
   const usage = (await storage('format')).stderr.split('\n').slice(0, -1)
   t.strictSame(usage, [
     'usage: kafka-storage format [-h] --config CONFIG --cluster-id CLUSTER_ID',
@@ -274,9 +284,9 @@ t.test('usage errors and informational commands need no cluster', async (t) => {
   ])
   const features = ['eligible.leader.replicas.version=1', 'metadata.version=31', 'group.version=0']
   t.strictSame(
-    (await storage('feature-dependencies', ...features.flatMap((each) => ['-f', each]))).stdout.split(
-      '\n',
-    ),
+    (
+      await storage('feature-dependencies', ...features.flatMap((each) => ['-f', each]))
+    ).stdout.split('\n'),
     [
       'eligible.leader.replicas.version=1 requires:',
       '    metadata.version=23 (4.0-IV1)',

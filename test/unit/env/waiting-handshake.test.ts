@@ -39,7 +39,12 @@ async function connectDeferred(t: Teardown) {
     socket.destroy()
     server.close()
   })
-  return { client, wire, events, deferredHandshake: () => until(() => deferred[0], 'the handshake to be deferred') }
+  return {
+    client,
+    wire,
+    events,
+    deferredHandshake: () => until(() => deferred[0], 'the handshake to be deferred'),
+  }
 }
 
 t.test('a client that disconnects while waiting is closed without a handshake', async (t) => {

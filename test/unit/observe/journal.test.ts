@@ -100,7 +100,9 @@ t.test('the journal stores no passwords', async (t) => {
     return journal.entries().at(-1)!.request
   }
   const authBytes = Buffer.from('\0alice\0secret')
-  t.strictSame(await journalRequest(ApiKey.SaslAuthenticate, 2, { authBytes }), { authBytes: '[hidden]' })
+  t.strictSame(await journalRequest(ApiKey.SaslAuthenticate, 2, { authBytes }), {
+    authBytes: '[hidden]',
+  })
   const credential = { name: 'alice', mechanism: 1, iterations: 4096 }
   const secrets = { salt: Buffer.from('salt'), saltedPassword: Buffer.from('secret') }
   const alteration = { deletions: [], upsertions: [{ ...credential, ...secrets }] }
@@ -115,7 +117,10 @@ t.test('the journal stores no passwords', async (t) => {
     config('plugin.key', 'secret'),
   ]
   const resources = [{ resourceType: 4, resourceName: '1', configs }]
-  const altered = await journalRequest(ApiKey.IncrementalAlterConfigs, 1, { resources, validateOnly: true })
+  const altered = await journalRequest(ApiKey.IncrementalAlterConfigs, 1, {
+    resources,
+    validateOnly: true,
+  })
   const [resource] = altered.resources as typeof resources
   t.strictSame(
     resource!.configs.map(({ value }) => value),

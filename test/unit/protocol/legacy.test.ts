@@ -195,7 +195,11 @@ t.test('invalid message sets are rejected', async (t) => {
   t.throws(up(short), { code: CORRUPT_MESSAGE, message: /minimum record overhead/ })
   const other = writeMessageSet({ ...FORMAT, magic: 0 }, [record('x')])
   t.throws(up(Buffer.concat([good, other])), { code: INVALID_RECORD, message: /first batch/ })
-  t.equal(recordsCount(up(good.subarray(0, good.length - 1))()!, 0), 1, 'a partial message is dropped')
+  t.equal(
+    recordsCount(up(good.subarray(0, good.length - 1))()!, 0),
+    1,
+    'a partial message is dropped',
+  )
   t.equal(up(Buffer.alloc(0))(), undefined)
   t.equal(up(good.subarray(0, 11))(), undefined)
 })

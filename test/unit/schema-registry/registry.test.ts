@@ -64,7 +64,10 @@ t.test('an incompatible schema is rejected with the reasons', async (t) => {
   const { registry } = await startRegistry(t)
   await registry.register('orders', { schema: fields('a') })
   const wrong = { schema: fields('a', 'b') }
-  await t.rejects(registry.register('orders', wrong), registryError(409, /field 'b' of the new schema/))
+  await t.rejects(
+    registry.register('orders', wrong),
+    registryError(409, /field 'b' of the new schema/),
+  )
   const verdict = await registry.compatibility('orders', 'latest', wrong)
   t.notOk(verdict.isCompatible)
   assertMatch(t, verdict.messages, [
@@ -170,7 +173,10 @@ t.test('metadata and rules are stored, merged with the config and inherited', as
   t.match(await registry.latestWithMetadata('orders', { owner: 'me' }), { version: 2 })
   await t.rejects(registry.latestWithMetadata('orders', { owner: 'you' }), registryError(40403))
   const twice = { domainRules: [rule, rule] }
-  await t.rejects(registry.register('orders', { schema: '{}', ruleSet: twice }), registryError(42210))
+  await t.rejects(
+    registry.register('orders', { schema: '{}', ruleSet: twice }),
+    registryError(42210),
+  )
 })
 
 t.test('without a leader, reads use cached state and only the first one waits', async (t) => {

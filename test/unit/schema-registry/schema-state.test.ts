@@ -22,8 +22,15 @@ const compact = (records: readonly RegistryRecord[]): readonly RegistryRecord[] 
 }
 
 const schema = (subject: string, version: number, id: number) => ({
-   subject, version, id, schemaType: 'AVRO' as const, schema: `"${id}"`, references: [],
-   guid: '', timestamp: 0, deleted: false,
+  subject,
+  version,
+  id,
+  schemaType: 'AVRO' as const,
+  schema: `"${id}"`,
+  references: [],
+  guid: '',
+  timestamp: 0,
+  deleted: false,
 })
 
 t.test("records use Confluent's format", async (t) => {

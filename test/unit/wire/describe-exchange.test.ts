@@ -36,7 +36,13 @@ function startCapture(maxFrameBytes = 100_000) {
   let id = 0
   return {
     /** @param responseBody undefined while the response is pending */
-    summarize(api: keyof typeof ApiKey, version: number, request: object, responseBody?: object, tookMs = 0) {
+    summarize(
+      api: keyof typeof ApiKey,
+      version: number,
+      request: object,
+      responseBody?: object,
+      tookMs = 0,
+    ) {
       const key = ApiKey[api]
       listener.requested(peer, requestFrame(key, version, ++id, request).subarray(SIZE_BYTES))
       clock.advance(tookMs)
@@ -97,14 +103,23 @@ t.test('explains why a Fetch returns no records', async (t) => {
     causes: [/waited 500 ms for more records\.$/],
   })
   const held = fetchResponse({ lastStableOffset: 40 })
-  assertMatch(t, summarize('Fetch', 11, fetchRequest(41, { isolationLevel: READ_COMMITTED }), held), {
-    text: /no records, an open transaction holds the last stable offset at 40$/,
-    tone: 'warn',
-    causes: [/neither committed nor aborted/],
-  })
   assertMatch(
     t,
-    summarize('Fetch', 11, fetchRequest(50), fetchResponse({ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE })),
+    summarize('Fetch', 11, fetchRequest(41, { isolationLevel: READ_COMMITTED }), held),
+    {
+      text: /no records, an open transaction holds the last stable offset at 40$/,
+      tone: 'warn',
+      causes: [/neither committed nor aborted/],
+    },
+  )
+  assertMatch(
+    t,
+    summarize(
+      'Fetch',
+      11,
+      fetchRequest(50),
+      fetchResponse({ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE }),
+    ),
     {
       text: /offset 50 is out of range \(OFFSET_OUT_OF_RANGE\)$/,
       tone: 'bad',
@@ -112,7 +127,12 @@ t.test('explains why a Fetch returns no records', async (t) => {
     },
   )
   for (const code of [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.NOT_LEADER_OR_FOLLOWER]) {
-    const description = summarize('Fetch', 11, fetchRequest(42), fetchResponse({ errorCode: code, highWatermark: -1 }))
+    const description = summarize(
+      'Fetch',
+      11,
+      fetchRequest(42),
+      fetchResponse({ errorCode: code, highWatermark: -1 }),
+    )
     assertMatch(t, description, {
       text: new RegExp(`: ${errorName(code)}$`),
       tone: 'bad',
@@ -122,9 +142,13 @@ t.test('explains why a Fetch returns no records', async (t) => {
   assertMatch(t, summarize('Fetch', 11, fetchRequest(7), fetchResponse({})), {
     text: /although the high watermark is 42$/,
   })
-  assertMatch(t, summarize('Fetch', 11, fetchRequest(42), fetchResponse({}, { throttleTimeMs: 300 })), {
-    causes: [/log|Offset/, /exceeded its quota and is throttled for 300 ms/],
-  })
+  assertMatch(
+    t,
+    summarize('Fetch', 11, fetchRequest(42), fetchResponse({}, { throttleTimeMs: 300 })),
+    {
+      causes: [/log|Offset/, /exceeded its quota and is throttled for 300 ms/],
+    },
+  )
   assertMatch(t, summarize('Fetch', 11, fetchRequest(42, { topics: [] }), { responses: [] }), {
     text: 'test fetches no partitions: empty response',
     tone: 'quiet',
@@ -134,10 +158,15 @@ t.test('explains why a Fetch returns no records', async (t) => {
 t.test('summarizes the records that a Fetch returns', async (t) => {
   const { summarize } = startCapture()
   const summary = (bytes: Buffer, more: object = {}) =>
-    summarize('Fetch', 11, fetchRequest(40), fetchResponse({ records: bytes, ...more })).text.split(': ')[1]
+    summarize('Fetch', 11, fetchRequest(40), fetchResponse({ records: bytes, ...more })).text.split(
+      ': ',
+    )[1]
   t.equal(summary(records(2)), '2 records')
   const aborted = { abortedTransactions: [{ producerId: 7, firstOffset: 40 }] }
-  t.equal(summary(records(2, { producerId: 7 }), aborted), 'only 2 records from aborted transactions')
+  t.equal(
+    summary(records(2, { producerId: 7 }), aborted),
+    'only 2 records from aborted transactions',
+  )
   const marker = buildControlBatch({
     baseOffset: 41,
     partitionLeaderEpoch: 0,
@@ -155,11 +184,15 @@ t.test('tracks partitions across a fetch session', async (t) => {
   summarize('Fetch', 11, initial, fetchResponse({ records: records(1) }, { sessionId: 9 }))
   const incremental = { maxWaitMs: 500, minBytes: 1, topics: [], sessionId: 9 }
   t.equal(
-    summarize('Fetch', 11, { ...incremental, sessionEpoch: 1 }, { sessionId: 9, responses: [] }).text,
+    summarize('Fetch', 11, { ...incremental, sessionEpoch: 1 }, { sessionId: 9, responses: [] })
+      .text,
     'test fetches orders-0 from offset 41: no records in this response, although the high watermark is 42',
   )
   const next = fetchRequest(42, { sessionId: 9, sessionEpoch: 2 })
-  t.match(summarize('Fetch', 11, next, { sessionId: 9, responses: [] }).text, /the high watermark is 42$/)
+  t.match(
+    summarize('Fetch', 11, next, { sessionId: 9, responses: [] }).text,
+    /the high watermark is 42$/,
+  )
   const paused = {
     ...incremental,
     sessionEpoch: 3,
@@ -172,16 +205,23 @@ t.test('tracks partitions across a fetch session', async (t) => {
 
 t.test('handles a fetch session that started before recording', async (t) => {
   const incremental = { maxWaitMs: 500, minBytes: 1, topics: [], sessionId: 9, sessionEpoch: 5 }
-  assertMatch(t, startCapture().summarize('Fetch', 11, incremental, { sessionId: 9, responses: [] }), {
-    text: 'test fetches incrementally in fetch session 9: no new records',
-    causes: [/were not captured/],
-  })
+  assertMatch(
+    t,
+    startCapture().summarize('Fetch', 11, incremental, { sessionId: 9, responses: [] }),
+    {
+      text: 'test fetches incrementally in fetch session 9: no new records',
+      causes: [/were not captured/],
+    },
+  )
 })
 
 t.test('resolves topic ids to names', async (t) => {
   const partitions = [{ partition: 3, fetchOffset: 1, partitionMaxBytes: 1 }]
   const request = { maxWaitMs: 1, minBytes: 1, topics: [{ topicId: TOPIC_ID, partitions }] }
-  t.match(startCapture().summarize('Fetch', 13, request).text, /^test fetches orders-3 from offset 1/)
+  t.match(
+    startCapture().summarize('Fetch', 13, request).text,
+    /^test fetches orders-3 from offset 1/,
+  )
 })
 
 t.test('summarizes truncated messages', async (t) => {
@@ -249,7 +289,9 @@ t.test('summarizes share group assignments, fetches and acknowledgements', (t) =
     records: Buffer.alloc(0),
   }
   const responseBody = (acquiredRecords: object[]) => ({
-     errorCode: 0, acquisitionLockTimeoutMs: 30_000, nodeEndpoints: [],
+    errorCode: 0,
+    acquisitionLockTimeoutMs: 30_000,
+    nodeEndpoints: [],
     responses: [
       {
         topicId: TOPIC_ID,
@@ -257,7 +299,12 @@ t.test('summarizes share group assignments, fetches and acknowledgements', (t) =
       },
     ],
   })
-  const summary = summarize('ShareFetch', 2, fetch, responseBody([{ ...batch(5, 9), deliveryCount: 1 }]))
+  const summary = summarize(
+    'ShareFetch',
+    2,
+    fetch,
+    responseBody([{ ...batch(5, 9), deliveryCount: 1 }]),
+  )
   t.match(
     summary.text,
     'accepts 3 records, releases 1 record and rejects 1 record, and fetches records for share group workers: acquired 5 records from orders-0',
@@ -274,17 +321,36 @@ t.test('summarizes Kafka Streams task assignments', (t) => {
   const { summarize } = startCapture()
   const tasks = (...partitions: number[]) => [{ subtopologyId: '0', partitions }]
   const responseBody = {
-     errorCode: 0, memberId: 'a', memberEpoch: 2, heartbeatIntervalMs: 5000,
-     acceptableRecoveryLag: 0, taskOffsetIntervalMs: 0, endpointInformationEpoch: 0,
-     status: null, activeTasks: tasks(0, 1), standbyTasks: tasks(2), warmupTasks: [],
+    errorCode: 0,
+    memberId: 'a',
+    memberEpoch: 2,
+    heartbeatIntervalMs: 5000,
+    acceptableRecoveryLag: 0,
+    taskOffsetIntervalMs: 0,
+    endpointInformationEpoch: 0,
+    status: null,
+    activeTasks: tasks(0, 1),
+    standbyTasks: tasks(2),
+    warmupTasks: [],
   }
-  const heartbeat = { groupId: 'count', memberId: 'a', memberEpoch: 0, endpointInformationEpoch: -1 }
+  const heartbeat = {
+    groupId: 'count',
+    memberId: 'a',
+    memberEpoch: 0,
+    endpointInformationEpoch: -1,
+  }
   t.match(
     summarize('StreamsGroupHeartbeat', 0, heartbeat, responseBody).text,
     'joins streams group count: assigned task 0_0 and 0_1, with standby or warm-up state for 0_2',
   )
   const status = [{ statusCode: 1, statusDetail: 'Source topics lines are missing.' }]
-  const waits = { ...responseBody, status, activeTasks: null, standbyTasks: null, warmupTasks: null }
+  const waits = {
+    ...responseBody,
+    status,
+    activeTasks: null,
+    standbyTasks: null,
+    warmupTasks: null,
+  }
   assertMatch(t, summarize('StreamsGroupHeartbeat', 0, { ...heartbeat, memberEpoch: 2 }, waits), {
     tone: 'warn',
     causes: ['Source topics lines are missing.'],
@@ -294,7 +360,12 @@ t.test('summarizes Kafka Streams task assignments', (t) => {
 
 t.test('a fetch session is unknown after a missing request', async (t) => {
   const { summarize } = startCapture()
-  summarize('Fetch', 11, fetchRequest(42, { sessionId: 0, sessionEpoch: 0 }), fetchResponse({}, { sessionId: 9 }))
+  summarize(
+    'Fetch',
+    11,
+    fetchRequest(42, { sessionId: 0, sessionEpoch: 0 }),
+    fetchResponse({}, { sessionId: 9 }),
+  )
   const later = fetchRequest(0, { topics: [], sessionId: 9, sessionEpoch: 5 })
   t.match(summarize('Fetch', 11, later).text, 'fetches incrementally in fetch session 9')
 })
@@ -313,7 +384,10 @@ t.test('summarizes leaves, offset lookups and verifications as sentences', async
     offset: 7,
   }))
   const lookup = { replicaId: -1, topics: [{ name: 'a', partitions }] }
-  t.match(summarize('ListOffsets', 2, lookup, lookup).text, /a-1: offset 7 in a-0 and offset 7 in a-1$/)
+  t.match(
+    summarize('ListOffsets', 2, lookup, lookup).text,
+    /a-1: offset 7 in a-0 and offset 7 in a-1$/,
+  )
   const topics = [{ name: 'a', partitions: [0] }]
   const transactions = [
     { transactionalId: 'tx', producerId: 1, producerEpoch: 0, verifyOnly: true, topics },

@@ -48,7 +48,11 @@ async function read(
 }
 
 /** Waits until a client has a finding that matches `text`. */
-async function waitForFinding(broker: RunningBroker, name: string, text: RegExp): Promise<ClientSummary> {
+async function waitForFinding(
+  broker: RunningBroker,
+  name: string,
+  text: RegExp,
+): Promise<ClientSummary> {
   let found: ClientSummary | undefined
   await until(async () => {
     const { clients } = await request<ClientsOverview>(broker, 'clients')

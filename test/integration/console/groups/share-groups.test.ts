@@ -41,7 +41,9 @@ t.test('lists a share group with its members and record states', async (t) => {
   const { groups } = await request<GroupsOverview>('groups')
   assertMatch(t, groups, [{ groupId: GROUP, type: 'share', members: 2, topics: ['jobs'] }])
   t.match(groups[0]!.finding?.text, /^slow has held 2 records for 12 s without acknowledging/)
-  assertMatch(t, await findingsOf('fast'), [/^fast is idle: all remaining records are acquired by slow/])
+  assertMatch(t, await findingsOf('fast'), [
+    /^fast is idle: all remaining records are acquired by slow/,
+  ])
   assertMatch(t, await findingsOf('slow'), [/^slow has held 2 records.* lock expires in 18 s/])
 
   await slow.acknowledge({ topic: 'jobs', first: 0 })

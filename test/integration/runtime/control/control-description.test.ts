@@ -50,10 +50,11 @@ t.test(
       const { status, body: response } = await control.request(method, path, body)
       return [status, response.error?.message]
     }
-    assertMatch(t, await errorFor('POST', '/topics', { name: 'a', configs: { 'retention.ms': {} } }), [
-      400,
-      /^the body.configs.retention.ms must be a string$/,
-    ])
+    assertMatch(
+      t,
+      await errorFor('POST', '/topics', { name: 'a', configs: { 'retention.ms': {} } }),
+      [400, /^the body.configs.retention.ms must be a string$/],
+    )
     assertMatch(t, await errorFor('POST', '/wait/request', { api: 'produce' }), [
       400,
       'the body.api must be Produce (case-sensitive)',
@@ -67,8 +68,15 @@ t.test(
       400,
       'the body.partitions must be between 1 and 2147483647',
     ])
-    assertMatch(t, await errorFor('POST', '/seed', tooMany), [409, /numPartitions must be an int32/])
-    assertMatch(t, await errorFor('PUT', '/groups/g/offsets', { offsets: { a: { [2 ** 31]: 1 } } }), [409, /partitionIndex must be an int32/])
+    assertMatch(t, await errorFor('POST', '/seed', tooMany), [
+      409,
+      /numPartitions must be an int32/,
+    ])
+    assertMatch(
+      t,
+      await errorFor('PUT', '/groups/g/offsets', { offsets: { a: { [2 ** 31]: 1 } } }),
+      [409, /partitionIndex must be an int32/],
+    )
     await control.post('/topics', { name: 'a' })
     assertMatch(t, await errorFor('PUT', '/groups/g/offsets', { offsets: { a: { 7: 1 } } }), [
       404,

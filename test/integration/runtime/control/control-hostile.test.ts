@@ -228,7 +228,7 @@ t.test('rejects non-HTTP data and oversized headers', async (t) => {
   await until(() => kafka.isClosed, 'the Kafka client to be disconnected')
 })
 
-t.test('answers pipelined requests in order', async (t) => {
+t.test('responds to pipelined requests in order', async (t) => {
   const control = await ControlFixture.start(t)
   const raw = await control.raw()
   t.teardown(() => raw.close())

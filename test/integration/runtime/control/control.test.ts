@@ -284,7 +284,10 @@ t.test('an assignment wait includes fetching unless that is disabled', async (t)
   assertMatch(t, await control.post('/wait/assignment', waiting), { members: assigned })
   const message = /not yet fetching from orders-0$/
   const timedOut = { status: 408, body: { error: { code: 'WAIT_TIMEOUT', message } } }
-  t.match(await control.request('POST', '/wait/assignment', { groupId: 'g', timeoutMs: 30 }), timedOut)
+  t.match(
+    await control.request('POST', '/wait/assignment', { groupId: 'g', timeoutMs: 30 }),
+    timedOut,
+  )
   const url = control.broker.controlUrl!
   const output = await runCommand('wait', ['assignment', 'g', '--assigned', '--control', url], {})
   t.match(output.join('\n'), /paused .*orders-\[0\]/)

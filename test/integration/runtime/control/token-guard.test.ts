@@ -59,7 +59,11 @@ t.test('the console of a secured broker requires a token', async (t) => {
   t.equal((await fetch(url)).status, 200)
   const withControl = await startBroker({ users: { alice: 'secret' }, controlPort: 0 })
   t.teardown(() => withControl.close())
-  t.equal((await fetch(`${withControl.controlUrl}/health`)).status, 200, 'the health route needs no token')
+  t.equal(
+    (await fetch(`${withControl.controlUrl}/health`)).status,
+    200,
+    'the health route needs no token',
+  )
   t.equal((await fetch(`${withControl.controlUrl}/console/api/about`)).status, 401)
 })
 

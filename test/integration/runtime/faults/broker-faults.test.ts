@@ -113,7 +113,10 @@ t.test('the broker survives the failure of one of two log directories', async (t
   broker.faults.ioError({ operation: 'write', path: '/^.second/' })
   const codes = new Set<number>()
   for (let n = 0; n < 4; n++) codes.add(await produceTo(`t${n}`))
-  t.ok(codes.has(ErrorCode.KAFKA_STORAGE_ERROR) && codes.has(ErrorCode.NONE), 'only some partitions fail')
+  t.ok(
+    codes.has(ErrorCode.KAFKA_STORAGE_ERROR) && codes.has(ErrorCode.NONE),
+    'only some partitions fail',
+  )
 })
 
 t.test('injected disk failures complete in submission order', async (t) => {
@@ -123,7 +126,9 @@ t.test('injected disk failures complete in submission order', async (t) => {
   const file = disk.open('/data/log', { create: true })
   const completed: string[] = []
   const write = (name: string, at: number) =>
-    file.write([Buffer.from(name)], at, (error) => completed.push(`${name} ${error?.code ?? 'done'}`))
+    file.write([Buffer.from(name)], at, (error) =>
+      completed.push(`${name} ${error?.code ?? 'done'}`),
+    )
   write('a', 0)
   let operations = 0
   const stop = disk.add((operation, path) => {

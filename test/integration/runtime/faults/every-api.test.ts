@@ -98,25 +98,29 @@ testEveryApi('every API responds after a delay', async (t, each) => {
   t.ok(durationMs! >= DELAY_MS - 1, `${api} has taken ${durationMs} ms`)
 })
 
-testEveryApi('throttling is enforced, and reported in every version that has the field', async (t, each) => {
-  const { api, min, max } = each
-  const { throttleTimeMs } = apis.get(ApiKey[api])!.response.fields
-  failProbes()
-  for (let version = min; version <= max; version++) {
-    const fault = faults.throttle(api, THROTTLE_MS)
-    const startedMs = Date.now()
-    const { client, pending } = await triggerFault(fault, each, version)
-    const result = await pending
-    await fault.stop()
-    const label = `${api} v${version}`
-    const hasThrottleField = throttleTimeMs && includes(throttleTimeMs.modifiers.versions, version)
-    const { body } = result as { readonly body: Body }
-    t.equal(body.throttleTimeMs ?? 0, hasThrottleField ? THROTTLE_MS : 0, label)
-    if (version < max) continue
-    await client.request('ApiVersions', 0, {})
-    t.ok(Date.now() - startedMs >= THROTTLE_MS - 1, `${label}: the connection is muted`)
-  }
-})
+testEveryApi(
+  'throttling is enforced, and reported in every version that has the field',
+  async (t, each) => {
+    const { api, min, max } = each
+    const { throttleTimeMs } = apis.get(ApiKey[api])!.response.fields
+    failProbes()
+    for (let version = min; version <= max; version++) {
+      const fault = faults.throttle(api, THROTTLE_MS)
+      const startedMs = Date.now()
+      const { client, pending } = await triggerFault(fault, each, version)
+      const result = await pending
+      await fault.stop()
+      const label = `${api} v${version}`
+      const hasThrottleField =
+        throttleTimeMs && includes(throttleTimeMs.modifiers.versions, version)
+      const { body } = result as { readonly body: Body }
+      t.equal(body.throttleTimeMs ?? 0, hasThrottleField ? THROTTLE_MS : 0, label)
+      if (version < max) continue
+      await client.request('ApiVersions', 0, {})
+      t.ok(Date.now() - startedMs >= THROTTLE_MS - 1, `${label}: the connection is muted`)
+    }
+  },
+)
 
 testEveryApi('every API can be capped or disabled', async (t, { api, min, max }) => {
   // A cap on ApiVersions is visible only in its error response; see versions.test.ts.

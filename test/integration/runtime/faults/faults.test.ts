@@ -160,7 +160,11 @@ t.test('a delay also holds later requests on the connection', async (t) => {
   const held = slow.produce({ orders: [0] })
   await fault.waitForHits()
   await fault.stop()
-  t.strictSame(codesOf(await held), { orders: [[0, NONE]] }, 'the request continues when the fault ends')
+  t.strictSame(
+    codesOf(await held),
+    { orders: [[0, NONE]] },
+    'the request continues when the fault ends',
+  )
 })
 
 t.test('drop withholds the response until the fault stops or the client disconnects', async (t) => {

@@ -22,7 +22,9 @@ async function start(t: Teardown) {
 /** Fetches partition 0 of each topic, and returns its values or its error code. */
 async function fetchAll(client: FixtureClient, maxWaitMs = 0, offsets: Body = {}) {
   const { responses } = await client.request('Fetch', 12, {
-     maxWaitMs, minBytes: 1, forgottenTopicsData: [],
+    maxWaitMs,
+    minBytes: 1,
+    forgottenTopicsData: [],
     topics: TOPICS.map((topic) => ({
       topic,
       partitions: [{ partition: 0, fetchOffset: offsets[topic] ?? 0, partitionMaxBytes: 100_000 }],
@@ -133,7 +135,8 @@ t.test('record selectors fail only the partitions of a Produce request that matc
   const produce = async (selectors: object, when: 'before' | 'after' = 'before') => {
     await using _ = broker.faults.error('Produce', 'INVALID_RECORD', { ...selectors, when })
     const { responses } = await client.request('Produce', 12, {
-       acks: -1, timeoutMs: 10_000,
+      acks: -1,
+      timeoutMs: 10_000,
       topicData: [
         {
           name: 'orders',

@@ -65,8 +65,11 @@ t.test('consumer group (KIP-848)', async (t) => {
   /** Sends a heartbeat that acknowledges the last assignment, and returns the partitions or the error. */
   const heartbeat = async (): Promise<number[] | number> => {
     const response = await client.request('ConsumerGroupHeartbeat', 1, {
-       groupId: 'billing', memberId: 'm', rebalanceTimeoutMs: 60_000,
-       subscribedTopicNames: ['orders'], ...member,
+      groupId: 'billing',
+      memberId: 'm',
+      rebalanceTimeoutMs: 60_000,
+      subscribedTopicNames: ['orders'],
+      ...member,
     })
     if (response.errorCode !== ErrorCode.NONE) return response.errorCode
     member.memberEpoch = response.memberEpoch

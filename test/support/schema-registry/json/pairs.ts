@@ -84,7 +84,8 @@ export function tryPair(seed: number): Outcome {
     const data = randomData(random, schema, schema)
     if (!writerAccepts(data)) continue
     samples++
-    if (!readerAccepts(data)) return { isCompatible, samples, counterexample: { old, new: changed, data } }
+    if (!readerAccepts(data))
+      return { isCompatible, samples, counterexample: { old, new: changed, data } }
   }
   return { isCompatible, samples }
 }

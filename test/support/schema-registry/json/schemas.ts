@@ -157,7 +157,8 @@ export function mutate(random: Random, document: Part): Part {
   const changed = structuredClone(document)
   for (let changes = 1 + random.below(3); changes > 0; changes--) {
     let part = changed
-    while (random.chance(0.5) && subschemasOf(part).length > 0) part = random.pick(subschemasOf(part))
+    while (random.chance(0.5) && subschemasOf(part).length > 0)
+      part = random.pick(subschemasOf(part))
     mutatePart(random, part)
   }
   return changed

@@ -6,8 +6,8 @@ import { protobuf } from '../../../../src/schema-registry/protobuf/index.js'
 import { load } from '../../../../src/schema-registry/protobuf/load.js'
 import { mutate } from './changes.js'
 import { randomMessage } from './data.js'
+import { DataLossChecker, type EXCEPTIONS } from './data-loss-checker.js'
 import { decorate, randomModel, textOf } from './model.js'
-import { type EXCEPTIONS, DataLossChecker } from './data-loss-checker.js'
 
 const RECORDS = 3
 

@@ -1,5 +1,5 @@
 /**
- * Schemas that protoc accepts or rejects. A separate test checks both lists against protoc.
+ * Schemas that protoc accepts or rejects. test/compat/protoc checks both lists against protoc.
  */
 const P2 = 'syntax = "proto2";'
 const P3 = 'syntax = "proto3";'

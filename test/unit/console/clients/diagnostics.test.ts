@@ -96,7 +96,12 @@ t.test('a Metadata error names the failing partition instead of healthy topics',
     const partition = { errorCode, partitionIndex: 0, leaderId, replicaNodes: [], isrNodes: [] }
     return { errorCode: 0, name, isInternal: false, partitions: [partition] }
   })
-  session.exchange('Metadata', 5, { topics }, { brokers: [], clusterId: null, controllerId: 1, topics })
+  session.exchange(
+    'Metadata',
+    5,
+    { topics },
+    { brokers: [], clusterId: null, controllerId: 1, topics },
+  )
   t.match(session.failures().join('\n'), /^[^:]+: d-0 failed with LEADER_NOT_AVAILABLE .*$/)
 })
 

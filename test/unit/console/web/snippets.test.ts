@@ -25,7 +25,12 @@ t.test(
     const options = '<-P><-b><h:1><-t><orders><-H><trace=é "1"><-D><\\x01\\x02\\x01>'
     const command = SNIPPETS['kcat, send'](record, 'h:1')
     t.equal(run(command, 'cat'), `${options}<-k><it's\na key>{"a": "$HOME \`x\`"}\n`)
-    const bytes = { ...record, headers: [], key: display(null), value: display(Buffer.of(0xff, 0x0a)) }
+    const bytes = {
+      ...record,
+      headers: [],
+      key: display(null),
+      value: display(Buffer.of(0xff, 0x0a)),
+    }
     t.match(
       SNIPPETS['kcat, send'](bytes, 'h:1'),
       "base64 -d <<< '/wo=' | kcat -P -b h:1 -t orders -D",

@@ -30,7 +30,9 @@ t.test('a listener that is attached late learns that the peer has closed', async
   await until(() => accepted.length === 2, 'both')
   const events: string[] = []
   const listenerFor = (name: string) => ({
-     onData: () => {}, onDrain: () => {}, onClose: () => {},
+    onData: () => {},
+    onDrain: () => {},
+    onClose: () => {},
     onEnd: () => events.push(name),
   })
   accepted[1]!.start(listenerFor('second'))

@@ -71,13 +71,19 @@ t.test('a consumer with records to read has no findings', async (t) => {
 
 t.test('an empty topic is reported with a similar one', async (t) => {
   const empty = at(0, { topic: 'order' })
-  const found = first(reader([empty]), clusterState([partition('order', 0), partition('orders', 20)]))
+  const found = first(
+    reader([empty]),
+    clusterState([partition('order', 0), partition('orders', 20)]),
+  )
   t.match(found, {
     rule: 'empty-topic',
     text: /^No records .* `order-0` yet\. The similar topic `orders` has records/,
   })
   t.strictSame(found!.see, ['topics', 'orders'])
-  const alone = first(reader([empty]), clusterState([partition('order', 0), partition('bills', 20)]))
+  const alone = first(
+    reader([empty]),
+    clusterState([partition('order', 0), partition('bills', 20)]),
+  )
   assertMatch(t, alone, { text: /^No records .* yet\.$/, see: ['topics', 'order'] })
 })
 
@@ -108,7 +114,10 @@ t.test('an open transaction that blocks a consumer is reported', async (t) => {
     see: ['transactions'],
   })
   by.isHanging = true
-  t.equal(first(reader([at(5)]), clusterState(places, { heldBack: held }))?.rule, 'hanging-transaction')
+  t.equal(
+    first(reader([at(5)]), clusterState(places, { heldBack: held }))?.rule,
+    'hanging-transaction',
+  )
   t.match(first(reader([at(5)]), clusterState(places)), { text: /but a transaction is still open/ })
   t.strictSame(
     diagnoseIdleConsumer(reader([at(5)], { isCommittedOnly: false }), clusterState(places)),
@@ -117,7 +126,9 @@ t.test('an open transaction that blocks a consumer is reported', async (t) => {
 })
 
 t.test('skipped records of aborted transactions are reported', async (t) => {
-  const state = clusterState([partition('orders', 9)], { aborted: [{ topic: 'orders', partition: 0 }] })
+  const state = clusterState([partition('orders', 9)], {
+    aborted: [{ topic: 'orders', partition: 0 }],
+  })
   t.match(first(reader([at(9)]), state), {
     rule: 'only-aborted',
     text: /^All records .* aborted transactions/,

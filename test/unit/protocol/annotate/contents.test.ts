@@ -185,7 +185,10 @@ t.test("Apache Kafka's data is annotated in every format and codec", async (t) =
 
 t.test("Kafka's internal records are annotated", async (t) => {
   const marker = { producerId: 5, producerEpoch: 1, coordinatorEpoch: 3, timestamp }
-  const commit = annotateFetch('fruit', buildEndTxnMarker({ ...marker, type: ControlRecordType.COMMIT }))
+  const commit = annotateFetch(
+    'fruit',
+    buildEndTxnMarker({ ...marker, type: ControlRecordType.COMMIT }),
+  )
   t.equal(valueAt(insideOf(commit, 'batches[0].records[0].key'), 'type'), ControlRecordType.COMMIT)
   t.equal(valueAt(insideOf(commit, 'batches[0].records[0].value'), 'coordinatorEpoch'), 3)
 

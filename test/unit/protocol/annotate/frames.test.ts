@@ -59,7 +59,8 @@ t.test('every byte of every request and response version is annotated', async (t
           ? annotateRequest(frame)
           : annotateResponse(frame, api, version)
         const reason = check(message, version, frame, annotations)
-        if (reason !== undefined) problems.push(`${message.name} v${version}, seed ${seed}: ${reason}`)
+        if (reason !== undefined)
+          problems.push(`${message.name} v${version}, seed ${seed}: ${reason}`)
       }
     }
   }

@@ -101,9 +101,13 @@ t.test('$ref resolves pointers, references, anchors and ids', async (t) => {
   const a = ($ref: string) => ({ properties: { a: { $ref } } })
   assertResolves({ ...a('#/definitions/x~1y%20z'), definitions: { 'x/y z': text } }, text)
   assertResolves(a('text.json'), text, { 'text.json': text })
-  assertResolves({ $id: 'http://example.com/here.json', ...a('text.json') }, text, { 'text.json': text })
+  assertResolves({ $id: 'http://example.com/here.json', ...a('text.json') }, text, {
+    'text.json': text,
+  })
   assertResolves(a('all.json#/$defs/n'), number, { 'all.json': { $defs: { n: number } } })
-  assertResolves(a('http://example.com/n'), number, { n: { $id: 'http://example.com/n', ...number } })
+  assertResolves(a('http://example.com/n'), number, {
+    n: { $id: 'http://example.com/n', ...number },
+  })
   const $schema = DRAFTS[2020]
   assertResolves({ $schema, ...a('#here'), $defs: { x: { $anchor: 'here', ...text } } }, text)
   assertResolves({ $schema, ...a('inner'), $defs: { x: { $id: 'inner', ...text } } }, text)

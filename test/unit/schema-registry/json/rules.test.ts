@@ -248,7 +248,11 @@ const RULES: Record<string, Rule> = {
     new: '{"enum":["b",1.0,"a"]}',
     forward: ['ENUM_ARRAY_NARROWED #/enum'],
   },
-  'no enum constraint': { old: { enum: ['a'] }, new: text, forward: ['ENUM_ARRAY_NARROWED #/enum'] },
+  'no enum constraint': {
+    old: { enum: ['a'] },
+    new: text,
+    forward: ['ENUM_ARRAY_NARROWED #/enum'],
+  },
   'items of another type': {
     old: { type: 'array', items: integer },
     new: { type: 'array', items: { type: 'number' } },

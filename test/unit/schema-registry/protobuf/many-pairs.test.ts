@@ -1,6 +1,6 @@
 import t from 'tap'
-import { tryForms, tryPairs } from '../../../support/schema-registry/protobuf/pairs.js'
 import { EXCEPTIONS } from '../../../support/schema-registry/protobuf/data-loss-checker.js'
+import { tryForms, tryPairs } from '../../../support/schema-registry/protobuf/pairs.js'
 
 t.test("compatible schemas read each other's data, except for documented cases", async (t) => {
   const { wrong, exceptions } = tryPairs(2_000)

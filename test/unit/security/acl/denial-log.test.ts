@@ -68,7 +68,9 @@ t.test('warns about a non-super user before the ACLs are loaded', async (t) => {
   const { entries, denials } = logOf()
   denials.addNotReady(DENIAL.subject)
   denials.addNotReady(DENIAL.subject)
-  assertMatch(t, entries, [[{}, /^Denied User:a at ::1 because .* must be listed in super\.users$/]])
+  assertMatch(t, entries, [
+    [{}, /^Denied User:a at ::1 because .* must be listed in super\.users$/],
+  ])
   t.equal(entries.length, 1)
 })
 

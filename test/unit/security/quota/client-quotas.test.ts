@@ -56,7 +56,11 @@ class QuotaFixture {
 t.test('throttles a producer over its quota, even with acks=0', async (t) => {
   const fixture = new QuotaFixture({ producer_byte_rate: 1000 })
   const acked = { bytes: 10_000, request: { acks: 1 } }
-  t.equal(await fixture.request(ApiKey.Produce, acked), 0, 'a burst of ten seconds of quota is allowed')
+  t.equal(
+    await fixture.request(ApiKey.Produce, acked),
+    0,
+    'a burst of ten seconds of quota is allowed',
+  )
   t.equal(await fixture.request(ApiKey.Produce, acked), 10_000)
   fixture.clock.advance(20_000)
   t.equal(await fixture.request(ApiKey.Produce, acked), 0)

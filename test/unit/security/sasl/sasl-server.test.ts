@@ -63,7 +63,10 @@ t.test('delays a failed authentication without blocking other clients', async (t
 
   clock.runNext()
   t.strictSame(await rejected.waitForResponses(2), [1, 2])
-  t.equal(lastResponse(rejected).errorMessage, 'Authentication failed: Invalid username or password')
+  t.equal(
+    lastResponse(rejected).errorMessage,
+    'Authentication failed: Invalid username or password',
+  )
   await rejected.closed()
 })
 

@@ -45,7 +45,9 @@ t.test('a node retrieves its token with client credentials', async (t) => {
     'sasl.oauthbearer.scope': 'a b',
   }
   t.equal(await tokenFrom(url, settings)(), 'a.b.c')
-  t.strictSame(requests, [`POST Basic ${btoa('node:secret')} grant_type=client_credentials&scope=a+b`])
+  t.strictSame(requests, [
+    `POST Basic ${btoa('node:secret')} grant_type=client_credentials&scope=a+b`,
+  ])
   t.equal(await tokenFrom(url, {}, { clientId: 'node', clientSecret: 'secret' })(), 'a.b.c')
   const wrong = tokenFrom(url, {}, { clientId: 'node', clientSecret: 'x' })
   await t.rejects(wrong(), /returned no access token \(status 401\)$/)

@@ -62,7 +62,10 @@ t.test('applies the configured versions and Java cipher suite names', async (t) 
   t.match(await negotiate(t, { 'ssl.enabled.protocols': 'TLSv1.1,TLSv1.2' }), /^TLSv1.2 /)
   const suites = 'TLS_CHACHA20_POLY1305_SHA256,TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA256'
   t.equal(await negotiate(t, { 'ssl.cipher.suites': suites }), `TLSv1.3 ${suites.split(',')[0]}`)
-  t.equal(await negotiate(t, { 'ssl.cipher.suites': suites }, old), `TLSv1.2 ${suites.split(',')[1]}`)
+  t.equal(
+    await negotiate(t, { 'ssl.cipher.suites': suites }, old),
+    `TLSv1.2 ${suites.split(',')[1]}`,
+  )
   for (const only of suites.split(',')) {
     t.match(await negotiate(t, { 'ssl.cipher.suites': only }), new RegExp(` ${only}$`))
   }

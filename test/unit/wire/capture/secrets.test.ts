@@ -176,7 +176,12 @@ t.test('redacts forwarded requests and the metadata log', async (t) => {
   captureRequest(requestFrame(ApiKey.FetchSnapshot, 1, 1, sampleMessage(request, 1)).subarray(4))
   const { response } = apis.get(ApiKey.FetchSnapshot)!
   const records = { topics: structuredClone(snapshot.topics) }
-  replaceFields(records, response.fields, ({ type }) => type.kind === 'records', Buffer.from(SECRET))
+  replaceFields(
+    records,
+    response.fields,
+    ({ type }) => type.kind === 'records',
+    Buffer.from(SECRET),
+  )
   const redacted = captureResponse(encodeResponseFrame(response, 1, 1, { ...snapshot, ...records }))
   t.notOk(redacted.includes(SECRET))
 })
@@ -199,7 +204,10 @@ t.test('redacts raw SASL tokens in both directions', async (t) => {
   }
   // Connections whose handshake was not captured.
   for (const token of tokens.filter((each) => each !== SECRET)) {
-    t.notOk(startCapture().captureRequest(Buffer.from(token)).includes(SECRET), JSON.stringify(token))
+    t.notOk(
+      startCapture().captureRequest(Buffer.from(token)).includes(SECRET),
+      JSON.stringify(token),
+    )
   }
 })
 

@@ -52,7 +52,10 @@ t.test('decodes frames with and without size prefixes', async (t) => {
     ],
   )
   const [truncated] = await decodeChunks(heartbeat.subarray(0, 20))
-  assertMatch(t, truncated, { title: 'Heartbeat request v4', notes: ['truncated: 7 bytes are missing'] })
+  assertMatch(t, truncated, {
+    title: 'Heartbeat request v4',
+    notes: ['truncated: 7 bytes are missing'],
+  })
 })
 
 t.test('decodes text input, including Windows encodings', async (t) => {
@@ -67,7 +70,9 @@ t.test('decodes a response with a specified or guessed API', async (t) => {
   const frame = Buffer.concat(encodeResponseFrame(HeartbeatResponse, 4, 7, { errorCode: 27 }))
   const answered = parseResponseTo('heartbeat:4')!
   t.strictSame(answered, { api: 'Heartbeat', version: 4 })
-  t.strictSame(titles(await decodeChunks(frame, undefined, { answered })), ['Heartbeat response v4'])
+  t.strictSame(titles(await decodeChunks(frame, undefined, { answered })), [
+    'Heartbeat response v4',
+  ])
   const metadata = Buffer.concat(
     encodeResponseFrame(MetadataResponse, 12, 7, {
       brokers: [{ nodeId: 1, host: 'localhost', port: 9092 }],

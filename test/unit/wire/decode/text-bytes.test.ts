@@ -87,7 +87,10 @@ t.test('explains why invalid text cannot be parsed', async (t) => {
   t.match(parseOrError('  '), /the input is empty/)
   t.match(parseOrError('00000'), /odd number of hexadecimal digits \(5\).*missing/)
   t.match(parseOrError('<Buffer 00 00 00 29 ... 41 more bytes>'), /41 more bytes were omitted/)
-  t.match(parseOrError('what is this?'), /"what is this\?" is not hexadecimal, base64 or a hex dump/)
+  t.match(
+    parseOrError('what is this?'),
+    /"what is this\?" is not hexadecimal, base64 or a hex dump/,
+  )
 })
 
 t.test('parses the word formats and offset radixes of od', async (t) => {

@@ -26,7 +26,12 @@ function createForwarder() {
   })
   const request = (key: number, version: number, id: number, body: object) =>
     forwarder.expect(requestFrame(key, version, id, body).subarray(4))
-  return { forwarder, request, text: () => Buffer.concat(sent).toString('latin1'), open: () => opened!() }
+  return {
+    forwarder,
+    request,
+    text: () => Buffer.concat(sent).toString('latin1'),
+    open: () => opened!(),
+  }
 }
 
 const heartbeatResponse = (id: number) =>
@@ -48,7 +53,11 @@ t.test('holds later responses while a proxy port is being opened', async (t) => 
   request(ApiKey.Heartbeat, 4, 1, HEARTBEAT)
   request(ApiKey.FindCoordinator, 1, 2, { key: 'g', keyType: 0 })
   request(ApiKey.Heartbeat, 4, 3, HEARTBEAT)
-  const bytes = Buffer.concat([heartbeatResponse(1), coordinator(2, 'kafka1'), heartbeatResponse(3)])
+  const bytes = Buffer.concat([
+    heartbeatResponse(1),
+    coordinator(2, 'kafka1'),
+    heartbeatResponse(3),
+  ])
   for (const byte of bytes) forwarder.push(Buffer.from([byte]))
   t.equal(text(), heartbeatResponse(1).toString('latin1'))
   t.ok(forwarder.isBusy)
