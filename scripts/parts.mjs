@@ -627,7 +627,7 @@ export const parts = [
     files: ['crash/schema-registry', 'integration/schema-registry/many-writers'],
     timeoutSeconds: 600,
   },
-  { name: 'registry-complaints', files: ['compat/schema-registry/complaints'] },
+  { name: 'registry-complaints', files: ['compat/schema-registry/reported-problems'] },
   {
     name: 'example-kafkajs-node-test',
     files: ['packaging/examples/kafkajs-node-test'],

@@ -14,7 +14,7 @@ const snippets = snippetsOf(PAGE, readFileSync(PAGE, 'utf8')).filter(
   ({ language }) => language === 'sh',
 )
 
-t.test('the commands of the page, one after the other', async (t) => {
+t.test('the documented commands succeed in order', async (t) => {
   const directory = temporaryDirectory(t)
   const command = join(directory, 'samsa')
   writeFileSync(command, `#!/bin/sh\nexec '${process.execPath}' '${MAIN}' "$@"\n`)
@@ -22,7 +22,7 @@ t.test('the commands of the page, one after the other', async (t) => {
 
   const [start, ...others] = snippets.filter(({ info }) => !info.startsWith('no-run'))
   t.equal(start?.info, 'start')
-  // As the page says, but on ports that are free.
+  // Use the documented command, but with ephemeral ports.
   const [, ...args] = start!.code.split(' ').map((word) => word.replace(/^\d{4}$/, '0'))
   const samsa = new Samsa(t, directory, args)
   await samsa.ready()

@@ -30,11 +30,11 @@ t.test('docs/cli.md covers every command and option, with valid examples', async
     .map(([name, { value = '', preset }]) => `--${name} ${preset ? `[${value}]` : value}`.trim())
   for (const what of [...forms, ...options]) t.ok(documented.has(what), `${what} is documented`)
   for (const what of named) {
-    if (what.startsWith('--')) t.ok(options.includes(what), `there is ${what}`)
+    if (what.startsWith('--')) t.ok(options.includes(what), `${what} exists`)
     if (what.startsWith('samsa ')) {
       t.ok(
         forms.some((form) => form.startsWith(what)),
-        `there is ${what}`,
+        `${what} exists`,
       )
     }
   }
@@ -45,25 +45,25 @@ t.test('docs/cli.md covers every command and option, with valid examples', async
   for (const words of examples) {
     const invocation = await parseCommandLine(words)
     if (invocation.kind !== 'client' || /--(control|bootstrap)/.test(words.join(' '))) continue
-    if (ASK_NOBODY.includes(words[0]!)) continue
+    if (STANDALONE_COMMANDS.includes(words[0]!)) continue
     const run = runClientCommand(invocation, environment, () => {})
     if (words[0] === 'status') await t.resolves(run)
-    // Which is asked once everything else is understood.
-    else await t.rejects(run, { message: NOBODY }, words.join(' '))
+    // The command connects only after its arguments are validated.
+    else await t.rejects(run, { message: NO_BROKER_ERROR }, words.join(' '))
   }
 })
 
-/** Commands that ask no broker of their own; other tests run them. */
-const ASK_NOBODY = ['explore', 'lab', 'decode', 'tap', 'format']
+/** Commands that need no running broker. Other tests run them. */
+const STANDALONE_COMMANDS = ['explore', 'lab', 'decode', 'tap', 'format']
 
-/** Everything is understood, but there is nobody to ask. */
-const NOBODY = /^no control API specified|^no address|^no broker is running/
+/** The error for valid arguments when no broker is available. */
+const NO_BROKER_ERROR = /^no control API specified|^no address|^no broker is running/
 const environment = { SAMSA_BOOTSTRAP: 'no address', XDG_STATE_HOME: '/nowhere' }
 
-/** Of a shell: perhaps with a variable before it, `&` or a comment behind. */
+/** A shell command, with an optional variable assignment, `&` or comment. */
 const EXAMPLE = /^(?:\w+=\S+ |nohup )?samsa\b(.*?)(?: &)?(?: {2,}#.*)?$/gm
 
-/** Of a row in a table: the others may name commands and options that are told of elsewhere. */
+/** The first cell of a table row. Other cells may mention options documented elsewhere. */
 const FIRST_CELL = /^\|((?:\\\||[^|\n])*)\|/gm
 
 const wordsOf = (text: string): string[] =>

@@ -11,7 +11,7 @@ import { pcapngOf } from '../support/wire/pcap.js'
 
 const PAGE = 'docs/decode.md'
 
-t.test('the examples of the page print what it says', async (t) => {
+t.test('the examples print the documented output', async (t) => {
   const directory = temporaryDirectory(t)
   const command = join(directory, 'samsa')
   writeFileSync(command, `#!/bin/sh\nexec '${process.execPath}' '${MAIN}' "$@"\n`)

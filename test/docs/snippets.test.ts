@@ -6,11 +6,11 @@ import t from 'tap'
 import { moduleOf, type Snippet, snippetsOf } from '../support/doc-snippets.js'
 import { run } from '../support/run.js'
 
-/** Snippets of these languages are programs, others are files for them, commands and output. */
+/** Languages of executable snippets. */
 const PROGRAMS = new Set(['ts', 'js'])
-/** Snippets that import these are run by themselves, as a test file is. */
+/** Matches snippets that use a test runner and need their own process. */
 const RUNNERS = /from '(?:node:test|tap|vitest)'|^\w*(?:beforeAll|afterAll)\(/m
-const GIVEN = resolve('test/docs/given')
+const SHIMS = resolve('test/docs/shims')
 const VERSION = JSON.parse(readFileSync('package.json', 'utf8')).version
 
 const pages = [
@@ -29,15 +29,15 @@ t.teardown(() => rmSync(directory, { recursive: true, force: true }))
 const nameOf = ({ at }: Snippet): string => at.replace(/\W+/g, '-')
 const isTestFile = ({ code }: Snippet): boolean => RUNNERS.test(code)
 
-/** `samsa` and the clients are what is under test, and whatever they open is closed again. */
-const given: Plugin = {
-  name: 'given',
+/** Redirects imports to shims that close the resources a snippet opens. */
+const shimPlugin: Plugin = {
+  name: 'shims',
   setup({ onResolve }) {
     onResolve({ filter: /^(samsa|kafkajs)$/ }, ({ path, importer }) => {
-      const standIn = join(GIVEN, `${path}.ts`)
-      return importer === standIn ? { path, external: true } : { path: standIn }
+      const shim = join(SHIMS, `${path}.ts`)
+      return importer === shim ? { path, external: true } : { path: shim }
     })
-    onResolve({ filter: /^vitest$/ }, () => ({ path: join(GIVEN, 'runner.ts') }))
+    onResolve({ filter: /^vitest$/ }, () => ({ path: join(SHIMS, 'runner.ts') }))
   },
 }
 
@@ -48,7 +48,7 @@ async function compile(chosen: readonly Snippet[], format: 'esm' | 'cjs'): Promi
     writeFileSync(path, isTestFile(snippet) ? testFileOf(snippet) : moduleOf(snippet))
     entryPoints[nameOf(snippet)] = path
   }
-  if (format === 'esm') entryPoints.endings = join(GIVEN, 'endings.ts')
+  if (format === 'esm') entryPoints.cleanups = join(SHIMS, 'cleanups.ts')
   await build({
     entryPoints,
     outdir: directory,
@@ -56,7 +56,7 @@ async function compile(chosen: readonly Snippet[], format: 'esm' | 'cjs'): Promi
     bundle: true,
     splitting: format === 'esm',
     packages: 'external',
-    plugins: [given],
+    plugins: [shimPlugin],
     platform: 'node',
     target: 'node20',
     format,
@@ -66,10 +66,10 @@ async function compile(chosen: readonly Snippet[], format: 'esm' | 'cjs'): Promi
   })
 }
 
-/** jest's functions are there without being imported. */
+/** Declares jest's globals for CommonJS snippets. */
 function testFileOf({ code }: Snippet): string {
   if (!code.includes('require(')) return code
-  const runner = JSON.stringify(join(GIVEN, 'runner.ts'))
+  const runner = JSON.stringify(join(SHIMS, 'runner.ts'))
   return `const { afterAll, afterEach, beforeAll, beforeEach, expect, jest, test } = require(${runner})\n${code}`
 }
 
@@ -81,28 +81,31 @@ await compile(
 )
 await compile(runnable.filter(isCommonJs), 'cjs')
 
-const { endAll } = (await import(pathToFileURL(join(directory, 'endings.mjs')).href)) as {
-  endAll(kind: string): Promise<void>
+const { runCleanups } = (await import(pathToFileURL(join(directory, 'cleanups.mjs')).href)) as {
+  runCleanups(kind: string): Promise<void>
 }
 
-t.test('what is not run says why', async (t) => {
+t.test('every no-run snippet gives a reason', async (t) => {
   for (const { at, info } of programs) {
     if (info.startsWith('no-run')) t.match(info, /^no-run: \S/, at)
   }
   t.ok(runnable.length > 20, `${runnable.length} are run`)
 })
 
-t.test('JavaScript is of a kind that each supported version of Node takes', async (t) => {
-  const scripts = programs.filter(({ language }) => language !== 'ts')
-  for (const { at, code } of scripts) t.notMatch(code, /\busing \w+ =/, at)
-  const first = programs.find(({ at }) => at.startsWith('README.md:'))
-  t.equal(first?.language, 'js', 'what people try first')
-})
+t.test(
+  'JavaScript snippets use only syntax that every supported Node version accepts',
+  async (t) => {
+    const scripts = programs.filter(({ language }) => language !== 'ts')
+    for (const { at, code } of scripts) t.notMatch(code, /\busing \w+ =/, at)
+    const first = programs.find(({ at }) => at.startsWith('README.md:'))
+    t.equal(first?.language, 'js', 'the first README example is JavaScript')
+  },
+)
 
-t.test('their types are right, for users who are strict about them', async (t) => {
+t.test('the snippets pass a strict type check', async (t) => {
   const paths = {
     samsa: [resolve('src/index.ts')],
-    vitest: [join(GIVEN, 'runner.ts')],
+    vitest: [join(SHIMS, 'runner.ts')],
   }
   const options = { paths, noUnusedLocals: false, noUncheckedIndexedAccess: false }
   const config = {
@@ -113,7 +116,7 @@ t.test('their types are right, for users who are strict about them', async (t) =
   writeFileSync(join(directory, 'tsconfig.json'), JSON.stringify(config))
   const tsc = resolve('node_modules/typescript/lib/tsc.js')
   const { code, stdout, stderr } = await run(process.execPath, [tsc, '-p', directory], {
-    // A few seconds of work, which a busy machine takes minutes for.
+    // Compilation can take minutes on a busy machine.
     timeoutMs: 300_000,
   })
   t.equal(code, 0, `${stdout}${stderr}`)
@@ -144,8 +147,8 @@ for (const page of pages) {
         try {
           await t.resolves(module.run())
         } finally {
-          await endAll('clients')
-          await endAll('brokers')
+          await runCleanups('clients')
+          await runCleanups('brokers')
         }
       })
     }

@@ -7,7 +7,7 @@ import { faultKinds } from '../../src/runtime/faults/check-spec.js'
 import { profileProperties } from '../../src/runtime/profiles.js'
 import { ControlFixture } from '../support/runtime/control/control-fixture.js'
 
-/** Rows of the tables whose first cell is a name in code, cell by cell, without their marks. */
+/** Returns the cells, without backticks, of each table row that starts with a code span. */
 function rowsOf(page: string, heading: string): readonly (readonly string[])[] {
   const text = readFileSync(page, 'utf8')
   const [, section = ''] = text.split(new RegExp(`^## ${heading}$`, 'm'))
@@ -23,7 +23,7 @@ function rowsOf(page: string, heading: string): readonly (readonly string[])[] {
     )
 }
 
-t.test('each difference of the profile test is listed, with what it is otherwise', async (t) => {
+t.test('each setting of the test profile is listed with its Kafka default', async (t) => {
   const rows = rowsOf('docs/testing.md', 'Profiles')
   const listed = new Map(rows.map(([name, , test]) => [name, test]))
   t.strictSame(listed, new Map(profileProperties('test')))
@@ -44,7 +44,7 @@ t.test('each difference of the profile test is listed, with what it is otherwise
   }
 })
 
-t.test('each kind of fault is listed, in code and as the same data', async (t) => {
+t.test('each kind of fault is listed, with equivalent code and JSON', async (t) => {
   const rows = rowsOf('docs/testing-faults.md', 'Faults').filter((cells) => cells.length === 4)
   t.strictSame(
     rows.map(([kind]) => kind),
@@ -86,15 +86,15 @@ t.test('selectors and triggers are listed', async (t) => {
     if (data === '') continue
     const spec = { ...produce, ...JSON.parse(`{${data}}`) }
     const inCode = new Function('fault', `return fault${code}`)
-    const wanted = spec.once ? { ...produce, times: 1 } : broker.faults.add(spec).spec
-    t.strictSame(inCode(broker.faults.add(produce)).spec, wanted, code!)
+    const expected = spec.once ? { ...produce, times: 1 } : broker.faults.add(spec).spec
+    t.strictSame(inCode(broker.faults.add(produce)).spec, expected, code!)
   }
 })
 
 t.test('each metric is listed, with its type, labels and meaning', async (t) => {
   const control = await ControlFixture.start(t, { seed: { topics: { a: {} } } })
-  // What nobody has used has no samples, whose labels could be seen; a single broker follows nobody,
-  // and nobody shares.
+  // Generate traffic, because labels appear only on samples. Follower and share metrics have no
+  // samples here, so their labels are added below.
   const client = control.fixture.client()
   const entity = [{ entityType: 'user', entityName: null }]
   const keys = ['producer_byte_rate', 'consumer_byte_rate', 'request_percentage']
@@ -108,10 +108,10 @@ t.test('each metric is listed, with its type, labels and meaning', async (t) => 
   const metrics = found.map((metric) => {
     const [, name, help, type] = /^(\S+) (.*)\n# TYPE \S+ (\w+)\n/.exec(metric)!
     const labels = [...metric.matchAll(/[{,](\w+)="/g)].map(([, label]) => label!)
-    const isOfFollowers = name === 'kafka_server_fetcherlagmetrics_consumerlag'
-    if (isOfFollowers) labels.push('clientId', 'topic', 'partition')
-    const isOfSharers = name!.startsWith('kafka_server_sharepartitionmetrics')
-    if (isOfSharers) labels.push('group', 'topic', 'partition')
+    const isFollowerMetric = name === 'kafka_server_fetcherlagmetrics_consumerlag'
+    if (isFollowerMetric) labels.push('clientId', 'topic', 'partition')
+    const isShareMetric = name!.startsWith('kafka_server_sharepartitionmetrics')
+    if (isShareMetric) labels.push('group', 'topic', 'partition')
     return [name, type, [...new Set(labels)].join(', '), help]
   })
   const rows = rowsOf('docs/metrics.md', 'All metrics')

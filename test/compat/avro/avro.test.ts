@@ -1,23 +1,23 @@
 import t from 'tap'
 import { runApacheAvro, verdictOf } from '../../support/avro/apache-avro.js'
 import { readRecorded } from '../../support/avro/recorded.js'
-import { pairsOf } from '../../support/avro/schemas.js'
+import { generatePairs } from '../../support/avro/schemas.js'
 import { ciOrSoak } from '../../support/soak.js'
 
 const SEED = 16
 const PAIRS = ciOrSoak(2_000, 10_000)
 
 t.test('schemas are printed and compared as in Apache Avro', async (t) => {
-  const pairs = pairsOf(SEED, PAIRS)
+  const pairs = generatePairs(SEED, PAIRS)
   const expected = await runApacheAvro(pairs)
   t.equal(expected.length, PAIRS)
-  const wrong = pairs.flatMap((pair, index) => {
+  const mismatches = pairs.flatMap((pair, index) => {
     const verdict = verdictOf(pair)
-    const isRight = JSON.stringify(verdict) === JSON.stringify(expected[index])
-    return isRight ? [] : [{ pair, verdict, expected: expected[index] }]
+    const matches = JSON.stringify(verdict) === JSON.stringify(expected[index])
+    return matches ? [] : [{ pair, verdict, expected: expected[index] }]
   })
-  t.strictSame(wrong, [])
-  // Enough of them have to be valid, compatible and not.
+  t.strictSame(mismatches, [])
+  // Check that the sample covers compatible pairs and every incompatibility type.
   const found = expected.flatMap((verdict) => verdict.found ?? [])
   t.ok(expected.filter(({ found }) => found?.length === 0).length > PAIRS / 20)
   t.equal(new Set(found.map(([type]) => type)).size, 7)

@@ -1,13 +1,13 @@
-// Records what Apache Avro says of some pairs, for tests without Java: npx tsx test/compat/avro/record.ts
+// Records Apache Avro's results for tests without Java: npx tsx test/compat/avro/record.ts
 import { writeFileSync } from 'node:fs'
 import { runApacheAvro } from '../../support/avro/apache-avro.js'
 import { RECORDED } from '../../support/avro/recorded.js'
-import { pairsOf } from '../../support/avro/schemas.js'
+import { generatePairs } from '../../support/avro/schemas.js'
 
 const COUNT = 400
 const MAX_LENGTH = 1500
 
-const pairs = pairsOf(7, 1000)
+const pairs = generatePairs(7, 1000)
   .filter((pair) => JSON.stringify(pair).length < MAX_LENGTH)
   .slice(0, COUNT)
 const verdicts = await runApacheAvro(pairs)

@@ -2,20 +2,20 @@ import t from 'tap'
 import { bootstrapFor } from '../../support/bootstrap.js'
 import { unique } from '../../support/clients/kafkajs.js'
 import { run } from '../../support/run.js'
-import { SHORT_TIMEOUTS } from '../java-client/prompt.js'
+import { SHORT_TIMEOUTS } from '../java-client/short-timeouts.js'
 
 const bootstrap = await bootstrapFor(t, SHORT_TIMEOUTS)
 
-/** What a user of @confluentinc/kafka-javascript saw in a scenario of scenarios.mjs. */
-async function seenIn(scenario: string): Promise<unknown> {
+/** Runs a scenario in a client process and returns its JSON result. */
+async function runScenario(scenario: string): Promise<unknown> {
   const program = 'test/compat/confluent-node/scenarios.mjs'
   const args = [program, bootstrap, scenario, unique('topic')]
   const { code, stdout, stderr } = await run(process.execPath, args, { timeoutMs: 90_000 })
-  if (code !== 0) throw new Error(`${scenario} ended with ${code}: ${stderr}${stdout}`)
+  if (code !== 0) throw new Error(`${scenario} exited with ${code}: ${stderr}${stdout}`)
   return JSON.parse(stdout)
 }
 
-/** For each scenario what Apache Kafka makes the client see. */
+/** The expected results, as observed against Apache Kafka. */
 const EXPECTED: Record<string, unknown> = {
   produce_and_consume: { created: true, same: true },
   classic_group: { protocol: 'range', members: 2, committed: 60, deleted: [0] },
@@ -34,5 +34,5 @@ const EXPECTED: Record<string, unknown> = {
 }
 
 for (const [scenario, expected] of Object.entries(EXPECTED)) {
-  t.test(scenario, async (t) => t.strictSame(await seenIn(scenario), expected))
+  t.test(scenario, async (t) => t.strictSame(await runScenario(scenario), expected))
 }

@@ -5,18 +5,18 @@ import { kafkaOf } from './client.mjs'
 
 const [bootstrap, groupId, topic, ...configs] = process.argv.slice(2)
 const held = new Set()
-const tell = () => console.log('assigned', ...[...held].sort((a, b) => a - b))
+const printAssignment = () => console.log('assigned', ...[...held].sort((a, b) => a - b))
 
 const consumer = kafkaOf(bootstrap).consumer({
   kafkaJS: { groupId, fromBeginning: true, autoCommit: false },
   ...Object.fromEntries(configs.map((config) => config.split('='))),
   rebalance_cb: (error, partitions) => {
-    // librdkafka names what happens as an error: partitions are assigned, or revoked.
+    // librdkafka reports assignment and revocation as error codes.
     for (const { partition } of partitions) {
       if (error.code === -175) held.add(partition)
       else held.delete(partition)
     }
-    tell()
+    printAssignment()
   },
 })
 await consumer.connect()
@@ -25,7 +25,7 @@ await consumer.run({
   eachMessage: async ({ partition, message }) => {
     console.log('read', String(message.value))
     const offset = `${Number(message.offset) + 1}`
-    // One that comes too late is for nothing: whoever has the partition now reads it again.
+    // A commit can fail after a rebalance. The partition's new owner rereads the records.
     await consumer.commitOffsets([{ topic, partition, offset }]).catch(() => {})
   },
 })

@@ -1,5 +1,5 @@
-// What users of @confluentinc/kafka-javascript do: node scenarios.mjs BOOTSTRAP SCENARIO TOPIC. Each
-// scenario prints one JSON object with what the client saw; confluent-node.test.ts says what it must be.
+// Runs a client scenario and prints its result as JSON.
+// Usage: node scenarios.mjs BOOTSTRAP SCENARIO TOPIC
 import { kafkaOf } from './client.mjs'
 
 const [bootstrap, scenario, topic] = process.argv.slice(2)
@@ -24,13 +24,13 @@ async function create(numPartitions, name = topic) {
 async function until(condition) {
   const deadline = Date.now() + 30_000
   while (!(await condition())) {
-    if (Date.now() > deadline) throw new Error(`waited in vain: ${condition}`)
+    if (Date.now() > deadline) throw new Error(`timed out: ${condition}`)
     await new Promise((resolve) => setTimeout(resolve, 20))
   }
 }
 
-/** A member of a group that keeps what it reads and commits it. */
-async function memberOf(configs = {}, groupId = group, name = topic) {
+/** Starts a group member that collects the values it consumes. */
+async function startMember(configs = {}, groupId = group, name = topic) {
   const { autoCommit = true, ...more } = configs
   const read = []
   const consumer = await connected(
@@ -47,7 +47,7 @@ async function memberOf(configs = {}, groupId = group, name = topic) {
 
 const numbers = (from, to) => Array.from({ length: to - from }, (_, i) => `${from + i}`)
 
-/** The name of the error that a promise is rejected with. */
+/** Returns the name of a rejection's error, or null. */
 async function errorOf(promise) {
   try {
     await promise
@@ -62,9 +62,9 @@ async function sharedGroup(configs) {
   const producer = await producerOf()
   const write = (values) =>
     producer.send({ topic, messages: values.map((value, i) => ({ value, partition: i % 4 })) })
-  const first = await memberOf(configs)
+  const first = await startMember(configs)
   await until(() => first.held() === 4)
-  const second = await memberOf(configs)
+  const second = await startMember(configs)
   await until(() => first.held() === 2 && second.held() === 2)
   await write(numbers(0, 40))
   await until(() => first.read.length + second.read.length === 40)
@@ -91,7 +91,7 @@ const scenarios = {
     const producer = await producerOf({ idempotent: true })
     const messages = numbers(0, 300).map((value) => ({ key: `${value % 7}`, value }))
     await producer.send({ topic, messages })
-    const { read } = await memberOf()
+    const { read } = await startMember()
     await until(() => read.length >= 300)
     return { created, same: read.sort().join() === numbers(0, 300).sort().join() }
   },
@@ -108,7 +108,7 @@ const scenarios = {
     await plain.send({ topic, messages: numbers(0, 20).map((value) => ({ value })) })
     const transactional = (transactionalId) => producerOf({ transactionalId, idempotent: true })
     const producer = await transactional(topic)
-    const source = await memberOf({ autoCommit: false })
+    const source = await startMember({ autoCommit: false })
     await until(() => source.read.length === 20)
     for (const end of ['abort', 'commit']) {
       const transaction = await producer.transaction()
@@ -129,7 +129,7 @@ const scenarios = {
     await plain.send({ topic: output, messages: [{ value: 'end' }] })
     const read = async (isolation) => {
       const config = { 'isolation.level': isolation }
-      const reader = await memberOf(config, `${group}-${isolation}`, output)
+      const reader = await startMember(config, `${group}-${isolation}`, output)
       await until(() => reader.read.includes('end'))
       return reader.read.slice(0, -1)
     }

@@ -3,21 +3,21 @@ import t from 'tap'
 import { bootstrapFor } from '../../support/bootstrap.js'
 import { unique } from '../../support/clients/kafkajs.js'
 import { run } from '../../support/run.js'
-import { SHORT_TIMEOUTS } from '../java-client/prompt.js'
+import { SHORT_TIMEOUTS } from '../java-client/short-timeouts.js'
 
 const bootstrap = await bootstrapFor(t, SHORT_TIMEOUTS)
 const python = process.env.SAMSA_TEST_PYTHON ?? 'python3'
 const scenarios = fileURLToPath(new URL('./scenarios.py', import.meta.url))
 
-/** What a user of confluent-kafka saw in a scenario of scenarios.py. */
-async function seenIn(scenario: string): Promise<unknown> {
+/** Runs a scenario in a client process and returns its JSON result. */
+async function runScenario(scenario: string): Promise<unknown> {
   const args = [scenarios, bootstrap, scenario, unique('topic')]
   const { code, stdout, stderr } = await run(python, args, { timeoutMs: 90_000 })
-  if (code !== 0) throw new Error(`${scenario} ended with ${code}: ${stderr}${stdout}`)
+  if (code !== 0) throw new Error(`${scenario} exited with ${code}: ${stderr}${stdout}`)
   return JSON.parse(stdout)
 }
 
-/** For each scenario what Apache Kafka makes the client see. */
+/** The expected results, as observed against Apache Kafka. */
 const EXPECTED: Record<string, unknown> = {
   produce_and_consume: {
     delivered: 500,
@@ -65,7 +65,7 @@ const EXPECTED: Record<string, unknown> = {
   },
   transactions: {
     copied: true,
-    rest: ['of the new one'],
+    rest: ['from the new producer'],
     all: 92,
     committed: 60,
     fenced: ['_FENCED', true, false],
@@ -113,5 +113,5 @@ const EXPECTED: Record<string, unknown> = {
 }
 
 for (const [scenario, expected] of Object.entries(EXPECTED)) {
-  t.test(scenario, async (t) => t.strictSame(await seenIn(scenario), expected))
+  t.test(scenario, async (t) => t.strictSame(await runScenario(scenario), expected))
 }

@@ -10,15 +10,15 @@ import time
 
 from confluent_kafka import Consumer, KafkaError, KafkaException
 
-# A commit that comes too late for its generation: whoever has the partition now reads it again.
-LATE = {
+# A commit can fail after a rebalance. The partition's new owner rereads the records.
+STALE_COMMIT_ERRORS = {
     KafkaError.ILLEGAL_GENERATION,
     KafkaError.REBALANCE_IN_PROGRESS,
     KafkaError.UNKNOWN_MEMBER_ID,
     KafkaError.STALE_MEMBER_EPOCH,
 }
-# Another broker takes over the group, or has just done so; the client itself tries for a moment only.
-NOT_YET = {
+# The coordinator is moving, and the client retries only briefly.
+RETRIABLE_ERRORS = {
     KafkaError._TRANSPORT,
     KafkaError.COORDINATOR_LOAD_IN_PROGRESS,
     KafkaError.COORDINATOR_NOT_AVAILABLE,
@@ -39,23 +39,23 @@ ended = threading.Event()
 held = set()
 
 
-def await_end():
+def wait_for_eof():
     sys.stdin.read()
     ended.set()
 
 
-def tell():
+def print_assignment():
     print("assigned", *sorted(held), flush=True)
 
 
 def assigned(_, partitions):
     held.update(it.partition for it in partitions)
-    tell()
+    print_assignment()
 
 
 def revoked(_, partitions):
     held.difference_update(it.partition for it in partitions)
-    tell()
+    print_assignment()
 
 
 def commit(message):
@@ -65,14 +65,14 @@ def commit(message):
             return
         except KafkaException as exception:
             code = exception.args[0].code()
-            if code in LATE:
+            if code in STALE_COMMIT_ERRORS:
                 return
-            if code not in NOT_YET:
+            if code not in RETRIABLE_ERRORS:
                 raise
             time.sleep(0.1)
 
 
-threading.Thread(target=await_end, daemon=True).start()
+threading.Thread(target=wait_for_eof, daemon=True).start()
 consumer.subscribe([topic], on_assign=assigned, on_revoke=revoked, on_lost=revoked)
 while not ended.is_set():
     message = consumer.poll(0.05)

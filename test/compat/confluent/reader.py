@@ -1,9 +1,6 @@
-"""A member of a consumer group: python reader.py BOOTSTRAP GROUP TOPIC.
-
-It prints `read VALUE` for each record, and commits when it has read a few or there are no more. What
-couldn't be committed as the coordinator moves, it commits later. It prints `error MESSAGE` for each
-other error that an application would see, after which it goes on. It leaves when its standard input
-ends.
+"""A consumer group member: python reader.py BOOTSTRAP GROUP TOPIC.
+Prints `read VALUE` per record and commits periodically, retrying after a coordinator change. Prints `error
+MESSAGE` for other errors and continues. Exits at the end of standard input.
 """
 
 import sys
@@ -24,14 +21,14 @@ consumer = Consumer(
 ended = threading.Event()
 
 
-def await_end():
+def wait_for_eof():
     sys.stdin.read()
     ended.set()
 
 
 MAX_UNCOMMITTED = 20
-# librdkafka gives a commit up after a few attempts, which may be before a coordinator has loaded.
-# Its connection follows the coordinator, and takes what is under way along.
+# librdkafka may stop retrying a commit before the new coordinator has loaded. It also fails in-flight requests when
+# it switches coordinators.
 COORDINATOR_MOVES = {
     KafkaError._TRANSPORT,
     KafkaError.NOT_COORDINATOR,
@@ -53,7 +50,7 @@ def commit():
             print("error", exception, flush=True)
 
 
-threading.Thread(target=await_end, daemon=True).start()
+threading.Thread(target=wait_for_eof, daemon=True).start()
 consumer.subscribe([topic])
 while not ended.is_set():
     message = consumer.poll(0.05)

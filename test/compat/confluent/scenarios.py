@@ -1,7 +1,4 @@
-"""What users of confluent-kafka do: python scenarios.py BOOTSTRAP SCENARIO TOPIC.
-
-Each scenario prints one JSON object with what the client saw; confluent.test.ts says what it must be.
-"""
+"""Runs a scenario and prints its result as JSON: python scenarios.py BOOTSTRAP SCENARIO TOPIC."""
 
 import json
 import sys
@@ -34,7 +31,7 @@ group = f"{topic}-group"
 
 
 def error_of(future):
-    """The name of the error that a future ends with, None if it ends well."""
+    """Returns the error name, or None on success."""
     try:
         future.result(timeout=TIMEOUT_S)
     except KafkaException as exception:
@@ -49,7 +46,7 @@ def create(partitions):
 
 
 def write(values, **more):
-    """Writes (key, value) pairs, and gives what the delivery reports said."""
+    """Produces (key, value) pairs and returns the delivery reports."""
     reports = []
 
     def delivered(error, message):
@@ -79,7 +76,7 @@ def poll(reader, count):
     while len(messages) < count:
         message = reader.poll(TIMEOUT_S)
         if message is None:
-            raise SystemExit(f"{len(messages)} of {count} messages came")
+            raise SystemExit(f"{len(messages)} of {count} messages arrived")
         if message.error():
             raise KafkaException(message.error())
         messages.append(message)
@@ -88,37 +85,37 @@ def poll(reader, count):
 
 def produce_and_consume():
     create(3)
-    wanted = [(f"key-{i % 11}", f"value {i}") for i in range(500)]
-    sent = write(wanted)
+    expected = [(f"key-{i % 11}", f"value {i}") for i in range(500)]
+    sent = write(expected)
     reader = consumer()
     assigned = []
     reader.subscribe([topic], on_assign=lambda _, partitions: assigned.extend(partitions))
-    messages = poll(reader, len(wanted))
+    messages = poll(reader, len(expected))
     read = [(m.key().decode(), m.value().decode()) for m in messages]
     reader.close()
-    by_key = lambda pairs: {k: [v for key, v in pairs if key == k] for k, _ in wanted}
+    by_key = lambda pairs: {k: [v for key, v in pairs if key == k] for k, _ in expected}
     return {
         "delivered": len(sent["reports"]),
         "failed": [report for report in sent["reports"] if isinstance(report, str)],
         "left": sent["left"],
-        "same": sorted(read) == sorted(wanted),
-        "ordered": by_key(read) == by_key(wanted),
+        "same": sorted(read) == sorted(expected),
+        "ordered": by_key(read) == by_key(expected),
         "assigned": sorted(it.partition for it in assigned),
     }
 
 
 def codecs():
     create(1)
-    wanted = []
+    expected = []
     for codec in ["none", "gzip", "snappy", "lz4", "zstd"]:
         values = [(codec, f"{codec} {i} " + "x" * i) for i in range(100)]
         write(values, **{"compression.type": codec})
-        wanted += values
+        expected += values
     reader = consumer()
     reader.assign([TopicPartition(topic, 0, 0)])
-    read = [(m.key().decode(), m.value().decode()) for m in poll(reader, len(wanted))]
+    read = [(m.key().decode(), m.value().decode()) for m in poll(reader, len(expected))]
     reader.close()
-    return {"same": read == wanted}
+    return {"same": read == expected}
 
 
 def headers():
@@ -150,7 +147,7 @@ def group_of_two(**more):
     first, second = consumer(**more), consumer(**more)
     held = {"first": set(), "second": set()}
 
-    def joins(name, reader):
+    def join(name, reader):
         def assigned(_, partitions):
             held[name] |= {it.partition for it in partitions}
 
@@ -161,30 +158,30 @@ def group_of_two(**more):
 
     read = []
 
-    def turn(*readers):
+    def poll_each(*readers):
         for reader in readers:
             message = reader.poll(0.1)
             if message and not message.error():
                 read.append((message.partition(), message.offset()))
                 reader.commit(message, asynchronous=False)
 
-    def turns_until(condition, *readers):
+    def poll_until(condition, *readers):
         deadline = time.monotonic() + TIMEOUT_S
         while not condition():
             if time.monotonic() > deadline:
-                raise SystemExit(f"waited in vain, holding {held}")
-            turn(*readers)
+                raise SystemExit(f"timed out, holding {held}")
+            poll_each(*readers)
 
-    joins("first", first)
-    turns_until(lambda: len(held["first"]) == 4, first)
-    joins("second", second)
-    turns_until(lambda: len(held["first"]) == len(held["second"]) == 2, first, second)
+    join("first", first)
+    poll_until(lambda: len(held["first"]) == 4, first)
+    join("second", second)
+    poll_until(lambda: len(held["first"]) == len(held["second"]) == 2, first, second)
     shared = sorted(held["first"] | held["second"])
     write([(str(i), str(i)) for i in range(40)])
-    turns_until(lambda: len(set(read)) == 40, first, second)
+    poll_until(lambda: len(set(read)) == 40, first, second)
     description = admin.describe_consumer_groups([group])[group].result(timeout=TIMEOUT_S)
     second.close()
-    turns_until(lambda: len(held["first"]) == 4, first)
+    poll_until(lambda: len(held["first"]) == 4, first)
     first.close()
     offsets = admin.list_consumer_group_offsets([ConsumerGroupTopicPartitions(group)])[group]
     committed = offsets.result(timeout=TIMEOUT_S).topic_partitions
@@ -248,12 +245,12 @@ def transactions():
             copied += len(messages)
     committed = reader.committed(reader.assignment(), timeout=TIMEOUT_S)[0].offset
     producer.begin_transaction()
-    producer.produce(output, "of the old one")
+    producer.produce(output, "from the old producer")
     producer.flush(TIMEOUT_S)
     second = transactional()
     fenced = transaction_error_of(lambda: producer.commit_transaction(TIMEOUT_S))
     second.begin_transaction()
-    second.produce(output, "of the new one")
+    second.produce(output, "from the new producer")
     second.commit_transaction(TIMEOUT_S)
     reader.close()
 

@@ -1,7 +1,4 @@
-"""Two members of a share group of confluent-kafka: python share.py BOOTSTRAP TOPIC.
-
-It prints one JSON object with what they saw; share.test.ts says what it must be.
-"""
+"""Runs two share consumers and prints the result as JSON: python share.py BOOTSTRAP TOPIC."""
 
 import json
 import sys
@@ -48,12 +45,12 @@ def member(mode):
 
 
 def take(consumer, count):
-    """So many deliveries, each as its value and its number."""
+    """Consumes until `count` records have arrived."""
     taken = []
     deadline = time.monotonic() + TIMEOUT_S
     while len(taken) < count:
         if time.monotonic() > deadline:
-            raise SystemExit(f"{len(taken)} of {count} records came")
+            raise SystemExit(f"{len(taken)} of {count} records arrived")
         for message in consumer.poll(0.1):
             if message.error():
                 raise SystemExit(str(message.error()))

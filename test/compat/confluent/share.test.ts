@@ -11,7 +11,7 @@ t.test('Confluent clients consume as members of a share group', async (t) => {
   const args = [program, await bootstrapFor(t), unique('share')]
   const { code, stdout, stderr } = await run(python, args, { timeoutMs: 90_000 })
   t.equal(code, 0, stderr)
-  // As Apache Kafka makes them see it.
+  // The expected results, as observed against Apache Kafka.
   t.strictSame(JSON.parse(stdout), {
     first: ['0 x1', '1 x1', '2 x1', '3 x1'],
     committed: [[0, null]],

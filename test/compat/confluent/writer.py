@@ -1,6 +1,5 @@
-"""An idempotent producer: python writer.py BOOTSTRAP TOPIC, writes each line of its standard input.
-
-It prints `error MESSAGE` for each record that isn't there in the end.
+"""Produces each line of standard input idempotently: python writer.py BOOTSTRAP TOPIC.
+Prints `error MESSAGE` for each failed delivery.
 """
 
 import sys
@@ -8,8 +7,8 @@ import sys
 from confluent_kafka import Producer
 
 bootstrap, topic = sys.argv[1:]
-# With more, a batch can overtake one that a new leader has refused. librdkafka then goes on with a new epoch, in which
-# no broker recognises what it sends again.
+# With more requests in flight, a batch can overtake one that a new leader rejected. librdkafka then bumps its epoch,
+# so brokers cannot deduplicate its retries.
 producer = Producer({"bootstrap.servers": bootstrap, "enable.idempotence": True, "max.in.flight": 1})
 
 

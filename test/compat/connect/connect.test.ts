@@ -8,14 +8,14 @@ import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 import { type Program, startProgram } from './worker.js'
 
-const WITHIN_MS = 120_000
-/** A source takes up to 2000 at once, each time as one transaction. */
+const TIMEOUT_MS = 120_000
+/** The source connector writes up to 2000 lines per transaction. */
 const LINES = 2000
 const TOPIC = 'lines'
 const CONNECTOR = 'file'
 
 interface Worker extends Program {
-  /** As the other workers know it. */
+  /** The worker id, `host:port`. */
   readonly id: string
 }
 
@@ -37,14 +37,14 @@ async function startWorker(t: Teardown, broker: RunningBroker): Promise<Worker> 
     ),
     'offset.storage.partitions': 1,
     'status.storage.partitions': 1,
-    // Who takes over the work of a dead worker doesn't wait for its return.
+    // Reassign a dead worker's tasks immediately.
     'scheduled.rebalance.max.delay.ms': 0,
   })
   return { ...program, id }
 }
 
-/** What the REST API of a worker says; undefined while it says nothing good. */
-// biome-ignore lint/suspicious/noExplicitAny: answers of any shape
+/** Calls a worker's REST API. Returns undefined on failure. */
+// biome-ignore lint/suspicious/noExplicitAny: untyped JSON responses
 async function request(worker: Worker, path: string, config?: object): Promise<any> {
   if (worker.process.exitCode !== null) throw new Error(worker.log())
   const body = config && JSON.stringify(config)
@@ -55,7 +55,7 @@ async function request(worker: Worker, path: string, config?: object): Promise<a
 }
 
 /** The worker that runs the connector's task. */
-async function runnerOf(workers: readonly Worker[]): Promise<Worker | undefined> {
+async function findTaskWorker(workers: readonly Worker[]): Promise<Worker | undefined> {
   const status = await request(workers[0]!, `/connectors/${CONNECTOR}/status`)
   const [task] = status?.tasks ?? []
   if (task?.state === 'FAILED') throw new Error(task.trace)
@@ -72,7 +72,7 @@ t.test('an exactly-once source writes each line once although its worker is kill
     const group = await broker.group('connect').describe()
     return group?.members.length === 2 && group.state === 'Stable'
   }
-  await until(bothJoined, 'two workers', WITHIN_MS)
+  await until(bothJoined, 'two workers', TIMEOUT_MS)
   const config = {
     'connector.class': 'org.apache.kafka.connect.file.FileStreamSourceConnector',
     'exactly.once.support': 'required',
@@ -82,26 +82,26 @@ t.test('an exactly-once source writes each line once although its worker is kill
   }
   await until(
     () => request(workers[0]!, `/connectors/${CONNECTOR}/config`, config),
-    'it',
-    WITHIN_MS,
+    'the connector to be created',
+    TIMEOUT_MS,
   )
-  await until(() => broker.topic(TOPIC).count(), 'the first lines', WITHIN_MS)
+  await until(() => broker.topic(TOPIC).count(), 'the first lines', TIMEOUT_MS)
 
-  // Its next transaction has records, and is never ended by it.
+  // Keep the next transaction open.
   const fault = broker.faults.drop('EndTxn', { transactionalId: `connect-${CONNECTOR}-0` })
   appendFileSync(file, `${lines.slice(LINES / 2).join('\n')}\n`)
-  await until(() => fault.hits > 0, 'a transaction to be committed', WITHIN_MS)
-  const killed = await until(() => runnerOf(workers), 'the task', WITHIN_MS)
+  await until(() => fault.hits > 0, 'a transaction to be committed', TIMEOUT_MS)
+  const killed = await until(() => findTaskWorker(workers), 'the task', TIMEOUT_MS)
   await killed.stop('SIGKILL')
   fault.stop()
   appendFileSync(file, 'the last one\n')
 
-  const read = await readAll(clientOf(broker.bootstrapServers), TOPIC, LINES + 1, WITHIN_MS)
+  const read = await readAll(clientOf(broker.bootstrapServers), TOPIC, LINES + 1, TIMEOUT_MS)
   t.strictSame(
     read.map(({ message }) => `${message.value}`),
     [...lines, 'the last one'],
   )
   const left = workers.filter((worker) => worker !== killed)
-  t.equal(await until(() => runnerOf(left), 'the task elsewhere', WITHIN_MS), left[0])
+  t.equal(await until(() => findTaskWorker(left), 'the task elsewhere', TIMEOUT_MS), left[0])
   await left[0]!.stop('SIGTERM')
 })

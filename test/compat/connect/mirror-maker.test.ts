@@ -4,7 +4,7 @@ import { clientOf, producerOf, readAll } from '../../support/clients/kafkajs.js'
 import { until } from '../../support/until.js'
 import { stackTraces, startProgram } from './worker.js'
 
-const WITHIN_MS = 150_000
+const TIMEOUT_MS = 150_000
 const RECORDS = 1000
 const TOPIC = 'orders'
 const MIRRORED = 'source.orders'
@@ -53,19 +53,19 @@ t.test('MirrorMaker 2 copies topics and offsets from one broker to another', asy
     'plugin.discovery': 'service_load',
   })
 
-  const admins = to.admin()
-  await admins.connect()
-  t.teardown(() => admins.disconnect())
+  const targetAdmin = to.admin()
+  await targetAdmin.connect()
+  t.teardown(() => targetAdmin.disconnect())
   const mirrored = async () => {
-    const [topic] = await admins.fetchOffsets({ groupId: GROUP, topics: [MIRRORED] })
+    const [topic] = await targetAdmin.fetchOffsets({ groupId: GROUP, topics: [MIRRORED] })
     return topic?.partitions.map(({ offset }) => offset).sort()
   }
   const isMirrored = async () => {
     if (mirrorMaker.process.exitCode !== null) throw new Error(mirrorMaker.log())
-    if (!(await admins.listTopics()).includes(MIRRORED)) return false
+    if (!(await targetAdmin.listTopics()).includes(MIRRORED)) return false
     return (await mirrored())?.every((offset) => offset === `${RECORDS / 2}`)
   }
-  await until(isMirrored, 'the offsets of the group', WITHIN_MS)
+  await until(isMirrored, 'the offsets of the group', TIMEOUT_MS)
 
   const copied = await readAll(to, MIRRORED, RECORDS)
   const values = (partition: number) =>
@@ -77,8 +77,12 @@ t.test('MirrorMaker 2 copies topics and offsets from one broker to another', asy
       written.map(({ value }) => value),
     )
   }
-  // It has asked for the ACLs of the source by now.
-  await until(() => /syncing topic ACLs/.test(mirrorMaker.log()), 'a word on ACLs', WITHIN_MS)
+  // Wait until MirrorMaker has requested the source's ACLs.
+  await until(
+    () => /syncing topic ACLs/.test(mirrorMaker.log()),
+    'the ACL sync log line',
+    TIMEOUT_MS,
+  )
   t.strictSame(stackTraces(mirrorMaker.log()), [])
   await mirrorMaker.stop('SIGTERM')
 })

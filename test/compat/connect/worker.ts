@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
 
 const HOME = process.env.SAMSA_TEST_CONNECT ?? ''
-/** A start takes half of the processor time. */
+/** JVM flags that halve the CPU time of startup. */
 const QUICK_START = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xshare:auto']
 
 export type Properties = Readonly<Record<string, string | number | boolean>>
@@ -17,7 +17,7 @@ export interface Program {
   stop(signal: NodeJS.Signals): Promise<void>
 }
 
-/** Starts `mainClass` with a file of these properties; it is killed in the end if it still runs. */
+/** Starts `mainClass` with a properties file, and kills it on teardown. */
 export function startProgram(t: Teardown, mainClass: string, properties: Properties): Program {
   const directory = temporaryDirectory(t)
   const file = join(directory, 'program.properties')
@@ -41,7 +41,7 @@ export function startProgram(t: Teardown, mainClass: string, properties: Propert
   return { process: child, log: () => readFileSync(logFile, 'utf8'), stop }
 }
 
-/** The lines of a log that a stack trace has, and what was said right before them. */
+/** Returns a log's stack traces, each with its preceding line. */
 export function stackTraces(log: string): string[] {
   const lines = log.split('\n')
   return lines.filter((line, at) => /^\s+at /.test(line) || /^\s+at /.test(lines[at + 1] ?? ''))

@@ -1,21 +1,21 @@
 import type { JournalEntry } from '../../../src/observe/journal-entry.js'
 
-/** What a case calls its topics, groups and clients. */
+/** Derives a topic, group and client name from a test title. */
 export const nameOf = (title: string): string => title.replaceAll(/\W+/g, '-')
 
-/** A request that no fault has struck, and that brought what was asked for. */
-export const isGood = ({ faults, outcome, errors }: JournalEntry): boolean =>
+/** Returns whether a request succeeded without an injected fault. */
+export const isSuccessful = ({ faults, outcome, errors }: JournalEntry): boolean =>
   faults.length === 0 && outcome === 'answered' && errors.length === 0
 
-/** Runs jobs, so many at a time, in their order. @returns what becomes of each, by its name */
-export function pooled<T>(
+/** Runs jobs in order with limited concurrency, and returns their promises by name. */
+export function runConcurrently<T>(
   jobs: ReadonlyMap<string, () => Promise<T>>,
-  atATime: number,
+  concurrency: number,
 ): ReadonlyMap<string, Promise<T>> {
   let running = 0
   const waiting: (() => void)[] = []
   const run = async (job: () => Promise<T>): Promise<T> => {
-    if (running >= atATime) await new Promise<void>((resolve) => waiting.push(resolve))
+    if (running >= concurrency) await new Promise<void>((resolve) => waiting.push(resolve))
     else running++
     try {
       return await job()
@@ -26,7 +26,7 @@ export function pooled<T>(
     }
   }
   const results = [...jobs].map(([name, job]) => [name, run(job)] as const)
-  // They are awaited one after the other.
+  // Avoid an unhandled rejection: the result is awaited later.
   for (const [, result] of results) result.catch(() => {})
   return new Map(results)
 }

@@ -1,67 +1,67 @@
 import type { ApiName } from '../../../src/protocol/api-keys.js'
 import type { ErrorName } from '../../../src/protocol/errors.js'
 
-/** An error and how what the user does ends: null without an exception, else that one's class. */
+/** An injected error and the resulting exception class, or null if the client recovers. */
 type Outcome = readonly [ErrorName, string | null]
 
-/** What a fault comes to for the user of the Java client, who hears nothing of most. */
+/** The effect of a fault on an application that uses the Java client. */
 export interface Expected {
-  /** One that may pass, and comes once. */
-  readonly passing: Outcome
-  /** One that won't pass. */
-  readonly lasting: Outcome
+  /** A retriable error, injected once. */
+  readonly transient: Outcome
+  /** A fatal error, injected on every request. */
+  readonly permanent: Outcome
 }
 
 export const PRODUCER: Readonly<Partial<Record<ApiName, Expected>>> = {
   Produce: {
-    passing: ['NOT_LEADER_OR_FOLLOWER', null],
-    lasting: ['MESSAGE_TOO_LARGE', 'RecordTooLargeException'],
+    transient: ['NOT_LEADER_OR_FOLLOWER', null],
+    permanent: ['MESSAGE_TOO_LARGE', 'RecordTooLargeException'],
   },
   Metadata: {
-    passing: ['LEADER_NOT_AVAILABLE', null],
-    lasting: ['INVALID_TOPIC_EXCEPTION', 'InvalidTopicException'],
+    transient: ['LEADER_NOT_AVAILABLE', null],
+    permanent: ['INVALID_TOPIC_EXCEPTION', 'InvalidTopicException'],
   },
   FindCoordinator: {
-    passing: ['COORDINATOR_NOT_AVAILABLE', null],
-    lasting: ['TRANSACTIONAL_ID_AUTHORIZATION_FAILED', 'TransactionalIdAuthorizationException'],
+    transient: ['COORDINATOR_NOT_AVAILABLE', null],
+    permanent: ['TRANSACTIONAL_ID_AUTHORIZATION_FAILED', 'TransactionalIdAuthorizationException'],
   },
   InitProducerId: {
-    passing: ['CONCURRENT_TRANSACTIONS', null],
-    lasting: ['PRODUCER_FENCED', 'ProducerFencedException'],
+    transient: ['CONCURRENT_TRANSACTIONS', null],
+    permanent: ['PRODUCER_FENCED', 'ProducerFencedException'],
   },
   AddPartitionsToTxn: {
-    passing: ['CONCURRENT_TRANSACTIONS', null],
-    lasting: ['TOPIC_AUTHORIZATION_FAILED', 'TopicAuthorizationException'],
+    transient: ['CONCURRENT_TRANSACTIONS', null],
+    permanent: ['TOPIC_AUTHORIZATION_FAILED', 'TopicAuthorizationException'],
   },
   EndTxn: {
-    passing: ['CONCURRENT_TRANSACTIONS', null],
-    lasting: ['INVALID_TXN_STATE', 'InvalidTxnStateException'],
+    transient: ['CONCURRENT_TRANSACTIONS', null],
+    permanent: ['INVALID_TXN_STATE', 'InvalidTxnStateException'],
   },
 }
 
 export const CONSUMER: Readonly<Partial<Record<ApiName, Expected>>> = {
   Fetch: {
-    passing: ['NOT_LEADER_OR_FOLLOWER', null],
-    lasting: ['TOPIC_AUTHORIZATION_FAILED', 'TopicAuthorizationException'],
+    transient: ['NOT_LEADER_OR_FOLLOWER', null],
+    permanent: ['TOPIC_AUTHORIZATION_FAILED', 'TopicAuthorizationException'],
   },
   JoinGroup: {
-    passing: ['UNKNOWN_MEMBER_ID', null],
-    lasting: ['GROUP_AUTHORIZATION_FAILED', 'GroupAuthorizationException'],
+    transient: ['UNKNOWN_MEMBER_ID', null],
+    permanent: ['GROUP_AUTHORIZATION_FAILED', 'GroupAuthorizationException'],
   },
   SyncGroup: {
-    passing: ['REBALANCE_IN_PROGRESS', null],
-    lasting: ['GROUP_AUTHORIZATION_FAILED', 'GroupAuthorizationException'],
+    transient: ['REBALANCE_IN_PROGRESS', null],
+    permanent: ['GROUP_AUTHORIZATION_FAILED', 'GroupAuthorizationException'],
   },
   Heartbeat: {
-    passing: ['REBALANCE_IN_PROGRESS', null],
-    lasting: ['FENCED_INSTANCE_ID', 'FencedInstanceIdException'],
+    transient: ['REBALANCE_IN_PROGRESS', null],
+    permanent: ['FENCED_INSTANCE_ID', 'FencedInstanceIdException'],
   },
   OffsetCommit: {
-    passing: ['COORDINATOR_LOAD_IN_PROGRESS', null],
-    lasting: ['GROUP_AUTHORIZATION_FAILED', 'GroupAuthorizationException'],
+    transient: ['COORDINATOR_LOAD_IN_PROGRESS', null],
+    permanent: ['GROUP_AUTHORIZATION_FAILED', 'GroupAuthorizationException'],
   },
   OffsetFetch: {
-    passing: ['COORDINATOR_LOAD_IN_PROGRESS', null],
-    lasting: ['GROUP_AUTHORIZATION_FAILED', 'GroupAuthorizationException'],
+    transient: ['COORDINATOR_LOAD_IN_PROGRESS', null],
+    permanent: ['GROUP_AUTHORIZATION_FAILED', 'GroupAuthorizationException'],
   },
 }

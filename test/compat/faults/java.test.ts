@@ -10,22 +10,22 @@ import type { Fault, Faults } from '../../../src/runtime/faults/faults.js'
 import { compileJava, Scenarios } from '../../support/clients/java.js'
 import { producerOf } from '../../support/clients/kafkajs.js'
 import { until } from '../../support/until.js'
-import { isGood, nameOf, pooled } from './cases.js'
+import { isSuccessful, nameOf, runConcurrently } from './cases.js'
 import { CONSUMER, type Expected, PRODUCER } from './java-expected.js'
 
 const TRANSACT = 'transact_despite_faults'
 const CONSUME = 'consume_despite_faults'
 const TRANSACTED = ['init', 'begin', 'send', 'commit']
 const CONSUMED = ['read first', 'commit first', 'read last', 'commit last']
-/** Of Produce: before, clients add partitions to transactions themselves. */
+/** The last Produce version with which clients send AddPartitionsToTxn. */
 const BEFORE_KIP_890 = 11
 const DELAY_MS = 60
-/** Timers of Node.js may be early by one. */
+/** Node.js timers can fire 1 ms early. */
 const ROUNDING_MS = 2
 const THROTTLE_MS = 70
-const AT_A_TIME = 6
+const CONCURRENCY = 6
 const DEADLINE_MS = 90_000
-/** The client says what it hears and decodes. */
+/** Makes the client log decoded responses. */
 const LOGGING = [
   'org.slf4j.simpleLogger.logFile=System.out',
   'org.slf4j.simpleLogger.log.org.apache.kafka.clients.NetworkClient=debug',
@@ -34,14 +34,17 @@ const LOGGING = [
 const EXPECTED = { ...PRODUCER, ...CONSUMER } as Readonly<Record<ApiName, Expected>>
 const COMMON = Object.keys(EXPECTED) as ApiName[]
 
-/** The first JoinGroup is to get a member id (KIP-394), the first Metadata is about no topic. */
+/**
+ * Skips the first JoinGroup, which only gets a member id (KIP-394), and the first Metadata, which
+ * names no topic.
+ */
 const callOf = (api: ApiName): number => (api === 'JoinGroup' || api === 'Metadata' ? 2 : 1)
 
-/** Of an error of all that is fetched, the client says nothing: it goes on to ask. */
-const about = (api: ApiName, name: string): FaultOptions =>
+/** The client silently retries top-level Fetch errors, so target the topic. */
+const selectorFor = (api: ApiName, name: string): FaultOptions =>
   api === 'Fetch' ? { clientId: name, topic: name } : { clientId: name }
 
-interface Seen {
+interface ScenarioResult {
   readonly done: readonly string[]
   readonly failure: string | null
 }
@@ -51,70 +54,73 @@ interface Case {
   readonly expected: Expected
   readonly name: string
   readonly broker: RunningBroker
-  /** The requests that were struck. */
-  readonly struck: readonly JournalEntry[]
-  /** What the client has said meanwhile. */
+  /** Affected by the fault. */
+  readonly affected: readonly JournalEntry[]
+  /** The client's log lines. */
   readonly log: readonly string[]
-  readonly seen: Seen
+  readonly result: ScenarioResult
 }
 
 interface Kind {
-  /** For the client of that name, whose topic and group are called so, too. */
+  /** `name` is the client id, topic and group id. */
   readonly inject: (faults: Faults, api: ApiName, name: string) => Fault
-  /** Class of the exception in the end; null for none. */
+  /** The expected exception class, or null. */
   readonly failure: (expected: Expected) => string | null
   readonly check: (t: Test, each: Case) => void
   readonly isRetried?: boolean
-  /** Somebody who isn't ended by it would wait in vain. */
-  readonly isLasting?: boolean
+  /** Whether the fault must terminate the scenario. */
+  readonly isPermanent?: boolean
   readonly only?: ApiName
 }
 
-/** What the client has decoded of its responses. */
-function responses({ log, struck }: Case): string[] {
-  return struck.flatMap(({ correlationId }) =>
+/** Returns the log lines for the affected responses. */
+function responses({ log, affected }: Case): string[] {
+  return affected.flatMap(({ correlationId }) =>
     log.filter(
       (line) => line.includes('Received ') && line.includes(`correlationId=${correlationId},`),
     ),
   )
 }
 
-const hears = (t: Test, each: Case, text: string): void => {
-  const heard = responses(each)
+const assertReceived = (t: Test, each: Case, text: string): void => {
+  const received = responses(each)
   t.ok(
-    heard.some((line) => line.includes(text)),
-    `${text}, of ${heard.join(' / ')}`,
+    received.some((line) => line.includes(text)),
+    `${text}, of ${received.join(' / ')}`,
   )
 }
 
-const isCutOff = (t: Test, { struck, log }: Case): void => {
+const assertDisconnected = (t: Test, { affected, log }: Case): void => {
   t.strictSame(
-    struck.map(({ outcome }) => outcome),
+    affected.map(({ outcome }) => outcome),
     ['disconnected'],
   )
   t.ok(log.some((line) => / Node -?\d+ disconnected/.test(line)))
 }
 
 const KINDS: Readonly<Record<string, Kind>> = {
-  'an error that passes': {
+  'a transient error': {
     inject: (faults, api, name) =>
-      faults.error(api, EXPECTED[api].passing[0], about(api, name)).onCall(callOf(api)),
-    failure: ({ passing }) => passing[1],
-    check: (t, each) => hears(t, each, `rrorCode=${ErrorCode[each.expected.passing[0]]}`),
+      faults.error(api, EXPECTED[api].transient[0], selectorFor(api, name)).onCall(callOf(api)),
+    failure: ({ transient }) => transient[1],
+    check: (t, each) =>
+      assertReceived(t, each, `rrorCode=${ErrorCode[each.expected.transient[0]]}`),
     isRetried: true,
   },
-  'an error that lasts': {
-    inject: (faults, api, name) => faults.error(api, EXPECTED[api].lasting[0], about(api, name)),
-    failure: ({ lasting }) => lasting[1],
-    isLasting: true,
-    check: (t, each) => hears(t, each, `rrorCode=${ErrorCode[each.expected.lasting[0]]}`),
+  'a permanent error': {
+    inject: (faults, api, name) =>
+      faults.error(api, EXPECTED[api].permanent[0], selectorFor(api, name)),
+    failure: ({ permanent }) => permanent[1],
+    isPermanent: true,
+    check: (t, each) =>
+      assertReceived(t, each, `rrorCode=${ErrorCode[each.expected.permanent[0]]}`),
   },
   'a delay': {
     inject: (faults, api, name) =>
       faults.delay(api, DELAY_MS, { clientId: name }).onCall(callOf(api)),
     failure: () => null,
     check: (t, each) => {
-      const durations = each.struck.map(({ durationMs = 0 }) => durationMs)
+      const durations = each.affected.map(({ durationMs = 0 }) => durationMs)
       t.ok(
         durations.some((ms) => ms >= DELAY_MS - ROUNDING_MS),
         durations.join(),
@@ -126,17 +132,17 @@ const KINDS: Readonly<Record<string, Kind>> = {
     inject: (faults, api, name) =>
       faults.disconnect(api, 'before', { clientId: name }).onCall(callOf(api)),
     failure: () => null,
-    check: isCutOff,
+    check: assertDisconnected,
     isRetried: true,
   },
   'a connection closed after': {
     inject: (faults, api, name) =>
       faults.disconnect(api, 'after', { clientId: name }).onCall(callOf(api)),
     failure: () => null,
-    check: isCutOff,
+    check: assertDisconnected,
     isRetried: true,
   },
-  'no answer': {
+  'no response': {
     inject: (faults, api, name) => faults.drop(api, { clientId: name }).onCall(callOf(api)),
     failure: () => null,
     check: (t, each) => {
@@ -149,13 +155,13 @@ const KINDS: Readonly<Record<string, Kind>> = {
     inject: (faults, api, name) =>
       faults.throttle(api, THROTTLE_MS, { clientId: name }).onCall(callOf(api)),
     failure: () => null,
-    check: (t, each) => hears(t, each, `throttleTimeMs=${THROTTLE_MS}`),
+    check: (t, each) => assertReceived(t, each, `throttleTimeMs=${THROTTLE_MS}`),
   },
   'a wrong CRC': {
     inject: (faults, _, name) => faults.corrupt(undefined, { clientId: name }).once(),
     failure: () => 'KafkaException',
     check: (t, each) => t.equal(responses(each).length, 1),
-    isLasting: true,
+    isPermanent: true,
     only: 'Fetch',
   },
 }
@@ -187,20 +193,20 @@ await writer.connect()
 t.teardown(() => writer.disconnect())
 const java = new Scenarios(t, await compileJava(t), broker.bootstrapServers, LOGGING)
 
-async function see(api: ApiName, name: string, kind: Kind): Promise<Case> {
+async function runCase(api: ApiName, name: string, kind: Kind): Promise<Case> {
   const on = api === 'AddPartitionsToTxn' ? before890 : broker
   const { journal, faults } = on
   const isConsumer = api in CONSUMER
   const fault = kind.inject(faults, api, name)
   const requests = (after = 0) => journal.entries({ api, clientId: name, after })
-  const struck = () => requests().filter((each) => each.faults.length > 0)
+  const affected = () => requests().filter((each) => each.faults.length > 0)
   const isDone = (): boolean => {
-    const [first] = struck()
-    if (first === undefined || kind.isLasting) return false
-    return !kind.isRetried || requests(first.number).some(isGood)
+    const [first] = affected()
+    if (first === undefined || kind.isPermanent) return false
+    return !kind.isRetried || requests(first.number).some(isSuccessful)
   }
   let hasEnded = false
-  const ended = java.seenIn(scenarioOf(api), name, on.bootstrapServers).finally(() => {
+  const ended = java.run(scenarioOf(api), name, on.bootstrapServers).finally(() => {
     hasEnded = true
   })
   ended.catch(() => {})
@@ -208,27 +214,31 @@ async function see(api: ApiName, name: string, kind: Kind): Promise<Case> {
     await until(() => hasEnded || isDone(), `${name}`, DEADLINE_MS)
     if (!hasEnded) await writer.send({ topic: name, messages: [{ value: 'last' }] })
   }
-  const seen = (await ended) as Seen
+  const result = (await ended) as ScenarioResult
   await fault.waitForHits()
   await fault.stop()
   const log = java.otherLines.filter((line) => line.includes(`clientId=${name}`))
-  return { api, expected: EXPECTED[api], name, broker: on, struck: struck(), log, seen }
+  return { api, expected: EXPECTED[api], name, broker: on, affected: affected(), log, result }
 }
 
-/** What users see of a broker that has less; @returns what it was asked for, too. */
-async function seeCapped(name: string, scenario: string, cap: (faults: Faults) => void) {
+/** Runs a scenario with capped API versions. Returns its result and requests. */
+async function runWithCappedVersions(
+  name: string,
+  scenario: string,
+  cap: (faults: Faults) => void,
+) {
   const records = [{ value: 'first' }, { value: 'last' }]
   const seed = { topics: { [name]: scenario === CONSUME ? { records } : null } }
   await using capped = await startBroker({ seed })
   cap(capped.faults)
-  const seen = (await java.seenIn(scenario, name, capped.bootstrapServers)) as Seen
-  return { seen, asked: capped.journal.entries({ clientId: name }) }
+  const result = (await java.run(scenario, name, capped.bootstrapServers)) as ScenarioResult
+  return { result, requests: capped.journal.entries({ clientId: name }) }
 }
 
-/** The last version of each API that an older broker is to have. */
+/** Returns the maximum version that simulates an older broker. */
 const capOf = (api: ApiName): number => {
   if (api === 'Produce') return BEFORE_KIP_890
-  // The client never asks for more of it.
+  // Stay below the highest version that the client uses.
   if (api === 'AddPartitionsToTxn') return 2
   return apis.get(ApiKey[api])!.request.advertised.max - 1
 }
@@ -236,39 +246,39 @@ const capOf = (api: ApiName): number => {
 const scenarioOf = (api: ApiName): string => (api in CONSUMER ? CONSUME : TRANSACT)
 
 const older = (name: string, scenario: string) =>
-  seeCapped(name, scenario, (faults) => {
+  runWithCappedVersions(name, scenario, (faults) => {
     for (const api of COMMON) faults.capVersions(api, capOf(api))
   })
 
-/** Without Fetch, a consumer asks for nothing, and never ends. */
-const INDISPENSABLE = COMMON.filter((api) => api !== 'Fetch')
+/** Excludes Fetch: without it, a consumer waits forever. */
+const REQUIRED_APIS = COMMON.filter((api) => api !== 'Fetch')
 
 const without = (api: ApiName) =>
-  seeCapped(`no-${api}`, scenarioOf(api), (faults) => {
+  runWithCappedVersions(`no-${api}`, scenarioOf(api), (faults) => {
     if (api === 'AddPartitionsToTxn') faults.capVersions('Produce', BEFORE_KIP_890)
     faults.capVersions(api, -1)
   })
 
-const cases = pooled(
-  new Map(CASES.map(({ title, name, api, kind }) => [title, () => see(api, name, kind)])),
-  AT_A_TIME,
+const cases = runConcurrently(
+  new Map(CASES.map(({ title, name, api, kind }) => [title, () => runCase(api, name, kind)])),
+  CONCURRENCY,
 )
-const cappedCases = pooled(
+const cappedCases = runConcurrently(
   new Map([
     ['older producer', () => older('older-producer', TRANSACT)],
     ['older consumer', () => older('older-consumer', CONSUME)],
-    ...INDISPENSABLE.map((api) => [api, () => without(api)] as const),
+    ...REQUIRED_APIS.map((api) => [api, () => without(api)] as const),
   ]),
   2,
 )
 for (const { title, kind } of CASES) {
   t.test(title, async (t) => {
     const each = await cases.get(title)!
-    const { api, name, broker, seen } = each
-    t.equal(seen.failure, kind.failure(each.expected))
+    const { api, name, broker, result } = each
+    t.equal(result.failure, kind.failure(each.expected))
     kind.check(t, each)
-    if (seen.failure !== null) return
-    t.strictSame(seen.done, api in CONSUMER ? CONSUMED : TRANSACTED)
+    if (result.failure !== null) return
+    t.strictSame(result.done, api in CONSUMER ? CONSUMED : TRANSACTED)
     if (api in PRODUCER) t.equal((await broker.waitForMessages(name, 1)).length, 1, 'once')
   })
 }
@@ -278,23 +288,23 @@ t.test('clients work when every API is capped at an older version', async (t) =>
     await cappedCases.get('older producer')!,
     await cappedCases.get('older consumer')!,
   ]
-  t.strictSame([producer.seen.failure, consumer.seen.failure], [null, null])
-  const asked = [...producer.asked, ...consumer.asked]
+  t.strictSame([producer.result.failure, consumer.result.failure], [null, null])
+  const sent = [...producer.requests, ...consumer.requests]
   for (const each of COMMON) {
-    const versions = asked.filter(({ api }) => api === each).map(({ version }) => version)
+    const versions = sent.filter(({ api }) => api === each).map(({ version }) => version)
     t.strictSame([...new Set(versions)], [capOf(each)], each)
   }
 })
 
-for (const api of INDISPENSABLE) {
+for (const api of REQUIRED_APIS) {
   t.test(`${api} is unsupported`, async (t) => {
-    const { seen, asked } = await cappedCases.get(api)!
-    // Who doesn't get to send heartbeats tries again, and has read everything before that matters.
-    t.equal(seen.failure, api === 'Heartbeat' ? null : 'UnsupportedVersionException')
+    const { result, requests: sent } = await cappedCases.get(api)!
+    // The client retries heartbeats, and finishes before its session expires.
+    t.equal(result.failure, api === 'Heartbeat' ? null : 'UnsupportedVersionException')
     t.strictSame(
-      asked.filter((each) => each.api === api),
+      sent.filter((each) => each.api === api),
       [],
-      'nobody asks for it',
+      'the client never sends the request',
     )
   })
 }

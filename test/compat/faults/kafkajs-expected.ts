@@ -6,68 +6,68 @@ const TIMED_OUT = 'KafkaJSRequestTimeoutError'
 const NO_COORDINATOR = 'KafkaJSGroupCoordinatorNotFound'
 const NO_BROKER = 'KafkaJSNoBrokerAvailableError'
 
-/** What a fault comes to for the user of kafkajs. */
-export type End =
-  /** Nothing, but time. */
-  | 'goes on'
+/** The effect of a fault on the application. */
+export type Outcome =
+  /** The application only sees a delay. */
+  | 'recovers'
   /** A consumer crashes, and is started again by kafkajs. */
   | `restarts after ${string}`
-  /** They are told. */
+  /** The application gets an error. */
   | `fails: ${string}`
 
 export interface Expected {
-  /** Last version that kafkajs has. */
+  /** The highest version that kafkajs supports. */
   readonly version: number
-  /** One that may pass, and comes once. */
-  readonly passing: readonly [ErrorName, End | readonly [End, End]]
-  /** One that won't pass, and comes each time. */
-  readonly lasting: readonly [ErrorName, End]
-  /** Several where it depends on what kafkajs is at when it hears of it. */
-  readonly disconnected: End | readonly [End, End]
-  readonly dropped: End
+  /** A retriable error, injected once. */
+  readonly transient: readonly [ErrorName, Outcome | readonly [Outcome, Outcome]]
+  /** A fatal error, injected on every request. */
+  readonly permanent: readonly [ErrorName, Outcome]
+  /** Two outcomes are listed if the result depends on timing. */
+  readonly disconnected: Outcome | readonly [Outcome, Outcome]
+  readonly dropped: Outcome
 }
 
 export const PRODUCER: Readonly<Partial<Record<ApiName, Expected>>> = {
   Produce: {
     version: 7,
-    passing: ['NOT_LEADER_OR_FOLLOWER', 'goes on'],
-    lasting: ['MESSAGE_TOO_LARGE', 'fails: MESSAGE_TOO_LARGE'],
-    disconnected: 'goes on',
-    dropped: 'goes on',
+    transient: ['NOT_LEADER_OR_FOLLOWER', 'recovers'],
+    permanent: ['MESSAGE_TOO_LARGE', 'fails: MESSAGE_TOO_LARGE'],
+    disconnected: 'recovers',
+    dropped: 'recovers',
   },
   Metadata: {
     version: 6,
-    passing: ['LEADER_NOT_AVAILABLE', 'goes on'],
-    lasting: ['INVALID_TOPIC_EXCEPTION', 'fails: INVALID_TOPIC_EXCEPTION'],
+    transient: ['LEADER_NOT_AVAILABLE', 'recovers'],
+    permanent: ['INVALID_TOPIC_EXCEPTION', 'fails: INVALID_TOPIC_EXCEPTION'],
     disconnected: `fails: ${CLOSED}`,
     dropped: `fails: ${TIMED_OUT}`,
   },
   FindCoordinator: {
     version: 2,
-    passing: ['COORDINATOR_NOT_AVAILABLE', 'goes on'],
-    lasting: ['TRANSACTIONAL_ID_AUTHORIZATION_FAILED', `fails: ${NO_COORDINATOR}`],
+    transient: ['COORDINATOR_NOT_AVAILABLE', 'recovers'],
+    permanent: ['TRANSACTIONAL_ID_AUTHORIZATION_FAILED', `fails: ${NO_COORDINATOR}`],
     disconnected: `fails: ${NO_COORDINATOR}`,
     dropped: `fails: ${NO_COORDINATOR}`,
   },
   InitProducerId: {
     version: 1,
-    passing: ['CONCURRENT_TRANSACTIONS', 'goes on'],
-    lasting: ['INVALID_TRANSACTION_TIMEOUT', 'fails: INVALID_TRANSACTION_TIMEOUT'],
+    transient: ['CONCURRENT_TRANSACTIONS', 'recovers'],
+    permanent: ['INVALID_TRANSACTION_TIMEOUT', 'fails: INVALID_TRANSACTION_TIMEOUT'],
     disconnected: `fails: ${CLOSED}`,
     dropped: `fails: ${TIMED_OUT}`,
   },
   AddPartitionsToTxn: {
     version: 1,
-    passing: ['CONCURRENT_TRANSACTIONS', 'goes on'],
-    lasting: ['INVALID_PRODUCER_EPOCH', 'fails: INVALID_PRODUCER_EPOCH'],
-    disconnected: 'goes on',
-    dropped: 'goes on',
+    transient: ['CONCURRENT_TRANSACTIONS', 'recovers'],
+    permanent: ['INVALID_PRODUCER_EPOCH', 'fails: INVALID_PRODUCER_EPOCH'],
+    disconnected: 'recovers',
+    dropped: 'recovers',
   },
-  // kafkajs leaves it to its user to ask again.
+  // kafkajs leaves retries to the application.
   EndTxn: {
     version: 1,
-    passing: ['CONCURRENT_TRANSACTIONS', 'fails: CONCURRENT_TRANSACTIONS'],
-    lasting: ['INVALID_TXN_STATE', 'fails: INVALID_TXN_STATE'],
+    transient: ['CONCURRENT_TRANSACTIONS', 'fails: CONCURRENT_TRANSACTIONS'],
+    permanent: ['INVALID_TXN_STATE', 'fails: INVALID_TXN_STATE'],
     disconnected: `fails: ${CLOSED}`,
     dropped: `fails: ${TIMED_OUT}`,
   },
@@ -76,45 +76,45 @@ export const PRODUCER: Readonly<Partial<Record<ApiName, Expected>>> = {
 export const CONSUMER: Readonly<Partial<Record<ApiName, Expected>>> = {
   Fetch: {
     version: 11,
-    passing: ['NOT_LEADER_OR_FOLLOWER', 'goes on'],
-    lasting: ['TOPIC_AUTHORIZATION_FAILED', 'fails: TOPIC_AUTHORIZATION_FAILED'],
-    disconnected: [`restarts after ${NO_BROKER}`, 'goes on'],
-    dropped: 'goes on',
+    transient: ['NOT_LEADER_OR_FOLLOWER', 'recovers'],
+    permanent: ['TOPIC_AUTHORIZATION_FAILED', 'fails: TOPIC_AUTHORIZATION_FAILED'],
+    disconnected: [`restarts after ${NO_BROKER}`, 'recovers'],
+    dropped: 'recovers',
   },
   JoinGroup: {
     version: 5,
-    passing: ['UNKNOWN_MEMBER_ID', 'goes on'],
-    lasting: ['GROUP_AUTHORIZATION_FAILED', 'fails: GROUP_AUTHORIZATION_FAILED'],
+    transient: ['UNKNOWN_MEMBER_ID', 'recovers'],
+    permanent: ['GROUP_AUTHORIZATION_FAILED', 'fails: GROUP_AUTHORIZATION_FAILED'],
     disconnected: `restarts after ${CLOSED}`,
     dropped: `restarts after ${TIMED_OUT}`,
   },
   SyncGroup: {
     version: 3,
-    passing: ['REBALANCE_IN_PROGRESS', 'goes on'],
-    lasting: ['GROUP_AUTHORIZATION_FAILED', 'fails: GROUP_AUTHORIZATION_FAILED'],
+    transient: ['REBALANCE_IN_PROGRESS', 'recovers'],
+    permanent: ['GROUP_AUTHORIZATION_FAILED', 'fails: GROUP_AUTHORIZATION_FAILED'],
     disconnected: `restarts after ${CLOSED}`,
     dropped: `restarts after ${TIMED_OUT}`,
   },
   Heartbeat: {
     version: 3,
     // It may commit for the generation that it is just leaving.
-    passing: ['REBALANCE_IN_PROGRESS', ['goes on', 'fails: ILLEGAL_GENERATION']],
-    lasting: ['GROUP_AUTHORIZATION_FAILED', 'fails: GROUP_AUTHORIZATION_FAILED'],
-    disconnected: 'goes on',
-    dropped: 'goes on',
+    transient: ['REBALANCE_IN_PROGRESS', ['recovers', 'fails: ILLEGAL_GENERATION']],
+    permanent: ['GROUP_AUTHORIZATION_FAILED', 'fails: GROUP_AUTHORIZATION_FAILED'],
+    disconnected: 'recovers',
+    dropped: 'recovers',
   },
   OffsetCommit: {
     version: 5,
-    passing: ['COORDINATOR_LOAD_IN_PROGRESS', 'goes on'],
-    lasting: ['GROUP_AUTHORIZATION_FAILED', 'fails: GROUP_AUTHORIZATION_FAILED'],
-    disconnected: 'goes on',
-    dropped: 'goes on',
+    transient: ['COORDINATOR_LOAD_IN_PROGRESS', 'recovers'],
+    permanent: ['GROUP_AUTHORIZATION_FAILED', 'fails: GROUP_AUTHORIZATION_FAILED'],
+    disconnected: 'recovers',
+    dropped: 'recovers',
   },
   OffsetFetch: {
     version: 4,
-    passing: ['COORDINATOR_LOAD_IN_PROGRESS', 'goes on'],
-    lasting: ['GROUP_AUTHORIZATION_FAILED', 'fails: GROUP_AUTHORIZATION_FAILED'],
-    disconnected: 'goes on',
-    dropped: 'goes on',
+    transient: ['COORDINATOR_LOAD_IN_PROGRESS', 'recovers'],
+    permanent: ['GROUP_AUTHORIZATION_FAILED', 'fails: GROUP_AUTHORIZATION_FAILED'],
+    disconnected: 'recovers',
+    dropped: 'recovers',
   },
 }

@@ -10,16 +10,16 @@ import type { RunningBroker } from '../../../src/index.js'
 import { producerOf } from '../../support/clients/kafkajs.js'
 import { until } from '../../support/until.js'
 
-/** A request of kafkajs and what has become of it, as its instrumentation events tell. */
+/** A kafkajs instrumentation event for a request. */
 export interface RequestEvent {
   readonly apiKey: number
   readonly correlationId: number
-  /** Milliseconds from sending to the answer. */
+  /** Round-trip time in ms. */
   readonly duration: number
 }
 
-/** A response as kafkajs has decoded it, or the error that it found in there. */
-export interface HeardResponse {
+/** A response or error as decoded by kafkajs. */
+export interface DecodedResponse {
   readonly apiKey: number
   readonly error?: string
   readonly data?: Readonly<Record<string, unknown>>
@@ -30,23 +30,23 @@ interface NetworkEvent {
 }
 
 export const INPUT = 'input'
-const CUT_OFF = 'Kafka server has closed connection'
+const DISCONNECT_MESSAGE = 'Kafka server has closed connection'
 const RESPONSE = /^Response \w+\(key: (\d+),/
 
-/** Kafka's name of an error (as kafkajs has it), or kafkajs's own for one of its own. */
-export function whatIs(error: unknown): string {
+/** Returns the Kafka error name, or else the kafkajs error class. */
+export function errorName(error: unknown): string {
   const { type, name, cause } = error as Error & { readonly type?: string }
-  return type ?? (cause === undefined ? name : whatIs(cause))
+  return type ?? (cause === undefined ? name : errorName(cause))
 }
 
-/** Somebody who uses kafkajs under a name of their own, and all that kafkajs hears and says. */
+/** A kafkajs client that records its requests, responses and failures. */
 export class KafkajsUser {
-  readonly responses: HeardResponse[] = []
+  readonly responses: DecodedResponse[] = []
   readonly requests: RequestEvent[] = []
   readonly timeouts: RequestEvent[] = []
   /** How often the broker has closed a connection. */
-  cutOffs = 0
-  /** What a consumer has crashed with; kafkajs starts it again after most. */
+  disconnects = 0
+  /** Errors that crashed the consumer. kafkajs restarts it after most. */
   readonly crashes: string[] = []
   readonly #kafka: Kafka
 
@@ -58,12 +58,12 @@ export class KafkajsUser {
     this.#kafka = new Kafka({
       ...broker.clients.kafkajs(name),
       logLevel: logLevel.DEBUG,
-      logCreator: () => (entry) => this.#heard(entry),
+      logCreator: () => (entry) => this.#onLog(entry),
       ...(requestTimeout === undefined ? {} : { requestTimeout }),
     })
   }
 
-  /** Writes a message in a transaction, to a topic of their name. */
+  /** Produces one message in a transaction, to the topic named after the client. */
   async transact(): Promise<void> {
     const producer = producerOf(this.#kafka, {
       transactionalId: this.name,
@@ -81,12 +81,7 @@ export class KafkajsUser {
     }
   }
 
-  /**
-   * Reads what is in {@link INPUT} as a group, and commits it.
-   *
-   * @param isDone whether it has read for long enough
-   * @returns the offsets of the messages
-   */
+  /** Consumes {@link INPUT} in a group and commits until `isDone`. Returns the consumed offsets. */
   async consume(isDone: () => boolean): Promise<readonly string[]> {
     const consumer = this.#kafka.consumer({
       groupId: this.name,
@@ -97,7 +92,7 @@ export class KafkajsUser {
     this.#listen(consumer)
     let end: string | undefined
     consumer.on(consumer.events.CRASH, ({ payload }: ConsumerCrashEvent) => {
-      const what = whatIs(payload.error)
+      const what = errorName(payload.error)
       this.crashes.push(what)
       if (!payload.restart) end = what
     })
@@ -111,8 +106,8 @@ export class KafkajsUser {
       try {
         await consumer.commitOffsets([{ topic: INPUT, partition: 0, offset: next }])
       } catch (error) {
-        // It is about to join anew, and commits after that.
-        if (whatIs(error) !== 'REBALANCE_IN_PROGRESS') throw error
+        // Retry the commit after the rebalance.
+        if (errorName(error) !== 'REBALANCE_IN_PROGRESS') throw error
       }
       return false
     }
@@ -125,7 +120,7 @@ export class KafkajsUser {
       await consumer.run({ eachMessage, autoCommit: false })
       await until(
         async () => end !== undefined || ((await hasCommitted()) && isDone()),
-        `what ${this.name} reads`,
+        `${this.name} to consume and commit`,
       )
       if (end !== undefined) throw Object.assign(new Error(end), { type: end })
       return offsets
@@ -141,9 +136,9 @@ export class KafkajsUser {
     on(REQUEST_TIMEOUT, ({ payload }) => this.timeouts.push(payload))
   }
 
-  #heard({ log }: LogEntry): void {
+  #onLog({ log }: LogEntry): void {
     const { message, error, data } = log
-    if (message === CUT_OFF) this.cutOffs++
+    if (message === DISCONNECT_MESSAGE) this.disconnects++
     const apiKey = RESPONSE.exec(message)?.[1]
     if (apiKey !== undefined) this.responses.push({ apiKey: Number(apiKey), error, data })
   }

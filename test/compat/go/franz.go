@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-func within() (context.Context, context.CancelFunc) {
+func timeoutContext() (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.Background(), timeout)
 }
 
@@ -21,10 +21,9 @@ func franzClient(bootstrap string, options ...kgo.Opt) *kgo.Client {
 	return must(kgo.NewClient(append(options, kgo.SeedBrokers(bootstrap))...))
 }
 
-// An admin client, and a new topic.
 func franzTopic(bootstrap, topic string, partitions int32) *kadm.Client {
 	admin := kadm.NewClient(franzClient(bootstrap))
-	ctx, done := within()
+	ctx, done := timeoutContext()
 	defer done()
 	must(admin.CreateTopic(ctx, partitions, 1, nil, topic))
 	return admin
@@ -33,16 +32,16 @@ func franzTopic(bootstrap, topic string, partitions int32) *kadm.Client {
 func franzWrite(bootstrap string, records []*kgo.Record, options ...kgo.Opt) []*kgo.Record {
 	client := franzClient(bootstrap, options...)
 	defer client.Close()
-	ctx, done := within()
+	ctx, done := timeoutContext()
 	defer done()
 	results := client.ProduceSync(ctx, records...)
 	check(results.FirstErr())
 	return records
 }
 
-// Reads until there are as many records.
+// Consumes until `count` records have arrived.
 func franzRead(client *kgo.Client, count int) []*kgo.Record {
-	ctx, done := within()
+	ctx, done := timeoutContext()
 	defer done()
 	var records []*kgo.Record
 	for len(records) < count {
@@ -92,7 +91,7 @@ func franzError(err error) any {
 func franzCodecs(bootstrap, topic string) any {
 	admin := franzTopic(bootstrap, topic, 3)
 	defer admin.Close()
-	var wanted []string
+	var expected []string
 	for name, codec := range map[string]kgo.CompressionCodec{
 		"none":   kgo.NoCompression(),
 		"gzip":   kgo.GzipCompression(),
@@ -105,11 +104,11 @@ func franzCodecs(bootstrap, topic string) any {
 			values = append(values, name+" "+text)
 		}
 		franzWrite(bootstrap, franzRecords(topic, values), kgo.ProducerBatchCompression(codec))
-		wanted = append(wanted, values...)
+		expected = append(expected, values...)
 	}
 	consumer := franzConsumer(bootstrap, topic, kgo.NewOffset().AtStart(), 0, 1, 2)
 	defer consumer.Close()
-	return seen{"same": same(wanted, franzValues(franzRead(consumer, len(wanted))))}
+	return report{"same": same(expected, franzValues(franzRead(consumer, len(expected))))}
 }
 
 func franzHeaders(bootstrap, topic string) any {
@@ -127,7 +126,7 @@ func franzHeaders(bootstrap, topic string) any {
 	for _, header := range record.Headers {
 		headers = append(headers, []any{header.Key, string(header.Value)})
 	}
-	return seen{
+	return report{
 		"written":   []int64{int64(written[0].Partition), written[0].Offset},
 		"key":       fmt.Sprintf("%x", record.Key),
 		"no_value":  record.Value == nil,
@@ -137,7 +136,7 @@ func franzHeaders(bootstrap, topic string) any {
 	}
 }
 
-// Two members share a topic; when one has gone the other reads on from what is committed.
+// Two members share a topic. When one leaves, the other resumes from the committed offsets.
 func franzGroup(bootstrap, topic string) any {
 	admin := franzTopic(bootstrap, topic, 4)
 	defer admin.Close()
@@ -146,7 +145,7 @@ func franzGroup(bootstrap, topic string) any {
 		return franzClient(bootstrap, kgo.ConsumerGroup(group), kgo.ConsumeTopics(topic), kgo.DisableAutoCommit(),
 			kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.HeartbeatInterval(100*time.Millisecond))
 	}
-	ctx, done := within()
+	ctx, done := timeoutContext()
 	defer done()
 	first, second := member(), member()
 	var described kadm.DescribedGroup
@@ -181,7 +180,7 @@ func franzGroup(bootstrap, topic string) any {
 	lag := must(admin.Lag(ctx, group))[group].Lag.Total()
 	first.Close()
 	left := must(admin.DescribeGroups(ctx, group))[group]
-	return seen{
+	return report{
 		"protocol": described.Protocol,
 		"read":     len(read),
 		"rest":     sorted(franzValues(rest)),
@@ -213,7 +212,7 @@ func franzSpread(topic string, from, to int) []*kgo.Record {
 func franzOffsets(bootstrap, topic string) any {
 	admin := franzTopic(bootstrap, topic, 1)
 	defer admin.Close()
-	ctx, done := within()
+	ctx, done := timeoutContext()
 	defer done()
 	var records []*kgo.Record
 	for i := range 10 {
@@ -239,7 +238,7 @@ func franzOffsets(bootstrap, topic string) any {
 	last := franzRead(ending, 1)[0].Offset
 	ending.Close()
 	deleted := must(admin.DeleteOffsets(ctx, group, kadm.TopicsSet{topic: {0: {}}}))
-	return seen{
+	return report{
 		"before":     len(before),
 		"committed":  []any{fetched.At, fetched.Metadata, fetched.LeaderEpoch},
 		"watermarks": []int64{start.Offset, end.Offset},
@@ -255,7 +254,7 @@ func franzOffsets(bootstrap, topic string) any {
 func franzAdmin(bootstrap, topic string) any {
 	admin := franzTopic(bootstrap, topic, 2)
 	defer admin.Close()
-	ctx, done := within()
+	ctx, done := timeoutContext()
 	defer done()
 	_, again := admin.CreateTopic(ctx, 1, 1, nil, topic)
 	_, replicated := admin.CreateTopic(ctx, 1, 7, nil, topic+"-7")
@@ -283,7 +282,7 @@ func franzAdmin(bootstrap, topic string) any {
 	gone := must(admin.DeleteTopics(ctx, topic))[topic].Err
 	goneAgain := must(admin.DeleteTopics(ctx, topic))[topic].Err
 	sort.Slice(listed, func(i, j int) bool { return listed[i] < listed[j] })
-	return seen{
+	return report{
 		"again":       franzError(again),
 		"replicated":  franzError(replicated),
 		"illegal":     franzError(illegal),
@@ -305,7 +304,7 @@ func franzAdmin(bootstrap, topic string) any {
 func franzErrors(bootstrap, topic string) any {
 	admin := franzTopic(bootstrap, topic, 1)
 	defer admin.Close()
-	ctx, done := within()
+	ctx, done := timeoutContext()
 	defer done()
 	limit := "1000"
 	must(admin.AlterTopicConfigs(ctx, []kadm.AlterConfig{{Name: "max.message.bytes", Value: &limit}}, topic))
@@ -317,7 +316,7 @@ func franzErrors(bootstrap, topic string) any {
 	reader := franzClient(bootstrap, kgo.ConsumeResetOffset(kgo.NoResetOffset()),
 		kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{topic: {0: kgo.NewOffset().At(100)}}))
 	defer reader.Close()
-	return seen{
+	return report{
 		"large":        franzError(large),
 		"unknown":      franzError(unknown),
 		"after":        []any{franzError(after.FirstErr()), after[0].Record.Offset},

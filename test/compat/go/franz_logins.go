@@ -37,7 +37,7 @@ func franzLogin(login login) (string, error) {
 	}
 	client := must(kgo.NewClient(options...))
 	defer client.Close()
-	ctx, done := login.within()
+	ctx, done := login.timeoutContext()
 	defer done()
 	if login.Group == "" {
 		record := &kgo.Record{Topic: login.Topic, Value: []byte("franz-go")}

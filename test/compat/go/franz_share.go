@@ -12,11 +12,11 @@ func franzShareMember(bootstrap, topic string) *kgo.Client {
 	return franzClient(bootstrap, kgo.ShareGroup(topic), kgo.ConsumeTopics(topic))
 }
 
-// Groups begin with what comes after them unless they are told something else.
-func beginWithFirst(bootstrap, group string) {
+// Share groups start at the latest offset by default.
+func resetToEarliest(bootstrap, group string) {
 	client := franzClient(bootstrap)
 	defer client.Close()
-	ctx, done := within()
+	ctx, done := timeoutContext()
 	defer done()
 	value := "earliest"
 	config := kmsg.NewIncrementalAlterConfigsRequestResourceConfig()
@@ -26,11 +26,11 @@ func beginWithFirst(bootstrap, group string) {
 	resource.Configs = append(resource.Configs, config)
 	request := kmsg.NewPtrIncrementalAlterConfigsRequest()
 	request.Resources = append(request.Resources, resource)
-	answer := must(request.RequestWith(ctx, client))
-	check(kerr.ErrorForCode(answer.Resources[0].ErrorCode))
+	response := must(request.RequestWith(ctx, client))
+	check(kerr.ErrorForCode(response.Resources[0].ErrorCode))
 }
 
-// For each record its value, and which delivery it is.
+// Formats each record as its value and delivery count: `0 x1`.
 func deliveries(records []*kgo.Record) []string {
 	var deliveries []string
 	for _, record := range records {
@@ -39,11 +39,11 @@ func deliveries(records []*kgo.Record) []string {
 	return deliveries
 }
 
-// A member of a share group says of each record what has become of it, and another one gets the rest.
+// One member acknowledges records explicitly, and another receives the released record.
 func franzShareGroup(bootstrap, topic string) any {
 	admin := franzTopic(bootstrap, topic, 1)
 	defer admin.Close()
-	beginWithFirst(bootstrap, topic)
+	resetToEarliest(bootstrap, topic)
 	var records []*kgo.Record
 	for i := range 4 {
 		records = append(records, &kgo.Record{Topic: topic, Value: fmt.Append(nil, i)})
@@ -62,7 +62,7 @@ func franzShareGroup(bootstrap, topic string) any {
 
 	other := franzShareMember(bootstrap, topic)
 	defer other.Close()
-	return seen{
+	return report{
 		"first": deliveries(first),
 		"again": deliveries(again),
 		"other": deliveries(franzRead(other, 1)),

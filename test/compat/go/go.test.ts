@@ -5,7 +5,7 @@ import { unique } from '../../support/clients/kafkajs.js'
 import { run } from '../../support/run.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 
-// Compilers take their time on a busy machine.
+// Compilation can take minutes on a busy machine.
 const BUILD_TIMEOUT_MS = 300_000
 const SCENARIO_TIMEOUT_MS = 90_000
 const sources = 'test/compat/go'
@@ -14,11 +14,11 @@ const bootstrap = await bootstrapFor(t)
 const directory = temporaryDirectory(t)
 const program = join(directory, 'compat')
 
-/** What a user of a client saw in a scenario of its. */
-async function seenIn(client: string, scenario: string): Promise<unknown> {
+/** Runs a scenario in a client process and returns its JSON result. */
+async function runScenario(client: string, scenario: string): Promise<unknown> {
   const args = [bootstrap, client, scenario, unique('topic')]
   const { code, stdout, stderr } = await run(program, args, { timeoutMs: SCENARIO_TIMEOUT_MS })
-  if (code !== 0) throw new Error(`${client} ${scenario} ended with ${code}: ${stderr}${stdout}`)
+  if (code !== 0) throw new Error(`${client} ${scenario} exited with ${code}: ${stderr}${stdout}`)
   return JSON.parse(stdout)
 }
 
@@ -34,9 +34,9 @@ const HEADERS = {
   timestamp: 1_700_000_000_000,
 }
 
-const TRANSACTIONS = { copied: true, rest: ['of the new one'], committed: 60 }
+const TRANSACTIONS = { copied: true, rest: ['from the new producer'], committed: 60 }
 
-/** For each client and scenario what Apache Kafka makes it see. */
+/** The expected results, as observed against Apache Kafka. */
 const EXPECTED: Record<string, Record<string, unknown>> = {
   'franz-go': {
     codecs: { same: true },
@@ -90,7 +90,7 @@ const EXPECTED: Record<string, Record<string, unknown>> = {
     transactions: { ...TRANSACTIONS, aborted: true, all: true, fenced: 'PRODUCER_FENCED' },
     old_transactions: { ...TRANSACTIONS, aborted: true, all: true, fenced: 'PRODUCER_FENCED' },
   },
-  // It gives Kafka's errors as numbers.
+  // sarama reports numeric error codes.
   sarama: {
     codecs: { same: true },
     headers: HEADERS,
@@ -147,7 +147,7 @@ t.test('the Go client program builds', async (t) => {
 for (const [client, scenarios] of Object.entries(EXPECTED)) {
   for (const [scenario, expected] of Object.entries(scenarios)) {
     t.test(`${client}: ${scenario}`, async (t) =>
-      t.strictSame(await seenIn(client, scenario), expected),
+      t.strictSame(await runScenario(client, scenario), expected),
     )
   }
 }

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// What a client is told to do; test/compat/security/cases.ts has them.
+// A security test case: connect with these settings, then produce a record, or consume one if a group is set.
 type login struct {
 	Name      string
 	Bootstrap string
@@ -23,7 +23,7 @@ type login struct {
 	TimeoutMs                            int
 }
 
-func (login login) within() (context.Context, context.CancelFunc) {
+func (login login) timeoutContext() (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.Background(), time.Duration(login.TimeoutMs)*time.Millisecond)
 }
 
@@ -42,25 +42,25 @@ func (login login) tls() *tls.Config {
 	return config
 }
 
-// Does all that standard input asks for, and says for each what the client saw.
+// Runs the cases from standard input concurrently and returns their results.
 func logins(client func(login) (string, error)) scenario {
 	return func(_, _ string) any {
-		var asked []login
-		check(json.NewDecoder(os.Stdin).Decode(&asked))
-		all := seen{}
+		var cases []login
+		check(json.NewDecoder(os.Stdin).Decode(&cases))
+		all := report{}
 		var lock sync.Mutex
 		var running sync.WaitGroup
-		for _, each := range asked {
+		for _, each := range cases {
 			running.Go(func() {
-				what, err := client(each)
+				outcome, err := client(each)
 				if errors.Is(err, context.DeadlineExceeded) {
-					what = "nothing"
+					outcome = "nothing"
 				} else if err != nil {
-					what = err.Error()
+					outcome = err.Error()
 				}
 				lock.Lock()
 				defer lock.Unlock()
-				all[each.Name] = what
+				all[each.Name] = outcome
 			})
 		}
 		running.Wait()

@@ -1,6 +1,5 @@
-// What users of Kafka in Go do: compat BOOTSTRAP CLIENT SCENARIO TOPIC, where CLIENT is franz-go or sarama.
-//
-// Each scenario prints one JSON object with what the client saw; go.test.ts says what it must be.
+// Runs a client scenario and prints its result as JSON.
+// Usage: compat BOOTSTRAP franz-go|sarama SCENARIO TOPIC
 package main
 
 import (
@@ -13,10 +12,9 @@ import (
 	"time"
 )
 
-// How long a client may take for a step, with room for a busy machine.
+// Timeout per step, generous enough for a busy machine.
 const timeout = 30 * time.Second
 
-// What a scenario is told, and what it gives back.
 type scenario func(bootstrap, topic string) any
 
 var scenarios = map[string]map[string]scenario{
@@ -49,9 +47,8 @@ var scenarios = map[string]map[string]scenario{
 }
 
 // A JSON object.
-type seen map[string]any
+type report map[string]any
 
-// Ends the program with an error.
 func check(err error) {
 	if err != nil {
 		log.Fatal(err)
@@ -64,7 +61,7 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-// The texts that a codec is tried with: they compress, and make several batches.
+// Returns compressible values that fill several batches.
 func texts() []string {
 	texts := make([]string, 500)
 	for i := range texts {
@@ -73,7 +70,7 @@ func texts() []string {
 	return texts
 }
 
-// Whether both hold the same, in any order.
+// Compares two lists, ignoring order.
 func same(some, others []string) bool {
 	return strings.Join(sorted(some), "\n") == strings.Join(sorted(others), "\n")
 }

@@ -15,12 +15,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// Members of the group TOPIC-group, with clients of all kinds: they print `assigned 0 1 2` when that changes and
-// `read VALUE` for each record, commit what they have read, and leave when their standard input ends.
+// Members of the group TOPIC-group. They print `assigned 0 1 2` on each change and `read VALUE` per record, commit
+// offsets, and leave at the end of standard input.
 
 const memberSession = 6 * time.Second
 
-// Ends when there is no more input.
+// Returns a context that is cancelled at the end of standard input.
 func untilEndOfInput() context.Context {
 	ctx, end := context.WithCancel(context.Background())
 	go func() {
@@ -30,13 +30,13 @@ func untilEndOfInput() context.Context {
 	return ctx
 }
 
-// What a member holds, told whenever it changes.
-type holding struct {
+// A member's partitions, printed on every change.
+type assignment struct {
 	mutex      sync.Mutex
 	partitions map[int32]bool
 }
 
-func (h *holding) change(topics map[string][]int32, held bool) {
+func (h *assignment) change(topics map[string][]int32, held bool) {
 	h.mutex.Lock()
 	defer h.mutex.Unlock()
 	for _, partitions := range topics {
@@ -58,7 +58,7 @@ func (h *holding) change(topics map[string][]int32, held bool) {
 
 func franzMember(bootstrap, topic string) any {
 	ctx := untilEndOfInput()
-	held := &holding{partitions: map[int32]bool{}}
+	held := &assignment{partitions: map[int32]bool{}}
 	changed := func(holds bool) func(context.Context, *kgo.Client, map[string][]int32) {
 		return func(_ context.Context, _ *kgo.Client, topics map[string][]int32) { held.change(topics, holds) }
 	}
@@ -76,13 +76,13 @@ func franzMember(bootstrap, topic string) any {
 		for _, record := range fetches.Records() {
 			fmt.Println("read", string(record.Value))
 		}
-		// One that comes too late is for nothing: whoever has the partition now reads it again.
+		// A commit can fail after a rebalance. The partition's new owner rereads the records.
 		_ = client.CommitUncommittedOffsets(context.Background())
 	}
-	return seen{}
+	return report{}
 }
 
-type saramaHandler struct{ held *holding }
+type saramaHandler struct{ held *assignment }
 
 func (h saramaHandler) Setup(session sarama.ConsumerGroupSession) error {
 	h.held.change(session.Claims(), true)
@@ -110,10 +110,10 @@ func saramaGroupMember(bootstrap, topic string) any {
 	config.Consumer.Group.Session.Timeout = memberSession
 	config.Consumer.Group.Rebalance.GroupStrategies = []sarama.BalanceStrategy{sarama.NewBalanceStrategyRange()}
 	consumer := must(sarama.NewConsumerGroup([]string{bootstrap}, topic+"-group", config))
-	handler := saramaHandler{&holding{partitions: map[int32]bool{}}}
+	handler := saramaHandler{&assignment{partitions: map[int32]bool{}}}
 	for ctx.Err() == nil {
 		check(consumer.Consume(ctx, []string{topic}, handler))
 	}
 	check(consumer.Close())
-	return seen{}
+	return report{}
 }

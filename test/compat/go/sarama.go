@@ -28,7 +28,6 @@ func saramaClient(bootstrap string, config *sarama.Config) sarama.Client {
 	return must(sarama.NewClient([]string{bootstrap}, config))
 }
 
-// An admin client, and a new topic.
 func saramaTopic(bootstrap, topic string, partitions int32) sarama.ClusterAdmin {
 	admin := must(sarama.NewClusterAdmin([]string{bootstrap}, saramaConfig()))
 	check(admin.CreateTopic(topic, &sarama.TopicDetail{NumPartitions: partitions, ReplicationFactor: 1}, false))
@@ -49,7 +48,7 @@ func saramaMessages(topic string, values []string) []*sarama.ProducerMessage {
 	return messages
 }
 
-// Reads so many records of a partition.
+// Consumes until `count` records have arrived.
 func saramaRead(client sarama.Client, topic string, partition int32, from int64, count int) []*sarama.ConsumerMessage {
 	consumer := must(sarama.NewConsumerFromClient(client))
 	reader := must(consumer.ConsumePartition(topic, partition, from))
@@ -61,13 +60,13 @@ func saramaRead(client sarama.Client, topic string, partition int32, from int64,
 		case message := <-reader.Messages():
 			messages = append(messages, message)
 		case <-deadline:
-			check(fmt.Errorf("%d of %d records came", len(messages), count))
+			check(fmt.Errorf("%d of %d records arrived", len(messages), count))
 		}
 	}
 	return messages
 }
 
-// The name of Kafka's error.
+// Returns the Kafka error code.
 func saramaError(err error) any {
 	var kafka sarama.KError
 	if errors.As(err, &kafka) {
@@ -82,7 +81,7 @@ func saramaError(err error) any {
 func saramaCodecs(bootstrap, topic string) any {
 	admin := saramaTopic(bootstrap, topic, 3)
 	defer admin.Close()
-	var wanted []string
+	var expected []string
 	for _, codec := range []sarama.CompressionCodec{
 		sarama.CompressionNone, sarama.CompressionGZIP, sarama.CompressionSnappy, sarama.CompressionLZ4, sarama.CompressionZSTD,
 	} {
@@ -95,7 +94,7 @@ func saramaCodecs(bootstrap, topic string) any {
 			values = append(values, codec.String()+" "+text)
 		}
 		saramaWrite(bootstrap, config, saramaMessages(topic, values))
-		wanted = append(wanted, values...)
+		expected = append(expected, values...)
 	}
 	client := saramaClient(bootstrap, saramaConfig())
 	defer client.Close()
@@ -106,7 +105,7 @@ func saramaCodecs(bootstrap, topic string) any {
 			read = append(read, string(message.Value))
 		}
 	}
-	return seen{"same": same(wanted, read)}
+	return report{"same": same(expected, read)}
 }
 
 func saramaHeaders(bootstrap, topic string) any {
@@ -127,7 +126,7 @@ func saramaHeaders(bootstrap, topic string) any {
 	for _, header := range read.Headers {
 		headers = append(headers, []any{string(header.Key), string(header.Value)})
 	}
-	return seen{
+	return report{
 		"written":   []int64{int64(message.Partition), message.Offset},
 		"key":       fmt.Sprintf("%x", read.Key),
 		"no_value":  read.Value == nil,
@@ -136,7 +135,7 @@ func saramaHeaders(bootstrap, topic string) any {
 	}
 }
 
-// A member of a group, which tells of its assignments and of what it read, and commits that.
+// A group member that reports its assignments and records, and commits offsets.
 type saramaMember struct {
 	assigned chan int
 	read     chan string
@@ -183,7 +182,7 @@ func saramaJoin(bootstrap, group, topic string) *saramaMember {
 	return member
 }
 
-// Waits until the member has so many partitions.
+// Waits until the member has `count` partitions.
 func (m *saramaMember) awaitAssigned(count int) {
 	deadline := time.After(timeout)
 	for {
@@ -198,7 +197,7 @@ func (m *saramaMember) awaitAssigned(count int) {
 	}
 }
 
-// What members read, until it is so many records.
+// Consumes until `count` records have arrived.
 func saramaReadOf(count int, first, second *saramaMember) []string {
 	deadline := time.After(timeout)
 	var read []string
@@ -209,13 +208,13 @@ func saramaReadOf(count int, first, second *saramaMember) []string {
 		case value := <-second.read:
 			read = append(read, value)
 		case <-deadline:
-			check(fmt.Errorf("%d of %d records came", len(read), count))
+			check(fmt.Errorf("%d of %d records arrived", len(read), count))
 		}
 	}
 	return read
 }
 
-// Two members share a topic; when one has gone the other reads on from what is committed.
+// Two members share a topic. When one leaves, the other resumes from the committed offsets.
 func saramaGroup(bootstrap, topic string) any {
 	admin := saramaTopic(bootstrap, topic, 4)
 	defer admin.Close()
@@ -243,7 +242,7 @@ func saramaGroup(bootstrap, topic string) any {
 		committed += offsets.GetBlock(topic, partition).Offset
 	}
 	left := must(admin.DescribeConsumerGroups([]string{group}))[0]
-	return seen{
+	return report{
 		"group":     []any{described.State, described.Protocol, len(described.Members)},
 		"same":      same(read, values[:40]),
 		"rest":      same(rest, values[40:]),
@@ -278,7 +277,7 @@ func saramaOffsets(bootstrap, topic string) any {
 	block := must(admin.ListConsumerGroupOffsets(group, map[string][]int32{topic: {0}})).GetBlock(topic, 0)
 	reader := must(sarama.NewConsumerFromClient(client))
 	_, outOfRange := reader.ConsumePartition(topic, 0, 100)
-	return seen{
+	return report{
 		"before":       before,
 		"committed":    []any{block.Offset, block.Metadata, saramaError(block.Err)},
 		"watermarks":   []int64{must(client.GetOffset(topic, 0, sarama.OffsetOldest)), must(client.GetOffset(topic, 0, sarama.OffsetNewest))},
@@ -317,7 +316,7 @@ func saramaAdmin(bootstrap, topic string) any {
 	sort.Slice(partitions, func(i, j int) bool { return partitions[i] < partitions[j] })
 	brokers, controller, err := admin.DescribeCluster()
 	check(err)
-	return seen{
+	return report{
 		"again":      saramaError(again),
 		"replicated": saramaError(replicated),
 		"illegal":    saramaError(illegal),
@@ -350,7 +349,7 @@ func saramaErrors(bootstrap, topic string) any {
 		}
 		return []int64{offset}
 	}
-	return seen{
+	return report{
 		"large":   send(topic, strings.Repeat("x", 2000)),
 		"illegal": send("not/legal", "x"),
 		"after":   send(topic, "small"),

@@ -7,7 +7,7 @@ import (
 	"github.com/xdg-go/scram"
 )
 
-// What sarama wants to be given for SCRAM.
+// Implements sarama.SCRAMClient.
 type saramaScram struct {
 	hash scram.HashGeneratorFcn
 	*scram.ClientConversation
@@ -74,7 +74,7 @@ func saramaLoginRead(client sarama.Client, login login) (string, error) {
 		return "", err
 	}
 	defer group.Close()
-	ctx, done := login.within()
+	ctx, done := login.timeoutContext()
 	defer done()
 	return "read", group.Consume(ctx, []string{login.Topic}, saramaFirst{done})
 }

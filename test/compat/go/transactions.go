@@ -9,13 +9,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 )
 
-// How many records are copied from one topic to another, a few of them in a transaction.
+// Total records to copy, and records per transaction.
 const (
 	copied        = 60
 	inTransaction = 10
 )
 
-// The numbers up to what is copied.
+// Returns the input values.
 func numbers() []string {
 	numbers := make([]string, copied)
 	for i := range numbers {
@@ -24,7 +24,7 @@ func numbers() []string {
 	return numbers
 }
 
-// What each isolation level shows of a topic of one partition, up to a last record that isn't in a transaction.
+// Writes an end marker and reads up to it at both isolation levels.
 func franzIsolated(bootstrap, topic string) (committed, all []string) {
 	franzWrite(bootstrap, []*kgo.Record{{Topic: topic, Value: []byte("end")}})
 	read := func(level kgo.IsolationLevel) []string {
@@ -52,7 +52,7 @@ func franzCopy(bootstrap, topic string, options ...kgo.Opt) any {
 		kgo.ConsumeTopics(topic), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.RequireStableFetchOffsets())
 	session := must(kgo.NewGroupTransactSession(options...))
-	ctx, done := within()
+	ctx, done := timeoutContext()
 	defer done()
 	var commits, aborts, transactions int
 	for commits < copied {
@@ -71,19 +71,19 @@ func franzCopy(bootstrap, topic string, options ...kgo.Opt) any {
 			aborts++
 		}
 	}
-	// The next one with the same id takes over from one that has not ended its transaction.
+	// A new producer with the same transactional id fences the old one.
 	check(session.Begin())
-	check(session.Client().ProduceSync(ctx, &kgo.Record{Topic: output, Value: []byte("of the old one")}).FirstErr())
+	check(session.Client().ProduceSync(ctx, &kgo.Record{Topic: output, Value: []byte("from the old producer")}).FirstErr())
 	second := franzClient(bootstrap, kgo.TransactionalID(topic))
 	defer second.Close()
 	check(second.BeginTransaction())
-	check(second.ProduceSync(ctx, &kgo.Record{Topic: output, Value: []byte("of the new one")}).FirstErr())
+	check(second.ProduceSync(ctx, &kgo.Record{Topic: output, Value: []byte("from the new producer")}).FirstErr())
 	check(second.EndTransaction(ctx, kgo.TryCommit))
 	fenced := session.Client().EndTransaction(ctx, kgo.TryCommit)
 	session.Close()
 	committed, all := franzIsolated(bootstrap, output)
 	offset, _ := must(admin.FetchOffsets(ctx, group)).Lookup(topic, 0)
-	return seen{
+	return report{
 		"copied":    same(committed[:copied], numbers()),
 		"rest":      committed[copied:],
 		"aborted":   aborts > 0,
@@ -97,7 +97,7 @@ func franzTransactions(bootstrap, topic string) any {
 	return franzCopy(bootstrap, topic)
 }
 
-// As clients of before KIP-890 do it, who say which partitions they will write to.
+// Uses the protocol before KIP-890, in which clients send AddPartitionsToTxn.
 func franzOldTransactions(bootstrap, topic string) any {
 	return franzCopy(bootstrap, topic, kgo.MaxVersions(kversion.V3_6_0()))
 }
@@ -142,11 +142,11 @@ func saramaTransactions(bootstrap, topic string) any {
 		from += inTransaction
 	}
 	check(producer.BeginTxn())
-	_, _, err := producer.SendMessage(&sarama.ProducerMessage{Topic: output, Value: sarama.StringEncoder("of the old one")})
+	_, _, err := producer.SendMessage(&sarama.ProducerMessage{Topic: output, Value: sarama.StringEncoder("from the old producer")})
 	check(err)
 	second := saramaTransactional(bootstrap, topic)
 	check(second.BeginTxn())
-	_, _, err = second.SendMessage(&sarama.ProducerMessage{Topic: output, Value: sarama.StringEncoder("of the new one")})
+	_, _, err = second.SendMessage(&sarama.ProducerMessage{Topic: output, Value: sarama.StringEncoder("from the new producer")})
 	check(err)
 	check(second.CommitTxn())
 	fenced := producer.CommitTxn()
@@ -169,14 +169,14 @@ func saramaTransactions(bootstrap, topic string) any {
 				}
 				values = append(values, string(message.Value))
 			case <-deadline:
-				check(fmt.Errorf("%d records came, and no end", len(values)))
+				check(fmt.Errorf("%d records arrived, and no end", len(values)))
 			}
 		}
 	}
 	saramaWrite(bootstrap, saramaConfig(), saramaMessages(output, []string{"end"}))
 	committed, all := values(sarama.ReadCommitted), values(sarama.ReadUncommitted)
 	offsets := must(admin.ListConsumerGroupOffsets(group, map[string][]int32{topic: {0}}))
-	return seen{
+	return report{
 		"copied":    same(committed[:copied], numbers()),
 		"rest":      committed[copied:],
 		"all":       len(all),

@@ -20,15 +20,15 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** The broker that a scenario talks to, under a name of the scenario's own. */
+/** Client factories and helpers for one scenario. */
 final class Broker {
-    /** How long anything may take, with room for a busy machine. */
+    /** Timeout per step, generous enough for a busy machine. */
     static final Duration DEADLINE = Duration.ofSeconds(90);
 
     static final Duration POLL = Duration.ofMillis(50);
 
     final String bootstrap;
-    /** Nobody else's: begins the names of whatever the scenario makes. */
+    /** Unique prefix of the scenario's topics, groups and transactional ids. */
     final String name;
 
     Broker(String bootstrap, String name) {
@@ -49,7 +49,7 @@ final class Broker {
     static void await(String what, Callable<Boolean> condition) throws Exception {
         long deadline = System.nanoTime() + DEADLINE.toNanos();
         while (!condition.call()) {
-            if (System.nanoTime() > deadline) throw new AssertionError("waited in vain for " + what);
+            if (System.nanoTime() > deadline) throw new AssertionError("timed out waiting for " + what);
             Thread.sleep(20);
         }
     }
@@ -58,8 +58,8 @@ final class Broker {
         return future.get(DEADLINE.toSeconds(), TimeUnit.SECONDS);
     }
 
-    /** The class of what a call throws, without its package; null if it throws nothing. */
-    static String thrown(Call call) {
+    /** Returns the simple class name of the exception thrown, or null. */
+    static String exceptionName(Call call) {
         try {
             call.run();
             return null;
@@ -81,7 +81,7 @@ final class Broker {
         return Admin.create(config());
     }
 
-    /** Makes a topic and gives its name. */
+    /** Creates a topic and returns its name. */
     String topic(String what, int partitions) throws Exception {
         return topic(what, partitions, Map.of());
     }
@@ -89,10 +89,10 @@ final class Broker {
     String topic(String what, int partitions, Map<String, String> configs) throws Exception {
         String topic = named(what);
         try (Admin admin = admin()) {
-            // With as many replicas as the broker gives by itself.
-            NewTopic made = new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(configs);
-            get(admin.createTopics(List.of(made)).all());
-            await(topic, () -> thrown(() -> get(admin.describeTopics(List.of(topic)).allTopicNames())) == null);
+            // Use the default replication factor.
+            NewTopic newTopic = new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(configs);
+            get(admin.createTopics(List.of(newTopic)).all());
+            await(topic, () -> exceptionName(() -> get(admin.describeTopics(List.of(topic)).allTopicNames())) == null);
         }
         return topic;
     }
@@ -116,7 +116,7 @@ final class Broker {
         return new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
     }
 
-    /** Writes the numbers from one to the other, each with itself as its key too. */
+    /** Produces the numbers in [from, to) as keys and values. */
     void write(String topic, int from, int to) throws Exception {
         try (KafkaProducer<String, String> producer = producer()) {
             send(producer, topic, from, to);
@@ -137,7 +137,7 @@ final class Broker {
         return partitions;
     }
 
-    /** All that is in partitions, up to what is their end for this isolation level. */
+    /** Reads the partitions to their end at the given isolation level. */
     List<ConsumerRecord<String, String>> read(String isolation, Collection<TopicPartition> partitions)
             throws Exception {
         List<ConsumerRecord<String, String>> read = new ArrayList<>();
@@ -153,7 +153,7 @@ final class Broker {
         return read;
     }
 
-    /** The values of what is committed, sorted. */
+    /** Returns the committed values, sorted. */
     List<String> committed(String topic, int partitions) throws Exception {
         return values("read_committed", topic, partitions);
     }
@@ -172,7 +172,7 @@ final class Broker {
         return offsets;
     }
 
-    /** Their sum. */
+    /** Returns the sum of a group's committed offsets. */
     long committedBy(String group) throws Exception {
         return offsetsOf(group).values().stream().mapToLong(it -> it).sum();
     }

@@ -28,37 +28,37 @@ final class ClassicGroups {
         List<Member> members = new ArrayList<>();
         for (int[] sizes : new int[][] {{6}, {3, 3}, {2, 2, 2}}) {
             members.add(new Member(broker, group, classicWith("partition.assignment.strategy", assignor)).subscribe(topic));
-            Member.awaitShared(members, sizes);
+            Member.awaitAssignmentSizes(members, sizes);
         }
         broker.write(topic, 0, 60);
         Member.awaitRead(members, 60);
         Object described = ConsumerGroups.summary(ConsumerGroups.describe(broker, group));
         members.remove(0).close();
-        Member.awaitShared(members, 3, 3);
+        Member.awaitAssignmentSizes(members, 3, 3);
         for (Member each : members) each.close();
-        return Main.seen("described", described, "committed", broker.committedBy(group));
+        return Main.report("described", described, "committed", broker.committedBy(group));
     }
 
-    /** A static member comes back unnoticed, and a second one with its name turns it out. */
+    /** A static member rejoins without a rebalance, and a duplicate instance id fences it. */
     private static Object staticMembers(Broker broker) throws Exception {
         String topic = broker.topic("topic", 4);
         String group = broker.named("group");
         Member first = new Member(broker, group, classicWith("group.instance.id", "first")).subscribe(topic);
         Member second = new Member(broker, group, classicWith("group.instance.id", "second")).subscribe(topic);
-        Member.awaitShared(List.of(first, second), 2, 2);
-        Set<TopicPartition> had = Set.copyOf(first.assigned);
+        Member.awaitAssignmentSizes(List.of(first, second), 2, 2);
+        Set<TopicPartition> previous = Set.copyOf(first.assigned);
         int changes = second.changes;
         first.close();
         Member again = new Member(broker, group, classicWith("group.instance.id", "first")).subscribe(topic);
         again.awaitAssigned(2);
-        boolean same = again.assigned.equals(had);
+        boolean same = again.assigned.equals(previous);
         Member third = new Member(broker, group, classicWith("group.instance.id", "first")).subscribe(topic);
-        String turnedOut = again.awaitFailure().getClass().getSimpleName();
+        String fenced = again.awaitFailure().getClass().getSimpleName();
         third.awaitAssigned(2);
         int noticed = second.changes - changes;
         again.close();
         third.close();
         second.close();
-        return Main.seen("same", same, "turned_out", turnedOut, "noticed", noticed);
+        return Main.report("same", same, "fenced", fenced, "noticed", noticed);
     }
 }

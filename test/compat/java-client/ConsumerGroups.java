@@ -11,7 +11,7 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.common.TopicPartition;
 
-/** Members of groups that follow KIP-848: who gets what, and when. */
+/** Assignment scenarios for KIP-848 consumer groups. */
 final class ConsumerGroups {
     static final Map<String, Object> CONSUMER = Map.of("group.protocol", "consumer");
 
@@ -46,7 +46,7 @@ final class ConsumerGroups {
         return List.of(group.type(), group.groupState(), group.partitionAssignor(), sizes);
     }
 
-    /** Members come and go; a record is read by whoever has its partition. */
+    /** Each record is consumed once while members join and leave. */
     private static Object uniform(Broker broker) throws Exception {
         String topic = broker.topic("topic", 6);
         String group = broker.named("group");
@@ -54,19 +54,19 @@ final class ConsumerGroups {
         List<Object> described = new ArrayList<>();
         for (int[] sizes : new int[][] {{6}, {3, 3}, {2, 2, 2}}) {
             members.add(new Member(broker, group, CONSUMER).subscribe(topic));
-            Member.awaitShared(members, sizes);
+            Member.awaitAssignmentSizes(members, sizes);
             broker.write(topic, 100 * members.size(), 100 * members.size() + 50);
             Member.awaitRead(members, 50 * members.size());
             described.add(summary(describe(broker, group)));
         }
         List<Member> left = members.subList(1, 3);
         members.get(0).close();
-        Member.awaitShared(left, 3, 3);
+        Member.awaitAssignmentSizes(left, 3, 3);
         broker.write(topic, 400, 450);
         Member.awaitRead(members, 200);
         ConsumerGroupDescription settled = describe(broker, group);
         for (Member each : left) each.close();
-        return Main.seen(
+        return Main.report(
                 "described", described,
                 "epochs_agree", settled.groupEpoch().equals(settled.targetAssignmentEpoch()),
                 "read", members.stream().mapToInt(it -> it.read.size()).sum(),
@@ -83,14 +83,14 @@ final class ConsumerGroups {
         try (Member first = new Member(broker, group, config);
                 Member second = new Member(broker, group, config)) {
             List<Member> members = List.of(first.subscribe(one, two), second.subscribe(one, two));
-            Member.awaitShared(members, 4, 2);
+            Member.awaitAssignmentSizes(members, 4, 2);
             Set<List<String>> shares = members.stream()
                     .map(it -> it.assigned.stream()
                             .map(partition -> (partition.topic().equals(one) ? "one-" : "two-") + partition.partition())
                             .sorted()
                             .toList())
                     .collect(Collectors.toCollection(() -> new TreeSet<>((a, b) -> a.toString().compareTo(b.toString()))));
-            return Main.seen("shares", shares, "described", summary(describe(broker, group)));
+            return Main.report("shares", shares, "described", summary(describe(broker, group)));
         }
     }
 
@@ -98,7 +98,7 @@ final class ConsumerGroups {
         String topic = broker.topic("topic", 1);
         try (Member member = new Member(broker, broker.named("group"), consumerWith("group.remote.assignor", "none-such"))) {
             Exception failure = member.subscribe(topic).awaitFailure();
-            return Main.seen("failure", failure.getClass().getSimpleName(), "message", failure.getMessage());
+            return Main.report("failure", failure.getClass().getSimpleName(), "message", failure.getMessage());
         }
     }
 
@@ -115,7 +115,7 @@ final class ConsumerGroups {
             member.subscribe(new SubscriptionPattern(broker.name + "-a[b-c]+"));
             member.awaitAssigned(5);
             broker.topic("abc", 1);
-            // It has the end of a line in it, and doesn't match as a whole.
+            // The pattern must match the whole name, so this topic is excluded.
             broker.topic("abcd", 1);
             member.awaitAssigned(6);
             broker.write(broker.named("abc"), 0, 5);
@@ -123,24 +123,24 @@ final class ConsumerGroups {
             Set<String> topics = member.assigned.stream()
                     .map(it -> it.topic().substring(broker.name.length() + 1))
                     .collect(Collectors.toCollection(TreeSet::new));
-            return Main.seen("topics", topics, "refused", refused);
+            return Main.report("topics", topics, "refused", refused);
         }
     }
 
-    /** A static member comes back to what it had, and nobody else notices. */
+    /** A static member regains its partitions without affecting other members. */
     private static Object staticMembers(Broker broker) throws Exception {
         String topic = broker.topic("topic", 4);
         String group = broker.named("group");
         Member first = new Member(broker, group, consumerWith("group.instance.id", "first")).subscribe(topic);
         Member second = new Member(broker, group, consumerWith("group.instance.id", "second")).subscribe(topic);
-        Member.awaitShared(List.of(first, second), 2, 2);
-        Set<TopicPartition> had = Set.copyOf(first.assigned);
+        Member.awaitAssignmentSizes(List.of(first, second), 2, 2);
+        Set<TopicPartition> previous = Set.copyOf(first.assigned);
         int changes = second.changes;
         first.close();
         int whileAway = describe(broker, group).members().size();
         Member again = new Member(broker, group, consumerWith("group.instance.id", "first")).subscribe(topic);
         again.awaitAssigned(2);
-        boolean same = again.assigned.equals(had);
+        boolean same = again.assigned.equals(previous);
         String taken;
         try (Member third = new Member(broker, group, consumerWith("group.instance.id", "first"))) {
             taken = third.subscribe(topic).awaitFailure().getClass().getSimpleName();
@@ -154,7 +154,7 @@ final class ConsumerGroups {
         int read = Member.awaitRead(List.of(again, second), 20);
         again.close();
         second.close();
-        return Main.seen(
+        return Main.report(
                 "while_away", whileAway,
                 "same", same,
                 "taken", taken,
@@ -163,7 +163,7 @@ final class ConsumerGroups {
                 "read", read);
     }
 
-    /** Members get what is new in their subscription. */
+    /** New partitions and topics are assigned to subscribers. */
     private static Object growth(Broker broker) throws Exception {
         String topic = broker.topic("topic", 2);
         String later = broker.named("later");
@@ -172,39 +172,39 @@ final class ConsumerGroups {
                 Member second = new Member(broker, group, consumerWith("allow.auto.create.topics", false));
                 Admin admin = broker.admin()) {
             List<Member> members = List.of(first.subscribe(topic, later), second.subscribe(topic, later));
-            Member.awaitShared(members, 1, 1);
+            Member.awaitAssignmentSizes(members, 1, 1);
             Broker.get(admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(4))).all());
-            Member.awaitShared(members, 2, 2);
+            Member.awaitAssignmentSizes(members, 2, 2);
             broker.topic("later", 2);
-            Member.awaitShared(members, 3, 3);
+            Member.awaitAssignmentSizes(members, 3, 3);
             broker.write(topic, 0, 40);
             broker.write(later, 40, 60);
             int read = Member.awaitRead(members, 60);
             Broker.get(admin.deleteTopics(List.of(later)).all());
-            Member.awaitShared(members, 2, 2);
-            return Main.seen("read", read);
+            Member.awaitAssignmentSizes(members, 2, 2);
+            return Main.report("read", read);
         }
     }
 
-    /** Who doesn't poll is out, and comes back by polling. */
+    /** A member that stops polling is removed, and rejoins on its next poll. */
     private static Object maxPollInterval(Broker broker) throws Exception {
         String topic = broker.topic("topic", 4);
         String group = broker.named("group");
         try (Member slow = new Member(broker, group, consumerWith("max.poll.interval.ms", 1500));
                 Member quick = new Member(broker, group, CONSUMER)) {
             List<Member> members = List.of(slow.subscribe(topic), quick.subscribe(topic));
-            Member.awaitShared(members, 2, 2);
+            Member.awaitAssignmentSizes(members, 2, 2);
             slow.polls(false);
             quick.awaitAssigned(4);
             int members1 = describe(broker, group).members().size();
-            String commit = Broker.thrown(() -> slow.call(consumer -> {
+            String commit = Broker.exceptionName(() -> slow.call(consumer -> {
                 consumer.commitSync(Map.of(new TopicPartition(topic, 0), new org.apache.kafka.clients.consumer.OffsetAndMetadata(0)));
                 return null;
             }));
             slow.polls(true);
-            Member.awaitShared(members, 2, 2);
+            Member.awaitAssignmentSizes(members, 2, 2);
             broker.write(topic, 0, 20);
-            return Main.seen("members", members1, "commit", commit, "read", Member.awaitRead(members, 20));
+            return Main.report("members", members1, "commit", commit, "read", Member.awaitRead(members, 20));
         }
     }
 
@@ -217,7 +217,7 @@ final class ConsumerGroups {
             first.subscribe(one);
             first.awaitAssigned(2);
             second.subscribe(one, two);
-            Member.awaitShared(List.of(first, second), 2, 2);
+            Member.awaitAssignmentSizes(List.of(first, second), 2, 2);
             List<List<String>> topics = List.of(first, second).stream()
                     .map(it -> it.assigned.stream().map(partition -> partition.topic().equals(one) ? "one" : "two").distinct().toList())
                     .toList();
@@ -225,8 +225,8 @@ final class ConsumerGroups {
                 consumer.subscribe(List.of(one), second);
                 return null;
             });
-            Member.awaitShared(List.of(first, second), 1, 1);
-            return Main.seen("topics", topics);
+            Member.awaitAssignmentSizes(List.of(first, second), 1, 1);
+            return Main.report("topics", topics);
         }
     }
 }

@@ -7,7 +7,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** What one consumer does with its position, in either protocol. */
+/** Commit, seek and pause scenarios for both group protocols. */
 final class Consumers {
     static void addTo(Map<String, Main.Scenario> scenarios) {
         scenarios.put("positions_in_a_classic_group", broker -> positions(broker, "classic"));
@@ -23,7 +23,7 @@ final class Consumers {
                 "max.poll.records", 5));
     }
 
-    /** Polls until there are so many records. */
+    /** Consumes until `count` records have arrived. */
     private static List<Long> offsets(KafkaConsumer<String, String> consumer, int count) throws Exception {
         List<Long> offsets = new ArrayList<>();
         Broker.await(count + " records", () -> {
@@ -37,44 +37,44 @@ final class Consumers {
         String topic = broker.topic("topic", 1);
         TopicPartition partition = new TopicPartition(topic, 0);
         broker.write(topic, 0, 20);
-        Map<String, Object> seen = Main.seen();
+        Map<String, Object> report = Main.report();
         try (KafkaConsumer<String, String> consumer = consumer(broker, protocol, false)) {
             consumer.subscribe(List.of(topic));
-            seen.put("before", consumer.committed(java.util.Set.of(partition)).get(partition));
-            seen.put("first", offsets(consumer, 5));
+            report.put("before", consumer.committed(java.util.Set.of(partition)).get(partition));
+            report.put("first", offsets(consumer, 5));
             consumer.commitSync();
-            seen.put("sync", consumer.committed(java.util.Set.of(partition)).get(partition).offset());
-            AtomicReference<Object> told = new AtomicReference<>();
+            report.put("sync", consumer.committed(java.util.Set.of(partition)).get(partition).offset());
+            AtomicReference<Object> callbacks = new AtomicReference<>();
             consumer.commitAsync(
                     Map.of(partition, new OffsetAndMetadata(3, "note")),
-                    (offsets, error) -> told.set(error == null ? offsets.get(partition).offset() : error));
+                    (offsets, error) -> callbacks.set(error == null ? offsets.get(partition).offset() : error));
             Broker.await("the callback", () -> {
                 consumer.pause(consumer.assignment());
                 consumer.poll(Broker.POLL);
-                return told.get() != null;
+                return callbacks.get() != null;
             });
-            seen.put("async", told.get());
-            seen.put("paused", consumer.paused().size());
+            report.put("async", callbacks.get());
+            report.put("paused", consumer.paused().size());
             OffsetAndMetadata committed = consumer.committed(java.util.Set.of(partition)).get(partition);
-            seen.put("committed", List.of(committed.offset(), committed.metadata()));
+            report.put("committed", List.of(committed.offset(), committed.metadata()));
             consumer.resume(consumer.assignment());
-            seen.put("resumed", offsets(consumer, 5));
+            report.put("resumed", offsets(consumer, 5));
             consumer.seek(partition, 17);
-            seen.put("position", consumer.position(partition));
-            seen.put("sought", offsets(consumer, 3));
+            report.put("position", consumer.position(partition));
+            report.put("sought", offsets(consumer, 3));
             consumer.seekToBeginning(List.of(partition));
-            seen.put("begin", offsets(consumer, 5));
+            report.put("begin", offsets(consumer, 5));
             consumer.unsubscribe();
-            seen.put("commit_unsubscribed", Broker.thrown(() -> consumer.commitSync(Map.of(partition, new OffsetAndMetadata(9)))));
+            report.put("commit_unsubscribed", Broker.exceptionName(() -> consumer.commitSync(Map.of(partition, new OffsetAndMetadata(9)))));
         }
         try (KafkaConsumer<String, String> consumer = consumer(broker, protocol, false)) {
             consumer.subscribe(List.of(topic));
-            seen.put("next", offsets(consumer, 5).get(0));
+            report.put("next", offsets(consumer, 5).get(0));
         }
-        return seen;
+        return report;
     }
 
-    /** What is read is committed when a consumer goes. */
+    /** Closing a consumer commits its position. */
     private static Object autoCommit(Broker broker) throws Exception {
         String topic = broker.topic("topic", 1);
         broker.write(topic, 0, 20);
@@ -85,6 +85,6 @@ final class Consumers {
                 begins.add(offsets(consumer, 5).get(0));
             }
         }
-        return Main.seen("begins", begins, "committed", broker.committedBy(broker.named("group")));
+        return Main.report("begins", begins, "committed", broker.committedBy(broker.named("group")));
     }
 }

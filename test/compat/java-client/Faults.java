@@ -10,15 +10,14 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * Users whose broker fails them: a fault strikes whoever has the name of the scenario as its client id. They say what
- * they got done until an exception ended it, and which; test/compat/faults/java.test.ts makes the faults.
+ * Scenarios for test/compat/faults/java.test.ts, which injects faults by client id. Each reports its completed steps
+ * and the exception that stopped it.
  */
 final class Faults {
-    /** What is not answered for so long is asked again. */
     private static final int REQUEST_TIMEOUT_MS = 1500;
 
     private static final int HEARTBEAT_INTERVAL_MS = 50;
-    /** A second attempt to join comes this and 5 s later. */
+    /** JoinGroup is retried after this interval plus 5 s. */
     private static final int MAX_POLL_INTERVAL_MS = 3000;
 
     /** The record after which a consumer is done. */
@@ -42,7 +41,7 @@ final class Faults {
         return config.toArray();
     }
 
-    /** The steps that were done, and the exception's class that the next one ended with. */
+    /** Records the completed steps and the first exception. */
     private static final class Steps {
         private final List<String> done = new ArrayList<>();
         private String failure;
@@ -59,8 +58,8 @@ final class Faults {
             }
         }
 
-        Object seen() {
-            return Main.seen("done", done, "failure", failure);
+        Object report() {
+            return Main.report("done", done, "failure", failure);
         }
     }
 
@@ -82,7 +81,7 @@ final class Faults {
         } finally {
             producer.close(steps.failure == null ? Broker.DEADLINE : Duration.ZERO);
         }
-        return steps.seen();
+        return steps.report();
     }
 
     /** Reads the topic of the scenario's name, and commits each record. */
@@ -110,6 +109,6 @@ final class Faults {
         } finally {
             consumer.close();
         }
-        return steps.seen();
+        return steps.report();
     }
 }

@@ -15,7 +15,7 @@ import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** What operators do with groups of both protocols. */
+/** Admin client scenarios for classic and consumer groups. */
 final class GroupAdmin {
     static void addTo(Map<String, Main.Scenario> scenarios) {
         scenarios.put("groups_described", GroupAdmin::described);
@@ -26,7 +26,7 @@ final class GroupAdmin {
         scenarios.put("group_configs", GroupAdmin::groupConfigs);
     }
 
-    /** A classic and a consumer group with a member each, while something is done with them. */
+    /** An action on a classic and a consumer group with one member each. */
     private interface WithGroups {
         Object run(Admin admin, String topic, List<String> groups, List<Member> members) throws Exception;
     }
@@ -64,12 +64,12 @@ final class GroupAdmin {
             }
             String group = groups.get(0);
             var classic = Broker.get(admin.describeClassicGroups(List.of(group)).all()).get(group);
-            return Main.seen(
+            return Main.report(
                     "described", described,
                     "classic", List.of(classic.protocol(), classic.protocolData(), classic.state(), classic.members().size()),
-                    "consumer_as_classic", Broker.thrown(() -> Broker.get(
+                    "consumer_as_classic", Broker.exceptionName(() -> Broker.get(
                             admin.describeClassicGroups(List.of(groups.get(1))).all())),
-                    "unknown", Broker.thrown(() -> ConsumerGroups.describe(broker, broker.named("none"))));
+                    "unknown", Broker.exceptionName(() -> ConsumerGroups.describe(broker, broker.named("none"))));
         });
     }
 
@@ -90,7 +90,7 @@ final class GroupAdmin {
         return with(broker, (admin, topic, groups, members) -> {
             String simple = broker.named("simple");
             Broker.get(admin.alterConsumerGroupOffsets(simple, Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(1))).all());
-            return Main.seen(
+            return Main.report(
                     "all", list(broker, admin, new ListGroupsOptions()),
                     "consumer_groups", list(broker, admin, ListGroupsOptions.forConsumerGroups()),
                     "share_groups", list(broker, admin, ListGroupsOptions.forShareGroups()),
@@ -107,12 +107,12 @@ final class GroupAdmin {
         Object live = with(broker, (admin, topic, groups, members) -> {
             List<String> live1 = new ArrayList<>();
             for (String group : groups) {
-                live1.add(Broker.thrown(() -> Broker.get(admin.deleteConsumerGroups(List.of(group)).all())));
+                live1.add(Broker.exceptionName(() -> Broker.get(admin.deleteConsumerGroups(List.of(group)).all())));
             }
             // Static members stay when they close.
             for (Member each : members) each.close();
             for (String group : groups) {
-                live1.add(Broker.thrown(() -> Broker.get(admin.deleteConsumerGroups(List.of(group)).all())));
+                live1.add(Broker.exceptionName(() -> Broker.get(admin.deleteConsumerGroups(List.of(group)).all())));
             }
             return live1;
         });
@@ -120,35 +120,35 @@ final class GroupAdmin {
         try (Admin admin = broker.admin()) {
             for (String group : both) {
                 Broker.get(admin.removeMembersFromConsumerGroup(group, new RemoveMembersFromConsumerGroupOptions()).all());
-                empty.add(Broker.thrown(() -> Broker.get(admin.deleteConsumerGroups(List.of(group)).all())));
-                empty.add(Broker.thrown(() -> Broker.get(admin.deleteConsumerGroups(List.of(group)).all())));
+                empty.add(Broker.exceptionName(() -> Broker.get(admin.deleteConsumerGroups(List.of(group)).all())));
+                empty.add(Broker.exceptionName(() -> Broker.get(admin.deleteConsumerGroups(List.of(group)).all())));
             }
-            return Main.seen("live", live, "empty", empty, "left", list(broker, admin, new ListGroupsOptions()));
+            return Main.report("live", live, "empty", empty, "left", list(broker, admin, new ListGroupsOptions()));
         }
     }
 
     private static Object offsetsAltered(Broker broker) throws Exception {
         return with(broker, (admin, topic, groups, members) -> {
-            Map<String, Object> seen = Main.seen();
+            Map<String, Object> report = Main.report();
             TopicPartition partition = new TopicPartition(topic, 0);
             for (int i = 0; i < groups.size(); i++) {
                 String group = groups.get(i);
                 List<Object> of = new ArrayList<>();
-                of.add(Broker.thrown(() -> Broker.get(admin.alterConsumerGroupOffsets(
+                of.add(Broker.exceptionName(() -> Broker.get(admin.alterConsumerGroupOffsets(
                         group, Map.of(partition, new OffsetAndMetadata(2))).all())));
-                of.add(Broker.thrown(() -> Broker.get(admin.deleteConsumerGroupOffsets(
+                of.add(Broker.exceptionName(() -> Broker.get(admin.deleteConsumerGroupOffsets(
                         group, Set.of(partition)).all())));
                 members.get(i).close();
                 Broker.get(admin.removeMembersFromConsumerGroup(group, new RemoveMembersFromConsumerGroupOptions()).all());
-                of.add(Broker.thrown(() -> Broker.get(admin.alterConsumerGroupOffsets(
+                of.add(Broker.exceptionName(() -> Broker.get(admin.alterConsumerGroupOffsets(
                         group, Map.of(partition, new OffsetAndMetadata(2))).all())));
                 of.add(offsetsOf(admin, group).get(partition).offset());
-                of.add(Broker.thrown(() -> Broker.get(admin.deleteConsumerGroupOffsets(
+                of.add(Broker.exceptionName(() -> Broker.get(admin.deleteConsumerGroupOffsets(
                         group, Set.of(partition)).all())));
                 of.add(offsetsOf(admin, group).containsKey(partition));
-                seen.put(i == 0 ? "classic" : "consumer", of);
+                report.put(i == 0 ? "classic" : "consumer", of);
             }
-            return seen;
+            return report;
         });
     }
 
@@ -158,28 +158,28 @@ final class GroupAdmin {
 
     private static Object membersRemoved(Broker broker) throws Exception {
         return with(broker, (admin, topic, groups, members) -> {
-            Map<String, Object> seen = Main.seen();
+            Map<String, Object> report = Main.report();
             for (int i = 0; i < groups.size(); i++) {
                 String group = groups.get(i);
                 List<Object> of = new ArrayList<>();
-                of.add(Broker.thrown(() -> Broker.get(admin.removeMembersFromConsumerGroup(
+                of.add(Broker.exceptionName(() -> Broker.get(admin.removeMembersFromConsumerGroup(
                         group,
                         new RemoveMembersFromConsumerGroupOptions(List.of(new MemberToRemove("none")))).all())));
                 Broker.get(admin.removeMembersFromConsumerGroup(
                         group,
                         new RemoveMembersFromConsumerGroupOptions(List.of(new MemberToRemove("one")))).all());
-                seen.put(i == 0 ? "classic" : "consumer", of);
-                // A member of a classic group that was removed joins again by itself; a static one of KIP-848 too.
+                report.put(i == 0 ? "classic" : "consumer", of);
+                // Removed members rejoin automatically in both protocols.
                 of.add(outcome(members.get(i)));
             }
-            return seen;
+            return report;
         });
     }
 
-    /** What becomes of a member that was removed: the error that ends it, or that it has got its partitions again. */
+    /** Waits until a removed member fails or rejoins, and returns which. */
     private static String outcome(Member member) throws Exception {
         int before = member.changes;
-        Broker.await("an end or a new begin", () ->
+        Broker.await("a failure or a rejoin", () ->
                 member.failure != null || (member.changes > before + 0 && member.assigned.size() == 2));
         return member.failure == null ? "joined again" : member.failure.getClass().getSimpleName();
     }
@@ -216,11 +216,11 @@ final class GroupAdmin {
                 values.add(describeConfig(admin, resource, name).value());
             }
             setGroupConfig(broker, group, name, "150");
-            return Main.seen(
+            return Main.report(
                     "values", values,
-                    "too_small", Broker.thrown(() -> setGroupConfig(broker, group, name, "1")),
-                    "no_number", Broker.thrown(() -> setGroupConfig(broker, group, name, "soon")),
-                    "unknown", Broker.thrown(() -> setGroupConfig(broker, group, "consumer.none.such", "1")),
+                    "too_small", Broker.exceptionName(() -> setGroupConfig(broker, group, name, "1")),
+                    "no_number", Broker.exceptionName(() -> setGroupConfig(broker, group, name, "soon")),
+                    "unknown", Broker.exceptionName(() -> setGroupConfig(broker, group, "consumer.none.such", "1")),
                     "listed", Broker.get(admin.listConfigResources(
                                     Set.of(ConfigResource.Type.GROUP), new org.apache.kafka.clients.admin.ListConfigResourcesOptions()).all()).stream()
                             .anyMatch(it -> it.name().equals(group)));

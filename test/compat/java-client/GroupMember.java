@@ -17,9 +17,9 @@ public final class GroupMember {
             config.put(pair.substring(0, pair.indexOf('=')), pair.substring(pair.indexOf('=') + 1));
         }
         Member member = new Member(new Broker(args[0], args[2]), args[1], config).subscribe(args[2]);
-        CompletableFuture<Integer> told = CompletableFuture.supplyAsync(GroupMember::awaitEndOfInput);
+        CompletableFuture<Integer> endOfInput = CompletableFuture.supplyAsync(GroupMember::awaitEndOfInput);
         String before = "assigned";
-        while (!told.isDone()) {
+        while (!endOfInput.isDone()) {
             String now = member.assigned.stream()
                     .map(it -> " " + it.partition())
                     .sorted()

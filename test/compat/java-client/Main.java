@@ -10,15 +10,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * Users of Apache Kafka's Java clients: {@code Main BOOTSTRAP}, with scenarios asked for on standard input.
- *
- * <p>A line there is {@code ID SCENARIO TOPIC [BOOTSTRAP]}, where TOPIC is a name that the scenario may use for topics,
- * groups and transactional ids, and BOOTSTRAP another broker for it. A line of standard output answers it: {@code ID JSON}, with what the client saw, or a text that
- * begins with {@code failed:}. Several scenarios run at a time. java-client.test.ts says what must be seen.
+ * Runs Java client scenarios concurrently: {@code Main BOOTSTRAP}.
+ * <p>Each input line is {@code ID SCENARIO NAME [BOOTSTRAP]}. NAME prefixes topics, groups and transactional ids, and
+ * BOOTSTRAP overrides the broker. Each output line is {@code ID JSON} or {@code ID failed: STACK}.
  */
 public final class Main {
-    /** They wait most of the time. */
-    private static final int SCENARIOS_AT_A_TIME = 6;
+    private static final int SCENARIOS_CONCURRENCY = 6;
 
     private static final ObjectMapper JSON = new ObjectMapper().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
 
@@ -40,14 +37,14 @@ public final class Main {
         Faults.addTo(SCENARIOS);
     }
 
-    /** What a scenario saw: names and values in turn. */
-    static Map<String, Object> seen(Object... pairs) {
-        Map<String, Object> seen = new LinkedHashMap<>();
-        for (int i = 0; i < pairs.length; i += 2) seen.put((String) pairs[i], pairs[i + 1]);
-        return seen;
+    /** Builds a result from alternating names and values. */
+    static Map<String, Object> report(Object... pairs) {
+        Map<String, Object> report = new LinkedHashMap<>();
+        for (int i = 0; i < pairs.length; i += 2) report.put((String) pairs[i], pairs[i + 1]);
+        return report;
     }
 
-    private static String answer(Broker broker, String scenario) {
+    private static String runScenario(Broker broker, String scenario) {
         try {
             return JSON.writeValueAsString(SCENARIOS.get(scenario).run(broker));
         } catch (Throwable error) {
@@ -58,19 +55,19 @@ public final class Main {
     }
 
     public static void main(String[] args) throws Exception {
-        ExecutorService running = Executors.newFixedThreadPool(SCENARIOS_AT_A_TIME);
-        BufferedReader asked = new BufferedReader(new InputStreamReader(System.in));
-        for (String line; (line = asked.readLine()) != null; ) {
+        ExecutorService running = Executors.newFixedThreadPool(SCENARIOS_CONCURRENCY);
+        BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
+        for (String line; (line = input.readLine()) != null; ) {
             String[] words = line.split(" ");
             running.execute(() -> {
                 String bootstrap = words.length > 3 ? words[3] : args[0];
-                String answer = answer(new Broker(bootstrap, words[2]), words[1]);
+                String response = runScenario(new Broker(bootstrap, words[2]), words[1]);
                 synchronized (System.out) {
-                    System.out.println(words[0] + " " + answer);
+                    System.out.println(words[0] + " " + response);
                 }
             });
         }
-        // Whoever asked has gone.
+        // The parent process closed standard input.
         System.exit(0);
     }
 }

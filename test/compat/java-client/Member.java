@@ -19,15 +19,14 @@ import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 
-/** A member of a group on a thread of its own, which polls until it is told to stop and commits what it has read. */
+/** A group member that polls and commits on its own thread until closed. */
 final class Member implements AutoCloseable, ConsumerRebalanceListener {
-    /** What it holds now. */
     final Set<TopicPartition> assigned = ConcurrentHashMap.newKeySet();
-    /** How often it was given partitions or deprived of them, the rounds without a change left out. */
+    /** Number of non-empty assignments and revocations. */
     volatile int changes;
     /** Values, in the order in which they came. */
     final Queue<String> read = new ConcurrentLinkedQueue<>();
-    /** What a poll or a commit failed with, or null. */
+    /** The exception from a poll or commit, or null. */
     volatile Exception failure;
 
     private final KafkaConsumer<String, String> consumer;
@@ -64,7 +63,7 @@ final class Member implements AutoCloseable, ConsumerRebalanceListener {
         } catch (Exception error) {
             failure = error;
         } finally {
-            Broker.thrown(() -> consumer.close(CloseOptions.timeout(Duration.ofSeconds(30))));
+            Broker.exceptionName(() -> consumer.close(CloseOptions.timeout(Duration.ofSeconds(30))));
             assigned.clear();
         }
     }
@@ -74,9 +73,9 @@ final class Member implements AutoCloseable, ConsumerRebalanceListener {
             consumer.commitSync();
             uncommitted = false;
         } catch (RebalanceInProgressException error) {
-            // A member that keeps its partitions while others change theirs commits after the next poll.
+            // Retry the commit after the rebalance.
         } catch (CommitFailedException error) {
-            // The partitions have gone to others, who will read this again.
+            // A commit can fail after a rebalance. The partition's new owner rereads the records.
             uncommitted = false;
         }
     }
@@ -126,14 +125,14 @@ final class Member implements AutoCloseable, ConsumerRebalanceListener {
         Broker.await(partitions + " partitions", () -> assigned.size() == partitions);
     }
 
-    /** Waits until all partitions have one owner each and the members hold so many, in any order. */
-    static void awaitShared(Collection<Member> members, int... sizes) throws Exception {
-        List<Integer> wanted = Arrays.stream(sizes).sorted().boxed().toList();
+    /** Waits for disjoint assignments of the given sizes. */
+    static void awaitAssignmentSizes(Collection<Member> members, int... sizes) throws Exception {
+        List<Integer> expected = Arrays.stream(sizes).sorted().boxed().toList();
         try {
-            Broker.await("shares of " + wanted, () -> {
+            Broker.await("shares of " + expected, () -> {
                 List<TopicPartition> held = members.stream().flatMap(it -> it.assigned.stream()).toList();
                 List<Integer> shares = members.stream().map(it -> it.assigned.size()).sorted().toList();
-                return shares.equals(wanted) && Set.copyOf(held).size() == held.size();
+                return shares.equals(expected) && Set.copyOf(held).size() == held.size();
             });
         } catch (AssertionError error) {
             List<?> state = members.stream().map(it -> List.of(it.assigned, String.valueOf(it.failure))).toList();
@@ -141,7 +140,7 @@ final class Member implements AutoCloseable, ConsumerRebalanceListener {
         }
     }
 
-    /** What members have read between them, once it is so many different values. */
+    /** Waits until the members have consumed {@code count} distinct values. */
     static int awaitRead(Collection<Member> members, int count) throws Exception {
         Broker.await(count + " values", () -> distinct(members) >= count);
         return distinct(members);
@@ -151,7 +150,7 @@ final class Member implements AutoCloseable, ConsumerRebalanceListener {
         return (int) members.stream().flatMap(it -> it.read.stream()).distinct().count();
     }
 
-    /** Waits for the end that a failure brings. */
+    /** Waits until the member fails. */
     Exception awaitFailure() throws Exception {
         Broker.await("a failure", () -> failure != null);
         return failure;

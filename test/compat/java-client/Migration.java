@@ -93,16 +93,16 @@ final class Migration {
         Set<String> read = new HashSet<>();
         for (Member each : gone) read.addAll(each.read);
         List<String> failures = gone.stream().filter(it -> it.failure != null).map(it -> it.failure.toString()).toList();
-        return Main.seen(
+        return Main.report(
                 "types", types,
                 "all_read", read.size() == written,
                 "all_committed", broker.committedBy(group) == written,
                 "failures", failures);
     }
 
-    /** Waits until partitions are shared and what was written until now is read. */
+    /** Waits for an even assignment and for all produced records to be consumed. */
     private static void settle(List<Member> members, Writer writer, List<Member> gone) throws Exception {
-        Member.awaitShared(members, 2, 2, 2);
+        Member.awaitAssignmentSizes(members, 2, 2, 2);
         List<Member> all = new ArrayList<>(members);
         all.addAll(gone);
         Member.awaitRead(all, writer.written.get());

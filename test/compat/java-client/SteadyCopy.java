@@ -13,14 +13,12 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Copies a topic exactly once, as a member of a consumer group: {@code SteadyCopy BOOTSTRAP NAME INPUT OUTPUT}, until
- * its standard input ends.
- *
- * <p>It prints {@code error CLASS: MESSAGE} for each error that an application would see, and goes on as one does.
+ * Copies a topic exactly once until standard input ends: {@code SteadyCopy BOOTSTRAP NAME INPUT OUTPUT}.
+ * <p>Prints {@code error CLASS: MESSAGE} for each exception and continues.
  */
 public final class SteadyCopy {
     /** On a busy machine, a node takes minutes to move. */
-    private static final int PATIENCE_MS = 600_000;
+    private static final int TIMEOUT_MS = 600_000;
 
     private final Broker broker;
     private final String output;
@@ -39,8 +37,8 @@ public final class SteadyCopy {
 
     public static void main(String[] args) {
         SteadyCopy copy = new SteadyCopy(new Broker(args[0], args[1]), args[2], args[3]);
-        CompletableFuture<Integer> told = CompletableFuture.supplyAsync(GroupMember::awaitEndOfInput);
-        while (!told.isDone()) copy.step();
+        CompletableFuture<Integer> endOfInput = CompletableFuture.supplyAsync(GroupMember::awaitEndOfInput);
+        while (!endOfInput.isDone()) copy.step();
         if (copy.producer != null) copy.producer.close();
         copy.consumer.close();
         System.exit(0);
@@ -58,10 +56,10 @@ public final class SteadyCopy {
         }
     }
 
-    /** A new producer ends what the one before has left open, and all that isn't committed is read again. */
+    /** Creates a producer, which aborts any open transaction, and rewinds to the committed offsets. */
     private void begin() {
         producer = broker.transactional(
-                "copy", "max.block.ms", PATIENCE_MS, "transaction.timeout.ms", PATIENCE_MS);
+                "copy", "max.block.ms", TIMEOUT_MS, "transaction.timeout.ms", TIMEOUT_MS);
         consumer.committed(consumer.assignment()).forEach((partition, committed) -> {
             if (committed == null) consumer.seekToBeginning(List.of(partition));
             else consumer.seek(partition, committed);

@@ -9,7 +9,7 @@ import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
 
-/** What operators see of transactions, and how they end one that hangs. */
+/** Admin client scenarios for listing, describing and aborting transactions. */
 final class TransactionAdmin {
     static void addTo(Map<String, Main.Scenario> scenarios) {
         scenarios.put("transactions_described", TransactionAdmin::described);
@@ -40,7 +40,7 @@ final class TransactionAdmin {
             Broker.await("the markers", () -> describe(admin, id).state() == TransactionState.COMPLETE_COMMIT);
             TransactionDescription complete = describe(admin, id);
             ProducerState closed = producers(admin, new TopicPartition(topic, 0)).get(0);
-            return Main.seen(
+            return Main.report(
                     "empty", List.of(empty.state(), empty.topicPartitions().size(), empty.transactionStartTimeMs().isPresent()),
                     "ongoing", List.of(ongoing.state(), ongoing.topicPartitions().size(), ongoing.transactionStartTimeMs().isPresent()),
                     "complete", List.of(complete.state(), complete.topicPartitions().size(), complete.transactionStartTimeMs().isPresent()),
@@ -51,16 +51,16 @@ final class TransactionAdmin {
                     "open_since", open.currentTransactionStartOffset().orElse(-1),
                     "closed_since", closed.currentTransactionStartOffset().orElse(-1),
                     "coordinator_epoch_known", closed.coordinatorEpoch().isPresent(),
-                    "unknown", Broker.thrown(() -> describe(admin, id + "-no")),
-                    "producers_of_no_topic", Broker.thrown(() -> {
+                    "unknown", Broker.exceptionName(() -> describe(admin, id + "-no")),
+                    "producers_of_no_topic", Broker.exceptionName(() -> {
                         var gone = new TopicPartition(topic, 7);
-                        producersSoon(admin, gone);
+                        describeWithShortTimeout(admin, gone);
                     }));
         }
     }
 
-    /** The client goes on asking for a partition that isn't there: it may not take long. */
-    private static void producersSoon(Admin admin, TopicPartition partition) throws Exception {
+    /** The client retries an unknown partition until it times out. */
+    private static void describeWithShortTimeout(Admin admin, TopicPartition partition) throws Exception {
         var options = new org.apache.kafka.clients.admin.DescribeProducersOptions().timeoutMs(1000);
         Broker.get(admin.describeProducers(List.of(partition), options).partitionResult(partition));
     }
@@ -87,13 +87,13 @@ final class TransactionAdmin {
             Broker.await("the abort", () ->
                     describe(admin, broker.named("aborted")).state() == TransactionState.COMPLETE_ABORT);
             long producerId = describe(admin, broker.named("open")).producerId();
-            return Main.seen(
+            return Main.report(
                     "all", list(broker, admin, new ListTransactionsOptions()),
                     "ongoing", list(broker, admin, new ListTransactionsOptions().filterStates(List.of(TransactionState.ONGOING))),
                     "by_producer", list(broker, admin, new ListTransactionsOptions().filterProducerIds(List.of(producerId))),
                     "running_an_hour", list(broker, admin, new ListTransactionsOptions().filterOnDuration(3_600_000)),
                     "by_pattern", list(broker, admin, new ListTransactionsOptions().filterOnTransactionalIdPattern(".*-(idle|aborted)")),
-                    "bad_pattern", Broker.thrown(() -> list(broker, admin, new ListTransactionsOptions().filterOnTransactionalIdPattern("(["))));
+                    "bad_pattern", Broker.exceptionName(() -> list(broker, admin, new ListTransactionsOptions().filterOnTransactionalIdPattern("(["))));
         }
     }
 
@@ -113,16 +113,16 @@ final class TransactionAdmin {
                     .orElseThrow();
             short epoch = (short) state.producerEpoch();
             int coordinatorEpoch = state.coordinatorEpoch().orElse(0);
-            String wrongEpoch = Broker.thrown(() -> Broker.get(admin.abortTransaction(
+            String wrongEpoch = Broker.exceptionName(() -> Broker.get(admin.abortTransaction(
                             new AbortTransactionSpec(partition, state.producerId(), (short) (epoch - 1), coordinatorEpoch))
                     .all()));
-            String aborted = Broker.thrown(() -> Broker.get(admin.abortTransaction(
+            String aborted = Broker.exceptionName(() -> Broker.get(admin.abortTransaction(
                             new AbortTransactionSpec(partition, state.producerId(), epoch, coordinatorEpoch))
                     .all()));
             List<String> after = broker.committed(topic, 1);
-            return Main.seen("before", before, "wrong_epoch", wrongEpoch, "aborted", aborted, "after", after);
+            return Main.report("before", before, "wrong_epoch", wrongEpoch, "aborted", aborted, "after", after);
         } finally {
-            Broker.thrown(() -> hanging.abortTransaction());
+            Broker.exceptionName(() -> hanging.abortTransaction());
             hanging.close();
         }
     }
@@ -135,8 +135,8 @@ final class TransactionAdmin {
             Broker.send(producer, topic, 0, 3);
             var fenced = admin.fenceProducers(List.of(broker.named("id"), broker.named("never-used")));
             Broker.get(fenced.all());
-            String commit = Broker.thrown(() -> producer.commitTransaction());
-            return Main.seen(
+            String commit = Broker.exceptionName(() -> producer.commitTransaction());
+            return Main.report(
                     "commit", commit,
                     "state", describe(admin, broker.named("id")).state(),
                     "never_used", Broker.get(fenced.epochId(broker.named("never-used"))),

@@ -35,7 +35,7 @@ final class Transactions {
         scenarios.put("isolation", Transactions::isolation);
     }
 
-    /** Consume, transform, produce: one process of it. */
+    /** One instance of a consume-transform-produce loop. */
     private static final class Copy implements AutoCloseable {
         final KafkaConsumer<String, String> consumer;
         final KafkaProducer<String, String> producer;
@@ -74,7 +74,7 @@ final class Transactions {
                 producer.commitTransaction();
                 return;
             }
-            // An abort of what hasn't been sent leaves nothing behind.
+            // Flush so that the aborted records reach the log.
             producer.flush();
             producer.abortTransaction();
             aborted++;
@@ -84,7 +84,7 @@ final class Transactions {
             });
         }
 
-        /** Whether all that is in the input is copied. */
+        /** Returns whether the whole input has been copied. */
         boolean done() {
             Map<TopicPartition, Long> ends = consumer.endOffsets(consumer.assignment());
             return !rolledBack
@@ -99,7 +99,7 @@ final class Transactions {
         }
     }
 
-    /** Writes what is copied: committed records with aborted ones in between. */
+    /** Writes the input: alternating aborted and committed transactions. */
     private static Object copyInput(Broker broker) throws Exception {
         String input = broker.topic("input", PARTITIONS);
         broker.topic("output", PARTITIONS);
@@ -113,7 +113,7 @@ final class Transactions {
                 producer.commitTransaction();
             }
         }
-        return Main.seen();
+        return Main.report();
     }
 
     private static Map<String, Object> copied(Broker broker) throws Exception {
@@ -122,13 +122,13 @@ final class Transactions {
         for (var each : broker.read("read_committed", Broker.partitions(broker.named("input"), PARTITIONS))) {
             next.put(new TopicPartition(each.topic(), each.partition()), each.offset() + 1);
         }
-        return Main.seen(
+        return Main.report(
                 "copied", copied.size(),
                 "distinct", Set.copyOf(copied).size(),
                 "offsets", next.equals(broker.offsetsOf(broker.named("group"))));
     }
 
-    /** The first copies a part and goes in the middle of a transaction, another one takes its place. */
+    /** One instance stops in the middle of a transaction, and another takes over. */
     private static Object copyInterrupted(Broker broker, String protocol) throws Exception {
         copyInput(broker);
         Copy first = new Copy(broker, protocol);
@@ -142,14 +142,14 @@ final class Transactions {
         String fenced;
         int aborted = first.aborted;
         try (Copy second = new Copy(broker, protocol)) {
-            fenced = Broker.thrown(() -> first.producer.commitTransaction());
+            fenced = Broker.exceptionName(() -> first.producer.commitTransaction());
             Broker.await("the rest", () -> {
                 second.step();
                 return second.done();
             });
             aborted += second.aborted;
         }
-        Broker.thrown(() -> first.producer.close());
+        Broker.exceptionName(() -> first.producer.close());
         Map<String, Object> copied = copied(broker);
         copied.put("fenced", fenced);
         copied.put("aborted", aborted > 2);
@@ -157,7 +157,7 @@ final class Transactions {
         return copied;
     }
 
-    /** Copies until there is nothing to copy, leaving a transaction open between two steps: to be killed. */
+    /** Copies some records, then waits in an open transaction to be killed. */
     private static Object copyFromStartToEnd(Broker broker) throws Exception {
         try (Copy copy = new Copy(broker, "consumer")) {
             Broker.await("the end of its process", () -> {
@@ -185,29 +185,29 @@ final class Transactions {
         return copied(broker);
     }
 
-    /** Another producer with the same transactional id: the first is out, whatever it tries. */
+    /** A new producer with the same transactional id fences the old one. */
     private static Object fencedProducer(Broker broker) throws Exception {
         String topic = broker.topic("topic", 1);
         KafkaProducer<String, String> committing = broker.transactional("id");
         committing.beginTransaction();
         Broker.send(committing, topic, 0, 1);
         KafkaProducer<String, String> sending = broker.transactional("id");
-        String commit = Broker.thrown(() -> committing.commitTransaction());
-        String again = Broker.thrown(() -> committing.beginTransaction());
+        String commit = Broker.exceptionName(() -> committing.commitTransaction());
+        String again = Broker.exceptionName(() -> committing.beginTransaction());
         sending.beginTransaction();
         Broker.send(sending, topic, 1, 2);
         KafkaProducer<String, String> last = broker.transactional("id");
-        String send = Broker.thrown(() -> Broker.send(sending, topic, 2, 3));
-        String abort = Broker.thrown(() -> sending.abortTransaction());
+        String send = Broker.exceptionName(() -> Broker.send(sending, topic, 2, 3));
+        String abort = Broker.exceptionName(() -> sending.abortTransaction());
         last.beginTransaction();
         Broker.send(last, topic, 3, 4);
         last.commitTransaction();
         for (KafkaProducer<String, String> each : List.of(committing, sending, last)) each.close();
-        return Main.seen(
+        return Main.report(
                 "commit", commit, "again", again, "send", send, "abort", abort, "read", broker.committed(topic, 1));
     }
 
-    /** The broker aborts what takes too long; its producer is told, and can go on or not as Kafka has it. */
+    /** The broker aborts a transaction that times out, and the commit fails. */
     private static Object timeout(Broker broker) throws Exception {
         String topic = broker.topic("topic", 1);
         KafkaProducer<String, String> producer = broker.transactional("id", "transaction.timeout.ms", 1000);
@@ -217,17 +217,17 @@ final class Transactions {
             Broker.send(producer, topic, 0, 5);
             Broker.await("the abort", () -> Broker.get(admin.describeTransactions(List.of(id)).description(id)).state()
                     == TransactionState.COMPLETE_ABORT);
-            String commit = Broker.thrown(() -> producer.commitTransaction());
-            String abort = Broker.thrown(() -> producer.abortTransaction());
+            String commit = Broker.exceptionName(() -> producer.commitTransaction());
+            String abort = Broker.exceptionName(() -> producer.abortTransaction());
             producer.close();
             try (KafkaProducer<String, String> next = broker.transactional("id")) {
                 next.beginTransaction();
                 Broker.send(next, topic, 5, 6);
                 next.commitTransaction();
             }
-            String tooLong = Broker.thrown(
+            String tooLong = Broker.exceptionName(
                     () -> broker.transactional("too-long", "transaction.timeout.ms", Integer.MAX_VALUE).close());
-            return Main.seen(
+            return Main.report(
                     "commit", commit, "abort", abort, "read", broker.committed(topic, 1), "too_long", tooLong);
         }
     }
@@ -239,10 +239,10 @@ final class Transactions {
             producer.beginTransaction();
             Broker.send(producer, topic, 0, 1);
             var large = new ProducerRecord<String, String>(topic, "x".repeat(2000));
-            String send = Broker.thrown(() -> producer.send(large).get());
-            // The future ends before the transaction has failed, so the commit may itself be what fails
-            // or be refused because of it: the reason is the same.
-            String commit = Broker.thrown(() -> {
+            String send = Broker.exceptionName(() -> producer.send(large).get());
+            // The future fails before the transaction does, so the commit throws the error either directly or as a
+            // cause.
+            String commit = Broker.exceptionName(() -> {
                 try {
                     producer.commitTransaction();
                 } catch (RecordTooLargeException error) {
@@ -251,23 +251,23 @@ final class Transactions {
                     throw new ExecutionException(error.getCause());
                 }
             });
-            String abort = Broker.thrown(() -> producer.abortTransaction());
+            String abort = Broker.exceptionName(() -> producer.abortTransaction());
             producer.beginTransaction();
             Broker.send(producer, topic, 1, 2);
             producer.commitTransaction();
             producer.beginTransaction();
-            String empty = Broker.thrown(() -> producer.commitTransaction());
-            return Main.seen(
+            String empty = Broker.exceptionName(() -> producer.commitTransaction());
+            return Main.report(
                     "send", send, "commit", commit, "abort", abort, "empty", empty, "read", broker.committed(topic, 1));
         }
     }
 
-    /** Offsets are only taken from members of the group's present generation. */
+    /** Only members of the current generation can commit offsets. */
     private static Object offsetsOfAStaleMember(Broker broker) throws Exception {
         String topic = broker.topic("topic", 1);
         Map<TopicPartition, OffsetAndMetadata> offsets =
                 Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(3, "note"));
-        Map<String, Object> seen = Main.seen();
+        Map<String, Object> report = Main.report();
         for (String protocol : List.of("classic", "consumer")) {
             String group = broker.named(protocol);
             ConsumerGroupMetadata stale;
@@ -279,21 +279,21 @@ final class Transactions {
                     producer.sendOffsetsToTransaction(offsets, stale);
                     producer.commitTransaction();
                 }
-                seen.put(protocol + "_live", broker.committedBy(group));
+                report.put(protocol + "_live", broker.committedBy(group));
             }
             try (KafkaProducer<String, String> producer = broker.transactional(protocol + "-stale")) {
                 producer.beginTransaction();
-                seen.put(protocol + "_stale", Broker.thrown(() -> {
+                report.put(protocol + "_stale", Broker.exceptionName(() -> {
                     producer.sendOffsetsToTransaction(offsets, stale);
                     producer.commitTransaction();
                 }));
-                seen.put(protocol + "_abort", Broker.thrown(() -> producer.abortTransaction()));
+                report.put(protocol + "_abort", Broker.exceptionName(() -> producer.abortTransaction()));
             }
         }
-        return seen;
+        return report;
     }
 
-    /** What each isolation level shows while a transaction is open, and when it is over. */
+    /** Reads at each isolation level during and after a transaction. */
     private static Object isolation(Broker broker) throws Exception {
         String topic = broker.topic("topic", 1);
         List<Object> committed = new ArrayList<>();
@@ -305,11 +305,11 @@ final class Transactions {
             Broker.send(other, topic, 2, 3);
             broker.write(topic, 3, 4);
             other.commitTransaction();
-            // The first one is still open, so that nothing after its begin is shown.
+            // The first transaction is still open and holds back the last stable offset.
             committed.add(broker.committed(topic, 1));
             one.abortTransaction();
             committed.add(broker.committed(topic, 1));
         }
-        return Main.seen("committed", committed, "all", broker.values("read_uncommitted", topic, 1));
+        return Main.report("committed", committed, "all", broker.values("read_uncommitted", topic, 1));
     }
 }

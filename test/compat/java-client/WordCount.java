@@ -35,7 +35,7 @@ public final class WordCount {
                 StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, 1000,
                 StreamsConfig.NUM_STREAM_THREADS_CONFIG, 2,
                 StreamsConfig.REPLICATION_FACTOR_CONFIG, 1,
-                // Every count comes out, not only the last of an interval: a repeated one would be seen.
+                // Disable caching so that every count is emitted and duplicates are visible.
                 StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, 0,
                 StreamsConfig.consumerPrefix("session.timeout.ms"), 6000,
                 StreamsConfig.consumerPrefix("heartbeat.interval.ms"), 500));

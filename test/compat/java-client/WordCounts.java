@@ -7,7 +7,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
-/** What WordCount, in a process of its own, is given and what it must have made of it. */
+/** Produces the input of WordCount and verifies its output. */
 final class WordCounts {
     private static final List<String> WORDS = List.of("to", "be", "or", "not", "that", "is", "the", "question");
     private static final int PARTITIONS = 2;
@@ -18,7 +18,7 @@ final class WordCounts {
         scenarios.put("words_topics", broker -> {
             broker.topic("input", PARTITIONS);
             broker.topic("output", PARTITIONS);
-            return Main.seen();
+            return Main.report();
         });
         for (int i = 0; i < ROUNDS; i++) {
             int round = i;
@@ -27,12 +27,12 @@ final class WordCounts {
         scenarios.put("words_counted", WordCounts::counted);
     }
 
-    /** A line has three words, in turn. */
+    /** Returns the word at a position of the input. */
     private static String word(int at) {
         return WORDS.get(at * 7 % WORDS.size());
     }
 
-    /** Writes lines, and comes back while what was made of them isn't committed. */
+    /** Produces lines and returns while their output is still uncommitted. */
     private static Object inProgress(Broker broker, int round) throws Exception {
         try (KafkaProducer<String, String> producer = broker.producer()) {
             for (int line = round * LINES; line < (round + 1) * LINES; line++) {
@@ -48,27 +48,27 @@ final class WordCounts {
                 return !stable.equals(all.endOffsets(output));
             });
         }
-        return Main.seen();
+        return Main.report();
     }
 
     private static List<ConsumerRecord<String, String>> output(Broker broker) throws Exception {
         return broker.read("read_committed", Broker.partitions(broker.named("output"), PARTITIONS));
     }
 
-    /** Each word's counts have come out once each, from 1 to how often the word was written. */
+    /** Checks that each word's counts are 1, 2, 3... without gaps or duplicates. */
     private static Object counted(Broker broker) throws Exception {
         int words = 3 * LINES * ROUNDS;
         Broker.await(words + " words", () -> output(broker).size() >= words);
         Map<String, Long> last = new TreeMap<>();
-        int outOfTurn = 0;
+        int outOfOrder = 0;
         List<ConsumerRecord<String, String>> output = output(broker);
         for (ConsumerRecord<String, String> each : output) {
             long count = Long.parseLong(each.value());
-            if (count != last.getOrDefault(each.key(), 0L) + 1) outOfTurn++;
+            if (count != last.getOrDefault(each.key(), 0L) + 1) outOfOrder++;
             last.put(each.key(), count);
         }
-        Map<String, Long> wanted = new HashMap<>();
-        for (int i = 0; i < words; i++) wanted.merge(word(i), 1L, Long::sum);
-        return Main.seen("out_of_turn", outOfTurn, "counts", last, "same", last.equals(wanted), "written", output.size());
+        Map<String, Long> expected = new HashMap<>();
+        for (int i = 0; i < words; i++) expected.merge(word(i), 1L, Long::sum);
+        return Main.report("out_of_order", outOfOrder, "counts", last, "same", last.equals(expected), "written", output.size());
     }
 }

@@ -36,7 +36,7 @@ const shared = (assignor: string) => ({
 
 const bothListed = ['classic Classic consumer Stable', 'consumer Consumer consumer Stable']
 
-/** For each scenario what Apache Kafka makes its Java client see. */
+/** The expected results, as observed against Apache Kafka. */
 export const EXPECTED: Record<string, unknown> = {
   migration_with_range: migrated,
   migration_with_cooperative_sticky: migrated,
@@ -90,7 +90,7 @@ export const EXPECTED: Record<string, unknown> = {
     all: ['aborted CompleteAbort', 'idle Empty', 'open Ongoing'],
     ongoing: ['open Ongoing'],
     by_producer: ['open Ongoing'],
-    // One that has never begun anything counts as old.
+    // An id that never started a transaction matches any duration filter.
     running_an_hour: ['idle Empty'],
     by_pattern: ['aborted CompleteAbort', 'idle Empty'],
     bad_pattern: 'InvalidRegularExpression',
@@ -111,7 +111,7 @@ export const EXPECTED: Record<string, unknown> = {
   classic_RoundRobin: shared('roundrobin'),
   classic_Sticky: shared('sticky'),
   classic_CooperativeSticky: shared('cooperative-sticky'),
-  classic_static_members: { same: true, turned_out: 'FencedInstanceIdException', noticed: 0 },
+  classic_static_members: { same: true, fenced: 'FencedInstanceIdException', noticed: 0 },
   uniform: {
     described: [
       ['CONSUMER', 'STABLE', 'uniform', [6]],

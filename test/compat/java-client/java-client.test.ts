@@ -5,7 +5,7 @@ import { unique } from '../../support/clients/kafkajs.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 import { EXPECTED } from './expected.js'
-import { SHORT_TIMEOUTS } from './prompt.js'
+import { SHORT_TIMEOUTS } from './short-timeouts.js'
 
 const bootstrap = await bootstrapFor(t, SHORT_TIMEOUTS)
 const classes = await compileJava(t)
@@ -13,19 +13,19 @@ const java = new Scenarios(t, classes, bootstrap)
 
 const IN_THE_MIDDLE = 'copying in the middle of a transaction'
 
-// They wait more than they work: all are asked for at once, and several run at a time.
+// Start all scenarios concurrently, because they mostly wait.
 const names = Object.keys(EXPECTED)
-const seen = names.map((name) => java.seenIn(name, unique('java')))
+const seen = names.map((name) => java.run(name, unique('java')))
 for (const each of seen) each.catch(() => {})
 
 t.test('another instance resumes a transactional copy that was killed', async (t) => {
   const name = unique('java')
-  await java.seenIn('copy_input', name)
+  await java.run('copy_input', name)
   const killed = new Scenarios(t, classes, bootstrap)
-  killed.seenIn('copy', name).catch(() => {})
+  killed.run('copy', name).catch(() => {})
   await until(() => killed.otherLines.includes(IN_THE_MIDDLE), 'an open transaction', 90_000)
   await killed.kill()
-  t.strictSame(await java.seenIn('copy_the_rest', name), {
+  t.strictSame(await java.run('copy_the_rest', name), {
     copied: 300,
     distinct: 300,
     offsets: true,
@@ -36,16 +36,16 @@ t.test('Kafka Streams counts words exactly once although it is killed', async (t
   const name = unique('words')
   const state = temporaryDirectory(t)
   const start = () => startJava(t, classes, 'WordCount', [bootstrap, name, state])
-  await java.seenIn('words_topics', name)
+  await java.run('words_topics', name)
   for (let round = 0; round < 3; round++) {
     const counting = start()
-    await java.seenIn(`words_in_progress_${round}`, name)
+    await java.run(`words_in_progress_${round}`, name)
     await kill(counting)
   }
   const last = start()
-  t.strictSame(await java.seenIn('words_counted', name), {
+  t.strictSame(await java.run('words_counted', name), {
     counts: { be: 225, is: 225, not: 225, or: 225, question: 225, that: 225, the: 225, to: 225 },
-    out_of_turn: 0,
+    out_of_order: 0,
     same: true,
     written: 1800,
   })

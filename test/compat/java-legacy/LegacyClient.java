@@ -12,12 +12,9 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A user of kafka-clients 0.9, which asks no broker what versions it speaks.
- *
- * <pre>
- * LegacyClient BOOTSTRAP produce TOPIC CODEC COUNT    prints the offset of the last record
- * LegacyClient BOOTSTRAP consume TOPIC GROUP COUNT    prints offset, key and value of each, then what it committed
- * </pre>
+ * A kafka-clients 0.9 program, which sends no ApiVersions request.
+ * <p>{@code BOOTSTRAP produce TOPIC CODEC COUNT} prints the last offset.
+ * <p>{@code BOOTSTRAP consume TOPIC GROUP COUNT} prints each record, then the committed offset.
  */
 public final class LegacyClient {
     private static final String SERIALIZATION = "org.apache.kafka.common.serialization.";

@@ -11,7 +11,7 @@ const CODECS = ['none', 'gzip', 'snappy', 'lz4']
 const bootstrap = await bootstrapFor(t, { 'samsa.legacy.api.versions.enable': 'true' })
 const kafka = clientOf(bootstrap)
 
-async function said(...args: readonly (string | number)[]): Promise<string[]> {
+async function runClient(...args: readonly (string | number)[]): Promise<string[]> {
   const libraries = join(process.env.KAFKA_LEGACY_HOME ?? '', '*')
   const flags = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xmx256m']
   const all = [...flags, '-cp', libraries, SOURCE, bootstrap, ...args.map(String)]
@@ -23,7 +23,7 @@ async function said(...args: readonly (string | number)[]): Promise<string[]> {
 t.test('kafka-clients 0.9 produces with every codec and consumes in a group', async (t) => {
   const topic = await topicOf(kafka)
   for (const [i, codec] of CODECS.entries()) {
-    t.strictSame(await said('produce', topic, codec, COUNT), [`${(i + 1) * COUNT - 1}`], codec)
+    t.strictSame(await runClient('produce', topic, codec, COUNT), [`${(i + 1) * COUNT - 1}`], codec)
   }
   const expected = CODECS.flatMap((codec, nth) =>
     Array.from({ length: COUNT }, (_, i) => {
@@ -31,7 +31,7 @@ t.test('kafka-clients 0.9 produces with every codec and consumes in a group', as
     }),
   )
   const count = CODECS.length * COUNT
-  t.strictSame(await said('consume', topic, unique('group'), count), [...expected, `${count}`])
+  t.strictSame(await runClient('consume', topic, unique('group'), count), [...expected, `${count}`])
 })
 
 t.test('kafka-clients 0.9 reads the records of a current client', async (t) => {
@@ -42,5 +42,5 @@ t.test('kafka-clients 0.9 reads the records of a current client', async (t) => {
   await producer.send({ topic, messages })
   await producer.disconnect()
   const group = unique('group')
-  t.strictSame(await said('consume', topic, group, 3), ['0 a a!', '1 b b!', '2 c c!', '3'])
+  t.strictSame(await runClient('consume', topic, group, 3), ['0 a a!', '1 b b!', '2 c c!', '3'])
 })

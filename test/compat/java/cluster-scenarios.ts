@@ -3,33 +3,37 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { runTool, type Tool } from '../../support/apache-kafka/apache-kafka.js'
 import { until } from '../../support/until.js'
-import { withoutChoices } from './masks.js'
+import { maskLogDirs } from './masks.js'
 import { quorumScenarios } from './quorum-scenarios.js'
 import type { Session } from './session.js'
 
-/** What the nodes are that the tools are used on. */
+/** Options of the cluster that the tools run against. */
 export const CLUSTER_OPTIONS = {
   roles: 'broker,controller',
   logDirectories: ['first', 'second'],
   // Replicas fetch one batch at a time.
   properties: { 'replica.fetch.max.bytes': 1024 },
 } as const
-/** So few bytes per second that what is held back doesn't arrive during a test. */
-const HARDLY_ANY = '1000'
-const PLENTY = '100000000'
-/** More than a batch of the producer's. One gets through every eleven seconds, however large. */
+/** A throttle in bytes/s at which a reassignment cannot finish during the test. */
+const LOW_RATE = '1000'
+const HIGH_RATE = '100000000'
+/** Larger than a producer batch. The throttle admits one batch of any size every 11 s. */
 const RECORD_BYTES = 20_000
-/** Of which each partition gets half. */
+/** Keys that split evenly across both partitions. */
 const KEYS = [...'abcdefgh'.repeat(12)]
 
-/** Waits until a tool prints what matches. */
-async function shown(s: Session, tool: Tool, args: readonly string[], what: RegExp): Promise<void> {
+async function waitForOutput(
+  s: Session,
+  tool: Tool,
+  args: readonly string[],
+  pattern: RegExp,
+): Promise<void> {
   const server = ['--bootstrap-server', s.subject.bootstrapServers]
-  const isShown = async () => what.test((await runTool(tool, [...server, ...args])).stdout)
-  await until(isShown, `${what}`, 60_000)
+  const matches = async () => pattern.test((await runTool(tool, [...server, ...args])).stdout)
+  await until(matches, `${pattern}`, 60_000)
 }
 
-/** Replicas that go to other brokers and to other log directories: held back, called off, and through. */
+/** Throttles, cancels and completes reassignments between brokers and log directories. */
 async function reassignments(s: Session): Promise<void> {
   const files = await mkdtemp(join(tmpdir(), 'reassignments-'))
   const write = async (name: string, content: object): Promise<string> => {
@@ -37,25 +41,25 @@ async function reassignments(s: Session): Promise<void> {
     await writeFile(path, JSON.stringify({ version: 1, ...content }))
     return path
   }
-  const keep = withoutChoices
-  const reassign = (...args: string[]) => s.use('reassign-partitions', args, { keep })
+  const keep = maskLogDirs
+  const reassign = (...args: string[]) => s.run('reassign-partitions', args, { keep })
   const configs = async () => {
-    await s.use('configs', ['--describe', '--entity-type', 'topics', '--entity-name', 'pets'])
-    await s.use('configs', ['--describe', '--entity-type', 'brokers'])
+    await s.run('configs', ['--describe', '--entity-type', 'topics', '--entity-name', 'pets'])
+    await s.run('configs', ['--describe', '--entity-type', 'brokers'])
   }
   const [first, second] = CLUSTER_OPTIONS.logDirectories.map((name) =>
     join(s.subject.dataDirectory, '3', name),
   )
   try {
-    await s.use('topics', ['--create', '--topic', 'pets', '--replica-assignment', '1:2,2:1'])
+    await s.run('topics', ['--create', '--topic', 'pets', '--replica-assignment', '1:2,2:1'])
     const records = KEYS.map((key) => `${key}:${'x'.repeat(RECORD_BYTES)}\n`)
     const keyed = ['--reader-property', 'parse.key=true', '--reader-property', 'key.separator=:']
-    await s.use('console-producer', ['--topic', 'pets', ...keyed], { input: records.join('') })
+    await s.run('console-producer', ['--topic', 'pets', ...keyed], { input: records.join('') })
     const topics = await write('topics.json', { topics: [{ topic: 'pets' }] })
     const generate = ['--generate', '--topics-to-move-json-file', topics, '--broker-list', '1,2,3']
-    // What it proposes is drawn at random.
-    const untilProposed = (lines: readonly string[]) => withoutChoices(lines).slice(0, 3)
-    await s.use('reassign-partitions', generate, { keep: untilProposed })
+    // The proposed assignment is random.
+    const untilProposed = (lines: readonly string[]) => maskLogDirs(lines).slice(0, 3)
+    await s.run('reassign-partitions', generate, { keep: untilProposed })
 
     const there = await write('there.json', {
       partitions: [
@@ -64,13 +68,13 @@ async function reassignments(s: Session): Promise<void> {
       ],
     })
     const arriving = ['--reassignment-json-file', there]
-    await reassign('--execute', ...arriving, ...throttledTo(HARDLY_ANY))
+    await reassign('--execute', ...arriving, ...throttledTo(LOW_RATE))
     await reassign('--list')
     await reassign('--verify', ...arriving)
     await configs()
     await reassign('--execute', ...arriving)
-    await reassign('--execute', ...arriving, '--additional', ...throttledTo(PLENTY))
-    await shown(s, 'reassign-partitions', ['--list'], /No partition reassignments/)
+    await reassign('--execute', ...arriving, '--additional', ...throttledTo(HIGH_RATE))
+    await waitForOutput(s, 'reassign-partitions', ['--list'], /No partition reassignments/)
     await reassign('--verify', ...arriving)
 
     const back = await write('back.json', {
@@ -80,14 +84,14 @@ async function reassignments(s: Session): Promise<void> {
       ],
     })
     const leaving = ['--reassignment-json-file', back]
-    await reassign('--execute', ...leaving, ...throttledTo(HARDLY_ANY))
+    await reassign('--execute', ...leaving, ...throttledTo(LOW_RATE))
     await reassign('--verify', ...leaving)
     await reassign('--cancel', ...leaving)
     await reassign('--verify', ...leaving)
-    await reassign('--execute', ...leaving, ...throttledTo(PLENTY))
-    await shown(s, 'reassign-partitions', ['--list'], /No partition reassignments/)
+    await reassign('--execute', ...leaving, ...throttledTo(HIGH_RATE))
+    await waitForOutput(s, 'reassign-partitions', ['--list'], /No partition reassignments/)
     const onThree = ['--describe', '--broker-list', '3', '--topic-list', 'pets']
-    await shown(s, 'log-dirs', onThree, /^(?!.*"isFuture":true).*"isFuture":false/m)
+    await waitForOutput(s, 'log-dirs', onThree, /^(?!.*"isFuture":true).*"isFuture":false/m)
     await reassign('--verify', ...leaving)
     await configs()
   } finally {

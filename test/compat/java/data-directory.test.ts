@@ -9,7 +9,7 @@ const TOPIC = 'handed-over'
 const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
 const RECORDS = 2000
 
-const valuesOf = (who: string) => Array.from({ length: RECORDS }, (_, i) => `${who} ${i}`)
+const valuesOf = (writer: string) => Array.from({ length: RECORDS }, (_, i) => `${writer} ${i}`)
 
 async function produce(bootstrap: string, values: readonly string[], codec: string): Promise<void> {
   const { code, stderr } = await runTool(
@@ -45,9 +45,9 @@ t.test('a data directory moves from a killed Apache Kafka to samsa and back', as
   const broker = await startBroker({ profile: 'kafka', directory: first.dataDirectory })
   t.teardown(() => broker.close())
   t.strictSame(await consume(broker.bootstrapServers, expected.length), [...expected].sort())
-  const ours = valuesOf('samsa')
-  await produce(broker.bootstrapServers, ours, 'lz4')
-  expected.push(...ours)
+  const samsaValues = valuesOf('samsa')
+  await produce(broker.bootstrapServers, samsaValues, 'lz4')
+  expected.push(...samsaValues)
   await broker.close()
 
   const dump = await dumpDataDirectory(first.dataDirectory)

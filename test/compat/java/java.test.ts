@@ -10,8 +10,8 @@ import { Session } from './session.js'
 
 t.before(() => installApacheKafka())
 
-/** What the tools said when they were used on a samsa of its own. */
-async function stepsOf(scenario: (s: Session) => Promise<void>) {
+/** Runs a scenario on a new samsa broker and returns the tools' output. */
+async function runScenario(scenario: (s: Session) => Promise<void>) {
   const dataDirectory = await mkdtemp(join(tmpdir(), 'samsa-tools-'))
   const config = { 'group.initial.rebalance.delay.ms': '0' }
   const broker = await startBroker({ profile: 'kafka', directory: dataDirectory, config })
@@ -28,10 +28,10 @@ async function stepsOf(scenario: (s: Session) => Promise<void>) {
 
 for (const [name, scenario] of Object.entries(scenarios)) {
   t.test(`${name}: matches Apache Kafka`, async (t) => {
-    const [ours, theirs] = [await stepsOf(scenario), await readGolden(name)]
-    for (const [at, step] of theirs.entries()) {
-      t.strictSame(ours[at], step, step.command)
+    const [actual, golden] = [await runScenario(scenario), await readGolden(name)]
+    for (const [at, step] of golden.entries()) {
+      t.strictSame(actual[at], step, step.command)
     }
-    t.equal(ours.length, theirs.length)
+    t.equal(actual.length, golden.length)
   })
 }

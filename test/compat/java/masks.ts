@@ -1,3 +1,3 @@
-/** Which of its directories a node chose for a new replica may differ. */
-export const withoutChoices = (lines: readonly string[]): string[] =>
+/** Masks the log directory chosen for a new replica, which varies. */
+export const maskLogDirs = (lines: readonly string[]): string[] =>
   lines.map((text) => (text.startsWith('{') ? text.replace(/\/\w+(?=")/g, '/<any>') : text))

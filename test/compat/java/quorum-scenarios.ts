@@ -1,36 +1,36 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { withoutChoices } from './masks.js'
+import { maskLogDirs } from './masks.js'
 import type { Session } from './session.js'
 
 const CONTROLLERS = '--bootstrap-controller'
 
-/** Numbers gone that are others each time. */
+/** Masks numbers that vary between runs. */
 const withoutNumbers = (lines: readonly string[]): string[] =>
   lines.map((text) => text.replace(/\b\d+\b/g, '<n>'))
 const withoutPorts = (lines: readonly string[]): string[] =>
   lines.map((text) => text.replace(/\b\d{4,5}\b/g, '<port>'))
-/** Who leads may differ, and with it the order. */
+/** The leader varies, and so does the line order. */
 const withoutLeader = (lines: readonly string[]): string[] => withoutNumbers(lines).sort()
 
-/** Who decides, as brokers and controllers say it, and where all of them are. */
+/** Describes the quorum and endpoints through both brokers and controllers. */
 async function quorum(s: Session): Promise<void> {
   const controllers = [CONTROLLERS, s.subject.bootstrapControllers ?? '']
   const servers = ['--bootstrap-server', s.subject.bootstrapServers]
   for (const where of [servers, controllers]) {
     const describe = (keep: typeof withoutNumbers, ...args: string[]) =>
-      s.useAlone('metadata-quorum', [...where, 'describe', ...args], { keep })
+      s.runWithoutBootstrap('metadata-quorum', [...where, 'describe', ...args], { keep })
     await describe(withoutNumbers, '--status')
     await describe(withoutLeader, '--replication')
     await describe(withoutLeader, '--replication', '--human-readable')
     const cluster = (command: string, ...args: string[]) =>
-      s.useAlone('cluster', [command, ...where, ...args], { keep: withoutPorts })
+      s.runWithoutBootstrap('cluster', [command, ...where, ...args], { keep: withoutPorts })
     await cluster('cluster-id')
     await cluster('list-endpoints')
     await cluster('list-endpoints', '--include-fenced-brokers')
     await cluster('unregister', '--id', '7')
-    await s.useAlone('features', [...where, 'describe'], { keep: withoutEpoch })
+    await s.runWithoutBootstrap('features', [...where, 'describe'], { keep: withoutEpoch })
   }
 }
 
@@ -39,26 +39,26 @@ const withoutEpoch = (lines: readonly string[]): string[] =>
     text.replace(/Epoch: \d+/, 'Epoch: <n>').replace(/controller \d/, 'controller <n>'),
   )
 
-/** Features up and down, as far as nothing is lost by it. */
+/** Upgrades and safely downgrades features. */
 async function features(s: Session): Promise<void> {
-  const use = (...args: string[]) => s.use('features', args, { keep: withoutEpoch })
-  await use('version-mapping')
-  await use('feature-dependencies', '--feature', 'transaction.version=2')
-  await use('downgrade', '--feature', 'transaction.version=1', '--dry-run')
-  await use('downgrade', '--feature', 'transaction.version=1')
-  await use('describe')
-  await use('upgrade', '--feature', 'transaction.version=2')
-  await use('upgrade', '--feature', 'transaction.version=9')
-  await use('upgrade', '--feature', 'no.such=1')
-  await use('upgrade', '--feature', 'group.version=0')
-  await use('downgrade', '--metadata', '3.3-IV1')
-  await use('downgrade', '--feature', 'metadata.version=29')
-  await use('disable', '--feature', 'streams.version')
-  await use('disable', '--feature', 'eligible.leader.replicas.version')
-  await use('describe')
+  const run = (...args: string[]) => s.run('features', args, { keep: withoutEpoch })
+  await run('version-mapping')
+  await run('feature-dependencies', '--feature', 'transaction.version=2')
+  await run('downgrade', '--feature', 'transaction.version=1', '--dry-run')
+  await run('downgrade', '--feature', 'transaction.version=1')
+  await run('describe')
+  await run('upgrade', '--feature', 'transaction.version=2')
+  await run('upgrade', '--feature', 'transaction.version=9')
+  await run('upgrade', '--feature', 'no.such=1')
+  await run('upgrade', '--feature', 'group.version=0')
+  await run('downgrade', '--metadata', '3.3-IV1')
+  await run('downgrade', '--feature', 'metadata.version=29')
+  await run('disable', '--feature', 'streams.version')
+  await run('disable', '--feature', 'eligible.leader.replicas.version')
+  await run('describe')
 }
 
-/** Partitions go back to whom they were meant for. */
+/** Runs preferred and unclean leader elections. */
 async function elections(s: Session): Promise<void> {
   const files = await mkdtemp(join(tmpdir(), 'elections-'))
   const write = async (name: string, content: object): Promise<string> => {
@@ -66,10 +66,10 @@ async function elections(s: Session): Promise<void> {
     return join(files, name)
   }
   const elect = (type: string, ...args: string[]) =>
-    s.use('leader-election', ['--election-type', type, ...args], { sorted: true })
-  const describe = () => s.use('topics', ['--describe', '--topic', 'pets'])
+    s.run('leader-election', ['--election-type', type, ...args], { sorted: true })
+  const describe = () => s.run('topics', ['--describe', '--topic', 'pets'])
   try {
-    await s.use('topics', ['--create', '--topic', 'pets', '--replica-assignment', '1:2:3,2:3:1'])
+    await s.run('topics', ['--create', '--topic', 'pets', '--replica-assignment', '1:2:3,2:3:1'])
     const reordered = await write('reordered.json', {
       version: 1,
       partitions: [
@@ -78,8 +78,8 @@ async function elections(s: Session): Promise<void> {
       ],
     })
     const file = ['--reassignment-json-file', reordered]
-    await s.use('reassign-partitions', ['--execute', ...file], { keep: withoutChoices })
-    await s.use('reassign-partitions', ['--verify', ...file])
+    await s.run('reassign-partitions', ['--execute', ...file], { keep: maskLogDirs })
+    await s.run('reassign-partitions', ['--verify', ...file])
     await describe()
     await elect('preferred', '--topic', 'pets', '--partition', '0')
     await elect('preferred', '--topic', 'pets', '--partition', '0')
@@ -96,15 +96,18 @@ async function elections(s: Session): Promise<void> {
   }
 }
 
-/** What is in the metadata log, as the shell shows it when the nodes have stopped. */
+/** Inspects the metadata log with the metadata shell after shutdown. */
 async function metadata(s: Session): Promise<void> {
-  await s.use('topics', ['--create', '--topic', 'pets', '--replica-assignment', '1:2:3'])
+  await s.run('topics', ['--create', '--topic', 'pets', '--replica-assignment', '1:2:3'])
   const topic = ['--entity-type', 'topics', '--entity-name', 'pets']
-  await s.use('configs', ['--alter', ...topic, '--add-config', 'retention.ms=5000'])
+  await s.run('configs', ['--alter', ...topic, '--add-config', 'retention.ms=5000'])
   await s.subject.stop()
   const log = join(s.subject.dataDirectory, '1/first/__cluster_metadata-0/00000000000000000000.log')
-  const show = (whole: RegExp, ...args: string[]) =>
-    s.useAlone('metadata-shell', ['--snapshot', log, ...args], { keep: withoutIds, whole })
+  const show = (completePattern: RegExp, ...args: string[]) =>
+    s.runWithoutBootstrap('metadata-shell', ['--snapshot', log, ...args], {
+      keep: withoutIds,
+      completePattern,
+    })
   await show(/local/, 'ls', '/')
   await show(/topics/, 'ls', '/image')
   await show(/name/, 'ls', '/image/topics/byName/pets')
@@ -116,7 +119,7 @@ async function metadata(s: Session): Promise<void> {
   await show(/transaction/, 'find', '/image/features')
 }
 
-/** Nor with what depends on who was the first to stop. */
+/** Masks ids, and state that depends on the shutdown order. */
 const withoutIds = (lines: readonly string[]): string[] =>
   lines.map((text) =>
     text

@@ -2,9 +2,9 @@ import type { Session } from './session.js'
 
 const RATES = 'producer_byte_rate=1024,consumer_byte_rate=2048,request_percentage=12.5'
 
-/** Quotas of users, clients and addresses, and what is said of mistakes. */
+/** Manages user, client and IP quotas, including invalid ones. */
 export async function quotas(s: Session): Promise<void> {
-  const configs = (...args: string[]) => s.use('configs', args)
+  const configs = (...args: string[]) => s.run('configs', args)
   const set = (text: string, ...entity: string[]) =>
     configs('--alter', ...entity, '--add-config', text)
   const user = ['--entity-type', 'users', '--entity-name', 'alice']

@@ -3,18 +3,17 @@ import { spawnTool, type Tool } from '../../support/apache-kafka/apache-kafka.js
 import { until } from '../../support/until.js'
 import type { Session } from './session.js'
 
-/** What {@link write} writes. */
 export const RECORDS = 20
 
 /** Records with keys in a new topic `a`. */
 export async function write(s: Session, partitions = 2): Promise<void> {
-  await s.use('topics', ['--create', '--topic', 'a', '--partitions', `${partitions}`])
+  await s.run('topics', ['--create', '--topic', 'a', '--partitions', `${partitions}`])
   const parsed = ['--reader-property', 'parse.key=true', '--reader-property', 'key.separator=:']
   const lines = Array.from({ length: RECORDS }, (_, i) => `key-${i % 5}:value ${i}\n`)
-  await s.use('console-producer', ['--topic', 'a', ...parsed], { input: lines.join('') })
+  await s.run('console-producer', ['--topic', 'a', ...parsed], { input: lines.join('') })
 }
 
-/** Lets a member of the group `g` read all of it while something is asked about the group. */
+/** Runs the callback while the group has one active member. */
 export async function whileReading(
   s: Session,
   tool: Tool,

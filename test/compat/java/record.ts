@@ -1,7 +1,7 @@
-// Uses the tools on Apache Kafka (a new one for each scenario) and keeps what they said:
-//   npx tsx test/compat/java/record.ts [SCENARIO ...]
-// Like samsa, the broker is the latest release on a directory of the previous one. The tools are the
-// previous release's, as in the tests.
+// Records the tools' output against a new Apache Kafka broker per scenario:
+// npx tsx test/compat/java/record.ts [SCENARIO ...]
+// Like samsa, the broker is the latest release on a directory of the previous one. The tools are
+// the previous release's, as in the tests.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -26,7 +26,7 @@ export interface ToolOptions {
   /** Selects the lines to keep, for output that is mostly timings. */
   readonly keep?: (lines: readonly string[]) => readonly string[]
   /** A pattern that complete output matches. The tool is rerun if it exits before it has read everything. */
-  readonly whole?: RegExp
+  readonly completePattern?: RegExp
 }
 
 const TOOL_TIMEOUT_MS = 60_000
@@ -40,21 +40,21 @@ export class Session {
   constructor(readonly subject: Subject) {}
 
   /** Runs a tool with `--bootstrap-server` and returns its unmasked output. */
-  async use(tool: Tool, args: readonly string[], options: ToolOptions = {}): Promise<ToolResult> {
+  async run(tool: Tool, args: readonly string[], options: ToolOptions = {}): Promise<ToolResult> {
     const server = ['--bootstrap-server', this.subject.bootstrapServers]
-    return this.useAlone(tool, [...server, ...args], options)
+    return this.runWithoutBootstrap(tool, [...server, ...args], options)
   }
 
-  /** Like {@link use}, but without `--bootstrap-server`. */
-  async useAlone(
+  /** Like {@link run}, but without `--bootstrap-server`. */
+  async runWithoutBootstrap(
     tool: Tool,
     args: readonly string[],
-    { input, sorted, keep = (lines) => lines, whole = /^/ }: ToolOptions = {},
+    { input, sorted, keep = (lines) => lines, completePattern = /^/ }: ToolOptions = {},
   ): Promise<ToolResult> {
     const run = () =>
       runTool(tool, args, { timeoutMs: TOOL_TIMEOUT_MS, ...(input !== undefined && { input }) })
     let result = await run()
-    for (let n = 1; n < MAX_RUNS && !whole.test(result.stdout); n++) result = await run()
+    for (let n = 1; n < MAX_RUNS && !completePattern.test(result.stdout); n++) result = await run()
     const lines = keep(this.#linesOf(`${result.stdout}\n${result.stderr}`))
     this.steps.push({
       command: this.#linesOf([tool, ...args].join(' ')).join(' '),
@@ -68,11 +68,11 @@ export class Session {
     return text
       .split('\n')
       .filter((line) => !NOISE.some((noise) => noise.test(line)))
-      .map((line) => this.#withoutWhatChanges(line))
+      .map((line) => this.#maskVariableParts(line))
       .filter((line) => line !== '')
   }
 
-  #withoutWhatChanges(line: string): string {
+  #maskVariableParts(line: string): string {
     const { bootstrapServers, bootstrapControllers, dataDirectory } = this.subject
     const [host = '', port = ''] = bootstrapServers.split(':')
     return line

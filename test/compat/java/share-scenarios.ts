@@ -5,19 +5,19 @@ const GROUP = ['--entity-type', 'groups', '--entity-name', 'g']
 
 const READER = ['--command-property', 'client.id=reader']
 
-const configs = (s: Session, ...args: string[]) => s.use('configs', args, { sorted: true })
+const configs = (s: Session, ...args: string[]) => s.run('configs', args, { sorted: true })
 
-/** Share groups as administrators see and change them. */
+/** Administers share groups. */
 export async function shareGroups(s: Session): Promise<void> {
   await write(s, 2)
-  const use = (...args: string[]) => s.use('share-groups', args, { sorted: true })
-  const ofGroup = (...args: string[]) => use(...args, '--group', 'g')
+  const run = (...args: string[]) => s.run('share-groups', args, { sorted: true })
+  const ofGroup = (...args: string[]) => run(...args, '--group', 'g')
   await configs(s, '--alter', ...GROUP, '--add-config', 'share.auto.offset.reset=earliest')
   await whileReading(s, 'console-share-consumer', READER, async () => {
-    await use('--list')
-    await use('--list', '--state')
+    await run('--list')
+    await run('--list', '--state')
     await ofGroup('--describe', '--state', '--verbose')
-    await s.use('share-groups', ['--describe', '--group', 'g', '--members', '--verbose'], {
+    await s.run('share-groups', ['--describe', '--group', 'g', '--members', '--verbose'], {
       keep: (lines) => lines.map((text) => text.replace(/^g \S+ /, 'g <member> ')),
     })
     await ofGroup('--delete')
@@ -28,21 +28,21 @@ export async function shareGroups(s: Session): Promise<void> {
   await ofGroup('--describe', '--offsets', '--verbose')
   await ofGroup('--describe', '--members')
   await ofGroup('--describe', '--state')
-  await use('--list', '--state', 'empty')
-  await use('--list', '--state', 'stable')
-  await s.use('groups', ['--list', '--share'])
-  await s.use('consumer-groups', ['--describe', '--group', 'g'], { sorted: true })
-  await s.use('consumer-groups', ['--delete', '--group', 'g'], { sorted: true })
+  await run('--list', '--state', 'empty')
+  await run('--list', '--state', 'stable')
+  await s.run('groups', ['--list', '--share'])
+  await s.run('consumer-groups', ['--describe', '--group', 'g'], { sorted: true })
+  await s.run('consumer-groups', ['--delete', '--group', 'g'], { sorted: true })
   await offsets(s)
   await ofGroup('--delete')
   await ofGroup('--delete')
   await ofGroup('--describe')
-  await use('--list')
+  await run('--list')
 }
 
 async function offsets(s: Session): Promise<void> {
   const ofGroup = (...args: string[]) =>
-    s.use('share-groups', [...args, '--group', 'g'], { sorted: true })
+    s.run('share-groups', [...args, '--group', 'g'], { sorted: true })
   const reset = (...args: string[]) => ofGroup('--reset-offsets', ...args)
   await reset('--topic', 'a', '--to-earliest', '--dry-run')
   await reset('--topic', 'a:1', '--to-earliest', '--execute')
@@ -57,25 +57,25 @@ async function offsets(s: Session): Promise<void> {
   await ofGroup('--describe')
 }
 
-/** Those that read in share groups, and what can be set for one. */
+/** Runs the share consumer tools and changes group configs. */
 export async function shareConsumers(s: Session): Promise<void> {
-  // Of several partitions, those come first that the broker has loaded first.
+  // Use one partition, because the order across partitions varies.
   await write(s, 1)
   await groupConfigs(s)
-  const shown = ['key', 'partition', 'offset', 'delivery', 'headers'].flatMap((what) => [
+  const printOptions = ['key', 'partition', 'offset', 'delivery', 'headers'].flatMap((what) => [
     '--formatter-property',
     `print.${what}=true`,
   ])
   const read = (...args: string[]) =>
-    s.use('console-share-consumer', ['--topic', 'a', '--group', 'g', ...shown, ...args], {
+    s.run('console-share-consumer', ['--topic', 'a', '--group', 'g', ...printOptions, ...args], {
       sorted: true,
     })
   await read('--release', '--max-messages', '1')
   await read('--timeout-ms', '10000', '--max-messages', `${RECORDS}`)
   await read('--timeout-ms', '3000')
-  await s.use('console-share-consumer', ['--topic', 'no', '--timeout-ms', '3000'])
+  await s.run('console-share-consumer', ['--topic', 'no', '--timeout-ms', '3000'])
   const verify = (...args: string[]) =>
-    s.use('verifiable-share-consumer', ['--topic', 'a', ...args], { keep: totals })
+    s.run('verifiable-share-consumer', ['--topic', 'a', ...args], { keep: totals })
   for (const mode of ['auto', 'sync', 'async']) {
     const ofMode = ['--group-id', mode, '--acknowledgement-mode', mode]
     await verify(...ofMode, '--offset-reset-strategy', 'earliest', '--max-messages', `${RECORDS}`)
@@ -83,7 +83,7 @@ export async function shareConsumers(s: Session): Promise<void> {
   await configs(s, '--describe', '--entity-type', 'groups', '--entity-name', 'sync')
   await configs(s, '--alter', ...GROUP.slice(0, 3), 'p', '--add-config', OLDEST_FIRST)
   const all = ['--topic', 'a', '--group', 'p', '--num-records', `${RECORDS}`]
-  await s.use('share-consumer-perf-test', all, { keep: withoutTimes })
+  await s.run('share-consumer-perf-test', all, { keep: withoutTimes })
 }
 
 const OLDEST_FIRST = 'share.auto.offset.reset=earliest'
@@ -100,13 +100,13 @@ async function groupConfigs(s: Session): Promise<void> {
   await configs(s, '--alter', ...GROUP, '--delete-config', 'share.record.lock.duration.ms')
 }
 
-/** What was read: `time, time, MB, MB per second, records per second, records, time`. */
+/** Keeps only the totals of `time, time, MB, MB/s, records/s, records, time`. */
 const withoutTimes = (lines: readonly string[]): string[] =>
   lines.map((text) =>
     text.replace(/^\d{4}-.*?, .*?, ([\d.]+), [\d.]+, [\d.]+, (\d+), \d+$/, '$1 MB, $2 records'),
   )
 
-/** What the events of a verifiable consumer say of all records. */
+/** Summarizes a verifiable client's events and record counts. */
 function totals(lines: readonly string[]): string[] {
   const events = lines.filter((text) => text.startsWith('{')).map((text) => JSON.parse(text))
   const counted = new Map<string, number>()

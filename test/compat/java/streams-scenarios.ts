@@ -9,9 +9,9 @@ import {
 import type { Session } from './session.js'
 
 const GROUP = 'app'
-const STAYING_MS = 3000
+const HEARTBEAT_INTERVAL_MS = 3000
 
-/** Counts what comes in, as Kafka Streams would name its topics. */
+/** A word count topology with Kafka Streams' topic names. */
 const topology = {
   epoch: 0,
   subtopologies: [
@@ -25,7 +25,7 @@ const topology = {
   ],
 }
 
-/** Has a streams group of one member that has committed while something is asked about it. */
+/** Runs the callback while the group has one active member. */
 async function whileRunning(s: Session, request: () => Promise<void>): Promise<void> {
   const [host, port] = s.subject.bootstrapServers.split(':')
   const t = new RequestSession(host!, Number(port), () => {})
@@ -34,7 +34,7 @@ async function whileRunning(s: Session, request: () => Promise<void>): Promise<v
   await createTopic(t, 'out')
   const lines = Array.from({ length: 20 }, (_, i) => `${i % 5}:value ${i}\n`).join('')
   const parsed = ['--reader-property', 'parse.key=true', '--reader-property', 'key.separator=:']
-  await s.use('console-producer', ['--topic', 'in', ...parsed], { input: lines })
+  await s.run('console-producer', ['--topic', 'in', ...parsed], { input: lines })
   const member = new StreamsMember(t, GROUP, 'member', { topology, processId: 'process' })
   await member.join('joins')
   await member.heartbeat('is assigned', {}, { until: ({ activeTasks }) => activeTasks?.length > 0 })
@@ -50,11 +50,11 @@ async function whileRunning(s: Session, request: () => Promise<void>): Promise<v
     generationIdOrMemberEpoch: member.memberEpoch,
     topics: [{ name: 'in', partitions: [committed(0, 4n), committed(1, 5n)] }],
   })
-  const staying = setInterval(() => member.heartbeat('stays'), STAYING_MS)
+  const heartbeats = setInterval(() => member.heartbeat('stays'), HEARTBEAT_INTERVAL_MS)
   try {
     await request()
   } finally {
-    clearInterval(staying)
+    clearInterval(heartbeats)
     await member.leave('leaves')
     t.close()
   }
@@ -62,48 +62,48 @@ async function whileRunning(s: Session, request: () => Promise<void>): Promise<v
 
 /** A group of Kafka Streams' own protocol (KIP-1071). */
 export async function streamsGroup(s: Session): Promise<void> {
-  const use = (...args: string[]) => s.use('streams-groups', args, { sorted: true })
+  const run = (...args: string[]) => s.run('streams-groups', args, { sorted: true })
   const group = ['--group', GROUP]
-  const describe = (...more: string[]) => use('--describe', ...group, ...more)
-  const reset = (...more: string[]) => use('--reset-offsets', ...group, ...more)
+  const describe = (...more: string[]) => run('--describe', ...group, ...more)
+  const reset = (...more: string[]) => run('--reset-offsets', ...group, ...more)
   await whileRunning(s, async () => {
-    await use('--list', '--state')
+    await run('--list', '--state')
     await describe('--verbose')
     await describe('--members', '--verbose')
     await describe('--state', '--verbose')
-    await use('--delete', ...group)
+    await run('--delete', ...group)
     await reset('--all-input-topics', '--to-earliest', '--execute')
-    await use('--delete-offsets', ...group, '--input-topic', 'in')
+    await run('--delete-offsets', ...group, '--input-topic', 'in')
   })
-  await use('--list', '--state', 'empty')
-  await use('--list', '--state', 'stable')
+  await run('--list', '--state', 'empty')
+  await run('--list', '--state', 'stable')
   await describe()
   await describe('--members')
-  await use('--describe', '--all-groups', '--state')
-  await use('--describe', '--group', 'nobody')
-  await s.use('groups', ['--list'])
-  await s.use('groups', ['--list', '--streams'])
+  await run('--describe', '--all-groups', '--state')
+  await run('--describe', '--group', 'nobody')
+  await s.run('groups', ['--list'])
+  await s.run('groups', ['--list', '--streams'])
   await reset('--all-input-topics', '--to-earliest', '--dry-run')
   await reset('--input-topic', 'in:0', '--shift-by', '2', '--execute')
   await reset('--input-topic', 'out', '--to-latest', '--execute')
-  await use('--delete-offsets', ...group, '--input-topic', 'in:1')
+  await run('--delete-offsets', ...group, '--input-topic', 'in:1')
   await describe('--offsets')
   await reset('--all-input-topics', '--to-latest', '--delete-all-internal-topics', '--execute')
-  await s.use('topics', ['--list', '--exclude-internal'])
-  await use('--delete', ...group)
-  await use('--delete', ...group)
-  await use('--list')
+  await s.run('topics', ['--list', '--exclude-internal'])
+  await run('--delete', ...group)
+  await run('--delete', ...group)
+  await run('--list')
 }
 
-/** The tool that lets an application begin again. */
+/** Runs the application reset tool. */
 export async function streamsReset(s: Session): Promise<void> {
-  const use = (...more: string[]) =>
-    s.use('streams-application-reset', ['--application-id', GROUP, ...more], { sorted: true })
+  const run = (...more: string[]) =>
+    s.run('streams-application-reset', ['--application-id', GROUP, ...more], { sorted: true })
   await whileRunning(s, async () => {
-    await use('--input-topics', 'in')
+    await run('--input-topics', 'in')
   })
-  await use('--input-topics', 'in,no', '--dry-run')
-  await use(
+  await run('--input-topics', 'in,no', '--dry-run')
+  await run(
     '--input-topics',
     'in',
     '--to-offset',
@@ -111,8 +111,8 @@ export async function streamsReset(s: Session): Promise<void> {
     '--internal-topics',
     'app-words-repartition',
   )
-  await s.use('topics', ['--list', '--exclude-internal'])
-  await use('--input-topics', 'in', '--shift-by', '1')
-  await s.use('streams-groups', ['--describe', '--group', GROUP], { sorted: true })
-  await s.use('topics', ['--list', '--exclude-internal'])
+  await s.run('topics', ['--list', '--exclude-internal'])
+  await run('--input-topics', 'in', '--shift-by', '1')
+  await s.run('streams-groups', ['--describe', '--group', GROUP], { sorted: true })
+  await s.run('topics', ['--list', '--exclude-internal'])
 }

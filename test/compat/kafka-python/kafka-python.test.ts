@@ -3,13 +3,13 @@ import t from 'tap'
 import { bootstrapFor } from '../../support/bootstrap.js'
 import { unique } from '../../support/clients/kafkajs.js'
 import { run } from '../../support/run.js'
-import { SHORT_TIMEOUTS } from '../java-client/prompt.js'
+import { SHORT_TIMEOUTS } from '../java-client/short-timeouts.js'
 
 const bootstrap = await bootstrapFor(t, SHORT_TIMEOUTS)
 const python = process.env.SAMSA_TEST_KAFKA_PYTHON ?? 'python3'
 const scenarios = fileURLToPath(new URL('./scenarios.py', import.meta.url))
 
-/** For each scenario of scenarios.py what Apache Kafka makes the client see. */
+/** The expected results, as observed against Apache Kafka. */
 const EXPECTED: Record<string, unknown> = {
   codecs: { same: true, offsets: [0, 499] },
   acknowledgements: [0, 1, 2],
@@ -32,8 +32,8 @@ const EXPECTED: Record<string, unknown> = {
   transactions: {
     fenced: 'ProducerFencedError',
     offset: 2,
-    committed: ['committed', 'of the new one'],
-    all: ['aborted', 'committed', 'fenced', 'of the new one'],
+    committed: ['committed', 'from the new producer'],
+    all: ['aborted', 'committed', 'fenced', 'from the new producer'],
     state: 'CompleteCommit',
   },
   administration: {

@@ -1,8 +1,4 @@
-"""What users of kafka-python do: python scenarios.py BOOTSTRAP TOPIC.
-
-Prints a JSON object for each scenario: its name and what the client saw; kafka-python.test.ts says what
-that must be.
-"""
+"""Runs all scenarios and prints one JSON result each: python scenarios.py BOOTSTRAP TOPIC."""
 
 import json
 import sys
@@ -32,7 +28,7 @@ from kafka.errors import KafkaError
 THEN_MS = 1_700_000_000_000
 TIMEOUT_MS = 30_000
 TIMEOUT_S = TIMEOUT_MS / 1000
-# Longer than joining a group takes: kafka-python sends no heartbeats any more if a poll ends just then.
+# Longer than a join takes: kafka-python stops heartbeating if a poll times out during a join.
 POLL_MS = 3000
 CODECS = [None, "gzip", "snappy", "lz4", "zstd"]
 
@@ -41,7 +37,7 @@ admin = KafkaAdminClient(bootstrap_servers=bootstrap)
 
 
 def error_of(action):
-    """The name of the error that an action ends with, None if it ends well."""
+    """Returns the error name, or None on success."""
     try:
         action()
     except KafkaError as error:
@@ -69,7 +65,7 @@ def consumer(*topics, **more):
 
 
 def poll(reader, count):
-    """So many records, or fewer if no more come."""
+    """Polls for `count` records. Returns fewer on timeout."""
     found = []
     while len(found) < count:
         polled = reader.poll(timeout_ms=TIMEOUT_MS)
@@ -108,7 +104,7 @@ def codecs(topic):
 
 
 def acknowledgements(topic):
-    """Where records went, by what the producer waits for."""
+    """Returns the offset reported for each acks setting."""
     create(topic)
     offsets = []
     for settings in [{"acks": 0}, {"acks": 1, "enable_idempotence": False}, {"acks": "all"}]:
@@ -118,7 +114,7 @@ def acknowledgements(topic):
 
 
 def group_of_two(topic):
-    """Two members share the partitions; one goes on from where both were."""
+    """Two members share a topic. When one leaves, the other resumes from the committed offsets."""
     partitions = create(topic, 4)
     group = f"{topic}-group"
     with producer() as writer:
@@ -136,7 +132,7 @@ def group_of_two(topic):
             for batch in member.poll(timeout_ms=POLL_MS).values():
                 records.update({(each.partition, each.offset): each.value for each in batch})
 
-    # In threads, as who joins waits for the other.
+    # Use threads, because each join blocks until the other member joins.
     with ThreadPoolExecutor() as threads:
         list(threads.map(read_until_shared, members))
     for member in members:
@@ -190,7 +186,7 @@ def offsets(topic):
 
 
 def transactions(topic):
-    """What is committed is read, with the offsets; what is aborted or of a fenced producer isn't."""
+    """Only committed records and offsets are visible at read_committed."""
     (partition,) = create(topic)
     group = f"{topic}-group"
     first = producer(transactional_id=topic)
@@ -208,7 +204,7 @@ def transactions(topic):
     second.init_transactions()
     fenced = error_of(first.commit_transaction)
     second.begin_transaction()
-    second.send(topic, b"of the new one")
+    second.send(topic, b"from the new producer")
     second.commit_transaction()
     first.close(timeout=0)
     second.close()
@@ -223,7 +219,7 @@ def transactions(topic):
 
 
 def administration(topic):
-    """Topics and their configurations, and what mistakes are answered with."""
+    """Manages topics and configs, including invalid requests."""
     partitions = create(topic, 2)
     resource = lambda configs: ConfigResource(ConfigResourceType.TOPIC, topic, configs)  # noqa: E731
     admin.alter_configs([resource({"retention.ms": "12345"})])

@@ -39,7 +39,7 @@ t.test('the cluster is described', async (t) => {
 t.test('topics are created, listed, described and deleted', async (t) => {
   const topic = unique('made')
   t.equal(await admin.createTopics({ topics: [{ topic, numPartitions: 3 }] }), true)
-  t.equal(await admin.createTopics({ topics: [{ topic }] }), false, 'it is there already')
+  t.equal(await admin.createTopics({ topics: [{ topic }] }), false, 'the topic already exists')
   t.ok((await admin.listTopics()).includes(topic))
   const { topics } = await admin.fetchTopicMetadata({ topics: [topic] })
   t.strictSame(
@@ -85,22 +85,22 @@ t.test('a failed topic creation reports its reason', async (t) => {
 })
 
 t.test('requests for unknown topics fail', async (t) => {
-  const impatient = clientOf(bootstrap, 1).admin()
-  await impatient.connect()
+  const failFast = clientOf(bootstrap, 1).admin()
+  await failFast.connect()
   const missing = unique('missing')
   const causes = await Promise.all(
     [
-      impatient.deleteTopics({ topics: [missing], timeout: 1000 }),
-      impatient.fetchTopicMetadata({ topics: [missing] }),
-      impatient.fetchTopicOffsets(missing),
-      impatient.createPartitions({ topicPartitions: [{ topic: missing, count: 3 }] }),
+      failFast.deleteTopics({ topics: [missing], timeout: 1000 }),
+      failFast.fetchTopicMetadata({ topics: [missing] }),
+      failFast.fetchTopicOffsets(missing),
+      failFast.createPartitions({ topicPartitions: [{ topic: missing, count: 3 }] }),
     ].map(errorOf),
   )
   for (const { cause, type } of causes as { cause?: { type: string }; type?: string }[]) {
     t.equal(type ?? cause?.type, 'UNKNOWN_TOPIC_OR_PARTITION')
   }
-  t.notOk((await admin.listTopics()).includes(missing), 'asking did not make it')
-  await impatient.disconnect()
+  t.notOk((await admin.listTopics()).includes(missing), 'the requests did not create the topic')
+  await failFast.disconnect()
 })
 
 t.test('the partition count can increase but not decrease', async (t) => {

@@ -15,10 +15,10 @@ const admin = kafka.admin()
 t.before(() => admin.connect())
 t.teardown(() => admin.disconnect())
 
-/** What each member has, as `topic-partition`. */
+/** Each member's assignment, as `topic-partition`. */
 const owned = new Map<string, string[]>()
 
-/** @returns what has the member leave */
+/** Joins the group and returns a function that leaves it. */
 async function join(member: string, ...topics: string[]): Promise<() => Promise<void>> {
   const consumer = kafka.consumer({
     groupId: GROUP,
@@ -44,8 +44,8 @@ async function join(member: string, ...topics: string[]): Promise<() => Promise<
   }
 }
 
-/** Members come to have so many partitions each, and none has two owners. */
-async function share(t: Test, ...counts: number[]): Promise<void> {
+/** Waits for disjoint assignments of the given sizes. */
+async function assertAssignmentSizes(t: Test, ...counts: number[]): Promise<void> {
   const isShared = () => {
     const all = [...owned.values()]
     const sizes = all.map(({ length }) => length).sort()
@@ -63,22 +63,22 @@ t.test('a group rebalances when members, topics and partitions change', async (t
     ],
   })
   const leaveFirst = await join('first', topic)
-  await share(t, 2)
+  await assertAssignmentSizes(t, 2)
   const leaveSecond = await join('second', topic)
-  await share(t, 1, 1)
+  await assertAssignmentSizes(t, 1, 1)
   await admin.createPartitions({ topicPartitions: [{ topic, count: 4 }] })
-  await share(t, 2, 2)
+  await assertAssignmentSizes(t, 2, 2)
   await leaveFirst()
-  await share(t, 4)
+  await assertAssignmentSizes(t, 4)
   await leaveSecond()
   const leaveThird = await join('third', topic, another)
-  await share(t, 5)
+  await assertAssignmentSizes(t, 5)
 
   await t.test('the group continues after losing its coordinator', async (t) => {
     const coordinator = cluster.leaderOf('__consumer_offsets')!
     await coordinator.kill()
     const leaveFourth = await join('fourth', topic, another)
-    await share(t, 2, 3)
+    await assertAssignmentSizes(t, 2, 3)
     await coordinator.start()
     await leaveFourth()
   })

@@ -1,4 +1,4 @@
-// What is taught of Kafka's replication, on one cluster.
+// Checks Kafka's replication guarantees on one shared cluster.
 import type { Kafka, Message } from 'kafkajs'
 import t from 'tap'
 import { startCluster } from '../../../src/index.js'
@@ -32,7 +32,6 @@ async function topicWith(replicationFactor: number, minIsr: number, partitions =
   return topic
 }
 
-/** Sends with a producer of its own. */
 async function send(client: Kafka, topic: string, acks: number, ...values: string[]) {
   const producer = producerOf(client)
   await producer.connect()
@@ -47,7 +46,7 @@ async function send(client: Kafka, topic: string, acks: number, ...values: strin
 const valuesOf = async (topic: string, count: number): Promise<string[]> =>
   (await readAll(kafka, topic, count)).map(({ message }) => `${message.value}`)
 
-/** Starts those that have stopped. */
+/** Heals the network and restarts stopped brokers. */
 async function heal(): Promise<void> {
   cluster.heal()
   for (const broker of cluster.brokers) if (broker.state === 'stopped') await broker.start()
@@ -87,8 +86,8 @@ t.test('acks=all requires min.insync.replicas', async (t) => {
   const { topics } = await admin.fetchTopicMetadata({ topics: [topic] })
   const { leader, replicas } = topics[0]!.partitions[0]!
   await cluster.brokers[replicas.find((id) => id !== leader)!]!.stop()
-  const impatient = clientOf(cluster.brokers[leader]!.address, 0)
-  const error = await errorOf(send(impatient, topic, ALL, 'one'))
+  const failFast = clientOf(cluster.brokers[leader]!.address, 0)
+  const error = await errorOf(send(failFast, topic, ALL, 'one'))
   t.match(error, { cause: { type: 'NOT_ENOUGH_REPLICAS' } })
   await send(kafka, topic, LEADER, 'the leader')
   await heal()
@@ -96,8 +95,8 @@ t.test('acks=all requires min.insync.replicas', async (t) => {
   t.strictSame(await valuesOf(topic, 3), ['both', 'the leader', 'both again'])
 })
 
-/** Sends to a leader that no other broker reaches, and then dies. @returns whether it was acknowledged */
-async function sendToLastBreath(topic: string, acks: number, value: string): Promise<boolean> {
+/** Produces to an isolated leader, then kills it. Returns whether the record was acknowledged. */
+async function sendToIsolatedLeader(topic: string, acks: number, value: string): Promise<boolean> {
   const producer = producerOf(clientOf(bootstrap, 0))
   await producer.connect()
   await producer.send({ topic, acks: ALL, messages: [{ value: 'before' }] })
@@ -120,7 +119,7 @@ t.test(
   async (t) => {
     for (const acks of [LEADER, ALL]) {
       const topic = await topicWith(3, 2)
-      t.equal(await sendToLastBreath(topic, acks, 'lost'), acks === LEADER, `acks=${acks}`)
+      t.equal(await sendToIsolatedLeader(topic, acks, 'lost'), acks === LEADER, `acks=${acks}`)
       await send(kafka, topic, ALL, 'after')
       t.strictSame(await valuesOf(topic, 2), ['before', 'after'])
     }

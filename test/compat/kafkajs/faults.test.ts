@@ -17,7 +17,7 @@ interface KafkajsResponse {
 
 const require = createRequire(import.meta.url)
 
-/** Folder and last version of what kafkajs has, and an error that its clients meet there. */
+/** Per API: kafkajs's source folder, its highest version, and a typical error. */
 const COMMON: Readonly<Partial<Record<ApiName, readonly [string, number, ErrorName]>>> = {
   Produce: ['produce', 7, 'NOT_LEADER_OR_FOLLOWER'],
   Fetch: ['fetch', 11, 'OFFSET_OUT_OF_RANGE'],
@@ -33,7 +33,7 @@ const COMMON: Readonly<Partial<Record<ApiName, readonly [string, number, ErrorNa
   EndTxn: ['endTxn', 1, 'INVALID_PRODUCER_EPOCH'],
 }
 
-/** What kafkajs calls them. */
+/** The error names that kafkajs uses. */
 const OLD_NAMES: Readonly<Partial<Record<ErrorName, string>>> = {
   NOT_LEADER_OR_FOLLOWER: 'NOT_LEADER_FOR_PARTITION',
   COORDINATOR_LOAD_IN_PROGRESS: 'GROUP_LOAD_IN_PROGRESS',
@@ -63,7 +63,7 @@ const cases = Object.entries(COMMON).flatMap(([name, [folder, last, error]]): Ca
 
 const bodyFor = ({ api, version }: Case) => sampleMessage(apis.get(ApiKey[api])!.request, version)
 
-async function answer(fixture: Fixture, each: Case): Promise<Buffer> {
+async function responseBody(fixture: Fixture, each: Case): Promise<Buffer> {
   const { api, version } = each
   const { frame } = await fixture.rawResponse(api, version, bodyFor(each))
   return frame.subarray(
@@ -77,7 +77,7 @@ t.test('kafkajs reports the injected error in every version that it supports', a
   for (const each of cases) {
     const { api, version, error, kafkajs } = each
     const fault = fixture.broker.faults.error(api, error)
-    const decoded = await kafkajs.decode(await answer(fixture, each))
+    const decoded = await kafkajs.decode(await responseBody(fixture, each))
     const what = `${api} v${version}`
     const found = await kafkajs.parse(decoded).catch((thrown) => thrown.type)
     t.equal(found, OLD_NAMES[error] ?? error, what)
@@ -93,18 +93,22 @@ t.test('kafkajs handles each other fault on each API', async (t) => {
     const { api, version, kafkajs } = each
     const send = (timeoutMs?: number) =>
       fixture.client().send(api, version, bodyFor(each), timeoutMs)
-    const instead = async (fault: { stop(): Promise<void> }, kind: string, timeoutMs?: number) => {
+    const assertOutcome = async (
+      fault: { stop(): Promise<void> },
+      kind: string,
+      timeoutMs?: number,
+    ) => {
       t.match(await send(timeoutMs), { kind }, `${api}: ${kind}`)
       await fault.stop()
     }
-    await instead(faults.disconnect(api, 'before'), 'closed')
-    await instead(faults.drop(api), 'silence', SILENCE_MS)
-    await instead(faults.blackhole(), 'silence', SILENCE_MS)
+    await assertOutcome(faults.disconnect(api, 'before'), 'closed')
+    await assertOutcome(faults.drop(api), 'silence', SILENCE_MS)
+    await assertOutcome(faults.blackhole(), 'silence', SILENCE_MS)
     const throttled = faults.throttle(api, 3)
-    // So that nobody waits for what such a request would bring about.
+    // Fail the request so that it returns immediately.
     faults.error(api, 'UNKNOWN_SERVER_ERROR')
     const { throttleTime, clientSideThrottleTime } = await kafkajs.decode(
-      await answer(fixture, each),
+      await responseBody(fixture, each),
     )
     t.ok(throttleTime === 3 || clientSideThrottleTime === 3, `${api}: throttled`)
     await throttled.stop()
@@ -115,6 +119,6 @@ t.test('kafkajs handles each other fault on each API', async (t) => {
     await delayed.stop()
     await faults.clear()
     const capped = faults.capVersions(api, version - 1)
-    await instead(capped, 'closed')
+    await assertOutcome(capped, 'closed')
   }
 })

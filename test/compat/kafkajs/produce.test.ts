@@ -79,7 +79,7 @@ t.test('records keep their order per key with any compression and acks', async (
           value: `${round}-${i}`.padEnd(200, '.'),
         }))
         const responses = await producer.send({ topic, messages, acks, compression })
-        if (acks === 0) t.strictSame(responses, [], 'no answer without acks')
+        if (acks === 0) t.strictSame(responses, [], 'acks=0 has no response')
         else t.ok(responses.every((response) => response.errorCode === 0))
       }
       const received = await readAll(kafka, topic, 150)

@@ -45,9 +45,9 @@ t.test('clients reach every broker of a cluster through a tap', async (t) => {
   await producer.send({ topic, messages })
   await producer.disconnect()
   t.equal((await readAll(kafka, topic, RECORDS)).length, RECORDS)
-  const asked = capture.exchanges.filter(({ api }) => api === 'Produce')
-  t.strictSame([...new Set(asked.map(({ connection }) => connection.broker))].sort(), [0, 1, 2])
-  t.ok(asked.every(({ outcome, topics }) => outcome === 'answered' && topics.includes(topic)))
+  const requests = capture.exchanges.filter(({ api }) => api === 'Produce')
+  t.strictSame([...new Set(requests.map(({ connection }) => connection.broker))].sort(), [0, 1, 2])
+  t.ok(requests.every(({ outcome, topics }) => outcome === 'answered' && topics.includes(topic)))
 })
 
 t.test('clients authenticate through a TLS tap, also after a broker outage', async (t) => {
@@ -98,7 +98,7 @@ t.test('clients authenticate through a TLS tap, also after a broker outage', asy
   t.match(
     await request('groups'),
     /groups/,
-    'the console asks the broker with the login of the tap',
+    'the console authenticates with the credentials of the tap',
   )
   t.equal((await fetch(new URL('api/groups', page))).status, 401)
 })

@@ -17,7 +17,7 @@ async function transactionalProducer(t: Teardown, transactionalId = unique('txn'
   return producer
 }
 
-/** Follows a topic from its start. kafkajs hides what isn't committed unless it is told otherwise. */
+/** Collects a topic's values from the start. kafkajs defaults to read_committed. */
 async function follow(t: Teardown, topic: string, readUncommitted = false): Promise<string[]> {
   const consumer: Consumer = kafka.consumer({
     groupId: unique('reader'),

@@ -10,8 +10,8 @@ const kafka = clientOf(bootstrap)
 const kcat = (args: readonly string[], options: RunOptions = {}) =>
   run('kcat', ['-b', bootstrap, '-m', '20', ...args], options)
 
-/** As {@link kcat}, where it must end well. @returns what it printed */
-async function said(args: readonly string[], input?: string): Promise<string> {
+/** Runs kcat and returns its output. Throws on failure. */
+async function kcatOutput(args: readonly string[], input?: string): Promise<string> {
   const { code, stdout, stderr } = await kcat(args, input === undefined ? {} : { input })
   if (code !== 0) throw new Error(`kcat ${args.join(' ')}: ${code}: ${stderr}`)
   return stdout
@@ -27,7 +27,7 @@ interface Message {
 
 /** The messages that `-C` prints for `args`, to the end of the partitions. */
 async function consumed(args: readonly string[]): Promise<Message[]> {
-  const text = await said(['-C', '-J', '-q', '-e', ...args])
+  const text = await kcatOutput(['-C', '-J', '-q', '-e', ...args])
   return text
     .split('\n')
     .filter(Boolean)
@@ -36,7 +36,7 @@ async function consumed(args: readonly string[]): Promise<Message[]> {
 
 t.test('metadata is listed as text and as JSON', async (t) => {
   const topic = await topicOf(kafka, 2)
-  const parsed = JSON.parse(await said(['-L', '-J', '-t', topic]))
+  const parsed = JSON.parse(await kcatOutput(['-L', '-J', '-t', topic]))
   const partition = (index: number) => ({
     partition: index,
     leader: 1,
@@ -50,17 +50,17 @@ t.test('metadata is listed as text and as JSON', async (t) => {
     brokers: [{ id: 1, name: bootstrap }],
     topics: [{ topic, partitions: [partition(0), partition(1)] }],
   })
-  const text = await said(['-L', '-t', topic])
+  const text = await kcatOutput(['-L', '-t', topic])
   t.match(text, `broker 1 at ${bootstrap} (controller)`)
   t.match(text, `topic "${topic}" with 2 partitions:`)
-  t.match(await said(['-L']), `topic "${topic}" with 2 partitions:`, 'all topics')
+  t.match(await kcatOutput(['-L']), `topic "${topic}" with 2 partitions:`, 'all topics')
 })
 
 t.test('keys, tombstones and headers round-trip', async (t) => {
   const topic = await topicOf(kafka)
   const headers = ['-H', 'trace=x', '-H', 'empty=']
-  await said(['-P', '-t', topic, '-K:', '-Z', ...headers], 'a:one\nb:zwei ✓\nc:\n')
-  await said(['-P', '-t', topic], 'no key\n')
+  await kcatOutput(['-P', '-t', topic, '-K:', '-Z', ...headers], 'a:one\nb:zwei ✓\nc:\n')
+  await kcatOutput(['-P', '-t', topic], 'no key\n')
   const messages = await consumed(['-t', topic])
   t.strictSame(
     messages.map(({ offset, key, payload }) => [offset, key, payload]),
@@ -79,7 +79,7 @@ for (const codec of ['none', 'gzip', 'snappy', 'lz4', 'zstd']) {
     const topic = await topicOf(kafka, 3)
     const lines = Array.from({ length: 1000 }, (_, i) => `key-${i % 17}:${i} ${'ü'.repeat(i % 90)}`)
     const options = ['-z', codec, '-X', 'enable.idempotence=true', '-X', 'linger.ms=20']
-    await said(['-P', '-t', topic, '-K:', ...options], `${lines.join('\n')}\n`)
+    await kcatOutput(['-P', '-t', topic, '-K:', ...options], `${lines.join('\n')}\n`)
     const messages = await consumed(['-t', topic])
     t.strictSame(messages.map(({ key, payload }) => `${key}:${payload}`).sort(), [...lines].sort())
     for (let key = 0; key < 17; key++) {
@@ -96,24 +96,24 @@ for (const codec of ['none', 'gzip', 'snappy', 'lz4', 'zstd']) {
 t.test('the consumer starts at the requested offset', async (t) => {
   const topic = await topicOf(kafka)
   const timed = 'a\nb\nc\nd\ne\n'
-  await said(['-P', '-t', topic], timed)
+  await kcatOutput(['-P', '-t', topic], timed)
   const payloads = async (...args: string[]) =>
     (await consumed(['-t', topic, ...args])).map(({ payload }) => payload)
   t.strictSame(await payloads('-o', '3'), ['d', 'e'])
   t.strictSame(await payloads('-o', '-2'), ['d', 'e'])
   t.strictSame(await payloads('-o', 'beginning', '-c', '2'), ['a', 'b'])
   t.strictSame(await payloads('-o', 'end'), [])
-  t.strictSame(await payloads('-o', 's@1700000000000', '-c', '1'), ['a'], 'from a time on')
+  t.strictSame(await payloads('-o', 's@1700000000000', '-c', '1'), ['a'], 'from a timestamp')
 })
 
 t.test('offsets are found by timestamp', async (t) => {
   const topic = await topicOf(kafka, 2)
-  await said(['-P', '-t', topic, '-p', '1'], 'a\nb\nc\n')
-  t.equal(await said(['-Q', '-t', `${topic}:1:-1`]), `${topic} [1] offset 3\n`)
-  t.equal(await said(['-Q', '-t', `${topic}:1:-2`]), `${topic} [1] offset 0\n`)
-  t.equal(await said(['-Q', '-t', `${topic}:1:1700000000000`]), `${topic} [1] offset 0\n`)
-  t.equal(await said(['-Q', '-t', `${topic}:0:-1`]), `${topic} [0] offset 0\n`)
-  t.strictSame(JSON.parse(await said(['-Q', '-J', '-t', `${topic}:1:9999999999999`])), {
+  await kcatOutput(['-P', '-t', topic, '-p', '1'], 'a\nb\nc\n')
+  t.equal(await kcatOutput(['-Q', '-t', `${topic}:1:-1`]), `${topic} [1] offset 3\n`)
+  t.equal(await kcatOutput(['-Q', '-t', `${topic}:1:-2`]), `${topic} [1] offset 0\n`)
+  t.equal(await kcatOutput(['-Q', '-t', `${topic}:1:1700000000000`]), `${topic} [1] offset 0\n`)
+  t.equal(await kcatOutput(['-Q', '-t', `${topic}:0:-1`]), `${topic} [0] offset 0\n`)
+  t.strictSame(JSON.parse(await kcatOutput(['-Q', '-J', '-t', `${topic}:1:9999999999999`])), {
     [topic]: { topic, 1: { partition: 1, offset: -1 } },
   })
 })
@@ -121,12 +121,12 @@ t.test('offsets are found by timestamp', async (t) => {
 t.test('a group resumes where it stopped', async (t) => {
   const topic = await topicOf(kafka, 2)
   const group = ['-G', unique('group'), '-q', '-e', '-X', 'auto.offset.reset=earliest']
-  await said(['-P', '-t', topic, '-p', '0'], 'a\nb\n')
-  await said(['-P', '-t', topic, '-p', '1'], 'c\n')
+  await kcatOutput(['-P', '-t', topic, '-p', '0'], 'a\nb\n')
+  await kcatOutput(['-P', '-t', topic, '-p', '1'], 'c\n')
   const sorted = (text: string) => text.split('\n').filter(Boolean).sort()
-  t.strictSame(sorted(await said([...group, topic])), ['a', 'b', 'c'])
-  await said(['-P', '-t', topic, '-p', '1'], 'd\n')
-  t.strictSame(sorted(await said([...group, topic])), ['d'])
+  t.strictSame(sorted(await kcatOutput([...group, topic])), ['a', 'b', 'c'])
+  await kcatOutput(['-P', '-t', topic, '-p', '1'], 'd\n')
+  t.strictSame(sorted(await kcatOutput([...group, topic])), ['d'])
 })
 
 t.test('producing to an unknown topic creates it, and listing it does not', async (t) => {
@@ -134,7 +134,7 @@ t.test('producing to an unknown topic creates it, and listing it does not', asyn
   const refused = await kcat(['-C', '-e', '-t', topic, '-X', 'allow.auto.create.topics=false'])
   t.equal(refused.code, 1)
   t.match(refused.stderr, `Topic ${topic} error: Broker: Unknown topic or partition`)
-  await said(['-P', '-t', topic], 'a\n')
+  await kcatOutput(['-P', '-t', topic], 'a\n')
   assertMatch(t, await consumed(['-t', topic]), [{ partition: 0, offset: 0, payload: 'a' }])
 })
 

@@ -6,8 +6,12 @@ import { run } from '../../support/run.js'
 const bootstrap = await bootstrapFor(t, { 'samsa.legacy.api.versions.enable': 'true' })
 const kafka = clientOf(bootstrap)
 
-/** kcat as it would speak to a broker of that version, without asking what this one knows. */
-async function said(release: string, args: readonly string[], input?: string): Promise<string> {
+/** Runs kcat with the protocol of an old release, without ApiVersions. */
+async function kcatOutput(
+  release: string,
+  args: readonly string[],
+  input?: string,
+): Promise<string> {
   const old = ['-X', 'api.version.request=false', '-X', `broker.version.fallback=${release}`]
   const all = ['-b', bootstrap, '-m', '20', ...old, ...args]
   const { code, stdout, stderr } = await run('kcat', all, input === undefined ? {} : { input })
@@ -25,11 +29,15 @@ for (const release of ['0.8.2', '0.9.0', '0.10.0']) {
       async (t) => {
         const topic = await topicOf(kafka, 3)
         const produce = ['-P', '-t', topic, '-K:', '-z', codec, '-X', 'linger.ms=20']
-        await said(release, produce, `${lines.join('\n')}\n`)
+        await kcatOutput(release, produce, `${lines.join('\n')}\n`)
         const consume = ['-C', '-t', topic, '-q', '-e', '-f', '%k:%s\\n']
-        t.strictSame(sorted(await said(release, consume)), [...lines].sort(), 'by the same')
+        t.strictSame(
+          sorted(await kcatOutput(release, consume)),
+          [...lines].sort(),
+          'read with the same protocol',
+        )
         const { stdout } = await run('kcat', ['-b', bootstrap, '-m', '20', ...consume])
-        t.strictSame(sorted(stdout), [...lines].sort(), 'by a client of today')
+        t.strictSame(sorted(stdout), [...lines].sort(), 'read by a current client')
       },
     )
   }
@@ -44,11 +52,11 @@ t.test('records of current clients are readable using the protocol of Kafka 0.9.
   const consume = ['-C', '-t', topic, '-q', '-e', '-f', '%o:%s\\n']
   const values = ['none', 'gzip', 'snappy', 'lz4'].flatMap((codec) => [`${codec} 1`, `${codec} 2`])
   t.strictSame(
-    (await said('0.9.0', consume)).trim().split('\n'),
+    (await kcatOutput('0.9.0', consume)).trim().split('\n'),
     values.map((value, offset) => `${offset}:${value}`),
   )
   t.strictSame(
-    await said('0.9.0', [...consume, '-o', '3']),
+    await kcatOutput('0.9.0', [...consume, '-o', '3']),
     [3, 4, 5, 6, 7].map((offset) => `${offset}:${values[offset]}\n`).join(''),
   )
 })
@@ -57,7 +65,7 @@ t.test('a group using the protocol of Kafka 0.9.0 resumes where it stopped', asy
   const topic = await topicOf(kafka)
   const group = unique('group')
   const consume = ['-X', 'auto.offset.reset=earliest', '-q', '-c', '2', '-G', group, topic]
-  await said('0.9.0', ['-P', '-t', topic], 'a\nb\nc\nd\n')
-  t.equal(await said('0.9.0', consume), 'a\nb\n')
-  t.equal(await said('0.9.0', consume), 'c\nd\n')
+  await kcatOutput('0.9.0', ['-P', '-t', topic], 'a\nb\nc\nd\n')
+  t.equal(await kcatOutput('0.9.0', consume), 'a\nb\n')
+  t.equal(await kcatOutput('0.9.0', consume), 'c\nd\n')
 })

@@ -7,11 +7,11 @@ import { clientOf, producerOf, topicOf } from '../../support/clients/kafkajs.js'
 import { run } from '../../support/run.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
-import { SHORT_TIMEOUTS } from '../java-client/prompt.js'
+import { SHORT_TIMEOUTS } from '../java-client/short-timeouts.js'
 
 const BUILD_TIMEOUT_MS = 300_000
 const SETTLE_TIMEOUT_MS = 60_000
-/** As long as a member that is gone without a word is waited for. */
+/** A short session timeout, so that crashed members are removed quickly. */
 const SESSION = ['session.timeout.ms=6000', 'heartbeat.interval.ms=200']
 
 const bootstrap = await bootstrapFor(t, SHORT_TIMEOUTS)
@@ -24,10 +24,10 @@ t.teardown(() => Promise.all([producer.disconnect(), admin.disconnect()]))
 const directory = temporaryDirectory(t)
 const goProgram = join(directory, 'compat')
 
-/** A topic, a group that reads it, and who is in that group. */
+/** A topic and the group members that consume it. */
 class Group {
   readonly members: Member[] = []
-  readonly everybody: Member[] = []
+  readonly allMembers: Member[] = []
   #written = 0
 
   constructor(
@@ -39,15 +39,15 @@ class Group {
   join(name: string, kind: MemberCommand): Member {
     const member = new Member(t, name, kind)
     this.members.push(member)
-    this.everybody.push(member)
+    this.allMembers.push(member)
     return member
   }
 
-  forget(member: Member): void {
+  remove(member: Member): void {
     this.members.splice(this.members.indexOf(member), 1)
   }
 
-  /** Waits until each partition has one owner, and each member a share of its. */
+  /** Waits until each partition has one owner and no member is idle. */
   async settle(): Promise<void> {
     const shared = () => {
       for (const member of this.members) member.check()
@@ -59,7 +59,7 @@ class Group {
       )
     }
     const state = () => this.members.map((it) => `${it.name}: ${it.assigned}`).join('; ')
-    await until(shared, 'shares', SETTLE_TIMEOUT_MS).catch((error) => {
+    await until(shared, 'a stable assignment', SETTLE_TIMEOUT_MS).catch((error) => {
       throw new Error(`${error.message}: ${state()}`)
     })
   }
@@ -77,7 +77,7 @@ class Group {
   }
 
   read(): string[] {
-    return this.everybody.flatMap((member) => member.read)
+    return this.allMembers.flatMap((member) => member.read)
   }
 
   async committed(): Promise<number> {
@@ -142,7 +142,7 @@ t.test('Java, librdkafka, franz-go and sarama share a classic group', async (t) 
     group.members.map((member) => member.assigned.length),
     [2, 2, 2, 2, 2, 2],
   )
-  t.equal(group.read().length, group.written, 'nothing is read twice while nobody moves')
+  t.equal(group.read().length, group.written, 'nothing is read twice without a rebalance')
   const described = (await admin.describeGroups([group.name])).groups[0]!
   t.strictSame(
     [described.state, described.protocol, described.members.length],
@@ -151,13 +151,13 @@ t.test('Java, librdkafka, franz-go and sarama share a classic group', async (t) 
 
   for (const leaver of [franz, kcatMember]) {
     await leaver.leave()
-    group.forget(leaver)
+    group.remove(leaver)
     await group.settle()
     await group.writeAndRead()
   }
   for (const victim of [sarama, pythonMember]) {
     await victim.crash()
-    group.forget(victim)
+    group.remove(victim)
   }
   await group.settle()
   await group.writeAndRead()
@@ -179,19 +179,19 @@ t.test('Java and librdkafka share a consumer group', async (t) => {
   group.join('confluent-kafka (Node)', node(consumer))
   await group.settle()
   await group.writeAndRead()
-  t.equal(group.read().length, group.written, 'nothing is read twice while nobody moves')
+  t.equal(group.read().length, group.written, 'nothing is read twice without a rebalance')
   await first.leave()
-  group.forget(first)
+  group.remove(first)
   await group.settle()
   await group.writeAndRead()
   const late = group.join('late java', java(consumer))
   await group.settle()
   await second.crash()
-  group.forget(second)
+  group.remove(second)
   await group.settle()
   await group.writeAndRead()
   await late.crash()
-  group.forget(late)
+  group.remove(late)
   await group.settle()
   await group.writeAndRead()
   await Promise.all(group.members.map((member) => member.leave()))

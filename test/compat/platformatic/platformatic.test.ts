@@ -10,15 +10,15 @@ const scenarios = 'test/compat/platformatic/scenarios.mjs'
 
 const bootstrap = await bootstrapFor(t)
 
-/** What a user of @platformatic/kafka saw in a scenario of scenarios.mjs. */
-async function seenIn(scenario: string): Promise<unknown> {
+/** Runs a scenario in a client process and returns its JSON result. */
+async function runScenario(scenario: string): Promise<unknown> {
   const args = [scenarios, bootstrap, scenario, unique('topic')]
   const { code, stdout, stderr } = await run(node22, args)
-  if (code !== 0) throw new Error(`${scenario} ended with ${code}: ${stderr}${stdout}`)
+  if (code !== 0) throw new Error(`${scenario} exited with ${code}: ${stderr}${stdout}`)
   return JSON.parse(stdout)
 }
 
-/** For each scenario what Apache Kafka makes the client see. */
+/** The expected results, as observed against Apache Kafka. */
 const EXPECTED: Record<string, unknown> = {
   produce_and_consume: { created: [[true, 3, 1]], same: true },
   codecs: { same: true },
@@ -60,5 +60,5 @@ const EXPECTED: Record<string, unknown> = {
 }
 
 for (const [scenario, expected] of Object.entries(EXPECTED)) {
-  t.test(scenario, async (t) => t.strictSame(await seenIn(scenario), expected))
+  t.test(scenario, async (t) => t.strictSame(await runScenario(scenario), expected))
 }

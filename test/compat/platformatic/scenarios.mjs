@@ -1,6 +1,5 @@
-// What users of @platformatic/kafka do: node scenarios.mjs BOOTSTRAP SCENARIO TOPIC (Node 22).
-// Each scenario prints one JSON object with what the client saw; platformatic.test.ts says what it
-// must be.
+// Runs a client scenario and prints its result as JSON.
+// Usage: node scenarios.mjs BOOTSTRAP SCENARIO TOPIC
 import {
   Admin,
   Consumer,
@@ -42,7 +41,7 @@ async function create(partitions) {
   return { admin, created }
 }
 
-/** The Kafka errors in what a promise was rejected with, or what the client says of its own. */
+/** Returns the Kafka error names in a rejection, or else its message. */
 async function errorsOf(promise) {
   try {
     await promise
@@ -81,36 +80,36 @@ const scenarios = {
   async produce_and_consume() {
     const { created } = await create(3)
     const producer = producerOf({ idempotent: true })
-    const wanted = Array.from({ length: 300 }, (_, i) => [`key-${i % 7}`, `value ${i}`])
-    for (let at = 0; at < wanted.length; at += 50) {
-      const messages = wanted.slice(at, at + 50).map(([key, value]) => ({ topic, key, value }))
+    const expected = Array.from({ length: 300 }, (_, i) => [`key-${i % 7}`, `value ${i}`])
+    for (let at = 0; at < expected.length; at += 50) {
+      const messages = expected.slice(at, at + 50).map(([key, value]) => ({ topic, key, value }))
       await producer.send({ messages })
     }
     const consumer = consumerOf()
     const stream = await consumer.consume({ topics: [topic], mode: 'earliest' })
-    const read = (await take(stream, wanted.length)).map(({ key, value }) => [key, value])
+    const read = (await take(stream, expected.length)).map(({ key, value }) => [key, value])
     return {
       created: created.map(({ name, partitions, replicas }) => [
         name === topic,
         partitions,
         replicas,
       ]),
-      same: same(read, wanted),
+      same: same(read, expected),
     }
   },
 
   async codecs() {
     await create(1)
-    const wanted = []
+    const expected = []
     for (const compression of ['none', 'gzip', 'snappy', 'lz4', 'zstd']) {
       const values = Array.from({ length: 60 }, (_, i) => [compression, `${i} ${'x'.repeat(i)}`])
       const messages = values.map(([key, value]) => ({ topic, key, value }))
       await producerOf().send({ messages, compression })
-      wanted.push(...values)
+      expected.push(...values)
     }
     const stream = await consumerOf().consume({ topics: [topic], mode: 'earliest' })
-    const read = (await take(stream, wanted.length)).map(({ key, value }) => [key, value])
-    return { same: same(read, wanted) }
+    const read = (await take(stream, expected.length)).map(({ key, value }) => [key, value])
+    return { same: same(read, expected) }
   },
 
   async headers() {
@@ -137,10 +136,10 @@ const scenarios = {
     const values = Array.from({ length: 20 }, (_, i) => `${i}`)
     const plain = producerOf()
     await plain.send({ messages: values.map((value) => ({ topic, key: 'k', value })) })
-    // By default it asks for the producer id 0, which is only good for an id that nobody has used.
-    const nobody = { producerId: -1n, producerEpoch: -1 }
+    // The client sends producer id 0 by default, which works only for an unused transactional id.
+    const noProducerId = { producerId: -1n, producerEpoch: -1 }
     const transactional = (transactionalId) =>
-      producerOf({ idempotent: true, transactionalId, maxInflights: 1, ...nobody })
+      producerOf({ idempotent: true, transactionalId, maxInflights: 1, ...noProducerId })
     const producer = transactional(topic)
     const consumer = consumerOf({ autocommit: false })
     const stream = await consumer.consume({ topics: [topic], mode: 'earliest' })
@@ -153,7 +152,7 @@ const scenarios = {
       await transaction.addOffset(messages.at(-1))
       await transaction[end]()
     }
-    // Another id: of several aborted transactions of one producer it only knows the last.
+    // Use another id: the client tracks only a producer's last aborted transaction.
     const open = await transactional(`${topic}-fenced`).beginTransaction()
     await open.send({ messages: [{ topic: output, key: 'old', value: 'old' }] })
     const next = await transactional(`${topic}-fenced`).beginTransaction()
@@ -190,7 +189,7 @@ const scenarios = {
     const write = (values) =>
       producer.send({ messages: values.map((value) => ({ topic, key: value, value })) })
     await write(['a', 'b', 'c', 'd'])
-    const readOn = async (count) => {
+    const resume = async (count) => {
       const consumer = consumerOf()
       const stream = await consumer.consume({
         topics: [topic],
@@ -204,9 +203,9 @@ const scenarios = {
       await consumer.close(true)
       return [messages.map(({ value }) => value).sort(), described.state, described.members.size]
     }
-    const first = await readOn(4)
+    const first = await resume(4)
     await write(['e', 'f'])
-    const second = await readOn(2)
+    const second = await resume(2)
     const [offsets] = await admin.listConsumerGroupOffsets({ groups: [group] })
     const committed = offsets.topics.flatMap(({ partitions }) => partitions)
     const listed = await admin.listGroups()

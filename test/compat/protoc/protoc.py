@@ -1,4 +1,4 @@
-"""Answers, for each line {"file.proto": "text", ...} on stdin, what protoc says of the first file."""
+"""Compiles the first file of each input line {"file.proto": "text", ...} and prints the result."""
 
 import base64
 import json
@@ -20,7 +20,7 @@ def compile(files, folder):
             file.write(text)
     output = os.path.join(folder, "set.bin")
     errors = os.path.join(folder, "errors")
-    kept = os.dup(2)
+    saved_stderr = os.dup(2)
     with open(errors, "w+b") as file:
         os.dup2(file.fileno(), 2)
         try:
@@ -28,12 +28,12 @@ def compile(files, folder):
                 ["protoc", f"-I{folder}", f"-I{GOOGLE}", f"--descriptor_set_out={output}", next(iter(files))]
             )
         finally:
-            os.dup2(kept, 2)
-            os.close(kept)
+            os.dup2(saved_stderr, 2)
+            os.close(saved_stderr)
         file.seek(0)
-        said = file.read().decode("utf-8", "replace")
+        diagnostics = file.read().decode("utf-8", "replace")
     if status != 0:
-        return {"error": said}
+        return {"error": diagnostics}
     with open(output, "rb") as file:
         return {"set": base64.b64encode(file.read()).decode()}
 

@@ -17,11 +17,11 @@ const SOURCE_ONLY = 'verification'
 const python = process.env.SAMSA_TEST_PROTOC ?? 'python3'
 const script = fileURLToPath(new URL('protoc.py', import.meta.url))
 
-/** What protoc makes of texts: base64 of their descriptors, or why it refuses them. */
+/** Compiles schemas with protoc. Returns a base64 descriptor set or an error for each. */
 function protoc(texts: readonly string[]): { set?: string; error?: string }[] {
   const input = texts.map((text) => `${JSON.stringify({ 'a.proto': text })}\n`).join('')
   const { stdout, status } = spawnSync(python, [script], { input, maxBuffer: 2 ** 30 })
-  if (status !== 0) throw new Error(`protoc.py ended with ${status}`)
+  if (status !== 0) throw new Error(`protoc.py exited with ${status}`)
   return stdout
     .toString()
     .trim()

@@ -1,5 +1,5 @@
 // Random schemas and binary records pass through show, produce, export and import. fastavro and Google's
-// protobuf write the records and judge the results. RANDOM_RECORDS_SEEDS=1-500 selects the seeds.
+// protobuf write the records and verify the results. RANDOM_RECORDS_SEEDS=1-500 selects the seeds.
 import { execFile } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -4,10 +4,9 @@ import t from 'tap'
 import { assertMatch } from '../../support/assert-match.js'
 import { errorOf } from '../../support/clients/kafkajs.js'
 import { hasIpv6 } from '../../support/loopback.js'
-import { ForwardedPort, Story, send } from './clients.js'
+import { ClientFixture, ForwardedPort, send } from './clients.js'
 
-/** A port where nobody listens. */
-const NOWHERE = '127.0.0.1:1'
+const CLOSED_ADDRESS = '127.0.0.1:1'
 
 /** As on a machine where `localhost` is ::1 first. */
 const ipv6First: ISocketFactory = ({ host, port, onConnect }) =>
@@ -16,26 +15,26 @@ const ipv6First: ISocketFactory = ({ host, port, onConnect }) =>
 const portOf = (address: string): number => Number(address.split(':').at(-1))
 
 t.test('behind a forwarded port, clients get an unreachable address', async (t) => {
-  const story = await Story.begin(t)
-  const { broker } = story
+  const fixture = await ClientFixture.start(t)
+  const { broker } = fixture
   const port = portOf(broker.bootstrapServers)
   const forwarded = await ForwardedPort.to(t, port)
-  const through = story.kafka({ brokers: [forwarded.address], retry: { retries: 0 } })
+  const through = fixture.kafka({ brokers: [forwarded.address], retry: { retries: 0 } })
 
   await t.test('the symptom can be reproduced', async (t) => {
-    broker.advertise(NOWHERE)
-    const sent = async () => send(await story.producer(through), 'orders', 'a')
+    broker.advertise(CLOSED_ADDRESS)
+    const sent = async () => send(await fixture.producer(through), 'orders', 'a')
     const { message } = await errorOf(sent())
-    t.match(message, `ECONNREFUSED ${NOWHERE}`)
+    t.match(message, `ECONNREFUSED ${CLOSED_ADDRESS}`)
   })
 
   await t.test('advertise() changes the address after startup', async (t) => {
     broker.advertise(forwarded.address)
     t.equal(broker.bootstrapServers, forwarded.address)
-    const kafka = story.kafka()
-    const consuming = await story.consume('orders', { fromBeginning: true, kafka })
-    await send(await story.producer(kafka), 'orders', 'b')
-    await consuming.until('b')
+    const kafka = fixture.kafka()
+    const collector = await fixture.consume('orders', { fromBeginning: true, kafka })
+    await send(await fixture.producer(kafka), 'orders', 'b')
+    await collector.until('b')
     t.ok(forwarded.connections >= 2)
   })
 
@@ -46,13 +45,13 @@ t.test('behind a forwarded port, clients get an unreachable address', async (t) 
 })
 
 t.test('by default, the broker advertises the address that the client connected to', async (t) => {
-  const story = await Story.begin(t)
-  const port = portOf(story.broker.bootstrapServers)
-  const admin = await story.admin(story.kafka({ brokers: [`127.0.0.1:${port}`] }))
+  const fixture = await ClientFixture.start(t)
+  const port = portOf(fixture.broker.bootstrapServers)
+  const admin = await fixture.admin(fixture.kafka({ brokers: [`127.0.0.1:${port}`] }))
   assertMatch(t, (await admin.describeCluster()).brokers, [{ host: '127.0.0.1', port }])
   if (!hasIpv6) return t.pass('IPv6', { skip: 'this machine has no ::1' })
-  const kafka = story.kafka({ brokers: [`localhost:${port}`], socketFactory: ipv6First })
-  const other = await story.admin(kafka)
+  const kafka = fixture.kafka({ brokers: [`localhost:${port}`], socketFactory: ipv6First })
+  const other = await fixture.admin(kafka)
   assertMatch(t, (await other.describeCluster()).brokers, [{ host: '::1', port }])
 })
 
@@ -61,11 +60,11 @@ t.test(
   { skip: !hasIpv6 && 'this machine has no ::1' },
   async (t) => {
     await t.test('the symptom can be reproduced', async (t) => {
-      const story = await Story.begin(t, {
+      const fixture = await ClientFixture.start(t, {
         config: { listeners: 'PLAINTEXT://127.0.0.1:0,CONTROLLER://localhost:9093' },
       })
-      const port = portOf(story.broker.bootstrapServers)
-      const kafka = story.kafka({
+      const port = portOf(fixture.broker.bootstrapServers)
+      const kafka = fixture.kafka({
         brokers: [`localhost:${port}`],
         socketFactory: ipv6First,
         retry: { retries: 0 },
@@ -75,15 +74,18 @@ t.test(
     })
 
     await t.test('samsa listens on both addresses', async (t) => {
-      const story = await Story.begin(t)
-      const port = portOf(story.broker.bootstrapServers)
+      const fixture = await ClientFixture.start(t)
+      const port = portOf(fixture.broker.bootstrapServers)
       for (const more of [{}, { socketFactory: ipv6First }]) {
-        const kafka = story.kafka({ brokers: [`localhost:${port}`], ...more })
-        await send(await story.producer(kafka), 'orders', 'a')
+        const kafka = fixture.kafka({ brokers: [`localhost:${port}`], ...more })
+        await send(await fixture.producer(kafka), 'orders', 'a')
       }
-      t.equal(await story.broker.topic('orders').count(), 2)
-      const connections = story.broker.journal.entries({ api: 'Produce' })
-      assertMatch(t, connections, [{ connection: /^127\.0\.0\.1:/ }, { connection: /^::1:|^\[::1\]:/ }])
+      t.equal(await fixture.broker.topic('orders').count(), 2)
+      const connections = fixture.broker.journal.entries({ api: 'Produce' })
+      assertMatch(t, connections, [
+        { connection: /^127\.0\.0\.1:/ },
+        { connection: /^::1:|^\[::1\]:/ },
+      ])
     })
   },
 )

@@ -5,18 +5,18 @@ import type { Teardown } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 
 /** A broker and kafkajs clients that are closed when the test ends. */
-export class Story {
-  readonly #ends: (() => Promise<unknown>)[] = []
+export class ClientFixture {
+  readonly #cleanups: (() => Promise<unknown>)[] = []
 
-  static async begin(t: Teardown, options: BrokerOptions = {}): Promise<Story> {
-    const story = new Story(await startBroker(options))
+  static async start(t: Teardown, options: BrokerOptions = {}): Promise<ClientFixture> {
+    const fixture = new ClientFixture(await startBroker(options))
     t.teardown(async () => {
       // Faults that a test left active must not delay the clients' shutdown.
-      await story.broker.faults.clear()
-      await Promise.all(story.#ends.map((end) => end()))
-      await story.broker.close()
+      await fixture.broker.faults.clear()
+      await Promise.all(fixture.#cleanups.map((end) => end()))
+      await fixture.broker.close()
     })
-    return story
+    return fixture
   }
 
   private constructor(readonly broker: RunningBroker) {}
@@ -28,14 +28,14 @@ export class Story {
 
   async producer(kafka = this.kafka(), options = {}): Promise<Producer> {
     const producer = kafka.producer(options)
-    this.#ends.push(() => producer.disconnect())
+    this.#cleanups.push(() => producer.disconnect())
     await producer.connect()
     return producer
   }
 
   async admin(kafka = this.kafka()): Promise<Admin> {
     const admin = kafka.admin()
-    this.#ends.push(() => admin.disconnect())
+    this.#cleanups.push(() => admin.disconnect())
     await admin.connect()
     return admin
   }
@@ -44,38 +44,38 @@ export class Story {
   async consume(
     topic: string,
     { groupId = 'billing', fromBeginning = false, kafka = this.kafka() } = {},
-  ): Promise<Consuming> {
+  ): Promise<ValueCollector> {
     const consumer = kafka.consumer({
       groupId,
       maxWaitTimeInMs: 200,
       heartbeatInterval: 200,
       retry: { ...this.broker.clients.kafkajs().retry, retries: 100 },
     })
-    this.#ends.push(() => consumer.disconnect())
+    this.#cleanups.push(() => consumer.disconnect())
     await consumer.connect()
     await consumer.subscribe({ topic, fromBeginning })
-    const consuming = new Consuming(consumer)
-    await consuming.run()
-    return consuming
+    const collector = new ValueCollector(consumer)
+    await collector.run()
+    return collector
   }
 }
 
 /** Collects the values that a consumer receives. */
-export class Consuming {
-  seen: string[] = []
+export class ValueCollector {
+  received: string[] = []
 
   constructor(readonly consumer: Consumer) {}
 
   async run(): Promise<void> {
     await this.consumer.run({
       eachMessage: async ({ message }) => {
-        this.seen.push(String(message.value))
+        this.received.push(String(message.value))
       },
     })
   }
 
   async until(value: string): Promise<void> {
-    await until(() => this.seen.includes(value), `${value} to be consumed`)
+    await until(() => this.received.includes(value), `${value} to be consumed`)
   }
 }
 
@@ -99,7 +99,8 @@ export class ForwardedPort {
 
   get address(): string {
     const address = this.server.address()
-    if (address === null || typeof address === 'string') throw new Error('it does not listen')
+    if (address === null || typeof address === 'string')
+      throw new Error('the server is not listening')
     return `127.0.0.1:${address.port}`
   }
 

@@ -1,91 +1,91 @@
 import t from 'tap'
 import { assertMatch } from '../../support/assert-match.js'
-import { Story, send } from './clients.js'
+import { ClientFixture, send } from './clients.js'
 
-const longestJoinMs = ({ broker }: Story): number =>
+const longestJoinMs = ({ broker }: ClientFixture): number =>
   Math.max(...broker.journal.entries({ api: 'JoinGroup' }).map(({ durationMs }) => durationMs!))
 
-/** Timers of Node.js may be early by one. */
+/** Node.js timers can fire 1 ms early. */
 const ROUNDING_MS = 2
 
 t.test('the first message after a subscription is lost', async (t) => {
   await t.test('the symptom can be reproduced', async (t) => {
-    // While the group waits for others to join, as Apache Kafka's does, its consumers have no
-    // position yet; they begin at the end of the log, which is after what was sent meanwhile.
-    const story = await Story.begin(t, { profile: 'kafka' })
-    const { broker } = story
-    const producer = await story.producer()
+    // During the initial rebalance delay, the consumer has no position. It then starts at the log
+    // end, after the records sent in the meantime.
+    const fixture = await ClientFixture.start(t, { profile: 'kafka' })
+    const { broker } = fixture
+    const producer = await fixture.producer()
     await send(producer, 'orders', 'before')
-    const consuming = story.consume('orders')
+    const collector = fixture.consume('orders')
     await broker.waitForGroup('billing', { state: 'PreparingRebalance' })
     await send(producer, 'orders', 'lost')
     await broker.waitForAssignment('billing')
     await send(producer, 'orders', 'seen')
-    await (await consuming).until('seen')
-    t.strictSame((await consuming).seen, ['seen'])
+    await (await collector).until('seen')
+    t.strictSame((await collector).received, ['seen'])
   })
 
   await t.test('waiting for the assignment prevents the loss', async (t) => {
-    const story = await Story.begin(t)
-    const producer = await story.producer()
+    const fixture = await ClientFixture.start(t)
+    const producer = await fixture.producer()
     for (let n = 0; n < 10; n++) {
       const [topic, groupId] = [`orders-${n}`, `billing-${n}`]
       await send(producer, topic, 'before')
-      const consuming = story.consume(topic, { groupId })
-      await story.broker.waitForAssignment(groupId)
+      const collector = fixture.consume(topic, { groupId })
+      await fixture.broker.waitForAssignment(groupId)
       await send(producer, topic, 'first')
-      await (await consuming).until('first')
-      t.strictSame((await consuming).seen, ['first'])
+      await (await collector).until('first')
+      t.strictSame((await collector).received, ['first'])
     }
   })
 
   await t.test('waiting for the assignment also works when ListOffsets is slow', async (t) => {
-    const story = await Story.begin(t)
-    const producer = await story.producer()
+    const fixture = await ClientFixture.start(t)
+    const producer = await fixture.producer()
     await send(producer, 'orders', 'before')
-    // It is a member for long before it knows where to begin.
-    story.broker.faults.delay('ListOffsets', 500)
-    const consuming = story.consume('orders')
-    await story.broker.waitForAssignment('billing')
+    // The consumer joins long before it has a position.
+    fixture.broker.faults.delay('ListOffsets', 500)
+    const collector = fixture.consume('orders')
+    await fixture.broker.waitForAssignment('billing')
     await send(producer, 'orders', 'first')
-    await (await consuming).until('first')
-    t.strictSame((await consuming).seen, ['first'])
+    await (await collector).until('first')
+    t.strictSame((await collector).received, ['first'])
   })
 })
 
 t.test('the first member of a group waits 3 s for others', async (t) => {
   await t.test('the symptom can be reproduced', async (t) => {
-    const story = await Story.begin(t, { profile: 'kafka' })
-    await story.consume('orders')
-    const durationMs = longestJoinMs(story)
+    const fixture = await ClientFixture.start(t, { profile: 'kafka' })
+    await fixture.consume('orders')
+    const durationMs = longestJoinMs(fixture)
     t.ok(durationMs >= 3000 - ROUNDING_MS, `${durationMs} ms`)
   })
 
   await t.test('samsa does not delay the first rebalance', async (t) => {
-    const story = await Story.begin(t)
-    await story.consume('orders')
-    await story.broker.waitForGroup('billing', { state: 'Stable', members: 1 })
-    const durationMs = longestJoinMs(story)
+    const fixture = await ClientFixture.start(t)
+    await fixture.consume('orders')
+    await fixture.broker.waitForGroup('billing', { state: 'Stable', members: 1 })
+    const durationMs = longestJoinMs(fixture)
     t.ok(durationMs < 3000, `${durationMs} ms`)
   })
 })
 
 t.test('a test sees data from the previous test', async (t) => {
-  const story = await Story.begin(t)
-  const { broker } = story
-  const producer = await story.producer()
-  const consuming = await story.consume('orders', { fromBeginning: true })
+  const fixture = await ClientFixture.start(t)
+  const { broker } = fixture
+  const producer = await fixture.producer()
+  const collector = await fixture.consume('orders', { fromBeginning: true })
 
   await t.test('the symptom can be reproduced', async (t) => {
     await send(producer, 'orders', 'one')
-    await consuming.until('one')
-    consuming.seen = []
-    await consuming.consumer.stop()
+    await collector.until('one')
+    collector.received = []
+    await collector.consumer.stop()
     await send(producer, 'orders', 'left over')
-    await consuming.run()
+    await collector.run()
     await send(producer, 'orders', 'two')
-    await consuming.until('two')
-    t.strictSame(consuming.seen, ['left over', 'two'])
+    await collector.until('two')
+    t.strictSame(collector.received, ['left over', 'two'])
   })
 
   for (const name of ['first', 'second', 'third']) {
@@ -93,10 +93,10 @@ t.test('a test sees data from the previous test', async (t) => {
       `reset() clears the data while clients stay connected: ${name} test`,
       async (t) => {
         await broker.reset()
-        consuming.seen = []
+        collector.received = []
         await send(producer, 'orders', `${name} a`, `${name} b`)
-        await consuming.until(`${name} b`)
-        t.strictSame(consuming.seen, [`${name} a`, `${name} b`])
+        await collector.until(`${name} b`)
+        t.strictSame(collector.received, [`${name} a`, `${name} b`])
         t.equal(await broker.topic('orders').count(), 2)
       },
     )
@@ -104,19 +104,19 @@ t.test('a test sees data from the previous test', async (t) => {
 })
 
 t.test('a broker cannot be restarted while a consumer runs', async (t) => {
-  const story = await Story.begin(t)
-  const { broker } = story
-  const [producer, consuming] = [await story.producer(), await story.consume('orders')]
+  const fixture = await ClientFixture.start(t)
+  const { broker } = fixture
+  const [producer, collector] = [await fixture.producer(), await fixture.consume('orders')]
   await broker.waitForAssignment('billing')
   const { bootstrapServers } = broker
   await send(producer, 'orders', 'before')
-  await consuming.until('before')
+  await collector.until('before')
 
   await t.test('restart() keeps port and data', async (t) => {
     await broker.restart()
     t.equal(broker.bootstrapServers, bootstrapServers)
     await send(producer, 'orders', 'after')
-    await consuming.until('after')
+    await collector.until('after')
     assertMatch(t, await broker.topic('orders').records(), [
       { value: 'before' },
       { value: 'after' },
@@ -128,7 +128,7 @@ t.test('a broker cannot be restarted while a consumer runs', async (t) => {
     const sent = send(producer, 'orders', 'late')
     await down.stop()
     await sent
-    await consuming.until('late')
-    t.strictSame([...new Set(consuming.seen)], ['before', 'after', 'late'])
+    await collector.until('late')
+    t.strictSame([...new Set(collector.received)], ['before', 'after', 'late'])
   })
 })

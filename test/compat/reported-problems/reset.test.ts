@@ -16,19 +16,19 @@ t.test('a consumer that runs across resets misses and repeats no records', async
   })
   await Promise.all([consumer.connect(), producer.connect()])
   await consumer.subscribe({ topic: 'orders', fromBeginning: true })
-  let seen: (string | undefined)[] = []
+  let received: (string | undefined)[] = []
   await consumer.run({
     eachMessage: async ({ message }) => {
-      seen.push(message.value?.toString())
+      received.push(message.value?.toString())
     },
   })
   for (const round of ['first', 'second', 'third']) {
     const [a, b] = [`${round} a`, `${round} b`]
     await broker.waitForAssignment('billing', { topics: ['orders'], timeoutMs: 60_000 })
     await producer.send({ topic: 'orders', messages: [{ value: a }, { value: b }] })
-    await until(() => seen.includes(b), `${round}: the records to come`)
-    t.strictSame(seen, ['seeded', a, b], round)
-    seen = []
+    await until(() => received.includes(b), `${round}: the records to come`)
+    t.strictSame(received, ['seeded', a, b], round)
+    received = []
     await broker.reset()
   }
 })

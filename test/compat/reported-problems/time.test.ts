@@ -5,19 +5,19 @@ import { assertMatch } from '../../support/assert-match.js'
 import { errorOf } from '../../support/clients/kafkajs.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
-import { Story, send } from './clients.js'
+import { ClientFixture, send } from './clients.js'
 
 const VIRTUAL = { clock: 'virtual' } as const
 
 t.test('sessions expire only in real time', async (t) => {
-  const story = await Story.begin(t, VIRTUAL)
-  const { broker } = story
-  const consuming = await story.consume('orders', { kafka: story.kafka({ clientId: 'lost' }) })
+  const fixture = await ClientFixture.start(t, VIRTUAL)
+  const { broker } = fixture
+  const collector = await fixture.consume('orders', { kafka: fixture.kafka({ clientId: 'lost' }) })
   await broker.waitForAssignment('billing')
 
   await t.test('advancing the clock expires a silent member immediately', async () => {
     const silence = broker.faults.blackhole('lost')
-    // What its last request says is still heard.
+    // Wait until the fault takes effect, so that no heartbeat is in flight.
     await silence.waitForHits()
     await broker.clock.advance('29s')
     await broker.waitForGroup('billing', { members: 1 })
@@ -28,17 +28,17 @@ t.test('sessions expire only in real time', async (t) => {
 
   await t.test('the member rejoins', async () => {
     await broker.waitForAssignment('billing', { clientId: 'lost' })
-    await send(await story.producer(), 'orders', 'a')
-    await consuming.until('a')
+    await send(await fixture.producer(), 'orders', 'a')
+    await collector.until('a')
   })
 })
 
 t.test('retention and segment rolls happen only in real time', async (t) => {
   const directory = temporaryDirectory(t)
-  const story = await Story.begin(t, { ...VIRTUAL, directory })
-  const { broker } = story
-  const admin = await story.admin()
-  const producer = await story.producer()
+  const fixture = await ClientFixture.start(t, { ...VIRTUAL, directory })
+  const { broker } = fixture
+  const admin = await fixture.admin()
+  const producer = await fixture.producer()
   const create = (topic: string, configs: Record<string, string>) =>
     admin.createTopics({
       topics: [
@@ -77,10 +77,10 @@ t.test('retention and segment rolls happen only in real time', async (t) => {
 })
 
 t.test('transactions time out only in real time', async (t) => {
-  const story = await Story.begin(t, VIRTUAL)
-  const { broker } = story
+  const fixture = await ClientFixture.start(t, VIRTUAL)
+  const { broker } = fixture
   const options = { transactionalId: 'payments', maxInFlightRequests: 1, idempotent: true }
-  const producer = await story.producer(story.kafka(), options)
+  const producer = await fixture.producer(fixture.kafka(), options)
   const transaction = await producer.transaction()
   await transaction.send({ topic: 'payments', messages: [{ value: 'a' }] })
   assertMatch(t, await broker.transactions(), [{ state: 'Ongoing' }])

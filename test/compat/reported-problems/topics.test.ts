@@ -4,20 +4,19 @@ import { assertMatch } from '../../support/assert-match.js'
 import { errorOf } from '../../support/clients/kafkajs.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
-import { Story, send } from './clients.js'
+import { ClientFixture, send } from './clients.js'
 
-/** A client that takes the first answer for good. */
-const IMPATIENT = { retry: { retries: 0 } }
+const NO_RETRIES = { retry: { retries: 0 } }
 
 t.test('a topic is not usable right after its creation', async (t) => {
-  const story = await Story.begin(t)
-  const { broker } = story
-  const impatient = story.kafka(IMPATIENT)
-  const admin = await story.admin(impatient)
-  const producer = await story.producer(impatient)
+  const fixture = await ClientFixture.start(t)
+  const { broker } = fixture
+  const noRetries = fixture.kafka(NO_RETRIES)
+  const admin = await fixture.admin(noRetries)
+  const producer = await fixture.producer(noRetries)
 
   await t.test('the symptom can be reproduced', async (t) => {
-    // A cluster's brokers hear of a topic after the controller has made it.
+    // In a cluster, brokers learn of a topic after the controller creates it.
     const fault = broker.faults.error('Metadata', 'LEADER_NOT_AVAILABLE', { topic: 'slow' })
     await admin.createTopics({ topics: [{ topic: 'slow' }], waitForLeaders: false })
     const { message } = await errorOf(send(producer, 'slow', 'a'))
@@ -40,10 +39,10 @@ t.test('a topic is not usable right after its creation', async (t) => {
 
 t.test('a topic cannot be recreated after its deletion', async (t) => {
   const directory = temporaryDirectory(t)
-  const story = await Story.begin(t, { directory })
-  const { broker } = story
-  const impatient = story.kafka(IMPATIENT)
-  const admin = await story.admin(impatient)
+  const fixture = await ClientFixture.start(t, { directory })
+  const { broker } = fixture
+  const noRetries = fixture.kafka(NO_RETRIES)
+  const admin = await fixture.admin(noRetries)
 
   await t.test('the symptom can be reproduced', async (t) => {
     const fault = broker.faults.error('CreateTopics', 'TOPIC_ALREADY_EXISTS', { topic: 'marked' })
@@ -57,8 +56,8 @@ t.test('a topic cannot be recreated after its deletion', async (t) => {
     const after = broker.journal.lastNumber
     for (let round = 1; round <= 10; round++) {
       await admin.createTopics({ topics: [{ topic: 'orders', numPartitions: round }] })
-      // A producer knows topics by what it last heard of them: each round has one of its own.
-      const producer = await story.producer(story.kafka(IMPATIENT))
+      // Use a new producer, because producers cache metadata.
+      const producer = await fixture.producer(fixture.kafka(NO_RETRIES))
       const message = { value: `round ${round}`, partition: round - 1 }
       const [{ baseOffset } = {}] = await producer.send({ topic: 'orders', messages: [message] })
       t.equal(baseOffset, '0')
@@ -77,12 +76,12 @@ t.test('a topic cannot be recreated after its deletion', async (t) => {
 })
 
 t.test('an auto-created topic returns UNKNOWN_TOPIC_OR_PARTITION', async (t) => {
-  const story = await Story.begin(t)
-  const { broker } = story
+  const fixture = await ClientFixture.start(t)
+  const { broker } = fixture
 
   await t.test('the symptom can be reproduced', async (t) => {
     const fault = broker.faults.error('Metadata', 'UNKNOWN_TOPIC_OR_PARTITION', { topic: 'slow' })
-    const producer = await story.producer(story.kafka(IMPATIENT))
+    const producer = await fixture.producer(fixture.kafka(NO_RETRIES))
     const { message } = await errorOf(send(producer, 'slow', 'a'))
     t.match(message, /does not host this topic-partition/)
     await fault.stop()
@@ -90,11 +89,11 @@ t.test('an auto-created topic returns UNKNOWN_TOPIC_OR_PARTITION', async (t) => 
 
   await t.test('samsa creates the topic before the first response', async (t) => {
     const after = broker.journal.lastNumber
-    const kafka = story.kafka(IMPATIENT)
+    const kafka = fixture.kafka(NO_RETRIES)
     await Promise.all(
       Array.from({ length: 10 }, async (_, n) => {
-        // Two at once for each topic.
-        const producers = await Promise.all([story.producer(kafka), story.producer(kafka)])
+        // Two concurrent producers per topic.
+        const producers = await Promise.all([fixture.producer(kafka), fixture.producer(kafka)])
         await Promise.all(producers.map((producer) => send(producer, `auto-${n}`, 'a')))
         t.equal(await broker.topic(`auto-${n}`).count(), 2)
       }),
@@ -106,10 +105,10 @@ t.test('an auto-created topic returns UNKNOWN_TOPIC_OR_PARTITION', async (t) => 
   await t.test(
     'the topic is also created for a consumer that starts before the producer',
     async () => {
-      const consuming = await story.consume('later', { kafka: story.kafka(IMPATIENT) })
+      const collector = await fixture.consume('later', { kafka: fixture.kafka(NO_RETRIES) })
       await broker.waitForAssignment('billing', { topics: ['later'] })
-      await send(await story.producer(), 'later', 'a')
-      await consuming.until('a')
+      await send(await fixture.producer(), 'later', 'a')
+      await collector.until('a')
     },
   )
 })

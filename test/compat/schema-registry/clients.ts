@@ -55,22 +55,29 @@ export const orderOf = (id: string) => ({ id, total: { currency: 'EUR', cents: 4
  */
 export type Client = (...args: readonly string[]) => Promise<unknown>
 
-/** @param begin the arguments before the scenario */
-const playedBy =
-  (command: string, begin: readonly string[], env: Record<string, string> = {}): Client =>
+/** Creates a client that runs a program and parses its JSON output. */
+const programClient =
+  (command: string, leadingArgs: readonly string[], env: Record<string, string> = {}): Client =>
   async (...args) => {
-    const ended = await run(command, [...begin, ...args], { timeoutMs: SCENARIO_TIMEOUT_MS, env })
-    if (ended.code === 0) return JSON.parse(ended.stdout)
-    throw new Error(`${args.join(' ')} ended with ${ended.code}: ${ended.stderr}${ended.stdout}`)
+    const result = await run(command, [...leadingArgs, ...args], {
+      timeoutMs: SCENARIO_TIMEOUT_MS,
+      env,
+    })
+    if (result.code === 0) return JSON.parse(result.stdout)
+    throw new Error(
+      `${args.join(' ')} exited with ${result.code}: ${result.stderr}${result.stdout}`,
+    )
   }
 
 /** confluent-kafka in Python. @param program `scenarios` or `records` */
 export const python = (program: string): Client =>
-  playedBy(process.env.SAMSA_TEST_REGISTRY_PYTHON ?? 'python3', [`${SOURCES}/python/${program}.py`])
+  programClient(process.env.SAMSA_TEST_REGISTRY_PYTHON ?? 'python3', [
+    `${SOURCES}/python/${program}.py`,
+  ])
 
 /** @param client `confluent` or `kafkajs` */
 export const node = (client: string): Client =>
-  playedBy(process.execPath, [`${SOURCES}/node/main.mjs`, client])
+  programClient(process.execPath, [`${SOURCES}/node/main.mjs`, client])
 
 /** Builds the Go program. Returns a factory for its clients, `confluent` and `franz-go`. */
 export async function goClients(t: Teardown): Promise<(client: string) => Client> {
@@ -78,11 +85,11 @@ export async function goClients(t: Teardown): Promise<(client: string) => Client
   const cwd = `${SOURCES}/go`
   const built = await run('go', ['build', '-o', program, '.'], { cwd, timeoutMs: BUILD_TIMEOUT_MS })
   if (built.code !== 0) throw new Error(`go build: ${built.stderr}`)
-  return (client) => playedBy(program, [client], { SCHEMAS: `${SOURCES}/schemas` })
+  return (client) => programClient(program, [client], { SCHEMAS: `${SOURCES}/schemas` })
 }
 
 /** Confluent's Java client. */
-export const java: Client = playedBy('java', [
+export const java: Client = programClient('java', [
   ...['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xmx512m'],
   ...['-cp', join(process.env.SAMSA_TEST_CONFLUENT_JAVA ?? '', '*')],
   `${SOURCES}/java/Registry.java`,

@@ -14,11 +14,12 @@ const clients = {
 }
 const name = await registerMoney(registry)
 const writers = Object.keys(clients)
-// kafkajs's lacks the message's path, so that only itself can read it.
+// The kafkajs serializer omits Protobuf message indexes, so other clients cannot read that format.
 const protobufWriters = writers.filter((writer) => !writer.startsWith('@kafkajs'))
 const counts = [writers, writers, protobufWriters].map(({ length }) => length).join()
 
-// Texts have short names of types, and descriptors full ones: only `normalize` takes both for one schema.
+// Schema texts use short type names and descriptors qualified ones, so they differ without
+// `normalize`.
 const versionsOf = { avro: [1], json: [1], protobuf: [1, 2] }
 
 t.test('all clients write with the same schema versions', async (t) => {

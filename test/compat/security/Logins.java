@@ -21,12 +21,12 @@ import org.apache.kafka.common.security.oauthbearer.OAuthBearerTokenCallback;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Users of the Java client: reads the cases of cases.ts, prints what each saw. */
+/** Runs the cases of cases.ts from standard input and prints each result as JSON. */
 public final class Logins {
     private static final String MODULES = "org.apache.kafka.common.security.";
 
-    /** Hands out the token that the login module's options have. */
-    public static final class Given implements AuthenticateCallbackHandler {
+    /** Provides the token from the login module's options. */
+    public static final class FixedTokenProvider implements AuthenticateCallbackHandler {
         private String token;
 
         @Override
@@ -37,7 +37,7 @@ public final class Logins {
         @Override
         public void handle(Callback[] callbacks) {
             for (Callback callback : callbacks) {
-                if (callback instanceof OAuthBearerTokenCallback asked) asked.token(new Token(token));
+                if (callback instanceof OAuthBearerTokenCallback tokenCallback) tokenCallback.token(new Token(token));
             }
         }
 
@@ -71,11 +71,11 @@ public final class Logins {
         return '"' + text.asText().replace("\"", "\\\"") + '"';
     }
 
-    private static Map<String, Object> config(JsonNode given) {
-        JsonNode tls = given.path("tls");
-        String mechanism = given.path("mechanism").asText();
+    private static Map<String, Object> config(JsonNode testCase) {
+        JsonNode tls = testCase.path("tls");
+        String mechanism = testCase.path("mechanism").asText();
         Map<String, Object> config = new HashMap<>();
-        config.put("bootstrap.servers", given.get("bootstrap").asText());
+        config.put("bootstrap.servers", testCase.get("bootstrap").asText());
         config.put("security.protocol", (mechanism.isEmpty() ? "" : "SASL_") + (tls.isMissingNode() ? "PLAINTEXT" : "SSL"));
         if (tls.has("authority")) {
             config.put("ssl.truststore.type", "PEM");
@@ -88,32 +88,32 @@ public final class Logins {
         if (mechanism.isEmpty()) return config;
         config.put("sasl.mechanism", mechanism);
         if (mechanism.equals("OAUTHBEARER")) {
-            config.put("sasl.jaas.config", MODULES + "oauthbearer.OAuthBearerLoginModule required token=" + quoted(given.get("token")) + ";");
-            config.put("sasl.login.callback.handler.class", Given.class);
+            config.put("sasl.jaas.config", MODULES + "oauthbearer.OAuthBearerLoginModule required token=" + quoted(testCase.get("token")) + ";");
+            config.put("sasl.login.callback.handler.class", FixedTokenProvider.class);
         } else {
             String module = mechanism.equals("PLAIN") ? "plain.PlainLoginModule" : "scram.ScramLoginModule";
-            config.put("sasl.jaas.config", MODULES + module + " required username=" + quoted(given.get("username")) + " password=" + quoted(given.get("password")) + ";");
+            config.put("sasl.jaas.config", MODULES + module + " required username=" + quoted(testCase.get("username")) + " password=" + quoted(testCase.get("password")) + ";");
         }
         return config;
     }
 
-    private static String write(JsonNode given) throws Exception {
-        Map<String, Object> config = config(given);
-        int timeoutMs = given.get("timeoutMs").asInt();
+    private static String write(JsonNode testCase) throws Exception {
+        Map<String, Object> config = config(testCase);
+        int timeoutMs = testCase.get("timeoutMs").asInt();
         config.put("max.block.ms", timeoutMs);
         try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
-            producer.send(new ProducerRecord<>(given.get("topic").asText(), "java")).get(timeoutMs, TimeUnit.MILLISECONDS);
+            producer.send(new ProducerRecord<>(testCase.get("topic").asText(), "java")).get(timeoutMs, TimeUnit.MILLISECONDS);
             return "written";
         }
     }
 
-    private static String read(JsonNode given) {
-        Map<String, Object> config = config(given);
-        config.put("group.id", given.get("group").asText());
+    private static String read(JsonNode testCase) {
+        Map<String, Object> config = config(testCase);
+        config.put("group.id", testCase.get("group").asText());
         config.put("auto.offset.reset", "earliest");
         try (var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
-            consumer.subscribe(List.of(given.get("topic").asText()));
-            long deadline = System.nanoTime() + given.get("timeoutMs").asLong() * 1_000_000;
+            consumer.subscribe(List.of(testCase.get("topic").asText()));
+            long deadline = System.nanoTime() + testCase.get("timeoutMs").asLong() * 1_000_000;
             while (System.nanoTime() < deadline) {
                 if (!consumer.poll(Duration.ofMillis(100)).isEmpty()) return "read";
             }
@@ -121,9 +121,9 @@ public final class Logins {
         }
     }
 
-    private static String seen(JsonNode given) {
+    private static String runCase(JsonNode testCase) {
         try {
-            return given.has("group") ? read(given) : write(given);
+            return testCase.has("group") ? read(testCase) : write(testCase);
         } catch (Exception thrown) {
             Throwable error = thrown instanceof ExecutionException ? thrown.getCause() : thrown;
             return error.getClass().getSimpleName() + ": " + error.getMessage();
@@ -132,14 +132,14 @@ public final class Logins {
 
     public static void main(String[] args) throws Exception {
         ObjectMapper json = new ObjectMapper();
-        ExecutorService running = Executors.newCachedThreadPool();
+        ExecutorService executor = Executors.newCachedThreadPool();
         Map<String, Future<String>> seen = new TreeMap<>();
-        for (JsonNode given : json.readTree(System.in)) {
-            seen.put(given.get("name").asText(), running.submit(() -> seen(given)));
+        for (JsonNode testCase : json.readTree(System.in)) {
+            seen.put(testCase.get("name").asText(), executor.submit(() -> runCase(testCase)));
         }
-        Map<String, String> answers = new TreeMap<>();
-        for (var each : seen.entrySet()) answers.put(each.getKey(), each.getValue().get());
-        System.out.println(json.writeValueAsString(answers));
+        Map<String, String> results = new TreeMap<>();
+        for (var each : seen.entrySet()) results.put(each.getKey(), each.getValue().get());
+        System.out.println(json.writeValueAsString(results));
         System.exit(0);
     }
 }

@@ -8,9 +8,12 @@ import {
   storeOf,
   usesTls,
 } from './installation.js'
-import { type Claims, fresh, Issuer, unsecured } from './tokens.js'
+import { type Claims, Issuer, unsignedToken, validForOneHour } from './tokens.js'
 
-/** What a client is told to do: connect so, and write a record to the topic, or read one with the group. */
+/**
+ * A security test case: connect with these settings, then produce a record, or consume one if a
+ * group is set.
+ */
 export interface Case {
   readonly name: string
   readonly bootstrap: string
@@ -19,7 +22,7 @@ export interface Case {
     readonly authority: string
     readonly certificate?: string
     readonly key?: string
-    /** Both of them. */
+    /** The key and the certificate in one file. */
     readonly store?: string
   }
   readonly mechanism?: 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512' | 'OAUTHBEARER'
@@ -28,33 +31,33 @@ export interface Case {
   readonly token?: string
   readonly topic: string
   readonly group?: string
-  /** After that, it is said to have seen nothing. */
+  /** Time after which the result is `nothing`. */
   readonly timeoutMs: number
 }
 
 const { alice, bob } = PASSWORDS
 const HOUR_S = 3600
 const TIMEOUT_MS = 30_000
-/** Where nothing is all that a client can see. */
-const IN_VAIN_MS = 10_000
+/** Timeout for cases in which the client may get no response. */
+const NO_RESPONSE_TIMEOUT_MS = 10_000
 
-export function casesOf({ ports, write, issuer, ...authorities }: Installation): Case[] {
+export function createCases({ ports, write, issuer, ...authorities }: Installation): Case[] {
   const authority = write('authority.pem', authorities.authority.certificate)
-  const stranger = write('stranger.pem', authorities.stranger.certificate)
-  const at = (listener: Listener, more: Partial<Case> = {}) => ({
+  const untrusted = write('untrusted.pem', authorities.untrusted.certificate)
+  const at = (listener: Listener, overrides: Partial<Case> = {}) => ({
     bootstrap: `127.0.0.1:${ports[listener]}`,
     topic: OPEN_TOPIC,
     timeoutMs: TIMEOUT_MS,
     ...(usesTls(listener) && { tls: { authority } }),
-    ...more,
+    ...overrides,
   })
   const nowS = Math.floor(Date.now() / 1000)
   const signed = (claims: Claims, by: Issuer = issuer) => ({
     mechanism: 'OAUTHBEARER' as const,
     username: 'alice',
-    token: by.sign(fresh({ sub: 'alice', aud: 'kafka', ...claims })),
+    token: by.sign(validForOneHour({ sub: 'alice', aud: 'kafka', ...claims })),
   })
-  const certificateOf = (by: 'authority' | 'stranger') => {
+  const certificateOf = (by: 'authority' | 'untrusted') => {
     const own = authorities[by].forUser('Alice')
     const tls = {
       authority,
@@ -83,29 +86,41 @@ export function casesOf({ ports, write, issuer, ...authorities }: Installation):
       'SCRAM-SHA-512 at LOGIN, no such user',
       at('LOGIN', { mechanism: 'SCRAM-SHA-512', username: 'carol', password: bob }),
     ],
-    ['OAUTHBEARER at LOGIN', at('LOGIN', { ...token, token: unsecured(fresh({ sub: 'alice' })) })],
-    ['OAUTHBEARER at SAFE', at('SAFE', { ...token, token: unsecured(fresh({ sub: 'alice' })) })],
+    [
+      'OAUTHBEARER at LOGIN',
+      at('LOGIN', { ...token, token: unsignedToken(validForOneHour({ sub: 'alice' })) }),
+    ],
+    [
+      'OAUTHBEARER at SAFE',
+      at('SAFE', { ...token, token: unsignedToken(validForOneHour({ sub: 'alice' })) }),
+    ],
     [
       'OAUTHBEARER at LOGIN, expired',
-      at('LOGIN', { ...token, token: unsecured({ sub: 'alice', ...expired }) }),
+      at('LOGIN', { ...token, token: unsignedToken({ sub: 'alice', ...expired }) }),
     ],
     ['signed token, keys in a file', at('SIGNED', signed({}))],
-    ['signed token, keys of a server', at('FETCHED', signed({}))],
+    ['signed token, keys from a URL', at('FETCHED', signed({}))],
     ['signed token, expired', at('SIGNED', signed(expired))],
-    ['signed token, for others', at('SIGNED', signed({ aud: 'others' }))],
-    ['signed token, by a stranger', at('SIGNED', signed({}, new Issuer('first')))],
-    ['mechanism that the listener lacks', at('SIGNED', plain)],
+    ['signed token, wrong audience', at('SIGNED', signed({ aud: 'others' }))],
+    ['signed token, untrusted issuer', at('SIGNED', signed({}, new Issuer('first')))],
+    ['mechanism not enabled', at('SIGNED', plain)],
     ['certificate', at('CERTIFICATE', certificateOf('authority'))],
     ['certificate, none', at('CERTIFICATE')],
-    ['certificate, by a stranger', at('CERTIFICATE', certificateOf('stranger'))],
-    ['unknown authority', at('SAFE', { ...plain, tls: { authority: stranger } })],
+    ['certificate, untrusted issuer', at('CERTIFICATE', certificateOf('untrusted'))],
+    ['unknown authority', at('SAFE', { ...plain, tls: { authority: untrusted } })],
     ['wrong host name', at('ELSEWHERE')],
-    ['plain text to TLS', { ...at('SAFE', plain), tls: undefined, timeoutMs: IN_VAIN_MS }],
-    ['TLS to plain text', at('LOGIN', { ...plain, tls: { authority }, timeoutMs: IN_VAIN_MS })],
-    ['topic without a rule', at('LOGIN', { ...plain, topic: CLOSED_TOPIC })],
-    ['user without a rule', at('LOGIN', { ...plain, username: 'bob', password: bob })],
+    [
+      'plain text to TLS',
+      { ...at('SAFE', plain), tls: undefined, timeoutMs: NO_RESPONSE_TIMEOUT_MS },
+    ],
+    [
+      'TLS to plain text',
+      at('LOGIN', { ...plain, tls: { authority }, timeoutMs: NO_RESPONSE_TIMEOUT_MS }),
+    ],
+    ['topic without an ACL', at('LOGIN', { ...plain, topic: CLOSED_TOPIC })],
+    ['user without an ACL', at('LOGIN', { ...plain, username: 'bob', password: bob })],
     ['group', at('SAFE', { ...plain, group: OPEN_GROUP })],
-    ['group without a rule', at('SAFE', { ...plain, group: 'closed' })],
+    ['group without an ACL', at('SAFE', { ...plain, group: 'closed' })],
   ]
   return cases.map(([name, rest]) => ({ name, ...rest }))
 }

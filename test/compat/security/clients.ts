@@ -5,16 +5,16 @@ import { type RunOptions, run } from '../../support/run.js'
 import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
 import type { Case } from './cases.js'
 
-/** By the names of cases what a client saw. */
-export type Seen = Readonly<Record<string, string>>
-type Client = (cases: readonly Case[]) => Promise<Seen>
+/** A client's results by case name. */
+export type CaseResults = Readonly<Record<string, string>>
+type Client = (cases: readonly Case[]) => Promise<CaseResults>
 
 const BUILD_TIMEOUT_MS = 300_000
 const TIMEOUT_MS = 120_000
 const sources = 'test/compat/security'
 
-/** What is the same in every run: without addresses, times, and the words of a TLS library. */
-const stable = (seen: string): string =>
+/** Removes the parts that vary: addresses, durations and TLS library messages. */
+const normalize = (seen: string): string =>
   /\balert\b|remote error: tls/.test(seen)
     ? 'a TLS alert'
     : seen
@@ -25,27 +25,29 @@ const stable = (seen: string): string =>
         .replace(/ \(after \d+ms in state \w+\)/, '')
         .replace(/error:\w+:/, '')
         .replace(/\d\/\d brokers are down/, 'brokers are down')
-        // librdkafka says it in two ways, and either may come first.
+        // librdkafka logs two variants of this error, in either order.
         .replace(/^SSL handshake failed: /, '')
 
-/** A program that reads the cases from standard input and prints what it saw as JSON. */
+/** Wraps a program that reads cases from standard input and prints results as JSON. */
 const program =
   (command: string, args: readonly string[], options: RunOptions = {}): Client =>
   async (cases) => {
     const input = JSON.stringify(cases)
     const { code, stdout, stderr } = await run(command, args, {
-      ...{ timeoutMs: TIMEOUT_MS, input },
+      timeoutMs: TIMEOUT_MS,
+      input,
       ...options,
     })
-    // librdkafka's threads that still try TLS may crash their process while it exits, when all has been said.
-    const hasSaidAll = code === 0 || (code === null && stdout.endsWith('}'))
-    if (!hasSaidAll) throw new Error(`${command} ${args.join(' ')} ended with ${code}: ${stderr}`)
-    const seen: Seen = JSON.parse(stdout)
-    return Object.fromEntries(Object.entries(seen).map(([name, what]) => [name, stable(what)]))
+    // librdkafka threads that still retry TLS may crash the process during exit.
+    const isOutputComplete = code === 0 || (code === null && stdout.endsWith('}'))
+    if (!isOutputComplete)
+      throw new Error(`${command} ${args.join(' ')} exited with ${code}: ${stderr}`)
+    const seen: CaseResults = JSON.parse(stdout)
+    return Object.fromEntries(Object.entries(seen).map(([name, what]) => [name, normalize(what)]))
   }
 
-/** The clients by name; what has to be compiled is compiled. */
-export async function clientsOf(t: Teardown): Promise<Record<string, Client>> {
+/** Compiles the clients and returns them by name. */
+export async function buildClients(t: Teardown): Promise<Record<string, Client>> {
   const directory = temporaryDirectory(t)
   const go = join(directory, 'compat')
   const options = { cwd: 'test/compat/go', timeoutMs: BUILD_TIMEOUT_MS }
@@ -56,7 +58,7 @@ export async function clientsOf(t: Teardown): Promise<Record<string, Client>> {
   return {
     kafkajs: program(process.execPath, [`${sources}/kafkajs.mjs`]),
     '@platformatic/kafka': program('npx', [...node22, `${sources}/platformatic.mjs`]),
-    // Each of its clients keeps a thread of Node's.
+    // Each client occupies a libuv thread.
     'confluent-kafka (Node)': program(process.execPath, [`${sources}/confluent_node.mjs`], {
       env: { UV_THREADPOOL_SIZE: '64' },
     }),
@@ -70,21 +72,22 @@ export async function clientsOf(t: Teardown): Promise<Record<string, Client>> {
     sarama: program(go, ['', 'sarama', 'logins', '']),
     Java: program(command, args),
     kcat: async (cases) => {
-      const saw = await Promise.all(cases.filter(kcatHas).map((each) => kcat(each, directory)))
-      return Object.fromEntries(saw)
+      const results = await Promise.all(
+        cases.filter(kcatSupports).map((each) => kcat(each, directory)),
+      )
+      return Object.fromEntries(results)
     },
   }
 }
 
 /**
- * It makes no tokens but unsecured ones, which are always valid. With SCRAM, that of Debian 12 can't log in to
- * Apache Kafka either.
+ * kcat creates only valid unsigned tokens. Debian 12's build also fails SCRAM against Apache Kafka.
  */
-const kcatHas = ({ name, token, mechanism }: Case): boolean =>
+const kcatSupports = ({ name, token, mechanism }: Case): boolean =>
   !mechanism?.startsWith('SCRAM') && (token === undefined || /^OAUTHBEARER at [A-Z]+$/.test(name))
 
-async function kcat(given: Case, directory: string): Promise<[string, string]> {
-  const { name, bootstrap, tls, mechanism, topic, group, timeoutMs } = given
+async function kcat(testCase: Case, directory: string): Promise<[string, string]> {
+  const { name, bootstrap, tls, mechanism, topic, group, timeoutMs } = testCase
   const protocol = `${mechanism ? 'sasl_' : ''}${tls ? 'ssl' : 'plaintext'}`
   const settings = {
     'security.protocol': protocol,
@@ -92,11 +95,11 @@ async function kcat(given: Case, directory: string): Promise<[string, string]> {
     'ssl.certificate.location': tls?.certificate,
     'ssl.key.location': tls?.key,
     'sasl.mechanism': mechanism,
-    ...(given.token === undefined
-      ? { 'sasl.username': given.username, 'sasl.password': given.password }
+    ...(testCase.token === undefined
+      ? { 'sasl.username': testCase.username, 'sasl.password': testCase.password }
       : {
           'enable.sasl.oauthbearer.unsecure.jwt': 'true',
-          'sasl.oauthbearer.config': `principal=${given.username}`,
+          'sasl.oauthbearer.config': `principal=${testCase.username}`,
         }),
     'auto.offset.reset': group && 'earliest',
   }
@@ -107,6 +110,6 @@ async function kcat(given: Case, directory: string): Promise<[string, string]> {
   const args = ['-F', file, '-b', bootstrap, ...what]
   const { code, stderr } = await run('kcat', args, { input: 'kcat', timeoutMs })
   if (code === 0) return [name, group ? 'read' : 'written']
-  const complaint = stderr.split('\n').find((line) => /FAIL|ERROR|failed/.test(line)) ?? stderr
-  return [name, stable(complaint.replace(/^% .*message.*?: /, ''))]
+  const errorLine = stderr.split('\n').find((line) => /FAIL|ERROR|failed/.test(line)) ?? stderr
+  return [name, normalize(errorLine.replace(/^% .*message.*?: /, ''))]
 }

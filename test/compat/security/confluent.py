@@ -1,4 +1,4 @@
-"""Users of confluent-kafka: reads the cases of cases.ts, prints what each saw."""
+"""Runs the cases of cases.ts from standard input and prints each result as JSON."""
 
 import json
 import sys
@@ -9,7 +9,7 @@ from confluent_kafka import Consumer, Producer
 
 
 def config(case, errors):
-    """What librdkafka is told, and where it says what goes wrong."""
+    """Returns the librdkafka config. Errors are appended to `errors`."""
     tls, mechanism = case.get("tls"), case.get("mechanism")
     config = {
         "bootstrap.servers": case["bootstrap"],
@@ -30,33 +30,33 @@ def config(case, errors):
     return {**config, **({"sasl.mechanism": mechanism} if mechanism else {})}
 
 
-def write(case, errors, over):
+def write(case, errors, timed_out):
     delivered = []
     producer = Producer(config(case, errors))
     producer.produce(case["topic"], "confluent-kafka", on_delivery=lambda error, _: delivered.append(error))
-    while not (delivered or errors or over()):
+    while not (delivered or errors or timed_out()):
         producer.poll(0.1)
     error = (delivered or errors or ["nothing"])[0]
     producer.purge()
     return "written" if error is None else error
 
 
-def read(case, errors, over):
+def read(case, errors, timed_out):
     consumer = Consumer({**config(case, errors), "group.id": case["group"], "auto.offset.reset": "earliest"})
     consumer.subscribe([case["topic"]])
     message = None
-    while not (message or errors or over()):
+    while not (message or errors or timed_out()):
         message = consumer.poll(0.1)
     consumer.close()
     return errors[0] if errors else message and message.error() or ("read" if message else "nothing")
 
 
-def seen(case):
+def run_case(case):
     deadline = time.monotonic() + case["timeoutMs"] / 1000
     what = (read if "group" in case else write)(case, [], lambda: time.monotonic() > deadline)
     return what if isinstance(what, str) else f"{what.name()}: {what.str()}"
 
 
 cases = json.load(sys.stdin)
-with ThreadPoolExecutor(len(cases)) as running:
-    print(json.dumps(dict(zip([case["name"] for case in cases], running.map(seen, cases)))))
+with ThreadPoolExecutor(len(cases)) as executor:
+    print(json.dumps(dict(zip([case["name"] for case in cases], executor.map(run_case, cases)))))

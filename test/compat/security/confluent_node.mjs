@@ -1,18 +1,18 @@
-// Users of @confluentinc/kafka-javascript: reads the cases of cases.ts, prints what each saw.
+// Runs the cases of cases.ts from standard input and prints each result as JSON.
 import { KafkaJS } from '../confluent-node/client.mjs'
-import { printAll } from './logins.mjs'
+import { runAllCases } from './logins.mjs'
 
-/** It goes on trying whatever happens, and logs why that fails. */
-const loggerTo = (failed) => {
-  const logger = { error: (message) => /brokers? .*down/.test(message) || failed(message) }
+/** The client retries forever, so failures appear only in its log. */
+const loggerTo = (onError) => {
+  const logger = { error: (message) => /brokers? .*down/.test(message) || onError(message) }
   for (const name of ['info', 'warn', 'debug', 'setLogLevel']) logger[name] = () => {}
   return { ...logger, namespace: () => logger }
 }
 
-const configOf = ({ bootstrap, tls, mechanism, username, password, token }, failed) => ({
+const configOf = ({ bootstrap, tls, mechanism, username, password, token }, onError) => ({
   kafkaJS: {
     brokers: [bootstrap],
-    logger: loggerTo(failed),
+    logger: loggerTo(onError),
     ssl: tls !== undefined,
     ...(mechanism && {
       sasl: {
@@ -33,28 +33,28 @@ const configOf = ({ bootstrap, tls, mechanism, username, password, token }, fail
   ...(tls?.key && { 'ssl.certificate.location': tls.certificate, 'ssl.key.location': tls.key }),
 })
 
-async function write(given, failed) {
-  const producer = new KafkaJS.Kafka(configOf(given, failed)).producer()
+async function write(testCase, onError) {
+  const producer = new KafkaJS.Kafka(configOf(testCase, onError)).producer()
   await producer.connect()
-  await producer.send({ topic: given.topic, messages: [{ value: 'confluent' }] })
+  await producer.send({ topic: testCase.topic, messages: [{ value: 'confluent' }] })
   await producer.disconnect()
   return 'written'
 }
 
-async function read(given, failed) {
-  const consumer = new KafkaJS.Kafka(configOf(given, failed)).consumer({
-    kafkaJS: { groupId: given.group, fromBeginning: true },
+async function read(testCase, onError) {
+  const consumer = new KafkaJS.Kafka(configOf(testCase, onError)).consumer({
+    kafkaJS: { groupId: testCase.group, fromBeginning: true },
   })
   await consumer.connect()
-  await consumer.subscribe({ topic: given.topic })
+  await consumer.subscribe({ topic: testCase.topic })
   await new Promise((resolve) => consumer.run({ eachMessage: async () => resolve() }))
   await consumer.disconnect()
   return 'read'
 }
 
-await printAll(
-  (given) =>
+await runAllCases(
+  (testCase) =>
     new Promise((resolve, reject) => {
-      ;(given.group ? read : write)(given, resolve).then(resolve, reject)
+      ;(testCase.group ? read : write)(testCase, resolve).then(resolve, reject)
     }),
 )

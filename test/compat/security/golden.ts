@@ -1,31 +1,32 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import type { Teardown } from '../../support/teardown.js'
-import { casesOf } from './cases.js'
-import { clientsOf, type Seen } from './clients.js'
+import { createCases } from './cases.js'
+import { buildClients, type CaseResults } from './clients.js'
 import type { Installation } from './installation.js'
 
 const FILE = 'test/compat/security/golden.json'
-/** They wait most of the time. */
-const AT_A_TIME = 3
+const CONCURRENCY = 3
 
-type All = Record<string, Seen>
+type ResultsByClient = Record<string, CaseResults>
 
-/** What each client saw with Apache Kafka. */
-export const expected = (): All => JSON.parse(readFileSync(FILE, 'utf8'))
+/** Reads the results recorded against Apache Kafka. */
+export const readGolden = (): ResultsByClient => JSON.parse(readFileSync(FILE, 'utf8'))
 
-export const expect = (all: All): void =>
+export const writeGolden = (all: ResultsByClient): void =>
   writeFileSync(FILE, `${JSON.stringify(all, undefined, 2)}\n`)
 
-/** What each client sees. */
-export async function seenAt(t: Teardown, installation: Installation): Promise<All> {
-  const cases = casesOf(installation)
-  const clients = Object.entries(await clientsOf(t))
+export async function runAllClients(
+  t: Teardown,
+  installation: Installation,
+): Promise<ResultsByClient> {
+  const cases = createCases(installation)
+  const clients = Object.entries(await buildClients(t))
   const names = clients.map(([name]) => name)
-  const all: All = {}
+  const all: ResultsByClient = {}
   const work = async () => {
     for (let next = clients.shift(); next !== undefined; next = clients.shift()) {
       const [name, client] = next
-      // They wouldn't agree on how a group shares its partitions.
+      // Use one group per client, because their assignors are incompatible.
       const own = cases.map((each) => (each.group ? { ...each, group: each.group + name } : each))
       const seen = await client(own)
       all[name] = Object.fromEntries(
@@ -33,6 +34,6 @@ export async function seenAt(t: Teardown, installation: Installation): Promise<A
       )
     }
   }
-  await Promise.all(Array.from({ length: AT_A_TIME }, work))
+  await Promise.all(Array.from({ length: CONCURRENCY }, work))
   return Object.fromEntries(names.map((name) => [name, all[name]!]))
 }

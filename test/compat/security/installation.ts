@@ -46,7 +46,7 @@ export interface Installation {
   readonly ports: Readonly<Record<Listener, number>>
   readonly authority: Authority
   /** A certificate authority that the broker does not trust. */
-  readonly stranger: Authority
+  readonly untrusted: Authority
   /** Writes a file for a client and returns its path. */
   write(name: string, text: string): string
   /** The issuer whose tokens the listeners SIGNED and FETCHED accept. */
@@ -65,7 +65,7 @@ export async function install(t: Teardown, apacheKafka = false): Promise<Install
   }
   const keySets = {
     file: `file://${write('keys.json', issuer.keySet)}`,
-    url: await served(t, issuer.keySet),
+    url: await serveJson(t, issuer.keySet),
   }
   const stores = {
     ours: write('broker.pem', storeOf(authority.forServer(['127.0.0.1']))),
@@ -92,12 +92,12 @@ export async function install(t: Teardown, apacheKafka = false): Promise<Install
     const { propertiesFile } = await configureApacheKafka(options)
     await new Samsa(t, directory, ['start', '--config', propertiesFile]).ready()
   }
-  await fill(ports.ADMIN)
-  return { ports, authority, stranger: Authority.create(), issuer, write }
+  await provision(ports.ADMIN)
+  return { ports, authority, untrusted: Authority.create(), issuer, write }
 }
 
 /** Serves a text over HTTP and returns its URL. */
-async function served(t: Teardown, text: string): Promise<string> {
+async function serveJson(t: Teardown, text: string): Promise<string> {
   const server = createServer((_, response) => {
     response.setHeader('content-type', 'application/json').end(text)
   })
@@ -191,21 +191,25 @@ const SCRAM_MECHANISMS = [
 ] as const
 
 /** Creates the topics, SCRAM users and ACLs. */
-async function fill(port: number): Promise<void> {
+async function provision(port: number): Promise<void> {
   const client = new WireClient('127.0.0.1', port)
-  const done = (api: number, version: number, body: object) =>
+  const sendUntilSuccess = (api: number, version: number, body: object) =>
     until(async () => {
-      const answer = await client.send(api, version, body)
-      const text = answer.kind === 'response' ? JSON.stringify(answer.body) : answer.kind
+      const result = await client.send(api, version, body)
+      const text = result.kind === 'response' ? JSON.stringify(result.body) : result.kind
       if (text.includes('"errorCode":0')) return true
       // The coordinators may still be loading.
-      if (answer.kind === 'closed' || /"errorCode":1[4-6]/.test(text)) return false
+      if (result.kind === 'closed' || /"errorCode":1[4-6]/.test(text)) return false
       throw new Error(`API ${api}: ${text}`)
     }, `API ${api}`)
   const topics = [OPEN_TOPIC, CLOSED_TOPIC].map((name) => ({
-    ...{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] },
+    name,
+    numPartitions: 1,
+    replicationFactor: 1,
+    assignments: [],
+    configs: [],
   }))
-  await done(ApiKey.CreateTopics, 7, { topics, timeoutMs: 30_000 })
+  await sendUntilSuccess(ApiKey.CreateTopics, 7, { topics, timeoutMs: 30_000 })
   // A request may name a user only once.
   for (const [mechanism, hash, length] of SCRAM_MECHANISMS) {
     const upsertions = Object.entries(PASSWORDS).map(([name, password]) => {
@@ -213,23 +217,32 @@ async function fill(port: number): Promise<void> {
       const saltedPassword = pbkdf2Sync(password, salt, ITERATIONS, length, hash)
       return { name, mechanism, iterations: ITERATIONS, salt, saltedPassword }
     })
-    await done(ApiKey.AlterUserScramCredentials, 0, { deletions: [], upsertions })
+    await sendUntilSuccess(ApiKey.AlterUserScramCredentials, 0, { deletions: [], upsertions })
   }
-  await done(ApiKey.CreateAcls, 3, {
+  await sendUntilSuccess(ApiKey.CreateAcls, 3, {
     creations: [
       [TOPIC, LITERAL, OPEN_TOPIC, READ],
       [TOPIC, LITERAL, OPEN_TOPIC, WRITE],
       [GROUP, PREFIXED, OPEN_GROUP, READ],
     ].map(([resourceType, resourcePatternType, resourceName, operation]) => ({
-      ...{ resourceType, resourcePatternType, resourceName, operation },
-      ...{ principal: 'User:alice', host: '*', permissionType: ALLOW },
+      resourceType,
+      resourcePatternType,
+      resourceName,
+      operation,
+      principal: 'User:alice',
+      host: '*',
+      permissionType: ALLOW,
     })),
   })
   // Load the coordinators now, so that clients need no retries.
   for (const keyType of [0, 1]) {
-    await done(ApiKey.FindCoordinator, 4, { keyType, coordinatorKeys: [OPEN_GROUP] })
+    await sendUntilSuccess(ApiKey.FindCoordinator, 4, { keyType, coordinatorKeys: [OPEN_GROUP] })
   }
   const producer = { transactionalId: OPEN_GROUP, transactionTimeoutMs: 60_000 }
-  await done(ApiKey.InitProducerId, 4, { ...producer, producerId: -1, producerEpoch: -1 })
+  await sendUntilSuccess(ApiKey.InitProducerId, 4, {
+    ...producer,
+    producerId: -1,
+    producerEpoch: -1,
+  })
   client.close()
 }

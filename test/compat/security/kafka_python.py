@@ -1,4 +1,4 @@
-"""Users of kafka-python: reads the cases of cases.ts, prints what each saw."""
+"""Runs the cases of cases.ts from standard input and prints each result as JSON."""
 
 import json
 import logging
@@ -13,10 +13,9 @@ from kafka.errors import KafkaError
 from kafka.net.sasl.oauth import AbstractTokenProvider
 
 
-class Refused(logging.Handler):
-    """Clients that can't connect go on trying, and log that in the thread that made them.
-
-    Whether the log says why is a matter of luck: the answer is often lost when the broker hangs up.
+class ConnectionFailureLog(logging.Handler):
+    """Detects failed connections by thread name: clients only log them and retry.
+    The reason is unreliable, because the response is often lost when the broker disconnects.
     """
 
     def __init__(self):
@@ -27,13 +26,13 @@ class Refused(logging.Handler):
         self.clients.add(record.threadName)
 
 
-class Given(AbstractTokenProvider):
+class FixedTokenProvider(AbstractTokenProvider):
     def __init__(self, token):
         super().__init__()
-        self.given = token
+        self.value = token
 
     def token(self):
-        return self.given
+        return self.value
 
 
 def config(case):
@@ -48,7 +47,7 @@ def config(case):
         config["ssl_certfile"] = tls.get("certificate")
         config["ssl_keyfile"] = tls.get("key")
     if mechanism == "OAUTHBEARER":
-        config["sasl_oauth_token_provider"] = Given(case["token"])
+        config["sasl_oauth_token_provider"] = FixedTokenProvider(case["token"])
     elif mechanism:
         config["sasl_plain_username"] = case["username"]
         config["sasl_plain_password"] = case["password"]
@@ -65,15 +64,15 @@ def write(case):
 
 
 def read(case):
-    more = {"group_id": case["group"], "auto_offset_reset": "earliest"}
-    consumer = KafkaConsumer(case["topic"], **config(case), **more)
+    overrides = {"group_id": case["group"], "auto_offset_reset": "earliest"}
+    consumer = KafkaConsumer(case["topic"], **config(case), **overrides)
     try:
         return "read" if consumer.poll(case["timeoutMs"]) else "nothing"
     finally:
         consumer.close()
 
 
-def seen(case):
+def run_case(case):
     threading.current_thread().name = case["name"]
     try:
         return read(case) if "group" in case else write(case)
@@ -81,15 +80,15 @@ def seen(case):
         return f"{type(error).__name__}: {error}"
 
 
-refused = Refused()
+refused = ConnectionFailureLog()
 logging.getLogger("kafka.net.manager").addHandler(refused)
 cases = json.load(sys.stdin)
-running = ThreadPoolExecutor(len(cases))
-answers = {case["name"]: running.submit(seen, case) for case in cases}
-for name, answer in answers.items():
-    while not (answer.done() or name in refused.clients):
+executor = ThreadPoolExecutor(len(cases))
+results = {case["name"]: executor.submit(run_case, case) for case in cases}
+for name, future in results.items():
+    while not (future.done() or name in refused.clients):
         time.sleep(0.05)
-    answers[name] = "refused" if name in refused.clients else answer.result()
-print(json.dumps(answers), flush=True)
-# Others are still trying.
+    results[name] = "refused" if name in refused.clients else future.result()
+print(json.dumps(results), flush=True)
+# Exit immediately, because some clients are still retrying.
 os._exit(0)

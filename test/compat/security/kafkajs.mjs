@@ -1,7 +1,7 @@
-// Users of kafkajs: reads the cases of cases.ts, prints what each saw.
+// Runs the cases of cases.ts from standard input and prints each result as JSON.
 import { readFileSync } from 'node:fs'
 import { Kafka, logLevel, Partitioners } from 'kafkajs'
-import { printAll } from './logins.mjs'
+import { runAllCases } from './logins.mjs'
 
 function saslOf({ mechanism, username, password, token }) {
   if (mechanism === undefined) return undefined
@@ -13,32 +13,34 @@ function saslOf({ mechanism, username, password, token }) {
 
 const contents = (path) => path && readFileSync(path)
 
-const kafkaOf = (given) =>
+const kafkaOf = (testCase) =>
   new Kafka({
-    brokers: [given.bootstrap],
+    brokers: [testCase.bootstrap],
     logLevel: logLevel.NOTHING,
     retry: { retries: 0 },
-    connectionTimeout: given.timeoutMs,
-    ssl: given.tls && {
-      ca: contents(given.tls.authority),
-      cert: contents(given.tls.certificate),
-      key: contents(given.tls.key),
+    connectionTimeout: testCase.timeoutMs,
+    ssl: testCase.tls && {
+      ca: contents(testCase.tls.authority),
+      cert: contents(testCase.tls.certificate),
+      key: contents(testCase.tls.key),
     },
-    sasl: saslOf(given),
+    sasl: saslOf(testCase),
   })
 
-async function write(given) {
-  const producer = kafkaOf(given).producer({ createPartitioner: Partitioners.DefaultPartitioner })
+async function write(testCase) {
+  const producer = kafkaOf(testCase).producer({
+    createPartitioner: Partitioners.DefaultPartitioner,
+  })
   await producer.connect()
-  await producer.send({ topic: given.topic, messages: [{ value: 'kafkajs' }] })
+  await producer.send({ topic: testCase.topic, messages: [{ value: 'kafkajs' }] })
   await producer.disconnect()
   return 'written'
 }
 
-async function read(given) {
-  const consumer = kafkaOf(given).consumer({ groupId: given.group })
+async function read(testCase) {
+  const consumer = kafkaOf(testCase).consumer({ groupId: testCase.group })
   await consumer.connect()
-  await consumer.subscribe({ topic: given.topic, fromBeginning: true })
+  await consumer.subscribe({ topic: testCase.topic, fromBeginning: true })
   await new Promise((resolve, reject) => {
     consumer.on('consumer.crash', ({ payload }) => reject(payload.error))
     consumer.run({ eachMessage: async () => resolve() }).catch(reject)
@@ -47,4 +49,4 @@ async function read(given) {
   return 'read'
 }
 
-await printAll((given) => (given.group ? read : write)(given))
+await runAllCases((testCase) => (testCase.group ? read : write)(testCase))

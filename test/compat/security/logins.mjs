@@ -1,16 +1,16 @@
 /** Runs all cases from standard input concurrently, and prints what the client observed in each. */
-export async function printAll(run, describe = String) {
+export async function runAllCases(run, describe = String) {
   let text = ''
   for await (const chunk of process.stdin) text += chunk
   const seen = await Promise.all(
-    JSON.parse(text).map(async (given) => {
+    JSON.parse(text).map(async (testCase) => {
       let timer
       const nothing = new Promise((resolve) => {
-        timer = setTimeout(resolve, given.timeoutMs, 'nothing')
+        timer = setTimeout(resolve, testCase.timeoutMs, 'nothing')
       })
-      const what = await Promise.race([run(given).catch(describe), nothing])
+      const outcome = await Promise.race([run(testCase).catch(describe), nothing])
       clearTimeout(timer)
-      return [given.name, what]
+      return [testCase.name, outcome]
     }),
   )
   // Exit explicitly, because some clients are still retrying.

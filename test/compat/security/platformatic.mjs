@@ -1,7 +1,7 @@
-// Users of @platformatic/kafka: reads the cases of cases.ts, prints what each saw.
+// Runs the cases of cases.ts from standard input and prints each result as JSON.
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { printAll } from './logins.mjs'
+import { runAllCases } from './logins.mjs'
 
 const { Consumer, Producer } = createRequire(`${process.cwd()}/test/compat/platformatic/`)(
   '@platformatic/kafka',
@@ -26,18 +26,18 @@ const optionsOf = ({ bootstrap, tls, mechanism, username, password, token, timeo
   }),
 })
 
-async function write(given) {
-  const producer = new Producer(optionsOf(given))
+async function write(testCase) {
+  const producer = new Producer(optionsOf(testCase))
   await producer.send({
-    messages: [{ topic: given.topic, value: Buffer.from('@platformatic/kafka') }],
+    messages: [{ topic: testCase.topic, value: Buffer.from('@platformatic/kafka') }],
   })
   await producer.close()
   return 'written'
 }
 
-async function read(given) {
-  const consumer = new Consumer({ ...optionsOf(given), groupId: given.group })
-  const stream = await consumer.consume({ topics: [given.topic], mode: 'earliest' })
+async function read(testCase) {
+  const consumer = new Consumer({ ...optionsOf(testCase), groupId: testCase.group })
+  const stream = await consumer.consume({ topics: [testCase.topic], mode: 'earliest' })
   for await (const _ of stream) break
   await consumer.close(true)
   return 'read'
@@ -50,4 +50,4 @@ function describe(error) {
   return `${error.apiId ?? error.code ?? error.name}: ${error.message}`
 }
 
-await printAll((given) => (given.group ? read : write)(given), describe)
+await runAllCases((testCase) => (testCase.group ? read : write)(testCase), describe)

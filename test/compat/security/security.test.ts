@@ -1,15 +1,15 @@
-// SAMSA_TEST_RECORD=1 node scripts/test.mjs security: has the clients log in to Apache Kafka, and keeps what
-// they saw as what is expected.
+// Compares each client's TLS, SASL and ACL results with those recorded against Apache Kafka.
+// To record them again: SAMSA_TEST_RECORD=1 node scripts/test.mjs security
 import t from 'tap'
 import { installApacheKafka } from '../../support/apache-kafka/apache-kafka.js'
-import { expect, expected, seenAt } from './golden.js'
+import { readGolden, runAllClients, writeGolden } from './golden.js'
 import { install } from './installation.js'
 
-const records = process.env.SAMSA_TEST_RECORD !== undefined
-if (records) installApacheKafka()
-const seen = await seenAt(t, await install(t, records))
-if (records) expect(seen)
+const isRecording = process.env.SAMSA_TEST_RECORD !== undefined
+if (isRecording) installApacheKafka()
+const seen = await runAllClients(t, await install(t, isRecording))
+if (isRecording) writeGolden(seen)
 
-for (const [client, cases] of Object.entries(expected())) {
+for (const [client, cases] of Object.entries(readGolden())) {
   t.test(client, async (t) => t.strictSame(seen[client], cases))
 }

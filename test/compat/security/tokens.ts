@@ -2,7 +2,7 @@ import { createSign, generateKeyPairSync, type KeyObject } from 'node:crypto'
 
 const json64 = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url')
 
-/** What a token says of its holder, with times in seconds. */
+/** JWT claims. Times are in seconds. */
 export interface Claims {
   readonly sub?: string
   readonly aud?: string
@@ -13,19 +13,19 @@ export interface Claims {
 
 const HOUR_S = 3600
 
-/** Claims of a token that was made now, and is valid for an hour. */
-export function fresh(claims: Claims): Claims {
+/** Adds the issue and expiry times. */
+export function validForOneHour(claims: Claims): Claims {
   const nowS = Math.floor(Date.now() / 1000)
   return { iat: nowS, exp: nowS + HOUR_S, ...claims }
 }
 
-/** A token that nobody signed (RFC 7515, appendix A.5). */
-export const unsecured = (claims: Claims): string => `${json64({ alg: 'none' })}.${json64(claims)}.`
+export const unsignedToken = (claims: Claims): string =>
+  `${json64({ alg: 'none' })}.${json64(claims)}.`
 
-/** Who signs tokens. */
+/** Signs JWTs with a generated RSA key. */
 export class Issuer {
   readonly #key: KeyObject
-  /** What others know it by (RFC 7517). */
+  /** The public key as a JWK Set (RFC 7517). */
   readonly keySet: string
 
   constructor(private readonly keyId: string) {

@@ -14,8 +14,8 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Members of a share group that are killed, or whose broker is. They tell what they do: {@code took 5x1 6x1} says values
- * and which delivery it was, then {@code done 5 6} that this is settled, or {@code unsure 5 6} that no answer came.
+ * Share consumers for crash tests. They print {@code took 5x1 6x1} (values and delivery counts), then {@code done 5
+ * 6} if the commit succeeded or {@code unsure 5 6} if it failed.
  */
 final class Kills {
     private static final int RECORDS = 300;
@@ -37,8 +37,8 @@ final class Kills {
         return RECORDS;
     }
 
-    /** Nobody can ever process these: they are given back each time. */
-    private static boolean isHopeless(ConsumerRecord<String, String> record) {
+    /** Poison records are released on every delivery. */
+    private static boolean isPoison(ConsumerRecord<String, String> record) {
         return record.value().endsWith("7");
     }
 
@@ -47,14 +47,14 @@ final class Kills {
         try (var consumer = group.explicit(broker.named("topic"), "max.poll.records", BATCH)) {
             while (true) {
                 var records = ShareGroup.next(consumer);
-                say("took", ShareGroup.each(records, it -> it.value() + "x" + it.deliveryCount().get()));
-                for (var each : records) consumer.acknowledge(each, isHopeless(each) ? RELEASE : ACCEPT);
-                say(isCommitted(consumer) ? "done" : "unsure", ShareGroup.each(records, ConsumerRecord::value));
+                printEvent("took", ShareGroup.each(records, it -> it.value() + "x" + it.deliveryCount().get()));
+                for (var each : records) consumer.acknowledge(each, isPoison(each) ? RELEASE : ACCEPT);
+                printEvent(isCommitted(consumer) ? "done" : "unsure", ShareGroup.each(records, ConsumerRecord::value));
             }
         }
     }
 
-    private static void say(String what, List<String> values) {
+    private static void printEvent(String what, List<String> values) {
         synchronized (System.out) {
             System.out.println(values.stream().collect(Collectors.joining(" ", what + " ", "")));
         }

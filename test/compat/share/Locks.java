@@ -7,9 +7,9 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
-/** Records are locked for the member that has them, and only for a time. */
+/** Acquisition lock scenarios. */
 final class Locks {
-    /** Long enough to be heeded on a busy machine. */
+    /** Long enough for a busy machine. */
     private static final int LOCK_MS = 3000;
 
     private Locks() {
@@ -28,32 +28,32 @@ final class Locks {
         return group;
     }
 
-    /** Who is too slow loses its records to others. */
+    /** Records go to another member when their locks expire. */
     private static Object timeout(Broker broker) throws Exception {
         String topic = broker.topic("topic", 1);
         ShareGroup group = group(broker, LOCK_MS);
-        Map<String, Object> seen = Main.seen();
+        Map<String, Object> report = Main.report();
         ShareGroup.writeBatch(broker, topic, 0, 2);
         try (var slow = group.explicit(topic); var other = group.implicit(topic)) {
             var first = ShareGroup.next(slow);
-            seen.put("slow", ShareGroup.deliveries(first));
-            seen.put("lock", slow.acquisitionLockTimeoutMs().orElse(null));
-            seen.put("other", ShareGroup.each(ShareGroup.next(other), ConsumerRecord::value));
+            report.put("slow", ShareGroup.deliveries(first));
+            report.put("lock", slow.acquisitionLockTimeoutMs().orElse(null));
+            report.put("other", ShareGroup.each(ShareGroup.next(other), ConsumerRecord::value));
             for (var each : first) slow.acknowledge(each);
-            seen.put("too_late", Acknowledgements.results(slow.commitSync()));
+            report.put("too_late", Acknowledgements.results(slow.commitSync()));
         }
-        return seen;
+        return report;
     }
 
-    /** Who renews its locks keeps its record for longer than they last, and nobody else gets it. */
+    /** Renewing a lock keeps the record beyond the lock duration. */
     private static Object renewed(Broker broker) throws Exception {
         String topic = broker.topic("topic", 1);
         ShareGroup group = group(broker, LOCK_MS);
-        Map<String, Object> seen = Main.seen();
-        Queue<String> told = new ConcurrentLinkedQueue<>();
+        Map<String, Object> report = Main.report();
+        Queue<String> callbacks = new ConcurrentLinkedQueue<>();
         ShareGroup.writeBatch(broker, topic, 0, 1);
         try (var slow = group.explicit(topic, "share.acquire.mode", "record_limit"); var other = group.implicit(topic)) {
-            slow.setAcknowledgementCommitCallback((offsets, error) -> told.add(offsets.values() + " " + error));
+            slow.setAcknowledgementCommitCallback((offsets, error) -> callbacks.add(offsets.values() + " " + error));
             List<String> delivered = new ArrayList<>();
             long end = System.nanoTime() + 3 * LOCK_MS * 1_000_000L;
             while (System.nanoTime() < end) {
@@ -61,16 +61,16 @@ final class Locks {
                 delivered.addAll(ShareGroup.deliveries(records));
                 for (var each : records) slow.acknowledge(each, RENEW);
                 slow.commitSync();
-                ShareGroup.nothingFor(other, LOCK_MS / 10);
+                ShareGroup.assertNoRecords(other, LOCK_MS / 10);
             }
-            seen.put("renewed", delivered.stream().distinct().toList());
-            seen.put("told", told.stream().distinct().toList());
+            report.put("renewed", delivered.stream().distinct().toList());
+            report.put("callbacks", callbacks.stream().distinct().toList());
             for (var each : ShareGroup.next(slow)) slow.acknowledge(each);
-            seen.put("done", Acknowledgements.results(slow.commitSync()));
+            report.put("done", Acknowledgements.results(slow.commitSync()));
             ShareGroup.writeBatch(broker, topic, 1, 2);
-            seen.put("other", ShareGroup.each(ShareGroup.next(other), ConsumerRecord::value));
+            report.put("other", ShareGroup.each(ShareGroup.next(other), ConsumerRecord::value));
         }
-        return seen;
+        return report;
     }
 
     private static Object notAllowed(Broker broker) throws Exception {
@@ -80,11 +80,11 @@ final class Locks {
         try (var consumer = group.explicit(topic)) {
             for (var each : ShareGroup.next(consumer)) consumer.acknowledge(each, RENEW);
             var committed = Acknowledgements.results(consumer.commitSync());
-            return Main.seen("committed", committed, "next", ShareGroup.deliveries(ShareGroup.next(consumer)));
+            return Main.report("committed", committed, "next", ShareGroup.deliveries(ShareGroup.next(consumer)));
         }
     }
 
-    /** A group has only so many records of a partition in work. */
+    /** The number of in-flight records per partition is limited. */
     private static Object mostLocks(Broker broker) throws Exception {
         String topic = broker.topic("topic", 1);
         ShareGroup group = new ShareGroup(broker, "group", "share.partition.max.record.locks", "100");

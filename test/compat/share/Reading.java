@@ -11,7 +11,7 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** Which records a share group gets, where it begins, and how they are shared. */
+/** Share group fetch scenarios: distribution, batching, isolation and start offsets. */
 final class Reading {
     private Reading() {
     }
@@ -51,7 +51,7 @@ final class Reading {
         }
     }
 
-    /** Both have a part of the records, and each record is with one of them. */
+    /** Each record goes to exactly one of two consumers. */
     private static Object twoConsumers(Broker broker) throws Exception {
         String topic = broker.topic("topic", 1);
         ShareGroup group = new ShareGroup(broker, "group");
@@ -66,14 +66,14 @@ final class Reading {
             List<ConsumerRecord<String, String>> read = new ArrayList<>(one.read);
             read.addAll(other.read);
             long distinct = read.stream().map(ConsumerRecord::offset).distinct().count();
-            return Main.seen(
+            return Main.report(
                     "twice", read.size() - distinct,
                     "missing", all - distinct,
                     "deliveries", read.stream().map(it -> it.deliveryCount().get()).distinct().toList());
         }
     }
 
-    /** How many of two batches come at once for who wants ten. */
+    /** Returns the poll sizes for two batches with max.poll.records=10. */
     private static Object sizes(Broker broker, String mode) throws Exception {
         String topic = broker.topic("topic", 1, Map.of("compression.type", "zstd"));
         ShareGroup group = new ShareGroup(broker, "group");
@@ -91,14 +91,14 @@ final class Reading {
         return sizes;
     }
 
-    /** Two groups read transactions: one what is committed, the other all. */
+    /** One group uses read_committed and the other read_uncommitted. */
     private static Object isolation(Broker broker) throws Exception {
         String topic = broker.topic("topic", 1);
         ShareGroup committed = new ShareGroup(broker, "committed", "share.isolation.level", "read_committed");
         ShareGroup all = new ShareGroup(broker, "all");
-        Map<String, Object> seen = Main.seen();
+        Map<String, Object> report = Main.report();
         try (KafkaProducer<String, String> producer = broker.transactional("producer");
-                var careful = committed.implicit(topic);
+                var committedReader = committed.implicit(topic);
                 var quick = all.implicit(topic)) {
             transact(producer, topic, 0, 2, true);
             transact(producer, topic, 2, 4, false);
@@ -106,15 +106,15 @@ final class Reading {
             transact(producer, topic, 6, 8, false);
             producer.beginTransaction();
             Broker.send(producer, topic, 8, 10);
-            // Behind an open transaction, also of others.
+            // An open transaction also holds back other producers' records.
             broker.write(topic, 10, 11);
-            seen.put("all", values(quick, 11));
-            seen.put("committed", values(careful, 4));
-            ShareGroup.nothingFor(careful, 200);
+            report.put("all", values(quick, 11));
+            report.put("committed", values(committedReader, 4));
+            ShareGroup.assertNoRecords(committedReader, 200);
             producer.commitTransaction();
-            seen.put("closed", values(careful, 3));
+            report.put("closed", values(committedReader, 3));
         }
-        return seen;
+        return report;
     }
 
     private static void transact(KafkaProducer<String, String> producer, String topic, int from, int to, boolean commits)
@@ -125,14 +125,14 @@ final class Reading {
         else producer.abortTransaction();
     }
 
-    /** The values of so many records, in the order in which they come. */
+    /** Consumes until `count` records have arrived. */
     private static List<String> values(KafkaShareConsumer<String, String> consumer, int count) throws Exception {
         List<String> values = new ArrayList<>();
         while (values.size() < count) values.addAll(ShareGroup.each(ShareGroup.next(consumer), ConsumerRecord::value));
         return values;
     }
 
-    /** The first record that a group gets of those that are two hours old, some minutes old, and new. */
+    /** Returns the first record delivered under an offset reset strategy. */
     private static Object begin(Broker broker, String reset) throws Exception {
         String topic = broker.topic("topic", 1);
         ShareGroup group = new ShareGroup(broker, "group", "share.auto.offset.reset", reset);
@@ -143,7 +143,7 @@ final class Reading {
             List<ConsumerRecord<String, String>> records = new ArrayList<>();
             Broker.await("a record", () -> {
                 consumer.poll(Broker.POLL).forEach(records::add);
-                // The group begins some time after the consumer.
+                // The start offset is set some time after the consumer starts.
                 if (records.isEmpty()) send(producer, topic, "new", now);
                 return !records.isEmpty();
             });

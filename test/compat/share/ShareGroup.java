@@ -17,14 +17,14 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
- * A share group of a scenario. Unless its configs say something else, it begins with the first record, and locks hold
- * for as long as may be, so that nothing comes back because the machine is busy.
+ * A scenario's share group. By default it starts at the earliest offset and uses long locks, so that a busy machine
+ * causes no redelivery.
  */
 final class ShareGroup {
     final String id;
     private final Broker broker;
 
-    /** @param configs of the group: names and values in turn */
+    /** @param configs alternating group config names and values */
     ShareGroup(Broker broker, String what, String... configs) throws Exception {
         this.broker = broker;
         id = broker.named(what);
@@ -48,7 +48,7 @@ final class ShareGroup {
         return consumer("implicit", topic, pairs);
     }
 
-    /** A member that says of each record what has become of it. */
+    /** A member that acknowledges each record explicitly. */
     KafkaShareConsumer<String, String> explicit(String topic, Object... pairs) {
         return consumer("explicit", topic, pairs);
     }
@@ -63,7 +63,7 @@ final class ShareGroup {
         return consumer;
     }
 
-    /** What comes first. */
+    /** Returns the first non-empty poll. */
     static List<ConsumerRecord<String, String>> next(KafkaShareConsumer<String, String> consumer) throws Exception {
         List<ConsumerRecord<String, String>> records = new ArrayList<>();
         Broker.await("records", () -> {
@@ -77,15 +77,15 @@ final class ShareGroup {
         return records.stream().map(of).toList();
     }
 
-    /** For each record its value, and which delivery it is. */
+    /** Formats each record as its value and delivery count: `0 x1`. */
     static List<String> deliveries(List<ConsumerRecord<String, String>> records) {
         return each(records, it -> it.value() + " x" + it.deliveryCount().orElse((short) -1));
     }
 
-    /** Writes the numbers from one to the other in a single batch. */
+    /** Produces the numbers in [from, to) as one batch. */
     static void writeBatch(Broker broker, String topic, int from, int to) throws Exception {
-        Object[] patience = {"linger.ms", 60_000, "batch.size", 1 << 20};
-        try (KafkaProducer<String, String> producer = broker.producer(patience)) {
+        Object[] batching = {"linger.ms", 60_000, "batch.size", 1 << 20};
+        try (KafkaProducer<String, String> producer = broker.producer(batching)) {
             List<Future<?>> sent = new ArrayList<>();
             for (int i = from; i < to; i++) sent.add(producer.send(new ProducerRecord<>(topic, Integer.toString(i))));
             producer.flush();
@@ -93,9 +93,9 @@ final class ShareGroup {
         }
     }
 
-    /** Polls for so long, in which nothing may come. */
-    static void nothingFor(KafkaShareConsumer<String, String> consumer, int ms) {
+    /** Fails if a record arrives within {@code ms}. */
+    static void assertNoRecords(KafkaShareConsumer<String, String> consumer, int ms) {
         var records = consumer.poll(Duration.ofMillis(ms));
-        if (!records.isEmpty()) throw new AssertionError(records.count() + " records that weren't to come");
+        if (!records.isEmpty()) throw new AssertionError(records.count() + " unexpected records");
     }
 }

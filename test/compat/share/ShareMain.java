@@ -1,4 +1,4 @@
-/** {@link Main}, with users of share groups. share.test.ts says what they must see. */
+/** {@link Main} with the share group scenarios. */
 public final class ShareMain {
     private ShareMain() {
     }

@@ -1,8 +1,8 @@
-/** Values and which delivery each is: `0 x1`. */
+/** Formats each record as its value and delivery count: `0 x1`. */
 const delivered = (values: readonly number[], count: number) =>
   values.map((value) => `${value} x${count}`)
 
-/** For each scenario what Apache Kafka makes its Java share consumers see. */
+/** The expected results, as observed against Apache Kafka. */
 export const EXPECTED: Record<string, unknown> = {
   implicit_acknowledgement: {
     first: ['0 x1', '1 x1'],
@@ -12,7 +12,7 @@ export const EXPECTED: Record<string, unknown> = {
     second: ['2 x1', '3 x1'],
     third: ['4 x1'],
     fourth: ['5 x1'],
-    told: ['0 null', '1 null', '2 null', '3 null', '4 null', '5 null'],
+    callbacks: ['0 null', '1 null', '2 null', '3 null', '4 null', '5 null'],
     unfinished: ['6 x1', '7 x1'],
     after_close: ['6 x2', '7 x2'],
   },
@@ -37,7 +37,7 @@ export const EXPECTED: Record<string, unknown> = {
     other: ['0', '1'],
     too_late: ['0 InvalidRecordStateException'],
   },
-  renewed_locks: { renewed: ['0 x1'], told: ['[[0]] null'], done: ['0 done'], other: ['1'] },
+  renewed_locks: { renewed: ['0 x1'], callbacks: ['[[0]] null'], done: ['0 done'], other: ['1'] },
   renewal_not_allowed: { committed: ['0 InvalidRecordStateException'], next: ['0 x2'] },
   most_locks: [100, 100, 100],
   two_consumers_on_one_partition: { twice: 0, missing: 0, deliveries: [1] },

@@ -7,7 +7,13 @@ import type { Body } from '../../support/requests/session.js'
 import { request } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
-import { checkWork, RECORDS, SHORT_TIMEOUTS, someMore, startMembers } from './members.js'
+import {
+  assertDeliveries,
+  RECORDS,
+  SHORT_TIMEOUTS,
+  startMembers,
+  waitForProgress,
+} from './members.js'
 
 const PROPERTIES = {
   ...SHORT_TIMEOUTS,
@@ -37,7 +43,7 @@ async function leaderOf(nodes: NodeProcesses, topic: string): Promise<number | u
   return nodes.running.has(leaderId) ? leaderId : undefined
 }
 
-/** Another node has to take over at once. */
+/** Kills the leader, waits for failover, and restarts the node. */
 async function killLeader(nodes: NodeProcesses, topic: string): Promise<void> {
   const id = await until(() => leaderOf(nodes, topic), `a leader of ${topic}`)
   await nodes.kill(id)
@@ -45,7 +51,7 @@ async function killLeader(nodes: NodeProcesses, topic: string): Promise<void> {
   await nodes.start(id)
 }
 
-/** To its first replica, as operators have it done after a crash. */
+/** Runs a preferred leader election. */
 async function moveBack(nodes: NodeProcesses, topic: string): Promise<void> {
   await until(async () => {
     const { replicaElectionResults }: Body = await request(anyPort(nodes), ApiKey.ElectLeaders, 2, {
@@ -67,16 +73,16 @@ t.test('members continue when the leader and the share coordinator move', async 
   const classes = await compileJava(t, 'test/compat/share')
   const bootstrap = nodes.bootstrap.join()
   const java = new Scenarios(t, classes, bootstrap, [], 'ShareMain')
-  const told: string[] = []
-  await java.seenIn('work_to_do', NAME)
-  const members = startMembers(t, classes, bootstrap, NAME, told)
+  const output: string[] = []
+  await java.run('work_to_do', NAME)
+  const members = startMembers(t, classes, bootstrap, NAME, output)
   for (const topic of [RECORDS_TOPIC, STATE_TOPIC]) {
-    await someMore(told)
+    await waitForProgress(output)
     await killLeader(nodes, topic)
-    await someMore(told)
+    await waitForProgress(output)
     await moveBack(nodes, topic)
   }
-  t.equal(await java.seenIn('work_is_done', NAME), RECORDS)
+  t.equal(await java.run('work_is_done', NAME), RECORDS)
   await kill(members)
-  checkWork(t, told)
+  assertDeliveries(t, output)
 })

@@ -7,11 +7,10 @@ import { type Teardown, temporaryDirectory } from '../../support/teardown.js'
 export interface Server {
   readonly bootstrap: string
   start(): Promise<void>
-  /** As a crash would. */
   kill(): Promise<void>
 }
 
-/** The command, or Apache Kafka where the tests are tried on another broker. */
+/** Creates a samsa server, or Apache Kafka if SAMSA_TEST_BOOTSTRAP is set. */
 export async function serverFor(t: Teardown, config: Record<string, string>): Promise<Server> {
   return process.env.SAMSA_TEST_BOOTSTRAP ? apacheKafka(t, config) : samsa(t, config)
 }

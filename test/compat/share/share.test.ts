@@ -3,16 +3,23 @@ import { bootstrapFor } from '../../support/bootstrap.js'
 import { compileJava, kill, Scenarios } from '../../support/clients/java.js'
 import { unique } from '../../support/clients/kafkajs.js'
 import { EXPECTED } from './expected.js'
-import { checkWork, KILLS, RECORDS, SHORT_TIMEOUTS, someMore, startMembers } from './members.js'
+import {
+  assertDeliveries,
+  KILLS,
+  RECORDS,
+  SHORT_TIMEOUTS,
+  startMembers,
+  waitForProgress,
+} from './members.js'
 import { serverFor } from './server.js'
 
 const bootstrap = await bootstrapFor(t, SHORT_TIMEOUTS)
 const classes = await compileJava(t, 'test/compat/share')
 const java = new Scenarios(t, classes, bootstrap, [], 'ShareMain')
 
-// They wait more than they work: all are asked for at once, and several run at a time.
+// Start all scenarios concurrently, because they mostly wait.
 const names = Object.keys(EXPECTED)
-const seen = names.map((name) => java.seenIn(name, unique('share')))
+const seen = names.map((name) => java.run(name, unique('share')))
 for (const each of seen) each.catch(() => {})
 
 for (const [at, name] of names.entries()) {
@@ -21,32 +28,32 @@ for (const [at, name] of names.entries()) {
 
 t.test('a share group survives killed members', async (t) => {
   const name = unique('share')
-  const told: string[] = []
-  await java.seenIn('work_to_do', name)
+  const output: string[] = []
+  await java.run('work_to_do', name)
   for (let round = 0; round < KILLS; round++) {
-    const members = startMembers(t, classes, bootstrap, name, told)
-    await someMore(told)
+    const members = startMembers(t, classes, bootstrap, name, output)
+    await waitForProgress(output)
     await kill(members)
   }
-  const last = startMembers(t, classes, bootstrap, name, told)
-  t.equal(await java.seenIn('work_is_done', name), RECORDS)
+  const last = startMembers(t, classes, bootstrap, name, output)
+  t.equal(await java.run('work_is_done', name), RECORDS)
   await kill(last)
-  checkWork(t, told)
+  assertDeliveries(t, output)
 })
 
 t.test('a share group survives a killed broker', async (t) => {
   const name = unique('share')
-  const told: string[] = []
+  const output: string[] = []
   const server = await serverFor(t, SHORT_TIMEOUTS)
   await server.start()
-  await java.seenIn('work_to_do', name, server.bootstrap)
-  const members = startMembers(t, classes, server.bootstrap, name, told)
+  await java.run('work_to_do', name, server.bootstrap)
+  const members = startMembers(t, classes, server.bootstrap, name, output)
   for (let round = 0; round < KILLS; round++) {
-    await someMore(told)
+    await waitForProgress(output)
     await server.kill()
     await server.start()
   }
-  t.equal(await java.seenIn('work_is_done', name, server.bootstrap), RECORDS)
+  t.equal(await java.run('work_is_done', name, server.bootstrap), RECORDS)
   await kill(members)
-  checkWork(t, told)
+  assertDeliveries(t, output)
 })

@@ -10,7 +10,6 @@ import { temporaryDirectory } from '../../support/teardown.js'
 const python = process.env.SAMSA_TEST_PYTHON ?? 'python3'
 const libraries = join(process.env.KAFKA_HOME ?? '', '*')
 
-/** How somebody runs what they have copied, saved in a file. */
 const commands = {
   'kcat, send': ['send.sh', 'bash'],
   Python: ['send.py', python],
@@ -27,7 +26,7 @@ const records = {
   none: { key: 'gone', value: null, header: 'x' },
 }
 
-/** Nothing in it may be run by who pastes it. */
+/** Shell syntax that a snippet must not execute. */
 const HEADER = 'trace "$(id)` \''
 
 const bytesOf = (value: string | Buffer | null) =>
@@ -40,11 +39,15 @@ const directory = temporaryDirectory(t)
 for (const [name, [file, command, ...options]] of Object.entries(commands)) {
   t.test(`the ${name} snippet produces the same record`, async (t) => {
     for (const { key, value, header } of Object.values(records)) {
-      const shown = (bytes: string | Buffer | null) => displayBytes(bytesOf(bytes), 1000)
+      const display = (bytes: string | Buffer | null) => displayBytes(bytesOf(bytes), 1000)
       const copied = SNIPPETS[name as keyof typeof commands](
         {
-          ...{ topic: 'orders', partition: 0, offset: 0, key: shown(key), value: shown(value) },
-          headers: [{ name: HEADER, value: shown(header) }],
+          topic: 'orders',
+          partition: 0,
+          offset: 0,
+          key: display(key),
+          value: display(value),
+          headers: [{ name: HEADER, value: display(header) }],
         },
         broker.bootstrapServers,
       )

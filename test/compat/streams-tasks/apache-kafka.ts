@@ -4,13 +4,13 @@ import { run } from '../../support/run.js'
 
 const TIMEOUT_MS = 300_000
 
-/** What Apache Kafka's classes say to each question. */
-export async function askApacheKafka(questions: readonly unknown[]): Promise<unknown[]> {
+/** Evaluates the inputs and returns Apache Kafka's results. */
+export async function runApacheKafka(inputs: readonly unknown[]): Promise<unknown[]> {
   const libraries = join(apacheKafkaHome(), '*')
-  const input = questions.map((question) => JSON.stringify(question)).join('\n')
+  const input = inputs.map((question) => JSON.stringify(question)).join('\n')
   const args = [
     ...['-Xmx300m', '-XX:TieredStopAtLevel=1', '-Dorg.slf4j.simpleLogger.defaultLogLevel=off'],
-    ...['-cp', libraries, 'test/compat/streams-tasks/Judge.java'],
+    ...['-cp', libraries, 'test/compat/streams-tasks/StreamsReference.java'],
   ]
   const { code, stdout, stderr } = await run('java', args, { input, timeoutMs: TIMEOUT_MS })
   if (code !== 0) throw new Error(`java: ${code}: ${stderr}`)

@@ -1,10 +1,11 @@
-// Records what Apache Kafka says to some questions, for tests without Java: npx tsx test/compat/streams-tasks/record.ts
+// Records Apache Kafka's results for tests without Java: npx tsx
+// test/compat/streams-tasks/record.ts
 import { writeFileSync } from 'node:fs'
-import { groupsOf } from '../../support/streams-tasks/groups.js'
+import { generateGroups } from '../../support/streams-tasks/groups.js'
 import { RECORDED_GROUPS, RECORDED_TOPOLOGIES } from '../../support/streams-tasks/recorded.js'
-import { assigned } from '../../support/streams-tasks/samsa.js'
-import { topologiesOf } from '../../support/streams-tasks/topologies.js'
-import { askApacheKafka } from './apache-kafka.js'
+import { assignWithSamsa } from '../../support/streams-tasks/samsa.js'
+import { generateTopologies } from '../../support/streams-tasks/topologies.js'
+import { runApacheKafka } from './apache-kafka.js'
 
 /** Most are short, so that a difference is easy to see; some things only show in larger ones. */
 const SAMPLES = [
@@ -12,19 +13,19 @@ const SAMPLES = [
   { count: 30, minLength: 2000, maxLength: 3000 },
 ]
 
-async function record(file: string, questions: readonly unknown[]): Promise<void> {
+async function record(file: string, inputs: readonly unknown[]): Promise<void> {
   const chosen = SAMPLES.flatMap(({ count, minLength, maxLength }) =>
-    questions
+    inputs
       .filter((each) => JSON.stringify(each).length >= minLength)
       .filter((each) => JSON.stringify(each).length < maxLength)
       .slice(0, count),
   )
-  const responses = await askApacheKafka(chosen)
+  const responses = await runApacheKafka(chosen)
   const lines = chosen.map((question, index) =>
     JSON.stringify({ question, answer: responses[index] }),
   )
   writeFileSync(file, `${lines.join('\n')}\n`)
 }
 
-await record(RECORDED_TOPOLOGIES, topologiesOf(7, 1000))
-await record(RECORDED_GROUPS, groupsOf(7, 1000, assigned))
+await record(RECORDED_TOPOLOGIES, generateTopologies(7, 1000))
+await record(RECORDED_GROUPS, generateGroups(7, 1000, assignWithSamsa))

@@ -1,36 +1,36 @@
 import t, { type Test } from 'tap'
 import { ciOrSoak } from '../../support/soak.js'
-import { groupsOf } from '../../support/streams-tasks/groups.js'
-import { assigned, configured } from '../../support/streams-tasks/samsa.js'
-import { topologiesOf } from '../../support/streams-tasks/topologies.js'
-import { askApacheKafka } from './apache-kafka.js'
+import { generateGroups } from '../../support/streams-tasks/groups.js'
+import { assignWithSamsa, configureWithSamsa } from '../../support/streams-tasks/samsa.js'
+import { generateTopologies } from '../../support/streams-tasks/topologies.js'
+import { runApacheKafka } from './apache-kafka.js'
 
 const SEED = 17
 const COUNT = ciOrSoak(1_000, 5_000)
 
 t.test('topologies resolve as on Apache Kafka', async (t) => {
-  const responses = await compare(t, topologiesOf(SEED, COUNT), configured)
-  const isReady = (answer: unknown) => !/"(statusCode|errorCode)"/.test(JSON.stringify(answer))
+  const responses = await compare(t, generateTopologies(SEED, COUNT), configureWithSamsa)
+  const isReady = (response: unknown) => !/"(statusCode|errorCode)"/.test(JSON.stringify(response))
   t.ok(responses.filter(isReady).length > COUNT / 10, 'some of them can run')
 })
 
 t.test('task assignments match Apache Kafka', async (t) => {
-  await compare(t, groupsOf(SEED, COUNT, assigned), assigned)
+  await compare(t, generateGroups(SEED, COUNT, assignWithSamsa), assignWithSamsa)
 })
 
-/** @returns what Apache Kafka says */
-async function compare<Question>(
+/** Evaluates the inputs and returns Apache Kafka's results. */
+async function compare<Input>(
   t: Test,
-  questions: readonly Question[],
-  answer: (question: Question) => unknown,
+  inputs: readonly Input[],
+  runSamsa: (input: Input) => unknown,
 ): Promise<unknown[]> {
-  const expected = await askApacheKafka(questions)
+  const expected = await runApacheKafka(inputs)
   t.equal(expected.length, COUNT)
-  const wrong = questions.flatMap((question, index) => {
-    const said = answer(question)
-    const isRight = JSON.stringify(said) === JSON.stringify(expected[index])
-    return isRight ? [] : [{ question, said, expected: expected[index] }]
+  const mismatches = inputs.flatMap((input, index) => {
+    const result = runSamsa(input)
+    const matches = JSON.stringify(result) === JSON.stringify(expected[index])
+    return matches ? [] : [{ input, result, expected: expected[index] }]
   })
-  t.strictSame(wrong.slice(0, 3), [])
+  t.strictSame(mismatches.slice(0, 3), [])
   return expected
 }

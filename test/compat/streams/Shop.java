@@ -27,7 +27,7 @@ import org.apache.kafka.streams.kstream.StreamJoined;
  */
 public final class Shop {
     private static final Serde<String> TEXT = Serdes.String();
-    /** Longer than any test: what belongs together meets, whichever comes first. */
+    /** A join window longer than any test. */
     private static final Duration A_DAY = Duration.ofDays(1);
 
     private static StreamsBuilder topology(String name) {
@@ -61,19 +61,19 @@ public final class Shop {
         properties.put("processing.guarantee", "exactly_once_v2");
         properties.put("commit.interval.ms", "300");
         properties.put("replication.factor", "1");
-        // Every count comes out, not only the last of an interval: a repeated one would be seen.
+        // Disable caching so that every count is emitted and duplicates are visible.
         properties.put("statestore.cache.max.bytes", "0");
         Arrays.stream(args).skip(3).map(each -> each.split("=", 2)).forEach(each -> properties.put(each[0], each[1]));
         return properties;
     }
 
-    private static void say(String line) {
+    private static void printLine(String line) {
         synchronized (System.out) {
             System.out.println(line);
         }
     }
 
-    private static void tellTasks(KafkaStreams streams) throws InterruptedException {
+    private static void printTaskChanges(KafkaStreams streams) throws InterruptedException {
         String before = "";
         while (true) {
             var active = new TreeSet<String>();
@@ -83,7 +83,7 @@ public final class Shop {
                 thread.standbyTasks().forEach(task -> standby.add(task.taskId().toString()));
             }
             String now = "active " + String.join(" ", active) + "\nstandby " + String.join(" ", standby);
-            if (!now.equals(before)) say(now);
+            if (!now.equals(before)) printLine(now);
             before = now;
             Thread.sleep(50);
         }
@@ -91,7 +91,7 @@ public final class Shop {
 
     public static void main(String[] args) throws Exception {
         KafkaStreams streams = new KafkaStreams(topology(args[1]).build(), properties(args));
-        // Kafka Streams would let the process go on without doing anything.
+        // Otherwise the process would stay alive but idle.
         streams.setUncaughtExceptionHandler(error -> {
             error.printStackTrace();
             Runtime.getRuntime().halt(1);
@@ -100,9 +100,9 @@ public final class Shop {
         streams.start();
         Thread tasks = new Thread(() -> {
             try {
-                tellTasks(streams);
+                printTaskChanges(streams);
             } catch (InterruptedException ended) {
-                // Nobody is to be told any more.
+                // Shutting down.
             }
         });
         tasks.setDaemon(true);

@@ -7,15 +7,14 @@ import { until } from '../../support/until.js'
 
 const SETTLE_TIMEOUT_MS = 90_000
 
-/** What instances are of, and where. */
 export interface Application {
   readonly classes: string
   readonly bootstrap: string
-  /** Of the application, and so of its group; its topics begin with it. */
+  /** The application id, group id and topic prefix. */
   readonly name: string
 }
 
-/** An instance of Shop.java in a process of its own. What it keeps on its disk outlives the process. */
+/** A Shop.java process. Its state directory survives restarts. */
 export class Instance {
   /** Tasks that it has, as `SUBTOPOLOGY_PARTITION`. */
   active: readonly string[] = []
@@ -35,45 +34,45 @@ export class Instance {
   start(): void {
     const { classes, bootstrap, name } = this.of
     this.#child = startJava(this.t, classes, 'Shop', [bootstrap, name, this.#directory])
-    createInterface({ input: this.#child.stdout! }).on('line', (line) => this.#heard(line))
+    createInterface({ input: this.#child.stdout! }).on('line', (line) => this.#onLine(line))
   }
 
-  #heard(line: string): void {
+  #onLine(line: string): void {
     const [what, ...rest] = line.split(' ').filter((word) => word !== '')
     if (what === 'active') this.active = rest
     if (what === 'standby') this.standby = rest
   }
 
-  /** Throws if it has ended by itself. */
+  /** Throws if the process has exited. */
   check(): void {
     const { exitCode, signalCode } = this.#child
     if (exitCode === null && signalCode === null) return
-    throw new Error(`${this.name} has ended with ${exitCode ?? signalCode}`)
+    throw new Error(`${this.name} has exited with ${exitCode ?? signalCode}`)
   }
 
-  /** Commits what it has done, leaves the group and ends. */
+  /** Shuts down cleanly and leaves the group. */
   async leave(): Promise<void> {
     this.check()
     const gone = once(this.#child, 'exit')
     this.#child.stdin!.end()
     await gone
-    this.#forget()
+    this.#clearTasks()
   }
 
-  /** Ends without a word. */
+  /** Kills the process without leaving the group. */
   async crash(): Promise<void> {
     await kill(this.#child)
-    this.#forget()
+    this.#clearTasks()
   }
 
-  #forget(): void {
+  #clearTasks(): void {
     this.active = []
     this.standby = []
   }
 }
 
-/** Waits until each of so many tasks has one owner, and each instance some, and a standby if it keeps something. */
-export async function settled(
+/** Waits until each task has one owner, no instance is idle, and the standbys are assigned. */
+export async function waitForAssignment(
   instances: readonly Instance[],
   tasks: number,
   standbys: number,
@@ -90,7 +89,7 @@ export async function settled(
     )
   }
   const state = () => instances.map((it) => `${it.name}: ${it.active} (${it.standby})`).join('; ')
-  await until(isShared, 'shares', SETTLE_TIMEOUT_MS).catch((error) => {
+  await until(isShared, 'a stable assignment', SETTLE_TIMEOUT_MS).catch((error) => {
     throw new Error(`${error.message}: ${state()}`)
   })
 }

@@ -7,23 +7,22 @@ import { KafkaOperations } from '../../../src/runtime/control/kafka-operations.j
 import type { Teardown } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 
-/** Different numbers of partitions: the broker has to give joined ones the same. */
+/** Partition counts differ, so the broker must copartition the joined topics. */
 const TOPICS = { lines: 3, orders: 3, payments: 2, counts: 2, paid: 2 }
 type TopicName = keyof typeof TOPICS
-/** How many tasks that makes: lines, words, orders, and payments with what they are joined with. */
+/** Task count of the subtopologies: lines, words, orders and the payment join. */
 export const TASKS = 3 + 3 + 3 + 2
-/** Those of words and payments keep something. */
-export const KEEPING_TASKS = 3 + 2
+export const STATEFUL_TASKS = 3 + 2
 
 const WORDS = 'to be or not that is the question whether it nobler in mind suffer'.split(' ')
-/** So many come at once, the orders of one customer, with the payment. */
+/** Records per step. Each step has one customer and one payment. */
 const LINES = 10
 const ORDERS = 5
 const PAUSE_MS = 200
 const DONE_TIMEOUT_MS = 120_000
 const ALL = 1_000_000
 
-/** What customers say, order and pay in a shop, a little all the time, and what has to come of it. */
+/** Continuously produces input for Shop.java and verifies its output. */
 export class Shop {
   #steps = 0
   #isOpen = true
@@ -41,11 +40,11 @@ export class Shop {
     t.teardown(() => brokers.close())
     const shop = new Shop(name, new KafkaOperations(brokers, clock))
     for (const [topic, partitions] of Object.entries(TOPICS)) {
-      const made = { name: `${name}-${topic}`, partitions, replicationFactor: 1, configs: {} }
-      await shop.kafka.createTopic(made)
+      const spec = { name: `${name}-${topic}`, partitions, replicationFactor: 1, configs: {} }
+      await shop.kafka.createTopic(spec)
     }
     shop.#written = shop.#write()
-    // Whoever closes the shop hears of a failure.
+    // Avoid an unhandled rejection: the result is awaited later.
     shop.#written.catch(() => {})
     return shop
   }
@@ -67,12 +66,12 @@ export class Shop {
   }
 
   /** Whether a transaction of the application has written something that isn't committed. */
-  async isInTheMiddle(): Promise<boolean> {
+  async hasOpenTransaction(): Promise<boolean> {
     const { partitions } = await this.kafka.topic(`${this.name}-counts`)
     return partitions.some((each) => each.lastStableOffset! < each.highWatermark!)
   }
 
-  /** Nothing comes in any more. Waits until as much as has to has come out. */
+  /** Stops producing and waits for all expected output. */
   async close(): Promise<void> {
     this.#isOpen = false
     await this.#written
@@ -83,26 +82,26 @@ export class Shop {
     await until(hasAll, `${words} words`, DONE_TIMEOUT_MS)
   }
 
-  /** Words whose counts didn't come out once each, in their order: how they did instead. */
+  /** Lists words with missing, duplicate or reordered counts. */
   async wrongCounts(): Promise<string[]> {
     const written = upTo(LINES * this.#steps, 0).flatMap(wordsOf)
     const counts = new Map(WORDS.map((word): [string, number[]] => [word, []]))
     for (const { key, value } of await this.#read('counts')) counts.get(key!)!.push(Number(value))
     return [...counts].flatMap(([word, seen]) => {
-      const wanted = written.filter((each) => each === word).length
-      const isRight = seen.length === wanted && seen.every((count, at) => count === at + 1)
-      return isRight ? [] : [`${word}, written ${wanted} times: ${seen}`]
+      const expected = written.filter((each) => each === word).length
+      const isRight = seen.length === expected && seen.every((count, at) => count === at + 1)
+      return isRight ? [] : [`${word}, written ${expected} times: ${seen}`]
     })
   }
 
-  /** Orders that haven't met their payment once. */
+  /** Lists orders that were not joined with their payment exactly once. */
   async wrongOrders(): Promise<string[]> {
     const orders = upTo(ORDERS * this.#steps, 0)
     const times = new Map(orders.map((i) => [`${orderOf(i)} payment-${customerOf(i)}`, 0]))
     for (const { value } of await this.#read('paid')) {
       times.set(value!, (times.get(value!) ?? 0) + 1)
     }
-    // What nobody ordered is among them, too.
+    // Unexpected results are counted too.
     return [...times].filter(([, count]) => count !== 1).map((each) => each.join(': '))
   }
 
@@ -111,7 +110,7 @@ export class Shop {
   }
 }
 
-/** The numbers of a step that has so many. */
+/** Returns the `count` consecutive numbers of a step. */
 const upTo = (count: number, step: number): number[] =>
   Array.from({ length: count }, (_, i) => step * count + i)
 const customerOf = (order: number): number => Math.floor(order / ORDERS)

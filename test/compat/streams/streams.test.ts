@@ -4,9 +4,9 @@ import { bootstrapFor } from '../../support/bootstrap.js'
 import { compileJava } from '../../support/clients/java.js'
 import { unique } from '../../support/clients/kafkajs.js'
 import { until } from '../../support/until.js'
-import { Instance, settled } from './instance.js'
-import { SHORT_TIMEOUTS } from './prompt.js'
-import { KEEPING_TASKS, Shop, TASKS } from './shop.js'
+import { Instance, waitForAssignment } from './instance.js'
+import { Shop, STATEFUL_TASKS, TASKS } from './shop.js'
+import { SHORT_TIMEOUTS } from './short-timeouts.js'
 
 const bootstrap = await bootstrapFor(t, SHORT_TIMEOUTS)
 const classes = await compileJava(t, 'test/compat/streams')
@@ -17,14 +17,14 @@ t.test('every result is produced once while instances join, leave and are killed
   const standbys = new Map([['streams.num.standby.replicas', '1']])
   await shop.kafka.changeConfigs(ConfigResourceType.GROUP, name, standbys)
   const start = (instance: string) => new Instance(t, { classes, bootstrap, name }, instance)
-  const settle = (...instances: Instance[]) => settled(instances, TASKS, KEEPING_TASKS)
-  const inTheMiddle = () => until(() => shop.isInTheMiddle(), 'an open transaction')
+  const settle = (...instances: Instance[]) => waitForAssignment(instances, TASKS, STATEFUL_TASKS)
+  const waitForOpenTransaction = () => until(() => shop.hasOpenTransaction(), 'an open transaction')
 
   const a = start('a')
   await settle(a)
   const [b, c] = [start('b'), start('c')]
   await settle(a, b, c)
-  await inTheMiddle()
+  await waitForOpenTransaction()
   await a.crash()
   await settle(b, c)
   a.start()
@@ -33,7 +33,7 @@ t.test('every result is produced once while instances join, leave and are killed
   await settle(a, c)
   b.start()
   await settle(a, b, c)
-  await inTheMiddle()
+  await waitForOpenTransaction()
   await Promise.all([a.crash(), c.crash()])
   await settle(b)
 

@@ -15,11 +15,11 @@ import { run } from '../../support/run.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 import { EXPECTED } from '../java-client/expected.js'
-import { SHORT_TIMEOUTS } from '../java-client/prompt.js'
+import { SHORT_TIMEOUTS } from '../java-client/short-timeouts.js'
 
 const NODES = [1, 2, 3]
 const READY_WITHIN_MS = 240_000
-/** Of Java's clients: what spans brokers, and what they wait for. */
+/** Java client scenarios that involve several brokers. */
 const SCENARIOS = [
   'copy_in_a_classic_group',
   'copy_in_a_consumer_group',
@@ -85,7 +85,7 @@ t.before(async () => {
   bootstrap = `127.0.0.1:${tap.address.port}`
 })
 
-/** Apache Kafka answers before its brokers know a new topic, and kafkajs gives up on one that doesn't. */
+/** Creates a topic and waits until all brokers know it, which kafkajs requires. */
 async function knownTopic(numPartitions: number): Promise<string> {
   const topic = unique('topic')
   const admin = clientOf(bootstrap).admin()
@@ -114,16 +114,16 @@ t.test('kafkajs: records, a group and a transaction', async (t) => {
   await transaction.commit()
   await producer.disconnect()
   t.equal((await readAll(kafka, topic, 60, 60_000)).length, 60)
-  const asked = capture.exchanges.filter(({ api }) => api === 'Produce')
-  const asBrokers = new Set(asked.map(({ connection }) => connection.broker))
-  t.strictSame([...asBrokers].sort(), NODES, 'each broker was asked through the tap')
+  const requests = capture.exchanges.filter(({ api }) => api === 'Produce')
+  const brokerIds = new Set(requests.map(({ connection }) => connection.broker))
+  t.strictSame([...brokerIds].sort(), NODES, 'each broker received requests through the tap')
 })
 
 t.test('librdkafka: producers and groups of either protocol', async (t) => {
   for (const scenario of ['group_of_two', 'cooperative', 'consumer_protocol']) {
     const args = [scenarios, bootstrap, scenario, unique('topic')]
     const { code, stdout, stderr } = await run(python, args, { timeoutMs: 90_000 })
-    if (code !== 0) throw new Error(`${scenario} ended with ${code}: ${stderr}${stdout}`)
+    if (code !== 0) throw new Error(`${scenario} exited with ${code}: ${stderr}${stdout}`)
     assertMatch(t, JSON.parse(stdout), { shared: [0, 1, 2, 3], read: 40, committed: 40 }, scenario)
   }
 })
@@ -142,6 +142,6 @@ t.test('kcat: every acks setting', async (t) => {
 t.test('Java clients: producers, groups and transactions', async (t) => {
   const java = new Scenarios(t, await compileJava(t), bootstrap)
   for (const name of SCENARIOS) {
-    t.strictSame(await java.seenIn(name, unique('java')), EXPECTED[name], name)
+    t.strictSame(await java.run(name, unique('java')), EXPECTED[name], name)
   }
 })

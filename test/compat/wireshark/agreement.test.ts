@@ -16,52 +16,65 @@ const SIZE_BYTES = 4
  */
 const WIRESHARK_IS_WRONG: readonly [reason: string, messages: readonly string[]][] = [
   [
-    'it takes the length of bytes for 2 bytes, where it has 4',
+    'it reads the 4-byte length of a byte array as 2 bytes',
     [
-      ...['JoinGroupRequest', 'JoinGroupResponse', 'SyncGroupRequest', 'SyncGroupResponse'],
-      ...['DescribeGroupsResponse', 'SaslAuthenticateRequest', 'SaslAuthenticateResponse'],
-      ...['CreateDelegationTokenResponse', 'DescribeDelegationTokenResponse'],
-      ...['RenewDelegationTokenRequest', 'ExpireDelegationTokenRequest'],
+      'JoinGroupRequest',
+      'JoinGroupResponse',
+      'SyncGroupRequest',
+      'SyncGroupResponse',
+      'DescribeGroupsResponse',
+      'SaslAuthenticateRequest',
+      'SaslAuthenticateResponse',
+      'CreateDelegationTokenResponse',
+      'DescribeDelegationTokenResponse',
+      'RenewDelegationTokenRequest',
+      'ExpireDelegationTokenRequest',
     ],
   ],
   [
-    'it loses its way in arrays within arrays',
+    'it misparses nested arrays',
     [
-      ...['CreateTopicsRequest', 'CreatePartitionsRequest', 'ElectLeadersRequest'],
-      ...['AlterPartitionReassignmentsRequest', 'ListPartitionReassignmentsRequest'],
+      'CreateTopicsRequest',
+      'CreatePartitionsRequest',
+      'ElectLeadersRequest',
+      'AlterPartitionReassignmentsRequest',
+      'ListPartitionReassignmentsRequest',
       'DeleteAclsResponse',
     ],
   ],
-  ['it knows of no throttleTimeMs there', ['DeleteTopicsResponse']],
+  ['it omits throttleTimeMs', ['DeleteTopicsResponse']],
 ]
 const misread = new Set(WIRESHARK_IS_WRONG.flatMap(([, messages]) => messages))
 
 /** Wireshark's warnings for an unknown API or version, and for a missing request. */
-const ENDS = /unsupported_api_version|unknown_api_key|request_missing/
+const UNSUPPORTED = /unsupported_api_version|unknown_api_key|request_missing/
 /** Bit fields and timestamps, some of which Wireshark displays incorrectly. Only their positions are compared. */
-const ONLY_PLACES = /timestamp$|^kafka\.(batch_(codec|timestamp_type|transactional|control_batch))$/
+const POSITION_ONLY =
+  /timestamp$|^kafka\.(batch_(codec|timestamp_type|transactional|control_batch))$/
 
 /** Flattens a frame's annotations, with offsets relative to its packet. */
-function placed(annotations: readonly Annotation[], from: number): Annotation[] {
+function flatten(annotations: readonly Annotation[], from: number): Annotation[] {
   return annotations.flatMap((each) => {
     const inside = each.inside?.offset === undefined ? undefined : each.inside
-    const within = inside ? placed(inside.annotations, from + inside.offset!) : []
+    const within = inside ? flatten(inside.annotations, from + inside.offset!) : []
     return [{ ...each, offset: from + each.offset }, ...within]
   })
 }
 
 /** Wireshark excludes the length prefix from some strings and byte arrays. */
-function isSamePlace({ offset, length }: DissectedField, ours: Annotation): boolean {
+function isSamePosition({ offset, length }: DissectedField, ours: Annotation): boolean {
   const isData = typeof ours.value === 'string' || Buffer.isBuffer(ours.value)
   return ours.offset === offset || (isData && Buffer.byteLength(ours.value) === length)
 }
 
-function isSameValue({ name, shown }: DissectedField, { value }: Annotation): boolean {
-  if (ONLY_PLACES.test(name)) return true
-  if (value === null) return shown === '[ Null ]'
-  if (Buffer.isBuffer(value)) return shown.replaceAll(':', '') === value.toString('hex')
-  if (typeof value === 'string') return shown === value
-  return BigInt.asUintN(32, BigInt(shown)) === BigInt.asUintN(32, BigInt(value as number | bigint))
+function isSameValue({ name, displayed }: DissectedField, { value }: Annotation): boolean {
+  if (POSITION_ONLY.test(name)) return true
+  if (value === null) return displayed === '[ Null ]'
+  if (Buffer.isBuffer(value)) return displayed.replaceAll(':', '') === value.toString('hex')
+  if (typeof value === 'string') return displayed === value
+  return (
+    BigInt.asUintN(32, BigInt(displayed)) === BigInt.asUintN(32, BigInt(value as number | bigint))
+  )
 }
 
 /** Lists the fields on which Wireshark disagrees. */
@@ -71,7 +84,7 @@ function differences(pair: Pair, isRequest: boolean, { fields }: Dissection): st
     ? annotateRequest(frame)
     : annotateResponse(frame, pair.api, pair.version)
   const ours = new Map<number, Annotation[]>()
-  for (const each of placed(
+  for (const each of flatten(
     expandAnnotations(annotations, contextOf()),
     PACKET_HEADER + SIZE_BYTES,
   )) {
@@ -82,12 +95,15 @@ function differences(pair: Pair, isRequest: boolean, { fields }: Dissection): st
     // A tagged field that Wireshark does not know may have nested fields.
     (field.name === 'kafka.tagged_field_data' && ours.has(field.offset + field.length)) ||
     (ours.get(field.offset + field.length) ?? []).some(
-      (each) => isSamePlace(field, each) && isSameValue(field, each),
+      (each) => isSamePosition(field, each) && isSameValue(field, each),
     )
   return fields
     .filter(({ name }) => name !== 'kafka.len')
     .filter((field) => !isOurs(field))
-    .map(({ name, offset, length, shown }) => `${name} at ${offset}, ${length} bytes: ${shown}`)
+    .map(
+      ({ name, offset, length, displayed }) =>
+        `${name} at ${offset}, ${length} bytes: ${displayed}`,
+    )
 }
 
 t.test('Wireshark agrees on fields and values in every version that it supports', async (t) => {
@@ -109,11 +125,11 @@ t.test('Wireshark agrees on fields and values in every version that it supports'
     const isRequest = index % 2 === 0
     const { name } = isRequest ? pair.api.request : pair.api.response
     // Wireshark cannot know a response's version if it failed to decode the request.
-    const complaints = [...packet.complaints, ...packets[index & ~1]!.complaints]
-    if (misread.has(name) || complaints.some((complaint) => ENDS.test(complaint))) continue
+    const warnings = [...packet.warnings, ...packets[index & ~1]!.warnings]
+    if (misread.has(name) || warnings.some((warning) => UNSUPPORTED.test(warning))) continue
     known.add(`${name} v${pair.version}`)
     compared += packet.fields.length
-    const found = [...packet.complaints, ...differences(pair, isRequest, packet)]
+    const found = [...packet.warnings, ...differences(pair, isRequest, packet)]
     if (found.length > 0) wrong.push(`${name} v${pair.version}: ${found.slice(0, 3).join('; ')}`)
   }
   t.strictSame(wrong, [])

@@ -26,7 +26,7 @@ async function tool(command: string, ...args: readonly string[]): Promise<string
 }
 
 /** Exchanges on two connections, some spanning several packets. */
-function said(address: string): readonly Exchange[] {
+function createExchanges(address: string): readonly Exchange[] {
   const clock = new ManualClock()
   const capture = new Capture({ clock, nowMs: () => clock.now() })
   const listener = capture.listener()
@@ -58,7 +58,7 @@ function read(name: string) {
   return opened
 }
 
-const told = (exchanges: readonly Exchange[]) =>
+const summarize = (exchanges: readonly Exchange[]) =>
   exchanges.map(({ api, correlationId, request, response, durationMs }) => ({
     api,
     correlationId,
@@ -69,7 +69,7 @@ const told = (exchanges: readonly Exchange[]) =>
 
 for (const address of ['127.0.0.1', '::1']) {
   t.test(`Wireshark decodes written captures as Kafka (${address})`, async (t) => {
-    const exchanges = said(address)
+    const exchanges = createExchanges(address)
     writeFileSync(file('written.pcapng'), pcapngOf(exchanges))
     const fields = ['-T', 'fields', '-e', 'kafka.correlation_id', '-e', 'kafka.api_key']
     const seen = await tool('tshark', '-r', file('written.pcapng'), '-Y', 'kafka', ...fields)
@@ -89,16 +89,16 @@ for (const address of ['127.0.0.1', '::1']) {
 }
 
 t.test('parses captures written by other tools', async (t) => {
-  const exchanges = said('127.0.0.1')
+  const exchanges = createExchanges('127.0.0.1')
   writeFileSync(file('written.pcapng'), pcapngOf(exchanges))
   const written = file('written.pcapng')
   for (const format of ['pcap', 'nsecpcap', 'pcapng']) {
     await tool('editcap', '-F', format, written, file(format))
-    t.strictSame(told(read(format).capture.exchanges), told(exchanges), format)
+    t.strictSame(summarize(read(format).capture.exchanges), summarize(exchanges), format)
   }
   // Duplicate every packet, as a capture on two interfaces does.
   await tool('mergecap', '-w', file('twice'), written, written)
-  t.strictSame(told(read('twice').capture.exchanges), told(exchanges), 'twice')
+  t.strictSame(summarize(read('twice').capture.exchanges), summarize(exchanges), 'twice')
   await tool('editcap', '-s', '100', written, file('short'))
   const short = read('short').capture.exchanges
   t.equal(short.length, exchanges.length)
@@ -106,7 +106,7 @@ t.test('parses captures written by other tools', async (t) => {
 })
 
 t.test('a missing packet affects only its own exchange', async (t) => {
-  const exchanges = said('127.0.0.1')
+  const exchanges = createExchanges('127.0.0.1')
   writeFileSync(file('written.pcapng'), pcapngOf(exchanges))
   const packets = (await tool('tshark', '-r', file('written.pcapng'))).trim().split('\n').length
   for (let lost = 1; lost <= packets; lost++) {

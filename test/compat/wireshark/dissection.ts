@@ -11,7 +11,7 @@ export interface DissectedField {
   readonly offset: number
   readonly length: number
   /** The displayed value. */
-  readonly shown: string
+  readonly displayed: string
 }
 
 /** Wireshark's dissection of a packet. */
@@ -19,10 +19,10 @@ export interface Dissection {
   /** The non-empty Kafka fields, in order. */
   readonly fields: readonly DissectedField[]
   /** Warning names, such as `kafka.unsupported_api_version` or `_ws.malformed`. */
-  readonly complaints: readonly string[]
+  readonly warnings: readonly string[]
 }
 
-const COMPLAINT = /^(_ws\.malformed|kafka\.(bad_|ei_|un(known|supported)_|pdu_|request_missing).*)$/
+const WARNING = /^(_ws\.malformed|kafka\.(bad_|ei_|un(known|supported)_|pdu_|request_missing).*)$/
 
 /** Dissects a capture file with tshark. */
 export function dissect(capture: Buffer): Dissection[] {
@@ -44,18 +44,18 @@ export function dissect(capture: Buffer): Dissection[] {
 
 function dissectionOf(packet: string): Dissection {
   const fields: DissectedField[] = []
-  const complaints = new Set<string>()
+  const warnings = new Set<string>()
   for (const [, tag] of packet.matchAll(/<(?:field|proto) ([^>]*)>/g)) {
     const attributes = Object.fromEntries(
       [...tag!.matchAll(/(\w+)="([^"]*)"/g)].map(([, name, value]) => [name, unescaped(value!)]),
     )
-    const { name = '', pos, size, show: shown = '' } = attributes
-    if (COMPLAINT.test(name)) complaints.add(name)
+    const { name = '', pos, size, show: displayed = '' } = attributes
+    if (WARNING.test(name)) warnings.add(name)
     else if (name.startsWith('kafka.') && Number(size) > 0) {
-      fields.push({ name, offset: Number(pos), length: Number(size), shown })
+      fields.push({ name, offset: Number(pos), length: Number(size), displayed })
     }
   }
-  return { fields, complaints: [...complaints] }
+  return { fields, warnings: [...warnings] }
 }
 
 const ENTITIES: Readonly<Record<string, string>> = {

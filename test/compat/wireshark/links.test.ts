@@ -81,7 +81,7 @@ function read(path: string) {
   return opened.capture.exchanges.map(({ api, topics }) => ({ api, topics }))
 }
 
-const ASKED = { api: 'Metadata', topics: ['orders'] }
+const EXPECTED_REQUEST = { api: 'Metadata', topics: ['orders'] }
 
 t.test('parses every link type as Wireshark does', async (t) => {
   const paths = Object.entries(links).flatMap(([name, link], index) =>
@@ -93,7 +93,7 @@ t.test('parses every link type as Wireshark does', async (t) => {
         return Buffer.concat([frame, Buffer.alloc(Math.max(0, missing))])
       })
       writeFileSync(path, pcapOf(link.type, frames))
-      t.strictSame(read(path), [ASKED, ASKED], `${name} ${version}`)
+      t.strictSame(read(path), [EXPECTED_REQUEST, EXPECTED_REQUEST], `${name} ${version}`)
       return path
     }),
   )
@@ -110,6 +110,6 @@ t.test('parses a capture created by text2pcap', async (t) => {
   writeFileSync(dump, `000000 ${request.toString('hex').match(/../g)!.join(' ')}\n`)
   for (const addresses of [[], ['-4', '127.0.0.1,127.0.0.2'], ['-6', '::1,::2']]) {
     await tool('text2pcap', '-q', '-T', '50000,9092', ...addresses, dump, path)
-    t.strictSame(read(path), [ASKED], addresses.join(' '))
+    t.strictSame(read(path), [EXPECTED_REQUEST], addresses.join(' '))
   }
 })

@@ -19,8 +19,8 @@ interface Step {
 const { inputs, outputs, runs } = parse(readFileSync('action.yml', 'utf8'))
 const step = (runs.steps as Step[]).find(({ id }) => id === 'start')!
 
-/** What a runner puts in the place of `${{ inputs.x }}`. */
-const filled = (text: string, given: Readonly<Record<string, string>>): string =>
+/** Expands `${{ inputs.x }}` like a GitHub runner. */
+const expandInputs = (text: string, given: Readonly<Record<string, string>>): string =>
   text.replace(/\$\{\{ inputs\.([\w-]+) \}\}/g, (_, name) => given[name] ?? inputs[name].default)
 
 const assignments = (file: string): Record<string, string> =>
@@ -42,7 +42,10 @@ t.test('the action starts a broker that the next steps find', async (t) => {
   const given = { port: '0', 'control-port': '0', seed, arguments: '--set num.partitions=4' }
   const [output, environment] = ['output', 'environment'].map((name) => join(directory, name))
   for (const file of [output!, environment!]) writeFileSync(file, '')
-  const env = Object.entries(step.env ?? {}).map(([name, text]) => [name, filled(text, given)])
+  const env = Object.entries(step.env ?? {}).map(([name, text]) => [
+    name,
+    expandInputs(text, given),
+  ])
   const script = spawn('bash', ['-e', '-o', 'pipefail', '-c', step.run], {
     cwd: directory,
     env: {
@@ -58,7 +61,7 @@ t.test('the action starts a broker that the next steps find', async (t) => {
   const [code] = await once(script, 'exit')
   t.equal(code, 0)
   const { SAMSA_PID, SAMSA_CONTROL_URL } = assignments(environment!)
-  t.teardown(() => endOf(Number(SAMSA_PID)))
+  t.teardown(() => stopProcess(Number(SAMSA_PID)))
   const found = assignments(output!)
   t.strictSame(Object.keys(found).sort(), Object.keys(outputs).sort())
   t.equal(found['control-url'], SAMSA_CONTROL_URL)
@@ -73,7 +76,7 @@ t.test('the action starts a broker that the next steps find', async (t) => {
 })
 
 /** Stops the broker, which isn't this process's child, and waits until it is gone. */
-async function endOf(pid: number): Promise<void> {
+async function stopProcess(pid: number): Promise<void> {
   process.kill(pid, 'SIGTERM')
   await until(() => {
     try {
@@ -81,5 +84,5 @@ async function endOf(pid: number): Promise<void> {
     } catch {
       return true
     }
-  }, 'the broker to end')
+  }, 'the broker to exit')
 }

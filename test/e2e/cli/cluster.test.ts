@@ -70,7 +70,7 @@ t.test('with --processes, each broker is a process and the data layout is the sa
   await run(address, 'records', 'produce', TOPIC, 'separately')
   t.equal(await first.kill('SIGTERM'), 143)
   const nodes = new Set(first.logged.map(({ node }) => node))
-  for (const id of [0, 1, 3000]) t.ok(nodes.has(id), `the log says which lines are of node ${id}`)
+  for (const id of [0, 1, 3000]) t.ok(nodes.has(id), `the log has lines from node ${id}`)
 
   const second = new Samsa(t, directory, together)
   t.match(await run(await second.ready(), 'records', TOPIC), /separately/)
@@ -79,7 +79,7 @@ t.test('with --processes, each broker is a process and the data layout is the sa
   const third = new Samsa(t, directory, separate)
   t.match(await run(await third.ready(), 'records', TOPIC), /separately/)
   process.kill(childProcesses(third.pid)[1]!, 'SIGKILL')
-  t.equal(await third.ended(), 1, 'one that ends by itself ends all')
+  t.equal(await third.ended(), 1, 'the cluster exits when a broker dies')
   t.ok(
     third.logged.find(
       ({ node, msg }) => node !== undefined && msg === 'Broker process exited unexpectedly',

@@ -19,7 +19,6 @@ t.jobs = 2
 
 const SHUTDOWN_MARK = '.kafka_cleanshutdown'
 
-/** Makes a topic. */
 const createTopic = (port: number, name: string) =>
   request(port, ApiKey.CreateTopics, 7, {
     topics: [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }],
@@ -41,12 +40,12 @@ t.test('--version and --help', async (t) => {
   const directory = temporaryDirectory(t)
   const { version } = JSON.parse(readFileSync('package.json', 'utf8'))
   for (const word of ['--version', 'version']) {
-    const versioned = await samsa(t, directory, word)
-    t.match(versioned, { stdout: `${version}\n`, stderr: '', exitCode: 0 })
+    const result = await samsa(t, directory, word)
+    t.match(result, { stdout: `${version}\n`, stderr: '', exitCode: 0 })
   }
   for (const word of ['--help', 'help']) {
-    const helped = await samsa(t, directory, word)
-    t.match(helped, { stdout: /^Usage: samsa \[COMMAND\]/, stderr: '', exitCode: 0 })
+    const help = await samsa(t, directory, word)
+    t.match(help, { stdout: /^Usage: samsa \[COMMAND\]/, stderr: '', exitCode: 0 })
   }
   const ofTopics = await samsa(t, directory, 'help', 'topics')
   t.match(ofTopics, { stdout: /^Usage: samsa topics/, stderr: '', exitCode: 0 })
@@ -56,7 +55,7 @@ t.test('--version and --help', async (t) => {
 t.test('a failure prints one line and exits with 1, and a usage error exits with 2', async (t) => {
   const directory = temporaryDirectory(t)
   writeFileSync(join(directory, 'bad.properties'), 'process.roles=broker\\u12')
-  writeFileSync(join(directory, 'foreign.txt'), 'somebody else')
+  writeFileSync(join(directory, 'foreign.txt'), 'unrelated file')
   const cases: [args: string[], line: RegExp][] = [
     [['--frobnicate'], /unknown option '--frobnicate'/],
     [['halt'], /unknown command 'halt'/],
@@ -116,7 +115,7 @@ t.test('a failure prints one line and exits with 1, and a usage error exits with
 t.test(
   'the broker formats its directory, prints its address, stops cleanly and resumes',
   async (t) => {
-    // In a directory whose path is a list to Kafka, and no single entry of a properties file.
+    // The path has characters that are special in Kafka lists and properties files.
     const directory = join(temporaryDirectory(t), 'Shop, new,, #1=\\ü')
     mkdirSync(directory, { recursive: true })
     const first = new Samsa(t, directory, ['--port', '0'])
@@ -153,11 +152,11 @@ t.test(
     broker.stopReading()
     for (const signal of ['SIGHUP', 'SIGQUIT'] as const) {
       process.kill(broker.pid, signal)
-      // The log message about this has no reader.
+      // Trigger a log message while the output pipe is closed.
       await request(port, ApiKey.Metadata, 99, {}).catch(() => {})
       t.match(await request(port, ApiKey.ApiVersions, 0, {}), { errorCode: 0 }, signal)
     }
-    // Ctrl-C reaches it from the terminal, and once more from npm.
+    // Ctrl-C is delivered twice: by the terminal and by npm.
     process.kill(broker.pid, 'SIGINT')
     process.kill(broker.pid, 'SIGINT')
     t.equal(await broker.ended(), 130)
@@ -177,7 +176,7 @@ t.test('the broker listens on both loopback addresses', async (t) => {
   }
   await broker.kill('SIGTERM')
   t.match(broker.stdout, /, its data in memory\n/)
-  t.strictSame(readdirSync(directory), [], 'nothing is left of it')
+  t.strictSame(readdirSync(directory), [], 'no files remain')
 })
 
 t.test('only one process can use a data directory at a time', async (t) => {
@@ -286,12 +285,12 @@ t.test('a Kafka configuration file is read, and the command line overrides it', 
   const first = new Samsa(t, directory, [...args, '--set', 'num.partitions=4'])
   const { port } = await first.ready()
   await request(port, ApiKey.Metadata, 9, {
-    topics: [{ name: 'made-unasked' }],
+    topics: [{ name: 'auto-created' }],
     allowAutoTopicCreation: true,
     includeClusterAuthorizedOperations: false,
     includeTopicAuthorizedOperations: false,
   })
-  t.strictSame(await topicNames(port), ['made-unasked'])
+  t.strictSame(await topicNames(port), ['auto-created'])
   await first.kill('SIGTERM')
   const warnings = first.logged.filter(({ level }) => level === 40).map(({ msg }) => msg)
   t.strictSame(warnings, [
@@ -302,8 +301,8 @@ t.test('a Kafka configuration file is read, and the command line overrides it', 
   const files = readdirSync(join(directory, 'data'))
   t.ok(files.includes('bootstrap.checkpoint') && files.includes('meta.properties'))
   const quorum = readdirSync(join(directory, 'data/__cluster_metadata-0'))
-  t.ok(quorum.includes('00000000000000000000-0000000000.checkpoint'), 'a quorum that can grow')
+  t.ok(quorum.includes('00000000000000000000-0000000000.checkpoint'), 'the quorum is dynamic')
   const second = new Samsa(t, directory, args)
-  t.strictSame(await topicNames((await second.ready()).port), ['made-unasked'])
+  t.strictSame(await topicNames((await second.ready()).port), ['auto-created'])
   await second.kill('SIGTERM')
 })

@@ -7,7 +7,9 @@ import { MAIN, Samsa, samsa } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 
-/** How each is started without anybody's settings, and what has it complete samsa's words. */
+/**
+ * Per shell: the command that starts it without user settings, and the one that enables completion.
+ */
 const SHELLS = {
   zsh: ['zsh -f -i', 'autoload -Uz compinit; compinit -D; source <(samsa completion zsh)'],
   fish: ['fish --no-config --interactive', 'samsa completion fish | source'],
@@ -29,7 +31,7 @@ for (const [name, [shell, setUp]] of Object.entries(SHELLS)) {
         `#!/bin/sh\nexec '${process.execPath}' '${MAIN}' "$@"`,
       )
       chmodSync(join(directory, 'samsa'), 0o755)
-      // `script` gives it a terminal, without which no shell completes anything.
+      // Completion needs a terminal, which `script` provides.
       const terminal = spawn('script', ['-qefc', `stty cols 200; ${shell}`, '/dev/null'], {
         cwd: directory,
         env: {
@@ -40,14 +42,14 @@ for (const [name, [shell, setUp]] of Object.entries(SHELLS)) {
         },
       })
       t.teardown(() => terminal.kill('SIGKILL'))
-      let shown = ''
+      let output = ''
       terminal.stdout.on('data', (text) => {
-        shown += text
+        output += text
       })
       const type = async (keys: string, response: RegExp): Promise<void> => {
-        shown = ''
+        output = ''
         terminal.stdin.write(keys)
-        await until(() => response.test(shown), `${name} to answer ${JSON.stringify(keys)}`)
+        await until(() => response.test(output), `${name} to respond to ${JSON.stringify(keys)}`)
         t.pass(keys)
       }
       await type(`${setUp}; echo set' 'up\r`, /set up/)

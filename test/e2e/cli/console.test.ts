@@ -49,7 +49,7 @@ t.test('the console shows and controls a running broker', async (t) => {
     kafka: `127.0.0.1:${port}`,
     has: ['controls'],
   })
-  t.strictSame((await request(`${url}/journal`)).entries, [], 'it begins when somebody looks')
+  t.strictSame((await request(`${url}/journal`)).entries, [], 'recording starts on first use')
   await send('seen')
   await until(() => read.includes('seen'), 'the second record')
   const { entries } = await request(`${url}/journal?api=Produce`)
@@ -62,15 +62,19 @@ t.test('the console shows and controls a running broker', async (t) => {
     times: 1,
   })
   await send('again')
-  const struck = await request(`${url}/journal?api=Produce&error=NOT_LEADER_OR_FOLLOWER`)
-  t.equal(struck.entries.length, 1, 'the fault has struck')
+  const affected = await request(`${url}/journal?api=Produce&error=NOT_LEADER_OR_FOLLOWER`)
+  t.equal(affected.entries.length, 1, 'the fault fired')
   await request(`${url}/restart`, 'POST')
   await send('restarted')
   await until(() => read.includes('restarted'), 'a record after the restart')
   await request(`${url}/reset`, 'POST')
   const { topics } = await request(`${url}/topics`)
-  t.strictSame(topics, [{ name: 'orders', partitionCount: 2, messageCount: 1 }], 'as it began')
-  // A client that looks for a broker which is gone may do so for long.
+  t.strictSame(
+    topics,
+    [{ name: 'orders', partitionCount: 2, messageCount: 1 }],
+    'reset to the seed',
+  )
+  // Disconnect first, because clients retry a stopped broker for a long time.
   await Promise.all([producer.disconnect(), consumer.disconnect()])
   t.equal(await samsa.kill('SIGTERM'), 143)
 })
@@ -78,12 +82,12 @@ t.test('the console shows and controls a running broker', async (t) => {
 t.test('samsa console finds the console of a broker by its client port', async (t) => {
   const directory = temporaryDirectory(t)
   const environment = { XDG_STATE_HOME: join(directory, 'state'), DISPLAY: '', WAYLAND_DISPLAY: '' }
-  const told = async (...args: string[]) => {
+  const cli = async (...args: string[]) => {
     const command = new Samsa(t, directory, args, environment)
     await command.ended()
     return command
   }
-  const started = await told('start', '--background', '--memory', '--port', '0', '--user', 'a:b')
+  const started = await cli('start', '--background', '--memory', '--port', '0', '--user', 'a:b')
   const [, port] = /ready at \S+:(\d+),/.exec(started.stdout)!
   const states = readdirSync(join(directory, 'state/samsa'))
     .map((name) => join(directory, 'state/samsa', name, 'state.json'))
@@ -93,11 +97,11 @@ t.test('samsa console finds the console of a broker by its client port', async (
   t.teardown(() => isAlive(pid) && process.kill(pid, 'SIGKILL'))
   t.notMatch(states[0], /token=/, 'files that others can read have no token')
   const [, url] = /^its console is at (\S+\?token=\S+)$/m.exec(started.stdout)!
-  const found = await told('console', '--bootstrap', `localhost:${port}`)
+  const found = await cli('console', '--bootstrap', `localhost:${port}`)
   t.equal(found.stdout, `${url}\n`)
   t.equal((await fetch(url!)).status, 200)
-  t.match(await told('stop'), { exitCode: 0 })
-  const gone = await told('console', '--bootstrap', `localhost:${port}`)
+  t.match(await cli('stop'), { exitCode: 0 })
+  const gone = await cli('console', '--bootstrap', `localhost:${port}`)
   t.match(gone, { exitCode: 1, stderr: /^samsa: no samsa broker with a console found at/ })
   const without = new Samsa(t, directory, ['--memory', '--port', '0', '--no-console'])
   await without.ready()
@@ -106,9 +110,9 @@ t.test('samsa console finds the console of a broker by its client port', async (
     ...['--memory', '--port', '0', '--no-console', '--control-port', '0'],
   ])
   await controlled.ready()
-  // All that it prints has come by then.
+  // The output is complete once the process has exited.
   await controlled.kill('SIGTERM')
   t.match(controlled.stdout, /^samsa is ready at .+\nits control API is at http:\S+\n$/)
-  const wrong = await told('start', '--control-port', '0', '--console-port', '0')
+  const wrong = await cli('start', '--control-port', '0', '--console-port', '0')
   t.match(wrong, { exitCode: 2, stderr: /--console-port cannot be used with --control-port/ })
 })

@@ -53,15 +53,15 @@ t.test('nc and netstat report whether a port is open', async (t) => {
   for (const form of forms) t.equal((await nc(form)).code, 1, form)
 })
 
-const sourced = (file: string, script: string, env: Readonly<Record<string, string>>) =>
+const runSourced = (file: string, script: string, env: Readonly<Record<string, string>>) =>
   run('bash', ['-ec', `. ${IMAGE}/lib/samsa/${file}; ${script}`], { env })
 
 t.test("in a broker's container, --zookeeper refers to that broker", async (t) => {
   const script = `replace_zookeeper_option -b --list --zookeeper zk:2181; echo "\${arguments[@]}"`
   const replaced = async (env: Readonly<Record<string, string>>) =>
-    (await sourced('zookeeper-option.sh', script, env)).stdout.trim()
+    (await runSourced('zookeeper-option.sh', script, env)).stdout.trim()
   const broker = { KAFKA_ZOOKEEPER_CONNECT: 'zk:2181', KAFKA_ADVERTISED_HOST_NAME: 'kafka' }
-  t.match(await sourced('zookeeper-option.sh', script, { KAFKA_ZOOKEEPER_CONNECT: 'ignored' }), {
+  t.match(await runSourced('zookeeper-option.sh', script, { KAFKA_ZOOKEEPER_CONNECT: 'ignored' }), {
     code: 1,
     stderr: /Replace --zookeeper with -b/,
   })
@@ -75,7 +75,7 @@ t.test("in a broker's container, --zookeeper refers to that broker", async (t) =
 
 t.test('SCRAM users for ZooKeeper are converted to --add-scram values', async (t) => {
   const converted = (configs: string) =>
-    sourced(
+    runSourced(
       'zookeeper-option.sh',
       `scram_users --zookeeper zk --alter --add-config '${configs}' --entity-name=a`,
       {},
@@ -95,7 +95,7 @@ t.test('variables are computed by commands', async (t) => {
   const script = 'echo "$KAFKA_BROKER_ID $KAFKA_LISTENERS"'
   const env = { BROKER_ID_COMMAND: 'echo 7', KAFKA_LISTENERS: 'A://_{HOSTNAME_COMMAND}:1' }
   const computed = (HOSTNAME_COMMAND: string) =>
-    sourced('command-variables.sh', script, { ...env, HOSTNAME_COMMAND })
+    runSourced('command-variables.sh', script, { ...env, HOSTNAME_COMMAND })
   t.match(await computed('echo kafka'), { code: 0, stdout: '7 A://kafka:1\n' })
   t.match(await computed('false'), { code: 1, stderr: /Replace _{HOSTNAME_COMMAND} in KAFKA_LIST/ })
 })

@@ -28,8 +28,8 @@ t.test('a broker can start with a seed and faults', async (t) => {
   const { port } = await broker.ready()
   const control = ['--control', await controlUrl(broker)]
   const commandLine = new CommandLine(t, directory)
-  const told = await commandLine.run('topics', ...control)
-  t.match(told, {
+  const listing = await commandLine.run('topics', ...control)
+  t.match(listing, {
     exitCode: 0,
     stdout:
       'TOPIC     PARTITIONS  MESSAGES\norders             1         1\npayments           1         1\n',
@@ -43,14 +43,14 @@ t.test('a broker can start with a seed and faults', async (t) => {
   assertMatch(t, await request(port, ApiKey.CreateTopics, 7, body), { topics: [{ errorCode: 0 }] })
   const { apiKeys } = await request(port, ApiKey.ApiVersions, 0, {})
   const known = (apiKeys as { apiKey: number }[]).map(({ apiKey }) => apiKey)
-  t.notOk(known.includes(ApiKey.DescribeTransactions), 'which came with 3.0')
+  t.notOk(known.includes(ApiKey.DescribeTransactions), 'the API was added in 3.0')
   const advanced = await commandLine.run('clock', 'advance', '45s', ...control)
   t.match(advanced, { exitCode: 0, stdout: /Z, virtual\n$/ })
   const json = await commandLine.run('health', '--json', ...control)
   t.match(JSON.parse(json.stdout), { status: 'ok', profile: 'kafka' })
-  const over = await samsa(t, directory, 'wait', 'group', 'x', '--timeout', '20ms', ...control)
-  t.match(over, { exitCode: 1, stdout: '' })
-  t.match(over.stderr, /^samsa: waited 20 ms for group x[^\n]*the group does not exist\n$/)
+  const timedOut = await samsa(t, directory, 'wait', 'group', 'x', '--timeout', '20ms', ...control)
+  t.match(timedOut, { exitCode: 1, stdout: '' })
+  t.match(timedOut.stderr, /^samsa: waited 20 ms for group x[^\n]*the group does not exist\n$/)
   t.match(await commandLine.run('topics', 'all', 'x', ...control), {
     exitCode: 2,
     stdout: '',
@@ -79,15 +79,15 @@ t.test('the control API can restart a broker whose disk was full', async (t) => 
   const broker = new Samsa(t, directory, [...options, '--control-port', '0'])
   const control = ['--control', await controlUrl(broker)]
   const commandLine = new CommandLine(t, directory)
-  const told = async (...args: string[]) => (await commandLine.run(...args, ...control)).exitCode
-  t.equal(await told('topics', 'create', 'orders'), 0)
-  t.equal(await told('faults', 'add', 'diskFull'), 0)
-  t.equal(await told('records', 'produce', 'orders', 'a'), 1)
-  t.equal(await told('health'), 1)
-  t.equal(await told('faults', 'clear'), 0)
-  t.equal(await told('restart'), 0)
-  t.equal(await told('records', 'produce', 'orders', 'a'), 0)
-  t.equal(broker.exitCode, undefined, 'it runs on')
+  const cli = async (...args: string[]) => (await commandLine.run(...args, ...control)).exitCode
+  t.equal(await cli('topics', 'create', 'orders'), 0)
+  t.equal(await cli('faults', 'add', 'diskFull'), 0)
+  t.equal(await cli('records', 'produce', 'orders', 'a'), 1)
+  t.equal(await cli('health'), 1)
+  t.equal(await cli('faults', 'clear'), 0)
+  t.equal(await cli('restart'), 0)
+  t.equal(await cli('records', 'produce', 'orders', 'a'), 0)
+  t.equal(broker.exitCode, undefined, 'the broker keeps running')
   t.equal(await broker.kill('SIGTERM'), 143)
 })
 
@@ -111,8 +111,8 @@ t.test(
 
 t.test('the commands print help', async (t) => {
   const directory = temporaryDirectory(t)
-  const helped = await samsa(t, directory, 'faults', '--help')
-  t.match(helped, { exitCode: 0, stdout: /^Usage: samsa faults .*\n {2}add FAULT/s })
+  const help = await samsa(t, directory, 'faults', '--help')
+  t.match(help, { exitCode: 0, stdout: /^Usage: samsa faults .*\n {2}add FAULT/s })
   const misused = await samsa(t, directory, 'faults', '--frobnicate')
   t.match(misused, { exitCode: 2, stderr: /\(see 'samsa faults[ \w]* --help'\)\n$/ })
 })

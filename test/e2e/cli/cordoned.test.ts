@@ -10,7 +10,7 @@ import { until } from '../../support/until.js'
 const CORDONED = 'cordoned.log.dirs'
 const BROKER = 4
 
-// What Apache Kafka 4.4.0 answers to the same requests.
+// The expected responses are those of Apache Kafka 4.4.0.
 t.test('cordoned log directories receive no new partitions', async (t) => {
   const directory = temporaryDirectory(t)
   const [a, b] = ['a', 'b'].map((name) => join(directory, name)) as [string, string]
@@ -37,7 +37,7 @@ t.test('cordoned log directories receive no new partitions', async (t) => {
     const { results } = await request(port, ApiKey.DescribeLogDirs, 5, { topics: null })
     return results as { logDir: string; isCordoned: boolean; topics: { name: string }[] }[]
   }
-  const areCordoned = (...paths: string[]) =>
+  const waitForCordoned = (...paths: string[]) =>
     until(async () => {
       const cordoned = (await described()).filter(({ isCordoned }) => isCordoned)
       return `${cordoned.map(({ logDir }) => logDir)}` === `${paths}`
@@ -62,7 +62,7 @@ t.test('cordoned log directories receive no new partitions', async (t) => {
   t.match(await cordon(a, '1', controllerPort), /can only become a subset/)
   t.equal(await cordon(`${a},${b}`), 'NONE')
   t.equal(await cordon(a, '1', controllerPort), 'NONE')
-  await areCordoned(a)
+  await waitForCordoned(a)
   t.equal(await create('second'), 'NONE')
   t.equal(await move('second', a), 'INVALID_REPLICA_ASSIGNMENT')
   const [, there] = await described()
@@ -72,13 +72,13 @@ t.test('cordoned log directories receive no new partitions', async (t) => {
   )
 
   t.equal(await cordon('*'), 'NONE')
-  await areCordoned(a, b)
+  await waitForCordoned(a, b)
   t.equal(await create('third'), 'INVALID_REPLICATION_FACTOR')
   t.equal(
     await create('assigned', [{ partitionIndex: 0, brokerIds: [1] }]),
     'INVALID_REPLICA_ASSIGNMENT',
   )
   t.equal(await cordon(''), 'NONE')
-  await areCordoned()
+  await waitForCordoned()
   t.equal(await create('third'), 'NONE')
 })

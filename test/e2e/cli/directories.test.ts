@@ -25,29 +25,30 @@ function partition(topicId: string, partitionId: number): NewRecord {
     type: 'PartitionRecord',
     version: 1,
     data: {
-      ...{
-        partitionId,
-        topicId,
-        replicas: [1],
-        isr: [1],
-        removingReplicas: [],
-        addingReplicas: [],
-      },
-      ...{ leader: 1, leaderEpoch: 0, partitionEpoch: 0, directories: [DIRECTORY_ID] },
+      partitionId,
+      topicId,
+      replicas: [1],
+      isr: [1],
+      removingReplicas: [],
+      addingReplicas: [],
+      leader: 1,
+      leaderEpoch: 0,
+      partitionEpoch: 0,
+      directories: [DIRECTORY_ID],
     },
   }
 }
 
-/** A batch of one record, whose number of headers is -1: some take it for an unsigned varint. */
-function withFewerThanNoHeaders(batch: Buffer): Buffer {
+/** Sets the record's header count to -1, as writers do that mistake it for an unsigned varint. */
+function withNegativeHeaderCount(batch: Buffer): Buffer {
   batch[batch.length - 1] = 1
   updateChecksum(batch, 0)
   return batch
 }
 
 /**
- * A directory as courses make it that teach how to write a broker, for their students' and for Apache
- * Kafka: no checkpoints or indexes, metadata from offset 1 on, and uuids with padding.
+ * Creates a data directory like those of build-your-own-Kafka courses: no checkpoints or indexes,
+ * metadata starting at offset 1, and padded UUIDs.
  */
 function makeCourseDirectory(data: string): void {
   const topic = (name: keyof typeof TOPICS): NewRecord => {
@@ -71,13 +72,14 @@ function makeCourseDirectory(data: string): void {
     writeFileSync(join(data, log, LOG), bytes)
   }
   write('__cluster_metadata-0', 'AAAAAAAAAAAAAAAAAAAAAQ', Buffer.concat(metadata))
-  write('apple-0', `${TOPICS.apple}==`, withFewerThanNoHeaders(batchOf(['pear'])))
+  write('apple-0', `${TOPICS.apple}==`, withNegativeHeaderCount(batchOf(['pear'])))
   write('raspberry-0', `${TOPICS.raspberry}==`, batchOf(['orange']))
   write('raspberry-1', `${TOPICS.raspberry}==`, Buffer.concat([batchOf(['mango'])]))
   const properties = [
     `cluster.id=${CLUSTER_ID}`,
     `directory.id=${DIRECTORY_ID}==`,
-    ...['node.id=1', 'version=1'],
+    'node.id=1',
+    'version=1',
   ]
   writeFileSync(join(data, 'meta.properties'), `#\n${properties.join('\n')}\n`)
   writeFileSync(join(data, '.kafka_cleanshutdown'), '{"version":0,"brokerEpoch":10}')
@@ -94,12 +96,18 @@ const describeTopics = async (port: number, ...names: string[]): Promise<unknown
   )
 }
 
-/** @returns of each partition its error, its high watermark and its values */
-async function fetch(port: number, ...asked: [topicId: string, partition: number][]) {
+/** Returns each partition's error code, high watermark and values. */
+async function fetch(port: number, ...requested: [topicId: string, partition: number][]) {
   const { responses } = await request(port, ApiKey.Fetch, 16, {
-    ...{ maxWaitMs: 500, minBytes: 1, maxBytes: 1e6, isolationLevel: 0 },
-    ...{ sessionId: 0, sessionEpoch: 0, forgottenTopicsData: [], rackId: '' },
-    topics: asked.map(([topicId, partition]) => ({
+    maxWaitMs: 500,
+    minBytes: 1,
+    maxBytes: 1e6,
+    isolationLevel: 0,
+    sessionId: 0,
+    sessionEpoch: 0,
+    forgottenTopicsData: [],
+    rackId: '',
+    topics: requested.map(([topicId, partition]) => ({
       topicId,
       partitions: [{ partition, fetchOffset: 0, partitionMaxBytes: 1e6 }],
     })),
@@ -116,7 +124,9 @@ async function fetch(port: number, ...asked: [topicId: string, partition: number
 /** Appends a record to each of the partitions. @returns their errors and offsets */
 async function produce(port: number, name: string, partitions: readonly number[]) {
   const { responses } = await request(port, ApiKey.Produce, 11, {
-    ...{ transactionalId: null, acks: -1, timeoutMs: 10_000 },
+    transactionalId: null,
+    acks: -1,
+    timeoutMs: 10_000,
     topicData: [
       { name, partitionData: partitions.map((index) => ({ index, records: batchOf(['new']) })) },
     ],
@@ -133,8 +143,11 @@ t.test('the data directory and requests of a build-your-own-Kafka course are ser
   makeCourseDirectory(data)
   const controllerPort = await freePort()
   const lines = [
-    ...['process.roles=broker,controller', 'node.id=1', 'controller.listener.names=CONTROLLER'],
-    ...[`controller.quorum.voters=1@localhost:${controllerPort}`, `log.dirs=${data}`],
+    'process.roles=broker,controller',
+    'node.id=1',
+    'controller.listener.names=CONTROLLER',
+    `controller.quorum.voters=1@localhost:${controllerPort}`,
+    `log.dirs=${data}`,
     `listeners=PLAINTEXT://localhost:0,CONTROLLER://localhost:${controllerPort}`,
   ]
   const file = join(directory, 'server.properties')
@@ -158,8 +171,8 @@ t.test('the data directory and requests of a build-your-own-Kafka course are ser
       [0, 1 + run, ['pear', ...added]],
       [0, 1, ['mango']],
     ])
-    const shown = await samsa(t, directory, 'records', 'apple', '--bootstrap', `127.0.0.1:${port}`)
-    t.match(shown.stdout, /\bpear\b/)
+    const output = await samsa(t, directory, 'records', 'apple', '--bootstrap', `127.0.0.1:${port}`)
+    t.match(output.stdout, /\bpear\b/)
     t.strictSame(await produce(port, 'apple', [0, 1]), [
       [0, 1 + run],
       [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, -1],
@@ -185,16 +198,16 @@ t.test(
     })
     const written = (offset: number) => partitions.map(() => [0, offset])
     t.strictSame(await produce(port, 'many', partitions), written(0))
-    // More than there is room for: those that are too many wait, or are closed.
+    // Exceed the limit. Excess connections wait or are closed.
     const sockets = Array.from({ length: 200 }, () => connect(port, host).on('error', () => {}))
     t.teardown(() => sockets.map((socket) => socket.destroy()))
     await until(() => /Reached the open file limit/.test(broker.stderr), 'the limit to be reached')
     await Promise.all(sockets.map((socket) => socket.destroy().closed || once(socket, 'close')))
-    // Until the broker has seen that they are gone, it may close further ones.
+    // The broker may reject connections until it notices the closed ones.
     const client = { clientSoftwareName: 'late', clientSoftwareVersion: '1' }
     await until(
       () => request(port, ApiKey.ApiVersions, 4, client).catch(() => false),
-      'room for a client',
+      'a connection to be accepted',
     )
     t.strictSame(await produce(port, 'many', partitions), written(1))
     t.equal(await broker.kill('SIGTERM'), 143)

@@ -18,7 +18,7 @@ t.test('a broker runs in the background', async (t) => {
     return command
   }
   const commandLine = new CommandLine(t, directory, environment)
-  const told = (...args: string[]) => commandLine.run(...args)
+  const cli = (...args: string[]) => commandLine.run(...args)
   const started = await start('--port', '0', '--profile', 'test')
   t.match(started, {
     exitCode: 0,
@@ -26,32 +26,32 @@ t.test('a broker runs in the background', async (t) => {
       /^samsa is ready at localhost:\d+, its data in samsa-data\nits console is at http:\S+\n$/,
   })
   const [, port] = /localhost:(\d+)/.exec(started.stdout)!
-  const { stdout } = await told('status', '--json')
+  const { stdout } = await cli('status', '--json')
   const [{ pid, isRunning, addresses }] = JSON.parse(stdout).brokers
   t.match({ isRunning, addresses }, { isRunning: true, addresses: `localhost:${port}` })
   t.teardown(() => isAlive(pid) && process.kill(pid, 'SIGKILL'))
 
   const bootstrap = ['--bootstrap', `localhost:${port}`]
-  t.match(await told('records', 'produce', 'orders', 'a', ...bootstrap), { exitCode: 0 })
+  t.match(await cli('records', 'produce', 'orders', 'a', ...bootstrap), { exitCode: 0 })
   const again = await start('--port', port!, '--memory')
   t.match(again, { exitCode: 1, stderr: /^samsa: cannot listen on .* in use\n$/ })
-  t.match(await told('logs', port!), {
+  t.match(await cli('logs', port!), {
     exitCode: 0,
     stdout: /INFO: became the active controller/,
   })
-  t.match(await told('stop', '1'), { exitCode: 1, stderr: /uses port 1; found localhost/ })
-  t.match(await told('stop'), { exitCode: 0, stdout: `stopped localhost:${port}\n` })
+  t.match(await cli('stop', '1'), { exitCode: 1, stderr: /uses port 1; found localhost/ })
+  t.match(await cli('stop'), { exitCode: 0, stdout: `stopped localhost:${port}\n` })
   t.notOk(isAlive(pid))
-  t.match(await told('stop'), {
+  t.match(await cli('stop'), {
     exitCode: 1,
     stderr: 'samsa: no broker is running in the background\n',
   })
 
   await start('--port', '0')
-  const [crashed] = JSON.parse((await told('status', '--json')).stdout).brokers
+  const [crashed] = JSON.parse((await cli('status', '--json')).stdout).brokers
   process.kill(crashed.pid, 'SIGKILL')
-  await until(async () => /exited/.test((await told('status')).stdout), 'the broker to be gone')
-  t.match(await told('stop'), { exitCode: 0, stdout: /had already exited/ })
+  await until(async () => /exited/.test((await cli('status')).stdout), 'the broker to be gone')
+  t.match(await cli('stop'), { exitCode: 0, stdout: /had already exited/ })
 
   const words = [process.execPath, MAIN, 'start', '--background', '--memory', '--port', '0']
   // util-linux's `script` takes a command line, and BSD's takes words.
@@ -66,7 +66,7 @@ t.test('a broker runs in the background', async (t) => {
     stdio: ['ignore', 'pipe', 'pipe'],
   })
   t.match(`${onTerminal.stdout}`, /\nTry: +.*samsa records produce .*\nStop it: .*samsa stop/s)
-  t.match(await told('stop'), { exitCode: 0 })
+  t.match(await cli('stop'), { exitCode: 0 })
 })
 
 t.test('bash completes commands and topics', async (t) => {
@@ -82,7 +82,7 @@ t.test('bash completes commands and topics', async (t) => {
     PATH: `${directory}:${process.env.PATH}`,
     SAMSA_BOOTSTRAP: `localhost:${port}`,
   }
-  const completed = (...words: string[]) => {
+  const complete = (...words: string[]) => {
     // As bash does at Tab: it calls the function that is registered for the command.
     const script = `source <(samsa completion bash)
       COMP_WORDS=("$@") COMP_CWORD=$(($# - 1))
@@ -91,8 +91,8 @@ t.test('bash completes commands and topics', async (t) => {
     const bash = spawnSync('bash', ['-c', script, 'bash', 'samsa', ...words], { env })
     return `${bash.stdout}${bash.stderr}`.trimEnd().split('\n')
   }
-  t.strictSame(completed('topics', 'd'), ['describe', 'delete'])
-  t.strictSame(completed('topics', 'describe', 'o'), ['orders', 'other'])
+  t.strictSame(complete('topics', 'd'), ['describe', 'delete'])
+  t.strictSame(complete('topics', 'describe', 'o'), ['orders', 'other'])
 })
 
 t.test('piped lines become records', async (t) => {
@@ -106,7 +106,7 @@ t.test('piped lines become records', async (t) => {
   const shell = ['-c', '"$@" < lines', 'sh', ...command]
   const { stdout } = spawnSync('sh', shell, { cwd: directory, encoding: 'utf8' })
   t.equal(stdout, 'produced 5000 to orders\n')
-  const shown = await samsa(
+  const listing = await samsa(
     t,
     directory,
     'records',
@@ -116,7 +116,7 @@ t.test('piped lines become records', async (t) => {
     '--json',
     ...bootstrap,
   )
-  const { records } = JSON.parse(shown.stdout)
+  const { records } = JSON.parse(listing.stdout)
   t.strictSame(
     records.map(({ value }: { value: string }) => value),
     lines,
@@ -128,7 +128,7 @@ t.test('piped lines become records', async (t) => {
     '-',
     ...following,
   ])
-  t.match(`${read.stdout}`, /^PARTITION .*\n0 .*line 0 é\n0\n$/, 'it ends with its reader')
+  t.match(`${read.stdout}`, /^PARTITION .*\n0 .*line 0 é\n0\n$/, 'it exits when the pipe closes')
   t.equal(`${read.stderr}`, '')
 })
 
@@ -139,16 +139,16 @@ t.test('a broker exits with its parent process', async (t) => {
     const broker = spawn(process.execPath, ${JSON.stringify(args)}, { stdio: 'inherit' })
     console.log('pid ' + broker.pid)`
   const parent = spawn(process.execPath, ['-e', script], { cwd: directory })
-  let told = ''
+  let output = ''
   parent.stdout.on('data', (text) => {
-    told += text
+    output += text
   })
-  const pid = Number(await until(() => /pid (\d+)/.exec(told)?.[1], 'the broker'))
+  const pid = Number(await until(() => /pid (\d+)/.exec(output)?.[1], 'the broker'))
   t.teardown(() => isAlive(pid) && process.kill(pid, 'SIGKILL'))
-  await until(() => /is ready/.test(told), 'the broker to be ready')
+  await until(() => /is ready/.test(output), 'the broker to be ready')
   parent.kill('SIGKILL')
   await once(parent, 'exit')
-  await until(() => !isAlive(pid), 'the broker to end')
+  await until(() => !isAlive(pid), 'the broker to exit')
 })
 
 t.test('containers get a broker address that they can reach', async (t) => {

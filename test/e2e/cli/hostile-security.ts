@@ -15,17 +15,24 @@ import { ScramMechanism } from '../../../src/security/sasl/scram/mechanism.js'
 import { freePort } from '../../support/ports.js'
 import { until } from '../../support/until.js'
 import { type RequestOutcome, WireClient } from '../../support/wire-client.js'
-import { drained, hostile, MEGABYTE, sizeOnly, survive, withHeader } from './hostile.js'
+import {
+  assertSurvives,
+  MEGABYTE,
+  openRawSocket,
+  sizeOnly,
+  waitForDrain,
+  withHeader,
+} from './hostile.js'
 
-const AT_A_TIME = 200
-const GIANTS = 50
-const GIANT_BYTES = 50 * MEGABYTE
-const DEAF_CLIENTS = 20
-/** Their answers have tens of KB. */
-const DEAF_REQUESTS = 300
+const CONCURRENCY = 200
+const OVERSIZED_REQUESTS = 50
+const OVERSIZED_BYTES = 50 * MEGABYTE
+const STALLED_CLIENTS = 20
+/** Each response is tens of KB. */
+const PIPELINED_REQUESTS = 300
 const BROKER = 4
 const SASL_AUTHENTICATION_FAILED = 58
-/** Longer than a broker takes to answer a failed login. */
+/** Longer than the broker's delay after a failed authentication. */
 const LOGIN_TIMEOUT_MS = 60_000
 
 interface Ports {
@@ -37,7 +44,7 @@ interface Ports {
 
 const LOGIN = 'org.apache.kafka.common.security'
 
-/** A listener of each kind. @returns arguments of the command */
+/** Returns the arguments that configure one listener per security protocol. */
 function listeners({ open, tls, login, safe }: Ports): string[] {
   const authority = Authority.create()
   const { key, certificate } = authority.forServer(['127.0.0.1'])
@@ -61,16 +68,16 @@ function listeners({ open, tls, login, safe }: Ports): string[] {
 const MECHANISM = 'SCRAM-SHA-256'
 const PASSWORD = 'secret'
 
-/** Does something so many times, some of them at once. */
+/** Repeats an action with limited concurrency. */
 async function repeat(times: number, action: () => Promise<unknown>): Promise<void> {
   let left = times
   const work = async () => {
     while (left-- > 0) await action()
   }
-  await Promise.all(Array.from({ length: Math.min(times, AT_A_TIME) }, work))
+  await Promise.all(Array.from({ length: Math.min(times, CONCURRENCY) }, work))
 }
 
-/** What a client of TLS says first. */
+/** Captures a TLS ClientHello. */
 async function clientHello(): Promise<Buffer> {
   const server = createServer().listen(0, '127.0.0.1')
   await once(server, 'listening')
@@ -83,7 +90,7 @@ async function clientHello(): Promise<Buffer> {
   return hello
 }
 
-/** Speaks TLS where nobody does, and the other way round. */
+/** Sends TLS to plaintext listeners, and plaintext to TLS listeners. */
 async function wrongProtocol({ tls, safe, open, login }: Ports, times: number): Promise<void> {
   const hello = await clientHello()
   const request = withHeader(ApiKey.ApiVersions, 0, Buffer.alloc(0))
@@ -94,7 +101,7 @@ async function wrongProtocol({ tls, safe, open, login }: Ports, times: number): 
   await Promise.all(
     wrong.map(({ port, bytes }) =>
       repeat(times, async () => {
-        const socket = await hostile(port)
+        const socket = await openRawSocket(port)
         const closed = once(socket, 'close')
         socket.write(bytes)
         await closed
@@ -103,12 +110,12 @@ async function wrongProtocol({ tls, safe, open, login }: Ports, times: number): 
   )
 }
 
-/** Begins handshakes, some in the middle of a message, and says no more. */
+/** Starts TLS handshakes and abandons them, some in the middle of a message. */
 async function halfHandshakes({ safe }: Ports, times: number): Promise<void> {
   const hello = await clientHello()
   const sockets: Socket[] = []
   await repeat(times, async () => {
-    const socket = await hostile(safe)
+    const socket = await openRawSocket(safe)
     sockets.push(socket)
     socket.write(sockets.length % 2 === 0 ? hello : hello.subarray(0, sockets.length % 100))
   })
@@ -128,17 +135,17 @@ const handshake = (client: WireClient, mechanism: string) =>
 const authenticate = (client: WireClient, authBytes: Buffer) =>
   send(client, ApiKey.SaslAuthenticate, 2, { authBytes })
 
-const answerOf = (response: RequestOutcome): Record<string, unknown> =>
+const bodyOf = (response: RequestOutcome): Record<string, unknown> =>
   response.kind === 'response' ? response.body : { errorCode: response.kind }
 
-/** Sends much before anybody knows who it is: tokens, and frames that announce even more. */
-async function giants({ login }: Ports, times: number): Promise<void> {
+/** Sends oversized frames and tokens before authentication. */
+async function sendOversized({ login }: Ports, times: number): Promise<void> {
   const piece = Buffer.alloc(MEGABYTE, 'x')
   await repeat(times, async () => {
-    const socket = await hostile(login)
-    socket.write(sizeOnly(GIANT_BYTES))
-    for (let sent = 0; sent < GIANT_BYTES && !socket.destroyed; sent += piece.length) {
-      if (!socket.write(piece)) await drained(socket)
+    const socket = await openRawSocket(login)
+    socket.write(sizeOnly(OVERSIZED_BYTES))
+    for (let sent = 0; sent < OVERSIZED_BYTES && !socket.destroyed; sent += piece.length) {
+      if (!socket.write(piece)) await waitForDrain(socket)
     }
     socket.destroy()
   })
@@ -150,7 +157,7 @@ async function giants({ login }: Ports, times: number): Promise<void> {
   })
 }
 
-/** Fails to log in, again and again. */
+/** Authenticates repeatedly with wrong passwords. */
 async function failedLogins({ login }: Ports, times: number): Promise<void> {
   await repeat(times, async () => {
     const client = new WireClient('127.0.0.1', login)
@@ -160,56 +167,58 @@ async function failedLogins({ login }: Ports, times: number): Promise<void> {
   })
 }
 
-/** Makes a user, hears how she logs in, and says the same again. */
+/** Records a SCRAM exchange and replays it on another connection. */
 async function replay(t: Tap, { open, login }: Ports): Promise<void> {
   const admin = new WireClient('127.0.0.1', open)
   const salt = { salt: randomBytes(16), iterations: 4096 }
   const upsertion = {
-    ...{ name: 'alice', mechanism: ScramMechanism[MECHANISM].type, ...salt },
+    name: 'alice',
+    mechanism: ScramMechanism[MECHANISM].type,
+    ...salt,
     saltedPassword: await saltedPassword(MECHANISM, PASSWORD, salt),
   }
   const users = { deletions: [], upsertions: [upsertion] }
   await send(admin, ApiKey.AlterUserScramCredentials, 0, users)
   admin.close()
 
-  const said: Buffer[] = []
+  const clientMessages: Buffer[] = []
   const alice = new WireClient('127.0.0.1', login)
   const user = { mechanism: MECHANISM, user: 'alice', password: PASSWORD, isToken: false } as const
   const exchange = scramClient({ ...user, random: systemRandom })
   await handshake(alice, MECHANISM)
-  let heard: Buffer | undefined
+  let challenge: Buffer | undefined
   for (;;) {
-    const next = await exchange.next(heard)
+    const next = await exchange.next(challenge)
     if (next === undefined) break
-    said.push(next)
-    const response = answerOf(await authenticate(alice, next))
+    clientMessages.push(next)
+    const response = bodyOf(await authenticate(alice, next))
     t.equal(response.errorCode, 0, 'alice logs in')
-    heard = response.authBytes as Buffer
+    challenge = response.authBytes as Buffer
   }
   alice.close()
 
   const mallory = new WireClient('127.0.0.1', login)
   await handshake(mallory, MECHANISM)
-  const [first, final] = said as [Buffer, Buffer]
-  t.equal(answerOf(await authenticate(mallory, first)).errorCode, 0)
-  t.equal(answerOf(await authenticate(mallory, final)).errorCode, SASL_AUTHENTICATION_FAILED)
+  const [first, final] = clientMessages as [Buffer, Buffer]
+  t.equal(bodyOf(await authenticate(mallory, first)).errorCode, 0)
+  t.equal(bodyOf(await authenticate(mallory, final)).errorCode, SASL_AUTHENTICATION_FAILED)
   mallory.close()
 }
 
-/** Logs in, asks for much, and never reads an answer. */
-async function deafClients({ safe }: Ports, times: number): Promise<void> {
+/** Authenticates and sends many requests without reading the responses. */
+async function stalledClients({ safe }: Ports, times: number): Promise<void> {
   const request = (api: number, version: number, body: object) =>
     withHeader(api, version, Buffer.concat(encode(apis.get(api)!.request, version, body as never)))
-  const asked = request(ApiKey.DescribeConfigs, 1, {
+  const describeConfigs = request(ApiKey.DescribeConfigs, 1, {
     resources: [{ resourceType: BROKER, resourceName: '1', configurationKeys: null }],
     includeSynonyms: true,
   })
   const bytes = Buffer.concat([
     request(ApiKey.SaslHandshake, 1, { mechanism: 'PLAIN' }),
     request(ApiKey.SaslAuthenticate, 0, { authBytes: Buffer.from(`\0alice\0${PASSWORD}`) }),
-    ...Array.from({ length: DEAF_REQUESTS }, () => asked),
+    ...Array.from({ length: PIPELINED_REQUESTS }, () => describeConfigs),
   ])
-  const come = async () => {
+  const connectAndSend = async () => {
     const socket = connectTls({ port: safe, host: '127.0.0.1', rejectUnauthorized: false })
     socket.on('error', () => {})
     await once(socket, 'secureConnect')
@@ -217,18 +226,18 @@ async function deafClients({ safe }: Ports, times: number): Promise<void> {
     socket.write(bytes)
     return socket
   }
-  const deaf = await Promise.all(Array.from({ length: times }, come))
-  // Meanwhile, one who reads gets all that he has asked for.
-  const reader = await come()
+  const stalled = await Promise.all(Array.from({ length: times }, connectAndSend))
+  // A client that does read must still receive all its responses.
+  const reader = await connectAndSend()
   const frames = new FrameReader(MEGABYTE)
   let responses = 0
   reader.on('data', (chunk: Buffer) => frames.push(chunk, () => responses++)).resume()
-  // He takes turns with all others, so how long it takes in all depends on how many they are.
-  while (responses < DEAF_REQUESTS + 2) {
+  // The total time depends on the number of clients, so wait for each response separately.
+  while (responses < PIPELINED_REQUESTS + 2) {
     const before = responses
-    await until(() => responses > before, 'the next answer')
+    await until(() => responses > before, 'the next response')
   }
-  for (const socket of [reader, ...deaf]) socket.destroy()
+  for (const socket of [reader, ...stalled]) socket.destroy()
 }
 
 /** @param scale 1 for some thousand connections */
@@ -237,16 +246,17 @@ export function testHostileClients(t: Tap, scale: number): void {
     'TLS on a plaintext listener, and the reverse': (ports) => wrongProtocol(ports, 250 * scale),
     'aborted handshakes': (ports) => halfHandshakes(ports, 1000 * scale),
     'oversized tokens and requests of unauthenticated clients': (ports) =>
-      giants(ports, GIANTS * scale),
+      sendOversized(ports, OVERSIZED_REQUESTS * scale),
     'failed authentications': (ports) => failedLogins(ports, 2000 * scale),
     'replayed messages of other clients': (ports, t) => replay(t, ports),
-    'clients that authenticate and never read': (ports) => deafClients(ports, DEAF_CLIENTS * scale),
+    'clients that authenticate and never read': (ports) =>
+      stalledClients(ports, STALLED_CLIENTS * scale),
   }
   for (const [name, attack] of Object.entries(attacks)) {
     t.test(name, async (t) => {
       const [open, tls, login, safe] = await Promise.all([1, 2, 3, 4].map(freePort))
       const ports = { open: open!, tls: tls!, login: login!, safe: safe! }
-      await survive(t, () => attack(ports, t), listeners(ports))
+      await assertSurvives(t, () => attack(ports, t), listeners(ports))
     })
   }
 }

@@ -3,12 +3,19 @@ import { seededRandom } from '../../../src/env/random.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { apis } from '../../../src/protocol/apis.js'
 import { frame } from '../../support/wire-client.js'
-import { drained, hostile, MEGABYTE, sizeOnly, survive, withHeader } from './hostile.js'
+import {
+  assertSurvives,
+  MEGABYTE,
+  openRawSocket,
+  sizeOnly,
+  waitForDrain,
+  withHeader,
+} from './hostile.js'
 
 const random = seededRandom(20_251_125)
 
-/** Nonsense of all kinds: random bytes, cut frames, bodies that aren't what their headers say. */
-function* nonsense(): Generator<Buffer> {
+/** Generates random bytes, truncated frames, and bodies that do not match their headers. */
+function* malformedRequests(): Generator<Buffer> {
   for (const size of [-1, -(2 ** 31), 2 ** 31 - 1, 100 * MEGABYTE + 1]) yield sizeOnly(size)
   for (let i = 0; i < 200; i++) yield random.bytes(1 + random.int(300))
   for (let i = 0; i < 200; i++) yield frame([random.bytes(random.int(300))])
@@ -25,18 +32,18 @@ function* nonsense(): Generator<Buffer> {
 }
 
 t.test('the broker survives malformed requests', (t) =>
-  survive(t, async (port) => {
+  assertSurvives(t, async (port) => {
     const BATCH = 50
-    const all = [...nonsense()]
+    const all = [...malformedRequests()]
     for (let at = 0; at < all.length; at += BATCH) {
       const sockets = await Promise.all(
         all.slice(at, at + BATCH).map(async (bytes) => {
-          const socket = await hostile(port)
+          const socket = await openRawSocket(port)
           socket.write(bytes)
           return socket
         }),
       )
-      // It may wait for more, answer or hang up; whichever it does, the client goes.
+      // Disconnect regardless of whether the broker waits, responds or closes.
       await new Promise((resolve) => setTimeout(resolve, 20))
       for (const socket of sockets) socket.destroy()
     }
@@ -44,29 +51,29 @@ t.test('the broker survives malformed requests', (t) =>
 )
 
 t.test('the broker survives a thousand connections that stall within a request', (t) =>
-  survive(t, async (port) => {
+  assertSurvives(t, async (port) => {
     const sockets = await Promise.all(
       Array.from({ length: 1000 }, async (_, i) => {
-        const socket = await hostile(port)
+        const socket = await openRawSocket(port)
         socket.write(withHeader(ApiKey.Metadata, 9, Buffer.alloc(1000)).subarray(0, i % 500))
         return socket
       }),
     )
     const open = sockets.filter((socket) => !socket.destroyed).length
-    t.equal(open, 1000, 'all of them are let in')
+    t.equal(open, 1000, 'all connections are accepted')
     for (const socket of sockets) socket.destroy()
   }),
 )
 
 t.test('the broker survives fifty half-sent requests of 50 MB', (t) =>
-  survive(t, async (port) => {
+  assertSurvives(t, async (port) => {
     const piece = Buffer.alloc(MEGABYTE)
     const send = async (): Promise<void> => {
-      const socket = await hostile(port)
+      const socket = await openRawSocket(port)
       socket.write(sizeOnly(50 * MEGABYTE))
       for (let i = 0; i < 25 && !socket.destroyed; i++) {
         if (!socket.write(piece)) {
-          await drained(socket)
+          await waitForDrain(socket)
         }
       }
       await new Promise((resolve) => setTimeout(resolve, 100))

@@ -13,10 +13,10 @@ import { frame, WireClient } from '../../support/wire-client.js'
 export const MEGABYTE = 1024 * 1024
 const MAX_GROWTH_MB = 256
 const MAX_MORE_FILES = 20
-/** What an operator can still read. */
+/** Maximum number of log lines. */
 const MAX_LOGGED = 200
-/** So long may an answer take while others do their worst, on a busy machine. */
-const PATIENCE_MS = 20_000
+/** Response timeout under load on a busy machine. */
+const TIMEOUT_MS = 20_000
 
 /** The broker's memory, from the system. */
 function residentMb(pid: number, what: 'VmRSS' | 'VmHWM'): number {
@@ -24,8 +24,8 @@ function residentMb(pid: number, what: 'VmRSS' | 'VmHWM'): number {
   return Number(new RegExp(`${what}:\\s+(\\d+)`).exec(status)![1]) / 1024
 }
 
-/** A connection that says what it likes, and doesn't mind what becomes of it. */
-export async function hostile(port: number): Promise<Socket> {
+/** Opens a socket that ignores responses and errors. */
+export async function openRawSocket(port: number): Promise<Socket> {
   const socket = connect(port, '127.0.0.1')
   socket.on('error', () => {})
   socket.resume()
@@ -33,26 +33,26 @@ export async function hostile(port: number): Promise<Socket> {
   return socket
 }
 
-/** The next bytes may be written, or nobody will read them. */
-export const drained = (socket: Socket): Promise<void> =>
+/** Resolves when the socket drains or closes. */
+export const waitForDrain = (socket: Socket): Promise<void> =>
   new Promise((resolve) => {
-    const goOn = (): void => {
-      socket.off('drain', goOn)
-      socket.off('close', goOn)
+    const finish = (): void => {
+      socket.off('drain', finish)
+      socket.off('close', finish)
       resolve()
     }
-    socket.once('drain', goOn)
-    socket.once('close', goOn)
+    socket.once('drain', finish)
+    socket.once('close', finish)
   })
 
-/** A well-behaved client that asks again and again, on one connection, until it is told to stop. */
-function neighbour(port: number) {
+/** Starts a well-behaved client that requests metadata until stopped. */
+function startHealthyClient(port: number) {
   const client = new WireClient('127.0.0.1', port)
   const latenciesMs: number[] = []
   let isStopped = false
   const run = async (): Promise<string> => {
     while (!isStopped) {
-      const askedMs = performance.now()
+      const sentMs = performance.now()
       const topics = { topics: null, allowAutoTopicCreation: false }
       const response = await client.send(
         ApiKey.Metadata,
@@ -62,21 +62,21 @@ function neighbour(port: number) {
           includeClusterAuthorizedOperations: false,
           includeTopicAuthorizedOperations: false,
         },
-        { timeoutMs: PATIENCE_MS },
+        { timeoutMs: TIMEOUT_MS },
       )
       if (response.kind !== 'response') return response.kind
-      latenciesMs.push(performance.now() - askedMs)
+      latenciesMs.push(performance.now() - sentMs)
       await new Promise((resolve) => setTimeout(resolve, 5))
     }
-    return 'content'
+    return 'ok'
   }
   const ended = run()
   return {
     latenciesMs,
-    /** How it fared; some of its requests came after the worst. */
+    /** Waits for a few more responses, stops, and returns the outcome. */
     async stop(): Promise<string> {
       const before = latenciesMs.length
-      const more = until(() => latenciesMs.length > before + 2, 'two more answers', PATIENCE_MS)
+      const more = until(() => latenciesMs.length > before + 2, 'two more responses', TIMEOUT_MS)
       await Promise.race([more.catch(String), ended])
       isStopped = true
       const result = await ended
@@ -110,11 +110,10 @@ function percentile(values: readonly number[], share: number): string {
 }
 
 /**
- * Starts a broker, lets the test do its worst, and looks at it again.
- *
- * @param args of the command, for what isn't in it by itself
+ * Runs an attack on a new broker, then checks its responsiveness, memory, sockets and log.
+ * @param args additional command-line arguments
  */
-export async function survive(
+export async function assertSurvives(
   t: Test,
   attack: (port: number) => Promise<void>,
   args: readonly string[] = [],
@@ -124,19 +123,19 @@ export async function survive(
   const isLinux = existsSync('/proc/self/status')
   const idleMb = isLinux ? residentMb(broker.pid, 'VmRSS') : 0
   const idleFiles = isLinux ? openFiles(broker.pid) : 0
-  const other = neighbour(port)
+  const other = startHealthyClient(port)
   await attack(port)
-  t.equal(await other.stop(), 'content', 'another client notices nothing')
-  const [half, most] = [0.5, 0.99].map((share) => percentile(other.latenciesMs, share))
-  t.comment(`its answers took ${half} ms, 99 of 100 less than ${most} ms`)
+  t.equal(await other.stop(), 'ok', 'another client is unaffected')
+  const [p50, p99] = [0.5, 0.99].map((share) => percentile(other.latenciesMs, share))
+  t.comment(`latency: p50 ${p50} ms, p99 ${p99} ms`)
   if (isLinux) {
     const growthMb = residentMb(broker.pid, 'VmHWM') - idleMb
     t.ok(growthMb < MAX_GROWTH_MB, `memory grew by ${growthMb.toFixed(0)} MB at most`)
-    const isTidy = () => openFiles(broker.pid) < idleFiles + MAX_MORE_FILES
-    await until(isTidy, 'its sockets to be closed', PATIENCE_MS)
+    const areSocketsClosed = () => openFiles(broker.pid) < idleFiles + MAX_MORE_FILES
+    await until(areSocketsClosed, 'its sockets to be closed', TIMEOUT_MS)
   }
-  t.equal(await broker.kill('SIGTERM'), 143, 'it lives, and stops cleanly')
+  t.equal(await broker.kill('SIGTERM'), 143, 'the broker stops cleanly')
   t.ok(broker.logged.length < MAX_LOGGED, `it has logged ${broker.logged.length} lines`)
   const errors = broker.logged.filter(({ level }) => Number(level) >= 50)
-  t.strictSame(errors, [], 'and takes nothing of it for a fault of its own')
+  t.strictSame(errors, [], 'the broker logs no errors')
 }

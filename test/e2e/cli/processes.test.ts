@@ -17,8 +17,12 @@ function machine(t: Teardown, home: string) {
   const directory = temporaryDirectory(t)
   fs.writeFileSync(join(directory, 'file'), '')
   const environment = {
-    ...{ HOME: join(directory, home), TMPDIR: directory },
-    ...{ XDG_STATE_HOME: '', XDG_CONFIG_HOME: '', XDG_CACHE_HOME: '', LOCALAPPDATA: '' },
+    HOME: join(directory, home),
+    TMPDIR: directory,
+    XDG_STATE_HOME: '',
+    XDG_CONFIG_HOME: '',
+    XDG_CACHE_HOME: '',
+    LOCALAPPDATA: '',
   }
   const commandLine = new CommandLine(t, directory, environment)
   const run = (...args: string[]) => commandLine.run(...args)

@@ -1,10 +1,10 @@
-// node repeater.js: runs the command with each list of arguments that its parent sends, and
-// answers with its exit code and what it has printed.
+// Child process of CommandLine. Runs the command for each argument list from its parent, and sends
+// back the exit code and output.
 import { runCommand } from '../../../src/cli/command.js'
 
 const exit = process.exit.bind(process)
 process.on('disconnect', () => exit())
-// Each run adds its own.
+// Each run adds listeners.
 process.setMaxListeners(0)
 for (const stream of [process.stdout, process.stderr]) stream.setMaxListeners(0)
 

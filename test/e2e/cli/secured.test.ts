@@ -7,28 +7,28 @@ import { MAIN, Samsa } from '../../support/samsa-command.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 
-/** Nothing that a shell, a properties file or JAAS would leave as it is. */
+/** Needs escaping in shells, properties files and JAAS. */
 const PASSWORD = ` p;="'\\$HOME \`é\`\n#x `
 const DATA = 'samsa-data'
-/** By SIGTERM. */
-const STOPPED = 143
+/** The exit code after SIGTERM. */
+const SIGTERM_EXIT_CODE = 143
 
-/** A directory to start brokers in, whose user is nobody else's. */
-function place(t: Test) {
+/** Returns helpers that run commands in a temporary home directory. */
+function createWorkspace(t: Test) {
   const directory = temporaryDirectory(t)
   const environment = { HOME: directory, XDG_STATE_HOME: '', XDG_CONFIG_HOME: '' }
   const start = (...args: string[]): Samsa =>
     new Samsa(t, directory, ['start', '--port', '0', '--tls', ...args], environment)
-  const request = (...args: string[]) =>
+  const cli = (...args: string[]) =>
     run(process.execPath, [MAIN, ...args], { cwd: directory, env: environment })
   const fileOf = (name: string): string => readFileSync(join(directory, DATA, name), 'utf8')
-  return { directory, start, request, fileOf }
+  return { directory, start, cli, fileOf }
 }
 
 t.test(
   'the user who starts a secured broker is authenticated automatically, and no other',
   async (t) => {
-    const { directory, start, request, fileOf } = place(t)
+    const { directory, start, cli, fileOf } = createWorkspace(t)
     const samsa = start('--user', `zoe:${PASSWORD}`, '--user', 'bob')
     const { port } = await samsa.ready()
     const at = ['--bootstrap', `localhost:${port}`]
@@ -37,14 +37,14 @@ t.test(
       samsa.stdout,
       'zoe logs in with samsa-data/client.properties\nbob logs in with samsa-data/client-bob.properties',
     )
-    t.match(await request('topics', 'create', 'orders', ...at), { code: 0 })
+    t.match(await cli('topics', 'create', 'orders', ...at), { code: 0 })
 
     const config = (name: string) => ['--command-config', join(DATA, name), ...at]
-    t.match(await request('topics', ...config('client-bob.properties')), {
+    t.match(await cli('topics', ...config('client-bob.properties')), {
       code: 0,
       stdout: /orders/,
     })
-    t.match(await request('tool', 'kafka-topics', '--list', '--bootstrap-server', at[1]!), {
+    t.match(await cli('tool', 'kafka-topics', '--list', '--bootstrap-server', at[1]!), {
       stdout: 'orders\n',
     })
     t.notMatch(samsa.stdout + samsa.stderr, /HOME/)
@@ -57,7 +57,7 @@ t.test(
       t.equal(statSync(join(directory, DATA, name)).mode & 0o777, 0o600, name)
 
     const [authority, password] = [fileOf('ca.pem'), fileOf('passwords.properties')]
-    t.equal(await samsa.kill('SIGTERM'), STOPPED)
+    t.equal(await samsa.kill('SIGTERM'), SIGTERM_EXIT_CODE)
     const again = start('--user', 'bob')
     await again.ready()
     t.equal(fileOf('ca.pem'), authority)
@@ -66,29 +66,29 @@ t.test(
 )
 
 t.test('the credentials of an in-memory broker are removed when it stops', async (t) => {
-  const { directory, start, request } = place(t)
+  const { directory, start, cli } = createWorkspace(t)
   const samsa = start('--memory')
   const { port } = await samsa.ready()
   const login = () => /^clients log in with (.*)$/m.exec(samsa.stdout)
-  const [, file] = await until(login, 'the login to be told')
-  t.match(await request('brokers', '--bootstrap', `localhost:${port}`), { code: 0 })
+  const [, file] = await until(login, 'the client config path')
+  t.match(await cli('brokers', '--bootstrap', `localhost:${port}`), { code: 0 })
   t.ok(statSync(join(directory, file!)).isFile())
   await samsa.kill('SIGTERM')
   t.strictSame(readdirSync(join(directory, '.local/state/samsa')), [])
 })
 
 t.test('authentication failures are explained', async (t) => {
-  const { directory, start, fileOf } = place(t)
+  const { directory, start, fileOf } = createWorkspace(t)
   const { port } = await start('--user', 'alice:secret').ready()
-  const right = fileOf('client.properties')
+  const valid = fileOf('client.properties')
   const cases: [content: string, message: RegExp][] = [
-    [right.replace('"secret"', '"wrong"'), /^Authentication failed: Invalid username or password$/],
-    [right.replace(/^ssl.*$/gm, ''), /add the issuing CA to ssl.truststore.location/],
-    [right.replace('SASL_SSL', 'SASL_PLAINTEXT'), /listener may require TLS: try .*=SASL_SSL/],
-    [right.replace('SASL_SSL', 'SSL'), /listener may require SASL: try .*=SASL_SSL/],
+    [valid.replace('"secret"', '"wrong"'), /^Authentication failed: Invalid username or password$/],
+    [valid.replace(/^ssl.*$/gm, ''), /add the issuing CA to ssl.truststore.location/],
+    [valid.replace('SASL_SSL', 'SASL_PLAINTEXT'), /listener may require TLS: try .*=SASL_SSL/],
+    [valid.replace('SASL_SSL', 'SSL'), /listener may require SASL: try .*=SASL_SSL/],
     ['', /listener may require TLS or SASL: configure them with --command-config/],
     [
-      right.replace('=PLAIN', '=GSSAPI'),
+      valid.replace('=PLAIN', '=GSSAPI'),
       /^Unsupported sasl.mechanism GSSAPI: must be one of PLAIN/,
     ],
     ['security.protocol=TLS', /^Invalid security.protocol TLS: must be one of PLAINTEXT, SSL/],

@@ -128,10 +128,10 @@ t.test('ignores a scroll event after the table is unmounted', async (t) => {
   await page.goto(`${broker.controlUrl}/console/#/topics`)
   await table.waitFor({ state: 'detached' })
   const errors = await gone!.evaluate((element) => {
-    const said: string[] = []
-    element.ownerDocument.defaultView.onerror = (message: string) => said.push(message)
+    const messages: string[] = []
+    element.ownerDocument.defaultView.onerror = (message: string) => messages.push(message)
     element.dispatchEvent(new Event('scroll'))
-    return said
+    return messages
   })
   t.strictSame(errors, [])
 })

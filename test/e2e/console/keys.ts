@@ -1,11 +1,11 @@
 import type { Locator, Page } from 'playwright-core'
 
-const MOST_STOPS = 60
+const MAX_TAB_STOPS = 60
 
 /** Moves focus to the target using only the Tab key. */
 export async function tabTo(page: Page, target: Locator): Promise<void> {
   await target.waitFor()
-  for (let stop = 0; stop < MOST_STOPS; stop++) {
+  for (let stop = 0; stop < MAX_TAB_STOPS; stop++) {
     await page.keyboard.press('Tab')
     if (await hasFocus(target)) return
   }

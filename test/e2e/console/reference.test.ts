@@ -35,9 +35,9 @@ t.test(
     await open('Request flows')
     const steps = page.getByRole('listitem').getByRole('link')
     await steps.first().waitFor()
-    const said = await steps.allTextContents()
+    const stepNames = await steps.allTextContents()
     t.strictSame(
-      said.filter((name) => !apis.includes(name)),
+      stepNames.filter((name) => !apis.includes(name)),
       [],
       'each step links to an existing API',
     )

@@ -7,7 +7,7 @@ import type { Package } from './packages.js'
 
 export type Codec = 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd'
 
-/** A record as a client gave it back. */
+/** A consumed record. */
 export interface ReadPackage extends Package {
   readonly partition: number
 }
@@ -24,7 +24,7 @@ const ALL_CODECS: readonly Codec[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
 const TIMEOUT_MS = 300_000
 const MAX_REQUEST_BYTES = 400_000
 
-// JSON has no tab of its own.
+// A tab is a safe separator, because JSON escapes tabs.
 const linesOf = (packages: readonly Package[]): string =>
   packages.map(({ key, value }) => `${key}\t${value}\n`).join('')
 
@@ -38,8 +38,8 @@ function packagesOf(lines: string): ReadPackage[] {
     })
 }
 
-function succeeded(what: string, result: { code: number | null; stderr: string }): void {
-  if (result.code !== 0) throw new Error(`${what} ended with ${result.code}: ${result.stderr}`)
+function assertSuccess(what: string, result: { code: number | null; stderr: string }): void {
+  if (result.code !== 0) throw new Error(`${what} exited with ${result.code}: ${result.stderr}`)
 }
 
 const kafkajs: Client = {
@@ -92,12 +92,12 @@ const kcat: Client = {
     const settings = ['-z', codec, '-X', 'enable.idempotence=true', '-X', 'linger.ms=50']
     const args = ['-P', '-b', bootstrap, '-t', topic, '-K\t', ...settings]
     const input = linesOf(packages)
-    succeeded('kcat -P', await run('kcat', args, { input, timeoutMs: TIMEOUT_MS }))
+    assertSuccess('kcat -P', await run('kcat', args, { input, timeoutMs: TIMEOUT_MS }))
   },
   async read(bootstrap, topic) {
     const args = ['-C', '-q', '-e', '-b', bootstrap, '-t', topic, '-f', '%p\t%k\t%s\n']
     const result = await run('kcat', args, { timeoutMs: TIMEOUT_MS })
-    succeeded('kcat -C', result)
+    assertSuccess('kcat -C', result)
     return packagesOf(result.stdout)
   },
 }
@@ -110,22 +110,22 @@ const consoleTools: Client = {
     const args = ['--bootstrap-server', bootstrap, '--topic', topic, '--compression-codec', codec]
     const options = { input: linesOf(packages), timeoutMs: TIMEOUT_MS }
     const result = await runTool('console-producer', [...args, ...parsed], options)
-    succeeded('console-producer', result)
+    assertSuccess('console-producer', result)
     if (/ERROR|Exception/.test(result.stderr)) throw new Error(result.stderr)
   },
   async read(bootstrap, topic, count) {
-    const shown = ['print.partition=true', 'print.key=true', 'key.separator=\t']
+    const printOptions = ['print.partition=true', 'print.key=true', 'key.separator=\t']
     const args = ['--bootstrap-server', bootstrap, '--topic', topic, '--from-beginning']
     const result = await runTool(
       'console-consumer',
       [
         ...args,
         ...['--max-messages', `${count}`, '--timeout-ms', `${TIMEOUT_MS}`],
-        ...shown.flatMap((property) => ['--formatter-property', property]),
+        ...printOptions.flatMap((property) => ['--formatter-property', property]),
       ],
       { timeoutMs: TIMEOUT_MS },
     )
-    succeeded('console-consumer', result)
+    assertSuccess('console-consumer', result)
     return packagesOf(result.stdout)
   },
 }

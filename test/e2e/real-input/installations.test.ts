@@ -10,14 +10,14 @@ import { Installed, installations } from './installations.js'
 
 const CLUSTER_ID = 'c2Ftc2EtdGVzdC1jbHVzdA'
 
-/** What a broker is started from is all that the file says. */
+/** Each broker is configured only by the properties file. */
 const starters = {
   samsa: async (t: Teardown, directory: string, file: string) => {
     await new Samsa(t, directory, ['start', '--config', file]).ready()
   },
   'Apache Kafka': async (t: Teardown, _: string, file: string) => {
     const { code, stderr } = await runTool('storage', ['format', '-t', CLUSTER_ID, '-c', file])
-    if (code !== 0) throw new Error(`it isn't formatted: ${stderr}`)
+    if (code !== 0) throw new Error(`formatting failed: ${stderr}`)
     const broker = spawnTool({ mainClass: 'kafka.Kafka' }, [file])
     broker.stdout.resume()
     broker.stderr.resume()
@@ -25,7 +25,7 @@ const starters = {
   },
 }
 
-const mayWrite = (principal: string) => ({
+const writeAcl = (principal: string) => ({
   resourceType: kafkajs.AclResourceTypes.TOPIC,
   resourceName: 'orders',
   resourcePatternType: kafkajs.ResourcePatternTypes.LITERAL,
@@ -35,7 +35,7 @@ const mayWrite = (principal: string) => ({
   permissionType: kafkajs.AclPermissionTypes.ALLOW,
 })
 
-async function connected(installed: Installed, login: Parameters<Installed['client']>[0]) {
+async function connectAdmin(installed: Installed, login: Parameters<Installed['client']>[0]) {
   let admin: Admin | undefined
   await until(async () => {
     admin = installed.client(login).admin({ retry: { retries: 0 } })
@@ -57,7 +57,7 @@ for (const { file, admin, users } of installations) {
       const directory = temporaryDirectory(t)
       const installed = await Installed.in(directory, file)
       await starters[name](t, directory, installed.propertiesFile)
-      const all = await connected(installed, admin)
+      const all = await connectAdmin(installed, admin)
       t.teardown(() => all.disconnect())
       await all.createTopics({ topics: [{ topic: 'orders', numPartitions: 1 }] })
 
@@ -68,7 +68,7 @@ for (const { file, admin, users } of installations) {
           producer.send({ topic: 'orders', messages: [{ value: `${principal} with kafkajs` }] })
         await producer.connect()
         t.match(await errorOf(write()), { message: /Not authorized/ }, principal)
-        await all.createAcls({ acl: [mayWrite(principal)] })
+        await all.createAcls({ acl: [writeAcl(principal)] })
         await write()
         const bootstrap = ['--bootstrap-server', installed.bootstrap(login), '--topic', 'orders']
         const config = ['--command-config', installed.clientProperties(login)]

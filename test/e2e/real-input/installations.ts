@@ -2,24 +2,24 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Kafka, logLevel, type SASLOptions } from 'kafkajs'
 import { freePort } from '../../support/ports.js'
-import { makeStores, PASSWORD, tlsOf } from './stores.js'
+import { createKeyStores, PASSWORD, tlsOf } from './stores.js'
 
-/** How somebody logs in. */
+/** A client's connection settings and credentials. */
 export interface Login {
-  /** Of the listener, as the file has it. */
+  /** The listener's port in the properties file. */
   readonly port: number
   readonly username?: string
   readonly password?: string
-  /** Whether the listener speaks TLS; the name of a certificate where it wants one. */
+  /** Whether to use TLS, or the name of the client certificate. */
   readonly tls: boolean | string
 }
 
-/** A `server.properties`, and who is to use it. */
+/** A `server.properties` file and its users. */
 export interface Installation {
   readonly file: string
-  /** May do everything. */
+  /** A super user. */
   readonly admin: Login
-  /** Others, by the principals that their rules name. */
+  /** Other users by ACL principal. */
   readonly users: Readonly<Record<string, Login>>
 }
 
@@ -48,7 +48,7 @@ export const installations: readonly Installation[] = [
 
 const PORTS = [9092, 9093, 9094, 9095]
 
-/** An installation in a directory: nothing of its file is changed but ports and paths. */
+/** A copy of an installation in which only ports and paths are changed. */
 export class Installed {
   readonly propertiesFile: string
 
@@ -62,7 +62,7 @@ export class Installed {
   }
 
   static async in(directory: string, file: string): Promise<Installed> {
-    await makeStores(directory)
+    await createKeyStores(directory)
     const ports = new Map<number, number>()
     for (const port of PORTS) ports.set(port, await freePort())
     const text = readFileSync(`test/e2e/real-input/installations/${file}.properties`, 'utf8')

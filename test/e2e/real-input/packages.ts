@@ -13,7 +13,7 @@ export interface Package {
 export async function packages(count = Number.POSITIVE_INFINITY): Promise<Package[]> {
   const index = await debianIndex()
   const paragraphs = index.split('\n\n').filter((paragraph) => paragraph.startsWith('Package: '))
-  if (paragraphs.length === 0) return madeUp(Math.min(count, 5_000))
+  if (paragraphs.length === 0) return generatePackages(Math.min(count, 5_000))
   return paragraphs.slice(0, count).map(packageOf)
 }
 
@@ -50,7 +50,7 @@ const WORDS = [
 ]
 
 /** Generates deterministic entries, from one line to many KB long. */
-function madeUp(count: number): Package[] {
+function generatePackages(count: number): Package[] {
   return Array.from({ length: count }, (_, i) => {
     const length = i % 97 === 0 ? 3_000 : (i * i) % 120
     const words = Array.from({ length }, (_, j) => WORDS[(i * 7 + j * j) % WORDS.length])

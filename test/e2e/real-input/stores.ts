@@ -2,18 +2,17 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { run } from '../../support/run.js'
 
-/** Of all stores. */
 export const PASSWORD = 'changeit'
 
 async function openssl(directory: string, ...args: readonly string[]): Promise<void> {
   const { code, stderr } = await run('openssl', args, { cwd: directory })
-  if (code !== 0) throw new Error(`openssl ${args[0]} ended with ${code}: ${stderr}`)
+  if (code !== 0) throw new Error(`openssl ${args[0]} exited with ${code}: ${stderr}`)
 }
 
 async function keytool(directory: string, ...args: readonly string[]): Promise<void> {
   const quick = ['-J-XX:TieredStopAtLevel=1', '-J-Xshare:auto', '-noprompt']
   const { code, stdout } = await run('keytool', [...args, ...quick], { cwd: directory })
-  if (code !== 0) throw new Error(`keytool ${args[0]} ended with ${code}: ${stdout}`)
+  if (code !== 0) throw new Error(`keytool ${args[0]} exited with ${code}: ${stdout}`)
 }
 
 const REQUEST = ['req', '-utf8', '-x509', '-newkey', 'rsa:2048', '-nodes', '-days', '2']
@@ -38,8 +37,8 @@ async function identity(
   )
 }
 
-/** The stores that the installations name, and those of their clients, as openssl and keytool make them. */
-export async function makeStores(directory: string): Promise<void> {
+/** Creates the broker and client key stores with openssl and keytool. */
+export async function createKeyStores(directory: string): Promise<void> {
   const authority = ['-keyout', 'ca.key', '-out', 'ca.pem', '-subj', '/O=Shop/CN=Shop Root CA']
   await openssl(directory, ...REQUEST, ...authority)
   const server = 'kafka.server.keystore'
@@ -66,7 +65,7 @@ export async function makeStores(directory: string): Promise<void> {
   ])
 }
 
-/** What kafkajs is given to trust the brokers, and to show a certificate where it has one. */
+/** Returns kafkajs TLS options, with an optional client certificate. */
 export const tlsOf = (directory: string, certificate?: string) => ({
   ca: readFileSync(join(directory, 'ca.pem')),
   ...(certificate !== undefined && {

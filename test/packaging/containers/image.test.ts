@@ -6,16 +6,16 @@ import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 import { mustRun } from '../examples/package.js'
 import { Engine } from './engine.js'
-import { secured } from './secured.js'
+import { testSecuredImage } from './secured.js'
 import { testcontainers } from './testcontainers.js'
 
 const BUILDING_MS = 300_000
-/** The module of Testcontainers for Node takes only versions for tags. */
+/** Testcontainers for Node accepts only version numbers as tags. */
 const IMAGE = 'samsa-test:8.0.0'
 const BASE = 'node:24-slim'
 const OWN_BYTES_MAX = 25_000_000
-/** The exit code of what SIGTERM has ended. */
-const STOPPED = '143'
+/** The exit code after SIGTERM. */
+const SIGTERM_EXIT_CODE = '143'
 
 const engine = await Engine.start(t)
 t.teardown(() => engine.run(['rmi', '--force', IMAGE]))
@@ -24,15 +24,15 @@ await mustRun(process.execPath, ['scripts/release.mjs', 'image', '--image', IMAG
   timeoutMs: BUILDING_MS,
 })
 
-/** A container that ends with the test. @returns its id */
-async function started(t: Test, ...args: string[]): Promise<string> {
+/** Starts a container that is removed after the test, and returns its id. */
+async function startContainer(t: Test, ...args: string[]): Promise<string> {
   const id = await engine.must(['run', '--detach', ...args])
   t.teardown(() => engine.run(['rm', '--force', '--volumes', id]))
   return id
 }
 
-/** As a health check does it: until the command ends well in the container. */
-async function healthy(id: string, ...command: string[]): Promise<void> {
+/** Waits until a command succeeds in the container. */
+async function waitUntilHealthy(id: string, ...command: string[]): Promise<void> {
   await until(
     async () => (await engine.run(['exec', id, ...command])).code === 0,
     command.join(' '),
@@ -50,13 +50,13 @@ t.test('the image is small', async (t) => {
 })
 
 t.test('a command runs unchanged, and options go to samsa start', async (t) => {
-  const ran = (...args: string[]) => engine.must(['run', '--rm', IMAGE, ...args])
-  t.equal(await ran('bash', '-c', 'echo hello'), 'hello')
-  t.match(await ran('--version'), /^\d+\.\d+\.\d+$/)
+  const runImage = (...args: string[]) => engine.must(['run', '--rm', IMAGE, ...args])
+  t.equal(await runImage('bash', '-c', 'echo hello'), 'hello')
+  t.match(await runImage('--version'), /^\d+\.\d+\.\d+$/)
 })
 
 t.test('the console is reachable from outside the container with the token', async (t) => {
-  const id = await started(t, '--publish', '127.0.0.1::9080', IMAGE)
+  const id = await startContainer(t, '--publish', '127.0.0.1::9080', IMAGE)
   const [, path] = await until(
     async () => /console is at http:\/\/localhost:9080(\S+)/.exec(await engine.must(['logs', id])),
     'the address of the console',
@@ -83,16 +83,18 @@ for (const [by, args] of Object.entries(REGISTRIES)) {
   t.test(
     `a schema registry enabled by ${by} is reachable from outside the container`,
     async (t) => {
-      const id = await started(t, '--publish', '127.0.0.1::8081', ...args)
-      await healthy(id, 'nc', '-z', 'localhost', '8081')
+      const id = await startContainer(t, '--publish', '127.0.0.1::8081', ...args)
+      await waitUntilHealthy(id, 'nc', '-z', 'localhost', '8081')
       const port = /:(\d+)$/.exec(await engine.must(['port', id, '8081/tcp']))![1]
       t.strictSame(await (await fetch(`http://127.0.0.1:${port}/subjects`)).json(), [])
     },
   )
 }
 
-/** Variables and health checks as compose files have them, by the image that they are for. */
-const COMPOSED: Readonly<Record<string, readonly [Record<string, string>, readonly string[]]>> = {
+/** Typical Compose variables and health checks for each image. */
+const COMPOSE_SETUPS: Readonly<
+  Record<string, readonly [Record<string, string>, readonly string[]]>
+> = {
   'apache/kafka': [
     {
       KAFKA_NODE_ID: '1',
@@ -131,15 +133,15 @@ const COMPOSED: Readonly<Record<string, readonly [Record<string, string>, readon
   ],
 }
 
-for (const [image, [environment, check]] of Object.entries(COMPOSED)) {
+for (const [image, [environment, check]] of Object.entries(COMPOSE_SETUPS)) {
   t.test(`the environment variables and health check of ${image} work`, async (t) => {
-    const id = await started(t, ...variables(environment), IMAGE)
-    await healthy(id, ...check)
+    const id = await startContainer(t, ...variables(environment), IMAGE)
+    await waitUntilHealthy(id, ...check)
     const servers = ['--bootstrap-server', 'localhost:9092']
     const create = ['--create', '--if-not-exists', '--topic', 'orders', '--partitions', '2']
     await engine.must(['exec', id, 'kafka-topics', ...servers, ...create])
-    const told = await engine.must(['exec', id, 'kafka-topics.sh', ...servers, '--describe'])
-    t.match(told, /Topic: orders\t.*\tPartitionCount: 2\t/)
+    const description = await engine.must(['exec', id, 'kafka-topics.sh', ...servers, '--describe'])
+    t.match(description, /Topic: orders\t.*\tPartitionCount: 2\t/)
   })
 }
 
@@ -151,10 +153,10 @@ t.test('a broker that is started by scripts receives the stop signal', async (t)
     steps.map((step) => step.replace(/\S+$/, '/etc/confluent/docker/$&')).join('\n'),
   )
   const shell = ['--entrypoint', 'sh', IMAGE, '-c', 'true; bash /start']
-  const id = await started(t, '-v', `${script}:/start`, ...shell)
-  await healthy(id, 'kafka-topics', '--bootstrap-server', 'localhost:9092', '--list')
+  const id = await startContainer(t, '-v', `${script}:/start`, ...shell)
+  await waitUntilHealthy(id, 'kafka-topics', '--bootstrap-server', 'localhost:9092', '--list')
   await engine.must(['stop', id])
-  t.equal(await engine.must(['inspect', '--format', '{{.State.ExitCode}}', id]), STOPPED)
+  t.equal(await engine.must(['inspect', '--format', '{{.State.ExitCode}}', id]), SIGTERM_EXIT_CODE)
 })
 
 t.test('a mounted configuration is used, and a volume outlives its container', async (t) => {
@@ -176,15 +178,15 @@ t.test('a mounted configuration is used, and a volume outlives its container', a
   ])
   const mounts = ['-v', `${config}:/mnt/shared/config`, '-v', `${data}:/data`]
   const topics = ['kafka-topics', '--bootstrap-server', 'localhost:9092']
-  const first = await started(t, ...mounts, IMAGE)
-  await healthy(first, ...topics, '--create', '--if-not-exists', '--topic', 'orders')
+  const first = await startContainer(t, ...mounts, IMAGE)
+  await waitUntilHealthy(first, ...topics, '--create', '--if-not-exists', '--topic', 'orders')
   await engine.must(['stop', first])
-  const second = await started(t, ...mounts, IMAGE)
-  await healthy(second, ...topics, '--list')
+  const second = await startContainer(t, ...mounts, IMAGE)
+  await waitUntilHealthy(second, ...topics, '--list')
   t.match(await engine.must(['exec', second, ...topics, '--describe']), /PartitionCount: 3/)
 })
 
-secured(t, engine, IMAGE)
+testSecuredImage(t, engine, IMAGE)
 testcontainers(t, engine, IMAGE)
 
 t.test('a node is formatted from its configuration, and the quorum tools work', async (t) => {
@@ -198,9 +200,17 @@ t.test('a node is formatted from its configuration, and the quorum tools work', 
   writeFileSync(config, lines.join('\n'))
   const format = 'kafka-storage.sh format --standalone -t own-cluster -c /server.properties'
   const script = `${format} && exec kafka-server-start.sh /server.properties`
-  const id = await started(t, '-v', `${config}:/server.properties`, IMAGE, 'bash', '-c', script)
+  const id = await startContainer(
+    t,
+    '-v',
+    `${config}:/server.properties`,
+    IMAGE,
+    'bash',
+    '-c',
+    script,
+  )
   const server = ['--bootstrap-server', 'localhost:9092']
-  await healthy(id, 'kafka-features', ...server, 'describe')
+  await waitUntilHealthy(id, 'kafka-features', ...server, 'describe')
   const status = ['kafka-metadata-quorum.sh', ...server, 'describe', '--status']
   t.match(await engine.must(['exec', id, ...status]), /^ClusterId: +own-cluster\n/)
 })

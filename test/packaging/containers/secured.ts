@@ -15,7 +15,7 @@ const JAAS = `KafkaServer {
 const login = (kind: string, name: string) =>
   `org.apache.kafka.common.security.${kind}LoginModule required username="${name}" password="${name}-secret";`
 
-/** Variables as compose files of a secured Apache Kafka have them. */
+/** Typical Compose variables of a secured Apache Kafka. */
 const VARIABLES = {
   KAFKA_NODE_ID: '1',
   KAFKA_PROCESS_ROLES: 'broker,controller',
@@ -39,8 +39,8 @@ const VARIABLES = {
   KAFKA_SUPER_USERS: 'User:admin;User:ANONYMOUS',
 }
 
-/** @returns a folder with a key store, a JAAS file, and how users come in */
-function secretsIn(folder: string): string {
+/** Writes a key store, a JAAS file and client configs. Returns the folder. */
+function writeSecrets(folder: string): string {
   const store = ['-keystore', join(folder, 'kafka.jks'), '-storepass', 'changeit']
   const pair = ['-genkeypair', '-alias', 'kafka', '-keyalg', 'RSA', '-dname', 'CN=localhost']
   const host = ['-ext', 'SAN=dns:localhost', '-storetype', 'JKS', '-keypass', 'changeit']
@@ -69,12 +69,12 @@ function secretsIn(folder: string): string {
   return folder
 }
 
-/** Has the image be a Kafka with key stores, logins and ACLs, as compose files set one up. */
-export function secured(t: Test, engine: Engine, image: string): void {
+/** Tests the image with TLS, SASL and ACLs. */
+export function testSecuredImage(t: Test, engine: Engine, image: string): void {
   t.test(
     'a secured broker passes its health check and gets users and ACLs from startup scripts',
     async (t) => {
-      const secrets = secretsIn(temporaryDirectory(t))
+      const secrets = writeSecrets(temporaryDirectory(t))
       await engine.must([
         'run',
         '--rm',
@@ -113,7 +113,7 @@ export function secured(t: Test, engine: Engine, image: string): void {
         '--group=g',
       )
       t.equal(await as('alice', 'kafka-topics', '--list'), 'orders')
-      t.equal(await as('bob', 'kafka-topics', '--list'), 'orders', 'whom the cluster began with')
+      t.equal(await as('bob', 'kafka-topics', '--list'), 'orders', 'a user from --add-scram')
       const added = ['--alter', '--add-config', 'SCRAM-SHA-512=[password=carol-secret]']
       await as('admin', 'kafka-configs', ...added, '--entity-type=users', '--entity-name=carol')
       t.equal(await as('carol', 'kafka-topics', '--list'), '')

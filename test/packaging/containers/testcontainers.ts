@@ -11,16 +11,18 @@ import type { Engine } from './engine.js'
 
 const INSTALLING_MS = 300_000
 /**
- * Testcontainers has the container run a script as soon as its file is there, when the engine may still be writing it.
- * Nothing of samsa has run by then.
+ * A Testcontainers race: it may run its start script while the file is still being written, before
+ * samsa starts.
  */
 const RAN_TOO_EARLY = /testcontainers_start\.sh: .*(Permission denied|Text file busy)/
 
-/** A program that starts an image, says where clients find it, and waits for the end of its input. */
+/**
+ * A program that starts an image, prints the bootstrap address, and runs until its input closes.
+ */
 interface Program {
   readonly install: (folder: string) => Promise<void>
   readonly command: readonly string[]
-  /** What it can start, as its last argument; none: one thing. */
+  /** The container variants, passed as the last argument. */
   readonly kinds: readonly string[]
 }
 
@@ -56,7 +58,7 @@ const PROGRAMS: Readonly<Record<string, Program>> = {
   },
 }
 
-/** Has the Kafka modules of Testcontainers start the image, and a client use it. */
+/** Tests the image with the Kafka modules of Testcontainers. */
 export function testcontainers(t: Test, engine: Engine, image: string): void {
   const folder = temporaryDirectory(t)
   cpSync('test/packaging/containers/testcontainers', folder, { recursive: true })
@@ -66,24 +68,24 @@ export function testcontainers(t: Test, engine: Engine, image: string): void {
       await install(cwd)
       for (const kind of kinds) {
         const env = { ...process.env, ...engine.environment }
-        // tap puts it there for the processes of its tests.
+        // tap sets this variable for child processes.
         delete env.NODE_OPTIONS
-        const start = () => started([...command, image, kind], cwd, env)
+        const start = () => startContainer([...command, image, kind], cwd, env)
         let running = await start()
         if (running.address === undefined && RAN_TOO_EARLY.test(running.errors)) {
           running = await start()
         }
         const { address, errors, end } = running
         if (address === undefined) t.fail(kind, { errors })
-        else t.equal(await usedAt(address, kind.startsWith('sasl')), '1', kind)
+        else t.equal(await produceOne(address, kind.startsWith('sasl')), '1', kind)
         await end()
       }
     })
   }
 }
 
-/** Runs a {@link Program} until it says where clients find the broker, or has ended without. */
-async function started(command: readonly string[], cwd: string, env: NodeJS.ProcessEnv) {
+/** Runs a {@link Program} until it prints the bootstrap address or exits. */
+async function startContainer(command: readonly string[], cwd: string, env: NodeJS.ProcessEnv) {
   const [name, ...args] = command
   const child = spawn(name!, args, { cwd, env, stdio: ['pipe', 'pipe', 'pipe'] })
   const ended = once(child, 'close')
@@ -103,11 +105,11 @@ async function started(command: readonly string[], cwd: string, env: NodeJS.Proc
   return { address: undefined, errors, end }
 }
 
-/** @returns how many records a topic has after one was produced */
-async function usedAt(address: string, logsIn: boolean): Promise<string> {
+/** Produces one record and returns the high watermark. */
+async function produceOne(address: string, usesSasl: boolean): Promise<string> {
   const options = { brokers: [address], logLevel: logLevel.NOTHING }
   const sasl = { mechanism: 'plain', username: 'alice', password: 'secret' } as const
-  const kafka = new Kafka(logsIn ? { ...options, sasl } : options)
+  const kafka = new Kafka(usesSasl ? { ...options, sasl } : options)
   const [admin, producer] = [kafka.admin(), kafka.producer()]
   await Promise.all([admin.connect(), producer.connect()])
   await admin.createTopics({ topics: [{ topic: 'orders' }] })

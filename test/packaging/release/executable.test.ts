@@ -9,8 +9,8 @@ import { until } from '../../support/until.js'
 import { released } from './built.js'
 
 const BYTES_MAX = 150_000_000
-/** Neither Node nor anything else can be found, and nothing is left of tap's own settings. */
-const ALONE = { PATH: '/nowhere', NODE_OPTIONS: '', HOME: '/nowhere' }
+/** An environment without Node, other programs or tap's options. */
+const ISOLATED_ENV = { PATH: '/nowhere', NODE_OPTIONS: '', HOME: '/nowhere' }
 
 const executable = await released('executable')
 
@@ -22,7 +22,7 @@ interface Started {
 
 async function start(t: Test, cwd: string, ...args: string[]): Promise<Started> {
   const options = ['start', '--port', '0', '--control-port', '0', '--log-level', 'warn']
-  const child = spawn(executable, [...options, ...args], { cwd, env: ALONE })
+  const child = spawn(executable, [...options, ...args], { cwd, env: ISOLATED_ENV })
   t.teardown(() => child.kill('SIGKILL'))
   let printed = ''
   for (const stream of [child.stdout, child.stderr]) {
@@ -41,7 +41,7 @@ t.test('the executable is one file of moderate size and reports the package vers
   t.ok(statSync(executable).size <= BYTES_MAX, `${statSync(executable).size} bytes`)
   const { version } = JSON.parse(readFileSync('package.json', 'utf8'))
   const cwd = temporaryDirectory(t)
-  t.match(await run(executable, ['--version'], { cwd, env: ALONE }), {
+  t.match(await run(executable, ['--version'], { cwd, env: ISOLATED_ENV }), {
     code: 0,
     stdout: `${version}\n`,
     stderr: '',
@@ -63,7 +63,7 @@ t.test('a client produces and consumes, and the broker supports every codec', as
       configEntries: [{ name: 'compression.type', value: topic }],
     })),
   })
-  // So large that a thread compresses them.
+  // Large enough to be compressed in a worker thread.
   const value = 'the same again, '.repeat(20_000)
   for (const topic of codecs) {
     await producer.send({ topic, messages: [{ value }] })
@@ -71,7 +71,7 @@ t.test('a client produces and consumes, and the broker supports every codec', as
     const { records } = (await response.json()) as { records: { value: string }[] }
     t.ok(records[0]?.value === value, topic)
   }
-  // kafkajs knows no other by itself.
+  // gzip is the only codec built into kafkajs.
   await consumer.subscribe({ topic: 'gzip', fromBeginning: true })
   const read: string[] = []
   await consumer.run({
@@ -90,13 +90,16 @@ t.test('the executable persists data, loads seeds and serves its own commands', 
   first.process.kill('SIGTERM')
   t.strictSame(await once(first.process, 'close'), [143, null])
   const { controlUrl } = await start(t, cwd)
-  const asking = ['records', 'orders', '--control', controlUrl]
-  t.match(await run(executable, asking, { cwd, env: ALONE }), { code: 0, stdout: /kept/ })
+  const recordsArgs = ['records', 'orders', '--control', controlUrl]
+  t.match(await run(executable, recordsArgs, { cwd, env: ISOLATED_ENV }), {
+    code: 0,
+    stdout: /kept/,
+  })
 })
 
 t.test('the executable respawns itself to run in the background', async (t) => {
   const cwd = temporaryDirectory(t)
-  const env = { ...ALONE, HOME: cwd }
+  const env = { ...ISOLATED_ENV, HOME: cwd }
   const args = ['start', '--memory', '--port', '0', '--background']
   t.match(await run(executable, args, { cwd, env }), { code: 0, stdout: /^samsa is ready at / })
   t.match(await run(executable, ['stop'], { cwd, env }), { code: 0, stdout: /^stopped / })

@@ -9,7 +9,7 @@ const { sign } = (await import(resolve('scripts/release/macho-signature.mjs'))) 
 }
 
 const PAGE_SIZE = 4096
-/** Of the code and of what is linked, before there is a signature. */
+/** Sizes of __TEXT and __LINKEDIT before signing. */
 const [TEXT_SIZE, LINKED_SIZE] = [3 * PAGE_SIZE, 100]
 
 function segment(name: string, start: number, size: number): Buffer {
@@ -45,10 +45,14 @@ t.test('a signature hashes every page and is at the declared offset', async (t) 
   sign(path, 'samsa')
   const file = readFileSync(path)
 
-  t.strictSame([file.readUInt32LE(16), file.readUInt32LE(20)], [3, 2 * 72 + 16], 'a command more')
+  t.strictSame(
+    [file.readUInt32LE(16), file.readUInt32LE(20)],
+    [3, 2 * 72 + 16],
+    'one load command added',
+  )
   const [at, size] = [file.readUInt32LE(32 + 144 + 8), file.readUInt32LE(32 + 144 + 12)]
   t.equal(at + size, file.length)
-  t.equal(file.readBigUInt64LE(32 + 72 + 48), BigInt(file.length - TEXT_SIZE), 'of __LINKEDIT')
+  t.equal(file.readBigUInt64LE(32 + 72 + 48), BigInt(file.length - TEXT_SIZE), '__LINKEDIT size')
   t.equal(file.readUInt32BE(at), 0xfade0cc0)
 
   const directory = file.subarray(at + file.readUInt32BE(at + 16))

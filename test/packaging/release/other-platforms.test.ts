@@ -16,7 +16,7 @@ const { LC_SEGMENT_64, loadCommands } = (await import(
 }
 const LC_DYLD_CHAINED_FIXUPS = 0x80000034
 
-/** What the headers of executables say, and where: a format, and the processor. */
+/** Offsets and values of the header fields for file format and CPU type. */
 const HEADERS = {
   'linux-arm64': [
     [0, 0x464c457f],
@@ -30,7 +30,7 @@ const HEADERS = {
     [0, 0xfeedfacf],
     [4, 0x0100000c],
   ],
-  // The second header of Windows programs is where the first one says.
+  // Relative to the PE header, to which the DOS header points.
   'win32-x64': [
     [0, 0x00004550],
     [4, 0x000a8664],
@@ -38,7 +38,7 @@ const HEADERS = {
 } as const
 const GZIP_MAGIC = Buffer.of(0x1f, 0x8b, 8)
 const BYTES_MAX = 130_000_000
-/** With it, Node runs what was added to it. */
+/** The fuse that makes Node run the embedded application. */
 const FUSE = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2:1'
 
 for (const [platform, headers] of Object.entries(HEADERS)) {
@@ -69,7 +69,7 @@ for (const platform of ['darwin-x64', 'darwin-arm64']) {
     const { at } = commands.find(({ command }) => command === LC_DYLD_CHAINED_FIXUPS)!
     const header = file.readUInt32LE(at + 8)
     const table = header + file.readUInt32LE(header + 4)
-    t.equal(file.readUInt32LE(table), starts.length, 'so many segments')
+    t.equal(file.readUInt32LE(table), starts.length, 'segment count')
     let found = 0
     for (const [i, start] of starts.entries()) {
       const entry = file.readUInt32LE(table + 4 + 4 * i)
@@ -99,8 +99,8 @@ t.test('linux-arm64: a client produces and consumes', async (t) => {
   t.teardown(() => producer.disconnect())
   await producer.connect()
   await producer.send({ topic: 'greetings', messages: [{ value: 'hello' }] })
-  const asking = [...emulated, 'records', 'greetings', '--bootstrap', server!]
-  t.match(await run('env', asking, { env: env as Record<string, string> }), {
+  const recordsArgs = [...emulated, 'records', 'greetings', '--bootstrap', server!]
+  t.match(await run('env', recordsArgs, { env: env as Record<string, string> }), {
     code: 0,
     stdout: /hello/,
   })

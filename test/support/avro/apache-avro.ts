@@ -24,7 +24,7 @@ export async function runApacheAvro(pairs: readonly Pair[]): Promise<Verdict[]> 
     '-Xss8m',
     '-cp',
     libraries,
-    'test/compat/avro/Judge.java',
+    'test/compat/avro/AvroReference.java',
   ]
   const { code, stdout, stderr } = await run('java', args, { input, timeoutMs: TIMEOUT_MS })
   if (code !== 0) throw new Error(`java: ${code}: ${stderr}`)
@@ -36,9 +36,9 @@ export async function runApacheAvro(pairs: readonly Pair[]): Promise<Verdict[]> 
 
 /** Returns samsa's result for a pair. */
 export const verdictOf = ({ reader, writer }: Pair): Verdict => ({
-  reader: unlessRefused(() => avro.print(reader)),
-  writer: unlessRefused(() => avro.print(writer)),
-  found: unlessRefused(() => compare(reader, writer)),
+  reader: nullIfInvalid(() => avro.print(reader)),
+  writer: nullIfInvalid(() => avro.print(writer)),
+  found: nullIfInvalid(() => compare(reader, writer)),
 })
 
 const compare = (reader: Source, writer: Source) =>
@@ -48,9 +48,9 @@ const compare = (reader: Source, writer: Source) =>
     return [found.errorType, path, found.additionalInfo]
   })
 
-function unlessRefused<Result>(say: () => Result): Result | null {
+function nullIfInvalid<Result>(action: () => Result): Result | null {
   try {
-    return say()
+    return action()
   } catch (error) {
     if (error instanceof SyntaxError) return null
     throw error

@@ -23,25 +23,47 @@ class Literal {
 
 const PRIMITIVES = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string']
 const NAMES = ['A', 'B', 'C', 'Order', 'int', 'record', 'D_1', 'Größe']
-const SPACES = ['a', 'a.b', 'shop']
+const NAMESPACES = ['a', 'a.b', 'shop']
 const FIELDS = ['id', 'name', 'next', 'x', 'y', 'total', 'ñ']
 const SYMBOLS = ['RED', 'GREEN', 'BLUE', 'a', 'Z', '_']
 const LOGICAL = [
-  ...['date', 'time-millis', 'timestamp-micros', 'uuid', 'decimal', 'duration', 'own', 'map'],
+  'date',
+  'time-millis',
+  'timestamp-micros',
+  'uuid',
+  'decimal',
+  'duration',
+  'own',
+  'map',
 ]
 const NUMBERS = [
-  ...['0', '1', '-1', '-0', '2147483648', '9223372036854775807', '9223372036854775808', '1.0'],
-  ...['-0.0', '1.5', '1e3', '1E7', '1.25e-5', '0.001', '1e400', '12345678.5', '100'],
+  '0',
+  '1',
+  '-1',
+  '-0',
+  '2147483648',
+  '9223372036854775807',
+  '9223372036854775808',
+  '1.0',
+  '-0.0',
+  '1.5',
+  '1e3',
+  '1E7',
+  '1.25e-5',
+  '0.001',
+  '1e400',
+  '12345678.5',
+  '100',
 ]
 const BROKEN_NAMES = ['', '1a', 'a-b', 'a..b', '.c', 'a.1.b', 'a b', '😀', 'a.']
 
 /** Generates schema pairs from a seed. Most pairs differ in one place. */
-export function pairsOf(seed: number, count: number): Pair[] {
-  const maker = new Maker(seededRandom(seed))
-  return Array.from({ length: count }, () => maker.pair())
+export function generatePairs(seed: number, count: number): Pair[] {
+  const generator = new SchemaGenerator(seededRandom(seed))
+  return Array.from({ length: count }, () => generator.pair())
 }
 
-class Maker {
+class SchemaGenerator {
   readonly #random: Random
   /** The names of the types defined so far. */
   #defined: string[] = []
@@ -52,13 +74,13 @@ class Maker {
 
   pair(): Pair {
     this.#defined = []
-    const references = Array.from({ length: this.#one(0.2) ? 1 + this.#below(2) : 0 }, () =>
+    const references = Array.from({ length: this.#chance(0.2) ? 1 + this.#randomInt(2) : 0 }, () =>
       this.#named(2),
     )
-    const reader = this.#one(0.6) ? this.#named(4) : this.#schema(4)
-    if (this.#one(0.3)) this.#defined = []
-    const writer = this.#one(0.75) ? this.#changed(reader) : this.#schema(4)
-    const others = this.#one(0.2) ? references.map((each) => this.#changed(each)) : references
+    const reader = this.#chance(0.6) ? this.#named(4) : this.#schema(4)
+    if (this.#chance(0.3)) this.#defined = []
+    const writer = this.#chance(0.75) ? this.#mutate(reader) : this.#schema(4)
+    const others = this.#chance(0.2) ? references.map((each) => this.#mutate(each)) : references
     return { reader: this.#source(reader, references), writer: this.#source(writer, others) }
   }
 
@@ -69,22 +91,22 @@ class Maker {
     }
   }
 
-  #below(bound: number): number {
+  #randomInt(bound: number): number {
     return this.#random.int(bound)
   }
 
-  #one(probability: number): boolean {
+  #chance(probability: number): boolean {
     return this.#random.fraction() < probability
   }
 
-  #of<Item>(items: readonly Item[]): Item {
-    return items[this.#below(items.length)]!
+  #pick<Item>(items: readonly Item[]): Item {
+    return items[this.#randomInt(items.length)]!
   }
 
   #schema(depth: number): Json {
     const kind = depth === 0 ? 0 : this.#random.fraction()
     if (kind < 0.3) return this.#primitive()
-    if (kind < 0.4) return this.#defined.length > 0 ? this.#of(this.#defined) : 'string'
+    if (kind < 0.4) return this.#defined.length > 0 ? this.#pick(this.#defined) : 'string'
     if (kind < 0.75) return this.#named(depth)
     if (kind < 0.8) return this.#withAttributes({ type: 'array', items: this.#schema(depth - 1) })
     if (kind < 0.85) return this.#withAttributes({ type: 'map', values: this.#schema(depth - 1) })
@@ -92,96 +114,105 @@ class Maker {
   }
 
   #primitive(): Json {
-    const type = this.#of(PRIMITIVES)
-    if (this.#one(0.7)) return type
-    const logicalType = this.#of(LOGICAL)
-    if (this.#one(0.5)) return this.#withAttributes({ type })
-    return { type, logicalType, precision: this.#below(12), scale: this.#below(6) }
+    const type = this.#pick(PRIMITIVES)
+    if (this.#chance(0.7)) return type
+    const logicalType = this.#pick(LOGICAL)
+    if (this.#chance(0.5)) return this.#withAttributes({ type })
+    return { type, logicalType, precision: this.#randomInt(12), scale: this.#randomInt(6) }
   }
 
   #union(depth: number): Json {
-    const branches = Array.from({ length: this.#below(4) }, () => this.#schema(depth - 1))
-    return this.#one(0.5) ? ['null', ...branches.filter((branch) => branch !== 'null')] : branches
+    const branches = Array.from({ length: this.#randomInt(4) }, () => this.#schema(depth - 1))
+    return this.#chance(0.5)
+      ? ['null', ...branches.filter((branch) => branch !== 'null')]
+      : branches
   }
 
   #name(): string {
-    if (this.#one(0.01)) return this.#of(BROKEN_NAMES)
-    const name = this.#of(NAMES)
-    return this.#one(0.15) ? `${this.#of(SPACES)}.${name}` : name
+    if (this.#chance(0.01)) return this.#pick(BROKEN_NAMES)
+    const name = this.#pick(NAMES)
+    return this.#chance(0.15) ? `${this.#pick(NAMESPACES)}.${name}` : name
   }
 
   #named(depth: number): Json {
     const name = this.#name()
     const named: Record<string, Json> = { name }
-    if (this.#one(0.3)) named.namespace = this.#of(['', ...SPACES])
-    if (this.#one(0.2)) named.doc = this.#of(['', 'what it is', 'a "quoted"\n\u001fline \\ é'])
-    if (this.#one(0.2)) named.aliases = [this.#name(), this.#name()]
+    if (this.#chance(0.3)) named.namespace = this.#pick(['', ...NAMESPACES])
+    if (this.#chance(0.2)) named.doc = this.#pick(['', 'what it is', 'a "quoted"\n\u001fline \\ é'])
+    if (this.#chance(0.2)) named.aliases = [this.#name(), this.#name()]
     // Register the name before the fields, so that a type can refer to itself.
     this.#defined.push(name, ...(named.namespace ? [`${named.namespace}.${name}`] : []))
     const kind = this.#random.fraction()
     if (kind < 0.2) {
-      const symbols = SYMBOLS.filter(() => this.#one(0.5))
-      if (this.#one(0.3)) named.default = this.#of(SYMBOLS)
+      const symbols = SYMBOLS.filter(() => this.#chance(0.5))
+      if (this.#chance(0.3)) named.default = this.#pick(SYMBOLS)
       return this.#withAttributes({ type: 'enum', ...named, symbols })
     }
     if (kind < 0.35) {
-      if (this.#one(0.3)) Object.assign(named, { logicalType: this.#of(LOGICAL), precision: 5 })
-      return this.#withAttributes({ type: 'fixed', ...named, size: this.#below(17) })
+      if (this.#chance(0.3))
+        Object.assign(named, { logicalType: this.#pick(LOGICAL), precision: 5 })
+      return this.#withAttributes({ type: 'fixed', ...named, size: this.#randomInt(17) })
     }
-    const names = FIELDS.filter(() => this.#one(0.4))
+    const names = FIELDS.filter(() => this.#chance(0.4))
     const fields = names.map((field) => this.#field(field, depth - 1))
-    const type = this.#one(0.05) ? 'error' : 'record'
+    const type = this.#chance(0.05) ? 'error' : 'record'
     return this.#withAttributes({ type, ...named, fields })
   }
 
   #field(name: string, depth: number): Json {
     const type = this.#schema(Math.max(depth, 0))
     const field: Record<string, Json> = { name, type }
-    if (this.#one(0.15)) field.doc = this.#of(['', 'a field'])
-    if (this.#one(0.4)) field.default = this.#one(0.9) ? this.#value(type) : this.#anything(2)
-    if (this.#one(0.1)) field.order = this.#of(['ascending', 'descending', 'IGNORE'])
-    if (this.#one(0.15)) field.aliases = [this.#of(FIELDS)]
+    if (this.#chance(0.15)) field.doc = this.#pick(['', 'a field'])
+    if (this.#chance(0.4))
+      field.default = this.#chance(0.9) ? this.#value(type) : this.#randomJson(2)
+    if (this.#chance(0.1)) field.order = this.#pick(['ascending', 'descending', 'IGNORE'])
+    if (this.#chance(0.15)) field.aliases = [this.#pick(FIELDS)]
     return this.#withAttributes(field)
   }
 
   /** Generates a value of a type, without resolving named types. */
   #value(type: Json): Json {
-    if (Array.isArray(type)) return type.length > 0 ? this.#value(this.#of(type)) : null
+    if (Array.isArray(type)) return type.length > 0 ? this.#value(this.#pick(type)) : null
     if (typeof type === 'string') return this.#value({ type })
     const { type: name, fields, items, values } = type as Record<string, Json>
     if (name === 'null') return null
     if (name === 'boolean') return true
-    if (name === 'int' || name === 'long') return this.#below(100)
+    if (name === 'int' || name === 'long') return this.#randomInt(100)
     if (name === 'float' || name === 'double') {
-      return this.#one(0.2) ? this.#of(['1.5', 'NaN', ' 2 ', '-Infinity', '1e2f']) : this.#number()
+      return this.#chance(0.2)
+        ? this.#pick(['1.5', 'NaN', ' 2 ', '-Infinity', '1e2f'])
+        : this.#number()
     }
-    if (name === 'array') return this.#one(0.5) ? [] : [this.#value(items!)]
-    if (name === 'map') return this.#one(0.5) ? {} : { k: this.#value(values!) }
-    if (!Array.isArray(fields)) return this.#one(0.8) ? this.#of(['', 'RED', 'é', 'Ā\u0001']) : {}
+    if (name === 'array') return this.#chance(0.5) ? [] : [this.#value(items!)]
+    if (name === 'map') return this.#chance(0.5) ? {} : { k: this.#value(values!) }
+    if (!Array.isArray(fields))
+      return this.#chance(0.8) ? this.#pick(['', 'RED', 'é', 'Ā\u0001']) : {}
     const given = (fields as { name: string; type: Json; default?: Json }[]).filter(
-      (field) => field.default === undefined || this.#one(0.5),
+      (field) => field.default === undefined || this.#chance(0.5),
     )
     return Object.fromEntries(given.map((field) => [field.name, this.#value(field.type)]))
   }
 
   #number(): Json {
-    return new Literal(this.#of(NUMBERS))
+    return new Literal(this.#pick(NUMBERS))
   }
 
-  #anything(depth: number): Json {
-    const kind = this.#below(depth === 0 ? 4 : 6)
+  #randomJson(depth: number): Json {
+    const kind = this.#randomInt(depth === 0 ? 4 : 6)
     if (kind === 0) return null
-    if (kind === 1) return this.#one(0.5)
+    if (kind === 1) return this.#chance(0.5)
     if (kind === 2) return this.#number()
-    if (kind === 3) return this.#of(['', 'text', '\u0000/\\"', '😀'])
-    const items = Array.from({ length: this.#below(3) }, () => this.#anything(depth - 1))
+    if (kind === 3) return this.#pick(['', 'text', '\u0000/\\"', '😀'])
+    const items = Array.from({ length: this.#randomInt(3) }, () => this.#randomJson(depth - 1))
     if (kind === 4) return items
-    return Object.fromEntries(items.map((item, index) => [this.#of(['b', 'a', '1']) + index, item]))
+    return Object.fromEntries(
+      items.map((item, index) => [this.#pick(['b', 'a', '1']) + index, item]),
+    )
   }
 
   #withAttributes(schema: Record<string, Json>): Json {
-    if (this.#one(0.85)) return schema
-    const name = this.#of([
+    if (this.#chance(0.85)) return schema
+    const name = this.#pick([
       'b',
       'a',
       '2',
@@ -191,24 +222,25 @@ class Maker {
       'order',
       'logicalType',
     ])
-    return { ...schema, [name]: schema[name] ?? this.#anything(2) }
+    return { ...schema, [name]: schema[name] ?? this.#randomJson(2) }
   }
 
   /** Returns a copy with one random change. */
-  #changed(schema: Json): Json {
+  #mutate(schema: Json): Json {
     const copy = copyOf(schema)
     const places = [...placesIn(copy)]
     if (places.length === 0) return this.#schema(2)
-    const [owner, key] = this.#of(places)
+    const [owner, key] = this.#pick(places)
     const kind = this.#random.fraction()
     if (kind < 0.25) delete owner[key]
-    else if (key === 'name') owner[key] = this.#of([...NAMES, ...FIELDS])
-    else if (SYMBOLS.includes(owner[key] as string)) owner[key] = this.#of([...SYMBOLS, 'NEW', '1'])
-    else if (key === 'symbols') owner[key] = SYMBOLS.filter(() => this.#one(0.5))
-    else if (key === 'size') owner[key] = this.#below(17)
-    else if (key === 'default') owner[key] = this.#anything(1)
+    else if (key === 'name') owner[key] = this.#pick([...NAMES, ...FIELDS])
+    else if (SYMBOLS.includes(owner[key] as string))
+      owner[key] = this.#pick([...SYMBOLS, 'NEW', '1'])
+    else if (key === 'symbols') owner[key] = SYMBOLS.filter(() => this.#chance(0.5))
+    else if (key === 'size') owner[key] = this.#randomInt(17)
+    else if (key === 'default') owner[key] = this.#randomJson(1)
     else if (kind < 0.7 || typeof owner[key] !== 'object') owner[key] = this.#schema(2)
-    else owner[key] = this.#anything(2)
+    else owner[key] = this.#randomJson(2)
     return Array.isArray(owner) ? withoutHoles(copy) : copy
   }
 }

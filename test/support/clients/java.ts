@@ -123,7 +123,7 @@ export class Scenarios {
    * Runs a scenario and returns what the client observed.
    * @param bootstrap the address of a different broker
    */
-  async seenIn(scenario: string, name: string, bootstrap = ''): Promise<unknown> {
+  async run(scenario: string, name: string, bootstrap = ''): Promise<unknown> {
     if (this.#hasExited) throw new Error('the program has exited')
     const id = `${++this.#lastRequestId}`
     const pending = new Promise<string>((resolve) => this.#waiting.set(id, resolve))

@@ -1,7 +1,7 @@
 import { type Random, seededRandom } from '../../../src/env/random.js'
 
 /** A group whose tasks are to be assigned. */
-export interface GroupQuestion {
+export interface GroupInput {
   readonly members: readonly GroupMember[]
   readonly subtopologies: Readonly<Record<string, { taskCount: number; isStateful: boolean }>>
   readonly numStandbyReplicas: number
@@ -24,7 +24,7 @@ export interface GroupMember {
 export type TaskLists = Readonly<Record<string, readonly number[]>>
 
 /** Assigns the tasks of a group. */
-export type Assign = (group: GroupQuestion) => Readonly<Record<string, Assigned>>
+export type Assign = (group: GroupInput) => Readonly<Record<string, Assigned>>
 export type Assigned = Pick<GroupMember, 'activeTasks' | 'standbyTasks'>
 
 const ROUNDS = 5
@@ -33,14 +33,14 @@ const ROUNDS = 5
  * Generates group histories from a seed. Members join and leave, topologies change, and each round starts
  * from the previous assignment.
  */
-export function groupsOf(seed: number, count: number, assign: Assign): GroupQuestion[] {
-  const maker = new Maker(seededRandom(seed))
-  const groups: GroupQuestion[] = []
+export function generateGroups(seed: number, count: number, assign: Assign): GroupInput[] {
+  const generator = new InputGenerator(seededRandom(seed))
+  const groups: GroupInput[] = []
   while (groups.length < count) {
-    let group = maker.group()
+    let group = generator.group()
     groups.push(group)
     for (let round = 1; round < ROUNDS; round++) {
-      group = maker.changed(group, assign(group))
+      group = generator.changed(group, assign(group))
       groups.push(group)
     }
   }
@@ -49,63 +49,66 @@ export function groupsOf(seed: number, count: number, assign: Assign): GroupQues
 
 const onlyTasks = ({ activeTasks, standbyTasks }: Assigned) => ({ activeTasks, standbyTasks })
 
-class Maker {
+class InputGenerator {
   constructor(private readonly random: Random) {}
 
-  group(): GroupQuestion {
-    const members = Array.from({ length: 1 + this.#below(this.#one(0.1) ? 60 : 8) }, () =>
+  group(): GroupInput {
+    const members = Array.from({ length: 1 + this.#randomInt(this.#chance(0.1) ? 60 : 8) }, () =>
       this.#member(),
     )
     const group = {
       members,
       subtopologies: this.#subtopologies(),
-      numStandbyReplicas: this.#below(4),
+      numStandbyReplicas: this.#randomInt(4),
     }
     // Some groups start with an assignment that no assignor would produce.
-    return this.#one(0.3)
-      ? { ...group, members: members.map((each) => this.#busy(each, group)) }
+    return this.#chance(0.3)
+      ? { ...group, members: members.map((each) => this.#withRandomTasks(each, group)) }
       : group
   }
 
-  changed(group: GroupQuestion, assignment: ReturnType<Assign>): GroupQuestion {
+  changed(group: GroupInput, assignment: ReturnType<Assign>): GroupInput {
     const stayed = group.members
-      .filter(() => !this.#one(0.15))
+      .filter(() => !this.#chance(0.15))
       .map((member) => ({ ...member, ...onlyTasks(assignment[member.memberId]!) }))
-    const processId = stayed[this.#below(stayed.length)]?.processId
-    const joined = Array.from({ length: this.#below(3) }, () => this.#member(processId))
+    const processId = stayed[this.#randomInt(stayed.length)]?.processId
+    const joined = Array.from({ length: this.#randomInt(3) }, () => this.#member(processId))
     return {
       members: stayed.length + joined.length === 0 ? [this.#member()] : [...stayed, ...joined],
-      subtopologies: this.#one(0.1) ? this.#subtopologies() : group.subtopologies,
-      numStandbyReplicas: this.#one(0.1) ? this.#below(4) : group.numStandbyReplicas,
+      subtopologies: this.#chance(0.1) ? this.#subtopologies() : group.subtopologies,
+      numStandbyReplicas: this.#chance(0.1) ? this.#randomInt(4) : group.numStandbyReplicas,
     }
   }
 
   /** @param neighbour a process that the member may share */
   #member(neighbour?: string): GroupMember {
-    const processId = neighbour && this.#one(0.5) ? neighbour : `process-${this.#below(20)}`
+    const processId = neighbour && this.#chance(0.5) ? neighbour : `process-${this.#randomInt(20)}`
     return { memberId: this.#id(), processId, activeTasks: {}, standbyTasks: {} }
   }
 
-  #busy(member: GroupMember, { subtopologies }: GroupQuestion): GroupMember {
+  #withRandomTasks(member: GroupMember, { subtopologies }: GroupInput): GroupMember {
     const some = () =>
       Object.fromEntries(
         Object.entries(subtopologies).map(([id, { taskCount }]) => [
           id,
-          Array.from({ length: taskCount + 1 }, (_, n) => n).filter(() => this.#one(0.3)),
+          Array.from({ length: taskCount + 1 }, (_, n) => n).filter(() => this.#chance(0.3)),
         ]),
       )
     const offsets = Object.entries(some()).flatMap(([id, partitions]) =>
-      partitions.map((partition) => [id, partition, this.#below(4)] as const),
+      partitions.map((partition) => [id, partition, this.#randomInt(4)] as const),
     )
     return { ...member, activeTasks: some(), standbyTasks: some(), offsets }
   }
 
-  #subtopologies(): GroupQuestion['subtopologies'] {
+  #subtopologies(): GroupInput['subtopologies'] {
     const subtopologies = Array.from(
-      { length: 1 + this.#below(this.#one(0.1) ? 15 : 4) },
+      { length: 1 + this.#randomInt(this.#chance(0.1) ? 15 : 4) },
       (_, n) => [
         `${n}`,
-        { taskCount: 1 + this.#below(this.#one(0.1) ? 50 : 8), isStateful: this.#one(0.6) },
+        {
+          taskCount: 1 + this.#randomInt(this.#chance(0.1) ? 50 : 8),
+          isStateful: this.#chance(0.6),
+        },
       ],
     )
     return Object.fromEntries(subtopologies)
@@ -115,11 +118,11 @@ class Maker {
     return this.random.bytes(8).toString('base64url')
   }
 
-  #below(bound: number): number {
+  #randomInt(bound: number): number {
     return this.random.int(bound)
   }
 
-  #one(probability: number): boolean {
+  #chance(probability: number): boolean {
     return this.random.fraction() < probability
   }
 }

@@ -4,12 +4,12 @@ import { readFileSync } from 'node:fs'
 export const RECORDED_TOPOLOGIES = 'test/golden/streams-topologies.jsonl'
 export const RECORDED_GROUPS = 'test/golden/streams-groups.jsonl'
 
-export interface Recorded<Question> {
-  readonly question: Question
+export interface Recorded<Input> {
+  readonly question: Input
   readonly answer: unknown
 }
 
-export const readRecorded = <Question>(file: string): Recorded<Question>[] =>
+export const readRecorded = <Input>(file: string): Recorded<Input>[] =>
   readFileSync(file, 'utf8')
     .trimEnd()
     .split('\n')

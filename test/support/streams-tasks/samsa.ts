@@ -7,21 +7,21 @@ import { describeTopology } from '../../../src/coordinator/group/streams/topolog
 import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
 import { textsInHashOrder } from '../../../src/protocol/java/hash.js'
 import type { Assign, GroupMember, TaskLists } from './groups.js'
-import type { TopologyQuestion } from './topologies.js'
+import type { TopologyInput } from './topologies.js'
 
-/** Returns samsa's result in the format of `Judge.java`. */
-export function configured({ topology, topics }: TopologyQuestion): unknown {
+/** Returns samsa's result in the format of `StreamsReference.java`. */
+export function configureWithSamsa({ topology, topics }: TopologyInput): unknown {
   try {
     const found = configureTopology(topology, (topic) => topics[topic])
     const { subtopologies, missingInternalTopics, problem } = found
-    const said = {
+    const result = {
       ...(problem && { statusCode: problem.status, statusDetail: problem.detail }),
       missing: missingInternalTopics.map((each) => creatableTopic(each)),
     }
-    if (subtopologies === null) return said
+    if (subtopologies === null) return result
     const tasks = [...subtopologies].map(([id, { taskCount }]) => [id, taskCount])
     const described = describeTopology(topology, { ...found, problem: null })
-    return { ...said, tasks: Object.fromEntries(tasks), described }
+    return { ...result, tasks: Object.fromEntries(tasks), described }
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
     const isUnknown = error.code === ErrorCode.UNKNOWN_SERVER_ERROR
@@ -37,7 +37,7 @@ const creatableTopic = ({ name, partitionCount, replicationFactor, configs }: In
   configs: [...configs].map(([name, value]) => ({ name, value })),
 })
 
-export const assigned: Assign = ({ members, subtopologies, numStandbyReplicas }) => {
+export const assignWithSamsa: Assign = ({ members, subtopologies, numStandbyReplicas }) => {
   const byId = new Map(members.map((member) => [member.memberId, taskMember(member)]))
   // Kafka keeps them in a hash map.
   const inOrder = textsInHashOrder(byId.keys()).map((id) => [id, byId.get(id)!] as const)

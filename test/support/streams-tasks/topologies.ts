@@ -6,7 +6,7 @@ import type {
 import { type Random, seededRandom } from '../../../src/env/random.js'
 
 /** A topology and the existing topics. */
-export interface TopologyQuestion {
+export interface TopologyInput {
   readonly topology: StreamsTopology
   /** The partition count of each topic. */
   readonly topics: Readonly<Record<string, number>>
@@ -16,40 +16,36 @@ type TopicInfo = Subtopology['stateChangelogTopics'][number]
 
 const MAX_PARTITIONS = 4
 const CONFIGS = [
-  ...[
-    'cleanup.policy',
-    'retention.ms',
-    'segment.bytes',
-    'message.timestamp.type',
-    'compression.type',
-  ],
-  ...[
-    'min.insync.replicas',
-    'retention.bytes',
-    'file.delete.delay.ms',
-    'segment.ms',
-    'max.message.bytes',
-  ],
+  'cleanup.policy',
+  'retention.ms',
+  'segment.bytes',
+  'message.timestamp.type',
+  'compression.type',
+  'min.insync.replicas',
+  'retention.bytes',
+  'file.delete.delay.ms',
+  'segment.ms',
+  'max.message.bytes',
 ]
 
 /** Generates valid and invalid topologies from a seed. Small ranges make collisions likely. */
-export function topologiesOf(seed: number, count: number): TopologyQuestion[] {
-  const maker = new Maker(seededRandom(seed))
-  const questions: TopologyQuestion[] = []
-  while (questions.length < count) {
-    const question = maker.question()
-    questions.push(question, ...maker.laterOn(question))
+export function generateTopologies(seed: number, count: number): TopologyInput[] {
+  const generator = new InputGenerator(seededRandom(seed))
+  const inputs: TopologyInput[] = []
+  while (inputs.length < count) {
+    const input = generator.input()
+    inputs.push(input, ...generator.afterTopicCreation(input))
   }
-  return questions.slice(0, count)
+  return inputs.slice(0, count)
 }
 
-class Maker {
+class InputGenerator {
   #sources: string[] = []
   #repartition: string[] = []
 
   constructor(private readonly random: Random) {}
 
-  question(): TopologyQuestion {
+  input(): TopologyInput {
     const size = 1 + this.random.int(this.#chance(0.1) ? 30 : 6)
     this.#sources = this.#names('in', 1 + this.random.int(4))
     this.#repartition = this.#names('app-repartition', this.random.int(size + 1))
@@ -61,7 +57,7 @@ class Maker {
       .map((topic) => [topic, this.#chance(0.8) ? usual : this.#partitions()])
     const existing = this.#repartition.filter(() => this.#chance(0.05))
     const subtopologies = ids.map((id) => this.#subtopology(id))
-    this.#writeWhatIsRead(subtopologies)
+    this.#addRepartitionWriters(subtopologies)
     return {
       topology: { epoch: this.random.int(3), subtopologies },
       topics: Object.fromEntries([...topics, ...existing.map((topic) => [topic, usual])]),
@@ -69,18 +65,18 @@ class Maker {
   }
 
   /** Returns the same topology after its internal topics were created, sometimes with a mismatch. */
-  laterOn({ topology, topics }: TopologyQuestion): TopologyQuestion[] {
-    let made: [string, number][]
+  afterTopicCreation({ topology, topics }: TopologyInput): TopologyInput[] {
+    let created: [string, number][]
     try {
       const { missingInternalTopics } = configureTopology(topology, (topic) => topics[topic])
-      made = missingInternalTopics.map(({ name, partitionCount }) => [name, partitionCount])
+      created = missingInternalTopics.map(({ name, partitionCount }) => [name, partitionCount])
     } catch {
       return []
     }
-    if (made.length === 0) return []
-    if (this.#chance(0.2)) made[this.random.int(made.length)]![1]++
-    if (this.#chance(0.2)) made.pop()
-    return [{ topology, topics: { ...topics, ...Object.fromEntries(made) } }]
+    if (created.length === 0) return []
+    if (this.#chance(0.2)) created[this.random.int(created.length)]![1]++
+    if (this.#chance(0.2)) created.pop()
+    return [{ topology, topics: { ...topics, ...Object.fromEntries(created) } }]
   }
 
   #subtopology(subtopologyId: string): Subtopology {
@@ -114,7 +110,7 @@ class Maker {
   }
 
   /** Gives almost every repartition topic a writer. */
-  #writeWhatIsRead(subtopologies: Subtopology[]): void {
+  #addRepartitionWriters(subtopologies: Subtopology[]): void {
     const written = new Set(subtopologies.flatMap((each) => each.repartitionSinkTopics))
     for (const { repartitionSourceTopics } of subtopologies) {
       for (const { name } of repartitionSourceTopics) {

@@ -19,12 +19,12 @@ import (
 
 func confluentClient(url string) schemaregistry.Client {
 	config := schemaregistry.NewConfig(url)
-	// A mistake of the registry isn't worth a second try.
+	// Disable retries so that they cannot hide registry errors.
 	config.MaxRetries = 0
 	return must(schemaregistry.NewClient(config))
 }
 
-// A schema in a format, which finds that of money in a subject.
+// Loads a schema with a reference to the Money schema's subject.
 func confluentSchema(name, kind, moneySubject string) schemaregistry.SchemaInfo {
 	about := formats[kind]
 	info := schemaregistry.SchemaInfo{Schema: schemaText(name, kind), SchemaType: about.schemaType}
@@ -35,7 +35,7 @@ func confluentSchema(name, kind, moneySubject string) schemaregistry.SchemaInfo 
 	return info
 }
 
-// The error code that a call ended with, 0 if it ended well.
+// Returns the error code, or 0 on success.
 func confluentCode[T any](_ T, err error) int {
 	var failure *rest.Error
 	if errors.As(err, &failure) {
@@ -45,22 +45,22 @@ func confluentCode[T any](_ T, err error) int {
 	return 0
 }
 
-// A schema that refers to another one gets a new version, and one that is refused.
-func confluentEvolve(told told) any {
-	all := seen{}
+// Registers a compatible and an incompatible version of a schema with a reference.
+func confluentEvolve(params params) any {
+	all := report{}
 	for _, kind := range kinds {
-		registry := confluentClient(told.url)
-		money, order := told.name+"-"+kind+"-money", told.name+"-"+kind+"-order"
+		registry := confluentClient(params.url)
+		money, order := params.name+"-"+kind+"-money", params.name+"-"+kind+"-order"
 		must(registry.Register(money, confluentSchema("money", kind, ""), false))
 		first := confluentSchema("order", kind, money)
 		id := must(registry.Register(order, first, false))
-		found := must(confluentClient(told.url).GetIDFullResponse(order, first, false))
+		found := must(confluentClient(params.url).GetIDFullResponse(order, first, false))
 		noted := confluentSchema("order-with-note", kind, money)
 		broken := confluentSchema("order-that-breaks", kind, money)
 		references := must(registry.GetLatestSchemaMetadata(order)).References
-		all[kind] = seen{
+		all[kind] = report{
 			"found":      []any{found.ID == id, found.Subject == order, found.Version},
-			"again":      must(confluentClient(told.url).Register(order, first, false)) == id,
+			"again":      must(confluentClient(params.url).Register(order, first, false)) == id,
 			"references": []any{references[0].Name, references[0].Subject == money, references[0].Version},
 			"compatible": []bool{
 				must(registry.TestSubjectCompatibility(order, noted)),
@@ -75,22 +75,22 @@ func confluentEvolve(told told) any {
 	return all
 }
 
-// All that the client has for the registry and its subjects.
-func confluentAdmin(told told) any {
-	registry := confluentClient(told.url)
-	orders, users := told.name+"-orders", told.name+"-users"
+// Exercises the client's subject and config operations.
+func confluentAdmin(params params) any {
+	registry := confluentClient(params.url)
+	orders, users := params.name+"-orders", params.name+"-users"
 	user := schemaregistry.SchemaInfo{
-		Schema:   userSchema(told),
+		Schema:   userSchema(params),
 		Metadata: &schemaregistry.Metadata{Properties: map[string]string{"team": "blue"}},
 	}
 	must(registry.Register(orders, schemaregistry.SchemaInfo{Schema: `"long"`}, false))
 	id := must(registry.Register(users, user, false))
 	first := must(registry.GetSchemaMetadata(users, 1))
 	metadata := map[string]string{"team": "blue"}
-	all := seen{
+	all := report{
 		"contexts":       must(registry.GetAllContexts())[0],
-		"by_guid":        must(confluentClient(told.url).GetByGUID(first.GUID)).Schema == user.Schema,
-		"by_id":          must(confluentClient(told.url).GetBySubjectAndID(users, id)).Schema == user.Schema,
+		"by_guid":        must(confluentClient(params.url).GetByGUID(first.GUID)).Schema == user.Schema,
+		"by_id":          must(confluentClient(params.url).GetBySubjectAndID(users, id)).Schema == user.Schema,
 		"versions_of_id": must(registry.GetSubjectsAndVersionsByID(id))[0].Version,
 		"version":        must(registry.GetVersion(users, user, false)),
 		"with_metadata":  must(registry.GetLatestWithMetadata(users, metadata, false)).Version,
@@ -114,12 +114,12 @@ func confluentAdmin(told told) any {
 	all["too_early"] = confluentCode(registry.DeleteSubjectVersion(orders, 1, true))
 	all["deleted"] = must(registry.DeleteSubjectVersion(orders, 1, false))
 	all["with_deleted"] = must(registry.GetSchemaMetadataIncludeDeleted(orders, 1, true)).Version
-	all["for_good"] = must(registry.DeleteSubjectVersion(orders, 1, true))
+	all["hard_deleted"] = must(registry.DeleteSubjectVersion(orders, 1, true))
 	all["subject_deleted"] = must(registry.DeleteSubject(users, false))
 	all["gone"] = must(registry.DeleteSubject(users, true))
 	all["unknown"] = []int{
-		confluentCode(confluentClient(told.url).GetLatestSchemaMetadata(users)),
-		confluentCode(confluentClient(told.url).GetBySubjectAndID(users, 999_999)),
+		confluentCode(confluentClient(params.url).GetLatestSchemaMetadata(users)),
+		confluentCode(confluentClient(params.url).GetBySubjectAndID(users, 999_999)),
 		confluentCode(registry.Register(orders, schemaregistry.SchemaInfo{Schema: `{"type":"no"}`}, false)),
 	}
 	return all
@@ -135,12 +135,12 @@ type orderOfSecond struct {
 	Cents  int64  `json:"cents" avro:"cents"`
 }
 
-// A rule keeps a record from being written, and another one brings an old record up to date.
-func confluentRules(told told) any {
+// A validation rule rejects a record, and a migration rule upgrades an old one.
+func confluentRules(params params) any {
 	cel.Register()
 	jsonata.Register()
-	registry := confluentClient(told.url)
-	subject := told.name + "-value"
+	registry := confluentClient(params.url)
+	subject := params.name + "-value"
 	var ruleSets map[string]*schemaregistry.RuleSet
 	check(json.Unmarshal([]byte(text("rules/rule-sets.json")), &ruleSets))
 	must(registry.UpdateConfig(subject, schemaregistry.ServerConfig{
@@ -160,24 +160,24 @@ func confluentRules(told told) any {
 	serializer := must(avrov2.NewSerializer(registry, serde.ValueSerde, writing))
 	reading := avrov2.NewDeserializerConfig()
 	reading.UseLatestWithMetadata = map[string]string{"major": "2"}
-	deserializer := must(avrov2.NewDeserializer(confluentClient(told.url), serde.ValueSerde, reading))
+	deserializer := must(avrov2.NewDeserializer(confluentClient(params.url), serde.ValueSerde, reading))
 
-	// In a struct, the rule would have to call the fields as Go does.
+	// Use maps: with a struct, the rule would need Go's field names.
 	paid := map[string]any{"id": "a", "cents": int64(1)}
 	unpaid := map[string]any{"id": "b", "cents": int64(0)}
-	value := must(serializer.Serialize(told.name, &paid))
-	_, refused := serializer.Serialize(told.name, &unpaid)
+	value := must(serializer.Serialize(params.name, &paid))
+	_, refused := serializer.Serialize(params.name, &unpaid)
 	var migrated orderOfSecond
-	check(deserializer.DeserializeInto(told.name, value, &migrated))
-	return seen{"refused": refused != nil && strings.Contains(refused.Error(), "costs something"), "migrated": migrated}
+	check(deserializer.DeserializeInto(params.name, value, &migrated))
+	return report{"refused": refused != nil && strings.Contains(refused.Error(), "costs something"), "migrated": migrated}
 }
 
-func confluentWrite(told told) any {
-	registry := confluentClient(told.url)
+func confluentWrite(params params) any {
+	registry := confluentClient(params.url)
 	order := Order{ID: "confluent-kafka-go", Total: Money{Currency: "EUR", Cents: 4200}}
 	for _, kind := range []string{"avro", "json"} {
-		info := confluentSchema("order", kind, told.name+"-money."+kind)
-		must(registry.Register(told.name+"-"+kind+"-value", info, false))
+		info := confluentSchema("order", kind, params.name+"-money."+kind)
+		must(registry.Register(params.name+"-"+kind+"-value", info, false))
 	}
 	avroConfig := avrov2.NewSerializerConfig()
 	avroConfig.AutoRegisterSchemas, avroConfig.UseLatestVersion = false, true
@@ -187,20 +187,20 @@ func confluentWrite(told told) any {
 	jsonConfig.EnableValidation = true
 	json := must(jsonschema.NewSerializer(registry, serde.ValueSerde, jsonConfig))
 	proto := must(protobuf.NewSerializer(registry, serde.ValueSerde, protobuf.NewSerializerConfig()))
-	return writeOrders(told, map[string][]byte{
-		"avro":     must(avro.Serialize(told.name+"-avro", &order)),
-		"json":     must(json.Serialize(told.name+"-json", &order)),
-		"protobuf": must(proto.Serialize(told.name+"-protobuf", messageOf(order))),
+	return writeOrders(params, map[string][]byte{
+		"avro":     must(avro.Serialize(params.name+"-avro", &order)),
+		"json":     must(json.Serialize(params.name+"-json", &order)),
+		"protobuf": must(proto.Serialize(params.name+"-protobuf", messageOf(order))),
 	})
 }
 
-func confluentRead(told told) any {
-	registry := confluentClient(told.url)
+func confluentRead(params params) any {
+	registry := confluentClient(params.url)
 	avro := must(avrov2.NewDeserializer(registry, serde.ValueSerde, avrov2.NewDeserializerConfig()))
 	json := must(jsonschema.NewDeserializer(registry, serde.ValueSerde, jsonschema.NewDeserializerConfig()))
 	messages := must(protobuf.NewDeserializer(registry, serde.ValueSerde, protobuf.NewDeserializerConfig()))
 	check(messages.ProtoRegistry.RegisterMessage(dynamicpb.NewMessageType(orderType())))
-	return readOrders(told, func(kind, topic string, value []byte) (order Order) {
+	return readOrders(params, func(kind, topic string, value []byte) (order Order) {
 		switch kind {
 		case "avro":
 			check(avro.DeserializeInto(topic, value, &order))

@@ -19,7 +19,7 @@ func franzClient(url string) *sr.Client {
 	return must(sr.NewClient(sr.URLs(url)))
 }
 
-// A schema in a format, which finds that of money in a subject.
+// Loads a schema with a reference to the Money schema's subject.
 func franzSchema(name, kind, moneySubject string) sr.Schema {
 	about := formats[kind]
 	schema := sr.Schema{Schema: schemaText(name, kind)}
@@ -30,7 +30,7 @@ func franzSchema(name, kind, moneySubject string) sr.Schema {
 	return schema
 }
 
-// The error code that a call ended with, 0 if it ended well.
+// Returns the error code, or 0 on success.
 func franzCode(err error) int {
 	var failure *sr.ResponseError
 	if errors.As(err, &failure) {
@@ -42,12 +42,12 @@ func franzCode(err error) int {
 
 func codeOf[T any](_ T, err error) int { return franzCode(err) }
 
-// A schema that refers to another one gets a new version, and one that is refused.
-func franzEvolve(told told) any {
-	registry := franzClient(told.url)
-	all := seen{}
+// Registers a compatible and an incompatible version of a schema with a reference.
+func franzEvolve(params params) any {
+	registry := franzClient(params.url)
+	all := report{}
 	for _, kind := range kinds {
-		money, order := told.name+"-"+kind+"-money", told.name+"-"+kind+"-order"
+		money, order := params.name+"-"+kind+"-money", params.name+"-"+kind+"-order"
 		must(registry.CreateSchema(ctx, money, franzSchema("money", kind, "")))
 		first := franzSchema("order", kind, money)
 		created := must(registry.CreateSchema(ctx, order, first))
@@ -57,7 +57,7 @@ func franzEvolve(told told) any {
 		verbose := sr.WithParams(ctx, sr.Verbose)
 		refused := must(registry.CheckCompatibility(verbose, order, -1, broken))
 		used := must(registry.SchemaReferences(ctx, money, 1))
-		all[kind] = seen{
+		all[kind] = report{
 			"found":      []any{found.ID == created.ID, found.Subject == order, found.Version},
 			"again":      must(registry.RegisterSchema(ctx, order, first, -1, -1)) == created.ID,
 			"references": []any{created.References[0].Name, created.References[0].Version},
@@ -74,12 +74,12 @@ func franzEvolve(told told) any {
 	return all
 }
 
-// All that the client has for the registry and its subjects.
-func franzAdmin(told told) any {
-	registry := franzClient(told.url)
-	orders, users := told.name+"-orders", told.name+"-users"
+// Exercises the client's subject and config operations.
+func franzAdmin(params params) any {
+	registry := franzClient(params.url)
+	orders, users := params.name+"-orders", params.name+"-users"
 	user := sr.Schema{
-		Schema:         userSchema(told),
+		Schema:         userSchema(params),
 		SchemaMetadata: &sr.SchemaMetadata{Properties: map[string]string{"team": "blue"}},
 		SchemaRuleSet:  &sr.SchemaRuleSet{DomainRules: []sr.SchemaRule{{Name: "adult", Type: "CEL", Expr: "true", Kind: sr.SchemaRuleKindCondition, Mode: sr.SchemaRuleModeWrite}}},
 	}
@@ -91,7 +91,7 @@ func franzAdmin(told told) any {
 	must(registry.CreateSchema(ctx, orders, sr.Schema{Schema: `"long"`}))
 	created := must(registry.CreateSchema(ctx, users, user))
 	ids := must(registry.SchemaIDsByGUID(ctx, created.GUID))
-	all := seen{
+	all := report{
 		"types":          types,
 		"contexts":       must(registry.Contexts(ctx))[0],
 		"rule":           created.SchemaRuleSet.DomainRules[0].Name,
@@ -105,7 +105,7 @@ func franzAdmin(told told) any {
 		"all": slices.ContainsFunc(must(registry.AllSchemas(ctx)), func(it sr.SubjectSchema) bool {
 			return it.Subject == users && it.ID == created.ID
 		}),
-		"subjects": must(registry.Subjects(sr.WithParams(ctx, sr.SubjectPrefix(told.name)))),
+		"subjects": must(registry.Subjects(sr.WithParams(ctx, sr.SubjectPrefix(params.name)))),
 	}
 
 	global := registry.Compatibility(ctx)[0]
@@ -119,7 +119,7 @@ func franzAdmin(told told) any {
 
 	all["mode"] = registry.Mode(ctx)[0].Mode.String()
 	all["no_mode"] = franzCode(registry.Mode(ctx, orders)[0].Err)
-	imported := told.name + "-imported"
+	imported := params.name + "-imported"
 	all["import"] = registry.SetMode(ctx, sr.ModeImport, imported)[0].Mode.String()
 	all["imported"] = must(registry.RegisterSchema(ctx, imported, sr.Schema{Schema: `"string"`}, 4711, 7))
 	all["as"] = must(registry.SubjectVersions(ctx, imported))
@@ -133,7 +133,7 @@ func franzAdmin(told told) any {
 	all["subject_deleted"] = must(registry.DeleteSubject(ctx, users, sr.SoftDelete))
 	all["gone"] = must(registry.DeleteSubject(ctx, users, sr.HardDelete))
 
-	context := ":." + strings.ReplaceAll(told.name, "-", "") + ":"
+	context := ":." + strings.ReplaceAll(params.name, "-", "") + ":"
 	inContext := must(registry.CreateSchema(ctx, context+"orders", sr.Schema{Schema: `"int"`}))
 	all["in_context"] = []any{inContext.Subject == context+"orders", inContext.ID, inContext.Version}
 	all["unknown"] = []int{
@@ -144,7 +144,7 @@ func franzAdmin(told told) any {
 	return all
 }
 
-// The ways of an order to bytes and back, for the schemas with these ids.
+// Returns a serde per format for the given schema ids.
 func franzSerde(ids map[string]int) map[string]*sr.Serde {
 	must(avro.Parse(schemaText("money", "avro")))
 	schema := must(avro.Parse(schemaText("order", "avro")))
@@ -164,15 +164,15 @@ func franzSerde(ids map[string]int) map[string]*sr.Serde {
 	return serdes
 }
 
-func franzWrite(told told) any {
-	registry := franzClient(told.url)
+func franzWrite(params params) any {
+	registry := franzClient(params.url)
 	ids := map[string]int{}
 	for _, kind := range kinds {
-		money := told.name + "-money." + kind
+		money := params.name + "-money." + kind
 		if kind == "protobuf" {
 			money = formats[kind].money
 		}
-		subject := told.name + "-" + kind + "-value"
+		subject := params.name + "-" + kind + "-value"
 		ids[kind] = must(registry.CreateSchema(ctx, subject, franzSchema("order", kind, money))).ID
 	}
 	order := Order{ID: "franz-go", Total: Money{Currency: "EUR", Cents: 4200}}
@@ -180,12 +180,12 @@ func franzWrite(told told) any {
 	for kind, serde := range franzSerde(ids) {
 		values[kind] = must(serde.Encode(order))
 	}
-	return writeOrders(told, values)
+	return writeOrders(params, values)
 }
 
-func franzRead(told told) any {
-	registry := franzClient(told.url)
-	return readOrders(told, func(kind, topic string, value []byte) (order Order) {
+func franzRead(params params) any {
+	registry := franzClient(params.url)
+	return readOrders(params, func(kind, topic string, value []byte) (order Order) {
 		id, _, err := (&sr.ConfluentHeader{}).DecodeID(value)
 		check(err)
 		must(registry.SchemaByID(ctx, id))

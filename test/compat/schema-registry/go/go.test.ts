@@ -33,7 +33,7 @@ t.test('confluent-kafka-go: subjects and settings', async (t) =>
     contexts: '.',
     default: 'BACKWARD',
     deleted: 1,
-    for_good: 1,
+    hard_deleted: 1,
     gone: [1],
     level: 'FORWARD',
     no_config: 40408,

@@ -1,7 +1,5 @@
-// What users of schema registries do in Go: registry CLIENT SCENARIO URL NAME [BOOTSTRAP COUNTS], where CLIENT is
-// confluent or franz-go.
-//
-// Each scenario prints one JSON object with what the client saw; go.test.ts says what it must be.
+// Runs a registry scenario and prints its result as JSON.
+// Usage: registry confluent|franz-go SCENARIO URL NAME [BOOTSTRAP COUNTS]
 package main
 
 import (
@@ -21,17 +19,16 @@ import (
 	"google.golang.org/protobuf/types/dynamicpb"
 )
 
-// How long a client may take for a step, with room for a busy machine.
+// Timeout per step, generous enough for a busy machine.
 const timeout = 30 * time.Second
 
-// What a scenario is told.
-type told struct {
+type params struct {
 	url, name, bootstrap string
 	// How many records to read in each format.
 	counts []int
 }
 
-var scenarios = map[string]map[string]func(told) any{
+var scenarios = map[string]map[string]func(params) any{
 	"confluent": {
 		"evolve": confluentEvolve,
 		"admin":  confluentAdmin,
@@ -48,9 +45,9 @@ var scenarios = map[string]map[string]func(told) any{
 }
 
 // A JSON object.
-type seen map[string]any
+type report map[string]any
 
-// What an order calls the schema of money, by the format.
+// Per format: the schema type, file extension and reference name of Money.
 var formats = map[string]struct{ schemaType, ending, money string }{
 	"avro":     {"AVRO", "avsc", "shop.Money"},
 	"json":     {"JSON", "json", "money.json"},
@@ -69,7 +66,6 @@ type Order struct {
 	Total Money  `json:"total" avro:"total"`
 }
 
-// Ends the program with an error.
 func check(err error) {
 	if err != nil {
 		log.Fatal(err)
@@ -91,12 +87,12 @@ func schemaText(name, kind string) string {
 	return text(kind + "/" + name + "." + formats[kind].ending)
 }
 
-// A schema that nobody else has, or else its id would be shared.
-func userSchema(told told) string {
+// The schema must be unique, because identical schemas share an id.
+func userSchema(params params) string {
 	return `{"type":"record","name":"User","doc":"` + told.name + `","fields":[]}`
 }
 
-// What protoc-gen-go would have generated.
+// Builds the types that protoc would generate.
 var orderType = func() protoreflect.MessageDescriptor {
 	files := map[string]string{}
 	for _, name := range []string{"money", "order"} {
@@ -120,7 +116,6 @@ func messageOf(order Order) proto.Message {
 	return message
 }
 
-// The order that a Protobuf message is.
 func orderOf(message proto.Message) Order {
 	order := message.ProtoReflect()
 	fields := order.Descriptor().Fields()
@@ -136,30 +131,30 @@ func orderOf(message proto.Message) Order {
 }
 
 // Writes a value to each of the topics NAME-avro, NAME-json and NAME-protobuf.
-func writeOrders(told told, values map[string][]byte) any {
+func writeOrders(params params, values map[string][]byte) any {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	client := must(kgo.NewClient(kgo.SeedBrokers(told.bootstrap)))
+	client := must(kgo.NewClient(kgo.SeedBrokers(params.bootstrap)))
 	defer client.Close()
 	for kind, value := range values {
-		record := &kgo.Record{Topic: told.name + "-" + kind, Value: value}
+		record := &kgo.Record{Topic: params.name + "-" + kind, Value: value}
 		check(client.ProduceSync(ctx, record).FirstErr())
 	}
-	return seen{"left": 0}
+	return report{"left": 0}
 }
 
-// Reads so many orders from each of these topics.
-func readOrders(told told, decode func(kind, topic string, value []byte) Order) any {
+// Consumes the requested number of orders from each topic.
+func readOrders(params params, decode func(kind, topic string, value []byte) Order) any {
 	orders := map[string][]Order{}
 	for i, kind := range kinds {
 		ctx, cancel := context.WithTimeout(context.Background(), timeout)
-		topic := told.name + "-" + kind
+		topic := params.name + "-" + kind
 		client := must(kgo.NewClient(
-			kgo.SeedBrokers(told.bootstrap),
+			kgo.SeedBrokers(params.bootstrap),
 			kgo.ConsumeTopics(topic),
 			kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		))
-		for len(orders[kind]) < told.counts[i] {
+		for len(orders[kind]) < params.counts[i] {
 			fetches := client.PollFetches(ctx)
 			check(fetches.Err())
 			fetches.EachRecord(func(record *kgo.Record) {
@@ -178,12 +173,12 @@ func main() {
 	if !found {
 		log.Fatalf("no scenario %s of %s", name, client)
 	}
-	told := told{url: os.Args[3], name: os.Args[4]}
+	params := params{url: os.Args[3], name: os.Args[4]}
 	if len(os.Args) > 5 {
-		told.bootstrap = os.Args[5]
+		params.bootstrap = os.Args[5]
 		for _, count := range strings.Split(os.Args[6], ",") {
-			told.counts = append(told.counts, must(strconv.Atoi(count)))
+			params.counts = append(params.counts, must(strconv.Atoi(count)))
 		}
 	}
-	check(json.NewEncoder(os.Stdout).Encode(run(told)))
+	check(json.NewEncoder(os.Stdout).Encode(run(params)))
 }

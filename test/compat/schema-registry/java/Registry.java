@@ -26,10 +26,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/**
- * What users of Confluent's Java client do: {@code Registry SCENARIO URL NAME [BOOTSTRAP COUNT]}. Each scenario prints
- * one JSON object with what the client saw; java.test.ts says what it must be.
- */
+/** Runs a scenario with Confluent's client and prints JSON: {@code Registry SCENARIO URL NAME [BOOTSTRAP COUNT]}. */
 public final class Registry {
     private static final Path SCHEMAS = Path.of("test/compat/schema-registry/schemas/avro");
 
@@ -44,7 +41,7 @@ public final class Registry {
     }
 
     private SchemaRegistryClient client() {
-        // A mistake of the registry isn't worth a second try.
+        // Disable retries so that they cannot hide registry errors.
         return new CachedSchemaRegistryClient(url, 100, Map.of("max.retries", 0));
     }
 
@@ -52,13 +49,13 @@ public final class Registry {
         return Files.readString(SCHEMAS.resolve(schema + ".avsc"));
     }
 
-    /** A schema that finds that of money in a subject. */
+    /** Loads a schema with a reference to the Money schema's subject. */
     private static AvroSchema schema(String schema, String money) throws Exception {
         var references = List.of(new SchemaReference("shop.Money", money, 1));
         return new AvroSchema(text(schema), references, Map.of("shop.Money", text("money")), null);
     }
 
-    /** Status and error code that a call ends with, null if it ends well. */
+    /** Returns the HTTP status and error code if the call fails. */
     private static List<Integer> error(Callable<?> call) throws Exception {
         try {
             call.call();
@@ -95,7 +92,7 @@ public final class Registry {
         String orders = name + "-orders";
         String users = name + "/users";
         Metadata team = new Metadata(null, Map.of("team", "blue"), null);
-        // Nobody else has that, or else its id would be shared.
+        // The schema must be unique, because identical schemas share an id.
         String text = "{\"type\":\"record\",\"name\":\"User\",\"doc\":\"" + name + "\",\"fields\":[]}";
         AvroSchema user = new AvroSchema(text).copy(team, null);
         registry.register(orders, new AvroSchema("\"long\""));
@@ -123,13 +120,13 @@ public final class Registry {
         seen.put("config_gone", error(() -> registry.getConfig(orders)));
         seen.put("mode", registry.getMode());
         seen.put("read_only", registry.setMode("READONLY", orders));
-        seen.put("not_now", error(() -> registry.register(orders, new AvroSchema("\"int\""))));
+        seen.put("read_only_error", error(() -> registry.register(orders, new AvroSchema("\"int\""))));
         registry.deleteMode(orders);
 
         seen.put("too_early", error(() -> registry.deleteSchemaVersion(orders, "1", true)));
         seen.put("deleted", registry.deleteSchemaVersion(orders, "1"));
         seen.put("with_deleted", registry.getAllVersions(orders, true));
-        seen.put("for_good", registry.deleteSchemaVersion(orders, "1", true));
+        seen.put("hard_deleted", registry.deleteSchemaVersion(orders, "1", true));
         seen.put("subject_deleted", registry.deleteSubject(users));
         seen.put("gone", registry.deleteSubject(users, true));
         seen.put("unknown", List.of(

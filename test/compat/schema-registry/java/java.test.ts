@@ -38,11 +38,11 @@ t.test('all subject and config operations of the client work', async (t) => {
     config_gone: [404, 40408],
     mode: 'READWRITE',
     read_only: 'READONLY',
-    not_now: [422, 42205],
+    read_only_error: [422, 42205],
     too_early: [404, 40407],
     deleted: 1,
     with_deleted: [1],
-    for_good: 1,
+    hard_deleted: 1,
     subject_deleted: [1],
     gone: [1],
     unknown: [

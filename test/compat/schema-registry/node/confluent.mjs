@@ -1,4 +1,4 @@
-// What users of @confluentinc/schemaregistry do.
+// Scenarios for @confluentinc/schemaregistry.
 import { errorOf, kinds, readOrders, require, schemaOf, textOf, writeOrders } from './registry.mjs'
 
 const {
@@ -14,16 +14,16 @@ const {
   SerdeType,
 } = require('@confluentinc/schemaregistry')
 
-// A mistake of the registry isn't worth a second try.
+// Disable retries so that they cannot hide registry errors.
 const clientOf = (url) => new SchemaRegistryClient({ baseURLs: [url], maxRetries: 0 })
 
-/** A schema as this client has it. */
+/** Converts a schema to the client's SchemaInfo. */
 function infoOf(...about) {
   const { type, schema, references } = schemaOf(...about)
   return { schemaType: type, schema, references }
 }
 
-/** A schema that refers to another one gets a new version, and one that is refused. */
+/** Registers a compatible and an incompatible version of a schema with a reference. */
 export async function evolve({ url, name }) {
   const seen = {}
   for (const kind of kinds) seen[kind] = await evolveIn(kind, url, name)
@@ -55,7 +55,7 @@ async function evolveIn(kind, url, name) {
   }
 }
 
-/** All that the client has for the registry and its subjects. */
+/** Exercises the client's subject and config operations. */
 export async function admin({ url, name }) {
   const registry = clientOf(url)
   const [orders, users] = [`${name}-orders`, `${name}/users`]
@@ -88,7 +88,7 @@ export async function admin({ url, name }) {
 
     too_early: await errorOf(registry.deleteSubjectVersion(orders, 1, true)),
     deleted: await registry.deleteSubjectVersion(orders, 1),
-    for_good: await registry.deleteSubjectVersion(orders, 1, true),
+    hard_deleted: await registry.deleteSubjectVersion(orders, 1, true),
     subject_deleted: await registry.deleteSubject(users),
     hidden: await errorOf(registry.getLatestSchemaMetadata(users)),
     with_deleted: (await clientOf(url).getSchemaMetadata(users, 1, true)).version,
@@ -102,7 +102,7 @@ export async function admin({ url, name }) {
   }
 }
 
-/** A rule keeps a record from being written, and another one brings an old record up to date. */
+/** A validation rule rejects a record, and a migration rule upgrades an old one. */
 export async function rules({ url, name }) {
   CelExecutor.register()
   JsonataExecutor.register()
@@ -136,7 +136,7 @@ export async function rules({ url, name }) {
 
 const order = { id: '@confluentinc/schemaregistry', total: { currency: 'EUR', cents: 4200 } }
 
-/** What protoc-gen-es would have generated, in a registry of its own. */
+/** Builds the types that protoc would generate. */
 function protobufTypes() {
   const { createFileRegistry, createMutableRegistry, fromJson } = require('@bufbuild/protobuf')
   const { FileDescriptorSetSchema } = require('@bufbuild/protobuf/wkt')

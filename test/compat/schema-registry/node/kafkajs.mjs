@@ -1,12 +1,12 @@
-// What users of @kafkajs/confluent-schema-registry do.
+// Scenarios for @kafkajs/confluent-schema-registry.
 import { errorOf, kinds, readOrders, require, schemaOf, writeOrders } from './registry.mjs'
 
 const { COMPATIBILITY, SchemaRegistry } = require('@kafkajs/confluent-schema-registry')
 
-// A mistake of the registry isn't worth a second try.
+// Disable retries so that they cannot hide registry errors.
 const clientOf = (url) => new SchemaRegistry({ host: url, retry: { retries: 0 } })
 
-/** A schema that refers to another one gets a new version, and one that is refused. */
+/** Registers a compatible and an incompatible version of a schema with a reference. */
 export async function evolve({ url, name }) {
   const seen = {}
   for (const kind of kinds) seen[kind] = await evolveIn(kind, url, name)
@@ -39,7 +39,9 @@ async function evolveIn(kind, url, name) {
 
 const order = { id: '@kafkajs/confluent-schema-registry', total: { currency: 'EUR', cents: 4200 } }
 
-/** Its Protobuf lacks the path of the message, so that only itself can read it. */
+/**
+ * The kafkajs serializer omits Protobuf message indexes, so other clients cannot read that format.
+ */
 export async function write({ bootstrap, url, name }) {
   const registry = clientOf(url)
   const values = {}

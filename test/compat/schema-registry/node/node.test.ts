@@ -41,7 +41,7 @@ t.test('@confluentinc/schemaregistry: subjects and settings', async (t) => {
     config: { compatibilityLevel: 'NONE', normalize: true },
     too_early: [404, 40407],
     deleted: 1,
-    for_good: 1,
+    hard_deleted: 1,
     subject_deleted: [1],
     hidden: [404, 40401],
     with_deleted: 1,

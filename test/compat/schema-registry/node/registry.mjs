@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 
-/** The clients stand in a folder of their own, as they are large. */
+/** The clients are large, so they are installed in a separate directory. */
 export const require = createRequire(join(process.env.SAMSA_TEST_REGISTRY_NODE, 'package.json'))
 
-/** What an order calls the schema of money, by the format. */
+/** Per format: the schema type, file extension and reference name of Money. */
 const formats = {
   avro: { type: 'AVRO', ending: 'avsc', money: 'shop.Money' },
   json: { type: 'JSON', ending: 'json', money: 'money.json' },
@@ -16,7 +16,7 @@ export const kinds = Object.keys(formats)
 export const textOf = (path) =>
   readFileSync(new URL(`../schemas/${path}`, import.meta.url), 'utf8').trim()
 
-/** A schema in a format, which finds that of money in a subject. */
+/** Loads a schema with a reference to the Money schema's subject. */
 export function schemaOf(name, kind, moneySubject) {
   const { type, ending, money } = formats[kind]
   const references = moneySubject ? [{ name: money, subject: moneySubject, version: 1 }] : []
@@ -35,8 +35,8 @@ export async function errorOf(promise) {
 }
 
 /**
- * What stands in topics NAME-avro, NAME-json, NAME-protobuf, each value as `decode(kind, topic, value)` has it.
- * @param counts how many to read of each: `5,5,4`
+ * Consumes and decodes the topics NAME-avro, NAME-json and NAME-protobuf.
+ * @param counts records per topic: `5,5,4`
  */
 export async function readOrders(bootstrap, name, counts, decode) {
   const { Kafka, logLevel } = require('kafkajs')
@@ -63,7 +63,7 @@ export async function readOrders(bootstrap, name, counts, decode) {
   return seen
 }
 
-/** Writes one value to each of these topics for which there is one. */
+/** Produces each value to the topic of its format. */
 export async function writeOrders(bootstrap, name, values) {
   const { Kafka, logLevel, Partitioners } = require('kafkajs')
   const kafka = new Kafka({ brokers: [bootstrap], logLevel: logLevel.NOTHING })

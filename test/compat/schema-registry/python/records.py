@@ -13,7 +13,7 @@ from confluent_kafka.schema_registry.json_schema import JSONDeserializer, JSONSe
 from confluent_kafka.schema_registry.protobuf import ProtobufDeserializer, ProtobufSerializer
 from confluent_kafka.serialization import MessageField, SerializationContext
 from google.protobuf import descriptor_pb2, descriptor_pool, json_format, message_factory
-from registry import SCHEMAS, client_of, schema_of, shown
+from registry import SCHEMAS, client_of, schema_of, print_json
 
 TIMEOUT_S = 30
 
@@ -23,7 +23,7 @@ order = {"id": "python", "total": {"currency": "EUR", "cents": 4200}}
 
 
 def order_class():
-    """What protoc would have generated."""
+    """Builds the types that protoc would generate."""
     files = descriptor_pb2.FileDescriptorSet()
     text = (SCHEMAS / "protobuf/order.descriptors.json").read_text()
     json_format.Parse(text, files)
@@ -72,7 +72,7 @@ def read():
         while len(seen[kind]) < int(count):
             message = consumer.poll(TIMEOUT_S)
             if message is None:
-                raise SystemExit(f"{len(seen[kind])} of {count} {kind} messages came")
+                raise SystemExit(f"{len(seen[kind])} of {count} {kind} messages arrived")
             if message.error():
                 raise KafkaException(message.error())
             value = deserializer(message.value(), SerializationContext(topic, MessageField.VALUE))
@@ -84,4 +84,4 @@ def read():
     return seen
 
 
-shown({"write": write, "read": read}[what]())
+print_json({"write": write, "read": read}[what]())

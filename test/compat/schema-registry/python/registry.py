@@ -1,4 +1,4 @@
-"""What the programs beside this one share: the schemas, and who asks the registry for them."""
+"""Shared schema and registry client helpers."""
 
 import json
 from pathlib import Path
@@ -8,7 +8,7 @@ from confluent_kafka.schema_registry.error import SchemaRegistryError
 
 SCHEMAS = Path(__file__).parent.parent / "schemas"
 FORMATS = {
-    # What an order calls the schema of money, by the format.
+    # Per format: the schema type, file extension and reference name of Money.
     "avro": {"type": "AVRO", "ending": "avsc", "money": "shop.Money"},
     "json": {"type": "JSON", "ending": "json", "money": "money.json"},
     "protobuf": {"type": "PROTOBUF", "ending": "proto", "money": "shop/money.proto"},
@@ -16,12 +16,12 @@ FORMATS = {
 
 
 def client_of(url):
-    # A mistake of the registry isn't worth a second try.
+    # Disable retries so that they cannot hide registry errors.
     return SchemaRegistryClient({"url": url, "max.retries": 0})
 
 
 def schema_of(name, kind, money_subject=None):
-    """A schema in a format, which finds that of money in a subject."""
+    """Loads a schema with a reference to the Money schema's subject."""
     about = FORMATS[kind]
     text = (SCHEMAS / kind / f"{name}.{about['ending']}").read_text()
     references = [SchemaReference(about["money"], money_subject, 1)] if money_subject else []
@@ -29,7 +29,7 @@ def schema_of(name, kind, money_subject=None):
 
 
 def error_of(call, *arguments, **more):
-    """Status and error code that a call ends with, None if it ends well."""
+    """Returns the HTTP status and error code if the call fails."""
     try:
         call(*arguments, **more)
     except SchemaRegistryError as error:
@@ -37,5 +37,5 @@ def error_of(call, *arguments, **more):
     return None
 
 
-def shown(answer):
-    print(json.dumps(answer))
+def print_json(result):
+    print(json.dumps(result))

@@ -1,7 +1,4 @@
-"""What users of confluent-kafka do with a schema registry: python scenarios.py SCENARIO URL NAME.
-
-Each scenario prints one JSON object with what the client saw; python.test.ts says what it must be.
-"""
+"""Runs a registry scenario and prints its result as JSON: python scenarios.py SCENARIO URL NAME."""
 
 import json
 import sys
@@ -18,14 +15,14 @@ from confluent_kafka.schema_registry.avro import AvroDeserializer, AvroSerialize
 from confluent_kafka.schema_registry.rules.cel.cel_executor import CelExecutor
 from confluent_kafka.schema_registry.rules.jsonata.jsonata_executor import JsonataExecutor
 from confluent_kafka.serialization import MessageField, SerializationContext, SerializationError
-from registry import FORMATS, SCHEMAS, client_of, error_of, schema_of, shown
+from registry import FORMATS, SCHEMAS, client_of, error_of, schema_of, print_json
 
 scenario, url, name = sys.argv[1:]
 registry = client_of(url)
 
 
 def evolve():
-    """A schema that refers to another one gets a new version, and one that is refused."""
+    """Registers a compatible and an incompatible version of a schema with a reference."""
     return {kind: evolve_in(kind) for kind in FORMATS}
 
 
@@ -54,9 +51,9 @@ def evolve_in(kind):
 
 
 def admin():
-    """All that the client has for the registry and its subjects."""
+    """Exercises the client's subject and config operations."""
     orders, users = f"{name}-orders", f"{name}-users"
-    # Nobody else has that, or else its id would be shared.
+    # The schema must be unique, because identical schemas share an id.
     text = f'{{"type":"record","name":"User","doc":"{name}","fields":[]}}'
     tagged = Schema(text, "AVRO", metadata=Metadata(None, MetadataProperties({"team": "blue"}), None))
     number = registry.register_schema(orders, Schema('"long"', "AVRO"))
@@ -98,7 +95,7 @@ def admin():
 
     seen["mode"] = registry.get_global_mode()
     seen["read_only"] = registry.update_mode(users, "READONLY")
-    seen["not_now"] = error_of(registry.register_schema, users, Schema('"bytes"', "AVRO"))
+    seen["read_only_error"] = error_of(registry.register_schema, users, Schema('"bytes"', "AVRO"))
     seen["mode_of"] = registry.get_mode(users)
     registry.delete_mode(users)
     seen["no_mode"] = error_of(registry.get_mode, users)
@@ -107,7 +104,7 @@ def admin():
     seen["deleted"] = registry.delete_version(orders, 1)
     seen["left"] = registry.get_versions(orders)
     seen["with_deleted"] = registry.get_versions(orders, deleted=True)
-    seen["for_good"] = registry.delete_version(orders, 1, permanent=True)
+    seen["hard_deleted"] = registry.delete_version(orders, 1, permanent=True)
     seen["id_gone"] = error_of(client_of(url).get_schema, number)
     seen["subject_deleted"] = registry.delete_subject(users)
     seen["hidden"] = registry.get_subjects(subject_prefix=name)
@@ -124,7 +121,7 @@ def admin():
 
 
 def rules():
-    """A rule keeps a record from being written, and another one brings an old record up to date."""
+    """A validation rule rejects a record, and a migration rule upgrades an old one."""
     CelExecutor.register()
     JsonataExecutor.register()
     context = SerializationContext(name, MessageField.VALUE)
@@ -150,4 +147,4 @@ def rules():
     return {"refused": refused, "migrated": deserializer(value, context)}
 
 
-shown({"evolve": evolve, "admin": admin, "rules": rules}[scenario]())
+print_json({"evolve": evolve, "admin": admin, "rules": rules}[scenario]())

@@ -12,7 +12,7 @@ from confluent_kafka.schema_registry.json_schema import JSONDeserializer, JSONSe
 from confluent_kafka.schema_registry.protobuf import ProtobufDeserializer, ProtobufSerializer
 from confluent_kafka.serialization import MessageField, SerializationContext
 from google.protobuf import descriptor_pb2, descriptor_pool, message_factory
-from registry import client_of, shown
+from registry import client_of, print_json
 
 TIMEOUT_S = 30
 
@@ -55,4 +55,4 @@ for topic, (deserializer, serializer) in formats.items():
     producer.produce(topic, value=serializer(value, context))
 consumer.close()
 producer.flush(TIMEOUT_S)
-shown(seen)
+print_json(seen)

@@ -26,7 +26,7 @@ public class Start {
         }
     }
 
-    /** As people have clients log in, and the broker itself not. */
+    /** Enables SASL on the client listener only. */
     static GenericContainer<?> withLogins(GenericContainer<?> container) {
         return container
             .withEnv("KAFKA_LISTENER_SECURITY_PROTOCOL_MAP",

@@ -1,14 +1,14 @@
 import t from 'tap'
 import { stickyTaskAssignor } from '../../../../../src/coordinator/group/streams/sticky-task-assignor.js'
 import { TaskAssignorError } from '../../../../../src/coordinator/group/streams/task-assignor.js'
-import type { GroupQuestion } from '../../../../support/streams-tasks/groups.js'
+import type { GroupInput } from '../../../../support/streams-tasks/groups.js'
 import { RECORDED_GROUPS, readRecorded } from '../../../../support/streams-tasks/recorded.js'
-import { assigned } from '../../../../support/streams-tasks/samsa.js'
+import { assignWithSamsa } from '../../../../support/streams-tasks/samsa.js'
 
 t.test('task assignments match Apache Kafka', async (t) => {
-  const recorded = readRecorded<GroupQuestion>(RECORDED_GROUPS)
+  const recorded = readRecorded<GroupInput>(RECORDED_GROUPS)
   t.strictSame(
-    recorded.map(({ question }) => assigned(question)),
+    recorded.map(({ question }) => assignWithSamsa(question)),
     recorded.map(({ answer }) => answer),
   )
 })

@@ -2,13 +2,13 @@ import t from 'tap'
 import { configureTopology } from '../../../../../src/coordinator/group/streams/configure-topology.js'
 import type { Subtopology } from '../../../../../src/coordinator/group/streams/topology.js'
 import { RECORDED_TOPOLOGIES, readRecorded } from '../../../../support/streams-tasks/recorded.js'
-import { configured } from '../../../../support/streams-tasks/samsa.js'
-import type { TopologyQuestion } from '../../../../support/streams-tasks/topologies.js'
+import { configureWithSamsa } from '../../../../support/streams-tasks/samsa.js'
+import type { TopologyInput } from '../../../../support/streams-tasks/topologies.js'
 
 t.test('configured topologies match Apache Kafka', async (t) => {
-  const recorded = readRecorded<TopologyQuestion>(RECORDED_TOPOLOGIES)
+  const recorded = readRecorded<TopologyInput>(RECORDED_TOPOLOGIES)
   t.strictSame(
-    recorded.map(({ question }) => configured(question)),
+    recorded.map(({ question }) => configureWithSamsa(question)),
     recorded.map(({ answer }) => answer),
   )
 })

@@ -14,13 +14,13 @@ import org.apache.avro.SchemaCompatibility;
 import org.apache.avro.SchemaCompatibility.Incompatibility;
 
 /**
- * Says what Apache Avro makes of pairs of schemas, one JSON line each: how it writes both (null: it refuses the schema),
- * and why data of the writer can't be read with the reader.
+ * Prints one JSON line per schema pair: both schemas as Apache Avro prints them (null if invalid), and their
+ * incompatibilities.
  */
-public final class Judge {
+public final class AvroReference {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private Judge() {
+    private AvroReference() {
     }
 
     public static void main(String[] args) throws Exception {
@@ -28,18 +28,18 @@ public final class Judge {
         PrintStream out = new PrintStream(System.out, false, "UTF-8");
         for (String line = in.readLine(); line != null; line = in.readLine()) {
             JsonNode pair = JSON.readTree(line);
-            ObjectNode said = JSON.createObjectNode();
+            ObjectNode result = JSON.createObjectNode();
             for (String side : new String[] {"reader", "writer"}) {
-                said.put(side, printed(pair.get(side)));
+                result.put(side, print(pair.get(side)));
             }
-            said.set("found", found(pair.get("reader"), pair.get("writer")));
-            out.println(said);
+            result.set("found", found(pair.get("reader"), pair.get("writer")));
+            out.println(result);
         }
         out.flush();
     }
 
-    /** What it refers to isn't written out, as Confluent's registry stores it. */
-    private static String printed(JsonNode source) {
+    /** Prints a schema without inlining its references, like Confluent's registry. */
+    private static String print(JsonNode source) {
         try {
             List<Schema> references = new ArrayList<>();
             return parse(source, true, references).toString(references, false);

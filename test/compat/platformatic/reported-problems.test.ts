@@ -19,8 +19,7 @@ t.test(
       await broker.close()
     })
     await producer.connect()
-    // This client keeps a topic's id for good, and never sees that there is another of that name: a
-    // consumer of it can't run on through a reset.
+    // This client caches topic ids forever, so each reset needs a new consumer.
     for (const round of ['first', 'second']) {
       const args = [broker.bootstrapServers, 'orders', 'billing']
       const consumer = spawn(node22, ['test/compat/platformatic/consumer.mjs', ...args])

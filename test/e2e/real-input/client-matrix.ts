@@ -28,13 +28,13 @@ const cells: readonly Cell[] = clients.flatMap((writer) =>
  *
  * @param earlyReaders the clients that also read before the last round
  */
-export async function holdTable(
+export async function testClientMatrix(
   t: Tap,
   packages: readonly Package[],
   earlyReaders: readonly Client[] = clients,
 ): Promise<void> {
   const directory = temporaryDirectory(t)
-  const started = async () => {
+  const start = async () => {
     const args = ['start', '--port', '0', '--data-dir', 'data', '--set', NO_DELAY]
     const samsa = new Samsa(t, directory, args)
     const { host, port } = await samsa.ready()
@@ -42,13 +42,13 @@ export async function holdTable(
   }
   const written = packages.map(({ key, value }) => ({ key, value }))
 
-  const first = await started()
+  const first = await start()
   await createTopics(first.bootstrap)
   await writeAll(first.bootstrap, written)
   await readAll(t, 'written', first.bootstrap, written, earlyReaders)
   await first.samsa.kill('SIGKILL')
 
-  const second = await started()
+  const second = await start()
   await readAll(t, 'after kill -9', second.bootstrap, written, earlyReaders)
   const more = packages.map(({ key, value }) => ({ key, value: `again ${value}` }))
   await writeAll(second.bootstrap, more)
@@ -82,19 +82,19 @@ async function readAll(
   for (const { codec, topic } of cells) {
     for (const reader of readers.filter((client) => client.codecs.includes(codec))) {
       const read = await reader.read(bootstrap, topic, packages.length)
-      t.same(faults(expected, read), [], `${topic} by ${reader.name}, ${when}`)
+      t.same(findProblems(expected, read), [], `${topic} by ${reader.name}, ${when}`)
     }
   }
 }
 
 const identity = ({ key, value }: Package): string => `${key}\t${value}`
-const MAX_FAULTS = 5
+const MAX_PROBLEMS = 5
 
-/**
- * What is wrong with what was read: anything missing, twice, unknown, or out of order. The records
- * of a partition, and so those of a key, come in the order in which they were written.
- */
-function faults(expected: ReadonlyMap<string, number>, read: readonly ReadPackage[]): string[] {
+/** Lists records that are missing, duplicated, unknown, or out of order within their partition. */
+function findProblems(
+  expected: ReadonlyMap<string, number>,
+  read: readonly ReadPackage[],
+): string[] {
   const found: string[] = []
   const seen = new Set<number>()
   const lastOf = new Map<number, number>()
@@ -108,5 +108,5 @@ function faults(expected: ReadonlyMap<string, number>, read: readonly ReadPackag
     lastOf.set(each.partition, index)
   }
   if (seen.size !== expected.size) found.push(`missing: ${expected.size - seen.size}`)
-  return found.slice(0, MAX_FAULTS)
+  return found.slice(0, MAX_PROBLEMS)
 }

@@ -8,14 +8,14 @@ import t from 'tap'
 import { assertMatch } from '../../support/assert-match.js'
 import { startRegistry } from './clients.js'
 
-// What users of other registries than Confluent's have reported most, as requests with the answers that they expected.
+// Regression tests for problems commonly reported against non-Confluent registries.
 
 const { url } = await startRegistry(t)
-const JSON_OF_REGISTRIES = 'application/vnd.schemaregistry.v1+json'
+const REGISTRY_CONTENT_TYPE = 'application/vnd.schemaregistry.v1+json'
 
-interface Answer {
+interface RegistryResponse {
   readonly status: number
-  // biome-ignore lint/suspicious/noExplicitAny: whatever the registry says
+  // biome-ignore lint/suspicious/noExplicitAny: untyped JSON responses
   readonly body: any
 }
 
@@ -23,8 +23,8 @@ async function request(
   method: string,
   path: string,
   body?: unknown,
-  headers: Record<string, string> = { 'content-type': JSON_OF_REGISTRIES },
-): Promise<Answer> {
+  headers: Record<string, string> = { 'content-type': REGISTRY_CONTENT_TYPE },
+): Promise<RegistryResponse> {
   const text = body === undefined ? undefined : JSON.stringify(body)
   const response = await fetch(`${url}${path}`, { method, headers, body: text })
   return { status: response.status, body: await response.json() }
@@ -99,7 +99,7 @@ t.test('the built-in Google and Confluent imports need no registration', async (
 })
 
 t.test('errors have only the two fields that older Java clients accept', async (t) => {
-  const { status, body } = await request('GET', '/subjects/nobody/versions')
+  const { status, body } = await request('GET', '/subjects/missing/versions')
   t.equal(status, 404)
   t.strictSame(Object.keys(body).sort(), ['error_code', 'message'])
 })

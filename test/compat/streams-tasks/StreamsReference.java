@@ -35,73 +35,73 @@ import org.apache.kafka.coordinator.group.streams.topics.ConfiguredTopology;
 import org.apache.kafka.coordinator.group.streams.topics.InternalTopicManager;
 import org.slf4j.helpers.NOPLogger;
 
-/** Says what Apache Kafka makes of topologies, and how it shares out their tasks: one JSON line each. */
-public final class Judge {
+/** Prints Apache Kafka's configured topology or task assignment for each JSON input line. */
+public final class StreamsReference {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private Judge() {
+    private StreamsReference() {
     }
 
     public static void main(String[] args) throws Exception {
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         PrintStream out = new PrintStream(System.out, false, "UTF-8");
         for (String line = in.readLine(); line != null; line = in.readLine()) {
-            JsonNode question = JSON.readTree(line);
-            out.println(question.has("topology") ? configure(question) : assign(question));
+            JsonNode input = JSON.readTree(line);
+            out.println(input.has("topology") ? configure(input) : assign(input));
         }
         out.flush();
     }
 
-    private static ObjectNode configure(JsonNode question) {
-        ObjectNode said = JSON.createObjectNode();
+    private static ObjectNode configure(JsonNode input) {
+        ObjectNode result = JSON.createObjectNode();
         ConfiguredTopology configured;
         try {
             StreamsTopology topology = StreamsTopology.fromRecord(
-                StreamsGroupTopologyValueJsonConverter.read(question.get("topology"), (short) 0));
+                StreamsGroupTopologyValueJsonConverter.read(input.get("topology"), (short) 0));
             configured = InternalTopicManager.configureTopics(
-                NOPLogger.NOP_LOGGER, "group", "member", 0, topology, new Topics(question.get("topics")), Time.SYSTEM);
+                NOPLogger.NOP_LOGGER, "group", "member", 0, topology, new Topics(input.get("topics")), Time.SYSTEM);
         } catch (RuntimeException e) {
             Errors error = Errors.forException(e);
-            said.put("errorCode", error.code());
-            said.put("message", error == Errors.UNKNOWN_SERVER_ERROR ? null : e.getMessage());
-            return said;
+            result.put("errorCode", error.code());
+            result.put("message", error == Errors.UNKNOWN_SERVER_ERROR ? null : e.getMessage());
+            return result;
         }
         configured.topicConfigurationException().ifPresent(problem -> {
-            said.put("statusCode", problem.status().code());
-            said.put("statusDetail", problem.getMessage());
+            result.put("statusCode", problem.status().code());
+            result.put("statusDetail", problem.getMessage());
         });
         CreateTopicsRequestData toCreate = new CreateTopicsRequestData();
         configured.internalTopicsToBeCreated().values().forEach(topic -> toCreate.topics().add(topic));
-        said.set("missing", CreateTopicsRequestDataJsonConverter.write(toCreate, (short) 7).get("topics"));
+        result.set("missing", CreateTopicsRequestDataJsonConverter.write(toCreate, (short) 7).get("topics"));
         configured.subtopologies().ifPresent(subtopologies -> {
-            ObjectNode tasks = said.putObject("tasks");
+            ObjectNode tasks = result.putObject("tasks");
             subtopologies.forEach((id, subtopology) -> tasks.put(id, subtopology.numberOfTasks()));
             StreamsGroupDescribeResponseData described = new StreamsGroupDescribeResponseData();
             described.groups().add(new StreamsGroupDescribeResponseData.DescribedGroup()
                 .setTopology(configured.asStreamsGroupDescribeTopology()));
-            said.set("described", StreamsGroupDescribeResponseDataJsonConverter.write(described, (short) 0)
+            result.set("described", StreamsGroupDescribeResponseDataJsonConverter.write(described, (short) 0)
                 .get("groups").get(0).get("topology"));
         });
-        return said;
+        return result;
     }
 
-    private static ObjectNode assign(JsonNode question) {
+    private static ObjectNode assign(JsonNode input) {
         Map<String, MemberMetadataAndStateImpl> members = new HashMap<>();
-        question.get("members").forEach(member -> members.put(member.get("memberId").asText(), new MemberMetadataAndStateImpl(
+        input.get("members").forEach(member -> members.put(member.get("memberId").asText(), new MemberMetadataAndStateImpl(
             Optional.empty(), Optional.empty(), member.get("processId").asText(), Map.of(),
             tasks(member.get("activeTasks")), tasks(member.get("standbyTasks")), Map.of(),
             offsets(member.path("offsets")), Map.of())));
-        var configs = new AssignmentConfigsImpl(question.get("numStandbyReplicas").asInt(), List.of());
-        ObjectNode said = JSON.createObjectNode();
+        var configs = new AssignmentConfigsImpl(input.get("numStandbyReplicas").asInt(), List.of());
+        ObjectNode result = JSON.createObjectNode();
         var assignment = new StickyTaskAssignor()
-            .assign(new GroupSpecImpl(members, configs), new Topology(question.get("subtopologies")));
+            .assign(new GroupSpecImpl(members, configs), new Topology(input.get("subtopologies")));
         new TreeMap<>(assignment.members()).forEach((memberId, tasks) -> {
-            ObjectNode member = said.putObject(memberId);
+            ObjectNode member = result.putObject(memberId);
             member.set("activeTasks", written(tasks.activeTasks()));
             member.set("standbyTasks", written(tasks.standbyTasks()));
             member.set("warmupTasks", JSON.createObjectNode());
         });
-        return said;
+        return result;
     }
 
     private static Map<String, Set<Integer>> tasks(JsonNode tasks) {

@@ -1,13 +1,12 @@
 /** `took 5x1 6x1`: values, and which delivery each is. `done` or `unsure` follows, with the values. */
 const DELIVERY = /^(\d+)x(\d+)$/
-/** These are always given back. */
-const isHopeless = (value: string): boolean => value.endsWith('7')
+/** Poison records are released on every delivery. */
+const isPoison = (value: string): boolean => value.endsWith('7')
 
-/** What members of a share group have told of their work, line by line (Kills.java). */
-export class Work {
-  /** What is wrong, in words. */
+/** Parses and validates the deliveries that Kills.java prints. */
+export class DeliveryLog {
   readonly problems: string[] = []
-  /** Which delivery was the last of each value. */
+  /** The highest delivery count of each value. */
   readonly #taken = new Map<string, number>()
   readonly #settled = new Map<string, number>()
 
@@ -27,15 +26,15 @@ export class Work {
     const [, value = '', digits] = DELIVERY.exec(word) ?? []
     const count = Number(digits)
     if (count > this.limit) this.problems.push(`${value} was delivered ${count} times`)
-    // An earlier one may have waited in a client until its lock was over.
+    // An earlier delivery may have been buffered in a client until its lock expired.
     if (count >= (this.#settled.get(value) ?? Number.POSITIVE_INFINITY)) {
-      this.problems.push(`${value} came again after it was done`)
+      this.problems.push(`${value} was redelivered after it was accepted`)
     }
     this.#taken.set(value, Math.max(count, this.#taken.get(value) ?? 0))
   }
 
   #settle(value: string): void {
-    if (!isHopeless(value)) this.#settled.set(value, this.#taken.get(value)!)
+    if (!isPoison(value)) this.#settled.set(value, this.#taken.get(value)!)
   }
 
   /** How many records have been delivered. */
@@ -43,9 +42,9 @@ export class Work {
     return this.#taken.size
   }
 
-  /** Of what is always given back, how much was delivered as often as allowed. */
-  get givenUp(): number {
-    return [...this.#taken].filter(([value, count]) => isHopeless(value) && count === this.limit)
+  /** The number of poison records that reached the delivery limit. */
+  get exhaustedCount(): number {
+    return [...this.#taken].filter(([value, count]) => isPoison(value) && count === this.limit)
       .length
   }
 }

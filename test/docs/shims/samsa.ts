@@ -1,4 +1,4 @@
-// What snippets import as `samsa`: the library itself, of which nothing stays open after a snippet.
+// Replaces `samsa` in snippets, and closes their brokers afterwards.
 import {
   type BrokerOptions,
   type ClusterOptions,
@@ -6,27 +6,27 @@ import {
   type RunningBrokers,
   type RunningCluster,
   startBroker as start,
-  startCluster as startSeveral,
+  startCluster as startRealCluster,
 } from '../../../src/index.js'
-import { endAll, ending } from './endings.js'
+import { registerCleanup, runCleanups } from './cleanups.js'
 
 export * from '../../../src/index.js'
 
 export async function startBroker(options?: BrokerOptions): Promise<RunningBroker> {
-  return ended(await start(options))
+  return trackBrokers(await start(options))
 }
 
 export async function startCluster(options?: ClusterOptions): Promise<RunningCluster> {
-  return ended(await startSeveral(options))
+  return trackBrokers(await startRealCluster(options))
 }
 
-function ended<T extends RunningBrokers>(brokers: T): T {
+function trackBrokers<T extends RunningBrokers>(brokers: T): T {
   const close = brokers.close.bind(brokers)
-  // Clients that outlive their broker would only try to reach it.
+  // Disconnect clients first, so that they do not try to reconnect.
   brokers.close = async () => {
-    await endAll('clients')
+    await runCleanups('clients')
     await close()
   }
-  ending('brokers', () => brokers.close())
+  registerCleanup('brokers', () => brokers.close())
   return brokers
 }

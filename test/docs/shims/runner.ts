@@ -1,11 +1,11 @@
-// Stands for vitest and jest in snippets: node:test under their names, and the little of `expect` that
-// these use. The projects in examples/ run with vitest and jest themselves.
+// A minimal vitest and jest API on top of node:test. The projects in examples/ use the real
+// runners.
 import assert from 'node:assert/strict'
 import { after, afterEach as afterEachTest, before, beforeEach, test } from 'node:test'
 
-const expect = (seen: unknown) => ({
-  toBe: (wanted: unknown) => assert.equal(seen, wanted),
-  toEqual: (wanted: unknown) => assert.deepEqual(seen, wanted),
+const expect = (actual: unknown) => ({
+  toBe: (expected: unknown) => assert.equal(actual, expected),
+  toEqual: (expected: unknown) => assert.deepEqual(actual, expected),
 })
 
 type Context = { readonly task: { readonly result?: { readonly state: string } } }
