@@ -64,7 +64,7 @@ export const GRANTS = Object.entries(GRANTABLE).flatMap(([resource, { operations
 )
 
 /** The user without ACLs. */
-export const USER_WITHOUT_ACLS = 'nobody'
+export const USER_WITHOUT_ACLS = 'no-acl'
 
 /** Returns the name of the user who has exactly these ACLs. */
 export const userWith = (...grants: readonly Grant[]): string =>

@@ -10,7 +10,7 @@ import type { Body, Session } from './session.js'
 export const NO_TOPIC_ID = 'ESIzRFVmd4iZqrvM3e7_EA'
 
 /** An id that no group, member, user or transaction has. */
-export const UNKNOWN_ID = 'nobody'
+export const UNKNOWN_ID = 'no-such'
 
 /** The fixed timestamp of the scripts' records, far in the past. */
 export const RECORD_TIMESTAMP_MS = 1_700_000_000_000
