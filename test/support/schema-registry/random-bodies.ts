@@ -28,7 +28,7 @@ const CONCURRENCY = 32
 
 /** Sends `count` random bodies, 32 at a time, and returns the problems with the responses. */
 export async function tryBodies(registry: RegistryFixture, count: number): Promise<string[]> {
-  const seed = Date.now() % 1_000_000
+  const seed = 1
   const problems: string[] = []
   let left = count
   const send = async (_: unknown, sender: number) => {

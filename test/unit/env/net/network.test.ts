@@ -295,12 +295,11 @@ t.test('the in-memory network simulates process exits and broken connections', a
   await settle()
   await refused
   let isOpen = false
-  const opening = open(first).then(() => {
+  void open(first).then(() => {
     isOpen = true
   })
   await settle()
   t.notOk(isOpen, 'a killed process cannot listen')
-  t.ok(opening)
   await open()
   await connect()
 })
