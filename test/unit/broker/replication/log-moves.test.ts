@@ -307,7 +307,7 @@ t.test('invalid moves are rejected', async (t) => {
 })
 
 t.test("a coordinator's read continues in the new directory after a move", async (t) => {
-  const { plane, move, arrives } = await rigFor(t)
+  const { plane, move, waitForMove } = await createFixture(t)
   plane.createTopic('pets')
   await plane.append('pets', batchOf('x'))
   const partition = plane.partition('pets')
@@ -317,7 +317,7 @@ t.test("a coordinator's read continues in the new directory after a move", async
   log.read = async (...args) => {
     log.read = read
     await move('/b')
-    await arrives('/b')
+    await waitForMove('/b')
     return read(...args)
   }
   const slice = await new PartitionCoordinatorLog(partition, 1, plane.partitionsToTxn).read(0, size)
