@@ -1,30 +1,25 @@
-import {
-  CLOSE_CONNECTION,
-  type HandlerResponse,
-  type Peer,
-  releaseResponse,
-} from '../network/handler.js'
+import { CLOSE_CONNECTION, type HandlerResponse, releaseResponse } from '../network/handler.js'
 import type { Exchange, Proceed, RequestInterceptor } from '../network/interceptor.js'
 import { ApiKey } from '../protocol/api-keys.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
 import type { InitProducerIdRequest } from '../protocol/schema/init-producer-id.js'
 import type { ProduceRequest } from '../protocol/schema/produce.js'
 import { FETCHES } from '../runtime/faults/request-matcher.js'
+import {
+  type Call,
+  createHandler,
+  type DisturbanceContext,
+  type DisturbanceHandler,
+} from './disturbance-handlers.js'
 import type { HeldPartitions } from './held-partitions.js'
 import { HEARTBEATS, Members } from './members.js'
 import { limitRecords } from './partial-delivery.js'
-import { errorOf, isCommit, type RequestDisturbance } from './plan.js'
+import { type errorOf, isCommit, type RequestDisturbance } from './plan.js'
 import { RefusedBatches } from './refused-batches.js'
+import { ServiceConnections } from './service-connections.js'
 import type { StuckProducer } from './stuck-producer.js'
 import { problemOf, type Step, type Traffic } from './traffic.js'
 import type { TrialClock } from './trial-clock.js'
-
-/** Slightly more than the default heartbeat interval of all common clients, in ms. */
-export const HEARTBEAT_WAIT_MS = 3200
-/** Time that a client gets to react to one response before it receives the next, in ms. */
-const REACTION_MS = 100
-/** Delay of a single error, in ms, so that a client has sent further requests by then. */
-const PIPELINE_MS = 250
 
 type Response = HandlerResponse<unknown>
 
@@ -43,14 +38,6 @@ export interface DisturberOptions {
   readonly onProgress: (step: Step) => void
 }
 
-/** A step in flight. */
-interface Call {
-  readonly exchange: Exchange
-  readonly step: Step
-  /** Has the broker handle the request, unless its connection has been cut off. */
-  readonly apply: () => Promise<Response>
-}
-
 /**
  * Records the service's requests and disturbs them. It is independent of the broker's faults, which the
  * test may add or clear.
@@ -59,22 +46,28 @@ export class Disturber implements RequestInterceptor {
   readonly isOrdering = true
   /** The time of the first request; undefined until then. */
   firstRequestMs: number | undefined
-  readonly #pending: RequestDisturbance[]
-  /** The open connections, and those of killed processes. */
-  readonly #peers = new Set<Peer>()
-  readonly #dead = new WeakSet<Peer>()
+  readonly #pending: { disturbance: RequestDisturbance; handler: DisturbanceHandler }[]
+  readonly #fired: DisturbanceHandler[] = []
+  readonly #connections: ServiceConnections
   readonly #refused: RefusedBatches
-  #outageEndMs = 0
   /** Handles the steps while a disturbance lasts. */
-  #ongoing: ((call: Call) => Promise<Response>) | undefined
-  #overtaken: RequestDisturbance | undefined
-  #releaseRest: (() => void) | undefined
-  #onCommit: (() => void) | undefined
-  #onHeartbeat: (() => Promise<void>) | undefined
+  #diversion: ((call: Call) => Promise<Response>) | undefined
 
   constructor(private readonly options: DisturberOptions) {
-    this.#pending = [...options.disturbances]
+    this.#connections = new ServiceConnections(options.clock.nowMs)
     this.#refused = new RefusedBatches(options.clock.nowMs)
+    const context: DisturbanceContext = {
+      ...options,
+      kill: () => this.#kill(),
+      refuse: (call, error) => this.#refuse(call, error),
+      startOutage: (ms) => this.#connections.startOutage(ms),
+      interrupt: () => this.#interrupt(),
+      divertUntil: (end, handle) => this.#divertUntil(end, handle),
+      next: (call) => this.#fireOrApply(call),
+    }
+    this.#pending = options.disturbances.map((disturbance) => {
+      return { disturbance, handler: createHandler(disturbance, context) }
+    })
   }
 
   intercept(exchange: Exchange, proceed: Proceed): Response | Promise<Response> {
@@ -88,10 +81,9 @@ export class Disturber implements RequestInterceptor {
   async #handle(exchange: Exchange, proceed: Proceed): Promise<Response> {
     const { traffic, clock, held, members } = this.options
     const { peer, apiKey } = exchange.context
-    if (this.#isCutOff(peer)) return CLOSE_CONNECTION
+    if (this.#connections.isDisconnected(peer)) return CLOSE_CONNECTION
     this.firstRequestMs ??= clock.nowMs()
-    if (!this.#peers.has(peer)) peer.closeListeners.add(() => this.#peers.delete(peer))
-    this.#peers.add(peer)
+    this.#connections.add(peer)
     if (Members.concerns(exchange)) return this.#membership(exchange, proceed)
     if (apiKey === ApiKey.InitProducerId)
       members.addProducer(exchange.request as InitProducerIdRequest)
@@ -101,7 +93,7 @@ export class Disturber implements RequestInterceptor {
 
     const fetched = this.#limited(exchange, await held.during(exchange, proceed))
     let response: Response = CLOSE_CONNECTION
-    if (!this.#isCutOff(peer)) {
+    if (!this.#connections.isDisconnected(peer)) {
       const delivery = peer.hasEnded ? undefined : traffic.fetched(exchange, fetched)
       response = delivery ? await this.#step(exchange, delivery, () => fetched) : fetched
     }
@@ -112,21 +104,18 @@ export class Disturber implements RequestInterceptor {
   /** Ends a Fetch response at the record at which the delivery is to be split. */
   #limited({ context }: Exchange, response: Response): Response {
     const { traffic } = this.options
-    const [next] = this.#pending
+    const next = this.#pending[0]?.disturbance
     if (next?.kind !== 'split' || context.apiKey !== ApiKey.Fetch) return response
     const left = next.nth - traffic.numberOf('Fetch', next.topic)
     return limitRecords(response, next.topic, left, traffic)
   }
 
-  #isCutOff(peer: Peer): boolean {
-    return this.#dead.has(peer) || this.options.clock.nowMs() < this.#outageEndMs
-  }
-
   async #membership(exchange: Exchange, proceed: Proceed): Promise<Response> {
     const { members } = this.options
-    if (HEARTBEATS.has(exchange.context.apiKey)) await this.#onHeartbeat?.()
-    else this.#releaseRest?.()
-    if (this.#outageEndMs > 0) await members.evictReplaced(exchange)
+    if (HEARTBEATS.has(exchange.context.apiKey)) {
+      await Promise.all(this.#fired.map((handler) => handler.onHeartbeat?.()))
+    } else this.#interrupt()
+    if (this.#connections.hasHadOutage) await members.evictReplaced(exchange)
     members.add(exchange)
     const response = await proceed()
     members.add(exchange, response)
@@ -136,7 +125,7 @@ export class Disturber implements RequestInterceptor {
   async #step(exchange: Exchange, step: Step, proceed: Proceed): Promise<Response> {
     const { traffic, onProgress } = this.options
     const apply = async (): Promise<Response> => {
-      if (this.#isCutOff(exchange.context.peer)) return CLOSE_CONNECTION
+      if (this.#connections.isDisconnected(exchange.context.peer)) return CLOSE_CONNECTION
       if (
         step.api === 'Produce' &&
         this.#refused.isOvertakenBy(exchange.request as ProduceRequest)
@@ -146,13 +135,14 @@ export class Disturber implements RequestInterceptor {
       const response = await proceed()
       traffic.applied(step, response)
       if (step.problem === '') onProgress(step)
-      if (step.problem === '' && isCommit(step.api)) this.#onCommit?.()
+      if (step.problem === '' && isCommit(step.api)) {
+        for (const handler of this.#fired) handler.onCommit?.()
+      }
       return response
     }
-    if (step.api === 'Produce') await this.#letCommitOvertake()
+    if (step.api === 'Produce') await this.#pending[0]?.handler.beforeProduce?.()
     const call = { exchange, step, apply }
-    const due = this.#ongoing === undefined ? this.#takeDue(step) : undefined
-    const response = await (due ? this.#disturb(due, call) : (this.#ongoing?.(call) ?? apply()))
+    const response = await (this.#diversion?.(call) ?? this.#fireOrApply(call))
     if (step.problem === undefined) step.problem = `not applied, ${problemOf(response)}`
     else if (step.problem === '' && problemOf(response) !== '') {
       step.problem = step.api === 'Fetch' ? problemOf(response) : `applied, ${problemOf(response)}`
@@ -160,88 +150,15 @@ export class Disturber implements RequestInterceptor {
     return response
   }
 
-  /** Delays one write before a crash at a commit, so that a race between the two always ends the same way. */
-  async #letCommitOvertake(): Promise<void> {
-    const { traffic, clock } = this.options
-    const [next] = this.#pending
-    if (next?.kind !== 'kill-after' || next.api !== 'OffsetCommit' || this.#overtaken === next)
-      return
-    if (traffic.numberOf(next.api, next.topic) + 1 < next.nth) return
-    this.#overtaken = next
-    await clock.wait(2 * PIPELINE_MS)
-  }
-
-  #takeDue({ api, numbers }: Step): RequestDisturbance | undefined {
-    const [next] = this.#pending
-    if (next?.api !== api || (numbers.get(next.topic)?.[1] ?? 0) < next.nth) return undefined
+  #fireOrApply(call: Call): Promise<Response> {
+    const { api, numbers } = call.step
+    const next = this.#pending[0]?.disturbance
+    if (next?.api !== api || (numbers.get(next.topic)?.[1] ?? 0) < next.nth) return call.apply()
     this.options.traffic.restartNumbers()
     this.options.clock.fire(next)
-    return this.#pending.shift()
-  }
-
-  async #disturb(disturbance: RequestDisturbance, call: Call): Promise<Response> {
-    const { clock, members } = this.options
-    const { kind, api, ms } = disturbance
-    // Clients need not repeat a failed commit, which is harmless, but a test may wait for the last one.
-    if (api === 'OffsetCommit' && kind === 'error') await call.apply()
-    switch (kind) {
-      case 'kill-before':
-        if (ms > 0) await this.#stall(call, ms)
-        return this.#kill()
-      case 'kill-after': {
-        // Requests that arrive in the meantime are lost with the service.
-        const killed = call.apply().then(() => this.#kill())
-        this.#until(killed, (each) => killed.then(each.apply))
-        return killed
-      }
-      case 'kill-during':
-        void clock.wait(ms).then(() => this.#kill())
-        return call.apply()
-      case 'split':
-        return this.#split(disturbance, call)
-      case 'lose-response':
-        await call.apply()
-        return CLOSE_CONNECTION
-      case 'error':
-        this.#releaseRest?.()
-        if (ms === 0) await clock.wait(PIPELINE_MS)
-        else {
-          this.#until(clock.wait(ms), async (each) =>
-            each.step.api === call.step.api
-              ? this.#refuse(each, errorOf(disturbance))
-              : each.apply(),
-          )
-        }
-        return this.#refuse(call, errorOf(disturbance))
-      case 'error-after':
-        await call.apply()
-        return this.#refuse(call, errorOf(disturbance))
-      case 'outage':
-        this.#outageEndMs = clock.nowMs() + ms
-        return CLOSE_CONNECTION
-      case 'rebalance':
-        await members.rebalance()
-        return this.#whenNoticed(call)
-      case 'evict':
-        await members.evictAll()
-        return this.#whenNoticed(call)
-      case 'pause': {
-        const paused = clock.wait(ms)
-        return this.#until(paused, (each) => paused.then(each.apply))(call)
-      }
-    }
-  }
-
-  /**
-   * Withholds the remaining records until the service is killed or rejoins. The test then has to wait for
-   * the recovery, even if the service usually does all its work before its first commit.
-   */
-  #split({ topic, ms }: RequestDisturbance, call: Call): Promise<Response> {
-    const { held, clock } = this.options
-    this.#releaseRest = held.withhold((each) => topic === '' || each === topic)
-    void clock.wait(ms).then(this.#releaseRest)
-    const due = this.#takeDue(call.step)
-    return due ? this.#disturb(due, call) : call.apply()
+    const { handler } = this.#pending.shift()!
+    this.#fired.push(handler)
+    return handler.fire(call)
   }
 
   #refuse({ exchange }: Pick<Call, 'exchange'>, error: ReturnType<typeof errorOf>): Response {
@@ -250,50 +167,21 @@ export class Disturber implements RequestInterceptor {
     return handler.refuse(request, new KafkaError(ErrorCode[error]), context)
   }
 
-  #until(end: Promise<unknown>, handle: (call: Call) => Promise<Response>): typeof handle {
-    this.#ongoing = handle
+  #divertUntil(end: Promise<unknown>, handle: (call: Call) => Promise<Response>): void {
+    this.#diversion = handle
     void end.then(() => {
-      this.#ongoing = undefined
+      this.#diversion = undefined
     })
-    return handle
   }
 
-  /** Holds this request and all later ones of its API, for `ms` or until a commit overtakes them. */
-  async #stall({ step }: Call, ms: number): Promise<void> {
-    const committed = new Promise<void>((resolve) => {
-      this.#onCommit = resolve
-    })
-    const over = Promise.race([committed, this.options.clock.wait(ms)])
-    const stalled = over.then(() => CLOSE_CONNECTION)
-    this.#until(over, (each) => (each.step.api === step.api ? stalled : each.apply()))
-    await over
+  #interrupt(): void {
+    for (const handler of this.#fired) handler.onInterrupt?.()
   }
 
-  /** Requests that the process has already sent are lost with it. */
   async #kill(): Promise<Response> {
-    for (const peer of this.#peers) this.#dead.add(peer)
-    this.#releaseRest?.()
+    this.#connections.killAll()
+    this.#interrupt()
     await this.options.killService()
     return CLOSE_CONNECTION
-  }
-
-  /**
-   * Aligns a step with the heartbeat that reports a rebalance. A short test would otherwise end first.
-   * Fetched records arrive just before it, and a write completes just after it.
-   */
-  async #whenNoticed({ step, apply }: Call): Promise<Response> {
-    const { clock } = this.options
-    if (isCommit(step.api)) return apply()
-    const isFetch = step.api === 'Fetch'
-    const heartbeat = new Promise<void>((resolve) => {
-      this.#onHeartbeat = () => {
-        resolve()
-        return clock.wait(isFetch ? REACTION_MS : 0)
-      }
-    })
-    await Promise.race([heartbeat, clock.wait(HEARTBEAT_WAIT_MS)])
-    this.#onHeartbeat = undefined
-    if (!isFetch) await clock.wait(REACTION_MS)
-    return apply()
   }
 }
