@@ -19,25 +19,25 @@ export function terminalNarrator({ print, paint, enter }: NarratorOptions): Narr
   }
   let consoleUrl: string | undefined
   return {
-    begins({ title, shows }: Lab, { cluster }) {
+    onStart({ title, summary }: Lab, { cluster }) {
       printParagraph([paint.title(title)])
-      printParagraph(wrapText(shows, WIDTH))
+      printParagraph(wrapText(summary, WIDTH))
       consoleUrl = cluster.consoleUrl
       if (consoleUrl !== undefined) printParagraph([`Watch it in the console: ${consoleUrl}`])
     },
-    says({ says, look }, { number, of }) {
+    onStep({ narration, consolePage }, { number, of }) {
       const head = `${number}/${of} `
-      const [first = '', ...others] = wrapText(says, WIDTH - head.length)
+      const [first = '', ...others] = wrapText(narration, WIDTH - head.length)
       const lines = [
         paint.title(head) + first,
         ...others.map((line) => ' '.repeat(head.length) + line),
       ]
-      if (look !== undefined && consoleUrl !== undefined) {
-        lines.push(`${' '.repeat(head.length)}${consoleUrl}#/${look}`)
+      if (consolePage !== undefined && consoleUrl !== undefined) {
+        lines.push(`${' '.repeat(head.length)}${consoleUrl}#/${consolePage}`)
       }
       printParagraph(lines)
     },
-    found(findings) {
+    onFindings(findings) {
       for (const finding of findings) printParagraph(findingText(finding, paint))
     },
     async pause(isLast) {

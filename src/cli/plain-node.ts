@@ -39,11 +39,11 @@ export interface PlainBrokerOptions extends NodeConfiguration {
   /** Undefined picks a free port; false disables the console. */
   readonly consolePort: number | false | undefined
   /** Whether the console listens on all interfaces, as in a container. */
-  readonly isForOthers?: boolean
+  readonly bindsAllInterfaces?: boolean
   /** Undefined disables the schema registry. */
   readonly schemaRegistryPort?: number | undefined
   /** Whether the schema registry listens on all interfaces. */
-  readonly isRegistryForOthers?: boolean
+  readonly registryBindsAllInterfaces?: boolean
   readonly profile: ProfileName
   readonly logger: Logger
   readonly onFailure: () => void
@@ -64,7 +64,8 @@ export interface PlainBroker {
  * @throws Error with a user-facing message
  */
 export async function startPlainBroker(options: PlainBrokerOptions): Promise<PlainBroker> {
-  const { profile, logger, onFailure, clusterId, security, consolePort, isForOthers } = options
+  const { profile, logger, onFailure, clusterId, security, consolePort, bindsAllInterfaces } =
+    options
   const seeds = await Promise.all(options.seeds.map(loadSeed))
   const disk = new FaultyDisk(options.disk)
   const clocks = brokerClocks('system', disk)
@@ -113,7 +114,7 @@ export async function startPlainBroker(options: PlainBrokerOptions): Promise<Pla
     node.admitClients()
     schemaRegistry = await openRegistry(options, node, registry)
     const server = await openControlServer({
-      ...{ controlPort: undefined, consolePort, isForOthers },
+      ...{ controlPort: undefined, consolePort, bindsAllInterfaces },
       config: running.services.config.current,
       handler: async () => (await attachTestFeatures()).controlHandler(loadConsole),
       logger,
@@ -147,14 +148,18 @@ async function applySeeds(node: TestNode, seeds: readonly LoadedSeed[], registry
 }
 
 async function openRegistry(
-  { schemaRegistryPort: port, isRegistryForOthers: isForOthers, logger }: PlainBrokerOptions,
+  {
+    schemaRegistryPort: port,
+    registryBindsAllInterfaces: bindsAllInterfaces,
+    logger,
+  }: PlainBrokerOptions,
   node: TestNode,
   registry: LazyRegistry,
 ): Promise<RegistryServer | undefined> {
   if (port === undefined) return undefined
   const { RegistryServer } = await import('../schema-registry/http/registry-server.js')
   const server = () => node.running.server
-  return RegistryServer.open({ port, isForOthers, logger, registry, server })
+  return RegistryServer.open({ port, bindsAllInterfaces, logger, registry, server })
 }
 
 /**
@@ -163,7 +168,10 @@ async function openRegistry(
  * @throws Error with a user-facing message
  */
 export function startPlainController(
-  options: Omit<PlainBrokerOptions, 'topics' | 'seeds' | 'profile' | 'consolePort' | 'isForOthers'>,
+  options: Omit<
+    PlainBrokerOptions,
+    'topics' | 'seeds' | 'profile' | 'consolePort' | 'bindsAllInterfaces'
+  >,
 ): Promise<ControllerServer> {
   const { logger, onFailure } = options
   return ControllerServer.start({

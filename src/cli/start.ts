@@ -126,12 +126,12 @@ async function startNode(
   for (const warning of configuration.warnings) logger.warn({}, warning)
   const place = { directory: directories?.[0], configuration, logger }
   return withSecurity(args, place, async (security, properties = configuration.properties) => {
-    const isForOthers = args.container && args.controlPort === undefined
+    const bindsAllInterfaces = args.container && args.controlPort === undefined
     // Containers that connect to the broker also need the schema registry.
-    const isRegistryForOthers = args.container || args.dockerPort !== undefined
+    const registryBindsAllInterfaces = args.container || args.dockerPort !== undefined
     const node = {
       ...{ ...configuration, properties, disk, clusterId, security },
-      ...{ isForOthers, isRegistryForOthers },
+      ...{ bindsAllInterfaces, registryBindsAllInterfaces },
     }
     const servesClients = !isControllerOnly(node)
     if (!servesClients && args.schemaRegistryPort !== undefined) {

@@ -1,5 +1,6 @@
 import { ErrorCode, errorName, KafkaError } from '../protocol/errors.js'
 import { MetadataRequest, MetadataResponse } from '../protocol/schema/metadata.js'
+import type { TopicPartition } from '../protocol/topic-partition.js'
 import type { Brokers } from './brokers.js'
 
 /** Version 12 returns topic ids. */
@@ -40,3 +41,19 @@ export async function partitionsOf(brokers: Brokers, topic: string): Promise<rea
   requireKnown(found!)
   return found!.partitions.map(({ partitionIndex }) => partitionIndex).sort((a, b) => a - b)
 }
+
+export interface LedPartition extends TopicPartition {
+  /** Negative if there is no leader. */
+  readonly leader: number
+  readonly currentLeaderEpoch: number
+}
+
+/** Lists the partitions of topics, in order within each topic. */
+export const partitionsIn = (topics: readonly TopicMetadata[]): LedPartition[] =>
+  topics.flatMap(({ name, partitions }) =>
+    partitions
+      .map(({ partitionIndex: partition, leaderId: leader, leaderEpoch }) => {
+        return { topic: name!, partition, leader, currentLeaderEpoch: leaderEpoch }
+      })
+      .sort((a, b) => a.partition - b.partition),
+  )

@@ -13,14 +13,14 @@ const MEDIA_TYPES: Readonly<Record<string, string>> = {
 
 /** Returns the console's static files by name. The entry point is `index.html`. */
 export async function pageFiles(): Promise<ReadonlyMap<string, PageFile>> {
-  const files = Object.entries(await embedded()).map(([name, base64]) => {
+  const files = Object.entries(await loadBundle()).map(([name, base64]) => {
     const mediaType = MEDIA_TYPES[name.slice(name.lastIndexOf('.') + 1)]!
     return [name, { mediaType, gzip: Buffer.from(base64, 'base64') }] as const
   })
   return new Map(files)
 }
 
-async function embedded(): Promise<Readonly<Record<string, string>>> {
+async function loadBundle(): Promise<Readonly<Record<string, string>>> {
   if (typeof SAMSA_PAGE === 'string') return JSON.parse(SAMSA_PAGE)
   // When running from source, bundle the page on demand.
   const root = new URL('../../../', moduleBase)

@@ -6,8 +6,8 @@ export interface Lab {
   /** The name in `samsa lab NAME`. */
   readonly name: string
   readonly title: string
-  /** A summary of the lab's lesson, in a sentence or two. */
-  readonly shows: string
+  /** The lab's lesson, in a sentence or two. */
+  readonly summary: string
   /** Cluster options. The default is one broker. */
   readonly cluster?: LabClusterOptions
   /** Returns the steps, which run in order and can share this function's local variables. */
@@ -15,9 +15,9 @@ export interface Lab {
 }
 
 export interface Step {
-  /** The narration, printed before the step runs. */
-  readonly says: string
+  /** The text that is printed before the step runs. */
+  readonly narration: string
   /** The console page that shows the result, such as `topics/orders`. */
-  readonly look?: string
+  readonly consolePage?: string
   readonly run: () => Promise<readonly Finding[]>
 }

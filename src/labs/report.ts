@@ -1,4 +1,5 @@
 import type { Finding } from './finding.js'
+import type { Lab, Step } from './lab.js'
 import type { Narrator } from './run-lab.js'
 
 /** The output of `samsa lab --json`. */
@@ -18,15 +19,15 @@ export class Reporter implements Narrator {
     return { ...this.#lab!, steps: this.#steps }
   }
 
-  begins({ name, title, shows }: Omit<LabReport, 'steps'>): void {
-    this.#lab = { name, title, shows }
+  onStart({ name, title, summary }: Lab): void {
+    this.#lab = { name, title, shows: summary }
   }
 
-  says({ says }: { readonly says: string }): void {
-    this.#steps.push({ says, findings: [] })
+  onStep({ narration }: Step): void {
+    this.#steps.push({ says: narration, findings: [] })
   }
 
-  found(findings: readonly Finding[]): void {
+  onFindings(findings: readonly Finding[]): void {
     this.#steps.at(-1)!.findings = findings
   }
 

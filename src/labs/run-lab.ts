@@ -4,10 +4,10 @@ import { Stage } from './stage.js'
 
 /** Presents a lab while it runs. */
 export interface Narrator {
-  begins(lab: Lab, stage: Stage): void
+  onStart(lab: Lab, stage: Stage): void
   /** Called before a step runs. @param place `number` starts at 1 */
-  says(step: Step, place: { readonly number: number; readonly of: number }): void
-  found(findings: readonly Finding[]): void
+  onStep(step: Step, place: { readonly number: number; readonly of: number }): void
+  onFindings(findings: readonly Finding[]): void
   /** Resolves when the next step can start or, after the last step, when the cluster can stop. */
   pause(isLast: boolean): Promise<void>
 }
@@ -27,12 +27,12 @@ export class LabFailure extends Error {
 export async function runLab(lab: Lab, narrator: Narrator): Promise<void> {
   const stage = await Stage.open(lab.cluster)
   try {
-    narrator.begins(lab, stage)
+    narrator.onStart(lab, stage)
     const steps = lab.steps(stage)
     for (const [at, step] of steps.entries()) {
-      narrator.says(step, { number: at + 1, of: steps.length })
+      narrator.onStep(step, { number: at + 1, of: steps.length })
       const findings = await step.run()
-      narrator.found(findings)
+      narrator.onFindings(findings)
       const wrong = findings.flatMap((each) => ('claim' in each && !each.holds ? each.claim : []))
       if (wrong.length > 0) throw new LabFailure(lab, wrong)
       await narrator.pause(at === steps.length - 1)

@@ -45,11 +45,3 @@ export const DEFAULT_BOUNDS = {
   maxQueuedBytes: 64 * 1024,
   maxUnsentBytes: 1024 * 1024,
 } as const
-
-/** Disables the connection rate limits. */
-export const ANY_RATE = {
-  maxConnectionRate: Number.POSITIVE_INFINITY,
-  rateWindow: { samples: 11, sampleMs: 1000 },
-  listeners: new Map(),
-  protectedListener: undefined,
-} as const

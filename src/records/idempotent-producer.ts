@@ -1,6 +1,6 @@
 import type { Admin } from '../observe/admin/admin.js'
-import { offsetKey } from '../observe/admin/partitions.js'
 import { incrementSequence } from '../protocol/records/batch.js'
+import { partitionName } from '../protocol/topic-partition.js'
 import type { BatchIdentity } from './produce-records.js'
 
 /**
@@ -24,7 +24,7 @@ export class IdempotentProducer {
   /** Returns the producer id, epoch and base sequence for a partition's next batch. */
   identify(topic: string, partition: number, recordCount: number): BatchIdentity {
     const { producerId, producerEpoch } = this
-    const key = offsetKey(topic, partition)
+    const key = partitionName({ topic, partition })
     const baseSequence = this.#sequences.get(key) ?? 0
     this.#sequences.set(key, incrementSequence(baseSequence, recordCount))
     return { producerId, producerEpoch, baseSequence }

@@ -1,5 +1,6 @@
 import type { Brokers } from '../client/brokers.js'
 import { partitionForKey } from '../client/partitioner.js'
+import { sendBatches } from '../client/produce.js'
 import { ErrorCode, errorName, KafkaError } from '../protocol/errors.js'
 import {
   type BatchInput,
@@ -8,15 +9,13 @@ import {
   HEADER_SIZE,
   type LogRecord,
 } from '../protocol/records/index.js'
-import { ProduceRequest, ProduceResponse } from '../protocol/schema/produce.js'
+import { groupBy } from '../util/group-by.js'
 import type { RecordSeed } from './record-seed.js'
 import { bytesOf, wellFormed } from './seed-value.js'
 import { timestampMs } from './timestamp.js'
 
 /** The last version that does not add partitions to a transaction implicitly (KIP-890). */
 const PRODUCE_VERSION = 11
-const PRODUCE_TIMEOUT_MS = 30_000
-const ALL_IN_SYNC = -1
 /** Batch limits, well below the default `max.message.bytes`. */
 const MAX_BATCH_RECORDS = 1000
 export const MAX_BATCH_BYTES = 256 * 1024
@@ -132,13 +131,7 @@ export class TopicWriter {
   /** @throws KafkaError if a broker rejects a batch */
   async write(records: readonly PreparedRecord[]): Promise<ProducedBatch[]> {
     const { name, maxBatchBytes = MAX_BATCH_BYTES } = this.topic
-    const byPartition = new Map<number, PreparedRecord[]>()
-    for (const record of records) {
-      const partition = this.#partitionOf(record)
-      const partitionRecords = byPartition.get(partition)
-      if (partitionRecords === undefined) byPartition.set(partition, [record])
-      else partitionRecords.push(record)
-    }
+    const byPartition = groupBy(records, this.#partitionOf)
     const timestamp = this.nowMs()
     const produced: ProducedBatch[] = []
     for (const [partition, partitionRecords] of byPartition) {
@@ -178,15 +171,10 @@ async function produceBatch(
   index: number,
   batch: Buffer,
 ): Promise<number> {
-  const { responses } = await brokers
-    .leader(topic, index)
-    .send(ProduceRequest, ProduceResponse, PRODUCE_VERSION, {
-      transactionalId: transactionalId ?? null,
-      acks: ALL_IN_SYNC,
-      timeoutMs: PRODUCE_TIMEOUT_MS,
-      topicData: [{ name: topic, partitionData: [{ index, records: batch }] }],
-    })
-  const { errorCode, errorMessage, baseOffset } = responses[0]!.partitionResponses[0]!
+  const leader = brokers.leader(topic, index)
+  const data = [{ index, records: batch }]
+  const [response] = await sendBatches(leader, { topic, transactionalId }, data, PRODUCE_VERSION)
+  const { errorCode, errorMessage, baseOffset } = response!
   if (errorCode === ErrorCode.NONE) return baseOffset
   throw new KafkaError(
     errorCode as ErrorCode,

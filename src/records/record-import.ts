@@ -2,15 +2,11 @@ import type { Brokers } from '../client/brokers.js'
 import { partitionsOf } from '../client/metadata.js'
 import { ConfigResourceType } from '../metadata/config/resource.js'
 import { describeConfigs } from '../observe/admin/configs.js'
+import { groupByTopic } from '../protocol/topic-partition.js'
 import { requireNoOtherWriter } from '../schema-registry/administration.js'
 import type { SchemaRegistry } from '../schema-registry/registry.js'
 import { ExportedSchemas } from './exported-schemas.js'
-import {
-  type Identify,
-  type PreparedRecord,
-  type ProducedBatch,
-  TopicWriter,
-} from './produce-records.js'
+import { type Identify, type ProducedBatch, TopicWriter } from './produce-records.js'
 import type { RecordSource } from './record-source.js'
 import { RecordSummary, type TopicConfigs } from './record-summary.js'
 import type { RenumberingChoice } from './schema-id-evidence.js'
@@ -123,12 +119,8 @@ export class RecordImport {
     }
     if (this.#writers.size === 0) return
     for await (const chunk of this.source()) {
-      const byTopic = new Map<string, PreparedRecord[]>()
-      for (const { topic, record } of (await this.#schemaImport?.adapt(chunk)) ?? chunk) {
-        if (!byTopic.has(topic)) byTopic.set(topic, [])
-        byTopic.get(topic)!.push(record)
-      }
-      for (const [topic, records] of byTopic) {
+      for (const [topic, own] of groupByTopic((await this.#schemaImport?.adapt(chunk)) ?? chunk)) {
+        const records = own.map(({ record }) => record)
         const batches = await this.#writers.get(topic)?.write(records)
         onWritten?.(batches ?? [])
       }

@@ -39,9 +39,9 @@ export interface CliNodeOptions extends NodeConfiguration {
   /** Must match the properties (default: no security). */
   readonly security?: BrokerSecurity
   /** Whether the console listens on all interfaces, as in a container. */
-  readonly isForOthers?: boolean
+  readonly bindsAllInterfaces?: boolean
   /** Whether the schema registry listens on all interfaces. */
-  readonly isRegistryForOthers?: boolean
+  readonly registryBindsAllInterfaces?: boolean
 }
 
 /** Creates the node of a standalone broker. */

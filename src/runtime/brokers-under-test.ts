@@ -426,10 +426,10 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
   protected async openControl(
     { controlPort, controlToken, consolePort }: BrokerOptions,
     loadConsole: ConsoleLoader,
-    isForOthers = false,
+    bindsAllInterfaces = false,
   ): Promise<void> {
     this.#server = await openControlServer({
-      ...{ controlPort, controlToken, consolePort, isForOthers },
+      ...{ controlPort, controlToken, consolePort, bindsAllInterfaces },
       config: this.#parts.running.services.config.current,
       handler: () => this.controlHandler(consolePort === false ? undefined : loadConsole),
       logger: this.#parts.instruments.logger,
@@ -437,8 +437,8 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
   }
 
   /** Opens the schema registry's port, if enabled. @throws Error with a user-facing message */
-  protected async openRegistry(options: BrokerOptions, isForOthers = false): Promise<void> {
-    this.registry = await openRegistry(options, this.#parts, isForOthers)
+  protected async openRegistry(options: BrokerOptions, bindsAllInterfaces = false): Promise<void> {
+    this.registry = await openRegistry(options, this.#parts, bindsAllInterfaces)
   }
 
   /** Creates the HTTP handler of the control API and, with `loadConsole`, the console. */
@@ -491,14 +491,14 @@ export function seedsOf({ seed = [] }: BrokerOptions): readonly (Seed | string)[
 async function openRegistry(
   { schemaRegistry }: BrokerOptions,
   parts: TestParts,
-  isForOthers: boolean,
+  bindsAllInterfaces: boolean,
 ): Promise<RegistryServer | undefined> {
   if (schemaRegistry === undefined || schemaRegistry === false) return undefined
   const { RegistryServer } = await import('../schema-registry/http/registry-server.js')
   const { schemas, logger, aroundRegistry } = parts.instruments
   const server = await RegistryServer.open({
     port: (schemaRegistry === true ? undefined : schemaRegistry.port) ?? 0,
-    isForOthers,
+    bindsAllInterfaces,
     registry: schemas,
     server: () => runningServer(parts),
     logger,

@@ -45,8 +45,8 @@ export class TestBroker extends BrokersUnderTest implements ManagedBroker {
       await broker.begin(seeds)
       for (const fault of setting?.faults ?? []) await broker.faults.add(fault).ready
       parts.node.admitClients()
-      await broker.openRegistry(options, setting?.isRegistryForOthers)
-      await broker.openControl(options, loadConsole, setting?.isForOthers)
+      await broker.openRegistry(options, setting?.registryBindsAllInterfaces)
+      await broker.openControl(options, loadConsole, setting?.bindsAllInterfaces)
       return broker
     } catch (error) {
       await broker.close()

@@ -1,4 +1,5 @@
 import type { Brokers } from '../client/brokers.js'
+import { EARLIEST, timestampQuery } from '../client/list-offsets.js'
 import type { RequestClient } from '../client/node-client.js'
 import { ErrorCode, requireNone } from '../protocol/errors.js'
 import {
@@ -6,7 +7,6 @@ import {
   DescribeProducersResponse,
 } from '../protocol/schema/describe-producers.js'
 import { FetchRequest, FetchResponse } from '../protocol/schema/fetch.js'
-import { ListOffsetsRequest, ListOffsetsResponse } from '../protocol/schema/list-offsets.js'
 import { MetadataRequest, MetadataResponse } from '../protocol/schema/metadata.js'
 import {
   OffsetForLeaderEpochRequest,
@@ -20,8 +20,6 @@ const FETCH_VERSION = 13
 const PRODUCE_VERSION = 13
 const DESCRIBE_PRODUCERS_VERSION = 0
 const OFFSET_FOR_LEADER_EPOCH_VERSION = 4
-const LIST_OFFSETS_VERSION = 7
-const EARLIEST = -2n
 const PRODUCE_TIMEOUT_MS = 5000
 const ALL_IN_SYNC = -1
 const CONSUMER = -1
@@ -119,15 +117,8 @@ export class SchemasPartition {
 
   /** Returns the log start offset, which is 0 unless records were deleted. */
   async startOffset(): Promise<number> {
-    const partitions = [{ partitionIndex: PARTITION, timestamp: EARLIEST }]
-    const request = { replicaId: CONSUMER, topics: [{ name: this.topic, partitions }] }
-    const { topics } = await this.#leader.send(
-      ListOffsetsRequest,
-      ListOffsetsResponse,
-      LIST_OFFSETS_VERSION,
-      request,
-    )
-    const { errorCode, offset } = topics[0]!.partitions[0]!
+    const partitions = [{ topic: this.topic, partition: PARTITION }]
+    const { errorCode, offset } = (await timestampQuery(EARLIEST)(this.#leader, partitions))[0]!
     requireNone(errorCode)
     return offset
   }

@@ -27,4 +27,4 @@ function sexagesimal(amount: number, largeUnit: string, unit: string): string {
   return `${Math.floor(rounded / 60)} ${largeUnit}${rest === 0 ? '' : ` ${rest} ${unit}`}`
 }
 
-export const placed = (topic: string, partition: number): string => `${topic}-${partition}`
+export const formatPartition = (topic: string, partition: number): string => `${topic}-${partition}`

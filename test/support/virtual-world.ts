@@ -2,10 +2,11 @@ import { silentLogger } from '../../src/env/logger.js'
 import { MemoryNetwork } from '../../src/env/net/memory-network.js'
 import { type Random, seededRandom } from '../../src/env/random.js'
 import { VirtualClock } from '../../src/env/time/virtual-clock.js'
-import { ANY_RATE, DEFAULT_BOUNDS } from '../../src/network/connection-limits.js'
+import { DEFAULT_BOUNDS } from '../../src/network/connection-limits.js'
 import { RequestDispatcher } from '../../src/network/dispatcher.js'
 import type { Handler } from '../../src/network/handler.js'
 import { SocketServer } from '../../src/network/socket-server.js'
+import { ANY_RATE } from './network/any-rate.js'
 
 const START_MS = 1_700_000_000_000
 export const LISTENER = 'CONTROLLER'

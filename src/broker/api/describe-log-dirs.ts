@@ -8,6 +8,7 @@ import {
   DescribeLogDirsRequest,
   DescribeLogDirsResponse,
 } from '../../protocol/schema/describe-log-dirs.js'
+import type { TopicPartition } from '../../protocol/topic-partition.js'
 import {
   AclOperation,
   type Authorizer,
@@ -15,7 +16,7 @@ import {
   ResourceType,
 } from '../../security/authorizer.js'
 import type { LogManager } from '../../storage/directories/log-manager.js'
-import type { LogDirectory, TopicPartition } from '../../storage/log/log.js'
+import type { LogDirectory } from '../../storage/log/log.js'
 
 const UNKNOWN_LAG = -1
 const UNKNOWN_SPACE: DiskSpace = { totalBytes: -1, usableBytes: -1 }

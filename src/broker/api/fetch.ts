@@ -32,7 +32,7 @@ import {
   type FetchPartition,
   type FetchResponseData,
   failedPartition,
-  groupByTopic,
+  toTopicResponses,
 } from '../fetch/fetch-partition.js'
 import { type FetchedData, FetchReader } from '../fetch/fetch-reader.js'
 import { type FetchSessionCache, NO_SESSION_ID } from '../fetch/fetch-session-cache.js'
@@ -330,7 +330,7 @@ class Fetch {
     const response: FetchResponseData = {
       errorCode,
       sessionId,
-      responses: groupByTopic(partitions),
+      responses: toTopicResponses(partitions),
       nodeEndpoints,
     }
     if (data !== undefined) this.#throttle?.record(data.positions)
@@ -344,7 +344,7 @@ class Fetch {
   #isWithinQuota(fetched: readonly FetchedPartition[]): boolean {
     const { fetchQuota, apiVersion } = this.requestContext
     if (fetchQuota === undefined) return true
-    const responses = groupByTopic(this.#context.preview(fetched))
+    const responses = toTopicResponses(this.#context.preview(fetched))
     const response = { errorCode: ErrorCode.NONE, sessionId: NO_SESSION_ID, responses }
     let bytes = SIZE_BYTES
     for (const piece of encode(FetchResponse, apiVersion, response)) bytes += piece.length

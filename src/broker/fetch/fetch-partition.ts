@@ -73,7 +73,7 @@ export function isRedirected(response: FetchPartitionResponse): boolean {
 }
 
 /** Groups consecutive partitions of the same topic, as Kafka does. */
-export function groupByTopic(fetched: readonly FetchedPartition[]): FetchTopicResponse[] {
+export function toTopicResponses(fetched: readonly FetchedPartition[]): FetchTopicResponse[] {
   const topics: { topic: string; topicId: string; partitions: FetchPartitionResponse[] }[] = []
   for (const { request, response } of fetched) {
     const { topic = '', topicId } = request

@@ -2,12 +2,13 @@ import { LATEST_VERSION } from '../../client/node-client.js'
 import type {
   LatestOffset,
   LatestOffsets,
-  TopicPartition,
 } from '../../coordinator/group/share/offset-descriptions.js'
 import type { Logger } from '../../env/logger.js'
 import type { MetadataImage } from '../../metadata/image.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { ListOffsetsRequest, ListOffsetsResponse } from '../../protocol/schema/list-offsets.js'
+import type { TopicPartition } from '../../protocol/topic-partition.js'
+import { groupBy } from '../../util/group-by.js'
 import type { OtherBrokers } from '../cluster/other-brokers.js'
 import type { ReplicaManager } from '../replica-manager.js'
 
@@ -104,18 +105,4 @@ function requestFor(partitions: readonly TopicPartition[]): ListOffsetsRequest {
       })),
     })),
   }
-}
-
-function groupBy<Key, Item>(
-  items: readonly Item[],
-  keyOf: (item: Item) => Key,
-): ReadonlyMap<Key, Item[]> {
-  const groups = new Map<Key, Item[]>()
-  for (const item of items) {
-    const key = keyOf(item)
-    const group = groups.get(key)
-    if (group === undefined) groups.set(key, [item])
-    else group.push(item)
-  }
-  return groups
 }

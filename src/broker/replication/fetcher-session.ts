@@ -1,6 +1,7 @@
 import type { Input } from '../../protocol/codec/index.js'
 import { ErrorCode } from '../../protocol/errors.js'
 import type { FetchRequest, FetchResponse } from '../../protocol/schema/fetch.js'
+import { groupBy } from '../../util/group-by.js'
 import { INITIAL_EPOCH, nextEpoch } from '../fetch/fetch-session.js'
 import type { FetchPosition } from './followed-partition.js'
 
@@ -62,8 +63,11 @@ export class FetcherSession {
     const request = {
       sessionId: this.#id,
       sessionEpoch: this.#epoch,
-      topics: byTopic(changed, (each) => ({ ...each, partitionMaxBytes: maxBytes })),
-      forgottenTopicsData: byTopic(isNew ? [] : this.#forgotten.values(), (each) => each.partition),
+      topics: toRequestTopics(changed, (each) => ({ ...each, partitionMaxBytes: maxBytes })),
+      forgottenTopicsData: toRequestTopics(
+        isNew ? [] : this.#forgotten.values(),
+        (each) => each.partition,
+      ),
     }
     this.#changed.clear()
     this.#forgotten.clear()
@@ -103,15 +107,10 @@ function isSame(previous: FetchTarget | undefined, target: FetchTarget): boolean
   )
 }
 
-function byTopic<T>(
+function toRequestTopics<T>(
   target: Iterable<FetchTarget>,
   partitionOf: (target: FetchTarget) => T,
 ): { topicId: string; partitions: T[] }[] {
-  const topics = new Map<string, T[]>()
-  for (const each of target) {
-    const partitions = topics.get(each.topicId)
-    if (partitions === undefined) topics.set(each.topicId, [partitionOf(each)])
-    else partitions.push(partitionOf(each))
-  }
-  return [...topics].map(([topicId, partitions]) => ({ topicId, partitions }))
+  const topics = groupBy(target, ({ topicId }) => topicId)
+  return [...topics].map(([topicId, own]) => ({ topicId, partitions: own.map(partitionOf) }))
 }

@@ -5,6 +5,7 @@ import type {
 import type { TransactionToAddTo } from '../../coordinator/transaction/added-partitions.js'
 import type { Clock } from '../../env/time/clock.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { groupByTopic } from '../../protocol/topic-partition.js'
 import type { VerificationGuard } from '../../storage/producer/transaction-verification.js'
 import type { Partition } from '../partition.js'
 import type { TransactionCoordinators } from './transaction-coordinators.js'
@@ -100,7 +101,7 @@ export class AddPartitionsToTxnManager {
     writer: TransactionalWriter,
     partitions: readonly Partition[],
   ): Promise<ReadonlyMap<Partition, KafkaError>> {
-    const requested = byTopic(partitions)
+    const requested = indexPartitions(partitions)
     const errors = new Map<Partition, KafkaError>()
     try {
       const topics = await this.options.coordinators.addPartitions(transactionOf(writer, requested))
@@ -134,14 +135,9 @@ function begin(partition: Partition, sequence: number, writer: TransactionalWrit
 
 type PartitionsByTopic = ReadonlyMap<string, ReadonlyMap<number, Partition>>
 
-function byTopic(partitions: readonly Partition[]): PartitionsByTopic {
-  const topics = new Map<string, Map<number, Partition>>()
-  for (const each of partitions) {
-    const known = topics.get(each.topic)
-    if (known === undefined) topics.set(each.topic, new Map([[each.partition, each]]))
-    else known.set(each.partition, each)
-  }
-  return topics
+function indexPartitions(partitions: readonly Partition[]): PartitionsByTopic {
+  const byIndex = (own: Partition[]) => new Map(own.map((each) => [each.partition, each]))
+  return new Map(groupByTopic(partitions).map(([topic, own]) => [topic, byIndex(own)]))
 }
 
 function transactionOf(

@@ -1,7 +1,7 @@
+import type { Offsets } from '../../client/list-offsets.js'
 import { requireKnown } from '../../client/metadata.js'
-import { type Offsets, offsetKey } from '../../observe/admin/partitions.js'
 import { offsetsOf } from '../../observe/admin/position.js'
-import { byTopicPartition } from '../../observe/inspect/offsets.js'
+import { byTopicPartition, partitionName } from '../../protocol/topic-partition.js'
 import type { ApiResponse } from '../control/client.js'
 import { isUnsignedInteger, parseKeyValue, UsageError } from '../usage.js'
 import type { CommandForm } from './command.js'
@@ -72,7 +72,7 @@ export const groupCommands: readonly CommandForm[] = [
       const topics = await kafka.brokers.topics([...names])
       topics.forEach(requireKnown)
       const positions = await offsetsOf(kafka.brokers, [...names], position)
-      return offsetsOutput(await kafka.commitOffsets(groupId!, byTopic(topics, positions)))
+      return offsetsOutput(await kafka.commitOffsets(groupId!, offsetsToCommit(topics, positions)))
     },
   },
   {
@@ -89,11 +89,11 @@ export const groupCommands: readonly CommandForm[] = [
 
 type TopicPartitions = Pick<Parameters<typeof requireKnown>[0], 'name' | 'partitions'>
 
-const byTopic = (topics: readonly TopicPartitions[], positions: Offsets) =>
+const offsetsToCommit = (topics: readonly TopicPartitions[], positions: Offsets) =>
   Object.fromEntries(
     topics.map(({ name, partitions }) => {
       const each = partitions.map(({ partitionIndex }) => {
-        const offset = positions.get(offsetKey(name!, partitionIndex))
+        const offset = positions.get(partitionName({ topic: name!, partition: partitionIndex }))
         if (offset === undefined)
           throw new Error(`${name}-${partitionIndex} currently has no leader`)
         return [partitionIndex, offset] as const

@@ -31,7 +31,7 @@ function list(labs: readonly Lab[]): CommandOutput {
     labs.map(({ name, title }) => [name, title]),
   )
   return {
-    json: { labs: labs.map(({ name, title, shows }) => ({ name, title, shows })) },
+    json: { labs: labs.map(({ name, title, summary }) => ({ name, title, shows: summary })) },
     lines: [...lines, '', 'Run one with samsa lab LAB.'],
   }
 }

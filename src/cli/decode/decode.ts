@@ -31,36 +31,43 @@ interface Source {
  * @throws UsageError if the input is not Kafka data
  */
 export async function decode(call: CommandContext): Promise<void> {
-  const given = call.value('response-to')
-  const answered = given === undefined ? undefined : parseResponseTo(given)
-  if (given !== undefined && answered === undefined) {
-    throw new UsageError(`--response-to: expected API:VERSION such as Fetch:17, but got ${given}`)
+  const apiVersion = call.value('response-to')
+  const requestVersion = apiVersion === undefined ? undefined : parseResponseTo(apiVersion)
+  if (apiVersion !== undefined && requestVersion === undefined) {
+    throw new UsageError(
+      `--response-to: expected API:VERSION such as Fetch:17, but got ${apiVersion}`,
+    )
   }
   const isJson = call.has('json')
   try {
     const isWanted = exchangeMatcher(call.value('filter') ?? '')
-    const options = { ...LIMITS, isWanted, ...(answered && { answered }) }
-    for (const source of openSources(call.args, options)) await show(source, isJson, call.print)
+    const options = { ...LIMITS, isWanted, ...(requestVersion && { requestVersion }) }
+    for (const source of openSources(call.args, options))
+      await printSource(source, isJson, call.print)
   } catch (error) {
     const isInvalidInput = error instanceof TextBytesError || error instanceof FilterError
     throw isInvalidInput ? new UsageError(error.message) : error
   }
 }
 
-async function show(source: Source, isJson: boolean, print: (line: string) => void): Promise<void> {
+async function printSource(
+  source: Source,
+  isJson: boolean,
+  print: (line: string) => void,
+): Promise<void> {
   const { path, sections } = source
   if (path !== undefined && !isJson) {
-    const what = fileKind(path)?.what
-    print(`${path}${what === undefined ? '' : `: ${what}`}\n`)
+    const description = fileKind(path)?.what
+    print(`${path}${description === undefined ? '' : `: ${description}`}\n`)
   }
   for await (const section of sections) {
     if (isJson) {
-      const { bytes, ...more } = section
+      const { bytes, ...fields } = section
       print(
         JSON.stringify({
           ...(path !== undefined && { file: path }),
           length: bytes.length,
-          ...more,
+          ...fields,
         }),
       )
       await flushStdout()

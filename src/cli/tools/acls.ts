@@ -8,6 +8,7 @@ import {
 } from '../../observe/admin/access.js'
 import { aclCode, aclName } from '../../security/acl/acl-codes.js'
 import { CLUSTER_NAME } from '../../security/authorizer.js'
+import { groupBy } from '../../util/group-by.js'
 import { inputLines } from '../input-lines.js'
 import { javaMessage } from './java.js'
 import {
@@ -20,7 +21,6 @@ import {
   ToolError,
   type ToolOptions,
 } from './options.js'
-import { groupBy } from './partitions.js'
 import { type Tool, type ToolCall, warnUnused } from './tool.js'
 
 type Resource = Omit<AclsOfResource, 'acls'>

@@ -1,6 +1,8 @@
+import { listOffsets } from '../../client/list-offsets.js'
+import { partitionsIn } from '../../client/metadata.js'
+import { partitionName, type TopicPartition } from '../../protocol/topic-partition.js'
 import { javaSplit, topicFilter } from './java.js'
 import { CONNECTION_OPTIONS, flag, single, ToolError, type ToolOptions } from './options.js'
-import { listOffsets, partitionName, partitionsIn, type TopicPartition } from './partitions.js'
 import type { Tool } from './tool.js'
 
 /** The names of the special timestamps -1, -2 and so on. */

@@ -17,7 +17,7 @@ import {
   ListPartitionReassignmentsRequest,
   ListPartitionReassignmentsResponse,
 } from '../../protocol/schema/list-partition-reassignments.js'
-import { partitionName } from './partitions.js'
+import { partitionName } from '../../protocol/topic-partition.js'
 import type { ToolCall } from './tool.js'
 
 const PARTITIONS_PER_RESPONSE = 2000

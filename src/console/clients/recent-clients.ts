@@ -9,7 +9,7 @@ import type { KnownPartition } from '../../wire/explain/story/fetch-sessions.js'
 import { readExchange, readRequest } from '../../wire/explain/story/reading.js'
 import type { Background } from '../../wire/explain/story/sentence.js'
 import { clientNameOf } from '../../wire/explain/story/story.js'
-import { placed } from '../../wire/format.js'
+import { formatPartition } from '../../wire/format.js'
 
 /** Older requests say nothing about a client's current state. */
 export const RECENT_MS = 30_000
@@ -96,10 +96,10 @@ export function fetchPositions(
   earlier: readonly Exchange[],
   background: Background,
 ): readonly FetchPosition[] | undefined {
-  const known = fetches.map((fetch) => background.fetched?.(fetch))
+  const known = fetches.map((fetch) => background.sessionPartitions?.(fetch))
   if (known.some((each) => each === undefined)) return undefined
   const topicOf = ({ topic, topicId }: KnownPartition) => topic || background.topicName(topicId)
-  const keyOf = (place: KnownPartition) => placed(topicOf(place), place.partition)
+  const keyOf = (place: KnownPartition) => formatPartition(topicOf(place), place.partition)
   // For each partition, the newest connection supersedes older ones.
   const last = new Map(known.flatMap((all) => all!.map((each) => [keyOf(each), each] as const)))
   const first = new Map<string, number>()
@@ -109,7 +109,7 @@ export function fetchPositions(
     if (unseen.size === 0) break
     for (const [key, offset] of latestOffsetsIn(each)) if (unseen.has(key)) lookups.set(key, offset)
     if (!isFetch(each) || each.errors.includes('OFFSET_OUT_OF_RANGE')) continue
-    for (const place of background.fetched?.(each) ?? []) {
+    for (const place of background.sessionPartitions?.(each) ?? []) {
       if (unseen.delete(keyOf(place))) first.set(keyOf(place), place.fetchOffset)
     }
   }
@@ -128,6 +128,8 @@ function latestOffsetsIn(exchange: Exchange): readonly (readonly [string, number
   const wanted = request.topics.flatMap(({ partitions }) => partitions)
   if (wanted.some(({ timestamp }) => timestamp !== LATEST_TIMESTAMP)) return []
   return response!.topics.flatMap(({ name, partitions }) =>
-    partitions.map(({ partitionIndex, offset }) => [placed(name, partitionIndex), offset] as const),
+    partitions.map(
+      ({ partitionIndex, offset }) => [formatPartition(name, partitionIndex), offset] as const,
+    ),
   )
 }

@@ -32,11 +32,13 @@ export const decodeRoutes = (): readonly Route<ConsoleContext>[] => [
 ]
 
 async function pasted(text: string, answers = ''): Promise<readonly PastedSection[]> {
-  const answered = answers === '' ? undefined : parseResponseTo(answers)
-  if (answers !== '' && answered === undefined)
+  const requestVersion = answers === '' ? undefined : parseResponseTo(answers)
+  if (answers !== '' && requestVersion === undefined)
     throw badRequest(`Unknown API or version "${answers}". Use the form Fetch:17.`)
   const sections: PastedSection[] = []
-  for await (const section of decodeBytes(bytesIn(text), { ...(answered && { answered }) })) {
+  for await (const section of decodeBytes(bytesIn(text), {
+    ...(requestVersion && { requestVersion }),
+  })) {
     sections.push(viewOf(section))
     if (sections.length === MAX_SECTIONS) break
   }

@@ -1,24 +1,13 @@
 import type { Brokers } from '../../client/brokers.js'
 import { partitionsOf } from '../../client/metadata.js'
 import type { Admin } from '../../observe/admin/admin.js'
+import { type Position, resolvePosition } from '../../observe/admin/position.js'
 import { committedOffsets, describeGroup } from '../../observe/inspect/groups.js'
-import {
-  groupByTopic,
-  LATEST,
-  offsetsAt,
-  partitionOffsets,
-  type TopicPartition,
-} from '../../observe/inspect/offsets.js'
+import { offsetsAt, partitionIndexes } from '../../observe/inspect/offsets.js'
 import { shareProgress } from '../../observe/inspect/share-groups.js'
 import type { CommittedOffset } from '../../observe/views.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-
-/** The position to reset a group to. */
-export type ResetTarget =
-  | { readonly kind: 'earliest' | 'latest' }
-  | { readonly kind: 'offset'; readonly offset: number }
-  /** The first record at or after this Unix time in ms. */
-  | { readonly kind: 'time'; readonly timestampMs: number }
+import { partitionName, type TopicPartition } from '../../protocol/topic-partition.js'
 
 /** The offset change for one partition. */
 export interface ResetStep extends TopicPartition {
@@ -39,40 +28,22 @@ export async function planReset(
   groupId: string,
   topic: string,
   partitions: readonly number[] | undefined,
-  target: ResetTarget,
+  target: Position,
 ): Promise<readonly ResetStep[]> {
   const [committed, selected] = await Promise.all([
     knownOffsets(brokers, groupId),
     partitions ?? partitionsOf(brokers, topic),
   ])
-  const places = groupByTopic(selected.map((partition) => ({ topic, partition })))
-  const offsets = await partitionOffsets(brokers, places)
-  const since =
-    target.kind === 'time'
-      ? await offsetsAt(brokers, places, BigInt(target.timestampMs))
-      : undefined
+  const places = partitionIndexes(selected.map((partition) => ({ topic, partition })))
+  const offsets = await resolvePosition(target, (time) => offsetsAt(brokers, places, time))
   return places.get(topic)!.map((partition) => {
-    const known = offsets.get(topic, partition)
-    if (known === undefined) {
+    const to = offsets.get(partitionName({ topic, partition }))
+    if (to === undefined) {
       const message = `Partition ${topic}-${partition} does not exist or has no leader`
       throw new KafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message)
     }
-    const { logStartOffset, highWatermark } = known
-    const found = since?.get(topic, partition) ?? Number(LATEST)
-    const wanted = {
-      earliest: logStartOffset,
-      latest: highWatermark,
-      offset: target.kind === 'offset' ? target.offset : 0,
-      time: found < 0 ? highWatermark : found,
-    }[target.kind]
-    const isSamePartition = (each: TopicPartition) =>
-      each.topic === topic && each.partition === partition
-    return {
-      topic,
-      partition,
-      from: committed.find(isSamePartition)?.offset ?? null,
-      to: Math.min(Math.max(wanted, logStartOffset), highWatermark),
-    }
+    const current = committed.find((each) => each.topic === topic && each.partition === partition)
+    return { topic, partition, from: current?.offset ?? null, to }
   })
 }
 

@@ -2,6 +2,7 @@ import { fetchMetadata } from '../../client/metadata.js'
 import { notFound } from '../../http/http-error.js'
 import { type Route, route } from '../../http/route.js'
 import { flag, integer, list, number, object, oneOf, text } from '../../http/schema.js'
+import { END, FIRST, type Position } from '../../observe/admin/position.js'
 import type { Finding } from '../../observe/diagnosis/finding.js'
 import { type GroupDetail, groupDetail } from '../../observe/diagnosis/group-detail.js'
 import { diagnoseGroup } from '../../observe/diagnosis/group-diagnosis.js'
@@ -11,7 +12,7 @@ import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type { ConsoleContext } from '../context.js'
 import { groupsOverview } from './overview.js'
 import { rebalancesOf } from './rebalances.js'
-import { planReset, type ResetTarget, reset } from './reset.js'
+import { planReset, reset } from './reset.js'
 import { shareRecordRows } from './share-records.js'
 
 /** A group with its diagnostics. */
@@ -122,11 +123,11 @@ function resetRoute(path: string, applies: boolean): Route<ConsoleContext> {
     handle: async ({ context, params, body }) => {
       const { to, offset = 0, timestampMs = 0, topic, partitions } = body
       const targets = {
-        earliest: { kind: 'earliest' },
-        latest: { kind: 'latest' },
-        offset: { kind: 'offset', offset },
-        time: { kind: 'time', timestampMs },
-      } satisfies Record<typeof to, ResetTarget>
+        earliest: FIRST,
+        latest: END,
+        offset: { offset },
+        time: { timestampMs: BigInt(Math.trunc(timestampMs)) },
+      } satisfies Record<typeof to, Position>
       const brokers = context.brokers()
       const groupId = params.groupId!
       const steps = await planReset(brokers, groupId, topic, partitions, targets[to])

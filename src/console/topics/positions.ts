@@ -1,6 +1,7 @@
 import type { Brokers } from '../../client/brokers.js'
 import { offsetsAt, partitionOffsets } from '../../observe/inspect/offsets.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { partitionName } from '../../protocol/topic-partition.js'
 import { PartitionReader } from './partition-reader.js'
 
 /** One offset per partition. Each separates the earlier records from those at or after it. */
@@ -85,7 +86,7 @@ async function offsetsAtTime(
   const places = new Map([[topic, readers.map(({ partition }) => partition)]])
   const found = await offsetsAt(brokers, places, BigInt(Math.max(0, Math.trunc(timeMs))))
   return within(({ partition, bounds }) => {
-    const offset = found.get(topic, partition) ?? -1
+    const offset = found.get(partitionName({ topic, partition })) ?? -1
     return offset < 0 ? bounds.end : offset
   })
 }

@@ -31,12 +31,3 @@ export interface GroupMetadataChange {
   /** Whether regular expressions may match new topics. */
   readonly hasNewTopics: boolean
 }
-
-/** The metadata of a cluster without topics. */
-export const NO_METADATA: GroupMetadata = {
-  version: -1,
-  topicNames: () => [],
-  topic: () => undefined,
-  topicById: () => undefined,
-  groupConfigs: () => new Map(),
-}

@@ -71,7 +71,7 @@ export interface HttpListenOptions {
   /** 0 selects a free port. */
   readonly port: number
   /** Binds all interfaces instead of only the loopback addresses. */
-  readonly isForOthers?: boolean
+  readonly bindsAllInterfaces?: boolean
   /** Enables HTTPS. */
   readonly tls?: TlsServer | undefined
 }

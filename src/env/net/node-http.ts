@@ -308,8 +308,8 @@ class LazyPort {
 
 /** Node's HTTP server, loaded on the first connection. */
 export const systemHttp: HttpNetwork = {
-  async listen({ port, isForOthers, tls }, handler, limits) {
-    const [ipv4, ipv6] = isForOthers ? ALL_INTERFACES : LOOPBACK
+  async listen({ port, bindsAllInterfaces, tls }, handler, limits) {
+    const [ipv4, ipv6] = bindsAllInterfaces ? ALL_INTERFACES : LOOPBACK
     const inFlight = new InFlight()
     let loading: Promise<HttpHandler> | undefined
     const serve = async (): Promise<AddressServer | undefined> => {

@@ -39,7 +39,7 @@ export class ExecutorFullError extends Error {
 /** A job exceeded its time limit and was terminated. */
 export class JobTimeoutError extends Error {
   constructor(maxJobMs: number) {
-    super(`it takes more than ${maxJobMs / 1000} seconds`)
+    super(`processing timed out after ${maxJobMs / 1000} seconds`)
     this.name = 'JobTimeoutError'
   }
 }

@@ -1,3 +1,5 @@
+import { commitOffsets } from '../../client/group-offsets.js'
+import type { Offsets } from '../../client/list-offsets.js'
 import { randomUuid, systemRandom } from '../../env/random.js'
 import { pause, systemClock } from '../../env/time/clock.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
@@ -6,8 +8,7 @@ import {
   ConsumerGroupHeartbeatResponse,
 } from '../../protocol/schema/consumer-group-heartbeat.js'
 import { type Partitions, split } from './assignors.js'
-import type { Member, MemberOptions } from './member.js'
-import { commitAs, MemberAssignment, type Offsets } from './member.js'
+import { type Member, MemberAssignment, type MemberOptions, toCommits } from './member.js'
 
 const HEARTBEAT_VERSION = 1
 const JOINING = 0
@@ -44,8 +45,8 @@ export class ConsumerMember implements Member {
 
   async commit(offsets: Offsets): Promise<void> {
     const { brokers, groupId } = this.options
-    const coordinator = brokers.coordinator('group', groupId)
-    await commitAs(coordinator, groupId, this.#memberId, this.#epoch, offsets)
+    const committer = { groupId, memberId: this.#memberId, generationId: this.#epoch }
+    await commitOffsets(brokers, committer, toCommits(offsets))
   }
 
   async leave(): Promise<void> {

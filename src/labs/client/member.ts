@@ -1,7 +1,6 @@
 import type { ClusterClient } from '../../client/cluster-client.js'
-import type { RequestClient } from '../../client/node-client.js'
-import { requireNone } from '../../protocol/errors.js'
-import { OffsetCommitRequest, OffsetCommitResponse } from '../../protocol/schema/offset-commit.js'
+import type { OffsetCommit } from '../../client/group-offsets.js'
+import type { Offsets } from '../../client/list-offsets.js'
 import { type Partitions, split } from './assignors.js'
 
 /** A consumer group member, for either rebalance protocol. */
@@ -68,41 +67,8 @@ export class MemberAssignment {
   }
 }
 
-/** The last version that uses topic names. */
-const COMMIT_VERSION = 9
-
-/** The next offset to consume, by partition name (`topic-3`). */
-export type Offsets = ReadonlyMap<string, number>
-
-/**
- * Commits offsets as a group member.
- * @param generation the generation id or member epoch
- * @throws KafkaError if the commit is rejected, for example because the member was fenced
- */
-export async function commitAs(
-  coordinator: RequestClient,
-  groupId: string,
-  memberId: string,
-  generation: number,
-  offsets: Offsets,
-): Promise<void> {
-  const topics = [...offsets].map(([partition, offset]) => {
-    const [name, partitionIndex] = split(partition)
-    const committed = { partitionIndex, committedOffset: BigInt(offset), committedMetadata: '' }
-    return { name, partitions: [committed] }
+export const toCommits = (offsets: Offsets): OffsetCommit[] =>
+  [...offsets].map(([name, offset]) => {
+    const [topic, partition] = split(name)
+    return { topic, partition, offset }
   })
-  const response = await coordinator.send(
-    OffsetCommitRequest,
-    OffsetCommitResponse,
-    COMMIT_VERSION,
-    {
-      groupId,
-      memberId,
-      generationIdOrMemberEpoch: generation,
-      topics,
-    },
-  )
-  for (const { partitions } of response.topics) {
-    requireNone(partitions[0]!.errorCode)
-  }
-}

@@ -1,36 +1,34 @@
 import type { ClusterClient } from '../../client/cluster-client.js'
 import { requireKnown, type TopicMetadata } from '../../client/metadata.js'
+import {
+  PRODUCE_VERSION,
+  type ProduceOptions,
+  produceRequest,
+  sendBatches,
+} from '../../client/produce.js'
 import { isRetriableTransactionError } from '../../client/retry.js'
 import { systemRandom } from '../../env/random.js'
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
 import { buildBatch, type CompressionType } from '../../protocol/records/index.js'
-import { ProduceRequest, ProduceResponse } from '../../protocol/schema/produce.js'
-import type { BatchIdentity } from '../../records/produce-records.js'
+import { ProduceRequest } from '../../protocol/schema/produce.js'
+import type { Identify } from '../../records/produce-records.js'
+import { groupBy } from '../../util/group-by.js'
 import { Batches, type BatchesOptions, DEFAULT_BATCH_SIZE } from './batches.js'
 import type { OpenBatch } from './open-batch.js'
 
-/** The last version that uses topic names. */
-const PRODUCE_VERSION = 12
-/** `acks=all` on the wire. */
-export const ALL = -1
 /** `acks=0`: the broker sends no response. */
 export const NONE = 0
-const REQUEST_TIMEOUT_MS = 30_000
 const { CONCURRENT_TRANSACTIONS } = ErrorCode
 
-export interface ProducerOptions extends Partial<Pick<BatchesOptions, 'batchSize' | 'random'>> {
+export interface ProducerOptions
+  extends ProduceOptions,
+    Partial<Pick<BatchesOptions, 'batchSize' | 'random'>> {
   readonly clientId: string
   /** Supplies record timestamps, in ms since the Unix epoch. */
   readonly nowMs: () => number
-  readonly topic: string
-  /** Defaults to {@link ALL}, as in the Java producer. */
-  readonly acks?: number
-  /** Maximum time in ms that the broker waits for replication (`request.timeout.ms`). */
-  readonly timeoutMs?: number
   readonly compression?: CompressionType
-  readonly transactionalId?: string
   /** Supplies each batch's producer id, epoch and base sequence. By default, batches have none. */
-  readonly identify?: (topic: string, partition: number, recordCount: number) => BatchIdentity
+  readonly identify?: Identify
 }
 
 /** The result of sending one batch. */
@@ -97,11 +95,7 @@ export class Producer {
 
   async #send(batches: readonly OpenBatch[]): Promise<readonly SendResult[]> {
     const leaders = await this.#knownLeaders()
-    const byLeader = new Map<number, OpenBatch[]>()
-    for (const batch of batches) {
-      const leader = leaders.get(batch.partition)!
-      byLeader.set(leader, [...(byLeader.get(leader) ?? []), batch])
-    }
+    const byLeader = groupBy(batches, ({ partition }) => leaders.get(partition)!)
     const requests = [...byLeader].map(([leader, those]) => this.#request(leader, those))
     const sent = (await Promise.all(requests)).flat()
     // The leader may have changed.
@@ -119,18 +113,12 @@ export class Producer {
   }
 
   async #request(leader: number, batches: readonly OpenBatch[]): Promise<readonly SendResult[]> {
-    const {
-      topic,
-      acks = ALL,
-      transactionalId = null,
-      timeoutMs = REQUEST_TIMEOUT_MS,
-    } = this.options
     const partitionData = batches.map(({ partition, records }) => ({
       index: partition,
       records: this.#bytesOf(partition, records),
     }))
-    const body = { transactionalId, acks, timeoutMs, topicData: [{ name: topic, partitionData }] }
-    if (acks === NONE) {
+    if (this.options.acks === NONE) {
+      const body = produceRequest(this.options, partitionData)
       await this.brokers.transport(leader).sendOneWay(ProduceRequest, PRODUCE_VERSION, body)
       return batches.map(({ partition, records }) => {
         return { partition, records: records.length, offset: undefined, error: undefined }
@@ -138,8 +126,7 @@ export class Producer {
     }
     const client = this.brokers.broker(leader)
     const responses = await this.brokers.withRetries(async () => {
-      const response = await client.send(ProduceRequest, ProduceResponse, PRODUCE_VERSION, body)
-      const { partitionResponses } = response.responses[0]!
+      const partitionResponses = await sendBatches(client, this.options, partitionData)
       if (partitionResponses.some(({ errorCode }) => errorCode === CONCURRENT_TRANSACTIONS)) {
         throw new KafkaError(CONCURRENT_TRANSACTIONS)
       }

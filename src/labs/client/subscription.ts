@@ -8,6 +8,7 @@ import {
   ConsumerProtocolAssignment,
   ConsumerProtocolSubscription,
 } from '../../protocol/schema/consumer-protocol.js'
+import { groupBy } from '../../util/group-by.js'
 import { type Partitions, split } from './assignors.js'
 
 /**
@@ -29,7 +30,7 @@ export interface Subscription {
 }
 
 export function encodeSubscription({ topics, owned, generation, isEager }: Subscription): Buffer {
-  const previousAssignment = byTopic(owned)
+  const previousAssignment = toTopicPartitions(owned)
   const userData = encodeToBuffer(StickyUserData, 1, { previousAssignment, generation })
   return encodeVersioned(ConsumerProtocolSubscription, {
     topics: [...topics],
@@ -47,7 +48,7 @@ export function ownedIn(subscription: Buffer): Partitions {
 }
 
 export const encodeAssignment = (partitions: Partitions): Buffer =>
-  encodeVersioned(ConsumerProtocolAssignment, { assignedPartitions: byTopic(partitions) })
+  encodeVersioned(ConsumerProtocolAssignment, { assignedPartitions: toTopicPartitions(partitions) })
 
 export const assignedIn = (assignment: Buffer): Partitions =>
   flat(decodeAssignment(assignment).assignedPartitions)
@@ -57,12 +58,9 @@ interface TopicPartitions {
   readonly partitions: readonly number[]
 }
 
-function byTopic(partitions: Partitions): { topic: string; partitions: number[] }[] {
-  const topics = new Map<string, number[]>()
-  for (const [topic, partition] of partitions.map(split)) {
-    topics.set(topic, [...(topics.get(topic) ?? []), partition])
-  }
-  return [...topics].map(([topic, those]) => ({ topic, partitions: those }))
+function toTopicPartitions(partitions: Partitions): { topic: string; partitions: number[] }[] {
+  const topics = groupBy(partitions.map(split), ([topic]) => topic)
+  return [...topics].map(([topic, own]) => ({ topic, partitions: own.map(([, index]) => index) }))
 }
 
 const flat = (topics: readonly TopicPartitions[]): Partitions =>

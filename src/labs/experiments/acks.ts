@@ -1,4 +1,5 @@
-import { ALL, NONE, type Producer } from '../client/producer.js'
+import { ALL } from '../../client/produce.js'
+import { NONE, type Producer } from '../client/producer.js'
 import { claim, table, text } from '../finding.js'
 import type { Lab } from '../lab.js'
 
@@ -14,18 +15,20 @@ const TIMEOUT_MS = 300
 export const acks: Lab = {
   name: 'acks',
   title: 'acks=0, 1 and all during a leader failure',
-  shows:
+  summary:
     'acks controls when a producer considers a record written: once it is sent (0), once the leader has appended it (1), or once all in-sync replicas have it (all). Only acks=all guarantees that an acknowledged record survives a leader failure.',
   cluster: { brokers: 3 },
   steps: (stage) => {
     const { cluster } = stage
-    const shops = new Map<string, Producer>()
+    const producers = new Map<string, Producer>()
     /** @returns each producer's result, by its acks setting */
-    const pay = async (value: (acks: string) => string): Promise<ReadonlyMap<string, string>> => {
+    const sendPayments = async (
+      value: (acks: string) => string,
+    ): Promise<ReadonlyMap<string, string>> => {
       const results = new Map<string, string>()
-      for (const [name, shop] of shops) {
-        shop.add(null, value(name))
-        const [sent] = await shop.flush()
+      for (const [name, producer] of producers) {
+        producer.add(null, value(name))
+        const [sent] = await producer.flush()
         const { error, offset } = sent!
         results.set(
           name,
@@ -40,8 +43,9 @@ export const acks: Lab = {
     let oldLeader: number
     return [
       {
-        says: "Each partition has one leader, the broker that producers write to. Followers on other brokers replicate its log. Three producers with different acks settings each send a valid payment and one that exceeds the topic's max.message.bytes.",
-        look: 'inspector?filter=api:Produce',
+        narration:
+          "Each partition has one leader, the broker that producers write to. Followers on other brokers replicate its log. Three producers with different acks settings each send a valid payment and one that exceeds the topic's max.message.bytes.",
+        consolePage: 'inspector?filter=api:Produce',
         run: async () => {
           await cluster.createTopic(TOPIC, {
             partitions: 1,
@@ -51,31 +55,32 @@ export const acks: Lab = {
           await cluster.waitForInSync(TOPIC)
           for (const [name, code] of ACKS) {
             const options = { topic: TOPIC, acks: code, timeoutMs: TIMEOUT_MS }
-            shops.set(name, await stage.producer(`acks-${name}`, options))
+            producers.set(name, await stage.producer(`acks-${name}`, options))
           }
-          const fine = await pay((name) => `10 EUR with acks=${name}`)
-          const large = await pay((name) => `${name}${'x'.repeat(2000)}`)
+          const valid = await sendPayments((name) => `10 EUR with acks=${name}`)
+          const oversized = await sendPayments((name) => `${name}${'x'.repeat(2000)}`)
           return [
             table(
               ['ACKS', 'VALID RECORD', 'OVERSIZED RECORD'],
-              ACKS.map(([name]) => [name, fine.get(name)!, large.get(name)!]),
+              ACKS.map(([name]) => [name, valid.get(name)!, oversized.get(name)!]),
             ),
             claim(
               'With acks=0 the payment is lost, and the producer sees no error.',
-              large.get('0') === 'no response' &&
-                large.get('1') === 'MESSAGE_TOO_LARGE' &&
-                large.get('all') === 'MESSAGE_TOO_LARGE',
+              oversized.get('0') === 'no response' &&
+                oversized.get('1') === 'MESSAGE_TOO_LARGE' &&
+                oversized.get('all') === 'MESSAGE_TOO_LARGE',
             ),
           ]
         },
       },
       {
-        says: 'Now a network partition isolates the leader from the other brokers. The controller has not detected it yet, and the producers can still reach the leader. Each sends a payment of 20 EUR.',
-        look: 'cluster',
+        narration:
+          'Now a network partition isolates the leader from the other brokers. The controller has not detected it yet, and the producers can still reach the leader. Each sends a payment of 20 EUR.',
+        consolePage: 'cluster',
         run: async () => {
           oldLeader = cluster.leaderOf(TOPIC)!.nodeId
           cluster.isolate(oldLeader)
-          results = await pay((name) => `20 EUR with acks=${name}`)
+          results = await sendPayments((name) => `20 EUR with acks=${name}`)
           return [
             table(['ACKS', 'RESPONSE'], [...results]),
             claim(
@@ -86,13 +91,14 @@ export const acks: Lab = {
         },
       },
       {
-        says: "The controller stops receiving the old leader's heartbeats and elects another replica. Then the network heals: the old leader becomes a follower and truncates the records that the new leader does not have.",
-        look: 'cluster',
+        narration:
+          "The controller stops receiving the old leader's heartbeats and elects another replica. Then the network heals: the old leader becomes a follower and truncates the records that the new leader does not have.",
+        consolePage: 'cluster',
         run: async () => {
           await cluster.waitForLeader(TOPIC, 0, { not: oldLeader })
           cluster.heal()
           await cluster.waitForInSync(TOPIC)
-          const found = await Promise.all(
+          const outcomes = await Promise.all(
             ACKS.map(async ([name]) => {
               const first = await isInLog(`10 EUR with acks=${name}`)
               const second = await isInLog(`20 EUR with acks=${name}`)
@@ -105,10 +111,10 @@ export const acks: Lab = {
             }),
           )
           return [
-            table(['ACKS', '10 EUR', 'RESPONSE TO 20 EUR', '20 EUR'], found),
+            table(['ACKS', '10 EUR', 'RESPONSE TO 20 EUR', '20 EUR'], outcomes),
             claim(
               'The payment that was acknowledged with acks=1 is lost.',
-              found[1]![3] === 'lost',
+              outcomes[1]![3] === 'lost',
             ),
             text(
               'The acks=all payment is missing too, but it was never acknowledged, so its producer knows to retry.',
@@ -117,12 +123,13 @@ export const acks: Lab = {
         },
       },
       {
-        says: 'We retry that payment. A Java producer retries automatically for up to 2 minutes (delivery.timeout.ms).',
-        look: `topics/${TOPIC}`,
+        narration:
+          'We retry that payment. A Java producer retries automatically for up to 2 minutes (delivery.timeout.ms).',
+        consolePage: `topics/${TOPIC}`,
         run: async () => {
-          const shop = await stage.producer('acks-all', { topic: TOPIC })
-          shop.add(null, '20 EUR with acks=all')
-          await shop.flush()
+          const producer = await stage.producer('acks-all', { topic: TOPIC })
+          producer.add(null, '20 EUR with acks=all')
+          await producer.flush()
           return [
             claim('The payment is in the log.', await isInLog('20 EUR with acks=all')),
             text(

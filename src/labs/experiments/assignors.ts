@@ -18,7 +18,7 @@ const owners = ({ members }: Group): ReadonlyMap<string, string> =>
 export const assignors: Lab = {
   name: 'assignors',
   title: 'Partition assignment: range, round-robin and sticky',
-  shows:
+  summary:
     'The range assignor gives the same partition numbers of each topic to the same consumer, which can be unbalanced. Round-robin is balanced. The sticky assignors are balanced too, and move as few partitions as possible when a member leaves.',
   steps: (stage) => {
     const groups: Group[] = []
@@ -43,8 +43,8 @@ export const assignors: Lab = {
     }
     return [
       {
-        says: `Two consumers, anna and ben, subscribe to two topics with 3 partitions each: ${TOPICS.join(' and ')}. They use the range assignor, the Java consumer's default.`,
-        look: 'groups/range',
+        narration: `Two consumers, anna and ben, subscribe to two topics with 3 partitions each: ${TOPICS.join(' and ')}. They use the range assignor, the Java consumer's default.`,
+        consolePage: 'groups/range',
         run: async () => {
           for (const name of TOPICS) await stage.cluster.createTopic(name, { partitions: 3 })
           const options = { groupId: 'range', topics: TOPICS, protocol: 'range' } as const
@@ -62,8 +62,9 @@ export const assignors: Lab = {
         },
       },
       {
-        says: 'We repeat this with the round-robin assignor, which assigns the partitions of all topics to the members in turn.',
-        look: 'groups/roundrobin',
+        narration:
+          'We repeat this with the round-robin assignor, which assigns the partitions of all topics to the members in turn.',
+        consolePage: 'groups/roundrobin',
         run: async () => {
           const options = { groupId: 'roundrobin', topics: TOPICS, protocol: 'roundrobin' } as const
           const roundRobin = await group(options, 'anna', 'ben')
@@ -74,8 +75,8 @@ export const assignors: Lab = {
         },
       },
       {
-        says: `Three consumers share the ${CLICKS} partitions of ${LARGE}, and ben leaves the group. His 3 partitions must be reassigned. We compare the owners before and after, with the round-robin and sticky assignors.`,
-        look: 'groups/sticky-of-three',
+        narration: `Three consumers share the ${CLICKS} partitions of ${LARGE}, and ben leaves the group. His 3 partitions must be reassigned. We compare the owners before and after, with the round-robin and sticky assignors.`,
+        consolePage: 'groups/sticky-of-three',
         run: async () => {
           await stage.cluster.createTopic(LARGE, { partitions: CLICKS })
           const roundRobin = await withoutBen('roundrobin')

@@ -28,7 +28,7 @@ const CODECS = [
 export const batching: Lab = {
   name: 'batching',
   title: 'The effect of batching and compression',
-  shows:
+  summary:
     'Batching records takes a fraction of the requests and bytes. Compression applies to whole batches, so it saves little without batching.',
   steps: (stage) => {
     const send = async (
@@ -49,8 +49,8 @@ export const batching: Lab = {
     let together: Traffic
     return [
       {
-        says: `A shop produces ${PAYMENTS} payments and waits for each acknowledgement before it sends the next. In Java, this is producer.send(payment).get() in a loop.`,
-        look: 'inspector?filter=client:shop+api:Produce',
+        narration: `A shop produces ${PAYMENTS} payments and waits for each acknowledgement before it sends the next. In Java, this is producer.send(payment).get() in a loop.`,
+        consolePage: 'inspector?filter=client:shop+api:Produce',
         run: async () => {
           await stage.cluster.createTopic(TOPIC, { partitions: 1 })
           single = await send(false)
@@ -61,8 +61,9 @@ export const batching: Lab = {
         },
       },
       {
-        says: 'Now it sends the same payments asynchronously, and the producer groups them into batches of up to 16 KiB (batch.size).',
-        look: 'inspector?filter=client:shop+api:Produce',
+        narration:
+          'Now it sends the same payments asynchronously, and the producer groups them into batches of up to 16 KiB (batch.size).',
+        consolePage: 'inspector?filter=client:shop+api:Produce',
         run: async () => {
           together = await send(true)
           return [
@@ -84,8 +85,9 @@ export const batching: Lab = {
         },
       },
       {
-        says: 'The producer can compress each batch (compression.type). We send the payments once with each codec.',
-        look: `log-files/${TOPIC}-0`,
+        narration:
+          'The producer can compress each batch (compression.type). We send the payments once with each codec.',
+        consolePage: `log-files/${TOPIC}-0`,
         run: async () => {
           const sent: { readonly label: string; readonly value: number }[] = []
           for (const [label, compression] of CODECS) {
@@ -105,7 +107,8 @@ export const batching: Lab = {
         },
       },
       {
-        says: 'Compression removes repetition, and a batch of one record has little of it. We enable gzip, but wait for each acknowledgement as in step 1.',
+        narration:
+          'Compression removes repetition, and a batch of one record has little of it. We enable gzip, but wait for each acknowledgement as in step 1.',
         run: async () => {
           const { bytes } = await send(false, gzip)
           const batched = (await send(true, gzip)).bytes

@@ -10,7 +10,7 @@ const FILMS = 20
 export const closestReplica: Lab = {
   name: 'closest-replica',
   title: 'Fetching from the closest replica',
-  shows:
+  summary:
     'By default, consumers fetch from the partition leader, wherever it is. With client.rack on the consumer and replica.selector.class on the brokers, they fetch from a replica in their own rack (KIP-392).',
   cluster: {
     brokers: 3,
@@ -57,8 +57,8 @@ export const closestReplica: Lab = {
     let near: RackAwareConsumer
     return [
       {
-        says: `Three brokers are in ${CITIES.join(', ')} (broker.rack), each with a replica of the topic ${TOPIC}. A consumer in a different city from the leader fetches ${FILMS} records.`,
-        look: 'inspector?filter=client:cinema+api:Fetch',
+        narration: `Three brokers are in ${CITIES.join(', ')} (broker.rack), each with a replica of the topic ${TOPIC}. A consumer in a different city from the leader fetches ${FILMS} records.`,
+        consolePage: 'inspector?filter=client:cinema+api:Fetch',
         run: async () => {
           await cluster.createTopic(TOPIC, { partitions: 1, replicas: 3 })
           await cluster.waitForInSync(TOPIC)
@@ -74,8 +74,9 @@ export const closestReplica: Lab = {
         },
       },
       {
-        says: 'Another consumer in that city sets client.rack. Its first Fetch also goes to the leader, which returns the local replica as the preferred read replica.',
-        look: 'inspector?filter=client:near-cinema+api:Fetch',
+        narration:
+          'Another consumer in that city sets client.rack. Its first Fetch also goes to the leader, which returns the local replica as the preferred read replica.',
+        consolePage: 'inspector?filter=client:near-cinema+api:Fetch',
         run: async () => {
           near = new RackAwareConsumer(await stage.client('near-cinema'), TOPIC, CITIES[city]!)
           const { bytes } = await watch('near-cinema', near)
@@ -89,8 +90,8 @@ export const closestReplica: Lab = {
         },
       },
       {
-        says: "The broker in the consumer's rack stops, and more records are produced.",
-        look: 'cluster',
+        narration: "The broker in the consumer's rack stops, and more records are produced.",
+        consolePage: 'cluster',
         run: async () => {
           const leader = cluster.leaderOf(TOPIC)!.nodeId
           await cluster.brokers[city]!.stop()

@@ -18,7 +18,7 @@ const valuesOf = (records: readonly RecordView[], wanted: string): readonly (str
 export const compaction: Lab = {
   name: 'compaction',
   title: 'How log compaction works',
-  shows:
+  summary:
     'A compacted topic retains the latest record for each key, but not immediately: the active segment is never compacted. A record with a null value, a tombstone, deletes its key.',
   cluster: { clock: 'virtual' },
   steps: (stage) => {
@@ -31,8 +31,8 @@ export const compaction: Lab = {
     const read = () => stage.read('till', TOPIC)
     return [
       {
-        says: `The topic ${TOPIC} is compacted (cleanup.policy=compact). The key is a fruit, and the value is its price. Some prices change, and we give the log cleaner a minute to run.`,
-        look: `topics/${TOPIC}`,
+        narration: `The topic ${TOPIC} is compacted (cleanup.policy=compact). The key is a fruit, and the value is its price. Some prices change, and we give the log cleaner a minute to run.`,
+        consolePage: `topics/${TOPIC}`,
         run: async () => {
           await cluster.createTopic(TOPIC, {
             partitions: 1,
@@ -59,8 +59,9 @@ export const compaction: Lab = {
         },
       },
       {
-        says: 'An hour later (segment.ms), the next record rolls a new segment. The log cleaner can now compact the old one.',
-        look: `log-files/${TOPIC}-0`,
+        narration:
+          'An hour later (segment.ms), the next record rolls a new segment. The log cleaner can now compact the old one.',
+        consolePage: `log-files/${TOPIC}-0`,
         run: async () => {
           await cluster.clock.advance('1h')
           await set(['plum', '6'])
@@ -76,8 +77,9 @@ export const compaction: Lab = {
         },
       },
       {
-        says: 'Pears are discontinued. We produce a tombstone for pear and, an hour later, another record that rolls a new segment.',
-        look: `topics/${TOPIC}`,
+        narration:
+          'Pears are discontinued. We produce a tombstone for pear and, an hour later, another record that rolls a new segment.',
+        consolePage: `topics/${TOPIC}`,
         run: async () => {
           await set(['pear', null])
           await cluster.clock.advance('1h')
@@ -94,8 +96,9 @@ export const compaction: Lab = {
         },
       },
       {
-        says: 'This topic retains tombstones for 2 hours (delete.retention.ms, one day by default). After that, the log cleaner removes the tombstone the next time it compacts the log.',
-        look: `topics/${TOPIC}`,
+        narration:
+          'This topic retains tombstones for 2 hours (delete.retention.ms, one day by default). After that, the log cleaner removes the tombstone the next time it compacts the log.',
+        consolePage: `topics/${TOPIC}`,
         run: async () => {
           await cluster.clock.advance('3h')
           await set(['plum', '8'])

@@ -32,7 +32,7 @@ async function runTwice(
 export const delivery: Lab = {
   name: 'delivery',
   title: 'At most once, at least once, exactly once',
-  shows:
+  summary:
     'An application that consumes, produces and commits offsets can crash between these steps. If it commits first, it loses the current record. If it produces first, it processes that record twice. In a transaction, both happen or neither does.',
   steps: (stage) => {
     const writeTo =
@@ -55,8 +55,8 @@ export const delivery: Lab = {
       rows({ label: 'orders', cells: ORDERS }, { label: 'invoices', cells: invoices })
     return [
       {
-        says: `The billing application consumes ${ORDERS.length} orders. For each one, it commits the offset and then produces an invoice. At order ${CRASH_ORDER}, it crashes between the two steps. It restarts and resumes from the committed offset.`,
-        look: 'topics/at-most-once',
+        narration: `The billing application consumes ${ORDERS.length} orders. For each one, it commits the offset and then produces an invoice. At order ${CRASH_ORDER}, it crashes between the two steps. It restarts and resumes from the committed offset.`,
+        consolePage: 'topics/at-most-once',
         run: async () => {
           const name = 'at-most-once'
           await stage.cluster.createTopic('orders', { partitions: 1 })
@@ -74,8 +74,9 @@ export const delivery: Lab = {
         },
       },
       {
-        says: 'Now it produces the invoice first and then commits the offset. Again it crashes between the two steps.',
-        look: 'topics/at-least-once',
+        narration:
+          'Now it produces the invoice first and then commits the offset. Again it crashes between the two steps.',
+        consolePage: 'topics/at-least-once',
         run: async () => {
           const name = 'at-least-once'
           await stage.cluster.createTopic(name, { partitions: 1 })
@@ -94,8 +95,9 @@ export const delivery: Lab = {
         },
       },
       {
-        says: 'Now the invoice and the offset go into one transaction (KIP-98), and the application crashes before committing it. When it restarts with the same transactional.id, the transaction coordinator aborts the open transaction.',
-        look: 'topics/exactly-once',
+        narration:
+          'Now the invoice and the offset go into one transaction (KIP-98), and the application crashes before committing it. When it restarts with the same transactional.id, the transaction coordinator aborts the open transaction.',
+        consolePage: 'topics/exactly-once',
         run: async () => {
           const name = 'exactly-once'
           await stage.cluster.createTopic(name, { partitions: 1 })
@@ -120,8 +122,9 @@ export const delivery: Lab = {
         },
       },
       {
-        says: "This guarantee requires consumers with isolation.level=read_committed. We read the same topic with read_uncommitted, the Java consumer's default.",
-        look: 'log-files/exactly-once-0',
+        narration:
+          "This guarantee requires consumers with isolation.level=read_committed. We read the same topic with read_uncommitted, the Java consumer's default.",
+        consolePage: 'log-files/exactly-once-0',
         run: async () => {
           const query = { isolation: 'read_uncommitted' } as const
           const records = await stage.read('careless', 'exactly-once', query)

@@ -29,7 +29,7 @@ const display = (before: Quorum, after: Quorum): Finding =>
 export const elections: Lab = {
   name: 'elections',
   title: 'How KRaft elects a leader',
-  shows:
+  summary:
     'Controllers manage the cluster metadata: topics, partition leaders and configuration. They elect one active controller by majority vote, without ZooKeeper (KIP-595). Without a majority the metadata cannot change, but clients can still produce and consume.',
   cluster: {
     brokers: 1,
@@ -71,8 +71,8 @@ export const elections: Lab = {
     }
     return [
       {
-        says: `This cluster has 3 controllers (node ids ${CONTROLLERS.join(', ')}) and one broker. We find the quorum leader with DescribeQuorum and isolate it from the other nodes.`,
-        look: 'cluster',
+        narration: `This cluster has 3 controllers (node ids ${CONTROLLERS.join(', ')}) and one broker. We find the quorum leader with DescribeQuorum and isolate it from the other nodes.`,
+        consolePage: 'cluster',
         run: async () => {
           await cluster.createTopic('orders', { partitions: 1 })
           const before = await elected()
@@ -91,8 +91,9 @@ export const elections: Lab = {
         },
       },
       {
-        says: 'The old leader reconnects, discovers the higher epoch and becomes a follower. We create a topic, which only the active controller can do.',
-        look: 'cluster',
+        narration:
+          'The old leader reconnects, discovers the higher epoch and becomes a follower. We create a topic, which only the active controller can do.',
+        consolePage: 'cluster',
         run: async () => {
           const before = await elected()
           cluster.heal()
@@ -108,8 +109,9 @@ export const elections: Lab = {
         },
       },
       {
-        says: 'Now we isolate two of the three controllers, including the leader, so no majority can form. We request a new topic, gifts, and meanwhile produce to the topic orders.',
-        look: 'cluster',
+        narration:
+          'Now we isolate two of the three controllers, including the leader, so no majority can form. We request a new topic, gifts, and meanwhile produce to the topic orders.',
+        consolePage: 'cluster',
         run: async () => {
           const { leader } = await elected()
           const follower = CONTROLLERS.find((id) => id !== leader)!

@@ -10,7 +10,7 @@ const withoutSign = (hash: number): number => hash & 0x7fffffff
 export const keys: Lab = {
   name: 'keys',
   title: 'How a key maps to a partition',
-  shows:
+  summary:
     "Records with the same key go to the same partition as long as the topic's partition count does not change. The producer computes the partition: murmur2(key) with the sign bit cleared, modulo the partition count.",
   steps: (stage) => {
     const topic = stage.cluster.topic(TOPIC)
@@ -25,8 +25,8 @@ export const keys: Lab = {
     }
     return [
       {
-        says: `The topic ${TOPIC} has 3 partitions. Each of 6 customers places two orders. The customer's name is the record key.`,
-        look: `topics/${TOPIC}`,
+        narration: `The topic ${TOPIC} has 3 partitions. Each of 6 customers places two orders. The customer's name is the record key.`,
+        consolePage: `topics/${TOPIC}`,
         run: async () => {
           await stage.cluster.createTopic(TOPIC, { partitions: 3 })
           await order(1)
@@ -42,7 +42,8 @@ export const keys: Lab = {
         },
       },
       {
-        says: 'The producer chooses the partition, not the broker. It hashes the key bytes with murmur2, clears the sign bit and takes the result modulo the partition count. We repeat that calculation here.',
+        narration:
+          'The producer chooses the partition, not the broker. It hashes the key bytes with murmur2, clears the sign bit and takes the result modulo the partition count. We repeat that calculation here.',
         run: async () => {
           const computed = await Promise.all(
             CUSTOMERS.map(async (customer) => {
@@ -69,8 +70,9 @@ export const keys: Lab = {
         },
       },
       {
-        says: 'The shop grows, and we add 2 partitions to the topic. Then each customer places a third order.',
-        look: `topics/${TOPIC}`,
+        narration:
+          'The shop grows, and we add 2 partitions to the topic. Then each customer places a third order.',
+        consolePage: `topics/${TOPIC}`,
         run: async () => {
           await stage.admin.createPartitions(TOPIC, 5)
           await stage.until('5 partitions', () => topic.partitions().length === 5 || undefined)

@@ -13,7 +13,7 @@ const MINUTES = 4
 export const lag: Lab = {
   name: 'lag',
   title: 'The lag of a slow consumer',
-  shows:
+  summary:
     "Consumer lag is the number of records that a group has yet to consume: each partition's high watermark minus the committed offset. Adding consumers reduces it, but only up to one consumer per partition.",
   steps: (stage) => {
     const { cluster } = stage
@@ -46,8 +46,8 @@ export const lag: Lab = {
     }
     return [
       {
-        says: `A shop produces ${2 * PRODUCED} emails per minute to a topic with 2 partitions. anna, a consumer in the group ${GROUP}, can process ${PROCESSED} per minute. We simulate ${MINUTES} minutes.`,
-        look: `groups/${GROUP}`,
+        narration: `A shop produces ${2 * PRODUCED} emails per minute to a topic with 2 partitions. anna, a consumer in the group ${GROUP}, can process ${PROCESSED} per minute. We simulate ${MINUTES} minutes.`,
+        consolePage: `groups/${GROUP}`,
         run: async () => {
           await cluster.createTopic(TOPIC, { partitions: 2 })
           await group.join('anna')
@@ -62,8 +62,9 @@ export const lag: Lab = {
         },
       },
       {
-        says: "Where does that number come from? For each partition, Kafka tracks the high watermark (the end of the readable log) and the group's committed offset.",
-        look: `groups/${GROUP}`,
+        narration:
+          "Where does that number come from? For each partition, Kafka tracks the high watermark (the end of the readable log) and the group's committed offset.",
+        consolePage: `groups/${GROUP}`,
         run: async () => {
           const committed = await offsets()
           const ends = cluster.topic(TOPIC).partitions()
@@ -86,8 +87,9 @@ export const lag: Lab = {
         },
       },
       {
-        says: 'ben joins the group and is assigned one of the partitions. He is as fast as anna.',
-        look: `groups/${GROUP}`,
+        narration:
+          'ben joins the group and is assigned one of the partitions. He is as fast as anna.',
+        consolePage: `groups/${GROUP}`,
         run: async () => {
           await group.join('ben')
           const lags = await minutes(MINUTES + 1)
@@ -98,8 +100,8 @@ export const lag: Lab = {
         },
       },
       {
-        says: 'Would a third consumer help? cleo joins the group.',
-        look: `groups/${GROUP}`,
+        narration: 'Would a third consumer help? cleo joins the group.',
+        consolePage: `groups/${GROUP}`,
         run: async () => {
           await group.join('cleo')
           const idle = group.members.filter(({ partitions }) => partitions.length === 0)

@@ -1,4 +1,5 @@
-import { ALL, type SendResult } from '../client/producer.js'
+import { ALL } from '../../client/produce.js'
+import type { SendResult } from '../client/producer.js'
 import { claim, table, text } from '../finding.js'
 import type { Lab } from '../lab.js'
 
@@ -7,7 +8,7 @@ const TOPIC = 'contracts'
 export const minInsync: Lab = {
   name: 'min-insync',
   title: 'What min.insync.replicas guarantees',
-  shows:
+  summary:
     'With acks=all, the leader rejects records while there are fewer in-sync replicas than min.insync.replicas. Records with acks=1 are accepted, but consumers cannot read them until enough replicas are in sync again.',
   cluster: { brokers: 3 },
   steps: (stage) => {
@@ -33,8 +34,8 @@ export const minInsync: Lab = {
     const readable = async () => (await stage.read('archive', TOPIC)).map(({ value }) => value!)
     return [
       {
-        says: `The topic ${TOPIC} has 3 replicas and min.insync.replicas=2. The leader and the followers that keep up with it are the in-sync replicas (ISR). We produce with acks=all, then stop one broker and produce again.`,
-        look: 'cluster',
+        narration: `The topic ${TOPIC} has 3 replicas and min.insync.replicas=2. The leader and the followers that keep up with it are the in-sync replicas (ISR). We produce with acks=all, then stop one broker and produce again.`,
+        consolePage: 'cluster',
         run: async () => {
           await cluster.createTopic(TOPIC, {
             partitions: 1,
@@ -62,8 +63,9 @@ export const minInsync: Lab = {
         },
       },
       {
-        says: 'We stop a second broker. The ISR shrinks to the leader alone, which is below min.insync.replicas. We produce with acks=all, and then with acks=1.',
-        look: 'cluster',
+        narration:
+          'We stop a second broker. The ISR shrinks to the leader alone, which is below min.insync.replicas. We produce with acks=all, and then with acks=1.',
+        consolePage: 'cluster',
         run: async () => {
           await followers()
             .find(({ state }) => state === 'running')!
@@ -87,8 +89,9 @@ export const minInsync: Lab = {
         },
       },
       {
-        says: "A consumer reads the topic. The fourth record is in the leader's log, but is it visible?",
-        look: `topics/${TOPIC}`,
+        narration:
+          "A consumer reads the topic. The fourth record is in the leader's log, but is it visible?",
+        consolePage: `topics/${TOPIC}`,
         run: async () => {
           const found = await readable()
           const { highWatermark, logEndOffset } = partition()
@@ -108,8 +111,8 @@ export const minInsync: Lab = {
         },
       },
       {
-        says: 'One of the brokers restarts and catches up with the leader.',
-        look: 'cluster',
+        narration: 'One of the brokers restarts and catches up with the leader.',
+        consolePage: 'cluster',
         run: async () => {
           await followers()[0]!.start()
           await stage.until(

@@ -1,5 +1,5 @@
 import { murmur2 } from '../../client/partitioner.js'
-import { ALL } from '../client/producer.js'
+import { ALL } from '../../client/produce.js'
 import { bars, claim, table, text } from '../finding.js'
 import type { Lab } from '../lab.js'
 
@@ -9,7 +9,7 @@ const PARTITIONS = 4
 export const myths: Lab = {
   name: 'myths',
   title: 'Common misconceptions about Kafka',
-  shows:
+  summary:
     'The last partition of a topic receives records like any other. There is no acks=2. And even with min.insync.replicas=1, acks=all waits for all in-sync followers.',
   cluster: {
     brokers: 3,
@@ -20,8 +20,8 @@ export const myths: Lab = {
     const { cluster } = stage
     return [
       {
-        says: `"The partition of a key is murmur2(key) % (n-1)." We produce ${KEYS} records with different keys to a topic with ${PARTITIONS} partitions. If that were true, the last partition would stay empty.`,
-        look: 'topics/visits',
+        narration: `"The partition of a key is murmur2(key) % (n-1)." We produce ${KEYS} records with different keys to a topic with ${PARTITIONS} partitions. If that were true, the last partition would stay empty.`,
+        consolePage: 'topics/visits',
         run: async () => {
           await cluster.createTopic('visits', { partitions: PARTITIONS })
           const site = await stage.producer('site', { topic: 'visits' })
@@ -50,8 +50,8 @@ export const myths: Lab = {
         },
       },
       {
-        says: '"acks=2 waits for two replicas." We try it.',
-        look: 'inspector?filter=api:Produce+error:*',
+        narration: '"acks=2 waits for two replicas." We try it.',
+        consolePage: 'inspector?filter=api:Produce+error:*',
         run: async () => {
           await cluster.createTopic('orders', {
             partitions: 1,
@@ -79,8 +79,9 @@ export const myths: Lab = {
         },
       },
       {
-        says: '"With min.insync.replicas=1, acks=all waits for the leader only." The topic orders has that setting. We pause one of its followers, which stays in the ISR for 30 seconds (replica.lag.time.max.ms). Then we produce with acks=all and with acks=1.',
-        look: 'inspector?filter=client:shop+api:Produce',
+        narration:
+          '"With min.insync.replicas=1, acks=all waits for the leader only." The topic orders has that setting. We pause one of its followers, which stays in the ISR for 30 seconds (replica.lag.time.max.ms). Then we produce with acks=all and with acks=1.',
+        consolePage: 'inspector?filter=client:shop+api:Produce',
         run: async () => {
           const topic = cluster.topic('orders')
           const end = () => topic.partitions()[0]!.logEndOffset

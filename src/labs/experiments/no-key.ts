@@ -14,7 +14,7 @@ const CLICK = JSON.stringify({ page: '/basket', browser: 'Firefox', language: 'e
 export const noKey: Lab = {
   name: 'no-key',
   title: 'How records without a key are partitioned',
-  shows:
+  summary:
     'Older tutorials say that records without a key are distributed round-robin. The Java producer stopped doing that in Kafka 2.4. Its sticky partitioner fills a batch for one partition and then picks the next partition at random, so the producer sends fewer, larger batches.',
   cluster: { brokers: 3 },
   steps: (stage) => {
@@ -41,8 +41,8 @@ export const noKey: Lab = {
     let sticky: Traffic
     return [
       {
-        says: `A web server produces ${ROUNDS * PER_ROUND} clicks to a topic with ${PARTITIONS} partitions on 3 brokers. The records have no key. It sends ${PER_ROUND} at a time, as if that many accumulated during the linger time (linger.ms, 5 ms by default since Kafka 4.0).`,
-        look: `topics/${TOPIC}`,
+        narration: `A web server produces ${ROUNDS * PER_ROUND} clicks to a topic with ${PARTITIONS} partitions on 3 brokers. The records have no key. It sends ${PER_ROUND} at a time, as if that many accumulated during the linger time (linger.ms, 5 ms by default since Kafka 4.0).`,
+        consolePage: `topics/${TOPIC}`,
         run: async () => {
           await cluster.createTopic(TOPIC, { partitions: PARTITIONS })
           sticky = await report()
@@ -60,8 +60,9 @@ export const noKey: Lab = {
         },
       },
       {
-        says: 'Before Kafka 2.4, producers used round-robin: the first record went to partition 0, the next to partition 1, and so on. We send the same clicks that way and compare the network traffic.',
-        look: 'inspector?filter=client:web+api:Produce',
+        narration:
+          'Before Kafka 2.4, producers used round-robin: the first record went to partition 0, the next to partition 1, and so on. We send the same clicks that way and compare the network traffic.',
+        consolePage: 'inspector?filter=client:web+api:Produce',
         run: async () => {
           const roundRobin = await report((at) => at % PARTITIONS)
           return [
@@ -83,8 +84,8 @@ export const noKey: Lab = {
         },
       },
       {
-        says: `Over time, the distribution evens out. The web server produces ${MANY.toLocaleString('en-US')} more clicks.`,
-        look: `topics/${TOPIC}`,
+        narration: `Over time, the distribution evens out. The web server produces ${MANY.toLocaleString('en-US')} more clicks.`,
+        consolePage: `topics/${TOPIC}`,
         run: async () => {
           const before = await counted()
           const web = await producer(2)

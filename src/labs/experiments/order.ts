@@ -11,7 +11,7 @@ const isAscending = (records: readonly RecordView[]): boolean =>
 export const order: Lab = {
   name: 'order',
   title: 'Ordering within and across partitions',
-  shows:
+  summary:
     'Kafka guarantees record order within a partition, but not across partitions. Records that must stay in order need the same key.',
   steps: (stage) => {
     const play = async (topic: string, keyOf: (move: number) => string): Promise<void> => {
@@ -25,8 +25,8 @@ export const order: Lab = {
     const read = (topic: string) => stage.read('audience', topic)
     return [
       {
-        says: `Three players take turns in a game of ${MOVES} moves, numbered from 1. Each move is a record with the player as its key, in a topic with 3 partitions.`,
-        look: 'topics/by-player',
+        narration: `Three players take turns in a game of ${MOVES} moves, numbered from 1. Each move is a record with the player as its key, in a topic with 3 partitions.`,
+        consolePage: 'topics/by-player',
         run: async () => {
           await play('by-player', (move) => PLAYERS[move % PLAYERS.length]!)
           const records = await read('by-player')
@@ -42,8 +42,9 @@ export const order: Lab = {
         },
       },
       {
-        says: 'The audience, a consumer, reads all three partitions. It receives the available records of one partition, then those of the next.',
-        look: 'inspector?filter=client:audience+api:Fetch',
+        narration:
+          'The audience, a consumer, reads all three partitions. It receives the available records of one partition, then those of the next.',
+        consolePage: 'inspector?filter=client:audience+api:Fetch',
         run: async () => {
           const records = await read('by-player')
           return [
@@ -56,8 +57,9 @@ export const order: Lab = {
         },
       },
       {
-        says: 'The moves must be ordered per game, not per player, so the game should be the key. We replay the game with that key.',
-        look: 'topics/by-game',
+        narration:
+          'The moves must be ordered per game, not per player, so the game should be the key. We replay the game with that key.',
+        consolePage: 'topics/by-game',
         run: async () => {
           await play('by-game', () => 'game-1')
           const records = await read('by-game')

@@ -24,7 +24,7 @@ const historyTable = (history: readonly AssignmentChange[]): Finding =>
 export const rebalance: Lab = {
   name: 'rebalance',
   title: 'Eager, cooperative and incremental rebalances',
-  shows:
+  summary:
     'When a consumer joins a group, a rebalance moves partitions to it. Eager assignors revoke every partition from every consumer first. Cooperative assignors and the consumer rebalance protocol (KIP-848) revoke only the partitions that move.',
   cluster: {
     config: {
@@ -49,8 +49,8 @@ export const rebalance: Lab = {
     }
     return [
       {
-        says: `anna and ben are in one consumer group, each with 3 of the ${PARTITIONS} partitions of ${TOPIC}. Then cleo joins. They use the range assignor, the Java consumer's default (partition.assignment.strategy).`,
-        look: 'groups/eager/rebalances',
+        narration: `anna and ben are in one consumer group, each with 3 of the ${PARTITIONS} partitions of ${TOPIC}. Then cleo joins. They use the range assignor, the Java consumer's default (partition.assignment.strategy).`,
+        consolePage: 'groups/eager/rebalances',
         run: async () => {
           await stage.cluster.createTopic(TOPIC, { partitions: PARTITIONS })
           const history = await thirdJoins({ groupId: 'eager', protocol: 'range' })
@@ -67,8 +67,8 @@ export const rebalance: Lab = {
         },
       },
       {
-        says: 'We repeat this with the cooperative-sticky assignor (KIP-429).',
-        look: 'groups/cooperative/rebalances',
+        narration: 'We repeat this with the cooperative-sticky assignor (KIP-429).',
+        consolePage: 'groups/cooperative/rebalances',
         run: async () => {
           const history = await thirdJoins({
             groupId: 'cooperative',
@@ -87,8 +87,9 @@ export const rebalance: Lab = {
         },
       },
       {
-        says: 'Finally, we use the consumer rebalance protocol (KIP-848, group.protocol=consumer). The group coordinator computes the assignment instead of a consumer, and sends it to each member in a heartbeat response.',
-        look: 'groups/new/rebalances',
+        narration:
+          'Finally, we use the consumer rebalance protocol (KIP-848, group.protocol=consumer). The group coordinator computes the assignment instead of a consumer, and sends it to each member in a heartbeat response.',
+        consolePage: 'groups/new/rebalances',
         run: async () => {
           const { journal } = stage.cluster
           const after = journal.lastNumber

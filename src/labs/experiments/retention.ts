@@ -6,7 +6,7 @@ const TOPIC = 'news'
 export const retention: Lab = {
   name: 'retention',
   title: 'When Kafka deletes records',
-  shows:
+  summary:
     'Kafka retains records whether or not they have been consumed, and deletes them by age or log size. It deletes whole segments, so an old record remains until the newest record in its segment expires.',
   cluster: { clock: 'virtual' },
   steps: (stage) => {
@@ -27,8 +27,8 @@ export const retention: Lab = {
     }
     return [
       {
-        says: `The topic ${TOPIC} retains records for an hour (retention.ms). We produce one record, and a consumer reads it twice.`,
-        look: `topics/${TOPIC}`,
+        narration: `The topic ${TOPIC} retains records for an hour (retention.ms). We produce one record, and a consumer reads it twice.`,
+        consolePage: `topics/${TOPIC}`,
         run: async () => {
           await cluster.createTopic(TOPIC, {
             partitions: 1,
@@ -50,8 +50,9 @@ export const retention: Lab = {
         },
       },
       {
-        says: 'This cluster has a virtual clock. We advance it by 50 minutes, produce another record and advance it by 20 more. The first record is now over an hour old.',
-        look: `log-files/${TOPIC}-0`,
+        narration:
+          'This cluster has a virtual clock. We advance it by 50 minutes, produce another record and advance it by 20 more. The first record is now over an hour old.',
+        consolePage: `log-files/${TOPIC}-0`,
         run: async () => {
           await cluster.clock.advance('50m')
           await report('late news')
@@ -67,8 +68,8 @@ export const retention: Lab = {
         },
       },
       {
-        says: 'After another 50 minutes, the second record is also over an hour old.',
-        look: `log-files/${TOPIC}-0`,
+        narration: 'After another 50 minutes, the second record is also over an hour old.',
+        consolePage: `log-files/${TOPIC}-0`,
         run: async () => {
           await cluster.clock.advance('50m')
           const { values } = await found()

@@ -19,7 +19,7 @@ const display = (records: readonly RecordView[]): Finding =>
 export const retries: Lab = {
   name: 'retries',
   title: 'Retries and the idempotent producer',
-  shows:
+  summary:
     'A producer that receives no response cannot know whether its record was written, so it retries. An idempotent producer adds sequence numbers to its batches so that the broker can discard duplicates.',
   steps: (stage) => {
     const { cluster } = stage
@@ -40,8 +40,8 @@ export const retries: Lab = {
     }
     return [
       {
-        says: `A bank produces ${TRANSFERS.length} transfers. The broker appends the second one, but the connection drops before the response arrives, so the producer retries. It is not idempotent (enable.idempotence=false).`,
-        look: 'inspector?filter=client:bank+api:Produce',
+        narration: `A bank produces ${TRANSFERS.length} transfers. The broker appends the second one, but the connection drops before the response arrives, so the producer retries. It is not idempotent (enable.idempotence=false).`,
+        consolePage: 'inspector?filter=client:bank+api:Produce',
         run: async () => {
           const records = await transfer('transfers')
           return [
@@ -54,8 +54,9 @@ export const retries: Lab = {
         },
       },
       {
-        says: 'We repeat this with an idempotent producer (KIP-98). The broker assigns it a producer id, and it gives each record a per-partition sequence number.',
-        look: 'inspector?filter=client:bank+api:Produce',
+        narration:
+          'We repeat this with an idempotent producer (KIP-98). The broker assigns it a producer id, and it gives each record a per-partition sequence number.',
+        consolePage: 'inspector?filter=client:bank+api:Produce',
         run: async () => {
           const producer = await IdempotentProducer.create(stage.admin)
           const identify: ProducerOptions['identify'] = (...batch) => producer.identify(...batch)

@@ -1,4 +1,5 @@
 import type { Brokers } from '../../client/brokers.js'
+import { commitOffsets } from '../../client/group-offsets.js'
 import type { RequestClient } from '../../client/node-client.js'
 import { ConfigResourceType } from '../../metadata/config/resource.js'
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
@@ -29,11 +30,11 @@ import {
   InitProducerIdRequest,
   InitProducerIdResponse,
 } from '../../protocol/schema/init-producer-id.js'
-import { OffsetCommitRequest, OffsetCommitResponse } from '../../protocol/schema/offset-commit.js'
 import {
   WriteTxnMarkersRequest,
   WriteTxnMarkersResponse,
 } from '../../protocol/schema/write-txn-markers.js'
+import { groupByTopic } from '../../protocol/topic-partition.js'
 import type { GroupDescription, OffsetToCommit } from '../views.js'
 import { removeMembers } from './remove-members.js'
 
@@ -41,8 +42,6 @@ const CREATE_TOPICS_VERSION = 7
 const CREATE_PARTITIONS_VERSION = 3
 /** The last version that identifies topics only by name. */
 const DELETE_TOPICS_VERSION = 5
-/** The last version that identifies topics by name. */
-const OFFSET_COMMIT_VERSION = 9
 const DELETE_RECORDS_VERSION = 2
 /** The DeleteRecords offset that stands for the high watermark. */
 const HIGH_WATERMARK = -1
@@ -192,26 +191,9 @@ export class Admin {
     if (commits.length === 0) return
     await this.#findCoordinator(GROUP, groupId)
     await this.brokers().waitForGroupsLoaded()
-    const response = await this.brokers()
-      .coordinator('group', groupId)
-      .send(OffsetCommitRequest, OffsetCommitResponse, OFFSET_COMMIT_VERSION, {
-        groupId,
-        memberId: '',
-        topics: byTopic(commits).map(([name, items]) => ({
-          name,
-          partitions: items.map(({ partition, offset, leaderEpoch, metadata }) => ({
-            partitionIndex: partition,
-            committedOffset: offset,
-            committedLeaderEpoch: leaderEpoch ?? -1,
-            committedMetadata: metadata ?? '',
-          })),
-        })),
-      })
-    for (const { name, partitions } of response.topics) {
-      for (const { partitionIndex, errorCode } of partitions) {
-        require(errorCode, `offset of group ${groupId} for ${name}-${partitionIndex}`)
-      }
-    }
+    await commitOffsets(this.brokers(), { groupId }, commits, (errorCode, partition) =>
+      require(errorCode, `offset of group ${groupId} for ${partition}`),
+    )
   }
 
   /** Sets the start offsets of a share group without members, creating the group if necessary. */
@@ -223,7 +205,7 @@ export class Admin {
       .coordinator('group', groupId)
       .send(AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse, 0, {
         groupId,
-        topics: byTopic(offsets).map(([topicName, items]) => ({
+        topics: groupByTopic(offsets).map(([topicName, items]) => ({
           topicName,
           partitions: items.map(({ partition, offset }) => {
             return { partitionIndex: partition, startOffset: Number(offset) }
@@ -324,16 +306,6 @@ export class Admin {
   get #client() {
     return this.brokers().client
   }
-}
-
-function byTopic(commits: readonly OffsetToCommit[]): [topic: string, OffsetToCommit[]][] {
-  const topics = new Map<string, OffsetToCommit[]>()
-  for (const commit of commits) {
-    const items = topics.get(commit.topic)
-    if (items === undefined) topics.set(commit.topic, [commit])
-    else items.push(commit)
-  }
-  return [...topics]
 }
 
 /** @param reason defaults to the name of the error */

@@ -1,15 +1,14 @@
 import type { Brokers } from '../../client/brokers.js'
 import { fetchMetadata } from '../../client/metadata.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { byTopicPartition, type TopicPartition } from '../../protocol/topic-partition.js'
 import { committedOffsets, describeGroup } from '../inspect/groups.js'
 import { lagAt } from '../inspect/lag.js'
 import {
-  byTopicPartition,
-  groupByTopic,
   type PartitionMap,
   type PartitionOffsets,
+  partitionIndexes,
   partitionOffsets,
-  type TopicPartition,
 } from '../inspect/offsets.js'
 import { shareProgress } from '../inspect/share-groups.js'
 import type { CommittedOffset, GroupDescription, GroupMemberView } from '../views.js'
@@ -87,7 +86,7 @@ export async function groupDetails(
       }),
     )
     .sort(byTopicPartition)
-  const offsets = await partitionOffsets(brokers, groupByTopic(places))
+  const offsets = await partitionOffsets(brokers, partitionIndexes(places))
   return Promise.all(
     groups.map(async ({ description, committed, topics }) => {
       const own = places.filter(({ topic }) => topics.has(topic))

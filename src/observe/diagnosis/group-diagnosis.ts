@@ -1,3 +1,4 @@
+import { partitionName } from '../../protocol/topic-partition.js'
 import type { Exchange } from '../../wire/capture/exchange.js'
 import { counted, formatDuration } from '../../wire/format.js'
 import { bySeverity, type Finding, finding } from './finding.js'
@@ -48,8 +49,6 @@ interface DiagnosisContext {
   readonly traffic: GroupTraffic
   readonly nameOf: (memberId: string) => string
 }
-
-const partitionName = ({ topic, partition }: ReadPartition): string => `${topic}-${partition}`
 
 function withoutLeader(partitions: readonly ReadPartition[]): readonly Finding[] {
   const without = partitions.filter(({ leader }) => leader < 0).map(partitionName)

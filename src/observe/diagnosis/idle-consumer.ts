@@ -1,5 +1,5 @@
 import { nearestName } from '../../metadata/config/nearest-name.js'
-import type { TopicPartition } from '../inspect/offsets.js'
+import type { TopicPartition } from '../../protocol/topic-partition.js'
 import { type Finding, finding } from './finding.js'
 import type { GroupDetail, ReadPartition } from './group-detail.js'
 import { listText } from './rebalance.js'

@@ -1,5 +1,5 @@
 import { RecordState } from '../../broker/share/run-list.js'
-import type { TopicPartition } from '../inspect/offsets.js'
+import type { TopicPartition } from '../../protocol/topic-partition.js'
 import type { ShareDeliveries } from '../inspect/share-deliveries.js'
 import type { GroupDescription } from '../views.js'
 

@@ -2,7 +2,7 @@ import type { Clocks, Timer } from '../../env/time/clock.js'
 import { nearestName } from '../../metadata/config/nearest-name.js'
 import type { CaptureWindow } from '../../wire/capture/exchange.js'
 import { isBrokerClientId } from '../../wire/capture/inter-broker.js'
-import { counted, formatDuration, listed, placed } from '../../wire/format.js'
+import { counted, formatDuration, formatPartition, listed } from '../../wire/format.js'
 import { groupIds } from '../inspect/groups.js'
 import type { ShareDeliveries } from '../inspect/share-deliveries.js'
 import { transactionViews } from '../inspect/transactions.js'
@@ -160,7 +160,9 @@ function summaryOf({ groupId, state, members, partitions }: GroupDetail): string
 async function openTransactions({ running, clocks }: ReportSource): Promise<readonly string[]> {
   const open = (await transactionViews(running())).filter(({ state }) => OPEN_STATES.has(state))
   return open.map(({ transactionalId, state, startedMs, partitions }) => {
-    const places = partitions.flatMap((each) => each.partitions.map((n) => placed(each.topic, n)))
+    const places = partitions.flatMap((each) =>
+      each.partitions.map((n) => formatPartition(each.topic, n)),
+    )
     const age = formatDuration(Math.max(0, clocks.logical.now() - startedMs))
     return `${transactionalId}: ${state} for ${age} in ${listed(places)}`
   })

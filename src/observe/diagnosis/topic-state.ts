@@ -1,11 +1,7 @@
 import type { Brokers } from '../../client/brokers.js'
 import { fetchMetadata } from '../../client/metadata.js'
-import {
-  groupByTopic,
-  type PartitionOffsets,
-  partitionOffsets,
-  type TopicPartition,
-} from '../inspect/offsets.js'
+import type { TopicPartition } from '../../protocol/topic-partition.js'
+import { type PartitionOffsets, partitionIndexes, partitionOffsets } from '../inspect/offsets.js'
 import { readRecords } from '../inspect/records.js'
 
 /** Maximum number of partitions whose offsets are queried. */
@@ -32,7 +28,7 @@ export async function topicStates(brokers: Brokers): Promise<TopicStates> {
       return { topic: name!, partition, leader }
     }),
   )
-  const offsets = await partitionOffsets(brokers, groupByTopic(places.slice(0, MAX_PARTITIONS)))
+  const offsets = await partitionOffsets(brokers, partitionIndexes(places.slice(0, MAX_PARTITIONS)))
   const now = new Map<string, PartitionState[]>(all.map(({ name }) => [name!, []]))
   for (const place of places) {
     const known = offsets.get(place.topic, place.partition)

@@ -1,4 +1,5 @@
 import type { Brokers } from '../../client/brokers.js'
+import { EARLIEST } from '../../client/list-offsets.js'
 import { fetchMetadata } from '../../client/metadata.js'
 import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-config.js'
 import { ErrorCode } from '../../protocol/errors.js'
@@ -10,17 +11,19 @@ import {
   ListTransactionsRequest,
   ListTransactionsResponse,
 } from '../../protocol/schema/list-transactions.js'
+import {
+  byTopicPartition,
+  partitionName,
+  type TopicPartition,
+} from '../../protocol/topic-partition.js'
 import { lacksCoordinator } from '../inspect/coordinators.js'
 import { describeGroup, groupIds } from '../inspect/groups.js'
 import {
   broadcast,
-  byTopicPartition,
-  EARLIEST,
-  groupByTopic,
   offsetsAt,
   type PartitionIndexes,
+  partitionIndexes,
   partitionOffsets,
-  type TopicPartition,
 } from '../inspect/offsets.js'
 import { transactionViews } from '../inspect/transactions.js'
 import type { GroupDescription, TransactionView } from '../views.js'
@@ -77,7 +80,7 @@ export async function transactionsOverview(brokers: Brokers): Promise<Transactio
     .flatMap(({ name, partitions }) =>
       partitions.map(({ partitionIndex }) => ({ topic: name!, partition: partitionIndex })),
     )
-  const places = groupByTopic(all.slice(0, MAX_PARTITIONS))
+  const places = partitionIndexes(all.slice(0, MAX_PARTITIONS))
   const [transactions, found, offsets] = await Promise.all([
     reachableTransactions(brokers),
     activeProducers(brokers, places),
@@ -141,7 +144,7 @@ async function confirmHanging(
 ): Promise<ReadonlySet<string>> {
   if (suspects.length === 0 || (await isCoordinatorLoading(brokers))) return new Set()
   const unknown = withoutTransaction(suspects, await reachableTransactions(brokers))
-  const stillOpen = new Set((await activeProducers(brokers, groupByTopic(unknown))).map(keyOf))
+  const stillOpen = new Set((await activeProducers(brokers, partitionIndexes(unknown))).map(keyOf))
   return new Set(unknown.map(keyOf).filter((key) => stillOpen.has(key)))
 }
 
@@ -199,7 +202,9 @@ async function activeProducers(
     const led = await offsetsAt({ clients: [client] }, places, EARLIEST)
     const topics = [...places].map(([name, partitions]) => ({
       name,
-      partitionIndexes: partitions.filter((each) => led.get(name, each) !== undefined),
+      partitionIndexes: partitions.filter(
+        (each) => led.get(partitionName({ topic: name, partition: each })) !== undefined,
+      ),
     }))
     return client.send(DescribeProducersRequest, DescribeProducersResponse, 0, { topics })
   })

@@ -16,9 +16,9 @@ import {
 } from '../../protocol/schema/describe-groups.js'
 import { ListGroupsRequest, ListGroupsResponse } from '../../protocol/schema/list-groups.js'
 import { OffsetFetchRequest, OffsetFetchResponse } from '../../protocol/schema/offset-fetch.js'
+import { byTopicPartition } from '../../protocol/topic-partition.js'
 import type { CommittedOffset, GroupDescription, GroupMemberView, GroupState } from '../views.js'
 import { ifSupported } from './if-supported.js'
-import { byTopicPartition } from './offsets.js'
 import { describeShareGroup } from './share-groups.js'
 import { describeStreamsGroup } from './streams-groups.js'
 

@@ -1,5 +1,6 @@
 import type { Brokers } from '../../client/brokers.js'
 import type { Clock } from '../../env/time/clock.js'
+import { byTopicPartition, type TopicPartition } from '../../protocol/topic-partition.js'
 import type {
   GroupDescription,
   GroupMemberView,
@@ -11,7 +12,7 @@ import type {
 } from '../views.js'
 import { committedOffsets, describeGroup } from './groups.js'
 import { lagAt } from './lag.js'
-import { byTopicPartition, PartitionMap, type TopicPartition } from './offsets.js'
+import { PartitionMap } from './offsets.js'
 import { waitForMarkers } from './transactions.js'
 
 export type PartitionsByTopic = ReadonlyMap<string, readonly PartitionView[]>

@@ -1,5 +1,6 @@
 import type { Brokers } from '../../client/brokers.js'
-import type { PartitionOffsets, TopicPartition } from './offsets.js'
+import type { TopicPartition } from '../../protocol/topic-partition.js'
+import type { PartitionOffsets } from './offsets.js'
 import { hasUnread } from './records.js'
 
 /**

@@ -1,41 +1,23 @@
 import type { Brokers } from '../../client/brokers.js'
+import {
+  EARLIEST,
+  LATEST,
+  type Offsets,
+  READ_COMMITTED,
+  timestampQuery,
+} from '../../client/list-offsets.js'
 import type { RequestClient } from '../../client/node-client.js'
 import { ErrorCode } from '../../protocol/errors.js'
-import { ListOffsetsRequest, ListOffsetsResponse } from '../../protocol/schema/list-offsets.js'
-
-const LIST_OFFSETS_VERSION = 9
-const CONSUMER = -1
-const READ_UNCOMMITTED = 0
-const READ_COMMITTED = 1
-/** Special ListOffsets timestamps. */
-export const LATEST = -1n
-export const EARLIEST = -2n
+import { groupByTopic, partitionName, type TopicPartition } from '../../protocol/topic-partition.js'
 
 /** Partition indexes by topic name. */
 export type PartitionIndexes = ReadonlyMap<string, readonly number[]>
 
-export interface TopicPartition {
-  readonly topic: string
-  readonly partition: number
-}
-
-/** Compares by topic, then by partition. */
-export function byTopicPartition(a: TopicPartition, b: TopicPartition): number {
-  if (a.topic !== b.topic) return a.topic < b.topic ? -1 : 1
-  return a.partition - b.partition
-}
-
 /** Groups partition indexes by topic, deduplicated and sorted. */
-export function groupByTopic(partitions: Iterable<TopicPartition>): Map<string, number[]> {
-  const byTopic = new Map<string, Set<number>>()
-  for (const { topic, partition } of partitions) {
-    const indexes = byTopic.get(topic)
-    if (indexes === undefined) byTopic.set(topic, new Set([partition]))
-    else indexes.add(partition)
-  }
-  return new Map(
-    [...byTopic].map(([topic, indexes]) => [topic, [...indexes].sort((a, b) => a - b)]),
-  )
+export function partitionIndexes(partitions: Iterable<TopicPartition>): Map<string, number[]> {
+  const indexesOf = (own: TopicPartition[]) =>
+    [...new Set(own.map(({ partition }) => partition))].sort((a, b) => a - b)
+  return new Map(groupByTopic(partitions).map(([topic, own]) => [topic, indexesOf(own)]))
 }
 
 export interface PartitionOffsets {
@@ -73,10 +55,11 @@ export async function partitionOffsets(
   const found = new PartitionMap<PartitionOffsets>()
   for (const [topic, partitions] of byTopic) {
     for (const partition of partitions) {
-      const logStartOffset = starts.get(topic, partition)
-      const highWatermark = highs.get(topic, partition)
+      const name = partitionName({ topic, partition })
+      const logStartOffset = starts.get(name)
+      const highWatermark = highs.get(name)
       if (logStartOffset === undefined || highWatermark === undefined) continue
-      const lastStableOffset = stables.get(topic, partition) ?? highWatermark
+      const lastStableOffset = stables.get(name) ?? highWatermark
       found.set(topic, partition, { logStartOffset, highWatermark, lastStableOffset })
     }
   }
@@ -92,27 +75,14 @@ export async function offsetsAt(
   { clients }: Pick<Brokers, 'clients'>,
   byTopic: PartitionIndexes,
   timestamp: bigint,
-  isolationLevel = READ_UNCOMMITTED,
-): Promise<PartitionMap<number>> {
-  const found = new PartitionMap<number>()
-  if (byTopic.size === 0) return found
-  const send = (client: RequestClient) =>
-    client.send(ListOffsetsRequest, ListOffsetsResponse, LIST_OFFSETS_VERSION, {
-      replicaId: CONSUMER,
-      isolationLevel,
-      topics: [...byTopic].map(([name, partitions]) => ({
-        name,
-        partitions: partitions.map((partitionIndex) => ({ partitionIndex, timestamp })),
-      })),
-    })
-  for (const { topics } of await broadcast(clients, send)) {
-    for (const { name, partitions } of topics) {
-      for (const { partitionIndex, errorCode, offset } of partitions) {
-        if (errorCode === ErrorCode.NONE) found.set(name, partitionIndex, offset)
-      }
-    }
-  }
-  return found
+  isolationLevel?: number,
+): Promise<Offsets> {
+  if (byTopic.size === 0) return new Map()
+  const all = [...byTopic].flatMap(([topic, own]) => own.map((partition) => ({ topic, partition })))
+  const query = timestampQuery(timestamp, isolationLevel)
+  const results = await broadcast(clients, (client) => query(client, all))
+  const found = results.flat().filter(({ errorCode }) => errorCode === ErrorCode.NONE)
+  return new Map(found.map((each) => [partitionName(each), each.offset]))
 }
 
 /** Sends a request to every broker and ignores failures, unless all requests fail. */

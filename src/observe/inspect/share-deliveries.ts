@@ -3,6 +3,7 @@ import type { ShareProgress } from '../../broker/share/in-flight-records.js'
 import { RecordState } from '../../broker/share/run-list.js'
 import type { TopicIdPartition } from '../../broker/share/share-partitions.js'
 import { type Clock, toWallTime } from '../../env/time/clock.js'
+import { byTopicPartition } from '../../protocol/topic-partition.js'
 import type { Running } from '../running-server.js'
 import type { CompleteRun, ShareHistory } from '../share-history.js'
 import type {
@@ -14,7 +15,6 @@ import type {
   ShareRecordView,
 } from '../views.js'
 import { lagAt } from './lag.js'
-import { byTopicPartition } from './offsets.js'
 import { shareOffsets } from './share-groups.js'
 import { InspectedTopic } from './topics.js'
 

@@ -9,9 +9,9 @@ import {
   ShareGroupDescribeRequest,
   ShareGroupDescribeResponse,
 } from '../../protocol/schema/share-group-describe.js'
+import { byTopicPartition } from '../../protocol/topic-partition.js'
 import type { GroupDescription, GroupOffsetView, GroupProgress, GroupState } from '../views.js'
 import { ifSupported } from './if-supported.js'
-import { byTopicPartition } from './offsets.js'
 
 const DESCRIBE_VERSION = 1
 /** The first version that reports lag. */

@@ -182,11 +182,6 @@ export function setBaseOffset(buffer: Buffer, at: number, offset: number): void 
   writeInt64(buffer, at, offset)
 }
 
-/** Sets the base offset in place so that the last record has the given offset. */
-export function setLastOffset(buffer: Buffer, at: number, offset: number): void {
-  writeInt64(buffer, at, offset - readInt32(buffer, at + LAST_OFFSET_DELTA))
-}
-
 /** Sets the epoch, in place; the checksum doesn't cover it. */
 export function setPartitionLeaderEpoch(buffer: Buffer, at: number, epoch: number): void {
   writeInt32(buffer, at + PARTITION_LEADER_EPOCH, epoch)

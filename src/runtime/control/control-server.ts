@@ -47,7 +47,7 @@ export interface ControlServerOptions {
   /** Port of the console if there is no control port (default: a free port). False disables the console. */
   readonly consolePort: number | false | undefined
   /** Listen on all interfaces, as in a container, where loopback is unreachable from outside. */
-  readonly isForOthers?: boolean
+  readonly bindsAllInterfaces?: boolean
   /** The config of any one broker. */
   readonly config: BrokerConfig
   /** Creates the handler on the first request. */
@@ -75,18 +75,25 @@ export interface ControlServer {
 export async function openControlServer(
   options: ControlServerOptions,
 ): Promise<ControlServer | undefined> {
-  const { controlPort, controlToken, consolePort, isForOthers = false, config, logger } = options
+  const {
+    controlPort,
+    controlToken,
+    consolePort,
+    bindsAllInterfaces = false,
+    config,
+    logger,
+  } = options
   if (controlPort === undefined && consolePort === false) return undefined
   if (controlPort !== undefined && controlToken === undefined && hasAccessControl(config)) {
     logger.warn({ config: 'controlToken' }, UNPROTECTED)
   }
-  const needsToken = controlToken !== undefined || isForOthers || !isOpen(config)
+  const needsToken = controlToken !== undefined || bindsAllInterfaces || !isOpen(config)
   const token = needsToken ? systemRandom.bytes(TOKEN_BYTES).toString('base64url') : undefined
   const handler = () => guarded(options, token)
   const specified = controlPort ?? (consolePort || undefined)
   try {
-    const { address, close } = await listen(specified, isForOthers, handler)
-    const url = `http://${isForOthers ? 'localhost' : address.host}:${address.port}`
+    const { address, close } = await listen(specified, bindsAllInterfaces, handler)
+    const url = `http://${bindsAllInterfaces ? 'localhost' : address.host}:${address.port}`
     const page = `${url}${CONSOLE_PATH}/${token === undefined ? '' : `?token=${token}`}`
     return {
       controlUrl: controlPort === undefined ? undefined : url,
@@ -103,11 +110,11 @@ export async function openControlServer(
 
 async function listen(
   specified: number | undefined,
-  isForOthers: boolean,
+  bindsAllInterfaces: boolean,
   handler: () => Promise<HttpHandler>,
 ): Promise<HttpListener> {
-  const on = (port: number) => systemHttp.listen({ port, isForOthers }, handler, LIMITS)
-  if (specified !== undefined || !isForOthers) return on(specified ?? 0)
+  const on = (port: number) => systemHttp.listen({ port, bindsAllInterfaces }, handler, LIMITS)
+  if (specified !== undefined || !bindsAllInterfaces) return on(specified ?? 0)
   try {
     return await on(CONTAINER_PORT)
   } catch (error) {

@@ -23,7 +23,7 @@ export interface RegistryServerOptions {
   /** 0 selects a free port. */
   readonly port: number
   /** Listens on all interfaces, as needed in a container, where loopback is unreachable from outside. */
-  readonly isForOthers?: boolean
+  readonly bindsAllInterfaces?: boolean
   /** The registry to serve. It is closed with the server. */
   readonly registry: LazyRegistry
   /** Returns the broker whose authentication and certificate apply. Called on each use. */
@@ -52,7 +52,7 @@ export class RegistryServer {
     const { host, port } = this.#listener!.address
     // Certificates are issued for host names rather than addresses.
     if (this.#isSecure) return `https://localhost:${port}`
-    return `http://${this.options.isForOthers ? 'localhost' : host}:${port}`
+    return `http://${this.options.bindsAllInterfaces ? 'localhost' : host}:${port}`
   }
 
   get #security(): ListenerSecurity {
@@ -66,7 +66,7 @@ export class RegistryServer {
   }
 
   async #open(): Promise<void> {
-    const { port, isForOthers = false } = this.options
+    const { port, bindsAllInterfaces = false } = this.options
     const { tls } = this.#security
     this.#isSecure = tls !== undefined
     // The broker may have a different certificate after a restart.
@@ -76,7 +76,7 @@ export class RegistryServer {
     }
     try {
       this.#listener = await systemHttp.listen(
-        { port, isForOthers, tls: current },
+        { port, bindsAllInterfaces, tls: current },
         () => this.#handler(),
         LIMITS,
       )

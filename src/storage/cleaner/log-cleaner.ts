@@ -45,10 +45,6 @@ export class LogCleaner {
     this.#schedule(0)
   }
 
-  isUncleanable(log: PartitionLog): boolean {
-    return this.#uncleanable.has(log)
-  }
-
   /** Aborts the current cleaning and waits for it to end. */
   async stop(): Promise<void> {
     this.#timer?.cancel()

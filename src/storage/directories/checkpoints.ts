@@ -1,11 +1,11 @@
 import type { Disk } from '../../env/disk/disk.js'
+import type { TopicPartition } from '../../protocol/topic-partition.js'
 import {
   CLEANER_OFFSET_FILE,
   HIGH_WATERMARK_FILE,
   LOG_START_FILE,
   RECOVERY_POINT_FILE,
 } from '../file-names.js'
-import type { TopicPartition } from '../log/log.js'
 import type { PartitionLog } from '../log/partition-log.js'
 import { type CheckpointEntry, OffsetCheckpoint } from './offset-checkpoint.js'
 

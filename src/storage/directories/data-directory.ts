@@ -1,6 +1,7 @@
 import type { Disk, DiskLock } from '../../env/disk/disk.js'
+import type { TopicPartition } from '../../protocol/topic-partition.js'
 import { logDirectoryName, META_PROPERTIES_FILE } from '../file-names.js'
-import type { LogDirectory, TopicPartition } from '../log/log.js'
+import type { LogDirectory } from '../log/log.js'
 import type { PartitionLog } from '../log/partition-log.js'
 import { Checkpoints } from './checkpoints.js'
 import { CleanShutdownFile } from './clean-shutdown.js'

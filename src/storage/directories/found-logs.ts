@@ -1,5 +1,6 @@
 import { yieldToEventLoop } from '../../env/time/scheduler.js'
 import { METADATA_TOPIC } from '../../protocol/metadata-topic.js'
+import type { TopicPartition } from '../../protocol/topic-partition.js'
 import {
   isDeletedDirectoryName,
   PARTITION_METADATA_FILE,
@@ -7,7 +8,6 @@ import {
   parseLogDirectoryName,
   STRAY_DIRECTORY_SUFFIX,
 } from '../file-names.js'
-import type { TopicPartition } from '../log/log.js'
 import type { LogContext } from '../log/log-context.js'
 import { decodePartitionMetadata } from '../log/log-files.js'
 import type { DataDirectory } from './data-directory.js'

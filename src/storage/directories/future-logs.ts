@@ -1,6 +1,7 @@
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import type { TopicPartition } from '../../protocol/topic-partition.js'
 import { logDirectoryName } from '../file-names.js'
-import type { Log, LogDirectory, NewLogOptions, TopicPartition } from '../log/log.js'
+import type { Log, LogDirectory, NewLogOptions } from '../log/log.js'
 import type { PartitionLog } from '../log/partition-log.js'
 import type { DataDirectory } from './data-directory.js'
 import type { LogRemoval } from './log-removal.js'

@@ -1,6 +1,7 @@
 import { yieldToEventLoop } from '../../env/time/scheduler.js'
+import type { TopicPartition } from '../../protocol/topic-partition.js'
 import { logDirectoryName } from '../file-names.js'
-import type { LogDirectory, TopicPartition } from '../log/log.js'
+import type { LogDirectory } from '../log/log.js'
 import type { LogContext } from '../log/log-context.js'
 import { markStray } from '../log/stray-directory.js'
 import type { FoundLog } from './found-logs.js'

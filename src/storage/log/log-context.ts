@@ -3,11 +3,11 @@ import type { Logger } from '../../env/logger.js'
 import type { Random } from '../../env/random.js'
 import type { Executor } from '../../env/threads/executor.js'
 import type { Clock } from '../../env/time/clock.js'
+import type { TopicPartition } from '../../protocol/topic-partition.js'
 import type { BufferPool } from '../../util/buffer-pool.js'
 import type { MemoryQuota } from '../directories/memory-quota.js'
 import type { ProducerStateConfig } from '../producer/producer-state.js'
 import type { IndexCache } from '../segment/segment-indexes.js'
-import type { TopicPartition } from './log.js'
 import type { LogConfig } from './log-config.js'
 
 export interface LogLocation extends TopicPartition {

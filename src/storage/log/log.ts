@@ -3,11 +3,6 @@ import type { AbortedTxn } from '../index/transaction-index.js'
 import type { TransactionalBatch, VerificationGuard } from '../producer/transaction-verification.js'
 import type { LogConfig } from './log-config.js'
 
-export interface TopicPartition {
-  readonly topic: string
-  readonly partition: number
-}
-
 /** An entry of `log.dirs`, or the metadata log directory. */
 export interface LogDirectory {
   /** Absolute path. */

@@ -1,6 +1,6 @@
 import type { Disk } from '../../env/disk/disk.js'
+import type { TopicPartition } from '../../protocol/topic-partition.js'
 import { LOG_SUFFIX, parentOf, strayDirectoryName, uniqueId } from '../file-names.js'
-import type { TopicPartition } from './log.js'
 import type { LogContext } from './log-context.js'
 
 /** Returns whether a log's directory has a segment that is not empty. */

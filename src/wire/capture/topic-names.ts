@@ -23,8 +23,8 @@ export class TopicNames {
 
   /** @param all all retained exchanges, oldest first */
   background(all: readonly Exchange[], session?: KnownSession): Background {
-    const fetched = (exchange: Exchange) => this.#sessions.of(exchange, all, session)
-    return { topicName: this.nameOf, fetched }
+    const sessionPartitions = (exchange: Exchange) => this.#sessions.of(exchange, all, session)
+    return { topicName: this.nameOf, sessionPartitions }
   }
 
   /** Refreshes the names if the exchanges mention unknown ids. @returns whether the names were refreshed */

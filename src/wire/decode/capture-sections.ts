@@ -83,7 +83,7 @@ class ExchangeReporter {
     const topicName = (id: string) => this.#topicNames.get(id)
     const story = describeExchange(exchange, {
       topicName: (id) => topicName(id) ?? id,
-      fetched: (each) => this.#sessions.of(each, all),
+      sessionPartitions: (each) => this.#sessions.of(each, all),
     })
     const of = (frame: Frame) => ({ ...this.options, topicName, length: frame.length })
     yield sectionOf(

@@ -20,7 +20,7 @@ import { TextBytesError } from './text-bytes-error.js'
 
 export interface DecodeOptions extends ContextOptions {
   /** Decodes the input as responses to this API version. If undefined, it is a request or is guessed. */
-  readonly answered?: RequestVersion
+  readonly requestVersion?: RequestVersion
   /** Selects exchanges in a packet capture (default: all). */
   readonly isWanted?: (exchange: Exchange) => boolean
 }
@@ -67,7 +67,7 @@ export async function* decodeStream(
 /** Explains frames or record batches. */
 export async function* decodeBytes(bytes: Buffer, options: DecodeOptions): AsyncGenerator<Section> {
   if (isBatch(bytes)) yield* logSections(new ChunkReader(only(bytes)), undefined, options)
-  else yield* frameSections(bytes, options.answered, options)
+  else yield* frameSections(bytes, options.requestVersion, options)
 }
 
 async function* only(bytes: Buffer): AsyncGenerator<Buffer> {

@@ -15,11 +15,11 @@ const MAX_OTHER_GUESSES = 3
 
 /**
  * Explains consecutive frames, with or without size prefixes.
- * @param answered the API version of the responses; undefined for requests or unknown input
+ * @param requestVersion the API version of the responses; undefined for requests or unknown input
  */
 export function* frameSections(
   bytes: Buffer,
-  answered: RequestVersion | undefined,
+  requestVersion: RequestVersion | undefined,
   options: ExplainOptions,
 ): Generator<Section> {
   let start = 0
@@ -28,10 +28,10 @@ export function* frameSections(
     const isTruncated = end > bytes.length
     const notes = isTruncated ? [`truncated: ${end - bytes.length} bytes are missing`] : []
     const frame = bytes.subarray(offset, end)
-    yield frameSection(frame, offset, answered, { ...options, length: end - offset }, notes)
+    yield frameSection(frame, offset, requestVersion, { ...options, length: end - offset }, notes)
     start = end
   }
-  if (start === 0) yield frameSection(bytes, 0, answered, options, [])
+  if (start === 0) yield frameSection(bytes, 0, requestVersion, options, [])
   else if (start < bytes.length) {
     const rest = bytes.subarray(start)
     yield { title: 'trailing bytes', notes: [], offset: start, bytes: rest, parts: [] }
@@ -65,7 +65,7 @@ function looksLikeRequest(frame: Buffer): boolean {
 function frameSection(
   bytes: Buffer,
   offset: number,
-  answered: RequestVersion | undefined,
+  requestVersion: RequestVersion | undefined,
   options: ExplainOptions,
   notes: readonly string[],
 ): Section {
@@ -79,8 +79,11 @@ function frameSection(
     const title = api === null ? `unknown ${kind}` : `${api} ${kind} v${version}`
     return { title, frame: { kind, ...frame }, notes: [...notes, ...more], offset, bytes, parts }
   }
-  if (answered !== undefined) {
-    return section('response', explainResponse(bytes, answered.api, answered.version, options))
+  if (requestVersion !== undefined) {
+    return section(
+      'response',
+      explainResponse(bytes, requestVersion.api, requestVersion.version, options),
+    )
   }
   const request = explainRequest(bytes, options)
   if (request.api !== null && (isComplete(request) || hasClientId(request))) {

@@ -27,16 +27,16 @@ const THROTTLED_SCORE = -10
  * zero throttle time raise the likelihood.
  */
 export function guessRequests(frame: Buffer): RequestVersion[] {
-  const found: { readonly answered: RequestVersion; readonly score: number }[] = []
+  const found: { readonly requestVersion: RequestVersion; readonly score: number }[] = []
   for (const { name, response } of apis.values()) {
     const { min, max } = response.versions
     for (let version = max; version >= min; version--) {
       const explanation = explainResponse(frame, name, version, GUESSING)
       const score = isComplete(explanation) ? plausibility(explanation) : undefined
-      if (score !== undefined) found.push({ answered: { api: name, version }, score })
+      if (score !== undefined) found.push({ requestVersion: { api: name, version }, score })
     }
   }
-  return found.sort((a, b) => b.score - a.score).map(({ answered }) => answered)
+  return found.sort((a, b) => b.score - a.score).map(({ requestVersion }) => requestVersion)
 }
 
 /** Returns undefined for values that no broker would send. */

@@ -50,8 +50,8 @@ t.test('every step links to an existing console page', async (t) => {
   const pages = [...source.matchAll(/\{ name: '([\w-]+)'/g)].map(([, name]) => name!)
   for (const lab of labs) {
     const steps = lab.steps({ cluster: { topic: () => {} } } as unknown as Stage)
-    const brokenLinks = steps.flatMap(({ look }) =>
-      look === undefined || pages.includes(look.split(/[/?]/)[0]!) ? [] : look,
+    const brokenLinks = steps.flatMap(({ consolePage }) =>
+      consolePage === undefined || pages.includes(consolePage.split(/[/?]/)[0]!) ? [] : consolePage,
     )
     t.strictSame(brokenLinks, [], lab.name)
   }

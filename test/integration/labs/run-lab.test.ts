@@ -7,11 +7,11 @@ import { LabFailure, runLab } from '../../../src/labs/run-lab.js'
 const lab = (holds: boolean): Lab => ({
   name: 'example',
   title: 'An example',
-  shows: 'What a lab looks like.',
+  summary: 'What a lab looks like.',
   steps: ({ cluster }) => [
     {
-      says: `${'We produce a record. '.repeat(5)}`.trim(),
-      look: 'topics/greetings',
+      narration: `${'We produce a record. '.repeat(5)}`.trim(),
+      consolePage: 'topics/greetings',
       run: async () => {
         await cluster.topic('greetings').produce('hello')
         return [
@@ -25,7 +25,7 @@ const lab = (holds: boolean): Lab => ({
         ]
       },
     },
-    { says: 'The end.', run: async () => [text('It is over.')] },
+    { narration: 'The end.', run: async () => [text('It is over.')] },
   ],
 })
 

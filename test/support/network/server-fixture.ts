@@ -4,11 +4,7 @@ import { silentLogger } from '../../../src/env/logger.js'
 import type { Network, NetworkSocket } from '../../../src/env/net/network.js'
 import { systemNetwork } from '../../../src/env/net/node-network.js'
 import { type Clock, systemClock } from '../../../src/env/time/clock.js'
-import {
-  ANY_RATE,
-  DEFAULT_BOUNDS,
-  type ServerLimits,
-} from '../../../src/network/connection-limits.js'
+import { DEFAULT_BOUNDS, type ServerLimits } from '../../../src/network/connection-limits.js'
 import { RequestDispatcher } from '../../../src/network/dispatcher.js'
 import type { Handler } from '../../../src/network/handler.js'
 import { SocketServer, type SocketServerOptions } from '../../../src/network/socket-server.js'
@@ -17,6 +13,7 @@ import { RequestHeader, requestHeaderVersion } from '../../../src/protocol/codec
 import { encode } from '../../../src/protocol/codec/index.js'
 import type { Teardown } from '../teardown.js'
 import { until } from '../until.js'
+import { ANY_RATE } from './any-rate.js'
 
 export const LIMITS: ServerLimits = {
   ...DEFAULT_BOUNDS,

@@ -5,9 +5,10 @@ import {
   type DiskPlatform,
   SimulatedDisk,
 } from '../../../src/env/simulated/simulated-disk.js'
-import { ProcessClock, VirtualClock } from '../../../src/env/time/virtual-clock.js'
+import { VirtualClock } from '../../../src/env/time/virtual-clock.js'
 import { openLogManager } from '../../../src/storage/directories/disk-log-manager.js'
 import type { LogManager, LogManagerOptions } from '../../../src/storage/directories/log-manager.js'
+import { ProcessClock } from '../process-clock.js'
 import { managerOptions, START_MS } from './storage-fixture.js'
 
 /** The number of timers after which a wait counts as stuck. */

@@ -1,7 +1,8 @@
 import t from 'tap'
 import { randomUuid, seededRandom, systemRandom } from '../../../src/env/random.js'
 import { systemClock } from '../../../src/env/time/clock.js'
-import { ProcessClock, VirtualClock } from '../../../src/env/time/virtual-clock.js'
+import { VirtualClock } from '../../../src/env/time/virtual-clock.js'
+import { ProcessClock } from '../../support/process-clock.js'
 
 const START_MS = 1_700_000_000_000
 

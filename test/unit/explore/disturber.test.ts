@@ -18,7 +18,7 @@ async function run(id: string, actions: readonly Action[]): Promise<string> {
   const counts = new Map<string, number>()
   const numberOf = (api: string) => counts.get(api) ?? 0
   const stepOf = ({ context }: Exchange) => {
-    const api = apiName(context.apiKey)
+    const api = apiName(context.apiKey)!
     counts.set(api, numberOf(api) + 1)
     return { api, numbers: new Map([['', [numberOf(api), numberOf(api)]]]) }
   }

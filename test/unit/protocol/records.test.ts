@@ -21,7 +21,6 @@ import {
   nextBatch,
   partitionLeaderEpoch,
   setBaseOffset,
-  setLastOffset,
   setMaxTimestamp,
   setPartitionLeaderEpoch,
   TimestampType,
@@ -250,7 +249,7 @@ t.test('a batch is changed in place', async (t) => {
   const sum = checksum(batch, 0)
   setBaseOffset(batch, 0, 2 ** 45)
   t.equal(lastOffset(batch, 0), 2 ** 45 + 2)
-  setLastOffset(batch, 0, 12)
+  setBaseOffset(batch, 0, 10)
   t.equal(baseOffset(batch, 0), 10)
   setPartitionLeaderEpoch(batch, 0, 8)
   t.equal(checksum(batch, 0), sum, 'offset and epoch are outside of the checksum')

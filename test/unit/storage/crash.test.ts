@@ -2,10 +2,11 @@ import t from 'tap'
 import type { Disk } from '../../../src/env/disk/disk.js'
 import { type Random, seededRandom } from '../../../src/env/random.js'
 import { SimulatedDisk } from '../../../src/env/simulated/simulated-disk.js'
-import { ProcessClock, VirtualClock } from '../../../src/env/time/virtual-clock.js'
+import { VirtualClock } from '../../../src/env/time/virtual-clock.js'
 import { openLogManager } from '../../../src/storage/directories/disk-log-manager.js'
 import type { LogManager } from '../../../src/storage/directories/log-manager.js'
 import { AppendOrigin, type Log } from '../../../src/storage/log/log.js'
+import { ProcessClock } from '../../support/process-clock.js'
 import {
   batchOf,
   logConfig,

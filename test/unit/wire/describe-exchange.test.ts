@@ -31,7 +31,7 @@ function startCapture(maxFrameBytes = 100_000) {
   const sessions = new FetchSessions()
   const background = {
     topicName: (id: string) => (id === TOPIC_ID ? 'orders' : id),
-    fetched: (exchange: Exchange) => sessions.of(exchange, capture.exchanges),
+    sessionPartitions: (exchange: Exchange) => sessions.of(exchange, capture.exchanges),
   }
   let id = 0
   return {

@@ -1,6 +1,6 @@
+import { EARLIEST, LATEST } from '../../../client/list-offsets.js'
 import { systemRandom } from '../../../env/random.js'
 import { systemClock } from '../../../env/time/clock.js'
-import { EARLIEST, LATEST } from '../../../observe/admin/partitions.js'
 import { FetchedRecords } from '../../../observe/inspect/records.js'
 import { KafkaError } from '../../../protocol/errors.js'
 import {
@@ -10,6 +10,7 @@ import {
   TimestampType,
   timestampType,
 } from '../../../protocol/records/index.js'
+import { partitionName } from '../../../protocol/topic-partition.js'
 import {
   booleanProperty,
   choiceProperty,
@@ -26,7 +27,6 @@ import {
   ToolError,
   type ToolOptions,
 } from '../options.js'
-import { partitionName } from '../partitions.js'
 import type { Tool, ToolCall } from '../tool.js'
 import { type ConsumerSettings, type Fetched, TopicConsumer } from './consumer.js'
 import { createFormatter, type Formatter } from './formatter.js'

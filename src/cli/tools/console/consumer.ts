@@ -1,20 +1,19 @@
 import type { ClusterClient } from '../../../client/cluster-client.js'
+import { fetchOffsets } from '../../../client/group-offsets.js'
+import { EARLIEST, listOffsets } from '../../../client/list-offsets.js'
+import { partitionsIn } from '../../../client/metadata.js'
 import { retriable } from '../../../client/retry.js'
 import { NetworkError } from '../../../env/net/network.js'
 import { pause, systemClock } from '../../../env/time/clock.js'
-import { EARLIEST } from '../../../observe/admin/partitions.js'
 import type { FetchedPartition } from '../../../observe/inspect/records.js'
 import { ErrorCode, errorText, KafkaError } from '../../../protocol/errors.js'
 import { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.js'
-import { fetchOffsets } from '../groups/offsets.js'
 import {
-  byTopic,
-  groupBy,
-  listOffsets,
+  groupByTopic,
   partitionName,
-  partitionsIn,
   type TopicPartition,
-} from '../partitions.js'
+} from '../../../protocol/topic-partition.js'
+import { groupBy } from '../../../util/group-by.js'
 import type { GroupMember } from './group-member.js'
 
 /** The last version that identifies topics by name. */
@@ -208,7 +207,7 @@ export class TopicConsumer {
 
   async #fetch(): Promise<readonly Fetched[]> {
     const ready = [...this.#positions.values()].filter(({ offset }) => offset !== undefined)
-    const byLeader = groupBy(ready, (each) => this.#leaders.get(partitionName(each)) ?? -1)
+    const byLeader = [...groupBy(ready, (each) => this.#leaders.get(partitionName(each)) ?? -1)]
     const led = byLeader.filter(([leader]) => leader >= 0)
     if (led.length < byLeader.length) this.#metadataDueMs = 0
     if (led.length === 0) await pause(systemClock, RETRY_MS)
@@ -233,7 +232,7 @@ export class TopicConsumer {
   }
 
   async #fetchFrom(leader: number, positions: readonly Position[]): Promise<readonly Fetched[]> {
-    const topics = byTopic(positions).map(([topic, own]) => ({
+    const topics = groupByTopic(positions).map(([topic, own]) => ({
       topic,
       partitions: own.map(({ partition, offset }) => {
         return { partition, fetchOffset: offset!, partitionMaxBytes: MAX_PARTITION_BYTES }

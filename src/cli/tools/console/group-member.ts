@@ -1,47 +1,27 @@
+import { ClassicMembership, type MembershipSettings } from '../../../client/classic-membership.js'
 import type { ClusterClient } from '../../../client/cluster-client.js'
+import type { PartitionOffset } from '../../../client/group-offsets.js'
+import { partitionsIn } from '../../../client/metadata.js'
 import { systemClock } from '../../../env/time/clock.js'
 import {
   decodeAssignment,
   decodeSubscription,
   encodeVersioned,
 } from '../../../protocol/consumer-protocol.js'
-import { ErrorCode, errorText, KafkaError } from '../../../protocol/errors.js'
 import {
   ConsumerProtocolAssignment,
   ConsumerProtocolSubscription,
 } from '../../../protocol/schema/consumer-protocol.js'
-import { HeartbeatRequest, HeartbeatResponse } from '../../../protocol/schema/heartbeat.js'
-import { JoinGroupRequest, JoinGroupResponse } from '../../../protocol/schema/join-group.js'
-import { LeaveGroupRequest, LeaveGroupResponse } from '../../../protocol/schema/leave-group.js'
-import { SyncGroupRequest, SyncGroupResponse } from '../../../protocol/schema/sync-group.js'
-import { commitOffsets, type PartitionOffset } from '../groups/offsets.js'
-import { byTopic, partitionsIn, type TopicPartition } from '../partitions.js'
+import { JoinGroupResponse } from '../../../protocol/schema/join-group.js'
+import { groupByTopic, type TopicPartition } from '../../../protocol/topic-partition.js'
 
-/** The first versions with static membership. */
-const JOIN_VERSION = 5
-const SYNC_VERSION = 3
-const HEARTBEAT_VERSION = 3
-const LEAVE_VERSION = 3
-/** Errors after which the member joins again. */
-const REJOIN_ERRORS: readonly number[] = [
-  ErrorCode.REBALANCE_IN_PROGRESS,
-  ErrorCode.ILLEGAL_GENERATION,
-  ErrorCode.UNKNOWN_MEMBER_ID,
-  ErrorCode.MEMBER_ID_REQUIRED,
-]
-
-export interface GroupSettings {
-  readonly groupId: string
-  readonly groupInstanceId: string | null
-  readonly sessionTimeoutMs: number
-  readonly rebalanceTimeoutMs: number
+export interface GroupSettings extends MembershipSettings {
   readonly heartbeatIntervalMs: number
 }
 
 /** A member of a consumer group that uses the classic protocol and the range assignor. */
 export class GroupMember {
-  #memberId = ''
-  #generationId = -1
+  readonly #membership: ClassicMembership
   #mustJoin = true
   #hasLeft = false
   #heartbeatDueMs = 0
@@ -52,9 +32,11 @@ export class GroupMember {
   /** @param blocking connections for JoinGroup and SyncGroup, which would delay other requests */
   constructor(
     private readonly brokers: ClusterClient,
-    private readonly blocking: ClusterClient,
+    blocking: ClusterClient,
     private readonly settings: GroupSettings,
-  ) {}
+  ) {
+    this.#membership = new ClassicMembership(settings, brokers, blocking)
+  }
 
   get mustJoin(): boolean {
     return this.#mustJoin
@@ -70,33 +52,15 @@ export class GroupMember {
 
   /** Takes part in one rebalance. @returns the assignment, or undefined if the member must try again */
   async join(topics: readonly string[]): Promise<readonly TopicPartition[] | undefined> {
-    const { groupId, sessionTimeoutMs, rebalanceTimeoutMs, groupInstanceId } = this.settings
     if (this.#hasLeft) return undefined
-    const coordinator = this.blocking.coordinator('group', groupId)
     const metadata = encodeVersioned(ConsumerProtocolSubscription, { topics: [...topics] })
-    const joined = await coordinator.send(JoinGroupRequest, JoinGroupResponse, JOIN_VERSION, {
-      ...{ groupId, groupInstanceId, sessionTimeoutMs, rebalanceTimeoutMs },
-      memberId: this.#memberId,
-      protocolType: 'consumer',
-      protocols: [{ name: 'range', metadata }],
-    })
-    if (joined.memberId !== '') this.#memberId = joined.memberId
-    if (!this.#succeeded(joined.errorCode)) return undefined
-    this.#generationId = joined.generationId
     this.#assigned = undefined
-    const assignments = joined.leader === joined.memberId ? await this.#assign(joined.members) : []
-    const request = { ...this.#identity, assignments }
-    const synced = await coordinator.send(
-      SyncGroupRequest,
-      SyncGroupResponse,
-      SYNC_VERSION,
-      request,
-    )
-    if (!this.#succeeded(synced.errorCode)) return undefined
-    this.#mustJoin = false
+    const assignment = await this.#membership.join('range', metadata, (all) => this.#assign(all))
+    this.#mustJoin = assignment === undefined
+    if (assignment === undefined) return undefined
     this.#subscription = topics.join()
-    if (synced.assignment.length === 0) return []
-    return decodeAssignment(synced.assignment).assignedPartitions.flatMap(({ topic, partitions }) =>
+    if (assignment.length === 0) return []
+    return decodeAssignment(assignment).assignedPartitions.flatMap(({ topic, partitions }) =>
       partitions.map((partition) => ({ topic, partition })),
     )
   }
@@ -104,32 +68,18 @@ export class GroupMember {
   /** Sends a heartbeat if one is due. */
   async heartbeat(): Promise<void> {
     if (this.#mustJoin || systemClock.monotonicMs() < this.#heartbeatDueMs) return
-    const { errorCode } = await this.brokers
-      .coordinator('group', this.settings.groupId)
-      .send(HeartbeatRequest, HeartbeatResponse, HEARTBEAT_VERSION, this.#identity)
+    if (await this.#membership.heartbeat()) this.#mustJoin = true
     this.#heartbeatDueMs = systemClock.monotonicMs() + this.settings.heartbeatIntervalMs
-    this.#succeeded(errorCode)
   }
 
   /** @throws KafkaError */
   commit(offsets: readonly PartitionOffset[]): Promise<void> {
-    return commitOffsets(this.brokers, this.#identity, offsets)
+    return this.#membership.commit(offsets)
   }
 
-  /** Leaves the group, unless the member is static. */
-  async leave(): Promise<void> {
-    const { groupId, groupInstanceId } = this.settings
+  leave(): Promise<void> {
     this.#hasLeft = true
-    if (this.#memberId === '' || groupInstanceId !== null) return
-    const request = { groupId, members: [{ memberId: this.#memberId }] }
-    await this.brokers
-      .coordinator('group', groupId)
-      .send(LeaveGroupRequest, LeaveGroupResponse, LEAVE_VERSION, request)
-  }
-
-  get #identity() {
-    const { groupId, groupInstanceId } = this.settings
-    return { groupId, groupInstanceId, memberId: this.#memberId, generationId: this.#generationId }
+    return this.#membership.leave()
   }
 
   /** Gives each subscriber of a topic a range of its partitions. */
@@ -145,7 +95,7 @@ export class GroupMember {
     const topics = [...new Set(members.flatMap((member) => [...member.topics]))]
     const all = partitionsIn(await this.brokers.topics(topics))
     this.#assigned = { topics, partitions: all.length }
-    for (const [topic, unassigned] of byTopic(all)) {
+    for (const [topic, unassigned] of groupByTopic(all)) {
       const subscribers = members.filter((member) => member.topics.has(topic))
       for (const [i, { assignedPartitions }] of subscribers.entries()) {
         const own = unassigned.splice(0, Math.ceil(unassigned.length / (subscribers.length - i)))
@@ -156,17 +106,5 @@ export class GroupMember {
       memberId,
       assignment: encodeVersioned(ConsumerProtocolAssignment, { assignedPartitions }),
     }))
-  }
-
-  /** Returns false if the member must join again. @throws KafkaError for other errors */
-  #succeeded(errorCode: number): boolean {
-    if (errorCode === ErrorCode.NONE) return true
-    if (!REJOIN_ERRORS.includes(errorCode)) {
-      const message = `Group ${this.settings.groupId}: ${errorText(errorCode)}`
-      throw new KafkaError(errorCode as ErrorCode, message)
-    }
-    if (errorCode === ErrorCode.UNKNOWN_MEMBER_ID) this.#memberId = ''
-    this.#mustJoin = true
-    return false
   }
 }

@@ -1,4 +1,5 @@
 import { partitionForKey } from '../../../client/partitioner.js'
+import { sendBatches } from '../../../client/produce.js'
 import { systemRandom } from '../../../env/random.js'
 import { systemClock } from '../../../env/time/clock.js'
 import { Admin } from '../../../observe/admin/admin.js'
@@ -9,12 +10,9 @@ import {
   HEADER_SIZE,
   type RecordInput,
 } from '../../../protocol/records/index.js'
-import { ProduceRequest, ProduceResponse } from '../../../protocol/schema/produce.js'
 import { IdempotentProducer } from '../../../records/idempotent-producer.js'
 import type { KafkaOperations } from '../../../runtime/control/kafka-operations.js'
 
-/** The last version that identifies topics by name. */
-const PRODUCE_VERSION = 12
 const TIMEOUT_MS = 25_000
 /** The maximum size of a record's fields other than its key, value and headers. */
 const RECORD_OVERHEAD = 21
@@ -104,14 +102,10 @@ export class TopicProducer {
     }
     const identity = this.#identity?.identify(topic, index, records.length)
     const batch = buildBatch({ records, compression, timestamp: systemClock.now(), ...identity })
-    const { responses } = await brokers
-      .leader(topic, index)
-      .send(ProduceRequest, ProduceResponse, PRODUCE_VERSION, {
-        acks,
-        timeoutMs: TIMEOUT_MS,
-        topicData: [{ name: topic, partitionData: [{ index, records: batch }] }],
-      })
-    const { errorCode, errorMessage } = responses[0]!.partitionResponses[0]!
+    const leader = brokers.leader(topic, index)
+    const options = { topic, acks, timeoutMs: TIMEOUT_MS }
+    const [response] = await sendBatches(leader, options, [{ index, records: batch }])
+    const { errorCode, errorMessage } = response!
     if (errorCode === ErrorCode.NONE) return
     const reason = `${topic}-${index}: ${errorMessage ?? errorText(errorCode)}`
     if (!RECORD_ERRORS.includes(errorCode)) throw new KafkaError(errorCode as ErrorCode, reason)

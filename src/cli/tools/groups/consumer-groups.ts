@@ -1,4 +1,5 @@
 import type { ClusterClient } from '../../../client/cluster-client.js'
+import { partitionsIn } from '../../../client/metadata.js'
 import { compileRe2 } from '../../../coordinator/re2.js'
 import { ErrorCode, KafkaError, requireNone } from '../../../protocol/errors.js'
 import {
@@ -16,6 +17,7 @@ import {
   OffsetDeleteRequest,
   OffsetDeleteResponse,
 } from '../../../protocol/schema/offset-delete.js'
+import { groupByTopic, partitionName } from '../../../protocol/topic-partition.js'
 import { javaException, javaMessage, paddedRow, widthOf } from '../java.js'
 import {
   CONNECTION_OPTIONS,
@@ -25,7 +27,6 @@ import {
   ToolError,
   type ToolOptions,
 } from '../options.js'
-import { byTopic, partitionName, partitionsIn } from '../partitions.js'
 import { type Tool, type ToolCall, warnUnused } from '../tool.js'
 import { describeGroups } from './describe.js'
 import { GroupCommandError } from './group.js'
@@ -255,7 +256,7 @@ async function deleteOffsets({ options, print }: ToolCall, brokers: ClusterClien
   const partitions = new Map(
     [...listed, ...partitionsIn(found)].map((each) => [partitionName(each), each]),
   )
-  const topics = byTopic(partitions.values()).map(([name, own]) => ({
+  const topics = groupByTopic(partitions.values()).map(([name, own]) => ({
     name,
     partitions: own.map(({ partition }) => ({ partitionIndex: partition })),
   }))

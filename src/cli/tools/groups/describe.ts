@@ -1,15 +1,19 @@
 import type { ClusterClient } from '../../../client/cluster-client.js'
-import { LATEST } from '../../../observe/admin/partitions.js'
+import { fetchOffsets } from '../../../client/group-offsets.js'
+import { LATEST, listOffsets } from '../../../client/list-offsets.js'
 import { requireNone } from '../../../protocol/errors.js'
 import {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
 } from '../../../protocol/schema/find-coordinator.js'
+import {
+  groupByTopic,
+  partitionName,
+  type TopicPartition,
+} from '../../../protocol/topic-partition.js'
 import { paddedRow, widthOf } from '../java.js'
-import { byTopic, listOffsets, partitionName, type TopicPartition } from '../partitions.js'
 import type { ToolCall } from '../tool.js'
 import { describeGroup, type Group, type Member } from './group.js'
-import { fetchOffsets } from './offsets.js'
 
 const FIND_COORDINATOR_VERSION = 4
 const NONE = '-'
@@ -140,7 +144,7 @@ function printMembers(call: ToolCall, { groupId, members, assignmentEpoch }: Gro
 }
 
 const assignmentText = (partitions: readonly TopicPartition[] = []): string =>
-  byTopic(partitions.toSorted(byPartition))
+  groupByTopic(partitions.toSorted(byPartition))
     .map(([topic, own]) => `${topic}:${own.map(({ partition }) => partition).join(',')}`)
     .sort()
     .join(';') || NONE

@@ -10,8 +10,8 @@ import {
   DescribeGroupsRequest,
   DescribeGroupsResponse,
 } from '../../../protocol/schema/describe-groups.js'
+import type { TopicPartition } from '../../../protocol/topic-partition.js'
 import { ToolError } from '../options.js'
-import type { TopicPartition } from '../partitions.js'
 
 const CONSUMER_DESCRIBE_VERSION = 1
 const DESCRIBE_VERSION = 6

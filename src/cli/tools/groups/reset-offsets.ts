@@ -1,6 +1,8 @@
 import type { ClusterClient } from '../../../client/cluster-client.js'
+import { commitOffsets, fetchOffsets, type PartitionOffset } from '../../../client/group-offsets.js'
+import { EARLIEST, LATEST, listOffsets } from '../../../client/list-offsets.js'
+import { partitionsIn } from '../../../client/metadata.js'
 import { systemClock } from '../../../env/time/clock.js'
-import { EARLIEST, LATEST } from '../../../observe/admin/partitions.js'
 import { ErrorCode, errorText, KafkaError } from '../../../protocol/errors.js'
 import {
   bucketsOfGrownMap,
@@ -8,19 +10,16 @@ import {
   textsInHashOrder,
   topicPartitionHashCode,
 } from '../../../protocol/java/hash.js'
+import {
+  groupByTopic,
+  partitionName,
+  type TopicPartition,
+} from '../../../protocol/topic-partition.js'
 import { readToolFile } from '../client-properties.js'
 import { javaDurationMs, javaSplit, paddedRow, widthOf } from '../java.js'
 import { ToolError, type ToolOptions } from '../options.js'
-import {
-  byTopic,
-  listOffsets,
-  partitionName,
-  partitionsIn,
-  type TopicPartition,
-} from '../partitions.js'
 import type { ToolCall } from '../tool.js'
 import { describeGroup, GroupCommandError } from './group.js'
-import { commitOffsets, fetchOffsets, type PartitionOffset } from './offsets.js'
 
 /** The options that select the new offsets. */
 export const SCENARIOS = [
@@ -145,7 +144,7 @@ async function targetsOf(
     if (targets.length === 0) print(`\nError: No reset plan for group ${groupId} found`)
   } else if (!options.has('all-topics')) {
     const { listed, whole } = parseTopics(options.values('topic'))
-    const topics = await brokers.topics([...whole, ...byTopic(listed).map(([name]) => name)])
+    const topics = await brokers.topics([...whole, ...groupByTopic(listed).map(([name]) => name)])
     const failed = topics.find(({ errorCode }) => errorCode !== ErrorCode.NONE)
     if (failed !== undefined) throw new GroupCommandError(errorText(failed.errorCode))
     targets = [...listed, ...partitionsIn(topics).filter(({ topic }) => whole.has(topic))]

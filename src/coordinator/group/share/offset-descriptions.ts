@@ -4,6 +4,7 @@ import type {
   DescribeShareGroupOffsetsRequest,
   DescribeShareGroupOffsetsResponse,
 } from '../../../protocol/schema/describe-share-group-offsets.js'
+import type { TopicPartition } from '../../../protocol/topic-partition.js'
 import {
   NO_DELIVERY_COUNT,
   NO_START_OFFSET,
@@ -17,11 +18,6 @@ export type OffsetsToDescribe = DescribeShareGroupOffsetsRequest['groups'][numbe
 export type DescribedOffsets = Input<typeof DescribeShareGroupOffsetsResponse>['groups'][number]
 type DescribedTopic = DescribedOffsets['topics'][number]
 type DescribedPartition = DescribedTopic['partitions'][number]
-
-export interface TopicPartition {
-  readonly topic: string
-  readonly partition: number
-}
 
 /** A partition's end offset, or the error from looking it up. */
 export interface LatestOffset {

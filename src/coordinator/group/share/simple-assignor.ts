@@ -54,7 +54,7 @@ function assignablePartitions(
   topicId: string,
   group: GroupSpec,
   topics: SubscribedTopicDescriber,
-): TopicPartition[] {
+): TopicIdPartition[] {
   const count = topics.numPartitions(topicId)
   if (count === -1) {
     throw new PartitionAssignorError(
@@ -82,7 +82,7 @@ class Share {
     }
   }
 
-  add({ topicId, partition }: TopicPartition): void {
+  add({ topicId, partition }: TopicIdPartition): void {
     const topics = this.#copied()
     const partitions = topics.get(topicId)
     if (partitions === undefined) topics.set(topicId, new Set([partition]))
@@ -90,7 +90,7 @@ class Share {
   }
 
   /** Keeps a topic even when its last partition is removed, as Kafka does. */
-  remove({ topicId, partition }: TopicPartition): void {
+  remove({ topicId, partition }: TopicIdPartition): void {
     this.#copied().get(topicId)?.delete(partition)
   }
 
@@ -100,7 +100,7 @@ class Share {
   }
 }
 
-export interface TopicPartition {
+export interface TopicIdPartition {
   readonly topicId: string
   readonly partition: number
 }
@@ -108,13 +108,13 @@ export interface TopicPartition {
 /** A member's mutable assignment. */
 export interface MemberShare {
   readonly assignment: MemberAssignment
-  add(partition: TopicPartition): void
-  remove(partition: TopicPartition): void
+  add(partition: TopicIdPartition): void
+  remove(partition: TopicIdPartition): void
 }
 
 /** A partition and its current members. */
 interface PartitionOwners {
-  readonly partition: TopicPartition
+  readonly partition: TopicIdPartition
   members: number[]
   /** The peak number of members, since Java's sets never shrink. */
   peakSize: number
@@ -128,7 +128,7 @@ interface PartitionOwners {
 class PartitionDistributor {
   /** In Kafka's insertion order. */
   readonly #owners = new Map<string, PartitionOwners>()
-  readonly #partitionsOf = new Map<number, Map<string, TopicPartition>>()
+  readonly #partitionsOf = new Map<number, Map<string, TopicIdPartition>>()
   /** The target number of members per partition. */
   readonly #sharing: number
   /** The target number of partitions per member. Zero for members not in the map. */
@@ -145,8 +145,8 @@ class PartitionDistributor {
     private readonly shares: readonly MemberShare[],
     private readonly members: readonly number[],
     private readonly topicIds: ReadonlySet<string>,
-    private readonly partitions: readonly TopicPartition[],
-    private readonly hashOf: (partition: TopicPartition) => number,
+    private readonly partitions: readonly TopicIdPartition[],
+    private readonly hashOf: (partition: TopicIdPartition) => number,
   ) {
     const { length } = partitions
     this.#sharing = length === 0 ? 0 : Math.ceil(members.length / length)
@@ -236,7 +236,7 @@ class PartitionDistributor {
     return inHashOrder(newestFirst, ({ partition }) => this.hashOf(partition), buckets)
   }
 
-  #revoke(member: number, partition: TopicPartition): void {
+  #revoke(member: number, partition: TopicIdPartition): void {
     this.shares[member]!.remove(partition)
     this.#assignedTo(member).delete(keyOf(partition))
   }
@@ -245,15 +245,15 @@ class PartitionDistributor {
     return this.#quotas.get(member) ?? 0
   }
 
-  #assignedTo(member: number): Map<string, TopicPartition> {
+  #assignedTo(member: number): Map<string, TopicIdPartition> {
     const known = this.#partitionsOf.get(member)
     if (known !== undefined) return known
-    const partitions = new Map<string, TopicPartition>()
+    const partitions = new Map<string, TopicIdPartition>()
     this.#partitionsOf.set(member, partitions)
     return partitions
   }
 
-  #ownersOf(partition: TopicPartition): PartitionOwners {
+  #ownersOf(partition: TopicIdPartition): PartitionOwners {
     const key = keyOf(partition)
     const known = this.#owners.get(key)
     if (known !== undefined) return known
@@ -263,11 +263,11 @@ class PartitionDistributor {
   }
 }
 
-function keyOf({ topicId, partition }: TopicPartition): string {
+function keyOf({ topicId, partition }: TopicIdPartition): string {
   return `${topicId}:${partition}`
 }
 
 /** `hashCode` of Kafka's `TopicIdPartition`. */
-function topicPartitionHash({ topicId, partition }: TopicPartition): number {
+function topicPartitionHash({ topicId, partition }: TopicIdPartition): number {
   return (Math.imul(31, uuidHashCode(topicId)) + partition) | 0
 }

@@ -10,18 +10,19 @@ import {
   producerId,
   recordsOf,
 } from '../../../protocol/records/index.js'
+import { groupBy } from '../../../util/group-by.js'
 import type { ClientWarning } from '../client-warning.js'
 import type { Delivery, Write } from '../journal-events.js'
-import { type Events, endOf, evidenceOf, groupBy, isAppended } from './evidence.js'
+import { type Events, endOf, evidenceOf, isAppended } from './evidence.js'
 
 /** Finds a consumer that received records of an aborted transaction. */
 export function* abortedReads(events: Events): Iterable<ClientWarning> {
-  for (const own of groupBy(events, ({ place }) => place)) {
+  for (const own of groupBy(events, ({ place }) => place).values()) {
     const aborted = own.filter(isAppended).filter(({ end }) => end?.request.committed === false)
     const deliveries = own
       .filter((each) => each.type === 'delivery')
       .filter(({ isReadCommitted, topic }) => !isReadCommitted && !topic.startsWith('__'))
-    for (const received of groupBy(deliveries, ({ client }) => client)) {
+    for (const received of groupBy(deliveries, ({ client }) => client).values()) {
       const evidence = abortedIn(received, aborted)
       if (evidence.length === 0) continue
       const { client, topic, place } = received[0]!

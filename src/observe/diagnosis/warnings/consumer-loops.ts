@@ -1,7 +1,8 @@
 import { isControl } from '../../../protocol/records/index.js'
+import { groupBy } from '../../../util/group-by.js'
 import type { JournalEntry } from '../../journal-entry.js'
 import type { ClientWarning } from '../client-warning.js'
-import { type Events, evidenceOf, groupBy, groupsByClient } from './evidence.js'
+import { type Events, evidenceOf, groupsByClient } from './evidence.js'
 
 /** Number of deliveries of one offset that count as a loop. */
 const LOOP_DELIVERIES = 5
@@ -15,8 +16,9 @@ interface Rejoin {
 
 function rejoinsIn(entries: readonly JournalEntry[]): readonly Rejoin[] {
   const syncs = entries.filter(({ api }) => api === 'SyncGroup')
-  return [...groupBy(syncs, ({ request }) => `${request.memberId}`)].flatMap(([first, ...later]) =>
-    later.map(({ clientId, number }) => ({ clientId, first: first!.number, number })),
+  return [...groupBy(syncs, ({ request }) => `${request.memberId}`).values()].flatMap(
+    ([first, ...later]) =>
+      later.map(({ clientId, number }) => ({ clientId, first: first!.number, number })),
   )
 }
 
@@ -51,7 +53,7 @@ export function* consumerLoops(
   for (const same of groupBy(
     deliveries,
     (each) => `${each.place} ${each.fetchOffset} ${each.client}`,
-  )) {
+  ).values()) {
     const last = same.at(-1)!
     const { client, topic, place, fetchOffset, entry } = last
     const groups = groupsOf.get(entry.clientId)!

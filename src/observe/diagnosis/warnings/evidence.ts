@@ -53,16 +53,3 @@ export function groupsByClient(
   }
   return groups
 }
-
-export function groupBy<T>(
-  items: readonly T[],
-  keyOf: (item: T) => string,
-): Iterable<readonly T[]> {
-  const groups = new Map<string, T[]>()
-  for (const item of items) {
-    const key = keyOf(item)
-    if (groups.has(key)) groups.get(key)!.push(item)
-    else groups.set(key, [item])
-  }
-  return groups.values()
-}

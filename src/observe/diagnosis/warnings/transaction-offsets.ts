@@ -1,3 +1,4 @@
+import { groupBy } from '../../../util/group-by.js'
 import type { JournalEntry } from '../../journal-entry.js'
 import type { ClientWarning } from '../client-warning.js'
 import type { Commit, Delivery, Write } from '../journal-events.js'
@@ -6,7 +7,6 @@ import {
   type Events,
   endOf,
   evidenceOf,
-  groupBy,
   groupsByClient,
   isAppended,
 } from './evidence.js'
@@ -14,7 +14,7 @@ import {
 /** Finds an OffsetCommit that commits the progress of a transaction before that transaction ends. */
 export function* commitsDuringTransactions(events: Events): Iterable<ClientWarning> {
   const all = events.filter((each) => each.type === 'commit')
-  for (const commits of groupBy(all, ({ place, groupId }) => `${place} ${groupId}`)) {
+  for (const commits of groupBy(all, ({ place, groupId }) => `${place} ${groupId}`).values()) {
     for (const [i, commit] of commits.entries()) {
       const { groupId, topic, place, offset, entry } = commit
       const pending = commits[i - 1]
@@ -39,7 +39,7 @@ export function* repeatedResults(
   const groupsOf = groupsByClient(entries)
   const commits = events.filter((each) => each.type === 'commit')
   const offsetsOf = new Map(
-    [...groupBy(commits, ({ end }) => `${end?.number}`)].map((all) => [all[0]!.end, all]),
+    [...groupBy(commits, ({ end }) => `${end?.number}`).values()].map((all) => [all[0]!.end, all]),
   )
   const lastCommits = new Map<string, Commit>()
   const results = new Map<string, Write>()

@@ -1,6 +1,6 @@
 import { ErrorCode, errorName } from '../../../protocol/errors.js'
 import { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.js'
-import { counted, formatDuration, listed, placed } from '../../format.js'
+import { counted, formatDuration, formatPartition, listed } from '../../format.js'
 import type { KnownPartition } from './fetch-sessions.js'
 import { countRecords, type RecordCounts } from './record-counts.js'
 import {
@@ -30,7 +30,7 @@ interface Outcome {
 
 export const fetchSummarizer = summarizer(FetchRequest, FetchResponse, (decoded): Summary => {
   const { request, response, exchange, background } = decoded
-  const partitions = background.fetched?.(exchange) ?? partitionsIn(request)
+  const partitions = background.sessionPartitions?.(exchange) ?? partitionsIn(request)
   const action = describeAction(decoded, partitions)
   if (response === undefined) return { action, ...waiting(decoded) }
   if (response.errorCode !== ErrorCode.NONE) {
@@ -60,7 +60,7 @@ const partitionsIn = ({ topics }: FetchRequest): KnownPartition[] =>
 const nameOf = (
   { background }: DecodedFetch,
   { topic, topicId, partition }: KnownPartition,
-): string => placed(topicOf(background, topic, topicId), partition)
+): string => formatPartition(topicOf(background, topic, topicId), partition)
 
 function describeAction(decoded: DecodedFetch, partitions: readonly KnownPartition[]): string {
   const { request, exchange, background } = decoded
@@ -72,7 +72,8 @@ function describeAction(decoded: DecodedFetch, partitions: readonly KnownPartiti
     )
     return `${verb} ${listed(partitionNames)}`
   }
-  const isSessionUnknown = request.sessionEpoch > 0 && background.fetched?.(exchange) === undefined
+  const isSessionUnknown =
+    request.sessionEpoch > 0 && background.sessionPartitions?.(exchange) === undefined
   return isSessionUnknown
     ? `${verb} incrementally in fetch session ${request.sessionId}`
     : `${verb} no partitions`
@@ -99,7 +100,11 @@ function describeEmptyRequest({
 }: DecodedFetch): Partial<Summary> {
   if (exchange.errors.length > 0) return {}
   const count = response!.responses.flatMap(({ partitions }) => partitions).length
-  if (request.sessionEpoch > 0 && count === 0 && background.fetched?.(exchange) === undefined) {
+  if (
+    request.sessionEpoch > 0 &&
+    count === 0 &&
+    background.sessionPartitions?.(exchange) === undefined
+  ) {
     return {
       result: 'no new records',
       tone: 'quiet',

@@ -16,7 +16,7 @@ import {
 } from '../../../protocol/schema/offset-commit.js'
 import { OffsetFetchRequest, OffsetFetchResponse } from '../../../protocol/schema/offset-fetch.js'
 import { SyncGroupRequest, SyncGroupResponse } from '../../../protocol/schema/sync-group.js'
-import { counted, listed, placed } from '../../format.js'
+import { counted, formatPartition, listed } from '../../format.js'
 import { assignedIn } from '../consumer-protocol.js'
 import { summarizer, topicOf } from './sentence.js'
 
@@ -97,7 +97,7 @@ const offsetCommit = summarizer(
     const partitionNames = request.topics.flatMap(({ name, topicId, partitions }) =>
       partitions.map(
         ({ partitionIndex, committedOffset }) =>
-          `${placed(topicOf(background, name, topicId), partitionIndex)} at offset ${committedOffset}`,
+          `${formatPartition(topicOf(background, name, topicId), partitionIndex)} at offset ${committedOffset}`,
       ),
     )
     return { action: `commits ${listed(partitionNames)} for group ${request.groupId}` }
@@ -116,7 +116,7 @@ const offsetFetch = summarizer(OffsetFetchRequest, OffsetFetchResponse, (decoded
   ]
   const offsets = results.flatMap(({ name, topicId, partitions }) =>
     partitions.map(({ partitionIndex, committedOffset, errorCode }) => ({
-      partitionName: placed(topicOf(background, name, topicId), partitionIndex),
+      partitionName: formatPartition(topicOf(background, name, topicId), partitionIndex),
       committedOffset,
       errorCode,
     })),
@@ -162,7 +162,7 @@ const consumerHeartbeat = summarizer(
     if (response.assignment === null)
       return { action, result: 'assignment unchanged', tone: 'quiet' }
     const partitionNames = response.assignment.topicPartitions.flatMap(({ topicId, partitions }) =>
-      partitions.map((partition) => placed(background.topicName(topicId), partition)),
+      partitions.map((partition) => formatPartition(background.topicName(topicId), partition)),
     )
     return { action, ...assigned(partitionNames) }
   },

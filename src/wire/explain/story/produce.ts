@@ -2,7 +2,7 @@ import { ErrorCode } from '../../../protocol/errors.js'
 import { ListOffsetsRequest, ListOffsetsResponse } from '../../../protocol/schema/list-offsets.js'
 import { MetadataRequest, MetadataResponse } from '../../../protocol/schema/metadata.js'
 import { ProduceRequest, ProduceResponse } from '../../../protocol/schema/produce.js'
-import { counted, listed, placed } from '../../format.js'
+import { counted, formatPartition, listed } from '../../format.js'
 import { countRecords } from './record-counts.js'
 import { describeFailures, summarizer, topicOf } from './sentence.js'
 
@@ -24,7 +24,7 @@ const produce = summarizer(ProduceRequest, ProduceResponse, (decoded) => {
   const { request, response, exchange, background } = decoded
   const writes = request.topicData.flatMap(({ name, topicId, partitionData }) =>
     partitionData.map(({ index, records }) => ({
-      partitionName: placed(topicOf(background, name, topicId), index),
+      partitionName: formatPartition(topicOf(background, name, topicId), index),
       count: countRecords(records).all,
     })),
   )
@@ -43,7 +43,7 @@ const produce = summarizer(ProduceRequest, ProduceResponse, (decoded) => {
   const results = response.responses.flatMap(({ name, topicId, partitionResponses }) =>
     partitionResponses.map((each) => ({
       ...each,
-      name: placed(topicOf(background, name, topicId), each.index),
+      name: formatPartition(topicOf(background, name, topicId), each.index),
     })),
   )
   if (results.length === 0) return { action }
@@ -63,7 +63,7 @@ const produce = summarizer(ProduceRequest, ProduceResponse, (decoded) => {
 const listOffsets = summarizer(ListOffsetsRequest, ListOffsetsResponse, ({ request, response }) => {
   const wanted = request.topics.flatMap(({ name, partitions }) =>
     partitions.map(({ partitionIndex, timestamp }) => ({
-      partitionName: placed(name, partitionIndex),
+      partitionName: formatPartition(name, partitionIndex),
       timestamp,
     })),
   )
@@ -72,7 +72,7 @@ const listOffsets = summarizer(ListOffsetsRequest, ListOffsetsResponse, ({ reque
   const what = SPECIAL_TIMES[String(time)] ?? `the first offset at or after ${dated(time)}`
   const action = `looks up ${what} in ${listed(wanted.map(({ partitionName }) => partitionName))}`
   const found = response?.topics.flatMap(({ name, partitions }) =>
-    partitions.map((each) => ({ name: placed(name, each.partitionIndex), ...each })),
+    partitions.map((each) => ({ name: formatPartition(name, each.partitionIndex), ...each })),
   )
   if (found === undefined) return { action }
   const failure = describeFailures(found)
@@ -110,7 +110,10 @@ const metadata = summarizer(
         const topic = topicOf(background, name, topicId)
         const failed = partitions
           .filter((each) => each.errorCode !== ErrorCode.NONE)
-          .map((each) => ({ name: placed(topic, each.partitionIndex), errorCode: each.errorCode }))
+          .map((each) => ({
+            name: formatPartition(topic, each.partitionIndex),
+            errorCode: each.errorCode,
+          }))
         return [{ name: topic, errorCode }, ...failed]
       }),
     )

@@ -13,7 +13,7 @@ export interface Background {
   /** Resolves a topic id, as used by newer versions. @returns the id itself if it is unknown */
   readonly topicName: (id: string) => string
   /** Returns a Fetch's partitions, including those from its session; undefined if unknown. */
-  readonly fetched?: (exchange: Exchange) => readonly KnownPartition[] | undefined
+  readonly sessionPartitions?: (exchange: Exchange) => readonly KnownPartition[] | undefined
 }
 
 export interface DecodedExchange<Q, A> {

@@ -9,7 +9,7 @@ import {
   ShareGroupHeartbeatRequest,
   ShareGroupHeartbeatResponse,
 } from '../../../protocol/schema/share-group-heartbeat.js'
-import { counted, formatDuration, listed, placed } from '../../format.js'
+import { counted, formatDuration, formatPartition, listed } from '../../format.js'
 import { type Background, summarizer } from './sentence.js'
 
 const LEAVE_EPOCH = -1
@@ -37,7 +37,7 @@ const heartbeat = summarizer(
     if (response.assignment === null)
       return { action, result: 'assignment unchanged', tone: 'quiet' }
     const partitionNames = response.assignment.topicPartitions.flatMap(({ topicId, partitions }) =>
-      partitions.map((partition) => placed(background.topicName(topicId), partition)),
+      partitions.map((partition) => formatPartition(background.topicName(topicId), partition)),
     )
     return {
       action,
@@ -102,7 +102,7 @@ const acquired = ({ responses }: ShareFetchResponse, background: Background): re
         (sum, { firstOffset, lastOffset }) => sum + lastOffset - firstOffset + 1,
         0,
       )
-      const partitionName = placed(background.topicName(topicId), partitionIndex)
+      const partitionName = formatPartition(background.topicName(topicId), partitionIndex)
       return count === 0 ? [] : [`${counted(count, 'record')} from ${partitionName}`]
     }),
   )

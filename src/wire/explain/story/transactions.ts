@@ -16,7 +16,7 @@ import {
   TxnOffsetCommitRequest,
   TxnOffsetCommitResponse,
 } from '../../../protocol/schema/txn-offset-commit.js'
-import { listed, placed } from '../../format.js'
+import { formatPartition, listed } from '../../format.js'
 import { summarizer, topicOf } from './sentence.js'
 
 const initProducerId = summarizer(
@@ -45,7 +45,7 @@ const addPartitions = summarizer(
         ? transactions.map((each) => each.transactionalId)
         : [v3AndBelowTransactionalId]
     const partitionNames = topics.flatMap(({ name, partitions }) =>
-      partitions.map((each) => placed(name, each)),
+      partitions.map((each) => formatPartition(name, each)),
     )
     if (transactions.length > 0 && transactions.every(({ verifyOnly }) => verifyOnly)) {
       return {
@@ -67,7 +67,7 @@ const commitOffsets = summarizer(
     const partitionNames = request.topics.flatMap(({ name, topicId, partitions }) =>
       partitions.map(
         (each) =>
-          `${placed(topicOf(background, name, topicId), each.partitionIndex)} at offset ${each.committedOffset}`,
+          `${formatPartition(topicOf(background, name, topicId), each.partitionIndex)} at offset ${each.committedOffset}`,
       ),
     )
     return {

@@ -3,6 +3,7 @@ import t from 'tap'
 import { groupsOverview } from '../../../../src/console/groups/overview.js'
 import { planReset, reset } from '../../../../src/console/groups/reset.js'
 import { Admin } from '../../../../src/observe/admin/admin.js'
+import { END, FIRST } from '../../../../src/observe/admin/position.js'
 import { groupDetail } from '../../../../src/observe/diagnosis/group-detail.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import { startKafka } from '../../../support/client/kafka-fixture.js'
@@ -56,20 +57,20 @@ t.test('resets offsets unless the group has members', async (t) => {
   const admin = new Admin(() => brokers)
   const plan = (...args: [number[] | undefined, Parameters<typeof planReset>[4]]) =>
     planReset(brokers, 'billing', 'orders', ...args)
-  assertMatch(t, await plan(undefined, { kind: 'latest' }), [
+  assertMatch(t, await plan(undefined, END), [
     { partition: 0, from: 1, to: 3 },
     { partition: 1, from: null, to: 1 },
   ])
-  assertMatch(t, await plan([0], { kind: 'offset', offset: 99 }), [{ to: 3 }])
-  assertMatch(t, await plan([0], { kind: 'time', timestampMs: 1000 }), [{ to: 0 }])
-  assertMatch(t, await plan([0], { kind: 'time', timestampMs: 1001 }), [{ to: 3 }])
-  await t.rejects(plan([7], { kind: 'earliest' }), { code: 3 })
-  await t.rejects(planReset(brokers, 'billing', 'none', undefined, { kind: 'earliest' }), {
+  assertMatch(t, await plan([0], { offset: 99 }), [{ to: 3 }])
+  assertMatch(t, await plan([0], { timestampMs: 1000n }), [{ to: 0 }])
+  assertMatch(t, await plan([0], { timestampMs: 1001n }), [{ to: 3 }])
+  await t.rejects(plan([7], FIRST), { code: 3 })
+  await t.rejects(planReset(brokers, 'billing', 'none', undefined, FIRST), {
     code: 3,
     message: 'there is no topic none',
   })
 
-  await reset(brokers, admin, 'billing', await plan(undefined, { kind: 'earliest' }))
+  await reset(brokers, admin, 'billing', await plan(undefined, FIRST))
   assertMatch(t, await broker.group('billing').offsets(), [{ offset: 0 }, { offset: 0 }])
 
   const consumer = new Kafka(broker.clients.kafkajs('biller')).consumer({
@@ -81,7 +82,7 @@ t.test('resets offsets unless the group has members', async (t) => {
   await consumer.subscribe({ topic: 'orders' })
   await consumer.run({ eachMessage: async () => {} })
   await broker.waitForAssignment('billing')
-  const steps = await plan(undefined, { kind: 'latest' })
+  const steps = await plan(undefined, END)
   await t.rejects(reset(brokers, admin, 'billing', steps), { code: 25, message: /stop biller/ })
 })
 

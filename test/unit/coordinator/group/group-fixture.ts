@@ -3,10 +3,7 @@ import type {
   ModernGroupConfig,
 } from '../../../../src/coordinator/group/group-config.js'
 import { GroupCoordinator } from '../../../../src/coordinator/group/group-coordinator.js'
-import {
-  type GroupMetadata,
-  NO_METADATA,
-} from '../../../../src/coordinator/group/group-metadata.js'
+import type { GroupMetadata } from '../../../../src/coordinator/group/group-metadata.js'
 import { silentLogger } from '../../../../src/env/logger.js'
 import { seededRandom } from '../../../../src/env/random.js'
 import { inlineExecutor } from '../../../../src/env/threads/executor.js'
@@ -21,6 +18,15 @@ import { ManualClock } from '../../../support/storage/storage-fixture.js'
 import { MemoryCoordinatorLog } from '../runtime/memory-coordinator-log.js'
 import { settle, TrackedRequest } from '../tracked-request.js'
 import { TestShareStates } from './share/test-share-states.js'
+
+/** The metadata of a cluster without topics. */
+export const NO_METADATA: GroupMetadata = {
+  version: -1,
+  topicNames: () => [],
+  topic: () => undefined,
+  topicById: () => undefined,
+  groupConfigs: () => new Map(),
+}
 
 export const GROUP = 'group'
 export const SESSION_MS = 10_000

@@ -2,12 +2,13 @@ import t from 'tap'
 import { type Disk, DiskError, type DiskFile } from '../../../../src/env/disk/disk.js'
 import { seededRandom } from '../../../../src/env/random.js'
 import { SimulatedDisk } from '../../../../src/env/simulated/simulated-disk.js'
-import { ProcessClock, VirtualClock } from '../../../../src/env/time/virtual-clock.js'
+import { VirtualClock } from '../../../../src/env/time/virtual-clock.js'
 import { DEFAULT_CLEANER_CONFIG } from '../../../../src/storage/cleaner/cleaner-config.js'
 import { openLogManager } from '../../../../src/storage/directories/disk-log-manager.js'
 import type { LogManager } from '../../../../src/storage/directories/log-manager.js'
 import type { Log } from '../../../../src/storage/log/log.js'
 import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
+import { ProcessClock } from '../../../support/process-clock.js'
 import {
   type ConsumedRecord,
   endTxn,

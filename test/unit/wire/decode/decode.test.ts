@@ -68,9 +68,9 @@ t.test('decodes text input, including Windows encodings', async (t) => {
 
 t.test('decodes a response with a specified or guessed API', async (t) => {
   const frame = Buffer.concat(encodeResponseFrame(HeartbeatResponse, 4, 7, { errorCode: 27 }))
-  const answered = parseResponseTo('heartbeat:4')!
-  t.strictSame(answered, { api: 'Heartbeat', version: 4 })
-  t.strictSame(titles(await decodeChunks(frame, undefined, { answered })), [
+  const requestVersion = parseResponseTo('heartbeat:4')!
+  t.strictSame(requestVersion, { api: 'Heartbeat', version: 4 })
+  t.strictSame(titles(await decodeChunks(frame, undefined, { requestVersion })), [
     'Heartbeat response v4',
   ])
   const metadata = Buffer.concat(

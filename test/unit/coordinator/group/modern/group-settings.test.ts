@@ -1,8 +1,8 @@
 import t from 'tap'
 import { groupCoordinatorConfig } from '../../../../../src/coordinator/group/group-config.js'
-import { NO_METADATA } from '../../../../../src/coordinator/group/group-metadata.js'
 import { GroupSettings } from '../../../../../src/coordinator/group/modern/group-settings.js'
 import { BrokerConfig } from '../../../../../src/metadata/config/broker-config.js'
+import { NO_METADATA } from '../group-fixture.js'
 
 const broker = (settings: Record<string, string> = {}) =>
   new BrokerConfig(

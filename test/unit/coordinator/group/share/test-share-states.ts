@@ -1,7 +1,6 @@
 import type {
   LatestOffset,
   LatestOffsets,
-  TopicPartition,
 } from '../../../../../src/coordinator/group/share/offset-descriptions.js'
 import type {
   SharePartitionId,
@@ -12,6 +11,7 @@ import type {
   ShareStateToInitialize,
 } from '../../../../../src/coordinator/share/persister.js'
 import { ErrorCode } from '../../../../../src/protocol/errors.js'
+import type { TopicPartition } from '../../../../../src/protocol/topic-partition.js'
 
 /** An in-memory share coordinator that can fail or delay its responses. */
 export class TestShareStates implements SharePersister, LatestOffsets {

@@ -1,11 +1,8 @@
-import type { ClusterClient } from '../../../client/cluster-client.js'
-import { requireNone } from '../../../protocol/errors.js'
-import {
-  OffsetCommitRequest,
-  OffsetCommitResponse,
-} from '../../../protocol/schema/offset-commit.js'
-import { OffsetFetchRequest, OffsetFetchResponse } from '../../../protocol/schema/offset-fetch.js'
-import { byTopic, type TopicPartition } from '../partitions.js'
+import { requireNone } from '../protocol/errors.js'
+import { OffsetCommitRequest, OffsetCommitResponse } from '../protocol/schema/offset-commit.js'
+import { OffsetFetchRequest, OffsetFetchResponse } from '../protocol/schema/offset-fetch.js'
+import { groupByTopic, type TopicPartition } from '../protocol/topic-partition.js'
+import type { Brokers } from './brokers.js'
 
 /** The last version of both requests that identifies topics by name. */
 const VERSION = 9
@@ -14,6 +11,12 @@ export interface PartitionOffset extends TopicPartition {
   readonly offset: number
   /** -1 if unknown. */
   readonly leaderEpoch: number
+}
+
+export interface OffsetCommit extends TopicPartition {
+  readonly offset: number | bigint
+  readonly leaderEpoch?: number | null
+  readonly metadata?: string | null
 }
 
 interface Committer {
@@ -32,13 +35,13 @@ interface Committer {
  * @throws KafkaError
  */
 export async function fetchOffsets(
-  brokers: ClusterClient,
+  brokers: Brokers,
   groupId: string,
   assigned?: readonly TopicPartition[],
 ): Promise<PartitionOffset[]> {
   const topics =
     assigned &&
-    byTopic(assigned).map(([name, own]) => ({
+    groupByTopic(assigned).map(([name, own]) => ({
       name,
       partitionIndexes: own.map((each) => each.partition),
     }))
@@ -61,20 +64,21 @@ export async function fetchOffsets(
   )
 }
 
-/** @throws KafkaError */
+/** @param check receives the result for each partition; by default, it throws KafkaError for an error */
 export async function commitOffsets(
-  brokers: ClusterClient,
+  brokers: Brokers,
   { groupId, memberId = '', generationId = -1, groupInstanceId = null }: Committer,
-  offsets: readonly PartitionOffset[],
+  offsets: readonly OffsetCommit[],
+  check: (errorCode: number, partition: string) => void = (errorCode) => requireNone(errorCode),
 ): Promise<void> {
   if (offsets.length === 0) return
-  const topics = byTopic(offsets).map(([name, own]) => ({
+  const topics = groupByTopic(offsets).map(([name, own]) => ({
     name,
-    partitions: own.map(({ partition, offset, leaderEpoch }) => ({
+    partitions: own.map(({ partition, offset, leaderEpoch, metadata }) => ({
       partitionIndex: partition,
       committedOffset: BigInt(offset),
-      committedLeaderEpoch: leaderEpoch,
-      committedMetadata: '',
+      committedLeaderEpoch: leaderEpoch ?? -1,
+      committedMetadata: metadata ?? '',
     })),
   }))
   const request = {
@@ -87,7 +91,7 @@ export async function commitOffsets(
   const response = await brokers
     .coordinator('group', groupId)
     .send(OffsetCommitRequest, OffsetCommitResponse, VERSION, request)
-  for (const { errorCode } of response.topics.flatMap(({ partitions }) => partitions)) {
-    requireNone(errorCode)
+  for (const { name, partitions } of response.topics) {
+    for (const each of partitions) check(each.errorCode, `${name}-${each.partitionIndex}`)
   }
 }
