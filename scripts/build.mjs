@@ -76,24 +76,20 @@ function buildTypes() {
 
 /** Globals that Jest's jsdom environment removes or replaces. The library takes them from Node's global object. */
 const NODE_GLOBALS = [
-  ...[
-    'Uint8Array',
-    'ArrayBuffer',
-    'SharedArrayBuffer',
-    'TextDecoder',
-    'TextEncoder',
-    'structuredClone',
-  ],
-  ...[
-    'URL',
-    'URLSearchParams',
-    'AbortController',
-    'AbortSignal',
-    'fetch',
-    'Headers',
-    'crypto',
-    'CryptoKey',
-  ],
+  'Uint8Array',
+  'ArrayBuffer',
+  'SharedArrayBuffer',
+  'TextDecoder',
+  'TextEncoder',
+  'structuredClone',
+  'URL',
+  'URLSearchParams',
+  'AbortController',
+  'AbortSignal',
+  'fetch',
+  'Headers',
+  'crypto',
+  'CryptoKey',
 ]
 
 const library = {

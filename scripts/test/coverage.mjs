@@ -10,10 +10,17 @@ const METRICS = ['lines', 'functions', 'branches']
 /** Prints a table of folders and writes an HTML report. Files that no test loaded count as 0%. */
 export function reportCoverage() {
   const args = [
-    ...['node_modules/c8/bin/c8.js', 'report', '--merge-async', '--all', '--src=build/src'],
-    ...['--include=build/src/**', '--exclude=build/src/console/web/**'],
-    ...[`--temp-directory=${COVERAGE_DATA}`, `--reports-dir=${COVERAGE}`],
-    ...['--reporter=json-summary', '--reporter=html'],
+    'node_modules/c8/bin/c8.js',
+    'report',
+    '--merge-async',
+    '--all',
+    '--src=build/src',
+    '--include=build/src/**',
+    '--exclude=build/src/console/web/**',
+    `--temp-directory=${COVERAGE_DATA}`,
+    `--reports-dir=${COVERAGE}`,
+    '--reporter=json-summary',
+    '--reporter=html',
   ]
   const { status } = spawnSync(process.execPath, args, { stdio: 'inherit' })
   if (status !== 0) throw new Error(`c8 exited with ${status}`)

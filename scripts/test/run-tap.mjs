@@ -60,7 +60,9 @@ export async function runTap(files, options = {}) {
   const folder = `build/entries/${basename(mkdtempSync('build/entries/run-'))}`
   const entries = writeEntries(folder, files, timeoutSeconds * 1000)
   const args = [
-    ...['run', '--reporter=jsonstream', `--jobs=${jobs}`],
+    'run',
+    '--reporter=jsonstream',
+    `--jobs=${jobs}`,
     '--node-arg=--require=./scripts/test/preload.cjs',
     `--timeout=${timeoutSeconds + KILL_AFTER_SECONDS}`,
     ...(options.nodeFlags ?? []).map((flag) => `--node-arg=${flag}`),

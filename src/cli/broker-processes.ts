@@ -129,8 +129,14 @@ function startBroker(
   // log.dirs is a comma-separated list, so it cannot hold every path.
   settings.delete('log.dirs')
   const args = [
-    ...['start', '--exit-with-parent', '--no-console', '--cluster-id', clusterId],
-    ...['--profile', profile, ...(memory ? ['--memory'] : ['--data-dir', directory])],
+    'start',
+    '--exit-with-parent',
+    '--no-console',
+    '--cluster-id',
+    clusterId,
+    '--profile',
+    profile,
+    ...(memory ? ['--memory'] : ['--data-dir', directory]),
     ...(logLevel === undefined ? [] : ['--log-level', logLevel]),
     ...[...settings].flatMap(([name, value]) => ['--set', `${name}=${value}`]),
   ]
@@ -146,7 +152,11 @@ function clusterSettings(
   controllerPort: number,
 ): ClusterSettings {
   return new ClusterSettings({
-    ...{ brokers, controllers: 1, profile: args.profile, port, racks: [] },
+    brokers,
+    controllers: 1,
+    profile: args.profile,
+    port,
+    racks: [],
     config: { ...ONE_REPLICA, ...Object.fromEntries(args.settings) },
     security: { settings: new Map(), protocol: 'PLAINTEXT' },
     addresses: { inner: () => 'localhost:0', controller: () => `localhost:${controllerPort}` },

@@ -64,8 +64,7 @@ export interface PlainBroker {
  * @throws Error with a user-facing message
  */
 export async function startPlainBroker(options: PlainBrokerOptions): Promise<PlainBroker> {
-  const { profile, logger, onFailure, clusterId, security, consolePort, bindsAllInterfaces } =
-    options
+  const { profile, logger, onFailure, clusterId, security } = options
   const seeds = await Promise.all(options.seeds.map(loadSeed))
   const disk = new FaultyDisk(options.disk)
   const clocks = brokerClocks('system', disk)
@@ -101,20 +100,20 @@ export async function startPlainBroker(options: PlainBrokerOptions): Promise<Pla
     await schemaRegistry?.close()
     await (broker?.close() ?? node.stop())
   }
-  const isNewNode =
-    topics.pending.size > 0 &&
-    options.directories?.every((path) => disk.stat(`${path}/${META_PROPERTIES_FILE}`) === undefined)
+  const isNewNode = topics.pending.size > 0 && isUnformatted(disk, options.directories)
   if (topics.pending.size > 0 || seeds.length > 0) node.holdClients()
   await node.start()
   try {
     const { running } = node
     const registry = new LazyRegistry({ brokers: () => node.usable, clocks: clocks.clocks, logger })
-    await topics.create(isNewNode ?? false)
+    await topics.create(isNewNode)
     await applySeeds(node, seeds, registry)
     node.admitClients()
     schemaRegistry = await openRegistry(options, node, registry)
     const server = await openControlServer({
-      ...{ controlPort: undefined, consolePort, bindsAllInterfaces },
+      controlPort: undefined,
+      consolePort: options.consolePort,
+      bindsAllInterfaces: options.bindsAllInterfaces,
       config: running.services.config.current,
       handler: async () => (await attachTestFeatures()).controlHandler(loadConsole),
       logger,
@@ -187,3 +186,6 @@ export function startPlainController(
     },
   })
 }
+
+const isUnformatted = (disk: FaultyDisk, directories: readonly string[] | undefined): boolean =>
+  directories?.every((path) => disk.stat(`${path}/${META_PROPERTIES_FILE}`) === undefined) ?? false

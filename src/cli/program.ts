@@ -45,8 +45,18 @@ const SUMMARIES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 
 /** Commands that need the control API. The top-level help lists only their names. */
 const CONTROL_COMMANDS = [
-  ...['wait', 'faults', 'journal', 'clock', 'seed', 'reset', 'snapshot'],
-  ...['health', 'metrics', 'cluster', 'advertise', 'restart'],
+  'wait',
+  'faults',
+  'journal',
+  'clock',
+  'seed',
+  'reset',
+  'snapshot',
+  'health',
+  'metrics',
+  'cluster',
+  'advertise',
+  'restart',
 ]
 
 export const COMMAND_NAMES: readonly string[] = [

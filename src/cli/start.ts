@@ -130,8 +130,13 @@ async function startNode(
     // Containers that connect to the broker also need the schema registry.
     const registryBindsAllInterfaces = args.container || args.dockerPort !== undefined
     const node = {
-      ...{ ...configuration, properties, disk, clusterId, security },
-      ...{ bindsAllInterfaces, registryBindsAllInterfaces },
+      ...configuration,
+      properties,
+      disk,
+      clusterId,
+      security,
+      bindsAllInterfaces,
+      registryBindsAllInterfaces,
     }
     const servesClients = !isControllerOnly(node)
     if (!servesClients && args.schemaRegistryPort !== undefined) {
@@ -146,7 +151,14 @@ async function startNode(
     } else {
       const { profile, consolePort, schemaRegistryPort } = args
       running = await startPlainBroker({
-        ...{ ...node, topics, seeds, profile, consolePort, schemaRegistryPort, logger, onFailure },
+        ...node,
+        topics,
+        seeds,
+        profile,
+        consolePort,
+        schemaRegistryPort,
+        logger,
+        onFailure,
       })
     }
     return {

@@ -429,7 +429,10 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
     bindsAllInterfaces = false,
   ): Promise<void> {
     this.#server = await openControlServer({
-      ...{ controlPort, controlToken, consolePort, bindsAllInterfaces },
+      controlPort,
+      controlToken,
+      consolePort,
+      bindsAllInterfaces,
       config: this.#parts.running.services.config.current,
       handler: () => this.controlHandler(consolePort === false ? undefined : loadConsole),
       logger: this.#parts.instruments.logger,

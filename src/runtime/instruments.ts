@@ -94,7 +94,12 @@ export class Instruments implements NodeInstruments {
     return [
       ...(metrics === undefined ? [] : [metrics]),
       ...(this.#isRecording ? [journal] : []),
-      ...[faults, ...this.#added, node.address, gate, fetchWatch, removedMembers],
+      faults,
+      ...this.#added,
+      node.address,
+      gate,
+      fetchWatch,
+      removedMembers,
       ...(this.#isRecording ? [journal.insideFaults] : []),
     ]
   }

@@ -165,8 +165,10 @@ function openExecutor(): Executor {
   try {
     const script = SAMSA_SCHEMA_WORKER
     return new ThreadExecutor({
-      ...{ script, base: moduleBase },
-      ...{ maxThreads: MAX_THREADS, maxJobMs: MAX_JOB_MS },
+      script,
+      base: moduleBase,
+      maxThreads: MAX_THREADS,
+      maxJobMs: MAX_JOB_MS,
     })
   } catch {
     return inlineExecutor

@@ -44,7 +44,9 @@ export async function importFile(call: CommandContext): Promise<CommandOutput> {
     )
     await input.reportingProgress(() =>
       input.write({
-        ...{ brokers, topics, nowMs: () => systemClock.now() },
+        brokers,
+        topics,
+        nowMs: () => systemClock.now(),
         identify: (...batch) => producer.identify(...batch),
         onWritten: () => progress.update(`imported ${input.written} of ${input.count} records`),
       }),

@@ -180,7 +180,10 @@ async function scan(call: CommandContext, reading: Reading): Promise<boolean> {
     await print(tail?.records ?? [])
     if (tail !== undefined && !follows) return false
     await readTopic(brokers, systemClock, {
-      ...{ topic, ...query, from, follows },
+      topic,
+      ...query,
+      from,
+      follows,
       ...(tail && { resumeAt: tail.ends }),
       onRecord: (record) => {
         // Looking for one more match could scan the whole topic, so any unread record counts.

@@ -23,11 +23,22 @@ export interface ClientKind {
 export const ADMIN_CLIENT: ClientKind = { clientId: 'samsa', supported: [], rejected: [] }
 
 const CONNECTION_PROPERTIES = [
-  ...['bootstrap.servers', 'client.id', 'default.api.timeout.ms', 'security.protocol'],
-  ...['reconnect.backoff.ms', 'reconnect.backoff.max.ms'],
-  ...['sasl.mechanism', 'sasl.jaas.config', 'ssl.protocol', 'ssl.enabled.protocols'],
-  ...['ssl.cipher.suites', 'ssl.endpoint.identification.algorithm', 'ssl.key.password'],
-  ...['ssl.keystore.key', 'ssl.keystore.certificate.chain', 'ssl.truststore.certificates'],
+  'bootstrap.servers',
+  'client.id',
+  'default.api.timeout.ms',
+  'security.protocol',
+  'reconnect.backoff.ms',
+  'reconnect.backoff.max.ms',
+  'sasl.mechanism',
+  'sasl.jaas.config',
+  'ssl.protocol',
+  'ssl.enabled.protocols',
+  'ssl.cipher.suites',
+  'ssl.endpoint.identification.algorithm',
+  'ssl.key.password',
+  'ssl.keystore.key',
+  'ssl.keystore.certificate.chain',
+  'ssl.truststore.certificates',
   ...['location', 'password', 'type'].flatMap((each) => [
     `ssl.keystore.${each}`,
     `ssl.truststore.${each}`,
@@ -35,8 +46,11 @@ const CONNECTION_PROPERTIES = [
 ]
 /** Unsupported properties that would change how the client authenticates or whom it trusts. */
 const REJECTED_WITH_SASL = [
-  ...['sasl.login.class', 'sasl.login.callback.handler.class', 'security.providers'],
-  ...['sasl.client.callback.handler.class', 'sasl.oauthbearer.token.endpoint.url'],
+  'sasl.login.class',
+  'sasl.login.callback.handler.class',
+  'security.providers',
+  'sasl.client.callback.handler.class',
+  'sasl.oauthbearer.token.endpoint.url',
 ]
 const REJECTED_WITH_TLS = ['ssl.engine.factory.class', 'ssl.provider', 'security.providers']
 const JAAS_SECTION = 'KafkaClient'

@@ -7,8 +7,12 @@ import type { Tool } from './tool.js'
 
 /** The names of the special timestamps -1, -2 and so on. */
 const TIMES = [
-  ...['latest', 'earliest', 'max-timestamp'],
-  ...['earliest-local', 'latest-tiered', 'earliest-pending-upload'],
+  'latest',
+  'earliest',
+  'max-timestamp',
+  'earliest-local',
+  'latest-tiered',
+  'earliest-pending-upload',
 ]
 
 type Filter = (partition: TopicPartition) => boolean

@@ -20,8 +20,13 @@ import type { Tool, ToolCall } from './tool.js'
 /** Kafka's `EndpointType`. */
 const [BROKERS, CONTROLLERS] = [1, 2]
 const TITLES = [
-  ...['NodeId', 'DirectoryId', 'LogEndOffset', 'Lag'],
-  ...['LastFetchTimestamp', 'LastCaughtUpTimestamp', 'Status'],
+  'NodeId',
+  'DirectoryId',
+  'LogEndOffset',
+  'Lag',
+  'LastFetchTimestamp',
+  'LastCaughtUpTimestamp',
+  'Status',
 ]
 /** Width of the longest title, including its colon. */
 const TITLE_WIDTH = 24

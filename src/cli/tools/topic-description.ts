@@ -65,7 +65,9 @@ export async function describeTopics(
       partition.replicaNodes.length - (reassignmentOf(partition)?.addingReplicas.length ?? 0)
     if (filters.length === 0 && (!onlyOverrides || overrides.length > 0)) {
       const fields = [
-        ...[`Topic: ${topic}`, `TopicId: ${topicId}`, `PartitionCount: ${partitions.length}`],
+        `Topic: ${topic}`,
+        `TopicId: ${topicId}`,
+        `PartitionCount: ${partitions.length}`,
         `ReplicationFactor: ${replicasOf(partitions[0]!)}`,
         `Configs: ${overrides.map(({ name, value }) => `${name}=${value}`).join(',')}`,
       ]

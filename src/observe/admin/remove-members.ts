@@ -38,14 +38,23 @@ type Leave = (client: RequestClient, groupId: string, member: GroupMemberView) =
 const LEAVE: { readonly [T in GroupDescription['type']]?: Leave } = {
   consumer: (client, groupId, { memberId, instanceId }) =>
     client.send(ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse, 0, {
-      ...{ groupId, memberId, instanceId, memberEpoch: LEAVING },
+      groupId,
+      memberId,
+      instanceId,
+      memberEpoch: LEAVING,
     }),
   share: (client, groupId, { memberId }) =>
     client.send(ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse, 1, {
-      ...{ groupId, memberId, memberEpoch: LEAVING },
+      groupId,
+      memberId,
+      memberEpoch: LEAVING,
     }),
   streams: (client, groupId, { memberId, instanceId }) =>
     client.send(StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse, 0, {
-      ...{ groupId, memberId, instanceId, memberEpoch: LEAVING, endpointInformationEpoch: 0 },
+      groupId,
+      memberId,
+      instanceId,
+      memberEpoch: LEAVING,
+      endpointInformationEpoch: 0,
     }),
 }

@@ -179,7 +179,10 @@ export class ShareDeliveries {
       const state = run.isChanging ? 'acquired' : STATES[run.state]
       const isAcquired = state === 'acquired'
       all.push({
-        ...{ firstOffset, lastOffset, state, deliveryCount },
+        firstOffset,
+        lastOffset,
+        state,
+        deliveryCount,
         memberId: isAcquired ? run.memberId : null,
         lockedUntilMs: isAcquired
           ? toWallTime(shared.leader.clocks.logical, run.lockedUntilMs)

@@ -62,7 +62,14 @@ export class ClusterParts implements Instrumented {
     const { port = 0, config = {}, racks = [] } = options
     this.#options = options
     this.#settings = new ClusterSettings({
-      ...{ brokers, controllers, profile, port, ports, racks, config, security },
+      brokers,
+      controllers,
+      profile,
+      port,
+      ports,
+      racks,
+      config,
+      security,
     })
     this.#settings.reportOverridden(loggerOf(options.logger))
     for (const id of idsFrom(FIRST_CONTROLLER, controllers)) {

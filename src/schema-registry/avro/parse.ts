@@ -20,12 +20,25 @@ import {
 } from './schema.js'
 
 const SCHEMA_PROPERTIES: ReadonlySet<string> = new Set([
-  ...['doc', 'fields', 'items', 'name', 'namespace'],
-  ...['size', 'symbols', 'values', 'type', 'aliases'],
+  'doc',
+  'fields',
+  'items',
+  'name',
+  'namespace',
+  'size',
+  'symbols',
+  'values',
+  'type',
+  'aliases',
 ])
 const ENUM_PROPERTIES: ReadonlySet<string> = new Set([...SCHEMA_PROPERTIES, 'default'])
 const FIELD_PROPERTIES: ReadonlySet<string> = new Set([
-  ...['default', 'doc', 'name', 'order', 'type', 'aliases'],
+  'default',
+  'doc',
+  'name',
+  'order',
+  'type',
+  'aliases',
 ])
 const ORDERS = ['ascending', 'descending', 'ignore']
 /** The maximum length of a Java array. */

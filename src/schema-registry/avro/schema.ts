@@ -96,7 +96,12 @@ export type Schema =
 /** Built-in type names. A named type with one of these names needs its namespace in references. */
 export const TYPES: ReadonlySet<string> = new Set([
   ...PRIMITIVES,
-  ...['record', 'enum', 'array', 'map', 'union', 'fixed'],
+  'record',
+  'enum',
+  'array',
+  'map',
+  'union',
+  'fixed',
 ])
 
 export const isPrimitive = (name: string): name is Primitive['type'] =>

@@ -14,8 +14,14 @@ const MAX_DEPTH = 300
 const MAX_SPLITS = 2
 
 const HARD = [
-  ...['anyOf', 'contains', 'if', 'not', 'oneOf', 'patternProperties'],
-  ...['unevaluatedItems', 'unevaluatedProperties'],
+  'anyOf',
+  'contains',
+  'if',
+  'not',
+  'oneOf',
+  'patternProperties',
+  'unevaluatedItems',
+  'unevaluatedProperties',
 ]
 
 /** Checks whether a reader schema accepts all data that is valid under the writer schemas. */

@@ -1,7 +1,17 @@
 /** Keywords whose value is a schema. */
 export const PARTS: ReadonlySet<string> = new Set([
-  ...['additionalItems', 'additionalProperties', 'contains', 'contentSchema', 'else', 'if'],
-  ...['items', 'not', 'propertyNames', 'then', 'unevaluatedItems', 'unevaluatedProperties'],
+  'additionalItems',
+  'additionalProperties',
+  'contains',
+  'contentSchema',
+  'else',
+  'if',
+  'items',
+  'not',
+  'propertyNames',
+  'then',
+  'unevaluatedItems',
+  'unevaluatedProperties',
 ])
 /** Keywords whose value is a list of schemas. */
 export const LISTS: ReadonlySet<string> = new Set([
@@ -13,13 +23,34 @@ export const LISTS: ReadonlySet<string> = new Set([
 ])
 /** Keywords whose value maps names to schemas. */
 export const TABLES: ReadonlySet<string> = new Set([
-  ...['$defs', 'definitions', 'dependencies', 'dependentSchemas'],
-  ...['patternProperties', 'properties'],
+  '$defs',
+  'definitions',
+  'dependencies',
+  'dependentSchemas',
+  'patternProperties',
+  'properties',
 ])
 export const REFERENCES = ['$ref', '$recursiveRef', '$dynamicRef']
 /** Keywords that do not constrain the data. */
 export const ANNOTATIONS: ReadonlySet<string> = new Set([
-  ...['$anchor', '$comment', '$defs', '$dynamicAnchor', '$id', '$recursiveAnchor', '$schema'],
-  ...['contentEncoding', 'contentMediaType', 'contentSchema', 'default', 'definitions'],
-  ...['deprecated', 'description', 'examples', 'format', 'id', 'readOnly', 'title', 'writeOnly'],
+  '$anchor',
+  '$comment',
+  '$defs',
+  '$dynamicAnchor',
+  '$id',
+  '$recursiveAnchor',
+  '$schema',
+  'contentEncoding',
+  'contentMediaType',
+  'contentSchema',
+  'default',
+  'definitions',
+  'deprecated',
+  'description',
+  'examples',
+  'format',
+  'id',
+  'readOnly',
+  'title',
+  'writeOnly',
 ])

@@ -28,8 +28,10 @@ export const QUOTA_TYPES: ReadonlyMap<string, string> = new Map([
   ['ips', 'ip'],
 ])
 const CLIENT_QUOTAS = [
-  ...['producer_byte_rate', 'consumer_byte_rate'],
-  ...['request_percentage', 'controller_mutation_rate'],
+  'producer_byte_rate',
+  'consumer_byte_rate',
+  'request_percentage',
+  'controller_mutation_rate',
 ]
 const IP_QUOTAS = ['connection_creation_rate']
 const MatchType = { EXACT: 0, DEFAULT: 1, ANY: 2 } as const

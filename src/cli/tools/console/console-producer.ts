@@ -66,7 +66,10 @@ export const consoleProducerTool: Tool = {
     clientId: 'console-producer',
     supported: [
       ...Object.values(PROPERTY_OPTIONS),
-      ...['enable.idempotence', 'max.request.size', 'partitioner.class', 'partitioner.ignore.keys'],
+      'enable.idempotence',
+      'max.request.size',
+      'partitioner.class',
+      'partitioner.ignore.keys',
     ],
     rejected: ['transactional.id', 'interceptor.classes'],
   },

@@ -31,8 +31,13 @@ const FIELDS = [
 ] as const
 const PROPERTIES = [
   ...FIELDS.map((name) => `print.${name}`),
-  ...['key.separator', 'line.separator', 'headers.separator', 'null.literal'],
-  ...['key.deserializer', 'value.deserializer', 'headers.deserializer'],
+  'key.separator',
+  'line.separator',
+  'headers.separator',
+  'null.literal',
+  'key.deserializer',
+  'value.deserializer',
+  'headers.deserializer',
 ]
 
 /** Creates the formatter that the options select (Kafka's `DefaultMessageFormatter`). @throws ToolError */

@@ -44,8 +44,13 @@ const ACTIONS = [
 ] as const
 type Action = (typeof ACTIONS)[number]
 const STATES = [
-  ...['PreparingRebalance', 'CompletingRebalance', 'Stable', 'Dead'],
-  ...['Empty', 'Assigning', 'Reconciling'],
+  'PreparingRebalance',
+  'CompletingRebalance',
+  'Stable',
+  'Dead',
+  'Empty',
+  'Assigning',
+  'Reconciling',
 ]
 const TYPES = ['Classic', 'Consumer']
 

@@ -23,8 +23,14 @@ import { describeGroup, GroupCommandError } from './group.js'
 
 /** The options that select the new offsets. */
 export const SCENARIOS = [
-  ...['to-offset', 'to-earliest', 'to-latest', 'to-current'],
-  ...['shift-by', 'to-datetime', 'by-duration', 'from-file'],
+  'to-offset',
+  'to-earliest',
+  'to-latest',
+  'to-current',
+  'shift-by',
+  'to-datetime',
+  'by-duration',
+  'from-file',
 ]
 const DATE_TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}(Z|[+-]\d\d(?::?\d\d)?)?$/
 const ANY_NUMBER = Number.NEGATIVE_INFINITY

@@ -39,7 +39,7 @@ function Member({ member: { name, node }, depth, isLast }: MemberProps) {
   const label = name === undefined ? undefined : <span class="name">{name}: </span>
   const comma = isLast ? '' : ','
   if (node.kind !== 'scalar' && node.members.length > 0) {
-    return <Folding {...{ node, label, comma, depth }} />
+    return <Folding node={node} label={label} comma={comma} depth={depth} />
   }
   const text = node.kind === 'scalar' ? node.text : node.kind === 'array' ? '[]' : '{}'
   return (

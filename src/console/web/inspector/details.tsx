@@ -86,7 +86,7 @@ export function ExchangeView({ exchange, file, onFilter, children }: ExchangeVie
         ))}
       </div>
       {children}
-      <Origin {...{ exchange, file, onFilter }} />
+      <Origin exchange={exchange} file={file} onFilter={onFilter} />
       <Tabs
         label="Message"
         selected={tab}

@@ -98,10 +98,8 @@ export function useExchanges(filter: string, file: string | undefined, paused: b
       loading.current = undefined
     }
   }
-  return {
-    ...{ rows, shift, isLoaded, hasSkipped, onlyCounted, gaps, hasOlder: older !== null },
-    ...{ loadOlder, clear, error },
-  }
+  const hasOlder = older !== null
+  return { rows, shift, isLoaded, hasSkipped, onlyCounted, gaps, hasOlder, loadOlder, clear, error }
 }
 
 /** Merges rows by number. The newer row wins if both lists have the same number. */

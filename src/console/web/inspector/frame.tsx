@@ -72,9 +72,14 @@ export function FrameView({ frame, kind, name = kind, api, version }: FrameViewP
       </Split>
       <div class="help">
         {(selected ?? hovered) ? (
-          <FieldHelp node={(selected ?? hovered)!} {...{ kind, reference, version }} />
+          <FieldHelp
+            node={(selected ?? hovered)!}
+            kind={kind}
+            reference={reference}
+            version={version}
+          />
         ) : (
-          <VersionNotes {...{ kind, reference, version }} />
+          <VersionNotes kind={kind} reference={reference} version={version} />
         )}
         <CopyButton label="Copy as hex" text={() => hexOf(run.bytes)} />
       </div>

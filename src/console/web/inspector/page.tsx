@@ -69,21 +69,19 @@ function Exchanges({ file, filter, selected, kafka }: ExchangesProps) {
   const list = (
     <>
       <Tools
-        {...{ file, filter, effectiveFilter, exchanges, isFollowing, isPaused }}
+        file={file}
+        filter={filter}
+        effectiveFilter={effectiveFilter}
+        exchanges={exchanges}
+        isFollowing={isFollowing}
+        isPaused={isPaused}
         onFilter={(next) => show(selected, next)}
         onFollow={setFollowing}
         onPause={setPaused}
         onClear={clear}
       >
         {(file !== undefined || kafka.includes(',')) && (
-          <button
-            type="button"
-            aria-pressed={hasFollowers}
-            onClick={() => setFollowers(!hasFollowers)}
-            title="Include replica fetches between brokers"
-          >
-            Replication
-          </button>
+          <ReplicationToggle isOn={hasFollowers} onChange={setFollowers} />
         )}
       </Tools>
       {exchanges.error && exchanges.error.status !== 400 && <ErrorAlert error={exchanges.error} />}
@@ -208,3 +206,16 @@ const NoRequests = ({ filter, kafka }: { filter: string; kafka: string }) =>
       <p>Matching requests appear as they arrive. Remove a filter term to see more.</p>
     </EmptyState>
   )
+
+function ReplicationToggle({ isOn, onChange }: { isOn: boolean; onChange(isOn: boolean): void }) {
+  return (
+    <button
+      type="button"
+      aria-pressed={isOn}
+      onClick={() => onChange(!isOn)}
+      title="Include replica fetches between brokers"
+    >
+      Replication
+    </button>
+  )
+}

@@ -94,7 +94,11 @@ function ValueField({ field, version, value, onValue }: ValueFieldProps) {
     )
   }
   if (type.startsWith('[]') && Array.isArray(value)) {
-    return <ListField {...{ field, version, value, onValue }}>{unset}</ListField>
+    return (
+      <ListField field={field} version={version} value={value} onValue={onValue}>
+        {unset}
+      </ListField>
+    )
   }
   return (
     <div>

@@ -48,7 +48,7 @@ export function Messages({ topic, detail, place, kafka }: MessagesProps) {
     <>
       <div class="tools">
         {detail.partitions.length > 1 && (
-          <PartitionSelect {...{ partition, detail }} onChange={setPartition} />
+          <PartitionSelect partition={partition} detail={detail} onChange={setPartition} />
         )}
         <PositionBar isLive={isLive} onLive={follow} onGo={goTo} />
         <LastField value={last} onValue={setLast} />
@@ -82,7 +82,8 @@ export function Messages({ topic, detail, place, kafka }: MessagesProps) {
       )}
       {draft && (
         <Produce
-          {...{ topic, draft }}
+          topic={topic}
+          draft={draft}
           partitions={detail.partitions.length}
           latest={run?.rowAt(run.count - 1)}
           onClose={() => setDraft(undefined)}

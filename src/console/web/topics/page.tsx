@@ -6,5 +6,5 @@ import { TopicView } from './topic-view.js'
 export function TopicsPage({ place, about }: PageProps) {
   const [topic, tab] = place.path
   if (topic === undefined) return <TopicList />
-  return <TopicView key={topic} {...{ topic, tab, place }} kafka={about.kafka} />
+  return <TopicView key={topic} topic={topic} tab={tab} place={place} kafka={about.kafka} />
 }

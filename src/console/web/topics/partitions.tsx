@@ -113,7 +113,8 @@ export function Partitions({ detail, reload }: PartitionsProps) {
       </div>
       {isAdding && (
         <AddPartitions
-          {...{ name, reload }}
+          name={name}
+          reload={reload}
           from={partitions.length}
           onClose={() => setAdding(false)}
         />

@@ -56,10 +56,12 @@ export function TopicView({ topic, tab, place, kafka }: TopicViewProps) {
           selected={selected}
           onSelect={(name) => navigate(linkTo(['topics', topic, name]), { replace: true })}
         >
-          {selected === 'messages' && <Messages {...{ topic, detail, place, kafka }} />}
-          {selected === 'partitions' && <Partitions {...{ detail, reload }} />}
+          {selected === 'messages' && (
+            <Messages topic={topic} detail={detail} place={place} kafka={kafka} />
+          )}
+          {selected === 'partitions' && <Partitions detail={detail} reload={reload} />}
           {selected === 'groups' && <TopicGroupList topic={topic} />}
-          {selected === 'configuration' && <Configs {...{ detail, reload }} />}
+          {selected === 'configuration' && <Configs detail={detail} reload={reload} />}
         </Tabs>
       )}
     </>

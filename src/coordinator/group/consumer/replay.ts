@@ -52,7 +52,9 @@ const extraRecords = new Map<number, ExtraRecordHandler<ConsumerGroup>>([
 export const consumerGroupReplay = (store: GroupStore, onMemberRemoved: MemberRemoved) =>
   new GroupReplay(
     {
-      ...{ types, extraRecords, groups: store.consumer },
+      types,
+      extraRecords,
+      groups: store.consumer,
       persisted: (groupId) => store.persistedConsumer(groupId),
       unassigned: { assignedPartitions: NO_PARTITIONS, partitionsPendingRevocation: NO_PARTITIONS },
       withMetadata: withSubscription,

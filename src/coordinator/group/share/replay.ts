@@ -35,7 +35,8 @@ export function shareGroupReplay(store: GroupStore, clock: Clock, onMemberRemove
   }
   return new GroupReplay(
     {
-      ...{ types, groups: store.share },
+      types,
+      groups: store.share,
       persisted: (groupId) => store.persistedShare(groupId),
       unassigned: { assignedPartitions: NO_TARGET },
       withMetadata: withSubscription,

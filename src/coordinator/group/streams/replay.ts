@@ -37,7 +37,9 @@ const extraRecords = new Map<number, ExtraRecordHandler<StreamsGroup>>([
 export const streamsGroupReplay = (store: GroupStore, onMemberRemoved: MemberRemoved) =>
   new GroupReplay(
     {
-      ...{ types, extraRecords, groups: store.streams },
+      types,
+      extraRecords,
+      groups: store.streams,
       persisted: (groupId) => store.persistedStreams(groupId),
       unassigned: { assignedTasks: NO_CURRENT_TASKS, tasksPendingRevocation: NO_CURRENT_TASKS },
       withMetadata,

@@ -10,7 +10,11 @@ export const paragraphs = (groups: readonly (readonly string[])[]): string[] =>
   groups.filter((group) => group.length > 0).flatMap((group, at) => (at ? ['', ...group] : group))
 
 const ESCAPES: Readonly<Record<string, string>> = {
-  ...{ '\t': '\\t', '\n': '\\n', '\r': '\\r', '"': '\\"', '\\': '\\\\' },
+  '\t': '\\t',
+  '\n': '\\n',
+  '\r': '\\r',
+  '"': '\\"',
+  '\\': '\\\\',
 }
 
 export function quoted(text: string): string {

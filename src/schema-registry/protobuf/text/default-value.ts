@@ -42,7 +42,12 @@ export function defaultValue(tokens: Tokens, { type, typeName }: FieldDescriptor
 }
 
 const ESCAPES: Readonly<Record<number, string>> = {
-  ...{ 9: '\\t', 10: '\\n', 13: '\\r', 34: '\\"', 39: "\\'", 92: '\\\\' },
+  9: '\\t',
+  10: '\\n',
+  13: '\\r',
+  34: '\\"',
+  39: "\\'",
+  92: '\\\\',
 }
 
 /** Formats bytes as descriptors do: ASCII with C escapes. */

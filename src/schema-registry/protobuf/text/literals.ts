@@ -1,8 +1,17 @@
 import type { Tokens } from './tokens.js'
 
 const SIMPLE_ESCAPES: Readonly<Record<string, number>> = {
-  ...{ a: 7, b: 8, t: 9, n: 10, v: 11, f: 12, r: 13 },
-  ...{ '\\': 92, "'": 39, '"': 34, '?': 63 },
+  a: 7,
+  b: 8,
+  t: 9,
+  n: 10,
+  v: 11,
+  f: 12,
+  r: 13,
+  '\\': 92,
+  "'": 39,
+  '"': 34,
+  '?': 63,
 }
 const ESCAPE =
   /\\(?:([0-7]{1,3})|[xX]([0-9a-fA-F]{1,2})|u([0-9a-fA-F]{4})|U(00[01][0-9a-fA-F]{5})|([abtnvfr\\'"?])|)/g
