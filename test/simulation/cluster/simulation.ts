@@ -111,8 +111,10 @@ class Simulation implements SimulationContext {
     if (this.#disks) await world.run(this.#disks.setUp())
     for (const workload of this.#workloads) await world.run(workload.setUp())
     for (const workload of this.#workloads) workload.start()
-    await world.pass(WARM_UP_MS)
+    await world.pass(WARM_UP_MS / 2)
+    // The first disk fails before other faults use up the crash budget.
     this.#disks?.start()
+    await world.pass(WARM_UP_MS / 2)
     this.#nemesis.begin(this.observer)
     await world.pass(FAULT_PHASE_MS)
     const ended = this.#nemesis.end()

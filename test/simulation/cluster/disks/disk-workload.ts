@@ -32,7 +32,7 @@ export class DiskWorkload {
 
   start(): void {
     this.#actors.repeat('balancer', 300, (client) => () => this.#move(client))
-    this.#actors.repeat('technician', 200, (client) => () => this.#breakDisk(client))
+    this.#actors.repeat('technician', 100, (client) => () => this.#breakDisk(client))
   }
 
   /** Advances time until all disks are repaired. */
@@ -84,7 +84,7 @@ export class DiskWorkload {
     const fault = {
       directory,
       failsReads: client.random.int(2) === 0,
-      delay: client.pick([0, client.random.int(10), client.random.int(40)]),
+      delay: client.pick([0, client.random.int(4), client.random.int(25)]),
       errors: client.pick([1, Number.POSITIVE_INFINITY]),
     }
     const isAtStartup = client.random.int(2) === 0
