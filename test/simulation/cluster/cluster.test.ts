@@ -10,7 +10,13 @@ const SEEDS = [1_000_008, 1_000_002, 1_000_005, 1_000_017, 1_000_027, 1_000_032,
 /** A change of the broker changes every run. If the sample then lacks an event, these seeds extend it. */
 const SPARE_SEEDS = Array.from({ length: 100 }, (_, index) => 1_000_100 + index)
 /** Too rare for a small sample. The soak test requires these too. */
-const RARE = new Set(['I/O errors during startup', 'exits after I/O errors', 'replaced disks', 'returned disks', 'losses by unclean elections'])
+const RARE = new Set([
+  'I/O errors during startup',
+  'exits after I/O errors',
+  'replaced disks',
+  'returned disks',
+  'losses by unclean elections',
+])
 
 const chosen = process.env.CLUSTER_SEED
 if (chosen) {
@@ -44,7 +50,8 @@ t.test('clusters keep their invariants under all faults', async (t) => {
   }
   t.equal(await run(SEEDS[0]!), await run(SEEDS[0]!), 'the same seed produces the same trace')
   for (const seed of SEEDS.slice(1)) await run(seed)
-  const missing = () => [...COUNTER_NAMES, ...FAULT_KINDS].filter((name) => !totals[name] && !RARE.has(name))
+  const missing = () =>
+    [...COUNTER_NAMES, ...FAULT_KINDS].filter((name) => !totals[name] && !RARE.has(name))
   for (const seed of SPARE_SEEDS) {
     if (missing().some((name) => canOccur(name, scenarioOf(seed)))) await run(seed)
   }

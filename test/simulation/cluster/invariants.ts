@@ -1,4 +1,5 @@
 import type { Partition } from '../../../src/broker/partition.js'
+import type { BrokerServices } from '../../../src/broker/services.js'
 import type { MetadataImage } from '../../../src/metadata/image.js'
 import { encodeRecord } from '../../../src/metadata/record.js'
 import { snapshotRecords } from '../../../src/metadata/snapshot-records.js'
@@ -228,6 +229,7 @@ export class Invariants {
       if (hasNewMetadata) checkConfig(log, services.metadata, id)
       let replica = replicas.byLog.get(log)
       if (replica === undefined) {
+        if (isAssignedToOfflineDirectory(services, log)) continue
         const partition = services.replicas.partition(log.topic, log.partition)
         replica = { partition, ledEpoch: -1 }
         replicas.byLog.set(log, replica)
@@ -289,6 +291,18 @@ export class Invariants {
         `${nodeId} leads ${name} in epoch ${leaderEpoch} with ${log.logEndOffset} of ${committed}`,
     )
   }
+}
+
+/** An intact log is not served if the controller has recorded its move to a directory that then failed. */
+function isAssignedToOfflineDirectory(
+  { logs, metadata, nodeId }: BrokerServices,
+  log: Log,
+): boolean {
+  const online = logs.directories.filter(({ offline }) => !offline)
+  if (online.length === logs.directories.length) return false
+  const image = metadata.topicsByName.get(log.topic)?.partitions.get(log.partition)
+  const assigned = image?.directories[image.replicas.indexOf(nodeId)]
+  return online.every(({ directoryId }) => directoryId !== assigned)
 }
 
 const imageOf = (server: BrokerServer | ControllerServer): MetadataImage =>
