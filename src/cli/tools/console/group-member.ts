@@ -12,7 +12,7 @@ import {
   ConsumerProtocolAssignment,
   ConsumerProtocolSubscription,
 } from '../../../protocol/schema/consumer-protocol.js'
-import { JoinGroupResponse } from '../../../protocol/schema/join-group.js'
+import type { JoinGroupResponse } from '../../../protocol/schema/join-group.js'
 import { groupByTopic, type TopicPartition } from '../../../protocol/topic-partition.js'
 
 export interface GroupSettings extends MembershipSettings {
