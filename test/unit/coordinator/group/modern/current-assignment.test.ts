@@ -78,8 +78,8 @@ function step(before: Before, given: Given) {
 }
 
 /** Compares the listed fields exactly. `t.match` would accept additional partitions. */
-function assertFields(t: Test, actual: object, expected: object): void {
-  t.strictSame(actual, { ...actual, ...expected })
+function assertFields(t: Test, actual: object, expected: object, message = 'should have the fields'): void {
+  t.strictSame(actual, { ...actual, ...expected }, message)
 }
 
 t.test('a stable member at the target epoch is unchanged', async (t) => {
