@@ -234,6 +234,19 @@ t.test('producer state', async (t) => {
     assertMatch(t, state.summaries(), [{ producerId: 3 }])
     t.equal(add(['x'], { producerId: 1, baseSequence: 77 }), undefined)
   })
+  t.test('finds the oldest open transaction in a snapshot', async (t) => {
+    state.clear(offset)
+    for (const producerId of [1, 2, 3]) add(['x'], { producerId, baseSequence: 0 })
+    const oldest = offset
+    for (const producerId of [2, 3, 1]) {
+      add(['txn'], { producerId, baseSequence: 1, transactional: true })
+    }
+    const restored = new ProducerState(config)
+    t.ok(restored.load(offset, state.snapshot(), START_MS))
+    t.equal(restored.firstUnstableOffset, oldest)
+    const completed = { producerId: 2, firstOffset: oldest, lastOffset: offset, isAborted: true }
+    t.equal(restored.lastStableOffsetAfter(completed), oldest + 1)
+  })
 })
 
 t.test('file and directory names', async (t) => {

@@ -320,3 +320,25 @@ t.test('a skipped leader epoch invalidates the positions of the followers', asyn
     t.equal(leader.fetch(2, 20), 20)
   }
 })
+
+t.test('late results of an ISR change do not cancel the next expansion', async (t) => {
+  const applied = { isr: [1, 2], leaderEpoch: 4, partitionEpoch: 8 }
+  const results: Record<string, (leader: Leader, change: IsrChange) => void> = {
+    'metadata update': (leader) => leader.image(applied),
+    response: ({ replicas }, change) => replicas.confirm(change, applied),
+    rejection: ({ replicas }, change) => replicas.refuse(change, ErrorCode.INELIGIBLE_REPLICA),
+  }
+  for (const [name, deliver] of Object.entries(results)) {
+    const leader = new Leader({ isr: [1] })
+    leader.fetch(2, 20)
+    const first = leader.change!
+    leader.confirm()
+    leader.fetch(3, 20)
+    deliver(leader, first)
+    leader.append(5)
+    // Past the maximum lag, only the pending expansion makes the leader wait for replica 3.
+    leader.nowMs += MAX_LAG_MS + 1
+    t.equal(leader.fetch(2, 25), 20, `replica 3 holds back the high watermark after a late ${name}`)
+    t.equal(leader.fetch(3, 25), 25)
+  }
+})

@@ -8,6 +8,7 @@ import { DiskError, type DiskFile } from '../../../../src/env/disk/disk.js'
 import { MemoryDisk } from '../../../../src/env/disk/memory-disk.js'
 import { ConfigResourceType } from '../../../../src/metadata/config/resource.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
+import { setBaseOffset, setPartitionLeaderEpoch } from '../../../../src/protocol/records/batch.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import { type Body, DataPlane } from '../../../support/broker/data-plane-fixture.js'
 import { batchOf } from '../../../support/broker/fetch-fixture.js'
@@ -248,6 +249,40 @@ t.test('a truncation during a move also truncates the future log', async (t) => 
   await waitForMove('/b')
   t.strictSame(await valuesOf(partition.log), ['x', 'other'])
 })
+
+// The leader epoch of each record after the first, before and after the truncation.
+for (const [name, before, after] of [
+  ['to the same length', [0, 0], [1, 1]],
+  ['beyond the future log', [0, 0], [1, 1, 1]],
+  ['with records of an earlier epoch', [2, 2], [1, 1, 3]],
+] as const) {
+  t.test(`a move discards truncated records after the log has regrown ${name}`, async (t) => {
+    const { plane, controller, move, waitForMove, advance, describe } = await createFixture(t)
+    const topicId = plane.createTopic('pets')
+    await plane.append('pets', batchOf('x'))
+    const partition = plane.partition('pets')
+    const replicate = async (value: string, epochs: readonly number[]) => {
+      for (const epoch of epochs) {
+        const batch = batchOf(value)
+        setBaseOffset(batch, 0, partition.log.nextOffset)
+        setPartitionLeaderEpoch(batch, 0, epoch)
+        await partition.appendFetched(batch)
+      }
+    }
+    while (partition.leaderEpoch < 3) plane.electLeader(topicId, 0, 2)
+    await replicate('old', before)
+    controller.isPaused = true
+    await move('/b')
+    await advance(200)
+    assertMatch(t, (await describe())[1], ['/b', 0, true])
+    await partition.truncateLog((log, done) => log.truncateTo(1, done))
+    await replicate('new', after)
+    plane.electLeader(topicId, 0, plane.nodeId, [plane.nodeId])
+    controller.isPaused = false
+    await waitForMove('/b')
+    t.strictSame(await valuesOf(partition.log), ['x', ...after.map(() => 'new')])
+  })
+}
 
 t.test('deleted records stay deleted, and offsets continue', async (t) => {
   const { plane, disk, move, waitForMove } = await createFixture(t)

@@ -52,8 +52,13 @@ class TestShares {
     return results[0]!.partitions[0]!
   }
 
-  async write(stateBatches: ShareStateBatch[], partition = 0, leaderEpoch = 0) {
-    const more = { stateEpoch: 0, leaderEpoch, startOffset: -1, deliveryCompleteCount: 0 }
+  async write(
+    stateBatches: ShareStateBatch[],
+    partition = 0,
+    leaderEpoch = 0,
+    { stateEpoch = 0, startOffset = -1 } = {},
+  ) {
+    const more = { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount: 0 }
     const partitions = [{ partition, ...more, stateBatches }]
     const { results } = await this.coordinator.write(ofGroup(TOPIC, partitions))
     return results[0]!.partitions[0]!
@@ -196,4 +201,34 @@ t.test('pruning keeps the snapshot that later updates build on', async (t) => {
   await settle()
   t.strictSame((await reloaded.read()).stateBatches, [acknowledged(3), acknowledged(7)])
   reloaded.coordinator.close()
+})
+
+t.test('earlier epochs stay fenced after a reset and its later records', async (t) => {
+  const { NONE, FENCED_LEADER_EPOCH, FENCED_STATE_EPOCH } = ErrorCode
+  const shares = new TestShares()
+  t.teardown(() => shares.coordinator.close())
+  await settle()
+  await shares.initialize()
+  await shares.read(0, 3)
+  await shares.initialize(0, TOPIC, 1)
+  const write = async (offset: number, leaderEpoch: number, stateEpoch: number) =>
+    (await shares.write([acknowledged(offset)], 0, leaderEpoch, { stateEpoch })).errorCode
+  for (const offset of [0, 1, 2]) {
+    t.equal(await write(offset, 3, 1), NONE)
+    t.equal(await write(9, 3, 0), FENCED_STATE_EPOCH)
+    t.equal(await write(9, 2, 1), FENCED_LEADER_EPOCH)
+    t.equal((await shares.initialize()).errorCode, FENCED_STATE_EPOCH)
+  }
+  assertMatch(t, (await shares.read(0, 3)).stateBatches, [{ firstOffset: 0, lastOffset: 2 }])
+})
+
+t.test('a late write does not lower the start offset', async (t) => {
+  const shares = new TestShares()
+  t.teardown(() => shares.coordinator.close())
+  await settle()
+  await shares.initialize()
+  for (const startOffset of [5, 3, 2]) {
+    await shares.write([], 0, 0, { startOffset })
+    t.equal((await shares.read()).startOffset, 5)
+  }
 })

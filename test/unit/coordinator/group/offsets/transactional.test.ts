@@ -216,3 +216,25 @@ t.test('members of a streams group commit with their epochs', async (t) => {
   await end(groups, true)
   t.strictSame(await groups.committed(), { topic: 1n })
 })
+
+t.test('the last offset in the log wins, even within one millisecond', async (t) => {
+  const groups = new TestGroups()
+  await groups.commit({ a: 9n })
+  await txnCommit(groups, { a: 5n, b: 5n, c: 5n })
+  await groups.commit({ b: 2n })
+  await txnCommit(groups, { c: 7n }, { producer: 8 })
+  await end(groups, true, 8)
+  await end(groups, true)
+  t.strictSame(await groups.committed(true), { a: 5n, b: 2n, c: 7n })
+  t.strictSame(await groups.restart().committed(true), { a: 5n, b: 2n, c: 7n })
+})
+
+t.test('a member cannot commit with an earlier generation', async (t) => {
+  const groups = new TestGroups()
+  const [member] = await groups.stable(null)
+  const stale = { ...member!, generationId: member!.generationId - 1 }
+  t.strictSame(await txnCommit(groups, { a: 1n }, stale), [ErrorCode.ILLEGAL_GENERATION])
+  t.strictSame(await groups.commit({ b: 1n }, stale), [ErrorCode.ILLEGAL_GENERATION])
+  await end(groups, true)
+  t.strictSame(await groups.committed(true), {})
+})
