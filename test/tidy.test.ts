@@ -81,12 +81,10 @@ interface Import {
 }
 
 function importsOf(file: string): Import[] {
-  const found = code
-    .get(file)!
-    .matchAll(/^(?:import|export)\s+(?:[^'"`;]*?\sfrom\s+)?'(\.[^']+)'/gm)
+  const found = text(file).matchAll(/^(?:import|export)\s+(?:[^'"`;]*?\sfrom\s+)?'(\.[^']+)'/gm)
   return [...found].map(([, specifier]) => {
     const to = normalize(join(dirname(file), specifier!.replace(/\.js$/, '.ts')))
-    return { from: file, to: code.has(to) ? to : `${to}x` }
+    return { from: file, to: code.has(`${to}x`) ? `${to}x` : to }
   })
 }
 
@@ -109,9 +107,16 @@ t.test('a folder imports only from earlier layers', async (t) => {
   )
 })
 
+t.test('a test suite imports from no sibling except support and golden', async (t) => {
+  const wrong = filesOf('test')
+    .flatMap(importsOf)
+    .filter(({ from, to }) => to.startsWith('test/') && ![folderOf(from), 'support', 'golden'].includes(folderOf(to)))
+  t.strictSame(wrong, [])
+})
+
 t.test('there are no import cycles', async (t) => {
   const targets = new Map<string, string[]>()
-  for (const { from, to } of imports) targets.set(from, [...(targets.get(from) ?? []), to])
+  for (const { from, to } of [...imports, ...filesOf('bench').flatMap(importsOf)]) targets.set(from, [...(targets.get(from) ?? []), to])
   const done = new Set<string>()
   const cycles: string[] = []
   const visit = (file: string, path: string[]): void => {
@@ -123,7 +128,7 @@ t.test('there are no import cycles', async (t) => {
     for (const target of targets.get(file) ?? []) visit(target, [...path, file])
     done.add(file)
   }
-  for (const file of sources) visit(file, [])
+  for (const file of targets.keys()) visit(file, [])
   t.strictSame(cycles, [])
 })
 

@@ -1,9 +1,9 @@
 import { setMaxListeners } from 'node:events'
 import { setTimeout } from 'node:timers/promises'
-import type { Cluster, Node } from './cluster.js'
-import { nodeName } from './network.js'
+import type { Cluster, Node } from '../../support/chaos/cluster.js'
+import { nodeName } from '../../support/chaos/network.js'
 import { type Fault, planFaults } from './plan.js'
-import { NEMESIS } from './timeline.js'
+import { NEMESIS } from '../../support/chaos/timeline.js'
 
 /** The time between SIGTERM and SIGKILL, as in `docker stop`. */
 const STOP_TIMEOUT_MS = 10_000

@@ -3,7 +3,6 @@ import { join } from 'node:path'
 import t from 'tap'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import type { DescribeLogDirsResponse } from '../../../src/protocol/schema/describe-log-dirs.js'
-import { assertMatch } from '../../support/assert-match.js'
 import { clientOf, copySteps, PARTITIONS, TOPIC } from '../../support/copier.js'
 import { NODES, NodeProcesses } from '../../support/node-processes.js'
 import { sameLog } from '../../support/same-log.js'
@@ -83,7 +82,8 @@ t.test('replicas move between disks under load while the node is killed', async 
       action: async () => {
         const to = existsSync(join(first, `${BULK}-0`)) ? second : first
         await move(to)
-        assertMatch(t, await replicasOn(to, true), [`${BULK}-0`], 'the move is in progress')
+        // The small partitions may have finished moving.
+        t.ok((await replicasOn(to, true)).includes(`${BULK}-0`), 'the move is in progress')
         await nodes.kill(id!)
         await nodes.start(id!)
         await until(areOn(to), 'the moves to complete after the restart', MOVED_WITHIN_MS)

@@ -3,10 +3,11 @@ import { type Random, seededRandom } from '../../../src/env/random.js'
 import type { DiskPlatform } from '../../../src/env/simulated/simulated-disk.js'
 import type { Clock } from '../../../src/env/time/clock.js'
 import { VirtualWorld } from '../../support/virtual-world.js'
-import { assertInvariant } from '../broken-invariant.js'
-import type { ClientEnvironment } from './client.js'
+import { assertInvariant } from '../../support/broken-invariant.js'
+import type { ClientEnvironment } from '../../support/cluster/client.js'
 import { newCounters } from './counters.js'
-import { DATA_DIRECTORY, LOG_DIRECTORIES, Machine, machineName, type Roles } from './machine.js'
+import { DATA_DIRECTORY, LOG_DIRECTORIES, Machine, machineName } from './machine.js'
+import { FAST_FAILOVER_CONFIG, type Roles } from '../../support/cluster/node-config.js'
 import type { Observer } from './observer.js'
 
 const CLIENT_PORT = 9092
@@ -19,22 +20,6 @@ const MAX_DRIFT = 0.05
 /** Returns whether a timeout on a machine's clock, in whole ms, can expire within `trueMs`. */
 export const mayHaveElapsed = (timeoutMs: number, trueMs: number): boolean =>
   trueMs * (1 + MAX_DRIFT) + 1 >= timeoutMs
-
-/** Broker settings for durability and fast failure detection. */
-export const FAST_FAILOVER_CONFIG = {
-  'default.replication.factor': 3,
-  'min.insync.replicas': 2,
-  'offsets.topic.replication.factor': 3,
-  'offsets.topic.num.partitions': 2,
-  'transaction.state.log.replication.factor': 3,
-  'transaction.state.log.min.isr': 2,
-  'transaction.state.log.num.partitions': 2,
-  'broker.heartbeat.interval.ms': 500,
-  'broker.session.timeout.ms': 3_000,
-  'replica.lag.time.max.ms': 3_000,
-  'replica.socket.timeout.ms': 3_000,
-  'group.initial.rebalance.delay.ms': 0,
-}
 
 /** Shorter timeouts, so that a short run covers many failures, and longer waits while idle. */
 const SIMULATION_CONFIG = {

@@ -1,5 +1,5 @@
 import type { Disk } from '../../../src/env/disk/disk.js'
-import { assertInvariant } from '../broken-invariant.js'
+import { assertInvariant } from '../../support/broken-invariant.js'
 import { DATA_DIRECTORY } from './machine.js'
 
 const PATH = `${DATA_DIRECTORY}/__cluster_metadata-0/quorum-state`

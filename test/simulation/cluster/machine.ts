@@ -17,6 +17,7 @@ import type { Counters } from './counters.js'
 import { type DiskFault, failingDisk, INJECTED_ERROR } from './disks/failing-disk.js'
 import type { Observer } from './observer.js'
 import { slowDownReads } from './slow-reads.js'
+import type { Roles } from '../../support/cluster/node-config.js'
 
 export const CLUSTER_ID = 'c2Ftc2EtdGVzdC1jbHVzdA'
 /** The directory of the metadata log, and of all other logs on a node with one directory. */
@@ -34,9 +35,6 @@ const DAMAGE: ReadonlySet<number> = new Set([
 ])
 
 export const machineName = (nodeId: number): string => `node-${nodeId}`
-
-/** `process.roles` */
-export type Roles = 'broker,controller' | 'broker' | 'controller'
 
 export interface MachineOptions {
   readonly id: number

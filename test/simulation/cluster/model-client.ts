@@ -3,7 +3,7 @@ import {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
 } from '../../../src/protocol/schema/incremental-alter-configs.js'
-import { Client, type ClientEnvironment, isRetriable } from './client.js'
+import { Client, type ClientEnvironment, isRetriable } from '../../support/cluster/client.js'
 import type { Counters } from './counters.js'
 import type { Histories } from './model/histories.js'
 import type { PartitionHistory } from './model/partition-history.js'

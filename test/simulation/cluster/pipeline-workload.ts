@@ -4,7 +4,7 @@ import { Actors } from './actors.js'
 import { offsetFetcher } from './groups/offset-fetcher.js'
 import { outcomeOf } from './model/batch.js'
 import type { SimulatedWorkload, SimulationContext } from './simulated-workload.js'
-import { MOVER_GROUP, Workload } from './workload.js'
+import { MOVER_GROUP, Workload } from '../../support/cluster/workload.js'
 
 /** Runs the exactly-once consume-transform-produce {@link Workload} in a simulation. */
 export class PipelineWorkload implements SimulatedWorkload {

@@ -1,8 +1,8 @@
 import { seededRandom } from '../../../src/env/random.js'
 import type { DiskPlatform } from '../../../src/env/simulated/simulated-disk.js'
 import { SNAPSHOTS } from './cluster.js'
-import type { GroupProtocol } from './groups/group-member.js'
-import type { Roles } from './machine.js'
+import type { GroupProtocol } from '../../support/cluster/group-member.js'
+import type { Roles } from '../../support/cluster/node-config.js'
 
 const COMBINED = 'broker,controller'
 const TOPOLOGIES: readonly (readonly Roles[])[] = [

@@ -1,4 +1,4 @@
-import { assertInvariant, BrokenInvariant } from '../broken-invariant.js'
+import { assertInvariant, BrokenInvariant } from '../../support/broken-invariant.js'
 import { ChurnWorkload } from './churn/churn-workload.js'
 import { SimulatedCluster } from './cluster.js'
 import { ClassicGroupModel } from './coordinators/classic-group-model.js'

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { buildBatch } from '../../../../src/protocol/records/index.js'
 import { ProduceRequest, ProduceResponse } from '../../../../src/protocol/schema/produce.js'
-import { assertInvariant } from '../../broken-invariant.js'
+import { assertInvariant } from '../../../support/broken-invariant.js'
 import { recordsIn } from '../model/batch.js'
 import type { ModelClient, Target } from '../model-client.js'
 

@@ -8,7 +8,7 @@ import {
   recordsCount,
 } from '../../../../src/protocol/records/index.js'
 import { FetchRequest, FetchResponse } from '../../../../src/protocol/schema/fetch.js'
-import { assertInvariant } from '../../broken-invariant.js'
+import { assertInvariant } from '../../../support/broken-invariant.js'
 import { outcomeOf, splitBatches, type TransactionOutcome } from '../model/batch.js'
 import { checkRecords } from '../model/check-records.js'
 import type { ModelClient } from '../model-client.js'

@@ -4,7 +4,7 @@ import {
   ListOffsetsRequest,
   ListOffsetsResponse,
 } from '../../../../src/protocol/schema/list-offsets.js'
-import { assertInvariant } from '../../broken-invariant.js'
+import { assertInvariant } from '../../../support/broken-invariant.js'
 import type { ModelClient } from '../model-client.js'
 import { LONG_LIVED_TOPIC } from '../topics.js'
 

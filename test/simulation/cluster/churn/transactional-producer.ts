@@ -9,8 +9,8 @@ import {
   InitProducerIdRequest,
   InitProducerIdResponse,
 } from '../../../../src/protocol/schema/init-producer-id.js'
-import { assertInvariant } from '../../broken-invariant.js'
-import { Coordinator, KeyType } from '../coordinator.js'
+import { assertInvariant } from '../../../support/broken-invariant.js'
+import { Coordinator, KeyType } from '../../../support/cluster/coordinator.js'
 import type { TransactionOutcome } from '../model/batch.js'
 import type { PartitionHistory } from '../model/partition-history.js'
 import type { ModelClient, Target } from '../model-client.js'

@@ -8,8 +8,8 @@ import {
   type OffsetCommitValue,
 } from '../../../../src/protocol/schema/group-records.js'
 import { SyncGroupRequest, SyncGroupResponse } from '../../../../src/protocol/schema/sync-group.js'
-import { assertInvariant } from '../../broken-invariant.js'
-import { committerOf } from '../groups/group-member.js'
+import { assertInvariant } from '../../../support/broken-invariant.js'
+import { committerOf } from '../../../support/cluster/group-member.js'
 import { getOrCreate } from '../model/get-or-create.js'
 import type { SimulationContext } from '../simulated-workload.js'
 import { decodeBatch, type StoredRecord } from './records.js'

@@ -13,7 +13,7 @@ import {
   OffsetFetchRequest,
   OffsetFetchResponse,
 } from '../../../../src/protocol/schema/offset-fetch.js'
-import { assertInvariant } from '../../broken-invariant.js'
+import { assertInvariant } from '../../../support/broken-invariant.js'
 import { getOrCreate } from '../model/get-or-create.js'
 import type { PartitionHistory, Transaction } from '../model/partition-history.js'
 import type { SimulationContext } from '../simulated-workload.js'

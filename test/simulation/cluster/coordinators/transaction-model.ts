@@ -17,7 +17,7 @@ import type {
   TransactionLogKey,
   TransactionLogValue,
 } from '../../../../src/protocol/schema/transaction-records.js'
-import { assertInvariant } from '../../broken-invariant.js'
+import { assertInvariant } from '../../../support/broken-invariant.js'
 import { describeBatch, outcomeOf, type TransactionOutcome } from '../model/batch.js'
 import { getOrCreate } from '../model/get-or-create.js'
 import type { PartitionHistory } from '../model/partition-history.js'

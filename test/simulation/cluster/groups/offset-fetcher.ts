@@ -2,8 +2,8 @@ import {
   OffsetFetchRequest,
   OffsetFetchResponse,
 } from '../../../../src/protocol/schema/offset-fetch.js'
-import type { Client } from '../client.js'
-import { Coordinator, KeyType } from '../coordinator.js'
+import type { Client } from '../../../support/cluster/client.js'
+import { Coordinator, KeyType } from '../../../support/cluster/coordinator.js'
 
 /** Returns an action that fetches all offsets of a group. `OffsetModel` checks the response. */
 export function offsetFetcher(client: Client, groupId: string): () => Promise<unknown> {

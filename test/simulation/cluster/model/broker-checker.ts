@@ -1,6 +1,6 @@
 import type { Log } from '../../../../src/storage/log/log.js'
 import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
-import { assertInvariant } from '../../broken-invariant.js'
+import { assertInvariant } from '../../../support/broken-invariant.js'
 import type { Machine, NodeProcess } from '../machine.js'
 import { UNCLEAN_TOPIC } from '../topics.js'
 import type { Histories } from './histories.js'

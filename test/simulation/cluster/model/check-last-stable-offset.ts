@@ -1,6 +1,6 @@
 import { baseOffset, isControl, producerId } from '../../../../src/protocol/records/index.js'
 import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
-import { assertInvariant } from '../../broken-invariant.js'
+import { assertInvariant } from '../../../support/broken-invariant.js'
 import { outcomeOf, readBatches } from './batch.js'
 import type { PartitionHistory } from './partition-history.js'
 

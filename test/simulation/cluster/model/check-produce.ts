@@ -1,6 +1,6 @@
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { ProduceRequest, ProduceResponse } from '../../../../src/protocol/schema/produce.js'
-import { assertInvariant } from '../../broken-invariant.js'
+import { assertInvariant } from '../../../support/broken-invariant.js'
 import type { SimulationContext } from '../simulated-workload.js'
 
 /** Checks that a batch is committed in the event in which a broker acknowledges it with `acks=all`. */

@@ -9,7 +9,7 @@ import {
   producerEpoch,
   producerId,
 } from '../../../../src/protocol/records/index.js'
-import { assertInvariant } from '../../broken-invariant.js'
+import { assertInvariant } from '../../../support/broken-invariant.js'
 import { describeBatch, recordsIn } from './batch.js'
 import type { PartitionHistory } from './partition-history.js'
 

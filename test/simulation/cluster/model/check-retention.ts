@@ -1,6 +1,6 @@
 import { baseOffset } from '../../../../src/protocol/records/index.js'
 import type { Log } from '../../../../src/storage/log/log.js'
-import { assertInvariant } from '../../broken-invariant.js'
+import { assertInvariant } from '../../../support/broken-invariant.js'
 import type { PartitionHistory } from './partition-history.js'
 
 /**

@@ -5,7 +5,7 @@ import {
   type LogRecord,
   producerId,
 } from '../../../../src/protocol/records/index.js'
-import { assertInvariant } from '../../broken-invariant.js'
+import { assertInvariant } from '../../../support/broken-invariant.js'
 import { describeBatch, outcomeOf, recordsIn, type TransactionOutcome } from './batch.js'
 
 /** The part of a transaction that is in one partition. */

@@ -5,7 +5,7 @@ import {
   partitionLeaderEpoch,
 } from '../../../../src/protocol/records/index.js'
 import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
-import { assertInvariant } from '../../broken-invariant.js'
+import { assertInvariant } from '../../../support/broken-invariant.js'
 import type { Counters } from '../counters.js'
 import type { BatchListener } from '../observer.js'
 import { describeBatch, readBatches } from './batch.js'

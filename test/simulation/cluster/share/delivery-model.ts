@@ -10,7 +10,7 @@ import {
   ShareFetchRequest,
   ShareFetchResponse,
 } from '../../../../src/protocol/schema/share-fetch.js'
-import { assertInvariant } from '../../broken-invariant.js'
+import { assertInvariant } from '../../../support/broken-invariant.js'
 import { mayHaveElapsed } from '../cluster.js'
 import { getOrCreate } from '../model/get-or-create.js'
 import { DELIVERY_LIMIT, RECORD_LOCK_MS } from '../scenario.js'

@@ -14,8 +14,8 @@ import {
   ShareGroupHeartbeatRequest,
   ShareGroupHeartbeatResponse,
 } from '../../../../src/protocol/schema/share-group-heartbeat.js'
-import { Coordinator, KeyType } from '../coordinator.js'
-import { MEMBER_FENCED } from '../groups/group-member.js'
+import { Coordinator, KeyType } from '../../../support/cluster/coordinator.js'
+import { MEMBER_FENCED } from '../../../support/cluster/group-member.js'
 import { splitBatches } from '../model/batch.js'
 import { checkRecords } from '../model/check-records.js'
 import type { ModelClient, Target } from '../model-client.js'

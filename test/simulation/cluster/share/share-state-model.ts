@@ -8,7 +8,7 @@ import {
   ShareSnapshotKey,
   type ShareUpdateValue,
 } from '../../../../src/protocol/schema/share-state-records.js'
-import { assertInvariant } from '../../broken-invariant.js'
+import { assertInvariant } from '../../../support/broken-invariant.js'
 import { decodeBatch, type StoredRecord } from '../coordinators/records.js'
 import { recordsIn } from '../model/batch.js'
 import { getOrCreate } from '../model/get-or-create.js'

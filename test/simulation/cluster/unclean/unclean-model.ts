@@ -9,7 +9,7 @@ import {
   partitionLeaderEpoch,
 } from '../../../../src/protocol/records/index.js'
 import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
-import { assertInvariant } from '../../broken-invariant.js'
+import { assertInvariant } from '../../../support/broken-invariant.js'
 import type { Machine } from '../machine.js'
 import { describeBatch, readBatches } from '../model/batch.js'
 import { getOrCreate } from '../model/get-or-create.js'

@@ -1,5 +1,5 @@
 import { Client, type ClientEnvironment } from './client.js'
-import type { GroupProtocol } from './groups/group-member.js'
+import type { GroupProtocol } from './group-member.js'
 import { Mover } from './mover.js'
 import { Moves } from './moves.js'
 import { Operator, type TopicPartition } from './operator.js'

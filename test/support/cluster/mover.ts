@@ -6,9 +6,9 @@ import {
   OffsetFetchResponse,
 } from '../../../src/protocol/schema/offset-fetch.js'
 import type { Client } from './client.js'
-import { ClassicMember } from './groups/classic-member.js'
-import { ConsumerMember } from './groups/consumer-member.js'
-import type { GroupMember, GroupProtocol, Membership } from './groups/group-member.js'
+import { ClassicMember } from './classic-member.js'
+import { ConsumerMember } from './consumer-member.js'
+import type { GroupMember, GroupProtocol, Membership } from './group-member.js'
 import type { Moves } from './moves.js'
 import { Transactions } from './transactions.js'
 

@@ -1,11 +1,11 @@
-import { randomUuid } from '../../../../src/env/random.js'
-import { ErrorCode } from '../../../../src/protocol/errors.js'
+import { randomUuid } from '../../../src/env/random.js'
+import { ErrorCode } from '../../../src/protocol/errors.js'
 import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
-} from '../../../../src/protocol/schema/consumer-group-heartbeat.js'
-import { type Client, succeeded } from '../client.js'
-import { Coordinator, KeyType } from '../coordinator.js'
+} from '../../../src/protocol/schema/consumer-group-heartbeat.js'
+import { type Client, succeeded } from './client.js'
+import { Coordinator, KeyType } from './coordinator.js'
 import { type GroupMember, MEMBER_FENCED, type Membership } from './group-member.js'
 
 const JOIN_EPOCH = 0

@@ -1,11 +1,11 @@
 import t from 'tap'
 import type { BrokerServer } from '../../../src/node/broker-server.js'
-import { Client } from '../../simulation/cluster/client.js'
-import { SimulatedCluster } from '../../simulation/cluster/cluster.js'
-import type { Machine } from '../../simulation/cluster/machine.js'
-import { Producer } from '../../simulation/cluster/producer.js'
-import { Workload } from '../../simulation/cluster/workload.js'
-import { RETRYING_PREFIX, Written } from '../../simulation/cluster/written.js'
+import { Client } from '../../support/cluster/client.js'
+import { SimulatedCluster } from './cluster.js'
+import type { Machine } from './machine.js'
+import { Producer } from '../../support/cluster/producer.js'
+import { Workload } from '../../support/cluster/workload.js'
+import { RETRYING_PREFIX, Written } from '../../support/cluster/written.js'
 
 t.test('a broker keeps logs that are newer than its latest snapshot', async (t) => {
   const combined = 'broker,controller'

@@ -12,7 +12,7 @@ import {
 } from '../../../src/protocol/schema/txn-offset-commit.js'
 import { type Client, isRetriable } from './client.js'
 import { Coordinator, KeyType } from './coordinator.js'
-import { commitMetadata, MEMBER_FENCED, type Membership } from './groups/group-member.js'
+import { commitMetadata, MEMBER_FENCED, type Membership } from './group-member.js'
 
 const TRANSACTION_TIMEOUT_MS = 5_000
 /** The maximum number of attempts for a request before the transaction is abandoned. */

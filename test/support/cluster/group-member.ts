@@ -1,6 +1,6 @@
-import { ErrorCode } from '../../../../src/protocol/errors.js'
-import type { OffsetCommitValue } from '../../../../src/protocol/schema/group-records.js'
-import type { Coordinator } from '../coordinator.js'
+import { ErrorCode } from '../../../src/protocol/errors.js'
+import type { OffsetCommitValue } from '../../../src/protocol/schema/group-records.js'
+import type { Coordinator } from './coordinator.js'
 
 export type GroupProtocol = 'classic' | 'consumer'
 
