@@ -9,11 +9,22 @@ import {
   schemaSerializer,
 } from '../records/schema-serializer.js'
 import { isBytes, jsonTextOf } from '../records/seed-value.js'
+import { RegistryError } from '../schema-registry/registry-error.js'
 import type { SchemaRegistry } from '../schema-registry/registry.js'
 import { isArray, isObject, type Json, parseJson } from '../util/json.js'
 
 /** Maximum number of records in one decoding job. */
 const CHUNK_RECORDS = 2000
+
+export async function hasSubject(registry: SchemaRegistry, subject: string): Promise<boolean> {
+  try {
+    await registry.versions(subject)
+    return true
+  } catch (error) {
+    if (error instanceof RegistryError && error.status === 404) return false
+    throw error
+  }
+}
 
 /**
  * Serializes the keys or the values of records. Null and bytes are unchanged.

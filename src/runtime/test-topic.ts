@@ -121,8 +121,10 @@ export class TestTopic extends InspectedTopic implements TestedTopic {
       instruments.checks.warn(
         `A string ${part} for topic ${this.name} does not match subject ${schema.subject}, and is written as plain text. Pass an object to serialize it, or bytes to avoid this warning`,
       )
-    const { serializeRecords } = await import('./record-schemas.js')
+    const { hasSubject, serializeRecords } = await import('./record-schemas.js')
     const registry = await instruments.schemas.get()
+    // A restore or a deletion may have removed the subject that a seed specified.
+    if (isSeeded && !(await hasSubject(registry, schema.subject))) return records
     return serializeRecords(registry, schema, part, records, isSeeded ? warn : undefined)
   }
 
