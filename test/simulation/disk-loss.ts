@@ -5,12 +5,12 @@ import { type Listener, RELIABLE_NETWORK, type SimulatedNetwork } from './networ
 import type { SimulatedNode } from './node.js'
 import { hasAllBefore } from './observed.js'
 
-/** The time in ms for which the leader does not hear from a voter that has lost its disk. */
-const UNHEARD_MS = 300
+/** The time in ms for which the leader receives nothing from a voter that has lost its disk. */
+const ISOLATION_MS = 300
 const STEP_MS = 5
 /** The maximum time in ms to wait for a stable leader. */
-const CALM_MS_MAX = 10_000
-const CALM_STEP_MS = 50
+const STABLE_LEADER_TIMEOUT_MS = 10_000
+const STABLE_LEADER_POLL_MS = 50
 
 export interface DiskLossOptions {
   readonly clock: VirtualClock
@@ -25,72 +25,72 @@ export interface DiskLossOptions {
  */
 export class DiskLoss {
   losses = 0
-  #isUnderWay = false
+  #isInProgress = false
 
   constructor(private readonly options: DiskLossOptions) {}
 
   /** Whether a voter's disk is being replaced. No other faults may be injected meanwhile. */
-  get isUnderWay(): boolean {
-    return this.#isUnderWay
+  get isInProgress(): boolean {
+    return this.#isInProgress
   }
 
-  ofObserver(node: SimulatedNode): void {
-    if (!node.mayVote) this.#lose(node)
+  wipeObserver(node: SimulatedNode): void {
+    if (!node.mayVote) this.#wipe(node)
   }
 
   /**
    * @param pick chooses one of the nodes
    * @param append appends records on the leader
    */
-  async ofVoter(
+  async wipeVoter(
     pick: (nodes: readonly SimulatedNode[]) => SimulatedNode,
     append: (leader: SimulatedNode) => void,
   ): Promise<void> {
-    if (this.#isUnderWay) return
-    this.#isUnderWay = true
-    const leader = await this.#calm()
+    if (this.#isInProgress) return
+    this.#isInProgress = true
+    const leader = await this.#waitForStableLeader()
     if (leader !== undefined) {
       const others = this.options.nodes.filter((node) => node.mayVote && node !== leader)
-      if (others.length > 0) await this.#ofOther(pick(others), leader, append)
+      if (others.length > 0) await this.#wipeFollower(pick(others), leader, append)
     }
-    this.#isUnderWay = false
+    this.#isInProgress = false
   }
 
-  async #ofOther(
+  async #wipeFollower(
     node: SimulatedNode,
     leader: SimulatedNode,
     append: (leader: SimulatedNode) => void,
   ): Promise<void> {
     // All voters have committed its removal.
-    if (!votersOf(leader).has(node.key)) this.#lose(node)
-    else if (!this.#isDynamic) await this.#ofStaticVoter(node, leader, append)
-    else if (this.#isSpared(node, leader) && this.#canLeave(node, leader)) this.#lose(node)
+    if (!votersOf(leader).has(node.key)) this.#wipe(node)
+    else if (!this.#isDynamic) await this.#wipeStaticVoter(node, leader, append)
+    else if (this.#isRedundant(node, leader) && this.#canLeave(node, leader)) this.#wipe(node)
   }
 
   /** Waits for a leader that all voters follow and whose log is committed. Returns undefined on timeout. */
-  async #calm(): Promise<SimulatedNode | undefined> {
+  async #waitForStableLeader(): Promise<SimulatedNode | undefined> {
     const { network, clock } = this.options
-    network.weather = RELIABLE_NETWORK
+    network.conditions = RELIABLE_NETWORK
     network.blocked.clear()
-    const deadlineMs = clock.now() + CALM_MS_MAX
+    const deadlineMs = clock.now() + STABLE_LEADER_TIMEOUT_MS
     while (clock.now() < deadlineMs) {
       const leader = this.#undisputedLeader()
       if (leader !== undefined) {
         const { logEndOffset, leaderAndEpoch } = leader.driver!
         const isCommitted = () => (leader.driver?.highWatermark ?? -1) >= logEndOffset
-        const isSettled = await this.#comesTo(isCommitted, leader, leaderAndEpoch.epoch)
+        const isSettled = await this.#waitInEpoch(isCommitted, leader, leaderAndEpoch.epoch)
         if (isSettled && leader === this.#undisputedLeader()) return leader
       }
-      await this.#pause(CALM_STEP_MS)
+      await this.#pause(STABLE_LEADER_POLL_MS)
     }
     return undefined
   }
 
   /**
    * The leader first learns that only this voter has a record, then that the voter has lost everything, and
-   * only then hears from the other voters again.
+   * only then receives fetches from the other voters again.
    */
-  async #ofStaticVoter(
+  async #wipeStaticVoter(
     node: SimulatedNode,
     leader: SimulatedNode,
     append: (leader: SimulatedNode) => void,
@@ -103,41 +103,41 @@ export class DiskLoss {
     append(leader)
     const endOffset = leader.driver!.logEndOffset
     const hasAcknowledged = () => acknowledgedBy(node, leader) >= endOffset
-    if ((await this.#comesTo(hasAcknowledged, leader, epoch)) && this.#isSpared(node, leader)) {
-      this.#lose(node)
-      await this.#hearsOnce(node, leader, epoch)
+    if ((await this.#waitInEpoch(hasAcknowledged, leader, epoch)) && this.#isRedundant(node, leader)) {
+      this.#wipe(node)
+      await this.#allowOneFetch(node, leader, epoch)
     }
     for (const direction of directions) network.silenced.delete(direction)
-    await this.#pause(UNHEARD_MS)
+    await this.#pause(ISOLATION_MS)
     network.silenced.delete(`${node.id}>${leader.id}`)
   }
 
   /** Waits until the leader has responded to one fetch of the node, and then drops its later ones. */
-  async #hearsOnce(node: SimulatedNode, leader: SimulatedNode, epoch: number): Promise<void> {
+  async #allowOneFetch(node: SimulatedNode, leader: SimulatedNode, epoch: number): Promise<void> {
     const { silenced, listeners } = this.options.network
-    let isTold = false
+    let hasResponded = false
     const listener: Listener = {
-      answered: (from, to, request, { error }) => {
+      onResponseSent: (from, to, request, { error }) => {
         if (from !== leader.id || to !== node.id || error !== ErrorCode.NONE) return
         // A fetch from before the disk loss may still have been pending.
         if (request.type !== 'Fetch' || request.fetchOffset > 0) return
-        isTold = true
+        hasResponded = true
         silenced.add(`${node.id}>${leader.id}`)
       },
     }
     listeners.push(listener)
-    await this.#comesTo(() => isTold, leader, epoch)
+    await this.#waitInEpoch(() => hasResponded, leader, epoch)
     listeners.splice(listeners.indexOf(listener), 1)
   }
 
-  #lose(node: SimulatedNode): void {
+  #wipe(node: SimulatedNode): void {
     this.losses++
     this.options.onLoss(node.id)
     node.loseDisk(this.#isDynamic)
   }
 
   /** Waits for a condition. Returns false if the epoch ends first. */
-  async #comesTo(condition: () => boolean, leader: SimulatedNode, epoch: number): Promise<boolean> {
+  async #waitInEpoch(condition: () => boolean, leader: SimulatedNode, epoch: number): Promise<boolean> {
     while (!condition()) {
       const state = leader.driver?.core.state
       if (state?.name !== 'leader' || state.epoch !== epoch) return false
@@ -164,12 +164,12 @@ export class DiskLoss {
   #undisputedLeader(): SimulatedNode | undefined {
     return this.options.nodes.find((leader) => {
       if (leader.driver?.core.state.name !== 'leader') return false
-      return this.#votersOf(leader).every((node) => node === leader || isInTouch(node, leader))
+      return this.#votersOf(leader).every((node) => node === leader || isFetchingFrom(node, leader))
     })
   }
 
   /** Returns whether every majority includes another voter with all committed records. */
-  #isSpared(node: SimulatedNode, leader: SimulatedNode): boolean {
+  #isRedundant(node: SimulatedNode, leader: SimulatedNode): boolean {
     const { highWatermark, core } = leader.driver!
     if (highWatermark === undefined || this.#undisputedLeader() !== leader) return false
     const epoch = core.log.epochAt(highWatermark - 1)
@@ -191,7 +191,7 @@ export class DiskLoss {
 
 const votersOf = (leader: SimulatedNode): VoterSet => leader.driver!.voters
 
-function isInTouch(node: SimulatedNode, leader: SimulatedNode): boolean {
+function isFetchingFrom(node: SimulatedNode, leader: SimulatedNode): boolean {
   const state = node.driver?.core.state
   if (state?.name !== 'follower' || !state.hasFetched) return false
   return state.leaderId === leader.id && state.epoch === leader.driver?.leaderAndEpoch.epoch

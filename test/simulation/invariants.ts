@@ -1,10 +1,10 @@
 import type { CommittedBatch, Snapshot } from '../../src/raft/client.js'
 import type { EpochStart } from '../../src/raft/core/epoch-history.js'
 import { assertInvariant } from '../support/broken-invariant.js'
-import { hasAllBefore, type Observed } from './observed.js'
+import { hasAllBefore, type ObservedReplica } from './observed.js'
 import {
   EMPTY,
-  extended,
+  extendPrefix,
   type Prefix,
   type ReplicaPosition,
   type StateMachineObserver,
@@ -26,11 +26,11 @@ export class Invariants implements StateMachineObserver {
   readonly #leaders = new Map<number, number>()
   readonly #highWatermarks = new Map<string, number>()
   /** The current or most recent replica of each node. */
-  readonly #disks = new Map<number, Observed>()
+  readonly #disks = new Map<number, ObservedReplica>()
   /** The number of committed batches verified in each leader's log. */
   readonly #checked = new Map<string, number>()
   /** A fingerprint of each node's log epochs, to detect changes. */
-  readonly #outlines = new Map<number, readonly unknown[]>()
+  readonly #fingerprints = new Map<number, readonly unknown[]>()
   readonly #committed: Committed[] = []
   readonly #byEndOffset = new Map<number, Committed>()
 
@@ -49,26 +49,26 @@ export class Invariants implements StateMachineObserver {
   }
 
   /** Checks all replicas. Runs after every event. */
-  check(replicas: readonly Observed[]): void {
+  check(replicas: readonly ObservedReplica[]): void {
     for (const replica of replicas) {
-      this.#durableStays(replica)
+      this.#checkDurability(replica)
       this.#disks.set(replica.nodeId, replica)
     }
     for (const replica of replicas) {
-      this.#oneLeaderAnEpoch(replica)
-      this.#highWatermark(replica)
-      this.#leaderCompleteness(replica)
+      this.#checkSingleLeader(replica)
+      this.#checkHighWatermark(replica)
+      this.#checkLeaderCompleteness(replica)
     }
-    this.#logMatching(replicas)
+    this.#checkLogMatching(replicas)
     this.#voters.check(replicas)
   }
 
   /** Drops the state of a node that has lost its disk. */
-  forget(nodeId: number): void {
+  removeNode(nodeId: number): void {
     this.#disks.delete(nodeId)
   }
 
-  #durableStays({ nodeId, incarnation, core }: Observed): void {
+  #checkDurability({ nodeId, incarnation, core }: ObservedReplica): void {
     const before = this.#disks.get(nodeId)
     if (before === undefined || before.incarnation === incarnation) return
     const { durableEndOffset, startOffset } = before.core.log
@@ -79,7 +79,7 @@ export class Invariants implements StateMachineObserver {
     })
   }
 
-  #oneLeaderAnEpoch({ nodeId, core }: Observed): void {
+  #checkSingleLeader({ nodeId, core }: ObservedReplica): void {
     if (core.state.name !== 'leader') return
     const { epoch } = core.state
     const known = this.#leaders.get(epoch)
@@ -90,7 +90,7 @@ export class Invariants implements StateMachineObserver {
   }
 
   /** A new leader has no high watermark at first. Once it has one, it is not below the previous one. */
-  #highWatermark(replica: Observed): void {
+  #checkHighWatermark(replica: ObservedReplica): void {
     const { nodeId, incarnation, core } = replica
     const { highWatermark } = core
     if (highWatermark === undefined) return
@@ -108,10 +108,10 @@ export class Invariants implements StateMachineObserver {
       },
     )
     this.#highWatermarks.set(key, highWatermark)
-    if (core.state.name === 'leader') this.#majorityHas(highWatermark, replica)
+    if (core.state.name === 'leader') this.#checkMajority(highWatermark, replica)
   }
 
-  #majorityHas(endOffset: number, leader: Observed): void {
+  #checkMajority(endOffset: number, leader: ObservedReplica): void {
     const epoch = leader.core.log.epochAt(endOffset - 1)
     // Raft §5.4.2: an entry of an earlier epoch may be overwritten even if a majority has it.
     const isOwn = epoch === leader.core.state.epoch
@@ -133,7 +133,7 @@ export class Invariants implements StateMachineObserver {
   }
 
   /** Raft §5.4: a leader has all entries committed in earlier epochs. */
-  #leaderCompleteness({ nodeId, incarnation, core }: Observed): void {
+  #checkLeaderCompleteness({ nodeId, incarnation, core }: ObservedReplica): void {
     if (core.state.name !== 'leader') return
     const key = `${nodeId}/${incarnation}/${core.state.epoch}`
     const { log } = core
@@ -149,24 +149,24 @@ export class Invariants implements StateMachineObserver {
   }
 
   /** Logs that have an entry of the same offset and epoch are the same up to it. */
-  #logMatching(replicas: readonly Observed[]): void {
+  #checkLogMatching(replicas: readonly ObservedReplica[]): void {
     for (const replica of replicas) {
       if (!this.#hasChanged(replica)) continue
-      for (const other of replicas) if (other !== replica) this.#twoLogsMatch(replica, other)
+      for (const other of replicas) if (other !== replica) this.#compareLogs(replica, other)
     }
   }
 
   /** Returns whether the log's epochs may have changed since the last call. */
-  #hasChanged({ nodeId, core }: Observed): boolean {
+  #hasChanged({ nodeId, core }: ObservedReplica): boolean {
     const epochs = core.log.epochs()
-    const outline = [core, core.log.startOffset, epochs.length, epochs.at(-1)?.epoch]
-    const known = this.#outlines.get(nodeId)
-    if (known && outline.every((part, i) => part === known[i])) return false
-    this.#outlines.set(nodeId, outline)
+    const fingerprint = [core, core.log.startOffset, epochs.length, epochs.at(-1)?.epoch]
+    const known = this.#fingerprints.get(nodeId)
+    if (known && fingerprint.every((part, i) => part === known[i])) return false
+    this.#fingerprints.set(nodeId, fingerprint)
     return true
   }
 
-  #twoLogsMatch(a: Observed, b: Observed): void {
+  #compareLogs(a: ObservedReplica, b: ObservedReplica): void {
     const from = Math.max(a.core.log.startOffset, b.core.log.startOffset)
     const starts = new Map(a.core.log.epochs().map((start) => [start.epoch, start]))
     // One leader wrote all entries of an epoch, so they can differ only if their start offsets do.
@@ -180,7 +180,7 @@ export class Invariants implements StateMachineObserver {
     })
   }
 
-  applied(at: ReplicaPosition, batch: CommittedBatch, state: Prefix): void {
+  onApplied(at: ReplicaPosition, batch: CommittedBatch, state: Prefix): void {
     const { nodeId, nextOffset } = at
     const endOffset = batch.baseOffset + batch.records.length
     assertInvariant('listeners apply the log in order', batch.baseOffset >= nextOffset, () => {
@@ -206,14 +206,14 @@ export class Invariants implements StateMachineObserver {
         return `node ${nodeId} applies a batch at ${baseOffset} to ${endOffset} that isn't the committed one`
       },
     )
-    const state = extended(last?.state ?? EMPTY, batch.records)
+    const state = extendPrefix(last?.state ?? EMPTY, batch.records)
     const committed = { baseOffset, endOffset, epoch: batch.epoch, committedIn: epoch, state }
     this.#committed.push(committed)
     this.#byEndOffset.set(endOffset, committed)
     return committed
   }
 
-  loaded({ nodeId, nextOffset }: ReplicaPosition, snapshot: Snapshot, state: Prefix): void {
+  onSnapshotLoaded({ nodeId, nextOffset }: ReplicaPosition, snapshot: Snapshot, state: Prefix): void {
     const { offset } = snapshot.id
     assertInvariant('listeners apply the log in order', offset >= nextOffset, () => {
       return `node ${nodeId} loads a snapshot at ${offset} after ${nextOffset}`
@@ -225,7 +225,7 @@ export class Invariants implements StateMachineObserver {
     })
   }
 
-  leads({ nodeId, nextOffset, highWatermark }: ReplicaPosition, epoch: number): void {
+  onLeadership({ nodeId, nextOffset, highWatermark }: ReplicaPosition, epoch: number): void {
     assertInvariant('a notified leader has a high watermark', highWatermark !== undefined, () => {
       return `node ${nodeId} is notified of its epoch ${epoch}, which has no committed entry`
     })

@@ -13,7 +13,7 @@ const { INVALID_REQUEST } = ErrorCode
  */
 const REQUESTS_MAX = { Vote: 100, EndQuorumEpoch: 100, BeginQuorumEpoch: 8 }
 /** The maximum successful responses per second that carry no new information. */
-const ANSWERS_MAX = 10
+const RESPONSES_MAX = 10
 
 /** Checks the messages between replicas for double votes, conflicting leaders and request loops. */
 export class MessageInvariants implements Listener {
@@ -26,36 +26,36 @@ export class MessageInvariants implements Listener {
 
   constructor(private readonly clock: Clock) {}
 
-  asked(from: number, to: number, request: RaftRequest): void {
+  onRequestSent(from: number, to: number, request: RaftRequest): void {
     if (request.type === 'Fetch' || request.type === 'FetchSnapshot') return
-    if (request.type === 'Vote' && !request.preVote) this.#voted(from, request.epoch, from)
-    if (request.type !== 'Vote') this.#leads(request.leaderId, request.epoch, from)
+    if (request.type === 'Vote' && !request.preVote) this.#checkVote(from, request.epoch, from)
+    if (request.type !== 'Vote') this.#checkLeader(request.leaderId, request.epoch, from)
     const { type, epoch } = request
     this.#count(`${from} sends ${type} of epoch ${epoch} to ${to}`, REQUESTS_MAX[type])
   }
 
-  answered(from: number, to: number, request: RaftRequest, response: RaftResponse): void {
-    this.#leads(response.leaderId, response.epoch, from)
+  onResponseSent(from: number, to: number, request: RaftRequest, response: RaftResponse): void {
+    this.#checkLeader(response.leaderId, response.epoch, from)
     assertInvariant('no request is rejected as invalid', response.error !== INVALID_REQUEST, () => {
       return `${from} rejects ${request.type} of epoch ${request.epoch} from ${to}`
     })
     if (request.type !== 'Vote' || response.type !== 'Vote' || request.preVote) return
-    if (response.granted) this.#voted(from, request.epoch, request.candidateId)
+    if (response.granted) this.#checkVote(from, request.epoch, request.candidateId)
   }
 
-  heard(from: number, to: number, request: RaftRequest, response: RaftResponse): void {
-    if (response.error !== ErrorCode.NONE || isNews(request, response)) return
+  onResponseReceived(from: number, to: number, request: RaftRequest, response: RaftResponse): void {
+    if (response.error !== ErrorCode.NONE || hasNewInformation(request, response)) return
     const { type, epoch } = request
-    this.#count(`${to} receives a ${type} response of epoch ${epoch} from ${from}`, ANSWERS_MAX)
+    this.#count(`${to} receives a ${type} response of epoch ${epoch} from ${from}`, RESPONSES_MAX)
   }
 
   /** Drops the votes of a node that has lost its disk. */
-  forget(id: number): void {
+  removeNode(id: number): void {
     for (const key of this.#votes.keys()) if (key.startsWith(`${id}/`)) this.#votes.delete(key)
   }
 
   /** Apache Kafka's controllers exit on a response that names a different leader for an epoch. */
-  #leads(leaderId: number, epoch: number, from: number): void {
+  #checkLeader(leaderId: number, epoch: number, from: number): void {
     if (leaderId === NO_LEADER) return
     const known = this.#leaders.get(epoch) ?? leaderId
     assertInvariant('all nodes report the same leader for an epoch', known === leaderId, () => {
@@ -64,7 +64,7 @@ export class MessageInvariants implements Listener {
     this.#leaders.set(epoch, leaderId)
   }
 
-  #voted(voter: number, epoch: number, candidate: number): void {
+  #checkVote(voter: number, epoch: number, candidate: number): void {
     const key = `${voter}/${epoch}`
     const known = this.#votes.get(key) ?? candidate
     assertInvariant('a voter votes once per epoch', known === candidate, () => {
@@ -73,27 +73,27 @@ export class MessageInvariants implements Listener {
     this.#votes.set(key, candidate)
   }
 
-  #count(what: string, max: number): void {
+  #count(description: string, max: number): void {
     const now = this.clock.now()
     if (now - this.#countingSinceMs >= 1_000) {
       this.#countingSinceMs = now
       this.#counts.clear()
     }
-    const count = (this.#counts.get(what) ?? 0) + 1
-    this.#counts.set(what, count)
+    const count = (this.#counts.get(description) ?? 0) + 1
+    this.#counts.set(description, count)
     assertInvariant(
       'no request is repeated endlessly',
       count <= max,
-      () => `${count} times: ${what}`,
+      () => `${count} times: ${description}`,
     )
   }
 }
 
 /** Returns whether a response to a fetch carries new information. */
-function isNews(request: RaftRequest, response: RaftResponse): boolean {
+function hasNewInformation(request: RaftRequest, response: RaftResponse): boolean {
   if (request.type !== 'Fetch' || response.type !== 'Fetch')
     return response.type === 'FetchSnapshot'
   const { batches, highWatermark, divergingEpoch, snapshotId } = response
-  const isTold = divergingEpoch !== undefined || snapshotId !== undefined
-  return isTold || batches.length > 0 || highWatermark > request.highWatermark
+  const mustResync = divergingEpoch !== undefined || snapshotId !== undefined
+  return mustResync || batches.length > 0 || highWatermark > request.highWatermark
 }

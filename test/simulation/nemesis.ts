@@ -16,12 +16,12 @@ interface FaultIntervals {
   readonly partition: number
   readonly snapshot: number
   readonly resign: number
-  readonly weather: number
+  readonly conditions: number
   readonly disk: number
   readonly diskLoss: number
-  readonly coup: number
+  readonly leaderIsolation: number
   /** The minimum interval between crashes that directly follow a vote. */
-  readonly ambush: number
+  readonly crashAfterVote: number
 }
 
 export interface NemesisOptions {
@@ -31,7 +31,7 @@ export interface NemesisOptions {
   readonly nodes: readonly SimulatedNode[]
   readonly diskLoss: DiskLoss
   /** Receives each action, for the trace. */
-  readonly happened: (what: string) => void
+  readonly logEvent: (description: string) => void
   readonly onError: (error: unknown) => void
 }
 
@@ -41,47 +41,47 @@ export class Nemesis {
   closes = 0
   snapshots = 0
   readonly #random: Random
-  readonly #temper: FaultIntervals
+  readonly #intervals: FaultIntervals
   readonly #uniform: boolean
   #ended = false
   #appends = 0
-  #ambushAtMs = 0
+  #nextVoterCrashMs = 0
 
   constructor(private readonly options: NemesisOptions) {
     this.#random = options.random
     this.#uniform = this.#random.int(2) === 0
     const oneOf = (...choices: number[]): number => choices[this.#random.int(choices.length)]!
     const never = Number.POSITIVE_INFINITY
-    this.#temper = {
+    this.#intervals = {
       append: oneOf(60, 200, 1_000),
       crash: oneOf(1_000, 4_000, 15_000, never),
       close: oneOf(3_000, 15_000, never),
       partition: oneOf(1_500, 5_000, never),
       snapshot: oneOf(500, 3_000, never),
       resign: oneOf(5_000, never),
-      weather: 3_000,
+      conditions: 3_000,
       disk: oneOf(3_000, never),
       diskLoss: oneOf(4_000, 12_000),
-      coup: oneOf(500, 1_000, 4_000),
-      ambush: oneOf(300, 2_000),
+      leaderIsolation: oneOf(500, 1_000, 4_000),
+      crashAfterVote: oneOf(300, 2_000),
     }
   }
 
-  begin(): void {
-    const { append, crash, close, partition, snapshot, resign, weather, disk, diskLoss, coup } =
-      this.#temper
+  start(): void {
+    const { append, crash, close, partition, snapshot, resign, conditions, disk, diskLoss, leaderIsolation } =
+      this.#intervals
     this.#every(append, () => this.#append())
-    this.#everyInTrouble(crash, () => this.#crash())
-    this.#everyInTrouble(close, () => this.#close())
-    this.#everyInTrouble(partition, () => this.#partition())
+    this.#scheduleFault(crash, () => this.#crash())
+    this.#scheduleFault(close, () => this.#close())
+    this.#scheduleFault(partition, () => this.#partition())
     this.#every(snapshot, () => this.#snapshot())
-    this.#everyInTrouble(resign, () => this.#pick().resign())
-    this.#everyInTrouble(weather, () => this.#changeWeather())
-    this.#everyInTrouble(disk, () => this.#changeDisk())
-    this.#everyInTrouble(diskLoss, () => this.#loseDisk())
-    this.#everyInTrouble(coup, () => this.#coup())
+    this.#scheduleFault(resign, () => this.#pick().resign())
+    this.#scheduleFault(conditions, () => this.#changeNetworkConditions())
+    this.#scheduleFault(disk, () => this.#changeDisk())
+    this.#scheduleFault(diskLoss, () => this.#loseDisk())
+    this.#scheduleFault(leaderIsolation, () => this.#isolateLeader())
     this.options.network.listeners.push({
-      answered: (from, _to, request, response) => this.#hasAnswered(from, request, response),
+      onResponseSent: (from, _to, request, response) => this.#crashAfterVote(from, request, response),
     })
   }
 
@@ -108,9 +108,9 @@ export class Nemesis {
   }
 
   /** Like `#every`, but pauses while a disk is being replaced. */
-  #everyInTrouble(meanMs: number, action: () => void): void {
+  #scheduleFault(meanMs: number, action: () => void): void {
     this.#every(meanMs, () => {
-      if (!this.options.diskLoss.isUnderWay) action()
+      if (!this.options.diskLoss.isInProgress) action()
     })
   }
 
@@ -119,7 +119,7 @@ export class Nemesis {
   }
 
   #records(): Buffer[] {
-    // Records of equal length are the hardest to tell from the ones they replace after a crash.
+    // Records of equal length are the hardest to distinguish from the ones they replace after a crash.
     const count = this.#uniform ? 1 : 1 + this.#random.int(3)
     return Array.from({ length: count }, () => {
       const padding = this.#uniform ? 0 : this.#random.int(200)
@@ -162,16 +162,16 @@ export class Nemesis {
   }
 
   /** Crashes a voter and drops the vote that it just granted. It must not vote for another candidate. */
-  #hasAnswered(from: number, request: RaftRequest, response: RaftResponse): void {
+  #crashAfterVote(from: number, request: RaftRequest, response: RaftResponse): void {
     if (request.type !== 'Vote' || request.preVote || response.type !== 'Vote') return
-    const { clock, network, nodes, diskLoss, happened } = this.options
-    if (this.#ended || diskLoss.isUnderWay || !response.granted) return
-    if (clock.now() < this.#ambushAtMs) return
-    this.#ambushAtMs = clock.now() + this.#temper.ambush
+    const { clock, network, nodes, diskLoss, logEvent } = this.options
+    if (this.#ended || diskLoss.isInProgress || !response.granted) return
+    if (clock.now() < this.#nextVoterCrashMs) return
+    this.#nextVoterCrashMs = clock.now() + this.#intervals.crashAfterVote
     const voter = nodes.find(({ id }) => id === from)!
     clock.after(0, () => {
-      happened(`${from} crashes after voting`)
-      network.cutOffPast(from)
+      logEvent(`${from} crashes after voting`)
+      network.dropInFlight(from)
       this.#restart(voter, this.#random.int(50))
     })
   }
@@ -186,12 +186,12 @@ export class Nemesis {
       for (const b of nodes) {
         const apart = side.has(a) !== side.has(b)
         // The partition is two-way, one-way, or affects random links.
-        const cut =
+        const isBlocked =
           kind === 1 ? apart : kind === 2 ? side.has(a) && apart : this.#random.int(4) === 0
-        if (a !== b && cut) network.blocked.add(`${a.id}>${b.id}`)
+        if (a !== b && isBlocked) network.blocked.add(`${a.id}>${b.id}`)
       }
     }
-    this.options.happened(`blocked links: ${[...network.blocked].join(', ')}`)
+    this.options.logEvent(`blocked links: ${[...network.blocked].join(', ')}`)
   }
 
   /** Returns the leader with the highest epoch. */
@@ -205,12 +205,12 @@ export class Nemesis {
    * Isolates the leader as soon as it has committed, and reconnects the previous leader with its unreplicated
    * records. The other nodes all time out together, as after a suspend.
    */
-  #coup(): void {
+  #isolateLeader(): void {
     const { network, nodes } = this.options
     const leader = this.#leader()
     if (leader?.driver?.highWatermark === undefined) return
     network.blocked.clear()
-    this.options.happened(`${leader.id} is isolated, and the others time out`)
+    this.options.logEvent(`${leader.id} is isolated, and the others time out`)
     for (const node of nodes) {
       if (node === leader) continue
       network.blocked.add(`${leader.id}>${node.id}`).add(`${node.id}>${leader.id}`)
@@ -224,16 +224,16 @@ export class Nemesis {
     if (this.#pick().snapshot()) this.snapshots++
   }
 
-  #changeWeather(): void {
-    const stormy = this.#random.int(2) === 0
-    this.options.network.weather = {
-      loss: stormy ? this.#random.fraction() * 0.3 : 0,
-      duplication: stormy ? this.#random.fraction() * 0.2 : 0,
+  #changeNetworkConditions(): void {
+    const isLossy = this.#random.int(2) === 0
+    this.options.network.conditions = {
+      loss: isLossy ? this.#random.fraction() * 0.3 : 0,
+      duplication: isLossy ? this.#random.fraction() * 0.2 : 0,
       slowestMs: [2, 50, 400, 2_500][this.#random.int(4)]!,
-      noticed: this.#random.fraction(),
+      lossDetection: this.#random.fraction(),
     }
-    const { loss, slowestMs } = this.options.network.weather
-    this.options.happened(
+    const { loss, slowestMs } = this.options.network.conditions
+    this.options.logEvent(
       `messages take up to ${slowestMs} ms, ${Math.round(loss * 100)}% are lost`,
     )
   }
@@ -247,8 +247,8 @@ export class Nemesis {
 
   #loseDisk(): void {
     const { diskLoss, onError } = this.options
-    diskLoss.ofObserver(this.#pick())
+    diskLoss.wipeObserver(this.#pick())
     const append = (leader: SimulatedNode) => leader.append(this.#records())
-    diskLoss.ofVoter((voters) => this.#pick(voters), append).catch(onError)
+    diskLoss.wipeVoter((voters) => this.#pick(voters), append).catch(onError)
   }
 }

@@ -11,14 +11,14 @@ export interface NetworkConditions {
   /** The maximum delay of a message in ms. Messages may be reordered. */
   readonly slowestMs: number
   /** The probability that the sender is notified of a loss. */
-  readonly noticed: number
+  readonly lossDetection: number
 }
 
 export const RELIABLE_NETWORK: NetworkConditions = {
   loss: 0,
   duplication: 0,
   slowestMs: 2,
-  noticed: 1,
+  lossDetection: 1,
 }
 
 export interface Receiver {
@@ -27,23 +27,23 @@ export interface Receiver {
 
 /** An observer of all messages. */
 export interface Listener {
-  asked?(from: number, to: number, request: RaftRequest): void
+  onRequestSent?(from: number, to: number, request: RaftRequest): void
   /** @param from the responding node */
-  answered?(from: number, to: number, request: RaftRequest, response: RaftResponse): void
+  onResponseSent?(from: number, to: number, request: RaftRequest, response: RaftResponse): void
   /** Called when the response has been delivered. */
-  heard?(from: number, to: number, request: RaftRequest, response: RaftResponse): void
+  onResponseReceived?(from: number, to: number, request: RaftRequest, response: RaftResponse): void
 }
 
 /** An unreliable network between the nodes of a quorum. */
 export class SimulatedNetwork {
-  weather: NetworkConditions = RELIABLE_NETWORK
+  conditions: NetworkConditions = RELIABLE_NETWORK
   /** The directions in which all messages are dropped, as `from>to`. */
   readonly blocked = new Set<string>()
   /** Like `blocked`, but only the code that added an entry removes it. */
   readonly silenced = new Set<string>()
   readonly listeners: Listener[] = []
   /** The number of times that each node's messages in flight were dropped. */
-  readonly #lives = new Map<number, number>()
+  readonly #generations = new Map<number, number>()
 
   constructor(
     private readonly clock: VirtualClock,
@@ -65,17 +65,17 @@ export class SimulatedNetwork {
           done(response)
         }
         const lost = (): void => {
-          if (this.random.fraction() < this.weather.noticed) this.#later(() => once(undefined))
+          if (this.random.fraction() < this.conditions.lossDetection) this.#later(() => once(undefined))
         }
-        this.#tell((listener) => listener.asked?.(from, to, request))
-        this.#carry(from, to, lost, () => {
+        this.#notify((listener) => listener.onRequestSent?.(from, to, request))
+        this.#transmit(from, to, lost, () => {
           const receiver = this.receiverOf(to)
           if (receiver === undefined) return lost()
           receiver.handleRequest(requestOverTheWire(request), (response) => {
-            this.#tell((listener) => listener.answered?.(to, from, request, response))
-            this.#carry(to, from, lost, () => {
+            this.#notify((listener) => listener.onResponseSent?.(to, from, request, response))
+            this.#transmit(to, from, lost, () => {
               if (isDone || closed) return
-              this.#tell((listener) => listener.heard?.(to, from, request, response))
+              this.#notify((listener) => listener.onResponseReceived?.(to, from, request, response))
               once(responseOverTheWire(response))
             })
           })
@@ -89,31 +89,31 @@ export class SimulatedNetwork {
   }
 
   /** Drops all messages in flight from a node. */
-  cutOffPast(id: number): void {
-    this.#lives.set(id, this.#lifeOf(id) + 1)
+  dropInFlight(id: number): void {
+    this.#generations.set(id, this.#generationOf(id) + 1)
   }
 
-  #tell(of: (listener: Listener) => void): void {
+  #notify(callback: (listener: Listener) => void): void {
     try {
-      this.listeners.forEach(of)
+      this.listeners.forEach(callback)
     } catch (error) {
       this.onError(error)
     }
   }
 
-  #lifeOf(id: number): number {
-    return this.#lives.get(id) ?? 0
+  #generationOf(id: number): number {
+    return this.#generations.get(id) ?? 0
   }
 
-  #carry(from: number, to: number, lost: () => void, deliver: () => void): void {
-    const { loss, duplication } = this.weather
-    const life = this.#lifeOf(from)
+  #transmit(from: number, to: number, lost: () => void, deliver: () => void): void {
+    const { loss, duplication } = this.conditions
+    const generation = this.#generationOf(from)
     const direction = `${from}>${to}`
-    const isCut = () => this.blocked.has(direction) || this.silenced.has(direction)
+    const isBlocked = () => this.blocked.has(direction) || this.silenced.has(direction)
     const arrive = (): void => {
-      if (!isCut() && this.#lifeOf(from) === life) deliver()
+      if (!isBlocked() && this.#generationOf(from) === generation) deliver()
     }
-    if (isCut() || this.random.fraction() < loss) {
+    if (isBlocked() || this.random.fraction() < loss) {
       lost()
       return
     }
@@ -122,6 +122,6 @@ export class SimulatedNetwork {
   }
 
   #later(callback: () => void): void {
-    this.clock.after(this.random.fraction() * this.weather.slowestMs, callback)
+    this.clock.after(this.random.fraction() * this.conditions.slowestMs, callback)
   }
 }

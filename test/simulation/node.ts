@@ -12,7 +12,7 @@ import type { ReplicaKey, Voter } from '../../src/raft/voter-set.js'
 import { openMetadataLog } from '../support/metadata-log.js'
 import { ProcessClock, type Skew } from '../support/process-clock.js'
 import type { SimulatedNetwork } from './network.js'
-import type { Observed } from './observed.js'
+import type { ObservedReplica } from './observed.js'
 import { StateMachine, type StateMachineObserver } from './state-machine.js'
 
 const LOG_DIRECTORY = '/data'
@@ -25,7 +25,7 @@ export interface NodeOptions {
   readonly clock: VirtualClock
   readonly skew: Skew
   readonly network: SimulatedNetwork
-  readonly witness: StateMachineObserver
+  readonly observer: StateMachineObserver
   readonly random: Random
   readonly config: RaftConfig
   readonly segmentBytes: number
@@ -48,7 +48,7 @@ interface Process {
   readonly clock: ProcessClock
   readonly driver: RaftDriver
   readonly machine: StateMachine
-  readonly observed: Observed
+  readonly observed: ObservedReplica
 }
 
 /** A machine with a disk, which runs one replica across crashes. */
@@ -125,7 +125,7 @@ export class SimulatedNode {
   }
 
   /** The state that the invariants check, while a process runs. */
-  get observed(): Observed | undefined {
+  get observed(): ObservedReplica | undefined {
     return this.#process?.observed
   }
 
@@ -170,7 +170,7 @@ export class SimulatedNode {
         onFault: (error) => this.#fault(incarnation, error),
       })
       if (this.#incarnation !== incarnation || this.#starting !== clock) return
-      const machine = new StateMachine(driver, options.witness)
+      const machine = new StateMachine(driver, options.observer)
       this.#starting = undefined
       const { core } = driver
       const observed = { nodeId: this.id, key: this.#key, incarnation, core, driver, machine }
@@ -228,7 +228,7 @@ export class SimulatedNode {
    */
   loseDisk(isDynamic: boolean): void {
     this.crash()
-    this.options.network.cutOffPast(this.id)
+    this.options.network.dropInFlight(this.id)
     if (isDynamic) {
       this.#key = { ...this.#key, directoryId: this.options.random.bytes(16).toString('base64url') }
       this.#voters = []

@@ -5,7 +5,7 @@ import type { ReplicaKey } from '../../src/raft/voter-set.js'
 import type { StateMachine } from './state-machine.js'
 
 /** One replica while its process runs. */
-export interface Observed {
+export interface ObservedReplica {
   readonly nodeId: number
   /** Increases with every start of the node. */
   readonly incarnation: number

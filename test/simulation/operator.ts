@@ -11,7 +11,7 @@ export interface OperatorOptions {
   readonly nodes: readonly SimulatedNode[]
   readonly diskLoss: DiskLoss
   /** Receives each action, for the trace. */
-  readonly happened: (what: string) => void
+  readonly logEvent: (description: string) => void
   readonly onError: (error: unknown) => void
 }
 
@@ -27,7 +27,7 @@ export interface Changes {
   removeLost: number
   /** Nodes that became voters again with a new disk. */
   replace: number
-  refused: number
+  rejected: number
   /** Changes whose outcome the leader never learned. */
   unknown: number
 }
@@ -42,7 +42,7 @@ export class Operator {
     removeLeader: 0,
     removeLost: 0,
     replace: 0,
-    refused: 0,
+    rejected: 0,
     unknown: 0,
   }
   readonly #random: Random
@@ -61,11 +61,11 @@ export class Operator {
     return add + remove + update + upgrade
   }
 
-  begin(): void {
+  start(): void {
     this.options.clock.after(-Math.log(1 - this.#random.fraction()) * this.#meanMs, () => {
       if (this.#ended) return
       this.change()
-      this.begin()
+      this.start()
     })
   }
 
@@ -76,14 +76,14 @@ export class Operator {
   /** Requests a change, or occasionally two, from any node that considers itself the leader. */
   change(): void {
     // A disk replacement relies on the current voter set.
-    if (this.options.diskLoss.isUnderWay) return
+    if (this.options.diskLoss.isInProgress) return
     const leaders = this.options.nodes.filter(({ driver }) => driver?.core.state.name === 'leader')
     if (leaders.length === 0) return
     const leader = this.#pick(leaders)
     const times = this.#random.int(4) === 0 ? 2 : 1
     for (let i = 0; i < times; i++) {
       if (leader.driver!.core.kraftVersion === 0) this.#upgrade(leader)
-      else this.#ask(leader, this.#pick(this.#choices(leader))())
+      else this.#requestChange(leader, this.#pick(this.#choices(leader))())
     }
   }
 
@@ -94,20 +94,20 @@ export class Operator {
   /** The leader needs each voter's directory id and endpoints before it can upgrade. */
   #upgrade(leader: SimulatedNode): void {
     for (const id of leader.driver!.voters.ids()) {
-      this.#ask(leader, { type: 'update', voter: this.options.nodes[id - 1]!.voter })
+      this.#requestChange(leader, { type: 'update', voter: this.options.nodes[id - 1]!.voter })
     }
-    this.#ask(leader, { type: 'upgrade' })
+    this.#requestChange(leader, { type: 'upgrade' })
   }
 
   /** Returns the possible changes. More likely ones appear several times. */
   #choices(leader: SimulatedNode): (() => VoterChange)[] {
     const { nodes } = this.options
     const { voters } = leader.driver!
-    const living = nodes.filter(({ key }) => voters.has(key))
+    const liveVoters = nodes.filter(({ key }) => voters.has(key))
     const others = nodes.filter(({ key }) => !voters.has(key))
-    const lost = voters.voters().filter((voter) => !living.some(({ id }) => id === voter.id))
+    const lost = voters.voters().filter((voter) => !liveVoters.some(({ id }) => id === voter.id))
     const update = (): VoterChange => {
-      const node = this.#pick(living)
+      const node = this.#pick(liveVoters)
       node.move()
       return { type: 'update', voter: node.voter }
     }
@@ -117,9 +117,9 @@ export class Operator {
       return { type: 'add', voter: node.voter }
     }
     const removeLost = (): VoterChange => ({ type: 'remove', key: this.#pick(lost) })
-    const remove = (): VoterChange => ({ type: 'remove', key: this.#pick(living).key })
+    const remove = (): VoterChange => ({ type: 'remove', key: this.#pick(liveVoters).key })
     const removeLeader = (): VoterChange => ({ type: 'remove', key: leader.key })
-    const canSpareOne = 2 * (living.length - 1) > voters.size - 1
+    const canSpareOne = 2 * (liveVoters.length - 1) > voters.size - 1
     return [
       update,
       ...(others.length > 0 ? [add, add, add] : []),
@@ -128,32 +128,32 @@ export class Operator {
     ]
   }
 
-  #ask(leader: SimulatedNode, change: VoterChange): void {
-    const { happened, onError } = this.options
-    const who = 'voter' in change ? change.voter : 'key' in change ? change.key : undefined
-    const what = `${change.type} ${who ? `${who.id}-${who.directoryId}` : ''}`
+  #requestChange(leader: SimulatedNode, change: VoterChange): void {
+    const { logEvent, onError } = this.options
+    const replica = 'voter' in change ? change.voter : 'key' in change ? change.key : undefined
+    const description = `${change.type} ${replica ? `${replica.id}-${replica.directoryId}` : ''}`
     try {
       const { offset, committed } = leader.driver!.changeVoters(change)
       if (offset === undefined) return
-      happened(`${leader.id} accepts at ${offset}: ${what}`)
-      const count = this.#counting(leader, change)
+      logEvent(`${leader.id} accepts at ${offset}: ${description}`)
+      const count = this.#createCommitCounter(leader, change)
       committed.then(count, (error) => {
         if (error instanceof KafkaError) this.changes.unknown++
         else onError(error)
       })
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
-      happened(`${leader.id} rejects ${what}: ${error.message}`)
-      this.changes.refused++
+      logEvent(`${leader.id} rejects ${description}: ${error.message}`)
+      this.changes.rejected++
     }
   }
 
-  #counting(leader: SimulatedNode, change: VoterChange): () => void {
+  #createCommitCounter(leader: SimulatedNode, change: VoterChange): () => void {
     const { nodes } = this.options
-    const isOf = (node: SimulatedNode) =>
+    const isRemoved = (node: SimulatedNode) =>
       change.type === 'remove' && node.key.directoryId === change.key.directoryId
-    const isLeader = isOf(leader)
-    const isLost = change.type === 'remove' && !nodes.some(isOf)
+    const isLeader = isRemoved(leader)
+    const isLost = change.type === 'remove' && !nodes.some(isRemoved)
     return () => {
       this.changes[change.type]++
       if (isLeader) this.changes.removeLeader++

@@ -6,9 +6,9 @@ import { beginQuorumEpoch, vote, voteRequest } from '../support/raft/core/replic
 import { BrokenInvariant } from '../support/broken-invariant.js'
 import { Invariants } from './invariants.js'
 import { MessageInvariants } from './message-invariants.js'
-import type { Observed } from './observed.js'
+import type { ObservedReplica } from './observed.js'
 import { type Outcome, simulate } from './simulation.js'
-import { EMPTY, extended } from './state-machine.js'
+import { EMPTY, extendPrefix } from './state-machine.js'
 import { VoterInvariants } from './voter-invariants.js'
 
 const SEEDS = 13
@@ -45,12 +45,12 @@ t.test('quorums keep their invariants under all faults', async (t) => {
 })
 
 t.test('the same seed produces the same trace', async (t) => {
-  const tell = async () => {
+  const collectTrace = async () => {
     const lines: string[] = []
     await simulate(7, (line) => lines.push(line))
     return lines
   }
-  t.strictSame(await tell(), await tell())
+  t.strictSame(await collectTrace(), await collectTrace())
 })
 
 /** Returns the name of the invariant that an action breaks. */
@@ -79,30 +79,30 @@ t.test('diverging listeners are detected', async (t) => {
   })
   const invariants = new Invariants()
   const a = batch(0, 1, 'a')
-  const afterA = extended(EMPTY, a.records)
-  invariants.applied(at(1), a, afterA)
-  invariants.applied(at(2), a, afterA)
+  const afterA = extendPrefix(EMPTY, a.records)
+  invariants.onApplied(at(1), a, afterA)
+  invariants.onApplied(at(2), a, afterA)
   const b = batch(0, 2, 'b')
   t.equal(
-    brokenBy(() => invariants.applied(at(3), b, extended(EMPTY, b.records))),
+    brokenBy(() => invariants.onApplied(at(3), b, extendPrefix(EMPTY, b.records))),
     'nothing committed is lost or changed',
   )
   const other = batch(0, 1, 'b')
   t.equal(
-    brokenBy(() => invariants.applied(at(3), other, extended(EMPTY, other.records))),
+    brokenBy(() => invariants.onApplied(at(3), other, extendPrefix(EMPTY, other.records))),
     'listeners see the same prefix',
   )
   t.equal(
-    brokenBy(() => invariants.applied(at(3, 5), a, afterA)),
+    brokenBy(() => invariants.onApplied(at(3, 5), a, afterA)),
     'listeners apply the log in order',
   )
   // The batch was committed in epoch 2, so that epoch's leader may be notified before applying it.
   t.equal(
-    brokenBy(() => invariants.leads(at(3), 2)),
+    brokenBy(() => invariants.onLeadership(at(3), 2)),
     'none',
   )
   t.equal(
-    brokenBy(() => invariants.leads(at(3), 3)),
+    brokenBy(() => invariants.onLeadership(at(3), 3)),
     'a notified leader has applied earlier epochs',
   )
 })
@@ -117,12 +117,12 @@ t.test('illegal voter changes are detected', async (t) => {
       core: { ...core, log: { ...log, epochAt: () => 1 } },
       driver: { voters: VoterSet.ofIds(ids) },
       machine: { nextOffset: 0 },
-    } as unknown as Observed
+    } as unknown as ObservedReplica
   }
-  const broken = (...sights: Observed[]): string => {
+  const broken = (...observations: ObservedReplica[]): string => {
     const invariants = new VoterInvariants()
     return brokenBy(() => {
-      for (const sight of sights) invariants.check([sight])
+      for (const observation of observations) invariants.check([observation])
     })
   }
   const before = leader([1, 2, 3], 3, 3)
@@ -138,7 +138,7 @@ t.test('illegal voter changes are detected', async (t) => {
 t.test('a second vote and repeated requests are detected', async (t) => {
   const messageInvariants = new MessageInvariants(new VirtualClock(0))
   const votes = (voter: number, candidateId: number, epoch: number) => () =>
-    messageInvariants.answered(
+    messageInvariants.onResponseSent(
       voter,
       candidateId,
       voteRequest({ candidateId, epoch }),
@@ -149,9 +149,9 @@ t.test('a second vote and repeated requests are detected', async (t) => {
   t.equal(brokenBy(votes(1, 3, 6)), 'none', 'another epoch')
   t.equal(brokenBy(votes(1, 3, 5)), 'a voter votes once per epoch')
   const request = beginQuorumEpoch({ epoch: 1, leaderId: 1, voterId: 2 })
-  const tellsAgain = (times: number) => () => {
-    for (let i = 0; i < times; i++) messageInvariants.asked(1, 2, request)
+  const resend = (times: number) => () => {
+    for (let i = 0; i < times; i++) messageInvariants.onRequestSent(1, 2, request)
   }
-  t.equal(brokenBy(tellsAgain(3)), 'none')
-  t.equal(brokenBy(tellsAgain(30)), 'no request is repeated endlessly')
+  t.equal(brokenBy(resend(3)), 'none')
+  t.equal(brokenBy(resend(30)), 'no request is repeated endlessly')
 })

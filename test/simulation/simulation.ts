@@ -15,11 +15,11 @@ import { Trace } from './trace.js'
 
 const START_MS = 1_700_000_000_000
 /** The duration of the fault phase and the time limit for recovery, in virtual ms. */
-const TROUBLE_MS = 20_000
+const FAULT_PHASE_MS = 20_000
 const RECOVERY_MS = 60_000
 const RESTART_AFTER_MS = 1_000
-const APPEND_AGAIN_MS = 5_000
-const CHANGE_AGAIN_MS = 2_000
+const APPEND_RETRY_MS = 5_000
+const CHANGE_RETRY_MS = 2_000
 /** The maximum start delay of a node that is not an initial voter. */
 const JOINS_AFTER_MS = 10_000
 const EVENTS_MAX = 300_000
@@ -41,7 +41,7 @@ export interface Outcome {
 }
 
 /** Lets pending promise callbacks run. */
-const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
+const flushPromises = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
 const keyOf = (id: number): ReplicaKey => ({
   id,
@@ -54,14 +54,14 @@ const initialVoters = (ids: readonly number[]): readonly InitialVoter[] =>
     endpoints: [{ name: 'CONTROLLER', host: `node-${id}`, port: 9093 }],
   }))
 
-/** Scales the timeouts by `pace`. Shorter timeouts cause more elections. */
-const configOfPace = (pace: number, fetchBytes: number): RaftConfig => ({
+/** Scales the timeouts by `scale`. Shorter timeouts cause more elections. */
+const scaledConfig = (scale: number, fetchBytes: number): RaftConfig => ({
   ...defaultRaftConfig,
-  electionTimeoutMs: defaultRaftConfig.electionTimeoutMs * pace,
-  electionBackoffMaxMs: defaultRaftConfig.electionBackoffMaxMs * pace,
-  fetchTimeoutMs: defaultRaftConfig.fetchTimeoutMs * pace,
-  requestTimeoutMs: defaultRaftConfig.requestTimeoutMs * pace,
-  fetchMaxWaitMs: defaultRaftConfig.fetchMaxWaitMs * pace,
+  electionTimeoutMs: defaultRaftConfig.electionTimeoutMs * scale,
+  electionBackoffMaxMs: defaultRaftConfig.electionBackoffMaxMs * scale,
+  fetchTimeoutMs: defaultRaftConfig.fetchTimeoutMs * scale,
+  requestTimeoutMs: defaultRaftConfig.requestTimeoutMs * scale,
+  fetchMaxWaitMs: defaultRaftConfig.fetchMaxWaitMs * scale,
   fetchMaxBytes: fetchBytes,
   fetchSnapshotMaxBytes: fetchBytes,
 })
@@ -100,23 +100,23 @@ class Simulation {
     const isChanging = random.int(2) === 0
     const voters = isChanging ? oneOf(1, 2, 3, 3, 4, 5) : oneOf(2, 3, 3, 4, 4, 5, 5, 5)
     this.#voters = voters
-    this.#nodes = this.#makeNodes(voters, isChanging ? oneOf(1, 2, 3) : oneOf(0, 0, 1, 2))
+    this.#nodes = this.#createNodes(voters, isChanging ? oneOf(1, 2, 3) : oneOf(0, 0, 1, 2))
     const messageInvariants = new MessageInvariants(this.#clock)
     this.#network.listeners.push(messageInvariants, ...(this.#trace ? [this.#trace] : []))
     const world = { clock: this.#clock, network: this.#network, nodes: this.#nodes }
     this.#diskLoss = new DiskLoss({
       ...world,
       onLoss: (id) => {
-        this.#trace?.happened(`${id} loses its disk`)
-        messageInvariants.forget(id)
-        this.#invariants.forget(id)
+        this.#trace?.logEvent(`${id} loses its disk`)
+        messageInvariants.removeNode(id)
+        this.#invariants.removeNode(id)
       },
     })
     this.#nemesis = new Nemesis({
       ...world,
       random: this.#fork(),
       diskLoss: this.#diskLoss,
-      happened: (what) => this.#trace?.happened(what),
+      logEvent: (description) => this.#trace?.logEvent(description),
       onError: (error) => this.#fail(error),
     })
     this.#operator = isChanging
@@ -124,13 +124,13 @@ class Simulation {
           ...world,
           random: this.#fork(),
           diskLoss: this.#diskLoss,
-          happened: (what) => this.#trace?.happened(what),
+          logEvent: (description) => this.#trace?.logEvent(description),
           onError: (error) => this.#fail(error),
         })
       : undefined
   }
 
-  #makeNodes(voters: number, observers: number): SimulatedNode[] {
+  #createNodes(voters: number, observers: number): SimulatedNode[] {
     const random = this.#random
     const oneOf = (...choices: number[]): number => choices[random.int(choices.length)]!
     const ids = Array.from({ length: voters + observers }, (_, i) => i + 1)
@@ -139,11 +139,11 @@ class Simulation {
     const shared = {
       clock: this.#clock,
       network: this.#network,
-      witness: this.#invariants,
+      observer: this.#invariants,
       bootstrapServers: ids.map((id) => `node-${id}:9093`),
       segmentBytes: oneOf(2_000, 20_000, 1_000_000),
       retentionBytes: oneOf(1_000, 20_000, 1_000_000),
-      config: configOfPace(oneOf(1, 0.25), oneOf(300, 5_000, 1_000_000)),
+      config: scaledConfig(oneOf(1, 0.25), oneOf(300, 5_000, 1_000_000)),
       onError: (error: unknown) => this.#fail(error),
       onDiskFailure: (id: number) => this.#replaceProcess(this.#nodes[id - 1]!),
     }
@@ -181,13 +181,13 @@ class Simulation {
       if (i < this.#voters) node.start()
       else this.#clock.after(this.#random.int(JOINS_AFTER_MS), () => node.start())
     })
-    this.#nemesis.begin()
-    this.#operator?.begin()
-    await this.#runUntil(() => this.#clock.now() >= START_MS + TROUBLE_MS)
+    this.#nemesis.start()
+    this.#operator?.start()
+    await this.#runUntil(() => this.#clock.now() >= START_MS + FAULT_PHASE_MS)
     this.#nemesis.end()
     this.#operator?.end()
-    await this.#recovers()
-    if (this.#operator) await this.#canChange(this.#operator)
+    await this.#checkRecovery()
+    if (this.#operator) await this.#checkVoterChange(this.#operator)
     return {
       seed: this.seed,
       voters: this.#voters,
@@ -204,17 +204,17 @@ class Simulation {
   }
 
   /** Checks that after the faults end, new records are committed and all nodes converge. */
-  async #recovers(): Promise<void> {
-    this.#network.weather = RELIABLE_NETWORK
+  async #checkRecovery(): Promise<void> {
+    this.#network.conditions = RELIABLE_NETWORK
     this.#network.blocked.clear()
     const before = this.#invariants.committedRecords
     const deadline = this.#clock.now() + RECOVERY_MS
     let nextAppendMs = this.#clock.now()
-    const isWell = (): boolean => {
+    const hasRecovered = (): boolean => {
       const { committedRecords, committedEndOffset } = this.#invariants
       // Retry, because a deposed leader may accept the append and lose it.
       if (committedRecords === before && this.#clock.now() >= nextAppendMs) {
-        nextAppendMs += APPEND_AGAIN_MS
+        nextAppendMs += APPEND_RETRY_MS
         for (const node of this.#nodes) node.append([Buffer.from('after the trouble')])
       }
       const everywhere = this.#nodes.every(
@@ -222,19 +222,19 @@ class Simulation {
       )
       return committedRecords > before && everywhere
     }
-    await this.#runUntil(() => this.#clock.now() >= deadline || isWell())
-    if (isWell()) return
+    await this.#runUntil(() => this.#clock.now() >= deadline || hasRecovered())
+    if (hasRecovered()) return
     throw new BrokenInvariant('the quorum recovers', this.#states())
   }
 
   /** Checks that one more voter change is committed and reaches all nodes. */
-  async #canChange(operator: Operator): Promise<void> {
+  async #checkVoterChange(operator: Operator): Promise<void> {
     const before = operator.committed
     const deadline = this.#clock.now() + RECOVERY_MS
     let nextMs = this.#clock.now()
     const isDone = (): boolean => {
       if (operator.committed === before && this.#clock.now() >= nextMs) {
-        nextMs += CHANGE_AGAIN_MS
+        nextMs += CHANGE_RETRY_MS
         operator.change()
       }
       const ends = new Set(this.#nodes.map(({ driver }) => driver?.logEndOffset))
@@ -255,9 +255,9 @@ class Simulation {
   async #runUntil(condition: () => boolean): Promise<void> {
     while (!condition()) {
       if (!this.#clock.runNext()) throw new Error('no events are left')
-      await settled()
+      await flushPromises()
       if (this.#error !== undefined) throw this.#error
-      this.#trace?.show(this.#nodes)
+      this.#trace?.logStateChanges(this.#nodes)
       this.#invariants.check(this.#nodes.flatMap(({ observed }) => observed ?? []))
       if (++this.#events > EVENTS_MAX) throw new Error(`more than ${EVENTS_MAX} events`)
     }

@@ -17,7 +17,7 @@ export interface Prefix {
 
 export const EMPTY: Prefix = { count: 0, digest: '' }
 
-export function extended(prefix: Prefix, records: readonly Buffer[]): Prefix {
+export function extendPrefix(prefix: Prefix, records: readonly Buffer[]): Prefix {
   const hash = createHash('sha1').update(prefix.digest)
   for (const record of records) hash.update(`${record.length}:`).update(record)
   return { count: prefix.count + records.length, digest: hash.digest('base64') }
@@ -36,10 +36,10 @@ export interface ReplicaPosition {
 
 /** Receives the events of the state machines, to check invariants. */
 export interface StateMachineObserver {
-  applied(at: ReplicaPosition, batch: CommittedBatch, state: Prefix): void
-  loaded(at: ReplicaPosition, snapshot: Snapshot, state: Prefix): void
+  onApplied(at: ReplicaPosition, batch: CommittedBatch, state: Prefix): void
+  onSnapshotLoaded(at: ReplicaPosition, snapshot: Snapshot, state: Prefix): void
   /** Called when a state machine is notified that its replica is the leader. */
-  leads(at: ReplicaPosition, epoch: number): void
+  onLeadership(at: ReplicaPosition, epoch: number): void
 }
 
 /** A state machine that stores only a digest of the applied records. */
@@ -52,37 +52,37 @@ export class StateMachine implements RaftListener {
 
   constructor(
     private readonly replica: RaftDriver,
-    private readonly witness: StateMachineObserver,
+    private readonly observer: StateMachineObserver,
   ) {}
 
-  #place(): ReplicaPosition {
+  #position(): ReplicaPosition {
     const { nodeId, leaderAndEpoch, highWatermark } = this.replica
     return { nodeId, epoch: leaderAndEpoch.epoch, highWatermark, nextOffset: this.nextOffset }
   }
 
   handleCommit(batch: CommittedBatch): void {
-    const before = this.#place()
-    this.state = extended(this.state, batch.records)
+    const before = this.#position()
+    this.state = extendPrefix(this.state, batch.records)
     this.nextOffset = batch.baseOffset + batch.records.length
     this.lastEpoch = batch.epoch
     this.lastTimestamp = batch.appendTimestamp
-    this.witness.applied(before, batch, this.state)
+    this.observer.onApplied(before, batch, this.state)
   }
 
   handleLoadSnapshot(snapshot: Snapshot): void {
-    const before = this.#place()
+    const before = this.#position()
     const records = [...snapshot.batches()].flat()
     this.state = records.length === 0 ? EMPTY : (JSON.parse(records[0]!.toString()) as Prefix)
     this.nextOffset = snapshot.id.offset
     this.lastEpoch = snapshot.id.epoch
     this.lastTimestamp = snapshot.lastContainedLogTimestamp
-    this.witness.loaded(before, snapshot, this.state)
+    this.observer.onSnapshotLoaded(before, snapshot, this.state)
   }
 
   /** A new leader appends immediately, as a controller does. */
   handleLeaderChange({ leaderId, epoch }: LeaderAndEpoch): void {
     if (leaderId !== this.replica.nodeId) return
-    this.witness.leads(this.#place(), epoch)
+    this.observer.onLeadership(this.#position(), epoch)
     try {
       this.replica.scheduleAppend(epoch, [Buffer.from(`${leaderId} leads epoch ${epoch}`)])
     } catch (error) {

@@ -17,26 +17,26 @@ export class Trace implements Listener {
     this.#startMs = clock.now()
   }
 
-  happened(what: string): void {
-    this.write(`${(this.clock.now() - this.#startMs).toFixed(1)} ${what}`)
+  logEvent(description: string): void {
+    this.write(`${(this.clock.now() - this.#startMs).toFixed(1)} ${description}`)
   }
 
-  asked(from: number, to: number, request: RaftRequest): void {
-    this.happened(`${from} -> ${to}  ${formatMessage(request)}`)
+  onRequestSent(from: number, to: number, request: RaftRequest): void {
+    this.logEvent(`${from} -> ${to}  ${formatMessage(request)}`)
   }
 
   /** Only delivered responses are traced. */
-  heard(from: number, to: number, _request: RaftRequest, response: RaftResponse): void {
-    this.happened(`${from} -> ${to}  ${formatMessage(response)}`)
+  onResponseReceived(from: number, to: number, _request: RaftRequest, response: RaftResponse): void {
+    this.logEvent(`${from} -> ${to}  ${formatMessage(response)}`)
   }
 
   /** Writes the new state of each node that has changed. Runs after every event. */
-  show(nodes: readonly SimulatedNode[]): void {
+  logStateChanges(nodes: readonly SimulatedNode[]): void {
     for (const { id, incarnation, driver, machine } of nodes) {
       const text = driver ? `${stateOf(driver.core)}, applied ${machine?.nextOffset}` : 'down'
       if (this.#last.get(id) === text) continue
       this.#last.set(id, text)
-      this.happened(`node ${id}, start ${incarnation}: ${text}`)
+      this.logEvent(`node ${id}, start ${incarnation}: ${text}`)
     }
   }
 }

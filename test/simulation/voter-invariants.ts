@@ -1,6 +1,6 @@
 import { NO_DIRECTORY_ID, type Voter, type VoterSet } from '../../src/raft/voter-set.js'
 import { assertInvariant } from '../support/broken-invariant.js'
-import { hasAllBefore, type Observed } from './observed.js'
+import { hasAllBefore, type ObservedReplica } from './observed.js'
 
 /** A voter change that a leader has appended. */
 interface Change {
@@ -10,7 +10,7 @@ interface Change {
 }
 
 /** The last observed state of a replica. */
-interface Sight {
+interface Observation {
   readonly incarnation: number
   /** The epoch, if the replica is the leader. */
   readonly ledEpoch: number | undefined
@@ -22,53 +22,53 @@ interface Sight {
 /** Checks the invariants of voter changes (KIP-853). */
 export class VoterInvariants {
   /** The voter set, by log end offset and epoch. */
-  readonly #said = new Map<string, string>()
+  readonly #votersByLogEnd = new Map<string, string>()
   readonly #changes: Change[] = []
-  readonly #sights = new Map<number, Sight>()
+  readonly #observations = new Map<number, Observation>()
 
   /** Checks all replicas. Runs after every event. */
-  check(replicas: readonly Observed[]): void {
+  check(replicas: readonly ObservedReplica[]): void {
     for (const replica of replicas) {
       const { nodeId, incarnation, core, driver } = replica
-      const before = this.#sights.get(nodeId)
-      const sight = {
+      const before = this.#observations.get(nodeId)
+      const observation = {
         incarnation,
         ledEpoch: core.state.name === 'leader' ? core.state.epoch : undefined,
         highWatermark: core.highWatermark,
         logEnd: `${core.log.endOffset}-${core.log.lastEpoch}`,
         voters: driver.voters,
       }
-      this.#sights.set(nodeId, sight)
-      if (sight.logEnd !== before?.logEnd || sight.voters !== before.voters) {
-        this.#sameLogSameVoters(replica, sight.logEnd)
+      this.#observations.set(nodeId, observation)
+      if (observation.logEnd !== before?.logEnd || observation.voters !== before.voters) {
+        this.#checkVotersMatchLog(replica, observation.logEnd)
       }
-      const leadsOn = sight.ledEpoch !== undefined && sight.ledEpoch === before?.ledEpoch
-      if (leadsOn && incarnation === before.incarnation && sight.voters !== before.voters) {
-        this.#changed(replica, before.voters)
+      const isStillLeader = observation.ledEpoch !== undefined && observation.ledEpoch === before?.ledEpoch
+      if (isStillLeader && incarnation === before.incarnation && observation.voters !== before.voters) {
+        this.#checkChange(replica, before.voters)
       }
-      if (sight.highWatermark !== before?.highWatermark) this.#committedStays(replica)
+      if (observation.highWatermark !== before?.highWatermark) this.#checkCommittedChanges(replica)
     }
   }
 
-  #sameLogSameVoters({ nodeId, core, driver, machine }: Observed, logEnd: string): void {
+  #checkVotersMatchLog({ nodeId, core, driver, machine }: ObservedReplica, logEnd: string): void {
     const { endOffset, startOffset } = core.log
     // A log that restarts after a snapshot has no voter set until the snapshot is loaded.
-    const isComing = endOffset === startOffset && machine.nextOffset < startOffset
-    if (endOffset === 0 || core.kraftVersion === 0 || isComing) return
-    const voters = told(driver.voters)
-    const known = this.#said.get(logEnd) ?? voters
+    const isLoadingSnapshot = endOffset === startOffset && machine.nextOffset < startOffset
+    if (endOffset === 0 || core.kraftVersion === 0 || isLoadingSnapshot) return
+    const voters = formatVoters(driver.voters)
+    const known = this.#votersByLogEnd.get(logEnd) ?? voters
     assertInvariant('the voter set matches the log and snapshot', known === voters, () => {
       return `at ${logEnd} node ${nodeId} has the voters ${voters}; others have ${known}`
     })
-    this.#said.set(logEnd, voters)
+    this.#votersByLogEnd.set(logEnd, voters)
   }
 
-  #changed({ nodeId, core, driver }: Observed, before: VoterSet): void {
+  #checkChange({ nodeId, core, driver }: ObservedReplica, before: VoterSet): void {
     const { log, highWatermark } = core
-    const gone = before.voters().filter((voter) => !isAmong(voter, driver.voters))
-    const come = driver.voters.voters().filter((voter) => !isAmong(voter, before))
-    assertInvariant('voters change one by one', gone.length + come.length <= 1, () => {
-      return `leader ${nodeId} goes from ${told(before)} to ${told(driver.voters)}`
+    const removed = before.voters().filter((voter) => !isAmong(voter, driver.voters))
+    const added = driver.voters.voters().filter((voter) => !isAmong(voter, before))
+    assertInvariant('voters change one by one', removed.length + added.length <= 1, () => {
+      return `leader ${nodeId} goes from ${formatVoters(before)} to ${formatVoters(driver.voters)}`
     })
     const pending = this.#changes.find(({ endOffset, epoch }) => {
       return endOffset > (highWatermark ?? 0) && hasAllBefore(log, endOffset, epoch)
@@ -80,7 +80,7 @@ export class VoterInvariants {
     this.#changes.push({ endOffset, epoch, isCommitted: false })
   }
 
-  #committedStays({ nodeId, core }: Observed): void {
+  #checkCommittedChanges({ nodeId, core }: ObservedReplica): void {
     const { log, highWatermark = 0 } = core
     for (const change of this.#changes) {
       const { endOffset, epoch } = change
@@ -102,7 +102,7 @@ function isAmong(voter: Voter, voters: VoterSet): boolean {
   )
 }
 
-function told(voters: VoterSet): string {
+function formatVoters(voters: VoterSet): string {
   const list = voters.voters().map(({ id, directoryId, endpoints }) => {
     return `${id}-${directoryId} at ${endpoints.map(({ host, port }) => `${host}:${port}`)}`
   })

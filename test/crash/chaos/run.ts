@@ -113,8 +113,8 @@ class Scenario {
       [...workload.progress].every(([name, count]) => count > before.get(name)!),
     )
     await workload.stopProducing()
-    await this.#waitFor('all records are copied', () => workload.isAllMoved)
-    await workload.stopMoving()
+    await this.#waitFor('all records are copied', () => workload.isAllCopied)
+    await workload.stopCopying()
     await this.#waitFor('all replicas are in sync', () => this.#checker.isInSync())
     this.#checker.stop()
     await reading

@@ -6,7 +6,7 @@ export type Crash = 'kill' | 'power failure'
  * Limits crashes to the combinations in which Kafka guarantees that no committed record is lost.
  *
  * A kill loses no writes, so any number of brokers may be killed. A power failure loses unflushed writes.
- * The controller cannot trace the two apart, so with `min.insync.replicas=2` a power failure must not
+ * The controller cannot distinguish the two, so with `min.insync.replicas=2` a power failure must not
  * overlap with a crash of another broker (KIP-966). Controllers flush before they respond.
  */
 export class CrashBudget {

@@ -22,7 +22,7 @@ export async function failBack(
   const client = new Client(cluster, 'failback')
   const operator = new Operator(client, cluster.brokerIds, [], 0)
   const pair = [machineName(leader), machineName(follower)] as const
-  client.trace(`cuts the link between ${pair.join(' and ')}`)
+  client.trace(`blocks the link between ${pair.join(' and ')}`)
   network.cut(pair[0], pair[1])
   network.cut(pair[1], pair[0])
   for (const next of [follower, leader]) {

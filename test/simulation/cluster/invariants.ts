@@ -237,7 +237,7 @@ export class Invariants {
       const { partition } = replica
       if (partition.isLeader && partition.leaderEpoch !== replica.ledEpoch) {
         replica.ledEpoch = partition.leaderEpoch
-        this.#leads(id, partition)
+        this.#checkLeader(id, partition)
       }
     }
   }
@@ -270,7 +270,7 @@ export class Invariants {
     return replicas
   }
 
-  #leads(nodeId: number, { name, topic, topicId, leaderEpoch, log }: Partition): void {
+  #checkLeader(nodeId: number, { name, topic, topicId, leaderEpoch, log }: Partition): void {
     const key = `${topicId} ${name} ${leaderEpoch}`
     const known = this.#leaders.get(key)
     if (known === nodeId) return

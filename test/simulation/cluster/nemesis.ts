@@ -46,14 +46,14 @@ const RETRY_MS = 100
 const INTERRUPTED_MARKERS = 12
 const DOWN_MS = 2_000
 /** One in this many voters loses power, and restarts while others still request its vote. */
-const AMBUSHED = 3
-const AMBUSH_DOWN_MS = 5
-/** The time for which the chosen candidate is cut off from the other nodes. */
-const AMBUSH_SILENCE_MS = 500
+const VOTES_PER_CRASH = 3
+const VOTER_DOWN_MS = 5
+/** The time for which the chosen candidate is isolated from the other nodes. */
+const CANDIDATE_ISOLATION_MS = 500
 /** Limits of a wall clock's error. Brokers reject timestamps that are more than an hour ahead. */
 const WALL_OFFSETS_MS = [5_000, 1_500_000]
-const CALM_LATENCY_MS = 10
-const CALM_DISK = { slowestMs: 2, failure: 0 }
+const NORMAL_LATENCY_MS = 10
+const HEALTHY_DISK = { slowestMs: 2, failure: 0 }
 /** The delay of a TCP retransmission. */
 const RETRANSMISSION_MS = 200
 
@@ -63,8 +63,8 @@ export class Nemesis {
   readonly faults = new Map<FaultKind, number>()
   readonly #random: Random
   readonly #actions: Readonly<Record<FaultKind, () => boolean>> = {
-    'power failure': () => this.#end('power failure'),
-    kill: () => this.#end('kill'),
+    'power failure': () => this.#crash('power failure'),
+    kill: () => this.#crash('kill'),
     restart: () => this.#restart(this.#pick(this.cluster.machines)),
     'rolling restart': () => this.#restartAll(),
     partition: () => this.#partition(),
@@ -87,15 +87,15 @@ export class Nemesis {
     this.#random = cluster.fork()
   }
 
-  begin(observer: Observer): void {
+  start(observer: Observer): void {
     observer.onAppended.push((batch, _history, nodeId) => {
       if (isControl(batch, 0)) this.#interruptMarker(this.cluster.machines[nodeId - 1]!)
     })
     this.invariants.onVote = (nodeId, candidateId) => {
-      if (this.#random.int(AMBUSHED) > 0) return
+      if (this.#random.int(VOTES_PER_CRASH) > 0) return
       const [voter, candidate] = [nodeId, candidateId].map((id) => this.cluster.machines[id - 1]!)
       this.cluster.world.clock.after(this.#random.fraction(), () =>
-        this.#ambush(voter!, candidate!.name),
+        this.#crashAfterVote(voter!, candidate!.name),
       )
     }
     this.invariants.onTruncation = (machine) => this.#crashSoon(machine)
@@ -113,10 +113,10 @@ export class Nemesis {
     this.#hasEnded = true
     const { machines, world } = this.cluster
     this.cluster.trace('all faults are cleared')
-    world.network.latencyMs = () => CALM_LATENCY_MS
+    world.network.latencyMs = () => NORMAL_LATENCY_MS
     world.network.heal()
     for (const machine of machines) {
-      machine.disk.behaviour = CALM_DISK
+      machine.disk.behaviour = HEALTHY_DISK
       machine.slowestReadMs = 0
       machine.start()
     }
@@ -144,7 +144,7 @@ export class Nemesis {
   }
 
   /** Crashes a machine if the crash budget allows it. Returns whether it did. */
-  #end(crash: Crash, among = this.cluster.machines): boolean {
+  #crash(crash: Crash, among = this.cluster.machines): boolean {
     const candidates = among.filter(
       (machine) => machine.process !== undefined && this.budget.allows(machine, crash),
     )
@@ -159,7 +159,7 @@ export class Nemesis {
   #crashSoon(machine: Machine): void {
     if (this.#random.int(2) === 0) return
     this.cluster.clock.after(this.#random.fraction() * AFTER_TRUNCATION_MS, () => {
-      if (!this.#hasEnded) this.#end(this.#pick<Crash>(['kill', 'power failure']), [machine])
+      if (!this.#hasEnded) this.#crash(this.#pick<Crash>(['kill', 'power failure']), [machine])
     })
   }
 
@@ -187,7 +187,7 @@ export class Nemesis {
   }
 
   /** Crashes a voter to check that it remembers the vote that it just granted. */
-  #ambush(voter: Machine, candidate: string): void {
+  #crashAfterVote(voter: Machine, candidate: string): void {
     if (
       this.#hasEnded ||
       voter.process === undefined ||
@@ -196,11 +196,11 @@ export class Nemesis {
       return
     const { machines, world } = this.cluster
     this.budget.crash(voter, 'power failure')
-    world.clock.after(AMBUSH_DOWN_MS, () => voter.start())
+    world.clock.after(VOTER_DOWN_MS, () => voter.start())
     for (const { name } of machines) {
       if (name !== candidate && name !== voter.name) world.network.cut(candidate, name)
     }
-    world.clock.after(AMBUSH_SILENCE_MS, () => world.network.heal((from) => from === candidate))
+    world.clock.after(CANDIDATE_ISOLATION_MS, () => world.network.heal((from) => from === candidate))
   }
 
   #restart(machine: Machine): boolean {
@@ -236,21 +236,21 @@ export class Nemesis {
       return true
     }
     const names = [...machines.map(({ name }) => name), ...this.cluster.clients]
-    const alone = this.#pick(machines).name
-    const side = new Set(kind < 3 ? [alone] : names.filter(() => this.#random.int(2) === 0))
-    const cuts: string[] = []
+    const isolated = this.#pick(machines).name
+    const side = new Set(kind < 3 ? [isolated] : names.filter(() => this.#random.int(2) === 0))
+    const blockedLinks: string[] = []
     for (const from of names) {
       for (const to of names) {
         const isApart = side.has(from) !== side.has(to)
         // The partition is one-way, two-way, or affects random links.
-        const isCut =
+        const isBlocked =
           kind === 1 ? side.has(from) && isApart : kind === 4 ? this.#random.int(4) === 0 : isApart
-        if (from === to || !isCut) continue
+        if (from === to || !isBlocked) continue
         world.network.cut(from, to)
-        cuts.push(`${from} > ${to}`)
+        blockedLinks.push(`${from} > ${to}`)
       }
     }
-    this.cluster.trace(`blocked links: ${cuts.join(', ')}`)
+    this.cluster.trace(`blocked links: ${blockedLinks.join(', ')}`)
     return true
   }
 
@@ -266,7 +266,7 @@ export class Nemesis {
   }
 
   #changeLatency(): boolean {
-    const slowestMs = this.#pick([CALM_LATENCY_MS, 50, 300])
+    const slowestMs = this.#pick([NORMAL_LATENCY_MS, 50, 300])
     const loss = this.#pick([0, 0.01, 0.1])
     this.cluster.trace(`latency is up to ${slowestMs} ms, packet loss ${loss}`)
     this.cluster.world.network.latencyMs = () =>

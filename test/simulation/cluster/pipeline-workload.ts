@@ -4,7 +4,7 @@ import { Actors } from './actors.js'
 import { offsetFetcher } from './groups/offset-fetcher.js'
 import { outcomeOf } from './model/batch.js'
 import type { SimulatedWorkload, SimulationContext } from './simulated-workload.js'
-import { MOVER_GROUP, Workload } from '../../support/cluster/workload.js'
+import { COPIER_GROUP, Workload } from '../../support/cluster/workload.js'
 
 /** Runs the exactly-once consume-transform-produce {@link Workload} in a simulation. */
 export class PipelineWorkload implements SimulatedWorkload {
@@ -35,7 +35,7 @@ export class PipelineWorkload implements SimulatedWorkload {
 
   start(): void {
     this.#workload.start(this.context.fail)
-    this.#actors.repeat('lag-monitor', 70, (client) => offsetFetcher(client, MOVER_GROUP))
+    this.#actors.repeat('lag-monitor', 70, (client) => offsetFetcher(client, COPIER_GROUP))
   }
 
   check(): void {
@@ -52,8 +52,8 @@ export class PipelineWorkload implements SimulatedWorkload {
       [...workload.acknowledged].every(([name, count]) => count > before.get(name)!),
     )
     await cluster.world.run(workload.stopProducing())
-    await waitUntil('all records are copied', () => workload.isAllMoved)
-    await cluster.world.run(Promise.all([operating, workload.stopMoving()]))
-    counters['records copied exactly once'] = workload.moved
+    await waitUntil('all records are copied', () => workload.isAllCopied)
+    await cluster.world.run(Promise.all([operating, workload.stopCopying()]))
+    counters['records copied exactly once'] = workload.copied
   }
 }

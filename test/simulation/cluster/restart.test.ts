@@ -5,7 +5,7 @@ import { SimulatedCluster } from './cluster.js'
 import type { Machine } from './machine.js'
 import { Producer } from '../../support/cluster/producer.js'
 import { Workload } from '../../support/cluster/workload.js'
-import { RETRYING_PREFIX, Written } from '../../support/cluster/written.js'
+import { RETRYING_PREFIX, ProducedRecords } from '../../support/cluster/produced-records.js'
 
 t.test('a broker keeps logs that are newer than its latest snapshot', async (t) => {
   const combined = 'broker,controller'
@@ -20,7 +20,7 @@ t.test('a broker keeps logs that are newer than its latest snapshot', async (t) 
   )
   const producer = new Producer({
     client: new Client(cluster, RETRYING_PREFIX),
-    written: new Written(),
+    produced: new ProducedRecords(),
     topic: 'orders',
     partitions: 2,
     acks: -1,

@@ -115,7 +115,7 @@ class Simulation implements SimulationContext {
     // The first disk fails before other faults use up the crash budget.
     this.#disks?.start()
     await world.pass(WARM_UP_MS / 2)
-    this.#nemesis.begin(this.observer)
+    this.#nemesis.start(this.observer)
     await world.pass(FAULT_PHASE_MS)
     const ended = this.#nemesis.end()
     await this.#disks?.stop()

@@ -5,12 +5,12 @@ import t from 'tap'
 import { addCounts } from '../cluster/counters.js'
 import type { SeedResult } from './cluster-seeds.js'
 
-/** `SOAK_SEEDS=from-to` runs others. */
+/** Set `SOAK_SEEDS=from-to` to run other seeds. */
 const [from = 1, to = 2_000] = (process.env.SOAK_SEEDS ?? '').split('-').filter(Boolean).map(Number)
-const TOLD_EVERY = 100
+const PROGRESS_INTERVAL = 100
 
 t.test(`clusters, seeds ${from} to ${to}`, async (t) => {
-  const broken: string[] = []
+  const failures: string[] = []
   const totals: Record<string, number> = {}
   let done = 0
   const step = availableParallelism()
@@ -18,14 +18,14 @@ t.test(`clusters, seeds ${from} to ${to}`, async (t) => {
     const workerData = { from: first, to, step }
     const worker = new Worker(new URL('./cluster-seeds.js', import.meta.url), { workerData })
     worker.on('message', (result: SeedResult) => {
-      if ('failure' in result) broken.push(result.failure)
+      if ('failure' in result) failures.push(result.failure)
       else addCounts(totals, result.counts)
-      if (++done % TOLD_EVERY === 0) t.comment(`${done} clusters: ${broken.length} are broken`)
+      if (++done % PROGRESS_INTERVAL === 0) t.comment(`${done} clusters: ${failures.length} failed`)
     })
     await once(worker, 'exit')
   }
   await Promise.all(Array.from({ length: step }, (_, at) => simulate(from + at)))
-  t.strictSame(broken, [])
+  t.strictSame(failures, [])
   t.equal(done, to - from + 1)
   t.comment(JSON.stringify(totals))
   for (const [name, count] of Object.entries(totals)) {

@@ -1,20 +1,20 @@
 import t from 'tap'
 import { simulate } from '../simulation.js'
 
-/** `SOAK_SEEDS=from-to` runs others. */
+/** Set `SOAK_SEEDS=from-to` to run other seeds. */
 const [from = 1, to = 2_000] = (process.env.SOAK_SEEDS ?? '').split('-').filter(Boolean).map(Number)
 
 t.test(`quorums, seeds ${from} to ${to}`, async (t) => {
-  const broken: string[] = []
-  /** Of the voters, by kind. */
+  const failures: string[] = []
+  /** The number of voter changes of each kind. */
   const changes = new Map<string, number>()
   for (let seed = from; seed <= to; seed++) {
-    const outcome = await simulate(seed).catch((error: Error) => broken.push(error.message))
+    const outcome = await simulate(seed).catch((error: Error) => failures.push(error.message))
     if (typeof outcome === 'number') continue
     for (const [kind, count] of Object.entries(outcome.changes ?? {})) {
       changes.set(kind, (changes.get(kind) ?? 0) + count)
     }
   }
-  t.comment(`the voters have changed: ${JSON.stringify(Object.fromEntries(changes))}`)
-  t.strictSame(broken, [])
+  t.comment(`voter changes: ${JSON.stringify(Object.fromEntries(changes))}`)
+  t.strictSame(failures, [])
 })

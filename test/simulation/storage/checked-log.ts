@@ -198,7 +198,7 @@ export class CheckedLog {
 
   flush(): void {
     const model = this.#model
-    const end = this.#survivorOf(this.log.logEndOffset)
+    const end = this.#trackUntruncatedEnd(this.log.logEndOffset)
     this.#note('flush')
     this.log.flush(
       this.#callback(() => {
@@ -267,13 +267,13 @@ export class CheckedLog {
     const upTo = isCommitted ? log.lastStableOffset : log.logEndOffset
     const from = random.int(2) === 0 ? log.logStartOffset : this.#offsetUpTo(upTo)
     const maxBytes = pick(random, [1, 300, 10_000])
-    const survivor = this.#survivorOf(upTo)
+    const untruncatedEnd = this.#trackUntruncatedEnd(upTo)
     try {
       const slice = await log[isCommitted ? 'readCommitted' : 'read'](from, maxBytes, upTo, true)
       const { batches, records } = model.identify(slice.records)
       const last = batches.at(-1)?.lastOffset
       assert.ok((last ?? -1) < upTo, `a read up to ${upTo} returned offset ${last}`)
-      const readable = Math.min(survivor(), isCommitted ? log.lastStableOffset : Infinity)
+      const readable = Math.min(untruncatedEnd(), isCommitted ? log.lastStableOffset : Infinity)
       model.checkComplete(records, from, last === undefined ? readable : last + 1)
       if (isCommitted) {
         const { abortedTransactions } = slice as CommittedSlice
@@ -282,9 +282,9 @@ export class CheckedLog {
       }
       slice.release()
     } catch (error) {
-      const isGone =
+      const isDeleted =
         (error as KafkaError).code === ErrorCode.OFFSET_OUT_OF_RANGE && from < log.logStartOffset
-      if (isGone) this.#note('read overtaken by retention')
+      if (isDeleted) this.#note('read overtaken by retention')
       else if (error !== log.availability.failure) throw error
     }
   }
@@ -293,14 +293,14 @@ export class CheckedLog {
   async search(): Promise<void> {
     const { log } = this
     const timestamp = Math.floor(this.world.clock.now()) - this.world.random.int(RETENTION_MS)
-    const survivor = this.#survivorOf(log.logEndOffset)
+    const untruncatedEnd = this.#trackUntruncatedEnd(log.logEndOffset)
     try {
       const [found, max] = await Promise.all([
         log.offsetForTimestamp(timestamp),
         log.offsetForMaxTimestamp(),
       ])
       assert.ok((found?.timestamp ?? Infinity) >= timestamp, 'a search returned an older record')
-      for (const { offset, batch } of this.#model.required(log.logStartOffset, survivor())) {
+      for (const { offset, batch } of this.#model.required(log.logStartOffset, untruncatedEnd())) {
         const isSkipped = offset < (found?.offset ?? Infinity) && batch.timestamp >= timestamp
         assert.ok(!isSkipped, `a search skipped offset ${offset}`)
         assert.ok(
@@ -417,8 +417,8 @@ export class CheckedLog {
     return callback
   }
 
-  /** Returns a function that tells how much of the log before `end` no truncation has touched since. */
-  #survivorOf(end: number): () => number {
+  /** Returns a function that reports how much of the log before `end` no truncation has touched since. */
+  #trackUntruncatedEnd(end: number): () => number {
     const count = this.#pastTruncations.length
     return () => {
       const since = [...this.#pastTruncations.slice(count), this.#truncation]

@@ -192,7 +192,7 @@ export class LogModel {
   /**
    * Returns the bounds of the last stable offset. They differ only after the producer state has been
    * rebuilt. As in Kafka, a rebuild cannot see deleted or compacted records, and a snapshot does not
-   * say whether a marker was replicated.
+   * record whether a marker was replicated.
    */
   lastStableRange(startOffset: number, highWatermark: number): [number, number] {
     let [lowest, highest] = [highWatermark, highWatermark]

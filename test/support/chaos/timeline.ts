@@ -85,6 +85,6 @@ function isAbout(line: string, { partition, offset }: RecordLocation): boolean {
     const [, count, to, first] = written
     return to === partition && offset >= Number(first) && offset < Number(first) + Number(count)
   }
-  const [, of, from, to] = / has moved (\S+) from (\d+) to (\d+)$/.exec(line) ?? []
+  const [, of, from, to] = / has copied (\S+) from (\d+) to (\d+)$/.exec(line) ?? []
   return of === partition && offset >= Number(from) && offset < Number(to)
 }

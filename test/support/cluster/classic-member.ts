@@ -64,7 +64,7 @@ export class ClassicMember implements GroupMember {
   }
 
   /** Sends a heartbeat. Returns false if the generation has ended. */
-  async remains({ groupId, memberId, generationId }: Membership): Promise<boolean> {
+  async heartbeat({ groupId, memberId, generationId }: Membership): Promise<boolean> {
     const reply = await this.coordinator.request(
       HeartbeatRequest,
       HeartbeatResponse,

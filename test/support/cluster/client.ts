@@ -204,8 +204,8 @@ const RETRIABLE: ReadonlySet<number> = new Set([
 export const isRetriable = (errorCode: number): boolean => RETRIABLE.has(errorCode)
 
 /** Returns true on success and false for a retriable error. Throws for any other error. */
-export function succeeded(errorCode: number, what: string): boolean {
+export function succeeded(errorCode: number, operation: string): boolean {
   if (errorCode === ErrorCode.NONE) return true
   if (isRetriable(errorCode)) return false
-  throw new Error(`${what}: ${errorName(errorCode)}`)
+  throw new Error(`${operation}: ${errorName(errorCode)}`)
 }

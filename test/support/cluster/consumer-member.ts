@@ -51,7 +51,7 @@ export class ConsumerMember implements GroupMember {
     }
   }
 
-  async remains({ generationId, partitions }: Membership): Promise<boolean> {
+  async heartbeat({ generationId, partitions }: Membership): Promise<boolean> {
     await this.#heartbeat()
     return this.#epoch === generationId && `${this.#partitions}` === `${partitions}`
   }

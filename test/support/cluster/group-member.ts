@@ -18,7 +18,7 @@ export interface GroupMember {
   /** Gives up the previous membership and returns the next, or undefined if the caller must retry. */
   join(): Promise<Membership | undefined>
   /** Sends a heartbeat. Returns false if the membership has ended. */
-  remains(membership: Membership): Promise<boolean>
+  heartbeat(membership: Membership): Promise<boolean>
   leave(): Promise<void>
 }
 

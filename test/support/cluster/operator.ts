@@ -44,12 +44,12 @@ export class Operator {
       if (client.random.int(2) === 0) await this.#electPreferred()
       else await this.#reassign()
     }
-    for (const each of this.partitions) await client.until(() => this.#settle(each))
+    for (const each of this.partitions) await client.until(() => this.#cancelReassignment(each))
   }
 
   /** Reorders the replicas and elects the first one. */
   async moveLeader(partition: TopicPartition, replicas: readonly number[]): Promise<void> {
-    await this.#place(partition, replicas)
+    await this.#alterReassignment(partition, replicas)
     await this.#electPreferred()
   }
 
@@ -59,20 +59,20 @@ export class Operator {
     const replicas = [0, 1, 2].map(() => rest.splice(client.random.int(rest.length), 1)[0]!)
     // Occasionally cancel the reassignment instead.
     const target = client.random.int(4) === 0 ? null : replicas
-    await this.#place(partitions[client.random.int(partitions.length)]!, target)
+    await this.#alterReassignment(partitions[client.random.int(partitions.length)]!, target)
   }
 
   /**
    * Cancels a reassignment in progress. As in Kafka, a reassignment never completes if it removes a replica
    * that an earlier one was still adding.
    */
-  async #settle(of: TopicPartition): Promise<true | undefined> {
-    const errorCode = await this.#place(of, null)
+  async #cancelReassignment(partition: TopicPartition): Promise<true | undefined> {
+    const errorCode = await this.#alterReassignment(partition, null)
     const { NONE, NO_REASSIGNMENT_IN_PROGRESS } = ErrorCode
     return errorCode === NONE || errorCode === NO_REASSIGNMENT_IN_PROGRESS ? true : undefined
   }
 
-  async #place(
+  async #alterReassignment(
     { topic, partition: partitionIndex }: TopicPartition,
     replicas: readonly number[] | null,
   ): Promise<number | undefined> {
@@ -103,7 +103,7 @@ export class Operator {
     this.#trace('elects preferred leaders', reply?.errorCode)
   }
 
-  #trace(what: string, errorCode: number = ErrorCode.REQUEST_TIMED_OUT): void {
-    this.client.trace(`${what}: ${errorName(errorCode)}`)
+  #trace(operation: string, errorCode: number = ErrorCode.REQUEST_TIMED_OUT): void {
+    this.client.trace(`${operation}: ${errorName(errorCode)}`)
   }
 }

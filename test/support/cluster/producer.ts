@@ -6,11 +6,11 @@ import {
 } from '../../../src/protocol/schema/init-producer-id.js'
 import { ProduceRequest, ProduceResponse } from '../../../src/protocol/schema/produce.js'
 import { type Client, succeeded } from './client.js'
-import type { Written } from './written.js'
+import type { ProducedRecords } from './produced-records.js'
 
 export interface ProducerOptions {
   readonly client: Client
-  readonly written: Written
+  readonly produced: ProducedRecords
   readonly topic: string
   readonly partitions: number
   /** With -1, the producer is idempotent and retries until acknowledged. With 1, it sends each batch once. */
@@ -45,14 +45,14 @@ export class Producer {
   /** Resolves when the producer has stopped and has no batch left to retry. */
   async run(): Promise<void> {
     const { client, acks, pauseMs, partitions } = this.options
-    if (acks === -1) await client.until(() => this.#identify())
+    if (acks === -1) await client.until(() => this.#initProducerId())
     while (!this.#isStopped) {
       await this.#send(client.random.int(partitions))
       await client.pause(client.random.fraction() * 2 * pauseMs)
     }
   }
 
-  async #identify(): Promise<true | undefined> {
+  async #initProducerId(): Promise<true | undefined> {
     const reply = await this.options.client.requestAny(
       InitProducerIdRequest,
       InitProducerIdResponse,
@@ -80,12 +80,12 @@ export class Producer {
   }
 
   async #deliver(partition: number, first: number, values: readonly string[]): Promise<void> {
-    const { client, written, topic, acks } = this.options
+    const { client, produced, topic, acks } = this.options
     const attempt = () => this.#produce(partition, first, values)
     const offset = acks === -1 ? await client.until(attempt) : await attempt()
     if (offset === undefined) return
     this.acknowledged++
-    if (acks === -1) written.acknowledged(`${topic}-${partition}`, offset, values)
+    if (acks === -1) produced.acknowledged(`${topic}-${partition}`, offset, values)
   }
 
   /** Sends a batch once. Returns its base offset, or undefined if it was not acknowledged. */
@@ -105,8 +105,8 @@ export class Producer {
     })
     const { id, leaders } = await client.topic(topic)
     const leader = leaders.get(partition)!
-    const what = `writes ${values.length} from ${first} to ${topic}-${partition} on ${leader}`
-    client.trace(what)
+    const operation = `writes ${values.length} from ${first} to ${topic}-${partition} on ${leader}`
+    client.trace(operation)
     const reply = await client.request(leader, ProduceRequest, ProduceResponse, {
       acks,
       timeoutMs: client.timeoutMs / 2,
@@ -114,9 +114,9 @@ export class Producer {
     })
     const result = reply?.responses[0]?.partitionResponses[0]
     client.trace(
-      `${what}: ${result ? errorName(result.errorCode) : 'no response'}, ${result?.baseOffset}`,
+      `${operation}: ${result ? errorName(result.errorCode) : 'no response'}, ${result?.baseOffset}`,
     )
-    if (result && !client.isDiskFailure(result.errorCode) && succeeded(result.errorCode, what))
+    if (result && !client.isDiskFailure(result.errorCode) && succeeded(result.errorCode, operation))
       return result.baseOffset
     client.evictMetadata(topic)
     return undefined

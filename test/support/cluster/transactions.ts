@@ -48,7 +48,7 @@ export class Transactions {
    * The producer id that a node has reported as unknown. A deposed coordinator may do so
    * (`oracle/deposed-coordinator`), but the current one must return the same id again.
    */
-  #deniedId: number | undefined
+  #unknownProducerId: number | undefined
 
   constructor(
     private readonly client: Client,
@@ -65,12 +65,12 @@ export class Transactions {
   }
 
   /** Initializes the producer if necessary, which ends any transaction that its predecessor left open. */
-  async ready(): Promise<ProducerState> {
-    this.#producer ??= await this.client.until(() => this.#identify())
-    if (this.#deniedId !== undefined && this.#deniedId !== this.#producer.producerId) {
-      throw new Error(`${this.client.name}: the coordinator has lost producer ${this.#deniedId}`)
+  async initialize(): Promise<ProducerState> {
+    this.#producer ??= await this.client.until(() => this.#initProducerId())
+    if (this.#unknownProducerId !== undefined && this.#unknownProducerId !== this.#producer.producerId) {
+      throw new Error(`${this.client.name}: the coordinator has lost producer ${this.#unknownProducerId}`)
     }
-    this.#deniedId = undefined
+    this.#unknownProducerId = undefined
     return this.#producer
   }
 
@@ -81,32 +81,32 @@ export class Transactions {
     membership: Membership,
     group: Coordinator,
   ): Promise<boolean> {
-    const producer = await this.ready()
+    const producer = await this.initialize()
     for (let partition = 0; partition < this.partitions; partition++) {
-      if (!(await this.#done('writing', () => this.#write(producer, partition, values))))
+      if (!(await this.#retry('writing', () => this.#write(producer, partition, values))))
         return false
     }
-    const commitsOffset = () => this.#commitOffset(producer, readTo, membership, group)
-    if (!(await this.#done('committing offsets', commitsOffset))) return false
+    const commitOffset = () => this.#commitOffset(producer, readTo, membership, group)
+    if (!(await this.#retry('committing offsets', commitOffset))) return false
     // The client sometimes stalls or crashes while its offsets are pending.
     if (this.client.random.int(4) === 0) await this.client.pause()
     if (this.client.random.int(8) === 0) return false
-    return this.#done('committing', () => this.#end(producer))
+    return this.#retry('committing', () => this.#end(producer))
   }
 
   /**
    * Retries a request and returns whether it succeeded.
    * @param attempt returns an error code, or undefined if there was no response
    */
-  async #done(what: string, attempt: () => Promise<number | undefined>): Promise<boolean> {
+  async #retry(operation: string, attempt: () => Promise<number | undefined>): Promise<boolean> {
     for (let attempts = 0; attempts < ATTEMPTS_MAX; attempts++) {
       const errorCode = await attempt()
       if (errorCode === ErrorCode.NONE) return true
       this.client.trace(
-        `${what}: ${errorCode === undefined ? 'no response' : errorName(errorCode)}`,
+        `${operation}: ${errorCode === undefined ? 'no response' : errorName(errorCode)}`,
       )
       if (errorCode === ErrorCode.INVALID_PRODUCER_ID_MAPPING) {
-        this.#deniedId = this.#producer?.producerId
+        this.#unknownProducerId = this.#producer?.producerId
         return false
       }
       if (errorCode !== undefined && FENCED.has(errorCode)) return false
@@ -115,14 +115,14 @@ export class Transactions {
         !isRetriable(errorCode) &&
         !this.client.isDiskFailure(errorCode)
       ) {
-        throw new Error(`${this.client.name}, ${what}: ${errorName(errorCode)}`)
+        throw new Error(`${this.client.name}, ${operation}: ${errorName(errorCode)}`)
       }
       await this.client.pause()
     }
     return false
   }
 
-  async #identify(): Promise<ProducerState | undefined> {
+  async #initProducerId(): Promise<ProducerState | undefined> {
     const reply = await this.#coordinator.request(
       InitProducerIdRequest,
       InitProducerIdResponse,

@@ -1,16 +1,16 @@
 import { Client, type ClientEnvironment } from './client.js'
 import type { GroupProtocol } from './group-member.js'
-import { Mover } from './mover.js'
-import { Moves } from './moves.js'
+import { Copier } from './copier.js'
+import { CopiedRecords } from './copied-records.js'
 import { Operator, type TopicPartition } from './operator.js'
 import { Producer } from './producer.js'
-import { RETRYING_PREFIX, Written } from './written.js'
+import { RETRYING_PREFIX, ProducedRecords } from './produced-records.js'
 
 export const ORDERS = 'orders'
 export const INVOICES = 'invoices'
-export const MOVER_GROUP = 'movers'
+export const COPIER_GROUP = 'movers'
 const PRODUCERS = [`${RETRYING_PREFIX}-1`, `${RETRYING_PREFIX}-2`, 'once-1']
-const MOVERS = ['mover-1', 'mover-2']
+const COPIERS = ['mover-1', 'mover-2']
 
 const OPERATOR = 'operator'
 
@@ -28,17 +28,17 @@ export interface WorkloadOptions {
 /** The client workload: producers write orders, and transactional clients turn them into invoices. */
 export class Workload {
   /** The names of the client machines. */
-  readonly names = [...PRODUCERS, ...MOVERS]
+  readonly names = [...PRODUCERS, ...COPIERS]
   readonly partitions: readonly TopicPartition[]
-  readonly #written = new Written()
-  readonly #moves = new Moves()
+  readonly #produced = new ProducedRecords()
+  readonly #copies = new CopiedRecords()
   readonly #producers: readonly Producer[]
-  readonly #movers: readonly Mover[]
+  readonly #copiers: readonly Copier[]
   readonly #admin: Client
   readonly #operator: Operator
   #operating: Promise<unknown> = Promise.resolve()
   #producing: Promise<unknown> = Promise.resolve()
-  #moving: Promise<unknown> = Promise.resolve()
+  #copying: Promise<unknown> = Promise.resolve()
 
   constructor(
     environment: ClientEnvironment,
@@ -49,23 +49,23 @@ export class Workload {
     this.partitions = [ORDERS, INVOICES].flatMap((topic) =>
       Array.from({ length: count }, (_, partition) => ({ topic, partition })),
     )
-    const restMs = [1_000, 4_000][environment.random.int(2)]!
-    this.#operator = new Operator(this.#admin, environment.brokerIds, this.partitions, restMs)
+    const operatorPauseMs = [1_000, 4_000][environment.random.int(2)]!
+    this.#operator = new Operator(this.#admin, environment.brokerIds, this.partitions, operatorPauseMs)
     this.#producers = PRODUCERS.map((name) => {
       return new Producer({
         client: new Client(environment, name),
-        written: this.#written,
+        produced: this.#produced,
         topic: ORDERS,
         partitions: count,
         acks: name.startsWith(RETRYING_PREFIX) ? -1 : 1,
         pauseMs,
       })
     })
-    this.#movers = MOVERS.map((name) => {
-      return new Mover({
+    this.#copiers = COPIERS.map((name) => {
+      return new Copier({
         client: new Client(environment, name),
-        moves: this.#moves,
-        groupId: MOVER_GROUP,
+        copies: this.#copies,
+        groupId: COPIER_GROUP,
         groupProtocol: options.groupProtocol ?? 'classic',
         from: ORDERS,
         to: INVOICES,
@@ -84,13 +84,13 @@ export class Workload {
   get progress(): ReadonlyMap<string, number> {
     return new Map([
       ...this.acknowledged,
-      ...this.#movers.map((each) => [each.name, each.moved] as const),
+      ...this.#copiers.map((each) => [each.name, each.copied] as const),
     ])
   }
 
   /** The number of records in confirmed transactions. */
-  get moved(): number {
-    return this.#movers.reduce((sum, { moved }) => sum + moved, 0)
+  get copied(): number {
+    return this.#copiers.reduce((sum, { copied }) => sum + copied, 0)
   }
 
   async createTopics(): Promise<void> {
@@ -104,20 +104,20 @@ export class Workload {
     this.#producing = Promise.all(this.#producers.map((producer) => producer.run()))
     this.#operating = this.#operator.run()
     this.#operating.catch(onError)
-    this.#moving = Promise.all(this.#movers.map((mover) => mover.run()))
+    this.#copying = Promise.all(this.#copiers.map((copier) => copier.run()))
     this.#producing.catch(onError)
-    this.#moving.catch(onError)
+    this.#copying.catch(onError)
   }
 
   /** Adds a committed batch to the model. */
   committed(partition: string, batch: Buffer): void {
-    if (partition.startsWith(ORDERS)) this.#written.add(partition, batch)
-    else if (partition.startsWith(INVOICES)) this.#moves.add(partition, batch)
+    if (partition.startsWith(ORDERS)) this.#produced.add(partition, batch)
+    else if (partition.startsWith(INVOICES)) this.#copies.add(partition, batch)
   }
 
   /** Checks the acknowledged records. Runs after every event. */
   check(): void {
-    this.#written.check()
+    this.#produced.check()
   }
 
   /** Stops reassigning partitions. */
@@ -133,16 +133,16 @@ export class Workload {
   }
 
   /** Whether every order has become an invoice. */
-  get isAllMoved(): boolean {
-    return this.#moves.isComplete(this.options.partitions, this.#written.ends)
+  get isAllCopied(): boolean {
+    return this.#copies.isComplete(this.options.partitions, this.#produced.ends)
   }
 
-  async stopMoving(): Promise<void> {
-    for (const mover of this.#movers) mover.stop()
-    await this.#moving
+  async stopCopying(): Promise<void> {
+    for (const copier of this.#copiers) copier.stop()
+    await this.#copying
   }
 
   describe(): string {
-    return `${[...this.progress].map((each) => each.join(' '))}; ${this.#moves.describe()}`
+    return `${[...this.progress].map((each) => each.join(' '))}; ${this.#copies.describe()}`
   }
 }

@@ -81,7 +81,7 @@ export class GroupWorkload implements SimulatedWorkload {
       consumer.member = this.#newMember(client)
     } else {
       // A slow member sends more heartbeats before it gives up its partitions.
-      const hasEnded = !(await member.remains(current))
+      const hasEnded = !(await member.heartbeat(current))
       if (hasEnded && client.random.int(3) > 0) consumer.current = undefined
       if (client.random.int(2) === 0) await this.#commit(consumer, client.pick(past.slice(-3)))
     }

@@ -12,7 +12,7 @@ interface Acknowledged {
 export const RETRYING_PREFIX = 'sure'
 
 /** The committed records of the producers. Each value has the form `name number`. */
-export class Written {
+export class ProducedRecords {
   /** The values, by partition and offset. */
   readonly #values = new Map<string, string>()
   /** The record numbers, by partition and producer. */

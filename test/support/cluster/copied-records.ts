@@ -10,20 +10,20 @@ import { assertInvariant } from '../broken-invariant.js'
 interface Batch {
   readonly producer: number
   readonly values: readonly string[]
-  fate: 'open' | 'committed' | 'aborted'
+  state: 'open' | 'committed' | 'aborted'
 }
 
 /** Checks the records that transactions have copied from one topic to all partitions of another. */
-export class Moves {
+export class CopiedRecords {
   /** The batches of each partition at or after its first open transaction. */
   readonly #unread = new Map<string, Batch[]>()
   /** The end offset copied so far, by target and source partition. */
   readonly #ends = new Map<string, Map<string, number>>()
   /** The highest offset that a client knows to be committed, by source partition. */
-  readonly #promised = new Map<string, number>()
+  readonly #acknowledgedEnds = new Map<string, number>()
 
-  promised(source: string, end: number): void {
-    this.#promised.set(source, Math.max(end, this.#promised.get(source) ?? 0))
+  acknowledge(source: string, end: number): void {
+    this.#acknowledgedEnds.set(source, Math.max(end, this.#acknowledgedEnds.get(source) ?? 0))
   }
 
   /** Adds a batch that is below the high watermark. */
@@ -33,36 +33,36 @@ export class Moves {
     const producer = producerId(batch, 0)
     const records = [...recordsOf(batch, 0)]
     if (!isControl(batch, 0)) {
-      unread.push({ producer, values: records.map(({ value }) => `${value}`), fate: 'open' })
+      unread.push({ producer, values: records.map(({ value }) => `${value}`), state: 'open' })
       return
     }
     const isCommit = controlRecordType(records[0]!.key) === ControlRecordType.COMMIT
     for (const each of unread) {
-      if (each.producer === producer && each.fate === 'open') {
-        each.fate = isCommit ? 'committed' : 'aborted'
+      if (each.producer === producer && each.state === 'open') {
+        each.state = isCommit ? 'committed' : 'aborted'
       }
     }
     // Transactions may end in any order, but consumers read them in log order.
-    while (unread.length > 0 && unread[0]!.fate !== 'open') {
-      const { values, fate } = unread.shift()!
-      if (fate === 'committed') for (const value of values) this.#moved(partition, value)
+    while (unread.length > 0 && unread[0]!.state !== 'open') {
+      const { values, state } = unread.shift()!
+      if (state === 'committed') for (const value of values) this.#checkCopy(partition, value)
     }
   }
 
   /** Returns the lowest offset that an OffsetFetch sent now may return. */
-  promisedEnd(source: string): number {
-    return this.#promised.get(source) ?? 0
+  acknowledgedEnd(source: string): number {
+    return this.#acknowledgedEnds.get(source) ?? 0
   }
 
   /**
    * Checks the offset at which a group member resumes a partition.
-   * @param promised the result of {@link promisedEnd} before the member fetched the offset
+   * @param acknowledgedEnd the result of {@link acknowledgedEnd} before the member fetched the offset
    */
-  resumed(source: string, offset: number, promised: number): void {
+  checkResumeOffset(source: string, offset: number, acknowledgedEnd: number): void {
     assertInvariant(
       'a group resumes from its committed offset',
-      offset >= promised,
-      () => `${source} is read again from ${offset}, after ${promised} was committed`,
+      offset >= acknowledgedEnd,
+      () => `${source} is read again from ${offset}, after ${acknowledgedEnd} was committed`,
     )
   }
 
@@ -85,7 +85,7 @@ export class Moves {
       .join('; ')
   }
 
-  #moved(partition: string, value: string): void {
+  #checkCopy(partition: string, value: string): void {
     const [source = '', offset] = value.split(' ')
     let ends = this.#ends.get(partition)
     if (ends === undefined) {

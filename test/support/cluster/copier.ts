@@ -9,15 +9,15 @@ import type { Client } from './client.js'
 import { ClassicMember } from './classic-member.js'
 import { ConsumerMember } from './consumer-member.js'
 import type { GroupMember, GroupProtocol, Membership } from './group-member.js'
-import type { Moves } from './moves.js'
+import type { CopiedRecords } from './copied-records.js'
 import { Transactions } from './transactions.js'
 
 const MAX_WAIT_MS = 200
 const READ_COMMITTED = 1
 
-export interface MoverOptions {
+export interface CopierOptions {
   readonly client: Client
-  readonly moves: Moves
+  readonly copies: CopiedRecords
   readonly groupId: string
   readonly groupProtocol: GroupProtocol
   readonly from: string
@@ -32,15 +32,15 @@ export interface MoverOptions {
  * A consume-transform-produce client. Reads one topic as a group member, and writes each record to all
  * partitions of another topic in the transaction that commits its offset.
  */
-export class Mover {
-  moved = 0
+export class Copier {
+  copied = 0
   #isStopped = false
   readonly #member: GroupMember
   readonly #transactions: Transactions
   /** The next offset to read in each partition. */
   readonly #positions = new Map<number, number>()
 
-  constructor(private readonly options: MoverOptions) {
+  constructor(private readonly options: CopierOptions) {
     const { client, groupId, partitions } = options
     this.#member =
       options.groupProtocol === 'classic'
@@ -62,15 +62,15 @@ export class Mover {
     while (!this.#isStopped) {
       const membership = await this.#member.join()
       this.#positions.clear()
-      if (membership !== undefined) await this.#moveAs(membership)
+      if (membership !== undefined) await this.#copyAssigned(membership)
       await client.pause()
     }
   }
 
-  async #moveAs(membership: Membership): Promise<void> {
-    while (!this.#isStopped && (await this.#member.remains(membership))) {
+  async #copyAssigned(membership: Membership): Promise<void> {
+    while (!this.#isStopped && (await this.#member.heartbeat(membership))) {
       for (const partition of membership.partitions) {
-        if (await this.#move(partition, membership)) continue
+        if (await this.#copy(partition, membership)) continue
         // The outcome is unknown, so restart from the committed offsets.
         this.#positions.clear()
         this.#transactions.reset()
@@ -80,15 +80,15 @@ export class Mover {
   }
 
   /** Copies the next records of a partition. Returns false if the transaction may have failed. */
-  async #move(partition: number, membership: Membership): Promise<boolean> {
-    const { from, moves, client } = this.options
+  async #copy(partition: number, membership: Membership): Promise<boolean> {
+    const { from, copies, client } = this.options
     let position = this.#positions.get(partition)
     if (position === undefined) {
-      await this.#transactions.ready()
-      const promised = moves.promisedEnd(`${from}-${partition}`)
-      position = await this.#committed(partition, membership)
+      await this.#transactions.initialize()
+      const acknowledgedEnd = copies.acknowledgedEnd(`${from}-${partition}`)
+      position = await this.#fetchCommittedOffset(partition, membership)
       if (position === undefined) return true
-      moves.resumed(`${from}-${partition}`, position, promised)
+      copies.checkResumeOffset(`${from}-${partition}`, position, acknowledgedEnd)
       this.#positions.set(partition, position)
     }
     const offsets = await this.#read(partition, position)
@@ -99,15 +99,15 @@ export class Mover {
     if (!(await this.#transactions.commit(values, offset, membership, this.#member.coordinator))) {
       return false
     }
-    client.trace(`has moved ${from}-${partition} from ${position} to ${end}`)
-    moves.promised(`${from}-${partition}`, end)
+    client.trace(`has copied ${from}-${partition} from ${position} to ${end}`)
+    copies.acknowledge(`${from}-${partition}`, end)
     this.#positions.set(partition, end)
-    this.moved += offsets.length
+    this.copied += offsets.length
     return true
   }
 
   /** Fetches the group's stable committed offset. */
-  async #committed(partition: number, membership: Membership): Promise<number | undefined> {
+  async #fetchCommittedOffset(partition: number, membership: Membership): Promise<number | undefined> {
     const { from } = this.options
     const { groupId } = membership
     const { id } = await this.options.client.topic(from)
