@@ -110,13 +110,17 @@ t.test('a folder imports only from earlier layers', async (t) => {
 t.test('a test suite imports from no sibling except support and golden', async (t) => {
   const wrong = filesOf('test')
     .flatMap(importsOf)
-    .filter(({ from, to }) => to.startsWith('test/') && ![folderOf(from), 'support', 'golden'].includes(folderOf(to)))
+    .filter(
+      ({ from, to }) =>
+        to.startsWith('test/') && ![folderOf(from), 'support', 'golden'].includes(folderOf(to)),
+    )
   t.strictSame(wrong, [])
 })
 
 t.test('there are no import cycles', async (t) => {
   const targets = new Map<string, string[]>()
-  for (const { from, to } of [...imports, ...filesOf('bench').flatMap(importsOf)]) targets.set(from, [...(targets.get(from) ?? []), to])
+  for (const { from, to } of [...imports, ...filesOf('bench').flatMap(importsOf)])
+    targets.set(from, [...(targets.get(from) ?? []), to])
   const done = new Set<string>()
   const cycles: string[] = []
   const visit = (file: string, path: string[]): void => {

@@ -9,8 +9,8 @@ import {
   schemaSerializer,
 } from '../records/schema-serializer.js'
 import { isBytes, jsonTextOf } from '../records/seed-value.js'
-import { RegistryError } from '../schema-registry/registry-error.js'
 import type { SchemaRegistry } from '../schema-registry/registry.js'
+import { RegistryError } from '../schema-registry/registry-error.js'
 import { isArray, isObject, type Json, parseJson } from '../util/json.js'
 
 /** Maximum number of records in one decoding job. */

@@ -2,11 +2,11 @@ import { join } from 'node:path'
 import t from 'tap'
 import { ApiKey } from '../../src/protocol/api-keys.js'
 import { ErrorCode, errorName } from '../../src/protocol/errors.js'
+import { installApacheKafka, missingForApacheKafka } from '../support/apache-kafka/apache-kafka.js'
 import { Cluster } from '../support/chaos/cluster.js'
 import { nodeName } from '../support/chaos/network.js'
 import { Timeline } from '../support/chaos/timeline.js'
 import { KeyType } from '../support/cluster/coordinator.js'
-import { installApacheKafka, missingForApacheKafka } from '../support/apache-kafka/apache-kafka.js'
 import type { Body } from '../support/requests/session.js'
 import {
   initBody,

@@ -103,7 +103,10 @@ export class DiskLoss {
     append(leader)
     const endOffset = leader.driver!.logEndOffset
     const hasAcknowledged = () => acknowledgedBy(node, leader) >= endOffset
-    if ((await this.#waitInEpoch(hasAcknowledged, leader, epoch)) && this.#isRedundant(node, leader)) {
+    if (
+      (await this.#waitInEpoch(hasAcknowledged, leader, epoch)) &&
+      this.#isRedundant(node, leader)
+    ) {
       this.#wipe(node)
       await this.#allowOneFetch(node, leader, epoch)
     }
@@ -137,7 +140,11 @@ export class DiskLoss {
   }
 
   /** Waits for a condition. Returns false if the epoch ends first. */
-  async #waitInEpoch(condition: () => boolean, leader: SimulatedNode, epoch: number): Promise<boolean> {
+  async #waitInEpoch(
+    condition: () => boolean,
+    leader: SimulatedNode,
+    epoch: number,
+  ): Promise<boolean> {
     while (!condition()) {
       const state = leader.driver?.core.state
       if (state?.name !== 'leader' || state.epoch !== epoch) return false

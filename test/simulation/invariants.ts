@@ -213,7 +213,11 @@ export class Invariants implements StateMachineObserver {
     return committed
   }
 
-  onSnapshotLoaded({ nodeId, nextOffset }: ReplicaPosition, snapshot: Snapshot, state: Prefix): void {
+  onSnapshotLoaded(
+    { nodeId, nextOffset }: ReplicaPosition,
+    snapshot: Snapshot,
+    state: Prefix,
+  ): void {
     const { offset } = snapshot.id
     assertInvariant('listeners apply the log in order', offset >= nextOffset, () => {
       return `node ${nodeId} loads a snapshot at ${offset} after ${nextOffset}`

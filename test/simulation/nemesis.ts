@@ -68,8 +68,18 @@ export class Nemesis {
   }
 
   start(): void {
-    const { append, crash, close, partition, snapshot, resign, conditions, disk, diskLoss, leaderIsolation } =
-      this.#intervals
+    const {
+      append,
+      crash,
+      close,
+      partition,
+      snapshot,
+      resign,
+      conditions,
+      disk,
+      diskLoss,
+      leaderIsolation,
+    } = this.#intervals
     this.#every(append, () => this.#append())
     this.#scheduleFault(crash, () => this.#crash())
     this.#scheduleFault(close, () => this.#close())
@@ -81,7 +91,8 @@ export class Nemesis {
     this.#scheduleFault(diskLoss, () => this.#loseDisk())
     this.#scheduleFault(leaderIsolation, () => this.#isolateLeader())
     this.options.network.listeners.push({
-      onResponseSent: (from, _to, request, response) => this.#crashAfterVote(from, request, response),
+      onResponseSent: (from, _to, request, response) =>
+        this.#crashAfterVote(from, request, response),
     })
   }
 

@@ -65,7 +65,8 @@ export class SimulatedNetwork {
           done(response)
         }
         const lost = (): void => {
-          if (this.random.fraction() < this.conditions.lossDetection) this.#later(() => once(undefined))
+          if (this.random.fraction() < this.conditions.lossDetection)
+            this.#later(() => once(undefined))
         }
         this.#notify((listener) => listener.onRequestSent?.(from, to, request))
         this.#transmit(from, to, lost, () => {

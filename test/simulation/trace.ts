@@ -26,7 +26,12 @@ export class Trace implements Listener {
   }
 
   /** Only delivered responses are traced. */
-  onResponseReceived(from: number, to: number, _request: RaftRequest, response: RaftResponse): void {
+  onResponseReceived(
+    from: number,
+    to: number,
+    _request: RaftRequest,
+    response: RaftResponse,
+  ): void {
     this.logEvent(`${from} -> ${to}  ${formatMessage(response)}`)
   }
 

@@ -42,8 +42,13 @@ export class VoterInvariants {
       if (observation.logEnd !== before?.logEnd || observation.voters !== before.voters) {
         this.#checkVotersMatchLog(replica, observation.logEnd)
       }
-      const isStillLeader = observation.ledEpoch !== undefined && observation.ledEpoch === before?.ledEpoch
-      if (isStillLeader && incarnation === before.incarnation && observation.voters !== before.voters) {
+      const isStillLeader =
+        observation.ledEpoch !== undefined && observation.ledEpoch === before?.ledEpoch
+      if (
+        isStillLeader &&
+        incarnation === before.incarnation &&
+        observation.voters !== before.voters
+      ) {
         this.#checkChange(replica, before.voters)
       }
       if (observation.highWatermark !== before?.highWatermark) this.#checkCommittedChanges(replica)

@@ -6,13 +6,23 @@ type Test = Pick<typeof t, 'currentAssert' | 'fail' | 'has' | 'match'>
  * Asserts that a value matches a pattern as in `t.match`, and that each array has its pattern's length.
  * `t.match` alone compares only a prefix, so the pattern `[]` accepts every array.
  */
-export function assertMatch(t: Test, actual: unknown, pattern: unknown, message = 'should match'): boolean {
+export function assertMatch(
+  t: Test,
+  actual: unknown,
+  pattern: unknown,
+  message = 'should match',
+): boolean {
   t.currentAssert = assertMatch
   return checkLengths(t, actual, pattern, message) && t.match(actual, pattern, message)
 }
 
 /** Like {@link assertMatch}, for `t.has`: a string in the pattern must be equal, not just contained. */
-export function assertHas(t: Test, actual: unknown, pattern: unknown, message = 'should match'): boolean {
+export function assertHas(
+  t: Test,
+  actual: unknown,
+  pattern: unknown,
+  message = 'should match',
+): boolean {
   t.currentAssert = assertHas
   return checkLengths(t, actual, pattern, message) && t.has(actual, pattern, message)
 }

@@ -7,7 +7,7 @@ const TIMEOUT_MS = 300_000
 /** Evaluates the inputs and returns Apache Kafka's results. */
 export async function runApacheKafka(inputs: readonly unknown[]): Promise<unknown[]> {
   const libraries = join(apacheKafkaHome(), '*')
-  const input = inputs.map((question) => JSON.stringify(question)).join('\n')
+  const input = inputs.map((each) => JSON.stringify(each)).join('\n')
   const args = [
     ...['-Xmx300m', '-XX:TieredStopAtLevel=1', '-Dorg.slf4j.simpleLogger.defaultLogLevel=off'],
     ...['-cp', libraries, 'test/compat/streams-tasks/StreamsReference.java'],

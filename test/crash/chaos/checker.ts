@@ -61,7 +61,9 @@ export class Checker {
 
   /** @returns whether all replicas of all topics are in sync */
   async isInSync(): Promise<boolean> {
-    const response = await this.#client.requestAny(MetadataRequest, MetadataResponse, { topics: null })
+    const response = await this.#client.requestAny(MetadataRequest, MetadataResponse, {
+      topics: null,
+    })
     const partitions = response?.topics.flatMap((topic) => topic.partitions) ?? []
     return (
       partitions.length > 0 &&

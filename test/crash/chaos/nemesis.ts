@@ -2,8 +2,8 @@ import { setMaxListeners } from 'node:events'
 import { setTimeout } from 'node:timers/promises'
 import type { Cluster, Node } from '../../support/chaos/cluster.js'
 import { nodeName } from '../../support/chaos/network.js'
-import { type Fault, planFaults } from './plan.js'
 import { NEMESIS } from '../../support/chaos/timeline.js'
+import { type Fault, planFaults } from './plan.js'
 
 /** The time between SIGTERM and SIGKILL, as in `docker stop`. */
 const STOP_TIMEOUT_MS = 10_000

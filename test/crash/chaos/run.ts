@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Test } from 'tap'
 import { assertInvariant } from '../../support/broken-invariant.js'
+import { Cluster } from '../../support/chaos/cluster.js'
+import { Timeline } from '../../support/chaos/timeline.js'
 import type { Roles } from '../../support/cluster/node-config.js'
 import { INVOICES, Workload } from '../../support/cluster/workload.js'
 import { until } from '../../support/until.js'
 import { Checker } from './checker.js'
-import { Cluster } from '../../support/chaos/cluster.js'
 import { Nemesis } from './nemesis.js'
-import { Timeline } from '../../support/chaos/timeline.js'
 
 const LOAD = { partitions: 4, pauseMs: 10, recordsMax: 200 }
 const RECOVERY_MS = 120_000

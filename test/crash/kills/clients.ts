@@ -11,10 +11,10 @@ import {
   type LogRecord,
   nextOffset,
 } from '../../../src/protocol/records/index.js'
+import type { Cluster } from '../../support/chaos/cluster.js'
 import { type AbortedTransaction, dataOf } from '../../support/requests/partition-log.js'
 import type { Body } from '../../support/requests/session.js'
 import { request } from '../../support/samsa-command.js'
-import type { Cluster } from '../../support/chaos/cluster.js'
 import { type CommittedRead, type PartitionModel, Transaction } from './model.js'
 
 /** The replica id that allows ListOffsets on a follower. */

@@ -113,8 +113,8 @@ t.test("describes a group's members, assignments, offsets and lag", async (t) =>
   const others = { clientId: 'other', topics: ['payments'], ...SHORT }
   const assignment = await timeoutOf(broker.waitForAssignment('workers', others))
   const wanted = 'an assignment of payments to client other in group workers'
-  const saw = `${observed}; topic payments does not exist`
-  t.equal(assignment.message, `waited 30 ms for ${wanted}, and saw instead: ${saw}`)
+  const state = `${observed}; topic payments does not exist`
+  t.equal(assignment.message, `waited 30 ms for ${wanted}, and saw instead: ${state}`)
   await fixture.client().produce({ orders: [1] })
   const commit = await broker.waitForCommit('workers', {
     topic: 'orders',

@@ -31,5 +31,8 @@ t.test('looks up a fetch session that started before recording in its broker', a
     'samsa-console fetches orders-0 from offset 1: no new records, the high watermark is 1',
   )
   const unknownSession = await sendFetch({ sessionId: 1, sessionEpoch: 1 })
-  assertMatch(t, unknownSession.story, { tone: 'bad', causes: [/session/, /^Typical for FETCH_SESSION_ID_NOT_FOUND/] })
+  assertMatch(t, unknownSession.story, {
+    tone: 'bad',
+    causes: [/session/, /^Typical for FETCH_SESSION_ID_NOT_FOUND/],
+  })
 })

@@ -12,12 +12,12 @@ import { ControllerServer } from '../../../src/node/controller-server.js'
 import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
 import type { TopicPartition } from '../../../src/protocol/topic-partition.js'
 import type { LogManager } from '../../../src/storage/directories/log-manager.js'
+import type { Roles } from '../../support/cluster/node-config.js'
 import { ProcessClock, type Skew } from '../../support/process-clock.js'
 import type { Counters } from './counters.js'
 import { type DiskFault, failingDisk, INJECTED_ERROR } from './disks/failing-disk.js'
 import type { Observer } from './observer.js'
 import { slowDownReads } from './slow-reads.js'
-import type { Roles } from '../../support/cluster/node-config.js'
 
 export const CLUSTER_ID = 'c2Ftc2EtdGVzdC1jbHVzdA'
 /** The directory of the metadata log, and of all other logs on a node with one directory. */

@@ -200,7 +200,9 @@ export class Nemesis {
     for (const { name } of machines) {
       if (name !== candidate && name !== voter.name) world.network.cut(candidate, name)
     }
-    world.clock.after(CANDIDATE_ISOLATION_MS, () => world.network.heal((from) => from === candidate))
+    world.clock.after(CANDIDATE_ISOLATION_MS, () =>
+      world.network.heal((from) => from === candidate),
+    )
   }
 
   #restart(machine: Machine): boolean {

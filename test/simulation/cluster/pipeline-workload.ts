@@ -1,10 +1,10 @@
 import { OFFSETS_TOPIC } from '../../../src/coordinator/group/offsets-topic.js'
 import { isControl } from '../../../src/protocol/records/index.js'
+import { COPIER_GROUP, Workload } from '../../support/cluster/workload.js'
 import { Actors } from './actors.js'
 import { offsetFetcher } from './groups/offset-fetcher.js'
 import { outcomeOf } from './model/batch.js'
 import type { SimulatedWorkload, SimulationContext } from './simulated-workload.js'
-import { COPIER_GROUP, Workload } from '../../support/cluster/workload.js'
 
 /** Runs the exactly-once consume-transform-produce {@link Workload} in a simulation. */
 export class PipelineWorkload implements SimulatedWorkload {

@@ -1,11 +1,11 @@
 import t from 'tap'
 import type { BrokerServer } from '../../../src/node/broker-server.js'
 import { Client } from '../../support/cluster/client.js'
-import { SimulatedCluster } from './cluster.js'
-import type { Machine } from './machine.js'
+import { ProducedRecords, RETRYING_PREFIX } from '../../support/cluster/produced-records.js'
 import { Producer } from '../../support/cluster/producer.js'
 import { Workload } from '../../support/cluster/workload.js'
-import { RETRYING_PREFIX, ProducedRecords } from '../../support/cluster/produced-records.js'
+import { SimulatedCluster } from './cluster.js'
+import type { Machine } from './machine.js'
 
 t.test('a broker keeps logs that are newer than its latest snapshot', async (t) => {
   const combined = 'broker,controller'

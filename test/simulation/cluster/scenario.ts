@@ -1,8 +1,8 @@
 import { seededRandom } from '../../../src/env/random.js'
 import type { DiskPlatform } from '../../../src/env/simulated/simulated-disk.js'
-import { SNAPSHOTS } from './cluster.js'
 import type { GroupProtocol } from '../../support/cluster/group-member.js'
 import type { Roles } from '../../support/cluster/node-config.js'
+import { SNAPSHOTS } from './cluster.js'
 
 const COMBINED = 'broker,controller'
 const TOPOLOGIES: readonly (readonly Roles[])[] = [

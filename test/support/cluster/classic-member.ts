@@ -1,10 +1,7 @@
 import { ErrorCode } from '../../../src/protocol/errors.js'
 import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schema/heartbeat.js'
 import { JoinGroupRequest, JoinGroupResponse } from '../../../src/protocol/schema/join-group.js'
-import {
-  LeaveGroupRequest,
-  LeaveGroupResponse,
-} from '../../../src/protocol/schema/leave-group.js'
+import { LeaveGroupRequest, LeaveGroupResponse } from '../../../src/protocol/schema/leave-group.js'
 import { SyncGroupRequest, SyncGroupResponse } from '../../../src/protocol/schema/sync-group.js'
 import type { Client } from './client.js'
 import { Coordinator, KeyType } from './coordinator.js'

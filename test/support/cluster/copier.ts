@@ -5,11 +5,11 @@ import {
   OffsetFetchRequest,
   OffsetFetchResponse,
 } from '../../../src/protocol/schema/offset-fetch.js'
-import type { Client } from './client.js'
 import { ClassicMember } from './classic-member.js'
+import type { Client } from './client.js'
 import { ConsumerMember } from './consumer-member.js'
-import type { GroupMember, GroupProtocol, Membership } from './group-member.js'
 import type { CopiedRecords } from './copied-records.js'
+import type { GroupMember, GroupProtocol, Membership } from './group-member.js'
 import { Transactions } from './transactions.js'
 
 const MAX_WAIT_MS = 200
@@ -107,7 +107,10 @@ export class Copier {
   }
 
   /** Fetches the group's stable committed offset. */
-  async #fetchCommittedOffset(partition: number, membership: Membership): Promise<number | undefined> {
+  async #fetchCommittedOffset(
+    partition: number,
+    membership: Membership,
+  ): Promise<number | undefined> {
     const { from } = this.options
     const { groupId } = membership
     const { id } = await this.options.client.topic(from)

@@ -67,8 +67,13 @@ export class Transactions {
   /** Initializes the producer if necessary, which ends any transaction that its predecessor left open. */
   async initialize(): Promise<ProducerState> {
     this.#producer ??= await this.client.until(() => this.#initProducerId())
-    if (this.#unknownProducerId !== undefined && this.#unknownProducerId !== this.#producer.producerId) {
-      throw new Error(`${this.client.name}: the coordinator has lost producer ${this.#unknownProducerId}`)
+    if (
+      this.#unknownProducerId !== undefined &&
+      this.#unknownProducerId !== this.#producer.producerId
+    ) {
+      throw new Error(
+        `${this.client.name}: the coordinator has lost producer ${this.#unknownProducerId}`,
+      )
     }
     this.#unknownProducerId = undefined
     return this.#producer

@@ -1,10 +1,10 @@
 import { Client, type ClientEnvironment } from './client.js'
-import type { GroupProtocol } from './group-member.js'
-import { Copier } from './copier.js'
 import { CopiedRecords } from './copied-records.js'
+import { Copier } from './copier.js'
+import type { GroupProtocol } from './group-member.js'
 import { Operator, type TopicPartition } from './operator.js'
+import { ProducedRecords, RETRYING_PREFIX } from './produced-records.js'
 import { Producer } from './producer.js'
-import { RETRYING_PREFIX, ProducedRecords } from './produced-records.js'
 
 export const ORDERS = 'orders'
 export const INVOICES = 'invoices'
@@ -50,7 +50,12 @@ export class Workload {
       Array.from({ length: count }, (_, partition) => ({ topic, partition })),
     )
     const operatorPauseMs = [1_000, 4_000][environment.random.int(2)]!
-    this.#operator = new Operator(this.#admin, environment.brokerIds, this.partitions, operatorPauseMs)
+    this.#operator = new Operator(
+      this.#admin,
+      environment.brokerIds,
+      this.partitions,
+      operatorPauseMs,
+    )
     this.#producers = PRODUCERS.map((name) => {
       return new Producer({
         client: new Client(environment, name),

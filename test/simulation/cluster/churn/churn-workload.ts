@@ -1,6 +1,6 @@
+import { Operator } from '../../../support/cluster/operator.js'
 import { Actors } from '../actors.js'
 import type { ModelClient } from '../model-client.js'
-import { Operator } from '../../../support/cluster/operator.js'
 import type { SimulatedWorkload, SimulationContext } from '../simulated-workload.js'
 import { LONG_LIVED_TOPIC, TOPICS } from '../topics.js'
 import { KeyedProducer } from './keyed-producer.js'

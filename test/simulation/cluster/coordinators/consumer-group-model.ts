@@ -18,8 +18,8 @@ import {
   type OffsetCommitValue,
 } from '../../../../src/protocol/schema/group-records.js'
 import { assertInvariant } from '../../../support/broken-invariant.js'
-import { mayHaveElapsed } from '../cluster.js'
 import { committerOf } from '../../../support/cluster/group-member.js'
+import { mayHaveElapsed } from '../cluster.js'
 import { getOrCreate } from '../model/get-or-create.js'
 import { SESSION_TIMEOUT_MS } from '../scenario.js'
 import type { SimulationContext } from '../simulated-workload.js'

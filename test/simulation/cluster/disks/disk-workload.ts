@@ -5,8 +5,8 @@ import {
   AlterReplicaLogDirsRequest,
   AlterReplicaLogDirsResponse,
 } from '../../../../src/protocol/schema/alter-replica-log-dirs.js'
-import { Actors } from '../actors.js'
 import type { Client } from '../../../support/cluster/client.js'
+import { Actors } from '../actors.js'
 import type { CrashBudget } from '../crash-budget.js'
 import { DATA_DIRECTORY, LOG_DIRECTORIES, type Machine } from '../machine.js'
 import type { ModelClient } from '../model-client.js'

@@ -2,13 +2,18 @@ import {
   OffsetCommitRequest,
   OffsetCommitResponse,
 } from '../../../../src/protocol/schema/offset-commit.js'
-import { Actors } from '../actors.js'
+import { ClassicMember } from '../../../support/cluster/classic-member.js'
 import type { Client } from '../../../support/cluster/client.js'
+import { ConsumerMember } from '../../../support/cluster/consumer-member.js'
+import {
+  commitMetadata,
+  type GroupMember,
+  MEMBER_FENCED,
+  type Membership,
+} from '../../../support/cluster/group-member.js'
+import { Actors } from '../actors.js'
 import type { ModelClient } from '../model-client.js'
 import type { SimulatedWorkload, SimulationContext } from '../simulated-workload.js'
-import { ClassicMember } from '../../../support/cluster/classic-member.js'
-import { ConsumerMember } from '../../../support/cluster/consumer-member.js'
-import { commitMetadata, type GroupMember, MEMBER_FENCED, type Membership } from '../../../support/cluster/group-member.js'
 import { offsetFetcher } from './offset-fetcher.js'
 
 const GROUP = 'viewers'

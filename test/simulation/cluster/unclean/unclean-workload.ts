@@ -3,9 +3,9 @@ import {
   ElectLeadersRequest,
   ElectLeadersResponse,
 } from '../../../../src/protocol/schema/elect-leaders.js'
+import type { Client } from '../../../support/cluster/client.js'
 import { Actors } from '../actors.js'
 import { KeyedProducer } from '../churn/keyed-producer.js'
-import type { Client } from '../../../support/cluster/client.js'
 import type { SimulatedWorkload, SimulationContext } from '../simulated-workload.js'
 import { UNCLEAN_TOPIC } from '../topics.js'
 import { UncleanModel } from './unclean-model.js'

@@ -73,7 +73,7 @@ function arbitraryResponse(
 
 t.test('arbitrary messages from peers violate no invariant', async (t) => {
   const states = new Set<string>()
-  let unanswered = 0
+  let missingReplies = 0
   for (let seed = 1; seed <= SEEDS; seed++) {
     const random = seededRandom(seed)
     const replica = new TestReplica(seed % 10 === 0 ? { voters: [1] } : {})
@@ -82,7 +82,7 @@ t.test('arbitrary messages from peers violate no invariant', async (t) => {
       replica.advance(random.int(300))
       sent.push(...replica.sent())
       const effects = replica.receive(arbitraryRequest(replica, random))
-      if (!effects.some(({ type }) => type.startsWith('reply'))) unanswered++
+      if (!effects.some(({ type }) => type.startsWith('reply'))) missingReplies++
       try {
         const last = sent.pop()
         if (last)
@@ -97,7 +97,7 @@ t.test('arbitrary messages from peers violate no invariant', async (t) => {
       states.add(replica.stateName)
     }
   }
-  t.equal(unanswered, 0)
+  t.equal(missingReplies, 0)
   t.equal(states.size, 6, 'all states were reached')
 })
 

@@ -78,7 +78,12 @@ function step(before: Before, given: Given) {
 }
 
 /** Compares the listed fields exactly. `t.match` would accept additional partitions. */
-function assertFields(t: Test, actual: object, expected: object, message = 'should have the fields'): void {
+function assertFields(
+  t: Test,
+  actual: object,
+  expected: object,
+  message = 'should have the fields',
+): void {
   t.strictSame(actual, { ...actual, ...expected }, message)
 }
 
@@ -116,7 +121,8 @@ t.test('partitions are revoked before new ones are assigned', async (t) => {
   const before = { state: UNREVOKED_PARTITIONS, assigned: { 2: 5 }, revoking: { 1: 5 } }
   const still = { state: UNREVOKED_PARTITIONS, epoch: 10, assigned: { 2: 5 }, revoking: { 1: 5 } }
   assertFields(t, step(before, { target: [2, 3], owned: [1, 2] }), still)
-  assertFields(t,
+  assertFields(
+    t,
     step(before, { target: [2, 3], owned: null }),
     still,
     'the request omits the owned partitions',
