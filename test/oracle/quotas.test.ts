@@ -4,13 +4,13 @@ import { missingForApacheKafka } from '../support/apache-kafka/apache-kafka.js'
 import { withApacheKafka } from './brokers.js'
 import { ThrottlingProbe, WINDOWS } from './throttling-probe.js'
 
-/** Apache Kafka's own variation on a busy machine, because it measures from the arrival of a request. */
+/** Kafka's throttle times vary on a busy machine, because it measures from a request's arrival. */
 const TOLERANCE_MS = 500
 
 const missing = missingForApacheKafka()
 
 t.test(
-  'clients that exceed their quotas are throttled as long as by Apache Kafka',
+  'throttle times match Apache Kafka when clients exceed their quotas',
   { skip: missing && `needs ${missing}` },
   async (t) => {
     const broker = await startBroker({ profile: 'kafka', config: WINDOWS })

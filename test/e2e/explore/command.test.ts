@@ -46,7 +46,7 @@ t.test('an unusable undisturbed run exits with 2', async (t) => {
   t.match(await samsa(t, SERVICES, 'explore', '--', 'no-such-program'), { exitCode: 2 })
 })
 
-t.test('a spent budget exits with 0 and lists what is left', async (t) => {
+t.test('an exhausted budget exits with 0 and counts the untried disturbances', async (t) => {
   const run = ['--run', `"${node}" kafkajs.mjs tombstone correct`, '--budget', '1ms']
   const produced = `fetch(process.env.SAMSA_CONTROL_URL + '/topics/orders/records', {
     method: 'POST', headers: { 'content-type': 'application/json' },
@@ -63,7 +63,7 @@ t.test('a spent budget exits with 0 and lists what is left', async (t) => {
 })
 
 /** Starts an exploration whose commands hang, ignore SIGTERM and leave an orphan, as a daemon does. */
-async function hanging(t: Test, start: string, ...options: string[]) {
+async function startHanging(t: Test, start: string, ...options: string[]) {
   const directory = temporaryDirectory(t)
   const script = `trap '' TERM; (${start} sleep 600 & echo $! $$ >> pids); sleep 600`
   const args = ['explore', ...options, '--run', script, '--', 'sh', '-c', script]
@@ -77,21 +77,21 @@ async function hanging(t: Test, start: string, ...options: string[]) {
 }
 
 t.test('a hung trial times out, and no process survives', needsLinux, async (t) => {
-  const { command, survivors } = await hanging(t, 'setsid', '--timeout', '2s')
+  const { command, survivors } = await startHanging(t, 'setsid', '--timeout', '2s')
   t.equal(await command.ended(), 2)
   t.match(command.stdout, 'test timed out')
   t.same(survivors(), [])
 })
 
 t.test('no process survives Ctrl-C', needsLinux, async (t) => {
-  const { command, survivors } = await hanging(t, 'setsid')
+  const { command, survivors } = await startHanging(t, 'setsid')
   t.equal(await command.kill('SIGINT'), 130)
   t.match(command.stdout, 'Interrupted')
   t.same(survivors(), [])
 })
 
 t.test('no process survives SIGKILL', needsLinux, async (t) => {
-  const { command, survivors } = await hanging(t, '')
+  const { command, survivors } = await startHanging(t, '')
   await command.kill('SIGKILL')
   await t.resolves(until(() => survivors().length === 0, 'the watchdogs'))
 })

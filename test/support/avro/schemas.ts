@@ -86,8 +86,8 @@ class SchemaGenerator {
 
   #source(schema: Json, references: readonly Json[]): Source {
     return {
-      schema: write(schema),
-      references: references.map((each, index) => ({ name: `${index}`, schema: write(each) })),
+      schema: serialize(schema),
+      references: references.map((each, index) => ({ name: `${index}`, schema: serialize(each) })),
     }
   }
 
@@ -228,20 +228,20 @@ class SchemaGenerator {
   /** Returns a copy with one random change. */
   #mutate(schema: Json): Json {
     const copy = copyOf(schema)
-    const places = [...placesIn(copy)]
-    if (places.length === 0) return this.#schema(2)
-    const [owner, key] = this.#pick(places)
+    const locations = [...locationsIn(copy)]
+    if (locations.length === 0) return this.#schema(2)
+    const [parent, key] = this.#pick(locations)
     const kind = this.#random.fraction()
-    if (kind < 0.25) delete owner[key]
-    else if (key === 'name') owner[key] = this.#pick([...NAMES, ...FIELDS])
-    else if (SYMBOLS.includes(owner[key] as string))
-      owner[key] = this.#pick([...SYMBOLS, 'NEW', '1'])
-    else if (key === 'symbols') owner[key] = SYMBOLS.filter(() => this.#chance(0.5))
-    else if (key === 'size') owner[key] = this.#randomInt(17)
-    else if (key === 'default') owner[key] = this.#randomJson(1)
-    else if (kind < 0.7 || typeof owner[key] !== 'object') owner[key] = this.#schema(2)
-    else owner[key] = this.#randomJson(2)
-    return Array.isArray(owner) ? withoutHoles(copy) : copy
+    if (kind < 0.25) delete parent[key]
+    else if (key === 'name') parent[key] = this.#pick([...NAMES, ...FIELDS])
+    else if (SYMBOLS.includes(parent[key] as string))
+      parent[key] = this.#pick([...SYMBOLS, 'NEW', '1'])
+    else if (key === 'symbols') parent[key] = SYMBOLS.filter(() => this.#chance(0.5))
+    else if (key === 'size') parent[key] = this.#randomInt(17)
+    else if (key === 'default') parent[key] = this.#randomJson(1)
+    else if (kind < 0.7 || typeof parent[key] !== 'object') parent[key] = this.#schema(2)
+    else parent[key] = this.#randomJson(2)
+    return Array.isArray(parent) ? withoutHoles(copy) : copy
   }
 }
 
@@ -259,22 +259,22 @@ const withoutHoles = (json: Json): Json => {
   )
 }
 
-type Owner = { [property: string]: Json }
+type Parent = { [property: string]: Json }
 
-function* placesIn(json: Json): Generator<[Owner, string]> {
+function* locationsIn(json: Json): Generator<[Parent, string]> {
   if (json === null || typeof json !== 'object' || json instanceof Literal) return
   for (const [key, value] of Object.entries(json)) {
-    yield [json as Owner, key]
-    yield* placesIn(value)
+    yield [json as Parent, key]
+    yield* locationsIn(value)
   }
 }
 
-function write(json: Json): string {
+function serialize(json: Json): string {
   if (json instanceof Literal) return json.text
-  if (Array.isArray(json)) return `[${json.map(write).join(', ')}]`
+  if (Array.isArray(json)) return `[${json.map(serialize).join(', ')}]`
   if (json === null || typeof json !== 'object') return JSON.stringify(json)
   const properties = Object.entries(json).map(
-    ([name, value]) => `${JSON.stringify(name)}: ${write(value)}`,
+    ([name, value]) => `${JSON.stringify(name)}: ${serialize(value)}`,
   )
   return `{${properties.join(', ')}}`
 }

@@ -83,10 +83,10 @@ export class Cluster implements ClientEnvironment {
   /** Writes the nodes' configurations, and starts them. */
   async start(): Promise<void> {
     const controllerPorts = new Map<number, number>()
-    const own = new Map<number, Ports>()
+    const listenPorts = new Map<number, Ports>()
     for (const { id } of this.nodes) {
       const ports = { broker: await freePort(), controller: await freePort() }
-      own.set(id, ports)
+      listenPorts.set(id, ports)
       this.#brokerPorts.set(id, await this.network.open(nodeName(id), ports.broker))
       controllerPorts.set(id, await this.network.open(nodeName(id), ports.controller))
     }
@@ -96,7 +96,7 @@ export class Cluster implements ClientEnvironment {
       .map(([id, port]) => `${id}@${HOST}:${port}`)
     for (const node of this.nodes) {
       const { id } = node
-      const { broker, controller } = own.get(id)!
+      const { broker, controller } = listenPorts.get(id)!
       const listeners = (ports: Ports): string =>
         roles[id - 1] === 'broker'
           ? `PLAINTEXT://${HOST}:${ports.broker}`
@@ -112,7 +112,7 @@ export class Cluster implements ClientEnvironment {
           controller: controllerPorts.get(id)!,
         }),
         ...FAST_FAILOVER_CONFIG,
-        // On a busy machine the others may take long to start.
+        // On a busy machine, the other nodes can be slow to start.
         'initial.broker.registration.timeout.ms': 600_000,
         ...this.options.properties,
       }
@@ -166,9 +166,9 @@ export class Node {
     const process = this.#process
     if (process === undefined) return
     this.#isStopping = true
-    const hasEnded = once(process, 'exit')
+    const exited = once(process, 'exit')
     process.kill(signal)
-    await hasEnded
+    await exited
   }
 
   pause(): void {

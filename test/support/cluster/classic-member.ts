@@ -56,7 +56,7 @@ export class ClassicMember implements GroupMember {
     )
     if (synced?.errorCode !== ErrorCode.NONE) return undefined
     const partitions = [...synced.assignment]
-    this.client.trace(`has ${partitions} in generation ${generationId}`)
+    this.client.trace(`was assigned partitions ${partitions} in generation ${generationId}`)
     return { groupId, memberId, generationId, partitions }
   }
 
@@ -83,9 +83,9 @@ export class ClassicMember implements GroupMember {
 
   #assign(members: readonly string[]): { memberId: string; assignment: Buffer }[] {
     const all = Array.from({ length: this.partitions }, (_, index) => index)
-    return members.map((memberId, place) => ({
+    return members.map((memberId, memberIndex) => ({
       memberId,
-      assignment: Buffer.from(all.filter((index) => index % members.length === place)),
+      assignment: Buffer.from(all.filter((index) => index % members.length === memberIndex)),
     }))
   }
 }

@@ -87,17 +87,17 @@ class InputGenerator {
   }
 
   #withRandomTasks(member: GroupMember, { subtopologies }: GroupInput): GroupMember {
-    const some = () =>
+    const randomTasks = () =>
       Object.fromEntries(
         Object.entries(subtopologies).map(([id, { taskCount }]) => [
           id,
           Array.from({ length: taskCount + 1 }, (_, n) => n).filter(() => this.#chance(0.3)),
         ]),
       )
-    const offsets = Object.entries(some()).flatMap(([id, partitions]) =>
+    const offsets = Object.entries(randomTasks()).flatMap(([id, partitions]) =>
       partitions.map((partition) => [id, partition, this.#randomInt(4)] as const),
     )
-    return { ...member, activeTasks: some(), standbyTasks: some(), offsets }
+    return { ...member, activeTasks: randomTasks(), standbyTasks: randomTasks(), offsets }
   }
 
   #subtopologies(): GroupInput['subtopologies'] {

@@ -24,7 +24,7 @@ function update(cluster: Cluster, ...updates: Update[]): string | readonly NewRe
   return response.errorMessage!.slice(ERROR_PREFIX.length)
 }
 
-/** A cluster with these levels. */
+/** Creates a cluster with the given feature levels. */
 function clusterWith(...levels: [name: string, level: number][]): Cluster {
   const cluster = new Cluster()
   cluster.apply(

@@ -54,10 +54,10 @@ class Replicas {
     return this.#start(id, { 'process.roles': 'broker', listeners, ...properties })
   }
 
-  async #start(id: number, given: Readonly<Record<string, string>>): Promise<RaftDriver> {
+  async #start(id: number, properties: Readonly<Record<string, string>>): Promise<RaftDriver> {
     const { clock, network } = this.world
     const common = { 'node.id': `${id}`, 'controller.listener.names': 'CONTROLLER' }
-    const config = new BrokerConfig(new Map(Object.entries({ ...common, ...given })))
+    const config = new BrokerConfig(new Map(Object.entries({ ...common, ...properties })))
     const disk = this.#disks.get(id) ?? new MemoryDisk(100_000_000)
     this.#disks.set(id, disk)
     const node = {
@@ -101,9 +101,9 @@ class Replicas {
   }
 
   async stop(id: number): Promise<void> {
-    const end = this.#running.get(id)!
+    const close = this.#running.get(id)!
     this.#running.delete(id)
-    await end()
+    await close()
   }
 
   /** Appends a record and waits until `seenBy` sees it committed. */
@@ -138,14 +138,14 @@ t.test('voters use the configured fetch timeout', async (t) => {
       'controller.quorum.fetch.timeout.ms': `${timeoutMs}`,
     }
     const voters = await Promise.all([1, 2, 3].map((id) => replicas.controller(id, properties)))
-    const leads = ({ core }: RaftDriver) => core.state.name === 'leader'
-    await world.runUntil(() => voters.some(leads))
-    const leader = voters.find(leads)!
+    const isLeader = ({ core }: RaftDriver) => core.state.name === 'leader'
+    await world.runUntil(() => voters.some(isLeader))
+    const leader = voters.find(isLeader)!
     const others = voters.filter((voter) => voter !== leader)
     await replicas.commit(leader, others[0]!)
     const before = world.passedMs
     for (const { nodeId } of others) world.network.cut(`node-${leader.nodeId}`, `node-${nodeId}`)
-    await world.runUntil(() => others.some(leads))
+    await world.runUntil(() => others.some(isLeader))
     world.network.heal()
     return world.passedMs - before
   }
@@ -186,19 +186,19 @@ t.test('a node detects a leader with its own node id', async (t) => {
 t.test('a broker finds voters that are only in the log', async (t) => {
   const replicas = new Replicas(t)
   const bootstrap = { 'controller.quorum.bootstrap.servers': 'nowhere:9093,node-1:9093' }
-  const before = await replicas.broker(BROKER, bootstrap)
-  t.strictSame(before.voters.ids(), [])
-  const itself = { 'controller.quorum.bootstrap.servers': 'node-1:9093' }
-  const controller = await replicas.controller(1, itself)
+  const broker = await replicas.broker(BROKER, bootstrap)
+  t.strictSame(broker.voters.ids(), [])
+  const standalone = { 'controller.quorum.bootstrap.servers': 'node-1:9093' }
+  const controller = await replicas.controller(1, standalone)
   t.equal(controller.core.kraftVersion, 1, 'its directory is formatted with itself as the voter')
   await replicas.world.runUntil(() => controller.core.state.name === 'leader')
-  await replicas.commit(controller, before)
-  t.strictSame(before.voters.voters(), controller.voters.voters())
-  t.equal(before.core.kraftVersion, 1)
-  t.equal(before.core.state.name, 'follower')
+  await replicas.commit(controller, broker)
+  t.strictSame(broker.voters.voters(), controller.voters.voters())
+  t.equal(broker.core.kraftVersion, 1)
+  t.equal(broker.core.state.name, 'follower')
 
   await replicas.stop(BROKER)
-  const after = await replicas.broker(BROKER, bootstrap)
-  t.strictSame(after.voters.ids(), [1], 'the voter set survives a restart')
-  await replicas.commit(controller, after)
+  const restarted = await replicas.broker(BROKER, bootstrap)
+  t.strictSame(restarted.voters.ids(), [1], 'the voter set survives a restart')
+  await replicas.commit(controller, restarted)
 })

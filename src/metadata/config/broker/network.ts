@@ -143,7 +143,8 @@ export const networkConfigs = {
     ignored: true,
   }),
   'num.replica.alter.log.dirs.threads': int(null, 'HIGH', {
-    description: 'Number of threads that move replicas between log directories.',
+    description:
+      'Maximum number of concurrent replica moves between log directories. Defaults to the number of log directories.',
   }),
   'num.replica.fetchers': int(1, 'HIGH', {
     description: 'Number of replica fetchers per source broker.',
@@ -156,7 +157,7 @@ export const networkConfigs = {
   }),
   'queued.max.request.bytes': long(-1, 'MEDIUM', {
     description:
-      'Number of queued request bytes at which the broker stops reading; -1 for no limit.',
+      'Number of queued request bytes at which the broker stops reading; -1 selects 64 MiB.',
   }),
   'queued.max.requests': int(500, 'HIGH', {
     description: 'Number of queued requests at which the broker stops reading.',

@@ -130,7 +130,7 @@ export const securityConfigs = {
   }),
   'sasl.oauthbearer.allow.unverified.issuer': bool(false, 'MEDIUM', {
     description:
-      'Whether signed tokens from any issuer are accepted if no expected issuer is set. They are, unless this is explicitly false.',
+      'Whether signed tokens from any issuer are accepted if no expected issuer is set. If this setting is omitted, samsa treats it as true.',
   }),
   'sasl.oauthbearer.assertion.algorithm': string('RS256', 'MEDIUM', {
     description: 'Signature algorithm for OAuth assertions.',

@@ -16,16 +16,16 @@ export const FEATURES: readonly MetadataRecord[] = [...bootstrapLevels()].map(
 /**
  * Returns a channel that applies the real controller's AlterPartition logic.
  * @param commit publishes the resulting records to the brokers
- * @param isReached whether a broker can reach the controller
+ * @param canReachController whether a broker can reach the controller
  */
 export function isrController(
   image: MetadataImage,
   config: BrokerConfig,
   commit: (records: readonly MetadataRecord[]) => void,
-  isReached: (brokerId: number) => boolean = () => true,
+  canReachController: (brokerId: number) => boolean = () => true,
 ): ControllerChannel {
   const request = async (_api: string, _version: number, request: AlterPartitionRequest) => {
-    if (!isReached(request.brokerId)) throw new KafkaError(ErrorCode.NOT_CONTROLLER)
+    if (!canReachController(request.brokerId)) throw new KafkaError(ErrorCode.NOT_CONTROLLER)
     const context = { image, config } as unknown as DecisionContext
     const { records, response } = alterPartition(context, request)
     commit(records.map((record) => decodeRecord(encodeRecord(record))))

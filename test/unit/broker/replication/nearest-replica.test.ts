@@ -9,7 +9,7 @@ import type { Teardown } from '../../../support/teardown.js'
 const BROKER_EPOCH = 5
 const NO_REPLICA = -1
 
-/** The topic `pets`, led from the rack `a`; brokers 2 and 3 in rack `b` and 4 in `c` follow. */
+/** Creates `pets` with its leader in rack `a`, followers 2 and 3 in `b`, and follower 4 in `c`. */
 async function createFixture(t: Teardown, selector = RACK_AWARE_SELECTOR) {
   const plane = await DataPlane.start(t, { 'replica.selector.class': selector })
   plane.registerOther(NODE_ID, 9092, 'a')
@@ -59,14 +59,14 @@ t.test('ties go to the replica that caught up most recently', async (t) => {
   t.strictSame(await consume('b'), [3, []])
 })
 
-t.test('a replica that lacks the fetch offset, or soon may, is not selected', async (t) => {
+t.test('a replica is skipped if it lacks the offset, is out of sync or is fenced', async (t) => {
   const { plane, topicId, replicas, follow, consume } = await createFixture(t)
   for (const id of [2, 3, 4]) await follow(id, 2, 1)
   t.strictSame(await consume('b', 3), [NO_REPLICA, []])
   t.strictSame(await consume('b', 0), [NO_REPLICA, ['x', 'y']])
   t.strictSame(await consume('b', 1), [3, []])
   plane.electLeader(topicId, 0, NODE_ID, replicas, [NODE_ID, 2])
-  t.strictSame(await consume('b', 1), [2, []], 'the other has left the ISR')
+  t.strictSame(await consume('b', 1), [2, []], 'broker 3 has left the ISR')
   plane.replay({ type: 'FenceBrokerRecord', data: { id: 2, epoch: BROKER_EPOCH } })
   t.strictSame(await consume('b', 1), [NO_REPLICA, ['y']])
 })

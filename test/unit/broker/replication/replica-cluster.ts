@@ -52,9 +52,10 @@ export class ReplicaCluster {
     const cluster = new ReplicaCluster()
     const { world, brokers } = cluster
     const commit = (records: readonly MetadataRecord[]): void => cluster.commit(...records)
-    const isReached = (nodeId: number): boolean => !cluster.missedMetadata.has(brokers[nodeId - 1]!)
+    const canReachController = (nodeId: number): boolean =>
+      !cluster.missedMetadata.has(brokers[nodeId - 1]!)
     const { current } = configOf(1)
-    const controller = isrController(cluster.metadata, current, commit, isReached)
+    const controller = isrController(cluster.metadata, current, commit, canReachController)
     for (let nodeId = 1; nodeId <= count; nodeId++) {
       const disk = new SlowDisk(world.clock)
       const clocks = { logical: world.clock, pacing: world.clock }

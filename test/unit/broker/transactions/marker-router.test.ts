@@ -51,14 +51,14 @@ function createFixture() {
   const brokers = new FakeBrokers<Markers, { markers: WrittenMarker[] }>((request) =>
     responseTo(request),
   )
-  const own: Markers[] = []
+  const localRequests: Markers[] = []
   const router = new MarkerRouter({
     nodeId: 1,
     metadata,
     brokers,
     own: {
       writeMarkers: async (request) => {
-        own.push(request)
+        localRequests.push(request)
         return responseTo(request)
       },
     },
@@ -70,11 +70,11 @@ function createFixture() {
       .flatMap(({ topics }) => topics.flatMap(({ partitions }) => partitions))
       .map(({ partitionIndex, errorCode }) => [partitionIndex, errorCode])
   }
-  return { brokers, own, write }
+  return { brokers, localRequests, write }
 }
 
 t.test('each leader gets the marker for its partitions', async (t) => {
-  const { brokers, own, write } = createFixture()
+  const { brokers, localRequests, write } = createFixture()
   t.strictSame(await write(markerFor(5, 'pets', [0, 1, 2, 3, 4, 5])), [
     [0, NONE],
     [1, NONE],
@@ -83,7 +83,7 @@ t.test('each leader gets the marker for its partitions', async (t) => {
     [3, LEADER_NOT_AVAILABLE],
     [5, UNKNOWN_TOPIC_OR_PARTITION],
   ])
-  t.strictSame(own, [{ markers: [markerFor(5, 'pets', [0])] }])
+  t.strictSame(localRequests, [{ markers: [markerFor(5, 'pets', [0])] }])
   t.strictSame(brokers.requests, [
     [2, { markers: [markerFor(5, 'pets', [1, 4])] }],
     [3, { markers: [markerFor(5, 'pets', [2])] }],

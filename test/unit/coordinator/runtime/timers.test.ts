@@ -5,7 +5,7 @@ import { ManualClock } from '../../../support/storage/storage-fixture.js'
 
 const SESSION = { kind: 'classic', name: 'session', key: 'group', memberId: 'member' }
 
-function timersOf() {
+function createFixture() {
   const clock = new ManualClock()
   const fired: number[] = []
   const timers = new PartitionTimers((_key, _name, operation) => operation())
@@ -19,7 +19,7 @@ function timersOf() {
 }
 
 test('a repeatedly set timer fires once, at the last deadline', async (t) => {
-  const { clock, fired, timers, schedule } = timersOf()
+  const { clock, fired, timers, schedule } = createFixture()
   for (let beat = 0; beat < 10; beat++) {
     schedule(45_000)
     t.equal(clock.pendingTimers, 1)
@@ -34,7 +34,7 @@ test('a repeatedly set timer fires once, at the last deadline', async (t) => {
 })
 
 test('a timer can be set to an earlier time than before', async (t) => {
-  const { clock, fired, schedule } = timersOf()
+  const { clock, fired, schedule } = createFixture()
   schedule(45_000)
   schedule(10_000)
   t.equal(clock.pendingTimers, 1)
@@ -45,7 +45,7 @@ test('a timer can be set to an earlier time than before', async (t) => {
 })
 
 test('a timer that was reset and cancelled never fires', async (t) => {
-  const { clock, fired, timers, schedule } = timersOf()
+  const { clock, fired, timers, schedule } = createFixture()
   schedule(10_000)
   clock.advance(5000)
   schedule(10_000)
@@ -97,7 +97,7 @@ test('clock lateness does not accumulate', async (t) => {
 })
 
 test('timers with different ids fire and are cancelled independently', async (t) => {
-  const { clock, timers } = timersOf()
+  const { clock, timers } = createFixture()
   const ids = [
     SESSION,
     { ...SESSION, kind: 'consumer' },
@@ -124,8 +124,8 @@ test('timers with different ids fire and are cancelled independently', async (t)
   }
 })
 
-test('a postponed timer fires at the last deadline and can then be set again', async (t) => {
-  const { clock, timers } = timersOf()
+test('a renewed timer fires at the last deadline and can then be set again', async (t) => {
+  const { clock, timers } = createFixture()
   let fireCount = 0
   const renew = (delayMs: number) =>
     timers.set(SESSION, clock, delayMs, () => {
@@ -144,7 +144,7 @@ test('a postponed timer fires at the last deadline and can then be set again', a
 })
 
 test('a postponed timer fires later with its original operation', async (t) => {
-  const { clock, fired, timers, schedule } = timersOf()
+  const { clock, fired, timers, schedule } = createFixture()
   schedule(10_000)
   clock.advance(4000)
   t.equal(timers.postpone(SESSION, clock, 10_000), true)
@@ -155,7 +155,7 @@ test('a postponed timer fires later with its original operation', async (t) => {
 })
 
 test('a timer cannot be postponed to an earlier time, to another clock, or after firing', async (t) => {
-  const { clock, fired, timers, schedule } = timersOf()
+  const { clock, fired, timers, schedule } = createFixture()
   t.equal(timers.postpone(SESSION, clock, 10_000), false)
   schedule(10_000)
   t.equal(timers.postpone(SESSION, clock, 9999), false)

@@ -10,7 +10,7 @@ const batch = (
   deliveryCount = 1,
 ): ShareStateBatch => ({ firstOffset, lastOffset, deliveryState, deliveryCount })
 
-t.test('the higher delivery count wins where ranges overlap', async (t) => {
+t.test('the higher delivery count, then the higher state, wins where ranges overlap', async (t) => {
   t.strictSame(combineBatches([batch(0, 9)], [batch(3, 5, 2)], -1), [
     batch(0, 2),
     batch(3, 5, 2),
@@ -34,11 +34,11 @@ t.test('a range that ends before it starts is empty', async (t) => {
 
 t.test('each offset gets its highest delivery count and state', async (t) => {
   const random = seededRandom(17)
-  const below = (limit: number) => Math.floor(random.fraction() * limit)
-  const some = () =>
-    Array.from({ length: below(8) }, () => {
-      const first = below(40)
-      return batch(first, first + below(12), [0, 2, 4][below(3)], 1 + below(3))
+  const randomInt = (limit: number) => Math.floor(random.fraction() * limit)
+  const randomBatches = () =>
+    Array.from({ length: randomInt(8) }, () => {
+      const first = randomInt(40)
+      return batch(first, first + randomInt(12), [0, 2, 4][randomInt(3)], 1 + randomInt(3))
     })
   const highest = (batches: readonly ShareStateBatch[], offset: number) =>
     Math.max(
@@ -47,18 +47,18 @@ t.test('each offset gets its highest delivery count and state', async (t) => {
         .filter(({ firstOffset, lastOffset }) => firstOffset <= offset && offset <= lastOffset)
         .map(({ deliveryCount, deliveryState }) => 10 * deliveryCount + deliveryState),
     )
-  const wrong: unknown[] = []
+  const mismatches: unknown[] = []
   for (let round = 0; round < 2000; round++) {
-    const [known, changed, start] = [some(), some(), below(20) - 1]
+    const [known, changed, start] = [randomBatches(), randomBatches(), randomInt(20) - 1]
     const combined = combineBatches(known, changed, start)
     const isInOrder = combined.every(
-      ({ firstOffset }, at) => at === 0 || firstOffset > combined[at - 1]!.lastOffset,
+      ({ firstOffset }, index) => index === 0 || firstOffset > combined[index - 1]!.lastOffset,
     )
-    if (!isInOrder) wrong.push({ known, changed, start, combined })
+    if (!isInOrder) mismatches.push({ known, changed, start, combined })
     for (let offset = 0; offset < 60; offset++) {
       const expected = offset < start ? -1 : highest([...known, ...changed], offset)
-      if (highest(combined, offset) !== expected) wrong.push({ known, changed, start, offset })
+      if (highest(combined, offset) !== expected) mismatches.push({ known, changed, start, offset })
     }
   }
-  t.strictSame(wrong, [])
+  t.strictSame(mismatches, [])
 })

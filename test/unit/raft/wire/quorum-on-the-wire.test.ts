@@ -7,7 +7,7 @@ import type { Teardown } from '../../../support/teardown.js'
 import { OBSERVER, QuorumOnTheWire } from './quorum-on-the-wire.js'
 
 /** Starts three voters. */
-async function quorum(t: Teardown): Promise<QuorumOnTheWire> {
+async function startQuorum(t: Teardown): Promise<QuorumOnTheWire> {
   const quorum = new QuorumOnTheWire()
   t.teardown(() => quorum.close())
   for (const id of [1, 2, 3]) await quorum.start(id)
@@ -15,7 +15,7 @@ async function quorum(t: Teardown): Promise<QuorumOnTheWire> {
 }
 
 t.test('three voters elect a leader, lose it and elect another', async (t) => {
-  const voters = await quorum(t)
+  const voters = await startQuorum(t)
   const first = await voters.leader()
   await voters.append('a', 'b')
   await voters.kill(first.nodeId)
@@ -32,14 +32,14 @@ t.test('three voters elect a leader, lose it and elect another', async (t) => {
 })
 
 t.test('voters that start together elect without waiting for a timeout', async (t) => {
-  const voters = await quorum(t)
+  const voters = await startQuorum(t)
   await voters.leader()
   await voters.append('a')
   t.ok(voters.world.passedMs < 200, `${voters.world.passedMs} ms`)
 })
 
 t.test('the quorum recovers promptly after waiting for a dead leader', async (t) => {
-  const voters = await quorum(t)
+  const voters = await startQuorum(t)
   const observer = await voters.start(OBSERVER)
   const first = await voters.leader()
   // The append synchronizes the followers' fetches, so they all time out together.
@@ -53,7 +53,7 @@ t.test('the quorum recovers promptly after waiting for a dead leader', async (t)
 })
 
 t.test('a broker rediscovers a leader that was unresponsive for a long time', async (t) => {
-  const voters = await quorum(t)
+  const voters = await startQuorum(t)
   const observer = await voters.start(OBSERVER)
   const { nodeId } = await voters.leader()
   const { network } = voters.world
@@ -75,7 +75,7 @@ t.test('voters older than Kafka 4 elect a leader without a pre-vote', async (t) 
 })
 
 t.test('a closing leader hands over immediately', async (t) => {
-  const voters = await quorum(t)
+  const voters = await startQuorum(t)
   const first = await voters.leader()
   await voters.append('a')
   const before = voters.world.passedMs
@@ -87,7 +87,7 @@ t.test('a closing leader hands over immediately', async (t) => {
 })
 
 t.test('a closing leader without live peers waits only briefly', async (t) => {
-  const voters = await quorum(t)
+  const voters = await startQuorum(t)
   const leader = await voters.leader()
   for (const id of [1, 2, 3]) if (id !== leader.nodeId) await voters.kill(id)
   const before = voters.world.passedMs
@@ -96,7 +96,7 @@ t.test('a closing leader without live peers waits only briefly', async (t) => {
 })
 
 t.test('unreplicated records of a former leader are truncated', async (t) => {
-  const voters = await quorum(t)
+  const voters = await startQuorum(t)
   const first = await voters.leader()
   await voters.append('a')
   const others = [1, 2, 3].filter((id) => id !== first.nodeId)
@@ -116,25 +116,25 @@ t.test('unreplicated records of a former leader are truncated', async (t) => {
 })
 
 t.test('a replica that fell too far behind fetches a snapshot', async (t) => {
-  const voters = await quorum(t)
+  const voters = await startQuorum(t)
   const leader = await voters.leader()
-  const away = [1, 2, 3].find((id) => id !== leader.nodeId)!
+  const laggingId = [1, 2, 3].find((id) => id !== leader.nodeId)!
   await voters.append('a')
-  await voters.kill(away)
+  await voters.kill(laggingId)
   // The log begins at a snapshot once there is a newer one.
   for (const text of ['b', 'c']) {
     await voters.append(text.repeat(50_000))
     const id = { offset: leader.highWatermark!, epoch: leader.leaderAndEpoch.epoch }
-    for (const raft of [1, 2, 3].filter((id) => id !== away).map((id) => voters.raft(id))) {
+    for (const raft of [1, 2, 3].filter((id) => id !== laggingId).map((id) => voters.raft(id))) {
       const writer = raft.createSnapshot(id, Math.floor(voters.world.clock.now()))!
       writer.append([Buffer.from(`until ${text}`), Buffer.from(text.repeat(50_000))])
       await voters.world.run(writer.freeze())
     }
   }
   await voters.append('d')
-  const returned = await voters.start(away)
+  const restarted = await voters.start(laggingId)
   const seen: string[] = []
-  returned.register({
+  restarted.register({
     handleLoadSnapshot: (snapshot: Snapshot) => {
       for (const batch of snapshot.batches()) seen.push(...batch.map(String))
     },
@@ -149,7 +149,7 @@ t.test('a replica that fell too far behind fetches a snapshot', async (t) => {
 })
 
 t.test('a stopped voter responds with an error', async (t) => {
-  const voters = await quorum(t)
+  const voters = await startQuorum(t)
   const { leaderAndEpoch } = await voters.leader()
   voters.raft(1).stop()
   const response = await voters.world.run(voters.requestVote(1, leaderAndEpoch.epoch))

@@ -40,14 +40,14 @@ test('a new owner keeps a partition when the previous owner is removed', async (
 
 test('replace equals release followed by own, even if members overlap', async (t) => {
   const random = seededRandom(848)
-  const some = () =>
+  const randomAssignment = () =>
     Object.fromEntries(TOPICS.map((id) => [id, PARTITIONS.filter(() => random.int(3) === 0)]))
   const members = [member(0, {}), member(0, {}), member(0, {})]
   const [replaced, released] = [new PartitionEpochs(), new PartitionEpochs()]
   const tables: [unknown[], unknown[]] = [[], []]
   for (let step = 0; step < 500; step++) {
     const index = random.int(members.length)
-    const after = member(random.int(6) - 2, some(), some())
+    const after = member(random.int(6) - 2, randomAssignment(), randomAssignment())
     replaced.replace(members[index]!, after)
     released.release(members[index]!)
     released.own(after)
