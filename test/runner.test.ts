@@ -16,7 +16,7 @@ const { formatCounts } = (await import(pathToFileURL('scripts/test/results.mjs')
 
 const PASSING = `t.test('passes', async (t) => t.pass())`
 
-/** Runs files, given as bodies by name. Files in one `unit/NAME/` folder share a process. */
+/** Runs files, given as bodies by name. Files in `unit/` share a process. */
 async function run(t: Test, bodies: Record<string, string>, timeoutSeconds = 300) {
   const folder = `build/${basename(mkdtempSync('build/runner-'))}`
   t.teardown(() => rmSync(folder, { recursive: true }))

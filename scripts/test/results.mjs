@@ -3,6 +3,8 @@
 /** Nesting levels of tap's events: a test process, and a top-level test inside it. */
 const PROCESS = 1
 const TOP_LEVEL = 2
+/** Tests that take longer than this many ms are listed. */
+const SLOW_MS = Number(process.env.SAMSA_TEST_SLOW_MS ?? Number.POSITIVE_INFINITY)
 
 export const noCounts = () => ({ passed: 0, failed: 0, skipped: 0, todo: 0 })
 
@@ -88,6 +90,9 @@ export class Results {
       const { exitCode, signal } = diag ?? {}
       if (level === PROCESS) this.#fail(`process ended with ${signal ?? exitCode}`)
       else this.#fail('failed', diag)
+    }
+    if (level === TOP_LEVEL && time > SLOW_MS) {
+      this.#print(`# slow: ${Math.round(time)} ms, ${this.#file?.name} > ${block.name}`)
     }
     if (level === PROCESS) {
       this.#endFile()

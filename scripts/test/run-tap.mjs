@@ -24,10 +24,13 @@ export function buildTap() {
   writeFileSync(BUILT_FROM, config)
 }
 
+/** Folders whose tests run long enough to justify a process. */
+const OWN_PROCESS = /^(unit\/(broker|env|protocol|storage)|integration\/(cli|runtime|schema-registry|testing))(?=\/)/
+const SHARED_PROCESS = /^(?:.*\/)?(unit|integration|compat\/kafkajs)(?=\/)/
+
 /**
- * Writes one entry file for each process. The unit or integration tests of a folder share a process,
- * because starting one costs more than most of them do. tap sorts entries by name, so they are
- * numbered.
+ * Writes one entry file for each process. Short tests share a process, because loading the sources
+ * costs more than most of them do. tap sorts entries by name, so they are numbered.
  *
  * @returns {Map<string, { label: string, files: string[] }>} entries by path
  */
@@ -35,7 +38,7 @@ function writeEntries(folder, files, timeoutMs) {
   const groups = new Map()
   for (const file of files) {
     const path = file.replace(/^build\/test\/|\.test\.js$/g, '')
-    const label = /^(?:.*\/)?(?:unit|integration)\/[^/]+(?=\/)/.exec(path)?.[0] ?? path
+    const label = (OWN_PROCESS.exec(path) ?? SHARED_PROCESS.exec(path))?.[0] ?? path
     groups.set(label, [...(groups.get(label) ?? []), file])
   }
   const entries = new Map()
