@@ -60,7 +60,9 @@ t.test('a client that does not close in time is disconnected', async (t) => {
   const closed = server.close(GRACE_MS)
   await ended
   clock.advance(499)
-  await until(() => server.connectionCount === 1, 'the connection')
+  // A destroyed socket reports its close in the next event-loop iteration.
+  for (let i = 0; i < 2; i++) await new Promise((resolve) => setImmediate(resolve))
+  t.equal(server.connectionCount, 1)
   clock.advance(1)
   await closed
   t.equal(server.connectionCount, 0)

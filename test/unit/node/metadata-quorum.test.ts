@@ -114,7 +114,7 @@ class Replicas {
 }
 
 for (const voters of [[1], [1, 2, 3]]) {
-  t.test(`a broker follows ${voters.length} configured voters, and never votes`, async (t) => {
+  t.test(`a broker follows the leader of ${voters.length} configured voters`, async (t) => {
     const replicas = new Replicas(t)
     const properties = {
       'controller.quorum.voters': voters.map((id) => `${id}@node-${id}:9093`).join(),

@@ -66,12 +66,12 @@ t.test('a broker rediscovers a leader that was unresponsive for a long time', as
   t.ok(voters.world.passedMs - before < 5_000, `${voters.world.passedMs - before} ms`)
 })
 
-t.test('voters older than Kafka 4 elect a leader without a pre-vote', async (t) => {
+t.test('voters whose Vote version has no pre-vote elect a leader', async (t) => {
   const voters = new QuorumOnTheWire()
   t.teardown(() => voters.close())
   for (const id of [1, 2, 3]) await voters.start(id, { voteVersion: 1 })
   await voters.leader()
-  await voters.append('a')
+  await t.resolves(voters.append('a'), 'the leader commits a record')
 })
 
 t.test('a closing leader hands over immediately', async (t) => {
