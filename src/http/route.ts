@@ -37,6 +37,8 @@ export interface RouteOptions<C, Q extends QuerySchemas, B, A> {
   readonly body?: Schema<B>
   /** Replaces `JSON.parse` for a body with users' values, which must stay exact. */
   readonly parseJson?: (text: string) => unknown
+  /** Replaces `JSON.stringify` for a response with users' values. */
+  readonly stringify?: (value: unknown) => string
   readonly textBody?: TextBody
   /** The schema of the JSON response (default: any JSON), or the media type of a text or binary one. */
   readonly responseSchema?: Schema<A> | { readonly mediaType: string }
@@ -54,6 +56,7 @@ export interface Route<C> {
   readonly query: Readonly<Record<string, JsonSchema>>
   readonly body: JsonSchema | undefined
   readonly parseJson?: (text: string) => unknown
+  readonly stringify?: (value: unknown) => string
   readonly textBody: TextBody | undefined
   readonly responseSchema: JsonSchema | { readonly mediaType: string }
   readonly handle: (call: Call<C, Readonly<Record<string, unknown>>, unknown>) => unknown

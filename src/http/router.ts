@@ -212,13 +212,16 @@ function bodyText(bytes: Buffer): string {
   }
 }
 
-function successResponse<C>({ responseSchema }: Route<C>, value: unknown): HttpResponse {
+function successResponse<C>(
+  { responseSchema, stringify = JSON.stringify }: Route<C>,
+  value: unknown,
+): HttpResponse {
   if ('mediaType' in responseSchema) {
     if (!isBytes(value)) return response(200, responseSchema.mediaType, String(value))
     const headers = { ...COMMON_HEADERS, 'content-type': responseSchema.mediaType }
     return { status: 200, headers, body: Buffer.from(value.buffer, value.byteOffset, value.length) }
   }
-  return response(200, JSON_TYPE, JSON.stringify(value))
+  return response(200, JSON_TYPE, stringify(value))
 }
 
 function asHttpError(error: unknown): HttpError | undefined {

@@ -24,6 +24,46 @@ export function httpMatcher(selector: HttpSelector): (method: string, path: stri
   }
 }
 
+/** The paths that the registry serves. They are listed here because its code loads on demand. */
+const REGISTRY_PATHS = [
+  '/',
+  '/compatibility/subjects/*/versions',
+  '/compatibility/subjects/*/versions/*',
+  '/config',
+  '/config/*',
+  '/contexts',
+  '/contexts/*',
+  '/mode',
+  '/mode/*',
+  '/schemas',
+  '/schemas/types',
+  '/schemas/guids/*',
+  '/schemas/guids/*/ids',
+  '/schemas/ids/*',
+  '/schemas/ids/*/schema',
+  '/schemas/ids/*/subjects',
+  '/schemas/ids/*/versions',
+  '/subjects',
+  '/subjects/*',
+  '/subjects/*/metadata',
+  '/subjects/*/versions',
+  '/subjects/*/versions/*',
+  '/subjects/*/versions/*/schema',
+  '/subjects/*/versions/*/referencedby',
+  '/v1/metadata/id',
+  '/v1/metadata/version',
+]
+
+/** Whether a selector can match a path that the registry serves, with or without a context prefix. */
+export function selectsRegistryPath(selector: HttpSelector): boolean {
+  const path = selector.slice(selector.indexOf('/')) as HttpSelector
+  const [given, matches] = [path.split('/'), httpMatcher(path)]
+  return REGISTRY_PATHS.flatMap((each) => [each, `/contexts/*${each}`]).some((served) => {
+    const example = served.split('/').map((part, i) => (part === ANY ? (given[i] ?? part) : part))
+    return matches('GET', example.join('/'))
+  })
+}
+
 /** Splits before decoding, because a slash in a subject name is sent as %2F. */
 const partsOf = (path: string): readonly string[] => path.split('/').slice(1).map(decoded)
 

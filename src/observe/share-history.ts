@@ -3,6 +3,8 @@ import type { TopicIdPartition } from '../broker/share/share-partitions.js'
 
 /** Limit across all partitions. */
 const MAX_RUNS = 100_000
+/** Once this many partitions have lost ranges, all partitions count as incomplete. */
+const MAX_EVICTED = 100_000
 
 /** A range of records that a share group has acknowledged or archived. */
 export interface CompleteRun extends OffsetRange {
@@ -17,11 +19,16 @@ export interface CompleteRun extends OffsetRange {
 export class ShareHistory {
   /** Ordered from least to most recently updated. */
   readonly #partitions = new Map<string, CompleteRun[]>()
+  readonly #evicted = new Set<string>()
   #count = 0
 
   /** Returns the completed ranges, sorted by offset. */
   of(groupId: string, id: TopicIdPartition): readonly CompleteRun[] {
     return this.#partitions.get(keyOf(groupId, id)) ?? []
+  }
+
+  hasEvicted(groupId: string, id: TopicIdPartition): boolean {
+    return this.#evicted.size >= MAX_EVICTED || this.#evicted.has(keyOf(groupId, id))
   }
 
   /** Records a completed range. */
@@ -38,6 +45,7 @@ export class ShareHistory {
 
   clear(): void {
     this.#partitions.clear()
+    this.#evicted.clear()
     this.#count = 0
   }
 
@@ -45,6 +53,7 @@ export class ShareHistory {
     const [key, runs] = this.#partitions.entries().next().value!
     const count = this.#partitions.size > 1 ? runs.length : Math.ceil(runs.length / 2)
     runs.splice(0, count)
+    if (this.#evicted.size < MAX_EVICTED) this.#evicted.add(key)
     this.#count -= count
     if (runs.length === 0) this.#partitions.delete(key)
   }

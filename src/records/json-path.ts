@@ -1,4 +1,4 @@
-import { withoutBranchName } from '../schema-registry/decoding/typed-json.js'
+import { AliasedObject, withoutBranchName } from '../schema-registry/decoding/typed-json.js'
 import { isArray, isObject, type Json } from '../util/json.js'
 
 /** One path step: a field name, an array index or a wildcard. */
@@ -41,7 +41,8 @@ function enter(values: readonly Json[], step: Step): readonly Json[] {
       typeof step === 'string' && isObject(each) && each.has(step) ? each : withoutBranchName(each)
     if (!isArray(value) && !isObject(value)) return []
     if (step === EACH) return [...value.values()]
-    const found = isArray(value) ? value[Number(step)] : value.get(String(step))
+    const name = value instanceof AliasedObject ? value.aliases.get(String(step)) : undefined
+    const found = isArray(value) ? value[Number(step)] : value.get(name ?? String(step))
     return found === undefined ? [] : [found]
   })
 }

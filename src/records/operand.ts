@@ -65,13 +65,23 @@ export class Operand {
     const number = this.#number && numberIn(value)
     if (!this.isOrdering) {
       const isAmount = number && !SIGNIFICANT_PREFIX.test(value) && !SIGNIFICANT_PREFIX.test(text)
-      return isAmount ? compareDecimals(number, this.#number!) : order(value, text)
+      return isAmount ? compareDecimals(number, this.#number!) : this.#textEquality(value)
     }
     if (number) return compareDecimals(number, this.#number!)
     if (this.#number) return 'not a number: quote the operand to compare text'
     if (this.isQuoted || this.#dateTime === undefined) return order(value, text)
     const time = parseDateTime(value)
     if (time === undefined) return 'not an ISO 8601 date: quote the operand to compare text'
+    return this.#chronological(time)
+  }
+
+  /** Compares dates as the ordering operators do, and anything else as text. */
+  #textEquality(value: string): number {
+    const time = this.isQuoted ? undefined : this.#dateTime && parseDateTime(value)
+    return time && this.#chronological(time) === 0 ? 0 : order(value, this.text)
+  }
+
+  #chronological(time: DateTime): Comparison {
     const isLocal = time.offsetNanos === undefined
     return this.#instant(isLocal ? time.localNanos : epochNanos(time), isLocal)
   }
@@ -80,7 +90,7 @@ export class Operand {
     const { text, isOrdering } = this
     switch (type) {
       case 'string':
-        return isOrdering ? this.compareText(value) : order(value, text)
+        return isOrdering ? this.compareText(value) : this.#textEquality(value)
       case 'uuid':
         return order(value.toLowerCase(), text.toLowerCase())
       case 'number':

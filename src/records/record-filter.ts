@@ -72,6 +72,21 @@ const HOLDS: Partial<Record<Operator, (order: number) => boolean>> = {
 export class TypeMismatches {
   readonly #first = new Map<Condition, string>()
   readonly #compared = new Set<Condition>()
+  /** Whether any tested record had the field, by path. */
+  readonly #fields = new Map<string, boolean>()
+
+  addLookup(path: string, isFound: boolean): void {
+    if (!this.#fields.get(path)) this.#fields.set(path, isFound)
+  }
+
+  get lookups(): readonly (readonly [path: string, isFound: boolean])[] {
+    return [...this.#fields]
+  }
+
+  /** The paths that no tested record had. This is no error, because other records can have another schema. */
+  get absentFields(): readonly string[] {
+    return [...this.#fields].flatMap(([path, isFound]) => (isFound ? [] : path))
+  }
 
   add(condition: Condition, value: Json, type: string): void {
     if (this.#first.has(condition)) return
@@ -148,9 +163,9 @@ function filterOf(condition: Condition, mismatches: TypeMismatches): RecordFilte
           return operator === 'exists' || testBytes(value)
         })
     case 'json':
-      return fieldFilter('value', name, fieldTest(condition, mismatches))
+      return fieldFilter('value', name, fieldTest(condition, mismatches), mismatches)
     case 'key json':
-      return fieldFilter('key', name, fieldTest(condition, mismatches))
+      return fieldFilter('key', name, fieldTest(condition, mismatches), mismatches)
     case 'any':
       return ({ key, value, headers }, decoded) =>
         testPart(key, decoded?.key) ||
@@ -166,12 +181,16 @@ function fieldFilter(
   part: 'key' | 'value',
   path: string,
   test: (value: Json) => boolean,
+  mismatches?: TypeMismatches,
 ): RecordFilter {
+  const label = part === 'key' ? `${path.trim()} in its key` : path.trim()
   const find = jsonPath(path)
   return (record, decoded) => {
     const text = decoded?.[part] ?? record[part]?.toString('utf8')
     const json = text === undefined ? undefined : parsed(text, decoded?.[`${part}Types`])
-    return json !== undefined && find(json).some(test)
+    const found = json === undefined ? [] : find(json)
+    mismatches?.addLookup(label, found.length > 0)
+    return found.some(test)
   }
 }
 

@@ -1,3 +1,5 @@
+import { stringifySigned } from '../util/stringify.js'
+
 /** A string, bytes (`{ base64 }` in files) or a value to serialize as JSON. */
 export type SeedValue =
   | null
@@ -43,9 +45,9 @@ export function bytesOf(at: string, value: SeedValue | undefined): Buffer | null
 }
 
 /** @throws TypeError if JSON cannot represent the value */
-export function jsonTextOf(at: string, value: SeedValue | undefined): string {
+export function jsonTextOf(at: string, value: SeedValue | undefined, negativeZero = '0'): string {
   if (value instanceof JsonText) return value.json
-  return JSON.stringify(value, (_, each: unknown) => {
+  return stringifySigned(value, negativeZero, (each) => {
     const isLostNumber =
       typeof each === 'bigint' || (typeof each === 'number' && !Number.isFinite(each))
     const lost = isLostNumber ? String(each) : OPAQUE.exec(kindOf(each))?.[1]

@@ -6,6 +6,7 @@ import type { MetadataImage } from '../metadata/image.js'
 import type { BrokerServer } from '../node/broker-server.js'
 import { Admin } from '../observe/admin/admin.js'
 import { groupIds } from '../observe/inspect/groups.js'
+import { waitForNewLeaders } from '../observe/inspect/leader-state.js'
 import { transactionViews } from '../observe/inspect/transactions.js'
 import type { JournalEntry } from '../observe/journal-entry.js'
 import { NotRunningError } from '../observe/running-server.js'
@@ -154,7 +155,7 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
       clock: clocks.clocks.pacing,
       journal,
       topic: (name) => this.topic(name),
-      group: (groupId) => this.group(groupId),
+      group: (groupId) => this.#groups.polled.group(groupId),
       partitionCount: (topic) => this.metadata.topicsByName.get(topic)?.partitions.size,
       isFetching: (...member) => this.#groups.isFetching(...member),
     })
@@ -212,17 +213,18 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
   }
 
   async groups(): Promise<readonly string[]> {
-    this.#checkLeaders('The list of groups', [OFFSETS_TOPIC])
+    await this.#checkLeaders('The list of groups', [OFFSETS_TOPIC])
     return groupIds(this.#parts.running)
   }
 
   async transactions(): Promise<readonly TransactionView[]> {
-    this.#checkLeaders('The list of transactions', [TRANSACTION_STATE_TOPIC])
+    await this.#checkLeaders('The list of transactions', [TRANSACTION_STATE_TOPIC])
     return transactionViews(this.#parts.running)
   }
 
   /** Reports a result that lacks the data of an unavailable partition. */
-  #checkLeaders(result: string, topics: readonly string[]): void {
+  async #checkLeaders(result: string, topics: readonly string[]): Promise<void> {
+    await waitForNewLeaders(() => this.#parts.running, this.pacing, topics)
     for (const name of topics) {
       const partitions = this.topic(name).partitions()
       const offline = partitions.find(({ isAvailable }) => !isAvailable)
@@ -266,7 +268,7 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
     n?: number,
     options?: WaitOptions & ShareRecordQuery,
   ): Promise<readonly ShareRecordView[]> {
-    return this.waiting.shareRecords(this.shareGroup(groupId), n, options)
+    return this.waiting.shareRecords(this.#groups.polled.shareGroup(groupId), n, options)
   }
 
   waitForRequest(
@@ -352,7 +354,7 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
   }
 
   async snapshot(): Promise<BrokerSnapshot> {
-    this.#checkLeaders('The snapshot', [...this.topics(), OFFSETS_TOPIC])
+    await this.#checkLeaders('The snapshot', [...this.topics(), OFFSETS_TOPIC])
     return this.content.snapshot()
   }
 

@@ -53,10 +53,16 @@ const pending = (summary: string, saw?: unknown): CheckResult<never> => ({
   summary,
 })
 
+const ELECTION_ERRORS: ReadonlySet<ErrorCode> = new Set([
+  ErrorCode.LEADER_NOT_AVAILABLE,
+  ErrorCode.NOT_LEADER_OR_FOLLOWER,
+  ErrorCode.OFFSET_NOT_AVAILABLE,
+  ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+])
+
 /** Continues a wait during a leader election. */
 function pendingWithoutLeader(error: unknown): CheckResult<never> {
-  if (error instanceof KafkaError && error.code === ErrorCode.LEADER_NOT_AVAILABLE)
-    return pending(error.message)
+  if (error instanceof KafkaError && ELECTION_ERRORS.has(error.code)) return pending(error.message)
   throw error
 }
 
@@ -122,6 +128,7 @@ export class ConditionWaiter {
     return this.until(what, options, async (isLast) => {
       const missing = this.#missing(topic, query.partition)
       if (missing !== undefined) return pending(missing)
+      view.requireLeaders(query.partition)
       // Do not read records until there can be enough: rereading them gets slower as the topic grows.
       if (!isLast && view.offsetCount(query) < n) return pending('')
       const records = await view.records(query)
@@ -183,6 +190,8 @@ export class ConditionWaiter {
           (partition === undefined || each.partition === partition) &&
           (offset === undefined || this.#hasReached(each, offset)),
       )
+      // The result includes the lag, which only a leader can report.
+      if (found !== undefined) this.#options.topic(topic).requireLeaders(found.partition)
       const committed = listed(offsets, formatOffset) || 'nothing committed'
       return { found, saw: offsets, summary: this.#missing(topic, partition) ?? committed }
     })

@@ -36,6 +36,7 @@ export async function serializeRecords(
   schema: SchemaChoice,
   part: 'key' | 'value',
   records: readonly RecordSeed[],
+  onWarning: (message: string) => void,
   onInvalidText?: () => void,
 ): Promise<readonly RecordSeed[]> {
   const serializer = await schemaSerializer(registry, registry.formats, schema)
@@ -44,7 +45,8 @@ export async function serializeRecords(
   const serialize = async (indexes: readonly number[]): Promise<void> => {
     try {
       const values = await serializer.serialize(
-        indexes.map((i) => jsonTextOf(at(i), records[i]![part])),
+        indexes.map((i) => jsonTextOf(at(i), records[i]![part], '-0')),
+        (n, warning) => onWarning(`${at(indexes[n]!)}: ${warning}`),
       )
       for (const [n, i] of indexes.entries()) result[i] = { ...records[i], [part]: values[n]! }
     } catch (error) {

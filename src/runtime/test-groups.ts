@@ -1,12 +1,16 @@
+import { OFFSETS_TOPIC } from '../coordinator/group/offsets-topic.js'
+import { partitionForKey } from '../coordinator/partition-for-key.js'
 import type { Clock } from '../env/time/clock.js'
 import { Admin } from '../observe/admin/admin.js'
 import type { FetchWatch, WatchedPartition } from '../observe/fetch-watch.js'
 import { type GroupContext, InspectedGroup } from '../observe/inspect/inspected-group.js'
+import { leaderState, waitForNewLeaders } from '../observe/inspect/leader-state.js'
 import { ShareDeliveries } from '../observe/inspect/share-deliveries.js'
 import { shareOffsets } from '../observe/inspect/share-groups.js'
 import type { Running } from '../observe/running-server.js'
 import type { ShareHistory } from '../observe/share-history.js'
 import type {
+  GroupDescription,
   GroupMemberView,
   GroupOffsetView,
   GroupReport,
@@ -14,6 +18,7 @@ import type {
   ShareRecordView,
 } from '../observe/views.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
+import { IncompleteResultError } from './incomplete-result-error.js'
 import type { TestedGroup, TestedShareGroup } from './running-broker.js'
 import { checkSeed, type GroupSeed, type Seed } from './seed/seed.js'
 import { SeedLoader } from './seed/seed-loader.js'
@@ -35,6 +40,8 @@ export interface TestGroupsOptions {
   readonly topics: () => readonly string[]
   readonly fetchWatch: FetchWatch
   readonly shareHistory: ShareHistory
+  /** Whether the caller retries until its own timeout, so that queries fail instead of waiting. */
+  readonly isPolled?: boolean
 }
 
 /** Creates group handles for in-process brokers. */
@@ -48,7 +55,10 @@ export class TestGroups {
     this.#context = {
       brokers: running,
       clock,
-      partitions: (names) => new Map(names.map((name) => [name, topic(name).partitions()])),
+      partitions: async (names) => {
+        if (!options.isPolled) await waitForNewLeaders(running, clock, names)
+        return new Map(names.map((name) => [name, topic(name).partitions()]))
+      },
       topics,
       startOffset: (groupId, member, name, partition) => {
         const watched = this.#watched(name, partition)
@@ -56,6 +66,11 @@ export class TestGroups {
       },
       shareProgress: (group, name) => this.deliveries.progress(group, name),
     }
+  }
+
+  /** The handles for waits. */
+  get polled(): TestGroups {
+    return new TestGroups({ ...this.options, isPolled: true })
   }
 
   group(groupId: string): TestGroup {
@@ -103,24 +118,62 @@ export class TestGroup extends InspectedGroup implements TestedGroup {
     super(groupId, context)
   }
 
+  override async describe(): Promise<GroupDescription> {
+    const { running, clock, isPolled } = this.options
+    if (!isPolled) await waitForNewLeaders(running, clock, [OFFSETS_TOPIC], this.#offsetsPartition)
+    this.#checkCoordinator()
+    return super.describe()
+  }
+
   override async offsets(): Promise<readonly GroupOffsetView[]> {
-    const offsets = await super.offsets()
+    const { offsets, lag } = await this.report()
     if (offsets.length === 0) await this.warnIfMissing()
-    return offsets
+    // A share group's offsets omit the partitions without a leader.
+    const isPartial = lag === null && (await super.describe()).type === 'share'
+    if (isPartial || offsets.some((each) => each.lag === null)) this.#rejectUnknownLag()
+    return offsets.map((each) => ({ ...each, lag: each.lag ?? 0 }))
   }
 
   override async lag(topic?: string): Promise<number> {
     const { lag, offsets } = await this.report(topic)
     if (offsets.length === 0) await this.warnIfMissing()
     if (lag !== null) return lag
+    this.#rejectUnknownLag()
+    return super.lag(topic)
+  }
+
+  #rejectUnknownLag(): void {
     const message = `The lag of group ${this.groupId} is unknown: a partition has no leader`
     this.options.checks.reject(new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, message))
-    return super.lag(topic)
+  }
+
+  /** Undefined until the offsets topic exists. */
+  get #offsetsPartition(): number | undefined {
+    const topic = this.options.running().services.metadata.topicsByName.get(OFFSETS_TOPIC)
+    return topic && partitionForKey(this.groupId, topic.partitions.size)
+  }
+
+  /** Reports an unavailable coordinator, without which the group appears not to exist. */
+  #checkCoordinator(): void {
+    if (this.#hasCoordinator) return
+    const message = `The state of group ${this.groupId} is unknown: its coordinator's partition has no leader`
+    const error = new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, message)
+    if (this.options.isPolled) throw error
+    this.options.checks.reject(error)
+  }
+
+  get #hasCoordinator(): boolean {
+    const partition = this.#offsetsPartition
+    return (
+      partition === undefined ||
+      leaderState(this.options.running(), OFFSETS_TOPIC, partition) === 'ready'
+    )
   }
 
   override async report(topic?: string): Promise<GroupReport> {
     this.options.checks.topic(topic)
-    return super.report(topic)
+    const report = await super.report(topic)
+    return this.#hasCoordinator ? report : { ...report, lag: null }
   }
 
   /** Returns the committed offsets without a warning, for a caller that waits for the group. */
@@ -130,7 +183,7 @@ export class TestGroup extends InspectedGroup implements TestedGroup {
 
   /** Never throws, because tests poll the lag of a consumer that is still starting. */
   async warnIfMissing(): Promise<void> {
-    if ((await this.describe()).state !== 'Dead') return
+    if (!this.#hasCoordinator || (await super.describe()).state !== 'Dead') return
     this.options.checks.warn(`Group ${this.groupId} does not exist, so it has no offsets`)
   }
 
@@ -163,20 +216,25 @@ export class TestShareGroup extends TestGroup implements TestedShareGroup {
     const { checks } = this.options
     checks.options('records', query, SHARE_RECORD_QUERY)
     checks.topic(query.topic, query.partition)
-    await checks.group(this.groupId)
+    if ((await this.describe()).state === 'Dead') await checks.group(this.groupId)
     return this.pollRecords(query)
   }
 
   /** Like {@link records}, for a caller that waits for the group or the topic. */
   async pollRecords(query: ShareRecordQuery): Promise<readonly ShareRecordView[]> {
-    const { topic, running } = this.options
+    const { topic, running, clock, checks, isPolled } = this.options
     const group = await this.describe()
     if (group.state === 'Dead') return []
     const started = (await shareOffsets(running(), this.groupId)).map((each) => each.topic)
     for (const name of new Set(started)) {
-      if (name === (query.topic ?? name)) topic(name).requireLeaders(query.partition)
+      if (name !== (query.topic ?? name)) continue
+      if (!isPolled) await waitForNewLeaders(running, clock, [name], query.partition)
+      topic(name).requireLeaders(query.partition)
     }
-    const records = await this.deliveries.records(group, query)
+    const records = await this.deliveries.records(group, query, (partition) => {
+      const message = `The delivery history is full and has evicted acknowledged or archived records of share group ${this.groupId} in ${partition}`
+      checks.reject(new IncompleteResultError(message))
+    })
     if (query.decode === false) return records
     const decoded = [...new Set(records.map((each) => each.topic))].map((name) =>
       topic(name).decode(records.filter((each) => each.topic === name)),

@@ -72,6 +72,9 @@ export class TestNode {
   #running: RunningServer | undefined
   #instruments: NodeInstruments | undefined
   #startupGate: StartupGate | undefined
+  #starting: Promise<void> | undefined
+  #stopping: Promise<void> | undefined
+  #killing: Promise<void> | undefined
 
   constructor(private readonly options: TestNodeOptions) {
     this.#properties = new Map(options.properties)
@@ -125,8 +128,22 @@ export class TestNode {
     return this.#startupGate === undefined ? others : [this.#startupGate, ...others]
   }
 
-  /** @throws Error with a user-facing message */
-  async start(): Promise<void> {
+  /** Waits for any start, stop or kill in progress. Their callers receive the errors. */
+  async settled(): Promise<void> {
+    await Promise.allSettled([this.#starting, this.#stopping, this.#killing])
+  }
+
+  /** Starts the broker, or joins a start in progress. @throws Error with a user-facing message */
+  start(): Promise<void> {
+    this.#starting ??= this.#start().finally(() => {
+      this.#starting = undefined
+    })
+    return this.#starting
+  }
+
+  async #start(): Promise<void> {
+    // The previous run holds the port and the directory until it has stopped.
+    await Promise.allSettled([this.#stopping])
     const { options } = this
     const { clocks, logger, security } = options
     const hostName = await advertisedHostName(this.#properties)
@@ -203,7 +220,8 @@ export class TestNode {
     for (const { name, port } of running.server.endpoints) this.#keepPort(name, port)
     this.#startupGate?.abort()
     running.client.close()
-    await running.server.close()
+    this.#stopping = running.server.close()
+    await this.#stopping
   }
 
   /** Stops the broker as if its process were killed: connections break and there is no controlled shutdown. */
@@ -212,8 +230,8 @@ export class TestNode {
     if (server === undefined) return
     this.isKilled = true
     server.lifecycle.close()
-    await server.sockets.suspend()
-    await this.stop()
+    this.#killing = server.sockets.suspend().then(() => this.stop())
+    await this.#killing
   }
 
   /** Pins a port that the system selected, for later starts. */

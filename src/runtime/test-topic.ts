@@ -1,6 +1,7 @@
 import type { Logger } from '../env/logger.js'
 import type { Clock } from '../env/time/clock.js'
 import { Admin } from '../observe/admin/admin.js'
+import { unavailableError, waitForNewLeaders } from '../observe/inspect/leader-state.js'
 import { InspectedTopic } from '../observe/inspect/topics.js'
 import type { Running } from '../observe/running-server.js'
 import type { RecordQuery, RecordView } from '../observe/views.js'
@@ -45,7 +46,7 @@ export class TestTopic extends InspectedTopic implements TestedTopic {
   }
 
   override async records(query: RecordQuery = {}): Promise<readonly RecordView[]> {
-    this.#check('records', query)
+    await this.#check('records', query)
     const mayExceed = query.max === undefined && this.offsetCount(query) > MAX_RECORDS
     if (mayExceed && (await super.count({ ...query, max: MAX_RECORDS + 1 })) > MAX_RECORDS) {
       throw new IncompleteResultError(
@@ -57,7 +58,7 @@ export class TestTopic extends InspectedTopic implements TestedTopic {
   }
 
   override async count(query: RecordQuery = {}): Promise<number> {
-    this.#check('count', query)
+    await this.#check('count', query)
     return super.count(query)
   }
 
@@ -73,8 +74,7 @@ export class TestTopic extends InspectedTopic implements TestedTopic {
   requireLeaders(partition?: number): void {
     const offline = this.#selected(partition).find(({ isAvailable }) => !isAvailable)
     if (offline === undefined) return
-    const message = `Partition ${this.name}-${offline.partition} has no reachable leader`
-    throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, message)
+    throw unavailableError(this.options.running(), this.name, offline.partition)
   }
 
   /** Adds the decoded keys and values to records of this topic. */
@@ -125,13 +125,16 @@ export class TestTopic extends InspectedTopic implements TestedTopic {
     const registry = await instruments.schemas.get()
     // A restore or a deletion may have removed the subject that a seed specified.
     if (isSeeded && !(await hasSubject(registry, schema.subject))) return records
-    return serializeRecords(registry, schema, part, records, isSeeded ? warn : undefined)
+    const onWarning = (message: string): void =>
+      instruments.checks.warn(`Topic ${this.name}, ${message}`)
+    return serializeRecords(registry, schema, part, records, onWarning, isSeeded ? warn : undefined)
   }
 
-  #check(method: string, query: RecordQuery): void {
+  async #check(method: string, query: RecordQuery): Promise<void> {
     const { checks } = this.options.instruments
     checks.options(method, query, RECORD_QUERY)
     checks.topic(this.name, query.partition)
+    await waitForNewLeaders(this.options.running, this.options.clock, [this.name], query.partition)
     this.requireLeaders(query.partition)
   }
 

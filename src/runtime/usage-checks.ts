@@ -1,5 +1,5 @@
 import type { Logger } from '../env/logger.js'
-import { isHttpSelector } from '../observe/http-selector.js'
+import { isHttpSelector, selectsRegistryPath } from '../observe/http-selector.js'
 import { describeGroup } from '../observe/inspect/groups.js'
 import { transactionViews } from '../observe/inspect/transactions.js'
 import type { JournalFilter } from '../observe/journal-entry.js'
@@ -84,6 +84,10 @@ export class UsageChecks {
     const { api, error } = filter
     if (api !== undefined && !Object.hasOwn(ApiKey, api) && !isHttpSelector(api)) {
       this.reject(new TypeError(`api must be one of Kafka's API names, got ${api}`))
+    }
+    // Only a warning, because the journal also lists requests for unknown paths.
+    if (api !== undefined && isHttpSelector(api) && !selectsRegistryPath(api)) {
+      this.warn(`${api} matches no path of the schema registry`)
     }
     if (error !== undefined && !Object.hasOwn(ErrorCode, error) && !/^\d+$/.test(error)) {
       this.reject(new TypeError(`Unknown error ${error}`))

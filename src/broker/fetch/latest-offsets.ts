@@ -77,7 +77,11 @@ export class LeadersLatestOffsets implements LatestOffsets {
 
   #localOffset({ topic, partition }: TopicPartition): LatestOffset {
     try {
-      const { highWatermark } = this.options.replicas.partition(topic, partition)
+      const { highWatermark, isHighWatermarkLagging } = this.options.replicas.partition(
+        topic,
+        partition,
+      )
+      if (isHighWatermarkLagging) return unknown(ErrorCode.OFFSET_NOT_AVAILABLE)
       return { errorCode: ErrorCode.NONE, offset: highWatermark }
     } catch (error) {
       return unknown(error instanceof KafkaError ? error.code : ErrorCode.UNKNOWN_SERVER_ERROR)

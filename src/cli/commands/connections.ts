@@ -114,7 +114,11 @@ export class LazyConnections implements Connections {
   }
 
   async #bootstrap(config?: ReadonlyMap<string, string>): Promise<string> {
-    if (this.#usesControlApi) return (await this.api.get('/health')).bootstrapServers
+    if (this.#usesControlApi) {
+      // An isolated broker accepts clients, but has stale metadata and records.
+      const { currentServers, bootstrapServers } = await this.api.get('/health')
+      return currentServers ?? bootstrapServers
+    }
     const given = this.option('bootstrap')
     return resolveBootstrap(given ?? config?.get('bootstrap.servers'), this.environment)
   }

@@ -59,12 +59,16 @@ export async function showRecords(call: CommandContext): Promise<CommandOutput> 
   const [from, partition] = [call.value('from'), call.integer('partition')]
   const mismatches = new TypeMismatches()
   const filter = filterOf(call, mismatches)
-  let reported = 0
+  const reported = new Set<string>()
   const reportMismatches = (): void => {
-    const { messages } = mismatches
-    for (const message of messages.slice(reported))
-      call.notify(`${message}; such values match only !=`)
-    reported = messages.length
+    const messages = [
+      ...mismatches.messages.map((message) => `${message}; such values match only !=`),
+      ...mismatches.absentFields.map((path) => `no record tested has the field ${path}`),
+    ]
+    for (const message of messages) {
+      if (!reported.has(message)) call.notify(message)
+      reported.add(message)
+    }
   }
   const position = from === undefined ? FIRST : parsePosition('from', from)
   const printer = recordPrinter(call)

@@ -1,5 +1,4 @@
 import type { Brokers } from '../../client/brokers.js'
-import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.js'
 import { bySeverity, type Finding } from '../../observe/diagnosis/finding.js'
 import {
   type GroupDetail,
@@ -19,7 +18,7 @@ import {
   type TransactionsOverview,
   transactionsOverview,
 } from '../../observe/diagnosis/transactions.js'
-import { lacksCoordinator } from '../../observe/inspect/coordinators.js'
+import { withGroupCoordinators } from '../../observe/inspect/coordinators.js'
 import { groupIds } from '../../observe/inspect/groups.js'
 import { lagAt } from '../../observe/inspect/lag.js'
 import type { CaptureGap, CaptureWindow, Exchange } from '../../wire/capture/exchange.js'
@@ -100,7 +99,10 @@ export class ClientsView {
 
   async overview(input: DiagnosisInput): Promise<ClientsOverview> {
     const { exchanges, nowMs } = input
-    const snapshot = await takeSnapshot(input)
+    const { result: snapshot, isCoordinatorMissing } = await withGroupCoordinators(
+      input.brokers,
+      () => takeSnapshot(input),
+    )
     const { groups } = snapshot
     const { clients: recent, brokers } = recentClients(exchanges, nowMs)
     const traffic = new GroupTraffic(input)
@@ -126,7 +128,6 @@ export class ClientsView {
       .map((group) => ({ groupId: group.groupId, findings: diagnoseGroup(group, traffic) }))
       .filter(({ findings }) => findings.length > 0)
     const gaps = input.gaps.filter(({ toMs }) => nowMs - toMs < RECENT_MS)
-    const isCoordinatorMissing = await lacksCoordinator(input.brokers, OFFSETS_TOPIC)
     return { clients, brokers, gaps, left, isCoordinatorMissing, isCut: names.length > MAX_CLIENTS }
   }
 

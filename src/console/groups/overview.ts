@@ -1,5 +1,4 @@
 import type { Brokers } from '../../client/brokers.js'
-import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.js'
 import { yieldToEventLoop } from '../../env/time/scheduler.js'
 import type { Finding } from '../../observe/diagnosis/finding.js'
 import {
@@ -8,7 +7,7 @@ import {
   type ReadPartition,
   type ShareStateLookup,
 } from '../../observe/diagnosis/group-detail.js'
-import { lacksCoordinator } from '../../observe/inspect/coordinators.js'
+import { withGroupCoordinators } from '../../observe/inspect/coordinators.js'
 import { broadcast } from '../../observe/inspect/offsets.js'
 import { ListGroupsRequest, ListGroupsResponse } from '../../protocol/schema/list-groups.js'
 import { describeRows } from '../describe-rows.js'
@@ -56,7 +55,9 @@ export async function groupsOverview(
   shareState?: ShareStateLookup,
   all = false,
 ): Promise<GroupsOverview> {
-  const listed = await listGroups(brokers)
+  const { result: listed, isCoordinatorMissing } = await withGroupCoordinators(brokers, () =>
+    listGroups(brokers),
+  )
   const matching = listed.filter(({ groupId }) => groupId.includes(filter))
   const ids = matching.filter(({ type }) => DESCRIBED.has(type)).map(({ groupId }) => groupId)
   const details = await describeRows(ids, { limit: MAX_DESCRIBED_GROUPS, all }, (some) =>
@@ -76,7 +77,6 @@ export async function groupsOverview(
       ...(finding && { finding }),
     }
   })
-  const isCoordinatorMissing = await lacksCoordinator(brokers, OFFSETS_TOPIC)
   return { groups, total: listed.length, isCoordinatorMissing }
 }
 

@@ -106,8 +106,9 @@ const changeRoutes = (): readonly Route<ConsoleContext>[] => [
         withBadRequestErrors(async () => {
           const target = { subject: params.subject!, ...choice }
           const serializer = await schemaSerializer(registry, registry.formats, target)
-          const [bytes] = await serializer.serialize([json])
-          return { base64: bytes!.toString('base64') }
+          const warnings: string[] = []
+          const [bytes] = await serializer.serialize([json], (_, warning) => warnings.push(warning))
+          return { base64: bytes!.toString('base64'), ...(warnings.length > 0 && { warnings }) }
         }),
       ),
   }),

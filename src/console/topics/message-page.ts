@@ -41,6 +41,8 @@ export interface MessagePage<R extends Row = MessageRow> {
   readonly ends: Offsets
   /** Amount scanned. With a selective filter, the budget can run out before the page is full. */
   readonly looked: { readonly records: number; readonly bytes: number }
+  /** For each path in the filter, whether any tested record had the field. */
+  readonly lookups?: readonly (readonly [path: string, isFound: boolean])[]
 }
 
 /** Resource limits for one request. */

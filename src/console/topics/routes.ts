@@ -192,7 +192,7 @@ const messageRoutes = (): readonly Route<ConsoleContext>[] => [
       // A poll for new records sees too few of them to judge a filter.
       if (!body.waitMs) await query.checkFilter()
       const rows = await decodedRows(context, query.topic, page.rows, MAX_PREVIEW_BYTES)
-      return { ...page, rows }
+      return { ...page, rows, lookups: query.mismatches.lookups }
     },
   }),
   // Returns the offsets at which the last messages start.
@@ -317,7 +317,9 @@ async function queryOf(
   context: ConsoleContext,
   topic: string,
   body: Omit<PageRequest, 'waitMs'>,
-): Promise<PageQuery & { readonly checkFilter: () => Promise<void> }> {
+): Promise<
+  PageQuery & { readonly mismatches: TypeMismatches; readonly checkFilter: () => Promise<void> }
+> {
   const mismatches = new TypeMismatches()
   const { partitions, conditions = [], max = MAX_ROWS, withControl, deserializers, ...rest } = body
   return {
@@ -334,6 +336,7 @@ async function queryOf(
       conditions.length === 0
         ? undefined
         : await withBadRequestErrors(() => recordFilter(conditions, mismatches)),
+    mismatches,
     checkFilter: () => withBadRequestErrors(() => mismatches.check()),
   }
 }

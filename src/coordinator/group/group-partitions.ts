@@ -100,6 +100,10 @@ export class GroupPartitions {
     this.#runtime.resign(partition)
   }
 
+  isLoading(partition: number): boolean {
+    return this.#runtime.isLoading(partition)
+  }
+
   /** Resolves when all currently led partitions have finished loading. */
   allLoaded(): Promise<void> {
     return this.#runtime.allLoaded()

@@ -129,6 +129,10 @@ export class TransactionCoordinator {
     })
   }
 
+  isLoading(partition: number): boolean {
+    return this.#runtime.isLoading(partition)
+  }
+
   /** Returns the `__transaction_state` partition of a transactional id. */
   partitionFor(transactionalId: string): number {
     return partitionForKey(transactionalId, this.partitionCount)

@@ -29,9 +29,11 @@ export interface ReadPartition extends TopicPartition, Partial<PartitionOffsets>
   readonly metadata: string | null
   /** Null without a committed offset or a leader. */
   readonly lag: number | null
-  /** -1 if the partition has no leader. */
+  /** -1 if no leader can report the partition's offsets. */
   readonly leader: number
 }
+
+export const hasUnknownLag = ({ leader }: ReadPartition): boolean => leader < 0
 
 export interface GroupDetail extends GroupDescription {
   /** Present only for share groups on brokers in this process. */
@@ -113,6 +115,7 @@ async function readPartition(
   return {
     ...place,
     ...known,
+    leader: known === undefined ? -1 : place.leader,
     committed: commit?.offset ?? null,
     metadata: commit?.metadata ?? null,
     lag: isKnown ? (commit.lag ?? (await lagAt(brokers, commit, known, MAX_MARKERS))) : null,

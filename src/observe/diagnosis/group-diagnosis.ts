@@ -2,7 +2,7 @@ import { partitionName } from '../../protocol/topic-partition.js'
 import type { Exchange } from '../../wire/capture/exchange.js'
 import { counted, formatDuration } from '../../wire/format.js'
 import { bySeverity, type Finding, finding } from './finding.js'
-import type { GroupDetail, ReadPartition } from './group-detail.js'
+import { type GroupDetail, hasUnknownLag, type ReadPartition } from './group-detail.js'
 import { groupExchanges } from './group-exchanges.js'
 import type { GroupTraffic } from './group-traffic.js'
 import { listText, namesOf } from './rebalance.js'
@@ -64,7 +64,8 @@ function emptyGroup({ group, traffic }: DiagnosisContext): readonly Finding[] {
   const { groupId, members, partitions } = group
   const lag = partitions.reduce((sum, each) => sum + (each.lag ?? 0), 0)
   if (members.length > 0 || lag === 0) return []
-  const state = `The group has no members, and a lag of ${lag}.`
+  const bound = partitions.some(hasUnknownLag) ? 'at least ' : ''
+  const state = `The group has no members, and a lag of ${bound}${lag}.`
   const last = traffic.requestsOf(groupId).findLast(({ api }) => api !== 'OffsetFetch')
   if (last === undefined) return [finding('no-members', state)]
   const [leave] = last.api === 'LeaveGroup' ? groupExchanges([last], groupId) : []
@@ -253,6 +254,7 @@ function skewedPartitions(partitions: readonly ReadPartition[]): readonly Findin
     highWatermark - logStartOffset
   return [...new Set(partitions.map(({ topic }) => topic))].flatMap((topic) => {
     const all = partitions.filter((each) => each.topic === topic)
+    if (all.some(({ leader }) => leader < 0)) return []
     const total = all.reduce((sum, each) => sum + sizeOf(each), 0)
     const most = all.reduce((a, b) => (sizeOf(b) > sizeOf(a) ? b : a))
     const share = sizeOf(most) / total
@@ -271,7 +273,7 @@ function sharingFindings({ group, nameOf }: DiagnosisContext): readonly Finding[
   const found: Finding[] = []
   if (givenUp > 0) {
     const were = givenUp === 1 ? 'One record was' : `${givenUp} records were`
-    const text = `${were} delivered ${counted(maxDeliveries, 'time')} without being accepted, which is the delivery limit (\`share.delivery.count.limit\`).`
+    const text = `${sharing.hasEvicted ? `At least ${were.toLowerCase()}` : were} delivered ${counted(maxDeliveries, 'time')} without being accepted, which is the delivery limit (\`share.delivery.count.limit\`).`
     found.push(finding('delivery-limit', text, { see: ['groups', groupId, 'records'] }))
   }
   for (const { memberId, records, forMs, leftMs } of holdings) {
@@ -282,7 +284,8 @@ function sharingFindings({ group, nameOf }: DiagnosisContext): readonly Finding[
     )
   }
   const without = members.filter((each) => holdings.every((one) => one.memberId !== each.memberId))
-  if (holdings.length > 0 && available === 0 && without.length > 0) {
+  const isExhausted = available === 0 && group.partitions.every(({ leader }) => leader >= 0)
+  if (holdings.length > 0 && isExhausted && without.length > 0) {
     const memberNames = listText(holdings.map(({ memberId }) => nameOf(memberId)))
     const isAre = without.length === 1 ? 'is' : 'are'
     const text = `${listText(without.map((each) => nameOf(each.memberId)))} ${isAre} idle: all remaining records are acquired by ${memberNames}.`

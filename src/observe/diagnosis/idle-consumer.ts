@@ -92,7 +92,9 @@ function atTheEnd(
   { topics, aborted }: ClusterState,
 ): readonly Finding[] {
   const all = topics.get(topic)!
-  if (countIn(all) === 0) return [emptyTopic(topic, all, topics)]
+  if (countIn(all) === 0) {
+    return all.some((each) => each.isTopicIncomplete) ? [] : [emptyTopic(topic, all, topics)]
+  }
   const withRecords = positions.filter((each) => countIn([each]) > 0)
   if (withRecords.length === 0) return [elsewhere(topic, positions, all)]
   const isAborted = (at: PartitionPosition) =>

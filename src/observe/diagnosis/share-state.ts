@@ -20,6 +20,8 @@ export interface ShareState {
   readonly available: number
   /** Number of records that reached the delivery count limit. */
   readonly givenUp: number
+  /** Whether the history has evicted records, so that `givenUp` is a lower bound. */
+  readonly hasEvicted?: boolean
   readonly maxDeliveries: number
   /** Partitions in which the group started at the end, skipping existing records. */
   readonly passedOver: readonly TopicPartition[]
@@ -33,6 +35,7 @@ export async function shareStateOf(
   const passedOver: TopicPartition[] = []
   let available = 0
   let givenUp = 0
+  let hasEvicted = false
   let maxDeliveries = 0
   for (const shared of await deliveries.partitions(group)) {
     const { topic, partition, leader, progress } = shared
@@ -40,6 +43,7 @@ export async function shareStateOf(
     const settings = leader.shares.settingsOf(group.groupId)
     maxDeliveries = settings.maxDeliveryCount
     const past = deliveries.completed(group.groupId, shared)
+    hasEvicted ||= deliveries.hasEvicted(group.groupId, shared)
     let end = progress.startOffset
     for (const { state, deliveryCount, length, memberId, lockedUntilMs, lastOffset } of progress) {
       end = lastOffset + 1
@@ -61,7 +65,14 @@ export async function shareStateOf(
       givenUp += lastOffset - firstOffset + 1
     }
     const isAtEnd = progress.startOffset === highWatermark && highWatermark > logStartOffset
-    if (isAtEnd && past.length === 0) passedOver.push({ topic, partition })
+    if (isAtEnd && past.length === 0 && !hasEvicted) passedOver.push({ topic, partition })
   }
-  return { holdings: [...holdings.values()], available, givenUp, maxDeliveries, passedOver }
+  return {
+    holdings: [...holdings.values()],
+    available,
+    givenUp,
+    hasEvicted,
+    maxDeliveries,
+    passedOver,
+  }
 }

@@ -1,8 +1,10 @@
+import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-config.js'
 import type { Clocks, Timer } from '../../env/time/clock.js'
 import { nearestName } from '../../metadata/config/nearest-name.js'
 import type { CaptureWindow } from '../../wire/capture/exchange.js'
 import { isBrokerClientId } from '../../wire/capture/inter-broker.js'
 import { counted, formatDuration, formatPartition, listed } from '../../wire/format.js'
+import { lacksCoordinator, withGroupCoordinators } from '../inspect/coordinators.js'
 import { groupIds } from '../inspect/groups.js'
 import type { ShareDeliveries } from '../inspect/share-deliveries.js'
 import { transactionViews } from '../inspect/transactions.js'
@@ -10,7 +12,7 @@ import type { JournalEntry } from '../journal-entry.js'
 import type { Running } from '../running-server.js'
 import { describeWarning } from './client-warning.js'
 import { clientWarnings } from './client-warnings.js'
-import { type GroupDetail, groupDetails } from './group-detail.js'
+import { type GroupDetail, groupDetails, hasUnknownLag } from './group-detail.js'
 import { diagnoseGroup } from './group-diagnosis.js'
 import { GroupTraffic } from './group-traffic.js'
 import { ROUTINE_ERRORS } from './routine-errors.js'
@@ -138,18 +140,28 @@ function subjectOf({ request }: JournalEntry): string {
 async function groups(source: ReportSource): Promise<readonly string[]> {
   const { deliveries, capture } = source
   const running = source.running()
-  const ids = (await groupIds(running)).slice(0, MAX_GROUPS)
-  const details = await groupDetails(running, ids, (group) => shareStateOf(deliveries, group))
+  const { result: ids, isCoordinatorMissing } = await withGroupCoordinators(running, () =>
+    groupIds(running),
+  )
+  const details = await groupDetails(running, ids.slice(0, MAX_GROUPS), (group) =>
+    shareStateOf(deliveries, group),
+  )
   const traffic = new GroupTraffic(capture)
-  return details
+  const lines = details
     .map((group) => ({ group, findings: diagnoseGroup(group, traffic).map(({ text }) => text) }))
     .sort((a, b) => b.findings.length - a.findings.length)
     .map(({ group, findings }) => [summaryOf(group), ...findings].join(' '))
+  const notice = isCoordinatorMissing
+    ? ['A group coordinator is unavailable, so groups may be missing.']
+    : []
+  return [...notice, ...lines, ...ids.slice(MAX_GROUPS)]
 }
 
 function summaryOf({ groupId, state, members, partitions }: GroupDetail): string {
   const lags = partitions.flatMap(({ lag }) => lag ?? [])
-  const lag = lags.length > 0 ? `lag ${lags.reduce((sum, each) => sum + each)}` : 'lag unknown'
+  const bound = partitions.some(hasUnknownLag) ? 'at least ' : ''
+  const lag =
+    lags.length > 0 ? `lag ${bound}${lags.reduce((sum, each) => sum + each)}` : 'lag unknown'
   const isUncommitted = partitions.every(({ committed }) => committed === null)
   const topics = [...new Set(partitions.map(({ topic }) => topic))]
   const where = topics.length === 0 ? '' : ` in ${listed(topics)}`
@@ -158,14 +170,18 @@ function summaryOf({ groupId, state, members, partitions }: GroupDetail): string
 }
 
 async function openTransactions({ running, clocks }: ReportSource): Promise<readonly string[]> {
+  const notice = (await lacksCoordinator(running(), TRANSACTION_STATE_TOPIC))
+    ? ['A transaction coordinator is unavailable, so transactions may be missing.']
+    : []
   const open = (await transactionViews(running())).filter(({ state }) => OPEN_STATES.has(state))
-  return open.map(({ transactionalId, state, startedMs, partitions }) => {
+  const lines = open.map(({ transactionalId, state, startedMs, partitions }) => {
     const places = partitions.flatMap((each) =>
       each.partitions.map((n) => formatPartition(each.topic, n)),
     )
     const age = formatDuration(Math.max(0, clocks.logical.now() - startedMs))
     return `${transactionalId}: ${state} for ${age} in ${listed(places)}`
   })
+  return [...notice, ...lines]
 }
 
 async function unreadTopics(source: ReportSource): Promise<readonly string[]> {
@@ -174,20 +190,31 @@ async function unreadTopics(source: ReportSource): Promise<readonly string[]> {
   const { topicsByName } = running.services.metadata
   const counts = [...topics].map(([name, partitions]) => ({
     name,
+    unknown: (topicsByName.get(name)?.partitions.size ?? 0) - partitions.length,
     count: partitions.reduce((sum, each) => sum + each.highWatermark - each.logStartOffset, 0),
   }))
-  const empty = counts.filter(({ count }) => count === 0).map(({ name }) => name)
+  const empty = counts
+    .filter(({ count, unknown }) => count === 0 && unknown === 0)
+    .map(({ name }) => name)
   const lines = counts
-    .filter(({ name, count }) => {
+    .filter(({ name, count, unknown }) => {
       const topic = topicsByName.get(name)
       // The schema registry reads its topic in-process.
-      return count > 0 && topic !== undefined && !source.reads.has(topic) && name !== '_schemas'
+      return (
+        (count > 0 || unknown > 0) &&
+        topic !== undefined &&
+        !source.reads.has(topic) &&
+        name !== '_schemas'
+      )
     })
-    .map(async ({ name, count }, index) => {
+    .map(async ({ name, count, unknown }, index) => {
+      const gap = `the offsets of ${counted(unknown, 'partition')} are unavailable`
+      if (count === 0) return `${name}: unknown, because ${gap}`
+      const rest = unknown > 0 ? ` counted, but ${gap}` : ''
       const exact = index < MAX_LINES ? await countRecords(running, topics.get(name)!) : undefined
       const similar = index < MAX_LINES ? nearestName(name, empty) : undefined
       const hint = similar === undefined ? '' : `. The similar topic ${similar} is empty.`
-      return `${name}: ${exact === undefined ? 'up to ' : ''}${counted(exact ?? count, 'record')}${hint}`
+      return `${name}: ${exact === undefined ? 'up to ' : ''}${counted(exact ?? count, 'record')}${rest}${hint}`
     })
   return Promise.all(lines)
 }

@@ -15,6 +15,8 @@ const MAX_CACHED = 1000
 export interface PartitionState extends TopicPartition, PartitionOffsets {
   /** Node id. */
   readonly leader: number
+  /** Whether the offsets of another partition of the topic are unknown. */
+  readonly isTopicIncomplete?: boolean
 }
 
 /** The partitions that have a leader, for every non-internal topic. */
@@ -30,9 +32,15 @@ export async function topicStates(brokers: Brokers): Promise<TopicStates> {
   )
   const offsets = await partitionOffsets(brokers, partitionIndexes(places.slice(0, MAX_PARTITIONS)))
   const now = new Map<string, PartitionState[]>(all.map(({ name }) => [name!, []]))
+  const incomplete = new Set(
+    places
+      .filter(({ topic, partition }) => !offsets.get(topic, partition))
+      .map(({ topic }) => topic),
+  )
   for (const place of places) {
+    const isTopicIncomplete = incomplete.has(place.topic)
     const known = offsets.get(place.topic, place.partition)
-    if (known !== undefined) now.get(place.topic)!.push({ ...place, ...known })
+    if (known !== undefined) now.get(place.topic)!.push({ ...place, ...known, isTopicIncomplete })
   }
   return now
 }

@@ -1,14 +1,41 @@
 import type { Brokers } from '../../client/brokers.js'
-import { EARLIEST } from '../../client/list-offsets.js'
+import { LATEST } from '../../client/list-offsets.js'
 import { fetchMetadata } from '../../client/metadata.js'
+import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.js'
+import { ErrorCode } from '../../protocol/errors.js'
+import { ListGroupsRequest, ListGroupsResponse } from '../../protocol/schema/list-groups.js'
 import { partitionName } from '../../protocol/topic-partition.js'
-import { offsetsAt } from './offsets.js'
+import { broadcast, offsetsAt } from './offsets.js'
 
-/** Returns whether a partition of a coordinator's internal topic has no reachable leader. */
+const LIST_GROUPS_VERSION = 5
+
+/** Returns whether a partition of a coordinator's internal topic has no leader that is ready. */
 export async function lacksCoordinator(brokers: Brokers, topic: string): Promise<boolean> {
   const { topics } = await fetchMetadata(brokers, [topic])
   const partitions = topics[0]!.partitions.map(({ partitionIndex }) => partitionIndex)
   if (partitions.length === 0) return false
-  const led = await offsetsAt(brokers, new Map([[topic, partitions]]), EARLIEST)
+  const led = await offsetsAt(brokers, new Map([[topic, partitions]]), LATEST)
   return partitions.some((each) => led.get(partitionName({ topic, partition: each })) === undefined)
+}
+
+/** Runs a query, and reports whether a group coordinator was unavailable or loading before or after it. */
+export async function withGroupCoordinators<T>(
+  brokers: Brokers,
+  query: () => Promise<T>,
+): Promise<{ readonly result: T; readonly isCoordinatorMissing: boolean }> {
+  const wasMissing =
+    (await lacksCoordinator(brokers, OFFSETS_TOPIC)) || (await isLoadingGroups(brokers))
+  const result = await query()
+  return {
+    result,
+    isCoordinatorMissing: wasMissing || (await lacksCoordinator(brokers, OFFSETS_TOPIC)),
+  }
+}
+
+async function isLoadingGroups({ clients }: Brokers): Promise<boolean> {
+  const request = { statesFilter: [], typesFilter: [] }
+  const responses = await broadcast(clients, (client) =>
+    client.send(ListGroupsRequest, ListGroupsResponse, LIST_GROUPS_VERSION, request),
+  )
+  return responses.some(({ errorCode }) => errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)
 }

@@ -13,6 +13,7 @@ import type {
 import { committedOffsets, describeGroup } from './groups.js'
 import { lagAt } from './lag.js'
 import { PartitionMap } from './offsets.js'
+import { shareOffsets } from './share-groups.js'
 import { waitForMarkers } from './transactions.js'
 
 export type PartitionsByTopic = ReadonlyMap<string, readonly PartitionView[]>
@@ -100,10 +101,12 @@ export class InspectedGroup implements GroupView {
 
   async #measure(group: GroupDescription, topic: string | undefined): Promise<Measurement> {
     if (group.type === 'share') {
-      const progress = await this.context.shareProgress(group, topic)
-      const places = [...progress.offsets, ...assignedPartitions(group, topic)]
-      const topics = [...new Set(places.map((each) => each.topic))]
-      return { ...progress, others: [], partitions: await this.context.partitions(topics) }
+      const started = await shareOffsets(this.context.brokers(), this.groupId)
+      const names = [...started, ...assignedPartitions(group)].map((each) => each.topic)
+      const topics = [...new Set(names)].filter((name) => name === (topic ?? name))
+      // The progress is valid only for partitions that were available before it was measured.
+      const partitions = await this.context.partitions(topics)
+      return { ...(await this.context.shareProgress(group, topic)), others: [], partitions }
     }
     const all = await this.#committed()
     const committed = all.filter((each) => topic === undefined || each.topic === topic)

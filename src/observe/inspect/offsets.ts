@@ -82,6 +82,8 @@ export async function offsetsAt(
   const query = timestampQuery(timestamp, isolationLevel)
   const results = await broadcast(clients, (client) => query(client, all))
   const found = results.flat().filter(({ errorCode }) => errorCode === ErrorCode.NONE)
+  // A deposed leader also responds until it receives the new metadata. The highest offset wins.
+  found.sort((a, b) => a.offset - b.offset)
   return new Map(found.map((each) => [partitionName(each), each.offset]))
 }
 

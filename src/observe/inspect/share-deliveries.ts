@@ -3,7 +3,7 @@ import type { ShareProgress } from '../../broker/share/in-flight-records.js'
 import { RecordState } from '../../broker/share/run-list.js'
 import type { TopicIdPartition } from '../../broker/share/share-partitions.js'
 import { type Clock, toWallTime } from '../../env/time/clock.js'
-import { byTopicPartition } from '../../protocol/topic-partition.js'
+import { byTopicPartition, partitionName } from '../../protocol/topic-partition.js'
 import type { Running } from '../running-server.js'
 import type { CompleteRun, ShareHistory } from '../share-history.js'
 import type {
@@ -100,6 +100,11 @@ export class ShareDeliveries {
       .map((run) => ({ ...run, lastOffset: Math.min(run.lastOffset, startOffset - 1) }))
   }
 
+  /** Whether {@link completed} lacks ranges that the history has evicted. */
+  hasEvicted(groupId: string, id: TopicIdPartition): boolean {
+    return this.history.hasEvicted(groupId, id)
+  }
+
   async progress(group: GroupDescription, topic?: string): Promise<GroupProgress> {
     const partitions = await this.partitions(group)
     const selected = partitions.filter((each) => topic === undefined || each.topic === topic)
@@ -122,10 +127,14 @@ export class ShareDeliveries {
     return { topic, partition, offset, metadata: null, lag: Math.max(0, lag - completeCount) }
   }
 
-  /** Returns records sorted by topic, partition and offset. */
+  /**
+   * Returns records sorted by topic, partition and offset.
+   * @param onIncomplete receives the name of each partition whose matching records may have been evicted
+   */
   async records(
     group: GroupDescription,
-    query: ShareRecordQuery = {},
+    query: ShareRecordQuery,
+    onIncomplete: (partition: string) => void,
   ): Promise<readonly ShareRecordView[]> {
     const { topic, partition } = query
     const selected = (await this.partitions(group)).filter(
@@ -133,6 +142,10 @@ export class ShareDeliveries {
         (topic === undefined || each.topic === topic) &&
         (partition === undefined || each.partition === partition),
     )
+    const needsHistory = query.state !== 'available' && query.state !== 'acquired'
+    for (const each of selected) {
+      if (needsHistory && this.hasEvicted(group.groupId, each)) onIncomplete(partitionName(each))
+    }
     const found = selected.map((each) => this.#recordsOf(group.groupId, each, query))
     return (await Promise.all(found)).flat()
   }

@@ -1,6 +1,7 @@
 import type { Clock } from '../../env/time/clock.js'
 import type { Running } from '../running-server.js'
 import type { PartitionView, RecordQuery, RecordView, TopicView } from '../views.js'
+import { leaderState } from './leader-state.js'
 import { TopicRecords } from './topic-records.js'
 
 /** A topic on the brokers in this process. */
@@ -22,7 +23,6 @@ export class InspectedTopic implements TopicView {
 
   partitions(): readonly PartitionView[] {
     const known = [...(this.#metadata?.partitions ?? [])].sort(([a], [b]) => a - b)
-    const local = new Set(this.running().each.map(({ nodeId }) => nodeId))
     return known.map(([partition, { leader, leaderEpoch, replicas, isr }]) => {
       // An unused partition has no log yet.
       const log = this.running().log(this.name, partition)
@@ -32,7 +32,7 @@ export class InspectedTopic implements TopicView {
         leaderEpoch,
         replicas: [...replicas],
         isr: [...isr],
-        isAvailable: leader >= 0 && (log !== undefined || local.has(leader)),
+        isAvailable: leaderState(this.running(), this.name, partition) === 'ready',
         logStartOffset: log?.logStartOffset ?? 0,
         highWatermark: log?.highWatermark ?? 0,
         lastStableOffset: log?.lastStableOffset ?? 0,

@@ -127,6 +127,12 @@ export class ClusterParts implements Instrumented {
     return node?.isRunning === true && !node.isPaused && !this.isolated.has(nodeId)
   }
 
+  /** Whether the broker, or at least half of the controllers, is isolated. */
+  isIsolatedFromQuorum(nodeId: number): boolean {
+    const lost = this.#controllers.filter((each) => this.isolated.has(each.nodeId)).length
+    return this.isolated.has(nodeId) || (lost > 0 && lost * 2 >= this.#controllers.length)
+  }
+
   /** Starts all nodes that are not running. @throws Error with a user-facing message */
   async start(): Promise<void> {
     if (this.#controllers.length === 0) {
@@ -153,7 +159,10 @@ export class ClusterParts implements Instrumented {
     // Controlled shutdown needs a working network.
     this.heal()
     for (const node of this.nodes) this.resume(node)
-    const stopped = this.nodes.map((node) => node.stop())
+    const stopped = this.nodes.map(async (node) => {
+      if (!node.isRunning) await node.settled()
+      await node.stop()
+    })
     this.instruments.faults.release()
     await Promise.all(stopped)
     const controllers = this.#controllers

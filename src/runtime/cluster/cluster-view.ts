@@ -81,8 +81,18 @@ export class ClusterView implements Running {
       await pause(clock, METADATA_POLL_MS)
   }
 
+  /** The reachable brokers that are not fenced, if there are any. A fenced broker can have stale metadata. */
+  get current(): readonly RunningServer[] {
+    const reachable = this.options.reachable()
+    const { brokers } = reachable
+      .map(({ services }) => services.metadata)
+      .reduce((a, b) => (b.provenance.offset > a.provenance.offset ? b : a))
+    const unfenced = reachable.filter(({ server }) => brokers.get(server.nodeId)?.fenced === false)
+    return unfenced.length > 0 ? unfenced : reachable
+  }
+
   get #first(): RunningServer {
-    return this.options.reachable()[0]!
+    return this.current[0]!
   }
 
   #leader(topic: string, partition: number): RunningServer | undefined {

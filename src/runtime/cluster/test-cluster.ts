@@ -1,5 +1,6 @@
 import { isDirectoryRemoved } from '../../env/disk/disk.js'
 import { addressText } from '../../env/net/address-text.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type { Log } from '../../storage/log/log.js'
 import { BrokersUnderTest, seedsOf } from '../brokers-under-test.js'
 import { checkClusterOptions, checkIsolation, checkLink } from '../check-options.js'
@@ -116,6 +117,7 @@ export class TestCluster extends BrokersUnderTest implements ManagedCluster {
     const { parts } = this
     parts.heal()
     for (const node of parts.nodes) parts.resume(node)
+    await Promise.all(parts.nodes.map((node) => node.settled()))
     await Promise.all(nodes.filter(({ isRunning }) => !isRunning).map((node) => node.start()))
     if (!parts.nodes.some(({ isRunning }) => isRunning)) return
     try {
@@ -270,6 +272,10 @@ class ClusterNode implements ClusterBroker {
   }
 
   async start(): Promise<void> {
+    if (!this.node.isRunning && this.parts.isIsolatedFromQuorum(this.nodeId)) {
+      const message = `Broker ${this.nodeId} cannot start while it is isolated from the controller quorum: heal the network`
+      this.parts.instruments.checks.reject(new KafkaError(ErrorCode.BROKER_NOT_AVAILABLE, message))
+    }
     if (!this.node.isRunning) await this.node.start()
     await this.parts.view.waitForMetadata()
   }

@@ -24,13 +24,20 @@ import type { FaultSpec } from '../faults/fault-spec.js'
 
 const MAX_INT32 = 2 ** 31 - 1
 
-export const Health = object({
-  status: oneOf(['ok']),
-  bootstrapServers: text("The value for the clients' bootstrap.servers."),
-  clusterId: text(),
-  nodeId: integer(),
-  profile: oneOf(['test', 'kafka']),
-})
+export const Health = object(
+  {
+    status: oneOf(['ok']),
+    bootstrapServers: text("The value for the clients' bootstrap.servers."),
+    clusterId: text(),
+    nodeId: integer(),
+    profile: oneOf(['test', 'kafka']),
+  },
+  {
+    currentServers: text(
+      'In a cluster, the bootstrap servers that are not stopped, paused, isolated or fenced, if there are any.',
+    ),
+  },
+)
 
 const partitionOffset = nullable(integer('Null if the partition is unavailable.'))
 const Partition = object({

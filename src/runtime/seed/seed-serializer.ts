@@ -38,7 +38,7 @@ export class SeedSerializer {
       if (subject === undefined) continue
       const indexes = [...records.keys()].filter((i) => !isBytes(records[i]![part]))
       const at = (i: number) => `topics.${topic}.records[${i}].${part}`
-      const texts = indexes.map((i) => jsonTextOf(at(i), records[i]![part]))
+      const texts = indexes.map((i) => jsonTextOf(at(i), records[i]![part], '-0'))
       try {
         const values = await this.#serialize(subject, texts, (n) => at(indexes[n]!))
         for (const [n, i] of indexes.entries()) records[i] = { ...records[i], [part]: values[n]! }

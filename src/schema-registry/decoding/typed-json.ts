@@ -28,8 +28,11 @@ export type ValueType =
   | 'Duration'
   | TemporalType
 
+/** The names of a Protobuf message's fields, by their ProtoJSON names. */
+export type FieldAliases = ReadonlyMap<string, string>
+
 /** The types of the values in a JSON text, by their offset. */
-export type ValueTypes = ReadonlyMap<number, ValueType | 'branch'>
+export type ValueTypes = ReadonlyMap<number, ValueType | 'branch' | FieldAliases>
 
 /** A string or number with its schema type. `text` is its JSON form. */
 export class TypedScalar extends JsonNumber {
@@ -43,6 +46,16 @@ export class TypedScalar extends JsonNumber {
 
 /** A union value in Avro's JSON encoding: an object whose only key names the branch. */
 export class NamedBranch extends Map<string, Json> {}
+
+/** An object whose members a path can also select by other names. */
+export class AliasedObject extends Map<string, Json> {
+  constructor(
+    members: Iterable<readonly [string, Json]>,
+    readonly aliases: FieldAliases,
+  ) {
+    super(members)
+  }
+}
 
 export const withoutBranchName = (json: Json): Json =>
   json instanceof NamedBranch ? [...json.values()][0]! : json
@@ -62,10 +75,11 @@ export function floatJson(value: number, type: 'float' | 'double'): Json {
 
 /** Returns the types of the values in `printJson(root)`. */
 export function valueTypes(root: Json): ValueTypes {
-  const types = new Map<number, ValueType | 'branch'>()
+  const types = new Map<number, ValueType | 'branch' | FieldAliases>()
   const visit = (json: Json, start: number): number => {
     if (json instanceof TypedScalar) types.set(start, json.type)
     if (json instanceof NamedBranch) types.set(start, 'branch')
+    if (json instanceof AliasedObject) types.set(start, json.aliases)
     if (!isArray(json) && !isObject(json)) return start + printJson(json).length
     let end = start
     for (const [key, member] of json.entries()) {
@@ -82,7 +96,7 @@ export function valueTypes(root: Json): ValueTypes {
 export function parseTypedJson(text: string, types: ValueTypes | undefined): Json {
   const typed = (value: string | JsonNumber, offset: number): Json => {
     const type = types?.get(offset)
-    return type === undefined || type === 'branch' ? value : new TypedScalar(type, value)
+    return typeof type !== 'string' || type === 'branch' ? value : new TypedScalar(type, value)
   }
   return buildJson<Json>(text, {
     literal: (value, _, offset) => (typeof value === 'string' ? typed(value, offset) : value),
@@ -90,7 +104,9 @@ export function parseTypedJson(text: string, types: ValueTypes | undefined): Jso
     array: (items) => items,
     object: (entries, offset) => {
       const members = entries.map(([key, value]) => [key, value] as const)
-      return types?.has(offset) ? new NamedBranch(members) : new Map(members)
+      const type = types?.get(offset)
+      if (typeof type === 'object') return new AliasedObject(members, type)
+      return type === 'branch' ? new NamedBranch(members) : new Map(members)
     },
   })
 }

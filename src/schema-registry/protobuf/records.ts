@@ -19,7 +19,13 @@ import {
 } from '@bufbuild/protobuf/wkt'
 import type { Json, JsonObject } from '../../util/json.js'
 import { isBytes } from '../../util/realms.js'
-import { floatJson, integerJson, TypedScalar } from '../decoding/typed-json.js'
+import {
+  AliasedObject,
+  type FieldAliases,
+  floatJson,
+  integerJson,
+  TypedScalar,
+} from '../decoding/typed-json.js'
 import { ANY, packedType, UNKNOWN_FIELDS } from './json-mapping.js'
 import type { Schema } from './load.js'
 import { messageAt } from './message-indexes.js'
@@ -74,7 +80,10 @@ class RecordDecoder {
     const shown = value.fields.filter(
       (field) => value.isSet(field) || (!field.oneof && !hasPresence(field)),
     )
-    const members = new Map(shown.map((field) => [field.name, this.#field(value, field)]))
+    const members = new AliasedObject(
+      shown.map((field) => [field.name, this.#field(value, field)]),
+      aliasesOf(value.desc),
+    )
     let unknown: BinaryWriter | undefined
     for (const { no, wireType, data } of value.getUnknown() ?? []) {
       const extension = this.#registry.getExtensionFor(value.desc, no)
@@ -98,7 +107,7 @@ class RecordDecoder {
       const members = hasCustomJsonRepresentation(type)
         ? new Map([['value', content]])
         : (content as JsonObject)
-      return new Map([['@type', typeUrl], ...members])
+      return new AliasedObject([['@type', typeUrl], ...members], aliasesOf(type))
     } catch {
       return undefined
     } finally {
@@ -138,6 +147,20 @@ class RecordDecoder {
       ? scalar(value as ScalarValue, field.scalar)
       : new TypedScalar('enum', symbol)
   }
+}
+
+const ALIASES = new WeakMap<DescMessage, FieldAliases>()
+
+/** A field's own name takes precedence over another field's ProtoJSON name. */
+function aliasesOf(desc: DescMessage): FieldAliases {
+  let aliases = ALIASES.get(desc)
+  if (aliases === undefined) {
+    const names = new Set(desc.fields.map(({ name }) => name))
+    const renamed = desc.fields.filter(({ jsonName }) => !names.has(jsonName))
+    aliases = new Map(renamed.map(({ jsonName, name }) => [jsonName, name]))
+    ALIASES.set(desc, aliases)
+  }
+  return aliases
 }
 
 const hasPresence = ({ presence, fieldKind }: DescField): boolean =>

@@ -120,3 +120,21 @@ t.test('reports a missing group coordinator instead of an empty list', async (t)
   t.match(await page.locator('.cluster-faults').textContent(), /Broker \d is stopped/)
   await screenshot(page, 'no-coordinator')
 })
+
+t.test('the produce form shows serializer warnings before it writes', async (t) => {
+  const schemas = {
+    'ids-value': { versions: [{ schema: '{"type":"string","logicalType":"uuid"}' }] },
+  }
+  const broker = await startBroker({ controlPort: 0, seed: { schemas, topics: { ids: {} } } })
+  t.teardown(() => broker.close())
+  const page = await openPage(t, broker.controlUrl!, 'topics/ids')
+  await page.getByRole('button', { name: 'Produce' }).first().click()
+  const dialog = page.getByRole('dialog')
+  await dialog.getByPlaceholder('Protobuf only').waitFor()
+  await dialog.locator('textarea').last().fill('"order-1"')
+  await dialog.getByRole('button', { name: 'Produce', exact: true }).click()
+  await dialog.getByText('Warning for the value').waitFor()
+  t.equal(await broker.topic('ids').count(), 0)
+  await dialog.getByRole('button', { name: 'Produce anyway' }).click()
+  t.equal((await broker.waitForMessages('ids'))[0]!.decodedValue, 'order-1')
+})

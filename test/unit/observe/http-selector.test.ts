@@ -3,7 +3,9 @@ import {
   type HttpSelector,
   httpMatcher,
   isHttpSelector,
+  selectsRegistryPath,
 } from '../../../src/observe/http-selector.js'
+import { registryRoutes } from '../../../src/schema-registry/http/routes/index.js'
 
 t.test('a selector matches only its requests', async (t) => {
   const cases: [HttpSelector, method: string, path: string, matches: boolean][] = [
@@ -24,4 +26,14 @@ t.test('a selector matches only its requests', async (t) => {
   for (const text of ['Produce', '*', 'PATCH /x', 'GET', 'GET x', '/a b']) {
     t.notOk(isHttpSelector(text), text)
   }
+})
+
+t.test('every registry route is a known path, and a misspelt one is not', async (t) => {
+  t.strictSame(
+    registryRoutes.filter(({ path }) => !selectsRegistryPath(`/${path.slice(1)}`)),
+    [],
+  )
+  t.ok(selectsRegistryPath('POST /contexts/.a/subjects/**'))
+  t.notOk(selectsRegistryPath('POST /subject/*/versions'))
+  t.notOk(selectsRegistryPath('/subjects/*/version'))
 })

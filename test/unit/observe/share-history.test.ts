@@ -32,8 +32,15 @@ t.test('the history of inactive partitions is evicted first', async (t) => {
   for (let offset = 0; offset < 60_000; offset++) history.add('group', id(2), one(offset))
   const counts = [0, 1, 2].map((partition) => history.of('group', id(partition)).length)
   t.strictSame(counts, [0, 0, 60_000])
+  t.strictSame(
+    [0, 1, 2].map((partition) => history.hasEvicted('group', id(partition))),
+    [true, true, false],
+  )
   for (let offset = 60_000; offset < 110_000; offset++) history.add('group', id(2), one(offset))
   const left = history.of('group', id(2))
   t.ok(left.length >= 50_000 && left.length < 100_000, 'the only remaining history is halved')
   t.equal(left.at(-1)?.lastOffset, 109_999)
+  t.ok(history.hasEvicted('group', id(2)))
+  history.clear()
+  t.notOk(history.hasEvicted('group', id(2)))
 })

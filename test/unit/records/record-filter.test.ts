@@ -160,8 +160,8 @@ t.test('Protobuf and JSON fields are compared by their type', async (t) => {
     message M { google.protobuf.Timestamp at = 1; google.protobuf.Duration ttl = 2; float price = 3; bool paid = 4; string zip = 5; }`
   const value = { at: '2026-01-31T10:00:00.5Z', ttl: '90s', price: 19.99, paid: true, zip: '1234' }
   const common = {
-    match: 'at>2026-01-31T10:00:00Z at<=2026-01-31 price=19.99 paid=true',
-    miss: 'at<2026-01-31T10:30+01:00 zip=01234 paid=false',
+    match: 'at=2026-01-31 at>2026-01-31T10:00:00Z at<=2026-01-31 price=19.99 paid=true',
+    miss: 'at=2026-01-30 at<2026-01-31T10:30+01:00 zip=01234 paid=false',
     error: 'at>5 ttl>5 price<2026-01-31 paid=1 paid>false',
   }
   await checkConditions(t, 'JSON', '{}', value, common)
@@ -169,4 +169,30 @@ t.test('Protobuf and JSON fields are compared by their type', async (t) => {
     ...common,
     match: `${common.match} ttl<100s`,
   })
+})
+
+t.test('Protobuf fields, but not map keys, also have their ProtoJSON names', async (t) => {
+  const schema = `syntax = "proto3";
+    message M { int32 spec_version = 1; repeated M sub_items = 2 [json_name = "kids"]; map<string, int32> by_key = 3; }`
+  await checkConditions(
+    t,
+    'PROTOBUF',
+    schema,
+    { specVersion: 1, kids: [{ specVersion: 2 }], byKey: { a_b: 3 } },
+    {
+      match: 'specVersion=1 spec_version=1 kids[*].specVersion=2 byKey.a_b=3',
+      miss: 'specVersion!=1 subItems byKey.aB',
+      error: 'specVersion>x',
+    },
+  )
+})
+
+t.test('a field is reported until a record has it', async (t) => {
+  const mismatches = new TypeMismatches()
+  const filter = recordFilter([parseCondition('json', 'b != 1')], mismatches)
+  const absent = ['{"a":1}', '{"b":null}', '{}'].map((value) => {
+    filter(record, { value })
+    return mismatches.absentFields
+  })
+  t.strictSame(absent, [['b'], [], []])
 })

@@ -14,7 +14,18 @@ const TONES: Readonly<Record<ShareRecordRow['state'], Tone>> = {
 }
 
 /** Shows the delivery state of each record in a share group. */
-export function ShareRecords({ group: { groupId, members } }: { group: GroupDetail }) {
+export const ShareRecords = ({ group }: { group: GroupDetail }) => (
+  <>
+    {group.sharing?.hasEvicted && (
+      <div class="problem" role="alert">
+        The delivery history is full, so some acknowledged and archived records are missing.
+      </div>
+    )}
+    <RecordTable group={group} />
+  </>
+)
+
+function RecordTable({ group: { groupId, members } }: { group: GroupDetail }) {
   const { value, error } = useQuery(
     (signal) =>
       get<{ records: readonly ShareRecordRow[] }>(

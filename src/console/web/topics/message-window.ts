@@ -31,6 +31,7 @@ export class MessageWindow {
   #isLoading = false
   #isFilling = false
   #generation = 0
+  readonly #lookups = new Map<string, boolean>()
 
   constructor(
     private readonly load: LoadPage,
@@ -64,6 +65,11 @@ export class MessageWindow {
     const [first, last] = [this.#parts[0], this.#parts.at(-1)]
     if (first === undefined) return 0
     return this.#indexAt(last!.after) - this.#indexAt(first.before)
+  }
+
+  /** The paths in the filter that no tested record had. */
+  get absentFields(): readonly string[] {
+    return [...this.#lookups].flatMap(([path, isFound]) => (isFound ? [] : path))
   }
 
   rowAt(index: number): MessageRow | undefined {
@@ -123,7 +129,7 @@ export class MessageWindow {
 
   /** Appends newly produced messages. */
   append(page: MessagePage): void {
-    this.#updateBounds(page)
+    this.#updateSummary(page)
     this.#add(page, 'after')
     this.changed()
   }
@@ -171,7 +177,7 @@ export class MessageWindow {
     try {
       const page = await this.load(at, direction)
       if (generation !== this.#generation) return undefined
-      this.#updateBounds(page)
+      this.#updateSummary(page)
       return page
     } catch (error) {
       if (generation === this.#generation) {
@@ -185,7 +191,10 @@ export class MessageWindow {
     }
   }
 
-  #updateBounds({ starts, ends }: MessagePage): void {
+  #updateSummary({ starts, ends, lookups = [] }: MessagePage): void {
+    for (const [path, isFound] of lookups) {
+      if (!this.#lookups.get(path)) this.#lookups.set(path, isFound)
+    }
     this.#starts = starts
     this.#ends = ends
   }

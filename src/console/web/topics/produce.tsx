@@ -39,20 +39,16 @@ export function Produce({ topic, partitions, draft, latest, onClose, onProduced 
   const [edited, setValue] = useState(draft.value && typedOf(draft.value))
   const value = edited ?? emptyValue(topic, subjects, latest)
   const [headers, setHeaders] = useState<readonly Header[]>(draft.headers ?? [])
+  const [warnings, setWarnings] = useState<readonly string[]>([])
   const send = async () => {
-    // Serialized data starts with its schema ID, but deserializers prefer the ID in a header.
-    const stale = Object.entries({ key, value }).flatMap(([part, typed]) =>
-      needsSerializing(typed) ? [`__${part}_schema_id`] : [],
-    )
-    const sent = headers
-      .filter(({ name }) => !stale.includes(name))
-      .map(async ({ name, value }) => ({ name, value: await toPayload(`header ${name}`, value) }))
+    const found: string[] = []
     const record = {
-      headers: await Promise.all(sent),
-      key: await toPayload('key', key),
-      value: await toPayload('value', value),
+      ...(await toRecord(key, value, headers, (message) => found.push(message))),
       ...(partition === '' ? {} : { partition: Number(partition) }),
     }
+    setWarnings(found)
+    // The dialog closes after producing, so new warnings require a confirmation.
+    if (found.some((each) => !warnings.includes(each))) return
     const response = await post<{ produced: readonly ProducedBatch[] }>(
       `${pathOf(topic)}/records`,
       {
@@ -63,7 +59,7 @@ export function Produce({ topic, partitions, draft, latest, onClose, onProduced 
   }
   return (
     <Dialog title={`Produce to ${topic}`} wide onClose={onClose}>
-      <Form action="Produce" onSubmit={send}>
+      <Form action={warnings.length > 0 ? 'Produce anyway' : 'Produce'} onSubmit={send}>
         {partitions > 1 && (
           <Select
             label="Partition"
@@ -93,9 +89,37 @@ export function Produce({ topic, partitions, draft, latest, onClose, onProduced 
           onTyped={setValue}
         />
         <HeaderFields headers={headers} onChange={setHeaders} />
+        {warnings.map((warning) => (
+          <div class="problem" role="alert" key={warning}>
+            {warning}
+          </div>
+        ))}
       </Form>
     </Dialog>
   )
+}
+
+async function toRecord(
+  key: Typed,
+  value: Typed,
+  headers: readonly Header[],
+  warn: (message: string) => void,
+) {
+  // Serialized data starts with its schema ID, but deserializers prefer the ID in a header.
+  const stale = Object.entries({ key, value }).flatMap(([part, typed]) =>
+    needsSerializing(typed) ? [`__${part}_schema_id`] : [],
+  )
+  const sent = headers
+    .filter(({ name }) => !stale.includes(name))
+    .map(async ({ name, value }) => ({
+      name,
+      value: await toPayload(`header ${name}`, value, warn),
+    }))
+  return {
+    headers: await Promise.all(sent),
+    key: await toPayload('key', key, warn),
+    value: await toPayload('value', value, warn),
+  }
 }
 
 /** Returns the names of the subjects that are not deleted. */

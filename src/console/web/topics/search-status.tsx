@@ -12,6 +12,7 @@ interface SearchStatusProps {
 export const SearchStatus = ({ run, isSearching, onSearch, onStop }: SearchStatusProps) => (
   <p class="tools" role="status">
     Found {formatNumber(run.count)} in {formatCount(run.scanned, 'offset')}.
+    {run.absentFields.map((path) => ` No record tested has the field ${path}.`)}
     {isSearching && (
       <button type="button" onClick={onStop}>
         Stop

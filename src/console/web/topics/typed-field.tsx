@@ -111,11 +111,15 @@ export const needsSerializing = ({ kind, original }: Typed): boolean =>
 type Payload = string | null | { readonly base64: string }
 
 /** Converts form input to the server's format. @throws TypeError, ApiError */
-export async function toPayload(what: string, typed: Typed): Promise<Payload> {
+export async function toPayload(
+  what: string,
+  typed: Typed,
+  onWarning: (message: string) => void,
+): Promise<Payload> {
   const { kind, text } = typed.original ?? typed
   if (kind === 'none') return null
   if (kind === 'bytes') return { base64: text }
-  if (kind === 'schema') return serialize(what, typed)
+  if (kind === 'schema') return serialize(what, typed, onWarning)
   if (kind === 'json') {
     try {
       JSON.parse(text)
@@ -126,11 +130,20 @@ export async function toPayload(what: string, typed: Typed): Promise<Payload> {
   return text
 }
 
-async function serialize(what: string, typed: Typed): Promise<Payload> {
+async function serialize(
+  what: string,
+  typed: Typed,
+  onWarning: (message: string) => void,
+): Promise<Payload> {
   const { text: json, subject = '', version, message } = typed
   const body = { json, ...(version && { version: Number(version) }), ...(message && { message }) }
   try {
-    return await post(`api/schemas/${encodeURIComponent(subject)}/serialize`, body)
+    const { base64, warnings = [] } = await post<{ base64: string; warnings?: readonly string[] }>(
+      `api/schemas/${encodeURIComponent(subject)}/serialize`,
+      body,
+    )
+    for (const warning of warnings) onWarning(`Warning for the ${what}: ${warning}`)
+    return { base64 }
   } catch (error) {
     if (!(error instanceof ApiError)) throw error
     throw new ApiError(error.code, `Cannot serialize the ${what}: ${error.message}`, error.status)

@@ -23,7 +23,7 @@ export const brokerRoutes = (changeLock: Mutex): readonly Route<ControlContext>[
     operationId: 'getHealth',
     summary: 'Get the bootstrap servers, or 503 if the broker is unavailable',
     responseSchema: Health,
-    handle: ({ context: { broker, running } }) => {
+    handle: ({ context: { broker, running, cluster, clusterParts } }) => {
       const { nodeId } = running().services
       const outage = broker.faults.active.find(({ spec }) => OUTAGES.has(spec.kind))
       if (outage !== undefined) {
@@ -31,7 +31,17 @@ export const brokerRoutes = (changeLock: Mutex): readonly Route<ControlContext>[
         throw new HttpError(503, 'BROKER_DOWN', message)
       }
       const { bootstrapServers, clusterId, profile } = broker
-      return { status: 'ok' as const, bootstrapServers, clusterId, nodeId, profile }
+      const currentServers = clusterParts?.view.current
+        .map(({ server }) => cluster!.brokers[server.nodeId]!.address)
+        .join()
+      return {
+        status: 'ok' as const,
+        bootstrapServers,
+        clusterId,
+        nodeId,
+        profile,
+        ...(currentServers && { currentServers }),
+      }
     },
   }),
   route({

@@ -6,6 +6,7 @@ import type { RecordView, TopicView } from '../../../observe/views.js'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
 import { parseWithRecords } from '../../../records/exact-records.js'
 import type { RecordSeed } from '../../../records/record-seed.js'
+import { stringifySigned } from '../../../util/stringify.js'
 import { configTexts } from '../../config-texts.js'
 import type { ControlContext } from '../context.js'
 import {
@@ -89,6 +90,7 @@ export const topicRoutes = (): readonly Route<ControlContext>[] => [
     summary: "List a topic's decoded records, by partition and offset",
     query: recordQuery,
     responseSchema: RecordPage,
+    stringify: stringifySigned,
     handle: async ({ context, params, query }) => {
       const topic = existing(context, params.name!)
       const { max = DEFAULT_MAX_RECORDS } = query

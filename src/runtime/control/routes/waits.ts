@@ -2,6 +2,7 @@ import { HttpError, withBadRequestErrors } from '../../../http/http-error.js'
 import { type Call, type Route, route } from '../../../http/route.js'
 import { flag, integer, list, object, text } from '../../../http/schema.js'
 import { entryMatcher } from '../../../observe/journal.js'
+import { stringifySigned } from '../../../util/stringify.js'
 import { type WaitOptions, WaitTimeoutError } from '../../expectations.js'
 import type { ControlContext } from '../context.js'
 import {
@@ -40,6 +41,7 @@ export const waitRoutes = (): readonly Route<ControlContext>[] => [
       { timeoutMs, ...recordQuery },
     ),
     responseSchema: Records,
+    stringify: stringifySigned,
     handle: async (call) => {
       const { topic, count, ...options } = { decode: false, ...call.body }
       const { broker } = call.context
@@ -141,6 +143,7 @@ export const waitRoutes = (): readonly Route<ControlContext>[] => [
       },
     ),
     responseSchema: ShareRecords,
+    stringify: stringifySigned,
     handle: async (call) => {
       const { groupId, count, ...options } = { decode: false, ...call.body }
       const { broker } = call.context
