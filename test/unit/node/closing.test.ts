@@ -8,7 +8,6 @@ import { HeartbeatRequest, HeartbeatResponse } from '../../../src/protocol/schem
 import { requestFrame, serverWith } from '../../support/network/server-fixture.js'
 import { ManualClock } from '../../support/storage/storage-fixture.js'
 import type { Teardown } from '../../support/teardown.js'
-import { until } from '../../support/until.js'
 
 const GRACE_MS = 60_000
 
