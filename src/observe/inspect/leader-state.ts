@@ -21,8 +21,15 @@ export function leaderState(running: Running, topic: string, partition: number):
   if (known === undefined || known.leader < 0) return 'offline'
   const hasLog = running.log(topic, partition) !== undefined
   const leader = running.each.find(({ nodeId }) => nodeId === known.leader)
-  // The leader can be in another process.
-  if (leader === undefined) return hasLog ? 'ready' : 'offline'
+  if (leader === undefined) {
+    // The leader can be in another process.
+    if (hasLog) return 'ready'
+    // A broker that has just resumed still names the previous leader.
+    const isStale = running.each.some(
+      (each) => (imageOn(each)?.leaderEpoch ?? -1) > known.leaderEpoch,
+    )
+    return isStale ? 'recovering' : 'offline'
+  }
   // An unused partition has no log yet.
   if (!hasLog) return 'ready'
   if (imageOn(leader)?.leaderEpoch !== known.leaderEpoch) return 'recovering'
