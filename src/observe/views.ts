@@ -70,6 +70,8 @@ export interface PartitionView {
   readonly isr: readonly number[]
   /** False if no leader can report the offsets, which are then meaningless. */
   readonly isAvailable: boolean
+  /** Present if the leader is in another process. The offsets are then the local follower's, and can be stale. */
+  readonly isLocalReplica?: boolean
   readonly logStartOffset: number
   readonly highWatermark: number
   readonly lastStableOffset: number
@@ -198,12 +200,16 @@ export interface TransactionView {
 export interface GroupProgress {
   /** Committed offsets, sorted by topic and partition. */
   readonly offsets: readonly GroupOffsetView[]
+  /** The share partitions whose lag is unknown. The other fields omit them. */
+  readonly unknown?: readonly CommittedOffset[]
   /** See {@link GroupView.lag}. */
   readonly lag: number
 }
 
-/** A group's position for display. A lag is null if it is unknown because a partition has no leader. */
+/** A group's position for display. A lag is null if it is unknown, as without a leader. */
 export interface GroupReport {
+  /** Present if a lag is based on a follower's offsets. See {@link PartitionView.isLocalReplica}. */
+  readonly usesLocalReplicas?: boolean
   readonly offsets: readonly (CommittedOffset & { readonly lag: number | null })[]
   /** The assigned partitions without a committed offset, sorted by topic and partition. */
   readonly uncommitted: readonly {

@@ -463,6 +463,7 @@ export abstract class BrokersUnderTest implements ManagedBrokers {
         undo: () => this.content.undo(),
         restore: (snapshot) => this.content.restore(snapshot),
       },
+      checks: instruments.checks,
       tests: this.#scopes,
       journal: instruments.journal,
       report: () => this.#reporter.report(),

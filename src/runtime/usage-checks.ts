@@ -85,12 +85,16 @@ export class UsageChecks {
     if (api !== undefined && !Object.hasOwn(ApiKey, api) && !isHttpSelector(api)) {
       this.reject(new TypeError(`api must be one of Kafka's API names, got ${api}`))
     }
-    // Only a warning, because the journal also lists requests for unknown paths.
-    if (api !== undefined && isHttpSelector(api) && !selectsRegistryPath(api)) {
-      this.warn(`${api} matches no path of the schema registry`)
-    }
+    this.registryPath(api)
     if (error !== undefined && !Object.hasOwn(ErrorCode, error) && !/^\d+$/.test(error)) {
       this.reject(new TypeError(`Unknown error ${error}`))
+    }
+  }
+
+  /** Only warns, because the journal also lists requests for unknown paths. */
+  registryPath(api: string | undefined): void {
+    if (api !== undefined && isHttpSelector(api) && !selectsRegistryPath(api)) {
+      this.warn(`${api} matches no path of the schema registry`)
     }
   }
 

@@ -132,13 +132,18 @@ function offsetsOutput(json: ApiResponse) {
     places.map(offsetRow),
     notes,
   )
-  return { json, lines }
+  const notices = [
+    json.usesLocalReplicas &&
+      "The lag is based on this broker's follower replicas, which can be stale.",
+    json.lag === null && !notes.includes('unavailable') && 'The total lag is unknown.',
+  ]
+  return { json, lines: [...lines, ...notices.filter(Boolean)] }
 }
 
 const offsetRow = ({ topic, partition, offset, lag }: ApiResponse) => [
   topic,
   partition,
-  offset,
+  offset === -1 && lag === null ? null : offset,
   lag,
 ]
 

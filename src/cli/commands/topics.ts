@@ -8,6 +8,8 @@ import { cell, tableWithNotes } from './table.js'
 const MAX_PARTITIONS = 2 ** 31 - 1
 const MAX_REPLICAS = 2 ** 15 - 1
 
+const LOCAL_REPLICA = 'local replica, can be stale'
+
 const set: OptionSyntax = {
   value: 'KEY=VALUE',
   help: 'Set a topic config',
@@ -22,8 +24,13 @@ export const topicCommands: readonly CommandForm[] = [
       const json = await (await call.operations()).topics()
       const rows = json.topics.map((t) => [t.name, t.partitionCount, t.messageCount])
       const names = ['TOPIC', 'PARTITIONS', 'MESSAGES']
-      const notes = json.topics.map(({ unavailablePartitions: count }) =>
-        count ? `incomplete: ${count} ${count === 1 ? 'partition' : 'partitions'} unavailable` : '',
+      const notes = json.topics.map(({ unavailablePartitions: count, usesLocalReplicas }) =>
+        [
+          count && `incomplete: ${count} ${count === 1 ? 'partition' : 'partitions'} unavailable`,
+          usesLocalReplicas && LOCAL_REPLICA,
+        ]
+          .filter(Boolean)
+          .join('; '),
       )
       return { json, lines: tableWithNotes(names, rows, notes) }
     },
@@ -99,7 +106,7 @@ function topicOutput(json: ApiResponse) {
     each.isr?.join() || null,
   ])
   const notes = json.partitions.map((each: ApiResponse) =>
-    each.isAvailable === false ? 'unavailable' : '',
+    each.isAvailable === false ? 'unavailable' : each.isLocalReplica ? LOCAL_REPLICA : '',
   )
   const names = [
     'PARTITION',

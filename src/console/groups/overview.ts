@@ -27,7 +27,7 @@ export interface GroupSummary {
   readonly state: string
   /** Undefined if the group was not described. */
   readonly members?: number
-  /** Total lag of the partitions that have a committed offset; null if none has one, or one has no leader. */
+  /** Total lag of the partitions that have a committed offset; null if none has one, or a lag is unknown. */
   readonly lag?: number | null
   readonly topics?: readonly string[]
   /** The most severe finding, if any. */
@@ -119,6 +119,7 @@ export async function groupsOfTopic(brokers: Brokers, topic: string): Promise<To
 }
 
 function totalLag(partitions: readonly ReadPartition[]): number | null {
+  if (partitions.some(({ isLagUnreported }) => isLagUnreported)) return null
   if (partitions.some(({ committed, lag }) => committed !== null && lag === null)) return null
   const lags = partitions.flatMap(({ lag }) => lag ?? [])
   return lags.length === 0 ? null : lags.reduce((sum, lag) => sum + lag, 0)

@@ -4,7 +4,7 @@ import type { Admin } from '../../observe/admin/admin.js'
 import { type Position, resolvePosition } from '../../observe/admin/position.js'
 import { committedOffsets, describeGroup } from '../../observe/inspect/groups.js'
 import { offsetsAt, partitionIndexes } from '../../observe/inspect/offsets.js'
-import { shareProgress } from '../../observe/inspect/share-groups.js'
+import { shareOffsets } from '../../observe/inspect/share-groups.js'
 import type { CommittedOffset } from '../../observe/views.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { partitionName, type TopicPartition } from '../../protocol/topic-partition.js'
@@ -53,7 +53,8 @@ async function knownOffsets(
   groupId: string,
 ): Promise<readonly CommittedOffset[]> {
   const committed = await committedOffsets(brokers, groupId)
-  return committed.length > 0 ? committed : (await shareProgress(brokers, groupId)).offsets
+  if (committed.length > 0) return committed
+  return (await shareOffsets(brokers, groupId)).filter(({ offset }) => offset >= 0)
 }
 
 /** @throws KafkaError with the broker's error code, such as UNKNOWN_MEMBER_ID while the group has members */

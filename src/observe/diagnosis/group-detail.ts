@@ -10,7 +10,7 @@ import {
   partitionIndexes,
   partitionOffsets,
 } from '../inspect/offsets.js'
-import { shareProgress } from '../inspect/share-groups.js'
+import { startedShareOffsets } from '../inspect/share-groups.js'
 import type { CommittedOffset, GroupDescription, GroupMemberView } from '../views.js'
 import type { ShareState } from './share-state.js'
 
@@ -18,7 +18,7 @@ import type { ShareState } from './share-state.js'
 const MAX_MARKERS = 8
 
 /** For share groups, the coordinator also reports the lag. */
-type KnownOffset = CommittedOffset & { readonly lag?: number }
+type KnownOffset = CommittedOffset & { readonly lag?: number | null }
 
 /** A group's position in one partition. */
 export interface ReadPartition extends TopicPartition, Partial<PartitionOffsets> {
@@ -27,13 +27,16 @@ export interface ReadPartition extends TopicPartition, Partial<PartitionOffsets>
   /** Null without a committed offset. */
   readonly committed: number | null
   readonly metadata: string | null
-  /** Null without a committed offset or a leader. */
+  /** Null without a committed offset or a leader, or if it is unreported. */
   readonly lag: number | null
+  /** Present if a share group's coordinator cannot report the lag. The start offset may also be missing. */
+  readonly isLagUnreported?: boolean
   /** -1 if no leader can report the partition's offsets. */
   readonly leader: number
 }
 
-export const hasUnknownLag = ({ leader }: ReadPartition): boolean => leader < 0
+export const hasUnknownLag = ({ leader, isLagUnreported = false }: ReadPartition): boolean =>
+  leader < 0 || isLagUnreported
 
 export interface GroupDetail extends GroupDescription {
   /** Present only for share groups on brokers in this process. */
@@ -71,7 +74,7 @@ export async function groupDetails(
       ])
       const isShare = description.type === 'share'
       const committed: readonly KnownOffset[] = isShare
-        ? (await shareProgress(brokers, groupId)).offsets
+        ? await startedShareOffsets(brokers, groupId)
         : consumed
       const sharing = isShare ? await lookUpShareState?.(description) : undefined
       const wanted = [committed.map(({ topic }) => topic), description.members.flatMap(topicsOf)]
@@ -111,12 +114,14 @@ async function readPartition(
   offsets: PartitionMap<PartitionOffsets>,
 ): Promise<ReadPartition> {
   const known = offsets.get(place.topic, place.partition)
-  const isKnown = commit !== undefined && known !== undefined
+  const isLagUnreported = commit?.lag === null
+  const isKnown = commit !== undefined && known !== undefined && !isLagUnreported
   return {
     ...place,
     ...known,
     leader: known === undefined ? -1 : place.leader,
-    committed: commit?.offset ?? null,
+    ...(isLagUnreported && { isLagUnreported }),
+    committed: isLagUnreported && commit.offset < 0 ? null : (commit?.offset ?? null),
     metadata: commit?.metadata ?? null,
     lag: isKnown ? (commit.lag ?? (await lagAt(brokers, commit, known, MAX_MARKERS))) : null,
   }

@@ -234,7 +234,8 @@ function withoutAssignment({ group, nameOf }: DiagnosisContext): readonly Findin
 
 function withoutCommittedOffset(partitions: readonly ReadPartition[]): readonly Finding[] {
   const unread = partitions.filter(
-    (each) => each.owner !== null && each.committed === null && hasMore(each),
+    (each) =>
+      each.owner !== null && each.committed === null && !each.isLagUnreported && hasMore(each),
   )
   if (unread.length === 0) return []
   const text = `No offset is committed for ${listText(unread.map(partitionName))}. Without one, auto.offset.reset decides where a consumer starts.`

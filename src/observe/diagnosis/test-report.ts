@@ -162,7 +162,7 @@ function summaryOf({ groupId, state, members, partitions }: GroupDetail): string
   const bound = partitions.some(hasUnknownLag) ? 'at least ' : ''
   const lag =
     lags.length > 0 ? `lag ${bound}${lags.reduce((sum, each) => sum + each)}` : 'lag unknown'
-  const isUncommitted = partitions.every(({ committed }) => committed === null)
+  const isUncommitted = partitions.every((each) => each.committed === null && !each.isLagUnreported)
   const topics = [...new Set(partitions.map(({ topic }) => topic))]
   const where = topics.length === 0 ? '' : ` in ${listed(topics)}`
   const progress = isUncommitted ? 'no committed offsets' : lag

@@ -78,24 +78,32 @@ export class InspectedGroup implements GroupView {
   /** @param topic all of the group's topics by default */
   async report(topic?: string): Promise<GroupReport> {
     const group = await this.describe()
-    const { offsets, others, partitions, lag } = await this.#measure(group, topic)
+    const { offsets, unknown = [], others, partitions, lag } = await this.#measure(group, topic)
     const lags = new PartitionMap<number | null>()
     for (const each of [...offsets, ...others]) lags.set(each.topic, each.partition, each.lag)
+    // Only the leader has the delivery state of a share partition.
+    const isMeasured = ({ isAvailable, isLocalReplica }: PartitionView): boolean =>
+      isAvailable && !(isLocalReplica && group.type === 'share')
+    const usesLocalReplicas = [...partitions.values()]
+      .flat()
+      .some((view) => view.isLocalReplica && isMeasured(view))
     const unavailable = [...partitions].flatMap(([name, views]) =>
-      views.flatMap(({ partition, isAvailable }) => (isAvailable ? [] : { name, partition })),
+      views.flatMap((view) => (isMeasured(view) ? [] : { name, partition: view.partition })),
     )
     for (const { name, partition } of unavailable) lags.set(name, partition, null)
     const withLag = <P extends TopicPartition>(place: P) => {
       return { ...place, lag: lags.get(place.topic, place.partition) ?? null }
     }
-    const committed = new Set(offsets.map(keyOf))
+    const all = [...offsets, ...unknown].sort(byTopicPartition)
+    const committed = new Set(all.map(keyOf))
     const uncommitted = assignedPartitions(group, topic).filter(
       (each) => !committed.has(keyOf(each)),
     )
     return {
-      offsets: offsets.map(withLag),
+      offsets: all.map(withLag),
       uncommitted: uncommitted.map(withLag),
-      lag: unavailable.length === 0 ? lag : null,
+      lag: unavailable.length + unknown.length === 0 ? lag : null,
+      ...(usesLocalReplicas && { usesLocalReplicas }),
     }
   }
 

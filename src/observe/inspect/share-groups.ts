@@ -10,12 +10,14 @@ import {
   ShareGroupDescribeResponse,
 } from '../../protocol/schema/share-group-describe.js'
 import { byTopicPartition } from '../../protocol/topic-partition.js'
-import type { GroupDescription, GroupOffsetView, GroupProgress, GroupState } from '../views.js'
+import type { GroupDescription, GroupProgress, GroupReport, GroupState } from '../views.js'
 import { ifSupported } from './if-supported.js'
 
 const DESCRIBE_VERSION = 1
 /** The first version that reports lag. */
 const OFFSETS_VERSION = 1
+const NO_OFFSET = -1
+const UNKNOWN_LAG = -1
 
 /** Returns undefined unless the group is a share group. */
 export async function describeShareGroup(
@@ -48,12 +50,12 @@ export async function describeShareGroup(
 
 /**
  * Returns a share group's start offsets, sorted by topic and partition. An offset of -1 means that
- * the group has not read the partition yet.
+ * the group has not read the partition yet or, if the lag is null, that the offset is unknown.
  */
 export async function shareOffsets(
   brokers: Brokers,
   groupId: string,
-): Promise<readonly GroupOffsetView[]> {
+): Promise<GroupReport['offsets']> {
   const client = brokers.coordinator('group', groupId)
   const response = await ifSupported(
     client.send(
@@ -67,20 +69,35 @@ export async function shareOffsets(
   if (group === undefined || group.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return []
   requireNone(group.errorCode)
   const offsets = group.topics.flatMap(({ topicName: topic, partitions }) =>
-    partitions.map(({ partitionIndex: partition, startOffset: offset, lag }) => {
-      return { topic, partition, offset, metadata: null, lag: Math.max(0, lag) }
+    partitions.map(({ partitionIndex: partition, startOffset: offset, lag, errorCode }) => {
+      const found = { topic, partition, offset, metadata: null }
+      // With an error, the start offset in the response is a placeholder.
+      if (errorCode !== ErrorCode.NONE) return { ...found, offset: NO_OFFSET, lag: null }
+      return { ...found, lag: offset >= 0 && lag === UNKNOWN_LAG ? null : Math.max(0, lag) }
     }),
   )
   return offsets.sort(byTopicPartition)
 }
 
-/** Returns the initialized {@link shareOffsets} and their total lag. */
+/** Returns the {@link shareOffsets} without the partitions that the group has not read yet. */
+export async function startedShareOffsets(
+  brokers: Brokers,
+  groupId: string,
+): Promise<GroupReport['offsets']> {
+  return (await shareOffsets(brokers, groupId)).filter(
+    ({ offset, lag }) => offset >= 0 || lag === null,
+  )
+}
+
+/** Returns the {@link startedShareOffsets} and the total of their known lags. */
 export async function shareProgress(
   brokers: Brokers,
   groupId: string,
   topic?: string,
 ): Promise<GroupProgress> {
-  const all = await shareOffsets(brokers, groupId)
-  const offsets = all.filter((each) => each.offset >= 0 && each.topic === (topic ?? each.topic))
-  return { offsets, lag: offsets.reduce((sum, { lag }) => sum + lag, 0) }
+  const all = await startedShareOffsets(brokers, groupId)
+  const selected = all.filter((each) => each.topic === (topic ?? each.topic))
+  const offsets = selected.flatMap(({ lag, ...each }) => (lag === null ? [] : { ...each, lag }))
+  const unknown = selected.filter(({ lag }) => lag === null)
+  return { offsets, unknown, lag: offsets.reduce((sum, { lag }) => sum + lag, 0) }
 }

@@ -26,6 +26,10 @@ export class InspectedTopic implements TopicView {
     return known.map(([partition, { leader, leaderEpoch, replicas, isr }]) => {
       // An unused partition has no log yet.
       const log = this.running().log(this.name, partition)
+      const isLocalReplica =
+        log !== undefined &&
+        leader >= 0 &&
+        !this.running().each.some(({ nodeId }) => nodeId === leader)
       return {
         partition,
         leader,
@@ -33,6 +37,7 @@ export class InspectedTopic implements TopicView {
         replicas: [...replicas],
         isr: [...isr],
         isAvailable: leaderState(this.running(), this.name, partition) === 'ready',
+        ...(isLocalReplica && { isLocalReplica }),
         logStartOffset: log?.logStartOffset ?? 0,
         highWatermark: log?.highWatermark ?? 0,
         lastStableOffset: log?.lastStableOffset ?? 0,

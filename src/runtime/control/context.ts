@@ -18,6 +18,7 @@ import type { BrokerSnapshot } from '../snapshot/snapshot.js'
 import type { TestGroup, TestShareGroup } from '../test-groups.js'
 import type { TestNode } from '../test-node.js'
 import type { TestScopes } from '../test-scopes.js'
+import type { UsageChecks } from '../usage-checks.js'
 
 /** The controlled broker or cluster, with the internals that the control API and the console need. */
 export interface ControlContext {
@@ -35,6 +36,7 @@ export interface ControlContext {
   }
   /** The retained requests. Unlike the broker's journal, it never reports evictions as errors. */
   readonly journal: RequestJournal
+  readonly checks: UsageChecks
   readonly tests: TestScopes
   readonly report: () => Promise<TestReport>
   /**

@@ -40,18 +40,28 @@ export const Health = object(
 )
 
 const partitionOffset = nullable(integer('Null if the partition is unavailable.'))
-const Partition = object({
-  partition: integer(),
-  leader: integer('Node id of the leader; -1 if there is none.'),
-  leaderEpoch: integer(),
-  replicas: list(integer('Node id of a replica.')),
-  isr: list(integer('Node id of an in-sync replica.')),
-  isAvailable: flag('False if no leader can report the offsets.'),
-  logStartOffset: partitionOffset,
-  highWatermark: partitionOffset,
-  lastStableOffset: partitionOffset,
-  logEndOffset: partitionOffset,
-})
+const Partition = object(
+  {
+    partition: integer(),
+    leader: integer('Node id of the leader; -1 if there is none.'),
+    leaderEpoch: integer(),
+    replicas: list(integer('Node id of a replica.')),
+    isr: list(integer('Node id of an in-sync replica.')),
+    isAvailable: flag('False if no leader can report the offsets.'),
+    logStartOffset: partitionOffset,
+    highWatermark: partitionOffset,
+    lastStableOffset: partitionOffset,
+    logEndOffset: partitionOffset,
+  },
+  {
+    isLocalReplica: flag(
+      "Present if the leader is in another process. The offsets are then the local follower's, and can be stale.",
+    ),
+  },
+)
+const usesLocalReplicas = flag(
+  "Present if the result is based on a local follower's offsets, which can be stale.",
+)
 
 export function partitionModel(view: PartitionView): Of<typeof Partition> {
   if (view.isAvailable) return view
@@ -74,6 +84,7 @@ export const TopicName = object(
   },
   {
     unavailablePartitions: integer('Number of partitions that are not counted, if there are any.'),
+    usesLocalReplicas,
   },
 )
 
@@ -91,6 +102,7 @@ export function topicSummary(
       0,
     ),
     ...(unavailablePartitions > 0 && { unavailablePartitions }),
+    ...(available.some((each) => each.isLocalReplica) && { usesLocalReplicas: true }),
   }
 }
 
@@ -259,18 +271,21 @@ const commitFields = { ...placeFields, offset: integer(), metadata: nullable(tex
 const lagIfKnown = nullable(integer(`${LAG} Null if it is unknown, as without a leader.`))
 
 export const CommittedOffset = object({ ...commitFields, lag: integer(LAG) })
-export const CommittedOffsets = object({
-  offsets: list(object({ ...commitFields, lag: lagIfKnown })),
-  uncommitted: list(
-    object({ ...placeFields, lag: lagIfKnown }),
-    'The assigned partitions without a committed offset.',
-  ),
-  lag: nullable(
-    integer(
-      'Total lag of the group, including partitions without a committed offset. Null if a partition has no leader.',
+export const CommittedOffsets = object(
+  {
+    offsets: list(object({ ...commitFields, lag: lagIfKnown })),
+    uncommitted: list(
+      object({ ...placeFields, lag: lagIfKnown }),
+      'The assigned partitions without a committed offset.',
     ),
-  ),
-})
+    lag: nullable(
+      integer(
+        'Total lag of the group, including partitions without a committed offset. Null if the lag of a partition is unknown.',
+      ),
+    ),
+  },
+  { usesLocalReplicas },
+)
 const OffsetsByTopic = mapOf(
   either(integer(undefined, 0), mapOf(integer(undefined, 0))),
   'Offsets by topic, then by partition. A single number applies to all partitions.',

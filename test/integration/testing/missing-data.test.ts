@@ -112,4 +112,6 @@ t.test('serializer warnings and the sign of zero are retained', async (t) => {
   t.match(warnings.at(-1), 'matches no path of the schema registry')
   await fetch(`${broker.controlUrl}/journal?all=true&api=/schema`)
   t.match(warnings.at(-1), '/schema matches no path')
+  await fetch(`${broker.controlUrl}/journal?api=/subject`)
+  t.match(warnings.at(-1), '/subject matches no path')
 })

@@ -93,11 +93,11 @@ function Boxes({
           <dt>{name}</dt>
           {partitions
             .filter(({ topic }) => topic === name)
-            .map(({ partition, lag, leader }) => (
+            .map(({ partition, lag, leader, isLagUnreported }) => (
               <dd
                 key={partition}
                 class={leader < 0 ? 'bad' : lag ? 'behind' : undefined}
-                title={`${name}-${partition}: ${leader < 0 ? 'no leader' : lag === null ? 'no committed offset' : `lag ${formatNumber(lag)}`}`}
+                title={`${name}-${partition}: ${leader < 0 ? 'no leader' : isLagUnreported ? 'lag unknown' : lag === null ? 'no committed offset' : `lag ${formatNumber(lag)}`}`}
               >
                 {partition}
               </dd>

@@ -67,7 +67,13 @@ function Head({ group, reload }: { group: DiagnosedGroup; reload: () => void }) 
   const [isResetting, setResetting] = useState(false)
   const { groupId, state, members, type, partitions, atMs } = group
   const lags = partitions.flatMap(({ lag }) => lag ?? [])
-  const isUnavailable = partitions.some(({ committed, lag }) => committed !== null && lag === null)
+  const unknown = partitions.find(
+    ({ committed, lag, isLagUnreported }) =>
+      isLagUnreported || (committed !== null && lag === null),
+  )
+  const reason =
+    unknown &&
+    (unknown.leader < 0 ? 'a partition has no leader' : 'the coordinator does not report it')
   const remove = async () => {
     await request('DELETE', pathOf(groupId), undefined)
     navigate(linkTo(['groups']))
@@ -88,11 +94,8 @@ function Head({ group, reload }: { group: DiagnosedGroup; reload: () => void }) 
           {formatCount(members.length, 'member')}, {type} protocol
         </small>
       </div>
-      {lags.length === 0 || isUnavailable ? (
-        <p>
-          The lag is unknown because{' '}
-          {isUnavailable ? 'a partition has no leader' : 'the group has no committed offsets'}.
-        </p>
+      {lags.length === 0 || reason ? (
+        <p>The lag is unknown because {reason ?? 'the group has no committed offsets'}.</p>
       ) : (
         <LagChart lag={lags.reduce((sum, lag) => sum + lag, 0)} atMs={atMs} />
       )}

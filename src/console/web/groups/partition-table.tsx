@@ -61,7 +61,13 @@ export function PartitionTable({ group }: { group: GroupDetail }) {
   )
 }
 
-function noteOn({ leader, committed, lastStableOffset, highWatermark }: ReadPartition) {
+function noteOn({
+  leader,
+  committed,
+  isLagUnreported,
+  lastStableOffset,
+  highWatermark,
+}: ReadPartition) {
   if (leader < 0) return <Tag tone="bad">no leader</Tag>
   if (lastStableOffset !== undefined && lastStableOffset < highWatermark!) {
     return (
@@ -73,5 +79,6 @@ function noteOn({ leader, committed, lastStableOffset, highWatermark }: ReadPart
       </a>
     )
   }
+  if (isLagUnreported) return 'lag unknown'
   return committed === null ? 'no committed offset' : ''
 }

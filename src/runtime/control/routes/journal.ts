@@ -47,9 +47,10 @@ export const journalRoutes = (): readonly Route<ControlContext>[] => [
       ),
     },
     responseSchema: Entries,
-    handle: async ({ context: { broker, journal }, query }) => {
+    handle: async ({ context: { broker, journal, checks }, query }) => {
       const { all, max, ...filter } = query
       const isAll = all === true && max === undefined
+      if (!isAll) checks.registryPath(filter.api)
       const found = await withBadRequestErrors(() =>
         (isAll ? broker.journal : journal).entries(filter as JournalFilter),
       )
