@@ -292,6 +292,7 @@ function clientError(errorCode: ErrorCode | undefined): ErrorCode {
     case ErrorCode.NOT_COORDINATOR:
     case ErrorCode.COORDINATOR_NOT_AVAILABLE:
     case ErrorCode.COORDINATOR_LOAD_IN_PROGRESS:
+    case ErrorCode.NETWORK_EXCEPTION:
       return ErrorCode.COORDINATOR_NOT_AVAILABLE
     case ErrorCode.FENCED_LEADER_EPOCH:
     case ErrorCode.FENCED_STATE_EPOCH:

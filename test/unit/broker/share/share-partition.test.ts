@@ -172,6 +172,14 @@ t.test('deleted and aborted records do not block progress', async (t) => {
   await partition.acknowledge('a', acks(8, 9, ACCEPT))
 })
 
+t.test('an unreachable share coordinator causes a retriable error', async (t) => {
+  const fixture = await shareFixture()
+  acquire(fixture, 'a', batchesFrom(0, 2))
+  fixture.persister.errorCode = ErrorCode.NETWORK_EXCEPTION
+  const code = ErrorCode.COORDINATOR_NOT_AVAILABLE
+  await t.rejects(fixture.partition.acknowledge('a', acks(0, 1, ACCEPT)), { code })
+})
+
 t.test('a state change is rolled back if it cannot be persisted', async (t) => {
   const fixture = await shareFixture()
   const { partition, persister, clock } = fixture
