@@ -215,6 +215,8 @@ export class PartitionCoordinator<S extends StateMachine> {
         logger.debug({ log: log.name, endOffset }, 'coordinator loaded')
       })
       .catch((error: unknown) => {
+        // A read in flight fails if the replica is deleted or closed after the resignation.
+        if (this.#state === 'closed') return
         logger.error({ log: log.name, err: error }, 'failed to load the coordinator log')
         this.#unload('failed')
       })

@@ -6,6 +6,7 @@ import {
   encodeCoordinatorRecords,
 } from '../../../../src/coordinator/runtime/record.js'
 import { EMPTY_OUTCOME } from '../../../../src/coordinator/runtime/state-machine.js'
+import { silentLogger } from '../../../../src/env/logger.js'
 import { ErrorCode, KafkaError } from '../../../../src/protocol/errors.js'
 import { groupRecords } from '../../../../src/protocol/record-types.js'
 import {
@@ -271,6 +272,21 @@ t.test('resigning during loading stops the load', async (t) => {
   await settle()
   t.equal(log.reads, reads)
   t.equal(pacing.pendingTimers, 0)
+})
+
+t.test('a failed read is logged unless the coordinator has resigned', async (t) => {
+  for (const resigns of [false, true]) {
+    const log = new MemoryCoordinatorLog()
+    log.add(batchOf(groupTombstone('a')))
+    Object.assign(log, {
+      read: () => Promise.reject(new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR)),
+    })
+    const errors: string[] = []
+    const { runtime } = start(log, { ...silentLogger, error: (_, text) => errors.push(text) })
+    if (resigns) runtime.resign(0)
+    await settle()
+    t.strictSame(errors, resigns ? [] : ['failed to load the coordinator log'])
+  }
 })
 
 t.test('loading handles transactions and unknown record types', async (t) => {

@@ -50,12 +50,12 @@ export class Journal implements StateMachine {
   }
 }
 
-export function startJournal(log = new MemoryCoordinatorLog()) {
+export function startJournal(log = new MemoryCoordinatorLog(), logger = silentLogger) {
   const logical = new ManualClock()
   const pacing = new ManualClock()
   const runtime = new CoordinatorRuntime({
     clocks: { logical, pacing },
-    logger: silentLogger,
+    logger,
     recordTypes: groupRecords,
     compression: CompressionType.NONE,
     loadBytes: 1_000_000,
