@@ -83,6 +83,8 @@ export interface ServerOptions extends NodeConfiguration {
   readonly certificateOverride?: (() => SecureContext | undefined) | undefined
   /** Receives the log manager before it loads any log, so that a simulation can observe recovery. */
   readonly onLogManager?: (logs: LogManager) => void
+  /** Receives the metadata loader before it replays any record, so that a simulation can observe every commit. */
+  readonly onMetadataLoader?: (loader: MetadataLoader) => void
   /**
    * Reports a fatal error after startup: the metadata log or all log directories failed. The caller must close the
    * node.
@@ -304,6 +306,7 @@ export class SharedServer {
       onFault: (error) => this.fault(error),
     })
     this.#loader = loader
+    this.options.onMetadataLoader?.(loader)
     loader.install({ onMetadataUpdate: (delta, image) => this.#configsChanged(delta, image) })
     loader.install(this.quotas)
     const snapshots = new SnapshotGenerator({

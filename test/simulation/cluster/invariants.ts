@@ -194,8 +194,6 @@ export class Invariants {
       const { id, crashedEpoch } = machine
       if (crashedEpoch === undefined || brokers.get(id)!.epoch <= crashedEpoch) continue
       machine.crashedEpoch = undefined
-      // Only the metadata of started nodes is visible, so the broker may have rejoined already.
-      if (!brokers.get(id)!.fenced) continue
       const stale = this.#partitions.find(({ image }) => [...image.isr, ...image.elr].includes(id))
       assertInvariant('a crashed broker leaves all ISRs and ELRs when it registers', !stale, () => {
         return `${id} can still be elected for ${stale?.history.name}`
@@ -207,7 +205,11 @@ export class Invariants {
     if (process === undefined) return
     if (process.hasReplacedFile) this.#elections.check(id, process.disk)
     process.hasReplacedFile = false
-    const { server } = process
+    const { server, loader } = process
+    if (loader !== undefined && loader.image.provenance.offset > this.#metadataOffset) {
+      this.#metadataOffset = loader.image.provenance.offset
+      this.#updatePartitions(loader.image)
+    }
     if (server === undefined) return
     const replicas = this.#replicasOf(process)
     const { metadata } = replicas
@@ -215,10 +217,6 @@ export class Invariants {
     const hasNewMetadata = metadata.nextOffset <= provenance.offset
     if (hasNewMetadata) {
       for (const batch of metadata.readTo(provenance.offset + 1)) this.#metadataLog.add(batch, id)
-    }
-    if (provenance.offset > this.#metadataOffset) {
-      this.#metadataOffset = provenance.offset
-      this.#updatePartitions(imageOf(server))
     }
     if (server instanceof ControllerServer) return
     const { services } = server

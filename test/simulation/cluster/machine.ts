@@ -7,6 +7,7 @@ import { type Random, seededRandom } from '../../../src/env/random.js'
 import { type DiskPlatform, SimulatedDisk } from '../../../src/env/simulated/simulated-disk.js'
 import { inlineExecutor } from '../../../src/env/threads/executor.js'
 import type { VirtualClock } from '../../../src/env/time/virtual-clock.js'
+import type { MetadataLoader } from '../../../src/metadata/loader.js'
 import { BrokerServer } from '../../../src/node/broker-server.js'
 import { ControllerServer } from '../../../src/node/controller-server.js'
 import { ErrorCode, KafkaError } from '../../../src/protocol/errors.js'
@@ -28,6 +29,8 @@ export const LOG_DIRECTORIES = ['/disk-a', '/disk-b']
 const RESTART_MS = 1_000
 /** An outage of the share coordinator is logged as an error, and a later heartbeat retries. */
 const RETRIED_ERROR = /initialize share partitions.*(NETWORK_EXCEPTION|COORDINATOR)/
+/** A broker can be elected before the controller learns of its failed directory. Kafka logs an error too. */
+const OFFLINE_COORDINATOR = /Failed to load coordinator partition.* is offline/
 const DAMAGE: ReadonlySet<number> = new Set([
   ErrorCode.CORRUPT_MESSAGE,
   ErrorCode.INVALID_RECORD,
@@ -67,6 +70,8 @@ export interface NodeProcess {
   server: BrokerServer | ControllerServer | undefined
   /** Available before `server`, while the logs are recovered. */
   logs?: LogManager
+  /** Available before `server`. A node can be the active controller while its broker is starting. */
+  loader?: MetadataLoader
   isClosing: boolean
   hasLostPower?: boolean
 }
@@ -162,6 +167,9 @@ export class Machine {
       clusterId: CLUSTER_ID,
       onLogManager: (logs) => {
         process.logs = logs
+      },
+      onMetadataLoader: (loader) => {
+        process.loader = loader
       },
       onFault: (error) => this.#exit(process, error),
     }).then(
@@ -266,6 +274,7 @@ export class Machine {
   }
 
   #failed(process: NodeProcess, line: string): void {
+    if (process.failedDirectories.size > 0 && OFFLINE_COORDINATOR.test(line)) return
     if (this.#process === process && !line.includes(INJECTED_ERROR) && !RETRIED_ERROR.test(line))
       this.failure ??= line
   }

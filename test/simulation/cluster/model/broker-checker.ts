@@ -90,6 +90,12 @@ export class BrokerChecker {
       }
       abandon(code)
     }
+    // A commit completes delayed fetches, whose reads can take the log offline in the same event.
+    const wentOffline = log.wentOffline.bind(log)
+    log.wentOffline = (failure) => {
+      replica.extendHistory()
+      wentOffline(failure)
+    }
     return replica
   }
 

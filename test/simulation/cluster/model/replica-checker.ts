@@ -61,7 +61,7 @@ export class ReplicaChecker {
     this.context.trace?.(`${this.name}: ${describeLog(log)}`)
     if (previous !== undefined) this.#count(previous)
     if (!isRebuilt) this.#reportAppends(previous.logEndOffset)
-    this.#extendHistory()
+    this.extendHistory()
     this.#checkStart()
     this.#checkEnd()
     this.#checkRecords()
@@ -83,7 +83,8 @@ export class ReplicaChecker {
     }
   }
 
-  #extendHistory(): void {
+  /** Adds the records below the high watermark to the history. */
+  extendHistory(): void {
     const { log, history } = this
     if (log.highWatermark <= history.endOffset) return
     for (const batch of readBatches(log, history.endOffset, log.highWatermark)) {
