@@ -29,7 +29,7 @@ t.test('shows metadata records, offline replicas and broker configuration', asyn
   await page.getByRole('tab', { name: 'Configuration' }).click()
   await page.getByRole('searchbox', { name: 'Filter by name' }).fill('default.replication')
   const setting = page.getByRole('row', { name: /default.replication.factor/ })
-  t.match(await setting.textContent(), 'default.replication.factor3static1')
+  t.match(await setting.textContent(), /^default.replication.factor3 ?static1 ?$/)
 })
 
 t.test('shows a leaderless partition as unavailable', async (t) => {

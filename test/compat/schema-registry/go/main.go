@@ -89,7 +89,7 @@ func schemaText(name, kind string) string {
 
 // The schema must be unique, because identical schemas share an id.
 func userSchema(params params) string {
-	return `{"type":"record","name":"User","doc":"` + told.name + `","fields":[]}`
+	return `{"type":"record","name":"User","doc":"` + params.name + `","fields":[]}`
 }
 
 // Builds the types that protoc would generate.
