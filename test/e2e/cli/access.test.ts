@@ -85,7 +85,7 @@ for (const [protocol, options] of [
 
     await t.rejects(
       request(controller, DELETE_TOPICS, 3, { topicNames: ['orders'], timeoutMs: 5000 }),
-      /no answer/,
+      /no response/,
     )
     t.match(await cli(`topics ${at}`), { stdout: /orders/ })
     if (protocol === 'SSL') {

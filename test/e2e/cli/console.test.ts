@@ -47,7 +47,7 @@ t.test('the console shows and controls a running broker', async (t) => {
 
   assertMatch(t, await request(`${url}/console/api/about`), {
     kafka: `127.0.0.1:${port}`,
-    has: ['controls'],
+    has: ['controls', 'logFiles'],
   })
   t.strictSame((await request(`${url}/journal`)).entries, [], 'recording starts on first use')
   await send('seen')

@@ -45,7 +45,7 @@ t.test('a background broker that fails keeps its log', async (t) => {
   const producer = new Samsa(t, directory, ['records', 'produce', 'orders', 'a', ...bootstrap])
   await until(() => !isAlive(pid), 'the broker to fail')
   await producer.kill('SIGKILL')
-  t.match(await run('logs'), { exitCode: 0, stdout: /ERROR: .*ENOTDIR/s })
+  t.match(await run('logs'), { exitCode: 0, stdout: /ERROR: .*was removed or replaced/s })
 
   await startInBackground('--memory')
   t.match(await run('stop'), { stdout: /^stopped / }, 'the running broker is preferred')

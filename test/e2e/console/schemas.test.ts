@@ -2,7 +2,6 @@ import t from 'tap'
 import { startBroker } from '../../../src/index.js'
 import { avro } from '../../../src/schema-registry/avro/index.js'
 import { parseJson } from '../../../src/util/json.js'
-import { assertMatch } from '../../support/assert-match.js'
 import { closeBrowser, openPage } from './browser.js'
 import { enter, tabTo } from './keys.js'
 
@@ -66,7 +65,7 @@ t.test('browses subjects, versions and diffs with only the keyboard', async (t) 
   const verdict = page.getByRole('list', { name: 'Compatibility' })
   await verdict.getByText('Consumers with version 2 can read data written with version 1').waitFor()
   await verdict.getByText('Consumers with version 1 can read data written with version 2').waitFor()
-  assertMatch(t, await version.locator('ins').allTextContents(), [/^\+ /])
+  t.match((await version.locator('ins').allTextContents()).join(''), /^\+ +"name": "note",$/m)
   t.match(page.url(), /#\/schemas\/orders-value\?version=2&since=1$/)
 })
 
