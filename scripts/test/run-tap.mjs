@@ -25,7 +25,8 @@ export function buildTap() {
 }
 
 /** Folders whose tests run long enough to justify a process. */
-const OWN_PROCESS = /^(unit\/(broker|env|protocol|storage)|integration\/(cli|runtime|schema-registry|testing))(?=\/)/
+const OWN_PROCESS =
+  /^(unit\/(broker|env|protocol|storage)|integration\/(cli|runtime|schema-registry|testing))(?=\/)/
 const SHARED_PROCESS = /^(?:.*\/)?(unit|integration|compat\/kafkajs)(?=\/)/
 
 /**
