@@ -129,6 +129,9 @@ export class OpenFiles {
       try {
         return retryWhileInUse(operation)
       } catch (error) {
+        // If a file has replaced a guarded directory, reads report the same cause as writes.
+        const { code, path } = error as NodeJS.ErrnoException
+        if (code === 'ENOTDIR' && path !== undefined) this.guards.require(path)
         if (!this.#evictsAfter(error)) throw diskError(error)
       }
     }

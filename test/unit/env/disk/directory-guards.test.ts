@@ -50,3 +50,21 @@ t.test(
     nextLock.release()
   },
 )
+
+t.test(
+  'reads report a directory that a file has replaced',
+  skipOnWindows('a locked directory cannot be removed'),
+  async (t) => {
+    const root = `${temporaryDirectory(t)}/data`
+    const disk = new NodeDisk()
+    disk.makeDirectory(root)
+    disk.writeFile(`${root}/id`, OLD)
+    const lock = await disk.lock(root)
+    lock.guard!('id', () => {})
+    fs.renameSync(root, `${root}2`)
+    fs.writeFileSync(root, '')
+    t.throws(() => disk.readFile(`${root}/log`), { code: DIRECTORY_REMOVED })
+    t.throws(() => disk.list(`${root}/log`), { code: DIRECTORY_REMOVED })
+    lock.release()
+  },
+)
