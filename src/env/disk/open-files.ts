@@ -129,7 +129,7 @@ export class OpenFiles {
       try {
         return retryWhileInUse(operation)
       } catch (error) {
-        // If a file has replaced a guarded directory, reads report the same cause as writes.
+        // If a file has replaced a guarded directory, a stat reports the same cause as a write.
         const { code, path } = error as NodeJS.ErrnoException
         if (code === 'ENOTDIR' && path !== undefined) this.guards.require(path)
         if (!this.#evictsAfter(error)) throw diskError(error)

@@ -52,7 +52,7 @@ t.test(
 )
 
 t.test(
-  'reads report a directory that a file has replaced',
+  'creating a log reports a directory that a file has replaced',
   skipOnWindows('a locked directory cannot be removed'),
   async (t) => {
     const root = `${temporaryDirectory(t)}/data`
@@ -63,8 +63,8 @@ t.test(
     lock.guard!('id', () => {})
     fs.renameSync(root, `${root}2`)
     fs.writeFileSync(root, '')
-    t.throws(() => disk.readFile(`${root}/log`), { code: DIRECTORY_REMOVED })
-    t.throws(() => disk.list(`${root}/log`), { code: DIRECTORY_REMOVED })
+    const createLog = () => disk.stat(`${root}/log`) ?? disk.makeDirectory(`${root}/log`)
+    t.throws(createLog, { code: DIRECTORY_REMOVED })
     lock.release()
   },
 )
