@@ -40,6 +40,8 @@ interface Write {
   readonly history: PartitionHistory
   readonly offset: number
   readonly nextSequence: number
+  /** Whether an unacknowledged batch may have used `nextSequence`. */
+  hasUnconfirmedSuccessor?: boolean
 }
 
 /** Commits or aborts transactions of several batches, and reports their outcomes to the model. */
@@ -137,7 +139,8 @@ export class TransactionalProducer {
     const batch = this.#producer.newBatch({ ...identity, baseSequence })
     // A new leader may never have seen the previous batch, if that was deleted.
     const expectedErrors = (): number[] =>
-      previous !== undefined && previous.offset < history.deletableEnd
+      previous !== undefined &&
+      (previous.offset < history.deletableEnd || previous.hasUnconfirmedSuccessor)
         ? [...FENCED, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER]
         : FENCED
     const offset = await this.#producer.send(target, batch, -1, {
@@ -145,7 +148,10 @@ export class TransactionalProducer {
       apiVersion: this.#versions?.produce,
       expectedErrors,
     })
-    if (offset === undefined) return undefined
+    if (offset === undefined) {
+      if (previous !== undefined) previous.hasUnconfirmedSuccessor = true
+      return undefined
+    }
     return { history, offset, nextSequence: baseSequence + recordsCount(batch, 0) }
   }
 
