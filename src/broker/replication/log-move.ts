@@ -152,7 +152,12 @@ export class LogMove {
     const { leaderEpoch, endOffset } = known.endOffset < 0 ? all : known
     const isShared = leaderEpoch === epoch || epoch === NO_EPOCH
     if (isShared && copy.nextOffset <= endOffset) return false
+    const { nextOffset } = copy
     await completed((done) => truncateToLeader(copy, leaderEpoch, endOffset, done))
+    // A source that restarted at the end of the copy has no epoch to compare with.
+    if (copy.nextOffset === nextOffset && copy.latestEpoch === epoch) {
+      await completed((done) => copy.truncateFullyAndStartAt(log.logStartOffset, done))
+    }
     return true
   }
 

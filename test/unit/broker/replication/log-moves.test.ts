@@ -284,6 +284,21 @@ for (const [name, before, after] of [
   })
 }
 
+t.test('a move completes after the log restarts at the end of the future log', async (t) => {
+  const { plane, controller, move, waitForMove, advance } = await createFixture(t)
+  const topicId = plane.createTopic('pets')
+  await plane.append('pets', batchOf('x'))
+  const partition = plane.partition('pets')
+  plane.electLeader(topicId, 0, 2)
+  controller.isPaused = true
+  await move('/b')
+  await advance(200)
+  await partition.truncateLog((log, done) => log.truncateFullyAndStartAt(1, done))
+  controller.isPaused = false
+  await waitForMove('/b')
+  t.strictSame([partition.log.logStartOffset, partition.log.logEndOffset], [1, 1])
+})
+
 t.test('deleted records stay deleted, and offsets continue', async (t) => {
   const { plane, disk, move, waitForMove } = await createFixture(t)
   const topicId = plane.createTopic('pets')
