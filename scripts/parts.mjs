@@ -713,6 +713,15 @@ export const parts = [
     soak: true,
     timeoutSeconds: 21_600,
   },
+  // These two read earlier releases from the git history.
+  { name: 'upgrade-data', files: ['packaging/upgrade/data'], soak: true, timeoutSeconds: 3600 },
+  {
+    name: 'upgrade-examples',
+    files: ['packaging/upgrade/examples'],
+    tools: ['node 22', 'jdk', 'mvn', 'python', 'go'],
+    soak: true,
+    timeoutSeconds: 5400,
+  },
   { name: 'voters', files: ['oracle/voters'], tools: apacheKafka, soak: true, timeoutSeconds: 900 },
   {
     name: 'quorum-observer',

@@ -90,16 +90,17 @@ export class NodeProcesses {
     return { bootstrapServers: this.bootstrap.join(), bootstrapControllers }
   }
 
-  async start(id: number): Promise<void> {
+  /** @param main the script of another version's command */
+  async start(id: number, main?: string): Promise<void> {
     const args = ['start', '--config', `${id}.properties`, '--cluster-id', CLUSTER_ID]
-    const samsa = new Samsa(this.t, this.directory, [...args, ...this.options])
+    const samsa = new Samsa(this.t, this.directory, [...args, ...this.options], {}, undefined, main)
     this.running.set(id, samsa)
     await samsa.ready(READY_TIMEOUT_MS)
   }
 
   /** Starts all nodes and waits until unsecured brokers know each other. */
-  async startAll(): Promise<void> {
-    await Promise.all(NODES.map((id) => this.start(id)))
+  async startAll(main?: string): Promise<void> {
+    await Promise.all(NODES.map((id) => this.start(id, main)))
     for (const [id, port] of this.ports) {
       const properties = this.properties.get(id)!
       const isSecured = 'listener.security.protocol.map' in properties

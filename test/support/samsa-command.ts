@@ -22,6 +22,7 @@ export class Samsa {
   /**
    * @param environment variables added to those of this process
    * @param command the program that runs it, with its arguments
+   * @param main the command's script
    */
   constructor(
     t: Teardown,
@@ -29,9 +30,10 @@ export class Samsa {
     args: readonly string[],
     environment: Readonly<Record<string, string>> = {},
     [command, ...before]: readonly string[] = [process.execPath],
+    main = MAIN,
   ) {
     const env = { ...process.env, ...(isWindows && { SAMSA_STOP_ON_EOF: '1' }), ...environment }
-    this.#process = spawn(command!, [...before, MAIN, ...args], { cwd: directory, env })
+    this.#process = spawn(command!, [...before, main, ...args], { cwd: directory, env })
     this.#process.stdout!.on('data', (text) => {
       this.stdout += text
     })

@@ -3,10 +3,10 @@ import { type ShareRecordView, startCluster } from '../../../src/index.js'
 import { assertMatch } from '../../support/assert-match.js'
 import { Fixture, FixtureClient } from '../../support/broker-fixture.js'
 import { ControlFixture } from '../../support/runtime/control/control-fixture.js'
+import { ShareMember } from '../../support/share-member.js'
 import type { Teardown } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 import { WireClient } from '../../support/wire-client.js'
-import { ShareMember } from './share-member.js'
 
 const RELEASE = 2
 const REJECT = 3

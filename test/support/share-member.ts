@@ -1,4 +1,4 @@
-import type { Body, FixtureClient } from '../../support/broker-fixture.js'
+import type { Body, FixtureClient } from './broker-fixture.js'
 
 const JOIN = 0
 const LEAVE = -1

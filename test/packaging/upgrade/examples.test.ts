@@ -1,0 +1,92 @@
+// Runs the examples of each release with the current package and kits. Only their dependency on samsa changes.
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
+import t, { type Test } from 'tap'
+import { run } from '../../support/run.js'
+import { temporaryDirectory } from '../../support/teardown.js'
+import { commandEnvironment, reportIn, surefireReports, tryExample } from '../examples/example.js'
+import { installPackages, mustRun, packedTarball, runWithoutTap } from '../examples/package.js'
+import { goTests, jestTests, junitTests } from '../examples/report.js'
+import { released } from '../release/built.js'
+import { extract, RELEASES } from './releases.js'
+
+const timeoutMs = 900_000
+const testsMin = 1
+const xmlReport = reportIn('report.xml', junitTests)
+const { version } = JSON.parse(readFileSync('package.json', 'utf8'))
+const env = await commandEnvironment(t)
+await mustRun(process.execPath, ['scripts/kit.mjs', 'java'], { timeoutMs })
+
+function replaceInFile(path: string, pattern: string | RegExp, replacement: string): void {
+  writeFileSync(path, readFileSync(path, 'utf8').replace(pattern, replacement))
+}
+
+async function testNode(t: Test, cwd: string): Promise<void> {
+  replaceInFile(join(cwd, 'package.json'), 'file:../..', `file:${await packedTarball()}`)
+  await installPackages(cwd)
+  const npmTest = (flags: string[], report = xmlReport, env = {}) =>
+    tryExample(t, cwd, { command: 'npm', args: ['test', '--', ...flags], env, report, testsMin })
+  if (cwd.endsWith('explore-kafkajs')) return testExplore(t, cwd)
+  if (cwd.endsWith('jest')) {
+    return npmTest(['--json', '--outputFile=report.json'], reportIn('report.json', jestTests))
+  }
+  if (!cwd.endsWith('vitest')) {
+    return npmTest(['--test-reporter=junit', '--test-reporter-destination=report.xml'])
+  }
+  const node22 = await run('npx', ['-y', '-p', 'node@22', 'node', '-p', 'process.execPath'])
+  const env = { PATH: `${dirname(node22.stdout.trim())}:${process.env.PATH}` }
+  await mustRun('npm', ['run', 'typecheck'], { cwd, env, timeoutMs })
+  return npmTest(['--reporter=junit', '--outputFile=report.xml'], xmlReport, env)
+}
+
+async function testExplore(t: Test, cwd: string): Promise<void> {
+  const { code, stdout, stderr } = await runWithoutTap('npm', ['run', 'explore'], {
+    cwd,
+    timeoutMs,
+  })
+  t.equal(code, 1, stderr)
+  t.match(stdout, 'samsa explore --replay kill-after:OffsetCommit:orders:1 ')
+}
+
+async function testPython(t: Test, cwd: string): Promise<void> {
+  const command = join(cwd, '.venv/bin/python')
+  await mustRun('python3', ['-m', 'venv', '.venv'], { cwd, timeoutMs })
+  const packages = ['-r', 'requirements.txt', await released('python')]
+  await mustRun(command, ['-m', 'pip', 'install', '-q', ...packages], { cwd, timeoutMs })
+  const args = ['-m', 'pytest', '--junitxml=report.xml']
+  await tryExample(t, cwd, { command, args, env, report: xmlReport, testsMin })
+}
+
+async function testJava(t: Test, cwd: string): Promise<void> {
+  const kitVersion = /(?<=<artifactId>samsa-[\w-]+<\/artifactId>\s*<version>)[^<]+/
+  replaceInFile(join(cwd, 'pom.xml'), kitVersion, version)
+  const args = ['-q', '-B', 'test']
+  await tryExample(t, cwd, { command: 'mvn', args, env, report: surefireReports, testsMin })
+}
+
+async function testGo(t: Test, cwd: string): Promise<void> {
+  await mustRun('go', ['mod', 'edit', `-replace=samsa=${resolve('kits/go')}`], { cwd })
+  const args = ['-c', 'go test -json > report.json']
+  const report = reportIn('report.json', goTests)
+  await tryExample(t, cwd, { command: 'sh', args, env, report, testsMin })
+}
+
+const RUNNERS = Object.entries({
+  'package.json': testNode,
+  'requirements.txt': testPython,
+  'pom.xml': testJava,
+  'go.mod': testGo,
+})
+
+const examples = []
+for (const release of RELEASES) {
+  const folder = temporaryDirectory(t)
+  await extract(`${release}:examples`, folder)
+  for (const name of readdirSync(folder).filter((name) => name !== 'README.md')) {
+    examples.push({ title: `${name} of ${release}`, cwd: join(folder, name) })
+  }
+}
+for (const { title, cwd } of examples) {
+  const [, runner] = RUNNERS.find(([file]) => existsSync(join(cwd, file)))!
+  t.test(title, (t) => runner(t, cwd))
+}
