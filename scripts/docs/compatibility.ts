@@ -97,5 +97,8 @@ samsa start --set samsa.legacy.api.versions.enable=true
 \`\`\`
 
 samsa stores message sets as record batches, and down-converts batches for these clients.
+
+The setting also lets librdkafka before 2.6.1, as in Debian 12's kcat, authenticate with SCRAM. It repeats its nonce in the final
+message, which Apache Kafka 3.9 accepts and 4 rejects.
 `
 }

@@ -40,7 +40,7 @@ export const authorizerConfigs = {
 export const samsaConfigs = {
   'samsa.legacy.api.versions.enable': bool(false, 'LOW', {
     description:
-      'Whether to serve the API versions that Apache Kafka 3.9 had and 4.0 removed (KIP-896), for old clients.',
+      'Whether to serve the API versions that Apache Kafka 3.9 had and 4.0 removed (KIP-896), and to accept the SCRAM messages of librdkafka before 2.6.1.',
   }),
   'java.security.auth.login.config': string(null, 'LOW', {
     description:

@@ -80,7 +80,7 @@ function enabledMechanism(
   return {
     server: isSigned
       ? oauthServer(signedValidator(settings, environment.clocks.pacing, environment.logger), now)
-      : mechanismServer(name, modules, environment),
+      : mechanismServer(config, name, modules, environment),
     maxReauthMs: settings.get('connections.max.reauth.ms'),
   }
 }
@@ -105,11 +105,12 @@ export function nodeLogin(
 }
 
 function mechanismServer(
+  config: BrokerConfig,
   name: string,
   modules: readonly LoginModule[],
   { clocks, random, credentials }: SaslEnvironment,
 ): MechanismServer {
-  if (isScram(name)) return scramServer(name, credentials, random)
+  if (isScram(name)) return scramServer(name, credentials, random, config.servesLegacyVersions)
   if (name === 'PLAIN') {
     return plainServer(
       (user) =>

@@ -1,4 +1,5 @@
 import t from 'tap'
+import { startBroker } from '../../../src/index.js'
 import { bootstrapFor } from '../../support/bootstrap.js'
 import { clientOf, topicOf, unique } from '../../support/clients/kafkajs.js'
 import { run } from '../../support/run.js'
@@ -68,4 +69,13 @@ t.test('a group using the protocol of Kafka 0.9.0 resumes where it stopped', asy
   await kcatOutput('0.9.0', ['-P', '-t', topic], 'a\nb\nc\nd\n')
   t.equal(await kcatOutput('0.9.0', consume), 'a\nb\n')
   t.equal(await kcatOutput('0.9.0', consume), 'c\nd\n')
+})
+
+t.test('kcat authenticates with SCRAM, also with librdkafka before 2.6.1', async (t) => {
+  const config = { 'samsa.legacy.api.versions.enable': 'true' }
+  const broker = await startBroker({ config, users: { alice: 'secret' } })
+  t.teardown(() => broker.close())
+  const options = Object.entries(broker.clients.librdkafka({ mechanism: 'SCRAM-SHA-512' }))
+  const args = options.flatMap(([name, value]) => ['-X', `${name}=${value}`])
+  t.match(await run('kcat', ['-L', '-m', '20', ...args]), { code: 0, stdout: /1 brokers/ })
 })

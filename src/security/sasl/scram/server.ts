@@ -25,13 +25,22 @@ import {
 /** The extension that marks the user name as a delegation token id (KIP-48). */
 const TOKEN_AUTH = 'tokenauth'
 
-/** Creates a SCRAM server (RFC 5802). As in Kafka, it supports delegation tokens but not channel binding. */
+const REPEATED_NONCE =
+  'the client repeats its nonce, as librdkafka before 2.6.1 does. Apache Kafka 4 rejects that too. ' +
+  'Upgrade the client, or set samsa.legacy.api.versions.enable=true'
+
+/**
+ * Creates a SCRAM server (RFC 5802). As in Kafka, it supports delegation tokens but not channel binding.
+ *
+ * @param acceptsRepeatedNonce whether a client may prefix the final nonce with its own, as Kafka 3.9 allows
+ */
 export const scramServer = (
   mechanism: ScramMechanismName,
   credentials: CredentialSource,
   random: Random,
+  acceptsRepeatedNonce = false,
 ): MechanismServer => ({
-  begin: () => new ScramExchange(mechanism, credentials, random),
+  begin: () => new ScramExchange(mechanism, credentials, random, acceptsRepeatedNonce),
 })
 
 /** The state after the client's first message. */
@@ -49,6 +58,7 @@ class ScramExchange implements SaslExchange {
     private readonly mechanism: ScramMechanismName,
     private readonly credentials: CredentialSource,
     private readonly random: Random,
+    private readonly acceptsRepeatedNonce: boolean,
   ) {}
 
   next(token: Buffer): Step {
@@ -90,7 +100,9 @@ class ScramExchange implements SaslExchange {
   ): Step {
     const { nonce, proof, withoutProof } = parseClientFinal(token)
     // Each exchange has a new nonce, which prevents replay.
-    if (nonce !== serverFirst.nonce) throw invalidCredentials('invalid client nonce')
+    const isRepeated = nonce === clientFirst.nonce + serverFirst.nonce
+    if (isRepeated && !this.acceptsRepeatedNonce) throw invalidCredentials(REPEATED_NONCE)
+    if (nonce !== serverFirst.nonce && !isRepeated) throw invalidCredentials('invalid client nonce')
     const message = {
       clientFirstBare: clientFirst.bare,
       serverFirst: serverFirstText(serverFirst),
