@@ -8,7 +8,7 @@ import { parseAddress } from '../../src/env/net/address-text.js'
 import { systemNetwork } from '../../src/env/net/node-network.js'
 import { systemRandom } from '../../src/env/random.js'
 import { systemClock } from '../../src/env/time/clock.js'
-import { startBroker } from '../../src/index.js'
+import { startBroker, startCluster } from '../../src/index.js'
 import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
@@ -23,7 +23,7 @@ import {
 import { runOwnTool, type ToolRun } from '../support/own-tool.js'
 import { temporaryDirectory } from '../support/teardown.js'
 import { until } from '../support/until.js'
-import { BINARY_VALUES, CASES, FILES } from './tools/cases.js'
+import { BINARY_VALUES, CASES, FILES, REASSIGNMENTS } from './tools/cases.js'
 
 // Runs the same command lines with Apache Kafka's tools and with samsa's, each against a broker of its
 // own, and compares stdout and the exit codes.
@@ -69,6 +69,7 @@ t.teardown(() => Promise.all([theirs.close(), ours.close()]))
 function withKnownDifferences(run: ToolRun): ToolRun {
   const stdout = run.stdout
     .replace(/^(Warning:|Option) --\S+ is deprecated.*\n/gm, '')
+    .replace(/(?<="log_dirs":\[)[^\]]*/g, (paths) => paths.replace(/"[^"]*"/g, '"any"'))
     .replace(/(Error while executing ACL command: .*\n)[\s\S]*/, '$1')
     .replace(
       /Cannot invoke "java\.io\.Console.*/,
@@ -78,6 +79,8 @@ function withKnownDifferences(run: ToolRun): ToolRun {
 }
 
 function comparable(tool: string, { code, stdout }: ToolRun) {
+  // Kafka prints this tool's errors and their stack traces to stdout.
+  if (tool === 'reassign-partitions' && code !== 0) return { code }
   const text = stdout
     .replace(/(TopicId|Cluster ID): \S{22}/g, '$1: ID')
     .replace(/(?<=127\.0\.0\.1[: ])\d{4,5} ?/g, 'PORT')
@@ -91,17 +94,25 @@ function comparable(tool: string, { code, stdout }: ToolRun) {
   return { code, lines: blocks.sort() }
 }
 
-async function compare(t: Test, command: string, stdin = '', ourBroker = ours): Promise<void> {
+type Target = { readonly bootstrapServers: string }
+
+async function compare(
+  t: Test,
+  command: string,
+  stdin = '',
+  ourBroker: Target = ours,
+  theirBroker: Target = theirs,
+): Promise<void> {
   const [tool = '', ...words] = command
     .split(' ')
     .map((word) => (word in FILES ? join(directory, word) : word.replaceAll('·', ' ')))
-  const argsFor = ({ bootstrapServers }: typeof ours) => [
+  const argsFor = ({ bootstrapServers }: Target) => [
     ...words,
     '--bootstrap-server',
     bootstrapServers,
   ]
   const [expected, actual] = await Promise.all([
-    runKafkaTool(tool, argsFor(theirs), stdin),
+    runKafkaTool(tool, argsFor(theirBroker), stdin),
     runOwnTool(tool, argsFor(ourBroker), { stdin }),
   ])
   t.strictSame(
@@ -136,6 +147,39 @@ for (const [name, cases] of Object.entries(CASES)) {
       await (typeof each === 'string' ? compare(t, each) : compare(t, ...each))
   })
 }
+
+t.test('kafka-reassign-partitions', async (t) => {
+  const start = async () => {
+    const cluster = await startCluster({ brokers: 2, profile: 'kafka' })
+    t.teardown(() => cluster.close())
+    const run = (tool: string, line: string) =>
+      runOwnTool(tool, [...line.split(' '), '--bootstrap-server', cluster.bootstrapServers])
+    await run('topics', '--create --topic orders --replica-assignment 0,0')
+    await run('topics', '--create --topic audit --replica-assignment 0')
+    cluster.degrade({ from: 1, to: 0, delayMs: 3_600_000 })
+    return { cluster, run }
+  }
+  const both = [await start(), await start()] as const
+  const compareAll = async (commands: readonly string[]) => {
+    for (const command of commands) {
+      // This also waits until every broker has the current metadata.
+      for (const { cluster } of both) await cluster.waitForLeader('orders')
+      await compare(t, command, '', both[0].cluster, both[1].cluster)
+    }
+  }
+  await compareAll(REASSIGNMENTS.stalled)
+  for (const { cluster, run } of both) {
+    const isActive = async () =>
+      (await run('reassign-partitions', '--list')).stdout.includes('adding')
+    t.ok(await isActive())
+    cluster.heal()
+    // A restart replaces the delayed connection.
+    await cluster.brokers[1]!.stop()
+    await cluster.brokers[1]!.start()
+    await until(async () => !(await isActive()), 'the reassignments', 120_000)
+  }
+  await compareAll(REASSIGNMENTS.completed)
+})
 
 t.test("samsa's consumer shares a group with Kafka's", async (t) => {
   const args = [

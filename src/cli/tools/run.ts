@@ -13,6 +13,7 @@ import { consumerGroupsTool } from './groups/consumer-groups.js'
 import { apiVersionsTool, kafkaReadyTool } from './health-checks.js'
 import { metadataQuorumTool } from './metadata-quorum.js'
 import { optionHelp, parseToolOptions, type ToolOptions } from './options.js'
+import { reassignPartitionsTool } from './reassign/reassign-partitions.js'
 import { storageTool } from './storage.js'
 import { HelpRequested, KAFKA_VERSION, parseSyntax, type Syntax } from './syntax.js'
 import type { Tool, ToolCall, ToolProcess } from './tool.js'
@@ -31,6 +32,7 @@ const TOOLS: ReadonlyMap<string, readonly [tool: Tool, mainClass?: string]> = ne
   ['kafka-features', [featuresTool, 'FeatureCommand']],
   ['kafka-get-offsets', [getOffsetsTool, 'GetOffsetShell']],
   ['kafka-metadata-quorum', [metadataQuorumTool, 'MetadataQuorumCommand']],
+  ['kafka-reassign-partitions', [reassignPartitionsTool, 'ReassignPartitionsCommand']],
   ['kafka-storage', [storageTool, 'StorageTool']],
   ['kafka-ready', [kafkaReadyTool]],
 ])

@@ -101,9 +101,23 @@ async function assignmentsOf(brokers: ClusterClient): Promise<Assignment[]> {
 }
 
 /** Returns the replicas being removed from each partition under reassignment. */
-async function ongoingReassignments({
+async function ongoingReassignments(
+  brokers: ClusterClient,
+): Promise<ReadonlyMap<string, readonly number[]>> {
+  const all = await listReassignments(brokers)
+  return new Map(all.map((each) => [`${each.topic}-${each.partition}`, each.removingReplicas]))
+}
+
+/** An active reassignment. Its `replicas` include those that it adds and removes. */
+interface Reassignment extends Assignment {
+  readonly addingReplicas: readonly number[]
+  readonly removingReplicas: readonly number[]
+}
+
+/** @throws KafkaError */
+export async function listReassignments({
   client,
-}: ClusterClient): Promise<ReadonlyMap<string, readonly number[]>> {
+}: ClusterClient): Promise<readonly Reassignment[]> {
   const { errorCode, errorMessage, topics } = await client.send(
     ListPartitionReassignmentsRequest,
     ListPartitionReassignmentsResponse,
@@ -111,10 +125,8 @@ async function ongoingReassignments({
     {},
   )
   requireNone(errorCode, errorMessage)
-  return new Map(
-    topics.flatMap(({ name, partitions }) =>
-      partitions.map((each) => [`${name}-${each.partitionIndex}`, each.removingReplicas] as const),
-    ),
+  return topics.flatMap(({ name, partitions }) =>
+    partitions.map((each) => ({ ...each, topic: name, partition: each.partitionIndex })),
   )
 }
 

@@ -6,11 +6,27 @@ export type Case = string | readonly [command: string, stdin: string]
 
 const SERIALIZATION = 'org.apache.kafka.common.serialization'
 
+const plan = (...partitions: (readonly [topic: string, partition: number, replicas: number[]])[]) =>
+  JSON.stringify({
+    version: 1,
+    partitions: partitions.map(([topic, partition, replicas]) => ({ topic, partition, replicas })),
+  })
+
 export const FILES: Readonly<Record<string, string>> = {
   'reader.properties': 'parse.key=true\nkey.separator=|\n',
   'formatter.properties': 'print.key=true\nkey.separator=|\n',
   'consumer.properties': 'group.id=from-file\nauto.offset.reset=earliest\n',
   'topic.properties': 'retention.ms=7000\ncleanup.policy=compact,delete\n',
+  'move.json': plan(['orders', 1, [0, 1]], ['orders', 0, [1]], ['audit', 0, [1, 0]]),
+  'one.json': plan(['audit', 0, [0, 1]]),
+  'empty.json': plan(),
+  'no-topic.json': plan(['missing', 0, [0]]),
+  'no-partition.json': plan(['orders', 9, [0]]),
+  'no-broker.json': plan(['orders', 0, [9]]),
+  'no-replicas.json': plan(['orders', 0, []]),
+  'same-replica.json': plan(['orders', 0, [0, 0]]),
+  'same-partition.json': plan(['orders', 0, [0]], ['orders', 0, [1]]),
+  'topics.json': '{"topics": [{"topic": "orders"}, {"topic": "audit"}], "version": 1}',
   'one-group.csv': 'letters,0,2\n',
   'groups.csv': 'g,letters,0,1\nother,letters,0,3\n',
 }
@@ -356,6 +372,49 @@ export const CASES: Readonly<Record<string, readonly Case[]>> = {
     'list-endpoints --include-fenced-brokers',
     'unregister --id 9',
   ]),
+}
+
+const PLAN = '--reassignment-json-file'
+const THROTTLES = each('configs --describe', ['--topic orders', '--topic audit', '--broker 1'])
+
+/** Cases for two brokers, first while broker 1 cannot replicate, and then after it has caught up. */
+export const REASSIGNMENTS = {
+  stalled: [
+    ...each('reassign-partitions', [
+      '--list',
+      '--execute',
+      '--list --additional',
+      ...each('--generate --topics-to-move-json-file', [
+        'topics.json --broker-list 1',
+        'topics.json --broker-list 1,9',
+        'topics.json --broker-list 1,1',
+        'topics.json --broker-list 9',
+        'move.json --broker-list 1',
+      ]),
+      ...each(`--execute ${PLAN}`, [
+        'empty.json',
+        'no-topic.json',
+        'no-partition.json',
+        'no-broker.json',
+        'no-replicas.json',
+        'same-replica.json',
+        'same-partition.json',
+        'groups.csv',
+        'one.json --disallow-replication-factor-change',
+      ]),
+      ...each(`--verify ${PLAN}`, ['move.json', 'no-topic.json', 'no-partition.json']),
+      `--cancel ${PLAN} one.json`,
+      `--execute ${PLAN} one.json`,
+      `--execute ${PLAN} move.json`,
+      `--cancel ${PLAN} move.json --preserve-throttles`,
+      `--execute ${PLAN} move.json --throttle 1000000`,
+      `--execute ${PLAN} one.json --additional --throttle 2000000`,
+      '--list',
+      `--verify ${PLAN} move.json`,
+    ]),
+    ...THROTTLES,
+  ],
+  completed: [`reassign-partitions --verify ${PLAN} move.json`, ...THROTTLES],
 }
 
 /** The values of the topic `binary`, as hexadecimal. */

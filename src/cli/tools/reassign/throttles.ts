@@ -1,0 +1,70 @@
+import type { ClusterClient } from '../../../client/cluster-client.js'
+import { ConfigResourceType } from '../../../metadata/config/resource.js'
+import { requireNone } from '../../../protocol/errors.js'
+import {
+  IncrementalAlterConfigsRequest,
+  IncrementalAlterConfigsResponse,
+} from '../../../protocol/schema/incremental-alter-configs.js'
+import type { TopicPartition } from '../../../protocol/topic-partition.js'
+
+const SET = 0
+const DELETE = 1
+
+/** The node ids of a partition's existing and new replicas. */
+export interface Move extends TopicPartition {
+  readonly sources: readonly number[]
+  readonly destinations: readonly number[]
+}
+
+/** Limits the replication of the moves to a rate in bytes per second. */
+export async function setThrottles(
+  brokers: ClusterClient,
+  moves: readonly Move[],
+  rate: number,
+): Promise<void> {
+  const topics = new Map<string, [leaders: string[], followers: string[]]>()
+  for (const { topic, partition, sources, destinations } of moves) {
+    const lists = topics.get(topic) ?? [[], []]
+    lists[0].push(...sources.map((id) => `${partition}:${id}`))
+    lists[1].push(...destinations.map((id) => `${partition}:${id}`))
+    topics.set(topic, lists)
+  }
+  for (const [topic, [leaders, followers]] of topics) {
+    await alter(brokers, topic, leaders.sort().join(), followers.sort().join())
+  }
+  const involved = new Set(moves.flatMap((move) => [...move.sources, ...move.destinations]))
+  for (const { nodeId } of brokers.addresses) {
+    if (involved.has(nodeId)) await alter(brokers, nodeId, `${rate}`, `${rate}`)
+  }
+}
+
+/** Removes the throttles of brokers (by node id) and topics (by name). */
+export async function clearThrottles(
+  brokers: ClusterClient,
+  resources: readonly (number | string)[],
+): Promise<void> {
+  for (const resource of resources) await alter(brokers, resource, null, null)
+}
+
+async function alter(
+  brokers: ClusterClient,
+  resource: number | string,
+  leader: string | null,
+  follower: string | null,
+): Promise<void> {
+  const isBroker = typeof resource === 'number'
+  const suffix = `replication.throttled.${isBroker ? 'rate' : 'replicas'}`
+  const values = { [`leader.${suffix}`]: leader, [`follower.${suffix}`]: follower }
+  if (isBroker && leader === null) values['replica.alter.log.dirs.io.max.bytes.per.second'] = null
+  const configs = Object.entries(values).map(([name, value]) => {
+    return { name, value, configOperation: value === null ? DELETE : SET }
+  })
+  const resourceType = isBroker ? ConfigResourceType.BROKER : ConfigResourceType.TOPIC
+  const { responses } = await (isBroker ? brokers.broker(resource) : brokers.client).send(
+    IncrementalAlterConfigsRequest,
+    IncrementalAlterConfigsResponse,
+    1,
+    { resources: [{ resourceType, resourceName: `${resource}`, configs }], validateOnly: false },
+  )
+  for (const { errorCode, errorMessage } of responses) requireNone(errorCode, errorMessage)
+}
