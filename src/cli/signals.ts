@@ -1,3 +1,4 @@
+import { namedPathType } from '../env/disk/host-files.js'
 import type { Logger } from '../env/logger.js'
 import { memoryInUse } from '../env/net/host.js'
 import { HAS_SIGNALS } from '../env/process/processes.js'
@@ -35,7 +36,7 @@ export class Signals {
   #received(name: Signal): void {
     // SIGHUP means that the terminal closed. nohup would ignore it, but Node resets the disposition.
     if (name === 'SIGHUP' && !isOnTerminal()) return
-    if (!this.isReady) process.exit(EXIT_CODES[name])
+    if (!this.isReady) exitProcess(EXIT_CODES[name])
     const nowMs = systemClock.monotonicMs()
     if (this.#stoppedMs === undefined) {
       this.#stoppedMs = nowMs
@@ -43,7 +44,7 @@ export class Signals {
       this.#stop(EXIT_CODES[name])
     } else if (nowMs - this.#stoppedMs > SAME_SIGNAL_MS) {
       // A second signal forces the exit. The next start recovers as after a crash.
-      process.exit(EXIT_CODES[name])
+      exitProcess(EXIT_CODES[name])
     }
   }
 }
@@ -69,5 +70,17 @@ export function exitProcess(exitCode: number): never {
     process.removeAllListeners('SIGHUP')
     process.kill(process.pid, 'SIGHUP')
   }
+  process.once('exit', abandonLookups)
   process.exit(exitCode)
+}
+
+/**
+ * Replaces the exiting process with a shell if a DNS lookup is in flight, because Node would wait until the
+ * resolver times out. This needs Node 22.15 or later.
+ */
+function abandonLookups(exitCode: number): void {
+  const { execve } = process as { execve?: (file: string, args: string[], env: object) => never }
+  if (!HAS_SIGNALS || execve === undefined || namedPathType('/bin/sh') !== 'file') return
+  if (!process.getActiveResourcesInfo().includes('GetAddrInfoReqWrap')) return
+  execve('/bin/sh', ['sh', '-c', `exit ${exitCode}`], {})
 }

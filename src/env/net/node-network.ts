@@ -1,3 +1,4 @@
+import dns from 'node:dns'
 import net from 'node:net'
 import type { ConnectionOptions } from 'node:tls'
 import { maxOpenSockets } from '../process/open-file-limit.js'
@@ -5,6 +6,7 @@ import { Scheduler } from '../time/scheduler.js'
 import { type Network, NetworkError, type NetworkListener, type NetworkSocket } from './network.js'
 import { listen, networkError } from './node-listen.js'
 import { NodeSocket } from './node-socket.js'
+import { shareLookups } from './shared-lookup.js'
 import type { TlsClient, TlsServer } from './tls.js'
 
 /** Below this number of sockets, the open file limit is not even looked up. */
@@ -12,6 +14,8 @@ const FEW_SOCKETS = 32
 
 /** The latency in ms between the nodes of an in-process cluster, which connect in memory. */
 export const MEMORY_LATENCY_MS: number = 0
+
+const lookup = shareLookups((...args) => dns.lookup(...args))
 
 /** The operating system's TCP network. The TLS code is loaded on first use. */
 export const systemNetwork: Network = {
@@ -30,7 +34,7 @@ export const systemNetwork: Network = {
   },
 
   async connect(host, port, signal, tls) {
-    const options = { host, port, noDelay: true, allowHalfOpen: true }
+    const options = { host, port, lookup, noDelay: true, allowHalfOpen: true }
     if (tls === undefined) return connected(net.connect(options), 'connect', signal)
     const { connect } = await import('node:tls')
     const socket = connect({ ...options, ...tlsOptions(host, tls) })
