@@ -18,17 +18,23 @@ RUN apt-get update \
  && for name in ifconfig netstat nslookup route wget; do ln -s /bin/busybox "/usr/local/bin/$name"; done
 COPY --from=package /usr/local/lib/node_modules/samsa /usr/local/lib/node_modules/samsa
 COPY docker/image /
-# Tools are named NAME.sh in apache/kafka and NAME in confluentinc/cp-kafka.
+# Tools are named NAME.sh in apache/kafka and NAME in confluentinc/cp-kafka. Those after run-class
+# report that samsa lacks them.
 RUN cd /opt/kafka/bin \
  && for name in acls topics broker-api-versions configs consumer-groups console-producer console-consumer \
-      features metadata-quorum cluster get-offsets run-class; do \
+      features metadata-quorum cluster get-offsets reassign-partitions run-class \
+      client-metrics console-share-consumer consumer-perf-test delegation-tokens delete-records dump-log groups \
+      leader-election log-dirs metadata-shell producer-perf-test share-groups streams-application-reset \
+      streams-groups transactions verifiable-consumer verifiable-producer; do \
       ln -s samsa-tool "kafka-$name.sh"; \
     done \
  && for tool in *.sh; do ln -s "/opt/kafka/bin/$tool" "/usr/bin/${tool%.sh}"; done \
- && ln -s /opt/kafka /opt/bitnami/kafka
+ && for path in /opt/bitnami/kafka /opt/kafka_2.13-2.8.1; do ln -s /opt/kafka "$path"; done
 RUN cd /usr/local/bin \
  && ln -s cub dub && ln -s cub ub && ln -s ../lib/node_modules/samsa/dist/cli.cjs samsa \
- && for path in /entrypoint.sh /opt/bitnami/scripts/kafka/entrypoint.sh; do ln -s "$PWD/samsa-entrypoint" "$path"; done \
+ && for path in /__cacert_entrypoint.sh /entrypoint.sh /opt/bitnami/scripts/kafka/entrypoint.sh; do \
+      ln -s "$PWD/samsa-entrypoint" "$path"; \
+    done \
  && for path in /run.sh /usr/bin/start-kafka.sh; do ln -s /opt/bitnami/scripts/kafka/run.sh "$path"; done
 ENV PATH=$PATH:/opt/kafka/bin KAFKA_HOME=/opt/kafka
 # Scripts written for confluentinc/cp-kafka expect /bin/sh to be bash.

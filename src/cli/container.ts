@@ -24,7 +24,7 @@ import {
   withFileVariables,
 } from './image/bitnami.js'
 import { addBitnamiSasl, writeBitnamiClientFiles } from './image/bitnami-sasl.js'
-import { upgradeSettings } from './image/kafka-3.js'
+import { LEGACY_ADDRESS, upgradeSettings } from './image/kafka-3.js'
 import {
   controllerNames,
   listenerProtocols,
@@ -46,6 +46,9 @@ const JAVA_OPTIONS = ['EXTRA_ARGS', 'KAFKA_JMX_OPTS', 'KAFKA_HEAP_OPTS', 'JAVA_T
 const DENIES_ALL_CLIENTS =
   'An authorizer is configured, but all listeners are PLAINTEXT, so every client is User:ANONYMOUS and is denied ' +
   'unless an ACL allows it. Add a SASL listener, or set KAFKA_ALLOW_EVERYONE_IF_NO_ACL_FOUND=true'
+
+const NO_JMX =
+  'samsa supports neither JMX nor Java agents, so their ports stay closed. See docs/metrics.md'
 
 /** Variables of the other images that are not broker settings. */
 const NON_SETTINGS: ReadonlySet<string> = new Set([
@@ -122,6 +125,7 @@ function addLegacyListeners(properties: Map<string, string>): void {
   if (!properties.has('listeners')) {
     properties.set('listeners', `PLAINTEXT://${ALL_INTERFACES}:${port}`)
   }
+  for (const name of LEGACY_ADDRESS) properties.delete(name)
 }
 
 /**
@@ -228,15 +232,27 @@ export function applyImageConventions(
   const storedId = (): string | undefined => storedNodeId({ disk: files, directories })
   replaceZooKeeper(settings, { environment, hasScramUsers, storedId, warn })
   if (deniesAllClients(settings)) warn(DENIES_ALL_CLIENTS)
+  const jmx = jmxVariables(environment)
+  if (jmx.length > 0) warn(`${jmx.join(', ')}: ${NO_JMX}`)
   if (!isBitnami) return { users, warnings }
   users.unshift(...addBitnamiSasl(settings, environment, files, warn))
   try {
     writeBitnamiClientFiles(settings, environment, files)
   } catch (error) {
-    warn(`Failed to write the client configuration files: ${(error as Error).message}`)
+    // Bitnami's Helm chart has a read-only root file system, and does not use these files.
+    const { code, message } = error as NodeJS.ErrnoException
+    if (code !== 'EROFS') warn(`Failed to write the client configuration files: ${message}`)
   }
   return { users, warnings }
 }
+
+/** Returns the names of the variables that enable JMX or a Java agent, such as the JMX exporter. */
+const jmxVariables = (environment: Environment): string[] => [
+  ...['JMX_PORT', 'KAFKA_JMX_PORT'].filter((name) => /^\d+$/.test(environment[name] ?? '')),
+  ...['KAFKA_OPTS', ...JAVA_OPTIONS].filter((name) =>
+    /-javaagent:|jmxremote\.port/.test(environment[name] ?? ''),
+  ),
+]
 
 function deniesAllClients(settings: Map<string, string>): boolean {
   return (

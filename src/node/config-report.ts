@@ -47,7 +47,7 @@ export function reportConfig(config: BrokerConfig, logger: Logger): void {
     if (factor <= 1) continue
     logger.warn(
       { config: name, value: factor },
-      `${name}=${factor} is larger than the number of brokers (1), so these topics cannot be created; set it to 1`,
+      `${name}=${factor} is larger than the number of brokers (1), so these topics cannot be created; add brokers to this cluster, or set it to 1`,
     )
   }
 }

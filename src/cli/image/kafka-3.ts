@@ -9,6 +9,8 @@ import type { Settings } from './listeners.js'
 const VOTERS = 'controller.quorum.voters'
 const ROLES = 'process.roles'
 const GENERATED_ID = '-1'
+/** The settings that preceded `listeners` and `advertised.listeners`. */
+export const LEGACY_ADDRESS: readonly string[] = ['advertised.host.name', 'advertised.port', 'port']
 
 /** Converts settings that were valid before Apache Kafka 4. */
 export function upgradeSettings(settings: Settings, warn: (message: string) => void): void {
@@ -26,6 +28,11 @@ export function upgradeSettings(settings: Settings, warn: (message: string) => v
   if (segmentBytes > 0 && segmentBytes < MIN_SEGMENT_BYTES) {
     settings.set('log.segment.bytes', String(MIN_SEGMENT_BYTES))
     warn(`Raised log.segment.bytes=${segmentBytes} to its minimum of ${MIN_SEGMENT_BYTES}`)
+  }
+  if (settings.has('advertised.listeners')) {
+    const unused = LEGACY_ADDRESS.filter((name) => settings.delete(name))
+    if (unused.length > 0)
+      warn(`Ignoring ${unused.join(', ')}, because the listeners take precedence`)
   }
   requireInterBrokerListener(settings)
   const voters = settings.get(VOTERS)

@@ -65,6 +65,21 @@ t.test('a command runs unchanged, and options go to samsa start', async (t) => {
   t.match(await runImage('--version'), /^\d+\.\d+\.\d+$/)
 })
 
+t.test("the other images' entry points and tools exist", async (t) => {
+  const entryPoints = [
+    '/__cacert_entrypoint.sh',
+    '/entrypoint.sh',
+    '/opt/bitnami/scripts/kafka/entrypoint.sh',
+  ]
+  const runTool = (name: string) =>
+    engine.run(['run', '--rm', IMAGE, ...entryPoints, name, '--version'])
+  t.match(await runTool('/opt/kafka_2.13-2.8.1/bin/kafka-reassign-partitions.sh'), {
+    code: 0,
+    stdout: /^4\./,
+  })
+  t.match(await runTool('kafka-dump-log'), { code: 1, stderr: /not supported by samsa/ })
+})
+
 t.test('the console is reachable from outside the container with the token', async (t) => {
   const id = await startContainer(t, '--publish', '127.0.0.1::9080', IMAGE)
   const [, path] = await until(
@@ -197,6 +212,29 @@ t.test('a broker that is started by scripts receives the stop signal', async (t)
   const shell = ['--entrypoint', 'sh', IMAGE, '-c', 'true; bash /start']
   const id = await startContainer(t, '-v', `${script}:/start`, ...shell)
   await waitUntilHealthy(id, 'kafka-topics', '--bootstrap-server', 'localhost:9092', '--list')
+  await engine.must(['stop', id])
+  t.equal(await engine.must(['inspect', '--format', '{{.State.ExitCode}}', id]), SIGTERM_EXIT_CODE)
+})
+
+t.test('a node exits while a DNS query gets no response', async (t) => {
+  const resolver = join(temporaryDirectory(t), 'resolv.conf')
+  writeFileSync(resolver, 'nameserver 127.0.0.1\noptions timeout:30 attempts:5\n')
+  const id = await startContainer(
+    t,
+    ...['--network=none', '--user=0', '-v', `${resolver}:/etc/resolv.conf`],
+    ...variables({
+      KAFKA_BROKER_ID: '1',
+      KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://localhost:9092',
+      KAFKA_CONTROLLER_QUORUM_VOTERS: '1@localhost:9093,2@absent.test:9093',
+    }),
+    ...[
+      IMAGE,
+      'sh',
+      '-c',
+      'nc.openbsd -dklu 127.0.0.1 53 >/tmp/queries & exec /etc/kafka/docker/run',
+    ],
+  )
+  await waitUntilHealthy(id, 'test', '-s', '/tmp/queries')
   await engine.must(['stop', id])
   t.equal(await engine.must(['inspect', '--format', '{{.State.ExitCode}}', id]), SIGTERM_EXIT_CODE)
 })

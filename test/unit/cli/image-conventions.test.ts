@@ -58,6 +58,23 @@ t.test('settings of ZooKeeper mode and Kafka 3 are converted', async (t) => {
   t.strictSame(voter.config.quorumVoters, [{ id: 0, host: 'localhost', port: 9093 }])
 })
 
+t.test('legacy addresses and JMX cause a warning only if they have no effect', async (t) => {
+  const legacy = { KAFKA_ADVERTISED_HOST_NAME: 'kafka', KAFKA_ADVERTISED_PORT: '9094' }
+  for (const [environment, expected] of [
+    [legacy, []],
+    [
+      { ...legacy, KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://a:9092' },
+      [/^Ignoring advertised.host.name, advertised.port,/],
+    ],
+    [{ JMX_PORT: '5555', KAFKA_OPTS: '-javaagent:/a.jar' }, [/^JMX_PORT, KAFKA_OPTS: .*JMX/]],
+    [{ JMX_PORT: '', KAFKA_OPTS: '-Xmx1g' }, []],
+  ] as const) {
+    const { warnings, config } = container(environment)
+    assertMatch(t, warnings, expected)
+    t.strictSame(config.unknownNames(), [])
+  }
+})
+
 t.test('a list of voters is enough to join brokers of ZooKeeper mode', async (t) => {
   const broker = (id: string, files = {}) =>
     container(

@@ -56,9 +56,9 @@ replace_zookeeper_option() {
 explain_scram_users() {
   local value
   value=$(sed -E 's/(\[name=[^,]*),.*/\1,password=PASSWORD]/' <<<"$1" | paste -sd ';')
-  echo "${0##*/}: samsa does not use ZooKeeper. Remove this command, and set SAMSA_SCRAM_USERS='$value'" \
-    "on every broker, with the real password. Append other users after a semicolon. The users are created" \
-    "with a new cluster, so start with empty volumes. In a running cluster, use --bootstrap-server instead."
+  echo "${0##*/}: samsa does not use ZooKeeper. In a running cluster, use --bootstrap-server instead. If the user must" \
+    "exist before the brokers start, remove this command, and set SAMSA_SCRAM_USERS='$value' on every broker, with" \
+    "the real password. Append other users after a semicolon. That variable applies only to empty volumes."
 }
 
 # scram_users ARGUMENT... converts the arguments of `kafka-configs --zookeeper` to one --add-scram value per
