@@ -96,7 +96,7 @@ export const aclRules: Script = {
       creationsOf(many.slice(0, MAX_ACLS)),
       LONG_TIMEOUT,
     )
-    await t.requestUnrecorded(ApiKey.CreateAcls, 3, creationsOf(many.slice(MAX_ACLS)))
+    await t.requestUnrecorded(ApiKey.CreateAcls, 3, creationsOf(many.slice(MAX_ACLS)), LONG_TIMEOUT)
     await awaitResources(t, {}, MAX_ACLS + 1)
     await remove(t, 'too many', 3, { resourceTypeFilter: TOPIC }, { hostFilter: 'none' })
     await remove(t, 'too many by two filters', 3, { resourceNameFilter: 'many-0' }, {})
