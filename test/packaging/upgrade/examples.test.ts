@@ -15,14 +15,14 @@ const testsMin = 1
 const xmlReport = reportIn('report.xml', junitTests)
 const { version } = JSON.parse(readFileSync('package.json', 'utf8'))
 const env = await commandEnvironment(t)
-await mustRun(process.execPath, ['scripts/kit.mjs', 'java'], { timeoutMs })
+let javaKit: Promise<void> | undefined
 
-function replaceInFile(path: string, pattern: string | RegExp, replacement: string): void {
+function replaceInFile(path: string, pattern: RegExp, replacement: string): void {
   writeFileSync(path, readFileSync(path, 'utf8').replace(pattern, replacement))
 }
 
 async function testNode(t: Test, cwd: string): Promise<void> {
-  replaceInFile(join(cwd, 'package.json'), 'file:../..', `file:${await packedTarball()}`)
+  replaceInFile(join(cwd, 'package.json'), /(?<="samsa": ")[^"]+/, `file:${await packedTarball()}`)
   await installPackages(cwd)
   const npmTest = (flags: string[], report = xmlReport, env = {}) =>
     tryExample(t, cwd, { command: 'npm', args: ['test', '--', ...flags], env, report, testsMin })
@@ -51,13 +51,17 @@ async function testExplore(t: Test, cwd: string): Promise<void> {
 async function testPython(t: Test, cwd: string): Promise<void> {
   const command = join(cwd, '.venv/bin/python')
   await mustRun('python3', ['-m', 'venv', '.venv'], { cwd, timeoutMs })
-  const packages = ['-r', 'requirements.txt', await released('python')]
+  const packages = ['-r', 'requirements.txt']
+  // The first release had no kit. Its example has a module of that name, which runs the command.
+  if (!existsSync(join(cwd, 'tests/samsa.py'))) packages.push(await released('python'))
   await mustRun(command, ['-m', 'pip', 'install', '-q', ...packages], { cwd, timeoutMs })
   const args = ['-m', 'pytest', '--junitxml=report.xml']
   await tryExample(t, cwd, { command, args, env, report: xmlReport, testsMin })
 }
 
 async function testJava(t: Test, cwd: string): Promise<void> {
+  javaKit ??= mustRun(process.execPath, ['scripts/kit.mjs', 'java'], { timeoutMs })
+  await javaKit
   const kitVersion = /(?<=<artifactId>samsa-[\w-]+<\/artifactId>\s*<version>)[^<]+/
   replaceInFile(join(cwd, 'pom.xml'), kitVersion, version)
   const args = ['-q', '-B', 'test']
