@@ -2,7 +2,7 @@ import { MemoryNetwork } from '../../env/net/memory-network.js'
 import type { Network } from '../../env/net/network.js'
 import { MEMORY_LATENCY_MS, systemNetwork } from '../../env/net/node-network.js'
 import { type Random, systemRandom } from '../../env/random.js'
-import { promptClock } from '../../env/time/clock.js'
+import { promptClock, type Timer } from '../../env/time/clock.js'
 import { machineOf } from './cluster-settings.js'
 import { PausableNetwork } from './pausable-network.js'
 
@@ -26,7 +26,12 @@ export interface DegradedLink {
  * sockets.
  */
 export class ClusterNetwork {
-  readonly #inside = new MemoryNetwork(promptClock)
+  readonly #inside = new MemoryNetwork({
+    ...promptClock,
+    after: (delayMs, deliver) => this.#schedule(delayMs, deliver),
+  })
+  /** The timers of the packets that a degraded link has delayed. */
+  readonly #delayed = new Set<Timer>()
   readonly #nodes = new Map<string, PausableNetwork>()
   readonly #paused = new Set<string>()
   /** The isolated nodes, by blocked direction. */
@@ -116,6 +121,22 @@ export class ClusterNetwork {
 
   isCut(from: string, to: string): boolean {
     return this.#inside.isCut(from, to)
+  }
+
+  /** Discards the delayed packets once all nodes have stopped, so that the process can exit. */
+  discardDelayed(): void {
+    for (const timer of this.#delayed) timer.cancel()
+    this.#delayed.clear()
+  }
+
+  #schedule(delayMs: number, deliver: () => void): Timer {
+    if (delayMs <= MEMORY_LATENCY_MS) return promptClock.after(delayMs, deliver)
+    const timer = promptClock.after(delayMs, () => {
+      this.#delayed.delete(timer)
+      deliver()
+    })
+    this.#delayed.add(timer)
+    return timer
   }
 
   #latencyMs(sender: string, receiver: string): number {

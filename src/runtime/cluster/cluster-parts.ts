@@ -196,6 +196,7 @@ export class ClusterParts implements Instrumented {
     this.instruments.faults.release()
     await Promise.all(stopped)
     await Promise.all(this.controllerNodes.map((each) => each.stop()))
+    this.network.discardDelayed()
   }
 
   #newDisk(): Disk {
