@@ -57,3 +57,5 @@ t.test('clusters keep their invariants under all faults', async (t) => {
   }
   t.strictSame(missing(), [], 'the sample includes every fault and event')
 })
+
+t.test('the checker can open a segment while reads fail', (t) => t.resolves(simulateCluster(1824)))

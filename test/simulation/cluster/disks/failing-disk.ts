@@ -14,13 +14,25 @@ export interface DiskFault {
   errors: number
 }
 
+let isSuspended = false
+
+/** Runs a checker's own synchronous disk access, which must neither fail nor use up a fault. */
+export function withoutFaults<T>(access: () => T): T {
+  isSuspended = true
+  try {
+    return access()
+  } finally {
+    isSuspended = false
+  }
+}
+
 /**
  * Wraps a disk so that operations can fail with EIO. Synchronous reads of open files always succeed,
  * because the checkers use them.
  */
 export function failingDisk(disk: Disk, fails: (path: string, isRead: boolean) => boolean): Disk {
   const errorFor = (path: string, isRead = false): DiskError | null =>
-    fails(path, isRead) ? new DiskError('EIO', `${INJECTED_ERROR}: ${path}`) : null
+    !isSuspended && fails(path, isRead) ? new DiskError('EIO', `${INJECTED_ERROR}: ${path}`) : null
   /** Returns the disk, unless the operation fails. */
   const access = (path: string, isRead = false): Disk => {
     const error = errorFor(path, isRead)

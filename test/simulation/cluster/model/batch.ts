@@ -11,6 +11,7 @@ import {
   recordsOf,
 } from '../../../../src/protocol/records/index.js'
 import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
+import { withoutFaults } from '../disks/failing-disk.js'
 
 export type TransactionOutcome = 'committed' | 'aborted'
 
@@ -35,7 +36,9 @@ export function readBatches(log: PartitionLog, from: number, to: number): Buffer
   segments.forEach((segment, index) => {
     if ((segments[index + 1]?.baseOffset ?? to) <= from || segment.baseOffset >= to) return
     const buffer = Buffer.allocUnsafe(segment.visibleSize)
-    const bytes = buffer.subarray(0, segment.file.readSync(buffer, 0, buffer.length, 0))
+    // A segment opens its file on first use.
+    const file = withoutFaults(() => segment.file)
+    const bytes = buffer.subarray(0, file.readSync(buffer, 0, buffer.length, 0))
     for (const at of batchesOf(bytes)) {
       const end = nextOffset(bytes, at)
       if (end > from && end <= to) batches.push(bytes.subarray(at, at + batchSize(bytes, at)))
