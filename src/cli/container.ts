@@ -239,7 +239,7 @@ export function applyImageConventions(
   try {
     writeBitnamiClientFiles(settings, environment, files)
   } catch (error) {
-    // Bitnami's Helm chart has a read-only root file system, and does not use these files.
+    // A read-only root file system is intended, as in Bitnami's Helm chart.
     const { code, message } = error as NodeJS.ErrnoException
     if (code !== 'EROFS') warn(`Failed to write the client configuration files: ${message}`)
   }

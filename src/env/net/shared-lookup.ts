@@ -3,7 +3,7 @@ import type { LookupFunction } from 'node:net'
 type Callback = Parameters<LookupFunction>[2]
 
 /**
- * Lets concurrent lookups of a host share one call. A lookup cannot be cancelled, and Node runs only two at a
+ * Lets concurrent lookups of a host share one call. A lookup cannot be cancelled, and Node runs only a few at a
  * time. Without this, the retries to a host whose DNS query hangs would delay the connections to all others.
  */
 export function shareLookups(lookup: LookupFunction): LookupFunction {
