@@ -51,10 +51,14 @@ export async function watchAftermath(
     // The coordinator may be waiting for a session to expire.
     if (probe.disturber.joining === 0) notJoiningMs = clock.nowMs()
     const mayRetry = work === 'none' && stops.length === 0 && probe.traffic.unretried.size > 0
+    const isLastPoll =
+      clock.nowMs() > Math.max(startMs, clock.calmSinceMs) + MAX_STUCK_PERIODS * stuckMs
+    // A service that repeats its work may recover when its retries are exhausted. kafkajs needs over a minute.
+    const isRetrying = clock.nowMs() - (probe.traffic.steps.at(-1)?.atMs ?? 0) < stuckMs
     if (clock.nowMs() > notJoiningMs + COMPLETE_MS) changedMs = clock.nowMs()
     else if (work !== 'some' && !mayRetry && idleMs > IDLE_MS + startupMs) return result('idle')
-    else if (idleMs > stuckMs + startupMs) return result('stalled')
-    if (clock.nowMs() > Math.max(startMs, clock.calmSinceMs) + MAX_STUCK_PERIODS * stuckMs) break
+    else if (idleMs > stuckMs + startupMs && (isLastPoll || !isRetrying)) return result('stalled')
+    if (isLastPoll) break
     await clock.wait(POLL_MS)
     const next = await probe.readState()
     if (progressOf(next) !== progressOf(state)) changedMs = clock.nowMs()
