@@ -95,10 +95,7 @@ export class SocketConnection implements SocketListener {
       let isTimedOut = false
       const timer = this.#options.clock.after(timeoutMs, () => {
         isTimedOut = true
-        const error = new NetworkError(
-          'ETIMEDOUT',
-          `${request.name} timed out after ${timeoutMs} ms`,
-        )
+        const error = this.#timeoutError(request.name, timeoutMs)
         reject(error)
         // Responses arrive in order, so a missing one blocks all later ones.
         if (isSent) this.close(error)
@@ -178,9 +175,7 @@ export class SocketConnection implements SocketListener {
     const { network, clock, security, address, delayMs = 0, setupTimeoutMs } = this.#options
     if (delayMs > 0) await this.#pause(delayMs)
     const timer = clock.after(setupTimeoutMs, () =>
-      this.close(
-        new NetworkError('ETIMEDOUT', `connection setup timed out after ${setupTimeoutMs} ms`),
-      ),
+      this.close(this.#timeoutError('connection setup', setupTimeoutMs)),
     )
     const { signal } = this.#closed
     try {
@@ -198,6 +193,12 @@ export class SocketConnection implements SocketListener {
     } finally {
       timer.cancel()
     }
+  }
+
+  #timeoutError(subject: string, timeoutMs: number): NetworkError {
+    const protocol = this.#options.security?.tls === undefined ? 'TCP' : 'TLS'
+    const step = this.#socket === undefined ? `, waiting for DNS or the ${protocol} connection` : ''
+    return new NetworkError('ETIMEDOUT', `${subject} timed out after ${timeoutMs} ms${step}`)
   }
 
   #closeAndThrow(error: Error): never {

@@ -184,6 +184,15 @@ t.test('no memory is allocated for the apparent frame size of another protocol',
   await t.rejects(world.run(pending), { code: 'ETIMEDOUT' })
 })
 
+t.test('a timeout reports whether the connection was established', async (t) => {
+  const { world, request } = worldWith()
+  await world.network.machine('there').listen('', 9093, () => {})
+  await t.rejects(world.run(request(1)), /timed out after 2000 ms$/)
+  await world.pass(60_000)
+  world.network.cut('here', 'there')
+  await t.rejects(world.run(request(2)), /timed out.*waiting for DNS or the TCP connection/)
+})
+
 t.test('an unreachable node costs only one timeout', async (t) => {
   const { world, request } = worldWith({ setupTimeoutMs: 5_000 })
   await world.serve('there', 9093, [versions().apiHandler, heartbeats().apiHandler])
