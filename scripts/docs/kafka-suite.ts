@@ -74,8 +74,8 @@ In that folder, \`README.md\` lists the limits of the adapter, \`results.tsv\` h
 and \`reasons.txt\` has the reasons for failures and exclusions.
 
 - The passes were recorded on these commits: ${commits.join(', ')}.
-- ${count(partial)} of the passing methods ran with only some of their parameter sets. A method that supports both combined and isolated controllers
-  runs with one of them.
+${partial.length > 0 ? `- ${count(partial)} of the passing methods ran with only some of their parameter sets.\n` : ''}\
+- A method that supports both combined and isolated controllers runs with one of them.
 - Many tests depend on timing, so a failure is retried. At least ${count(withOutcome('pass-on-retry'))} methods passed only on a retry.
 - The totals do not include unit tests, the tests of Kafka Connect and MirrorMaker, the Python system tests, and
   \`ClientOAuthIntegrationTest\`, whose mock OAuth server is not installed.
