@@ -23,7 +23,7 @@ import {
 import { runOwnTool, type ToolRun } from '../support/own-tool.js'
 import { temporaryDirectory } from '../support/teardown.js'
 import { until } from '../support/until.js'
-import { BINARY_VALUES, CASES, FILES, REASSIGNMENTS } from './tools/cases.js'
+import { BINARY_VALUES, CASES, FILES, REASSIGNMENT_ERRORS, REASSIGNMENTS } from './tools/cases.js'
 
 // Runs the same command lines with Apache Kafka's tools and with samsa's, each against a broker of its
 // own, and compares stdout and the exit codes.
@@ -78,9 +78,13 @@ function withKnownDifferences(run: ToolRun): ToolRun {
   return { ...run, stdout }
 }
 
-function comparable(tool: string, { code, stdout }: ToolRun) {
-  // Kafka prints this tool's errors and their stack traces to stdout.
-  if (tool === 'reassign-partitions' && code !== 0) return { code }
+function comparable(tool: string, { code, stdout, stderr }: ToolRun) {
+  if (tool === 'reassign-partitions' && code !== 0) {
+    // Kafka prints this tool's errors and their stack traces to stdout.
+    const cause =
+      REASSIGNMENT_ERRORS.find((each) => each.test(stdout + stderr))?.source ?? stdout + stderr
+    return { code, cause, before: stdout.split(/^(?:Error|Cannot execute)/m)[0] }
+  }
   const text = stdout
     .replace(/(TopicId|Cluster ID): \S{22}/g, '$1: ID')
     .replace(/(?<=127\.0\.0\.1[: ])\d{4,5} ?/g, 'PORT')

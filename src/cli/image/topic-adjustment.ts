@@ -1,7 +1,7 @@
 import { ConfigResourceType } from '../../metadata/config/resource.js'
 import type { MetadataImage } from '../../metadata/image.js'
 import { Admin, type TopicToCreate } from '../../observe/admin/admin.js'
-import { type Assignment, reassign } from '../../observe/admin/drain-broker.js'
+import { type Assignment, reassign } from '../../observe/admin/reassignments.js'
 import type { Running } from '../../observe/running-server.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 

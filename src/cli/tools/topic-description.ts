@@ -2,7 +2,8 @@ import type { ClusterClient } from '../../client/cluster-client.js'
 import type { RequestClient } from '../../client/node-client.js'
 import { ConfigResourceType } from '../../metadata/config/resource.js'
 import { ConfigSource, describeConfigs } from '../../observe/admin/configs.js'
-import { ErrorCode, requireNone } from '../../protocol/errors.js'
+import { listReassignments, type Reassignment } from '../../observe/admin/reassignments.js'
+import { ErrorCode, KafkaError, requireNone } from '../../protocol/errors.js'
 import {
   bucketsOfCapacity,
   bucketsOfGrownMap,
@@ -13,17 +14,12 @@ import {
   DescribeTopicPartitionsRequest,
   DescribeTopicPartitionsResponse,
 } from '../../protocol/schema/describe-topic-partitions.js'
-import {
-  ListPartitionReassignmentsRequest,
-  ListPartitionReassignmentsResponse,
-} from '../../protocol/schema/list-partition-reassignments.js'
 import { partitionName } from '../../protocol/topic-partition.js'
 import type { ToolCall } from './tool.js'
 
 const PARTITIONS_PER_RESPONSE = 2000
 
 type Partition = DescribeTopicPartitionsResponse['topics'][number]['partitions'][number]
-type Reassignment = ListPartitionReassignmentsResponse['topics'][number]['partitions'][number]
 
 interface Health {
   readonly hasLeader: boolean
@@ -49,7 +45,7 @@ export async function describeTopics(
   const filters = Object.entries(PARTITION_FILTERS).filter(([name]) => options.has(name))
   const onlyOverrides = options.has('topics-with-overrides')
   const limit = options.integer('partition-size-limit-per-response', 1) ?? PARTITIONS_PER_RESPONSE
-  const reassignments = await listReassignments(client)
+  const reassignments = await visibleReassignments(client)
   const buckets = bucketsOfGrownMap(names.length, bucketsOfCapacity(names.length))
   for (const topic of inHashOrder(names, javaHashCode, buckets)) {
     const { topicId, partitions } = await describePartitions(client, topic, limit)
@@ -107,20 +103,16 @@ async function describePartitions(client: RequestClient, name: string, limit: nu
 }
 
 /** Returns the ongoing reassignments by partition name, or none if the user may not list them. */
-async function listReassignments(
+async function visibleReassignments(
   client: RequestClient,
 ): Promise<ReadonlyMap<string, Reassignment>> {
-  const [request, response] = [
-    ListPartitionReassignmentsRequest,
-    ListPartitionReassignmentsResponse,
-  ]
-  const { errorCode, errorMessage, topics } = await client.send(request, response, 0, {})
-  if (errorCode !== ErrorCode.CLUSTER_AUTHORIZATION_FAILED) requireNone(errorCode, errorMessage)
-  return new Map(
-    topics.flatMap(({ name: topic, partitions }) =>
-      partitions.map((each) => [partitionName({ topic, partition: each.partitionIndex }), each]),
-    ),
-  )
+  try {
+    return new Map((await listReassignments({ client })).map((each) => [partitionName(each), each]))
+  } catch (error) {
+    if (error instanceof KafkaError && error.code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
+      return new Map()
+    throw error
+  }
 }
 
 function partitionLine(topic: string, partition: Partition, reassignment?: Reassignment): string {

@@ -23,10 +23,6 @@ import {
   FindCoordinatorResponse,
 } from '../../protocol/schema/find-coordinator.js'
 import {
-  IncrementalAlterConfigsRequest,
-  IncrementalAlterConfigsResponse,
-} from '../../protocol/schema/incremental-alter-configs.js'
-import {
   InitProducerIdRequest,
   InitProducerIdResponse,
 } from '../../protocol/schema/init-producer-id.js'
@@ -36,6 +32,7 @@ import {
 } from '../../protocol/schema/write-txn-markers.js'
 import { groupByTopic } from '../../protocol/topic-partition.js'
 import type { GroupDescription, OffsetToCommit } from '../views.js'
+import { alterConfigs } from './configs.js'
 import { removeMembers } from './remove-members.js'
 
 const CREATE_TOPICS_VERSION = 7
@@ -57,8 +54,6 @@ const TIMEOUT_MS = 30_000
 /** Selects the broker's default (KIP-464). */
 const DEFAULT_PARTITIONS = -1
 const DEFAULT_REPLICATION = -1
-const SET = 0
-const DELETE = 1
 
 export interface TopicToCreate {
   readonly name: string
@@ -171,20 +166,10 @@ export class Admin {
     set: ReadonlyMap<string, string>,
     remove: readonly string[] = [],
   ): Promise<void> {
-    const configs = [
-      ...remove.map((name) => ({ name, configOperation: DELETE, value: null })),
-      ...[...set].map(([name, value]) => ({ name, configOperation: SET, value })),
-    ]
-    if (configs.length === 0) return
-    const { responses } = await this.#client.send(
-      IncrementalAlterConfigsRequest,
-      IncrementalAlterConfigsResponse,
-      1,
-      { resources: [{ resourceType, resourceName, configs }], validateOnly: false },
-    )
-    for (const { errorCode, errorMessage } of responses) {
-      require(errorCode, resourceName, errorMessage)
-    }
+    const changes = [...remove.map((name) => [name, null] as const), ...set]
+    if (changes.length === 0) return
+    const result = await alterConfigs(this.#client, resourceType, resourceName, changes)
+    require(result.errorCode, resourceName, result.errorMessage)
     await this.brokers().waitForMetadata()
   }
 

@@ -5,8 +5,15 @@ import {
   DescribeConfigsRequest,
   DescribeConfigsResponse,
 } from '../../protocol/schema/describe-configs.js'
+import {
+  IncrementalAlterConfigsRequest,
+  IncrementalAlterConfigsResponse,
+} from '../../protocol/schema/incremental-alter-configs.js'
 
 const DESCRIBE_CONFIGS_VERSION = 4
+const ALTER_CONFIGS_VERSION = 1
+const SET = 0
+const DELETE = 1
 
 /** The origin of a config value (`DescribeConfigsResponse.ConfigSource`). */
 export const ConfigSource = {
@@ -57,6 +64,31 @@ export async function describeConfigs(
   if (errorCode === ErrorCode.NONE) return configs
   const reason = errorMessage || errorName(errorCode)
   throw new KafkaError(errorCode as ErrorCode, `${resourceName}: ${reason}`)
+}
+
+/**
+ * Changes the configs of a resource, and returns its result for the caller to check.
+ *
+ * @param changes a null value resets a config to its default
+ */
+export async function alterConfigs(
+  client: RequestClient,
+  resourceType: ConfigResourceType,
+  resourceName: string,
+  changes: readonly (readonly [name: string, value: string | null])[],
+): Promise<IncrementalAlterConfigsResponse['responses'][number]> {
+  const configs = changes.map(([name, value]) => ({
+    name,
+    value,
+    configOperation: value === null ? DELETE : SET,
+  }))
+  const { responses } = await client.send(
+    IncrementalAlterConfigsRequest,
+    IncrementalAlterConfigsResponse,
+    ALTER_CONFIGS_VERSION,
+    { resources: [{ resourceType, resourceName, configs }], validateOnly: false },
+  )
+  return responses[0]!
 }
 
 interface Named {

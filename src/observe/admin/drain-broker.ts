@@ -1,29 +1,13 @@
 import type { ClusterClient } from '../../client/cluster-client.js'
 import { type Clock, pause } from '../../env/time/clock.js'
-import { ErrorCode, errorName, KafkaError, requireNone } from '../../protocol/errors.js'
-import {
-  AlterPartitionReassignmentsRequest,
-  AlterPartitionReassignmentsResponse,
-} from '../../protocol/schema/alter-partition-reassignments.js'
-import {
-  ListPartitionReassignmentsRequest,
-  ListPartitionReassignmentsResponse,
-} from '../../protocol/schema/list-partition-reassignments.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { type Assignment, listReassignments, reassign } from './reassignments.js'
 
 /** Limits concurrent reassignments, to leave bandwidth for client traffic. */
 const MAX_CONCURRENT_MOVES = 100
 const POLL_MS = 500
 /** Time allowed for a metadata change to reach a broker. */
 const METADATA_TIMEOUT_MS = 15_000
-const ALTER_VERSION = 0
-const LIST_VERSION = 0
-
-/** The replicas of a partition by node id. The first is the preferred leader. */
-export interface Assignment {
-  readonly topic: string
-  readonly partition: number
-  readonly replicas: readonly number[]
-}
 
 export interface DrainOptions {
   /** Node ids of the brokers to drain. */
@@ -106,56 +90,6 @@ async function ongoingReassignments(
 ): Promise<ReadonlyMap<string, readonly number[]>> {
   const all = await listReassignments(brokers)
   return new Map(all.map((each) => [`${each.topic}-${each.partition}`, each.removingReplicas]))
-}
-
-/** An active reassignment. Its `replicas` include those that it adds and removes. */
-interface Reassignment extends Assignment {
-  readonly addingReplicas: readonly number[]
-  readonly removingReplicas: readonly number[]
-}
-
-/** @throws KafkaError */
-export async function listReassignments({
-  client,
-}: ClusterClient): Promise<readonly Reassignment[]> {
-  const { errorCode, errorMessage, topics } = await client.send(
-    ListPartitionReassignmentsRequest,
-    ListPartitionReassignmentsResponse,
-    LIST_VERSION,
-    {},
-  )
-  requireNone(errorCode, errorMessage)
-  return topics.flatMap(({ name, partitions }) =>
-    partitions.map((each) => ({ ...each, topic: name, partition: each.partitionIndex })),
-  )
-}
-
-/** Starts the reassignments without waiting for them. */
-export async function reassign(
-  { client }: Pick<ClusterClient, 'client'>,
-  assignments: readonly Assignment[],
-): Promise<void> {
-  const topics = [...new Set(assignments.map(({ topic }) => topic))].map((name) => ({
-    name,
-    partitions: assignments
-      .filter(({ topic }) => topic === name)
-      .map(({ partition, replicas }) => ({ partitionIndex: partition, replicas })),
-  }))
-  const { errorCode, errorMessage, responses } = await client.send(
-    AlterPartitionReassignmentsRequest,
-    AlterPartitionReassignmentsResponse,
-    ALTER_VERSION,
-    { topics },
-  )
-  requireNone(errorCode, errorMessage)
-  for (const { name, partitions } of responses) {
-    for (const each of partitions) {
-      // The topic may have been deleted in the meantime.
-      if (each.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) continue
-      const reason = each.errorMessage ?? errorName(each.errorCode)
-      requireNone(each.errorCode, `${name}-${each.partitionIndex}: ${reason}`)
-    }
-  }
 }
 
 /**

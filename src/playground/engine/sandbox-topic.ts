@@ -1,6 +1,6 @@
 import { ConfigResourceType } from '../../metadata/config/resource.js'
 import { Admin } from '../../observe/admin/admin.js'
-import { reassign } from '../../observe/admin/drain-broker.js'
+import { reassign } from '../../observe/admin/reassignments.js'
 import type { TestCluster } from '../../runtime/cluster/test-cluster.js'
 import { TOPIC, type TopicState } from '../messages.js'
 

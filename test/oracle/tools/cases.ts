@@ -21,6 +21,7 @@ export const FILES: Readonly<Record<string, string>> = {
   'one.json': plan(['audit', 0, [0, 1]]),
   'empty.json': plan(),
   'no-topic.json': plan(['missing', 0, [0]]),
+  'deleted.json': plan(['a', 0, [0]], ['orders', 0, [1]], ['missing', 0, [0]]),
   'no-partition.json': plan(['orders', 9, [0]]),
   'no-broker.json': plan(['orders', 0, [9]]),
   'no-replicas.json': plan(['orders', 0, []]),
@@ -414,8 +415,30 @@ export const REASSIGNMENTS = {
     ]),
     ...THROTTLES,
   ],
-  completed: [`reassign-partitions --verify ${PLAN} move.json`, ...THROTTLES],
+  completed: ['deleted.json', 'move.json'].flatMap((file) => [
+    `reassign-partitions --verify ${PLAN} ${file}`,
+    ...THROTTLES,
+  ]),
 }
+
+/** The causes for which `kafka-reassign-partitions` fails. Each pattern matches Kafka's message and samsa's. */
+export const REASSIGNMENT_ERRORS = [
+  /Missing required argument "\[reassignment-json-file]"/,
+  /can't be used with/,
+  /broker.list contains duplicate entries: \[?1/i,
+  /All brokers are currently fenced|only 0 running broker/,
+  /Partition reassignment list cannot be empty/,
+  /Topic missing not found|there is no topic missing/,
+  /The topic '\w+' does not exist/,
+  /Unable to find partition: orders-9/,
+  /Unknown broker id 9/,
+  /replica list.* cannot be empty/,
+  /replica list.* duplicate entries/,
+  /duplicate (topic partitions|entries): orders-0/,
+  /token 'g'/,
+  /audit-0: The replication factor is changed from 1 to 2/,
+  /(Use|add) --additional/,
+]
 
 /** The values of the topic `binary`, as hexadecimal. */
 export const BINARY_VALUES = [

@@ -2,6 +2,7 @@ import type { RequestClient } from '../../../client/node-client.js'
 import { ConfigResourceType } from '../../../metadata/config/resource.js'
 import { requireTopicName } from '../../../metadata/topic-name.js'
 import {
+  alterConfigs,
   byName,
   type ConfigEntry,
   ConfigSource,
@@ -16,10 +17,6 @@ import {
   DescribeClusterResponse,
 } from '../../../protocol/schema/describe-cluster.js'
 import {
-  IncrementalAlterConfigsRequest,
-  IncrementalAlterConfigsResponse,
-} from '../../../protocol/schema/incremental-alter-configs.js'
-import {
   ListConfigResourcesRequest,
   ListConfigResourcesResponse,
 } from '../../../protocol/schema/list-config-resources.js'
@@ -27,7 +24,6 @@ import { ToolError } from '../options.js'
 import type { ToolCall } from '../tool.js'
 import type { ConfigChanges, Entity } from './entity.js'
 
-const [SET, DELETE] = [0, 1]
 /** Kafka's `EndpointType` of controllers. */
 const CONTROLLERS = 2
 
@@ -70,21 +66,10 @@ export async function alterResource(
   resourceName: string,
   { added, removed }: ConfigChanges,
 ): Promise<void> {
-  const configs = [
-    ...removed.map((name) => ({ name, configOperation: DELETE, value: '' })),
-    ...[...added].map(([name, value]) => ({ name, configOperation: SET, value })),
-  ]
+  const changes = [...removed.map((name) => [name, null] as const), ...added]
   const client = await clientFor(call, type, resourceName)
-  const { responses } = await client.send(
-    IncrementalAlterConfigsRequest,
-    IncrementalAlterConfigsResponse,
-    1,
-    {
-      resources: [{ resourceType: RESOURCES[type]![0], resourceName, configs }],
-      validateOnly: false,
-    },
-  )
-  for (const { errorCode, errorMessage } of responses) requireNone(errorCode, errorMessage)
+  const result = await alterConfigs(client, RESOURCES[type]![0], resourceName, changes)
+  requireNone(result.errorCode, result.errorMessage)
 }
 
 /** A broker's own configs and loggers are available only from that broker. */

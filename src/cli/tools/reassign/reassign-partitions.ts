@@ -1,15 +1,15 @@
 import type { ClusterClient } from '../../../client/cluster-client.js'
 import { requireKnown } from '../../../client/metadata.js'
-import { type Assignment, listReassignments } from '../../../observe/admin/drain-broker.js'
-import { ErrorCode, errorText, requireNone } from '../../../protocol/errors.js'
+import {
+  type Assignment,
+  alterReassignments,
+  listReassignments,
+  type ReassignmentTarget,
+} from '../../../observe/admin/reassignments.js'
+import { ErrorCode, errorText } from '../../../protocol/errors.js'
 import { bucketsOfGrownMap, inHashOrder, javaHashCode } from '../../../protocol/java/hash.js'
 import {
-  AlterPartitionReassignmentsRequest,
-  AlterPartitionReassignmentsResponse,
-} from '../../../protocol/schema/alter-partition-reassignments.js'
-import {
   byTopicPartition,
-  groupByTopic,
   partitionName,
   type TopicPartition,
 } from '../../../protocol/topic-partition.js'
@@ -91,6 +91,16 @@ const indexed = <T extends TopicPartition>(items: readonly T[]): Map<string, T> 
 
 const plural = ({ length }: readonly unknown[]): string => (length === 1 ? '' : 's')
 
+/** Returns the topics of a plan that exist, because one may be deleted during its reassignment. */
+async function existingTopics(
+  brokers: ClusterClient,
+  plan: readonly Assignment[],
+): Promise<string[]> {
+  return (await brokers.topics(topicsOf(plan)))
+    .filter(({ errorCode }) => errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+    .map(({ name }) => name!)
+}
+
 /** @throws KafkaError if a topic does not exist */
 async function currentPlan(
   brokers: ClusterClient,
@@ -168,34 +178,17 @@ async function execute(call: ToolCall, brokers: ClusterClient): Promise<void> {
     await setThrottles(brokers, moves, rate)
     print(`The inter-broker throttle limit was set to ${rate} B/s`)
   }
-  await alterReassignments(brokers, targets, !options.has(SAME_FACTOR))
+  await applyTargets(brokers, targets, !options.has(SAME_FACTOR))
   print(`Successfully started partition reassignment${plural(targets)} for ${[...plan.keys()]}`)
 }
 
-/** @param targets a null replica list cancels the partition's reassignment */
-async function alterReassignments(
-  { client }: ClusterClient,
-  targets: readonly (TopicPartition & { readonly replicas: readonly number[] | null })[],
+async function applyTargets(
+  brokers: ClusterClient,
+  targets: readonly ReassignmentTarget[],
   allowReplicationFactorChange = true,
 ): Promise<void> {
-  const topics = groupByTopic(targets).map(([name, items]) => ({
-    name,
-    partitions: items.map(({ partition, replicas }) => ({ partitionIndex: partition, replicas })),
-  }))
-  const { errorCode, errorMessage, responses } = await client.send(
-    AlterPartitionReassignmentsRequest,
-    AlterPartitionReassignmentsResponse,
-    allowReplicationFactorChange ? 0 : 1,
-    { topics, allowReplicationFactorChange },
-  )
-  requireNone(errorCode, errorMessage)
-  const errors = responses.flatMap(({ name, partitions }) =>
-    partitions
-      .filter((each) => each.errorCode !== ErrorCode.NONE)
-      .map(
-        (each) =>
-          `${name}-${each.partitionIndex}: ${each.errorMessage ?? errorText(each.errorCode)}`,
-      ),
+  const errors = (await alterReassignments(brokers, targets, allowReplicationFactorChange)).map(
+    (each) => `${partitionName(each)}: ${each.errorMessage ?? errorText(each.errorCode)}`,
   )
   if (errors.length > 0)
     throw new ToolError(`Error reassigning partition(s):\n${errors.join('\n')}`)
@@ -204,7 +197,7 @@ async function alterReassignments(
 async function verify(call: ToolCall, brokers: ClusterClient): Promise<void> {
   const plan = readPlan(call)
   const active = indexed(await listReassignments(brokers))
-  const current = indexed(await currentPlan(brokers, topicsOf(plan)))
+  const current = indexed(await currentPlan(brokers, await existingTopics(brokers, plan)))
   const lines = [...indexed(plan)].map(([name, { replicas }]) => {
     if (active.has(name)) return `Reassignment of partition ${name} is still in progress.`
     const actual = current.get(name)?.replicas.join() ?? ''
@@ -222,7 +215,7 @@ async function cancel(call: ToolCall, brokers: ClusterClient): Promise<void> {
   const targets = plan.filter((each) => active.has(partitionName(each)))
   if (targets.length === 0) call.print('None of the specified partition reassignments are active.')
   else {
-    await alterReassignments(
+    await applyTargets(
       brokers,
       targets.map((each) => ({ ...each, replicas: null })),
     )

@@ -1,14 +1,8 @@
 import type { ClusterClient } from '../../../client/cluster-client.js'
 import { ConfigResourceType } from '../../../metadata/config/resource.js'
+import { alterConfigs } from '../../../observe/admin/configs.js'
 import { requireNone } from '../../../protocol/errors.js'
-import {
-  IncrementalAlterConfigsRequest,
-  IncrementalAlterConfigsResponse,
-} from '../../../protocol/schema/incremental-alter-configs.js'
 import type { TopicPartition } from '../../../protocol/topic-partition.js'
-
-const SET = 0
-const DELETE = 1
 
 /** The node ids of a partition's existing and new replicas. */
 export interface Move extends TopicPartition {
@@ -38,12 +32,20 @@ export async function setThrottles(
   }
 }
 
-/** Removes the throttles of brokers (by node id) and topics (by name). */
+/**
+ * Removes the throttles of brokers (by node id) and topics (by name).
+ *
+ * @throws the first error, after trying all resources
+ */
 export async function clearThrottles(
   brokers: ClusterClient,
   resources: readonly (number | string)[],
 ): Promise<void> {
-  for (const resource of resources) await alter(brokers, resource, null, null)
+  const errors: unknown[] = []
+  for (const resource of resources) {
+    await alter(brokers, resource, null, null).catch((error: unknown) => errors.push(error))
+  }
+  if (errors.length > 0) throw errors[0]
 }
 
 async function alter(
@@ -56,15 +58,8 @@ async function alter(
   const suffix = `replication.throttled.${isBroker ? 'rate' : 'replicas'}`
   const values = { [`leader.${suffix}`]: leader, [`follower.${suffix}`]: follower }
   if (isBroker && leader === null) values['replica.alter.log.dirs.io.max.bytes.per.second'] = null
-  const configs = Object.entries(values).map(([name, value]) => {
-    return { name, value, configOperation: value === null ? DELETE : SET }
-  })
   const resourceType = isBroker ? ConfigResourceType.BROKER : ConfigResourceType.TOPIC
-  const { responses } = await (isBroker ? brokers.broker(resource) : brokers.client).send(
-    IncrementalAlterConfigsRequest,
-    IncrementalAlterConfigsResponse,
-    1,
-    { resources: [{ resourceType, resourceName: `${resource}`, configs }], validateOnly: false },
-  )
-  for (const { errorCode, errorMessage } of responses) requireNone(errorCode, errorMessage)
+  const client = isBroker ? brokers.broker(resource) : brokers.client
+  const result = await alterConfigs(client, resourceType, `${resource}`, Object.entries(values))
+  requireNone(result.errorCode, result.errorMessage)
 }
