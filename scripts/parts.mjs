@@ -272,6 +272,8 @@ const latestKafka = ['java', 'maven', 'latest kafka']
 const kafkajsClusters = ['cluster', 'cluster-groups', 'tap'].map((name) => `compat/kafkajs/${name}`)
 const commandStart = ['e2e/cli/command', 'e2e/cli/settings']
 const cleanerCrash = ['unit/storage/cleaner/crash']
+const slowStorage = ['unit/storage/large-batches', 'unit/storage/cleaner/model']
+const slowSimulations = ['simulation/cluster/cluster', 'simulation/storage/storage']
 const jsonSchemaPairs = ['unit/schema-registry/json/many-pairs']
 const protobufPairs = ['unit/schema-registry/protobuf/many-pairs']
 const slowIntegration = [
@@ -307,12 +309,17 @@ export const parts = [
   {
     name: 'unit',
     files: ['unit'],
-    without: [...cleanerCrash, ...jsonSchemaPairs, ...protobufPairs],
+    without: [...cleanerCrash, ...slowStorage, ...jsonSchemaPairs, ...protobufPairs],
     quick: true,
   },
   { name: 'every-byte', files: ['crash/every-byte'], quick: true },
   { name: 'generated-docs', files: ['docs/compatibility', 'docs/protocol-pages'], quick: true },
-  { name: 'simulation', files: ['simulation'], without: ['simulation/soak'], quick: true },
+  {
+    name: 'simulation',
+    files: ['simulation'],
+    without: ['simulation/soak', ...slowSimulations],
+    quick: true,
+  },
   { name: 'tidy', files: ['tidy'], quick: true },
 
   // The rest of CI.
@@ -661,6 +668,8 @@ export const parts = [
     timeoutSeconds: 600,
   },
   { name: 'runner', files: ['runner'] },
+  { name: 'slow-simulations', files: slowSimulations },
+  { name: 'slow-storage', files: slowStorage },
   { name: 'cleaner-crash', files: cleanerCrash },
   { name: 'docs', files: ['docs/api', 'docs/links', 'docs/snippets', 'docs/tables'] },
   { name: 'hostile', files: ['e2e/cli/hostile-security'] },
