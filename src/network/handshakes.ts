@@ -1,11 +1,10 @@
+import { CONTENDED_HANDSHAKE_MS } from '../env/net/handshake-queue.js'
 import type { NetworkError } from '../env/net/network.js'
 import type { Clock, Timer } from '../env/time/clock.js'
 import type { Connection } from './connection.js'
 
 /** The TLS handshake timeout in ms. Kafka waits for `connections.max.idle.ms`. */
 const MAX_HANDSHAKE_MS = 60_000
-/** The handshake timeout in ms while other clients are waiting for a connection slot. */
-const CONTENDED_HANDSHAKE_MS = 5000
 
 /**
  * Closes connections whose TLS handshake times out. Pending handshakes count as connections, so `max.connections`

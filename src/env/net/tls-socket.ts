@@ -1,7 +1,7 @@
 import type net from 'node:net'
 import { TLSSocket } from 'node:tls'
 import { RUNTIME } from '../process/runtime.js'
-import type { Scheduler } from '../time/scheduler.js'
+import type { Handshake, HandshakeQueue } from './handshake-queue.js'
 import {
   type NetworkAddress,
   NetworkError,
@@ -16,8 +16,6 @@ import { plainAlert, TlsAlert, TlsAlerts } from './tls-alert.js'
 
 /** The first byte of a TLS handshake (RFC 8446, 5.1). */
 const HANDSHAKE_RECORD = 22
-/** Estimated CPU time of a handshake, in ms. Node spends it after the task that starts it has returned. */
-const HANDSHAKE_COST_MS = 2
 /** The error for a missing client certificate, with OpenSSL's code. */
 const MISSING_CERTIFICATE: NodeJS.ErrnoException = Object.assign(new Error('no certificate'), {
   code: 'ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE',
@@ -107,7 +105,7 @@ export class TlsServerSocket implements NetworkSocket {
   constructor(
     private readonly wire: net.Socket,
     private readonly tls: TlsServer,
-    private readonly handshakes: Pick<Scheduler, 'defer'>,
+    private readonly handshakes: Pick<HandshakeQueue, 'add' | 'remove'>,
   ) {
     const { remote, local } = addressesOf(wire)
     this.remote = remote
@@ -171,15 +169,21 @@ export class TlsServerSocket implements NetworkSocket {
     const drop = () => wire.destroy()
     if (isTls) wire.once('end', drop)
     else wire.unshift(firstBytes)
-    this.handshakes.defer(() => {
-      if (wire.destroyed) return
-      wire.removeListener('end', drop)
-      if (isTls) wire.unshift(firstBytes)
-      this.#begin(listener)
-    }, HANDSHAKE_COST_MS)
+    const handshake: Handshake = {
+      start: () => {
+        if (wire.destroyed) return
+        wire.removeListener('end', drop)
+        if (isTls) wire.unshift(firstBytes)
+        this.#begin(listener).once('secure', release).once('close', release)
+      },
+      abort: (reason) => this.#secure?.destroy(reason),
+    }
+    const release = (): void => this.handshakes.remove(handshake)
+    wire.once('close', release)
+    this.handshakes.add(handshake)
   }
 
-  #begin(listener: SocketListener): void {
+  #begin(listener: SocketListener): TLSSocket {
     this.wire.removeListener('close', this.#closedEarly)
     const secure = this.#startHandshake(listener)
     this.#secure = secure
@@ -199,6 +203,7 @@ export class TlsServerSocket implements NetworkSocket {
         listener.onClose()
       },
     })
+    return secure
   }
 
   #startHandshake(listener: SocketListener): TLSSocket {

@@ -119,7 +119,10 @@ async function halfHandshakes({ safe }: Ports, times: number): Promise<void> {
     sockets.push(socket)
     socket.write(sockets.length % 2 === 0 ? hello : hello.subarray(0, sockets.length % 100))
   })
-  for (const socket of sockets) socket.destroy()
+  // Handshakes start in order, so the broker has started all the others when this one completes.
+  const healthy = connectTls({ port: safe, host: '127.0.0.1', rejectUnauthorized: false })
+  await once(healthy, 'secureConnect')
+  for (const socket of [healthy, ...sockets]) socket.destroy()
 }
 
 const send = (

@@ -3,6 +3,8 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { Duplex } from 'node:stream'
 import { connect as connectTls, createSecureContext } from 'node:tls'
 import t from 'tap'
+import type { Handshake } from '../../../src/env/net/handshake-queue.js'
+import { NetworkError } from '../../../src/env/net/network.js'
 import { TlsServerSocket } from '../../../src/env/net/tls-socket.js'
 import { Authority } from '../../../src/security/authority/authority.js'
 import type { Teardown } from '../../support/teardown.js'
@@ -19,13 +21,16 @@ async function connectDeferred(t: Teardown) {
   const client = connect((server.address() as AddressInfo).port, '127.0.0.1').on('error', () => {})
   const [wire] = (await once(server, 'connection')) as [Socket]
   const events: string[] = []
-  const deferred: (() => void)[] = []
+  const pending = new Set<Handshake>()
   const context = () => {
     events.push('begun')
     return createSecureContext({ key, cert })
   }
-  const defer = (begin: () => void) => deferred.push(begin)
-  const socket = new TlsServerSocket(wire, { context, clientAuth: 'none' }, { defer })
+  const queue = {
+    add: (handshake: Handshake) => pending.add(handshake),
+    remove: (handshake: Handshake) => pending.delete(handshake),
+  }
+  const socket = new TlsServerSocket(wire, { context, clientAuth: 'none' }, queue)
   socket.start({
     onSecured: () => events.push('secured'),
     onInsecure: ({ code }) => events.push(code),
@@ -43,33 +48,35 @@ async function connectDeferred(t: Teardown) {
     client,
     wire,
     events,
-    deferredHandshake: () => until(() => deferred[0], 'the handshake to be deferred'),
+    pending,
+    deferredHandshake: () => until(() => [...pending][0], 'the handshake to be deferred'),
   }
 }
 
 t.test('a client that disconnects while waiting is closed without a handshake', async (t) => {
-  const { client, events, deferredHandshake } = await connectDeferred(t)
+  const { client, events, pending, deferredHandshake } = await connectDeferred(t)
   const secure = connectTls({ ...trusted, socket: client }).on('error', () => {})
-  const begin = await deferredHandshake()
+  const handshake = await deferredHandshake()
   secure.destroy()
   await until(() => events.length > 0, 'the end')
-  begin()
+  handshake.start()
   t.strictSame(events, ['close'])
+  t.equal(pending.size, 0)
 })
 
 t.test('plaintext is reported even if the client has already closed', async (t) => {
   const { client, wire, events, deferredHandshake } = await connectDeferred(t)
   client.end('GET / HTTP/1.1\r\n\r\n')
-  const begin = await deferredHandshake()
+  const handshake = await deferredHandshake()
   const { _readableState: state } = wire as unknown as { _readableState: { ended: boolean } }
   await until(() => state.ended, 'the end')
-  begin()
+  handshake.start()
   await until(() => events.length > 1, 'the refusal')
   t.strictSame(events.slice(0, 2), ['begun', 'ERR_SSL_HTTP_REQUEST'])
 })
 
 t.test('data that arrives while waiting keeps its order', async (t) => {
-  const { client, wire, events, deferredHandshake } = await connectDeferred(t)
+  const { client, wire, events, pending, deferredHandshake } = await connectDeferred(t)
   const written: Buffer[] = []
   const relay = new Duplex({
     read: () => {},
@@ -82,10 +89,22 @@ t.test('data that arrives while waiting keeps its order', async (t) => {
   connectTls({ ...trusted, socket: relay }).on('error', () => {})
   const hello = await until(() => written[0], 'the hello')
   client.write(hello.subarray(0, 10))
-  const begin = await deferredHandshake()
+  const handshake = await deferredHandshake()
   client.write(hello.subarray(10))
   await until(() => wire.bytesRead === hello.length, 'the rest of it')
-  begin()
+  handshake.start()
   await until(() => events.length > 1, 'the handshake')
   t.strictSame(events, ['begun', 'secured'])
+  t.equal(pending.size, 0, 'a completed handshake frees its slot')
+})
+
+t.test('an aborted handshake is reported and closed', async (t) => {
+  const { client, events, pending, deferredHandshake } = await connectDeferred(t)
+  client.resume().write(Buffer.from([22, 3]))
+  const handshake = await deferredHandshake()
+  handshake.start()
+  handshake.abort(new NetworkError('ERR_TLS_HANDSHAKE_TIMEOUT', 'timed out'))
+  await until(() => client.closed && events.includes('close'), 'both sides to close')
+  t.strictSame(events, ['begun', 'ERR_TLS_HANDSHAKE_TIMEOUT', 'close'])
+  t.equal(pending.size, 0)
 })
