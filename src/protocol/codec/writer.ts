@@ -16,6 +16,8 @@ const TWO_32 = 2 ** 32
 const COPY_RECORDS_BELOW = 512
 /** Enough for most messages, and small enough to come from Node's buffer pool. */
 export const INITIAL_BYTES = 256
+/** Node 24 pools buffers of up to 32 KB, so a queued response would also retain the buffers that it has outgrown. */
+const MIN_UNPOOLED_BYTES = 4096
 const USED_UP = Buffer.alloc(0)
 
 /**
@@ -343,7 +345,8 @@ export class Writer {
 
   private grow(length: number): void {
     const used = this.position - this.start
-    const next = Buffer.allocUnsafe(Math.max(used + length, 2 * used, INITIAL_BYTES))
+    const size = Math.max(used + length, 2 * used, INITIAL_BYTES)
+    const next = size < MIN_UNPOOLED_BYTES ? Buffer.allocUnsafe(size) : Buffer.allocUnsafeSlow(size)
     this.buffer.copy(next, 0, this.start, this.position)
     this.buffer = next
     this.start = 0

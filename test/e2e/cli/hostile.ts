@@ -12,6 +12,8 @@ import { frame, WireClient } from '../../support/wire-client.js'
 
 export const MEGABYTE = 1024 * 1024
 const MAX_GROWTH_MB = 256
+/** Selects Node 20's young generation of 32 MB. In Node 24, it grows to 128 MB even if nothing is retained. */
+const NODE = [process.execPath, '--max-semi-space-size=16']
 const MAX_MORE_FILES = 20
 /** Maximum number of log lines. */
 const MAX_LOGGED = 200
@@ -118,7 +120,7 @@ export async function assertSurvives(
   attack: (port: number) => Promise<void>,
   args: readonly string[] = [],
 ): Promise<void> {
-  const broker = new Samsa(t, temporaryDirectory(t), ['--memory', '--port', '0', ...args])
+  const broker = new Samsa(t, temporaryDirectory(t), ['--memory', '--port', '0', ...args], {}, NODE)
   const { port } = await broker.ready()
   const isLinux = existsSync('/proc/self/status')
   const idleMb = isLinux ? residentMb(broker.pid, 'VmRSS') : 0
