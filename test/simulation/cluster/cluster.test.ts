@@ -5,7 +5,7 @@ import { FAULT_KINDS } from './nemesis.js'
 import { scenarioOf, type WorkloadName } from './scenario.js'
 import { simulateCluster } from './simulation.js'
 
-/** The seeds that `npm test` runs. They do not overlap with those of the soak test. */
+/** The seeds that CI runs. They do not overlap with those of the soak test. */
 const SEEDS = [1_000_008, 1_000_002, 1_000_005, 1_000_017, 1_000_027, 1_000_032, 1_000_040]
 /** A change of the broker changes every run. If the sample then lacks an event, these seeds extend it. */
 const SPARE_SEEDS = Array.from({ length: 100 }, (_, index) => 1_000_100 + index)
