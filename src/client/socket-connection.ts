@@ -197,7 +197,10 @@ export class SocketConnection implements SocketListener {
 
   #timeoutError(subject: string, timeoutMs: number): NetworkError {
     const protocol = this.#options.security?.tls === undefined ? 'TCP' : 'TLS'
-    const step = this.#socket === undefined ? `, waiting for DNS or the ${protocol} connection` : ''
+    const step =
+      this.#socket === undefined
+        ? ` without a ${protocol} connection; check the address, DNS and firewalls`
+        : ''
     return new NetworkError('ETIMEDOUT', `${subject} timed out after ${timeoutMs} ms${step}`)
   }
 

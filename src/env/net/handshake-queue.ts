@@ -25,7 +25,6 @@ export class HandshakeQueue {
   readonly #active = new Map<Handshake, number>()
   /** The number of tasks in the scheduler. Each has a reserved slot. */
   #scheduled = 0
-  #lastFreedMs = 0
   #timer: Timer | undefined
 
   constructor(
@@ -40,9 +39,7 @@ export class HandshakeQueue {
 
   /** Reports that a handshake has completed or its connection has closed. */
   remove(handshake: Handshake): void {
-    if (this.#active.delete(handshake)) this.#lastFreedMs = this.clock.monotonicMs()
-    else if (!this.#waiting.delete(handshake)) return
-    this.#advance()
+    if (this.#waiting.delete(handshake) || this.#active.delete(handshake)) this.#advance()
   }
 
   #advance(): void {
@@ -68,9 +65,7 @@ export class HandshakeQueue {
   #watchOldest(): void {
     const [startMs] = this.#active.values()
     if (startMs === undefined) return
-    // While slots become free, the clients are slow but have not stalled.
-    const sinceMs = Math.max(startMs, this.#lastFreedMs)
-    const delayMs = Math.max(0, sinceMs + CONTENDED_HANDSHAKE_MS - this.clock.monotonicMs())
+    const delayMs = Math.max(0, startMs + CONTENDED_HANDSHAKE_MS - this.clock.monotonicMs())
     this.#timer = this.clock.after(delayMs, () => this.#abortExpired())
   }
 

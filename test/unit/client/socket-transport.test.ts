@@ -190,7 +190,7 @@ t.test('a timeout reports whether the connection was established', async (t) => 
   await t.rejects(world.run(request(1)), /timed out after 2000 ms$/)
   await world.pass(60_000)
   world.network.cut('here', 'there')
-  await t.rejects(world.run(request(2)), /timed out.*waiting for DNS or the TCP connection/)
+  await t.rejects(world.run(request(2)), /timed out.*without a TCP connection; check.*DNS/)
 })
 
 t.test('an unreachable node costs only one timeout', async (t) => {

@@ -61,11 +61,11 @@ t.test('a handshake that started later gets its whole timeout', async (t) => {
   t.strictSame([clock.now(), aborted.at(-1)], [6000, MAX])
 })
 
-t.test('no handshake times out while others complete', async (t) => {
+t.test('a completed handshake does not extend the timeout of the others', async (t) => {
   const { clock, runTasks, remove } = queueOf(2 * MAX)
   runTasks()
   clock.advanceTo(4000)
   remove(7)
   clock.runNext()
-  t.equal(clock.now(), 9000)
+  t.equal(clock.now(), 5000)
 })
