@@ -46,6 +46,8 @@ class Connection {
   hasJoined = false
   /** The only group that was waiting for a reader when this connection began to fetch. */
   readerOf: string | undefined
+  /** Whether it names topics by id. Such clients fetch all partitions of a broker on one connection. */
+  #usesTopicIds = false
   /** The session started before this watcher did, so it may cover any partition. */
   #isSessionOlder = false
   #sessionAt = 0
@@ -63,6 +65,11 @@ class Connection {
   mayFetchFor(groupId: string): boolean {
     if (this.groupIds.size > 0) return this.groupIds.has(groupId)
     return (this.readerOf ?? groupId) === groupId
+  }
+
+  /** Whether its consumer would use this connection for any of the partitions. */
+  serves(partitions: readonly string[]): boolean {
+    return this.#usesTopicIds || partitions.some((name) => this.listed.has(name))
   }
 
   lastFetch(partition: string): number {
@@ -87,6 +94,7 @@ class Connection {
       for (const partition of partitions) this.session.delete(key(topic, topicId, partition))
     }
     for (const { topic, topicId, partitions } of topics) {
+      this.#usesTopicIds = topicId !== ZERO_UUID
       for (const { partition, fetchOffset } of partitions) {
         const listed = key(topic, topicId, partition)
         this.listed.set(listed, now)
@@ -210,9 +218,7 @@ export class FetchWatch implements RequestInterceptor {
   #groupWithoutReader({ clientId, nodeId, listed }: Connection): string | undefined {
     const all = this.#open(clientId)
     const partitions = [...listed.keys()]
-    const readers = all.filter(
-      (each) => each.nodeId === nodeId && partitions.some((name) => each.listed.has(name)),
-    )
+    const readers = all.filter((each) => each.nodeId === nodeId && each.serves(partitions))
     const joins = (groupId: string): number =>
       all.filter(({ groupIds, hasJoined }) => hasJoined && groupIds.has(groupId)).length
     const [groupId, other] = [...new Set(all.flatMap(({ groupIds }) => [...groupIds]))].filter(

@@ -196,3 +196,20 @@ t.test('a member can fetch on the connection to its former coordinator', async (
   former.fetch(-1, [0])
   t.ok(isFetching(watch, 0))
 })
+
+t.test('a reader of a deleted topic keeps its group, so a newcomer is attributed', async (t) => {
+  const watch = new FetchWatch(clock)
+  const connect = () => new Client(watch, 'c')
+  const [coordinator, reader, otherCoordinator, otherReader] = [1, 2, 3, 4].map(connect)
+  coordinator!.request('SyncGroup', { groupId: 'g', memberId: 'before the reset' })
+  const deleted = { topic: '', topicId: 'AAAAAAAAAAAAAAAAAAAAAg', partitions: [{ partition: 0 }] }
+  reader!.request('Fetch', { sessionEpoch: -1, topics: [deleted], forgottenTopicsData: [] })
+  otherCoordinator!.request('SyncGroup', { groupId: 'h', memberId: 'n' })
+  otherReader!.fetch(-1, [0], [], 0)
+
+  coordinator!.request('SyncGroup', { groupId: 'g', memberId: 'm' })
+  otherReader!.fetch(-1, [0], [], 0)
+  t.notOk(isFetching(watch, 0), "the other group's fetch does not count")
+  reader!.fetch(-1, [0], [], 4)
+  t.equal(watch.startOffset('g', member, { ...partition, partition: 0 }), 4)
+})
