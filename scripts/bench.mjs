@@ -5,10 +5,10 @@ import { build } from 'esbuild'
 await build({
   entryPoints: {
     run: 'bench/run.ts',
-    load: 'bench/load/main.ts',
-    'loop-probe': 'bench/loop-probe.ts',
-    'bare-server': 'bench/bare-server.ts',
-    'bare-log': 'bench/bare-log.ts',
+    load: 'bench/support/load/main.ts',
+    'loop-probe': 'bench/support/loop-probe.ts',
+    'bare-server': 'bench/support/baselines/bare-server.ts',
+    'bare-log': 'bench/support/baselines/bare-log.ts',
   },
   outdir: 'build/bench',
   bundle: true,

@@ -76,7 +76,12 @@ export async function compile({ withCommand }) {
     rmSync(folder, { recursive: true, force: true })
   }
   const product = listFiles('src')
-  const files = [...product, ...listFiles('test'), ...listFiles('scripts/docs'), 'bench/report.ts']
+  const files = [
+    ...product,
+    ...listFiles('test'),
+    ...listFiles('scripts/docs'),
+    'bench/support/report.ts',
+  ]
   const stamps = Object.fromEntries(files.map((file) => [file, stampOf(file)]))
   const productDigest = digest(product.map((file) => [file, stamps[file]]))
   const changed = new Set(files.filter((file) => stamps[file] !== state.stamps[file]))

@@ -1,0 +1,181 @@
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { createReadStream, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import type { MessagePage } from '../../src/console/topics/message-page.js'
+import { spawnTool } from '../../test/support/apache-kafka/apache-kafka.js'
+import { freePort } from '../../test/support/ports.js'
+import type { Benchmark } from '../support/benchmark.js'
+import { ENVIRONMENT, samsaWith } from '../support/brokers.js'
+import { killOnExit } from '../support/children.js'
+import { createTopic, deleteTopic } from '../support/load/requests.js'
+import { firstPartitions, trackEndOffsets } from '../support/load/verify.js'
+import type { Figures } from '../support/report.js'
+
+const EVENTS = 500_000
+const TOPIC = 'events'
+const WANTED_ID = 777
+const TYPES = { id: 'long', customer: 'string', status: 'string', total: 'double', at: 'string' }
+
+const eventOf = (id: number) => ({
+  id,
+  customer: `customer-${id % 9973}`,
+  status: id % 3 === 0 ? 'open' : 'paid',
+  total: (id % 50_000) / 100,
+  at: new Date(1_768_471_200_000 + id * 1000).toISOString(),
+})
+
+interface Setup {
+  readonly port: number
+  readonly count: number
+  readonly path: (name: string) => string
+}
+
+type Task = 'json' | 'csv' | 'avro' | 'export' | 'filter' | 'search'
+
+const figuresOf = (seconds: Readonly<Record<Task, number>>): Figures => ({
+  'import JSON Lines (kafka-console-producer), s': seconds.json,
+  'import CSV (the same), s': seconds.csv,
+  'import with an Avro schema (the same), s': seconds.avro,
+  'export (kcat -J), s': seconds.export,
+  'records --filter (kcat and grep), s': seconds.filter,
+  'console search (the same), s': seconds.search,
+})
+
+/** Times the data commands and their peers as whole processes, against one samsa broker. */
+export const dataCommands: Benchmark = async ({
+  directory,
+  amount,
+  rounds,
+  report,
+  builds,
+  tunedKafka,
+}) => {
+  const consolePort = await freePort()
+  const broker = await samsaWith('samsa', '--console-port', String(consolePort))(directory)
+  const setup = {
+    port: broker.port,
+    count: amount(EVENTS, 1000),
+    path: (name: string) => join(directory, name),
+  }
+  const samsa = (...args: string[]) =>
+    run(process.execPath, builds[0]!.command, ...args, '--bootstrap', `127.0.0.1:${broker.port}`)
+  const { path, count } = setup
+  const imported = (file: string, ...options: string[]) =>
+    timeWrite(setup, (topic) => samsa('import', topic, path(file), ...options))
+  try {
+    writeFiles(setup)
+    await samsa('schemas', 'register', 'event', path('event.avsc'))
+    await samsa('import', TOPIC, path('events.jsonl'))
+    for (let round = 0; round < rounds; round++) {
+      const seconds = {
+        json: await imported('events.jsonl'),
+        csv: await imported('events.csv'),
+        avro: await imported('events.jsonl', '--value-subject', 'event'),
+        export: await time(() => samsa('export', TOPIC, path('export.jsonl'))),
+        filter: await timeMatch(() =>
+          samsa('records', TOPIC, '--filter', `id=${WANTED_ID}`, '-f', '%s\\n'),
+        ),
+        search: await timeMatch(() => searchInConsole(consolePort)),
+      }
+      requireLines(readFileSync(path('export.jsonl'), 'utf8'), count)
+      report.add('samsa', figuresOf(seconds))
+      if (tunedKafka !== undefined) report.add('peer', await measurePeers(setup))
+    }
+  } finally {
+    await broker.stop()
+  }
+}
+
+function writeFiles({ count, path }: Setup): void {
+  const events = Array.from({ length: count }, (_, id) => eventOf(id))
+  const fields = Object.entries(TYPES).map(([name, type]) => ({ name, type }))
+  writeFileSync(path('events.jsonl'), events.map((each) => JSON.stringify(each)).join('\n'))
+  writeFileSync(path('events.csv'), [Object.keys(TYPES), ...events.map(Object.values)].join('\n'))
+  writeFileSync(path('event.avsc'), JSON.stringify({ type: 'record', name: 'Event', fields }))
+}
+
+async function measurePeers(setup: Setup): Promise<Figures> {
+  const { port, path, count } = setup
+  const produce = await timeWrite(setup, (topic) => {
+    const child = spawnTool(
+      'console-producer',
+      ['--bootstrap-server', `127.0.0.1:${port}`, '--topic', topic],
+      [],
+    )
+    createReadStream(path('events.jsonl')).pipe(child.stdin)
+    return outputOf(child)
+  })
+  // By default, kcat waits 500 ms at the end of a partition, and 1 s whenever its queue is full.
+  const kcat = `kcat -C -b 127.0.0.1:${port} -t ${TOPIC} -q -c ${count} -X queued.min.messages=10000000 -X fetch.wait.max.ms=10`
+  const exported = await time(() => run('sh', '-c', `${kcat} -J > "$0"`, path('kcat.jsonl')))
+  requireLines(readFileSync(path('kcat.jsonl'), 'utf8'), count)
+  const filter = await timeMatch(() => run('sh', '-c', `${kcat} | grep -F '"id":${WANTED_ID},'`))
+  return figuresOf({
+    json: produce,
+    csv: produce,
+    avro: produce,
+    export: exported,
+    filter,
+    search: filter,
+  })
+}
+
+/** Requests pages from the newest record to the oldest, as the console does. Returns a line per match. */
+async function searchInConsole(port: number): Promise<string> {
+  const conditions = [{ place: 'json', name: 'id', operator: 'is', text: String(WANTED_ID) }]
+  let lines = ''
+  for (let at: object = { edge: 'newest' }; ; ) {
+    const response = await fetch(`http://127.0.0.1:${port}/console/api/topics/${TOPIC}/messages`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ at, direction: 'before', conditions }),
+    })
+    if (!response.ok) throw new Error(`The search failed: ${await response.text()}`)
+    const { rows, before } = (await response.json()) as MessagePage
+    for (const { offset } of rows) lines += `${offset}\n`
+    if (before[0] === 0) return lines
+    at = { offsets: before }
+  }
+}
+
+async function time(work: () => Promise<unknown>): Promise<number> {
+  const startMs = performance.now()
+  await work()
+  return (performance.now() - startMs) / 1000
+}
+
+const timeMatch = (find: () => Promise<string>) => time(async () => requireLines(await find(), 1))
+
+async function timeWrite(
+  { port, count }: Setup,
+  write: (topic: string) => Promise<unknown>,
+): Promise<number> {
+  const topic = 'written'
+  await createTopic(port, topic, 1)
+  const verifyStored = await trackEndOffsets(firstPartitions(port, topic, 1))
+  const seconds = await time(() => write(topic))
+  await verifyStored(count)
+  await deleteTopic(port, topic)
+  return seconds
+}
+
+function requireLines(output: string, expected: number): void {
+  const count = output.split('\n').length - 1
+  if (count !== expected) throw new Error(`Expected ${expected} records, but found ${count}`)
+}
+
+const run = (command: string, ...args: string[]) =>
+  outputOf(spawn(command, args, { env: ENVIRONMENT }))
+
+async function outputOf(child: ChildProcessWithoutNullStreams): Promise<string> {
+  killOnExit(child)
+  const [stdout, stderr, [code]] = await Promise.all([
+    text(child.stdout),
+    text(child.stderr),
+    once(child, 'close'),
+  ])
+  if (code !== 0) throw new Error(`${child.spawnargs.join(' ')} failed: ${stderr}`)
+  return stdout
+}

@@ -1,0 +1,120 @@
+import { type ChildProcessWithoutNullStreams, execFile, spawn } from 'node:child_process'
+import { mkdtempSync } from 'node:fs'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import { promisify } from 'node:util'
+import { spawnTool } from '../../test/support/apache-kafka/apache-kafka.js'
+import type { Benchmark } from '../support/benchmark.js'
+import { type Contender, ENVIRONMENT, samsaWith, terminate } from '../support/brokers.js'
+import { killOnExit } from '../support/children.js'
+import { createTopic } from '../support/load/requests.js'
+import { firstPartitions, trackEndOffsets } from '../support/load/verify.js'
+import { runRounds } from '../support/rounds.js'
+import { compileGo, KAFKA_PROPERTIES } from './test.js'
+
+const PARTITIONS = 2
+const TIMEOUT_MS = 70_000
+const KAFKAJS = 'bench/benchmarks/defaults/kafkajs.mjs'
+
+/** Runs a scenario. Its output starts with the duration in ms. */
+type Scenario = (address: string, topic: string) => Promise<string>
+type Peer = Pick<Contender, 'name' | 'port' | 'stop'> & { readonly isMock?: boolean }
+
+const command =
+  (program: string, ...args: string[]): Scenario =>
+  async (address, topic) => {
+    const running = promisify(execFile)(program, [...args, address, topic], {
+      env: ENVIRONMENT,
+      timeout: TIMEOUT_MS,
+    })
+    killOnExit(running.child)
+    return running.then(
+      ({ stdout }) => stdout,
+      ({ killed, stdout, stderr }) =>
+        killed ? `No result within ${TIMEOUT_MS} ms` : `Failed: ${stdout}${stderr}`,
+    )
+  }
+
+function lineReader(child: ChildProcessWithoutNullStreams): () => Promise<string> {
+  killOnExit(child).stderr.pipe(process.stderr)
+  const lines = createInterface(child.stdout)[Symbol.asyncIterator]()
+  return async () => {
+    const { done, value } = await lines.next()
+    if (done) throw new Error(`${child.spawnfile} exited`)
+    return value
+  }
+}
+
+async function startMock(
+  name: string,
+  program: string,
+  test: string,
+  topics: readonly string[],
+): Promise<Peer> {
+  const child = spawn(program, [`-test.run=${test}`, ...topics])
+  const port = Number((await lineReader(child)()).split(':').at(-1))
+  return { name, port, isMock: true, stop: () => terminate(child) }
+}
+
+/** Measures how long clients with default settings wait. samsa alone runs only the kafkajs and kafka-go rows. */
+export const defaultClients: Benchmark = async (options) => {
+  const { directory, rounds, only, tunedKafka } = options
+  const go = await compileGo(directory, tunedKafka !== undefined)
+  let java: ChildProcessWithoutNullStreams | undefined
+  let readJava: (() => Promise<string>) | undefined
+  const all: Record<string, Scenario> = {
+    kafkajs: command(process.execPath, KAFKAJS, 'test'),
+    'kafka-go': command(go, '-test.run=TestDefaultKafkaGo'),
+    ...(tunedKafka && {
+      java: (address, topic) => {
+        java ??= spawnTool({ mainClass: 'bench/benchmarks/defaults/DefaultClient.java' }, [], [])
+        readJava ??= lineReader(java)
+        java.stdin.write(`${address} ${topic}\n`)
+        return readJava()
+      },
+      librdkafka: command(go, '-test.run=TestDefaultLibrdkafka'),
+      'second-member': command(go, '-test.run=TestSecondMember'),
+    }),
+    restart: command(process.execPath, KAFKAJS, 'restart'),
+  }
+  const rows = Object.keys(all).filter((name) => name === (only ?? name))
+  if (rows.length === 0) throw new Error(`--only must be one of ${Object.keys(all).join(', ')}`)
+  const topics = rows.flatMap((row) =>
+    Array.from({ length: rounds + 1 }, (_, round) => `${row}-${round}`),
+  )
+  const home = () => mkdtempSync(join(directory, 'broker-'))
+  const peers: Peer[] = []
+  const unsupported = new Set<string>()
+  try {
+    peers.push(await samsaWith('samsa, fast', '--profile', 'fast')(home()))
+    if (tunedKafka !== undefined) {
+      peers.push(await samsaWith('samsa, test', '--profile', 'test')(home()))
+      peers.push(await startMock('kfake', go, 'TestServeKfake', topics))
+      peers.push(await startMock('librdkafka mock', go, 'TestServeLibrdkafka', topics))
+      peers.push(await tunedKafka(home(), KAFKA_PROPERTIES))
+    }
+    await runRounds(peers, options, async ({ name, port, isMock }, round) => {
+      const figures: Record<string, number> = {}
+      for (const row of rows) {
+        const [topic, cell] = [`${row}-${round}`, `${row} on ${name}`]
+        if (unsupported.has(cell) || (round === 0 && row === 'restart')) continue
+        if (!isMock) {
+          await createTopic(port, topic, PARTITIONS)
+          await trackEndOffsets(firstPartitions(port, topic, PARTITIONS))
+        }
+        const output = await all[row]!(`127.0.0.1:${port}`, topic)
+        const ms = Number.parseFloat(output)
+        if (ms > 0) figures[`${row}, ms`] = ms
+        else if (!isMock) throw new Error(`${cell}: ${output}`)
+        else {
+          console.log(`${cell}: ${output}`)
+          unsupported.add(cell)
+        }
+      }
+      return figures
+    })
+  } finally {
+    java?.kill()
+    for (const peer of peers) await peer.stop()
+  }
+}
