@@ -1,7 +1,8 @@
 // Usage: npm run bench [-- NAME] [--only PART] [--rounds N] [--seconds S] [--gigabytes G] [--earlier DIST]
 //
 // Compares samsa with the latest supported Apache Kafka and, with --earlier, with the dist folder of another samsa build.
-// NAME is one of the benchmarks below (default: traffic). PART depends on the benchmark:
+// NAME is one of the benchmarks below (default: traffic), or `summary` for all of docs/performance.md.
+// PART depends on the benchmark:
 // - groups: classic, consumer, streams, large-consumer or large-streams
 // - loop: recompression, compaction, deletion, segments, partitions, group or floor
 // - defaults: kafkajs, kafka-go, java, librdkafka, second-member or restart
@@ -14,7 +15,7 @@
 //
 // npm run bench -- --smoke [NAME] checks that one or all benchmarks work, with samsa alone and minimal load.
 import { mkdtempSync, rmSync } from 'node:fs'
-import { cpus, loadavg, tmpdir } from 'node:os'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import {
@@ -43,6 +44,7 @@ import { overview } from './benchmarks/overview.js'
 import { manyPartitions } from './benchmarks/partitions.js'
 import { produce } from './benchmarks/produce.js'
 import { schemaRegistry } from './benchmarks/registry.js'
+import { restart } from './benchmarks/restart.js'
 import { scale } from './benchmarks/scale.js'
 import { security } from './benchmarks/security.js'
 import { shares } from './benchmarks/shares.js'
@@ -50,6 +52,7 @@ import { small } from './benchmarks/small.js'
 import { start } from './benchmarks/start.js'
 import { tapped } from './benchmarks/tap.js'
 import { typicalTest } from './benchmarks/test.js'
+import { throughput } from './benchmarks/throughput.js'
 import { traffic } from './benchmarks/traffic.js'
 import { transactions } from './benchmarks/transactions.js'
 import type { Benchmark } from './support/benchmark.js'
@@ -57,14 +60,16 @@ import { buildsOf, startersOf, tunedKafka } from './support/brokers.js'
 import { clusterStarters } from './support/clusters.js'
 import { Report } from './support/report.js'
 import { smoke } from './support/smoke.js'
+import { describeConditions, SUMMARY } from './support/summary.js'
 import { benchmarkOf } from './support/workloads.js'
 
 type Benchmarks = Readonly<Record<string, Benchmark>>
 
 const comparedWithKafka: Benchmarks = {
-  throughput: benchmarkOf(overview, fetching, backlog, realClients),
+  throughput,
   overview: benchmarkOf(overview),
   start,
+  restart,
   test: typicalTest,
   defaults: defaultClients,
   traffic,
@@ -102,7 +107,7 @@ const benchmarks: Benchmarks = { ...comparedWithKafka, ...samsaOnly }
 const { values, positionals } = parseArgs({
   options: {
     rounds: { type: 'string', default: '5' },
-    seconds: { type: 'string', default: '4' },
+    seconds: { type: 'string' },
     gigabytes: { type: 'string', default: '10' },
     earlier: { type: 'string' },
     executable: { type: 'string' },
@@ -113,18 +118,20 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
 })
 const [name = 'traffic'] = positionals
-const benchmark = benchmarks[name]
-if (benchmark === undefined) {
-  console.error(
-    `Unknown benchmark ${name}. Expected one of: ${Object.keys(benchmarks).join(', ')}.`,
-  )
+const isSummary = name === 'summary'
+if (!isSummary && !Object.hasOwn(benchmarks, name)) {
+  const known = ['summary', ...Object.keys(benchmarks)]
+  console.error(`Unknown benchmark ${name}. Expected one of: ${known.join(', ')}.`)
   process.exit(2)
 }
+const names = isSummary ? Object.keys(SUMMARY) : [name]
 if (values.smoke) {
-  process.exit(await smoke(positionals.length > 0 ? { [name]: benchmark } : benchmarks))
+  const named = Object.fromEntries(names.map((each) => [each, benchmarks[each]!]))
+  process.exit(await smoke(positionals.length > 0 ? named : benchmarks))
 }
+const conditions = describeConditions()
 const withKafka = !values['samsa-only']
-if (withKafka && Object.hasOwn(comparedWithKafka, name)) {
+if (withKafka && names.some((each) => Object.hasOwn(comparedWithKafka, each))) {
   const missing = missingForApacheKafka()
   if (missing !== undefined) {
     console.error(`The benchmark compares with Apache Kafka, which needs ${missing}.`)
@@ -133,31 +140,46 @@ if (withKafka && Object.hasOwn(comparedWithKafka, name)) {
   installApacheKafka()
 }
 
-const directory = mkdtempSync(join(tmpdir(), 'samsa-bench-'))
 const builds = buildsOf(values.earlier, values.executable)
 /** Apache Kafka is the last of the starters. */
 const selected = <Each>(all: readonly Each[]): readonly Each[] =>
   withKafka ? all : all.slice(0, -1)
-const report = new Report()
-try {
-  await benchmark({
-    directory,
-    rounds: Number(values.rounds),
-    seconds: Number(values.seconds),
-    gigabytes: Number(values.gigabytes),
-    amount: (full) => full,
-    report,
-    builds,
-    starters: selected(startersOf(builds)),
-    ...(withKafka && { tunedKafka }),
-    clusters: selected(clusterStarters(values.earlier)),
-    ...(values.earlier !== undefined && { earlier: values.earlier }),
-    ...(values.only !== undefined && { only: values.only }),
-  })
-  console.log(report.table())
-  console.log(
-    `Node ${process.version}, ${cpus().length} × ${cpus()[0]?.model}, 5-minute load average ${loadavg()[1]!.toFixed(1)}`,
-  )
-} finally {
-  rmSync(directory, { recursive: true, force: true })
+
+async function run(benchmark: Benchmark): Promise<Report> {
+  const directory = mkdtempSync(join(tmpdir(), 'samsa-bench-'))
+  const report = new Report()
+  try {
+    await benchmark({
+      directory,
+      rounds: Number(values.rounds),
+      seconds: Number(values.seconds ?? (isSummary ? 1 : 4)),
+      gigabytes: Number(values.gigabytes),
+      amount: (full) => full,
+      report,
+      builds,
+      starters: selected(startersOf(builds)),
+      ...(withKafka && { tunedKafka }),
+      clusters: selected(clusterStarters(values.earlier)),
+      ...(values.earlier !== undefined && { earlier: values.earlier }),
+      ...(values.only !== undefined && { only: values.only }),
+    })
+    return report
+  } finally {
+    rmSync(directory, { recursive: true, force: true })
+  }
 }
+
+const sections: string[] = []
+for (const each of names) {
+  try {
+    const report = await run(benchmarks[each]!)
+    sections.push(`## ${each}`, report.table(isSummary ? SUMMARY[each] : {}))
+  } catch (error) {
+    console.error(error)
+    sections.push(`## ${each}`, `Failed: ${(error as Error).message}`)
+    process.exitCode = 1
+  }
+}
+console.log(['', ...sections, conditions].join('\n\n'))
+// A failed benchmark can leave processes behind, which are killed on exit.
+process.stdout.write('', () => process.exit())

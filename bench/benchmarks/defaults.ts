@@ -2,18 +2,20 @@ import { type ChildProcessWithoutNullStreams, execFile, spawn } from 'node:child
 import { mkdtempSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { spawnTool } from '../../test/support/apache-kafka/apache-kafka.js'
-import type { Benchmark } from '../support/benchmark.js'
+import type { Benchmark, BenchmarkOptions } from '../support/benchmark.js'
 import { type Contender, ENVIRONMENT, samsaWith, terminate } from '../support/brokers.js'
 import { killOnExit } from '../support/children.js'
 import { createTopic } from '../support/load/requests.js'
 import { firstPartitions, trackEndOffsets } from '../support/load/verify.js'
-import { runRounds } from '../support/rounds.js'
 import { compileGo, KAFKA_PROPERTIES } from './test.js'
 
 const PARTITIONS = 2
 const TIMEOUT_MS = 70_000
+/** Time in ms after which a client is only waiting for a timeout, so that the next one can start. */
+const BUSY_MS = 1500
 const KAFKAJS = 'bench/benchmarks/defaults/kafkajs.mjs'
 
 /** Runs a scenario. Its output starts with the duration in ms. */
@@ -56,6 +58,47 @@ async function startMock(
   return { name, port, isMock: true, stop: () => terminate(child) }
 }
 
+/** Returns a scenario's duration in ms, or undefined if it fails on a mock. */
+async function measure(peer: Peer, scenario: Scenario, topic: string): Promise<number | undefined> {
+  const { name, port, isMock } = peer
+  if (!isMock) {
+    await createTopic(port, topic, PARTITIONS)
+    await trackEndOffsets(firstPartitions(port, topic, PARTITIONS))
+  }
+  const output = await scenario(`127.0.0.1:${port}`, topic)
+  const ms = Number.parseFloat(output)
+  if (ms > 0) return ms
+  if (!isMock) throw new Error(`${topic} on ${name}: ${output}`)
+  console.log(`${topic} on ${name}: ${output}`)
+  return undefined
+}
+
+/** Runs each scenario on each peer. Round 0 is the warm-up. */
+async function measureAll(
+  peers: readonly Peer[],
+  scenarios: ReadonlyMap<string, Scenario>,
+  { rounds, amount, report }: BenchmarkOptions,
+): Promise<void> {
+  const results: { peer: Peer; row: string; round: number; ms: Promise<number | undefined> }[] = []
+  const withoutJava = new Set<Peer>()
+  for (let round = amount(0, 1); round <= rounds; round++) {
+    for (const [row, scenario] of scenarios) {
+      for (const peer of peers) {
+        if (row === 'java' && withoutJava.has(peer)) continue
+        const ms = measure(peer, scenario, `${row}-${round}`)
+        results.push({ peer, row, round, ms })
+        // The Java scenarios share a JVM, which runs one at a time.
+        if (row !== 'java') await Promise.race([ms, sleep(BUSY_MS)])
+        else if ((await ms) === undefined) withoutJava.add(peer)
+      }
+    }
+  }
+  for (const { peer, row, round, ms } of results) {
+    const figure = await ms
+    if (round > 0 && figure !== undefined) report.add(peer.name, { [`${row}, s`]: figure / 1000 })
+  }
+}
+
 /** Measures how long clients with default settings wait. samsa alone runs only the kafkajs and kafka-go rows. */
 export const defaultClients: Benchmark = async (options) => {
   const { directory, rounds, only, tunedKafka } = options
@@ -84,7 +127,6 @@ export const defaultClients: Benchmark = async (options) => {
   )
   const home = () => mkdtempSync(join(directory, 'broker-'))
   const peers: Peer[] = []
-  const unsupported = new Set<string>()
   try {
     peers.push(await samsaWith('samsa, fast', '--profile', 'fast')(home()))
     if (tunedKafka !== undefined) {
@@ -93,26 +135,7 @@ export const defaultClients: Benchmark = async (options) => {
       peers.push(await startMock('librdkafka mock', go, 'TestServeLibrdkafka', topics))
       peers.push(await tunedKafka(home(), KAFKA_PROPERTIES))
     }
-    await runRounds(peers, options, async ({ name, port, isMock }, round) => {
-      const figures: Record<string, number> = {}
-      for (const row of rows) {
-        const [topic, cell] = [`${row}-${round}`, `${row} on ${name}`]
-        if (unsupported.has(cell) || (round === 0 && row === 'restart')) continue
-        if (!isMock) {
-          await createTopic(port, topic, PARTITIONS)
-          await trackEndOffsets(firstPartitions(port, topic, PARTITIONS))
-        }
-        const output = await all[row]!(`127.0.0.1:${port}`, topic)
-        const ms = Number.parseFloat(output)
-        if (ms > 0) figures[`${row}, ms`] = ms
-        else if (!isMock) throw new Error(`${cell}: ${output}`)
-        else {
-          console.log(`${cell}: ${output}`)
-          unsupported.add(cell)
-        }
-      }
-      return figures
-    })
+    await measureAll(peers, new Map(rows.map((row) => [row, all[row]!])), options)
   } finally {
     java?.kill()
     for (const peer of peers) await peer.stop()

@@ -80,6 +80,8 @@ async function startSamsa(
     [
       ...(dist === undefined ? [] : [command]),
       ...['--port', String(port), '--data-dir', join(directory, 'data'), '--log-level', 'warn'],
+      // As for the other brokers. librdkafka can wait for a second if this differs from its bootstrap host.
+      ...('listeners' in more ? [] : ['--host', '127.0.0.1']),
       ...settings,
       ...options,
     ],

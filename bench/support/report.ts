@@ -10,6 +10,20 @@ export function median(values: readonly number[]): number {
 export const rounded = (value: number): string =>
   value >= 100 ? value.toFixed(0) : String(Number(value.toPrecision(3)))
 
+/** Formats the median, followed by the lowest and the highest of several values. */
+function withRange(values: readonly number[]): string {
+  const middle = rounded(median(values))
+  if (values.length < 2) return middle
+  return `${middle} (${rounded(Math.min(...values))}–${rounded(Math.max(...values))})`
+}
+
+export interface TableOptions {
+  /** The brokers that get a ratio column (default: all others). */
+  readonly peers?: readonly string[]
+  /** Selects the measurements by name (default: all). */
+  readonly rows?: RegExp
+}
+
 const row = (cells: readonly string[]): string =>
   `| ${cells.map((cell) => (cell === 'NaN' ? '' : cell)).join(' | ')} |`
 
@@ -37,19 +51,25 @@ export class Report {
     console.log(`${broker}: ${text.join('; ')}`)
   }
 
-  /** Returns a Markdown table of the medians and the first broker's ratio to each of the others. */
-  table(): string {
+  /** Returns a Markdown table of the medians and ranges, and of the first broker's ratio to the others. */
+  table({ peers, rows = /./ }: TableOptions = {}): string {
     const brokers = [...this.#rounds.keys()]
-    const [ours = [], ...others] = this.#rounds.values()
-    const ratios = others.length === 1 ? ['ratio'] : brokers.slice(1).map((name) => `to ${name}`)
-    const names = [...new Set(ours.flatMap((round) => Object.keys(round)))]
-    const lines = names.map((name) => {
-      const of = (rounds: readonly Figures[]) => median(rounds.flatMap((each) => each[name] ?? []))
-      const figures = [ours, ...others].map(of)
-      const toOthers = figures.slice(1).map((figure) => (figures[0]! / figure).toFixed(2))
-      return row([name, ...figures.map(rounded), ...toOthers])
-    })
-    const columns = [...brokers, ...ratios]
+    const [ours = '', ...others] = brokers
+    const compared = others.filter((broker) => peers?.includes(broker) ?? true)
+    const names = new Set(this.#rounds.get(ours)?.flatMap((round) => Object.keys(round)))
+    const lines: string[] = []
+    for (const name of names) {
+      if (!rows.test(name)) continue
+      const cells = brokers.map((broker) => withRange(this.#values(broker, name)))
+      const ourMedian = median(this.#values(ours, name))
+      const ratios = compared.map((broker) => ourMedian / median(this.#values(broker, name)))
+      lines.push(row([name, ...cells, ...ratios.map((ratio) => ratio.toFixed(2))]))
+    }
+    const columns = [...brokers, ...compared.map((broker) => `ratio to ${broker}`)]
     return [row(['', ...columns]), row(['---', ...columns.map(() => '---:')]), ...lines].join('\n')
+  }
+
+  #values(broker: string, name: string): number[] {
+    return this.#rounds.get(broker)!.flatMap((round) => round[name] ?? [])
   }
 }

@@ -1,4 +1,5 @@
-import { join } from 'node:path'
+import { readdirSync } from 'node:fs'
+import { basename, join } from 'node:path'
 import t from 'tap'
 import { startBroker } from '../../src/index.js'
 import { run } from '../support/run.js'
@@ -10,13 +11,15 @@ const WITHIN_MS = 500_000
 t.test('every benchmark works', async (t) => {
   const project = temporaryDirectory(t)
   await installedCommand(project)
-  const { stdout, stderr } = await run(process.execPath, ['scripts/bench.mjs', '--smoke'], {
+  const { code, stdout, stderr } = await run(process.execPath, ['scripts/bench.mjs', '--smoke'], {
     env: { BENCH_DIST: join(project, 'node_modules/samsa/dist') },
     timeoutMs: WITHIN_MS,
   })
-  const outcomes = [...stdout.matchAll(/^(\w+) (works|is broken: .*)/gm)]
-  t.ok(outcomes.length > 0, 'some were tried', { stdout, stderr })
-  for (const [, name, outcome] of outcomes) t.equal(outcome, 'works', name!)
+  t.equal(code, 0, 'exit code', { stdout, stderr })
+  const outcomes = stdout.match(/^\w+ (works|is broken: .*)/gm) ?? []
+  const files = readdirSync('bench/benchmarks').filter((file) => file.endsWith('.ts'))
+  const expected = files.map((file) => `${basename(file, '.ts')} works`)
+  t.strictSame(outcomes.sort(), expected.sort())
 })
 
 t.test('a load fails if the broker rejects its requests', async (t) => {

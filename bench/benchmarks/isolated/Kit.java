@@ -2,7 +2,7 @@ import java.util.List;
 import samsa.Reset;
 import samsa.Samsa;
 
-/** Like TestKit in typical-test/suite_test.go. */
+/** Like TestKit in ../test/suite_test.go. */
 public class Kit {
   public static void main(String[] args) {
     for (int i = 0; i < Integer.parseInt(args[0]); i++) {

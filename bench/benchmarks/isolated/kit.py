@@ -1,4 +1,4 @@
-# Like TestKit in typical-test/suite_test.go.
+# Like TestKit in ../test/suite_test.go.
 import sys
 from time import perf_counter
 

@@ -61,7 +61,7 @@ t.test('an array is split at any chunk boundary', async (t) => {
       found.every(({ text, line }, i) => text === items[i] && line === i + 1)
     )
   })
-  t.doesNotThrow(() => fc.assert(property))
+  t.doesNotThrow(() => fc.assert(property, { seed: 1 }))
 })
 
 t.test('the key and the timestamp come from fields', async (t) => {

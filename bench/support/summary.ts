@@ -1,0 +1,38 @@
+import { spawnSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
+import { cpus, loadavg, totalmem, type } from 'node:os'
+import { APACHE_KAFKA } from './brokers.js'
+import type { TableOptions } from './report.js'
+
+/** The benchmarks of docs/performance.md, with the parts of their tables that it shows. */
+export const SUMMARY: Readonly<Record<string, TableOptions>> = {
+  start: { peers: [APACHE_KAFKA] },
+  first: { rows: /ms$/ },
+  defaults: { peers: [] },
+  test: { peers: ['kfake'], rows: /^(first test|later tests),/ },
+  isolated: { rows: /further|concurrent/ },
+  data: {},
+  throughput: {
+    peers: [APACHE_KAFKA],
+    rows: /MB\/s$|^(produce 16 KB:|1 MB fetches|single records)/,
+  },
+}
+
+const readJson = (path: string) => JSON.parse(readFileSync(path, 'utf8'))
+
+/** Describes the versions, the date, the machine and its current load. */
+export function describeConditions(): string {
+  const java = spawnSync('java', ['-version'], { encoding: 'utf8' }).stderr?.match(/"(.+)"/)?.[1]
+  const facts = [
+    `samsa ${readJson('package.json').version}`,
+    `Apache Kafka ${readJson('test/support/apache-kafka/releases.json').latest}`,
+    `Node ${process.versions.node}`,
+    ...(java === undefined ? [] : [`Java ${java}`]),
+    new Date().toISOString().slice(0, 10),
+    type(),
+    `${cpus().length} × ${cpus()[0]?.model}`,
+    `${Math.round(totalmem() / 2 ** 30)} GB of memory`,
+    `load average ${loadavg()[0]!.toFixed(1)} at the start`,
+  ]
+  return facts.join(', ')
+}
