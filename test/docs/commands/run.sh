@@ -52,7 +52,7 @@ for written in "$@"; do
   # `prepare` may replace placeholders in `command`, and set the expected exit code and the shell.
   command=$written expected=0 shell=eval
   words=$(sed -E 's/ +# .*//; s/^(npx |nohup |[A-Z_]+=[^ ]+ )+samsa/samsa/' <<< "$written")
-  [[ $words =~ ^(samsa|npm\ start|samsa\ [a-z]+\.properties)$ ]] && words="samsa start $words"
+  [[ $words =~ ^(samsa|npm\ start.*|samsa\ [a-z]+\.properties)$ ]] && words="samsa start $words"
   prepare "$words"
   case $words in
     'samsa start'*--background*) eval "$command"; has_background=1 ;;
