@@ -5,6 +5,7 @@ import { faultKinds } from '../../src/harness/faults/check-spec.js'
 import { profileProperties } from '../../src/harness/options/profiles.js'
 import { type FaultSpec, startBroker } from '../../src/index.js'
 import { ConfigResourceType } from '../../src/metadata/config/resource.js'
+import { snippetsOf } from '../support/doc-snippets.js'
 import { ControlFixture } from '../support/runtime/control/control-fixture.js'
 
 /** Returns the cells, without backticks, of each table row that starts with a code span. */
@@ -24,7 +25,7 @@ function rowsOf(page: string, heading: string): readonly (readonly string[])[] {
 }
 
 t.test('each setting of the test profile is listed with its Kafka default', async (t) => {
-  const rows = rowsOf('docs/testing.md', 'Profiles')
+  const rows = rowsOf('docs/profiles.md', 'Settings of test')
   const listed = new Map(rows.map(([name, , test]) => [name, test]))
   t.strictSame(listed, new Map(profileProperties('test')))
   await using broker = await startBroker({ profile: 'kafka' })
@@ -123,4 +124,14 @@ t.test('each setting that the profile fast adds is listed', async (t) => {
   const rows = rowsOf('docs/profiles.md', 'Settings of fast')
   const listed = rows.map(([name, value]) => [name, value] as const)
   t.strictSame(new Map([...profileProperties('test'), ...listed]), profileProperties('fast'))
+})
+
+t.test('the recipe for strict has exactly the settings of fast', async (t) => {
+  const page = 'docs/testing-strict.md'
+  const [recipe] = snippetsOf(page, readFileSync(page, 'utf8'))
+  const [, literal] = /startBroker\((\{.*\})\)/s.exec(recipe!.code)!
+  const { profile, config } = new Function(`return ${literal}`)()
+  t.equal(profile, 'strict')
+  const settings = new Map([...profileProperties(profile), ...Object.entries<string>(config)])
+  t.strictSame(Object.fromEntries(settings), Object.fromEntries(profileProperties('fast')))
 })
