@@ -1,7 +1,6 @@
 import type { NetworkError, NetworkSocket, SocketListener } from '../env/net/network.js'
 import type { Timer } from '../env/time/clock.js'
 import type { Scheduler } from '../env/time/scheduler.js'
-import { readInt32 } from '../protocol/big-endian.js'
 import type { BufferPool } from '../util/buffer-pool.js'
 import { Queue } from '../util/queue.js'
 import type { FrameDispatcher, SaslAuthenticator } from './authentication.js'
@@ -11,14 +10,12 @@ import type { FrameListener } from './frame-listener.js'
 import { FrameError, FrameReader } from './frame-reader.js'
 import type { Peer } from './handler.js'
 import type { LargeRequestReader, LargeRequests } from './large-requests.js'
-import type { MalformedLog } from './malformed-log.js'
+import { type MalformedLog, mayLackSizePrefix } from './malformed-log.js'
 
 /** Time that a client gets to close its side after the server has ended the connection, in ms. */
 const LINGER_MS = 500
 /** A client that pauses this long within a request is probably waiting for the response. */
 const WAITING_MS = 1000
-/** Without a size prefix, a Produce request starts with its version, which reads as a size below this. */
-const TINY_SIZE = 14
 
 /** The server, as its connections see it. */
 export interface ConnectionOwner {
@@ -140,8 +137,8 @@ export class Connection implements SocketListener, LargeRequestReader {
   onData(bytes: Buffer): void {
     if (this.#isEnding) return
     this.lastActiveMs = this.owner.monotonicMs()
-    const isAtStart = this.#frames.expectedBytes === 0 && bytes.length > 4 * TINY_SIZE
-    if (isAtStart && readInt32(bytes, 0) >>> 0 < TINY_SIZE) this.#reportSize(bytes)
+    const isAtStart = this.#frames.expectedBytes === 0
+    if (isAtStart && mayLackSizePrefix(bytes)) this.#reportSize(bytes)
     try {
       this.#frames.push(bytes, this.#onFrame)
       this.socket.free?.(bytes)

@@ -1,3 +1,4 @@
+import { readInt32 } from '../protocol/big-endian.js'
 import { LogRateLimiter } from '../env/log-rate-limiter.js'
 import type { Logger } from '../env/logger.js'
 import type { Clock } from '../env/time/clock.js'
@@ -5,6 +6,17 @@ import { MAX_ANALYZED_BYTES } from '../protocol/mistakes/mistake.js'
 import type { Peer } from './handler.js'
 
 const LIMITS = { periodMs: 10_000, maxMessages: 20 }
+/** Without a size prefix, a Produce request starts with its version, which reads as a size below this. */
+const TINY_SIZE = 14
+/** Fewer bytes can be a few valid frames of such a size. */
+const MIN_SUSPECT_BYTES = 4 * TINY_SIZE + 1
+
+/** Tests whether the start of a frame looks like a Produce request without its size prefix. */
+export function mayLackSizePrefix(bytes: Buffer): boolean {
+  if (bytes.length < MIN_SUSPECT_BYTES) return false
+  const size = readInt32(bytes, 0)
+  return size >= 0 && size < TINY_SIZE
+}
 
 /** Bytes from a client that may contain an encoding mistake. */
 export interface SuspectRequest {

@@ -23,8 +23,9 @@ export function partitionFile<Field extends string = never>(
       if (typeof each?.topic !== 'string') throw new Error(`partitions[${i}] has no topic`)
       const invalid = ['partition', ...integers].find((name) => !Number.isSafeInteger(each[name]))
       if (invalid) throw new Error(`partitions[${i}].${invalid} must be an integer`)
-      if (seen.add(partitionName(each)).size === i)
-        throw new Error(`duplicate partition ${partitionName(each)}`)
+      const name = partitionName(each)
+      if (seen.has(name)) throw new Error(`duplicate partition ${name}`)
+      seen.add(name)
     }
     return partitions
   })

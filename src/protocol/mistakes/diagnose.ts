@@ -91,25 +91,29 @@ function diagnoseSized(bytes: Buffer, options: DiagnoseOptions): FrameDiagnosis 
   const isTooLarge = length > Math.min(bytes.length, MAX_ANALYZED_BYTES)
   if (isTooLarge || options.spend?.(length) === false) return diagnosisOf(symptom)
   const walker = new FrameWalker(options.responseTo)
-  const mistakes: Mistake[] = []
-  const check = (kind: MistakeKind, rest: Buffer, assumed = kind): boolean => {
+  /** Returns the mistake if assuming it makes `rest` a valid message. */
+  const find = (kind: MistakeKind, rest: Buffer, assumed = kind): Mistake | undefined => {
     const trial = new Trial(rest, { kind: assumed, scope: EVERYWHERE })
-    if (run(walker, trial) !== undefined || trial.remaining > 0) return false
+    if (run(walker, trial) !== undefined || trial.remaining > 0) return undefined
     const found = bytes.subarray(0, length - rest.length)
     const expected = integerBytes(rest.length, SIZE_BYTES)
     const corrections = [{ path: 'size', offset: 0, found, expected }, ...trial.corrections]
-    mistakes.push(mistakeOf(kind, corrections, offset, false))
-    return true
-  }
-  if (size === length) check('size-includes-itself', frame)
-  // Either only the size is reversed, or every number.
-  if (bytes.readInt32LE(0) === received && !check('little-endian', frame, 'size-missing')) {
-    check('little-endian', frame)
+    return mistakeOf(kind, corrections, offset, false)
   }
   const id = options.responseTo?.correlationId
-  if (size === length || (id ?? size) !== size || !check('size-missing', bytes)) {
-    return diagnosisOf(symptom, mistakes)
-  }
+  const includesItself = size === length
+  const isReversed = bytes.readInt32LE(0) === received
+  // A response without a size starts with its correlation id.
+  const mayBeMissing = !includesItself && (id === undefined || id === size)
+
+  const included = includesItself ? find('size-includes-itself', frame) : undefined
+  // Either only the size is reversed, or every number.
+  const reversed = isReversed
+    ? (find('little-endian', frame, 'size-missing') ?? find('little-endian', frame))
+    : undefined
+  const missing = mayBeMissing ? find('size-missing', bytes) : undefined
+  const mistakes = [included, reversed, missing].filter((each) => each !== undefined)
+  if (missing === undefined) return diagnosisOf(symptom, mistakes)
   // Any size passes for a correlation id, so the start of a longer response can look like a whole one.
   const mayBeTruncated = options.responseTo !== undefined && id === undefined && size > received
   return diagnosisOf(symptom, mistakes, 'error', !mayBeTruncated)
