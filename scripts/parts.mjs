@@ -812,7 +812,7 @@ export const parts = [
   {
     name: 'soak-options',
     files: ['e2e/soak/option-pairs'],
-    tools: ['network namespaces', 'curl'],
+    tools: ['network namespaces', 'curl', 'kcat'],
     soak: true,
     timeoutSeconds: 3600,
   },

@@ -68,6 +68,7 @@ export const throughput: Lab = {
       }
       return { name, records, rates, measure, row }
     }
+    const delayMs = Number(settings['delay.ms'])
     const compare = (narration: string, variants: Readonly<Record<string, Variant>>): Step => ({
       narration,
       prediction: {
@@ -77,7 +78,7 @@ export const throughput: Lab = {
       run: async () => {
         if (!cluster.topic(TOPIC).exists()) {
           await stage.createTopic(TOPIC, [[0, 1, 2]])
-          cluster.degrade({ delayMs: Number(settings['delay.ms']) })
+          cluster.degrade({ delayMs })
         }
         const results = []
         for (const each of Object.entries(variants)) results.push(await prepare(...each))
@@ -85,6 +86,9 @@ export const throughput: Lab = {
         for (let round = 0; round < ROUNDS; round++) {
           for (const { measure } of round % 2 ? results.toReversed() : results) await measure()
         }
+        // The first variant always has acks=all.
+        const { records, rates } = results[0]!
+        const shortestMs = (1000 * records) / Math.max(...rates)
         return [
           table(
             ['', 'MEDIAN LATENCY (ms)', 'RECORDS/s', 'BYTES/RECORD'],
@@ -92,6 +96,7 @@ export const throughput: Lab = {
           ),
           answer(findWinner(results)),
           claim('Every record is stored.', end() === expected),
+          claim(`With acks=all, a request includes the delay of ${delayMs} ms between the brokers.`, shortestMs >= delayMs),
         ]
       },
     })

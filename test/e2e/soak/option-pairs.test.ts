@@ -1,7 +1,7 @@
 // Starts every pair of everyday `samsa start` options on the default ports.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import t, { type Test } from 'tap'
 import { MAIN } from '../../support/samsa-command.js'
 import { runInSandbox } from '../../support/sandbox.js'
 import { temporaryDirectory } from '../../support/teardown.js'
@@ -27,13 +27,32 @@ const OPTIONS: Readonly<Record<string, string>> = {
   '--docker-port 19092': 'listens host.docker.internal 19092',
   '--background': 'samsa status',
   '--control-port 9644': 'curl -fsS localhost:9644/health',
-  '--profile test': '',
-  '--profile fast': '',
-  '--profile strict': '',
+  '--profile test': 'setting group.initial.rebalance.delay.ms 0',
+  '--profile fast': 'setting replica.fetch.wait.max.ms 200',
+  '--profile strict': 'client -C -t greetings -o stored -X group.id=g -d cgrp -e | grep COORDINATOR_NOT_AVAILABLE',
   '--seed orders.csv': 'samsa records orders | grep tea',
-  '--clock virtual': '',
-  '--as-version 3.9': '',
+  '--clock virtual': `samsa topics create times --set message.timestamp.type=LogAppendTime
+    for value in a b; do client -P -t times <<< $value; done
+    samsa records times -f '%T ' | grep -Ex '([0-9]+) \\1 '`,
+  '--as-version 3.9': 'client -L -d feature | grep "ApiKey Metadata (3) Versions 0..12"',
 }
+
+const PROPERTIES_FILES = ['--config server.properties', 'server.properties']
+const LISTENERS = ['--host 0.0.0.0', '--host node2', '--controller-port 9093']
+const SECURITY = ['--tls', '--user alice']
+
+/** An option on the left must be rejected with any option on the right. Every other pair must work. */
+const CONFLICTS: readonly (readonly [string[], string[]])[] = [
+  [['--memory'], ['--data-dir data']],
+  [['--console-port 9080'], ['--no-console', '--control-port 9644']],
+  [['--port 9093'], ['--controller-port 9093']],
+  [PROPERTIES_FILES, [...LISTENERS, ...SECURITY]],
+  [['--brokers 3', '--brokers 2 --processes'], [...PROPERTIES_FILES, ...LISTENERS, '--docker-port 19092']],
+  [['--brokers 2 --processes'], [...SECURITY, '--console-port 9080', '--control-port 9644', '--schema-registry', '--seed orders.csv', '--clock virtual']],
+]
+
+const isConflict = (pair: readonly string[]): boolean =>
+  CONFLICTS.some((sides) => sides.every((side) => pair.some((option) => side.includes(option))))
 
 const FILES = {
   'orders.csv': 'key,value\na,tea\n',
@@ -52,9 +71,13 @@ message.max.bytes=1234567
 /** The script's exit code if samsa does not start. */
 const REJECTED = 42
 
-const scriptOf = (pair: readonly string[]): string => `
+const scriptOf = (pair: readonly string[], checked = pair): string => `
   samsa() { node '${MAIN}' "$@"; }
   listens() { : < /dev/tcp/$1/$2; }
+  client() { kcat \${login:+-F "$(dirname "$login")/kcat.conf"} -b $SAMSA_BOOTSTRAP "$@" 2>&1; }
+  setting() {
+    samsa configs broker $(client -L | awk '$1 == "broker" { print $2; exit }') --all | grep -E "^$1 +$2 "
+  }
   samsa start ${pair.join(' ')} > out 2> log &
   until grep -qs '^samsa is ready' out; do
     kill -0 $! 2> /dev/null || wait $! || { grep -v '^{' log; exit ${REJECTED}; }
@@ -68,7 +91,8 @@ const scriptOf = (pair: readonly string[]): string => `
   samsa records produce greetings hello
   samsa records greetings | grep hello
   login=$(sed -n 's/.* in with //p' out)
-  ${pair.map((option) => OPTIONS[option]).join('\n')}
+  echo checking
+  ${checked.map((option) => OPTIONS[option]).join('\n')}
 `
 
 /** Returns the names by which an error may refer to an option. */
@@ -79,14 +103,28 @@ const pairs = options
   .flatMap((first, index) => options.slice(index + 1).map((second) => [first, second] as const))
   .filter(([first, second]) => !namesOf(first).some((name) => namesOf(second).includes(name)))
 
+function run(t: Test, script: string) {
+  const home = temporaryDirectory(t)
+  for (const [name, text] of Object.entries(FILES)) writeFileSync(join(home, name), text)
+  return runInSandbox(home, ['bash', '-ec', script])
+}
+
 t.jobs = 2
+for (const option of options.filter((each) => /^--(profile|clock|as-version)/.test(each))) {
+  t.test(`the check of ${option} fails without the option`, async (t) => {
+    const { code, stdout } = await run(t, scriptOf([], [option]))
+    t.match(stdout, /^checking$/m)
+    t.equal(code, 1)
+  })
+}
+
 for (const pair of pairs) {
   t.test(pair.join(' '), async (t) => {
-    const home = temporaryDirectory(t)
-    for (const [name, text] of Object.entries(FILES)) writeFileSync(join(home, name), text)
-    const { code, stdout, stderr } = await runInSandbox(home, ['bash', '-ec', scriptOf(pair)])
+    const { code, stdout, stderr } = await run(t, scriptOf(pair))
     const isNamed = (option: string) => namesOf(option).some((name) => stdout.includes(name))
-    if (code === REJECTED) t.ok(pair.every(isNamed), `the error names both options: ${stdout}`)
-    else t.equal(code, 0, `both options work: ${stderr.slice(-400)}`)
+    if (isConflict(pair)) {
+      t.equal(code, REJECTED, 'the pair is rejected')
+      t.ok(pair.every(isNamed), `the error names both options: ${stdout}`)
+    } else t.equal(code, 0, `both options work: ${(stdout + stderr).slice(-400)}`)
   })
 }

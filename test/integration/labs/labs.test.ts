@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import t from 'tap'
 import { type Lab, resolveSettings, type Settings } from '../../../src/labs/lab.js'
-import { Reporter } from '../../../src/labs/report.js'
+import { type LabReport, Reporter } from '../../../src/labs/report.js'
 import { runLab } from '../../../src/labs/run-lab.js'
 import type { Stage } from '../../../src/labs/stage.js'
 import { course } from '../../../src/labs/terminal/index.js'
@@ -25,9 +25,33 @@ const allCombinations = ({ settings }: Lab): Settings[] =>
     [{}],
   )
 
+/**
+ * A setting must change an answer. In these labs, it must instead decide whether the JSON of the findings has this text.
+ * Whole findings cannot be compared, because times and checksums differ in every run.
+ */
+const EFFECTS: Readonly<Record<string, string>> = {
+  keys: '"alice #1","bob #1","carol #1"',
+  batching: '["batched",2,',
+  throughput: 'the delay of 10 ms between the brokers.","holds":true',
+  compaction: 'The tombstone remains.',
+  'page-cache': '[100,90,',
+  frames: '"name":"header.clientId","value":"my-client"',
+  versions: ',8]]',
+  'compact-types': '"hex":"ac 02","name":"(tag)"',
+  'record-batch': '"name":"[0].relativeOffset","value":4}',
+}
+
+function stableResult({ name, steps }: LabReport): string {
+  const findings = steps.flatMap((step) => step.findings)
+  const effect = EFFECTS[name]
+  if (effect !== undefined) return String(JSON.stringify(findings).includes(effect))
+  return JSON.stringify(findings.filter((each) => 'answer' in each))
+}
+
 for (const lab of labs) {
   t.test(`${lab.name}: all claims hold, and the run answers each prediction`, async (t) => {
-    const results = new Set<string>()
+    const results = new Map<string, string>()
+    const keyOf = (settings: Settings) => JSON.stringify(resolveSettings(lab, settings))
     for (const settings of ciOrSoak(eachValue, allCombinations)(lab)) {
       const reporter = new Reporter()
       await t.resolves(runLab(lab, reporter, settings), JSON.stringify(settings))
@@ -48,9 +72,13 @@ for (const lab of labs) {
           `answer: ${answers}`,
         )
       }
-      results.add(JSON.stringify(steps.map(({ findings }) => findings)))
+      results.set(keyOf(settings), stableResult(reporter.report))
     }
-    t.ok(results.size > 1, 'a setting changes the result')
+    t.ok(lab.settings.length > 0, 'has a setting')
+    for (const { name, values } of lab.settings) {
+      const distinct = new Set(values.map((value) => results.get(keyOf({ [name]: value }))))
+      t.ok(distinct.size > 1, `${name} changes the result`)
+    }
   })
 }
 
