@@ -54,3 +54,7 @@ export function offsetsOf(
 
 export const offsetIn = (offsets: Offsets, topic: string, partition: number): number =>
   offsets.get(partitionName({ topic, partition })) ?? 0
+
+/** Returns the warning that a requested offset was clamped to a partition's range. */
+export const clampWarning = (partition: string, requested: number, offset: number): string =>
+  `offset ${requested} is outside ${partition}; using ${offset}`

@@ -1,4 +1,5 @@
-import type { ApiResponse } from '../control/client.js'
+import type { BrokerModel, Brokers } from '../../harness/control/models.js'
+import type { Of } from '../../http/schema.js'
 import { path } from '../control/client.js'
 import type { CommandForm } from './command.js'
 import { table } from './table.js'
@@ -18,7 +19,7 @@ export const clusterCommands: readonly CommandForm[] = [
     words: 'cluster',
     help: 'List the brokers of a cluster started with --brokers',
     run: async ({ api }) => {
-      const json = await api.get('/brokers')
+      const json = await api.get<Of<typeof Brokers>>('/brokers')
       return { json, lines: brokerTable(json.brokers) }
     },
   },
@@ -27,7 +28,7 @@ export const clusterCommands: readonly CommandForm[] = [
     args: ['BROKER'],
     help,
     run: async ({ api, args: [id] }: Parameters<CommandForm['run']>[0]) => {
-      const json = await api.post(path`/brokers/${id!}/${verb}`)
+      const json = await api.post<Of<typeof BrokerModel>>(path`/brokers/${id!}/${verb}`)
       return { json, lines: brokerTable([json]) }
     },
   })),
@@ -76,7 +77,7 @@ export const clusterCommands: readonly CommandForm[] = [
   },
 ]
 
-export const brokerTable = (brokers: readonly ApiResponse[]): readonly string[] =>
+export const brokerTable = (brokers: readonly Of<typeof BrokerModel>[]): readonly string[] =>
   table(
     ['BROKER', 'ADDRESS', 'STATE'],
     brokers.map(({ nodeId, address, state }) => [nodeId, address, state]),

@@ -1,3 +1,5 @@
+import type { Health } from '../../harness/control/models.js'
+import type { Of } from '../../http/schema.js'
 import { ActiveController } from '../../client/active-controller.js'
 import { ClusterClient, UnreachableError } from '../../client/cluster-client.js'
 import type { SocketTransportOptions } from '../../client/socket-transport.js'
@@ -116,7 +118,7 @@ export class LazyConnections implements Connections {
   async #bootstrap(config?: ReadonlyMap<string, string>): Promise<string> {
     if (this.#usesControlApi) {
       // An isolated broker accepts clients, but has stale metadata and records.
-      const { currentServers, bootstrapServers } = await this.api.get('/health')
+      const { currentServers, bootstrapServers } = await this.api.get<Of<typeof Health>>('/health')
       return currentServers ?? bootstrapServers
     }
     const given = this.option('bootstrap')

@@ -1,8 +1,10 @@
+import type { ClockModel, Health, ResetResult, Seeded, SnapshotModel, Snapshots } from '../../harness/control/models.js'
+import type { Of } from '../../http/schema.js'
 import { absolutePath } from '../../env/disk/absolute-path.js'
 import { NodeDisk } from '../../env/disk/node-disk.js'
 import { type SeedFormat, seedFormatOf, topicIn } from '../../harness/seed/seed-file.js'
 import { importCommand } from '../../record-io/import-command.js'
-import { type ApiResponse, ControlApiError, path } from '../control/client.js'
+import { ControlApiError, path } from '../control/client.js'
 import { printWarning } from '../terminal.js'
 import { UsageError } from '../usage.js'
 import type { CommandForm } from './command.js'
@@ -92,7 +94,7 @@ export const testDataCommands: readonly CommandForm[] = [
       const seeds = args.map((file) => ({ file, ...readSeedFile(file, value('topic'), control) }))
       const warnings: string[] = []
       for (const [i, { file, content, format, topic, complete }] of seeds.entries()) {
-        const sending = api.send('/seed', content, MEDIA_TYPES[format], { topic })
+        const sending = api.send<Of<typeof Seeded>>('/seed', content, MEDIA_TYPES[format], { topic })
         const response = await withFileName(file, args.slice(0, i), sending, complete)
         for (const warning of response.warnings ?? []) {
           warnings.push(`${file}: ${complete(warning)}`)
@@ -144,19 +146,19 @@ export const testDataCommands: readonly CommandForm[] = [
   },
 ]
 
-export function healthOutput(json: ApiResponse) {
+export function healthOutput(json: Of<typeof Health>) {
   const { bootstrapServers, clusterId, profile } = json
   const lines = [`ok: ${cell(bootstrapServers)}, cluster ${clusterId}, profile ${profile}`]
   return { json, lines }
 }
 
-const clockOutput = (json: ApiResponse) => ({
+const clockOutput = (json: Of<typeof ClockModel>) => ({
   json,
   lines: [`${timeText(json.nowMs)}${json.isVirtual ? ', virtual' : ''}`],
 })
 
 /** Reports what a reset deleted and whether it can be undone. */
-function resetOutput(done: string, json: ApiResponse) {
+function resetOutput(done: string, json: Of<typeof ResetResult>) {
   const { topics = [], groups = [], undo } = json
   const lines = [done]
   if (topics.length > 0) lines.push(`deleted topics: ${abbreviate(topics)}`)
@@ -171,8 +173,8 @@ const abbreviate = (names: readonly string[]): string => {
   return names.slice(0, MAX_LISTED).map(cell).join(', ') + more
 }
 
-function snapshotsOutput(json: ApiResponse) {
-  const snapshots: readonly ApiResponse[] = json.snapshots ?? [json]
+function snapshotsOutput(json: Of<typeof Snapshots | typeof SnapshotModel>) {
+  const snapshots = 'snapshots' in json ? json.snapshots : [json]
   const rows = snapshots.map(({ id, topics, groups, bytes }) => [id, topics, groups, bytes])
   return { json, lines: table(['SNAPSHOT', 'TOPICS', 'GROUPS', 'BYTES'], rows) }
 }

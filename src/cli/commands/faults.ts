@@ -1,5 +1,7 @@
+import type { Evicted, FaultModel, Faults, Rebalanced, Redelivered } from '../../harness/control/models.js'
+import type { Of } from '../../http/schema.js'
 import { parseFault } from '../../harness/faults/fault-text.js'
-import { type ApiResponse, path } from '../control/client.js'
+import { path } from '../control/client.js'
 import { UsageError } from '../usage.js'
 import type { CommandForm } from './command.js'
 import { cell, table } from './table.js'
@@ -9,7 +11,7 @@ export const faultCommands: readonly CommandForm[] = [
     words: 'faults',
     help: 'List active faults',
     run: async ({ api }) => {
-      const json = await api.get('/faults')
+      const json = await api.get<Of<typeof Faults>>('/faults')
       return { json, lines: faultTable(json.faults) }
     },
   },
@@ -43,7 +45,7 @@ export const faultCommands: readonly CommandForm[] = [
     args: ['GROUP'],
     help: 'Start a rebalance of a group',
     run: async ({ api, args: [group] }) => {
-      const json = await api.post(path`/groups/${group!}/rebalance`)
+      const json = await api.post<Of<typeof Rebalanced>>(path`/groups/${group!}/rebalance`)
       return { json, lines: [`started a rebalance of ${json.members} members`] }
     },
   },
@@ -57,7 +59,7 @@ export const faultCommands: readonly CommandForm[] = [
     },
     run: async (call) => {
       const members = { memberId: call.value('member'), clientId: call.value('client-id') }
-      const json = await call.api.post(path`/groups/${call.args[0]!}/evict`, members)
+      const json = await call.api.post<Of<typeof Evicted>>(path`/groups/${call.args[0]!}/evict`, members)
       return { json, lines: [`evicted ${json.members} members`] }
     },
   },
@@ -73,7 +75,7 @@ export const faultCommands: readonly CommandForm[] = [
     run: async (call) => {
       const [partition, offset] = [call.integer('partition'), call.integer('offset')]
       const records = { topic: call.value('topic'), partition, offset }
-      const json = await call.api.post(path`/groups/${call.args[0]!}/redeliver`, records)
+      const json = await call.api.post<Of<typeof Redelivered>>(path`/groups/${call.args[0]!}/redeliver`, records)
       return { json, lines: [`rewound ${json.partitions} partitions`] }
     },
   },
@@ -93,9 +95,9 @@ function parseFaultArgument(text: string) {
   }
 }
 
-export const faultOutput = (json: ApiResponse) => ({ json, lines: faultTable([json]) })
+export const faultOutput = (json: Of<typeof FaultModel>) => ({ json, lines: faultTable([json]) })
 
-function faultTable(faults: readonly ApiResponse[]): readonly string[] {
+function faultTable(faults: readonly Of<typeof FaultModel>[]): readonly string[] {
   const rows = faults.map(({ id, spec, calls, hits, isActive }) => {
     const { kind, ...rest } = spec
     return [id, kind, cell(JSON.stringify(rest)), calls, hits, isActive ? 'yes' : 'no']

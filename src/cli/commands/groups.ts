@@ -1,8 +1,9 @@
-import { offsetsOf } from '../../admin/position.js'
+import type { CommittedOffset, CommittedOffsets, Group } from '../../harness/control/models.js'
+import type { Of } from '../../http/schema.js'
+import { clampWarning, offsetsOf } from '../../admin/position.js'
 import type { Offsets } from '../../client/list-offsets.js'
 import { requireKnown } from '../../client/metadata.js'
 import { byTopicPartition, partitionName } from '../../protocol/topic-partition.js'
-import type { ApiResponse } from '../control/client.js'
 import { isUnsignedInteger, parseKeyValue, UsageError } from '../usage.js'
 import type { CommandForm } from './command.js'
 import { cell, partitionsText, table, tableWithNotes } from './table.js'
@@ -72,7 +73,12 @@ export const groupCommands: readonly CommandForm[] = [
       const topics = await kafka.brokers.topics([...names])
       topics.forEach(requireKnown)
       const positions = await offsetsOf(kafka.brokers, [...names], position)
-      return offsetsOutput(await kafka.commitOffsets(groupId!, offsetsToCommit(topics, positions)))
+      const json = await kafka.commitOffsets(groupId!, offsetsToCommit(topics, positions))
+      for (const [partition, offset] of positions) {
+        const isClamped = 'offset' in position && position.offset !== offset
+        if (isClamped) call.notify(clampWarning(partition, position.offset, offset))
+      }
+      return offsetsOutput(json)
     },
   },
   {
@@ -102,9 +108,9 @@ const offsetsToCommit = (topics: readonly TopicPartitions[], positions: Offsets)
     }),
   )
 
-export function groupOutput(json: ApiResponse) {
+export function groupOutput(json: Of<typeof Group>) {
   const hasTasks = json.type === 'streams'
-  const rows = json.members.map((member: ApiResponse) => [
+  const rows = json.members.map((member) => [
     member.clientId,
     member.instanceId,
     member.clientHost,
@@ -121,9 +127,9 @@ export function groupOutput(json: ApiResponse) {
 
 const tasksText = (tasks: readonly string[] = []): string => tasks.join(' ') || '-'
 
-function offsetsOutput(json: ApiResponse) {
+function offsetsOutput(json: Of<typeof CommittedOffsets>) {
   // The control API of an earlier release does not report uncommitted partitions.
-  const places = [...json.offsets, ...(json.uncommitted ?? [])].sort(byTopicPartition)
+  const places: PartitionLag[] = [...json.offsets, ...(json.uncommitted ?? [])].sort(byTopicPartition)
   const notes = places.map(({ offset, lag }) =>
     offset !== undefined && lag === null ? 'unavailable' : '',
   )
@@ -137,17 +143,21 @@ function offsetsOutput(json: ApiResponse) {
       "The lag is based on this broker's follower replicas, which can be stale.",
     json.lag === null && !notes.includes('unavailable') && 'The total lag is unknown.',
   ]
-  return { json, lines: [...lines, ...notices.filter(Boolean)] }
+  return { json, lines: [...lines, ...notices.filter((each) => typeof each === 'string')] }
 }
 
-const offsetRow = ({ topic, partition, offset, lag }: ApiResponse) => [
+/** A partition of a group, with or without a committed offset. */
+type PartitionLag = Of<typeof CommittedOffsets>['uncommitted'][number] &
+  Partial<Pick<Of<typeof CommittedOffset>, 'offset'>>
+
+const offsetRow = ({ topic, partition, offset, lag }: PartitionLag) => [
   topic,
   partition,
   offset === -1 && lag === null ? null : offset,
   lag,
 ]
 
-export function offsetOutput(json: ApiResponse) {
+export function offsetOutput(json: Of<typeof CommittedOffset>) {
   return { json, lines: table(['TOPIC', 'PARTITION', 'OFFSET', 'LAG'], [offsetRow(json)]) }
 }
 

@@ -1,5 +1,5 @@
-import type { ClientWarning } from '../../observe/diagnosis/client-warning.js'
-import type { ApiResponse } from '../control/client.js'
+import type { Entries, Entry, Warnings } from '../../harness/control/models.js'
+import type { Of } from '../../http/schema.js'
 import { escapeControls } from '../terminal.js'
 import type { CommandForm } from './command.js'
 import { table, timeText } from './table.js'
@@ -19,7 +19,7 @@ export const journalCommands: readonly CommandForm[] = [
     },
     run: async ({ api, value, integer, notify }) => {
       const max = integer('max')
-      const json = await api.get('/journal', {
+      const json = await api.get<Of<typeof Entries>>('/journal', {
         api: value('api'),
         clientId: value('client'),
         error: value('error'),
@@ -38,8 +38,8 @@ export const journalCommands: readonly CommandForm[] = [
     words: 'journal warnings',
     help: 'List risky client behaviour, such as retries without idempotence, with its evidence',
     run: async ({ api }) => {
-      const json = await api.get('/journal/warnings')
-      const lines = (json.warnings as readonly ClientWarning[]).flatMap(({ message, evidence }) => [
+      const json = await api.get<Of<typeof Warnings>>('/journal/warnings')
+      const lines = json.warnings.flatMap(({ message, evidence }) => [
         message,
         ...evidence.map(({ number, text }) => `  #${number} ${text}`),
       ])
@@ -56,7 +56,7 @@ export const journalCommands: readonly CommandForm[] = [
   },
 ]
 
-export function journalTable(entries: readonly ApiResponse[]): readonly string[] {
+export function journalTable(entries: readonly Of<typeof Entry>[]): readonly string[] {
   const rows = entries.map((entry) => [
     entry.number,
     timeText(entry.atMs),

@@ -1,5 +1,7 @@
+import type { Expired, ShareRecords } from '../../harness/control/models.js'
+import type { Of } from '../../http/schema.js'
 import { DEFAULT_MAX_RECORDS } from '../../harness/control/models.js'
-import { type ApiResponse, path } from '../control/client.js'
+import { path } from '../control/client.js'
 import type { Options } from '../parser.js'
 import type { CommandForm } from './command.js'
 import { cell, table } from './table.js'
@@ -35,7 +37,7 @@ export const shareGroupCommands: readonly CommandForm[] = [
     run: async (call) => {
       const at = path`/share-groups/${call.args[0]!}/records`
       const max = call.integer('max') ?? DEFAULT_MAX_RECORDS
-      const json = await call.api.get(at, { ...shareRecordQuery(call), max })
+      const json = await call.api.get<Of<typeof ShareRecords>>(at, { ...shareRecordQuery(call), max })
       if (json.truncated) {
         call.notify(`the output stops at ${max} records per partition; use --max N for more`)
       }
@@ -50,14 +52,14 @@ export const shareGroupCommands: readonly CommandForm[] = [
     run: async (call) => {
       const [partition, offset] = [call.integer('partition'), call.integer('offset')]
       const records = { topic: call.value('topic'), partition, offset }
-      const json = await call.api.post(path`/share-groups/${call.args[0]!}/expire-locks`, records)
+      const json = await call.api.post<Of<typeof Expired>>(path`/share-groups/${call.args[0]!}/expire-locks`, records)
       return { json, lines: [`expired ${json.expired} locks`] }
     },
   },
 ]
 
-export function shareRecordsOutput(json: ApiResponse) {
-  const rows = json.records.map((record: ApiResponse) => [
+export function shareRecordsOutput(json: Of<typeof ShareRecords>) {
+  const rows = json.records.map((record) => [
     record.topic,
     record.partition,
     record.offset,

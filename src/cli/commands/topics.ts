@@ -1,4 +1,5 @@
-import type { ApiResponse } from '../control/client.js'
+import type { Topic } from '../../harness/control/models.js'
+import type { Of } from '../../http/schema.js'
 import type { OptionSyntax } from '../parser.js'
 import { parseKeyValue } from '../usage.js'
 import type { CommandForm } from './command.js'
@@ -102,8 +103,8 @@ export const topicCommands: readonly CommandForm[] = [
   },
 ]
 
-function topicOutput(json: ApiResponse) {
-  const rows = json.partitions.map((each: ApiResponse) => [
+function topicOutput(json: Of<typeof Topic>) {
+  const rows = json.partitions.map((each) => [
     each.partition,
     each.leader < 0 ? 'none' : each.leader,
     each.leaderEpoch,
@@ -114,7 +115,7 @@ function topicOutput(json: ApiResponse) {
     each.replicas?.join(),
     each.isr?.join() || null,
   ])
-  const notes = json.partitions.map((each: ApiResponse) =>
+  const notes = json.partitions.map((each) =>
     each.isAvailable === false ? 'unavailable' : each.isLocalReplica ? LOCAL_REPLICA : '',
   )
   const names = [

@@ -1,3 +1,5 @@
+import type { BrokerModel, Entry } from '../../harness/control/models.js'
+import type { Of } from '../../http/schema.js'
 import { pause, systemClock } from '../../env/time/clock.js'
 import { ControlApiError } from '../control/client.js'
 import type { OptionSyntax } from '../parser.js'
@@ -173,7 +175,7 @@ export const waitCommands: readonly CommandForm[] = [
       timeout,
     },
     run: async (call) => {
-      const json = await waitFor(call, 'request', {
+      const json = await waitFor<Of<typeof Entry>>(call, 'request', {
         api: call.args[0],
         clientId: call.value('client'),
         error: call.value('error'),
@@ -219,13 +221,13 @@ export const waitCommands: readonly CommandForm[] = [
         partition: call.integer('partition'),
         not: call.integer('not'),
       }
-      const json = await waitFor(call, 'leader', condition)
+      const json = await waitFor<Of<typeof BrokerModel>>(call, 'leader', condition)
       return { json, lines: brokerTable([json]) }
     },
   },
 ]
 
-function waitFor(call: CommandContext, condition: string, body: object) {
+function waitFor<T>(call: CommandContext, condition: string, body: object): Promise<T> {
   return call.api.post(`/wait/${condition}`, { ...body, timeoutMs: parseTimeout(call) })
 }
 

@@ -1,3 +1,4 @@
+import type { SubjectsOverview } from '../../console/schemas/overview.js'
 import { API_HEADER } from '../../harness/control/endpoint.js'
 import type { Environment } from '../environment.js'
 import { UsageError } from '../usage.js'
@@ -5,10 +6,6 @@ import { UsageError } from '../usage.js'
 const LOCALHOST = 'http://127.0.0.1'
 const CONTROL_VARIABLE = 'SAMSA_CONTROL_URL'
 const HOST_AND_PORT = /^(\[[^\]/]+\]|[^:/]+):\d{1,5}$/
-
-/** A JSON response of the control API. */
-// biome-ignore lint/suspicious/noExplicitAny: the API description defines the shape
-export type ApiResponse = any
 
 /** The control API is unreachable or rejected a request. */
 export class ControlApiError extends Error {
@@ -23,36 +20,36 @@ export class ControlApiError extends Error {
   }
 }
 
-/** An HTTP client for a broker's control API. */
+/** An HTTP client for a broker's control API. The caller names each response's model as `T`. */
 export class ControlClient {
   constructor(
     readonly url: string,
     private readonly token?: string,
   ) {}
 
-  get(path: string, query: Readonly<Record<string, unknown>> = {}): Promise<ApiResponse> {
+  get<T>(path: string, query: Readonly<Record<string, unknown>> = {}): Promise<T> {
     return this.#request('GET', `${path}${queryText(query)}`)
   }
 
-  post(path: string, body?: unknown): Promise<ApiResponse> {
+  post<T>(path: string, body?: unknown): Promise<T> {
     return this.#request('POST', path, body)
   }
 
-  put(path: string, body: unknown): Promise<ApiResponse> {
+  put<T>(path: string, body: unknown): Promise<T> {
     return this.#request('PUT', path, body)
   }
 
-  delete(path: string): Promise<ApiResponse> {
+  delete<T>(path: string): Promise<T> {
     return this.#request('DELETE', path)
   }
 
   /** Posts a raw body. */
-  send(
+  send<T>(
     path: string,
     content: Buffer,
     mediaType: string,
     query: Readonly<Record<string, unknown>> = {},
-  ): Promise<ApiResponse> {
+  ): Promise<T> {
     return this.#request('POST', `${path}${queryText(query)}`, content, mediaType)
   }
 
@@ -61,8 +58,8 @@ export class ControlClient {
     const headers: Record<string, string> =
       this.token === undefined ? {} : { authorization: `Bearer ${this.token}` }
     const response = await this.#fetch('/console/api/schemas', { headers })
-    const { subjects = [] } = JSON.parse(await response.text())
-    return subjects.flatMap(({ subject, deleted }: ApiResponse) => (deleted ? [] : subject))
+    const { subjects = [] }: Partial<SubjectsOverview> = JSON.parse(await response.text())
+    return subjects.flatMap(({ subject, deleted }) => (deleted ? [] : subject))
   }
 
   /** @throws ControlApiError */

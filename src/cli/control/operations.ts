@@ -3,31 +3,33 @@ import type { Operations, TopicToCreate } from '../../harness/control/operations
 import type { RecordSeed } from '../../record-io/record-seed.js'
 import { type ControlClient, path } from './client.js'
 
+type Result<Name extends keyof Operations> = ReturnType<Operations[Name]>
+
 /** Operations over the control API, which bypass faults and the journal. */
 export class ControlOperations implements Operations {
   constructor(private readonly api: ControlClient) {}
 
-  topics() {
+  topics(): Result<'topics'> {
     return this.api.get('/topics')
   }
 
-  topic(name: string) {
+  topic(name: string): Result<'topic'> {
     return this.api.get(path`/topics/${name}`)
   }
 
-  createTopic(topic: TopicToCreate) {
+  createTopic(topic: TopicToCreate): Result<'createTopic'> {
     return this.api.post('/topics', topic)
   }
 
-  deleteTopic(name: string) {
+  deleteTopic(name: string): Result<'deleteTopic'> {
     return this.api.delete(path`/topics/${name}`)
   }
 
-  records(topic: string, query: RecordQuery) {
+  records(topic: string, query: RecordQuery): Result<'records'> {
     return this.api.get(path`/topics/${topic}/records`, { ...query })
   }
 
-  produce(topic: string, records: readonly RecordSeed[]) {
+  produce(topic: string, records: readonly RecordSeed[]): Result<'produce'> {
     // The command serializes records itself, with the same result over either connection.
     return this.api.post(path`/topics/${topic}/records`, {
       records,
@@ -36,31 +38,31 @@ export class ControlOperations implements Operations {
     })
   }
 
-  groups() {
+  groups(): Result<'groups'> {
     return this.api.get('/groups')
   }
 
-  group(groupId: string) {
+  group(groupId: string): Result<'group'> {
     return this.api.get(path`/groups/${groupId}`)
   }
 
-  deleteGroup(groupId: string) {
+  deleteGroup(groupId: string): Result<'deleteGroup'> {
     return this.api.delete(path`/groups/${groupId}`)
   }
 
-  offsets(groupId: string, topic?: string) {
+  offsets(groupId: string, topic?: string): Result<'offsets'> {
     return this.api.get(path`/groups/${groupId}/offsets`, { topic })
   }
 
-  commitOffsets(groupId: string, offsets: object) {
+  commitOffsets(groupId: string, offsets: object): Result<'commitOffsets'> {
     return this.api.put(path`/groups/${groupId}/offsets`, { offsets })
   }
 
-  transactions() {
+  transactions(): Result<'transactions'> {
     return this.api.get('/transactions')
   }
 
-  fenceProducer(transactionalId: string) {
+  fenceProducer(transactionalId: string): Result<'fenceProducer'> {
     return this.api.post(path`/transactions/${transactionalId}/fence`)
   }
 }

@@ -438,6 +438,17 @@ export const FaultModel = object({
   isActive: flag('Whether the fault can still fire.'),
 })
 export const Faults = object({ faults: list(FaultModel) })
+export const Rebalanced = object({ members: integer('Number of members.') })
+export const Evicted = object({ members: integer('Number of removed members.') })
+export const Redelivered = object({ partitions: integer('Number of affected partitions.') })
+
+const BROKER_STATES = ['running', 'paused', 'stopped'] as const
+export const BrokerModel = object({
+  nodeId: integer(),
+  address: text('The host:port for clients.'),
+  state: oneOf(BROKER_STATES, 'A paused broker neither receives nor sends data.'),
+})
+export const Brokers = object({ brokers: list(BrokerModel) })
 
 export const ClockModel = object({
   isVirtual: flag(),

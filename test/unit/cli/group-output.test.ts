@@ -1,7 +1,7 @@
 import t from 'tap'
 import { groupOutput } from '../../../src/cli/commands/groups.js'
 
-const member = { clientId: 'c', instanceId: null, clientHost: '/127.0.0.1', memberId: 'm' }
+const member = { clientId: 'c', instanceId: null, clientHost: '/127.0.0.1', memberId: 'm', subscription: [] }
 const assignment = [{ topic: 'lines', partitions: [0, 1] }]
 
 t.test("a consumer group is shown with each member's partitions", (t) => {
@@ -10,7 +10,7 @@ t.test("a consumer group is shown with each member's partitions", (t) => {
     type: 'share',
     state: 'Stable',
     members: [{ ...member, assignment }],
-  }
+  } as const
   t.strictSame(groupOutput(json).lines, [
     'g: share, Stable, 1 member',
     'CLIENT  INSTANCE  HOST        ASSIGNMENT   MEMBER',

@@ -1,3 +1,4 @@
+import { clampWarning } from '../../../admin/position.js'
 import type { ClusterClient } from '../../../client/cluster-client.js'
 import { commitOffsets, fetchOffsets, type PartitionOffset } from '../../../client/group-offsets.js'
 import { EARLIEST, LATEST, listOffsets } from '../../../client/list-offsets.js'
@@ -128,7 +129,7 @@ async function newOffsets(call: ToolCall, brokers: ClusterClient, groupId: strin
     const wanted =
       planned ?? options.integer('to-offset', ANY_NUMBER) ?? committed.get(name)! + shift!
     const offset = Math.min(Math.max(wanted, start), end)
-    if (offset !== wanted) call.warn(`offset ${wanted} is outside ${name}; using ${offset}`)
+    if (offset !== wanted) call.warn(clampWarning(name, wanted, offset))
     return offset
   }
   return targets.map((target) => ({ ...target, offset: offsetOf(target), leaderEpoch: -1 }))

@@ -1,19 +1,12 @@
 import { HttpError, notFound, withBadRequestErrors } from '../../../http/http-error.js'
 import { type Route, route } from '../../../http/route.js'
-import { integer, list, number, object, oneOf, text } from '../../../http/schema.js'
+import { integer, number, object, oneOf, text } from '../../../http/schema.js'
 import type { Mutex } from '../../../util/mutex.js'
 import type { ClusterBroker, RunningCluster } from '../../cluster/running-cluster.js'
 import type { ControlContext } from '../context.js'
-import { Done } from '../models.js'
+import { BrokerModel, Brokers, Done } from '../models.js'
 import { timeoutMs, withDisconnectSignal, withTimeoutResponse } from './waits.js'
 
-const STATES = ['running', 'paused', 'stopped'] as const
-const BrokerModel = object({
-  nodeId: integer(),
-  address: text('The host:port for clients.'),
-  state: oneOf(STATES, 'A paused broker neither receives nor sends data.'),
-})
-const Brokers = object({ brokers: list(BrokerModel) })
 
 /** Broker operations, by the last path segment. */
 const CHANGES = {

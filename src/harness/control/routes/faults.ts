@@ -4,7 +4,7 @@ import { integer, object, text } from '../../../http/schema.js'
 import type { FaultSpec } from '../../faults/fault-spec.js'
 import type { Fault } from '../../faults/faults.js'
 import type { ControlContext } from '../context.js'
-import { Done, FaultModel, FaultSpecModel, Faults } from '../models.js'
+import { Rebalanced, Evicted, Redelivered, Done, FaultModel, FaultSpecModel, Faults } from '../models.js'
 import { timeoutMs, withTimeoutResponse } from './waits.js'
 
 export const faultRoutes = (): readonly Route<ControlContext>[] => [
@@ -97,7 +97,7 @@ const groupFaultRoutes = (): readonly Route<ControlContext>[] => [
     path: '/groups/{groupId}/rebalance',
     operationId: 'rebalanceGroup',
     summary: 'Start a rebalance of a classic or consumer group',
-    responseSchema: object({ members: integer('Number of members.') }),
+    responseSchema: Rebalanced,
     handle: async ({ context: { broker }, params }) => ({
       members: await broker.faults.rebalance(params.groupId!),
     }),
@@ -114,7 +114,7 @@ const groupFaultRoutes = (): readonly Route<ControlContext>[] => [
         clientId: text('An exact name or a /regular expression/.'),
       },
     ),
-    responseSchema: object({ members: integer('Number of removed members.') }),
+    responseSchema: Evicted,
     handle: async ({ context: { broker }, params, body }) => ({
       members: await withBadRequestErrors(() => broker.faults.evict(params.groupId!, body)),
     }),
@@ -132,7 +132,7 @@ const groupFaultRoutes = (): readonly Route<ControlContext>[] => [
         offset: integer('The first offset (default: the log start offset).', 0),
       },
     ),
-    responseSchema: object({ partitions: integer('Number of affected partitions.') }),
+    responseSchema: Redelivered,
     handle: async ({ context: { broker }, params, body }) => ({
       partitions: await withBadRequestErrors(() => broker.faults.redeliver(params.groupId!, body)),
     }),
