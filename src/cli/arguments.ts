@@ -4,6 +4,7 @@ import { checkFaultSpec } from '../harness/faults/check-spec.js'
 import type { FaultSpec } from '../harness/faults/fault-spec.js'
 import { parseFault } from '../harness/faults/fault-text.js'
 import { PROFILE_NAMES, type ProfileName } from '../harness/options/profiles.js'
+import { type IamUsers, parseIamUsers } from '../security/sasl/iam/users.js'
 import { DEFAULT_HOST, DEFAULT_PORT, DEFAULT_REGISTRY_PORT } from './default-address.js'
 import type { Environment } from './environment.js'
 import {
@@ -67,6 +68,11 @@ const OPTIONS: Options = {
   users: {
     value: 'FILE',
     help: 'Require SASL authentication and add users from a properties file',
+  },
+  'iam-user': {
+    value: 'KEY_ID:SECRET',
+    multiple: true,
+    help: 'Require SASL authentication and accept Amazon MSK IAM logins with this made-up access key',
   },
   'add-scram': {
     value: 'USER',
@@ -169,6 +175,7 @@ export interface StartArguments {
   readonly users: readonly string[]
   /** Path of a properties file that maps user names to passwords. */
   readonly usersFile: string | undefined
+  readonly iamUsers: IamUsers
   readonly configFile: string | undefined
   /** Whether to read settings from the environment, like the Apache Kafka image. */
   readonly container: boolean
@@ -198,8 +205,8 @@ export interface StartArguments {
   readonly faults: readonly FaultSpec[]
 }
 
-export const hasUsers = ({ users, usersFile }: StartArguments): boolean =>
-  users.length > 0 || usersFile !== undefined
+export const hasUsers = ({ users, usersFile, iamUsers }: StartArguments): boolean =>
+  users.length > 0 || usersFile !== undefined || iamUsers.size > 0
 
 /** Tests whether clients must use TLS or authenticate. */
 export const isSecured = (args: StartArguments): boolean => args.tls || hasUsers(args)
@@ -218,6 +225,8 @@ export function parseStartArguments(args: readonly string[]): StartArguments {
 /** Validates and converts the options. @throws UsageError */
 export function toStartArguments(parsed: ParsedArguments): StartArguments {
   const { has, value, values } = parsed
+  // This comes first, so that no error quotes the secret of `--iam-user KEY_ID SECRET`.
+  const iamUsers = parseIamOption(parsed)
   const configFile = parseConfigFile(parsed)
   for (const name of NON_EMPTY) {
     if ((OPTIONS[name]!.multiple ? values(name) : [value(name)]).includes('')) {
@@ -241,6 +250,7 @@ export function toStartArguments(parsed: ParsedArguments): StartArguments {
     tlsHosts: values('tls-host').map(parseTlsHost),
     users: values('user'),
     usersFile: value('users'),
+    iamUsers,
     configFile,
     container: has('container'),
     clusterId: value('cluster-id'),
@@ -374,6 +384,7 @@ const SINGLE_PROCESS_OPTIONS = [
   'tls',
   'user',
   'users',
+  'iam-user',
 ]
 
 function parseBrokers({ has, value, args: [file] }: ParsedArguments): number | undefined {
@@ -419,6 +430,14 @@ export function parseChoice<T extends string>(
   const choice = choices.find((each) => each === text.toLowerCase())
   if (choice !== undefined) return choice
   throw new UsageError(`--${option} ${text}: expected one of ${choices.join(', ')}`)
+}
+
+function parseIamOption({ values }: ParsedArguments): IamUsers {
+  try {
+    return parseIamUsers(values('iam-user'), '--iam-user')
+  } catch (error) {
+    throw new UsageError((error as Error).message)
+  }
 }
 
 function parseFaultOption(text: string): FaultSpec {

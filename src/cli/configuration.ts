@@ -200,8 +200,9 @@ function requireProtocol(
     return !controllers.includes(name) && (protocols.get(name) ?? name) !== protocol
   })
   if (other === undefined) return
+  const userOption = args.iamUsers.size > 0 ? '--iam-user' : '--user'
   throw new UsageError(
-    `--tls and --user require ${protocol} listeners, but ${other} uses another protocol in ${listenersOption(args)}`,
+    `--tls and ${userOption} require ${protocol} listeners, but ${other} uses another protocol in ${listenersOption(args)}`,
   )
 }
 

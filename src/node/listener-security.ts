@@ -5,7 +5,12 @@ import type { BrokerConfig } from '../metadata/config/broker-config.js'
 import type { ServerTls } from '../network/authentication.js'
 import { THIS_NODE } from '../security/authorizer.js'
 import type { SaslServer } from '../security/sasl/sasl-server.js'
-import { nodeLogin, type SaslEnvironment, saslServer } from '../security/sasl/server-config.js'
+import {
+  nodeLogin,
+  reportUnusedIamUsers,
+  type SaslEnvironment,
+  saslServer,
+} from '../security/sasl/server-config.js'
 import { ConnectFailureLog } from './connect-failure-log.js'
 import { NodeTls } from './node-tls.js'
 
@@ -47,6 +52,7 @@ export class NodeSecurity {
    */
   async open(): Promise<void> {
     const { clocks, logger } = this.environment
+    reportUnusedIamUsers(this.config.current, logger)
     this.#tls = await NodeTls.open({ config: this.config, clock: clocks.logical, logger })
   }
 

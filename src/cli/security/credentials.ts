@@ -47,7 +47,7 @@ export async function prepareCredentials(
   { files, directory, configuration }: CredentialOptions,
   nowMs: number,
 ): Promise<Credentials> {
-  const { tls, usersFile } = args
+  const { tls, usersFile, iamUsers } = args
   const readStored = (name: string): string | undefined =>
     directory && files.readFile(`${directory}/${name}`)?.toString()
   const generatedPasswords = new Map(parseProperties(readStored(PASSWORDS_FILE) ?? ''))
@@ -61,11 +61,15 @@ export async function prepareCredentials(
     .map(parseUser)
     .map(([name, password]) => [name, password ?? passwordOf(name)])
   const users = Object.fromEntries([...given, ...fileUsers, ...given])
-  if (hasUsers(args) && Object.keys(users).length === 0) {
+  if (usersFile !== undefined && Object.keys(users).length === 0) {
     throw new Error(`--users ${usersFile}: the file contains no users`)
   }
   const hosts = await certificateHosts(args, configuration)
-  const options = { tls: tls && { hosts }, ...(hasUsers(args) && { users }) }
+  const options = {
+    tls: tls && { hosts },
+    ...(hasUsers(args) && { users }),
+    ...(iamUsers.size > 0 && { iamUsers: Object.fromEntries(iamUsers) }),
+  }
   const authority = tls ? await loadAuthority(readStored, nowMs) : undefined
   const security = await BrokerSecurity.create(options, authority)
   const node = configuration && nodeSettings(configuration, security, passwordOf)

@@ -63,8 +63,8 @@ export function writeLoginFiles(
   bootstrap: string,
   directory: string,
 ): readonly LoginFiles[] {
-  const { users } = security
-  return (users?.names() ?? [null]).map((user, index) => {
+  const users = security.users === undefined ? [null] : security.userNames
+  return users.map((user, index) => {
     // The first user's files have fixed names.
     const suffix = index === 0 ? '' : `-${encodeURIComponent(user!)}`
     const properties = `${directory}/client${suffix}.properties`

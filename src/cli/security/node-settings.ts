@@ -36,18 +36,16 @@ export function nodeSettings(
   const own = new Map(security.settingsOf(listeners))
   if (securedControllerListeners.length === 0) return { own }
   const overrides = new Map([...properties].filter(([name]) => SHARED_SETTINGS.includes(name)))
-  const { users } = security
-  if (users === undefined) {
+  const { userNames, passwordOf } = security
+  if (passwordOf === undefined) {
     for (const listener of securedControllerListeners) {
       own.set(`listener.name.${listener.toLowerCase()}.ssl.client.auth`, 'required')
     }
   } else {
-    const password = users.passwordOf(NODE_USER) ?? generatedPassword(NODE_USER)
+    const password = passwordOf(NODE_USER) ?? generatedPassword(NODE_USER)
     const login = { username: NODE_USER, password, [`user_${NODE_USER}`]: password }
     // Only this process knows the users, so other brokers need their passwords to serve clients.
-    const clients = Object.fromEntries(
-      users.names().map((name) => [`user_${name}`, users.passwordOf(name)!]),
-    )
+    const clients = Object.fromEntries(userNames.map((name) => [`user_${name}`, passwordOf(name)!]))
     own.set('sasl.mechanism.controller.protocol', 'PLAIN')
     for (const listener of listeners) {
       const name = `listener.name.${listener.toLowerCase()}.plain.sasl.jaas.config`

@@ -24,6 +24,7 @@ const COMMON = {
   logger: true,
   tls: true,
   users: true,
+  iamUsers: true,
   acls: true,
 } as const
 const BROKER: Names<BrokerOptions> = { ...COMMON, onFailure: true }

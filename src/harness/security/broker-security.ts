@@ -1,6 +1,13 @@
+import { createHash } from '../../env/crypto.js'
 import { machineName } from '../../env/net/host.js'
 import { jaasText } from '../../protocol/java/jaas-text.js'
 import type { Authority } from '../../security/authority/authority.js'
+import {
+  formatIamUsers,
+  IAM_MECHANISMS,
+  IAM_USERS,
+  type IamUsers,
+} from '../../security/sasl/iam/users.js'
 import type { BrokerTls } from './certificate-faults.js'
 import { CertificateFaults } from './certificate-faults.js'
 import {
@@ -21,11 +28,12 @@ const AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 /** Maps `CN=alice` to `User:alice`. */
 const SHORT_NAMES = 'RULE:^CN=(.*)$/$1/,DEFAULT'
 
-/** Derives broker settings and client credentials from the `tls`, `users` and `acls` options. */
+/** Derives broker settings and client credentials from the security options. */
 export class BrokerSecurity {
   readonly users: InMemoryUsers | undefined
   readonly protocol: SecurityProtocol
   readonly certificateFaults = new CertificateFaults(this)
+  readonly #iamUsers: IamUsers
 
   /**
    * Generates certificates if TLS is enabled.
@@ -41,9 +49,11 @@ export class BrokerSecurity {
     private readonly options: SecurityOptions,
     readonly tls?: BrokerTls,
   ) {
-    const { users } = options
-    this.users = users && new InMemoryUsers(users)
-    this.protocol = protocolOf(tls !== undefined, users !== undefined)
+    const { users, iamUsers } = options
+    const hasSasl = users !== undefined || iamUsers !== undefined
+    this.users = hasSasl ? new InMemoryUsers(users) : undefined
+    this.#iamUsers = new Map(Object.entries(iamUsers ?? {}))
+    this.protocol = protocolOf(tls !== undefined, hasSasl)
   }
 
   /** Returns the same certificates and initial users, for an independent broker. */
@@ -59,7 +69,21 @@ export class BrokerSecurity {
   /** The password lookup for each authentication; undefined if SASL is disabled. */
   get passwordOf(): ((user: string) => string | undefined) | undefined {
     const { users } = this
-    return users && ((user) => users.passwordOf(user))
+    return users && ((user) => users.passwordOf(user) ?? this.#iamPassword(user))
+  }
+
+  /** The names of the SASL users, followed by the IAM key IDs. */
+  get userNames(): readonly string[] {
+    return [...new Set([...(this.users?.names() ?? []), ...this.#iamUsers.keys()])]
+  }
+
+  /**
+   * Returns the password with which tools that cannot sign requests authenticate as an IAM user. Hashing keeps
+   * the secret out of their files and connections. The Python kit computes the same value.
+   */
+  #iamPassword(keyId: string): string | undefined {
+    const secret = this.#iamUsers.get(keyId)
+    return secret && createHash('sha256').update(secret).digest('hex')
   }
 
   /** The settings of a node whose client listener is named after its security protocol. */
@@ -94,6 +118,10 @@ export class BrokerSecurity {
         }
       }
     }
+    if (this.#iamUsers.size > 0) {
+      settings.set('sasl.enabled.mechanisms', [...MECHANISMS, ...IAM_MECHANISMS].join(','))
+      settings.set(IAM_USERS, formatIamUsers(this.#iamUsers))
+    }
     if (options.acls !== undefined) settings.set('authorizer.class.name', AUTHORIZER)
     return settings
   }
@@ -126,7 +154,7 @@ export class BrokerSecurity {
 
   /** @throws TypeError if there are several users */
   #onlyUser(): string | null {
-    const names = this.users?.names() ?? []
+    const names = this.userNames
     if (names.length > 1) {
       throw new TypeError(
         `Specify the client's user, such as { user: '${names[0]}' }. Known users: ${names.join(', ')}`,
@@ -144,9 +172,9 @@ export class BrokerSecurity {
     if (!MECHANISMS.includes(mechanism)) {
       throw new TypeError(`mechanism must be one of ${MECHANISMS.join(', ')}, got ${mechanism}`)
     }
-    const password = specified ?? this.users?.passwordOf(user)
+    const password = specified ?? this.passwordOf?.(user)
     if (password !== undefined) return { mechanism, user, password }
-    throw new TypeError(`Unknown user ${user}. Known users: ${this.users?.names().join(', ')}`)
+    throw new TypeError(`Unknown user ${user}. Known users: ${this.userNames.join(', ')}`)
   }
 }
 

@@ -1,3 +1,4 @@
+import { checkIamUser } from '../../security/sasl/iam/users.js'
 import { type AclBinding, type AclFilter, type AclRule, bindingsOf } from './acl-rule.js'
 
 const CLIENT_CERTIFICATES = ['none', 'requested', 'required'] as const
@@ -15,6 +16,11 @@ export interface SecurityOptions {
    * SCRAM-SHA-256 and SCRAM-SHA-512.
    */
   readonly users?: Readonly<Record<string, string>>
+  /**
+   * Requires SASL authentication, and accepts Amazon MSK IAM logins that are signed with these made-up access
+   * keys: `{ AKIATEST: 'secret' }`. The key ID is the user name in `acls` and `broker.clients`.
+   */
+  readonly iamUsers?: Readonly<Record<string, string>>
   /** Enables authorization with these ACLs and denies everything else. Use `[]` to start without ACLs. */
   readonly acls?: readonly (AclRule | AclBinding)[]
 }
@@ -33,11 +39,12 @@ const TLS: Readonly<Record<keyof TlsOptions, true>> = { hosts: true, clientCerti
 
 /** Validates the options at run time, for callers without type checking. @throws TypeError */
 export function checkSecurity(options: SecurityOptions & { readonly config?: object }): void {
-  const { tls = false, users, acls = [], config = {} } = options
+  const { tls = false, users, iamUsers, acls = [], config = {} } = options
   if (typeof tls !== 'boolean') checkTls(tls)
   if (users !== undefined && !isRecord(users)) {
     throw new TypeError("users must map names to passwords, such as { alice: 'secret' }")
   }
+  if (iamUsers !== undefined) checkIamUsers(iamUsers, config)
   if (!Array.isArray(acls)) {
     throw new TypeError("acls must be an array, such as [{ user: 'alice', allow: 'read' }]")
   }
@@ -51,6 +58,18 @@ export function checkSecurity(options: SecurityOptions & { readonly config?: obj
 
 const isRecord = (value: unknown): boolean =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
+
+function checkIamUsers(iamUsers: Readonly<Record<string, string>>, config: object): void {
+  if (!isRecord(iamUsers) || Object.keys(iamUsers).length === 0) {
+    throw new TypeError("iamUsers must map key IDs to secrets, such as { AKIATEST: 'secret' }")
+  }
+  for (const [keyId, secret] of Object.entries(iamUsers)) checkIamUser(keyId, secret, 'iamUsers')
+  if ('listeners' in config) {
+    throw new TypeError(
+      'config.listeners cannot be combined with iamUsers: set samsa.iam.users in config, or omit listeners',
+    )
+  }
+}
 
 function checkTls(tls: TlsOptions): void {
   if (!isRecord(tls)) throw new TypeError('tls must be a boolean or an object')

@@ -3,7 +3,7 @@ import { logConfigs } from './broker/log.js'
 import { networkConfigs } from './broker/network.js'
 import { quorumConfigs } from './broker/quorum.js'
 import { remoteStorageConfigs } from './broker/remote-storage.js'
-import { securityConfigs } from './broker/security.js'
+import { samsaSecurityConfigs, securityConfigs } from './broker/security.js'
 import { bool, int, LONG_MAX, list, long, string } from './config-def.js'
 import { atLeast, kafkaRelease } from './validators.js'
 
@@ -47,6 +47,7 @@ export const samsaConfigs = {
     description:
       'Whether the schema registry treats a client without credentials as User:ANONYMOUS although a listener requires SASL. ACLs and TLS still apply.',
   }),
+  ...samsaSecurityConfigs,
   'samsa.legacy.api.versions.enable': bool(false, 'LOW', {
     description:
       'Whether to serve the API versions that Apache Kafka 3.9 had and 4.0 removed (KIP-896), and to accept the SCRAM messages of librdkafka before 2.6.1.',

@@ -8,6 +8,8 @@ import { diagnosisOf, type FrameDiagnosis, MISTAKES } from './mistake.js'
 const MAX_TOKEN_BYTES = 4096
 /** The start of a SCRAM or OAUTHBEARER token. */
 const TOKEN_START = /^([nyp][,=]|c=)/
+/** An AWS_MSK_IAM payload. */
+const IAM_PAYLOAD = /^\{.*"x-amz-/s
 /** A PLAIN token: an optional authorization id, a user name and a password. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: NUL separates the fields of a PLAIN token
 const PLAIN_TOKEN = /^[^\0-\x1f]*\0[^\0-\x1f]+\0[^\0-\x1f]+$/
@@ -15,7 +17,7 @@ const PLAIN_TOKEN = /^[^\0-\x1f]*\0[^\0-\x1f]+\0[^\0-\x1f]+$/
 /** Recognizes a SASL token without a request header by its format. */
 export function looksLikeToken(frame: Buffer): boolean {
   const text = frame.toString('latin1', 0, MAX_TOKEN_BYTES)
-  return TOKEN_START.test(text) || PLAIN_TOKEN.test(text)
+  return TOKEN_START.test(text) || PLAIN_TOKEN.test(text) || IAM_PAYLOAD.test(text)
 }
 
 /** Returns whether a message can hold a credential. If it is malformed, that can be in any of its bytes. */

@@ -171,7 +171,7 @@ export class SaslAuthenticator implements PeerLogin {
       if (this.#expiresAtMs === undefined) return this.dispatcher().dispatch(frame, peer)
       if (!this.#startsReauthentication(frame)) {
         const isExpired = this.server.options.clock.monotonicMs() > this.#expiresAtMs
-        return isExpired ? CLOSE : this.dispatcher().dispatch(frame, peer)
+        return isExpired ? this.#closeExpired() : this.dispatcher().dispatch(frame, peer)
       }
     }
     return this.#handleUnauthenticated(frame, peer)
@@ -244,6 +244,12 @@ export class SaslAuthenticator implements PeerLogin {
       : reply
   }
 
+  #closeExpired(): Reply {
+    const reason = `the session of ${printable(this.peer.principal)} expired, and the client did not re-authenticate`
+    this.server.failed(this.peer, this.#mechanism!, reason)
+    return { ...CLOSE, loggedReason: reason }
+  }
+
   /** Closes the connection immediately after a request that is not part of authentication. */
   #drop(key: number): Reply {
     const api = apiName(key) ?? 'an unknown request'
@@ -270,8 +276,11 @@ export class SaslAuthenticator implements PeerLogin {
       size.writeInt32BE(challenge.length)
       return { frame: [size, challenge], release: undefined, close: false, throttleMs: 0 }
     } catch (error) {
-      this.#reportFailure(error, diagnoseSaslFraming(token, 0)?.description)
-      return this.#closeAfterDelay(CLOSE)
+      const mistake = diagnoseSaslFraming(token, 0)?.description
+      const message = this.#reportFailure(error, mistake)
+      if (mistake !== undefined || message === undefined) return this.#closeAfterDelay(CLOSE)
+      // A raw token has no error response, from which the console could read the cause.
+      return this.#closeAfterDelay({ ...CLOSE, loggedReason: printable(message) })
     }
   }
 

@@ -10,7 +10,8 @@ import { textOrLatin1 } from '../../util/text.js'
 import { clientLogin } from './client-login.js'
 import type { CredentialSource } from './credentials.js'
 import { isDefaultClass } from './default-classes.js'
-import type { MechanismServer } from './exchange.js'
+import type { MechanismServer, Step } from './exchange.js'
+import { IAM_MECHANISMS, IAM_USERS, type IamUsers, parseIamUsers } from './iam/users.js'
 import {
   jaasOption,
   LOGIN_MODULES,
@@ -74,6 +75,10 @@ function enabledMechanism(
 ): EnabledMechanism {
   requireKnown(config, listener, name)
   const settings = listenerConfig(config, listener, name)
+  const maxReauthMs = settings.get('connections.max.reauth.ms')
+  if (usesIam(config, listener, name)) {
+    return { server: iamServer(name, iamUsers(config), environment), maxReauthMs }
+  }
   const modules = serverModules(config, listener, name)
   const isSigned = hasHandler(config, listener, name, CALLBACKS)
   const now = () => environment.clocks.pacing.now()
@@ -81,8 +86,54 @@ function enabledMechanism(
     server: isSigned
       ? oauthServer(signedValidator(settings, environment.clocks.pacing, environment.logger), now)
       : mechanismServer(config, name, modules, environment),
-    maxReauthMs: settings.get('connections.max.reauth.ms'),
+    maxReauthMs,
   }
+}
+
+/** Returns whether a mechanism expects MSK IAM logins. An identity provider's tokens take precedence. */
+function usesIam(config: BrokerConfig, listener: string, mechanism: string): boolean {
+  if (!IAM_MECHANISMS.includes(mechanism)) return false
+  if (hasHandler(config, listener, mechanism, CALLBACKS)) return false
+  return mechanism === 'AWS_MSK_IAM' || config.own.get(IAM_USERS) !== null
+}
+
+/** Warns if a broker has IAM users that cannot log in on any listener. */
+export function reportUnusedIamUsers(config: BrokerConfig, logger: Logger): void {
+  if (config.own.get(IAM_USERS) === null || !config.hasRole('broker')) return
+  for (const { name, securityProtocol } of config.brokerListeners) {
+    if (!securityProtocol.startsWith('SASL_')) continue
+    const mechanisms = listenerConfig(config, name).get('sasl.enabled.mechanisms')
+    if (mechanisms.some((mechanism) => usesIam(config, name, mechanism))) return
+  }
+  logger.warn(
+    { configs: [IAM_USERS] },
+    `${IAM_USERS} has no effect: it needs a SASL listener with AWS_MSK_IAM or OAUTHBEARER in sasl.enabled.mechanisms`,
+  )
+}
+
+function iamUsers(config: BrokerConfig): IamUsers {
+  const text = config.own.get(IAM_USERS)
+  if (text === null) throw new ConfigException(`AWS_MSK_IAM requires ${IAM_USERS}=KEY_ID:SECRET`)
+  const entries = text.split(',').map((entry) => entry.trim())
+  try {
+    return parseIamUsers(entries, IAM_USERS)
+  } catch (error) {
+    throw new ConfigException((error as Error).message)
+  }
+}
+
+/** Loads the verifier at the first login. Each login is a single message. */
+function iamServer(
+  mechanism: string,
+  users: IamUsers,
+  { clocks, random }: SaslEnvironment,
+): MechanismServer {
+  const now = () => clocks.pacing.now()
+  const next = async (message: Buffer): Promise<Step> => {
+    const { iamExchange } = await import('./iam/exchange.js')
+    return iamExchange(mechanism, { users, now, random }).next(message)
+  }
+  return { begin: () => ({ next }) }
 }
 
 /**
@@ -95,6 +146,12 @@ export function nodeLogin(
   mechanism: string,
   { clocks, random, logger }: SaslEnvironment,
 ): ClientLogin {
+  if (usesIam(config, listener, mechanism)) {
+    throw new ConfigException(
+      `Nodes cannot use IAM logins (${mechanism}) on listener ${listener}: enable PLAIN, and select it with ` +
+        'sasl.mechanism.inter.broker.protocol or sasl.mechanism.controller.protocol',
+    )
+  }
   const modules = serverModules(config, listener, mechanism)
   const settings = listenerConfig(config, listener, mechanism)
   const isIssued = hasHandler(config, listener, mechanism, LOGIN_CALLBACKS)
@@ -144,13 +201,13 @@ function hasHandler(
 }
 
 function requireKnown(config: BrokerConfig, listener: string, name: string): void {
-  if (isScram(name) || name === 'PLAIN' || name === 'OAUTHBEARER') return
+  if (isScram(name) || name === 'PLAIN' || name === 'OAUTHBEARER' || name === 'AWS_MSK_IAM') return
   const isDefault = !listenerConfig(config, listener).originals.has('sasl.enabled.mechanisms')
   const where = isDefault
     ? `sasl.enabled.mechanisms is not set for listener ${listener} and defaults to ${name}`
     : `sasl.enabled.mechanisms of listener ${listener} includes ${name}`
   throw new ConfigException(
-    `${where}; only PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 and OAUTHBEARER are supported`,
+    `${where}; only PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER and AWS_MSK_IAM are supported`,
   )
 }
 

@@ -1,6 +1,14 @@
 import { bool, className, double, int, list, long, password, short, string } from '../config-def.js'
 import { atLeast, between, listOf, nonNull, oneOf, oneOfIgnoringCase } from '../validators.js'
 
+/** Security settings that Apache Kafka does not have. */
+export const samsaSecurityConfigs = {
+  'samsa.iam.users': password(null, 'LOW', {
+    description:
+      'Comma-separated KEY_ID:SECRET pairs for Amazon MSK IAM logins, on listeners that enable AWS_MSK_IAM or OAUTHBEARER. OAUTHBEARER then rejects unsigned tokens. --iam-user sets this.',
+  }),
+} as const
+
 /** TLS, SASL, delegation tokens and authorization. */
 export const securityConfigs = {
   'authorizer.class.name': string('', 'LOW', {

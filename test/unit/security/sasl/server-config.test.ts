@@ -8,6 +8,7 @@ import { BrokerConfig } from '../../../../src/metadata/config/broker-config.js'
 import { singleNodeProperties } from '../../../../src/metadata/config/defaults.js'
 import {
   nodeLogin,
+  reportUnusedIamUsers,
   saslServer,
   serverModules,
 } from '../../../../src/security/sasl/server-config.js'
@@ -123,4 +124,17 @@ t.test('the error for a Kerberos entry names the JAAS file', async (t) => {
   t.throws(() => serverModules(config, 'OUTSIDE', 'PLAIN'), {
     message: `No LoginModule found for ${kerberos} (${file}): samsa does not support Kerberos, so remove this entry`,
   })
+})
+
+t.test('reports IAM settings that cannot work', async (t) => {
+  const enabled = { 'sasl.enabled.mechanisms': 'AWS_MSK_IAM' }
+  t.throws(() => serverOf(enabled), /AWS_MSK_IAM requires samsa.iam.users/)
+  t.throws(() => serverOf({ ...enabled, 'samsa.iam.users': 'secret' }), {
+    message: 'samsa.iam.users: expected KEY_ID:SECRET',
+  })
+  const config = configOf({ ...enabled, 'samsa.iam.users': 'a:b' })
+  t.throws(() => nodeLogin(config, 'OUTSIDE', 'OAUTHBEARER', environment), /Nodes cannot use IAM/)
+  const warnings: string[] = []
+  reportUnusedIamUsers(config, { ...silentLogger, warn: (_, text) => warnings.push(text) })
+  t.match(warnings.join(), /samsa.iam.users has no effect/)
 })
