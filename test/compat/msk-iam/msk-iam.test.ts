@@ -141,6 +141,9 @@ async function assertNoLeak(t: Test, broker: Broker): Promise<void> {
   ]) {
     t.notMatch(await view(path), LEAK, path)
   }
+  const { entries } = JSON.parse(await control('journal?api=SaslAuthenticate'))
+  t.ok(entries.length > 0)
+  for (const { request } of entries) t.strictSame(request, { authBytes: '[hidden]' })
   const { exchanges } = JSON.parse(await view('exchanges?filter=api:SaslAuthenticate'))
   t.ok(exchanges.length > 0)
   for (const { number } of exchanges) {
