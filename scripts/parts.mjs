@@ -27,6 +27,7 @@ const registryNodeHome =
   process.env.SAMSA_TEST_REGISTRY_NODE ?? join(cache, 'samsa-test-registry-node')
 const confluentJavaHome =
   process.env.SAMSA_TEST_CONFLUENT_JAVA ?? join(cache, 'confluent-java-client-8.3.1')
+const mskIamHome = process.env.SAMSA_TEST_MSK_IAM ?? join(cache, 'samsa-test-msk-iam')
 const runtimesHome = process.env.SAMSA_TEST_RUNTIMES ?? join(cache, 'samsa-test-runtimes')
 const confluentNode = join(confluentNodeHome, 'node_modules/@confluentinc/kafka-javascript')
 
@@ -49,6 +50,7 @@ export const toolEnvironment = {
   SAMSA_TEST_CONFLUENT_JAVA: confluentJavaHome,
   SAMSA_TEST_CONNECT: connectHome,
   SAMSA_TEST_KAFKA_SUITE: kafkaSuiteHome,
+  SAMSA_TEST_MSK_IAM: mskIamHome,
   SAMSA_TEST_AVRO: avroHome,
   SAMSA_TEST_RUNTIMES: runtimesHome,
   SAMSA_TEST_CONTAINERS: containersHome,
@@ -268,6 +270,24 @@ const tools = {
     'test/compat/schema-registry/java/pom.xml',
     confluentJavaHome,
   ),
+  'MSK IAM for Java': packages('test/compat/msk-iam/pom.xml', join(mskIamHome, 'java')),
+  'MSK IAM for Node': {
+    present: () => succeeds(`cmp test/compat/msk-iam/package-lock.json '${mskIamHome}/node/done'`),
+    install: [
+      `mkdir -p '${mskIamHome}/node'`,
+      `cp test/compat/msk-iam/package*.json '${mskIamHome}/node'`,
+      `npm ci --prefix '${mskIamHome}/node' --ignore-scripts --no-audit --no-fund`,
+      `cp test/compat/msk-iam/package-lock.json '${mskIamHome}/node/done'`,
+    ],
+  },
+  'MSK IAM for Python': {
+    present: () => succeeds(`cmp test/compat/msk-iam/requirements.txt '${mskIamHome}/python/done'`),
+    install: [
+      `python3 -m venv '${mskIamHome}/python'`,
+      `'${mskIamHome}/python/bin/pip' install -q -r test/compat/msk-iam/requirements.txt`,
+      `cp test/compat/msk-iam/requirements.txt '${mskIamHome}/python/done'`,
+    ],
+  },
   'Bun, Deno, Yarn, Jest and Vitest': {
     present: () =>
       succeeds(`cmp test/packaging/runtimes/tools/package-lock.json '${runtimesHome}/done'`),
@@ -428,6 +448,20 @@ export const parts = [
     files: ['e2e/real-input/pairwise'],
     tools: ['kcat', ...apacheKafka],
     timeoutSeconds: 900,
+  },
+  {
+    name: 'msk-iam',
+    files: ['compat/msk-iam'],
+    tools: [
+      'network namespaces',
+      'jdk',
+      'mvn',
+      'python',
+      'MSK IAM for Java',
+      'MSK IAM for Node',
+      'MSK IAM for Python',
+    ],
+    sandbox: true,
   },
   {
     name: 'security',

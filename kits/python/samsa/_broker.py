@@ -1,6 +1,7 @@
 import asyncio
 import base64
 import copy
+import hashlib
 import json
 import os
 import re
@@ -71,6 +72,7 @@ class Samsa:
         as_version: Optional[str] = None,
         tls: bool = False,
         users: Optional[Mapping[str, str]] = None,
+        iam_users: Optional[Mapping[str, str]] = None,
         schema_registry: bool = False,
         control_token: Optional[str] = None,
         profile: str = "test",
@@ -84,6 +86,7 @@ class Samsa:
         :param as_version: act as this Apache Kafka release, such as ``"3.7"``
         :param tls: enable TLS with a generated certificate
         :param users: SASL users and their passwords, such as ``{"alice": "secret"}``
+        :param iam_users: made-up access keys for Amazon MSK IAM logins, such as ``{"AKIATEST": "secret"}``
         :param schema_registry: also start a schema registry, at :attr:`schema_registry_url`
         :param control_token: token that the control API requires (default: ``SAMSA_CONTROL_TOKEN``)
         :param profile: ``"fast"`` shortens consumers' waits, ``"strict"`` adds Kafka's transient errors,
@@ -98,6 +101,10 @@ class Samsa:
         self._users = dict(users or {})
         for user, password in self._users.items():
             arguments += ["--user", f"{user}:{password}"]
+        for key_id, secret in (iam_users or {}).items():
+            arguments += ["--iam-user", f"{key_id}:{secret}"]
+            # The broker accepts this password from clients that do not sign requests.
+            self._users.setdefault(key_id, hashlib.sha256(secret.encode()).hexdigest())
         if tls:
             arguments.append("--tls")
         if schema_registry:

@@ -125,6 +125,14 @@ def test_client_config_includes_tls_and_sasl():
             assert trust.wrap_socket(connection, server_hostname=host).version() == "TLSv1.3"
 
 
+def test_client_config_authenticates_an_iam_user():
+    with Samsa(tls=True, iam_users={"AKIATEST": "secret"}) as secured:
+        config = secured.client_config()
+        assert config["sasl.username"] == "AKIATEST"
+        with open(secured.ca_file.replace("ca.pem", "kcat.conf")) as generated:
+            assert f"sasl.password={config['sasl.password']}\n" in generated.read()
+
+
 def test_reports_a_failed_start():
     with pytest.raises(SamsaError, match="exited with code 2"):
         Samsa("--no-such-option")

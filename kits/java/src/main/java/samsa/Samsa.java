@@ -60,7 +60,7 @@ public final class Samsa
   private static final Pattern REGISTRY_URL = Pattern.compile("schema registry is at (\\S+)");
   /** Matches the path of the client properties file, printed with {@code --tls} or {@code --user}. */
   private static final Pattern LOGIN = Pattern.compile("in with (.*)$");
-  private static final Pattern SECURED = Pattern.compile("--(tls|users?)(=.*)?", Pattern.DOTALL);
+  private static final Pattern SECURED = Pattern.compile("--(tls|users?|iam-user)(=.*)?", Pattern.DOTALL);
   private static final long STOP_TIMEOUT_SECONDS = 10;
   /** The most records per partition that the control API returns in one response. */
   private static final int PAGE_RECORDS = 10_000;

@@ -155,6 +155,13 @@ class SamsaTest {
   }
 
   @Test
+  void clientConfigAuthenticatesAnIamUser() {
+    try (var secured = new Samsa("--iam-user", "AKIATEST:secret").start()) {
+      assertTrue(secured.clientConfig().get("sasl.jaas.config").toString().contains("username=\"AKIATEST\""));
+    }
+  }
+
+  @Test
   void clientConfigIncludesTheSchemaRegistry() throws IOException {
     try (var withRegistry = new Samsa("--schema-registry=0").start()) {
       String url = withRegistry.schemaRegistryUrl();
