@@ -7,6 +7,9 @@ import { isBytes } from '../util/realms.js'
 /** Longer byte fields are truncated. */
 export const MAX_FIELD_BYTES = 1024
 
+/** Shared by the empty partitions of Fetch responses. */
+const NO_BYTES = Buffer.alloc(0)
+
 const hide = (): string => HIDDEN
 
 /** Copies a value so that it retains no connection buffer; undefined if no copy is needed. */
@@ -86,6 +89,7 @@ function sanitizerOf(type: WireType): Sanitizer {
 
 /** Records in a response may consist of several buffers. */
 function copyBytes(value: Uint8Array | readonly Uint8Array[]): Buffer {
+  if (value.length === 0) return NO_BYTES
   if (isBytes(value)) return Buffer.from(value.subarray(0, MAX_FIELD_BYTES))
   const pieces: Uint8Array[] = []
   let left = MAX_FIELD_BYTES

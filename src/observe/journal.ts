@@ -6,11 +6,15 @@ import {
   CLOSE_CONNECTION,
   type HandlerResponse,
   NO_RESPONSE,
+  type Peer,
   PooledResponse,
   type RequestContext,
 } from '../network/handler.js'
 import type { Exchange, Proceed, RequestInterceptor, SentResponse } from '../network/interceptor.js'
 import { ApiKey, apiName } from '../protocol/api-keys.js'
+import type { FetchRequest, FetchResponse } from '../protocol/schema/fetch.js'
+import { RequestBuffer } from '../traffic/request-buffer.js'
+import { changesFetchSession, hasFailure, hasRecords, isRoutine } from '../traffic/routine.js'
 import { nameMatcher } from '../util/name-matcher.js'
 import { type HttpSelector, httpMatcher, isHttpSelector } from './http-selector.js'
 import type {
@@ -21,6 +25,7 @@ import type {
   JournalOutcome,
 } from './journal-entry.js'
 import { sanitizeMessage } from './journal-message.js'
+import { SharedFetchTopics } from './shared-fetch-topics.js'
 
 const DEFAULT_MAX_ENTRIES = 10_000
 const DEFAULT_MAX_BYTES = 64 * 1024 * 1024
@@ -51,7 +56,7 @@ class Entry implements JournalEntry {
   readonly clientId: string | null
   readonly connection: string
   readonly listener: string
-  readonly request: Body
+  request: Body
   readonly requestBytes: number
   outcome: JournalOutcome | undefined
   response: Body | undefined
@@ -161,25 +166,29 @@ export interface RequestJournalOptions {
 export class RequestJournal implements Journal, RequestInterceptor {
   lastNumber = 0
   readonly #clock: Clock
-  readonly #maxEntries: number
-  readonly #maxBytes: number
-  /** Entries before index `#first` have been evicted. */
-  #entries: Entry[] = []
-  #first = 0
-  #bytes = 0
-  /** The number of the last evicted entry of each API. */
+  readonly #entries: RequestBuffer<Entry>
+  /** By connection, a Fetch that returned records, until the eviction has examined the next Fetch. */
+  readonly #deliveries = new Map<string, Entry>()
+  /** The highest number of an evicted entry of each API. */
   readonly #evicted = new Map<string, number>()
   readonly #inFlight = new WeakMap<RequestContext | HttpRequest, Entry>()
+  readonly #fetchTopics = new WeakMap<Peer, Record<'request' | 'response', SharedFetchTopics>>()
   readonly #listeners = new Set<(entry: JournalEntry) => void>()
 
   constructor({ clock, maxEntries, maxBytes }: RequestJournalOptions) {
     this.#clock = clock
-    this.#maxEntries = maxEntries ?? DEFAULT_MAX_ENTRIES
-    this.#maxBytes = maxBytes ?? DEFAULT_MAX_BYTES
+    this.#entries = new RequestBuffer({
+      maxCount: maxEntries ?? DEFAULT_MAX_ENTRIES,
+      maxBytes: maxBytes ?? DEFAULT_MAX_BYTES,
+      isRoutine: (entry) => this.#isDispensable(entry),
+      isFailed: ({ outcome, errors }) => outcome === 'disconnected' || hasFailure(errors),
+      onRetained: (entry) => this.#noteDelivery(entry),
+      onEvicted: (entry) => this.#noteEviction(entry),
+    })
   }
 
   entries(filter: JournalFilter = {}): readonly JournalEntry[] {
-    return this.#entries.slice(this.#first).filter(entryMatcher(filter))
+    return this.#entries.all.filter(entryMatcher(filter))
   }
 
   /** Whether an entry of an API (default: any) with a number above `after` was evicted. */
@@ -191,9 +200,8 @@ export class RequestJournal implements Journal, RequestInterceptor {
 
   clear(): void {
     this.#evicted.clear()
-    this.#entries = []
-    this.#first = 0
-    this.#bytes = 0
+    this.#deliveries.clear()
+    this.#entries.clear()
   }
 
   listen(listener: (entry: JournalEntry) => void): () => void {
@@ -272,7 +280,21 @@ export class RequestJournal implements Journal, RequestInterceptor {
       const bytes = frame.reduce((sum, { length }) => sum + length, 0)
       const response = sanitizeMessage(handler.response, message) as Body
       this.#end(entry, 'answered', response, Math.max(0, bytes - SIZE_BYTES))
+      if (entry.api === 'Fetch' && !hasRecords(response)) this.#shareTopics(entry, context.peer)
     }
+  }
+
+  #shareTopics(entry: Entry, peer: Peer): void {
+    const { topics } = entry.request as FetchRequest
+    const { responses } = entry.response as Partial<FetchResponse>
+    if (topics.length === 0 || responses === undefined) return
+    const shared = this.#fetchTopics.get(peer) ?? {
+      request: new SharedFetchTopics(),
+      response: new SharedFetchTopics(),
+    }
+    this.#fetchTopics.set(peer, shared)
+    entry.request = { ...entry.request, topics: shared.request.share(topics) }
+    entry.response = { ...entry.response, responses: shared.response.share(responses) }
   }
 
   #begin(head: JournalHead, errorsOf: (response: Body) => readonly JournalError[]): Entry {
@@ -283,7 +305,7 @@ export class RequestJournal implements Journal, RequestInterceptor {
       this.#clock.monotonicMs(),
       errorsOf,
     )
-    this.#retain(entry)
+    this.#entries.add(entry)
     this.#notify(entry)
     return entry
   }
@@ -293,37 +315,30 @@ export class RequestJournal implements Journal, RequestInterceptor {
     entry.outcome = outcome
     entry.response = response
     entry.responseBytes = bytes
-    // The entry may have been evicted in the meantime.
-    if (this.#isRetained(entry)) this.#bytes += bytes
-    this.#evict()
+    this.#entries.addBytes(entry, bytes)
     this.#notify(entry)
   }
 
-  #retain(entry: Entry): void {
-    this.#entries.push(entry)
-    this.#bytes += entry.requestBytes
-    this.#evict()
+  /** Whether an entry is routine, and the warnings do not depend on it. */
+  #isDispensable(entry: Entry): boolean {
+    const { api, request, response, faults, connection } = entry
+    if (response === undefined || !isRoutine(api, request, response)) return false
+    if (faults.length > 0 || entry.errors.length > 0) return false
+    if (api !== 'Fetch') return true
+    // The Fetch after a delivery shows whether the consumer advanced.
+    return !this.#deliveries.has(connection) && !changesFetchSession(request, response)
   }
 
-  #isRetained({ number }: Entry): boolean {
-    const oldest = this.#entries[this.#first]
-    return oldest !== undefined && number >= oldest.number
+  #noteDelivery(entry: Entry): void {
+    if (entry.api !== 'Fetch') return
+    if (hasRecords(entry.response)) this.#deliveries.set(entry.connection, entry)
+    else this.#deliveries.delete(entry.connection)
   }
 
-  #evict(): void {
-    const entries = this.#entries
-    const isFull = () =>
-      entries.length - this.#first > this.#maxEntries || this.#bytes > this.#maxBytes
-    while (this.#first < entries.length && isFull()) {
-      const { api, number, bytes } = entries[this.#first++]!
-      this.#bytes -= bytes
-      this.#evicted.set(evictionKey(api), number)
-    }
-    // Compact only occasionally, so that eviction takes amortized constant time.
-    if (this.#first > this.#maxEntries || this.#first === entries.length) {
-      this.#entries = entries.slice(this.#first)
-      this.#first = 0
-    }
+  #noteEviction(entry: Entry): void {
+    const key = evictionKey(entry.api)
+    this.#evicted.set(key, Math.max(entry.number, this.#evicted.get(key) ?? 0))
+    if (this.#deliveries.get(entry.connection) === entry) this.#deliveries.delete(entry.connection)
   }
 
   #notify(entry: JournalEntry): void {

@@ -56,16 +56,20 @@ type Assignments = ReadonlyMap<string, readonly string[] | undefined>
 /**
  * Reconstructs the rebalances of the consumer protocol (KIP-848), oldest first. Each starts with a new group
  * epoch. Members keep consuming while heartbeats revoke and assign partitions incrementally.
+ *
+ * @param evictedUntilMs the time up to which routine heartbeats are missing
  */
 export function consumerRebalances(
   exchanges: readonly GroupExchange[],
   topics: ReadonlyMap<string, string>,
+  evictedUntilMs = -Infinity,
 ): readonly Rebalance[] {
   const heartbeats = exchanges.filter((each) => each.api === 'ConsumerGroupHeartbeat')
   const names = namesOf(
     new Map(heartbeats.map((each) => [memberIdOf(each), each.clientId] as const)),
   )
-  const group = new Group(names, topics)
+  const finalMs = new Map(heartbeats.map((each) => [memberIdOf(each), each.atMs]))
+  const group = new Group(names, topics, finalMs, evictedUntilMs)
   for (const each of heartbeats) group.replay(each)
   return group.rounds.map((round) => rebalanceOf(round, names))
 }
@@ -84,6 +88,9 @@ class Group {
   constructor(
     private readonly names: ReadonlyMap<string, string>,
     private readonly topics: ReadonlyMap<string, string>,
+    /** The time of each member's last retained heartbeat. */
+    private readonly finalMs: ReadonlyMap<string, number>,
+    private readonly evictedUntilMs: number,
   ) {}
 
   replay(exchange: Heartbeat): void {
@@ -209,9 +216,10 @@ class Group {
 
   /** Explains a new group epoch that no request caused. */
   #implicitCauses(nowMs: number): readonly string[] {
-    const gone = [...this.#members].filter(
-      ([, { lastMs, intervalMs }]) => nowMs - lastMs > MAX_MISSED_HEARTBEATS * intervalMs,
-    )
+    const gone = [...this.#members].filter(([memberId, { lastMs, intervalMs }]) => {
+      const mayHaveContinued = lastMs <= this.evictedUntilMs && this.finalMs.get(memberId)! > lastMs
+      return !mayHaveContinued && nowMs - lastMs > MAX_MISSED_HEARTBEATS * intervalMs
+    })
     for (const [memberId] of gone) this.#members.delete(memberId)
     if (gone.length === 0) {
       return this.rounds.length === 0
@@ -220,6 +228,7 @@ class Group {
     }
     return gone.map(([memberId, { lastMs }]) => {
       const name = this.names.get(memberId)
+      if (lastMs <= this.evictedUntilMs) return `The capture has no further heartbeat from ${name}.`
       return `No heartbeat from ${name} was captured for ${formatDuration(nowMs - lastMs)}.`
     })
   }

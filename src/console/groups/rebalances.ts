@@ -14,7 +14,7 @@ const MAX_REBALANCES = 50
  * @param topics topic names by ID
  */
 export function rebalancesOf(
-  { exchanges, gaps }: Pick<Capture, 'exchanges' | 'gaps'>,
+  { exchanges, gaps, evictions }: Pick<Capture, 'exchanges' | 'gaps' | 'evictions'>,
   groupId: string,
   topics: ReadonlyMap<string, string>,
 ): readonly Rebalance[] {
@@ -25,7 +25,10 @@ export function rebalancesOf(
     .map((end, i) =>
       captured.filter(({ exchange }) => exchange > (ends[i - 1] ?? 0) && exchange <= end),
     )
-    .flatMap((period) => [...classicRebalances(period), ...consumerRebalances(period, topics)])
+    .flatMap((period) => [
+      ...classicRebalances(period),
+      ...consumerRebalances(period, topics, evictions.routineUntilMs),
+    ])
     .sort((a, b) => b.startedMs - a.startedMs)
     .slice(0, MAX_REBALANCES)
 }

@@ -8,6 +8,7 @@ import type {
   OffsetCommitResponse,
 } from '../../protocol/schema/offset-commit.js'
 import type { ProduceRequest, ProduceResponse } from '../../protocol/schema/produce.js'
+import { changesFetchSession, hasRecords } from '../../traffic/routine.js'
 import { appliedResponse } from '../journal.js'
 import type { JournalEntry } from '../journal-entry.js'
 
@@ -77,7 +78,10 @@ export function journalEvents(
   /** An incremental fetch omits the partitions whose offset has not changed. */
   const positions = new Map<string, Position>()
   const ends = transactionEnds(entries)
+  /** By connection, the deliveries whose next offset is still unknown. */
+  const awaited = new Map<string, readonly Delivery[]>()
   const events = entries.flatMap((entry): readonly JournalEvent[] => {
+    if (isIdleFetch(entry) && !awaited.get(entry.connection)?.length) return []
     const locate: Locate = (name, id, partition) => {
       const topic = name || (topicName(id ?? '') ?? `${id}`)
       return {
@@ -89,13 +93,27 @@ export function journalEvents(
       }
     }
     if (entry.api === 'Produce') return writes(entry, locate)
-    if (entry.api === 'Fetch') return deliveries(entry, locate, positions)
+    if (entry.api === 'Fetch') {
+      const found = deliveries(entry, locate, positions)
+      const earlier = (awaited.get(entry.connection) ?? []).filter(
+        ({ place, nextOffset }) =>
+          nextOffset === undefined && found.every((each) => each.place !== place),
+      )
+      awaited.set(entry.connection, [...earlier, ...found])
+      return found
+    }
     return entry.api === 'OffsetCommit' || entry.api === 'TxnOffsetCommit'
       ? commits(entry, locate)
       : []
   })
   return events.sort((a, b) => timeOf(a) - timeOf(b))
 }
+
+const isIdleFetch = ({ api, request, response }: JournalEntry): boolean =>
+  api === 'Fetch' &&
+  response !== undefined &&
+  !hasRecords(response) &&
+  !changesFetchSession(request, response)
 
 const timeOf = ({ type, entry }: JournalEvent): number =>
   entry.monotonicMs + (type === 'delivery' ? (entry.durationMs ?? 0) : 0)

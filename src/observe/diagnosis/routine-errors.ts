@@ -1,3 +1,5 @@
+export { ROUTINE_ERRORS } from '../../traffic/routine.js'
+
 /** The APIs that maintain group membership. */
 export const MEMBERSHIP_APIS: ReadonlySet<string> = new Set([
   'ConsumerGroupHeartbeat',
@@ -8,13 +10,3 @@ export const MEMBERSHIP_APIS: ReadonlySet<string> = new Set([
   'StreamsGroupHeartbeat',
   'SyncGroup',
 ])
-
-/** Errors that are part of normal operation. */
-export const ROUTINE_ERRORS: readonly string[] = [
-  'MEMBER_ID_REQUIRED',
-  'REBALANCE_IN_PROGRESS',
-  'FETCH_SESSION_ID_NOT_FOUND',
-  'INVALID_FETCH_SESSION_EPOCH',
-  'SHARE_SESSION_NOT_FOUND',
-  'INVALID_SHARE_SESSION_EPOCH',
-]

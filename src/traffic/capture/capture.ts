@@ -4,20 +4,23 @@ import type { Peer } from '../../network/handler.js'
 import { credentialsOffset, diagnoseSaslFraming } from '../../protocol/mistakes/credentials.js'
 import { diagnoseFrame } from '../../protocol/mistakes/diagnose.js'
 import { diagnosisOf, type FrameDiagnosis } from '../../protocol/mistakes/mistake.js'
+import { RequestBuffer } from '../request-buffer.js'
 import { ChangeNotifier } from './change-notifier.js'
 import { contentOf } from './content.js'
 import { Conversation } from './conversation.js'
-import type { CaptureGap, CaptureWindow, Exchange, Frame, Outcome } from './exchange.js'
-import { ExchangeRing } from './exchange-ring.js'
+import type { CaptureGap, CaptureWindow, Evictions, Exchange, Frame, Outcome } from './exchange.js'
 import { FrameStore } from './frame-store.js'
 import { isToController } from './inter-broker.js'
+import { isDispensable, isFailedExchange } from './retention.js'
 import { StoredExchange } from './stored-exchange.js'
 import { TokenBucket } from './token-bucket.js'
 
 export interface CaptureLimits {
-  /** Memory limit for all exchanges. The oldest are evicted first. */
+  /** Memory limit for all exchanges. */
   readonly maxBytes: number
   readonly maxExchanges: number
+  /** Routine exchanges are evicted after this number of later exchanges. */
+  readonly maxRecent: number
   /** Longer requests and responses are truncated to this size. */
   readonly maxFrameBytes: number
   /** Above this sustained rate, exchanges are sampled and the rest are only counted. */
@@ -32,6 +35,7 @@ const MB = 1024 * 1024
 export const DEFAULT_LIMITS: CaptureLimits = {
   maxBytes: 64 * MB,
   maxExchanges: 20_000,
+  maxRecent: Infinity,
   maxFrameBytes: 256 * 1024,
   maxExchangesPerSecond: 500,
   maxSamplesPerSecond: 100,
@@ -70,7 +74,7 @@ export class Capture {
   /** The time source for exchange timestamps. */
   readonly nowMs: () => number
   readonly #limits: CaptureLimits
-  readonly #ring: ExchangeRing
+  readonly #ring: RequestBuffer<StoredExchange>
   readonly #changes: ChangeNotifier
   readonly #store = new FrameStore()
   readonly #exchangesLeft: TokenBucket
@@ -83,12 +87,23 @@ export class Capture {
   #gaps: readonly CaptureGap[] = []
   #stoppedMs: number | undefined
   #lastDroppedMs = 0
+  #evictions: Evictions = {}
+  /** The highest number of an evicted exchange that was not routine. */
+  #lastEvicted = 0
 
   constructor({ clock, nowMs, limits, onExchange }: CaptureOptions) {
     this.#onExchange = onExchange
     this.nowMs = nowMs
     this.#limits = { ...DEFAULT_LIMITS, ...limits }
-    this.#ring = new ExchangeRing(this.#limits.maxExchanges, this.#limits.maxBytes)
+    this.#ring = new RequestBuffer<StoredExchange>({
+      maxCount: this.#limits.maxExchanges,
+      maxBytes: this.#limits.maxBytes,
+      maxRecent: this.#limits.maxRecent,
+      isRoutine: isDispensable,
+      isFailed: isFailedExchange,
+      onRetained: (exchange) => exchange.detachFrames(),
+      onEvicted: (exchange, isRoutine) => this.#noteEviction(exchange, isRoutine),
+    })
     this.#changes = new ChangeNotifier(clock)
     this.#exchangesLeft = new TokenBucket(this.#limits.maxExchangesPerSecond)
     this.#samplesLeft = new TokenBucket(this.#limits.maxSamplesPerSecond)
@@ -102,16 +117,25 @@ export class Capture {
 
   /** The gaps after the oldest retained exchange, oldest first. */
   get gaps(): readonly CaptureGap[] {
-    return this.#gaps.filter(({ after }) => this.#ring.has({ number: after }))
+    return this.#gaps.filter(({ after }) => after >= (this.#ring.oldest?.number ?? Infinity))
+  }
+
+  get evictions(): Evictions {
+    return this.#evictions
   }
 
   /** Returns the brokers' traffic since the last gap. @param after excludes exchanges up to this number */
   window(after = 0): CaptureWindow {
     const nowMs = this.nowMs()
-    const start = Math.max(after, this.#gaps.at(-1)?.after ?? 0)
+    // An older failure may have been resolved by a request that was evicted.
+    const start = Math.max(after, this.#lastEvicted, this.#gaps.at(-1)?.after ?? 0)
     const isRunning = this.#stoppedMs === undefined
     const all = isRunning ? this.exchanges.filter(({ number }) => number > start) : []
-    const completeSinceMs = Math.max(all[0]?.atMs ?? nowMs, this.#lastDroppedMs)
+    const completeSinceMs = Math.max(
+      all[0]?.atMs ?? nowMs,
+      this.#lastDroppedMs,
+      this.#evictions.routineUntilMs ?? 0,
+    )
     return { exchanges: all.filter((each) => !isToController(each)), completeSinceMs, nowMs }
   }
 
@@ -148,6 +172,7 @@ export class Capture {
 
   clear(): void {
     this.#ring.clear()
+    this.#evictions = {}
     this.onlyCounted = 0
     this.#changes.add()
   }
@@ -203,9 +228,20 @@ export class Capture {
       this.observer?.(exchange)
     } else {
       this.onlyCounted++
+      connection.missing = 'any'
       this.#lastDroppedMs = nowMs
     }
     this.#end(conversation.enqueue(frame, content, exchange), 'silent')
+  }
+
+  #noteEviction({ number, atMs, connection }: Exchange, isRoutine: boolean): void {
+    if (isRoutine) {
+      connection.missing ??= 'routine'
+      this.#evictions = { ...this.#evictions, routineUntilMs: atMs }
+    } else if (number > this.#lastEvicted) {
+      this.#lastEvicted = number
+      this.#evictions = { ...this.#evictions, othersUntilMs: atMs }
+    }
   }
 
   #shouldRetain({ keptAtMs }: Conversation, nowMs: number): boolean {
@@ -267,7 +303,7 @@ export class Capture {
     answered.response = response
     answered.diagnoses.response = diagnosis
     answered.redact('response')
-    if (!isEvicted) this.#ring.addBytes(response.bytes.length)
+    this.#ring.addBytes(answered, response.bytes.length)
     this.#end(answered, 'answered')
   }
 

@@ -25,6 +25,8 @@ export interface CapturedConnection {
   readonly listener: string
   /** Set when the capture sees the connection close. */
   isClosed?: true
+  /** The requests that can be missing between retained ones: evicted routine ones, or any after sampling. */
+  missing?: 'routine' | 'any'
 }
 
 /**
@@ -86,6 +88,12 @@ export interface CaptureGap {
   readonly toMs: number
   /** Number of the last exchange before the gap. */
   readonly after: number
+}
+
+/** The arrival times of the newest evicted requests, in ms since the Unix epoch. */
+export interface Evictions {
+  readonly routineUntilMs?: number
+  readonly othersUntilMs?: number
 }
 
 /** The traffic since the last gap, which is all that describes the present. */

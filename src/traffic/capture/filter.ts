@@ -1,6 +1,7 @@
 import { apiNamed } from '../../protocol/apis.js'
 import { nameMatcher } from '../../util/name-matcher.js'
 import type { Exchange } from './exchange.js'
+import { isRoutineExchange } from './retention.js'
 
 /** An invalid filter expression. The message is shown to the user. */
 export class FilterError extends Error {
@@ -29,7 +30,9 @@ const criteria: Readonly<Record<string, (value: string, nameOf: NameOf) => Match
     return ({ clientId }) => typeof clientId === 'string' && matchesName(clientId)
   },
   connection: (value) => {
-    return ({ connection: { id, clientPort } }) => id === value || String(clientPort) === value
+    const ports = value.split(',')
+    return ({ connection: { id, clientPort } }) =>
+      id === value || ports.includes(String(clientPort))
   },
   broker: (value) => {
     const id = numberOf(value)
@@ -58,6 +61,11 @@ const criteria: Readonly<Record<string, (value: string, nameOf: NameOf) => Match
   slower: (value) => {
     const ms = numberOf(value)
     return ({ durationMs }) => durationMs !== undefined && durationMs > ms
+  },
+  is: (value) => {
+    if (value !== 'routine')
+      throw new FilterError(`unknown kind of request "${value}": use is:routine`)
+    return isRoutineExchange
   },
   after: (value) => {
     const after = numberOf(value)

@@ -8,6 +8,8 @@ import { Capture } from './capture.js'
  * only once a minute, so it must be longer than that.
  */
 export const IDLE_MS = 75_000
+/** The number of latest exchanges that include routine ones: about 80 s of 20 idle consumers. */
+const MAX_RECENT = 3000
 
 /** A broker or controller whose traffic can be captured. */
 export interface CaptureSource {
@@ -21,6 +23,7 @@ export class Recording {
   readonly capture: Capture
   /** Throttles responses to long polls. */
   readonly pace: Pacer
+  readonly closeListeners = new Set<() => void>()
   #isOn = false
   #isPermanent = false
   #idle: Timer | undefined
@@ -28,9 +31,9 @@ export class Recording {
   /** @param clock the pacing clock */
   constructor(
     private readonly brokers: () => readonly CaptureSource[],
-    private readonly clock: Clock,
+    readonly clock: Clock,
   ) {
-    this.capture = new Capture({ clock, nowMs: preciseNow() })
+    this.capture = new Capture({ clock, nowMs: preciseNow(), limits: { maxRecent: MAX_RECENT } })
     this.pace = new Pacer(clock)
   }
 
@@ -56,6 +59,7 @@ export class Recording {
   close(): void {
     this.#stop()
     this.capture.close()
+    for (const listener of this.closeListeners) listener()
   }
 
   #start(): void {

@@ -37,7 +37,7 @@ export class StoredExchange implements Exchange {
     readonly number: number,
     readonly connection: CapturedConnection,
     readonly content: Exchange['content'],
-    readonly request: Frame,
+    public request: Frame,
     readonly atMs: number,
     /** The rate limit of the analysis. */
     private readonly spend: (steps: number) => boolean,
@@ -137,6 +137,14 @@ export class StoredExchange implements Exchange {
     return this.#findings.found
   }
 
+  /** Copies the frames out of their shared block, which would otherwise stay in memory with them. */
+  detachFrames(): void {
+    this.request = detached(this.request)
+    this.response &&= detached(this.response)
+    this.#header = undefined
+    this.#findings = undefined
+  }
+
   /** Estimated memory use. */
   get bytes(): number {
     return OWN_BYTES + this.request.bytes.length + (this.response?.bytes.length ?? 0)
@@ -151,4 +159,10 @@ export class StoredExchange implements Exchange {
       throw error
     }
   }
+}
+
+function detached({ bytes, length }: Frame): Frame {
+  const copy = Buffer.allocUnsafeSlow(bytes.length)
+  bytes.copy(copy)
+  return { bytes: copy, length }
 }

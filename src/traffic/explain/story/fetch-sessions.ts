@@ -98,11 +98,16 @@ function* sessionHistory(exchange: Exchange, all: readonly Exchange[]): Generato
     if (each.api !== 'Fetch' || each.connection.id !== exchange.connection.id) continue
     const { request, response } = read(each)
     if (request.sessionId !== id && response?.sessionId !== id) continue
-    if (request.sessionEpoch < epoch - 1 || each.outcome === 'unknown') return
+    if (each.outcome === 'unknown') return
+    if (request.sessionEpoch < epoch - 1 && !lacksOnlyRoutine(each, exchange)) return
     epoch = request.sessionEpoch
     yield each
   }
 }
+
+/** Whether the requests that are missing between two fetches left their session unchanged. */
+const lacksOnlyRoutine = ({ connection, errors }: Exchange, later: Exchange): boolean =>
+  connection === later.connection && connection.missing === 'routine' && errors.length === 0
 
 const read = (exchange: Exchange) => readExchange(FetchRequest, FetchResponse, exchange)
 

@@ -1,0 +1,149 @@
+/** The fraction of a full buffer that holds the latest requests, including routine ones. */
+const RECENT_SHARE = 0.25
+/** The fraction of a full buffer in which failed requests outlast the others. */
+const FAILED_SHARE = 0.1
+
+interface BufferedRequest {
+  /** Increases with each request. */
+  readonly number: number
+  readonly bytes: number
+}
+
+export interface RequestBufferOptions<T> {
+  readonly maxCount: number
+  readonly maxBytes: number
+  /** Routine requests are evicted after this number of later requests, even if there is capacity. */
+  readonly maxRecent?: number
+  /** Called at most once for each request, oldest first. */
+  readonly isRoutine: (request: T) => boolean
+  readonly isFailed: (request: T) => boolean
+  /** Called when a request starts to outlast the routine requests around it. */
+  readonly onRetained?: (request: T) => void
+  readonly onEvicted: (request: T, isRoutine: boolean) => void
+}
+
+/**
+ * Requests, bounded by count and size. Routine requests are evicted first, and failed ones last.
+ * A request passes through three queues, and moves to the next one only if it qualifies.
+ */
+export class RequestBuffer<T extends BufferedRequest> {
+  #recent = new Queue<T>()
+  #significant = new Queue<T>()
+  #failed = new Queue<T>()
+
+  constructor(private readonly options: RequestBufferOptions<T>) {}
+
+  /** Oldest first. */
+  get all(): T[] {
+    return this.#failed.all.concat(this.#significant.all, this.#recent.all)
+  }
+
+  get oldest(): T | undefined {
+    return this.#failed.first ?? this.#significant.first ?? this.#recent.first
+  }
+
+  has(request: T): boolean {
+    return this.#queueOf(request) !== undefined
+  }
+
+  add(request: T): void {
+    this.#recent.push(request)
+    this.#evict()
+  }
+
+  /** Accounts for bytes by which a request has grown, unless it has been evicted. */
+  addBytes(request: T, bytes: number): void {
+    const queue = this.#queueOf(request)
+    if (queue === undefined) return
+    queue.bytes += bytes
+    this.#evict()
+  }
+
+  clear(): void {
+    this.#recent = new Queue()
+    this.#significant = new Queue()
+    this.#failed = new Queue()
+  }
+
+  #queueOf(request: T): Queue<T> | undefined {
+    if (request.number >= (this.#recent.first?.number ?? Infinity)) return this.#recent
+    return [this.#significant, this.#failed].find((queue) => queue.has(request))
+  }
+
+  #evict(): void {
+    const { maxRecent = Infinity, onEvicted } = this.options
+    while (this.#recent.length > maxRecent) this.#shiftRecent()
+    while (this.#isFull()) {
+      if (this.#exceeds(this.#recent, RECENT_SHARE) && this.#recent.length > 1) this.#shiftRecent()
+      else if (this.#exceeds(this.#failed, FAILED_SHARE)) onEvicted(this.#failed.shift(), false)
+      else if (this.#significant.length > 0) this.#shiftSignificant()
+      else this.#shiftRecent()
+    }
+  }
+
+  #shiftRecent(): void {
+    const request = this.#recent.shift()
+    if (this.options.isRoutine(request)) {
+      this.options.onEvicted(request, true)
+      return
+    }
+    this.#significant.push(request)
+    this.options.onRetained?.(request)
+  }
+
+  #shiftSignificant(): void {
+    const request = this.#significant.shift()
+    if (this.options.isFailed(request)) this.#failed.push(request)
+    else this.options.onEvicted(request, false)
+  }
+
+  #isFull(): boolean {
+    const count = this.#recent.length + this.#significant.length + this.#failed.length
+    const bytes = this.#recent.bytes + this.#significant.bytes + this.#failed.bytes
+    return count > 0 && (count > this.options.maxCount || bytes > this.options.maxBytes)
+  }
+
+  #exceeds({ length, bytes }: Queue<T>, share: number): boolean {
+    return length > share * this.options.maxCount || bytes > share * this.options.maxBytes
+  }
+}
+
+class Queue<T extends BufferedRequest> {
+  bytes = 0
+  /** The slots before `#start` are empty. */
+  #slots: (T | undefined)[] = []
+  #start = 0
+
+  get length(): number {
+    return this.#slots.length - this.#start
+  }
+
+  get first(): T | undefined {
+    return this.#slots[this.#start]
+  }
+
+  get all(): T[] {
+    return this.#slots.slice(this.#start) as T[]
+  }
+
+  has(request: T): boolean {
+    return this.#slots.includes(request, this.#start)
+  }
+
+  push(request: T): void {
+    this.#slots.push(request)
+    this.bytes += request.bytes
+  }
+
+  shift(): T {
+    const request = this.first!
+    this.#slots[this.#start++] = undefined
+    this.bytes -= request.bytes
+    // Compact only occasionally, for constant amortized cost.
+    if (this.#start > this.length) {
+      this.#slots = this.all
+      this.#start = 0
+    }
+    return request
+  }
+}
