@@ -2,8 +2,10 @@ import type { Admin } from '../admin/admin.js'
 import type { ShareRecordQuery, ShareRecordView } from '../admin/views.js'
 import type { Brokers } from '../client/brokers.js'
 import type { RequestClient } from '../client/node-client.js'
+import type { ExpiredMember } from '../coordinator/group/group-incidents.js'
 import type { Logger } from '../env/logger.js'
 import type { LocalStateLookup } from '../observe/diagnosis/group-detail.js'
+import type { Journal } from '../observe/journal-entry.js'
 import type { SchemaRegistry } from '../schema-registry/registry.js'
 import type { Log } from '../storage/log/log.js'
 import type { Recording } from '../traffic/capture/recording.js'
@@ -46,6 +48,10 @@ export interface ConsoleContext {
   readonly fetchSession?: KnownSession
   /** Looks up a group's state on the brokers in this process. */
   readonly localState?: LocalStateLookup
+  readonly expiredMembers?: () => readonly ExpiredMember[]
+  readonly journal?: Journal
+  /** Starts the journal if it is off. It adds overhead to each request. */
+  readonly startJournal?: () => void
   readonly shareRecords?: (
     groupId: string,
     query: ShareRecordQuery,

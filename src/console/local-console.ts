@@ -49,6 +49,13 @@ function consoleContext(context: ControlContext): ConsoleContext {
       return node && sessionIn(node.running.services, id)
     },
     localState: (group) => localGroupState(context.running(), context.deliveries, group),
+    expiredMembers: () =>
+      context
+        .running()
+        .each.flatMap(({ groups }) => [...groups.partitions.loaded()])
+        .flatMap(({ machine }) => machine.connections.expired.list()),
+    journal: context.journal,
+    startJournal: context.record,
     shareRecords: (groupId, query) => context.broker.shareGroup(groupId).records(query),
     findBroker: async (wanted) => {
       const node = running().find(({ nodeId }) => wanted === undefined || nodeId === wanted)

@@ -2,7 +2,7 @@ import { badRequest, notFound } from '../../http/http-error.js'
 import { type Route, route } from '../../http/route.js'
 import { integer, type Of, object, text } from '../../http/schema.js'
 import type { Capture } from '../../traffic/capture/capture.js'
-import type { CaptureGap, Exchange } from '../../traffic/capture/exchange.js'
+import type { CaptureGap, Evictions, Exchange } from '../../traffic/capture/exchange.js'
 import { exchangeMatcher, FilterError } from '../../traffic/capture/filter.js'
 import { OpenedFiles } from '../../traffic/capture/opened-files.js'
 import { pcapngOf } from '../../traffic/capture/pcap/write.js'
@@ -17,6 +17,7 @@ import {
   summaryOf,
 } from '../../traffic/capture/views.js'
 import type { ConsoleContext } from '../context.js'
+import type { ProblemMonitor } from '../problems/monitor.js'
 
 /** A page of captured exchanges, or the changes since a revision. */
 export interface ExchangeList {
@@ -29,6 +30,7 @@ export interface ExchangeList {
   /** Number of exchanges that arrived too fast to be captured. */
   readonly onlyCounted: number
   readonly gaps: readonly CaptureGap[]
+  readonly evictions: Evictions
 }
 
 const DEFAULT_LIMIT = 200
@@ -51,13 +53,13 @@ const listQuery = {
 type ListQuery = { readonly [K in keyof typeof listQuery]?: Of<(typeof listQuery)[K]> }
 
 /** Routes for captured requests and for sending requests from the console. */
-export function captureRoutes(): readonly Route<ConsoleContext>[] {
+export function captureRoutes(monitor: ProblemMonitor): readonly Route<ConsoleContext>[] {
   const names = new TopicNames()
   const files = new OpenedFiles()
   const captureOf = ({ recording }: ConsoleContext, file: number | undefined) =>
     file === undefined ? recording.capture : files.capture(file)
   return [
-    keepAliveRoute(),
+    keepAliveRoute(monitor),
     route({
       method: 'GET',
       path: '/exchanges',
@@ -120,12 +122,13 @@ export function captureRoutes(): readonly Route<ConsoleContext>[] {
 }
 
 /** Every open tab requests this route periodically. */
-const keepAliveRoute = (): Route<ConsoleContext> =>
+const keepAliveRoute = (monitor: ProblemMonitor): Route<ConsoleContext> =>
   route({
     method: 'GET',
     path: '/capture',
     handle: ({ context: { recording } }) => {
       recording.keepAlive()
+      void monitor.keepAlive()
       return { gaps: recording.capture.gaps }
     },
   })
@@ -143,13 +146,13 @@ async function listExchanges(
   recording.keepAlive()
   await capture.changed(after, waitMs)
   const collect = () => {
-    const { revision, onlyCounted, gaps, exchanges: all } = capture
+    const { revision, onlyCounted, gaps, evictions, exchanges: all } = capture
     const { exchanges, goOnBefore = null } = search(all, { matches, after, before, limit })
     const background = names.background(all, session)
     const summaries = exchanges.map((each) => summaryOf(each, background))
     return {
       found: exchanges,
-      list: { revision, exchanges: summaries, goOnBefore, onlyCounted, gaps },
+      list: { revision, exchanges: summaries, goOnBefore, onlyCounted, gaps, evictions },
     }
   }
   const { found, list } = await recording.pace.run(collect, waitMs)

@@ -1,5 +1,6 @@
 import type { Brokers } from '../../client/brokers.js'
-import { rivalsOf, senderOf } from '../../observe/attribution.js'
+import { pause, systemClock } from '../../env/time/clock.js'
+import { possibleSenders, rivalsOf, senderOf } from '../../observe/attribution.js'
 import { bySeverity, type Finding } from '../../observe/diagnosis/finding.js'
 import {
   type GroupDetail,
@@ -29,8 +30,12 @@ import {
   describeExchange,
   type ExchangeDescription,
 } from '../../traffic/explain/story/story.js'
+import { groupBy } from '../../util/group-by.js'
 import { MAX_DESCRIBED_GROUPS } from '../groups/overview.js'
-import { failedRequestFindings } from './diagnostics.js'
+import type { Observation } from '../problems/monitor.js'
+import { isProblem, listProblems, type Problem } from '../problems/problems.js'
+import { failedRequestFindings, isOverdue } from './diagnostics.js'
+import { type ClientInstance, instancesOf, UNATTRIBUTED } from './instances.js'
 import {
   fetchPositions,
   isCommittedOnly,
@@ -41,12 +46,17 @@ import {
   recentClients,
 } from './recent-clients.js'
 
-/** Maximum number of clients listed, in name order. */
+/** Maximum number of clients listed. Those with failed requests have priority. */
 const MAX_CLIENTS = 200
+/** Time in ms in which a process that was itself blocked sends its overdue responses. */
+const CATCH_UP_MS = 300
 
 export interface ClientSummary {
   /** The client ID, or the address if it has none. */
   readonly name: string
+  /** Distinguishes clients that share an ID, as in `in billing`; otherwise null. */
+  readonly label: string | null
+  readonly hasProblem: boolean
   /** Inspector filter for the client's requests; null if none were captured. */
   readonly filter: string | null
   /** IDs of the groups that the client belongs to or recently left. */
@@ -59,8 +69,10 @@ export interface ClientSummary {
   readonly findings: readonly Finding[]
 }
 
-export interface ClientsOverview {
-  /** Sorted by name. */
+export interface ClientsOverview extends Pick<Observation, 'warnings' | 'limitations'> {
+  /** Most severe first. */
+  readonly problems: readonly Problem[]
+  /** Those with a problem first, then by name. */
   readonly clients: readonly ClientSummary[]
   /** The client IDs with which brokers and controllers recently sent requests. */
   readonly brokers: readonly string[]
@@ -95,41 +107,78 @@ interface ClusterSnapshot extends DiagnosisInput {
   readonly transactions: () => Promise<TransactionsOverview>
 }
 
+interface GroupWithFindings extends GroupDetail {
+  readonly findings: readonly Finding[]
+}
+
+interface ListedClient extends ClientInstance {
+  readonly failures: readonly Finding[]
+}
+
 /** Summarizes each client's activity and diagnoses why it receives no records. */
 export class ClientsView {
   readonly #aborted = new AbortedPartitions()
 
-  async overview(input: DiagnosisInput): Promise<ClientsOverview> {
+  async overview(input: DiagnosisInput, observation: Observation): Promise<ClientsOverview> {
     const { exchanges, nowMs } = input
+    if (exchanges.some((each) => each.outcome === 'waiting' && isOverdue(each, nowMs))) {
+      await pause(systemClock, CATCH_UP_MS)
+    }
     const { result: snapshot, isCoordinatorMissing } = await withGroupCoordinators(
       input.brokers,
-      () => takeSnapshot(input),
+      () =>
+        takeSnapshot(
+          input,
+          observation.findings.map(({ groupId }) => groupId),
+        ),
     )
     const { groups, traffic } = snapshot
     const { clients: recent, brokers } = recentClients(exchanges, nowMs)
     const seen = groups.map((group) => {
       return { ...group, findings: membershipFindings(group, traffic) }
     })
-    const members = groups.flatMap((group) => group.members.map(({ clientId }) => clientId))
-    const names = [...new Set([...recent.keys(), ...members])].sort()
+    const all = listClients(recent, snapshot)
     const clients = await Promise.all(
-      names.slice(0, MAX_CLIENTS).map(async (name) => {
-        const client = recent.get(name) ?? { name, clientId: name, exchanges: [] }
-        const last = lastGroups(client)
-        const own = seen.filter(
-          ({ groupId, members }) =>
-            members.some(({ clientId }) => clientId === name) || last.includes(groupId),
-        )
-        return this.#summarize(client, own, snapshot)
-      }),
+      all.slice(0, MAX_CLIENTS).map((each) => this.#summarize(each, seen, snapshot)),
     )
-    const shown = new Set(clients.flatMap((each) => each.groups))
+    clients.sort((a, b) => Number(b.hasProblem) - Number(a.hasProblem))
+    const problems = await listProblems(input.brokers, observation.transactions, [
+      ...seen.map(
+        ({ groupId, findings }): Problem => ({
+          kind: 'Group',
+          name: groupId,
+          groups: [groupId],
+          findings,
+        }),
+      ),
+      ...clients.map(
+        ({ name, label, groups, findings }): Problem => ({
+          kind: 'Client',
+          name: label === null ? name : `${name} ${label}`,
+          groups,
+          findings,
+        }),
+      ),
+    ])
+    const shown = new Set([...clients, ...problems].flatMap((each) => each.groups))
     const left = groups
       .filter(({ groupId, members }) => members.length === 0 && !shown.has(groupId))
       .map((group) => ({ groupId: group.groupId, findings: diagnoseGroup(group, traffic) }))
       .filter(({ findings }) => findings.length > 0)
     const gaps = input.gaps.filter(({ toMs }) => nowMs - toMs < RECENT_MS)
-    return { clients, brokers, gaps, left, isCoordinatorMissing, isCut: names.length > MAX_CLIENTS }
+    const { warnings, limitations } = observation
+    const isCut = all.length > MAX_CLIENTS
+    return {
+      problems,
+      warnings,
+      limitations,
+      clients,
+      brokers,
+      gaps,
+      left,
+      isCoordinatorMissing,
+      isCut,
+    }
   }
 
   /** Explains why one Fetch returned no records or is still waiting. */
@@ -145,35 +194,38 @@ export class ClientsView {
   }
 
   async #summarize(
-    client: RecentClient,
-    groups: readonly (GroupDetail & { readonly findings: readonly Finding[] })[],
+    client: ListedClient,
+    allGroups: readonly GroupWithFindings[],
     snapshot: ClusterSnapshot,
   ): Promise<ClientSummary> {
-    const { name, clientId, exchanges } = client
+    const { name, label, exchanges } = client
     const significant = lastSignificant(exchanges)
-    const port = exchanges[0]?.connection.clientPort
-    const membership = groups.flatMap((group) => {
-      const own = new Set(
-        group.members.flatMap((each) => (each.clientId === name ? [each.memberId] : [])),
-      )
-      return group.findings.filter(
-        ({ members, clientId }) =>
-          (members?.some((id) => own.has(id)) ?? true) && (clientId ?? name) === name,
-      )
-    })
-    const problems = [...failedRequestFindings(client, snapshot), ...membership]
-    const fetches = lastFetches(client)
+    const groups = groupsOf(client, allGroups)
+    const membership = groups.flatMap((group) => findingsAbout(client, group))
+    const problems = [...client.failures, ...membership]
+    // The explanation of an empty Fetch depends on its group.
+    const fetches =
+      label === UNATTRIBUTED
+        ? lastFetches(client).filter((each) => isStandalone(each, snapshot))
+        : lastFetches(client)
     const emptyFetchFindings =
       problems.some(({ tone }) => tone === 'bad') || fetches.length === 0
         ? []
-        : await this.#diagnoseEmptyFetch(fetches, snapshot.history.get(name)!, groups, snapshot)
+        : await this.#diagnoseEmptyFetch(fetches, historyOf(client, snapshot), groups, snapshot)
     const findings = [...problems, ...emptyFetchFindings].sort(bySeverity)
     const isCovered =
       findings.some(({ exchange }) => exchange === significant?.number) ||
       (findings.length > 0 && HOUSEKEEPING_APIS.has(significant?.api ?? ''))
     return {
       name,
-      filter: exchanges.length === 0 ? null : filterOf(clientId, port),
+      label,
+      // A finding about the whole group does not show which member is at fault.
+      hasProblem: findings.some(
+        (each) =>
+          isProblem(each) &&
+          ((each.members ?? each.clientId) !== undefined || !membership.includes(each)),
+      ),
+      filter: exchanges.length === 0 ? null : filterOf(client),
       groups: groups.map(({ groupId }) => groupId),
       story:
         significant === undefined || isCovered
@@ -247,6 +299,77 @@ export class ClientsView {
   }
 }
 
+/** Lists the members and the senders of recent requests, those with failures first. */
+function listClients(
+  recent: ReadonlyMap<string, RecentClient>,
+  snapshot: ClusterSnapshot,
+): readonly ListedClient[] {
+  const { groups, traffic, background } = snapshot
+  const members = groupBy(groups.flatMap(assignedMembers), ({ clientId }) => clientId)
+  const readers = traffic.readers.filter(({ fetches }) => !fetches[0]!.connection.isClosed)
+  const names = [...new Set([...recent.keys(), ...members.keys()])].sort()
+  const all = names.flatMap((name) => {
+    const client = recent.get(name) ?? { name, clientId: name, exchanges: [] }
+    // A retry can use a connection that is attributed to another instance.
+    const failures = failedRequestFindings(client, snapshot)
+    const attribution = {
+      members: members.get(name) ?? [],
+      readers,
+      topicName: background.topicName,
+    }
+    return instancesOf(client, attribution).map((each) => ({
+      ...each,
+      failures: failures.filter(({ exchange }) =>
+        each.exchanges.some(({ number }) => number === exchange),
+      ),
+    }))
+  })
+  return all.sort((a, b) => Math.sign(b.failures.length) - Math.sign(a.failures.length))
+}
+
+function groupsOf(
+  client: ClientInstance,
+  all: readonly GroupWithFindings[],
+): readonly GroupWithFindings[] {
+  if (client.label !== null) return all.filter(({ groupId }) => groupId === client.groupId)
+  const last = lastGroups(client)
+  return all.filter(
+    ({ groupId, members }) =>
+      members.some(({ clientId }) => clientId === client.name) || last.includes(groupId),
+  )
+}
+
+function findingsAbout(
+  { name, label, memberId }: ClientInstance,
+  group: GroupWithFindings,
+): readonly Finding[] {
+  const own = group.members
+    .filter((each) => (label === null ? each.clientId === name : each.memberId === memberId))
+    .map((each) => each.memberId)
+  return group.findings.filter(
+    ({ members, clientId }) =>
+      (members?.some((id) => own.includes(id)) ?? true) && (clientId ?? name) === name,
+  )
+}
+
+/** Whether a Fetch is from a consumer that is still connected and cannot be a group member. */
+function isStandalone(fetch: Exchange, { traffic, groups }: ClusterSnapshot): boolean {
+  const reader = traffic.readers.find(({ fetches }) => fetches.includes(fetch))
+  if (reader === undefined || fetch.connection.isClosed) return false
+  return possibleSenders(reader, groups.flatMap(assignedMembers)).length === 0
+}
+
+/** Returns the earlier requests that can show where a consumer started. */
+function historyOf(
+  { name, label, exchanges }: ClientInstance,
+  { history }: ClusterSnapshot,
+): readonly Exchange[] {
+  const all = history.get(name)!
+  if (label === null) return all
+  const own = new Set(exchanges.map(({ connection }) => connection.id))
+  return all.filter((each) => own.has(each.connection.id) || each.api === 'ListOffsets')
+}
+
 /** Sets the lag to 0 where only markers and aborted records remain, however many there are. */
 async function withExactLag(
   brokers: Brokers,
@@ -262,9 +385,13 @@ async function withExactLag(
   return { ...group, partitions: await Promise.all(partitions) }
 }
 
-async function takeSnapshot(input: DiagnosisInput): Promise<ClusterSnapshot> {
+/** @param included IDs of groups to describe even if the coordinator has deleted them */
+async function takeSnapshot(
+  input: DiagnosisInput,
+  included: readonly string[] = [],
+): Promise<ClusterSnapshot> {
   const { brokers } = input
-  const [groups, topics] = await Promise.all([allGroups(input), topicStates(brokers)])
+  const [groups, topics] = await Promise.all([allGroups(input, included), topicStates(brokers)])
   let pending: Promise<TransactionsOverview> | undefined
   const transactions = () => {
     pending ??= transactionsOverview(brokers)
@@ -286,9 +413,12 @@ async function takeSnapshot(input: DiagnosisInput): Promise<ClusterSnapshot> {
   }
 }
 
-async function allGroups({ brokers, localState }: DiagnosisInput): Promise<readonly GroupDetail[]> {
-  const ids = await groupIds(brokers)
-  return groupDetails(brokers, ids.slice(0, MAX_DESCRIBED_GROUPS), localState)
+async function allGroups(
+  { brokers, localState }: DiagnosisInput,
+  included: readonly string[],
+): Promise<readonly GroupDetail[]> {
+  const ids = [...new Set([...included, ...(await groupIds(brokers))])]
+  return groupDetails(brokers, ids.slice(0, MAX_DESCRIBED_GROUPS).sort(), localState)
 }
 
 /** Returns the latest significant request, preferring produce and fetch to heartbeats and metadata. */
@@ -307,5 +437,9 @@ const HOUSEKEEPING_APIS: ReadonlySet<string> = new Set([
   'ShareGroupHeartbeat',
 ])
 
-const filterOf = (clientId: string | undefined, port: number | undefined): string =>
-  clientId === undefined ? `connection:${port}` : `client:"${clientId}"`
+function filterOf({ clientId, label, exchanges }: ClientInstance): string {
+  const isWholeId = label === null || label === UNATTRIBUTED
+  if (clientId !== undefined && isWholeId) return `client:"${clientId}"`
+  const ports = new Set(exchanges.map(({ connection }) => connection.clientPort))
+  return `connection:${[...ports].join(',')}`
+}

@@ -7,7 +7,7 @@ import type { Exchange } from '../../traffic/capture/exchange.js'
 import type { Background } from '../../traffic/explain/story/sentence.js'
 import { describeObserved } from '../../traffic/explain/story/story.js'
 import { formatDuration } from '../../traffic/format.js'
-import { fetchMaxWaitMs, type RecentClient } from './recent-clients.js'
+import { fetchMaxWaitMs, latestAttempts, type RecentClient } from './recent-clients.js'
 
 /** APIs that wait for other members. The group's findings cover them. */
 const REBALANCE_APIS: ReadonlySet<string> = new Set(['JoinGroup', 'SyncGroup'])
@@ -29,17 +29,15 @@ export interface ErrorContext {
   readonly hasFault: (api: string) => boolean
 }
 
-/** Reports requests that failed or got no response, unless a later request of the same API succeeded. */
+/** Reports requests that failed or got no response, unless a later attempt succeeded. */
 export function failedRequestFindings(
   client: RecentClient,
   context: ErrorContext,
 ): readonly Finding[] {
-  const last = new Map<string, Exchange>()
-  for (const each of client.exchanges) {
-    if (each.outcome === 'waiting' && !isOverdue(each, context.nowMs)) continue
-    last.set(each.api!, each)
-  }
-  return [...last.values()].flatMap((each) => {
+  const decided = client.exchanges.filter(
+    (each) => each.outcome !== 'waiting' || isOverdue(each, context.nowMs),
+  )
+  return latestAttempts(decided).flatMap((each) => {
     if (isResolvedLookup(each, context)) return []
     const found = describeFailure(each, context)
     if (found === undefined) return []
@@ -61,7 +59,7 @@ const isResolvedLookup = (
   String(errors) === 'UNKNOWN_TOPIC_OR_PARTITION' &&
   named.every((topic) => topics.has(background.topicName(topic)))
 
-function isOverdue(exchange: Exchange, nowMs: number): boolean {
+export function isOverdue(exchange: Exchange, nowMs: number): boolean {
   const { api, atMs, closedMs = nowMs } = exchange
   return !REBALANCE_APIS.has(api!) && closedMs - atMs > fetchMaxWaitMs(exchange) + SLOW_MS
 }

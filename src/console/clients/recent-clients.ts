@@ -15,6 +15,7 @@ import { formatPartition } from '../../traffic/format.js'
 export const RECENT_MS = 30_000
 /** Maximum number of recent exchanges to scan. */
 const MAX_SCANNED = 5000
+const ANY_SUBJECT = ''
 const READ_COMMITTED = 1
 const LATEST_TIMESTAMP = -1n
 
@@ -52,7 +53,45 @@ export function recentClients(
       clients.set(name, { name, clientId: exchange.clientId || undefined, exchanges: [exchange] })
     } else known.exchanges.push(exchange)
   }
+  for (const exchange of olderProduceFailures(exchanges, nowMs)) {
+    const name = clientNameOf(exchange)
+    const later = clients.get(name)?.exchanges ?? []
+    clients.set(name, {
+      name,
+      clientId: exchange.clientId || undefined,
+      exchanges: [exchange, ...later],
+    })
+  }
   return { clients, brokers: [...brokers].sort() }
+}
+
+/** Returns the failures of connected producers that have not produced to those topics since, newest first. */
+function olderProduceFailures(exchanges: readonly Exchange[], nowMs: number): readonly Exchange[] {
+  const produced = exchanges.filter(({ api }) => api === 'Produce')
+  const isOldFailure = (each: Exchange): boolean =>
+    nowMs - each.atMs > RECENT_MS && !each.connection.isClosed && each.errors.length > 0
+  if (!produced.some(isOldFailure)) return []
+  return latestAttempts(produced).filter(isOldFailure).reverse()
+}
+
+/** Omits each request that its client followed with one of the same API for the same group or topic. */
+export function latestAttempts(exchanges: readonly Exchange[]): readonly Exchange[] {
+  const laterSubjects = new Map<string, Set<string>>()
+  const latest: Exchange[] = []
+  for (const each of exchanges.toReversed()) {
+    const key = `${each.api} ${clientNameOf(each)}`
+    const subjects = each.groups.length > 0 ? each.groups : each.topics
+    const later = laterSubjects.get(key) ?? new Set()
+    // A request without a subject, such as an incremental Fetch, can concern any.
+    const isRepeated =
+      subjects.length === 0
+        ? later.size > 0
+        : [ANY_SUBJECT, ...subjects].some((name) => later.has(name))
+    if (!isRepeated) latest.push(each)
+    for (const name of subjects.length === 0 ? [ANY_SUBJECT] : subjects) later.add(name)
+    laterSubjects.set(key, later)
+  }
+  return latest.reverse()
 }
 
 const requestOf = (exchange: Exchange): FetchRequest =>

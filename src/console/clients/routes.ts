@@ -2,14 +2,16 @@ import { notFound } from '../../http/http-error.js'
 import { type Route, route } from '../../http/route.js'
 import { TopicNames } from '../../traffic/capture/topic-names.js'
 import type { ConsoleContext } from '../context.js'
+import type { ProblemMonitor } from '../problems/monitor.js'
 import { ClientsView, type DiagnosisInput } from './clients.js'
 
 /** Routes for the client list and its diagnostics. */
-export function clientsRoutes(): readonly Route<ConsoleContext>[] {
+export function clientsRoutes(monitor: ProblemMonitor): readonly Route<ConsoleContext>[] {
   const names = new TopicNames()
   const view = new ClientsView()
   const inputOf = async (context: ConsoleContext): Promise<DiagnosisInput> => {
-    const { brokers, recording, hasFault = () => false, localState } = context
+    const { brokers, recording, hasFault = () => false } = context
+    const { localState } = monitor
     recording.keepAlive()
     await names.renew(brokers)
     const { capture } = recording
@@ -21,7 +23,12 @@ export function clientsRoutes(): readonly Route<ConsoleContext>[] {
     route({
       method: 'GET',
       path: '/clients',
-      handle: async ({ context }) => view.overview(await inputOf(context)),
+      handle: async ({ context }) => {
+        context.startJournal?.()
+        context.recording.keepAlive()
+        await monitor.keepAlive()
+        return view.overview(await inputOf(context), monitor.latest)
+      },
     }),
     route({
       method: 'GET',

@@ -48,6 +48,7 @@ export interface GroupsOverview {
 /**
  * @param filter substring of the group IDs to include
  * @param all whether to fetch the members and lag of every group
+ * @param included IDs of groups that are listed even if the coordinator has deleted them
  */
 export async function groupsOverview(
   brokers: Brokers,
@@ -55,10 +56,15 @@ export async function groupsOverview(
   filter = '',
   localState?: LocalStateLookup,
   all = false,
+  included: readonly string[] = [],
 ): Promise<GroupsOverview> {
-  const { result: listed, isCoordinatorMissing } = await withGroupCoordinators(brokers, () =>
+  const { result: existing, isCoordinatorMissing } = await withGroupCoordinators(brokers, () =>
     listGroups(brokers),
   )
+  const deleted = [...new Set(included)]
+    .filter((id) => existing.every(({ groupId }) => groupId !== id))
+    .map((groupId) => ({ groupId, type: '', protocolType: '', state: 'Dead' }))
+  const listed = [...existing, ...deleted].sort((a, b) => (a.groupId < b.groupId ? -1 : 1))
   const matching = listed.filter(({ groupId }) => groupId.includes(filter))
   const ids = matching.filter(({ type }) => DESCRIBED.has(type)).map(({ groupId }) => groupId)
   const details = await describeRows(ids, { limit: MAX_DESCRIBED_GROUPS, all }, (some) =>
@@ -120,7 +126,7 @@ export async function groupsOfTopic(brokers: Brokers, topic: string): Promise<To
   return { groups, skipped: listed.length - examined.length }
 }
 
-function totalLag(partitions: readonly ReadPartition[]): number | null {
+export function totalLag(partitions: readonly ReadPartition[]): number | null {
   if (partitions.some(({ isLagUnreported }) => isLagUnreported)) return null
   if (partitions.some(({ committed, lag }) => committed !== null && lag === null)) return null
   const lags = partitions.flatMap(({ lag }) => lag ?? [])

@@ -4,12 +4,18 @@ import { notFound } from '../../http/http-error.js'
 import { type Route, route } from '../../http/route.js'
 import { flag, integer, list, number, object, oneOf, text } from '../../http/schema.js'
 import type { Finding } from '../../observe/diagnosis/finding.js'
-import { type GroupDetail, groupDetail } from '../../observe/diagnosis/group-detail.js'
+import {
+  type GroupDetail,
+  groupDetail,
+  groupDetails,
+} from '../../observe/diagnosis/group-detail.js'
 import { diagnoseGroup } from '../../observe/diagnosis/group-diagnosis.js'
 import { GroupTraffic } from '../../observe/diagnosis/group-traffic.js'
 import { describeGroup } from '../../observe/inspect/groups.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import type { ConsoleContext } from '../context.js'
+import type { LagPoint } from '../problems/lag-history.js'
+import type { GroupWarning, ProblemMonitor } from '../problems/monitor.js'
 import { type GroupPartition, groupPartition } from './coordinator.js'
 import { groupsOverview } from './overview.js'
 import { rebalancesOf } from './rebalances.js'
@@ -22,6 +28,9 @@ export interface DiagnosedGroup extends GroupDetail {
   readonly atMs: number
   readonly storedIn: GroupPartition | undefined
   readonly findings: readonly Finding[]
+  readonly warnings: readonly GroupWarning[]
+  /** Oldest first, on the clock of `atMs`. */
+  readonly lagHistory: readonly LagPoint[]
 }
 
 const DONE = { done: true }
@@ -35,7 +44,7 @@ const ResetRequest = object(
   },
 )
 
-export const groupsRoutes = (): readonly Route<ConsoleContext>[] => [
+export const groupsRoutes = (monitor: ProblemMonitor): readonly Route<ConsoleContext>[] => [
   route({
     method: 'GET',
     path: '/groups',
@@ -43,25 +52,22 @@ export const groupsRoutes = (): readonly Route<ConsoleContext>[] => [
     handle: ({ context, query }) => {
       // Start capturing now, so that the group's page has data when the user opens it.
       context.recording.keepAlive()
+      context.startJournal?.()
+      void monitor.keepAlive()
       return groupsOverview(
         context.brokers(),
         context.recording.capture.window(),
         query.filter,
-        context.localState,
+        monitor.localState,
         query.all,
+        monitor.latest.findings.map(({ groupId }) => groupId),
       )
     },
   }),
   route({
     method: 'GET',
     path: '/groups/{groupId}',
-    handle: async ({ context, params }): Promise<DiagnosedGroup> => {
-      context.recording.keepAlive()
-      const group = await groupDetail(context.brokers(), params.groupId!, context.localState)
-      const storedIn = await groupPartition(context.brokers(), group.groupId)
-      const traffic = new GroupTraffic(context.recording.capture.window(), [group])
-      return { ...group, storedIn, atMs: traffic.nowMs, findings: diagnoseGroup(group, traffic) }
-    },
+    handle: ({ context, params }) => diagnosedGroup(context, monitor, params.groupId!),
   }),
   route({
     method: 'DELETE',
@@ -111,6 +117,32 @@ export const groupsRoutes = (): readonly Route<ConsoleContext>[] => [
     },
   }),
 ]
+
+async function diagnosedGroup(
+  context: ConsoleContext,
+  monitor: ProblemMonitor,
+  groupId: string,
+): Promise<DiagnosedGroup> {
+  context.recording.keepAlive()
+  context.startJournal?.()
+  void monitor.keepAlive()
+  const brokers = context.brokers()
+  // The coordinator deletes an empty group without offsets, although its expired member still runs.
+  const mayBeDeleted = monitor.findingsOf(groupId).length > 0
+  const group = mayBeDeleted
+    ? (await groupDetails(brokers, [groupId], monitor.localState))[0]!
+    : await groupDetail(brokers, groupId, monitor.localState)
+  const storedIn = await groupPartition(brokers, groupId)
+  const traffic = new GroupTraffic(context.recording.capture.window(), [group])
+  return {
+    ...group,
+    storedIn,
+    atMs: traffic.nowMs,
+    findings: diagnoseGroup(group, traffic),
+    warnings: monitor.latest.warnings.filter(({ groups }) => groups.includes(groupId)),
+    lagHistory: monitor.lagOf(groupId, traffic.nowMs),
+  }
+}
 
 /** @param applies false to return the plan without applying it */
 function resetRoute(path: string, applies: boolean): Route<ConsoleContext> {

@@ -14,6 +14,7 @@ import { decodeRoutes } from '../decode/routes.js'
 import { diagramRoutes } from '../diagram/routes.js'
 import { groupsRoutes } from '../groups/routes.js'
 import { logFilesRoutes } from '../log-files/routes.js'
+import { ProblemMonitor } from '../problems/monitor.js'
 import { referenceRoutes } from '../reference/routes.js'
 import { schemasRoutes } from '../schemas/routes.js'
 import { topicsRoutes } from '../topics/routes.js'
@@ -34,7 +35,7 @@ export interface ConsoleOptions {
 
 /** Handles all requests under {@link CONSOLE_PATH}. */
 export function consoleHandler({ context, files, failureOf }: ConsoleOptions): HttpHandler {
-  const routes = withPrefix(API_PATH, consoleRoutes())
+  const routes = withPrefix(API_PATH, consoleRoutes(new ProblemMonitor(context)))
   const { logger } = context
   return mountHandlers(
     [
@@ -46,18 +47,18 @@ export function consoleHandler({ context, files, failureOf }: ConsoleOptions): H
 }
 
 /** Routes under `/console/api`. They are private to the console's pages and change with them. */
-const consoleRoutes = (): readonly Route<ConsoleContext>[] => [
+const consoleRoutes = (monitor: ProblemMonitor): readonly Route<ConsoleContext>[] => [
   ...aboutRoutes(),
-  ...clientsRoutes(),
+  ...clientsRoutes(monitor),
   ...diagramRoutes(),
-  ...groupsRoutes(),
+  ...groupsRoutes(monitor),
   ...transactionsRoutes(),
   ...topicsRoutes(),
   ...schemasRoutes(),
   ...aclRoutes(),
   ...logFilesRoutes(),
   ...clusterRoutes(),
-  ...captureRoutes(),
+  ...captureRoutes(monitor),
   ...referenceRoutes(),
   ...decodeRoutes(),
 ]

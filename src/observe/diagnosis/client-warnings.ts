@@ -26,7 +26,13 @@ export function clientWarnings(
   entries: readonly JournalEntry[],
   topicName: TopicNameLookup,
 ): readonly ClientWarning[] {
-  const events = journalEvents(entries, topicName)
+  return warningsIn(journalEvents(entries, topicName), entries)
+}
+
+export function warningsIn(
+  events: Events,
+  entries: readonly JournalEntry[],
+): readonly ClientWarning[] {
   const found = new Map<string, ClientWarning>()
   for (const detect of DETECTORS) {
     const limit = found.size + MAX_WARNINGS_PER_DETECTOR

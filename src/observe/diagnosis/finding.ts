@@ -16,6 +16,10 @@ export const FINDING_TONES = {
   'missing-topic': 'warn',
   'offset-deleted': 'warn',
   'delivery-limit': 'warn',
+  'consumer-loop': 'warn',
+  'no-progress': 'warn',
+  'growing-lag': 'warn',
+  'blocking-transaction': 'warn',
   'no-members': 'info',
   rebalancing: 'info',
   'repeated-joins': 'info',
@@ -50,6 +54,8 @@ export interface Finding {
   readonly exchange?: number | undefined
   /** Path segments of a related console page. */
   readonly see?: readonly string[]
+  /** The record at which consumers have stopped. */
+  readonly record?: { readonly topic: string; readonly partition: number; readonly offset: number }
   /** Ids of the affected members; all members by default. */
   readonly members?: readonly string[]
   /** The affected client, if its member id has changed. */

@@ -21,8 +21,9 @@ export function diagnoseGroup(group: GroupDetail, traffic: GroupTraffic): readon
     const { partitions } = group
     // An expired member cannot commit, so auto.offset.reset would be a misleading hint.
     const hasExpired = findings.some(({ rule }) => rule === 'session-expired')
+    const isBlocked = findings.some(({ rule }) => rule === 'blocking-transaction')
     findings.push(
-      ...openTransactions(partitions),
+      ...(isBlocked ? [] : openTransactions(partitions)),
       ...(hasExpired ? [] : withoutCommittedOffset(partitions)),
       ...skewedPartitions(partitions),
     )
@@ -46,6 +47,7 @@ export function membershipFindings(group: GroupDetail, traffic: GroupTraffic): r
         ]
   return [
     ...withoutLeader(group.partitions),
+    ...(group.monitorFindings ?? []),
     ...(group.coordinatorFindings ?? []),
     ...rules.flatMap((rule) => rule(context)),
   ]

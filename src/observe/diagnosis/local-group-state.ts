@@ -11,6 +11,8 @@ export interface LocalGroupState {
   readonly sharing?: ShareState
   /** These do not depend on the capture, which may have started after their cause. */
   readonly coordinatorFindings?: readonly Finding[]
+  /** Derived from the console's samples of the group, for any broker. */
+  readonly monitorFindings?: readonly Finding[]
 }
 
 export async function localGroupState(

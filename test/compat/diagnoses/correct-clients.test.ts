@@ -113,13 +113,15 @@ const isWrong = ({ rule, tone, text }: Finding): boolean =>
 
 /** Collects the accusations in the console, the warnings and the test report. */
 async function inspect(): Promise<readonly DiagnosedGroup[]> {
-  const { clients, left } = await get<ClientsOverview>('console/api/clients')
+  const { problems, clients, left } = await get<ClientsOverview>('console/api/clients')
   // A group is unavailable before its first member joins, and while its coordinator moves.
   const results = await Promise.allSettled(
     GROUPS.map((id) => get<DiagnosedGroup>(`console/api/groups/${id}`)),
   )
   const groups = results.flatMap((each) => (each.status === 'fulfilled' ? each.value : []))
-  for (const each of [...clients, ...left, ...groups].flatMap(({ findings }) => findings)) {
+  for (const each of [...problems, ...clients, ...left, ...groups].flatMap(
+    ({ findings }) => findings,
+  )) {
     examples.set(each.rule, each.text)
     if (isWrong(each)) accusations.add(each.text)
   }

@@ -22,7 +22,7 @@ t.test('the Clients page explains why a consumer receives no records', async (t)
   await consumer.run({ eachMessage: async () => {} })
   const client = page.getByRole('listitem').filter({ hasText: 'All requests' })
   const reason = 'started at the end of orders-0, after the existing records'
-  await client.getByText(reason).waitFor()
+  await client.locator('summary').getByText(reason).click()
 
   await client.getByRole('link', { name: /^billing fetches orders-0 from offset 2/ }).click()
   await page.getByRole('region', { name: 'Details' }).getByText(reason).waitFor()

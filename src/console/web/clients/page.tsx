@@ -1,15 +1,16 @@
 import type { ClientSummary, ClientsOverview } from '../../clients/clients.js'
 import { get, useQuery } from '../api.js'
-import { EmptyState, ErrorAlert, InlineMarkdown } from '../components/display.js'
+import { EmptyState, ErrorAlert, InlineMarkdown, Tag } from '../components/display.js'
 import { Findings } from '../components/findings.js'
 import { CaptureGaps } from '../inspector/capture.js'
 import type { PageProps } from '../location.js'
 import { linkTo } from '../location.js'
-import { Warnings } from './warnings.js'
+import { Problems } from './problems.js'
+import { GroupLinks } from './warnings.js'
 
 const POLL_MS = 2000
 
-/** Lists the clients with their recent activity and diagnostics. */
+/** Lists the problems, then the clients with their recent activity and diagnostics. */
 export function ClientsPage({ about }: PageProps) {
   const { value, error } = useQuery(
     (signal) => get<ClientsOverview>('api/clients', { signal }),
@@ -21,27 +22,22 @@ export function ClientsPage({ about }: PageProps) {
   return (
     <>
       {error && <ErrorAlert error={error} />}
-      {value.isCoordinatorMissing && (
-        <div class="problem" role="alert">
-          A group coordinator is unavailable, so the findings about its groups are missing.
-        </div>
-      )}
+      <Problems overview={value} />
       <CaptureGaps gaps={gaps} />
       {clients.length > 0 && (
         <>
           <div class="clients-head">
-            <h1>Clients</h1>
-            <p>Recent activity of each client ID.</p>
+            <h2>Clients</h2>
+            <p>Select a client for its details.</p>
           </div>
-          <ul class="clients" aria-label="Clients">
+          <ul class="client-lines" aria-label="Clients">
             {clients.map((client) => (
-              <Client key={client.name} client={client} />
+              <Client key={`${client.name} ${client.label}`} client={client} />
             ))}
           </ul>
           {isCut && <small>The client list is truncated.</small>}
         </>
       )}
-      {about.has.includes('controls') && <Warnings />}
       {left.length > 0 && <EmptyGroups groups={left} />}
       {clients.length === 0 && <NoClients kafka={about.kafka} />}
       {brokers.length > 0 && <BrokerClients names={brokers} />}
@@ -77,27 +73,33 @@ const EmptyGroups = ({ groups }: { groups: ClientsOverview['left'] }) => (
 )
 
 function Client({ client }: { client: ClientSummary }) {
-  const { name, filter, groups, story, exchange, findings } = client
+  const { name, label, hasProblem, filter, groups, story, exchange, findings } = client
+  const notes = findings.filter(({ tone }) => hasProblem || tone === 'info')
+  // One of several notes would describe only one of the client's topics.
+  const shown = hasProblem || notes.length === 1 ? notes[0] : (story ?? notes[0])
+  const requests = { filter: filter ?? undefined, routine: 'show' }
   return (
     <li>
-      <h3>{name}</h3>
-      <p class="links">
-        {groups.map((groupId) => (
-          <a key={groupId} href={linkTo(['groups', groupId])}>
-            Group {groupId}
-          </a>
-        ))}
-        {filter !== null && <a href={linkTo(['inspector'], { filter })}>All requests</a>}
-      </p>
-      {story !== null && (
-        <p class="does">
-          <a href={linkTo(['inspector', exchange!], { filter: filter! })}>
-            <InlineMarkdown text={story.text} />
-          </a>
+      <details>
+        <summary>
+          {hasProblem && <Tag tone="warn">problem</Tag>} <strong>{name}</strong> {label}{' '}
+          <span class="activity">
+            <InlineMarkdown text={shown?.text ?? 'No recent requests were attributed to it.'} />
+          </span>
+        </summary>
+        <p class="links">
+          <GroupLinks groups={groups} />
+          {filter !== null && <a href={linkTo(['inspector'], requests)}>All requests</a>}
         </p>
-      )}
-      {filter === null && <p class="does">Member of a group. No recent requests were captured.</p>}
-      <Findings findings={findings} />
+        {story !== null && (
+          <p>
+            <a href={linkTo(['inspector', exchange!], requests)}>
+              <InlineMarkdown text={story.text} />
+            </a>
+          </p>
+        )}
+        <Findings findings={findings} />
+      </details>
     </li>
   )
 }

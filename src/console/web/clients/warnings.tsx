@@ -1,33 +1,35 @@
-import type { ClientWarning } from '../../../observe/diagnosis/client-warning.js'
-import { get, useQuery } from '../api.js'
+import type { GroupWarning } from '../../problems/monitor.js'
+import { linkTo } from '../location.js'
 
-const POLL_MS = 3000
+export const GroupLinks = ({ groups }: { groups: readonly string[] }) => (
+  <>
+    {groups.map((groupId) => (
+      <a key={groupId} href={linkTo(['groups', groupId])}>
+        Group {groupId}
+      </a>
+    ))}
+  </>
+)
 
 /** Lists risky client behaviour in the journal, with the requests that show it. */
-export function Warnings() {
-  const { value } = useQuery(
-    (signal) => get<{ warnings: readonly ClientWarning[] }>('/journal/warnings', { signal }),
-    [],
-    POLL_MS,
-  )
-  if (value === undefined || value.warnings.length === 0) return null
+export function Warnings({ warnings }: { warnings: readonly GroupWarning[] }) {
+  if (warnings.length === 0) return null
   return (
-    <>
-      <h2>Warnings</h2>
-      <ul class="findings" aria-label="Warnings">
-        {value.warnings.map(({ kind, subject, message, evidence }) => (
-          <li key={`${kind} ${subject}`} class="warn">
-            {message}
-            {evidence.map(({ number, text }) => (
-              <div key={number}>
-                <small>
-                  Journal entry {number}: {text}
-                </small>
-              </div>
-            ))}
-          </li>
-        ))}
-      </ul>
-    </>
+    <ul class="findings" aria-label="Warnings">
+      {warnings.map(({ kind, subject, message, evidence, groups, exchange }) => (
+        <li key={`${kind} ${subject}`} class="warn">
+          {message}{' '}
+          {exchange !== undefined && <a href={linkTo(['inspector', exchange])}>View request</a>}{' '}
+          <GroupLinks groups={groups} />
+          {evidence.map(({ number, text }) => (
+            <div key={number}>
+              <small>
+                Journal entry {number}: {text}
+              </small>
+            </div>
+          ))}
+        </li>
+      ))}
+    </ul>
   )
 }

@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks'
 import type { DiagnosedGroup } from '../../groups/routes.js'
 import { type ApiError, get, request, useQuery } from '../api.js'
+import { Warnings } from '../clients/warnings.js'
 import { ConfirmButton } from '../components/confirm-button.js'
 import { EmptyState, ErrorAlert } from '../components/display.js'
 import { Findings } from '../components/findings.js'
@@ -35,6 +36,7 @@ export function GroupView({ groupId, tab }: { groupId: string; tab: string | und
       <Head group={group} reload={reload} />
       {error && <ErrorAlert error={error} />}
       <Findings findings={group.findings} />
+      <Warnings warnings={group.warnings} />
       <Tabs
         label="Group views"
         tabs={tabs}
@@ -81,6 +83,7 @@ function Head({ group, reload }: { group: DiagnosedGroup; reload: () => void }) 
   const [isResetting, setResetting] = useState(false)
   const { groupId, state, members, type, partitions, atMs } = group
   const lags = partitions.flatMap(({ lag }) => lag ?? [])
+  const total = lags.reduce((sum, lag) => sum + lag, 0)
   const unknown = partitions.find(
     ({ committed, lag, isLagUnreported }) =>
       isLagUnreported || (committed !== null && lag === null),
@@ -112,7 +115,7 @@ function Head({ group, reload }: { group: DiagnosedGroup; reload: () => void }) 
       {lags.length === 0 || reason ? (
         <p>The lag is unknown because {reason ?? 'the group has no committed offsets'}.</p>
       ) : (
-        <LagChart lag={lags.reduce((sum, lag) => sum + lag, 0)} atMs={atMs} />
+        <LagChart history={group.lagHistory} lag={total} atMs={atMs} />
       )}
       <div class="tools">
         <button type="button" onClick={() => setResetting(true)}>

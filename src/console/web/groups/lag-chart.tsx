@@ -1,22 +1,12 @@
-import { useEffect, useRef } from 'preact/hooks'
+import type { LagPoint } from '../../problems/lag-history.js'
 import { formatDuration, formatNumber } from '../components/format.js'
 
-interface Point {
-  readonly atMs: number
-  readonly lag: number
-}
-
-const MAX_POINTS = 150
 const WIDTH = 300
 const HEIGHT = 40
 
-/** Plots the group's lag since the page was opened. */
-export function LagChart({ lag, atMs }: { lag: number; atMs: number }) {
-  const points = useRef<Point[]>([])
-  useEffect(() => {
-    points.current = [...points.current.slice(1 - MAX_POINTS), { atMs, lag }]
-  }, [atMs])
-  const all = [...points.current.filter((each) => each.atMs < atMs), { atMs, lag }]
+/** Plots the group's sampled lag, followed by its current lag. */
+export function LagChart({ history, lag, atMs }: LagPoint & { history: readonly LagPoint[] }) {
+  const all = [...history.filter((each) => each.atMs < atMs), { atMs, lag }]
   const first = all[0]!
   const highest = Math.max(1, ...all.map((each) => each.lag))
   const span = Math.max(1, atMs - first.atMs)

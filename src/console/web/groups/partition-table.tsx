@@ -31,7 +31,7 @@ export function PartitionTable({ group }: { group: GroupDetail }) {
       sortBy: (row) => row.committed,
       width: '18ch',
       align: 'right',
-      cell: ({ committed }) => (committed === null ? NONE : committed),
+      cell: committedOffset,
     },
     {
       title: 'High watermark',
@@ -59,6 +59,13 @@ export function PartitionTable({ group }: { group: GroupDetail }) {
       keyOf={({ topic, partition }) => `${partition}/${topic}`}
     />
   )
+}
+
+/** Links to the next record that the group will consume, if there is one. */
+function committedOffset({ topic, partition, committed, lag }: ReadPartition) {
+  if (committed === null) return NONE
+  if (!lag) return committed
+  return <a href={linkTo(['topics', topic], { partition, offset: committed })}>{committed}</a>
 }
 
 function noteOn({

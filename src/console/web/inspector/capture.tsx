@@ -1,5 +1,5 @@
 import { useEffect } from 'preact/hooks'
-import type { CaptureGap } from '../../../traffic/capture/exchange.js'
+import type { CaptureGap, Evictions } from '../../../traffic/capture/exchange.js'
 import { get } from '../api.js'
 import { formatTime } from '../components/format.js'
 
@@ -28,6 +28,19 @@ export function CaptureGaps({ gaps }: { gaps: readonly CaptureGap[] }) {
     <small role="note">
       Gap in the capture: requests are missing {periods.join(', ')}
       {earlier}, when the console was not open.
+    </small>
+  )
+}
+
+/** States up to which time requests were evicted. */
+export function EvictionNote({ routineUntilMs, othersUntilMs }: Evictions) {
+  if (routineUntilMs === undefined && othersUntilMs === undefined) return null
+  return (
+    <small role="note">
+      {othersUntilMs !== undefined &&
+        `The capture is full: requests up to ${formatTime(othersUntilMs)} were evicted, except for the latest failures. `}
+      {routineUntilMs !== undefined &&
+        `Routine requests up to ${formatTime(routineUntilMs)} were evicted.`}
     </small>
   )
 }

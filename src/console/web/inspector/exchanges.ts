@@ -26,6 +26,7 @@ export interface Exchanges extends Listed {
   /** Number of exchanges that arrived too fast to be captured. */
   readonly onlyCounted: number
   readonly gaps: ExchangeList['gaps']
+  readonly evictions: ExchangeList['evictions']
   /** Whether the server may have older matches. */
   readonly hasOlder: boolean
   readonly loadOlder: () => void
@@ -40,6 +41,7 @@ export function useExchanges(filter: string, file: string | undefined, paused: b
   const [hasSkipped, setSkipped] = useState(false)
   const [onlyCounted, setOnlyCounted] = useState(0)
   const [gaps, setGaps] = useState<Exchanges['gaps']>([])
+  const [evictions, setEvictions] = useState<Exchanges['evictions']>({})
   const [older, setOlder] = useState<number | null>(null)
   const [isLoaded, setLoaded] = useState(false)
   const loading = useRef<AbortController | undefined>(undefined)
@@ -76,6 +78,7 @@ export function useExchanges(filter: string, file: string | undefined, paused: b
       setSkipped((last) => last || !(isFirst || list.goOnBefore === null))
       setOnlyCounted(list.onlyCounted)
       setGaps(list.gaps)
+      setEvictions(list.evictions)
       return list.revision
     },
     [filter, file],
@@ -97,7 +100,8 @@ export function useExchanges(filter: string, file: string | undefined, paused: b
     }
   }
   const hasOlder = older !== null
-  return { rows, shift, isLoaded, hasSkipped, onlyCounted, gaps, hasOlder, loadOlder, clear, error }
+  const missing = { hasSkipped, onlyCounted, gaps, evictions }
+  return { rows, shift, isLoaded, ...missing, hasOlder, loadOlder, clear, error }
 }
 
 /** Returns the newest page that has a match. The server's search has a time limit, so a page can be empty. */

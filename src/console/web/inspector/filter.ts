@@ -8,6 +8,7 @@ export const CRITERIA: Readonly<Record<string, string>> = {
   slower: 'latency above this number of milliseconds',
   connection: 'client port of a connection',
   broker: 'broker ID',
+  is: 'routine: an empty fetch or a successful heartbeat',
 }
 
 /** Filter term that excludes replica fetches and requests to controllers. */
@@ -21,6 +22,10 @@ export function excludeNodes(filter: string): string {
     ? `${filter} ${EXCLUDE_NODES}`
     : filter
 }
+
+/** Whether a filter explicitly selects fetches, heartbeats or routine requests. */
+export const selectsRoutine = (filter: string): boolean =>
+  /(^|\s)(api:\S*(Fetch|Heartbeat)|is:routine)/i.test(filter)
 
 const MAX_SUGGESTIONS = 12
 

@@ -26,6 +26,7 @@ export function useKnownValues(
       error: ['*', ...unique(last.flatMap(({ errors }) => errors))],
       connection: unique(last.map(({ connection }) => portOf(connection.client))),
       broker: unique(last.map(({ connection }) => connection.broker?.toString() ?? null)),
+      is: ['routine'],
       slower: ['10', '100', '1000'],
     }
   }, [rows, apis])

@@ -6,11 +6,11 @@ import { Split } from '../components/split.js'
 import type { PageProps } from '../location.js'
 import { linkTo, navigate } from '../location.js'
 import { AutocompleteField } from './autocomplete.js'
-import { CaptureGaps } from './capture.js'
+import { CaptureGaps, EvictionNote } from './capture.js'
 import { Composer, EditExchange } from './composer.js'
 import { ExchangeDetails } from './details.js'
 import { type Exchanges as Listed, useExchanges } from './exchanges.js'
-import { applySuggestion, excludeNodes, suggestionsFor } from './filter.js'
+import { applySuggestion, excludeNodes, selectsRoutine, suggestionsFor } from './filter.js'
 import { useKnownValues } from './known-values.js'
 import { OpenPage } from './open.js'
 import { SaveButton } from './save-button.js'
@@ -33,6 +33,7 @@ export function InspectorPage({ place, about }: PageProps) {
     <Exchanges
       filter={place.query.filter ?? ''}
       file={file}
+      routine={place.query.routine}
       selected={first === undefined ? undefined : Number(first)}
       kafka={about.kafka}
     />
@@ -43,12 +44,14 @@ interface ExchangesProps {
   /** ID of an opened capture file; undefined for the live capture. */
   readonly file: string | undefined
   readonly filter: string
+  /** `show` or `hide`; undefined for the default. */
+  readonly routine: string | undefined
   /** Number of the selected exchange. */
   readonly selected: number | undefined
   readonly kafka: string
 }
 
-function Exchanges({ file, filter, selected, kafka }: ExchangesProps) {
+function Exchanges({ file, filter, routine, selected, kafka }: ExchangesProps) {
   const [isPaused, setPaused] = useState(false)
   const [isFollowing, setFollowing] = useState(selected === undefined)
   useEffect(() => {
@@ -57,10 +60,12 @@ function Exchanges({ file, filter, selected, kafka }: ExchangesProps) {
   }, [selected])
   const [hasFollowers, setFollowers] = useState(false)
   const effectiveFilter = hasFollowers ? filter : excludeNodes(filter)
-  const exchanges = useExchanges(effectiveFilter, file, isPaused)
-  const show = (number: number | undefined, to = filter) => {
+  const hasRoutine = routine ? routine === 'show' : file !== undefined || selectsRoutine(filter)
+  const listed = hasRoutine ? effectiveFilter : `${effectiveFilter} -is:routine`
+  const exchanges = useExchanges(listed, file, isPaused)
+  const show = (number: number | undefined, to = filter, mode = routine) => {
     const path = ['inspector', ...(number === undefined ? [] : [number])]
-    navigate(linkTo(path, { file, filter: to }), { replace: true })
+    navigate(linkTo(path, { file, filter: to, routine: mode }), { replace: true })
   }
   const clear = async () => {
     await request('DELETE', 'api/exchanges', undefined)
@@ -81,14 +86,12 @@ function Exchanges({ file, filter, selected, kafka }: ExchangesProps) {
         onPause={setPaused}
         onClear={clear}
       >
+        <RoutineToggle isOn={hasRoutine} onChange={(mode) => show(selected, filter, mode)} />
         {(file !== undefined || kafka.includes(',')) && (
           <ReplicationToggle isOn={hasFollowers} onChange={setFollowers} />
         )}
       </Tools>
-      {exchanges.error && exchanges.error.status !== 400 && <ErrorAlert error={exchanges.error} />}
-      {exchanges.rows.length === 0 ? (
-        exchanges.isLoaded && <NoRequests filter={filter} kafka={kafka} />
-      ) : (
+      <Results exchanges={exchanges} filter={filter} kafka={kafka} hasRoutine={hasRoutine}>
         <ExchangeTable
           exchanges={exchanges}
           selected={selected}
@@ -96,23 +99,50 @@ function Exchanges({ file, filter, selected, kafka }: ExchangesProps) {
           isFollowing={isFollowing}
           onFollow={setFollowing}
         />
-      )}
-      <CaptureGaps gaps={exchanges.gaps} />
+      </Results>
     </>
   )
   if (selected === undefined) return list
+  const onFilter = (to: string) => show(selected, to)
   return (
     <Split label="Requests and details" first={30} rows>
-      {[
-        list,
-        <ExchangeDetails
-          key={selected}
-          file={file}
-          number={selected}
-          onFilter={(to) => show(selected, to)}
-        />,
-      ]}
+      {[list, <ExchangeDetails key={selected} file={file} number={selected} onFilter={onFilter} />]}
     </Split>
+  )
+}
+
+interface ResultsProps extends Pick<ExchangesProps, 'filter' | 'kafka'> {
+  readonly exchanges: Listed
+  readonly hasRoutine: boolean
+  readonly children: ComponentChildren
+}
+
+/** Shows the table or an empty state, and the reasons why requests can be missing. */
+function Results({ exchanges, filter, kafka, hasRoutine, children }: ResultsProps) {
+  const { error, rows, isLoaded, gaps, evictions } = exchanges
+  const notes = (
+    <>
+      <EvictionNote {...evictions} />
+      <CaptureGaps gaps={gaps} />
+    </>
+  )
+  return (
+    <>
+      {error && error.status !== 400 && <ErrorAlert error={error} />}
+      {rows.length > 0 && children}
+      {rows.length > 0 && notes}
+      {rows.length === 0 && isLoaded && (
+        <NoRequests filter={filter} kafka={kafka}>
+          {!hasRoutine && (
+            <p>
+              Empty fetches and successful heartbeats are hidden. Select <strong>Routine</strong> to
+              show them.
+            </p>
+          )}
+          {notes}
+        </NoRequests>
+      )}
+    </>
   )
 }
 
@@ -184,7 +214,7 @@ function FilterField({ filter, exchanges, onFilter }: FilterFieldProps) {
   )
 }
 
-const NoRequests = ({ filter, kafka }: { filter: string; kafka: string }) =>
+const NoRequests = ({ filter, kafka, children }: Omit<ResultsProps, 'exchanges' | 'hasRoutine'>) =>
   filter === '' ? (
     <EmptyState title="No requests captured yet">
       <p>
@@ -194,10 +224,12 @@ const NoRequests = ({ filter, kafka }: { filter: string; kafka: string }) =>
       <p>
         For a quick test, run <code>kcat -b {kafka} -L</code>
       </p>
+      {children}
     </EmptyState>
   ) : (
     <EmptyState title="No requests match the filter">
       <p>Matching requests appear as they arrive. Remove a filter term to see more.</p>
+      {children}
     </EmptyState>
   )
 
@@ -210,6 +242,19 @@ function ReplicationToggle({ isOn, onChange }: { isOn: boolean; onChange(isOn: b
       title="Include replica fetches and requests to controllers"
     >
       Replication
+    </button>
+  )
+}
+
+function RoutineToggle({ isOn, onChange }: { isOn: boolean; onChange(mode: string): void }) {
+  return (
+    <button
+      type="button"
+      aria-pressed={isOn}
+      onClick={() => onChange(isOn ? 'hide' : 'show')}
+      title="Include empty fetches and successful heartbeats"
+    >
+      Routine
     </button>
   )
 }

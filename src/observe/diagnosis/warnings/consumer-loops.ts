@@ -2,6 +2,7 @@ import { isControl } from '../../../protocol/records/index.js'
 import { groupBy } from '../../../util/group-by.js'
 import type { JournalEntry } from '../../journal-entry.js'
 import type { ClientWarning } from '../client-warning.js'
+import type { Delivery } from '../journal-events.js'
 import { type Events, evidenceOf, groupsByClient } from './evidence.js'
 
 /** Number of deliveries of one offset that count as a loop. */
@@ -32,17 +33,34 @@ const isInterrupted = (rejoins: readonly Rejoin[], from: JournalEntry, to: Journ
       number < to.number,
   )
 
-/** Finds a group that repeatedly receives a record and does not commit it. */
-export function* consumerLoops(
+/** The deliveries of one offset to one client id. */
+export interface RepeatedDelivery {
+  readonly fetchOffset: number
+  /** Oldest first. */
+  readonly deliveries: readonly Delivery[]
+  /** The number of deliveries that no rebalance explains. */
+  readonly attempts: number
+  /** The groups in which the client id is a member. */
+  readonly groupIds: ReadonlySet<string>
+  /** Whether the client id has also fetched later offsets. */
+  readonly hasAdvanced: boolean
+}
+
+/** @param readers the number of groups that may have received the offset once each */
+export const isLoop = ({ attempts }: RepeatedDelivery, readers: number): boolean =>
+  attempts - (readers - 1) >= LOOP_DELIVERIES
+
+export function describeLoop({ fetchOffset, deliveries }: RepeatedDelivery): string {
+  const { client, place } = deliveries[0]!
+  return `Client ${client} fetched offset ${fetchOffset} of ${place} ${deliveries.length} times, and its group has not committed a later offset.`
+}
+
+export function repeatedDeliveries(
   events: Events,
   entries: readonly JournalEntry[],
-): Iterable<ClientWarning> {
+): readonly RepeatedDelivery[] {
   const groupsOf = groupsByClient(entries)
   const rejoins = rejoinsIn(entries)
-  const committed = new Map<string, number>()
-  for (const each of events) {
-    if (each.type === 'commit') committed.set(`${each.place} ${each.groupId}`, each.offset)
-  }
   const deliveries = events
     .filter((each) => each.type === 'delivery')
     .filter(({ entry }) => groupsOf.has(entry.clientId) && entry.faults.length === 0)
@@ -50,30 +68,49 @@ export function* consumerLoops(
       ({ batches, hasAborted }) => !hasAborted && batches.some((batch) => !isControl(batch, 0)),
     )
   const latest = new Map(deliveries.map((each) => [`${each.place} ${each.client}`, each]))
-  for (const same of groupBy(
-    deliveries,
-    (each) => `${each.place} ${each.fetchOffset} ${each.client}`,
-  ).values()) {
+  const byOffset = groupBy(deliveries, (each) => `${each.place} ${each.fetchOffset} ${each.client}`)
+  return [...byOffset.values()].flatMap((same) => {
     const last = same.at(-1)!
-    const { client, topic, place, fetchOffset, entry } = last
-    const groups = groupsOf.get(entry.clientId)!
+    const { client, place, fetchOffset, entry } = last
+    if (fetchOffset === undefined || same.length < LOOP_DELIVERIES) return []
     const attempts = same.filter(
       (each, i) => i === 0 || !isInterrupted(rejoins, same[i - 1]!.entry, each.entry),
-    )
-    if (fetchOffset === undefined || attempts.length - (groups.size - 1) < LOOP_DELIVERIES) continue
-    const offsets = [...groups].flatMap((groupId) => committed.get(`${place} ${groupId}`) ?? [])
+    ).length
+    const hasAdvanced =
+      latest.get(`${place} ${client}`) !== last ||
+      same.some(({ nextOffset = 0 }) => nextOffset > fetchOffset)
+    return {
+      fetchOffset,
+      deliveries: same,
+      attempts,
+      groupIds: groupsOf.get(entry.clientId)!,
+      hasAdvanced,
+    }
+  })
+}
+
+/** Finds a group that repeatedly receives a record and does not commit it. */
+export function* consumerLoops(
+  events: Events,
+  entries: readonly JournalEntry[],
+): Iterable<ClientWarning> {
+  const committed = new Map<string, number>()
+  for (const each of events) {
+    if (each.type === 'commit') committed.set(`${each.place} ${each.groupId}`, each.offset)
+  }
+  for (const repeated of repeatedDeliveries(events, entries)) {
+    const { fetchOffset, deliveries, groupIds, hasAdvanced } = repeated
+    const { client, topic, place } = deliveries[0]!
+    const offsets = [...groupIds].flatMap((groupId) => committed.get(`${place} ${groupId}`) ?? [])
     // A consumer that never commits reads its partitions again after each start.
     const isStuck =
-      offsets.length > 0
-        ? offsets.every((offset) => offset === fetchOffset)
-        : latest.get(`${place} ${client}`) === last &&
-          same.every(({ nextOffset = 0 }) => nextOffset <= fetchOffset)
-    if (!isStuck) continue
+      offsets.length > 0 ? offsets.every((offset) => offset === fetchOffset) : !hasAdvanced
+    if (!isStuck || !isLoop(repeated, groupIds.size)) continue
     yield {
       kind: 'consumer-loop',
       subject: `${client} ${topic}`,
-      message: `Client ${client} fetched offset ${fetchOffset} of ${place} ${same.length} times, and its group has not committed a later offset.`,
-      evidence: evidenceOf(same[0]!, same[1]!, last),
+      message: describeLoop(repeated),
+      evidence: evidenceOf(deliveries[0]!, deliveries[1]!, deliveries.at(-1)!),
     }
   }
 }

@@ -117,3 +117,12 @@ t.test('an unknown topic is reported only until it exists', async (t) => {
   ])
   t.strictSame(lookUp('orders'), [])
 })
+
+t.test('a produce error remains while its client is connected', async (t) => {
+  const it = simulateClient()
+  it.exchange('Produce', 7, produceRequest, produceResponse(10))
+  it.clock.advance(3_600_000)
+  t.match(it.failures().join(), /MESSAGE_TOO_LARGE/)
+  it.disconnect()
+  t.equal(it.client(), undefined)
+})

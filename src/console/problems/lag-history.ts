@@ -1,0 +1,136 @@
+import type { GroupDetail, ReadPartition } from '../../observe/diagnosis/group-detail.js'
+import { partitionName } from '../../protocol/topic-partition.js'
+import { totalLag } from '../groups/overview.js'
+
+export const HISTORY_MS = 10 * 60_000
+/** It exceeds the longest default commit interval, which is Kafka Connect's 60 s. */
+export const STALL_MS = 70_000
+/** The lag is compared between three periods of this length. */
+const PERIOD_MS = 30_000
+export const GROWTH_MS = 3 * PERIOD_MS
+const MIN_GROWTH = 10
+
+export interface LagPoint {
+  readonly atMs: number
+  readonly lag: number
+}
+
+interface Sample extends LagPoint {
+  /** The lag without the records that an open transaction holds back. */
+  readonly backlog: number
+  /** The sum of the last stable offsets. */
+  readonly end: number
+}
+
+/** A partition with records after its committed offset, which has not changed. */
+export interface Stall {
+  readonly partition: ReadPartition
+  readonly sinceMs: number
+}
+
+/** The recent progress of one group. All times are monotonic, in ms. */
+export class LagHistory {
+  /** The start of the current growth of the lag, if any. */
+  growingSince: LagPoint | undefined
+  hasHadMembers = false
+  #samples: readonly Sample[] = []
+  #waiting: ReadonlyMap<string, Stall> = new Map()
+  /** Earlier samples do not count for a growth. */
+  #startMs = 0
+  #peak = 0
+  #isEmpty = true
+
+  get points(): readonly LagPoint[] {
+    return this.#samples.map(({ atMs, lag }) => ({ atMs, lag }))
+  }
+
+  stalls(nowMs: number): readonly Stall[] {
+    return [...this.#waiting.values()].filter(({ sinceMs }) => nowMs - sinceMs >= STALL_MS)
+  }
+
+  add({ members, partitions }: Pick<GroupDetail, 'members' | 'partitions'>, atMs: number): void {
+    // A consumer that starts is not responsible for the earlier lag.
+    if (this.#isEmpty && members.length > 0) this.#restart(atMs)
+    this.#isEmpty = members.length === 0
+    this.hasHadMembers ||= !this.#isEmpty
+    // A group retains the offsets of topics that it no longer subscribes to.
+    const topics = new Set(members.flatMap(({ subscription }) => subscription))
+    const consumed = partitions.filter(
+      ({ topic, owner }) => topics.size === 0 || topics.has(topic) || owner !== null,
+    )
+    this.#updateWaiting(consumed, atMs)
+    const lag = totalLag(partitions)
+    if (lag === null) {
+      this.growingSince = undefined
+      return
+    }
+    const committed = consumed.filter((each) => each.committed !== null)
+    const backlog = committed.reduce((sum, each) => sum + backlogOf(each), 0)
+    const end = committed.reduce((sum, each) => sum + (each.lastStableOffset ?? 0), 0)
+    const sample = { atMs, lag, backlog, end }
+    this.#samples = [...this.#samples.filter((each) => atMs - each.atMs < HISTORY_MS), sample]
+    this.#updateGrowth(sample)
+  }
+
+  #restart(atMs: number): void {
+    this.#waiting = new Map()
+    this.growingSince = undefined
+    this.#startMs = atMs
+  }
+
+  #updateWaiting(partitions: readonly ReadPartition[], atMs: number): void {
+    const waiting = new Map<string, Stall>()
+    for (const partition of partitions.filter((each) => backlogOf(each) > 0)) {
+      const name = partitionName(partition)
+      const known = this.#waiting.get(name)
+      const sinceMs = known?.partition.committed === partition.committed ? known.sinceMs : atMs
+      waiting.set(name, { partition, sinceMs })
+    }
+    this.#waiting = waiting
+  }
+
+  /** Each commit lowers the lag, so a growth ends only when the lag has halved. */
+  #updateGrowth({ backlog, atMs }: Sample): void {
+    if (this.growingSince === undefined) {
+      this.growingSince = growthStart(
+        this.#samples.filter((each) => each.atMs >= this.#startMs),
+        atMs,
+      )
+      this.#peak = backlog
+      return
+    }
+    this.#peak = Math.max(this.#peak, backlog)
+    if (backlog < this.#peak / 2 || backlog <= this.growingSince.lag) {
+      this.growingSince = undefined
+      this.#startMs = atMs
+    }
+  }
+}
+
+function backlogOf({
+  lag,
+  committed,
+  logStartOffset = 0,
+  lastStableOffset = 0,
+}: ReadPartition): number {
+  const readable = lastStableOffset - Math.max(committed ?? 0, logStartOffset)
+  return Math.max(0, Math.min(lag ?? readable, readable))
+}
+
+/** Compares the lowest lag of each period, because a healthy lag also rises between commits. */
+function growthStart(samples: readonly Sample[], nowMs: number): LagPoint | undefined {
+  if (nowMs - samples[0]!.atMs < GROWTH_MS) return undefined
+  const periods = [2, 1, 0].map((age) =>
+    samples.filter(({ atMs }) => Math.floor((nowMs - atMs) / PERIOD_MS) === age),
+  )
+  const [first, second, third] = periods.map(
+    (period) => period.toSorted((a, b) => a.backlog - b.backlog)[0],
+  )
+  if (first === undefined || second === undefined || third === undefined) return undefined
+  const isRising = first.backlog < second.backlog && second.backlog < third.backlog
+  // A consumer that keeps up can trail by the records of one commit interval.
+  const produced = samples.at(-1)!.end - periods[1]!.at(-1)!.end
+  const isBehind = produced > 0 && third.backlog > produced / 3
+  if (!isRising || !isBehind || third.backlog - first.backlog < MIN_GROWTH) return undefined
+  return { atMs: first.atMs, lag: first.backlog }
+}

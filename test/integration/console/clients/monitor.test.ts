@@ -1,0 +1,67 @@
+import { type Consumer, Kafka } from 'kafkajs'
+import t from 'tap'
+import type { ConsoleContext } from '../../../../src/console/context.js'
+import { ProblemMonitor } from '../../../../src/console/problems/monitor.js'
+import { Recording } from '../../../../src/traffic/capture/recording.js'
+import { assertMatch } from '../../../support/assert-match.js'
+import { startKafka } from '../../../support/client/kafka-fixture.js'
+import { ManualClock } from '../../../support/storage/storage-fixture.js'
+import { until } from '../../../support/until.js'
+
+t.test('the monitor reports a stalled and a slow group, and stops when it is unused', async (t) => {
+  const start = { offsets: { orders: 0 } }
+  const groups = { closed: start, healthy: start, slow: start, stalled: start }
+  const { broker, kafka } = await startKafka(t, { seed: { topics: { orders: {} }, groups } })
+  const join = async (groupId: string): Promise<Consumer> => {
+    const consumer = new Kafka(broker.clients.kafkajs('app')).consumer({
+      groupId,
+      maxWaitTimeInMs: 50,
+    })
+    t.teardown(() => consumer.disconnect())
+    await consumer.subscribe({ topic: 'orders' })
+    await consumer.run({ autoCommit: false, eachMessage: async () => {} })
+    return consumer
+  }
+  const commit = (consumer: Consumer, offset: number) =>
+    consumer.commitOffsets([{ topic: 'orders', partition: 0, offset: String(offset) }])
+  const [healthy, slow, stalled] = await Promise.all([
+    join('healthy'),
+    join('slow'),
+    join('stalled'),
+  ])
+  const clock = new ManualClock()
+  const recording = new Recording(() => [], clock)
+  const context: Partial<ConsoleContext> = {
+    brokers: () => kafka.brokers,
+    recording,
+    nowMs: () => clock.now(),
+  }
+  const monitor = new ProblemMonitor(context as ConsoleContext)
+  const sampleAfter = async (ms: number): Promise<void> => {
+    const { latest } = monitor
+    clock.advance(ms)
+    await until(() => monitor.latest !== latest)
+  }
+  await monitor.keepAlive()
+  for (let i = 1; i <= 4; i++) {
+    await broker.topic('orders').produce(...Array.from({ length: 20 }, () => ({ value: 'x' })))
+    await Promise.all([commit(healthy, 20 * i - 1), commit(slow, 5 * i)])
+    await sampleAfter(30_000)
+  }
+  assertMatch(t, monitor.latest.findings, [
+    { groupId: 'slow', finding: { text: /^The lag has grown from 15 to 60 in 90 s/ } },
+    {
+      groupId: 'stalled',
+      finding: { rule: 'no-progress', record: { topic: 'orders', offset: 0 } },
+    },
+  ])
+  t.strictSame(
+    monitor.lagOf('slow', 0).map(({ lag }) => lag),
+    [0, 15, 30, 45, 60],
+  )
+  await Promise.all([commit(slow, 80), commit(stalled, 80)])
+  await sampleAfter(5000)
+  t.strictSame(monitor.latest.findings, [])
+  await sampleAfter(600_000)
+  t.equal(clock.pendingTimers, 0)
+})
