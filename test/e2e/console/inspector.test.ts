@@ -34,6 +34,7 @@ t.test('explains why a Fetch returns no records', async (t) => {
   const page = await openPage(t, broker.controlUrl!, 'inspector')
   await page.getByRole('heading', { name: 'No requests captured yet' }).waitFor()
   await read(t, broker)
+  await page.getByRole('button', { name: 'Routine' }).click()
   const empty = 'billing fetches orders-0 from offset 1: no new records, the high watermark is 1'
   await page.getByRole('row', { name: empty }).first().click()
   const details = page.getByRole('region', { name: 'Details' })
