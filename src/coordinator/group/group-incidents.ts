@@ -1,10 +1,16 @@
 import { LogRateLimiter } from '../../env/log-rate-limiter.js'
 import type { Logger } from '../../env/logger.js'
 import type { Clock } from '../../env/time/clock.js'
+import type { Peer } from '../../network/handler.js'
 import type { AnyGroup } from './group-store.js'
 
 const RETENTION_MS = 5 * 60_000
 const MAX_LIST_LENGTH = 200
+const MAX_EXPIRED_MEMBERS = 100
+/** Time in ms for which an expired member is retained if the broker has closed its connection. */
+const DISCONNECTED_RETENTION_MS = 60 * 60_000
+
+export type MemberPeer = Readonly<Pick<Peer, 'hasEnded' | 'clientClosedMs'>>
 
 /** An event whose cause the client's error code does not show. */
 export interface GroupIncident {
@@ -59,5 +65,50 @@ export class GroupIncidents {
       ).slice(0, MAX_LIST_LENGTH)
     const text = `Group ${group.groupId} rejected client ${clientId} with INCONSISTENT_GROUP_PROTOCOL: it offers ${describe(offered)}, but the members support ${describe(supported)}`
     this.add(group, 'inconsistent-protocol', text)
+  }
+}
+
+export interface ExpiredMember {
+  readonly groupId: string
+  readonly memberId: string
+  readonly timeoutMs: number
+  readonly ageMs: number
+  /** False if the broker has closed the connection, as after `connections.max.idle.ms`. */
+  readonly isConnected: boolean
+}
+
+interface Expiry extends Pick<ExpiredMember, 'groupId' | 'memberId' | 'timeoutMs'> {
+  readonly peer: MemberPeer
+  readonly atMs: number
+}
+
+/** The expired members whose clients have neither rejoined nor disconnected. They can outlast their group. */
+export class ExpiredMembers {
+  #all: readonly Expiry[] = []
+
+  constructor(private readonly clock: Clock) {}
+
+  list(): ExpiredMember[] {
+    return this.#all
+      .filter(({ peer }) => peer.clientClosedMs === undefined)
+      .map(({ peer, atMs, ...member }) => ({
+        ...member,
+        ageMs: this.clock.monotonicMs() - atMs,
+        isConnected: !peer.hasEnded,
+      }))
+      .filter(({ isConnected, ageMs }) => isConnected || ageMs < DISCONNECTED_RETENTION_MS)
+  }
+
+  add(expiry: Omit<Expiry, 'atMs'>): void {
+    this.#all = [...this.#all, { ...expiry, atMs: this.clock.monotonicMs() }].slice(
+      -MAX_EXPIRED_MEMBERS,
+    )
+  }
+
+  /** Removes the members that a new member may replace. */
+  joined(groupId: string, peer: MemberPeer): void {
+    this.#all = this.#all.filter(
+      (each) => each.groupId !== groupId || (each.peer !== peer && !each.peer.hasEnded),
+    )
   }
 }

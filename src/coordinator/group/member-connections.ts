@@ -1,6 +1,5 @@
 import type { Logger } from '../../env/logger.js'
 import type { Clocks } from '../../env/time/clock.js'
-import type { Peer } from '../../network/handler.js'
 import { ErrorCode } from '../../protocol/errors.js'
 import {
   EMPTY_OUTCOME,
@@ -11,7 +10,12 @@ import {
 import { ClassicGroup } from './classic/classic-group.js'
 import { ConsumerGroup } from './consumer/consumer-group.js'
 import type { GroupCoordinatorConfig } from './group-config.js'
-import { type GroupIncident, GroupIncidents } from './group-incidents.js'
+import {
+  ExpiredMembers,
+  type GroupIncident,
+  GroupIncidents,
+  type MemberPeer,
+} from './group-incidents.js'
 import type { AnyGroup, GroupStore } from './group-store.js'
 import { LEAVING_STATIC_MEMBER_EPOCH } from './modern/modern-member.js'
 import { ShareGroup } from './share/share-group.js'
@@ -30,7 +34,7 @@ const MAX_REMOVED = 1000
 const HEARTBEAT_GROWTH = 0.1
 const REBALANCING = ['PreparingRebalance', 'CompletingRebalance', 'Assigning', 'Reconciling']
 
-export type MemberPeer = Readonly<Pick<Peer, 'hasEnded' | 'clientClosedMs'>>
+export type { MemberPeer }
 
 interface Services {
   readonly clocks: Clocks
@@ -73,9 +77,11 @@ class GroupConnections {
 export class MemberConnections {
   readonly #groups = new WeakMap<AnyGroup, GroupConnections>()
   readonly incidents: GroupIncidents
+  readonly expired: ExpiredMembers
 
   constructor(private readonly services: Services) {
     this.incidents = new GroupIncidents(services.clocks.pacing, services.logger)
+    this.expired = new ExpiredMembers(services.clocks.pacing)
   }
 
   incidentsOf(groupId: string): GroupIncident[] {
@@ -106,6 +112,11 @@ export class MemberConnections {
       : 'Its client was still connected'
     const text = `The session of member ${memberId} in group ${groupId} expired: no heartbeat arrived within the session timeout of ${timeoutMs} ms. ${detail}`
     this.incidents.add(group, 'session-expired', text)
+    const peer = [...member.peers].findLast(({ hasEnded }) => !hasEnded)
+    if (peer === undefined) return
+    this.expired.add({ groupId, memberId, timeoutMs, peer })
+    // A member of the newer protocols rejoins with the same id.
+    state?.members.delete(memberId)
   }
 
   /**
@@ -132,6 +143,7 @@ export class MemberConnections {
       state.suspendedUntilMs = this.#nowMs + SUSPENSION_MS
     }
     if (!hasMember(group, memberId)) return
+    if (!state.members.has(memberId)) this.expired.joined(groupId, peer)
     const member = state.members.get(memberId) ?? { peers: new Set(), hasWarned: false }
     state.members.set(memberId, member)
     for (const each of member.peers) if (each.hasEnded) member.peers.delete(each)
