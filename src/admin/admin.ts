@@ -80,9 +80,9 @@ export interface OpenTransaction extends ProducerIdentity {
 export class Admin {
   constructor(private readonly brokers: () => Brokers) {}
 
-  async createTopics(topics: readonly TopicToCreate[]): Promise<void> {
+  async createTopics(topics: readonly TopicToCreate[], client?: RequestClient): Promise<void> {
     if (topics.length === 0) return
-    await this.#createTopics(topics, false)
+    await this.#createTopics(topics, false, client)
     await this.brokers().waitForMetadata()
   }
 
@@ -94,8 +94,9 @@ export class Admin {
   async #createTopics(
     topics: readonly TopicToCreate[],
     validateOnly: boolean,
+    client: RequestClient = this.#client,
   ): Promise<CreateTopicsResponse> {
-    const response = await this.#client.send(
+    const response = await client.send(
       CreateTopicsRequest,
       CreateTopicsResponse,
       CREATE_TOPICS_VERSION,

@@ -13,6 +13,7 @@ import type { DeletedTopics } from './cluster/deleted-topics.js'
 import type { DynamicBrokerConfig } from './config/dynamic-broker-config.js'
 import type { FetchSessionCache } from './fetch/fetch-session-cache.js'
 import type { ReplicaManager } from './replica-manager.js'
+import type { SchemaValidator } from './schema-validator.js'
 import type { ShareCoordinators } from './share/share-coordinators.js'
 import type { SharePartitions } from './share/share-partitions.js'
 import type { ShareSessions } from './share/share-sessions.js'
@@ -39,6 +40,8 @@ export interface BrokerServices {
   readonly disk: Disk
   readonly logs: LogManager
   readonly replicas: ReplicaManager
+  /** Absent unless `samsa.schema.validation.enable` is set. */
+  readonly schemaValidator?: SchemaValidator | undefined
   readonly producerIds: ProducerIdManager
   readonly deletedTopics: DeletedTopics
   readonly groups: GroupCoordinator

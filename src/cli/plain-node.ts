@@ -19,6 +19,7 @@ import type { Seed } from '../harness/seed/seed.js'
 import { loadSeed } from '../harness/seed/seed-file.js'
 import { SeedLoader } from '../harness/seed/seed-loader.js'
 import type { Endpoint } from '../metadata/cluster.js'
+import { registrySettings } from '../metadata/config/schema-validation.js'
 import { ControllerServer } from '../node/controller-server.js'
 import { advertisedHostName, type NodeConfiguration } from '../node/node-properties.js'
 import { openExecutor } from '../node/open-executor.js'
@@ -76,6 +77,7 @@ export async function startPlainBroker(options: PlainBrokerOptions): Promise<Nod
   )
   const node: BrokerNode = new BrokerNode({
     ...options,
+    properties: propertiesOf(options),
     disk,
     clocks,
     network: () => systemNetwork,
@@ -129,6 +131,10 @@ export async function startPlainBroker(options: PlainBrokerOptions): Promise<Nod
     await close()
     throw error
   }
+}
+
+function propertiesOf({ schemaRegistryPort, properties }: PlainBrokerOptions): Map<string, string> {
+  return new Map([...registrySettings(schemaRegistryPort !== undefined), ...properties])
 }
 
 async function applySeeds(node: BrokerNode, seeds: readonly LoadedSeed[], registry: LazyRegistry) {

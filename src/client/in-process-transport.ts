@@ -13,7 +13,7 @@ import { servedVersions } from '../network/versions.js'
 import { apiName } from '../protocol/api-keys.js'
 import { decode, EncodeError, encodeToBuffer, type Message } from '../protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
-import type { NodeClient } from './node-client.js'
+import type { NodeClient, RequestClient } from './node-client.js'
 
 const CLIENT_ID = 'samsa'
 const LOOPBACK = { host: '127.0.0.1', port: 0 }
@@ -50,12 +50,13 @@ export class InProcessTransport implements NodeClient {
     response: Message<RV, RI>,
     maxVersion: number,
     body: I,
+    clientId = CLIENT_ID,
   ): Promise<RV> {
     const handler = this.#options.handlers.find((each) => each.request.key === request.key)
     if (handler === undefined)
       throw new Error(`${apiName(request.key)} is not supported by this node`)
     const version = Math.min(maxVersion, servedVersions(handler).max)
-    const context = this.#context(request.key, version)
+    const context = this.#context(request.key, version, clientId)
     const decoded = decode(request, version, encodeRequest(request, version, body)).value
     const result = await this.#track(handler.handle(context, decoded))
     if (result === NO_RESPONSE || result === CLOSE_CONNECTION) {
@@ -67,6 +68,14 @@ export class InProcessTransport implements NodeClient {
       return decode(response, version, encodeToBuffer(response, version, message)).value
     } finally {
       if (isPooled) result.release()
+    }
+  }
+
+  /** Returns a client whose requests have another client id. */
+  withClientId(clientId: string): RequestClient {
+    return {
+      send: (request, response, maxVersion, body) =>
+        this.send(request, response, maxVersion, body, clientId),
     }
   }
 
@@ -105,7 +114,7 @@ export class InProcessTransport implements NodeClient {
     return newPeer({ local: LOOPBACK, remote: LOOPBACK, number: name }, listener, principal)
   }
 
-  #context(apiKey: number, apiVersion: number): RequestContext {
+  #context(apiKey: number, apiVersion: number, clientId: string): RequestContext {
     const { connectionId, listener, principal, clientAddress } = this.#peer
     return {
       peer: this.#peer,
@@ -117,7 +126,7 @@ export class InProcessTransport implements NodeClient {
       apiKey,
       apiVersion,
       correlationId: ++this.#correlationId,
-      clientId: CLIENT_ID,
+      clientId,
       apis: [],
       throttleTimeMs: 0,
     }

@@ -152,6 +152,9 @@ export interface ControllerRequestContext {
 /** The context of a request that a broker sends on its own behalf. */
 export const OWN_REQUEST: ControllerRequestContext = { principal: ANONYMOUS, clientId: null }
 
+/** The client id with which this process recreates the topics of a snapshot. Topic rules do not apply to them. */
+export const RESTORE_CLIENT_ID = 'samsa-restore'
+
 /** A broker's only route to the controller, whether in the same process or another. */
 export interface ControllerChannel {
   /**

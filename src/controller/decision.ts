@@ -9,6 +9,7 @@ import type {
 } from '../protocol/schema/describe-quorum.js'
 import type { Mutations } from '../security/quota/mutation-quota.js'
 import type { BrokerLiveness } from './brokers/broker-liveness.js'
+import type { TopicRules } from './rules/topic-rules.js'
 
 /** Quorum state that is not in the metadata image. */
 export interface QuorumView {
@@ -34,6 +35,12 @@ export interface DecisionContext {
   readonly hasCaseInsensitiveStorage?: boolean | undefined
   /** See `ControllerRequestContext`. */
   readonly isDirect?: boolean | undefined
+  /** Absent without `samsa.topic.rules`, and for a restore. */
+  readonly topicRules?: TopicRules | undefined
+  /** Whether the request recreates the topics of a snapshot, which keep their configs. */
+  readonly isRestore?: boolean | undefined
+  /** Logs advice that Kafka's response has no place for. */
+  readonly warn?: ((message: string) => void) | undefined
   readonly random: Random
   /** The wall time, for timestamps in records. */
   readonly nowMs: number

@@ -1,3 +1,4 @@
+import { throttledWarnings } from '../env/log-rate-limiter.js'
 import type { Logger } from '../env/logger.js'
 import type { Random } from '../env/random.js'
 import { type Clock, pause, type Timer } from '../env/time/clock.js'
@@ -9,6 +10,7 @@ import type { MetadataLoader, MetadataPublisher } from '../metadata/loader.js'
 import type { NewRecord } from '../metadata/record.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
 import { type LeaderAndEpoch, NO_LEADER, NotLeaderError, type RaftClient } from '../raft/client.js'
+import { THIS_NODE } from '../security/authorizer.js'
 import type { MutationQuota } from '../security/quota/mutation-quota.js'
 import { CommitQueue } from '../storage/log/commit-queue.js'
 import { isError } from '../util/realms.js'
@@ -26,11 +28,13 @@ import type {
   ControllerRequestContext,
   ControllerResponse,
 } from './channel.js'
+import { RESTORE_CLIENT_ID } from './channel.js'
 import type { Decision, DecisionContext, QuorumView } from './decision.js'
 import { type DecideApi, type DecidedApi, decisions, type VoterApi } from './decisions.js'
 import { allowsUncleanElections, electUncleanLeaders } from './elections.js'
 import { PeriodicTasks } from './periodic-tasks.js'
 import { mutationsOf, throttleAtLeast } from './quotas/client-mutations.js'
+import type { TopicRules } from './rules/topic-rules.js'
 
 /** Maximum number of requests waiting for a commit. Further requests get a retriable error. */
 export const MAX_PENDING_REQUESTS = 10_000
@@ -73,6 +77,7 @@ export interface QuorumControllerOptions {
   readonly ownsBrokers?: boolean | undefined
   /** Rejects new topics whose names differ from another topic's only in case. */
   readonly hasCaseInsensitiveStorage?: boolean
+  readonly topicRules?: TopicRules | undefined
   readonly logger: Logger
   /** The records in `bootstrap.checkpoint`, written to an empty log. */
   readonly bootstrap?: readonly NewRecord[]
@@ -90,6 +95,7 @@ export interface QuorumControllerOptions {
 export class QuorumController implements ControllerChannel, MetadataPublisher {
   readonly #options: QuorumControllerOptions
   readonly #commits = new CommitQueue(MAX_PENDING_REQUESTS)
+  readonly #warn: (message: string) => void
   #active: ActiveController | undefined
   /** Offset of the last record that all publishers have seen. */
   #committedOffset = -1
@@ -100,6 +106,7 @@ export class QuorumController implements ControllerChannel, MetadataPublisher {
 
   constructor(options: QuorumControllerOptions) {
     this.#options = options
+    this.#warn = throttledWarnings(options.logger, options.clock)
   }
 
   /** Starts following the metadata log. The controller activates when this node becomes leader. */
@@ -141,10 +148,18 @@ export class QuorumController implements ControllerChannel, MetadataPublisher {
     const decide = decisions[api as DecidedApi] as unknown as DecideApi<A>
     const mutations = mutationsOf(this.#options.mutations, client, api, version)
     const { principal, clientId, isDirect } = client
-    const { hasCaseInsensitiveStorage } = this.#options
+    const isRestore = principal === THIS_NODE && clientId === RESTORE_CLIENT_ID
+    const requestContext = {
+      mutations,
+      isDirect,
+      isRestore,
+      hasCaseInsensitiveStorage: this.#options.hasCaseInsensitiveStorage,
+      topicRules: isRestore ? undefined : this.#options.topicRules,
+      warn: this.#warn,
+    }
     const decideNow = () =>
       decide(
-        { ...active.context(this.#options.clock), mutations, hasCaseInsensitiveStorage, isDirect },
+        { ...active.context(this.#options.clock), ...requestContext },
         request,
         version,
         principal,

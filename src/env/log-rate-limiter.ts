@@ -1,3 +1,4 @@
+import type { Logger } from './logger.js'
 import type { Clock } from './time/clock.js'
 
 export interface LogRateLimits {
@@ -44,5 +45,13 @@ export class LogRateLimiter {
     this.#logged.add(text)
     this.#suppressed = 0
     return allowed
+  }
+}
+
+/** Returns a function that logs each distinct warning at most once a minute, up to 20 of them. */
+export function throttledWarnings(logger: Logger, clock: Clock): (message: string) => void {
+  const limiter = new LogRateLimiter(clock, { periodMs: 60_000, maxMessages: 20 })
+  return (message) => {
+    if (limiter.next(() => message) !== undefined) logger.warn({}, message)
   }
 }

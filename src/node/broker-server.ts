@@ -265,6 +265,7 @@ export class BrokerServer {
       logs,
       replicas,
       producerIds,
+      schemaValidator: this.#openSchemaValidator(),
       deletedTopics: new DeletedTopics(),
       telemetry: new ClientTelemetry({
         subscriptions: new TelemetrySubscriptions(metadata),
@@ -278,6 +279,13 @@ export class BrokerServer {
       shares: this.#openShares({ replicas, metadata, controller }, coordinators.sharePersister),
       ...coordinators,
     }
+  }
+
+  #openSchemaValidator(): BrokerServices['schemaValidator'] {
+    const { options, startConfig, shutdownHooks } = this.#shared
+    if (!startConfig.own.get('samsa.schema.validation.enable')) return undefined
+    shutdownHooks.add(() => options.schemaValidator?.close())
+    return options.schemaValidator
   }
 
   #openShares(

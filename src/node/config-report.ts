@@ -7,6 +7,7 @@ import { groupConfigs } from '../metadata/config/group-configs.js'
 import { formatValue, parseKey } from '../metadata/config/parse.js'
 import { removedTopicConfigs } from '../metadata/config/release-configs.js'
 import { ConfigResourceType } from '../metadata/config/resource.js'
+import { ENABLE_VALIDATION, VALIDATION_SETTING } from '../metadata/config/schema-validation.js'
 import { withoutListenerPrefix } from '../metadata/config/synonyms.js'
 import { topicConfigs } from '../metadata/config/topic-configs.js'
 import { unknownNamesText } from '../metadata/config/unknown-names.js'
@@ -46,7 +47,12 @@ export function reportConfig(config: BrokerConfig, logger: Logger): void {
       `Controllers cannot authenticate to each other with SCRAM, because its credentials are available only after a leader election; set ${CONTROLLER_MECHANISM}=PLAIN`,
     )
   }
-  for (const name of isSingleBroker(config) ? REPLICATION_FACTORS : []) {
+  const payloadSetting = 'samsa.schema.validation.payload.enable'
+  if (config.own.get(payloadSetting) && !config.own.get(VALIDATION_SETTING)) {
+    logger.warn({ config: payloadSetting }, `${payloadSetting} has no effect; ${ENABLE_VALIDATION}`)
+  }
+  const reduces = config.own.get('samsa.reduce.replication.factor')
+  for (const name of isSingleBroker(config) && !reduces ? REPLICATION_FACTORS : []) {
     const factor = Number(config.get(name))
     if (factor <= 1) continue
     logger.warn(
@@ -122,6 +128,24 @@ export class ResourceConfigReporter {
       )
     }
   }
+}
+
+/** Warns if a topic requires schema validation, which this broker does not perform. */
+export function reportUnvalidatedTopic(
+  topic: string,
+  settings: ReadonlyMap<string, string>,
+  config: BrokerConfig,
+  logger: Logger,
+): void {
+  if (config.own.get(VALIDATION_SETTING) || !config.hasRole('broker')) return
+  const configs = ['confluent.key.schema.validation', 'confluent.value.schema.validation'].filter(
+    (name) => settings.get(name)?.trim().toLowerCase() === 'true',
+  )
+  if (configs.length === 0) return
+  logger.warn(
+    { configs },
+    `This broker does not validate the schemas of topic ${topic}; ${ENABLE_VALIDATION}`,
+  )
 }
 
 function reportIneffective(

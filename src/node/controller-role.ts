@@ -10,6 +10,8 @@ import { DeletedTopics } from '../broker/cluster/deleted-topics.js'
 import { LiveMetadata } from '../broker/cluster/live-metadata.js'
 import { controllerHandlers } from '../controller/handlers.js'
 import { type Quorum, QuorumController } from '../controller/quorum-controller.js'
+import type { TopicRules } from '../controller/rules/topic-rules.js'
+import { throttledWarnings } from '../env/log-rate-limiter.js'
 import type { Endpoint } from '../metadata/cluster.js'
 import type { MetadataLoader } from '../metadata/loader.js'
 import { RequestDispatcher } from '../network/dispatcher.js'
@@ -34,6 +36,7 @@ export class ControllerRole {
     private readonly sockets: SocketServer | undefined,
     /** The advertised controller endpoints. */
     readonly endpoints: readonly Endpoint[],
+    private readonly topicRules: TopicRules | undefined,
   ) {}
 
   /** Whether other nodes can connect to this controller. */
@@ -44,11 +47,12 @@ export class ControllerRole {
   /**
    * Opens the controller listeners if other nodes may need them.
    *
-   * @throws ListenerError
+   * @throws ListenerError; ConfigException for invalid topic rules
    */
   static async open(shared: SharedServer): Promise<ControllerRole> {
     const { startConfig, options } = shared
     const { controllerListeners, advertisedControllerListeners, isOnlyVoter } = startConfig
+    const topicRules = await topicRulesOf(shared)
     if (!isOnlyVoter || options.opensControllerListeners) {
       const sockets = shared.openSockets()
       try {
@@ -58,7 +62,7 @@ export class ControllerRole {
           advertisedControllerListeners,
           options.hostName,
         )
-        return new ControllerRole(shared, sockets, endpoints)
+        return new ControllerRole(shared, sockets, endpoints, topicRules)
       } catch (error) {
         // Several single-node clusters may be started with the same configuration.
         if (!isOnlyVoter || !startConfig.hasRole('broker')) throw error
@@ -68,7 +72,7 @@ export class ControllerRole {
         )
       }
     }
-    return new ControllerRole(shared, undefined, configuredEndpoints(startConfig))
+    return new ControllerRole(shared, undefined, configuredEndpoints(startConfig), topicRules)
   }
 
   /** Starts the controller, serves the controller listeners and registers the controller. */
@@ -77,7 +81,7 @@ export class ControllerRole {
     const { shutdownHooks, options } = shared
     const { raft } = log.quorum
     const voters = openQuorumVoters(shared, log, this.isReachable)
-    const controller = startController(shared, log, voters.quorum)
+    const controller = startController(shared, log, voters.quorum, this.topicRules)
     if (sockets !== undefined) {
       const handlers = listenerHandlers(shared, log, controller, voters.changes)
       const dispatcher = new RequestDispatcher({ handlers, logger: options.logger })
@@ -106,10 +110,22 @@ export class ControllerRole {
   }
 }
 
+async function topicRulesOf({
+  startConfig,
+  options,
+}: SharedServer): Promise<TopicRules | undefined> {
+  const source = startConfig.own.get('samsa.topic.rules')
+  if (!source) return undefined
+  const { loadTopicRules } = await import('../controller/rules/load-rules.js')
+  const warn = throttledWarnings(options.logger, options.clocks.pacing)
+  return loadTopicRules(source, startConfig.topicTable, warn)
+}
+
 function startController(
   shared: SharedServer,
   { logs, quorum, loader }: ClusterLog,
   replicas: Quorum,
+  topicRules: TopicRules | undefined,
 ): QuorumController {
   const { clocks, random, logger } = shared.options
   const controller = new QuorumController({
@@ -117,6 +133,7 @@ function startController(
     quorum: replicas,
     loader,
     config: shared.startConfig,
+    topicRules,
     mutations: shared.quotas.mutations,
     ownsBrokers: shared.options.ownsBrokers,
     hasCaseInsensitiveStorage: logs.directories.some(({ isCaseInsensitive }) => isCaseInsensitive),

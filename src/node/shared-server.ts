@@ -7,6 +7,7 @@ import {
 } from '../broker/config/log-settings.js'
 import { topicSettings } from '../broker/config/topic-settings.js'
 import { ElectionHistory } from '../broker/replication/election-history.js'
+import type { SchemaValidator } from '../broker/schema-validator.js'
 import type { ControllerChannel } from '../controller/channel.js'
 import { QuorumChannel } from '../controller/quorum-channel.js'
 import type { Disk } from '../env/disk/disk.js'
@@ -41,7 +42,11 @@ import type { LogManager } from '../storage/directories/log-manager.js'
 import { isAnyFormatted } from '../storage/directories/meta-properties.js'
 import type { LogDirectory, TruncationListener } from '../storage/log/log.js'
 import type { LogConfig } from '../storage/log/log-config.js'
-import { ResourceConfigReporter, reportDynamicConfig } from './config-report.js'
+import {
+  ResourceConfigReporter,
+  reportDynamicConfig,
+  reportUnvalidatedTopic,
+} from './config-report.js'
 import { LeaderWatch } from './leader-watch.js'
 import { NodeSecurity, TRUSTED_LISTENER } from './listener-security.js'
 import { type MetadataQuorum, openMetadataQuorum } from './metadata-quorum.js'
@@ -82,6 +87,8 @@ export interface ServerOptions extends NodeConfiguration {
   readonly passwordOf?: ((user: string) => string | undefined) | undefined
   /** Called for each TLS connection. A returned context replaces the configured certificate. */
   readonly certificateOverride?: (() => SecureContext | undefined) | undefined
+  /** Used with `samsa.schema.validation.enable`. The server closes it. */
+  readonly schemaValidator?: SchemaValidator
   readonly beforeTruncation?: TruncationListener
   /** Receives the log manager before it loads any log, so that a simulation can observe recovery. */
   readonly onLogManager?: (logs: LogManager) => void
@@ -391,7 +398,10 @@ export class SharedServer {
 
   #configsChanged({ configs }: MetadataDelta, image: MetadataImage): void {
     for (const { type, name } of configs) {
-      this.#configReporter.report(type, name, image.configs(type, name), this.options.logger)
+      const settings = image.configs(type, name)
+      this.#configReporter.report(type, name, settings, this.options.logger)
+      if (type !== ConfigResourceType.TOPIC) continue
+      reportUnvalidatedTopic(name, settings, this.startConfig, this.options.logger)
     }
     const names = configs.flatMap(({ type, name }) =>
       type === ConfigResourceType.BROKER ? name : [],

@@ -24,6 +24,7 @@ export class BrokerFailedError extends Error {
 
 /** In-process access to a running broker or to all brokers of a cluster. */
 export interface LocalBrokers extends Brokers {
+  readonly client: InProcessTransport
   /** The services of any one broker, for cluster-wide state such as metadata. */
   readonly services: BrokerServices
   /** The services of each running broker. */

@@ -1,4 +1,4 @@
-import { compileRe2 } from '../coordinator/re2.js'
+import { compileRe2 } from '../protocol/java/re2.js'
 import type { LogRecord } from '../protocol/records/index.js'
 import type { DecodedText } from '../schema-registry/decoding/data-job.js'
 import { parseTypedJson, type ValueTypes } from '../schema-registry/decoding/typed-json.js'

@@ -14,6 +14,7 @@ import type { FormatResult, FormatWork } from './format-job.js'
 import type { SchemaType } from './model.js'
 import { invalidSchema, registryError } from './registry-error.js'
 import { TextCache } from './text-cache.js'
+import type { PayloadProblem, RecordNameWork } from './validation/jobs.js'
 
 /** The bundled source of `worker.ts`, injected by the build. */
 declare const SAMSA_SCHEMA_WORKER: string
@@ -31,6 +32,14 @@ const dataJob: Job<DataWork, { readonly texts: readonly DecodedText[] }> = {
 const valueJob: Job<ValueWork, EncodedValues> = {
   name: 'schema-values',
   run: async (work) => (await import('./thread-jobs.js')).valueJob.run(work),
+}
+const payloadJob: Job<DataWork, { readonly problems: readonly PayloadProblem[] }> = {
+  name: 'schema-payloads',
+  run: async (work) => (await import('./thread-jobs.js')).payloadJob.run(work),
+}
+const recordNameJob: Job<RecordNameWork, { readonly name: string | undefined }> = {
+  name: 'schema-record-name',
+  run: async (work) => (await import('./thread-jobs.js')).recordNameJob.run(work),
 }
 
 /** Maximum total size of cached schemas and results, in characters. */
@@ -84,10 +93,29 @@ export class Formats {
     data: readonly Buffer[],
     withTypes = false,
   ): Promise<readonly DecodedText[]> {
-    let end = 0
-    const ends = data.map(({ length }) => (end += length))
-    const work = { type, source, data: Buffer.concat(data), ends, withTypes }
-    return (await this.run(dataJob, work)).texts
+    return (await this.run(dataJob, { type, source, ...concatenate(data), withTypes })).texts
+  }
+
+  /** Finds the payloads that do not match the schema. */
+  async check(
+    type: SchemaType,
+    source: SchemaSource,
+    data: readonly Buffer[],
+  ): Promise<readonly PayloadProblem[]> {
+    return (await this.run(payloadJob, { type, source, ...concatenate(data) })).problems
+  }
+
+  /**
+   * Returns the full name of an Avro type or a Protobuf message, or the title of a JSON Schema.
+   *
+   * @param path the indexes of a Protobuf message
+   */
+  async recordName(
+    type: SchemaType,
+    source: SchemaSource,
+    path: readonly number[],
+  ): Promise<string | undefined> {
+    return (await this.run(recordNameJob, { type, source, path })).name
   }
 
   /**
@@ -137,6 +165,11 @@ export class Formats {
     if (result.invalid !== undefined) throw invalidSchema(result.invalid)
     return result
   }
+}
+
+function concatenate(payloads: readonly Buffer[]): Pick<DataWork, 'data' | 'ends'> {
+  let end = 0
+  return { data: Buffer.concat(payloads), ends: payloads.map(({ length }) => (end += length)) }
 }
 
 /** Builds the cache key. Texts are not quoted, because quoting a long one takes milliseconds. */

@@ -131,6 +131,11 @@ export class SchemasLog {
     return this.#nextReading
   }
 
+  /** Tests whether the state reflects exactly this range of the topic. */
+  hasReplayed(topicId: string, startOffset: number, endOffset: number): boolean {
+    return this.#topicId === topicId && this.#start === startOffset && this.#position === endOffset
+  }
+
   /**
    * Replays all records written before this call.
    *

@@ -2,3 +2,4 @@
 export { dataJob } from './decoding/data-job.js'
 export { valueJob } from './decoding/value-job.js'
 export { formatJob } from './format-job.js'
+export { payloadJob, recordNameJob } from './validation/jobs.js'

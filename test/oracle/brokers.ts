@@ -8,6 +8,7 @@ import {
 } from '../../src/metadata/metadata-versions.js'
 import { installApacheKafka, startApacheKafka } from '../support/apache-kafka/apache-kafka.js'
 import {
+  javaAgent,
   TELEMETRY_RECEIVER,
   telemetryReceiver,
 } from '../support/apache-kafka/telemetry-receiver.js'
@@ -90,6 +91,11 @@ export async function withApacheKafka<T>(
   } else await format(join(directory, 'data'), formattedFor)
   if (receivesTelemetry) properties['metric.reporters'] = TELEMETRY_RECEIVER
   const javaOptions = receivesTelemetry ? [telemetryReceiver(directory)] : []
+  if (properties['samsa.topic.rules'] !== undefined) {
+    javaOptions.push(javaAgent(directory, 'test/support/apache-kafka/TopicPolicies.java'))
+    properties['create.topic.policy.class.name'] = 'TopicPolicies'
+    properties['alter.config.policy.class.name'] = 'TopicPolicies'
+  }
   const [port, controllerPort] = await freePorts(2)
   const options = {
     directory,

@@ -44,6 +44,7 @@ import {
   type ProducedBatch,
 } from '../partition.js'
 import type { ReplicaManager } from '../replica-manager.js'
+import type { SchemaValidator } from '../schema-validator.js'
 import type {
   AddPartitionsToTxnManager,
   PartitionToVerify,
@@ -73,6 +74,7 @@ export interface ProduceServices {
   readonly metadata: MetadataImage
   readonly authorizer: Authorizer
   readonly partitionsToTxn: AddPartitionsToTxnManager
+  readonly schemaValidator?: SchemaValidator | undefined
   readonly config: DynamicBrokerConfig
   readonly logger: Logger
   /** The logical clock provides LogAppendTime and the bounds for record timestamps. */
@@ -148,6 +150,19 @@ function errorResponses({ topicData }: ProduceRequest, { code, message }: KafkaE
       errorMessage,
     })),
   }))
+}
+
+/** Resolves with the batch if its records pass the topic's schema checks. */
+async function validateSchemas(
+  validator: SchemaValidator,
+  partition: Partition,
+  prepared: PreparedBatch | Promise<PreparedBatch>,
+): Promise<PreparedBatch> {
+  const batch = await prepared
+  await validator.validate(partition.topic, batch.records, partition.settings.schemaChecks)
+  // A move to another log directory may have paused appends in the meantime.
+  await partition.pause.end
+  return batch
 }
 
 /** A validated batch that is ready to append. */
@@ -333,8 +348,11 @@ class Produce {
     try {
       const { opened, guard } = this.#open(entry, verified)
       partition = opened
-      const batch = this.#prepareBatch(opened, entry, nowMs)
-      if (batch === undefined) return undefined
+      const prepared = this.#prepareBatch(opened, entry, nowMs)
+      if (prepared === undefined) return undefined
+      const { schemaValidator } = this.services
+      const hasSchemas = schemaValidator !== undefined && opened.settings.schemaChecks.length > 0
+      const batch = hasSchemas ? validateSchemas(schemaValidator, opened, prepared) : prepared
       if (!(batch instanceof Promise)) return { partition, batch, guard, response }
       return this.#whenPrepared(batch, { partition, guard, response })
     } catch (error) {

@@ -159,7 +159,10 @@ export function creatableTopic(name: string, config: BrokerConfig): CreatableTop
       return topicOf(
         name,
         explicitValue(config, 'num.partitions'),
-        explicitValue(config, 'default.replication.factor'),
+        // Topic rules accept the default only if it is requested as such.
+        config.own.get('samsa.topic.rules')
+          ? -1
+          : explicitValue(config, 'default.replication.factor'),
       )
   }
 }

@@ -3,11 +3,13 @@ import { CompressionType, TimestampType } from '../../protocol/records/batch.js'
 import type { LogConfig } from '../../storage/log/log-config.js'
 import type { ValidationConfig } from '../../storage/validation/record-check.js'
 import { ThrottledReplicas } from '../replication/replication-quota.js'
+import { type SchemaCheck, schemaChecks } from '../schema-validator.js'
 
 /** The parsed topic configs that partitions use. */
 export interface TopicSettings {
   readonly log: LogConfig
   readonly validation: ValidationConfig
+  readonly schemaChecks: readonly SchemaCheck[]
   /** `min.insync.replicas` */
   readonly minInsyncReplicas: number
   /** `unclean.leader.election.enable` */
@@ -51,6 +53,7 @@ export function topicSettings(config: TopicConfig): TopicSettings {
       ),
       compressionType: COMPRESSION_TYPES[type],
     },
+    schemaChecks: schemaChecks(config),
     minInsyncReplicas: config.get('min.insync.replicas'),
     allowsUncleanElection: config.get('unclean.leader.election.enable'),
     throttledLeaders: new ThrottledReplicas(config.get('leader.replication.throttled.replicas')),

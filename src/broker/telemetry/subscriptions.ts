@@ -1,9 +1,9 @@
 import type { RE2JS } from 're2js'
-import { compileRe2 } from '../../coordinator/re2.js'
 import { clientMetricsConfigs } from '../../metadata/config/client-metrics-configs.js'
 import { Config } from '../../metadata/config/config.js'
 import { ConfigResourceType } from '../../metadata/config/resource.js'
 import type { MetadataImage } from '../../metadata/image.js'
+import { compileRe2 } from '../../protocol/java/re2.js'
 
 /** Default and maximum interval between a client's requests. */
 const DEFAULT_INTERVAL_MS = new Config(clientMetricsConfigs, new Map()).get('interval.ms')

@@ -62,7 +62,8 @@ export function limitReplicas(
       { topic: name, replicationFactor },
       `KAFKA_CREATE_TOPICS: using one replica instead of ${replicationFactor} for topic ${name}, because this is a single broker`,
     )
-    return { ...topic, replicationFactor: 1 }
+    // Topic rules may reject one replica, but accept the default.
+    return { ...topic, replicationFactor: properties.get('samsa.topic.rules') ? undefined : 1 }
   })
 }
 

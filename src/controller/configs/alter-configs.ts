@@ -73,6 +73,17 @@ function alterEach<R extends ResourceName>(
   return responses
 }
 
+/** Removes the topic configs that the topic rules accept without effect. */
+function withoutIgnored<C extends { readonly name: string }>(
+  { topicRules }: DecisionContext,
+  { resourceType, resourceName }: ResourceName,
+  configs: readonly C[],
+  isDeletion?: (config: C) => boolean,
+): readonly C[] {
+  if (topicRules === undefined || resourceType !== ConfigResourceType.TOPIC) return configs
+  return topicRules.withoutIgnored(resourceName, configs, isDeletion)
+}
+
 /** Combines the changes to all resources into one decision, or fails all if it is too large. */
 function configDecision(
   context: DecisionContext,
@@ -99,9 +110,10 @@ export function alterConfigs(
 ): Decision<AlterConfigsResponse> {
   const records: NewRecord[] = []
   const responses = alterEach(resources, (resource): ApiError => {
-    const changes = new Map(resource.configs.map(({ name, value }) => [name, value]))
+    const configs = withoutIgnored(context, resource, resource.configs)
+    const changes = new Map(configs.map(({ name, value }) => [name, value]))
     const implied = [...currentConfigs(context, resource).keys()].filter(
-      (name) => !changes.has(name),
+      (name) => !resource.configs.some((config) => config.name === name),
     )
     const all = new Map([...changes, ...implied.map((name) => [name, null] as const)])
     const problem = validateChanges(context, resource, all)
@@ -169,8 +181,9 @@ function rejectAll(resources: readonly Resource[]): Decision<IncrementalAlterCon
 
 function changesOf(context: DecisionContext, resource: Resource): ConfigChanges {
   const before = currentConfigs(context, resource)
+  const isDeletion = ({ configOperation }: Alteration) => configOperation === Operation.DELETE
   return new Map(
-    resource.configs.map((alteration) => [
+    withoutIgnored(context, resource, resource.configs, isDeletion).map((alteration) => [
       alteration.name,
       valueAfter(resource.resourceType, before.get(alteration.name), alteration),
     ]),

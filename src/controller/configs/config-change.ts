@@ -1,4 +1,8 @@
 import { ConfigResourceType } from '../../metadata/config/resource.js'
+import {
+  ENABLE_VALIDATION,
+  schemaValidationConfigs,
+} from '../../metadata/config/schema-validation.js'
 import { withValidSegmentBytes } from '../../metadata/config/stored-configs.js'
 import { isElrEnabled } from '../../metadata/features.js'
 import type { NewRecord } from '../../metadata/record.js'
@@ -46,9 +50,40 @@ export function validateChanges(
     if (changes.has(CORDONED)) requireCordonSupport(context)
     if (context.isDirect) requireNoNewCordon(context, resource, changes)
     requireStorableValues(changes)
+    const topicValues = newTopicValues(context, resource, changes)
+    for (const name of topicValues.keys()) requireValidationSupport(context, name)
     validateConfigs(resource.resourceType, resource.resourceName, settings, config)
-    if (!isNew) requireExisting(context, resource)
+    if (isNew) return
+    requireExisting(context, resource)
+    for (const [name, value] of topicValues) {
+      context.topicRules?.checkConfig(resource.resourceName, name, value)
+    }
   })
+}
+
+/** Returns the topic configs that get a new value. As in Kafka, a policy does not see unchanged ones. */
+function newTopicValues(
+  context: DecisionContext,
+  resource: ConfigResource,
+  changes: ConfigChanges,
+): Map<string, string> {
+  const values = new Map<string, string>()
+  if (resource.resourceType !== ConfigResourceType.TOPIC) return values
+  const before = currentConfigs(context, resource)
+  for (const [name, value] of changes) {
+    if (value !== null && value !== before.get(name)) values.set(name, value)
+  }
+  return values
+}
+
+/** Rejects a schema validation config, as Apache Kafka does, unless validation is enabled. */
+function requireValidationSupport({ config, isRestore }: DecisionContext, name: string): void {
+  if (!Object.hasOwn(schemaValidationConfigs, name)) return
+  if (isRestore || config.own.get('samsa.schema.validation.enable')) return
+  throw new KafkaError(
+    ErrorCode.INVALID_CONFIG,
+    `Unknown topic config name: ${name}. To validate schemas, ${ENABLE_VALIDATION}.`,
+  )
 }
 
 /** With ELR enabled, `min.insync.replicas` must stay set, and only cluster-wide (KIP-966). */

@@ -18,7 +18,7 @@ import { effectiveTopicConfigs } from '../configs/effective-config.js'
 import type { Decision, DecisionContext } from '../decision.js'
 import { requireBounded } from '../decision.js'
 import { newPartition, requireAssignable } from './new-partition.js'
-import { placeReplicas } from './replica-placement.js'
+import { placeReplicas, usableBrokers } from './replica-placement.js'
 
 /** Internal topics are created on demand, so their names are reserved even while they do not exist. */
 const RESERVED_NAMES = [
@@ -139,11 +139,19 @@ function createOne(
     requireFreeName(context, name, names)
     const owner = lowercaseNames?.get(name.toLowerCase()) ?? name
     if (owner !== name) throw caseCollisionError(name, owner)
-    const changes = changesOf(topic)
+    const changes = changesOf(
+      context.topicRules?.withoutIgnored(name, topic.configs) ?? topic.configs,
+    )
     const resource = { resourceType: ConfigResourceType.TOPIC, resourceName: name }
     const problem = changes.size > 0 ? validateChanges(context, resource, changes, true) : NO_ERROR
     if (problem.errorCode !== ErrorCode.NONE) return errorResponse(name, problem)
     const partitions = partitionsOf(context, topic)
+    context.topicRules?.checkCreation({
+      name,
+      partitions: topic.assignments.length || topic.numPartitions,
+      replicationFactor: topic.assignments[0]?.brokerIds.length ?? topic.replicationFactor,
+      configs: changes,
+    })
     context.mutations?.change(partitions.length)
     const topicId = randomUuid(context.random)
     const versions = recordVersions(context.image.features)
@@ -177,7 +185,7 @@ function requireFreeName(
 }
 
 /** @throws KafkaError INVALID_CONFIG for a null value, since a new topic has nothing to delete */
-function changesOf({ configs }: TopicRequest): Map<string, string> {
+function changesOf(configs: TopicRequest['configs']): Map<string, string> {
   const nulls = configs.filter(({ value }) => value === null)
   if (nulls.length > 0) {
     const names = nulls.map(({ name }) => name).join(',')
@@ -205,10 +213,7 @@ function partitionsOf(context: DecisionContext, topic: TopicRequest): PartitionI
     )
   }
   const count = topic.numPartitions === -1 ? config.get('num.partitions') : topic.numPartitions
-  const factor =
-    topic.replicationFactor === -1
-      ? config.get('default.replication.factor')
-      : topic.replicationFactor
+  const factor = replicationFactorOf(context, topic)
   let placement: number[][]
   try {
     placement = placeReplicas(image, count, factor, random)
@@ -220,6 +225,22 @@ function partitionsOf(context: DecisionContext, topic: TopicRequest): PartitionI
     )
   }
   return placement.map((replicas) => newPartition(image, replicas))
+}
+
+function replicationFactorOf(
+  { image, config, warn }: DecisionContext,
+  { name, replicationFactor }: TopicRequest,
+): number {
+  const factor =
+    replicationFactor === -1 ? config.get('default.replication.factor') : replicationFactor
+  const brokers = usableBrokers(image).length
+  if (factor <= brokers || brokers === 0) return factor
+  if (config.own.get('samsa.reduce.replication.factor')) return brokers
+  warn?.(
+    `Cannot create topic ${name} with replication factor ${factor} on ${brokers} broker(s); ` +
+      'add brokers, or set samsa.reduce.replication.factor=true to create it with fewer replicas',
+  )
+  return factor
 }
 
 function assignedPartitions({ image }: DecisionContext, topic: TopicRequest): PartitionImage[] {

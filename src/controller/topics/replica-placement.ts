@@ -57,6 +57,11 @@ function isUsable(broker: BrokerRegistration): boolean {
   return !isStopping && !isCordoned(broker)
 }
 
+/** Returns the brokers that may get new partitions. */
+export function usableBrokers(image: MetadataImage): BrokerRegistration[] {
+  return [...image.brokers.values()].filter(isUsable)
+}
+
 /** Checks whether all of a broker's log directories are cordoned. */
 export function isCordoned({ directories, cordonedDirectories }: BrokerRegistration): boolean {
   return directories.length > 0 && directories.every((id) => cordonedDirectories?.includes(id))
@@ -144,7 +149,7 @@ export function placeReplicas(
       `Invalid replication factor ${replicationFactor}: the replication factor must be positive.`,
     )
   }
-  const brokers = [...image.brokers.values()].filter(isUsable)
+  const brokers = usableBrokers(image)
   const unfenced = brokers.filter(({ fenced }) => !fenced).length
   if (unfenced === 0) {
     throw invalid('All brokers are currently fenced, or have all their log directories cordoned.')

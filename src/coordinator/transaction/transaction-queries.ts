@@ -1,12 +1,12 @@
 import type { RE2JS } from 're2js'
 import type { Input } from '../../protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { compileRe2 } from '../../protocol/java/re2.js'
 import type { DescribeTransactionsResponse } from '../../protocol/schema/describe-transactions.js'
 import type {
   ListTransactionsRequest,
   ListTransactionsResponse,
 } from '../../protocol/schema/list-transactions.js'
-import { compileRe2 } from '../re2.js'
 import type { MarkerSender } from './marker-sender.js'
 import type { Transaction } from './transaction.js'
 import type { TransactionServices } from './transaction-services.js'

@@ -6,6 +6,7 @@ import { withFields } from '../../env/logger.js'
 import { randomUuid, systemRandom } from '../../env/random.js'
 import { pause, systemClocks } from '../../env/time/clock.js'
 import { LivenessClock } from '../../env/time/liveness-clock.js'
+import { registrySettings } from '../../metadata/config/schema-validation.js'
 import { ControllerServer } from '../../node/controller-server.js'
 import { DEFAULT_MEMORY_BYTES, MEMORY_DIRECTORY } from '../../node/node-properties.js'
 import { openExecutor } from '../../node/open-executor.js'
@@ -86,7 +87,11 @@ export class ClusterParts implements Instrumented {
       ports,
       extraListener,
       racks,
-      config: { ...Object.fromEntries(releaseSettings(options.asVersion)), ...config },
+      config: {
+        ...Object.fromEntries(releaseSettings(options.asVersion)),
+        ...Object.fromEntries(registrySettings(Boolean(options.schemaRegistry))),
+        ...config,
+      },
       security,
     })
     this.#settings.reportOverridden(loggerOf(options.logger))

@@ -15,6 +15,7 @@ import {
 } from '../../node/node-properties.js'
 import { openExecutor } from '../../node/open-executor.js'
 import { BrokerFailedError, LocalBroker, NotRunningError } from '../../observe/local-broker.js'
+import { LazyValidator } from '../../schema-registry/validation/lazy-validator.js'
 import { THIS_NODE } from '../../security/authorizer.js'
 import type { TruncationListener } from '../../storage/log/log.js'
 import type { FaultyDisk } from '../faults/faulty-disk.js'
@@ -174,6 +175,11 @@ export class BrokerNode {
       executor: openExecutor(),
       hostName: hostName ?? LOCALHOST,
       interceptors: this.#interceptors,
+      schemaValidator: new LazyValidator({
+        broker: () => this.running,
+        clocks: clocks.clocks,
+        logger,
+      }),
       frameListener: this.#listener?.(),
       beforeTruncation: (log, offset) => this.logObserver?.beforeTruncation(log, offset),
       onFault: (error) => {

@@ -4,6 +4,7 @@ import { MemoryStore } from '../../env/disk/memory-disk.js'
 import { NodeDisk } from '../../env/disk/node-disk.js'
 import { systemNetwork } from '../../env/net/node-network.js'
 import { resolveConfigVariables } from '../../metadata/config/config-providers.js'
+import { registrySettings } from '../../metadata/config/schema-validation.js'
 import {
   DEFAULT_MEMORY_BYTES,
   directoriesIn,
@@ -58,7 +59,11 @@ function newNode(
   const configuration = setting ?? configurationOf(options, security, disk)
   return new BrokerNode({
     ...configuration,
-    properties: new Map([...releaseSettings(asVersion), ...configuration.properties]),
+    properties: new Map([
+      ...releaseSettings(asVersion),
+      ...registrySettings(Boolean(options.schemaRegistry)),
+      ...configuration.properties,
+    ]),
     disk,
     clocks: brokerClocks(clock, disk),
     logger: loggerOf(logger),

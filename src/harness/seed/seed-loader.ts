@@ -254,12 +254,19 @@ export class SeedLoader {
     await admin.createTopics(
       absent.map(([name, seed]) => ({
         name,
-        partitions: planned.get(name)!.partitions,
+        partitions: seed?.partitions ?? this.#impliedPartitions(planned.get(name)!),
         configs: configTexts(seed?.configs),
       })),
     )
     for (const [name, seed] of present)
       await admin.setTopicConfigs(name, configTexts(seed?.configs))
+  }
+
+  /** Returns undefined for the default under topic rules, which accept it only if it is requested as such. */
+  #impliedPartitions({ partitions }: ImportTopic): number | undefined {
+    const config = this.options.running.services.config.current
+    const isDefault = partitions === config.get('num.partitions')
+    return isDefault && config.own.get('samsa.topic.rules') ? undefined : partitions
   }
 
   async #share(groupId: string, { configs, offsets = {} }: ShareGroupSeed): Promise<void> {

@@ -1,6 +1,7 @@
 import type { Admin } from '../../admin/admin.js'
 import type { GroupDescription, GroupMemberView } from '../../admin/views.js'
 import { RecordState } from '../../broker/share/run-list.js'
+import { RESTORE_CLIENT_ID } from '../../controller/channel.js'
 import { pause } from '../../env/time/clock.js'
 import { describeGroup } from '../../observe/inspect/groups.js'
 import type { LocalBrokers } from '../../observe/local-broker.js'
@@ -98,6 +99,7 @@ export class SnapshotRestorer {
         partitions: partitionCount,
         configs,
       })),
+      this.running.client.withClientId(RESTORE_CLIENT_ID),
     )
   }
 

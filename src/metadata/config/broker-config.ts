@@ -10,6 +10,7 @@ import {
   type SecurityProtocolName,
 } from './listeners.js'
 import { type OldRelease, oldRelease } from './release-configs.js'
+import { schemaValidationConfigs } from './schema-validation.js'
 import { topicConfigs } from './topic-configs.js'
 import { unknownNames } from './unknown-names.js'
 
@@ -37,6 +38,8 @@ export class BrokerConfig extends Config<typeof brokerConfigs> {
   readonly own: Config<typeof samsaConfigs>
   /** Undefined unless the node acts as a release before Apache Kafka 4. */
   readonly oldRelease: OldRelease | undefined
+  /** The definitions of the topic configs. */
+  readonly topicTable: typeof topicConfigs & typeof schemaValidationConfigs
 
   /** @throws ConfigException for the first invalid or conflicting value */
   constructor(properties: ReadonlyMap<string, string>) {
@@ -45,6 +48,7 @@ export class BrokerConfig extends Config<typeof brokerConfigs> {
     super(release?.brokerConfigs ?? brokerConfigs, withSynonyms(properties))
     this.own = own
     this.oldRelease = release
+    this.topicTable = { ...(release?.topicConfigs ?? topicConfigs), ...schemaValidationConfigs }
     validateBrokerConfig(this)
   }
 
@@ -52,11 +56,6 @@ export class BrokerConfig extends Config<typeof brokerConfigs> {
   get servesLegacyVersions(): boolean {
     const name = 'samsa.legacy.api.versions.enable'
     return this.originals.has(name) ? this.own.get(name) : this.oldRelease !== undefined
-  }
-
-  /** The definitions of the topic configs. */
-  get topicTable(): typeof topicConfigs {
-    return this.oldRelease?.topicConfigs ?? topicConfigs
   }
 
   /** Path of the JAAS file, used by listeners that have no `sasl.jaas.config`. */

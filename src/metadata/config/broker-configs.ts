@@ -66,6 +66,21 @@ export const samsaConfigs = {
       "Heartbeat interval of a consumer, share or streams group after a member joins. It then grows to the group's configured interval. -1 always uses the configured interval.",
     validator: atLeast(-1),
   }),
+  'samsa.topic.rules': string(null, 'LOW', {
+    description:
+      'Path of a file with rules for new topics and topic configs, or confluent-cloud. The controller enforces them.',
+  }),
+  'samsa.reduce.replication.factor': bool(false, 'LOW', {
+    description:
+      'Whether the controller reduces the replication factor of a new topic to the number of brokers.',
+  }),
+  'samsa.schema.validation.enable': bool(false, 'LOW', {
+    description:
+      "Whether the node accepts and enforces Confluent's schema validation topic configs. --schema-registry sets this.",
+  }),
+  'samsa.schema.validation.payload.enable': bool(false, 'LOW', {
+    description: 'Whether schema validation also decodes each key or value with its schema.',
+  }),
   'samsa.lost.log.dirs': list([], 'LOW', {
     description:
       'IDs of log directories whose missing partitions may start empty, or * for any directory.',

@@ -1,10 +1,9 @@
 import type { LogConfig } from '../../storage/log/log-config.js'
 import type { BrokerConfig } from './broker-config.js'
 import { Config } from './config.js'
-import type { topicConfigs } from './topic-configs.js'
 
 /** A topic's effective configuration: its overrides on top of the broker defaults. */
-export class TopicConfig extends Config<typeof topicConfigs> {
+export class TopicConfig extends Config<BrokerConfig['topicTable']> {
   /** @throws ConfigException for an invalid value */
   constructor(
     broker: BrokerConfig,

@@ -146,7 +146,8 @@ function nullableBytes(reader: VarintReader): Buffer | null {
   return length < 0 ? null : reader.bytes(length)
 }
 
-function readHeaders(reader: VarintReader, isLenient: boolean): readonly RecordHeader[] {
+/** Reads the headers that follow a record's value. */
+export function readHeaders(reader: VarintReader, isLenient: boolean): readonly RecordHeader[] {
   const count = reader.varint()
   if (count === 0 || (isLenient && count < 0)) return NO_HEADERS
   // A header takes at least two bytes, which bounds the allocation.

@@ -48,6 +48,12 @@ export const avro = {
     return decodeValue(schema, isPlainAvro ? bytes : fromPayload(schema, bytes), isAvroJson)
   },
 
+  /** Returns the full name of a record, enum or fixed type. */
+  fullName(source: Source): string | undefined {
+    const schema = parseOnce(source)
+    return isNamed(schema) ? schema.name.full : undefined
+  },
+
   /** Returns the types that each field of a record accepts. All types written as text are `string`. */
   fieldTypes(source: Source): Map<string, string[]> {
     const typesOf = (schema: Schema): string[] => {

@@ -12,7 +12,7 @@ export interface EncodedData {
 }
 
 /** Record headers that carry the schema id if the key or value has no prefix. */
-const HEADERS = { key: '__key_schema_id', value: '__value_schema_id' } as const
+export const HEADERS = { key: '__key_schema_id', value: '__value_schema_id' } as const
 const ID_MAGIC = 0
 const GUID_MAGIC = 1
 const ID_END = 5
@@ -34,6 +34,11 @@ export function encodedData(
   }
   const named = data[0] === ID_MAGIC ? schemaIn(data) : undefined
   return named && { schema: named.schema, data: named.rest }
+}
+
+/** Reads the schema id in the prefix of a key or value, without allocating. */
+export function prefixedId(bytes: Buffer, start: number, size: number): number | undefined {
+  return size >= ID_END && bytes[start] === ID_MAGIC ? bytes.readInt32BE(start + 1) : undefined
 }
 
 /** Tests whether a record has a value that references no schema. */

@@ -59,6 +59,7 @@ import { streamsGroups } from './streams-groups.js'
 import { streamsHistories } from './streams-histories.js'
 import { streamsStatic } from './streams-static.js'
 import { streamsTopologies } from './streams-topologies.js'
+import { replicationRule, topicRules } from './topic-rules.js'
 import { topics } from './topics.js'
 import { transactionAdmin } from './transaction-admin.js'
 import { transactionMarkers } from './transaction-markers.js'
@@ -74,6 +75,8 @@ export const scripts: readonly Script[] = [
   metadata,
   autoCreation,
   topics,
+  topicRules,
+  replicationRule,
   reassignments,
   logDirectories,
   configs,

@@ -216,7 +216,10 @@ export async function launchApacheKafka(options: ApacheKafkaOptions): Promise<Ap
   const { port, dataDirectory, propertiesFile } = await formatApacheKafka(options)
   const output = openSync(join(directory, 'server.log'), 'a')
   const archive = classArchive(SERVER)
-  const newArchive = isUntuned || existsSync(archive) ? undefined : join(directory, 'classes.jsa')
+  // A JVM with an agent cannot write an archive.
+  const hasAgent = options.javaOptions?.some((option) => option.startsWith('-javaagent'))
+  const writesArchive = !isUntuned && !hasAgent && !existsSync(archive)
+  const newArchive = writesArchive ? join(directory, 'classes.jsa') : undefined
   const child = spawn(
     'java',
     [

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { apacheKafkaHome } from './apache-kafka.js'
 
 /** The class to list in `metric.reporters`. */
@@ -16,13 +16,19 @@ export function telemetryReceiver(
   directory: string,
   source = 'test/support/apache-kafka/TelemetryReceiver.java',
 ): string {
+  return javaAgent(directory, source)
+}
+
+/** Compiles a class that has a `premain` method, and returns the `java` argument that adds it to the class path. */
+export function javaAgent(directory: string, source: string): string {
+  const name = basename(source, '.java')
   const classes = join(directory, 'classes')
   const manifest = join(directory, 'manifest')
-  const jar = join(directory, 'telemetry-receiver.jar')
+  const jar = join(directory, `${name}.jar`)
   execFileSync('javac', ['-nowarn', '-cp', join(apacheKafkaHome(), '*'), '-d', classes, source], {
     stdio: 'ignore',
   })
-  writeFileSync(manifest, `Premain-Class: ${TELEMETRY_RECEIVER}\n`)
+  writeFileSync(manifest, `Premain-Class: ${name}\n`)
   execFileSync('jar', ['cfm', jar, manifest, '-C', classes, '.'])
   return `-javaagent:${jar}`
 }

@@ -1,6 +1,5 @@
 import type { ClusterClient } from '../../../client/cluster-client.js'
 import { partitionsIn } from '../../../client/metadata.js'
-import { compileRe2 } from '../../../coordinator/re2.js'
 import { ErrorCode, KafkaError, requireNone } from '../../../protocol/errors.js'
 import {
   bucketsOfGrownMap,
@@ -8,6 +7,7 @@ import {
   javaHashCode,
   textsInHashOrder,
 } from '../../../protocol/java/hash.js'
+import { compileRe2 } from '../../../protocol/java/re2.js'
 import {
   DeleteGroupsRequest,
   DeleteGroupsResponse,

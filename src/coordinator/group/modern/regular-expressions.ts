@@ -1,7 +1,7 @@
 import type { RE2JS, RE2JSSyntaxException } from 're2js'
 import type { Executor, Job } from '../../../env/threads/executor.js'
 import { ErrorCode, KafkaError } from '../../../protocol/errors.js'
-import { compileRe2 } from '../../re2.js'
+import { compileRe2 } from '../../../protocol/java/re2.js'
 
 /** Maximum number of cached compiled expressions. */
 export const MAX_COMPILED = 100

@@ -1,0 +1,121 @@
+import type { SchemaCheck } from '../../broker/schema-validator.js'
+import { WorkBudget } from '../../env/time/scheduler.js'
+import { type RecordHeader, readHeaders } from '../../protocol/records/record.js'
+import { RecordCursor, type RecordOutline } from '../../protocol/records/record-scan.js'
+import { VarintReader } from '../../protocol/records/varint.js'
+import type { RecordError } from '../../storage/validation/record-validation-error.js'
+import { type EncodedData, encodedData, HEADERS, prefixedId } from '../decoding/framing.js'
+import type { Formats } from '../formats.js'
+import type { SubjectSchema } from '../model.js'
+import type { SchemaState } from '../state/schema-state.js'
+import type { Lookup, SubjectLookup } from './subject-lookup.js'
+
+/** The check stops after this number of invalid records. */
+const MAX_ERRORS = 1000
+/** Number of records that are checked before yielding to the event loop. */
+const RECORDS_PER_SLICE = 2048
+/** A decoder's message can quote the data. */
+const MAX_PROBLEM_LENGTH = 500
+
+const NO_SCHEMA_ID: Lookup = {
+  problem: 'has no schema id; write it with a schema registry serializer',
+}
+
+type Part = SchemaCheck['part']
+
+export interface BatchCheckOptions {
+  readonly topic: string
+  readonly checks: readonly SchemaCheck[]
+  /** Whether payloads must also match their schemas. */
+  readonly decodes: boolean
+  readonly state: SchemaState
+  readonly subjects: SubjectLookup
+  readonly formats: Formats
+}
+
+interface Payload {
+  readonly index: number
+  readonly data: Buffer
+}
+
+/** Finds the records of one batch that fail a topic's schema checks. */
+export class BatchCheck {
+  /** The first error of each record, by its index. */
+  readonly #errors = new Map<number, string>()
+  readonly #payloads = new Map<SubjectSchema, Payload[]>()
+
+  constructor(private readonly options: BatchCheckOptions) {}
+
+  /** @param content the batch's uncompressed records */
+  async run(content: Buffer, count: number): Promise<RecordError[]> {
+    for (const check of this.options.checks) {
+      await this.#checkPart(new RecordCursor(content, count, false), check)
+    }
+    return [...this.#errors]
+      .sort(([a], [b]) => a - b)
+      .map(([batchIndex, batchIndexErrorMessage]) => ({ batchIndex, batchIndexErrorMessage }))
+  }
+
+  async #checkPart(cursor: RecordCursor, check: SchemaCheck): Promise<void> {
+    const { topic, state, subjects, decodes } = this.options
+    const { content, record } = cursor
+    const { part } = check
+    const mayHaveIdHeader = content.includes(HEADERS[part])
+    const budget = new WorkBudget(RECORDS_PER_SLICE)
+    /** Ids whose prefix alone makes a record valid. */
+    const validIds = new Set<number | string | undefined>()
+    while (this.#errors.size < MAX_ERRORS && cursor.next()) {
+      const yielded = budget.spend()
+      if (yielded !== undefined) await Promise.all([yielded, this.#decodePayloads(part)])
+      const start = part === 'key' ? record.keyStart : record.valueStart
+      const size = part === 'key' ? record.keySize : record.valueSize
+      if (size < 0 || validIds.has(prefixedId(content, start, size))) continue
+
+      const bytes = content.subarray(start, start + size)
+      const headers = mayHaveIdHeader ? headersOf(content, record) : []
+      const data = encodedData({ key: bytes, value: bytes, headers }, part)
+      const pending = data ? subjects.find(state, topic, check, data) : NO_SCHEMA_ID
+      const found = pending instanceof Promise ? await pending : pending
+      if ('problem' in found) this.#reject(record.index, part, found.problem)
+      else if (decodes) this.#addPayload(found.schema, record.index, data!)
+      else if (!mayHaveIdHeader && hasOneSubject(found.schema, check)) validIds.add(data!.schema)
+    }
+    if (decodes) await this.#decodePayloads(part)
+  }
+
+  #addPayload(schema: SubjectSchema, index: number, { data }: EncodedData): void {
+    const payloads = this.#payloads.get(schema) ?? []
+    payloads.push({ index, data })
+    this.#payloads.set(schema, payloads)
+  }
+
+  async #decodePayloads(part: Part): Promise<void> {
+    const { state, formats } = this.options
+    for (const [schema, payloads] of this.#payloads) {
+      const source = state.source(schema.subject, schema)
+      const data = payloads.map((each) => each.data)
+      for (const { index, problem } of await formats.check(schema.schemaType, source, data)) {
+        const reason = `does not match schema ${schema.id}: ${problem}`
+        this.#reject(payloads[index]!.index, part, reason)
+      }
+    }
+    this.#payloads.clear()
+  }
+
+  #reject(index: number, part: Part, problem: string): void {
+    if (this.#errors.has(index) || this.#errors.size >= MAX_ERRORS) return
+    const reason = problem.slice(0, MAX_PROBLEM_LENGTH)
+    this.#errors.set(index, `Schema validation failed: the ${part} ${reason}`)
+  }
+}
+
+/** Under the record name strategies, each message of a Protobuf schema has its own subject. */
+function hasOneSubject({ schemaType }: SubjectSchema, { strategy }: SchemaCheck): boolean {
+  return strategy === 'TopicNameStrategy' || schemaType !== 'PROTOBUF'
+}
+
+function headersOf(content: Buffer, record: RecordOutline): readonly RecordHeader[] {
+  const reader = new VarintReader(content)
+  reader.reset(content, record.valueStart + Math.max(0, record.valueSize), record.end)
+  return readHeaders(reader, false)
+}

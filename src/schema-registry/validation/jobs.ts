@@ -1,0 +1,85 @@
+import type { Job } from '../../env/threads/executor.js'
+import { isUtf8 } from '../../env/values.js'
+import { parseJson } from '../../util/json.js'
+import type { DataWork } from '../decoding/data-job.js'
+import { messagePath } from '../decoding/framing.js'
+import type { SchemaSource } from '../format.js'
+import type { SchemaType } from '../model.js'
+
+export interface PayloadProblem {
+  /** The position of the payload in the job's input. */
+  readonly index: number
+  readonly problem: string
+}
+
+/** @throws Error if the payload does not match the schema */
+type Check = (data: Buffer) => void
+
+/** Jackson's limit, which Confluent's Java clients use. */
+const JSON_OPTIONS = { maxNumberLength: 1000 }
+
+const CHECKS: Readonly<Record<SchemaType, (source: SchemaSource) => Promise<Check>>> = {
+  AVRO: async (source) => {
+    const { avro } = await import('../avro/index.js')
+    return (data) => avro.decode(source, data)
+  },
+  JSON: async (source) => {
+    const validator = (await import('../json/index.js')).json.validator(source)
+    return (data) => {
+      if (!isUtf8(data)) throw new Error('the JSON text is not valid UTF-8')
+      validator.validate(parseJson(data.toString(), JSON_OPTIONS))
+    }
+  },
+  PROTOBUF: async (source) => {
+    const { protobuf } = await import('../protobuf/index.js')
+    return (data) => {
+      const [path, end] = messagePath(data)
+      protobuf.decode(source, path, data.subarray(end))
+    }
+  },
+}
+
+/** Finds the payloads that do not match their schema. */
+export const payloadJob: Job<DataWork, { readonly problems: readonly PayloadProblem[] }> = {
+  name: 'schema-payloads',
+  run: async ({ type, source, data, ends }) => {
+    const check = await CHECKS[type](source)
+    const problems: PayloadProblem[] = []
+    for (const [index, end] of ends.entries()) {
+      try {
+        check(data.subarray(ends[index - 1] ?? 0, end))
+      } catch (error) {
+        problems.push({ index, problem: (error as Error).message })
+      }
+    }
+    return { problems }
+  },
+}
+
+export interface RecordNameWork {
+  readonly type: SchemaType
+  readonly source: SchemaSource
+  /** The indexes of a Protobuf message. */
+  readonly path: readonly number[]
+}
+
+/** Finds the name that the record name strategies use. */
+export const recordNameJob: Job<RecordNameWork, { readonly name: string | undefined }> = {
+  name: 'schema-record-name',
+  run: async (work) => ({ name: await recordName(work) }),
+}
+
+async function recordName({ type, source, path }: RecordNameWork): Promise<string | undefined> {
+  if (type === 'AVRO') return (await import('../avro/index.js')).avro.fullName(source)
+  if (type === 'JSON') {
+    const { title } = JSON.parse(source.schema)
+    return typeof title === 'string' ? title : undefined
+  }
+  const { protobuf } = await import('../protobuf/index.js')
+  try {
+    return protobuf.messageName(source, path)
+  } catch {
+    // The schema has no message with these indexes.
+    return undefined
+  }
+}
