@@ -61,7 +61,7 @@ export function validateChanges(
   })
 }
 
-/** Returns the topic configs that get a new value. As in Kafka, a policy does not see unchanged ones. */
+/** Returns the topic configs that get a new value. A topic may keep a value that is no longer allowed. */
 function newTopicValues(
   context: DecisionContext,
   resource: ConfigResource,

@@ -1,5 +1,5 @@
 import type { SchemaCheck } from '../../broker/schema-validator.js'
-import { WorkBudget } from '../../env/time/scheduler.js'
+import { yieldToEventLoop } from '../../env/time/scheduler.js'
 import { type RecordHeader, readHeaders } from '../../protocol/records/record.js'
 import { RecordCursor, type RecordOutline } from '../../protocol/records/record-scan.js'
 import { VarintReader } from '../../protocol/records/varint.js'
@@ -51,6 +51,7 @@ export class BatchCheck {
     for (const check of this.options.checks) {
       await this.#checkPart(new RecordCursor(content, count, false), check)
     }
+    if (this.#errors.size === 0) return []
     return [...this.#errors]
       .sort(([a], [b]) => a - b)
       .map(([batchIndex, batchIndexErrorMessage]) => ({ batchIndex, batchIndexErrorMessage }))
@@ -61,15 +62,13 @@ export class BatchCheck {
     const { content, record } = cursor
     const { part } = check
     const mayHaveIdHeader = content.includes(HEADERS[part])
-    const budget = new WorkBudget(RECORDS_PER_SLICE)
     /** Ids whose prefix alone makes a record valid. */
-    const validIds = new Set<number | string | undefined>()
-    while (this.#errors.size < MAX_ERRORS && cursor.next()) {
-      const yielded = budget.spend()
-      if (yielded !== undefined) await Promise.all([yielded, this.#decodePayloads(part)])
+    const validIds: (number | string)[] = []
+    while (this.#errors.size < MAX_ERRORS && nextUnchecked(cursor, part, validIds)) {
+      if (endsSlice(record)) await Promise.all([yieldToEventLoop(), this.#decodePayloads(part)])
       const start = part === 'key' ? record.keyStart : record.valueStart
       const size = part === 'key' ? record.keySize : record.valueSize
-      if (size < 0 || validIds.has(prefixedId(content, start, size))) continue
+      if (size < 0) continue
 
       const bytes = content.subarray(start, start + size)
       const headers = mayHaveIdHeader ? headersOf(content, record) : []
@@ -78,7 +77,7 @@ export class BatchCheck {
       const found = pending instanceof Promise ? await pending : pending
       if ('problem' in found) this.#reject(record.index, part, found.problem)
       else if (decodes) this.#addPayload(found.schema, record.index, data!)
-      else if (!mayHaveIdHeader && hasOneSubject(found.schema, check)) validIds.add(data!.schema)
+      else if (!mayHaveIdHeader && hasOneSubject(found.schema, check)) validIds.push(data!.schema)
     }
     if (decodes) await this.#decodePayloads(part)
   }
@@ -107,6 +106,25 @@ export class BatchCheck {
     const reason = problem.slice(0, MAX_PROBLEM_LENGTH)
     this.#errors.set(index, `Schema validation failed: the ${part} ${reason}`)
   }
+}
+
+const endsSlice = ({ index }: RecordOutline): boolean => (index + 1) % RECORDS_PER_SLICE === 0
+
+/**
+ * Advances to the next record that has none of the ids, or ends a slice. Most records are handled only here.
+ *
+ * @returns false at the end of the batch
+ */
+function nextUnchecked(cursor: RecordCursor, part: Part, ids: readonly unknown[]): boolean {
+  const { content, record } = cursor
+  const isKey = part === 'key'
+  while (cursor.next()) {
+    const id = isKey
+      ? prefixedId(content, record.keyStart, record.keySize)
+      : prefixedId(content, record.valueStart, record.valueSize)
+    if (!ids.includes(id) || endsSlice(record)) return true
+  }
+  return false
 }
 
 /** Under the record name strategies, each message of a Protobuf schema has its own subject. */
