@@ -146,7 +146,7 @@ export interface WatchedPartition {
 
 export type WatchedConnection = Pick<
   Connection,
-  'peer' | 'nodeId' | 'clientId' | 'firstSeen' | 'hasJoined' | 'mayFetchFor'
+  'peer' | 'nodeId' | 'clientId' | 'firstSeen' | 'hasJoined' | 'readerOf' | 'assigned' | 'mayFetchFor'
 >
 
 export interface WatchedMember {

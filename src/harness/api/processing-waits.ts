@@ -137,12 +137,13 @@ export class ProcessingWaits {
    */
   async #checkIdle(options: IdleOptions, ends: PartitionEnds): Promise<CheckResult<Warnings>> {
     const { removedMembers, running, waiter } = this.options
-    const rejoining = removedMembers.rejoiningGroups()
+    const { expected, overdue } = removedMembers.rejoiningGroups()
     const active = await this.#activeGroups()
+    const isEmpty = (id: string): boolean => !active.some(({ group }) => group.groupId === id)
+    // Other members can process the records of an overdue one.
+    const rejoining = [...new Set([...expected, ...overdue.filter(isEmpty)])]
     const transactions = await transactionViews(running())
-    const absent = (options.groups ?? []).filter(
-      (groupId) => !active.some(({ group }) => group.groupId === groupId),
-    )
+    const absent = (options.groups ?? []).filter(isEmpty)
     const reasons = [
       ...rejoining.map((id) => `a member of group ${id} has not rejoined since the reset`),
       ...(await Promise.all(

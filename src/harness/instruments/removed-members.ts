@@ -16,8 +16,10 @@ const MAX_MEMBERS = 10_000
 const SESSION_TIMEOUT_MS = 45_000
 /** Time in ms that a member has to reconnect, or to start rejoining after its heartbeat has failed. */
 const REJOIN_TIMEOUT_MS = 5000
-/** Time in ms that a member has to request its offsets after it has joined. Some store them elsewhere. */
-const OFFSET_FETCH_TIMEOUT_MS = 1000
+/** Time in ms that a member has to request its offsets after it has joined, if it is expected to. */
+const OFFSET_FETCH_TIMEOUT_MS = 10_000
+/** The same for a member that may get no partitions, or that stores its offsets elsewhere. */
+const OPTIONAL_OFFSET_FETCH_TIMEOUT_MS = 1000
 /** Maximum wait in ms of a withheld fetch. kafkajs sends heartbeats only between fetches. */
 const WITHHELD_WAIT_MS = 50
 
@@ -43,6 +45,10 @@ interface Absentee {
   readonly clientId: string
   /** Whether it may send Fetch requests with obsolete offsets. */
   readonly hasPosition: boolean
+  /** Whether it was its group's only member, and no other has joined. */
+  isAlone: boolean
+  /** Whether it has requested its committed offsets before. */
+  readonly requestsOffsets: boolean
   /** Empty if they are unknown, as during a rebalance. */
   readonly topics: ReadonlySet<string>
   /** Its connections to the coordinator. */
@@ -83,7 +89,8 @@ export class RemovedMembers implements RequestInterceptor {
     }
     for (const { memberId, clientId, subscription, assignment } of members) {
       if (type !== 'classic') addBounded(this.#unnotified, key(groupId, memberId))
-      const peers = new Set(this.watch.connectionsOf(memberId).map(({ peer }) => peer))
+      const connections = this.watch.connectionsOf(memberId)
+      const peers = new Set(connections.map(({ peer }) => peer))
       const isConnected = [...peers].some((peer) => this.watch.connection(peer))
       addBounded(this.#absentees, {
         groupId,
@@ -91,6 +98,8 @@ export class RemovedMembers implements RequestInterceptor {
         clientId,
         hasPosition:
           type !== 'share' && this.watch.mayHavePosition(groupId, { memberId, clientId }),
+        isAlone: members.length === 1,
+ requestsOffsets: connections.some(({ assigned }) => assigned.size > 0),
         topics: new Set([...subscription, ...assignment.map(({ topic }) => topic)]),
         peers,
         failedPeers: type === 'classic' ? new Set<Peer>() : undefined,
@@ -105,9 +114,12 @@ export class RemovedMembers implements RequestInterceptor {
     for (const exchange of this.fetches.inFlight.values()) this.#withhold(exchange)
   }
 
-  /** Returns the ids of the groups that removed members are expected to rejoin. */
-  rejoiningGroups(): readonly string[] {
-    return [...new Set(this.#current().map(({ groupId }) => groupId))]
+  /** Returns the ids of the groups that removed members have yet to rejoin. */
+  rejoiningGroups(): Record<'expected' | 'overdue', readonly string[]> {
+    return {
+      expected: this.#current().map(({ groupId }) => groupId),
+      overdue: this.#overdue().map(({ groupId }) => groupId),
+    }
   }
 
   /** Whether a member has its new id, but may still be fetching from its old position. */
@@ -142,6 +154,14 @@ export class RemovedMembers implements RequestInterceptor {
     return [...this.#absentees].filter(({ deadlineMs }) => nowMs < deadlineMs)
   }
 
+  /** Returns the overdue members that are still connected. Their handler may be running. */
+  #overdue(): readonly Absentee[] {
+    const current = new Set(this.#current())
+    return [...this.#absentees].filter(
+      (each) => !current.has(each) && [...each.peers].some((peer) => this.watch.connection(peer)),
+    )
+  }
+
   /** A member that only the broker has disconnected will reconnect. */
   #hasDisconnected({ peers }: Absentee): boolean {
     if ([...peers].some((peer) => this.watch.connection(peer))) return false
@@ -162,6 +182,7 @@ export class RemovedMembers implements RequestInterceptor {
     const member = this.#sender(exchange)
     if (member === undefined) return
     member.peers.add(exchange.context.peer)
+    if (member.newMemberId !== undefined) return
     member.deadlineMs = Math.min(member.deadlineMs, this.clock.monotonicMs() + REJOIN_TIMEOUT_MS)
   }
 
@@ -179,12 +200,16 @@ export class RemovedMembers implements RequestInterceptor {
     const hasReconnected = (member: Absentee): boolean =>
       member.groupId === groupId && [...member.peers].some((peer) => !this.watch.connection(peer))
     const member = this.#sender(exchange) ?? namesakes.find(hasReconnected)
+    for (const each of this.#absentees) {
+      if (each !== member && each.groupId === groupId) each.isAlone = false
+    }
     if (member === undefined) {
       for (const each of namesakes) each.newcomerAt = Math.min(each.newcomerAt, this.watch.now)
     } else if (member.hasPosition && memberEpoch >= 0) {
       member.newMemberId = memberId
       member.peers.add(exchange.context.peer)
-      member.deadlineMs = this.clock.monotonicMs() + OFFSET_FETCH_TIMEOUT_MS
+      const timeoutMs = member.isAlone && member.requestsOffsets ? OFFSET_FETCH_TIMEOUT_MS : OPTIONAL_OFFSET_FETCH_TIMEOUT_MS
+      member.deadlineMs = this.clock.monotonicMs() + timeoutMs
     } else this.#absentees.delete(member)
   }
 
@@ -255,10 +280,19 @@ export class RemovedMembers implements RequestInterceptor {
   /** Returns the removed members that may have sent a fetch, and withholds their topics from it. */
   #withhold(exchange: Exchange): readonly Absentee[] {
     const { fetchControl } = exchange.context
-    const senders = this.#withClientId(exchange).filter((each) => this.#maySend(each, exchange))
+    const senders = [
+...this.#withClientId(exchange).filter((each) => this.#maySend(each, exchange)),
+...this.#overdue().filter((each) => this.#isOwnReader(each, exchange)),
+]
     if (senders.length === 0 || !(fetchControl instanceof ControlledFetch)) return []
     fetchControl.withheld.push((topic) => consume(senders, topic))
     return senders
+  }
+
+  /** Whether a fetch is from the connection that read for a member before the reset. */
+  #isOwnReader({ isAlone, groupId, removedAt }: Absentee, { context }: Exchange): boolean {
+    const connection = this.watch.connection(context.peer)
+    return isAlone && connection?.readerOf === groupId && connection.firstSeen <= removedAt
   }
 
   /** A Fetch request names no member, so this can also select another consumer with the same client id. */

@@ -62,6 +62,7 @@ for (const [client, command] of Object.entries(CLIENTS)) {
           )
         t.fail((error as Error).message, {
           steps,
+          received: recorder.received,
           requests: requests.join(', '),
           report: await broker.report(),
         })
