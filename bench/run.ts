@@ -14,6 +14,7 @@
 // --executable PATH adds a single executable to the single-broker benchmarks. --samsa-only omits all other brokers.
 //
 // npm run bench -- --smoke [NAME] checks that one or all benchmarks work, with samsa alone and minimal load.
+import { validation } from './benchmarks/validation.js'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -100,6 +101,7 @@ const samsaOnly: Benchmarks = {
   embed: embedding,
   explore: shortSearch,
   isolated,
+  validation,
   registry: schemaRegistry,
 }
 const benchmarks: Benchmarks = { ...comparedWithKafka, ...samsaOnly }

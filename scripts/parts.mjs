@@ -22,6 +22,7 @@ const platformatic = 'test/compat/platformatic'
 const confluentNodeHome = process.env.SAMSA_TEST_CONFLUENT_NODE ?? join(cache, 'samsa-test-node')
 const registryPythonHome =
   process.env.SAMSA_TEST_REGISTRY_VENV ?? join(cache, 'samsa-test-registry-python')
+const faustHome = join(cache, 'samsa-test-faust')
 const serializersHome = join(cache, 'samsa-test-serializers')
 const registryNodeHome =
   process.env.SAMSA_TEST_REGISTRY_NODE ?? join(cache, 'samsa-test-registry-node')
@@ -42,6 +43,7 @@ export const toolEnvironment = {
   KAFKA_LEGACY_HOME: kafkaLegacyHome,
   SAMSA_TEST_PYTHON: join(pythonHome, 'bin/python'),
   SAMSA_TEST_KAFKA_PYTHON: join(kafkaPythonHome, 'bin/python'),
+  SAMSA_TEST_FAUST: join(faustHome, 'bin/python'),
   SAMSA_TEST_PROTOC: join(protocHome, 'bin/python'),
   SAMSA_TEST_CONFLUENT_NODE: confluentNodeHome,
   SAMSA_TEST_REGISTRY_PYTHON: join(registryPythonHome, 'bin/python'),
@@ -169,6 +171,13 @@ const tools = {
     install: [
       `python3 -m venv '${pythonHome}'`,
       `'${toolEnvironment.SAMSA_TEST_PYTHON}' -m pip install -q -r test/compat/test-api/requirements.txt`,
+    ],
+  },
+  faust: {
+    present: () => succeeds(`'${toolEnvironment.SAMSA_TEST_FAUST}' -c 'import faust'`),
+    install: [
+      `python3 -m venv '${faustHome}'`,
+      `'${toolEnvironment.SAMSA_TEST_FAUST}' -m pip install -q -r test/compat/production/requirements.txt`,
     ],
   },
   'kafka-python': {
@@ -551,6 +560,11 @@ export const parts = [
     files: ['compat/strict'],
     tools: ['jdk', 'maven', 'latest kafka', 'go', 'python', 'confluent-kafka'],
     timeoutSeconds: 600,
+  },
+  {
+    name: 'production',
+    files: ['compat/production'],
+    tools: ['python', 'faust', "confluent-kafka's serialisers", ...apacheKafka],
   },
   { name: 'go', files: ['compat/go'], tools: ['go'], timeoutSeconds: 600 },
   {
