@@ -98,6 +98,10 @@ export const decodeCommands: readonly CommandForm[] = [
         value: 'API:VERSION',
         help: 'Decode as the response to this request, such as Fetch:17 (default: guessed)',
       },
+      as: {
+        value: 'STRUCTURE',
+        help: 'Decode as a request, subscription or assignment (default: detect)',
+      },
       filter: {
         value: 'TEXT',
         help: "Show only matching exchanges of a capture, for example 'api:Fetch client:billing error:* -topic:orders slower:100'",

@@ -2,7 +2,13 @@ import { join } from 'node:path'
 import { fileChunks } from '../../env/disk/host-files.js'
 import { NodeDisk } from '../../env/disk/node-disk.js'
 import { exchangeMatcher, FilterError } from '../../traffic/capture/filter.js'
-import { type DecodeOptions, decodeBytes, decodeStream } from '../../traffic/decode/decode.js'
+import {
+  type DecodeOptions,
+  decodeBytes,
+  decodeStream,
+  STRUCTURES,
+  type Structure,
+} from '../../traffic/decode/decode.js'
 import { fileKind } from '../../traffic/decode/files.js'
 import { parseResponseTo } from '../../traffic/decode/frames.js'
 import type { Section } from '../../traffic/decode/section.js'
@@ -40,10 +46,11 @@ export async function decode(call: CommandContext): Promise<void> {
       `--response-to: expected API:VERSION such as Fetch:17, but got ${apiVersion}`,
     )
   }
+  const structure = structureOf(call)
   const isJson = call.has('json')
   try {
     const isWanted = exchangeMatcher(call.value('filter') ?? '')
-    const options = { ...LIMITS, isWanted, ...(requestVersion && { requestVersion }) }
+    const options = { ...LIMITS, isWanted, structure, ...(requestVersion && { requestVersion }) }
     for (const source of openSources(call.args, options))
       await printSource(source, isJson, call.print)
   } catch (error) {
@@ -52,8 +59,19 @@ export async function decode(call: CommandContext): Promise<void> {
   }
 }
 
+/** @throws UsageError */
+function structureOf(call: CommandContext): Structure | undefined {
+  const text = call.value('as')
+  if (text === undefined) return undefined
+  const conflict = ['filter', 'response-to'].find((name) => call.has(name))
+  if (conflict !== undefined) throw new UsageError(`--as cannot be combined with --${conflict}`)
+  const structure = STRUCTURES.find((each) => each === text)
+  if (structure !== undefined) return structure
+  throw new UsageError(`--as ${text}: expected one of ${STRUCTURES.join(', ')}`)
+}
+
 function exportDirectory(call: CommandContext): Promise<void> {
-  const conflict = ['filter', 'response-to'].find((name) => call.value(name) !== undefined)
+  const conflict = ['as', 'filter', 'response-to'].find((name) => call.value(name) !== undefined)
   if (conflict !== undefined) throw new UsageError(`--export cannot be combined with --${conflict}`)
   if (call.args.length !== 1) {
     throw new UsageError(`--export: expected one directory, but got ${call.args.length}`)

@@ -26,12 +26,13 @@ export function* sectionLines({ title, notes, offset, bytes, parts }: Section): 
   yield escapeControls(bytes.length === 0 ? title : `${title} (${bytes.length} bytes)`)
   for (const note of notes) yield `  ${escapeControls(note)}`
   const widths = { field: 0, value: 0 }
-  for (const { part, depth } of flattenParts(parts, bytes, offset, 0)) {
+  for (const row of flattenParts(parts, bytes, offset, 0)) {
+    const { part, depth } = row
     widths.field = Math.min(
       MAX_FIELD_WIDTH,
       Math.max(widths.field, textWidth(fieldText(part, depth))),
     )
-    widths.value = Math.min(MAX_VALUE_WIDTH, Math.max(widths.value, textWidth(valueText(part))))
+    widths.value = Math.min(MAX_VALUE_WIDTH, Math.max(widths.value, textWidth(valueText(row))))
   }
   const offsetWidth = Math.max(4, String(offset + bytes.length).length)
   for (const row of flattenParts(parts, bytes, offset, 0)) {
@@ -40,7 +41,7 @@ export function* sectionLines({ title, notes, offset, bytes, parts }: Section): 
       String((base ?? 0) + part.offset).padStart(offsetWidth),
       hexText(row).padEnd(BYTES_WIDTH),
       padEnd(fieldText(part, depth), widths.field),
-      padEnd(valueText(part), widths.value),
+      padEnd(valueText(row), widths.value),
       escapeControls(
         [isShownAsValue(part) ? '' : part.note, part.encoding].filter(Boolean).join('; '),
       ),
@@ -78,16 +79,28 @@ function fieldText({ path, type }: Part, depth: number): string {
 /** Bytes that hold text are shown as text. */
 const isShownAsValue = ({ type, note }: Part): boolean => type === 'bytes' && /^"/.test(note ?? '')
 
-function valueText(part: Part): string {
+function valueText(row: Row): string {
+  const { part } = row
   const { type, value, note, length, inside } = part
   if (inside !== undefined) return inside.name
   if (value === null) return 'null'
   // The value is the reason.
   if (type === 'malformed' || type === 'omitted') return escapeControls(String(value))
   if (isShownAsValue(part)) return truncate(note!)
-  if (type === 'bytes' || type === 'records' || type === 'left over') return `${length} bytes`
+  if (type === 'bytes' && value === HIDDEN) return HIDDEN
+  if (type === 'bytes' || type === 'records') return `${dataLength(row)} bytes`
+  if (type === 'left over') return `${length} bytes`
   const isQuoted = type === 'string' && !/^lines\[/.test(part.path)
   return truncate(isQuoted ? JSON.stringify(value) : String(value))
+}
+
+/** Returns the length of a bytes field without its length prefix, if it has one. */
+function dataLength({ part: { offset, length, value }, bytes }: Row): number {
+  const hex = String(value)
+  if (!hex.endsWith('…')) return hex.length / 2
+  // A truncated value is the start of the data, so its position is the length of the prefix.
+  const field = bytes.subarray(offset, offset + length)
+  return length - Math.max(0, field.indexOf(hex.slice(0, -1), 0, 'hex'))
 }
 
 const truncate = (text: string): string =>

@@ -1,5 +1,6 @@
 import type { Peer } from '../../network/handler.js'
 import { ApiKey } from '../../protocol/api-keys.js'
+import { diagnosisOf, type FrameDiagnosis } from '../../protocol/mistakes/mistake.js'
 import { contentOf } from './content.js'
 import type { CapturedConnection, Exchange } from './exchange.js'
 import type { StoredExchange } from './stored-exchange.js'
@@ -23,12 +24,27 @@ interface PendingRequest {
   readonly exchange: WeakRef<StoredExchange> | undefined
 }
 
+/** A request that had no response when a later request received one. */
+interface SkippedRequest extends PendingRequest {
+  /** The correlation id of the later request. */
+  readonly overtakenBy: number
+}
+
+interface LateResponse {
+  readonly exchange: StoredExchange | undefined
+  readonly diagnosis: FrameDiagnosis
+}
+
+const ORDERING_RULE =
+  "On one connection, responses must follow the order of the requests (Kafka's protocol guide, Network)."
+
 /** Matches the responses on one connection to their requests. */
 export class Conversation {
   readonly connection: CapturedConnection
   /** Arrival time of the last retained request. */
   keptAtMs = Number.NEGATIVE_INFINITY
   #pending: PendingRequest[] = []
+  #skipped: SkippedRequest[] = []
   /** Whether requests have been dropped from the queue, so that a valid response can match none. */
   hasOverflowed = false
   /** The version of the last request, if it was SaslHandshake. After version 0, raw tokens follow. */
@@ -74,14 +90,27 @@ export class Conversation {
    * @returns the completed requests: the last one matches the response, and earlier ones were skipped
    */
   complete(frame: readonly Buffer[]): readonly (StoredExchange | undefined)[] {
-    const [start] = frame
-    const id =
-      start === undefined || start.length < ID_AT + ID_BYTES ? undefined : start.readInt32BE(ID_AT)
+    const id = correlationIdOf(frame)
     const index = this.#pending.findIndex(
       ({ correlationId }) =>
         id === undefined || correlationId === undefined || correlationId === id,
     )
+    if (id !== undefined && index > 0) {
+      const skipped = this.#pending.slice(0, index).map((each) => ({ ...each, overtakenBy: id }))
+      this.#skipped = [...this.#skipped, ...skipped].slice(-MAX_PENDING)
+    }
     return this.#pending.splice(0, index + 1).map(exchangeOf)
+  }
+
+  /** Matches a size-prefixed response to a request that {@link complete} has skipped. */
+  completeLate(frame: readonly Buffer[]): LateResponse | undefined {
+    const id = correlationIdOf(frame)
+    const index = this.#skipped.findLastIndex(({ correlationId }) => correlationId === id)
+    if (index < 0) return undefined
+    const request = this.#skipped.splice(index, 1)[0]!
+    const symptom = `correlation id ${id} is out of order: it arrived after the response to the later request ${request.overtakenBy}`
+    const diagnosis = { ...diagnosisOf(symptom), description: `${symptom}. ${ORDERING_RULE}` }
+    return { exchange: exchangeOf(request), diagnosis }
   }
 
   /** The oldest pending request. */
@@ -93,6 +122,11 @@ export class Conversation {
   end(): readonly (StoredExchange | undefined)[] {
     return this.#pending.splice(0).map(exchangeOf)
   }
+}
+
+function correlationIdOf([start]: readonly Buffer[]): number | undefined {
+  if (start === undefined || start.length < ID_AT + ID_BYTES) return undefined
+  return start.readInt32BE(ID_AT)
 }
 
 /** @returns undefined if the exchange was never retained or has been collected */

@@ -11,7 +11,7 @@ import { textOrLatin1 } from '../../util/text.js'
 import type { Exchange } from '../capture/exchange.js'
 import { captureSections, isCapture } from './capture-sections.js'
 import { ChunkReader } from './chunk-reader.js'
-import { fieldContentsSection } from './field-contents.js'
+import { fieldContentsSection, memberDataSection } from './field-contents.js'
 import { fileKind } from './files.js'
 import { frameSections } from './frames.js'
 import type { RequestVersion } from './guess.js'
@@ -20,7 +20,12 @@ import type { Section } from './section.js'
 import { bytesOfText } from './text-bytes.js'
 import { TextBytesError } from './text-bytes-error.js'
 
+export const STRUCTURES = ['request', 'subscription', 'assignment'] as const
+export type Structure = (typeof STRUCTURES)[number]
+
 export interface DecodeOptions extends ContextOptions {
+  /** Decodes the input as this structure, instead of detecting one. */
+  readonly structure?: Structure | undefined
   /** Decodes the input as responses to this API version. If undefined, it is a request or is guessed. */
   readonly requestVersion?: RequestVersion
   /** Selects exchanges in a packet capture (default: all). */
@@ -43,17 +48,18 @@ export async function* decodeStream(
   options: DecodeOptions,
 ): AsyncGenerator<Section> {
   const reader = new ChunkReader(chunks)
-  const kind = path === undefined ? undefined : fileKind(path)
+  const detects = options.structure === undefined
+  const kind = path === undefined || !detects ? undefined : fileKind(path)
   if (kind !== undefined) {
     yield* kind.sections(reader, kind, options)
     return
   }
   const beginning = await reader.peek(SNIFF_BYTES)
-  if (isCapture(beginning)) {
+  if (detects && isCapture(beginning)) {
     yield* captureSections(reader, options.isWanted ?? (() => true), options)
     return
   }
-  if (beginning.length > 0 && !isText(beginning) && isBatch(beginning)) {
+  if (detects && beginning.length > 0 && !isText(beginning) && isBatch(beginning)) {
     yield* logSections(reader, undefined, options)
     return
   }
@@ -68,6 +74,14 @@ export async function* decodeStream(
 
 /** Explains frames, record batches, or the contents of a bytes field. */
 export async function* decodeBytes(bytes: Buffer, options: DecodeOptions): AsyncGenerator<Section> {
+  if (options.structure === 'request') {
+    yield* frameSections(bytes, undefined, { ...options, isRequest: true })
+    return
+  }
+  if (options.structure !== undefined) {
+    yield memberDataSection(bytes, options.structure)
+    return
+  }
   const contents = options.requestVersion ? undefined : fieldContentsSection(bytes)
   if (contents !== undefined) yield contents
   else if (isBatch(bytes)) yield* logSections(new ChunkReader(only(bytes)), undefined, options)

@@ -17,6 +17,24 @@ export function fieldContentsSection(bytes: Buffer): Section | undefined {
   return isXerialHeader(bytes, 0) ? snappySection(bytes) : consumerProtocolSection(bytes)
 }
 
+/** Decodes the bytes as the structure that the user has selected, even if they are malformed. */
+export function memberDataSection(
+  bytes: Buffer,
+  structure: 'subscription' | 'assignment',
+): Section {
+  const message =
+    structure === 'subscription' ? ConsumerProtocolSubscription : ConsumerProtocolAssignment
+  const found = annotateEmbedded(
+    { kind: 'versioned', message, isCertain: true },
+    bytes,
+    contextOf(),
+  )
+  if (found === undefined || 'reason' in found)
+    throw new Error(`Failed to annotate ${message.name}`)
+  const parts = explainBytes(bytes, (run) => run.annotations.push(...found.annotations))
+  return { title: found.name, notes: [], offset: 0, bytes, parts }
+}
+
 /** Requires a topic, because the empty messages are mostly zeros. */
 function consumerProtocolSection(bytes: Buffer): Section | undefined {
   for (const message of [ConsumerProtocolAssignment, ConsumerProtocolSubscription]) {
@@ -31,7 +49,7 @@ function consumerProtocolSection(bytes: Buffer): Section | undefined {
     if (isComplete(explainRequest(bytes))) return undefined
     const parts = explainBytes(bytes, (run) => run.annotations.push(...found.annotations))
     const note =
-      'guessed: this is not a request, but it decodes as the embedded data of a classic group member'
+      'guessed: this is not a request, but it decodes as the embedded data of a classic group member. Select the structure with --as'
     return { title: found.name, notes: [note], offset: 0, bytes, parts }
   }
   return undefined

@@ -15,6 +15,13 @@ import { type Section, withDiagnosis } from './section.js'
 
 const SIZE_BYTES = 4
 const MAX_OTHER_GUESSES = 3
+const GUESSED_REQUEST =
+  'guessed: this is not a valid request, and may be other data. Select the structure with --as, or a response with --response-to API:VERSION'
+
+interface FrameOptions extends ExplainOptions {
+  /** Whether the user has specified that the frames are requests. */
+  readonly isRequest?: boolean
+}
 
 /**
  * Explains consecutive frames, with or without size prefixes.
@@ -23,7 +30,7 @@ const MAX_OTHER_GUESSES = 3
 export function* frameSections(
   bytes: Buffer,
   requestVersion: RequestVersion | undefined,
-  options: ExplainOptions,
+  options: FrameOptions,
 ): Generator<Section> {
   const wrongSize = diagnoseSize(bytes, requestVersion)
   if (wrongSize !== undefined) {
@@ -38,7 +45,9 @@ export function* frameSections(
   for (const end of hasSizes(bytes) ? endsOf(bytes) : []) {
     const offset = start + SIZE_BYTES
     const frame = bytes.subarray(offset, end)
-    const responseTo = requestVersion ?? requestAnsweredBy(frame, previous)
+    const responseTo = options.isRequest
+      ? undefined
+      : (requestVersion ?? requestAnsweredBy(frame, previous))
     const isTruncated = end > bytes.length
     const notes = isTruncated ? [`truncated: ${end - bytes.length} bytes are missing`] : []
     const size = isTruncated ? diagnoseSize(bytes.subarray(start), responseTo, start) : undefined
@@ -124,7 +133,7 @@ function frameSection(
   bytes: Buffer,
   offset: number,
   requestVersion: RequestVersion | undefined,
-  options: ExplainOptions,
+  options: FrameOptions,
   notes: readonly string[],
 ): Section {
   const section = (
@@ -144,10 +153,11 @@ function frameSection(
     )
   }
   const request = explainRequest(bytes, options)
+  if (options.isRequest) return section('request', request)
   if (looksLikeToken(bytes)) {
     return {
       title: 'raw SASL token',
-      notes,
+      notes: [...notes, 'guessed: this has no request header, and resembles a SASL token'],
       offset,
       bytes,
       parts: request.parts.map((part) => ({ ...part, type: 'bytes' })),
@@ -156,29 +166,27 @@ function frameSection(
   // A response with a small correlation id starts like a Produce request.
   const hasMistake = (): boolean =>
     request.api !== 'Produce' && diagnoseFrame(bytes)?.mistake !== undefined
-  if (request.api !== null && (isComplete(request) || hasClientId(request) || hasMistake())) {
+  if (request.api !== null && (isComplete(request) || hasClientId(request))) {
     return section('request', request)
   }
+  if (request.api !== null && hasMistake()) return section('request', request, GUESSED_REQUEST)
   const [likeliest, ...others] = guessRequests(bytes)
-  if (likeliest === undefined) {
-    return section(
-      'request',
-      request,
-      'if this is a response, specify its API with --response-to API:VERSION',
-    )
-  }
+  if (likeliest === undefined) return section('request', request, GUESSED_REQUEST)
   const names = others.slice(0, MAX_OTHER_GUESSES).map(({ api, version }) => `${api}:${version}`)
   const also = names.length === 0 ? '' : `; it also decodes as a response to ${names.join(', ')}`
   return section(
     'response',
     explainResponse(bytes, likeliest.api, likeliest.version, options),
-    `guessed: this is not a request${also}. Specify the API with --response-to API:VERSION`,
+    `guessed: this is not a valid request${also}. Specify the API with --response-to API:VERSION, or another structure with --as`,
   )
 }
 
 /** A truncated or malformed frame still counts as a request if it has a plausible client id. */
 function hasClientId({ parts }: Explanation): boolean {
-  const name = parts.find(({ path }) => path === 'header.clientId')?.value
+  // The value of a malformed part is its error message.
+  const name = parts.find(
+    ({ path, type }) => path === 'header.clientId' && type === 'string',
+  )?.value
   return typeof name === 'string' && /^[\x20-\x7e]+$/.test(name)
 }
 

@@ -9,6 +9,7 @@ import {
 const MAX_BUFFERED_BYTES = 64 * 1024 * 1024
 /** Maximum pending requests. Beyond this, the oldest is assumed to get no response. */
 const MAX_PENDING = 10_000
+const MAX_SKIPPED = 1000
 const SIZE_BYTES = 4
 /** The size prefix and the correlation id. */
 const START_BYTES = 8
@@ -39,6 +40,8 @@ export interface ResponseForwarderOptions {
  */
 export class ResponseForwarder {
   readonly #pending: PendingRequest[] = []
+  /** Requests that a later response has overtaken. A faulty broker may still respond to them. */
+  #skipped: PendingRequest[] = []
   #first: PendingRequest | undefined
   /** The start of the current response, or all of it so far if it is being buffered. */
   #pieces: Buffer[] = []
@@ -132,12 +135,19 @@ export class ResponseForwarder {
 
   /** @returns undefined if the response does not need buffering */
   #requestToBuffer(correlationId: number, length: number): PendingRequest | undefined {
-    const index = this.#pending.findIndex((each) => each.correlationId === correlationId)
-    if (index < 0) return undefined
-    // Earlier requests expected no response.
-    const request = this.#pending.splice(0, index + 1).at(-1)!
-    if (length > MAX_BUFFERED_BYTES) return undefined
+    const request = this.#takeRequest(correlationId)
+    if (request === undefined || length > MAX_BUFFERED_BYTES) return undefined
     return mayContainBrokerAddresses(request.key, request.version) ? request : undefined
+  }
+
+  #takeRequest(correlationId: number): PendingRequest | undefined {
+    const matches = (each: PendingRequest): boolean => each.correlationId === correlationId
+    const index = this.#pending.findIndex(matches)
+    if (index < 0) return this.#skipped.findLast(matches)
+    if (index > 0) {
+      this.#skipped = [...this.#skipped, ...this.#pending.splice(0, index)].slice(-MAX_SKIPPED)
+    }
+    return this.#pending.shift()
   }
 
   #complete(): void {

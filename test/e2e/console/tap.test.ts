@@ -1,9 +1,12 @@
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer } from 'node:net'
 import t from 'tap'
 import { openTap } from '../../../src/cli/tap/open-tap.js'
 import { silentLogger } from '../../../src/env/logger.js'
 import { startCluster } from '../../../src/index.js'
 import { clientOf, producerOf } from '../../support/clients/kafkajs.js'
-import { closeBrowser, openPage } from './browser.js'
+import { bytesOf } from '../../support/protocol/mistaken-frames.js'
+import { closeBrowser, openPage, screenshot } from './browser.js'
 
 t.after(closeBrowser)
 
@@ -44,3 +47,42 @@ t.test(
     await page.getByRole('row', { name: /DescribeLogDirs/ }).waitFor()
   },
 )
+
+t.test('the inspector shows a response that arrives out of order', async (t) => {
+  const heartbeat = (id: number) =>
+    `00000016 000c 0000 0000000${id} 0002 6d65 0001 67 00000001 0001 6d`
+  const requests = bytesOf(heartbeat(1), heartbeat(2))
+  const server = createServer((socket) => {
+    let received = Buffer.alloc(0)
+    socket.on('error', () => {})
+    socket.on('data', (data: Buffer) => {
+      received = Buffer.concat([received, data])
+      if (received.equals(requests))
+        socket.write(bytesOf('00000006 00000002 0000 00000006 00000001 0000'))
+      // The console also connects, to request metadata.
+      else if (requests.indexOf(received) !== 0) socket.destroy()
+    })
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  t.teardown(() => void server.close())
+  const tap = await openTap({
+    upstream: [{ host: '127.0.0.1', port: (server.address() as AddressInfo).port }],
+    properties: new Map(),
+    listen: { host: '127.0.0.1', port: 0 },
+    consolePort: 0,
+    logger: silentLogger,
+  })
+  t.teardown(() => tap.close())
+  const client = connect(tap.address.port, '127.0.0.1').resume()
+  t.teardown(() => void client.destroy())
+  client.write(requests)
+
+  const page = await openPage(t, new URL(tap.consoleUrl).origin, 'inspector')
+  await page.getByRole('row', { name: /correlation id 1 is out of order/ }).click()
+  await page
+    .getByText(/responses must follow the order of the requests/)
+    .first()
+    .waitFor()
+  t.equal(await page.getByRole('tab', { name: /^Response/ }).textContent(), 'Response · 6 bytes')
+  await screenshot(page, 'out-of-order')
+})

@@ -134,5 +134,31 @@ t.test('explains why an assignment without a protocol type is not expanded', asy
     /type is not stated. Read as ConsumerProtocolAssignment v0: userData/,
   )
   t.match(await text(`${partitions} ffffffff 00`), /ends after 21 of 22 bytes/)
+  t.match(await text(`${partitions} ffffffff`), /ConsumerProtocolAssignment v0 +guessed/)
   for (const valid of ['', `${partitions} ffffffff`]) t.notMatch(await text(valid), /not expanded/)
+})
+
+t.test('the length of a bytes field excludes its prefix', async (t) => {
+  for (const length of [0, 3, 256, 300]) {
+    const { text } = await decode(bytesOf('0000 00000001 0001 74', sized('00'.repeat(length))), {
+      structure: 'subscription',
+    })
+    t.match(text, new RegExp(`userData +${length} bytes`))
+  }
+})
+
+t.test('marks a guessed structure, and decodes a selected one', async (t) => {
+  const bytes = bytesOf('0001 00000001 0001 74 00000000')
+  t.match((await decode(bytes)).text, /guessed.*--as/)
+  t.match((await decode(sized(PLAIN_TOKEN))).text, /guessed/)
+  t.notMatch((await decode(VERSIONS_REQUEST)).text, /guessed/)
+  for (const [structure, expected] of [
+    ['subscription', /^ConsumerProtocolSubscription v1.*ownedPartitions \(malformed\)/s],
+    ['assignment', /^ConsumerProtocolAssignment v1/],
+    ['request', /^Fetch request v0/],
+  ] as const) {
+    const { text } = await decode(bytes, { structure })
+    t.match(text, expected)
+    t.notMatch(text, /guessed/)
+  }
 })

@@ -81,3 +81,14 @@ t.test('forwards unmatched responses unchanged', async (t) => {
   forwarder.end()
   t.equal(text(), bytes.toString('latin1'))
 })
+
+t.test('rewrites the addresses in a response that arrives out of order', async (t) => {
+  const { forwarder, request, text, open } = createForwarder()
+  request(ApiKey.FindCoordinator, 1, 1, { key: 'g', keyType: 0 })
+  request(ApiKey.Heartbeat, 4, 2, HEARTBEAT)
+  forwarder.push(Buffer.concat([heartbeatResponse(2), coordinator(1, 'kafka1')]))
+  open()
+  await new Promise(setImmediate)
+  t.match(text(), /here/)
+  t.notMatch(text(), /kafka1/)
+})
