@@ -28,3 +28,12 @@ export type TopicOf = (named: string | undefined) => string
 
 /** A row that is not a valid record, but may be an event. */
 export class MaybeEventsError extends TypeError {}
+
+/** Removes the partitions that the input specifies, so that the keys select them. */
+export function partitionedByKey(source: RecordSource): RecordSource {
+  return async function* () {
+    for await (const chunk of source()) {
+      yield chunk.map((each) => ({ ...each, record: { ...each.record, partition: undefined } }))
+    }
+  }
+}

@@ -105,7 +105,8 @@ export class RecordSummary {
     const isAppendTime = configs('message.timestamp.type') === 'LogAppendTime'
     const warnings = isAppendTime ? [] : this.#checkTimestamps(topic, configs, nowMs)
     const exported = this.#partitionCount.value
-    if (exported < 0 || exported === partitions) return warnings
+    const keepsPartitions = partition.value >= 0
+    if (!keepsPartitions || exported < 0 || exported === partitions) return warnings
     return [
       ...warnings,
       `The partition count of ${topic} is ${partitions}, but that of the exported topic was ${exported}. The records keep their partitions, so a producer may send the same key to another one`,

@@ -14,7 +14,7 @@ import {
 } from '../../record-io/import-preview.js'
 import { type FileOptions, recordFile } from '../../record-io/record-file.js'
 import { describeTarget, type ImportTopic, RecordImport } from '../../record-io/record-import.js'
-import type { RecordSource } from '../../record-io/record-source.js'
+import { partitionedByKey, type RecordSource } from '../../record-io/record-source.js'
 import { checkRowOptions, flagOf, ROW_OPTIONS } from '../../record-io/row-options.js'
 import { type Part, RENUMBERINGS, type Renumbering } from '../../record-io/schema-id-evidence.js'
 import { type SchemaSerializer, schemaSerializer } from '../../record-io/schema-serializer.js'
@@ -42,7 +42,7 @@ const REPEATED_OPTIONS = [
   'value-version',
   'value-message',
 ]
-const REPEATED_FLAGS = ['dry-run', 'skip-schemas', 'json']
+const REPEATED_FLAGS = ['dry-run', 'partition-by-key', 'skip-schemas', 'json']
 
 /** Runs `samsa import`. */
 export async function importFile(call: CommandContext): Promise<CommandOutput> {
@@ -61,7 +61,8 @@ export async function importFile(call: CommandContext): Promise<CommandOutput> {
     const onLayout = (layout: string): void => printError(`reading ${file} as ${layout}`)
     const serializer = await serializerOf(call, store)
     const open = (more: Partial<FileOptions>): RecordSource => {
-      const rows = recordFile(content, file, () => topic, { ...options, ...more })
+      const source = recordFile(content, file, () => topic, { ...options, ...more })
+      const rows = call.has('partition-by-key') ? partitionedByKey(source) : source
       return serializer ? serializedSource(rows, serializer) : rows
     }
     const input = await RecordImport.read(open({ onLayout }), (count) =>

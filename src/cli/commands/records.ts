@@ -119,4 +119,24 @@ export const recordCommands: readonly CommandForm[] = [
     },
     run: async (call) => (await import('./record-producer.js')).produceInput(call),
   },
+  {
+    words: 'resend',
+    args: ['TOPIC'],
+    help: 'Produce records again with unchanged bytes and headers, partitioned by key',
+    options: {
+      to: {
+        value: 'TOPIC',
+        help: "Produce to this topic (default: the original topic in each record's headers)",
+      },
+      'dry-run': { help: 'Check and count the records, without writing' },
+      partition: recordOptions.partition!,
+      from: fromOption,
+      max: { value: 'N', help: 'Maximum records in total (default: all)' },
+      last: { value: 'N', help: 'Resend only the newest N matching records' },
+      ...filterOptions,
+      'schema-registry': registryOption,
+      ...localSchemaOptions,
+    },
+    run: async (call) => (await import('./resend-records.js')).resendRecords(call),
+  },
 ]

@@ -40,6 +40,7 @@ export const transferCommands: readonly CommandForm[] = [
     help: 'Produce an export, or the rows of a JSON, CSV, TSV, text or Avro file; - reads stdin',
     options: {
       'dry-run': { help: 'Check the file and show its first records, without writing' },
+      'partition-by-key': { help: 'Partition by key, and ignore the partitions in the file' },
       format: {
         value: 'FORMAT',
         help: 'Read json, documents (indented JSON), csv, tsv or lines (default: detect)',

@@ -9,7 +9,7 @@ import type { ProducedBatch } from '../../record-io/produce-records.js'
 import { type FileOptions, recordFile } from '../../record-io/record-file.js'
 import { describeTarget, RecordImport } from '../../record-io/record-import.js'
 import { objectAt } from '../../record-io/record-seed.js'
-import type { RecordSource } from '../../record-io/record-source.js'
+import { partitionedByKey, type RecordSource } from '../../record-io/record-source.js'
 import {
   checkRowOptions,
   flagOf,
@@ -26,13 +26,13 @@ import type { ConsoleContext } from '../context.js'
  */
 const ImportRequest = object(
   { lines: text(), firstLine: integer() },
-  { dryRun: flag(), schemas: list(anyObject()) },
+  { dryRun: flag(), partitionByKey: flag(), schemas: list(anyObject()) },
 )
 
 /** A whole data file, or the first lines of a large one. */
 const FileRequest = object(
   { name: text(), base64: text() },
-  { dryRun: flag(), options: mapOf(text()) },
+  { dryRun: flag(), partitionByKey: flag(), options: mapOf(text()) },
 )
 
 export type FileResult = CheckedFile | UnclearFile
@@ -131,10 +131,14 @@ async function importRecords(
   context: ConsoleContext,
   topic: string,
   source: RecordSource,
-  { dryRun, schemas = [] }: Pick<Of<typeof ImportRequest>, 'dryRun' | 'schemas'>,
+  {
+    dryRun,
+    partitionByKey,
+    schemas = [],
+  }: Pick<Of<typeof ImportRequest>, 'dryRun' | 'partitionByKey' | 'schemas'>,
 ): Promise<ImportResult> {
   const brokers = context.brokers()
-  const input = await RecordImport.read(source)
+  const input = await RecordImport.read(partitionByKey ? partitionedByKey(source) : source)
   input.schemas.add('the file', checkExportedSchemas('schemas', schemas))
   const topics = new Map([[topic, await describeTarget(brokers, topic)]])
   const warnings = input.check(topics, context.nowMs())

@@ -45,6 +45,7 @@ import {
 } from './message-page.js'
 import { readable } from './positions.js'
 import { recordStates } from './record-states.js'
+import { resendConfirmed, selectForResend } from './resend.js'
 import { DESERIALIZERS, type Deserializers } from './standard-deserializers.js'
 import { topicDetail, topicsOverview } from './topic-views.js'
 
@@ -92,7 +93,7 @@ type PageRequest = Of<typeof PageRequest>
 
 export function topicsRoutes(): readonly Route<ConsoleContext>[] {
   const views = viewRoutes(new ReassignmentProbe(systemClock))
-  return [...views, ...changeRoutes(), ...messageRoutes(), ...recordRoutes()]
+  return [...views, ...changeRoutes(), ...messageRoutes(), ...recordRoutes(), resendRoute()]
 }
 
 const viewRoutes = (reassignments: ReassignmentProbe): readonly Route<ConsoleContext>[] => [
@@ -294,6 +295,31 @@ const recordRoutes = (): readonly Route<ConsoleContext>[] => [
     },
   }),
 ]
+
+/** Counts the selected records or, with `confirm`, produces them again. */
+const resendRoute = (): Route<ConsoleContext> =>
+  route({
+    method: 'POST',
+    path: '/topics/{topic}/resend',
+    body: object(
+      {},
+      {
+        ...Selection,
+        until: Offsets,
+        confirm: object({ count: integer() }, { to: text(), ignoreWarnings: flag() }),
+      },
+    ),
+    handle: ({ context, params, body: { until, confirm, ...selection }, onAbandoned }) =>
+      withBadRequestErrors(async () => {
+        const abort = new AbortController()
+        onAbandoned(() => abort.abort())
+        const request = { ...selection, at: { edge: 'oldest' }, direction: 'after' } as const
+        const query = await queryOf(context, params.topic!, request)
+        const { records, preview } = await selectForResend(context, query, until, abort.signal)
+        await query.checkFilter()
+        return confirm === undefined ? preview : await resendConfirmed(context, records, confirm)
+      }),
+  })
 
 const displayedRow = (
   topic: string,

@@ -15,7 +15,7 @@ import type {
 } from '../../topics/import-route.js'
 import { ApiError, post, toApiError } from '../api.js'
 import { Dialog } from '../components/dialog.js'
-import { Form, Select, TextField } from '../components/form.js'
+import { Checkbox, Form, Select, TextField } from '../components/form.js'
 import { formatCount, formatNumber } from '../components/format.js'
 import { base64Of, linesOf } from './files.js'
 import { pathOf } from './use-messages.js'
@@ -32,6 +32,7 @@ const capitalized = (text: string): string => text[0]!.toUpperCase() + text.slic
 export function Import({ topic, onClose }: { topic: string; onClose: () => void }) {
   const [file, setFile] = useState<File>()
   const [options, setOptions] = useState<RowOptions>({})
+  const [partitionByKey, setPartitionByKey] = useState(false)
   const [checked, setChecked] = useState<FileResult>()
   const [status, setStatus] = useState('')
   const [warnings, setWarnings] = useState<readonly string[]>([])
@@ -39,11 +40,15 @@ export function Import({ topic, onClose }: { topic: string; onClose: () => void 
     setOptions(changed)
     setChecked(undefined)
   }
-  const check = async () => setChecked(await checkFile(topic, file!, options))
+  const changePartitioning = (isByKey: boolean) => {
+    setPartitionByKey(isByKey)
+    setChecked(undefined)
+  }
+  const check = async () => setChecked(await checkFile(topic, file!, { options, partitionByKey }))
   const produce = async () => {
     const found = isLarge(file!)
-      ? await importChunks(topic, file!, setStatus)
-      : (await sendFile<CheckedFile>(topic, file!, { options })).warnings
+      ? await importChunks(topic, file!, partitionByKey, setStatus)
+      : (await sendFile<CheckedFile>(topic, file!, { options, partitionByKey })).warnings
     if (found.length === 0) onClose()
     setChecked(undefined)
     setWarnings(found)
@@ -67,6 +72,12 @@ export function Import({ topic, onClose }: { topic: string; onClose: () => void 
             }}
           />
         </label>
+        <Checkbox
+          label="Partition by key"
+          checked={partitionByKey}
+          disabled={isDone}
+          onChecked={changePartitioning}
+        />
         {!isDone && <Options options={options} onChange={change} />}
         {isReady && <Preview {...checked} />}
         {checked && 'readings' in checked && (
@@ -150,8 +161,8 @@ async function sendFile<Result>(topic: string, file: File, body: object): Promis
 }
 
 /** Checks a file, or the first lines of a large one. @throws ApiError */
-async function checkFile(topic: string, file: File, options: RowOptions): Promise<FileResult> {
-  const body = { options, dryRun: true }
+async function checkFile(topic: string, file: File, settings: object): Promise<FileResult> {
+  const body = { ...settings, dryRun: true }
   if (!isLarge(file)) return sendFile(topic, file, body)
   const isJsonLines = /^[\s\0\ufffd]*\{/.test(await file.slice(0, MAX_SHOWN_LENGTH).text())
   for await (const { lines } of isJsonLines ? linesOf(file) : []) {
@@ -167,9 +178,11 @@ async function checkFile(topic: string, file: File, options: RowOptions): Promis
 async function importChunks(
   topic: string,
   file: File,
+  partitionByKey: boolean,
   onStatus: (status: string) => void,
 ): Promise<readonly string[]> {
-  const send = (body: object) => post<ImportResult>(`${pathOf(topic)}/import`, body)
+  const send = (body: object) =>
+    post<ImportResult>(`${pathOf(topic)}/import`, { ...body, partitionByKey })
   const warnings = new Set<string>()
   let schemas: ImportResult['schemas'] = []
   let [total, produced] = [0, 0]

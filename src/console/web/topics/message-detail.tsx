@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks'
+import { binaryInteger } from '../../../record-io/dead-letter-headers.js'
 import type { MessageRow } from '../../../record-io/message-row.js'
 import type { Deserializers } from '../../topics/standard-deserializers.js'
 import { get, useQuery } from '../api.js'
@@ -10,6 +11,7 @@ import { BytesView } from './bytes-view.js'
 import { saveFile } from './files.js'
 import { Preview, rawBytes } from './preview.js'
 import type { Draft } from './produce.js'
+import { Resend } from './resend.js'
 import { SNIPPETS, type SnippetName } from './snippets.js'
 import { pathOf } from './use-messages.js'
 
@@ -51,6 +53,7 @@ export function MessageDetail(props: MessageDetailProps) {
         <span class="gap" />
         {!control && (
           <>
+            <ResendButton topic={topic} partition={partition} offset={offset} />
             <button type="button" onClick={async () => onEdit(await whole())}>
               Edit and resend
             </button>
@@ -85,6 +88,24 @@ export function MessageDetail(props: MessageDetailProps) {
   )
 }
 
+function ResendButton(props: Pick<MessageDetailProps, 'topic' | 'partition' | 'offset'>) {
+  const { topic, partition, offset } = props
+  const [isOpen, setOpen] = useState(false)
+  const selection = {
+    partitions: [partition],
+    floor: { [partition]: offset },
+    until: { [partition]: offset + 1 },
+  }
+  return (
+    <>
+      <button type="button" onClick={() => setOpen(true)}>
+        Resend
+      </button>
+      {isOpen && <Resend topic={topic} selection={selection} onClose={() => setOpen(false)} />}
+    </>
+  )
+}
+
 function propertiesOf(message: MessageRow) {
   const { partition, timestampMs, timestampType, leaderEpoch, compression } = message
   const { producer, transaction } = message
@@ -105,6 +126,16 @@ function propertiesOf(message: MessageRow) {
   ] as const
 }
 
+function HeaderValue({ name, value }: MessageRow['headers'][number]) {
+  const integer = binaryInteger({ key: name, value: rawBytes(value) })
+  if (integer === undefined) return <Preview of={value} />
+  return (
+    <>
+      {String(integer)} <span class="aside">({value.length}-byte integer)</span>
+    </>
+  )
+}
+
 const HeaderList = ({ headers }: Pick<MessageRow, 'headers'>) => (
   <section>
     <h2>Headers</h2>
@@ -113,7 +144,7 @@ const HeaderList = ({ headers }: Pick<MessageRow, 'headers'>) => (
         <div key={i}>
           <dt>{each.name}</dt>
           <dd>
-            <Preview of={each.value} />
+            <HeaderValue {...each} />
           </dd>
         </div>
       ))}

@@ -1,6 +1,4 @@
 import { useState } from 'preact/hooks'
-import type { MessageRow } from '../../../record-io/message-row.js'
-import type { Condition } from '../../../record-io/record-filter.js'
 import type { Deserializers } from '../../topics/standard-deserializers.js'
 import type { TopicDetail } from '../../topics/topic-views.js'
 import { EmptyState, ErrorAlert } from '../components/display.js'
@@ -17,9 +15,9 @@ import { type Draft, Produce } from './produce.js'
 import { SearchStatus } from './search-status.js'
 import { Transfer } from './transfer.js'
 import { type Start, useFloor, useMessages } from './use-messages.js'
+import { type LinkedView, linkedView, type RecordPosition, useViewLink } from './view-link.js'
 
 const ALL = 'all'
-type Chosen = Pick<MessageRow, 'partition' | 'offset'>
 
 interface MessagesProps {
   readonly topic: string
@@ -29,18 +27,20 @@ interface MessagesProps {
 }
 
 export function Messages({ topic, detail, place, kafka }: MessagesProps) {
+  const linked = linkedView(place)
   const [partition, setPartition] = useState(place.query.partition ?? ALL)
-  const [conditions, setConditions] = useState<readonly Condition[]>([])
-  const [withControl, setControl] = useState(false)
-  const position = usePosition(place.query.offset)
+  const [conditions, setConditions] = useState(linked.conditions)
+  const [withControl, setControl] = useState(place.query.markers === 'true')
+  const position = usePosition(linked)
   const { start, isLive, follow, goTo } = position
   const [draft, setDraft] = useState<Draft>()
-  const [last, setLast] = useState('')
-  const [deserializers, setDeserializers] = useState<Deserializers>({})
+  const [last, setLast] = useState(place.query.last ?? '')
+  const [deserializers, setDeserializers] = useState(linked.deserializers)
   const only = partition === ALL ? undefined : Number(partition)
   const floor = useFloor(topic, only, last)
   const source = { topic, partition: only, floor: floor.value }
   const selection = { ...source, conditions, withControl, deserializers }
+  useViewLink(selection, position, last)
   const messages = useMessages(selection, start, isLive, () => goTo(NEWEST))
   const { run, error = floor.error } = messages
   const isEmpty = run?.count === 0 && conditions.length === 0
@@ -87,10 +87,7 @@ export function Messages({ topic, detail, place, kafka }: MessagesProps) {
           partitions={detail.partitions.length}
           latest={run?.rowAt(run.count - 1)}
           onClose={() => setDraft(undefined)}
-          onProduced={(at) => {
-            setDraft(undefined)
-            goTo(NEWEST, at)
-          }}
+          onProduced={(at) => goTo(NEWEST, at)}
         />
       )}
     </>
@@ -156,13 +153,13 @@ const MessageSplit = ({
 }
 
 /** Tracks the position in the topic, starting at an offset or at the newest message. */
-function usePosition(offset: string | undefined) {
+function usePosition({ offset, selected: linkedRecord }: LinkedView) {
   const [start, setStart] = useState<Start>(
-    offset === undefined ? NEWEST : { at: { offset: Number(offset) }, direction: 'after' },
+    offset === undefined ? NEWEST : { at: { offset }, direction: 'after' },
   )
   const [isLive, setLive] = useState(offset === undefined)
-  const [selected, setSelected] = useState<Chosen>()
-  const goTo = (to: Start, chosen?: Chosen) => {
+  const [selected, setSelected] = useState(linkedRecord)
+  const goTo = (to: Start, chosen?: RecordPosition) => {
     setStart({ ...to })
     setSelected(chosen)
     setLive(to.direction === 'before')

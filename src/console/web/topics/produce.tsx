@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks'
+import { originOf } from '../../../record-io/dead-letter-headers.js'
 import type { DisplayBytes } from '../../../record-io/display-bytes.js'
 import type { MessageRow } from '../../../record-io/message-row.js'
 import type { ProducedBatch } from '../../../record-io/produce-records.js'
@@ -6,6 +7,8 @@ import type { SubjectsOverview } from '../../schemas/overview.js'
 import { get, post, useQuery } from '../api.js'
 import { Dialog } from '../components/dialog.js'
 import { Form, Select, TextField } from '../components/form.js'
+import { linkTo, navigate } from '../location.js'
+import { rawBytes } from './preview.js'
 import { needsSerializing, type Typed, TypedField, toPayload, typedOf } from './typed-field.js'
 import { pathOf } from './use-messages.js'
 
@@ -32,7 +35,10 @@ interface ProduceProps {
   readonly onProduced: (at: { readonly partition: number; readonly offset: number }) => void
 }
 
-export function Produce({ topic, partitions, draft, latest, onClose, onProduced }: ProduceProps) {
+export function Produce(props: ProduceProps) {
+  const { partitions, draft, latest, onClose, onProduced } = props
+  const [topic, setTopic] = useState(props.topic)
+  const isSameTopic = topic === props.topic
   const [partition, setPartition] = useState(String(draft.partition ?? ''))
   const subjects = useSubjects()
   const [key, setKey] = useState<Typed>(draft.key ? typedOf(draft.key) : { kind: 'none', text: '' })
@@ -44,34 +50,26 @@ export function Produce({ topic, partitions, draft, latest, onClose, onProduced 
     const found = plainValueWarnings(value, `${topic}-value`, subjects)
     const record = {
       ...(await toRecord(key, value, headers, (message) => found.push(message))),
-      ...(partition === '' ? {} : { partition: Number(partition) }),
+      ...(partition === '' || !isSameTopic ? {} : { partition: Number(partition) }),
     }
     setWarnings(found)
     // The dialog closes after producing, so new warnings require a confirmation.
     if (found.some((each) => !warnings.includes(each))) return
-    const response = await post<{ produced: readonly ProducedBatch[] }>(
-      `${pathOf(topic)}/records`,
-      {
-        records: [record],
-      },
-    )
-    onProduced(response.produced[0]!)
+    const at = await produceRecord(topic, record)
+    onClose()
+    if (isSameTopic) onProduced(at)
+    else navigate(linkTo(['topics', topic], { record: `${at.partition}-${at.offset}` }))
   }
   return (
     <Dialog title={`Produce to ${topic}`} wide onClose={onClose}>
       <Form action={warnings.length > 0 ? 'Produce anyway' : 'Produce'} onSubmit={send}>
-        {partitions > 1 && (
-          <Select
-            label="Partition"
+        {draft.headers && <TopicField headers={draft.headers} value={topic} onValue={setTopic} />}
+        {isSameTopic && partitions > 1 && (
+          <PartitionField
+            count={partitions}
+            hasKey={key.kind !== 'none'}
             value={partition}
             onValue={setPartition}
-            options={[
-              ['', key.kind === 'none' ? 'First partition' : 'By key hash (like the Java client)'],
-              ...Array.from(
-                { length: partitions },
-                (_, i) => [String(i), `Partition ${i}`] as const,
-              ),
-            ]}
           />
         )}
         <TypedField
@@ -98,6 +96,51 @@ export function Produce({ topic, partitions, draft, latest, onClose, onProduced 
     </Dialog>
   )
 }
+
+async function produceRecord(topic: string, record: object): Promise<ProducedBatch> {
+  const path = `${pathOf(topic)}/records`
+  const response = await post<{ produced: readonly ProducedBatch[] }>(path, { records: [record] })
+  return response.produced[0]!
+}
+
+interface FieldProps {
+  readonly value: string
+  readonly onValue: (value: string) => void
+}
+
+function TopicField({ headers, ...field }: FieldProps & Pick<MessageRow, 'headers'>) {
+  const origin = originOf(headers.map(({ name, value }) => ({ key: name, value: rawBytes(value) })))
+  return (
+    <>
+      <TextField
+        label="Target topic"
+        required
+        help="In another topic, the key selects the partition."
+        {...field}
+      />
+      {origin && (
+        <button type="button" onClick={() => field.onValue(origin.topic)}>
+          Use the original topic, {origin.topic}
+        </button>
+      )}
+    </>
+  )
+}
+
+const PartitionField = ({
+  count,
+  hasKey,
+  ...field
+}: FieldProps & { count: number; hasKey: boolean }) => (
+  <Select
+    label="Partition"
+    {...field}
+    options={[
+      ['', hasKey ? 'By key hash (like the Java client)' : 'First partition'],
+      ...Array.from({ length: count }, (_, i) => [String(i), `Partition ${i}`] as const),
+    ]}
+  />
+)
 
 function plainValueWarnings(
   { kind }: Typed,

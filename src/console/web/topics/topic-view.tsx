@@ -57,7 +57,8 @@ export function TopicView({ topic, tab, place, kafka }: TopicViewProps) {
           onSelect={(name) => navigate(linkTo(['topics', topic, name]), { replace: true })}
         >
           {selected === 'messages' && (
-            <Messages topic={topic} detail={detail} place={place} kafka={kafka} />
+            // Each navigation creates a new `place`, from which the view is restored.
+            <Messages key={place} topic={topic} detail={detail} place={place} kafka={kafka} />
           )}
           {selected === 'partitions' && <Partitions detail={detail} reload={reload} />}
           {selected === 'groups' && <TopicGroupList topic={topic} />}

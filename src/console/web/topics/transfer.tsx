@@ -6,6 +6,7 @@ import { Form } from '../components/form.js'
 import { formatBytes, formatCount } from '../components/format.js'
 import { saveFile } from './files.js'
 import { Import } from './import.js'
+import { Resend } from './resend.js'
 import { bodyOf, pathOf, type Selection } from './use-messages.js'
 import { Warnings } from './warnings.js'
 
@@ -14,9 +15,9 @@ interface TransferProps {
   readonly onImported: () => void
 }
 
-/** Exports records in the JSON Lines format of seed files, and imports data files. */
+/** Exports records in the JSON Lines format of seed files, imports data files, and resends records. */
 export function Transfer({ selection, onImported }: TransferProps) {
-  const [shown, setShown] = useState<'export' | 'import'>()
+  const [shown, setShown] = useState<'export' | 'import' | 'resend'>()
   const onClose = () => setShown(undefined)
   return (
     <>
@@ -26,6 +27,16 @@ export function Transfer({ selection, onImported }: TransferProps) {
       <button type="button" onClick={() => setShown('import')}>
         Import
       </button>
+      <button type="button" onClick={() => setShown('resend')}>
+        {selection.conditions.length > 0 ? 'Resend matches' : 'Resend all'}
+      </button>
+      {shown === 'resend' && (
+        <Resend
+          topic={selection.topic}
+          selection={bodyOf({ ...selection, withControl: false })}
+          onClose={onClose}
+        />
+      )}
       {shown === 'export' && <Export selection={selection} onClose={onClose} />}
       {shown === 'import' && (
         <Import

@@ -1,0 +1,100 @@
+import { systemClock } from '../../env/time/clock.js'
+import { badRequest } from '../../http/http-error.js'
+import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { IdempotentProducer } from '../../record-io/idempotent-producer.js'
+import type { StoredRecord } from '../../record-io/message-row.js'
+import { RecordResend, type TopicCount } from '../../record-io/record-resend.js'
+import type { ConsoleContext } from '../context.js'
+import { messagePage, type PageQuery } from './message-page.js'
+import type { Offsets } from './positions.js'
+
+/** The records that the user is asked to confirm. */
+export interface ResendPreview {
+  readonly count: number
+  /** The number of matching records that are omitted because their transaction is open or aborted. */
+  readonly uncommitted: number
+  readonly origins: readonly TopicCount[]
+  /** The end of the selection. The confirmation repeats it, which excludes newer records. */
+  readonly until: Offsets
+}
+
+export interface ResendResult {
+  /** Absent if warnings prevented the write. */
+  readonly resent?: readonly TopicCount[]
+  readonly warnings: readonly string[]
+}
+
+interface ResendSelection {
+  readonly records: RecordResend
+  readonly preview: ResendPreview
+}
+
+interface Confirmation {
+  readonly count: number
+  readonly to?: string | undefined
+  readonly ignoreWarnings?: boolean | undefined
+}
+
+const rowOf = (stored: StoredRecord) => ({
+  ...stored,
+  offset: stored.record.offset,
+  timestampMs: stored.record.timestamp,
+})
+
+/**
+ * Reads all committed records that match a query.
+ *
+ * @param until exclusive end offsets (default: the current ends)
+ * @throws HttpError, TypeError, KafkaError
+ */
+export async function selectForResend(
+  context: ConsoleContext,
+  query: PageQuery,
+  until: Offsets | undefined,
+  signal: AbortSignal,
+): Promise<ResendSelection> {
+  const { topic, partitions } = query
+  const records = new RecordResend(topic)
+  let { at } = query
+  let limits = until
+  let uncommitted = 0
+  for (;;) {
+    const page = await messagePage(context.brokers(), systemClock, { ...query, at }, rowOf)
+    if (signal.aborted) throw badRequest('The request was cancelled')
+    const offline = partitions.find((each) => page.ends[each] === undefined)
+    if (offline !== undefined) {
+      throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, `${topic}-${offline} has no leader`)
+    }
+    limits ??= page.ends
+    const endOf = (partition: number): number =>
+      Math.min(limits?.[partition] ?? 0, page.ends[partition]!)
+    for (const { partition, offset, record, transaction } of page.rows) {
+      if (offset >= endOf(partition)) continue
+      if (transaction === 'open' || transaction === 'aborted') uncommitted++
+      else records.add(partition, offset, record)
+    }
+    if (partitions.every((each) => page.after[each]! >= endOf(each))) {
+      const { count, origins } = records
+      return { records, preview: { count, uncommitted, origins, until: limits } }
+    }
+    at = { offsets: page.after }
+  }
+}
+
+/** Writes the records if their number is still the confirmed one. @throws HttpError, TypeError, KafkaError */
+export async function resendConfirmed(
+  context: ConsoleContext,
+  records: RecordResend,
+  { count, to, ignoreWarnings }: Confirmation,
+): Promise<ResendResult> {
+  if (records.count !== count) {
+    throw badRequest(
+      `Nothing was resent, because the number of selected records changed from ${count} to ${records.count}. Open the dialog again`,
+    )
+  }
+  const plan = await records.plan(context.brokers(), to, context.nowMs)
+  const { targets, warnings } = plan
+  if (warnings.length > 0 && !ignoreWarnings) return { warnings }
+  await plan.write(await IdempotentProducer.create(context.admin))
+  return { resent: targets, warnings }
+}

@@ -1,0 +1,92 @@
+import { useState } from 'preact/hooks'
+import type { TopicCount } from '../../../record-io/record-resend.js'
+import type { ResendPreview, ResendResult } from '../../topics/resend.js'
+import { post, useQuery } from '../api.js'
+import { Dialog } from '../components/dialog.js'
+import { ErrorAlert } from '../components/display.js'
+import { Form, TextField } from '../components/form.js'
+import { formatCount, formatNumber } from '../components/format.js'
+import { linkTo } from '../location.js'
+import { pathOf } from './use-messages.js'
+import { Warnings } from './warnings.js'
+
+interface ResendProps {
+  readonly topic: string
+  /** The fields of the request that select the records. */
+  readonly selection: object
+  readonly onClose: () => void
+}
+
+/** Counts the selected records, and produces them again after a confirmation. */
+export function Resend(props: ResendProps) {
+  const { topic, onClose } = props
+  // A debounced filter can still change after the dialog has opened.
+  const [selection] = useState(props.selection)
+  const { value: preview, error } = useQuery(
+    (signal) => post<ResendPreview>(`${pathOf(topic)}/resend`, selection, { signal }),
+    [],
+  )
+  return (
+    <Dialog title={`Resend from ${topic}`} onClose={onClose}>
+      {error && <ErrorAlert error={error} />}
+      {!preview && !error && <p role="status">Counting records…</p>}
+      {preview && <Confirmation {...props} selection={selection} preview={preview} />}
+    </Dialog>
+  )
+}
+
+function Confirmation(props: ResendProps & { readonly preview: ResendPreview }) {
+  const { topic, selection, preview, onClose } = props
+  const { count, uncommitted, origins, until } = preview
+  const allHaveOrigins = origins.reduce((sum, each) => sum + each.count, 0) === count
+  const [to, setTo] = useState(allHaveOrigins && origins.length === 1 ? origins[0]!.topic : '')
+  const [{ resent, warnings }, setResult] = useState<ResendResult>({ warnings: [] })
+  const ignoreWarnings = warnings.length > 0
+  const send = async () => {
+    const confirm = { count, to: to.trim() || undefined, ignoreWarnings }
+    setResult(await post<ResendResult>(`${pathOf(topic)}/resend`, { ...selection, until, confirm }))
+  }
+  if (resent) {
+    return (
+      <Form action="Done" onSubmit={onClose}>
+        {resent.map((each) => (
+          <div role="status" key={each.topic}>
+            Resent {formatCount(each.count, 'record')} to{' '}
+            <a href={linkTo(['topics', each.topic])}>{each.topic}</a>.
+          </div>
+        ))}
+      </Form>
+    )
+  }
+  const action = `Resend ${formatCount(count, 'record')}${ignoreWarnings ? ' anyway' : ''}`
+  return (
+    <Form action={action} disabled={count === 0} onSubmit={send}>
+      <TextField
+        label="Target topic"
+        value={to}
+        required={!allHaveOrigins}
+        placeholder={allHaveOrigins ? "Each record's original topic" : ''}
+        suggestions={origins.map((each) => each.topic)}
+        help={describeOrigins(origins)}
+        onValue={(value) => {
+          setTo(value)
+          setResult({ warnings: [] })
+        }}
+      />
+      <div>
+        Keys, values and headers are unchanged, and timestamps are new. The key selects the
+        partition, as in the Java client. The records also remain in {topic}.
+      </div>
+      {uncommitted > 0 && (
+        <div>This omits {formatCount(uncommitted, 'record')} of open or aborted transactions.</div>
+      )}
+      <Warnings warnings={warnings} />
+    </Form>
+  )
+}
+
+function describeOrigins(origins: readonly TopicCount[]): string {
+  if (origins.length === 0) return 'No header names an original topic.'
+  const list = origins.map(({ topic, count }) => `${topic} (${formatNumber(count)})`)
+  return `Original topic in the headers: ${list.join(', ')}`
+}

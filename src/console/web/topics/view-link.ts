@@ -1,0 +1,71 @@
+// Stores the search and the selected record of the Records tab in the URL.
+
+import { useLayoutEffect, useRef } from 'preact/hooks'
+import type { MessageRow } from '../../../record-io/message-row.js'
+import type { Condition } from '../../../record-io/record-filter.js'
+import type { Deserializers } from '../../topics/standard-deserializers.js'
+import { type ConsoleLocation, linkTo, parseLocation } from '../location.js'
+import type { Selection, Start } from './use-messages.js'
+
+export type RecordPosition = Pick<MessageRow, 'partition' | 'offset'>
+
+export interface LinkedView {
+  readonly conditions: readonly Condition[]
+  readonly deserializers: Deserializers
+  readonly selected: RecordPosition | undefined
+  /** The offset at which the table starts; undefined for the newest records. */
+  readonly offset: number | undefined
+}
+
+/** Reads the view from a URL. The server rejects unknown places, operators and deserializers. */
+export function linkedView({ query }: ConsoleLocation): LinkedView {
+  const conditions: Condition[] = []
+  for (let i = 0; `in${i}` in query; i++) {
+    conditions.push({
+      place: query[`in${i}`] as Condition['place'],
+      operator: (query[`op${i}`] ?? 'contains') as Condition['operator'],
+      text: query[`text${i}`] ?? '',
+      ...(query[`name${i}`] ? { name: query[`name${i}`]! } : {}),
+    })
+  }
+  const { keyFormat: key, valueFormat: value } = query
+  const deserializers = { ...(key && { key }), ...(value && { value }) } as Deserializers
+  const match = /^(\d+)-(\d+)$/.exec(query.record ?? '')
+  const selected = match ? { partition: Number(match[1]), offset: Number(match[2]) } : undefined
+  // A search that started at the selected record would omit the earlier matches.
+  const defaultOffset = conditions.length === 0 ? selected?.offset : undefined
+  const offset = query.offset === undefined ? defaultOffset : Number(query.offset)
+  return { conditions, deserializers, selected, offset }
+}
+
+/** Replaces the URL when the view changes, without a navigation. */
+export function useViewLink(
+  { topic, partition, conditions, deserializers, withControl }: Selection,
+  { start, selected }: { readonly start: Start; readonly selected: RecordPosition | undefined },
+  last: string,
+): void {
+  const filter = conditions.flatMap(({ place, name, operator, text }, i) => [
+    [`in${i}`, place],
+    [`name${i}`, name],
+    [`op${i}`, operator],
+    [`text${i}`, text],
+  ])
+  const link = linkTo(['topics', topic], {
+    partition,
+    offset: 'offset' in start.at ? start.at.offset : undefined,
+    last,
+    ...Object.fromEntries(filter),
+    keyFormat: deserializers.key,
+    valueFormat: deserializers.value,
+    markers: withControl ? 'true' : undefined,
+    record: selected && `${selected.partition}-${selected.offset}`,
+  })
+  const written = useRef(link)
+  useLayoutEffect(() => {
+    // The URL changes before the page that the user has left is unmounted.
+    const { page, path } = parseLocation(location.hash)
+    if (link === written.current || page !== 'topics' || path[0] !== topic) return
+    written.current = link
+    history.replaceState(null, '', link)
+  }, [link])
+}

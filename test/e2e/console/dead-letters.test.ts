@@ -1,0 +1,106 @@
+import type { Page } from 'playwright-core'
+import t from 'tap'
+import { startBroker } from '../../../src/index.js'
+import { assertMatch } from '../../support/assert-match.js'
+import { contentsOf, send, springHeaders } from '../../support/clients/dead-letters.js'
+import { clientOf, producerOf } from '../../support/clients/kafkajs.js'
+import { closeBrowser, openPage, screenshot } from './browser.js'
+
+t.after(closeBrowser)
+
+const topics = { dlt: {}, orders: { partitions: 3 }, expected: { partitions: 3 } }
+const click = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click()
+
+t.test('resends a linked dead letter to its original topic, unchanged or edited', async (t) => {
+  await using broker = await startBroker({ controlPort: 0, seed: { topics } })
+  const letter = { key: 'd3', value: '{ "total": 1.0 }', headers: springHeaders('orders', 2) }
+  await send(broker, 'dlt', [
+    { value: 'before' },
+    letter,
+    { ...letter, headers: springHeaders('orders', 1) },
+  ])
+  await send(broker, 'expected', [letter])
+  const page = await openPage(t, broker.controlUrl!, 'topics/dlt?record=0-1')
+  await page.getByText('9007199254740993 (8-byte integer)').scrollIntoViewIfNeeded()
+  await screenshot(page, 'dead-letter')
+  await click(page, 'Resend')
+  t.equal(await page.getByLabel('Target topic').inputValue(), 'orders')
+  await click(page, 'Resend 1 record')
+  await click(page, 'Done')
+  t.strictSame(await contentsOf(broker, 'orders'), await contentsOf(broker, 'expected'))
+
+  await page.goto(page.url().replace('record=0-1', 'record=0-2'))
+  await page.getByRole('heading', { name: 'Offset 2' }).waitFor()
+  await click(page, 'Resend')
+  await click(page, 'Resend 1 record')
+  await page.getByText(/different partition of orders/).waitFor()
+  await screenshot(page, 'resend-warning')
+  await click(page, 'Resend 1 record anyway')
+  await click(page, 'Done')
+
+  await click(page, 'Edit and resend')
+  await click(page, 'Use the original topic, orders')
+  await screenshot(page, 'resend-edited')
+  await page.getByRole('dialog').getByRole('button', { name: 'Produce', exact: true }).click()
+  await page.getByRole('article', { name: 'Record 2 of partition 2' }).waitFor()
+})
+
+t.test('restores a search from the URL, and resends only the confirmed matches', async (t) => {
+  await using broker = await startBroker({ controlPort: 0, seed: { topics } })
+  const search = 'why? a&b #é'
+  const letters = Array.from({ length: 2200 }, (_, i) => ({
+    key: `d${i}`,
+    value: i % 2 === 0 ? search : 'other',
+    headers: { '__connect.errors.topic': 'orders' },
+  }))
+  await send(broker, 'dlt', letters)
+  await send(
+    broker,
+    'expected',
+    letters.filter(({ value }) => value === search),
+  )
+  const producer = producerOf(clientOf(broker.bootstrapServers), { transactionalId: 'aborter' })
+  await producer.connect()
+  const transaction = await producer.transaction()
+  await transaction.send({ topic: 'dlt', messages: [letters[0]!] })
+  await transaction.abort()
+  await producer.disconnect()
+
+  const page = await openPage(t, broker.controlUrl!, 'topics/dlt')
+  await page.getByLabel('Text', { exact: true }).fill(search)
+  await page.waitForURL(/text0=/)
+  await page.getByRole('row', { name: /d2199/ }).waitFor({ state: 'detached' })
+  await page.getByRole('row', { name: /d2198/ }).click()
+  await page.waitForURL(/record=0-2198/)
+  await page.reload()
+  await page.getByRole('article', { name: 'Record 2198 of partition 0' }).waitFor()
+  t.equal(await page.getByLabel('Text', { exact: true }).inputValue(), search)
+
+  await click(page, 'Resend matches')
+  await page.getByText('This omits 1 record of open or aborted transactions.').waitFor()
+  await screenshot(page, 'resend-matches')
+  await send(broker, 'dlt', [letters[0]!])
+  await page.getByRole('button', { name: /^Resend 1.100 records$/ }).click()
+  await click(page, 'Done')
+  t.strictSame(await contentsOf(broker, 'orders'), await contentsOf(broker, 'expected'))
+
+  const stale = await page.request.post(`${broker.controlUrl}/console/api/topics/dlt/resend`, {
+    data: { until: { 0: 2 }, confirm: { count: 3 } },
+  })
+  t.match(await stale.text(), /Nothing was resent.*from 3 to 2/)
+})
+
+t.test('imports a file by key', async (t) => {
+  await using broker = await startBroker({ controlPort: 0, seed: { topics } })
+  const page = await openPage(t, broker.controlUrl!, 'topics/orders')
+  await click(page, 'Import')
+  const buffer = Buffer.from('{"partition":9,"key":"d3","value":"x"}\n')
+  await page
+    .locator('input[type=file]')
+    .setInputFiles({ name: 'dlt.jsonl', mimeType: 'text/plain', buffer })
+  await page.getByLabel('Partition by key').check()
+  await click(page, 'Preview')
+  await click(page, 'Produce all')
+  await page.getByRole('row', { name: /d3/ }).waitFor()
+  assertMatch(t, await broker.topic('orders').records(), [{ key: 'd3', partition: 2 }])
+})

@@ -1,0 +1,75 @@
+import { join } from 'node:path'
+import t from 'tap'
+import { runCommand } from '../../../src/cli/commands/run.js'
+import { type RunningBroker, startBroker } from '../../../src/index.js'
+import { binaryInteger } from '../../../src/record-io/dead-letter-headers.js'
+import { assertMatch } from '../../support/assert-match.js'
+import { contentsOf, send, springHeaders } from '../../support/clients/dead-letters.js'
+import { temporaryDirectory } from '../../support/teardown.js'
+
+/** Runs a command, and returns its notices and output. */
+async function run(broker: RunningBroker, command: string, ...args: string[]): Promise<string[]> {
+  const output: string[] = []
+  const print = (line: string) => void output.push(line)
+  const environment = { SAMSA_BOOTSTRAP: broker.bootstrapServers }
+  const lines = await runCommand(command, args, environment, print, {
+    write: async () => {},
+    notify: print,
+  })
+  return [...output, ...lines]
+}
+
+const resend = (broker: RunningBroker, ...args: string[]) => run(broker, 'resend', 'dlt', ...args)
+
+t.test('a resend and an import by key write the same records as kafkajs', async (t) => {
+  const seven = { partitions: 7 }
+  const topics = { dlt: {}, expected: seven, resent: seven, imported: seven }
+  await using broker = await startBroker({ seed: { topics } })
+  const messages = Array.from({ length: 60 }, (_, i) => ({
+    key: i % 2 === 0 ? `d${i}` : Buffer.alloc(i, 0xff - i),
+    value: [null, '', '{ "n": 1.0 }', Buffer.from([0, 0xff, i])][i % 4]!,
+    headers: { ...springHeaders('orders', 200), repeated: ['a', 'b'] },
+    timestamp: String(Date.now() - 60_000),
+  }))
+  for (const topic of ['dlt', 'expected']) await send(broker, topic, messages)
+  const expected = await contentsOf(broker, 'expected')
+  t.equal(new Set(expected.map(({ partition }) => partition)).size, 7)
+
+  t.strictSame(await resend(broker, '--to', 'resent', '--dry-run'), ['would resend 60 to resent'])
+  t.strictSame(await resend(broker, '--to', 'resent'), ['resent 60 to resent'])
+  t.strictSame(await contentsOf(broker, 'resent'), expected)
+  const [first] = await broker.topic('resent').records()
+  t.ok(first!.timestampMs > Number(messages.at(-1)!.timestamp))
+
+  const file = join(temporaryDirectory(t), 'dlt.jsonl')
+  await run(broker, 'export', 'dlt', file)
+  const output = await run(broker, 'import', 'imported', file, '--partition-by-key', '--json')
+  t.strictSame(JSON.parse(output.join('')), { imported: 60, warnings: [] })
+  t.strictSame(await contentsOf(broker, 'imported'), expected)
+})
+
+t.test('records return to their original topics, or none is written', async (t) => {
+  const topics = { dlt: {}, orders: { partitions: 3 }, rides: {} }
+  await using broker = await startBroker({ seed: { topics } })
+  await send(broker, 'dlt', [
+    { key: 'd3', value: 'retry', headers: springHeaders('orders', 0) },
+    { key: 'b', value: 'retry', headers: { '__connect.errors.topic': ['earlier', 'rides'] } },
+    { key: 'c', value: 'other', headers: springHeaders('deleted', 0) },
+    { key: 'd', value: 'other' },
+  ])
+  await t.rejects(resend(broker), /offset 3 of dlt-0 has no header.*--to TOPIC/)
+  await t.rejects(resend(broker, '--max', '3'), /there is no topic deleted/)
+  assertMatch(t, await resend(broker, '--search', 'retry'), [
+    /For 1 of the records.*different partition of orders/,
+    'resent 1 to orders',
+    'resent 1 to rides',
+  ])
+  assertMatch(t, await broker.topic('orders').records(), [{ key: 'd3', partition: 2 }])
+  assertMatch(t, await broker.topic('rides').records(), [{ key: 'b' }])
+})
+
+t.test('decimal text in a Spring header is not read as a binary integer', async (t) => {
+  const key = 'kafka_dlt-original-offset'
+  t.equal(binaryInteger({ key, value: Buffer.from('12345678') }), undefined)
+  t.equal(binaryInteger({ key, value: Buffer.alloc(8, 0xff) }), -1n)
+})
