@@ -28,6 +28,7 @@ const SUMMARIES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     schemas: 'List, register, check and delete schemas',
     export: 'Write the records of a topic to a file',
     import: 'Produce the records of a file',
+    resend: 'Produce records again, such as dead letters',
     groups: 'Inspect groups and manage their offsets',
     configs: 'Show and change topic, broker and group configs',
     brokers: 'List, drain and remove brokers',
@@ -155,7 +156,8 @@ function topLevelHelp(): readonly string[] {
     }
   }
   return [
-    ...helpLines(root),
+    // Omits the blank line after the usage, so that the help fits one screen.
+    ...helpLines(root).toSpliced(1, 1),
     '',
     'Control a test broker (started with --control-port):',
     ...root

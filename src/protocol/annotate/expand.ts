@@ -38,6 +38,9 @@ export function expandAnnotations(
       ...(found.unpacked === undefined && { offset }),
       annotations: expandAnnotations(found.annotations, context, depth + 1),
     }
+    if (content.kind === 'versioned' && !content.isCertain) {
+      return { ...known, inside, note: 'guessed: the protocol type is not stated' }
+    }
     return { ...known, inside }
   })
 }

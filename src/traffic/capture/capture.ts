@@ -256,6 +256,11 @@ export class Capture {
     seesAll: boolean,
   ): void {
     const settled = conversation.complete(frame)
+    const late = settled.length === 0 ? conversation.completeLate(frame) : undefined
+    if (late !== undefined) {
+      if (late.exchange !== undefined) this.#answer(late.exchange, frame, length, late.diagnosis)
+      return
+    }
     if (settled.length === 0 && seesAll && !conversation.hasOverflowed) {
       const [oldest] = conversation.complete([])
       if (oldest === undefined) return

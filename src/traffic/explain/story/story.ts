@@ -146,7 +146,7 @@ function outcomeOf({
         result: 'no response',
         tone: 'bad',
         causes: [
-          'Later requests on this connection received responses, so this one never will. Apache Kafka does not skip requests: either a fault was injected, or the request or response was lost between client and broker.',
+          'Later requests on this connection received responses, but responses must follow the order of the requests. Apache Kafka does not skip requests: a fault was injected, the request or response was lost between client and broker, or the server responds out of order.',
         ],
       }
     case 'closed':
