@@ -1,3 +1,4 @@
+import { SIZE_BYTES } from '../protocol/big-endian.js'
 import { addressBytes, principalBytes } from '../network/client-identity.js'
 import { apiName } from '../protocol/api-keys.js'
 import { decodeResponseFrame, encodeRequestFrame } from '../protocol/codec/headers.js'
@@ -18,7 +19,6 @@ export interface EnvelopedClient {
   readonly clientId: string | null
 }
 
-const SIZE_BYTES = 4
 /** An envelope holds exactly one request. */
 const CORRELATION_ID = 0
 

@@ -1,3 +1,4 @@
+import { SIZE_BYTES } from '../protocol/big-endian.js'
 import {
   type Network,
   type NetworkAddress,
@@ -20,7 +21,6 @@ import { type ClientLogin, SaslSession, type SendRequest } from './authenticatio
 const MAX_RESPONSE_BYTES = 0x7fffffff
 /** A larger size prefix may be garbage, so memory then grows only as bytes arrive. */
 const MAX_RESERVED_BYTES = 64 * 1024 * 1024
-export const SIZE_BYTES = 4
 const MAX_CORRELATION_ID = 0x7fffffff
 /** Version 5 adds nothing that this client uses, and would cost a second request before Kafka 4.4. */
 const API_VERSIONS_VERSION = 4

@@ -1,3 +1,4 @@
+import { SIZE_BYTES } from '../protocol/big-endian.js'
 import { type Network, type NetworkAddress, NetworkError } from '../env/net/network.js'
 import type { Random } from '../env/random.js'
 import type { Clock } from '../env/time/clock.js'
@@ -11,12 +12,7 @@ import { isRangeError } from '../util/realms.js'
 import type { ClientSecurity } from './authentication.js'
 import { CLOSED_WITHOUT_RESPONSE, describeConnectionError } from './connection-errors.js'
 import type { NodeClient } from './node-client.js'
-import {
-  type ReconnectHooks,
-  SIZE_BYTES,
-  SocketConnection,
-  sizePrefix,
-} from './socket-connection.js'
+import { type ReconnectHooks, SocketConnection, sizePrefix } from './socket-connection.js'
 
 export interface SocketTransportOptions {
   readonly network: Network

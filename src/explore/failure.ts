@@ -1,5 +1,5 @@
 // Explains a failed trial.
-import { counted, formatDuration, listed } from '../traffic/format.js'
+import { counted, formatDuration, listed } from '../util/format.js'
 import type { Assessment } from './assessment.js'
 import { causeOf } from './causes.js'
 import type { ExploreFailure } from './exploration.js'

@@ -1,6 +1,6 @@
 // The disturbances of one trial, their replay ids and their descriptions.
 import type { ErrorName } from '../protocol/errors.js'
-import { counted, formatDuration } from '../traffic/format.js'
+import { counted, formatDuration } from '../util/format.js'
 
 const COMMITS = ['OffsetCommit', 'TxnOffsetCommit', 'ShareAcknowledge'] as const
 const WRITES = ['Produce', 'EndTxn', ...COMMITS] as const

@@ -1,6 +1,6 @@
 // Formats an exploration for people.
 import { describeWarning } from '../observe/diagnosis/client-warning.js'
-import { counted, formatDuration } from '../traffic/format.js'
+import { counted, formatDuration } from '../util/format.js'
 import type { Exploration, ExploreCaveat, ExploreFailure, ExploreTrial } from './exploration.js'
 
 const OUTPUT_LINES = 40

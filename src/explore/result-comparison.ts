@@ -1,5 +1,5 @@
 // Finds the missing, duplicated and reordered results in one topic.
-import { counted, listed } from '../traffic/format.js'
+import { counted, listed } from '../util/format.js'
 import { type EndState, inTopics, type Partitions, recordsIn } from './end-state.js'
 import {
   copiedFields,

@@ -1,5 +1,5 @@
 // Counts and lists the records of an end state.
-import { counted, listed } from '../traffic/format.js'
+import { counted, listed } from '../util/format.js'
 import {
   type EndState,
   inTopics,

@@ -21,7 +21,7 @@ import type { MetadataRequest } from '../protocol/schema/metadata.js'
 import type { OffsetCommitRequest } from '../protocol/schema/offset-commit.js'
 import type { ProduceRequest } from '../protocol/schema/produce.js'
 import type { ShareAcknowledgeRequest } from '../protocol/schema/share-acknowledge.js'
-import { counted, listed } from '../traffic/format.js'
+import { counted, listed } from '../util/format.js'
 import { CommitTimer } from './commit-timer.js'
 import { isSetup, type StepApi } from './plan.js'
 

@@ -1,10 +1,10 @@
+import { SIZE_BYTES } from '../protocol/big-endian.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'
 import { EnvelopeRequest, EnvelopeResponse } from '../protocol/schema/envelope.js'
 import { addressOf, identityOf } from './client-identity.js'
 import { type DispatcherOptions, RequestDispatcher } from './dispatcher.js'
 import { CLOSE_CONNECTION, type Handler, handler, type Peer } from './handler.js'
 
-const SIZE_BYTES = 4
 
 /**
  * Handles Envelope requests, in which brokers forward client requests unchanged (KIP-590).

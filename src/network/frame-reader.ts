@@ -1,9 +1,9 @@
+import { SIZE_BYTES } from '../protocol/big-endian.js'
 import { readInt32 } from '../protocol/big-endian.js'
 import { looksLikeToken } from '../protocol/mistakes/credentials.js'
 import type { BufferPool } from '../util/buffer-pool.js'
 import { foreignProtocol } from './foreign-protocol.js'
 
-const SIZE_BYTES = 4
 /** An incomplete frame's buffer is this many times the bytes received, and at least `MIN_PARTIAL_BYTES`. */
 const GROWTH = 4
 const MIN_PARTIAL_BYTES = 256

@@ -1,3 +1,4 @@
+import { SIZE_BYTES } from '../protocol/big-endian.js'
 import { errorsIn } from '../client/response-errors.js'
 import type { HttpRequest, HttpResponse } from '../env/net/http.js'
 import type { Clock } from '../env/time/clock.js'
@@ -29,8 +30,6 @@ import { SharedFetchTopics } from './shared-fetch-topics.js'
 
 const DEFAULT_MAX_ENTRIES = 10_000
 const DEFAULT_MAX_BYTES = 64 * 1024 * 1024
-/** Length of a frame's size prefix. */
-const SIZE_BYTES = 4
 
 type Body = Readonly<Record<string, unknown>>
 

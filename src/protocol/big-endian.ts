@@ -62,3 +62,6 @@ export function writeBigInt64(buffer: Buffer, at: number, value: bigint): void {
   writeInt32(buffer, at, HALVES.getInt32(0))
   writeInt32(buffer, at + 4, HALVES.getInt32(4))
 }
+
+/** Length of a frame's size prefix. */
+export const SIZE_BYTES = 4

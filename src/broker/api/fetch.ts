@@ -1,3 +1,4 @@
+import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import type { Disk } from '../../env/disk/disk.js'
 import type { Logger } from '../../env/logger.js'
 import type { Executor } from '../../env/threads/executor.js'
@@ -57,8 +58,6 @@ const VERSION_WITH_RACKS = 11
 const VERSION_WITH_LEADERS = 16
 /** First version in which a top-level error response lists no partitions. */
 const VERSION_WITH_TOPIC_IDS = 13
-/** Length of a frame's size prefix. */
-const SIZE_BYTES = 4
 
 export interface FetchServices {
   /** The disk that holds the logs. */

@@ -1,3 +1,4 @@
+import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import { type Clocks, pause } from '../../env/time/clock.js'
 import {
   type Handler,
@@ -31,8 +32,6 @@ import { type SharedRecords, ShareFetch, type ShareFetched } from '../share/shar
 import type { TopicIdPartition } from '../share/share-partitions.js'
 import type { SessionPartitionId, ShareSession } from '../share/share-sessions.js'
 
-/** Length of a frame's size prefix. */
-const SIZE_BYTES = 4
 /** Values of `shareAcquireMode` (KIP-1206). */
 const BATCH_OPTIMIZED = 0
 const RECORD_LIMIT = 1

@@ -1,3 +1,4 @@
+import { counted } from '../../util/format.js'
 import type { CommittedOffset, CommittedOffsets, Group } from '../../harness/control/models.js'
 import type { Of } from '../../http/schema.js'
 import { clampWarning, offsetsOf } from '../../admin/position.js'
@@ -120,7 +121,7 @@ export function groupOutput(json: Of<typeof Group>) {
   ])
   const tasks = hasTasks ? ['TASKS', 'STANDBY'] : []
   const names = ['CLIENT', 'INSTANCE', 'HOST', ...tasks, 'ASSIGNMENT', 'MEMBER']
-  const count = `${rows.length} ${rows.length === 1 ? 'member' : 'members'}`
+  const count = counted(rows.length, 'member')
   const head = `${cell(json.groupId)}: ${json.type}, ${json.state}, ${count}`
   return { json, lines: rows.length === 0 ? [head] : [head, ...table(names, rows)] }
 }

@@ -1,3 +1,4 @@
+import { plural } from '../../util/format.js'
 import { extname } from 'node:path'
 import { parseReference, requireNoOtherWriter } from '../../schema-registry/administration.js'
 import {
@@ -165,7 +166,7 @@ async function remove(call: CommandContext, schemas: Schemas): Promise<CommandOu
     })
   }
   const versions = await send({ permanent })
-  const what = `${cell(subject)} version${versions.length === 1 ? '' : 's'} ${versions.join(', ')}`
+  const what = `${cell(subject)} ${plural(versions.length, 'version')} ${versions.join(', ')}`
   return {
     json: { subject, versions, permanent },
     lines: [`${permanent ? 'permanently ' : 'soft-'}deleted ${what}`],

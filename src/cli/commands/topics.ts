@@ -1,3 +1,4 @@
+import { counted } from '../../util/format.js'
 import type { Topic } from '../../harness/control/models.js'
 import type { Of } from '../../http/schema.js'
 import type { OptionSyntax } from '../parser.js'
@@ -27,7 +28,7 @@ export const topicCommands: readonly CommandForm[] = [
       const names = ['TOPIC', 'PARTITIONS', 'MESSAGES']
       const notes = json.topics.map(({ unavailablePartitions: count, usesLocalReplicas }) =>
         [
-          count && `incomplete: ${count} ${count === 1 ? 'partition' : 'partitions'} unavailable`,
+          count && `incomplete: ${counted(count, 'partition')} unavailable`,
           usesLocalReplicas && LOCAL_REPLICA,
         ]
           .filter(Boolean)

@@ -6,7 +6,7 @@ import type { TopicStates } from '../../observe/diagnosis/topic-state.js'
 import type { Exchange } from '../../traffic/capture/exchange.js'
 import type { Background } from '../../traffic/explain/story/sentence.js'
 import { describeObserved } from '../../traffic/explain/story/story.js'
-import { formatDuration } from '../../traffic/format.js'
+import { formatDuration } from '../../util/format.js'
 import { fetchMaxWaitMs, latestAttempts, type RecentClient } from './recent-clients.js'
 
 /** APIs that wait for other members. The group's findings cover them. */

@@ -5,7 +5,7 @@ import { memberIdOf } from '../../observe/diagnosis/group-exchanges.js'
 import type { CapturedReader } from '../../observe/diagnosis/group-traffic.js'
 import { MEMBERSHIP_APIS } from '../../observe/diagnosis/routine-errors.js'
 import type { Exchange } from '../../traffic/capture/exchange.js'
-import { listed } from '../../traffic/format.js'
+import { listed } from '../../util/format.js'
 import { groupBy } from '../../util/group-by.js'
 import type { RecentClient } from './recent-clients.js'
 

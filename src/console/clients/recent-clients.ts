@@ -1,3 +1,4 @@
+import { partitionName } from '../../protocol/topic-partition.js'
 import type { FetchPosition } from '../../observe/diagnosis/idle-consumer.js'
 import { MEMBERSHIP_APIS } from '../../observe/diagnosis/routine-errors.js'
 import { FetchRequest, FetchResponse } from '../../protocol/schema/fetch.js'
@@ -9,7 +10,6 @@ import type { KnownPartition } from '../../traffic/explain/story/fetch-sessions.
 import { readExchange, readRequest } from '../../traffic/explain/story/reading.js'
 import type { Background } from '../../traffic/explain/story/sentence.js'
 import { clientNameOf } from '../../traffic/explain/story/story.js'
-import { formatPartition } from '../../traffic/format.js'
 
 /** Older requests say nothing about a client's current state. */
 export const RECENT_MS = 30_000
@@ -138,7 +138,7 @@ export function fetchPositions(
   const known = fetches.map((fetch) => background.sessionPartitions?.(fetch))
   if (known.some((each) => each === undefined)) return undefined
   const topicOf = ({ topic, topicId }: KnownPartition) => topic || background.topicName(topicId)
-  const keyOf = (place: KnownPartition) => formatPartition(topicOf(place), place.partition)
+  const keyOf = (place: KnownPartition) => partitionName({ topic: topicOf(place), partition: place.partition })
   // For each partition, the newest connection supersedes older ones.
   const last = new Map(known.flatMap((all) => all!.map((each) => [keyOf(each), each] as const)))
   const first = new Map<string, number>()
@@ -168,7 +168,7 @@ function latestOffsetsIn(exchange: Exchange): readonly (readonly [string, number
   if (wanted.some(({ timestamp }) => timestamp !== LATEST_TIMESTAMP)) return []
   return response!.topics.flatMap(({ name, partitions }) =>
     partitions.map(
-      ({ partitionIndex, offset }) => [formatPartition(name, partitionIndex), offset] as const,
+      ({ partitionIndex, offset }) => [partitionName({ topic: name, partition: partitionIndex }), offset] as const,
     ),
   )
 }

@@ -1,3 +1,4 @@
+import { plural } from '../../util/format.js'
 import type { RecordData, RecordType } from '../../metadata/record.js'
 import { decode, type Message } from '../../protocol/codec/index.js'
 import { ControlRecordType } from '../../protocol/records/index.js'
@@ -135,7 +136,7 @@ const leads = (leader: number): string => (leader === NO_LEADER ? 'no leader' : 
 const ids = (nodes: readonly number[]): string => (nodes.length === 0 ? 'none' : nodes.join(', '))
 
 const brokers = (nodes: readonly number[]): string =>
-  `${nodes.length === 1 ? 'broker' : 'brokers'} ${ids(nodes)}`
+  `${plural(nodes.length, 'broker')} ${ids(nodes)}`
 
 const count = (n: number, thing: string, things = `${thing}s`): string =>
   `${n} ${n === 1 ? thing : things}`

@@ -1,5 +1,5 @@
 import { partitionName } from '../../protocol/topic-partition.js'
-import { listed } from '../../traffic/format.js'
+import { listed } from '../../util/format.js'
 import {
   anchorOf,
   compactedOffsets,

@@ -12,7 +12,7 @@ import {
   partitionName,
   type TopicPartition,
 } from '../../protocol/topic-partition.js'
-import { listed } from '../../traffic/format.js'
+import { listed } from '../../util/format.js'
 import type { DiagramGroup, DiagramMember } from './model.js'
 
 /** A group in the memory of its coordinator. */

@@ -1,6 +1,6 @@
 import { isInternalTopic } from '../../broker/internal-topic.js'
 import { badRequest } from '../../http/http-error.js'
-import { listed } from '../../traffic/format.js'
+import { listed } from '../../util/format.js'
 import type { LocalCluster } from './local-cluster.js'
 import { RecentMap } from './recent-map.js'
 import type { TopicLayout } from './remote-cluster.js'

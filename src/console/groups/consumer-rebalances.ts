@@ -11,7 +11,7 @@ import {
 } from '../../observe/diagnosis/rebalance.js'
 import { ErrorCode, errorName } from '../../protocol/errors.js'
 import type { ConsumerGroupHeartbeatRequest } from '../../protocol/schema/consumer-group-heartbeat.js'
-import { formatDuration } from '../../traffic/format.js'
+import { formatDuration } from '../../util/format.js'
 
 /** Epoch 0 joins the group. Negative epochs leave it, permanently or as a static member. */
 const JOINING = 0

@@ -13,7 +13,7 @@ import { topicStates } from '../../observe/diagnosis/topic-state.js'
 import { transactionsOverview } from '../../observe/diagnosis/transactions.js'
 import { partitionName } from '../../protocol/topic-partition.js'
 import type { Background } from '../../traffic/explain/story/sentence.js'
-import { formatDuration } from '../../traffic/format.js'
+import { formatDuration } from '../../util/format.js'
 import { groupBy } from '../../util/group-by.js'
 import { isCommittedOnly } from '../clients/recent-clients.js'
 

@@ -8,7 +8,7 @@ import {
 import type { JournalEntry } from '../../observe/journal-entry.js'
 import { partitionName } from '../../protocol/topic-partition.js'
 import type { CaptureWindow, Exchange } from '../../traffic/capture/exchange.js'
-import { formatDuration } from '../../traffic/format.js'
+import { formatDuration } from '../../util/format.js'
 
 /** A loop has ended after this time without a delivery. It exceeds the clients' default backoffs. */
 const LOOP_END_MS = 120_000

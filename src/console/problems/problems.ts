@@ -1,3 +1,4 @@
+import { partitionName } from '../../protocol/topic-partition.js'
 import type { Brokers } from '../../client/brokers.js'
 import { fetchMetadata } from '../../client/metadata.js'
 import {
@@ -7,7 +8,6 @@ import {
   finding,
 } from '../../observe/diagnosis/finding.js'
 import { listText } from '../../observe/diagnosis/rebalance.js'
-import { formatPartition } from '../../traffic/format.js'
 import type { BlockingTransaction } from './blocking-transactions.js'
 
 /** The findings above `info` about one subject. */
@@ -76,7 +76,7 @@ async function withoutLeader(brokers: Brokers): Promise<Finding | undefined> {
   if (offline.length === 0) return undefined
   const places = offline.map(
     ({ topic, partitionIndex, replicaNodes }) =>
-      `${formatPartition(topic, partitionIndex)} (replicas: ${replicaNodes.join(', ')})`,
+      `${partitionName({ topic, partition: partitionIndex })} (replicas: ${replicaNodes.join(', ')})`,
   )
   return finding('no-leader', `No leader is available for ${listText(places)}.`, {
     see: ['cluster', 'partitions'],

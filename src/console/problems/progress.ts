@@ -9,7 +9,7 @@ import { MEMBERSHIP_APIS } from '../../observe/diagnosis/routine-errors.js'
 import { lagAt } from '../../observe/inspect/lag.js'
 import { partitionName } from '../../protocol/topic-partition.js'
 import type { Exchange } from '../../traffic/capture/exchange.js'
-import { formatDuration } from '../../traffic/format.js'
+import { formatDuration } from '../../util/format.js'
 import { type LagHistory, STALL_MS, type Stall } from './lag-history.js'
 
 /** A larger backlog is assumed to contain more than markers and aborted records. */

@@ -1,3 +1,4 @@
+import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import type { ApiName } from '../../protocol/api-keys.js'
 import { type Api, apis } from '../../protocol/apis.js'
 import type { AnyField, Fields, WireType } from '../../protocol/codec/field.js'
@@ -67,7 +68,6 @@ export interface ExampleView {
   readonly response: FrameView
 }
 
-const SIZE_BYTES = 4
 
 export function exampleView(name: ApiName, { version, request, response }: Example): ExampleView {
   const asked = request.subarray(SIZE_BYTES)

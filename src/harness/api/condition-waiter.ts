@@ -1,3 +1,4 @@
+import { counted } from '../../util/format.js'
 import type {
   GroupDescription,
   GroupMemberView,
@@ -135,7 +136,7 @@ export class ConditionWaiter {
       // Do not read records until there can be enough: rereading them gets slower as the topic grows.
       if (!isLast && view.offsetCount(query) < n) return pending('')
       const records = await view.records(query)
-      const summary = `${records.length}${records.length === 0 ? '' : `: ${listed(records, formatRecord)}`}`
+      const summary = `${records.length}${records.length === 0 ? '' : `: ${listLast(records, formatRecord)}`}`
       return { found: records.length >= n ? records : undefined, saw: records, summary }
     })
   }
@@ -195,7 +196,7 @@ export class ConditionWaiter {
       )
       // The result includes the lag, which only a leader can report.
       if (found !== undefined) this.#options.topic(topic).requireLeaders(found.partition)
-      const committed = listed(offsets, formatOffset) || 'nothing committed'
+      const committed = listLast(offsets, formatOffset) || 'nothing committed'
       return { found, saw: offsets, summary: this.missing(topic, partition) ?? committed }
     })
   }
@@ -219,7 +220,7 @@ export class ConditionWaiter {
       const found = await group.pollRecords(query)
       if (found.length >= n) return { found, saw: found, summary: '' }
       const saw = isLast ? await group.pollRecords({ topic, partition, decode: false }) : found
-      return { found: undefined, saw, summary: listed(saw, formatDelivery) || 'no records' }
+      return { found: undefined, saw, summary: listLast(saw, formatDelivery) || 'no records' }
     })
   }
 
@@ -276,7 +277,7 @@ export class ConditionWaiter {
     const ids = (await this.#options.groupIds()).filter(
       (id) => id !== groupId && id.includes(groupId),
     )
-    return ids.length === 0 ? '' : ` (similar: ${listed(ids, String)})`
+    return ids.length === 0 ? '' : ` (similar: ${listLast(ids, String)})`
   }
 
   #isAssigned(group: GroupDescription, { topics, clientId }: AssignmentExpectation): boolean {
@@ -415,11 +416,11 @@ export function describeRequests(entries: readonly JournalEntry[]): string {
     const kind = `${api}${isHttpSelector(api) ? '' : ` from ${clientId}`}${failed}`
     counts.set(kind, (counts.get(kind) ?? 0) + 1)
   }
-  return listed([...counts], ([kind, count]) => (count === 1 ? kind : `${count} × ${kind}`))
+  return listLast([...counts], ([kind, count]) => (count === 1 ? kind : `${count} × ${kind}`))
 }
 
 /** Lists the last items and counts the others. */
-export function listed<T>(all: readonly T[], format: (one: T) => string): string {
+export function listLast<T>(all: readonly T[], format: (one: T) => string): string {
   const last = all.slice(-MAX_LISTED).map((each) => {
     const text = format(each)
     return text.length > MAX_ITEM_LENGTH ? `${text.slice(0, MAX_ITEM_LENGTH)}…` : text
@@ -448,7 +449,7 @@ export function formatOffset({
 
 function formatGroup({ state, type, members }: GroupDescription): string {
   if (state === 'Dead') return 'the group does not exist'
-  const summary = listed(members, ({ clientId, assignment }) => {
+  const summary = listLast(members, ({ clientId, assignment }) => {
     const owned = assignment.map(({ topic, partitions }) => `${topic}-[${partitions.join(',')}]`)
     return `${clientId} with ${owned.join(' ') || 'nothing'}`
   })
@@ -456,4 +457,3 @@ function formatGroup({ state, type, members }: GroupDescription): string {
   return `a ${type} group in state ${state} with ${count}${summary && `: ${summary}`}`
 }
 
-const counted = (n: number, what: string): string => `${n} ${n === 1 ? what : `${what}s`}`

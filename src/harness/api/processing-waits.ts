@@ -12,7 +12,7 @@ import {
   type CheckResult,
   type ConditionWaiter,
   formatOffset,
-  listed,
+  listLast,
   pending,
   subscriptionsOf,
 } from './condition-waiter.js'
@@ -155,7 +155,7 @@ export class ProcessingWaits {
         .map(({ transactionalId, state }) => `transaction ${transactionalId} is ${state}`),
       ...this.#growingTopics(active, ends).map((name) => `topic ${name} is being written`),
     ]
-    if (reasons.length > 0) return pending(listed(reasons, String), reasons)
+    if (reasons.length > 0) return pending(listLast(reasons, String), reasons)
     const unconsumed = this.#whyUnconsumed(active, options)
     return unconsumed ? pending(unconsumed, [unconsumed]) : this.#finish(active, ends, options)
   }
@@ -170,7 +170,7 @@ export class ProcessingWaits {
     // A client's records can be the application's output.
     const inputs = written.filter((topic) => records.inputTopics.has(topic))
     if (inputs.length === 0 || written.some((topic) => consumed.has(topic))) return undefined
-    return `the test produced to ${listed(inputs, String)}, but the groups consume only ${listed([...consumed], String)}. ${WITHOUT_GROUPS}`
+    return `the test produced to ${listLast(inputs, String)}, but the groups consume only ${listLast([...consumed], String)}. ${WITHOUT_GROUPS}`
   }
 
   /** @throws KafkaError if a coordinator is unavailable, which hides its groups or transactions */
@@ -245,6 +245,6 @@ function whyBusy({ group: { groupId, state }, report }: Progress): string | unde
 }
 
 function describeLag({ offsets, lag }: GroupReport): string {
-  const committed = listed(offsets, formatOffset) || 'nothing committed'
+  const committed = listLast(offsets, formatOffset) || 'nothing committed'
   return `${lag === null ? 'a partition without a leader' : `a lag of ${lag}`}: ${committed}`
 }

@@ -3,7 +3,7 @@ import type { DeliveryWatch } from '../../observe/delivery-watch.js'
 import { PartitionMap } from '../../observe/inspect/offsets.js'
 import { hasUnread } from '../../observe/inspect/records.js'
 import type { LocalBrokers } from '../../observe/local-broker.js'
-import { listed } from '../../traffic/format.js'
+import { listed } from '../../util/format.js'
 import type { PartitionEnd, TestRecords } from '../snapshot/test-records.js'
 
 const MAX_LISTED = 10

@@ -1,5 +1,5 @@
 import type { LocalBrokers } from '../../observe/local-broker.js'
-import { listed } from '../../traffic/format.js'
+import { listed } from '../../util/format.js'
 import type { Instruments } from '../instruments/instruments.js'
 import type { AdvertisedAddress } from '../nodes/advertised-address.js'
 import type { BrokerNode } from '../nodes/broker-node.js'

@@ -1,4 +1,4 @@
-import { listed } from '../../traffic/format.js'
+import { listed } from '../../util/format.js'
 import { answer, claim, type Finding, table } from '../finding.js'
 import type { Lab } from '../lab.js'
 import { DOCS } from '../links.js'

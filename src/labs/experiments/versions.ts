@@ -1,10 +1,11 @@
+import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import { ApiKey } from '../../protocol/api-keys.js'
 import { decodeResponseFrame } from '../../protocol/codec/headers.js'
 import { ApiVersionsResponse } from '../../protocol/schema/api-versions.js'
 import { answer, claim, table, text } from '../finding.js'
 import { type Lab, yesOrNo } from '../lab.js'
 import { DOCS } from '../links.js'
-import { dump, fieldOf, request, SIZE_BYTES, splice } from '../wire/frame.js'
+import { dump, fieldOf, request, splice } from '../wire/frame.js'
 import { type Delivery, PREDICT_REACTION, REACTIONS, sendBytes, sent } from '../wire/send.js'
 
 const apiVersions = (version: number) =>

@@ -1,4 +1,5 @@
 // Builds, annotates and alters frames. Here, a frame includes its size prefix.
+import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import { frameOf } from '../../traffic/capture/request-input.js'
 import {
   explainBytes,
@@ -8,7 +9,6 @@ import {
 } from '../../traffic/explain/explain.js'
 import type { Dump, Finding } from '../finding.js'
 
-export const SIZE_BYTES = 4
 
 export interface Annotated {
   readonly bytes: Buffer

@@ -1,6 +1,6 @@
 import { partitionName } from '../../protocol/topic-partition.js'
 import type { Exchange } from '../../traffic/capture/exchange.js'
-import { counted, formatDuration } from '../../traffic/format.js'
+import { counted, formatDuration } from '../../util/format.js'
 import { possibleSenders, rivalsOf } from '../attribution.js'
 import { bySeverity, type Finding, finding } from './finding.js'
 import { type GroupDetail, hasUnknownLag, type ReadPartition } from './group-detail.js'

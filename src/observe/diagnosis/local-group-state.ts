@@ -1,5 +1,5 @@
 import type { GroupDescription } from '../../admin/views.js'
-import { formatDuration } from '../../traffic/format.js'
+import { formatDuration } from '../../util/format.js'
 import type { ShareDeliveries } from '../inspect/share-deliveries.js'
 import type { LocalBrokers } from '../local-broker.js'
 import { type Finding, finding } from './finding.js'

@@ -1,4 +1,4 @@
-import { listed } from '../../traffic/format.js'
+import { listed } from '../../util/format.js'
 import type { GroupApi, GroupExchange } from './group-exchanges.js'
 
 /** An arrow between a member and the coordinator in a sequence diagram. */

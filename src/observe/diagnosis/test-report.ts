@@ -1,9 +1,10 @@
+import { partitionName } from '../../protocol/topic-partition.js'
 import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-config.js'
 import type { Clocks, Timer } from '../../env/time/clock.js'
 import { nearestName } from '../../metadata/config/nearest-name.js'
 import type { CaptureWindow } from '../../traffic/capture/exchange.js'
 import { isBrokerClientId } from '../../traffic/capture/inter-broker.js'
-import { counted, formatDuration, formatPartition, listed } from '../../traffic/format.js'
+import { counted, formatDuration, listed } from '../../util/format.js'
 import { lacksCoordinator, withGroupCoordinators } from '../inspect/coordinators.js'
 import { groupIds } from '../inspect/groups.js'
 import type { ShareDeliveries } from '../inspect/share-deliveries.js'
@@ -243,7 +244,7 @@ async function openTransactions({ running, clocks }: ReportSource): Promise<read
   const open = (await transactionViews(running())).filter(({ state }) => OPEN_STATES.has(state))
   const lines = open.map(({ transactionalId, state, startedMs, partitions }) => {
     const places = partitions.flatMap((each) =>
-      each.partitions.map((n) => formatPartition(each.topic, n)),
+      each.partitions.map((n) => partitionName({ topic: each.topic, partition: n })),
     )
     const age = formatDuration(Math.max(0, clocks.logical.now() - startedMs))
     return `${transactionalId}: ${state} for ${age} in ${listed(places)}`

@@ -1,6 +1,7 @@
+import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import { toJsonValue } from '../../http/json.js'
 import type { Stage } from '../../labs/stage.js'
-import { annotate, request, SIZE_BYTES } from '../../labs/wire/frame.js'
+import { annotate, request } from '../../labs/wire/frame.js'
 import { sendBytes } from '../../labs/wire/send.js'
 import { apis } from '../../protocol/apis.js'
 import { decodeRequestHeader } from '../../protocol/codec/headers.js'

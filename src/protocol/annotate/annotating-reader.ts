@@ -1,3 +1,4 @@
+import { plural } from '../../util/format.js'
 import type { Annotation, AnnotationType } from './annotation.js'
 import type { Content } from './content.js'
 import type { Context } from './context.js'
@@ -162,7 +163,7 @@ export class AnnotatingReader {
 
   #failTruncated(path: string, length: number): never {
     if (this.truncationReason !== undefined) this.omit(path, this.truncationReason)
-    const unit = length === 1 ? 'byte' : 'bytes'
+    const unit = plural(length, 'byte')
     return this.fail(path, `${path} needs ${length} ${unit}, but only ${this.remaining} remain`)
   }
 

@@ -1,3 +1,4 @@
+import { counted } from '../../util/format.js'
 import { readBigInt64 } from '../big-endian.js'
 import { type UnknownTag, ZERO_UUID } from './field.js'
 
@@ -193,7 +194,7 @@ export class Reader {
 
   private failShort(length: number, field: string): never {
     const { position, remaining } = this
-    const message = `${field} needs ${length} byte${length === 1 ? '' : 's'}, but only ${remaining} remain`
+    const message = `${field} needs ${counted(length, 'byte')}, but only ${remaining} remain`
     throw new EndOfBytesError(message, position, length - remaining)
   }
 

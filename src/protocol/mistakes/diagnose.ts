@@ -1,3 +1,4 @@
+import { SIZE_BYTES } from '../big-endian.js'
 import { ApiKey } from '../api-keys.js'
 import { apis } from '../apis.js'
 import { isLibrdkafkaPadding, responseVersion } from '../codec/headers.js'
@@ -34,7 +35,6 @@ interface Walker {
   walk(trial: Trial): void
 }
 
-const SIZE_BYTES = 4
 /** The work limit for all trials of a frame, and the fixed cost of each trial. */
 const MAX_STEPS = 200_000
 const TRIAL_STEPS = 100

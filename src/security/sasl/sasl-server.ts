@@ -1,3 +1,4 @@
+import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import { LogRateLimiter } from '../../env/log-rate-limiter.js'
 import type { Logger } from '../../env/logger.js'
 import type { Clock } from '../../env/time/clock.js'
@@ -130,7 +131,6 @@ const MAX_SESSION_LIFETIME_MS = Number.MAX_SAFE_INTEGER
 const MIN_REAUTH_MS = 1000
 /** Position of the error code in an ApiVersions response, after the size and correlation id. */
 const VERSIONS_ERROR_AT = 8
-const SIZE_BYTES = 4
 
 /** An authentication in progress. */
 interface Attempt {

@@ -1,3 +1,4 @@
+import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import type { Clock } from '../../env/time/clock.js'
 import type { FrameListener } from '../../network/frame-listener.js'
 import type { Peer } from '../../network/handler.js'
@@ -44,8 +45,6 @@ export const DEFAULT_LIMITS: CaptureLimits = {
 }
 /** How much non-Kafka data is retained: enough to recognize the protocol. */
 const FOREIGN_BYTES = 16
-/** The size prefix of a response. */
-const SIZE_BYTES = 4
 const BLANK = '*'
 /** The sustained work on naming mistakes: about 50 typical frames per second. */
 const ANALYSIS_STEPS_PER_SECOND = 100_000

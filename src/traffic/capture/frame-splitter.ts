@@ -1,4 +1,5 @@
-const SIZE_BYTES = 4
+import { SIZE_BYTES } from '../../protocol/big-endian.js'
+
 /** The size of the smallest response. */
 const MIN_FRAME_BYTES = 4
 

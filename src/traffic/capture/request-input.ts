@@ -1,3 +1,4 @@
+import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import { badRequest } from '../../http/http-error.js'
 import { anyObject, integer, nullable, type Of, object, text } from '../../http/schema.js'
 import { apiNamed } from '../../protocol/apis.js'
@@ -9,7 +10,6 @@ import { messageFromJson } from './message-json.js'
 /** The client id used when the request specifies none. */
 const CLIENT_ID = 'samsa-console'
 const CORRELATION_ID = 1
-const SIZE_BYTES = 4
 
 /** A request composed by the user, as JSON or as raw bytes. */
 export const requestInput = object(

@@ -1,3 +1,4 @@
+import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import { ApiKey } from '../../protocol/api-keys.js'
 import { apiNamed, apis } from '../../protocol/apis.js'
 import { includes } from '../../protocol/codec/versions.js'
@@ -13,7 +14,6 @@ import {
 import { guessRequests, isComplete, type RequestVersion } from './guess.js'
 import { type Section, withDiagnosis } from './section.js'
 
-const SIZE_BYTES = 4
 const MAX_OTHER_GUESSES = 3
 const GUESSED_REQUEST =
   'guessed: this is not a valid request, and may be other data. Select the structure with --as, or a response with --response-to API:VERSION'

@@ -1,3 +1,4 @@
+import { counted } from '../../util/format.js'
 import { annotateBatches } from '../../protocol/annotate/batches.js'
 import type { ContextOptions } from '../../protocol/annotate/context.js'
 import { diagnoseBatches } from '../../protocol/mistakes/diagnose.js'
@@ -46,5 +47,5 @@ function titleOf(parts: readonly Part[]): string {
     return offset === undefined ? 'invalid record batch' : `legacy message at offset ${offset}`
   }
   const last = BigInt(base as number) + BigInt(delta as number)
-  return `record batch: offsets ${base} to ${last}, ${count} ${count === 1 ? 'record' : 'records'}`
+  return `record batch: offsets ${base} to ${last}, ${counted(count, 'record')}`
 }

@@ -1,3 +1,4 @@
+import { counted } from '../../util/format.js'
 import { crc32c } from '../../protocol/records/crc32c.js'
 import { explainBytes } from '../explain/explain.js'
 import type { ChunkReader } from './chunk-reader.js'
@@ -30,6 +31,6 @@ export async function* producerSections(reader: ChunkReader): AsyncGenerator<Sec
     }
     if (run.remaining > 0) run.fail('', `${run.remaining} bytes follow the last producer`)
   })
-  const title = `${count} ${count === 1 ? 'producer' : 'producers'}`
+  const title = counted(count, 'producer')
   yield { title, notes: [], offset: 0, bytes, parts }
 }

@@ -1,3 +1,4 @@
+import { counted } from '../../util/format.js'
 import type { Part } from '../explain/explain.js'
 import type { ChunkReader } from './chunk-reader.js'
 import type { Section } from './section.js'
@@ -34,6 +35,6 @@ export async function* textSections(
     parts.push({ ...place, type: 'string', value, ...(note && { note }) })
     start = end
   }
-  const count = `${parts.length} ${parts.length === 1 ? 'line' : 'lines'}`
+  const count = counted(parts.length, 'line')
   yield { title: count, notes: [], offset: 0, bytes, parts }
 }

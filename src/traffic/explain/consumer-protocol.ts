@@ -1,6 +1,6 @@
+import { partitionName } from '../../protocol/topic-partition.js'
 import { DecodeError } from '../../protocol/codec/index.js'
 import { decodeAssignment, decodeSubscription } from '../../protocol/consumer-protocol.js'
-import { formatPartition } from '../format.js'
 
 /** Returns a classic group member's subscribed topics; undefined if it does not use the consumer protocol. */
 export const subscribedIn = (metadata: Buffer): readonly string[] | undefined =>
@@ -9,14 +9,14 @@ export const subscribedIn = (metadata: Buffer): readonly string[] | undefined =>
 /** Returns the partitions that a member reports as owned when it joins (KIP-429). */
 export const ownedIn = (metadata: Buffer): readonly string[] | undefined =>
   read(decodeSubscription, metadata)?.ownedPartitions.flatMap(({ topic, partitions }) =>
-    partitions.map((partition) => formatPartition(topic, partition)),
+    partitions.map((partition) => partitionName({ topic, partition })),
   )
 
 /** Returns a member's assigned partitions as `topic-0`; undefined if it does not use the consumer protocol. */
 export function assignedIn(assignment: Buffer): readonly string[] | undefined {
   if (assignment.length === 0) return []
   return read(decodeAssignment, assignment)?.assignedPartitions.flatMap(({ topic, partitions }) =>
-    partitions.map((partition) => formatPartition(topic, partition)),
+    partitions.map((partition) => partitionName({ topic, partition })),
   )
 }
 

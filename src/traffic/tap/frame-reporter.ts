@@ -1,3 +1,4 @@
+import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import { CLOSED_WITHOUT_RESPONSE } from '../../client/connection-errors.js'
 import { foreignProtocol } from '../../network/foreign-protocol.js'
 import type { FrameListener } from '../../network/frame-listener.js'
@@ -7,7 +8,7 @@ import { apis } from '../../protocol/apis.js'
 import { diagnoseFrame } from '../../protocol/mistakes/diagnose.js'
 import { contentOf } from '../capture/content.js'
 import { FrameSplitter, sized } from '../capture/frame-splitter.js'
-import { counted } from '../format.js'
+import { counted } from '../../util/format.js'
 import type { ResponseForwarder } from './response-forwarder.js'
 
 /** Maximum bytes captured per request or response. */
@@ -100,7 +101,6 @@ export class FrameReporter {
   }
 }
 
-const SIZE_BYTES = 4
 const CONSOLE = 'the console at the address that samsa tap prints'
 
 /** The state of a connection that the broker closed before the client did. */

@@ -1,3 +1,4 @@
+import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import {
   type BrokerAddress,
   mayContainBrokerAddresses,
@@ -10,7 +11,6 @@ const MAX_BUFFERED_BYTES = 64 * 1024 * 1024
 /** Maximum pending requests. Beyond this, the oldest is assumed to get no response. */
 const MAX_PENDING = 10_000
 const MAX_SKIPPED = 1000
-const SIZE_BYTES = 4
 /** The size prefix and the correlation id. */
 const START_BYTES = 8
 

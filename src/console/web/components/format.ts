@@ -1,3 +1,5 @@
+import { plural } from '../../../util/format.js'
+
 /** Formats a time of day in the browser's time zone, such as `14:02:11.480`. */
 export function formatTime(atMs: number): string {
   const at = new Date(atMs)
@@ -34,7 +36,7 @@ export const formatNumber = (n: number): string =>
 
 /** Formats a count with its noun, such as `1 partition` or `3 partitions`. */
 export const formatCount = (n: number, thing: string): string =>
-  `${formatNumber(n)} ${thing}${n === 1 ? '' : 's'}`
+  `${formatNumber(n)} ${plural(n, thing)}`
 
 const SIZE_UNITS = ['bytes', 'kB', 'MB', 'GB', 'TB']
 

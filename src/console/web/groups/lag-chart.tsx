@@ -1,3 +1,4 @@
+import { plural } from '../../../util/format.js'
 import type { LagPoint } from '../../problems/lag-history.js'
 import { formatDuration, formatNumber } from '../components/format.js'
 
@@ -26,7 +27,7 @@ export function LagChart({ history, lag, atMs }: LagPoint & { history: readonly 
         <polyline points={line} />
       </svg>
       <figcaption>
-        <strong>{formatNumber(lag)}</strong> {lag === 1 ? 'record' : 'records'} of lag
+        <strong>{formatNumber(lag)}</strong> {plural(lag, 'record')} of lag
         <small>{past}</small>
       </figcaption>
     </figure>

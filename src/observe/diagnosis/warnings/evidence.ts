@@ -5,7 +5,7 @@ import {
   nextOffset,
   recordsCount,
 } from '../../../protocol/records/index.js'
-import { counted } from '../../../traffic/format.js'
+import { counted } from '../../../util/format.js'
 import type { JournalEntry } from '../../journal-entry.js'
 import type { ClientWarning } from '../client-warning.js'
 import type { Delivery, JournalEvent, Write } from '../journal-events.js'

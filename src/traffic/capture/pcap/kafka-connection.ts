@@ -1,3 +1,4 @@
+import { SIZE_BYTES } from '../../../protocol/big-endian.js'
 import type { FrameListener } from '../../../network/frame-listener.js'
 import type { Peer } from '../../../network/handler.js'
 import { newPeer } from '../../../network/peer.js'
@@ -7,7 +8,6 @@ import { FrameSplitter, type SplitFrame, sized } from '../frame-splitter.js'
 import { ByteStream } from './byte-stream.js'
 import type { Segment } from './segment.js'
 
-const SIZE_BYTES = 4
 /** Maximum number of pending correlation ids. */
 const MAX_PENDING = 1000
 /** Higher than any API version. */

@@ -1,3 +1,4 @@
+import { SIZE_BYTES } from '../../../protocol/big-endian.js'
 import type { CapturedConnection, Exchange, Frame } from '../exchange.js'
 import { addressBytes, type Endpoint, packetOf } from './packet-builder.js'
 import { PcapngWriter } from './pcapng-writer.js'
@@ -6,7 +7,6 @@ import { PcapngWriter } from './pcapng-writer.js'
 const KAFKA_PORT = 9092
 /** An IP packet holds at most 64 KiB. */
 const MAX_PAYLOAD_BYTES = 65_000
-const SIZE_BYTES = 4
 const FIRST_PRIVATE_PORT = 49_152
 const LAST_PORT = 0xffff
 

@@ -8,7 +8,7 @@ import {
   SaslHandshakeRequest,
   SaslHandshakeResponse,
 } from '../../../protocol/schema/sasl-handshake.js'
-import { counted, listed } from '../../format.js'
+import { counted, listed } from '../../../util/format.js'
 import { summarizer } from './sentence.js'
 
 const apiVersions = summarizer(ApiVersionsRequest, ApiVersionsResponse, ({ request, response }) => {

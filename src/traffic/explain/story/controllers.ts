@@ -1,3 +1,4 @@
+import { partitionName } from '../../../protocol/topic-partition.js'
 import { type ApiName, apiName } from '../../../protocol/api-keys.js'
 import {
   AlterPartitionRequest,
@@ -9,7 +10,7 @@ import {
 } from '../../../protocol/schema/begin-quorum-epoch.js'
 import { EnvelopeRequest, EnvelopeResponse } from '../../../protocol/schema/envelope.js'
 import { VoteRequest, VoteResponse } from '../../../protocol/schema/vote.js'
-import { formatPartition, listed } from '../../format.js'
+import { listed } from '../../../util/format.js'
 import { summarizer } from './sentence.js'
 
 const vote = summarizer(VoteRequest, VoteResponse, ({ request, response, exchange }) => {
@@ -41,7 +42,7 @@ const alterPartition = summarizer(
     const changes = request.topics.flatMap(({ topicId, partitions }) =>
       partitions.map(({ partitionIndex, newIsr, newIsrWithEpochs }) => {
         const isr = [...newIsr, ...newIsrWithEpochs.map(({ brokerId }) => brokerId)]
-        return `the ISR [${isr.join(', ')}] for ${formatPartition(background.topicName(topicId), partitionIndex)}`
+        return `the ISR [${isr.join(', ')}] for ${partitionName({ topic: background.topicName(topicId), partition: partitionIndex })}`
       }),
     )
     const action = `proposes ${listed(changes)}`

@@ -1,6 +1,7 @@
+import { partitionName } from '../../../protocol/topic-partition.js'
 import { ErrorCode, errorName } from '../../../protocol/errors.js'
 import { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.js'
-import { counted, formatDuration, formatPartition, listed } from '../../format.js'
+import { counted, formatDuration, listed } from '../../../util/format.js'
 import type { KnownPartition } from './fetch-sessions.js'
 import { countRecords, type RecordCounts } from './record-counts.js'
 import {
@@ -60,7 +61,7 @@ const partitionsIn = ({ topics }: FetchRequest): KnownPartition[] =>
 const nameOf = (
   { background }: DecodedFetch,
   { topic, topicId, partition }: KnownPartition,
-): string => formatPartition(topicOf(background, topic, topicId), partition)
+): string => partitionName({ topic: topicOf(background, topic, topicId), partition })
 
 function describeAction(decoded: DecodedFetch, partitions: readonly KnownPartition[]): string {
   const { request, exchange, background } = decoded

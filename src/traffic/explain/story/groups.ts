@@ -1,3 +1,4 @@
+import { partitionName } from '../../../protocol/topic-partition.js'
 import { ErrorCode } from '../../../protocol/errors.js'
 import {
   ConsumerGroupHeartbeatRequest,
@@ -16,7 +17,7 @@ import {
 } from '../../../protocol/schema/offset-commit.js'
 import { OffsetFetchRequest, OffsetFetchResponse } from '../../../protocol/schema/offset-fetch.js'
 import { SyncGroupRequest, SyncGroupResponse } from '../../../protocol/schema/sync-group.js'
-import { counted, formatPartition, listed } from '../../format.js'
+import { counted, listed } from '../../../util/format.js'
 import { assignedIn } from '../consumer-protocol.js'
 import { summarizer, topicOf } from './sentence.js'
 
@@ -97,7 +98,7 @@ const offsetCommit = summarizer(
     const partitionNames = request.topics.flatMap(({ name, topicId, partitions }) =>
       partitions.map(
         ({ partitionIndex, committedOffset }) =>
-          `${formatPartition(topicOf(background, name, topicId), partitionIndex)} at offset ${committedOffset}`,
+          `${partitionName({ topic: topicOf(background, name, topicId), partition: partitionIndex })} at offset ${committedOffset}`,
       ),
     )
     return { action: `commits ${listed(partitionNames)} for group ${request.groupId}` }
@@ -116,7 +117,7 @@ const offsetFetch = summarizer(OffsetFetchRequest, OffsetFetchResponse, (decoded
   ]
   const offsets = results.flatMap(({ name, topicId, partitions }) =>
     partitions.map(({ partitionIndex, committedOffset, errorCode }) => ({
-      partitionName: formatPartition(topicOf(background, name, topicId), partitionIndex),
+      partitionName: partitionName({ topic: topicOf(background, name, topicId), partition: partitionIndex }),
       committedOffset,
       errorCode,
     })),
@@ -162,7 +163,7 @@ const consumerHeartbeat = summarizer(
     if (response.assignment === null)
       return { action, result: 'assignment unchanged', tone: 'quiet' }
     const partitionNames = response.assignment.topicPartitions.flatMap(({ topicId, partitions }) =>
-      partitions.map((partition) => formatPartition(background.topicName(topicId), partition)),
+      partitions.map((partition) => partitionName({ topic: background.topicName(topicId), partition })),
     )
     return { action, ...assigned(partitionNames) }
   },

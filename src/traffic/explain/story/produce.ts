@@ -1,8 +1,10 @@
+import { plural } from '../../../util/format.js'
+import { partitionName } from '../../../protocol/topic-partition.js'
 import { ErrorCode } from '../../../protocol/errors.js'
 import { ListOffsetsRequest, ListOffsetsResponse } from '../../../protocol/schema/list-offsets.js'
 import { MetadataRequest, MetadataResponse } from '../../../protocol/schema/metadata.js'
 import { ProduceRequest, ProduceResponse } from '../../../protocol/schema/produce.js'
-import { counted, formatPartition, listed } from '../../format.js'
+import { counted, listed } from '../../../util/format.js'
 import { countRecords } from './record-counts.js'
 import { describeFailures, summarizer, topicOf } from './sentence.js'
 
@@ -24,7 +26,7 @@ const produce = summarizer(ProduceRequest, ProduceResponse, (decoded) => {
   const { request, response, exchange, background } = decoded
   const writes = request.topicData.flatMap(({ name, topicId, partitionData }) =>
     partitionData.map(({ index, records }) => ({
-      partitionName: formatPartition(topicOf(background, name, topicId), index),
+      partitionName: partitionName({ topic: topicOf(background, name, topicId), partition: index }),
       count: countRecords(records).all,
     })),
   )
@@ -49,7 +51,7 @@ const produce = summarizer(ProduceRequest, ProduceResponse, (decoded) => {
   const results = response.responses.flatMap(({ name, topicId, partitionResponses }) =>
     partitionResponses.map((each) => ({
       ...each,
-      name: formatPartition(topicOf(background, name, topicId), each.index),
+      name: partitionName({ topic: topicOf(background, name, topicId), partition: each.index }),
     })),
   )
   if (results.length === 0) return { action }
@@ -69,7 +71,7 @@ const produce = summarizer(ProduceRequest, ProduceResponse, (decoded) => {
 const listOffsets = summarizer(ListOffsetsRequest, ListOffsetsResponse, ({ request, response }) => {
   const wanted = request.topics.flatMap(({ name, partitions }) =>
     partitions.map(({ partitionIndex, timestamp }) => ({
-      partitionName: formatPartition(name, partitionIndex),
+      partitionName: partitionName({ topic: name, partition: partitionIndex }),
       timestamp,
     })),
   )
@@ -78,7 +80,7 @@ const listOffsets = summarizer(ListOffsetsRequest, ListOffsetsResponse, ({ reque
   const what = SPECIAL_TIMES[String(time)] ?? `the first offset at or after ${dated(time)}`
   const action = `looks up ${what} in ${listed(wanted.map(({ partitionName }) => partitionName))}`
   const found = response?.topics.flatMap(({ name, partitions }) =>
-    partitions.map((each) => ({ name: formatPartition(name, each.partitionIndex), ...each })),
+    partitions.map((each) => ({ name: partitionName({ topic: name, partition: each.partitionIndex }), ...each })),
   )
   if (found === undefined) return { action }
   const failure = describeFailures(found)
@@ -117,7 +119,7 @@ const metadata = summarizer(
         const failed = partitions
           .filter((each) => each.errorCode !== ErrorCode.NONE)
           .map((each) => ({
-            name: formatPartition(topic, each.partitionIndex),
+            name: partitionName({ topic, partition: each.partitionIndex }),
             errorCode: each.errorCode,
           }))
         return [{ name: topic, errorCode }, ...failed]
@@ -132,7 +134,7 @@ const metadata = summarizer(
     }
     const leaders = response.topics.map(({ name, partitions }) => {
       const ids = [...new Set(partitions.map(({ leaderId }) => leaderId))].sort((a, b) => a - b)
-      const leaders = `${ids.length === 1 ? 'broker' : 'brokers'} ${listed(ids.map(String))}`
+      const leaders = `${plural(ids.length, 'broker')} ${listed(ids.map(String))}`
       return `${name} has ${counted(partitions.length, 'partition')} (led by ${leaders})`
     })
     return { action, result: listed(leaders), tone: 'good' }

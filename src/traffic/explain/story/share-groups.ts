@@ -1,3 +1,4 @@
+import { partitionName } from '../../../protocol/topic-partition.js'
 import { AcknowledgeType } from '../../../broker/share/in-flight-records.js'
 import { ErrorCode } from '../../../protocol/errors.js'
 import {
@@ -9,7 +10,7 @@ import {
   ShareGroupHeartbeatRequest,
   ShareGroupHeartbeatResponse,
 } from '../../../protocol/schema/share-group-heartbeat.js'
-import { counted, formatDuration, formatPartition, listed } from '../../format.js'
+import { counted, formatDuration, listed } from '../../../util/format.js'
 import { type Background, summarizer } from './sentence.js'
 
 const LEAVE_EPOCH = -1
@@ -37,7 +38,7 @@ const heartbeat = summarizer(
     if (response.assignment === null)
       return { action, result: 'assignment unchanged', tone: 'quiet' }
     const partitionNames = response.assignment.topicPartitions.flatMap(({ topicId, partitions }) =>
-      partitions.map((partition) => formatPartition(background.topicName(topicId), partition)),
+      partitions.map((partition) => partitionName({ topic: background.topicName(topicId), partition })),
     )
     return {
       action,
@@ -102,8 +103,8 @@ const acquired = ({ responses }: ShareFetchResponse, background: Background): re
         (sum, { firstOffset, lastOffset }) => sum + lastOffset - firstOffset + 1,
         0,
       )
-      const partitionName = formatPartition(background.topicName(topicId), partitionIndex)
-      return count === 0 ? [] : [`${counted(count, 'record')} from ${partitionName}`]
+      const name = partitionName({ topic: background.topicName(topicId), partition: partitionIndex })
+      return count === 0 ? [] : [`${counted(count, 'record')} from ${name}`]
     }),
   )
 

@@ -3,7 +3,7 @@ import {
   StreamsGroupHeartbeatRequest,
   StreamsGroupHeartbeatResponse,
 } from '../../../protocol/schema/streams-group-heartbeat.js'
-import { listed } from '../../format.js'
+import { listed } from '../../../util/format.js'
 import { summarizer } from './sentence.js'
 
 const LEAVE_EPOCH = -1

@@ -11,7 +11,7 @@ import {
   DeleteTopicsRequest,
   DeleteTopicsResponse,
 } from '../../../protocol/schema/delete-topics.js'
-import { counted, listed } from '../../format.js'
+import { counted, listed } from '../../../util/format.js'
 import { summarizer, topicOf } from './sentence.js'
 
 interface Result {

@@ -1,3 +1,4 @@
+import { partitionName } from '../../../protocol/topic-partition.js'
 import { ErrorCode } from '../../../protocol/errors.js'
 import {
   AddOffsetsToTxnRequest,
@@ -16,7 +17,7 @@ import {
   TxnOffsetCommitRequest,
   TxnOffsetCommitResponse,
 } from '../../../protocol/schema/txn-offset-commit.js'
-import { formatPartition, listed } from '../../format.js'
+import { listed } from '../../../util/format.js'
 import { summarizer, topicOf } from './sentence.js'
 
 const initProducerId = summarizer(
@@ -45,7 +46,7 @@ const addPartitions = summarizer(
         ? transactions.map((each) => each.transactionalId)
         : [v3AndBelowTransactionalId]
     const partitionNames = topics.flatMap(({ name, partitions }) =>
-      partitions.map((each) => formatPartition(name, each)),
+      partitions.map((each) => partitionName({ topic: name, partition: each })),
     )
     if (transactions.length > 0 && transactions.every(({ verifyOnly }) => verifyOnly)) {
       return {
@@ -67,7 +68,7 @@ const commitOffsets = summarizer(
     const partitionNames = request.topics.flatMap(({ name, topicId, partitions }) =>
       partitions.map(
         (each) =>
-          `${formatPartition(topicOf(background, name, topicId), each.partitionIndex)} at offset ${each.committedOffset}`,
+          `${partitionName({ topic: topicOf(background, name, topicId), partition: each.partitionIndex })} at offset ${each.committedOffset}`,
       ),
     )
     return {

@@ -9,9 +9,13 @@ export function listed(all: readonly string[], most = MAX_NAMED): string {
   return `${all.slice(0, -1).join(', ')} and ${all.at(-1)}`
 }
 
+/** Returns `record` for a count of 1, and otherwise `records`. */
+export const plural = (count: number, one: string, many = `${one}s`): string =>
+  count === 1 ? one : many
+
 /** Formats a count as `1 record` or `3 records`. */
-export const counted = (count: number, one: string, many = `${one}s`): string =>
-  `${count} ${count === 1 ? one : many}`
+export const counted = (count: number, one: string, many?: string): string =>
+  `${count} ${plural(count, one, many)}`
 
 /** Formats a duration as `0.4 ms`, `12 ms`, `1.5 s`, `14 min 19 s` or `2 h 5 min`. */
 export function formatDuration(ms: number): string {
@@ -27,4 +31,3 @@ function sexagesimal(amount: number, largeUnit: string, unit: string): string {
   return `${Math.floor(rounded / 60)} ${largeUnit}${rest === 0 ? '' : ` ${rest} ${unit}`}`
 }
 
-export const formatPartition = (topic: string, partition: number): string => `${topic}-${partition}`
