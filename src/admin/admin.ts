@@ -197,6 +197,18 @@ export class Admin {
     )
   }
 
+  /** Sets a group's committed offsets, or a share group's start offsets. @throws KafkaError */
+  async resetOffsets(group: GroupDescription, offsets: readonly OffsetToCommit[]): Promise<void> {
+    const { groupId, type, members } = group
+    if (members.length > 0) {
+      const ids = members.map(({ clientId }) => clientId).join(', ')
+      const message = `Group ${groupId} has active members. Stop them first: ${ids}`
+      throw new KafkaError(ErrorCode.NON_EMPTY_GROUP, message)
+    }
+    if (type === 'share') await this.setShareOffsets(groupId, offsets)
+    else await this.commitOffsets(groupId, offsets)
+  }
+
   /** Sets the start offsets of a share group without members, creating the group if necessary. */
   async setShareOffsets(groupId: string, offsets: readonly OffsetToCommit[]): Promise<void> {
     if (offsets.length === 0) return

@@ -1,12 +1,7 @@
+import { describeCluster } from '../client/describe-cluster.js'
 import type { ClusterClient } from '../client/cluster-client.js'
-import {
-  DescribeClusterRequest,
-  DescribeClusterResponse,
-} from '../protocol/schema/describe-cluster.js'
 import { ifSupported } from './if-supported.js'
 
-/** The first version that can include fenced brokers (KIP-1073). */
-const DESCRIBE_CLUSTER_VERSION = 2
 
 export interface RegisteredBroker {
   readonly nodeId: number
@@ -25,10 +20,7 @@ export async function registeredBrokers(
   brokers: ClusterClient,
 ): Promise<readonly RegisteredBroker[]> {
   const response = await ifSupported(
-    brokers.client.send(DescribeClusterRequest, DescribeClusterResponse, DESCRIBE_CLUSTER_VERSION, {
-      includeClusterAuthorizedOperations: false,
-      includeFencedBrokers: true,
-    }),
+    describeCluster(brokers.client, { includeFencedBrokers: true }),
   )
   const byId = new Map<number, RegisteredBroker>()
   for (const { nodeId, host, port, rack = null } of brokers.addresses) {

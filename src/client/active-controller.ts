@@ -1,9 +1,6 @@
+import { describeCluster } from './describe-cluster.js'
 import { type NetworkAddress, NetworkError } from '../env/net/network.js'
 import { ErrorCode, KafkaError, requireNone } from '../protocol/errors.js'
-import {
-  DescribeClusterRequest,
-  DescribeClusterResponse,
-} from '../protocol/schema/describe-cluster.js'
 import {
   type ClusterClientOptions,
   tryBootstrapServers,
@@ -13,9 +10,6 @@ import {
 import type { RequestClient } from './node-client.js'
 import { SocketTransport } from './socket-transport.js'
 
-/** The first version that can describe controller endpoints. */
-const DESCRIBE_CLUSTER_VERSION = 1
-const CONTROLLERS = 2
 
 /** Sends requests to the active controller's own listener (`--bootstrap-controller`). */
 export class ActiveController implements RequestClient {
@@ -57,12 +51,7 @@ export class ActiveController implements RequestClient {
 }
 
 async function findActiveController(node: SocketTransport): Promise<NetworkAddress> {
-  const { errorCode, errorMessage, controllerId, brokers } = await node.send(
-    DescribeClusterRequest,
-    DescribeClusterResponse,
-    DESCRIBE_CLUSTER_VERSION,
-    { includeClusterAuthorizedOperations: false, endpointType: CONTROLLERS },
-  )
+  const { errorCode, errorMessage, controllerId, brokers } = await describeCluster(node, { isController: true })
   requireNone(errorCode, errorMessage)
   const active = brokers.find(({ brokerId }) => brokerId === controllerId)
   if (active !== undefined) return active

@@ -1,12 +1,10 @@
 // Helpers for the tools that change schemas: the command and the console.
+import { listGroups } from '../admin/groups.js'
 import type { Brokers } from '../client/brokers.js'
 import { broadcast } from '../observe/inspect/offsets.js'
-import { ListGroupsRequest, ListGroupsResponse } from '../protocol/schema/list-groups.js'
 import type { SchemaReference } from './model.js'
 import { registryError } from './registry-error.js'
 
-/** The first version that reports the state of a group. */
-const LIST_GROUPS_VERSION = 4
 /** The protocol type of the group in which Confluent Schema Registry elects its leader. */
 const ELECTION_PROTOCOL = 'sr'
 const INACTIVE_STATES = ['Empty', 'Dead']
@@ -18,9 +16,8 @@ const INACTIVE_STATES = ['Empty', 'Dead']
  * @throws RegistryError if such a registry is running
  */
 export async function requireNoOtherWriter({ clients }: Brokers): Promise<void> {
-  const request = { statesFilter: [], typesFilter: [] }
   const responses = await broadcast(clients, (client) =>
-    client.send(ListGroupsRequest, ListGroupsResponse, LIST_GROUPS_VERSION, request),
+    listGroups(client),
   )
   const election = responses
     .flatMap(({ groups }) => groups)

@@ -1,8 +1,6 @@
+import type { DescribeClusterResponse } from '../../protocol/schema/describe-cluster.js'
+import { describeCluster } from '../../client/describe-cluster.js'
 import { requireNone } from '../../protocol/errors.js'
-import {
-  DescribeClusterRequest,
-  DescribeClusterResponse,
-} from '../../protocol/schema/describe-cluster.js'
 import {
   UnregisterBrokerRequest,
   UnregisterBrokerResponse,
@@ -12,9 +10,6 @@ import { ToolError } from './options.js'
 import type { Argument, Choice } from './syntax.js'
 import type { Tool, ToolCall } from './tool.js'
 
-const DESCRIBE_CLUSTER_VERSION = 2
-/** Kafka's `EndpointType`. */
-const [BROKERS, CONTROLLERS] = [1, 2]
 
 const CONNECTION: readonly (Argument | Choice)[] = [
   {
@@ -62,16 +57,7 @@ async function describe({ options, client }: ToolCall): Promise<DescribeClusterR
   if (isController && includeFencedBrokers) {
     throw new ToolError('The option --include-fenced-brokers requires --bootstrap-server')
   }
-  const response = await (await client()).send(
-    DescribeClusterRequest,
-    DescribeClusterResponse,
-    DESCRIBE_CLUSTER_VERSION,
-    {
-      includeClusterAuthorizedOperations: false,
-      endpointType: isController ? CONTROLLERS : BROKERS,
-      includeFencedBrokers,
-    },
-  )
+  const response = await describeCluster(await client(), { isController, includeFencedBrokers })
   requireNone(response.errorCode, response.errorMessage)
   return response
 }

@@ -1,10 +1,7 @@
+import { describeCluster } from '../../client/describe-cluster.js'
 import { type DescribedQuorum, describeQuorum, type Quorum } from '../../admin/quorum.js'
 import type { RequestClient } from '../../client/node-client.js'
 import { systemClock } from '../../env/time/clock.js'
-import {
-  DescribeClusterRequest,
-  DescribeClusterResponse,
-} from '../../protocol/schema/describe-cluster.js'
 import { NO_DIRECTORY_ID } from '../../raft/voter-set.js'
 import { ToolError } from './options.js'
 import {
@@ -17,8 +14,6 @@ import type { Argument } from './syntax.js'
 import { connectionOptions } from './syntax.js'
 import type { Tool, ToolCall } from './tool.js'
 
-/** Kafka's `EndpointType`. */
-const [BROKERS, CONTROLLERS] = [1, 2]
 const TITLES = [
   'NodeId',
   'DirectoryId',
@@ -111,11 +106,7 @@ async function describe(call: ToolCall): Promise<void> {
 }
 
 async function clusterIdOf(client: RequestClient, isController: boolean): Promise<string> {
-  const body = {
-    includeClusterAuthorizedOperations: false,
-    endpointType: isController ? CONTROLLERS : BROKERS,
-  }
-  const { clusterId } = await client.send(DescribeClusterRequest, DescribeClusterResponse, 1, body)
+  const { clusterId } = await describeCluster(client, { isController })
   return clusterId
 }
 

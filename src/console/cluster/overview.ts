@@ -1,18 +1,14 @@
+import { describeCluster } from '../../client/describe-cluster.js'
 import { ConfigSource, configSourceName, describeConfigs } from '../../admin/configs.js'
 import type { Brokers } from '../../client/brokers.js'
 import { fetchMetadata } from '../../client/metadata.js'
 import { addressText } from '../../env/net/address-text.js'
 import { ConfigResourceType } from '../../metadata/config/resource.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
-import {
-  DescribeClusterRequest,
-  DescribeClusterResponse,
-} from '../../protocol/schema/describe-cluster.js'
 import { minIsrOf } from '../min-isr.js'
 import type { FindReassignments } from '../reassignment-probe.js'
 import { isUnderReplicated, type ReplicaChanges, replicaChanges } from '../replication.js'
 
-const DESCRIBE_CLUSTER_VERSION = 2
 
 export interface BrokerView {
   readonly nodeId: number
@@ -72,10 +68,7 @@ export async function clusterOverview(
   findReassignments?: FindReassignments,
 ): Promise<ClusterOverview> {
   const [described, { topics }] = await Promise.all([
-    brokers.client.send(DescribeClusterRequest, DescribeClusterResponse, DESCRIBE_CLUSTER_VERSION, {
-      includeClusterAuthorizedOperations: false,
-      includeFencedBrokers: true,
-    }),
+    describeCluster(brokers.client, { includeFencedBrokers: true }),
     fetchMetadata(brokers),
   ])
   const minIsr = await minIsrOf(brokers, topics)

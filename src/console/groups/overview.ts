@@ -1,3 +1,4 @@
+import { listGroups } from '../../admin/groups.js'
 import type { Brokers } from '../../client/brokers.js'
 import { yieldToEventLoop } from '../../env/time/scheduler.js'
 import type { Finding } from '../../observe/diagnosis/finding.js'
@@ -10,11 +11,9 @@ import { diagnoseGroup } from '../../observe/diagnosis/group-diagnosis.js'
 import { GroupTraffic } from '../../observe/diagnosis/group-traffic.js'
 import { withGroupCoordinators } from '../../observe/inspect/coordinators.js'
 import { broadcast } from '../../observe/inspect/offsets.js'
-import { ListGroupsRequest, ListGroupsResponse } from '../../protocol/schema/list-groups.js'
 import type { CaptureWindow } from '../../traffic/capture/exchange.js'
 import { describeRows } from '../describe-rows.js'
 
-const LIST_VERSION = 5
 /** Maximum number of groups whose members and lag are fetched at a time. */
 export const MAX_DESCRIBED_GROUPS = 200
 /** Maximum number of groups that are examined to find the consumers of a topic. */
@@ -59,7 +58,7 @@ export async function groupsOverview(
   included: readonly string[] = [],
 ): Promise<GroupsOverview> {
   const { result: existing, isCoordinatorMissing } = await withGroupCoordinators(brokers, () =>
-    listGroups(brokers),
+    groupSummaries(brokers),
   )
   const deleted = [...new Set(included)]
     .filter((id) => existing.every(({ groupId }) => groupId !== id))
@@ -104,7 +103,7 @@ export interface TopicGroups {
 
 /** Lists the groups that subscribe to a topic or have committed offsets for it. */
 export async function groupsOfTopic(brokers: Brokers, topic: string): Promise<TopicGroups> {
-  const listed = (await listGroups(brokers)).filter(({ type }) => DESCRIBED.has(type))
+  const listed = (await groupSummaries(brokers)).filter(({ type }) => DESCRIBED.has(type))
   const examined = listed.slice(0, MAX_EXAMINED_GROUPS)
   const groups: TopicGroup[] = []
   for (let start = 0; start < examined.length; start += MAX_DESCRIBED_GROUPS) {
@@ -133,10 +132,9 @@ export function totalLag(partitions: readonly ReadPartition[]): number | null {
   return lags.length === 0 ? null : lags.reduce((sum, lag) => sum + lag, 0)
 }
 
-async function listGroups({ clients }: Brokers): Promise<readonly GroupSummary[]> {
-  const request = { statesFilter: [], typesFilter: [] }
+async function groupSummaries({ clients }: Brokers): Promise<readonly GroupSummary[]> {
   const responses = await broadcast(clients, (client) =>
-    client.send(ListGroupsRequest, ListGroupsResponse, LIST_VERSION, request),
+    listGroups(client),
   )
   return responses
     .flatMap(({ groups }) =>

@@ -57,7 +57,7 @@ async function knownOffsets(
   return (await shareOffsets(brokers, groupId)).filter(({ offset }) => offset >= 0)
 }
 
-/** @throws KafkaError with the broker's error code, such as UNKNOWN_MEMBER_ID while the group has members */
+/** @throws KafkaError NON_EMPTY_GROUP while the group has members */
 export async function reset(
   brokers: Brokers,
   admin: Admin,
@@ -67,14 +67,5 @@ export async function reset(
   const commits = steps.map(({ topic, partition, to }) => {
     return { topic, partition, offset: BigInt(to) }
   })
-  const { type, members } = await describeGroup(brokers, groupId)
-  try {
-    if (type === 'share') await admin.setShareOffsets(groupId, commits)
-    else await admin.commitOffsets(groupId, commits)
-  } catch (error) {
-    if (!(error instanceof KafkaError) || members.length === 0) throw error
-    const names = members.map(({ clientId }) => clientId).join(', ')
-    const message = `Cannot reset the offsets of group ${groupId} while it has members; stop ${names} first`
-    throw new KafkaError(error.code, message, { cause: error })
-  }
+  await admin.resetOffsets(await describeGroup(brokers, groupId), commits)
 }

@@ -193,7 +193,6 @@ export class KafkaOperations implements Operations {
 
   async commitOffsets(groupId: string, offsets: GroupSeed['offsets']) {
     const group = await describeGroup(this.brokers, groupId)
-    requireEmpty(group)
     const topics = await this.brokers.topics(Object.keys(offsets))
     topics.forEach(requireKnown)
     const partitions = new Map(
@@ -203,8 +202,7 @@ export class KafkaOperations implements Operations {
     for (const { topic, partition } of commits) {
       if (!partitions.get(topic)!.includes(partition)) throw unknownPartitionError(topic, partition)
     }
-    if (group.type === 'share') await this.#admin.setShareOffsets(groupId, commits)
-    else await this.#admin.commitOffsets(groupId, commits)
+    await this.#admin.resetOffsets(group, commits)
     return this.offsets(groupId)
   }
 
@@ -235,12 +233,4 @@ export class KafkaOperations implements Operations {
   ): Promise<void> {
     return this.#admin.changeConfigs(type, name, set, remove)
   }
-}
-
-/** Offsets can be changed only while the group has no members. @throws KafkaError */
-function requireEmpty({ groupId, members }: GroupDescription): void {
-  if (members.length === 0) return
-  const ids = members.map(({ clientId }) => clientId).join(', ')
-  const message = `Group ${groupId} has active members. Stop them first: ${ids}`
-  throw new KafkaError(ErrorCode.NON_EMPTY_GROUP, message)
 }

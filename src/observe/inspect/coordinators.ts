@@ -1,13 +1,12 @@
+import { listGroups } from '../../admin/groups.js'
 import type { Brokers } from '../../client/brokers.js'
 import { LATEST } from '../../client/list-offsets.js'
 import { fetchMetadata } from '../../client/metadata.js'
 import { OFFSETS_TOPIC } from '../../coordinator/group/offsets-topic.js'
 import { ErrorCode } from '../../protocol/errors.js'
-import { ListGroupsRequest, ListGroupsResponse } from '../../protocol/schema/list-groups.js'
 import { partitionName } from '../../protocol/topic-partition.js'
 import { broadcast, offsetsAt } from './offsets.js'
 
-const LIST_GROUPS_VERSION = 5
 
 /** Returns whether a partition of a coordinator's internal topic has no leader that is ready. */
 export async function lacksCoordinator(brokers: Brokers, topic: string): Promise<boolean> {
@@ -34,9 +33,8 @@ export async function withGroupCoordinators<T>(
 }
 
 async function isLoadingGroups({ clients }: Brokers): Promise<boolean> {
-  const request = { statesFilter: [], typesFilter: [] }
   const responses = await broadcast(clients, (client) =>
-    client.send(ListGroupsRequest, ListGroupsResponse, LIST_GROUPS_VERSION, request),
+    listGroups(client),
   )
   return responses.some(({ errorCode }) => errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)
 }

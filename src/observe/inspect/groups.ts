@@ -1,4 +1,5 @@
-import { ifSupported } from '../../admin/if-supported.js'
+import { describeConsumerGroup, type DescribedClassicGroup, type DescribedConsumerGroup } from '../../admin/groups.js'
+import { listGroups } from '../../admin/groups.js'
 import type {
   CommittedOffset,
   GroupDescription,
@@ -6,31 +7,17 @@ import type {
   GroupState,
 } from '../../admin/views.js'
 import type { Brokers } from '../../client/brokers.js'
-import type { RequestClient } from '../../client/node-client.js'
 import { decode } from '../../protocol/codec/index.js'
 import { ErrorCode, KafkaError, requireNone } from '../../protocol/errors.js'
-import {
-  ConsumerGroupDescribeRequest,
-  ConsumerGroupDescribeResponse,
-} from '../../protocol/schema/consumer-group-describe.js'
 import {
   ConsumerProtocolAssignment,
   ConsumerProtocolSubscription,
 } from '../../protocol/schema/consumer-protocol.js'
-import {
-  DescribeGroupsRequest,
-  DescribeGroupsResponse,
-} from '../../protocol/schema/describe-groups.js'
-import { ListGroupsRequest, ListGroupsResponse } from '../../protocol/schema/list-groups.js'
 import { OffsetFetchRequest, OffsetFetchResponse } from '../../protocol/schema/offset-fetch.js'
 import { byTopicPartition } from '../../protocol/topic-partition.js'
 import { describeShareGroup } from './share-groups.js'
 import { describeStreamsGroup } from './streams-groups.js'
 
-/** The last version that reports a missing group as Dead instead of returning an error. */
-const DESCRIBE_VERSION = 5
-const CONSUMER_DESCRIBE_VERSION = 0
-const LIST_VERSION = 5
 /** The last version that identifies topics by name. */
 const OFFSETS_VERSION = 9
 const CONSUMER_PROTOCOL = 'consumer'
@@ -59,31 +46,16 @@ export async function committedOffsets(
 /** Describes a group of any type. */
 export async function describeGroup(brokers: Brokers, groupId: string): Promise<GroupDescription> {
   const client = brokers.coordinator('group', groupId)
-  const consumer = await describeConsumer(client, groupId)
-  if (consumer !== undefined) return consumer
-  const classic = await describeClassic(client, groupId)
+  const found = await describeConsumerGroup(client, groupId)
+  if ('consumer' in found) return consumerView(groupId, found.consumer)
+  const classic = classicView(groupId, found.classic)
   if (classic.state !== 'Dead') return classic
   const share = await describeShareGroup(client, groupId)
   return share ?? (await describeStreamsGroup(brokers, groupId)) ?? classic
 }
 
-/** Returns undefined unless the group uses the consumer protocol (KIP-848). */
-async function describeConsumer(
-  client: RequestClient,
-  groupId: string,
-): Promise<GroupDescription | undefined> {
-  const request = { groupIds: [groupId], includeAuthorizedOperations: false }
-  const response = await ifSupported(
-    client.send(
-      ConsumerGroupDescribeRequest,
-      ConsumerGroupDescribeResponse,
-      CONSUMER_DESCRIBE_VERSION,
-      request,
-    ),
-  )
-  if (response === undefined) return undefined
-  const { errorCode, groupState, members } = response.groups[0]!
-  if (errorCode !== ErrorCode.NONE) return undefined
+function consumerView(groupId: string, group: DescribedConsumerGroup): GroupDescription {
+  const { groupState, members } = group
   return {
     groupId,
     type: 'consumer',
@@ -102,14 +74,8 @@ async function describeConsumer(
   }
 }
 
-async function describeClassic(client: RequestClient, groupId: string): Promise<GroupDescription> {
-  const { groups } = await client.send(
-    DescribeGroupsRequest,
-    DescribeGroupsResponse,
-    DESCRIBE_VERSION,
-    { groups: [groupId] },
-  )
-  const { errorCode, groupState, protocolType, members } = groups[0]!
+function classicView(groupId: string, group: DescribedClassicGroup): GroupDescription {
+  const { errorCode, groupState, protocolType, members } = group
   if (errorCode !== ErrorCode.NONE && !isAbsent(errorCode)) {
     throw new KafkaError(errorCode as ErrorCode)
   }
@@ -124,16 +90,15 @@ async function describeClassic(client: RequestClient, groupId: string): Promise<
 
 /** Returns the ids of all groups, sorted. */
 export async function groupIds({ clients }: Pick<Brokers, 'clients'>): Promise<readonly string[]> {
-  const request = { statesFilter: [], typesFilter: [] }
   const responses = await Promise.all(
-    clients.map((each) => each.send(ListGroupsRequest, ListGroupsResponse, LIST_VERSION, request)),
+    clients.map((each) => listGroups(each)),
   )
   const ids = responses.flatMap(({ groups }) => groups.map(({ groupId }) => groupId))
   // A deposed coordinator still lists its groups until it receives the new metadata.
   return [...new Set(ids)].sort()
 }
 
-type ClassicMember = DescribeGroupsResponse['groups'][number]['members'][number]
+type ClassicMember = DescribedClassicGroup['members'][number]
 
 function classicMember(member: ClassicMember, isConsumer: boolean): GroupMemberView {
   const { memberMetadata, memberAssignment } = member

@@ -1,9 +1,9 @@
+import { listGroups } from '../../admin/groups.js'
 import type { PushedSeries } from '../../broker/telemetry/pushed-metrics.js'
 import { cpuSeconds, memoryInUse } from '../../env/net/host.js'
 import type { Clock } from '../../env/time/clock.js'
 import { EventLoopDelay } from '../../env/time/event-loop-delay.js'
 import { NO_LEADER } from '../../metadata/topic.js'
-import { ListGroupsRequest, ListGroupsResponse } from '../../protocol/schema/list-groups.js'
 import type { Log } from '../../storage/log/log.js'
 import { transactionViews } from '../inspect/transactions.js'
 import type { LocalBroker } from '../local-broker.js'
@@ -14,7 +14,6 @@ import { replicaMetrics } from './replica-metrics.js'
 import { RequestMetrics, type TopicTraffic } from './request-metrics.js'
 import { shareMetrics } from './share-metrics.js'
 
-const LIST_GROUPS_VERSION = 5
 /** The quantiles of Kafka's histograms. */
 const QUANTILES = [0.5, 0.75, 0.95, 0.98, 0.99, 0.999]
 const QUANTILE_TEXTS = ['0.50', '0.75', '0.95', '0.98', '0.99', '0.999']
@@ -232,12 +231,7 @@ export class BrokerMetrics {
   }
 
   async #groups(text: PrometheusText): Promise<void> {
-    const { groups } = await this.running().client.send(
-      ListGroupsRequest,
-      ListGroupsResponse,
-      LIST_GROUPS_VERSION,
-      { statesFilter: [], typesFilter: [] },
-    )
+    const { groups } = await listGroups(this.running().client)
     groupMetrics(text, groups)
   }
 

@@ -70,8 +70,8 @@ t.test('resets offsets once the group is empty', async (t) => {
   const dialog = page.getByRole('dialog')
   await dialog.getByRole('button', { name: 'Preview changes' }).press('Enter')
   await dialog.getByRole('button', { name: 'Reset offsets' }).click()
-  await dialog.getByText('UNKNOWN_MEMBER_ID').waitFor()
-  await dialog.getByText('stop biller first').waitFor()
+  await dialog.getByText('NON_EMPTY_GROUP').waitFor()
+  await dialog.getByText('Stop them first: biller').waitFor()
 
   await consumer.disconnect()
   await dialog.getByRole('button', { name: 'Reset offsets' }).click()

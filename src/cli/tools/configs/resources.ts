@@ -1,3 +1,4 @@
+import { describeCluster } from '../../../client/describe-cluster.js'
 import {
   alterConfigs,
   byName,
@@ -13,10 +14,6 @@ import { groupIds } from '../../../observe/inspect/groups.js'
 import { ErrorCode, requireNone } from '../../../protocol/errors.js'
 import { textsInHashOrder } from '../../../protocol/java/hash.js'
 import {
-  DescribeClusterRequest,
-  DescribeClusterResponse,
-} from '../../../protocol/schema/describe-cluster.js'
-import {
   ListConfigResourcesRequest,
   ListConfigResourcesResponse,
 } from '../../../protocol/schema/list-config-resources.js'
@@ -24,8 +21,6 @@ import { ToolError } from '../options.js'
 import type { ToolCall } from '../tool.js'
 import type { ConfigChanges, Entity } from './entity.js'
 
-/** Kafka's `EndpointType` of controllers. */
-const CONTROLLERS = 2
 
 /** The resource type of each entity type, and the config source of its own overrides. */
 const RESOURCES: Readonly<Record<string, readonly [type: ConfigResourceType, source: number]>> = {
@@ -84,11 +79,7 @@ async function namesOf(call: ToolCall, type: string): Promise<readonly string[]>
   if (call.options.has('bootstrap-controller')) {
     if (!type.startsWith('broker'))
       throw new ToolError(`Listing ${type} requires --bootstrap-server`)
-    const [request, response] = [DescribeClusterRequest, DescribeClusterResponse]
-    const cluster = await (await call.client()).send(request, response, 1, {
-      includeClusterAuthorizedOperations: false,
-      endpointType: CONTROLLERS,
-    })
+    const cluster = await describeCluster(await call.client(), { isController: true })
     return [...cluster.brokers.map(({ brokerId }) => String(brokerId)), '']
   }
   const { brokers } = await call.kafka()

@@ -1,3 +1,4 @@
+import { listGroups } from '../../../admin/groups.js'
 import type { ClusterClient } from '../../../client/cluster-client.js'
 import { partitionsIn } from '../../../client/metadata.js'
 import { ErrorCode, KafkaError, requireNone } from '../../../protocol/errors.js'
@@ -12,7 +13,6 @@ import {
   DeleteGroupsRequest,
   DeleteGroupsResponse,
 } from '../../../protocol/schema/delete-groups.js'
-import { ListGroupsRequest, ListGroupsResponse } from '../../../protocol/schema/list-groups.js'
 import {
   OffsetDeleteRequest,
   OffsetDeleteResponse,
@@ -32,7 +32,6 @@ import { describeGroups } from './describe.js'
 import { GroupCommandError } from './group.js'
 import { parseTopics, resetOffsets, SCENARIOS } from './reset-offsets.js'
 
-const LIST_GROUPS_VERSION = 5
 const DELETE_GROUPS_VERSION = 2
 const ACTIONS = [
   'list',
@@ -101,7 +100,7 @@ export const consumerGroupsTool: Tool = {
       if (action === 'list') return await list(call, brokers)
       if (action === 'delete-offsets') return await deleteOffsets(call, brokers)
       const ids = options.has('all-groups')
-        ? (await listGroups(brokers)).map(({ groupId }) => groupId)
+        ? (await listConsumerGroups(brokers)).map(({ groupId }) => groupId)
         : options.values('group')
       const run = { describe: describeGroups, delete: deleteGroups, 'reset-offsets': resetOffsets }
       await run[action](call, brokers, ids)
@@ -167,7 +166,7 @@ function validateRegex(regex: string): string {
 }
 
 /** Lists the classic and consumer groups of consumers, in the order of Kafka's output. */
-function listGroups(
+function listConsumerGroups(
   brokers: ClusterClient,
   statesFilter: string[] = [],
   typesFilter: string[] = [],
@@ -177,7 +176,7 @@ function listGroups(
     const request = { statesFilter, typesFilter }
     const responses = await Promise.all(
       brokers.clients.map((each) =>
-        each.send(ListGroupsRequest, ListGroupsResponse, LIST_GROUPS_VERSION, request),
+        listGroups(each, request),
       ),
     )
     for (const { errorCode } of responses) requireNone(errorCode)
@@ -193,7 +192,7 @@ function listGroups(
 }
 
 async function list({ options, print }: ToolCall, brokers: ClusterClient): Promise<void> {
-  const groups = await listGroups(
+  const groups = await listConsumerGroups(
     brokers,
     filterOf(options, 'state', STATES),
     filterOf(options, 'type', TYPES),

@@ -1,20 +1,10 @@
-import { ifSupported } from '../../../admin/if-supported.js'
+import { describeConsumerGroup } from '../../../admin/groups.js'
 import type { ClusterClient } from '../../../client/cluster-client.js'
 import { decodeAssignment } from '../../../protocol/consumer-protocol.js'
 import { ErrorCode, KafkaError, requireNone } from '../../../protocol/errors.js'
-import {
-  ConsumerGroupDescribeRequest,
-  ConsumerGroupDescribeResponse,
-} from '../../../protocol/schema/consumer-group-describe.js'
-import {
-  DescribeGroupsRequest,
-  DescribeGroupsResponse,
-} from '../../../protocol/schema/describe-groups.js'
 import type { TopicPartition } from '../../../protocol/topic-partition.js'
 import { ToolError } from '../options.js'
 
-const CONSUMER_DESCRIBE_VERSION = 1
-const DESCRIBE_VERSION = 6
 
 export interface Member {
   readonly memberId: string
@@ -43,17 +33,9 @@ export class GroupCommandError extends ToolError {}
 
 /** Describes a classic or consumer group. @throws KafkaError GROUP_ID_NOT_FOUND */
 export async function describeGroup(brokers: ClusterClient, groupId: string): Promise<Group> {
-  const coordinator = brokers.coordinator('group', groupId)
-  const response = await ifSupported(
-    coordinator.send(
-      ConsumerGroupDescribeRequest,
-      ConsumerGroupDescribeResponse,
-      CONSUMER_DESCRIBE_VERSION,
-      { groupIds: [groupId], includeAuthorizedOperations: false },
-    ),
-  )
-  const modern = response?.groups[0]
-  if (modern?.errorCode === ErrorCode.NONE) {
+  const found = await describeConsumerGroup(brokers.coordinator('group', groupId), groupId)
+  if ('consumer' in found) {
+    const modern = found.consumer
     const partitionsOf = ({ topicPartitions }: (typeof modern.members)[number]['assignment']) =>
       topicPartitions.flatMap(({ topicName: topic, partitions }) =>
         partitions.map((partition) => ({ topic, partition })),
@@ -65,14 +47,7 @@ export async function describeGroup(brokers: ClusterClient, groupId: string): Pr
     }))
     return { ...modern, members }
   }
-  const request = { groups: [groupId] }
-  const { groups } = await coordinator.send(
-    DescribeGroupsRequest,
-    DescribeGroupsResponse,
-    DESCRIBE_VERSION,
-    request,
-  )
-  const { errorCode, errorMessage, groupState, protocolType, protocolData, members } = groups[0]!
+  const { errorCode, errorMessage, groupState, protocolType, protocolData, members } = found.classic
   requireNone(errorCode, errorMessage)
   if (groupState === 'Dead') {
     throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`)

@@ -73,7 +73,7 @@ t.test('explains why a share group that started at the end is idle', async (t) =
 
   const reset = { topic: 'jobs', to: 'earliest' }
   const refused = await control.request('POST', `/console/api/groups/${GROUP}/reset`, reset)
-  t.match(refused.body.error?.message, /stop late first/)
+  t.match(refused.body.error?.message, /Stop them first: late/)
   await late.leave()
   const done = await control.request('POST', `/console/api/groups/${GROUP}/reset`, reset)
   assertMatch(t, done.body, { steps: [{ topic: 'jobs', partition: 0, to: 0 }] })

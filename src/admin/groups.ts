@@ -1,0 +1,39 @@
+import type { RequestClient } from '../client/node-client.js'
+import { ErrorCode } from '../protocol/errors.js'
+import { ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse } from '../protocol/schema/consumer-group-describe.js'
+import { DescribeGroupsRequest, DescribeGroupsResponse } from '../protocol/schema/describe-groups.js'
+import { ListGroupsRequest, ListGroupsResponse } from '../protocol/schema/list-groups.js'
+import { ifSupported } from './if-supported.js'
+
+const LIST_VERSION = 5
+const CONSUMER_DESCRIBE_VERSION = 1
+const DESCRIBE_VERSION = 6
+
+export type DescribedConsumerGroup = ConsumerGroupDescribeResponse['groups'][number]
+export type DescribedClassicGroup = DescribeGroupsResponse['groups'][number]
+
+/** Lists the groups that one broker coordinates. The caller checks the error code. */
+export function listGroups(
+  broker: RequestClient,
+  filters: Partial<ListGroupsRequest> = {},
+): Promise<ListGroupsResponse> {
+  const request = { statesFilter: [], typesFilter: [], ...filters }
+  return broker.send(ListGroupsRequest, ListGroupsResponse, LIST_VERSION, request)
+}
+
+/**
+ * Describes a group with the consumer protocol (KIP-848), or else with the classic one. A missing group is a
+ * classic one with the state Dead or the error GROUP_ID_NOT_FOUND, depending on the broker's version.
+ */
+export async function describeConsumerGroup(
+  coordinator: RequestClient,
+  groupId: string,
+): Promise<{ consumer: DescribedConsumerGroup } | { classic: DescribedClassicGroup }> {
+  const response = await ifSupported(
+    coordinator.send(ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse, CONSUMER_DESCRIBE_VERSION, { groupIds: [groupId], includeAuthorizedOperations: false }),
+  )
+  const consumer = response?.groups[0]
+  if (consumer?.errorCode === ErrorCode.NONE) return { consumer }
+  const { groups } = await coordinator.send(DescribeGroupsRequest, DescribeGroupsResponse, DESCRIBE_VERSION, { groups: [groupId] })
+  return { classic: groups[0]! }
+}

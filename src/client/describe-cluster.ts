@@ -1,0 +1,19 @@
+import { DescribeClusterRequest, DescribeClusterResponse } from '../protocol/schema/describe-cluster.js'
+import type { RequestClient } from './node-client.js'
+
+/** The first version that can include fenced brokers (KIP-1073). */
+const VERSION = 2
+const BROKER_ENDPOINTS = 1
+const CONTROLLER_ENDPOINTS = 2
+
+/** Describes the brokers, or the controllers if the node is one. The caller checks the error code. */
+export function describeCluster(
+  node: Pick<RequestClient, 'send'>,
+  { isController = false, includeFencedBrokers = false },
+): Promise<DescribeClusterResponse> {
+  return node.send(DescribeClusterRequest, DescribeClusterResponse, VERSION, {
+    includeClusterAuthorizedOperations: false,
+    endpointType: isController ? CONTROLLER_ENDPOINTS : BROKER_ENDPOINTS,
+    includeFencedBrokers,
+  })
+}
