@@ -10,7 +10,6 @@ import { ErrorCode, errorName, KafkaError } from '../protocol/errors.js'
 import { isBytes } from '../util/realms.js'
 import { textOf } from '../util/text.js'
 import { type Admission, requireLocal } from './admission.js'
-import { rejectUnsafeIntegers } from './exact-numbers.js'
 import { badRequest, HttpError, notFound } from './http-error.js'
 import { matches, parametersOf, splitPath } from './matching.js'
 import type { Call, Method, Route } from './route.js'
@@ -244,3 +243,19 @@ const response = (status: number, mediaType: string, body: string): HttpResponse
   headers: { ...COMMON_HEADERS, 'content-type': `${mediaType}; charset=utf-8` },
   body,
 })
+
+/** The upper bound of Java's `long`. JavaScript integers are exact only up to 2 ** 53. */
+const LONG_END = 2 ** 63
+
+/**
+ * A reviver for `JSON.parse` that rejects 64-bit integers, which would be rounded silently.
+ *
+ * @throws TypeError
+ */
+function rejectUnsafeIntegers(_: unknown, value: unknown): unknown {
+  if (!Number.isInteger(value) || Number.isSafeInteger(value)) return value
+  if (Math.abs(value as number) >= LONG_END) return value
+  throw new TypeError(
+    `a number near ${value} would lose precision: put the whole value in quotes, as a string`,
+  )
+}

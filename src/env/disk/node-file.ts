@@ -1,5 +1,4 @@
 import fs from 'node:fs'
-import { byteLength, skip } from '../../util/buffers.js'
 import { monotonicMs } from '../time/machine-time.js'
 import {
   attempt,
@@ -318,4 +317,18 @@ export class NodeFile implements DiskFile, Evictable {
     this.openFiles.add(this)
     return this.#fd
   }
+}
+
+function byteLength(buffers: readonly Buffer[]): number {
+  let total = 0
+  for (let i = 0; i < buffers.length; i++) total += buffers[i]!.length
+  return total
+}
+
+/** Returns the buffers without their first `count` bytes. */
+function skip(buffers: readonly Buffer[], count: number): Buffer[] {
+  let left = count
+  let first = 0
+  while (left >= buffers[first]!.length) left -= buffers[first++]!.length
+  return [buffers[first]!.subarray(left), ...buffers.slice(first + 1)]
 }
