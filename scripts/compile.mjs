@@ -19,7 +19,7 @@ import { bundleWorkers } from './worker.mjs'
 
 /** Records the inputs that the contents of build/ were produced from. */
 const STATE = 'build/state.json'
-const BUILD_SCRIPTS = ['compile', 'command', 'page', 'worker'].map((name) => `scripts/${name}.mjs`)
+const BUILD_SCRIPTS = ['scripts/compile.mjs', 'scripts/command.mjs', 'scripts/labs.mjs', 'scripts/page.mjs', 'scripts/worker.mjs']
 
 /** Lists a folder recursively, except for node_modules. Paths use `/` on every platform. */
 export const listFiles = (folder) =>

@@ -1,3 +1,4 @@
+import { listLabs } from './labs.mjs'
 import { readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { gzipSync } from 'node:zlib'
@@ -35,6 +36,7 @@ export async function bundlePage(root) {
     absWorkingDir: resolve(root),
     entryPoints: [`${SOURCES}/main.tsx`, `${SOURCES}/style.css`],
     ...BROWSER_OPTIONS,
+    define: { SAMSA_LABS: await listLabs(root) },
   })
   const contents = [
     ...outputFiles.map(({ path, contents }) => [path.split(/[\\/]/).pop(), contents]),

@@ -1,3 +1,4 @@
+import { listLabs } from './labs.mjs'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join, resolve, sep } from 'node:path'
 import { gzipSync } from 'node:zlib'
@@ -48,7 +49,7 @@ export async function bundlePlayground(root) {
   const page = await build({
     ...common,
     entryPoints: [`${WEB}/main.tsx`, `${WEB}/style.css`],
-    define: { SAMSA_ENGINE: JSON.stringify(engine.outputFiles[0].text) },
+    define: { SAMSA_LABS: await listLabs(root), SAMSA_ENGINE: JSON.stringify(engine.outputFiles[0].text) },
   })
   return {
     ...Object.fromEntries(page.outputFiles.map(({ path, text }) => [basename(path), text])),

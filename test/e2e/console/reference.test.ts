@@ -1,3 +1,4 @@
+import { course } from '../../../src/labs/terminal/index.js'
 import t from 'tap'
 import { startBroker } from '../../../src/index.js'
 import { closeBrowser, openPage } from './browser.js'
@@ -45,6 +46,9 @@ t.test(
     await open('Glossary')
     await page.getByText('high watermark', { exact: true }).waitFor()
     await open('Labs')
+    const labTitles = course.flatMap(({ labs }) => labs.map(({ title }) => title))
+    await page.getByRole('heading', { name: labTitles[0]! }).waitFor()
+    t.strictSame(await titles.allTextContents(), labTitles)
     await page.getByText('samsa lab keys').waitFor()
   },
 )

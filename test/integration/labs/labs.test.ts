@@ -94,19 +94,6 @@ t.test('docs/labs.md lists all labs', async (t) => {
   )
 })
 
-t.test('the console lists all labs', async (t) => {
-  const page = readFileSync('src/console/web/reference/labs.tsx', 'utf8')
-  const listed = [...page.matchAll(/^ {2}'?([\w-]+)'?: ['"](.+)['"],$/gm)].map(
-    ([, name, title]) => {
-      return { name, title }
-    },
-  )
-  t.strictSame(
-    listed,
-    labs.map(({ name, title }) => ({ name, title })),
-  )
-})
-
 t.test('every step links to an existing console page', async (t) => {
   const source = readFileSync('src/console/web/pages.ts', 'utf8')
   const pages = [...source.matchAll(/\{ name: '([\w-]+)'/g)].map(([, name]) => name!)
