@@ -1,6 +1,6 @@
 // npm run kafka-suite: runs Apache Kafka's integration tests. See test/compat/kafka-suite/README.md.
 import { compile } from './compile.mjs'
-import { missingTool, toolEnvironment } from './parts.mjs'
+import { missingTool, toolEnvironment } from './test/tools.mjs'
 
 try {
   const missing =

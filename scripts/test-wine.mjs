@@ -5,7 +5,7 @@ import { once } from 'node:events'
 import { openSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { compile } from './compile.mjs'
-import { missingTool, toolEnvironment } from './parts.mjs'
+import { missingTool, toolEnvironment } from './test/tools.mjs'
 import { buildTap } from './test/run-tap.mjs'
 
 const OUTPUT = 'build/wine-output.txt'

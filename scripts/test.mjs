@@ -1,9 +1,10 @@
 // Runs the tests; see USAGE. The last line is `N passed, N failed`, followed by `, N skipped` if any were.
+import { describeMissingTool, missingTool, nodeBinary } from './test/tools.mjs'
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { compile, listFiles, outputOf } from './compile.mjs'
-import { describeMissingTool, missingTool, nodeBinary, parts } from './parts.mjs'
+import { parts } from './parts.mjs'
 import { COVERAGE, COVERAGE_DATA, reportCoverage } from './test/coverage.mjs'
 import { formatCounts, noCounts } from './test/results.mjs'
 import { buildTap, runTap } from './test/run-tap.mjs'

@@ -11,7 +11,7 @@ if (isMainThread && entry?.endsWith('.test.ts')) {
   const { compile, outputOf } = await import('../compile.mjs')
   const { buildTap } = await import('./run-tap.mjs')
   const { environmentOf, needsCommand, ownerOf } = await import('./selection.mjs')
-  const { describeMissingTool, missingTool } = await import('../parts.mjs')
+  const { describeMissingTool, missingTool } = await import('./tools.mjs')
   const source = realpathSync(entry)
   const file = outputOf(relative('.', source).replaceAll('\\', '/'))
   const part = ownerOf(file)
