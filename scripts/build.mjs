@@ -3,12 +3,12 @@ import { spawnSync } from 'node:child_process'
 import { chmodSync, cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { buildCommand } from './command.mjs'
-import { buildLibrary } from './library.mjs'
-import { writeNotices } from './notices.mjs'
-import { bundlePage } from './page.mjs'
-import { writePlaygroundAsset } from './playground-site.mjs'
-import { bundleWorkers } from './worker.mjs'
+import { buildCommand } from './build/command.mjs'
+import { buildLibrary } from './build/library.mjs'
+import { writeNotices } from './build/notices.mjs'
+import { bundlePage } from './build/page.mjs'
+import { writePlaygroundAsset } from './build/playground-site.mjs'
+import { bundleWorkers } from './build/worker.mjs'
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '..')
 const dist = join(root, 'dist')

@@ -1,5 +1,5 @@
 // npm run kafka-suite: runs Apache Kafka's integration tests. See test/compat/kafka-suite/README.md.
-import { compile } from './compile.mjs'
+import { compile } from './test/compile.mjs'
 import { missingTool, toolEnvironment } from './test/tools.mjs'
 
 try {

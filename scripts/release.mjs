@@ -6,7 +6,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { bundlePlayground, writePlaygroundAsset } from './playground-site.mjs'
+import { bundlePlayground, writePlaygroundAsset } from './build/playground-site.mjs'
 import { nodeLicence } from './release/binaries.mjs'
 import { bundleCommand } from './release/bundle.mjs'
 import { makeExecutable } from './release/executable.mjs'

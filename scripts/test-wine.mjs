@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { openSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { compile } from './compile.mjs'
+import { compile } from './test/compile.mjs'
 import { missingTool, toolEnvironment } from './test/tools.mjs'
 import { buildTap } from './test/run-tap.mjs'
 

@@ -3,8 +3,8 @@ import { describeMissingTool, missingTool, nodeBinary } from './test/tools.mjs'
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { compile, listFiles, outputOf } from './compile.mjs'
-import { parts } from './parts.mjs'
+import { compile, listFiles, outputOf } from './test/compile.mjs'
+import { parts } from './test/parts.mjs'
 import { COVERAGE, COVERAGE_DATA, reportCoverage } from './test/coverage.mjs'
 import { formatCounts, noCounts } from './test/results.mjs'
 import { buildTap, runTap } from './test/run-tap.mjs'
@@ -174,12 +174,12 @@ const totals = noCounts()
 if (names.length === 0) {
   const assigned = new Set(parts.flatMap(filesOf))
   for (const file of testFiles.filter((file) => !assigned.has(file))) {
-    console.log(`not ok ${file} never runs: add it to a part in scripts/parts.mjs`)
+    console.log(`not ok ${file} never runs: add it to a part in scripts/test/parts.mjs`)
     totals.failed++
   }
   for (const path of parts.flatMap(({ files, without = [] }) => [...files, ...without])) {
     if (testFiles.some((file) => isAmong([path], file))) continue
-    console.log(`not ok scripts/parts.mjs lists ${path}, which matches no test file`)
+    console.log(`not ok scripts/test/parts.mjs lists ${path}, which matches no test file`)
     totals.failed++
   }
 }

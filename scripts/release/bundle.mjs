@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { build } from 'esbuild'
-import { writeNotices } from '../notices.mjs'
-import { bundlePage } from '../page.mjs'
-import { bundleWorkers } from '../worker.mjs'
+import { writeNotices } from '../build/notices.mjs'
+import { bundlePage } from '../build/page.mjs'
+import { bundleWorkers } from '../build/worker.mjs'
 import { ADDONS } from './binaries.mjs'
 
 /** Keeps the executable from loading packages at run time. Its addons come from its assets. */

@@ -8,7 +8,7 @@ import { isMainThread } from 'node:worker_threads'
 
 const [, entry] = process.argv
 if (isMainThread && entry?.endsWith('.test.ts')) {
-  const { compile, outputOf } = await import('../compile.mjs')
+  const { compile, outputOf } = await import('./compile.mjs')
   const { buildTap } = await import('./run-tap.mjs')
   const { environmentOf, needsCommand, ownerOf } = await import('./selection.mjs')
   const { describeMissingTool, missingTool } = await import('./tools.mjs')

@@ -30,7 +30,7 @@ export interface ZstdBackend {
  * zstddec's ignores errors, so this module calls the binaries directly. Both versions are pinned.
  */
 
-/** The encoder and the decoder: deflated, in base64, separated by a space (scripts/worker.mjs). */
+/** The encoder and the decoder: deflated, in base64, separated by a space (scripts/build/worker.mjs). */
 declare const SAMSA_ZSTD_WASM: string | undefined
 type Binary = 'encoder' | 'decoder'
 

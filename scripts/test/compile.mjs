@@ -13,13 +13,13 @@ import {
 } from 'node:fs'
 import { resolve } from 'node:path'
 import { build } from 'esbuild'
-import { buildCommand } from './command.mjs'
-import { bundlePage } from './page.mjs'
-import { bundleWorkers } from './worker.mjs'
+import { buildCommand } from '../build/command.mjs'
+import { bundlePage } from '../build/page.mjs'
+import { bundleWorkers } from '../build/worker.mjs'
 
 /** Records the inputs that the contents of build/ were produced from. */
 const STATE = 'build/state.json'
-const BUILD_SCRIPTS = ['scripts/compile.mjs', 'scripts/command.mjs', 'scripts/labs.mjs', 'scripts/page.mjs', 'scripts/worker.mjs']
+const BUILD_SCRIPTS = ['scripts/test/compile.mjs', 'scripts/build/command.mjs', 'scripts/build/labs.mjs', 'scripts/build/page.mjs', 'scripts/build/worker.mjs']
 
 /** Lists a folder recursively, except for node_modules. Paths use `/` on every platform. */
 export const listFiles = (folder) =>

@@ -23,7 +23,7 @@ function noticeOf(root, directory) {
   const manifest = readFileSync(join(directory, 'package.json'), 'utf8')
   const { name, version } = JSON.parse(manifest)
   // Some packages are published without a licence file.
-  const copy = `scripts/licenses/${name.replace('@', '').replace('/', '-')}.txt`
+  const copy = `scripts/build/licenses/${name.replace('@', '').replace('/', '-')}.txt`
   const candidates = [...LICENCE_FILES.map((file) => join(directory, file)), join(root, copy)]
   const file = candidates.find(existsSync)
   if (!file) throw new Error(`${name} has no licence file. Add its copyright notice to ${copy}`)
