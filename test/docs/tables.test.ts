@@ -6,7 +6,7 @@ import { profileProperties } from '../../src/harness/options/profiles.js'
 import { type FaultSpec, startBroker } from '../../src/index.js'
 import { ConfigResourceType } from '../../src/metadata/config/resource.js'
 import { snippetsOf } from '../support/doc-snippets.js'
-import { ControlFixture } from '../support/runtime/control/control-fixture.js'
+import { ControlFixture } from '../support/harness/control/control-fixture.js'
 
 /** Returns the cells, without backticks, of each table row that starts with a code span. */
 function rowsOf(page: string, heading: string): readonly (readonly string[])[] {

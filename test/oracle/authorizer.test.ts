@@ -5,7 +5,7 @@ import { installApacheKafka } from '../support/apache-kafka/apache-kafka.js'
 import { apacheKafkaDecisions, firstDifference } from '../support/authorizer/decisions.js'
 import { querySets } from '../support/authorizer/queries.js'
 import { runAclCommands } from './authorizer/commands.js'
-import { withApacheKafka } from './brokers.js'
+import { withApacheKafka } from './support/brokers.js'
 
 const SETS = 1000
 

@@ -1,9 +1,9 @@
 // Tests the comparison itself: marking an exchange as a deviation must not exempt it from checking.
 import t from 'tap'
 import type { Exchange } from '../support/requests/session.js'
-import { assertSameResponses } from './assert-responses.js'
-import { deviationsIn } from './deviations.js'
-import { readDeviations, readRecording } from './recordings.js'
+import { assertSameResponses } from './support/assert-responses.js'
+import { deviationsIn } from './support/deviations.js'
+import { readDeviations, readRecording } from './support/recordings.js'
 import { scripts } from './scripts/index.js'
 
 /** Returns the labels of the exchanges that fail the comparison. */

@@ -3,7 +3,7 @@ import t from 'tap'
 import { installApacheKafka, missingForApacheKafka } from '../support/apache-kafka/apache-kafka.js'
 import { sameLog } from '../support/same-log.js'
 import { temporaryDirectory } from '../support/teardown.js'
-import { MixedNodes } from './mixed-nodes.js'
+import { MixedNodes } from './support/mixed-nodes.js'
 
 const missing = missingForApacheKafka()
 const TOPIC = 'secured'

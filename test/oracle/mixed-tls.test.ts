@@ -7,7 +7,7 @@ import { installApacheKafka, missingForApacheKafka } from '../support/apache-kaf
 import { NODES } from '../support/node-processes.js'
 import { sameLog } from '../support/same-log.js'
 import { temporaryDirectory } from '../support/teardown.js'
-import { MixedNodes } from './mixed-nodes.js'
+import { MixedNodes } from './support/mixed-nodes.js'
 
 const missing = missingForApacheKafka()
 const TOPIC = 'secured'

@@ -5,7 +5,7 @@ import { NODES } from '../support/node-processes.js'
 import { sameLog } from '../support/same-log.js'
 import { ciOrSoak } from '../support/soak.js'
 import { temporaryDirectory } from '../support/teardown.js'
-import { type Kind, MixedNodes } from './mixed-nodes.js'
+import { type Kind, MixedNodes } from './support/mixed-nodes.js'
 
 const missing = missingForApacheKafka()
 const PROPERTIES = {

@@ -1,6 +1,6 @@
 // Prints a broker's responses to the scripts, one JSON line per exchange:
 //   npx tsx test/oracle/print.ts HOST:PORT [SCRIPT ...]
-import { runScript } from './run-script.js'
+import { runScript } from './support/run-script.js'
 import { scriptsNamed } from './scripts/index.js'
 
 const [bootstrap = '127.0.0.1:9092', ...names] = process.argv.slice(2)

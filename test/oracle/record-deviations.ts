@@ -1,9 +1,9 @@
 // Records samsa's responses to the requests that are marked as deviations, in deviations/:
 //   npx tsx test/oracle/record-deviations.ts [SCRIPT ...]
 // Check every changed response against docs/deviations.md before you commit it.
-import { samsa } from './brokers.js'
-import { deviationsIn } from './deviations.js'
-import { writeDeviations } from './recordings.js'
+import { samsa } from './support/brokers.js'
+import { deviationsIn } from './support/deviations.js'
+import { writeDeviations } from './support/recordings.js'
 import { scriptsNamed } from './scripts/index.js'
 
 for (const script of scriptsNamed(process.argv.slice(2))) {

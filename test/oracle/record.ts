@@ -1,8 +1,8 @@
 // Runs each script against a new Apache Kafka, and stores the responses in recordings/:
 //   npx tsx test/oracle/record.ts [SCRIPT ...]
 import { advertisedBy, writeAdvertised } from '../support/requests/advertised.js'
-import { apacheKafka, withApacheKafka } from './brokers.js'
-import { writeRecording } from './recordings.js'
+import { apacheKafka, withApacheKafka } from './support/brokers.js'
+import { writeRecording } from './support/recordings.js'
 import { scriptsNamed } from './scripts/index.js'
 
 const names = process.argv.slice(2)

@@ -7,7 +7,7 @@ import { request } from '../support/samsa-command.js'
 import { ciOrSoak } from '../support/soak.js'
 import { temporaryDirectory } from '../support/teardown.js'
 import { until } from '../support/until.js'
-import { type Kind, MixedNodes } from './mixed-nodes.js'
+import { type Kind, MixedNodes } from './support/mixed-nodes.js'
 import { Writer } from './rolling/writer.js'
 
 const missing = missingForApacheKafka()

@@ -3,7 +3,7 @@ import { missingForApacheKafka } from '../support/apache-kafka/apache-kafka.js'
 import { kafkaAt } from '../support/client/kafka-fixture.js'
 import { registerConcurrently } from '../support/schema-registry/many-writers.js'
 import { fields, registryOn } from '../support/schema-registry/started-registry.js'
-import { withApacheKafka } from './brokers.js'
+import { withApacheKafka } from './support/brokers.js'
 
 const missing = missingForApacheKafka()
 

@@ -6,7 +6,7 @@ import { ResponseHeader, responseHeaderVersion } from '../../../src/protocol/cod
 import { decode, includes } from '../../../src/protocol/codec/index.js'
 import type { ErrorName } from '../../../src/protocol/errors.js'
 import { Fixture } from '../../support/broker-fixture.js'
-import { sampleMessage } from '../../support/runtime/faults/sample-message.js'
+import { sampleMessage } from '../../support/harness/faults/sample-message.js'
 
 /** How kafkajs reads one version of a response. */
 interface KafkajsResponse {

@@ -9,7 +9,7 @@ import { UsageError } from '../../../src/cli/usage.js'
 import { type BrokerOptions, startBroker } from '../../../src/index.js'
 import { assertMatch, containing } from '../../support/assert-match.js'
 import { metadataBody } from '../../support/broker-fixture.js'
-import { ControlFixture } from '../../support/runtime/control/control-fixture.js'
+import { ControlFixture } from '../../support/harness/control/control-fixture.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 
 /** Runs CLI commands against a broker's control API. */

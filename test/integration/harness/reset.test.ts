@@ -5,7 +5,7 @@ import { buildBatch } from '../../../src/protocol/records/index.js'
 import { assertMatch } from '../../support/assert-match.js'
 import { type Body, Fixture, type FixtureClient } from '../../support/broker-fixture.js'
 import { subscription } from '../../support/requests/consumer-requests.js'
-import { ControlFixture } from '../../support/runtime/control/control-fixture.js'
+import { ControlFixture } from '../../support/harness/control/control-fixture.js'
 import { temporaryDirectory } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 

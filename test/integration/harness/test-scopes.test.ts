@@ -2,7 +2,7 @@ import { Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
 import { type RunningBrokers, startBroker, startCluster } from '../../../src/index.js'
 import { assertMatch, containing } from '../../support/assert-match.js'
-import { ControlFixture } from '../../support/runtime/control/control-fixture.js'
+import { ControlFixture } from '../../support/harness/control/control-fixture.js'
 
 const seed = {
   topics: { orders: { records: [{ value: 'a' }, { value: 'b' }] } },

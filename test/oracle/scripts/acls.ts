@@ -1,6 +1,6 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import type { Session } from '../../support/requests/session.js'
-import { type Script, versionsOf } from '../script.js'
+import { type Script, versionsOf } from '../support/script.js'
 
 const TOPIC = 2
 const LITERAL = 3

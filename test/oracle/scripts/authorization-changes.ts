@@ -20,7 +20,7 @@ import {
   transactionalBatch,
 } from '../../support/requests/transaction-requests.js'
 import { awaitAcls, creation } from '../authorization/grants.js'
-import type { Script } from '../script.js'
+import type { Script } from '../support/script.js'
 
 const ALICE = { as: 'alice' }
 

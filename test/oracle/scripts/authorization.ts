@@ -28,7 +28,7 @@ import { shareCases } from '../authorization/share-cases.js'
 import { streamsCases } from '../authorization/streams-cases.js'
 import { topicCases } from '../authorization/topic-cases.js'
 import { transactionCases } from '../authorization/transaction-cases.js'
-import type { Script } from '../script.js'
+import type { Script } from '../support/script.js'
 
 const CASES = [
   ...topicCases,

@@ -10,7 +10,7 @@ import {
 import { xxHash32 } from '../../../src/protocol/records/lz4.js'
 import { batchOf, createTopic, WITHOUT_RETENTION } from '../../support/requests/fixtures.js'
 import type { RequestOptions, Session } from '../../support/requests/session.js'
-import type { Script } from '../script.js'
+import type { Script } from '../support/script.js'
 
 type Bytes = readonly (number | Buffer)[]
 

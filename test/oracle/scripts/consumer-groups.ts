@@ -10,8 +10,8 @@ import {
 } from '../../support/requests/consumer-requests.js'
 import { NO_TOPIC_ID, prepareEveryGroup, UNKNOWN_ID } from '../../support/requests/fixtures.js'
 import type { Body, Session } from '../../support/requests/session.js'
-import { type Script, topicName, versionsOf } from '../script.js'
-import { createGroupTopic } from '../topic-order.js'
+import { type Script, topicName, versionsOf } from '../support/script.js'
+import { createGroupTopic } from '../support/topic-order.js'
 
 /** Consumer groups (KIP-848): request validation, epochs, and the life cycle of one member. */
 export const consumerGroups: Script = {

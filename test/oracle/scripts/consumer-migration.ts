@@ -10,9 +10,9 @@ import {
 import { prepareEveryGroup, UNKNOWN_ID } from '../../support/requests/fixtures.js'
 import { joinBody, PROTOCOL_METADATA, syncBody } from '../../support/requests/group-requests.js'
 import type { Body, Session } from '../../support/requests/session.js'
-import { ClassicMember } from '../classic-member.js'
-import { type Script, topicName, versionsOf } from '../script.js'
-import { createTopicsInOrder } from '../topic-order.js'
+import { ClassicMember } from '../support/classic-member.js'
+import { type Script, topicName, versionsOf } from '../support/script.js'
+import { createTopicsInOrder } from '../support/topic-order.js'
 
 /** Online migration of groups from the classic protocol to the consumer protocol and back. */
 export const consumerMigration: Script = {

@@ -13,8 +13,8 @@ import {
 import { join, joinBody, syncBody } from '../../support/requests/group-requests.js'
 import type { Session } from '../../support/requests/session.js'
 import { endTransaction, initProducer } from '../../support/requests/transaction-requests.js'
-import { type Script, topicName, versionsOf } from '../script.js'
-import { createGroupTopic } from '../topic-order.js'
+import { type Script, topicName, versionsOf } from '../support/script.js'
+import { createGroupTopic } from '../support/topic-order.js'
 
 /** Offsets of consumer groups, and admin requests for classic and consumer groups. */
 export const consumerOffsets: Script = {

@@ -8,8 +8,8 @@ import {
 import { prepareEveryGroup } from '../../support/requests/fixtures.js'
 import { join, joinBody, syncBody } from '../../support/requests/group-requests.js'
 import type { Session } from '../../support/requests/session.js'
-import type { Script } from '../script.js'
-import { createGroupTopic } from '../topic-order.js'
+import type { Script } from '../support/script.js'
+import { createGroupTopic } from '../support/topic-order.js'
 
 function policy(value: string): Script {
   return {

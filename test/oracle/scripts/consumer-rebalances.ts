@@ -7,8 +7,8 @@ import {
 } from '../../support/requests/consumer-requests.js'
 import { createTopic, prepareEveryGroup } from '../../support/requests/fixtures.js'
 import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
-import type { Script } from '../script.js'
-import { createTopicsInOrder } from '../topic-order.js'
+import type { Script } from '../support/script.js'
+import { createTopicsInOrder } from '../support/topic-order.js'
 
 /** Revocation and assignment in consumer groups with several members. */
 export const consumerRebalances: Script = {

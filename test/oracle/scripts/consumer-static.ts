@@ -8,8 +8,8 @@ import {
 } from '../../support/requests/consumer-requests.js'
 import { prepareEveryGroup } from '../../support/requests/fixtures.js'
 import type { Body, Session } from '../../support/requests/session.js'
-import type { Script } from '../script.js'
-import { createTopicsInOrder } from '../topic-order.js'
+import type { Script } from '../support/script.js'
+import { createTopicsInOrder } from '../support/topic-order.js'
 
 /** Static members of consumer groups, and subscriptions by regular expressions. */
 export const consumerStatic: Script = {

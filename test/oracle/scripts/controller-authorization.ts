@@ -9,7 +9,7 @@ import { requestAsEveryUser, usersOf } from '../authorization/matrix.js'
 import { nodeCases } from '../authorization/node-cases.js'
 import { securityCases } from '../authorization/security-cases.js'
 import { topicCases } from '../authorization/topic-cases.js'
-import type { Script } from '../script.js'
+import type { Script } from '../support/script.js'
 
 /** The APIs that a controller does not serve, or serves differently. */
 const EXCLUDED_APIS: ReadonlySet<ApiName> = new Set([

@@ -20,8 +20,8 @@ import {
   type Topic,
   transactionalBatch,
 } from '../../support/requests/transaction-requests.js'
-import { type Script, versionsOf } from '../script.js'
-import { createGroupTopic } from '../topic-order.js'
+import { type Script, versionsOf } from '../support/script.js'
+import { createGroupTopic } from '../support/topic-order.js'
 
 const OFFSETS = '__consumer_offsets'
 const STATE = '__transaction_state'

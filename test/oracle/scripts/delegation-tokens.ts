@@ -4,7 +4,7 @@ import { scramClient } from '../../../src/security/sasl/scram/client.js'
 import { UNKNOWN_ID } from '../../support/requests/fixtures.js'
 import { ADMIN, passwordOf, secured } from '../../support/requests/secured.js'
 import type { Body, Session } from '../../support/requests/session.js'
-import { type Script, versionsOf } from '../script.js'
+import { type Script, versionsOf } from '../support/script.js'
 
 const USERS = [ADMIN, 'alice', 'bob', 'carol']
 const DAY_MS = 86_400_000

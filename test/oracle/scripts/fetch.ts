@@ -8,7 +8,7 @@ import {
   WITHOUT_RETENTION,
 } from '../../support/requests/fixtures.js'
 import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
-import { type Script, topicName, versionsOf } from '../script.js'
+import { type Script, topicName, versionsOf } from '../support/script.js'
 
 /** Fetch in every version: size limits, long polling and sessions. */
 export const fetch: Script = {

@@ -9,7 +9,7 @@ import {
   syncBody,
 } from '../../support/requests/group-requests.js'
 import type { Body, Session } from '../../support/requests/session.js'
-import { type Script, topicName, versionsOf } from '../script.js'
+import { type Script, topicName, versionsOf } from '../support/script.js'
 
 /** Classic groups: joining, syncing, heartbeats, leaving, static members, descriptions. */
 export const groups: Script = {

@@ -1,4 +1,4 @@
-import type { Script } from '../script.js'
+import type { Script } from '../support/script.js'
 import { aclRules } from './acl-rules.js'
 import { acls } from './acls.js'
 import { apiVersions } from './api-versions.js'

@@ -13,8 +13,8 @@ import {
   WITHOUT_RETENTION,
 } from '../../support/requests/fixtures.js'
 import type { Body, Session } from '../../support/requests/session.js'
-import type { Script } from '../script.js'
-import { createShareTopic, FEW_COORDINATORS, prepareShares } from '../share-requests.js'
+import type { Script } from '../support/script.js'
+import { createShareTopic, FEW_COORDINATORS, prepareShares } from '../support/share-requests.js'
 
 const GROUP = 32
 const GROUP_CONFIGS = [

@@ -9,7 +9,7 @@ import {
   WITHOUT_RETENTION,
 } from '../../support/requests/fixtures.js'
 import type { Session } from '../../support/requests/session.js'
-import { type Script, topicName, versionsOf } from '../script.js'
+import { type Script, topicName, versionsOf } from '../support/script.js'
 
 /** ListOffsets, OffsetForLeaderEpoch, DeleteRecords and DescribeLogDirs. */
 export const listOffsets: Script = {

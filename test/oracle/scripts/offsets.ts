@@ -6,7 +6,7 @@ import {
   UNKNOWN_ID,
 } from '../../support/requests/fixtures.js'
 import type { Session } from '../../support/requests/session.js'
-import { type Script, topicName, versionsOf } from '../script.js'
+import { type Script, topicName, versionsOf } from '../support/script.js'
 
 /** Committed offsets: commit, fetch and delete, by simple consumers and by members. */
 export const offsets: Script = {

@@ -8,7 +8,7 @@ import {
   WITHOUT_RETENTION,
 } from '../../support/requests/fixtures.js'
 import type { RequestOptions, Session } from '../../support/requests/session.js'
-import { type Script, topicName, versionsOf } from '../script.js'
+import { type Script, topicName, versionsOf } from '../support/script.js'
 
 /** Produce in every version: valid batches, and each reason for a rejection. */
 export const produce: Script = {

@@ -2,7 +2,7 @@ import { ApiKey } from '../../../src/protocol/api-keys.js'
 import type { FetchResponse } from '../../../src/raft/core/messages.js'
 import { fetch } from '../../../src/raft/wire/apis.js'
 import type { Session } from '../../support/requests/session.js'
-import type { Script } from '../script.js'
+import type { Script } from '../support/script.js'
 
 const FETCH_VERSION = 17
 const DIRECTORY = 'c2Ftc2EtZGlyZWN0b3J5MQ'

@@ -1,6 +1,6 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import type { Session } from '../../support/requests/session.js'
-import type { Script } from '../script.js'
+import type { Script } from '../support/script.js'
 
 const ZERO_ID = 'AAAAAAAAAAAAAAAAAAAAAA'
 const DIRECTORY = 'c2Ftc2EtZGlyZWN0b3J5MQ'

@@ -9,7 +9,7 @@ import {
   syncBody,
 } from '../../support/requests/group-requests.js'
 import type { Body, Session } from '../../support/requests/session.js'
-import { type Script, topicName } from '../script.js'
+import { type Script, topicName } from '../support/script.js'
 
 /** Classic groups of two members: restarts, subscription changes, leaving and protocol selection. */
 export const rebalances: Script = {

@@ -21,7 +21,7 @@ import {
   onceCompleted,
   type Producer,
 } from '../../support/requests/transaction-requests.js'
-import type { Script } from '../script.js'
+import type { Script } from '../support/script.js'
 
 const TOPIC = 'steady'
 const MANY = 'many'

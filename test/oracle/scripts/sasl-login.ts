@@ -4,7 +4,7 @@ import type { ScramMechanismName } from '../../../src/security/sasl/scram/mechan
 import { parseServerFirst } from '../../../src/security/sasl/scram/messages.js'
 import type { Session } from '../../support/requests/session.js'
 import { frame, type RequestOutcome } from '../../support/wire-client.js'
-import type { Script } from '../script.js'
+import type { Script } from '../support/script.js'
 
 const MODULES = 'org.apache.kafka.common.security'
 const JAAS = {

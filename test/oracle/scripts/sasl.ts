@@ -1,5 +1,5 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { type Script, versionsOf } from '../script.js'
+import { type Script, versionsOf } from '../support/script.js'
 
 /** SASL requests on a listener without SASL. */
 export const sasl: Script = {

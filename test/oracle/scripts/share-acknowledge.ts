@@ -6,7 +6,7 @@ import {
   WITHOUT_RETENTION,
 } from '../../support/requests/fixtures.js'
 import type { Session } from '../../support/requests/session.js'
-import { type Script, topicName, versionsOf } from '../script.js'
+import { type Script, topicName, versionsOf } from '../support/script.js'
 import {
   AckType,
   awaitShareLoaded,
@@ -20,7 +20,7 @@ import {
   RENEWAL,
   SHORT_WAIT,
   ShareSessionMember,
-} from '../share-requests.js'
+} from '../support/share-requests.js'
 
 const { GAP, ACCEPT, RELEASE, REJECT, RENEW } = AckType
 const UNORDERED = { unordered: true }

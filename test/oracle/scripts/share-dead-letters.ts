@@ -9,7 +9,7 @@ import {
   WITHOUT_RETENTION,
 } from '../../support/requests/fixtures.js'
 import type { Body, Session } from '../../support/requests/session.js'
-import type { Script } from '../script.js'
+import type { Script } from '../support/script.js'
 import {
   AckType,
   configureGroup,
@@ -19,7 +19,7 @@ import {
   prepareShares,
   REDELIVERY_WAIT,
   ShareSessionMember,
-} from '../share-requests.js'
+} from '../support/share-requests.js'
 
 const { ACCEPT, RELEASE, REJECT } = AckType
 const TOPIC = 'errors.deadletterqueue.topic.name'

@@ -8,7 +8,7 @@ import {
   WITHOUT_RETENTION,
 } from '../../support/requests/fixtures.js'
 import type { Session } from '../../support/requests/session.js'
-import { type Script, topicName, versionsOf } from '../script.js'
+import { type Script, topicName, versionsOf } from '../support/script.js'
 import {
   AckType,
   awaitShareLoaded,
@@ -21,7 +21,7 @@ import {
   REDELIVERY_WAIT,
   SHORT_WAIT,
   ShareSessionMember,
-} from '../share-requests.js'
+} from '../support/share-requests.js'
 
 const UNORDERED = { unordered: true }
 /** Marks requests for which Apache Kafka returns a less specific error. */

@@ -2,7 +2,7 @@ import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { JOIN, LEAVE } from '../../support/requests/consumer-requests.js'
 import { createTopic, prepareEveryGroup, UNKNOWN_ID } from '../../support/requests/fixtures.js'
 import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
-import type { Script } from '../script.js'
+import type { Script } from '../support/script.js'
 
 const UNORDERED: RequestOptions = { unordered: true }
 const GROUP = 'shared'

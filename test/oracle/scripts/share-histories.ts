@@ -1,8 +1,8 @@
 import { seededRandom } from '../../../src/env/random.js'
 import { WITHOUT_RETENTION } from '../../support/requests/fixtures.js'
-import type { Script } from '../script.js'
-import { ShareHistory } from '../share-history.js'
-import { FEW_COORDINATORS, prepareShares } from '../share-requests.js'
+import type { Script } from '../support/script.js'
+import { ShareHistory } from '../support/share-history.js'
+import { FEW_COORDINATORS, prepareShares } from '../support/share-requests.js'
 
 const HISTORIES = 6
 const STEPS = 50

@@ -15,7 +15,7 @@ import {
   initProducer,
   transactionalBatch,
 } from '../../support/requests/transaction-requests.js'
-import type { Script } from '../script.js'
+import type { Script } from '../support/script.js'
 import {
   AckType,
   awaitShareLoaded,
@@ -29,7 +29,7 @@ import {
   SHORT_WAIT,
   type SharePartition,
   ShareSessionMember,
-} from '../share-requests.js'
+} from '../support/share-requests.js'
 
 const { ACCEPT, RELEASE } = AckType
 const DAY_MS = 86_400_000

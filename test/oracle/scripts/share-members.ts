@@ -8,8 +8,8 @@ import {
   statelessTopology,
   streamsBody,
 } from '../../support/requests/streams-requests.js'
-import type { Script } from '../script.js'
-import { createShareTopic, FEW_COORDINATORS, prepareShares } from '../share-requests.js'
+import type { Script } from '../support/script.js'
+import { createShareTopic, FEW_COORDINATORS, prepareShares } from '../support/share-requests.js'
 
 const MAX_INT = 2 ** 31 - 1
 const UNORDERED: RequestOptions = { unordered: true }

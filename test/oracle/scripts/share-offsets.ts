@@ -8,8 +8,8 @@ import {
   WITHOUT_RETENTION,
 } from '../../support/requests/fixtures.js'
 import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
-import { type Script, versionsOf } from '../script.js'
-import { createShareTopic, FEW_COORDINATORS, prepareShares } from '../share-requests.js'
+import { type Script, versionsOf } from '../support/script.js'
+import { createShareTopic, FEW_COORDINATORS, prepareShares } from '../support/share-requests.js'
 
 const UNORDERED: RequestOptions = { unordered: true }
 /** A topic with two partitions, the first of which has three records. */

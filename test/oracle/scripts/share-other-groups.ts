@@ -7,7 +7,7 @@ import {
 } from '../../support/requests/fixtures.js'
 import { joinBody } from '../../support/requests/group-requests.js'
 import type { Body, Session } from '../../support/requests/session.js'
-import type { Script } from '../script.js'
+import type { Script } from '../support/script.js'
 
 const TOPIC = 'read'
 const memberId = 'm'

@@ -1,7 +1,7 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { createTopic } from '../../support/requests/fixtures.js'
 import type { Body, Session } from '../../support/requests/session.js'
-import { type Script, topicName, versionsOf } from '../script.js'
+import { type Script, topicName, versionsOf } from '../support/script.js'
 
 const SHARE = 2
 const ZERO_ID = 'AAAAAAAAAAAAAAAAAAAAAA'

@@ -13,7 +13,7 @@ import {
   subtopology,
   withoutStatus,
 } from '../../support/requests/streams-requests.js'
-import type { Script } from '../script.js'
+import type { Script } from '../support/script.js'
 
 const GROUP = 32
 

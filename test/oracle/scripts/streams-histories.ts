@@ -9,7 +9,7 @@ import {
   statefulTopology,
   withoutStatus,
 } from '../../support/requests/streams-requests.js'
-import type { Script } from '../script.js'
+import type { Script } from '../support/script.js'
 
 const GROUP_RESOURCE = 32
 const HISTORIES = 6

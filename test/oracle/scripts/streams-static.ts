@@ -12,8 +12,8 @@ import {
   statelessTopology,
   withoutStatus,
 } from '../../support/requests/streams-requests.js'
-import type { Script } from '../script.js'
-import { configureGroup } from '../share-requests.js'
+import type { Script } from '../support/script.js'
+import { configureGroup } from '../support/share-requests.js'
 
 const HISTORIES = 4
 const EVENTS = 40

@@ -12,7 +12,7 @@ import {
   subtopology,
   withoutStatus,
 } from '../../support/requests/streams-requests.js'
-import type { Script } from '../script.js'
+import type { Script } from '../support/script.js'
 
 /** How the broker derives internal topics and tasks from a topology. */
 export const streamsTopologies: Script = {

@@ -1,7 +1,7 @@
 import { ApiKey } from '../../../src/protocol/api-keys.js'
 import { awaitTopic, createTopic } from '../../support/requests/fixtures.js'
 import type { Session } from '../../support/requests/session.js'
-import { type Script, versionsOf } from '../script.js'
+import { type Script, versionsOf } from '../support/script.js'
 
 const TOPIC = 2
 const BROKER = 4

@@ -12,7 +12,7 @@ import {
   endTransaction,
   initProducer,
 } from '../../support/requests/transaction-requests.js'
-import { type Script, versionsOf } from '../script.js'
+import { type Script, versionsOf } from '../support/script.js'
 
 /** DescribeTransactions and ListTransactions. */
 export const transactionAdmin: Script = {

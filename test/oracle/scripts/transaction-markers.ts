@@ -19,7 +19,7 @@ import {
   type Topic,
   transactionalBatch,
 } from '../../support/requests/transaction-requests.js'
-import { type Script, topicName, versionsOf } from '../script.js'
+import { type Script, topicName, versionsOf } from '../support/script.js'
 
 /** WriteTxnMarkers sent directly by a client, and DescribeProducers. */
 export const transactionMarkers: Script = {

@@ -16,7 +16,7 @@ import {
   type Producer,
   producerOf,
 } from '../../support/requests/transaction-requests.js'
-import { type Script, topicName, versionsOf } from '../script.js'
+import { type Script, topicName, versionsOf } from '../support/script.js'
 
 /** Transactional offset commits, and offset fetches while they are pending. */
 export const transactionOffsets: Script = {

@@ -21,7 +21,7 @@ import {
   type Topic,
   transactionalBatch,
 } from '../../support/requests/transaction-requests.js'
-import type { Script } from '../script.js'
+import type { Script } from '../support/script.js'
 
 /** Transactions that time out, and transactions that are stuck in a prepare state. */
 export const transactionTimeouts: Script = {

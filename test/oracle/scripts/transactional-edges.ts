@@ -21,7 +21,7 @@ import {
   type Topic,
   transactionalBatch,
 } from '../../support/requests/transaction-requests.js'
-import type { Script } from '../script.js'
+import type { Script } from '../support/script.js'
 
 /** Edge cases of transactions: invalid batches, deleted records, topic configs and epoch exhaustion. */
 export const transactionalEdges: Script = {

@@ -25,7 +25,7 @@ import {
   transactionalBatch,
 } from '../../support/requests/transaction-requests.js'
 import { until } from '../../support/until.js'
-import { type Script, topicName, versionsOf } from '../script.js'
+import { type Script, topicName, versionsOf } from '../support/script.js'
 
 /** Validation of transactional batches, and their visibility to `read_committed` consumers. */
 export const transactionalProduce: Script = {

@@ -19,7 +19,7 @@ import {
   type Producer,
   producerOf,
 } from '../../support/requests/transaction-requests.js'
-import { type Script, topicName, versionsOf } from '../script.js'
+import { type Script, topicName, versionsOf } from '../support/script.js'
 
 /** The transaction coordinator's APIs in every version: state transitions and errors. */
 export const transactions: Script = {

@@ -10,7 +10,7 @@ import { freePorts } from '../../support/ports.js'
 import type { Teardown } from '../../support/teardown.js'
 import { until } from '../../support/until.js'
 import { WireClient } from '../../support/wire-client.js'
-import type { Kind } from '../mixed-nodes.js'
+import type { Kind } from '../support/mixed-nodes.js'
 import {
   HOST,
   type NodeOptions,

@@ -9,7 +9,7 @@ import {
 } from '../../support/apache-kafka/apache-kafka.js'
 import { Samsa, samsa } from '../../support/samsa-command.js'
 import type { Teardown } from '../../support/teardown.js'
-import type { Kind } from '../mixed-nodes.js'
+import type { Kind } from '../support/mixed-nodes.js'
 
 export const HOST = '127.0.0.1'
 /** A node waits for the others, which may start slowly. */

@@ -1,6 +1,6 @@
 import t from 'tap'
 import { missingForApacheKafka } from '../../support/apache-kafka/apache-kafka.js'
-import type { Kind } from '../mixed-nodes.js'
+import type { Kind } from '../support/mixed-nodes.js'
 import { ClusterUnderLoad } from './cluster-under-load.js'
 import { Replacement } from './replacement.js'
 

@@ -1,4 +1,4 @@
-import type { Kind } from '../mixed-nodes.js'
+import type { Kind } from '../support/mixed-nodes.js'
 import type { Controllers, Quorum, VoterChange } from './controllers.js'
 import type { NodeProcess } from './node-process.js'
 

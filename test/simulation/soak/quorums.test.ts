@@ -1,5 +1,5 @@
 import t from 'tap'
-import { simulate } from '../simulation.js'
+import { simulate } from '../raft/simulation.js'
 
 /** Set `SOAK_SEEDS=from-to` to run other seeds. */
 const [from = 1, to = 2_000] = (process.env.SOAK_SEEDS ?? '').split('-').filter(Boolean).map(Number)

@@ -2,7 +2,7 @@ import t from 'tap'
 import { ApiKey } from '../../../../src/protocol/api-keys.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import { RawClient, requestFrame } from '../../../support/network/server-fixture.js'
-import { ControlFixture } from '../../../support/runtime/control/control-fixture.js'
+import { ControlFixture } from '../../../support/harness/control/control-fixture.js'
 import type { Teardown } from '../../../support/teardown.js'
 
 const EXCHANGES = '/console/api/exchanges'

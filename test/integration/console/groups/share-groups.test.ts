@@ -3,7 +3,7 @@ import type { ClientsOverview } from '../../../../src/console/clients/clients.js
 import type { GroupsOverview } from '../../../../src/console/groups/overview.js'
 import type { DiagnosedGroup } from '../../../../src/console/groups/routes.js'
 import { assertMatch } from '../../../support/assert-match.js'
-import { ControlFixture } from '../../../support/runtime/control/control-fixture.js'
+import { ControlFixture } from '../../../support/harness/control/control-fixture.js'
 import { ShareMember } from '../../../support/share-member.js'
 import type { Teardown } from '../../../support/teardown.js'
 

@@ -1,7 +1,7 @@
 import t from 'tap'
 import { ApiKey } from '../../../../src/protocol/api-keys.js'
 import { assertMatch } from '../../../support/assert-match.js'
-import { ControlFixture } from '../../../support/runtime/control/control-fixture.js'
+import { ControlFixture } from '../../../support/harness/control/control-fixture.js'
 
 t.test('the OpenAPI document lists exactly the routes that exist', async (t) => {
   const control = await ControlFixture.start(t)

@@ -6,7 +6,7 @@ import { systemHttp } from '../../../../src/env/net/node-http.js'
 import type { TlsServer } from '../../../../src/env/net/tls.js'
 import { LIMITS } from '../../../../src/harness/control/control-server.js'
 import { Authority } from '../../../../src/security/authority/authority.js'
-import { ControlFixture, RawHttp } from '../../../support/runtime/control/control-fixture.js'
+import { ControlFixture, RawHttp } from '../../../support/harness/control/control-fixture.js'
 import { until } from '../../../support/until.js'
 
 const head = (...lines: string[]): string => `${lines.join('\r\n')}\r\n\r\n`

@@ -2,7 +2,7 @@ import t from 'tap'
 import { runCommand } from '../../../../src/cli/commands/run.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import { metadataBody } from '../../../support/broker-fixture.js'
-import { ControlFixture } from '../../../support/runtime/control/control-fixture.js'
+import { ControlFixture } from '../../../support/harness/control/control-fixture.js'
 import { until } from '../../../support/until.js'
 
 t.test('the control API is disabled without a control port', async (t) => {

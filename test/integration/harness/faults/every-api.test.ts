@@ -4,7 +4,7 @@ import { ApiKey, type ApiName, apiName } from '../../../../src/protocol/api-keys
 import { apis } from '../../../../src/protocol/apis.js'
 import { includes } from '../../../../src/protocol/codec/index.js'
 import { type Body, Fixture } from '../../../support/broker-fixture.js'
-import { sampleMessage } from '../../../support/runtime/faults/sample-message.js'
+import { sampleMessage } from '../../../support/harness/faults/sample-message.js'
 
 /** Longer than any test. */
 const HOUR_MS = 3_600_000

@@ -14,7 +14,7 @@ import { explainRequest } from '../../../../src/traffic/explain/explain.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import { newPeer } from '../../../support/broker/data-plane-fixture.js'
 import { requestFrame, sized } from '../../../support/network/server-fixture.js'
-import { sampleMessage } from '../../../support/runtime/faults/sample-message.js'
+import { sampleMessage } from '../../../support/harness/faults/sample-message.js'
 import { ManualClock } from '../../../support/storage/storage-fixture.js'
 
 const SECRET = 'S3cret'

@@ -1,5 +1,5 @@
-import { NO_DIRECTORY_ID, type Voter, type VoterSet } from '../../src/raft/voter-set.js'
-import { assertInvariant } from '../support/broken-invariant.js'
+import { NO_DIRECTORY_ID, type Voter, type VoterSet } from '../../../src/raft/voter-set.js'
+import { assertInvariant } from '../../support/broken-invariant.js'
 import { hasAllBefore, type ObservedReplica } from './observed.js'
 
 /** A voter change that a leader has appended. */

@@ -1,7 +1,7 @@
-import type { Random } from '../../src/env/random.js'
-import type { VirtualClock } from '../../src/env/time/virtual-clock.js'
-import type { RaftRequest, RaftResponse } from '../../src/raft/core/messages.js'
-import type { RaftTransport } from '../../src/raft/transport.js'
+import type { Random } from '../../../src/env/random.js'
+import type { VirtualClock } from '../../../src/env/time/virtual-clock.js'
+import type { RaftRequest, RaftResponse } from '../../../src/raft/core/messages.js'
+import type { RaftTransport } from '../../../src/raft/transport.js'
 import { requestOverTheWire, responseOverTheWire } from './wire.js'
 
 /** The loss, duplication and delay that the network applies to messages. */

@@ -1,7 +1,7 @@
-import type { Random } from '../../src/env/random.js'
-import type { VirtualClock } from '../../src/env/time/virtual-clock.js'
-import { KafkaError } from '../../src/protocol/errors.js'
-import type { VoterChange } from '../../src/raft/core/voter-changes.js'
+import type { Random } from '../../../src/env/random.js'
+import type { VirtualClock } from '../../../src/env/time/virtual-clock.js'
+import { KafkaError } from '../../../src/protocol/errors.js'
+import type { VoterChange } from '../../../src/raft/core/voter-changes.js'
 import type { DiskLoss } from './disk-loss.js'
 import type { SimulatedNode } from './node.js'
 

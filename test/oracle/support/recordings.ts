@@ -2,10 +2,10 @@
 // samsa where it deliberately differs.
 import { existsSync } from 'node:fs'
 import { readFile, rm, writeFile } from 'node:fs/promises'
-import type { Exchange } from '../support/requests/session.js'
+import type { Exchange } from '../../support/requests/session.js'
 
 function fileOf(folder: 'recordings' | 'deviations', script: string): URL {
-  return new URL(`./${folder}/${script}.golden.json`, import.meta.url)
+  return new URL(`../${folder}/${script}.golden.json`, import.meta.url)
 }
 
 export function readRecording(script: string): Promise<Exchange[]> {

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import type { Exchange } from '../support/requests/session.js'
+import type { Exchange } from '../../support/requests/session.js'
 import { type Difference, differencesOf } from './difference.js'
 
 /** The anchors of the entries in docs/deviations.md. Tests run in the project root. */

@@ -1,6 +1,6 @@
-import type { Random } from '../../src/env/random.js'
-import { batchOf, produceTo } from '../support/requests/fixtures.js'
-import type { Session } from '../support/requests/session.js'
+import type { Random } from '../../../src/env/random.js'
+import { batchOf, produceTo } from '../../support/requests/fixtures.js'
+import type { Session } from '../../support/requests/session.js'
 import {
   AckType,
   awaitShareLoaded,

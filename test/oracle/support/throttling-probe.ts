@@ -1,10 +1,10 @@
 import { connect } from 'node:net'
-import { ApiKey } from '../../src/protocol/api-keys.js'
-import { encodeRequestFrame } from '../../src/protocol/codec/headers.js'
-import { ProduceRequest } from '../../src/protocol/schema/produce.js'
-import { batchOf, createTopic } from '../support/requests/fixtures.js'
-import { type Body, Session } from '../support/requests/session.js'
-import { WireClient } from '../support/wire-client.js'
+import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { encodeRequestFrame } from '../../../src/protocol/codec/headers.js'
+import { ProduceRequest } from '../../../src/protocol/schema/produce.js'
+import { batchOf, createTopic } from '../../support/requests/fixtures.js'
+import { type Body, Session } from '../../support/requests/session.js'
+import { WireClient } from '../../support/wire-client.js'
 
 /** Short quota windows, which keep the throttle times short. */
 export const WINDOWS = {

@@ -1,5 +1,5 @@
-import { type Exchange, Session } from '../support/requests/session.js'
-import { splitAddress } from '../support/wire-client.js'
+import { type Exchange, Session } from '../../support/requests/session.js'
+import { splitAddress } from '../../support/wire-client.js'
 import type { Script } from './script.js'
 
 /** Runs a script against the broker at `host:port`, and passes each exchange to `onExchange`. */

@@ -1,7 +1,7 @@
-import type { Clock } from '../../src/env/time/clock.js'
-import type { RaftCore } from '../../src/raft/core/core.js'
-import type { RaftRequest, RaftResponse } from '../../src/raft/core/messages.js'
-import { formatMessage } from '../support/raft/core/message-format.js'
+import type { Clock } from '../../../src/env/time/clock.js'
+import type { RaftCore } from '../../../src/raft/core/core.js'
+import type { RaftRequest, RaftResponse } from '../../../src/raft/core/messages.js'
+import { formatMessage } from '../../support/raft/core/message-format.js'
 import type { Listener } from './network.js'
 import type { SimulatedNode } from './node.js'
 

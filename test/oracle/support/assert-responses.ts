@@ -1,5 +1,5 @@
 import type t from 'tap'
-import type { Exchange } from '../support/requests/session.js'
+import type { Exchange } from '../../support/requests/session.js'
 import { unexpectedDifferences } from './deviations.js'
 
 /** Reports a failure for each of the {@link unexpectedDifferences}. */

@@ -1,6 +1,6 @@
-import type { CommittedBatch, Snapshot } from '../../src/raft/client.js'
-import type { EpochStart } from '../../src/raft/core/epoch-history.js'
-import { assertInvariant } from '../support/broken-invariant.js'
+import type { CommittedBatch, Snapshot } from '../../../src/raft/client.js'
+import type { EpochStart } from '../../../src/raft/core/epoch-history.js'
+import { assertInvariant } from '../../support/broken-invariant.js'
 import { hasAllBefore, type ObservedReplica } from './observed.js'
 import {
   EMPTY,

@@ -1,11 +1,11 @@
 import { join } from 'node:path'
-import { ApiKey } from '../../src/protocol/api-keys.js'
-import type { DescribeQuorumResponse } from '../../src/protocol/schema/describe-quorum.js'
-import { type ApacheKafka, startApacheKafka } from '../support/apache-kafka/apache-kafka.js'
-import { NODES, NodeProcesses } from '../support/node-processes.js'
-import { request } from '../support/samsa-command.js'
-import type { Teardown } from '../support/teardown.js'
-import { until } from '../support/until.js'
+import { ApiKey } from '../../../src/protocol/api-keys.js'
+import type { DescribeQuorumResponse } from '../../../src/protocol/schema/describe-quorum.js'
+import { type ApacheKafka, startApacheKafka } from '../../support/apache-kafka/apache-kafka.js'
+import { NODES, NodeProcesses } from '../../support/node-processes.js'
+import { request } from '../../support/samsa-command.js'
+import type { Teardown } from '../../support/teardown.js'
+import { until } from '../../support/until.js'
 
 export type Kind = 'samsa' | 'kafka'
 

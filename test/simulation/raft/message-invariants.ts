@@ -1,8 +1,8 @@
-import type { Clock } from '../../src/env/time/clock.js'
-import { ErrorCode } from '../../src/protocol/errors.js'
-import { NO_LEADER } from '../../src/raft/client.js'
-import type { RaftRequest, RaftResponse } from '../../src/raft/core/messages.js'
-import { assertInvariant } from '../support/broken-invariant.js'
+import type { Clock } from '../../../src/env/time/clock.js'
+import { ErrorCode } from '../../../src/protocol/errors.js'
+import { NO_LEADER } from '../../../src/raft/client.js'
+import type { RaftRequest, RaftResponse } from '../../../src/raft/core/messages.js'
+import { assertInvariant } from '../../support/broken-invariant.js'
 import type { Listener } from './network.js'
 
 const { INVALID_REQUEST } = ErrorCode

@@ -1,7 +1,7 @@
-import { ApiKey } from '../../src/protocol/api-keys.js'
-import { type OwnedPartitions, subscription } from '../support/requests/consumer-requests.js'
-import { joinBody } from '../support/requests/group-requests.js'
-import type { Body, RequestOptions, Session } from '../support/requests/session.js'
+import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { type OwnedPartitions, subscription } from '../../support/requests/consumer-requests.js'
+import { joinBody } from '../../support/requests/group-requests.js'
+import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
 
 /** A member of a classic group, which encodes its subscription as a real consumer does. */
 export class ClassicMember {

@@ -5,8 +5,8 @@ import {
   NotLeaderError,
   type RaftListener,
   type Snapshot,
-} from '../../src/raft/client.js'
-import type { RaftDriver } from '../../src/raft/driver.js'
+} from '../../../src/raft/client.js'
+import type { RaftDriver } from '../../../src/raft/driver.js'
 
 /** A summary of the records before an offset, on which all replicas must agree. */
 export interface Prefix {

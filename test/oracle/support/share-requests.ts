@@ -1,6 +1,6 @@
-import { ApiKey } from '../../src/protocol/api-keys.js'
-import { createTopic } from '../support/requests/fixtures.js'
-import type { Body, RequestOptions, Session } from '../support/requests/session.js'
+import { ApiKey } from '../../../src/protocol/api-keys.js'
+import { createTopic } from '../../support/requests/fixtures.js'
+import type { Body, RequestOptions, Session } from '../../support/requests/session.js'
 
 /** The acknowledgement types. */
 export const AckType = { GAP: 0, ACCEPT: 1, RELEASE: 2, REJECT: 3, RENEW: 4 } as const

@@ -1,7 +1,7 @@
-import type { RaftCore } from '../../src/raft/core/core.js'
-import type { LogView } from '../../src/raft/core/log-view.js'
-import type { RaftDriver } from '../../src/raft/driver.js'
-import type { ReplicaKey } from '../../src/raft/voter-set.js'
+import type { RaftCore } from '../../../src/raft/core/core.js'
+import type { LogView } from '../../../src/raft/core/log-view.js'
+import type { RaftDriver } from '../../../src/raft/driver.js'
+import type { ReplicaKey } from '../../../src/raft/voter-set.js'
 import type { StateMachine } from './state-machine.js'
 
 /** One replica while its process runs. */
