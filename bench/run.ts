@@ -14,7 +14,7 @@
 // --executable PATH adds a single executable to the single-broker benchmarks. --samsa-only omits all other brokers.
 //
 // npm run bench -- --smoke [NAME] checks that one or all benchmarks work, with samsa alone and minimal load.
-import { validation } from './benchmarks/validation.js'
+
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -56,6 +56,7 @@ import { typicalTest } from './benchmarks/test.js'
 import { throughput } from './benchmarks/throughput.js'
 import { traffic } from './benchmarks/traffic.js'
 import { transactions } from './benchmarks/transactions.js'
+import { validation } from './benchmarks/validation.js'
 import type { Benchmark } from './support/benchmark.js'
 import { buildsOf, startersOf, tunedKafka } from './support/brokers.js'
 import { clusterStarters } from './support/clusters.js'

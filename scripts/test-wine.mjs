@@ -5,8 +5,8 @@ import { once } from 'node:events'
 import { openSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { compile } from './test/compile.mjs'
-import { missingTool, toolEnvironment } from './test/tools.mjs'
 import { buildTap } from './test/run-tap.mjs'
+import { missingTool, toolEnvironment } from './test/tools.mjs'
 
 const OUTPUT = 'build/wine-output.txt'
 

@@ -1,15 +1,16 @@
 // Runs the tests; see USAGE. The last line is `N passed, N failed`, followed by `, N skipped` if any were.
-import { describeMissingTool, missingTool, nodeBinary } from './test/tools.mjs'
+
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { compile, listFiles, outputOf } from './test/compile.mjs'
-import { parts } from './test/parts.mjs'
 import { COVERAGE, COVERAGE_DATA, reportCoverage } from './test/coverage.mjs'
+import { parts } from './test/parts.mjs'
 import { formatCounts, noCounts } from './test/results.mjs'
 import { buildTap, runTap } from './test/run-tap.mjs'
 import { runQueue } from './test/schedule.mjs'
 import { environmentOf, isAmong, needsCommand, ownerOf } from './test/selection.mjs'
+import { describeMissingTool, missingTool, nodeBinary } from './test/tools.mjs'
 
 /** Many short processes share few cores, so V8's background threads cost more than they save. */
 const SHORT_LIVED = [

@@ -1,8 +1,8 @@
-import { listLabs } from './labs.mjs'
 import { readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { build } from 'esbuild'
+import { listLabs } from './labs.mjs'
 
 const SOURCES = 'src/console/web'
 

@@ -1,8 +1,8 @@
-import { listLabs } from './labs.mjs'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join, resolve, sep } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { build } from 'esbuild'
+import { listLabs } from './labs.mjs'
 import { noticesOf } from './notices.mjs'
 import { BROWSER_OPTIONS } from './page.mjs'
 import { embedZstd, ZSTD_METAFILE } from './worker.mjs'
@@ -49,7 +49,10 @@ export async function bundlePlayground(root) {
   const page = await build({
     ...common,
     entryPoints: [`${WEB}/main.tsx`, `${WEB}/style.css`],
-    define: { SAMSA_LABS: await listLabs(root), SAMSA_ENGINE: JSON.stringify(engine.outputFiles[0].text) },
+    define: {
+      SAMSA_LABS: await listLabs(root),
+      SAMSA_ENGINE: JSON.stringify(engine.outputFiles[0].text),
+    },
   })
   return {
     ...Object.fromEntries(page.outputFiles.map(({ path, text }) => [basename(path), text])),

@@ -19,7 +19,13 @@ import { bundleWorkers } from '../build/worker.mjs'
 
 /** Records the inputs that the contents of build/ were produced from. */
 const STATE = 'build/state.json'
-const BUILD_SCRIPTS = ['scripts/test/compile.mjs', 'scripts/build/command.mjs', 'scripts/build/labs.mjs', 'scripts/build/page.mjs', 'scripts/build/worker.mjs']
+const BUILD_SCRIPTS = [
+  'scripts/test/compile.mjs',
+  'scripts/build/command.mjs',
+  'scripts/build/labs.mjs',
+  'scripts/build/page.mjs',
+  'scripts/build/worker.mjs',
+]
 
 /** Lists a folder recursively, except for node_modules. Paths use `/` on every platform. */
 export const listFiles = (folder) =>

@@ -553,4 +553,3 @@ export const parts = [
   { name: 'soak-storage', files: ['simulation/soak/storage'], soak: true, timeoutSeconds: 5400 },
   { name: 'soak-clusters', files: ['simulation/soak/clusters'], soak: true, timeoutSeconds: 5400 },
 ]
-

@@ -29,6 +29,7 @@ import {
 } from '../protocol/schema/write-txn-markers.js'
 import { groupByTopic } from '../protocol/topic-partition.js'
 import { alterConfigs } from './configs.js'
+import { requireEmpty } from './groups.js'
 import { removeMembers } from './remove-members.js'
 import type { GroupDescription, OffsetToCommit } from './views.js'
 
@@ -199,12 +200,8 @@ export class Admin {
 
   /** Sets a group's committed offsets, or a share group's start offsets. @throws KafkaError */
   async resetOffsets(group: GroupDescription, offsets: readonly OffsetToCommit[]): Promise<void> {
-    const { groupId, type, members } = group
-    if (members.length > 0) {
-      const ids = members.map(({ clientId }) => clientId).join(', ')
-      const message = `Group ${groupId} has active members. Stop them first: ${ids}`
-      throw new KafkaError(ErrorCode.NON_EMPTY_GROUP, message)
-    }
+    const { groupId, type } = group
+    requireEmpty(group)
     if (type === 'share') await this.setShareOffsets(groupId, offsets)
     else await this.commitOffsets(groupId, offsets)
   }

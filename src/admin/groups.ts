@@ -1,9 +1,16 @@
 import type { RequestClient } from '../client/node-client.js'
-import { ErrorCode } from '../protocol/errors.js'
-import { ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse } from '../protocol/schema/consumer-group-describe.js'
-import { DescribeGroupsRequest, DescribeGroupsResponse } from '../protocol/schema/describe-groups.js'
+import { ErrorCode, KafkaError } from '../protocol/errors.js'
+import {
+  ConsumerGroupDescribeRequest,
+  ConsumerGroupDescribeResponse,
+} from '../protocol/schema/consumer-group-describe.js'
+import {
+  DescribeGroupsRequest,
+  DescribeGroupsResponse,
+} from '../protocol/schema/describe-groups.js'
 import { ListGroupsRequest, ListGroupsResponse } from '../protocol/schema/list-groups.js'
 import { ifSupported } from './if-supported.js'
+import type { GroupDescription } from './views.js'
 
 const LIST_VERSION = 5
 const CONSUMER_DESCRIBE_VERSION = 1
@@ -30,10 +37,28 @@ export async function describeConsumerGroup(
   groupId: string,
 ): Promise<{ consumer: DescribedConsumerGroup } | { classic: DescribedClassicGroup }> {
   const response = await ifSupported(
-    coordinator.send(ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse, CONSUMER_DESCRIBE_VERSION, { groupIds: [groupId], includeAuthorizedOperations: false }),
+    coordinator.send(
+      ConsumerGroupDescribeRequest,
+      ConsumerGroupDescribeResponse,
+      CONSUMER_DESCRIBE_VERSION,
+      { groupIds: [groupId], includeAuthorizedOperations: false },
+    ),
   )
   const consumer = response?.groups[0]
   if (consumer?.errorCode === ErrorCode.NONE) return { consumer }
-  const { groups } = await coordinator.send(DescribeGroupsRequest, DescribeGroupsResponse, DESCRIBE_VERSION, { groups: [groupId] })
+  const { groups } = await coordinator.send(
+    DescribeGroupsRequest,
+    DescribeGroupsResponse,
+    DESCRIBE_VERSION,
+    { groups: [groupId] },
+  )
   return { classic: groups[0]! }
+}
+
+/** A group can be deleted or reset only while it has no members. @throws KafkaError */
+export function requireEmpty({ groupId, members }: GroupDescription): void {
+  if (members.length === 0) return
+  const ids = members.map(({ clientId }) => clientId).join(', ')
+  const message = `Group ${groupId} has active members. Stop them first: ${ids}`
+  throw new KafkaError(ErrorCode.NON_EMPTY_GROUP, message)
 }

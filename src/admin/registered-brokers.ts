@@ -1,7 +1,6 @@
-import { describeCluster } from '../client/describe-cluster.js'
 import type { ClusterClient } from '../client/cluster-client.js'
+import { describeCluster } from '../client/describe-cluster.js'
 import { ifSupported } from './if-supported.js'
-
 
 export interface RegisteredBroker {
   readonly nodeId: number

@@ -1,4 +1,3 @@
-import { describeCluster } from './describe-cluster.js'
 import { type NetworkAddress, NetworkError } from '../env/net/network.js'
 import { ErrorCode, KafkaError, requireNone } from '../protocol/errors.js'
 import {
@@ -7,9 +6,9 @@ import {
   UnreachableError,
   withTimeouts,
 } from './cluster-client.js'
+import { describeCluster } from './describe-cluster.js'
 import type { RequestClient } from './node-client.js'
 import { SocketTransport } from './socket-transport.js'
-
 
 /** Sends requests to the active controller's own listener (`--bootstrap-controller`). */
 export class ActiveController implements RequestClient {
@@ -51,7 +50,9 @@ export class ActiveController implements RequestClient {
 }
 
 async function findActiveController(node: SocketTransport): Promise<NetworkAddress> {
-  const { errorCode, errorMessage, controllerId, brokers } = await describeCluster(node, { isController: true })
+  const { errorCode, errorMessage, controllerId, brokers } = await describeCluster(node, {
+    isController: true,
+  })
   requireNone(errorCode, errorMessage)
   const active = brokers.find(({ brokerId }) => brokerId === controllerId)
   if (active !== undefined) return active

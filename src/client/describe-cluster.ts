@@ -1,4 +1,7 @@
-import { DescribeClusterRequest, DescribeClusterResponse } from '../protocol/schema/describe-cluster.js'
+import {
+  DescribeClusterRequest,
+  DescribeClusterResponse,
+} from '../protocol/schema/describe-cluster.js'
 import type { RequestClient } from './node-client.js'
 
 /** The first version that can include fenced brokers (KIP-1073). */

@@ -1,6 +1,6 @@
-import { SIZE_BYTES } from '../protocol/big-endian.js'
 import { addressBytes, principalBytes } from '../network/client-identity.js'
 import { apiName } from '../protocol/api-keys.js'
+import { SIZE_BYTES } from '../protocol/big-endian.js'
 import { decodeResponseFrame, encodeRequestFrame } from '../protocol/codec/headers.js'
 import type { Message } from '../protocol/codec/index.js'
 import { ErrorCode, errorName, KafkaError } from '../protocol/errors.js'

@@ -1,4 +1,3 @@
-import { SIZE_BYTES } from '../protocol/big-endian.js'
 import {
   type Network,
   type NetworkAddress,
@@ -10,6 +9,7 @@ import type { Clock } from '../env/time/clock.js'
 import { FrameReader } from '../network/frame-reader.js'
 import { servedVersions } from '../network/versions.js'
 import { apiName } from '../protocol/api-keys.js'
+import { SIZE_BYTES } from '../protocol/big-endian.js'
 import { decodeResponseFrame, encodeRequestFrame } from '../protocol/codec/headers.js'
 import type { AnyMessage, Message, Versions } from '../protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../protocol/errors.js'

@@ -5,7 +5,6 @@ import { addressOf, identityOf } from './client-identity.js'
 import { type DispatcherOptions, RequestDispatcher } from './dispatcher.js'
 import { CLOSE_CONNECTION, type Handler, handler, type Peer } from './handler.js'
 
-
 /**
  * Handles Envelope requests, in which brokers forward client requests unchanged (KIP-590).
  *

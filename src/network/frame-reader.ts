@@ -1,5 +1,4 @@
-import { SIZE_BYTES } from '../protocol/big-endian.js'
-import { readInt32 } from '../protocol/big-endian.js'
+import { readInt32, SIZE_BYTES } from '../protocol/big-endian.js'
 import { looksLikeToken } from '../protocol/mistakes/credentials.js'
 import type { BufferPool } from '../util/buffer-pool.js'
 import { foreignProtocol } from './foreign-protocol.js'

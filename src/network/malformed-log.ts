@@ -1,7 +1,7 @@
-import { readInt32 } from '../protocol/big-endian.js'
 import { LogRateLimiter } from '../env/log-rate-limiter.js'
 import type { Logger } from '../env/logger.js'
 import type { Clock } from '../env/time/clock.js'
+import { readInt32 } from '../protocol/big-endian.js'
 import { MAX_ANALYZED_BYTES } from '../protocol/mistakes/mistake.js'
 import type { Peer } from './handler.js'
 

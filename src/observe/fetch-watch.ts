@@ -146,7 +146,14 @@ export interface WatchedPartition {
 
 export type WatchedConnection = Pick<
   Connection,
-  'peer' | 'nodeId' | 'clientId' | 'firstSeen' | 'hasJoined' | 'readerOf' | 'assigned' | 'mayFetchFor'
+  | 'peer'
+  | 'nodeId'
+  | 'clientId'
+  | 'firstSeen'
+  | 'hasJoined'
+  | 'readerOf'
+  | 'assigned'
+  | 'mayFetchFor'
 >
 
 export interface WatchedMember {

@@ -1,4 +1,3 @@
-import { SIZE_BYTES } from '../protocol/big-endian.js'
 import { errorsIn } from '../client/response-errors.js'
 import type { HttpRequest, HttpResponse } from '../env/net/http.js'
 import type { Clock } from '../env/time/clock.js'
@@ -13,6 +12,7 @@ import {
 } from '../network/handler.js'
 import type { Exchange, Proceed, RequestInterceptor, SentResponse } from '../network/interceptor.js'
 import { ApiKey, apiName } from '../protocol/api-keys.js'
+import { SIZE_BYTES } from '../protocol/big-endian.js'
 import type { FetchRequest, FetchResponse } from '../protocol/schema/fetch.js'
 import { RequestBuffer } from '../traffic/request-buffer.js'
 import { changesFetchSession, hasFailure, hasRecords, isRoutine } from '../traffic/routine.js'

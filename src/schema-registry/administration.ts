@@ -16,9 +16,7 @@ const INACTIVE_STATES = ['Empty', 'Dead']
  * @throws RegistryError if such a registry is running
  */
 export async function requireNoOtherWriter({ clients }: Brokers): Promise<void> {
-  const responses = await broadcast(clients, (client) =>
-    listGroups(client),
-  )
+  const responses = await broadcast(clients, (client) => listGroups(client))
   const election = responses
     .flatMap(({ groups }) => groups)
     .find(

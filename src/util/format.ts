@@ -30,4 +30,3 @@ function sexagesimal(amount: number, largeUnit: string, unit: string): string {
   const rest = rounded % 60
   return `${Math.floor(rounded / 60)} ${largeUnit}${rest === 0 ? '' : ` ${rest} ${unit}`}`
 }
-

@@ -15,7 +15,9 @@ import { documentedExamples, NOT_RUN } from './commands/examples.js'
 const dist = mkdtempSync(resolve('build/documented-'))
 t.teardown(() => rmSync(dist, { recursive: true }))
 cpSync(dirname(MAIN), dist, { recursive: true })
-const { writePlaygroundAsset } = await import(pathToFileURL('scripts/build/playground-site.mjs').href)
+const { writePlaygroundAsset } = await import(
+  pathToFileURL('scripts/build/playground-site.mjs').href
+)
 await writePlaygroundAsset('.', dist)
 const environment = {
   ROOT: resolve('.'),

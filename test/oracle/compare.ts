@@ -2,10 +2,11 @@
 //   npx tsx test/oracle/compare.ts [ACTUAL [REFERENCE [SCRIPT ...]]]
 // A broker is `samsa` or `apache-kafka` (a new one for each script), `recordings` (Apache Kafka's recorded
 // responses), or the HOST:PORT of an empty broker. The default compares samsa with the recordings.
+
+import { scriptsNamed } from './scripts/index.js'
 import { scriptRunnerOf } from './support/brokers.js'
 import { unexpectedDifferences } from './support/deviations.js'
 import { readDeviations } from './support/recordings.js'
-import { scriptsNamed } from './scripts/index.js'
 
 const [broker = 'samsa', referenceBroker = 'recordings', ...names] = process.argv.slice(2)
 for (const script of scriptsNamed(names)) {

@@ -1,10 +1,10 @@
 // Tests the comparison itself: marking an exchange as a deviation must not exempt it from checking.
 import t from 'tap'
 import type { Exchange } from '../support/requests/session.js'
+import { scripts } from './scripts/index.js'
 import { assertSameResponses } from './support/assert-responses.js'
 import { deviationsIn } from './support/deviations.js'
 import { readDeviations, readRecording } from './support/recordings.js'
-import { scripts } from './scripts/index.js'
 
 /** Returns the labels of the exchanges that fail the comparison. */
 function failures(actual: Exchange[], kafka: Exchange[], expected: Exchange[]): unknown[] {

@@ -1,10 +1,11 @@
 // Records samsa's responses to the requests that are marked as deviations, in deviations/:
 //   npx tsx test/oracle/record-deviations.ts [SCRIPT ...]
 // Check every changed response against docs/deviations.md before you commit it.
+
+import { scriptsNamed } from './scripts/index.js'
 import { samsa } from './support/brokers.js'
 import { deviationsIn } from './support/deviations.js'
 import { writeDeviations } from './support/recordings.js'
-import { scriptsNamed } from './scripts/index.js'
 
 for (const script of scriptsNamed(process.argv.slice(2))) {
   const exchanges = deviationsIn(await samsa(script))

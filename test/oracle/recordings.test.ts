@@ -3,12 +3,12 @@ import { ApiKey, apiName } from '../../src/protocol/api-keys.js'
 import { apis } from '../../src/protocol/apis.js'
 import { bootstrapFor } from '../support/bootstrap.js'
 import { advertisedBy, readAdvertised } from '../support/requests/advertised.js'
+import { authorization } from './scripts/authorization.js'
+import { scripts } from './scripts/index.js'
 import { assertSameResponses } from './support/assert-responses.js'
 import { samsa } from './support/brokers.js'
 import { readDeviations, readRecording } from './support/recordings.js'
 import { versionsOf } from './support/script.js'
-import { authorization } from './scripts/authorization.js'
-import { scripts } from './scripts/index.js'
 
 for (const script of scripts) {
   t.test(`${script.name}: samsa's responses match the Apache Kafka recording`, async (t) => {

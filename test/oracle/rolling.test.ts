@@ -7,8 +7,8 @@ import { request } from '../support/samsa-command.js'
 import { ciOrSoak } from '../support/soak.js'
 import { temporaryDirectory } from '../support/teardown.js'
 import { until } from '../support/until.js'
-import { type Kind, MixedNodes } from './support/mixed-nodes.js'
 import { Writer } from './rolling/writer.js'
+import { type Kind, MixedNodes } from './support/mixed-nodes.js'
 
 const missing = missingForApacheKafka()
 const python = process.env.SAMSA_TEST_PYTHON ?? 'python3'

@@ -1,4 +1,3 @@
-import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import type { Disk } from '../../env/disk/disk.js'
 import type { Logger } from '../../env/logger.js'
 import type { Executor } from '../../env/threads/executor.js'
@@ -12,6 +11,7 @@ import {
   PooledResponse,
   type RequestContext,
 } from '../../network/handler.js'
+import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import { encode } from '../../protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { fetchingReplica } from '../../protocol/fetch-replica.js'

@@ -1,4 +1,3 @@
-import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import { type Clocks, pause } from '../../env/time/clock.js'
 import {
   type Handler,
@@ -7,6 +6,7 @@ import {
   PooledResponse,
   type RequestContext,
 } from '../../network/handler.js'
+import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import { encode, type Input } from '../../protocol/codec/index.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { ShareFetchRequest, ShareFetchResponse } from '../../protocol/schema/share-fetch.js'

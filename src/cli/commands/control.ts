@@ -1,8 +1,15 @@
-import type { ClockModel, Health, ResetResult, Seeded, SnapshotModel, Snapshots } from '../../harness/control/models.js'
-import type { Of } from '../../http/schema.js'
 import { absolutePath } from '../../env/disk/absolute-path.js'
 import { NodeDisk } from '../../env/disk/node-disk.js'
+import type {
+  ClockModel,
+  Health,
+  ResetResult,
+  Seeded,
+  SnapshotModel,
+  Snapshots,
+} from '../../harness/control/models.js'
 import { type SeedFormat, seedFormatOf, topicIn } from '../../harness/seed/seed-file.js'
+import type { Of } from '../../http/schema.js'
 import { importCommand } from '../../record-io/import-command.js'
 import { ControlApiError, path } from '../control/client.js'
 import { printWarning } from '../terminal.js'
@@ -94,7 +101,9 @@ export const testDataCommands: readonly CommandForm[] = [
       const seeds = args.map((file) => ({ file, ...readSeedFile(file, value('topic'), control) }))
       const warnings: string[] = []
       for (const [i, { file, content, format, topic, complete }] of seeds.entries()) {
-        const sending = api.send<Of<typeof Seeded>>('/seed', content, MEDIA_TYPES[format], { topic })
+        const sending = api.send<Of<typeof Seeded>>('/seed', content, MEDIA_TYPES[format], {
+          topic,
+        })
         const response = await withFileName(file, args.slice(0, i), sending, complete)
         for (const warning of response.warnings ?? []) {
           warnings.push(`${file}: ${complete(warning)}`)

@@ -1,6 +1,12 @@
-import type { Evicted, FaultModel, Faults, Rebalanced, Redelivered } from '../../harness/control/models.js'
-import type { Of } from '../../http/schema.js'
+import type {
+  Evicted,
+  FaultModel,
+  Faults,
+  Rebalanced,
+  Redelivered,
+} from '../../harness/control/models.js'
 import { parseFault } from '../../harness/faults/fault-text.js'
+import type { Of } from '../../http/schema.js'
 import { path } from '../control/client.js'
 import { UsageError } from '../usage.js'
 import type { CommandForm } from './command.js'
@@ -59,7 +65,10 @@ export const faultCommands: readonly CommandForm[] = [
     },
     run: async (call) => {
       const members = { memberId: call.value('member'), clientId: call.value('client-id') }
-      const json = await call.api.post<Of<typeof Evicted>>(path`/groups/${call.args[0]!}/evict`, members)
+      const json = await call.api.post<Of<typeof Evicted>>(
+        path`/groups/${call.args[0]!}/evict`,
+        members,
+      )
       return { json, lines: [`evicted ${json.members} members`] }
     },
   },
@@ -75,7 +84,10 @@ export const faultCommands: readonly CommandForm[] = [
     run: async (call) => {
       const [partition, offset] = [call.integer('partition'), call.integer('offset')]
       const records = { topic: call.value('topic'), partition, offset }
-      const json = await call.api.post<Of<typeof Redelivered>>(path`/groups/${call.args[0]!}/redeliver`, records)
+      const json = await call.api.post<Of<typeof Redelivered>>(
+        path`/groups/${call.args[0]!}/redeliver`,
+        records,
+      )
       return { json, lines: [`rewound ${json.partitions} partitions`] }
     },
   },

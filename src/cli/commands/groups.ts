@@ -1,10 +1,10 @@
-import { counted } from '../../util/format.js'
-import type { CommittedOffset, CommittedOffsets, Group } from '../../harness/control/models.js'
-import type { Of } from '../../http/schema.js'
 import { clampWarning, offsetsOf } from '../../admin/position.js'
 import type { Offsets } from '../../client/list-offsets.js'
 import { requireKnown } from '../../client/metadata.js'
+import type { CommittedOffset, CommittedOffsets, Group } from '../../harness/control/models.js'
+import type { Of } from '../../http/schema.js'
 import { byTopicPartition, partitionName } from '../../protocol/topic-partition.js'
+import { counted } from '../../util/format.js'
 import { isUnsignedInteger, parseKeyValue, UsageError } from '../usage.js'
 import type { CommandForm } from './command.js'
 import { cell, partitionsText, table, tableWithNotes } from './table.js'
@@ -130,7 +130,9 @@ const tasksText = (tasks: readonly string[] = []): string => tasks.join(' ') || 
 
 function offsetsOutput(json: Of<typeof CommittedOffsets>) {
   // The control API of an earlier release does not report uncommitted partitions.
-  const places: PartitionLag[] = [...json.offsets, ...(json.uncommitted ?? [])].sort(byTopicPartition)
+  const places: PartitionLag[] = [...json.offsets, ...(json.uncommitted ?? [])].sort(
+    byTopicPartition,
+  )
   const notes = places.map(({ offset, lag }) =>
     offset !== undefined && lag === null ? 'unavailable' : '',
   )

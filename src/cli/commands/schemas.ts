@@ -1,4 +1,3 @@
-import { plural } from '../../util/format.js'
 import { extname } from 'node:path'
 import { parseReference, requireNoOtherWriter } from '../../schema-registry/administration.js'
 import {
@@ -7,6 +6,7 @@ import {
   type SubjectSchema,
 } from '../../schema-registry/model.js'
 import { REGISTRY_ERRORS, RegistryError } from '../../schema-registry/registry-error.js'
+import { plural } from '../../util/format.js'
 import { indentJson } from '../../util/json.js'
 import type { Options } from '../parser.js'
 import { escapeJson } from '../terminal.js'

@@ -1,6 +1,6 @@
 import type { Expired, ShareRecords } from '../../harness/control/models.js'
-import type { Of } from '../../http/schema.js'
 import { DEFAULT_MAX_RECORDS } from '../../harness/control/models.js'
+import type { Of } from '../../http/schema.js'
 import { path } from '../control/client.js'
 import type { Options } from '../parser.js'
 import type { CommandForm } from './command.js'
@@ -37,7 +37,10 @@ export const shareGroupCommands: readonly CommandForm[] = [
     run: async (call) => {
       const at = path`/share-groups/${call.args[0]!}/records`
       const max = call.integer('max') ?? DEFAULT_MAX_RECORDS
-      const json = await call.api.get<Of<typeof ShareRecords>>(at, { ...shareRecordQuery(call), max })
+      const json = await call.api.get<Of<typeof ShareRecords>>(at, {
+        ...shareRecordQuery(call),
+        max,
+      })
       if (json.truncated) {
         call.notify(`the output stops at ${max} records per partition; use --max N for more`)
       }
@@ -52,7 +55,10 @@ export const shareGroupCommands: readonly CommandForm[] = [
     run: async (call) => {
       const [partition, offset] = [call.integer('partition'), call.integer('offset')]
       const records = { topic: call.value('topic'), partition, offset }
-      const json = await call.api.post<Of<typeof Expired>>(path`/share-groups/${call.args[0]!}/expire-locks`, records)
+      const json = await call.api.post<Of<typeof Expired>>(
+        path`/share-groups/${call.args[0]!}/expire-locks`,
+        records,
+      )
       return { json, lines: [`expired ${json.expired} locks`] }
     },
   },

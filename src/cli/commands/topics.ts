@@ -1,6 +1,6 @@
-import { counted } from '../../util/format.js'
 import type { Topic } from '../../harness/control/models.js'
 import type { Of } from '../../http/schema.js'
+import { counted } from '../../util/format.js'
 import type { OptionSyntax } from '../parser.js'
 import { parseKeyValue } from '../usage.js'
 import type { CommandForm } from './command.js'

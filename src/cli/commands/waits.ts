@@ -1,6 +1,6 @@
+import { pause, systemClock } from '../../env/time/clock.js'
 import type { BrokerModel, Entry } from '../../harness/control/models.js'
 import type { Of } from '../../http/schema.js'
-import { pause, systemClock } from '../../env/time/clock.js'
 import { ControlApiError } from '../control/client.js'
 import type { OptionSyntax } from '../parser.js'
 import { UsageError } from '../usage.js'

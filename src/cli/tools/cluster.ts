@@ -1,6 +1,6 @@
-import type { DescribeClusterResponse } from '../../protocol/schema/describe-cluster.js'
 import { describeCluster } from '../../client/describe-cluster.js'
 import { requireNone } from '../../protocol/errors.js'
+import type { DescribeClusterResponse } from '../../protocol/schema/describe-cluster.js'
 import {
   UnregisterBrokerRequest,
   UnregisterBrokerResponse,
@@ -9,7 +9,6 @@ import { paddedRow, widthOf } from './java.js'
 import { ToolError } from './options.js'
 import type { Argument, Choice } from './syntax.js'
 import type { Tool, ToolCall } from './tool.js'
-
 
 const CONNECTION: readonly (Argument | Choice)[] = [
   {

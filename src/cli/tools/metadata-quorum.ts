@@ -1,5 +1,5 @@
-import { describeCluster } from '../../client/describe-cluster.js'
 import { type DescribedQuorum, describeQuorum, type Quorum } from '../../admin/quorum.js'
+import { describeCluster } from '../../client/describe-cluster.js'
 import type { RequestClient } from '../../client/node-client.js'
 import { systemClock } from '../../env/time/clock.js'
 import { NO_DIRECTORY_ID } from '../../raft/voter-set.js'

@@ -1,9 +1,9 @@
-import { partitionName } from '../../protocol/topic-partition.js'
 import type { FetchPosition } from '../../observe/diagnosis/idle-consumer.js'
 import { MEMBERSHIP_APIS } from '../../observe/diagnosis/routine-errors.js'
 import { FetchRequest, FetchResponse } from '../../protocol/schema/fetch.js'
 import { ListOffsetsRequest, ListOffsetsResponse } from '../../protocol/schema/list-offsets.js'
 import { ShareFetchRequest } from '../../protocol/schema/share-fetch.js'
+import { partitionName } from '../../protocol/topic-partition.js'
 import type { Exchange } from '../../traffic/capture/exchange.js'
 import { isFromBroker } from '../../traffic/capture/inter-broker.js'
 import type { KnownPartition } from '../../traffic/explain/story/fetch-sessions.js'
@@ -138,7 +138,8 @@ export function fetchPositions(
   const known = fetches.map((fetch) => background.sessionPartitions?.(fetch))
   if (known.some((each) => each === undefined)) return undefined
   const topicOf = ({ topic, topicId }: KnownPartition) => topic || background.topicName(topicId)
-  const keyOf = (place: KnownPartition) => partitionName({ topic: topicOf(place), partition: place.partition })
+  const keyOf = (place: KnownPartition) =>
+    partitionName({ topic: topicOf(place), partition: place.partition })
   // For each partition, the newest connection supersedes older ones.
   const last = new Map(known.flatMap((all) => all!.map((each) => [keyOf(each), each] as const)))
   const first = new Map<string, number>()
@@ -168,7 +169,8 @@ function latestOffsetsIn(exchange: Exchange): readonly (readonly [string, number
   if (wanted.some(({ timestamp }) => timestamp !== LATEST_TIMESTAMP)) return []
   return response!.topics.flatMap(({ name, partitions }) =>
     partitions.map(
-      ({ partitionIndex, offset }) => [partitionName({ topic: name, partition: partitionIndex }), offset] as const,
+      ({ partitionIndex, offset }) =>
+        [partitionName({ topic: name, partition: partitionIndex }), offset] as const,
     ),
   )
 }

@@ -1,6 +1,6 @@
-import { describeCluster } from '../../client/describe-cluster.js'
 import { ConfigSource, configSourceName, describeConfigs } from '../../admin/configs.js'
 import type { Brokers } from '../../client/brokers.js'
+import { describeCluster } from '../../client/describe-cluster.js'
 import { fetchMetadata } from '../../client/metadata.js'
 import { addressText } from '../../env/net/address-text.js'
 import { ConfigResourceType } from '../../metadata/config/resource.js'
@@ -8,7 +8,6 @@ import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { minIsrOf } from '../min-isr.js'
 import type { FindReassignments } from '../reassignment-probe.js'
 import { isUnderReplicated, type ReplicaChanges, replicaChanges } from '../replication.js'
-
 
 export interface BrokerView {
   readonly nodeId: number

@@ -1,4 +1,3 @@
-import { plural } from '../../util/format.js'
 import type { RecordData, RecordType } from '../../metadata/record.js'
 import { decode, type Message } from '../../protocol/codec/index.js'
 import { ControlRecordType } from '../../protocol/records/index.js'
@@ -10,6 +9,7 @@ import {
   VotersRecord,
 } from '../../protocol/schema/control-records.js'
 import { aclName } from '../../security/acl/acl-codes.js'
+import { plural } from '../../util/format.js'
 
 /** Context from other records that the descriptions need. */
 export interface RecordContext {

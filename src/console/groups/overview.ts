@@ -133,9 +133,7 @@ export function totalLag(partitions: readonly ReadPartition[]): number | null {
 }
 
 async function groupSummaries({ clients }: Brokers): Promise<readonly GroupSummary[]> {
-  const responses = await broadcast(clients, (client) =>
-    listGroups(client),
-  )
+  const responses = await broadcast(clients, (client) => listGroups(client))
   return responses
     .flatMap(({ groups }) =>
       groups.map(({ groupId, groupType, groupState, protocolType }) => {

@@ -1,4 +1,3 @@
-import { partitionName } from '../../protocol/topic-partition.js'
 import type { Brokers } from '../../client/brokers.js'
 import { fetchMetadata } from '../../client/metadata.js'
 import {
@@ -8,6 +7,7 @@ import {
   finding,
 } from '../../observe/diagnosis/finding.js'
 import { listText } from '../../observe/diagnosis/rebalance.js'
+import { partitionName } from '../../protocol/topic-partition.js'
 import type { BlockingTransaction } from './blocking-transactions.js'
 
 /** The findings above `info` about one subject. */

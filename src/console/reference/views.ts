@@ -1,6 +1,6 @@
-import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import type { ApiName } from '../../protocol/api-keys.js'
 import { type Api, apis } from '../../protocol/apis.js'
+import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import type { AnyField, Fields, WireType } from '../../protocol/codec/field.js'
 import { requestHeaderVersion, responseHeaderVersion } from '../../protocol/codec/headers.js'
 import { type AnyMessage, includes, type Versions } from '../../protocol/codec/index.js'
@@ -67,7 +67,6 @@ export interface ExampleView {
   readonly request: FrameView
   readonly response: FrameView
 }
-
 
 export function exampleView(name: ApiName, { version, request, response }: Example): ExampleView {
   const asked = request.subarray(SIZE_BYTES)

@@ -1,4 +1,3 @@
-import { counted } from '../../util/format.js'
 import type {
   GroupDescription,
   GroupMemberView,
@@ -15,6 +14,7 @@ import { entryMatcher } from '../../observe/journal.js'
 import type { Journal, JournalEntry } from '../../observe/journal-entry.js'
 import { ApiKey } from '../../protocol/api-keys.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
+import { counted } from '../../util/format.js'
 import {
   type OptionRules,
   RECORD_QUERY,
@@ -456,4 +456,3 @@ function formatGroup({ state, type, members }: GroupDescription): string {
   const count = counted(members.length, 'member')
   return `a ${type} group in state ${state} with ${count}${summary && `: ${summary}`}`
 }
-

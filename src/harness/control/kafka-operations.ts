@@ -1,5 +1,6 @@
 import { Admin } from '../../admin/admin.js'
 import { byName, ConfigSource, describeConfigs } from '../../admin/configs.js'
+import { requireEmpty } from '../../admin/groups.js'
 import { partitionViews } from '../../admin/partitions.js'
 import type { GroupDescription, RecordQuery } from '../../admin/views.js'
 import { isInternalTopic } from '../../broker/internal-topic.js'

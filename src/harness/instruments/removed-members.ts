@@ -99,7 +99,7 @@ export class RemovedMembers implements RequestInterceptor {
         hasPosition:
           type !== 'share' && this.watch.mayHavePosition(groupId, { memberId, clientId }),
         isAlone: members.length === 1,
- requestsOffsets: connections.some(({ assigned }) => assigned.size > 0),
+        requestsOffsets: connections.some(({ assigned }) => assigned.size > 0),
         topics: new Set([...subscription, ...assignment.map(({ topic }) => topic)]),
         peers,
         failedPeers: type === 'classic' ? new Set<Peer>() : undefined,
@@ -208,7 +208,10 @@ export class RemovedMembers implements RequestInterceptor {
     } else if (member.hasPosition && memberEpoch >= 0) {
       member.newMemberId = memberId
       member.peers.add(exchange.context.peer)
-      const timeoutMs = member.isAlone && member.requestsOffsets ? OFFSET_FETCH_TIMEOUT_MS : OPTIONAL_OFFSET_FETCH_TIMEOUT_MS
+      const timeoutMs =
+        member.isAlone && member.requestsOffsets
+          ? OFFSET_FETCH_TIMEOUT_MS
+          : OPTIONAL_OFFSET_FETCH_TIMEOUT_MS
       member.deadlineMs = this.clock.monotonicMs() + timeoutMs
     } else this.#absentees.delete(member)
   }
@@ -281,9 +284,9 @@ export class RemovedMembers implements RequestInterceptor {
   #withhold(exchange: Exchange): readonly Absentee[] {
     const { fetchControl } = exchange.context
     const senders = [
-...this.#withClientId(exchange).filter((each) => this.#maySend(each, exchange)),
-...this.#overdue().filter((each) => this.#isOwnReader(each, exchange)),
-]
+      ...this.#withClientId(exchange).filter((each) => this.#maySend(each, exchange)),
+      ...this.#overdue().filter((each) => this.#isOwnReader(each, exchange)),
+    ]
     if (senders.length === 0 || !(fetchControl instanceof ControlledFetch)) return []
     fetchControl.withheld.push((topic) => consume(senders, topic))
     return senders

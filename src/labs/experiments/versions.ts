@@ -1,5 +1,5 @@
-import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import { ApiKey } from '../../protocol/api-keys.js'
+import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import { decodeResponseFrame } from '../../protocol/codec/headers.js'
 import { ApiVersionsResponse } from '../../protocol/schema/api-versions.js'
 import { answer, claim, table, text } from '../finding.js'

@@ -96,7 +96,10 @@ export const throughput: Lab = {
           ),
           answer(findWinner(results)),
           claim('Every record is stored.', end() === expected),
-          claim(`With acks=all, a request includes the delay of ${delayMs} ms between the brokers.`, shortestMs >= delayMs),
+          claim(
+            `With acks=all, a request includes the delay of ${delayMs} ms between the brokers.`,
+            shortestMs >= delayMs,
+          ),
         ]
       },
     })

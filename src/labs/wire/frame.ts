@@ -9,7 +9,6 @@ import {
 } from '../../traffic/explain/explain.js'
 import type { Dump, Finding } from '../finding.js'
 
-
 export interface Annotated {
   readonly bytes: Buffer
   readonly parts: readonly Part[]

@@ -1,7 +1,7 @@
-import { partitionName } from '../../protocol/topic-partition.js'
 import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-config.js'
 import type { Clocks, Timer } from '../../env/time/clock.js'
 import { nearestName } from '../../metadata/config/nearest-name.js'
+import { partitionName } from '../../protocol/topic-partition.js'
 import type { CaptureWindow } from '../../traffic/capture/exchange.js'
 import { isBrokerClientId } from '../../traffic/capture/inter-broker.js'
 import { counted, formatDuration, listed } from '../../util/format.js'

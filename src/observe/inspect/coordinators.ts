@@ -7,7 +7,6 @@ import { ErrorCode } from '../../protocol/errors.js'
 import { partitionName } from '../../protocol/topic-partition.js'
 import { broadcast, offsetsAt } from './offsets.js'
 
-
 /** Returns whether a partition of a coordinator's internal topic has no leader that is ready. */
 export async function lacksCoordinator(brokers: Brokers, topic: string): Promise<boolean> {
   const { topics } = await fetchMetadata(brokers, [topic])
@@ -33,8 +32,6 @@ export async function withGroupCoordinators<T>(
 }
 
 async function isLoadingGroups({ clients }: Brokers): Promise<boolean> {
-  const responses = await broadcast(clients, (client) =>
-    listGroups(client),
-  )
+  const responses = await broadcast(clients, (client) => listGroups(client))
   return responses.some(({ errorCode }) => errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)
 }

@@ -1,5 +1,9 @@
-import { describeConsumerGroup, type DescribedClassicGroup, type DescribedConsumerGroup } from '../../admin/groups.js'
-import { listGroups } from '../../admin/groups.js'
+import {
+  type DescribedClassicGroup,
+  type DescribedConsumerGroup,
+  describeConsumerGroup,
+  listGroups,
+} from '../../admin/groups.js'
 import type {
   CommittedOffset,
   GroupDescription,
@@ -90,9 +94,7 @@ function classicView(groupId: string, group: DescribedClassicGroup): GroupDescri
 
 /** Returns the ids of all groups, sorted. */
 export async function groupIds({ clients }: Pick<Brokers, 'clients'>): Promise<readonly string[]> {
-  const responses = await Promise.all(
-    clients.map((each) => listGroups(each)),
-  )
+  const responses = await Promise.all(clients.map((each) => listGroups(each)))
   const ids = responses.flatMap(({ groups }) => groups.map(({ groupId }) => groupId))
   // A deposed coordinator still lists its groups until it receives the new metadata.
   return [...new Set(ids)].sort()

@@ -1,6 +1,6 @@
-import { SIZE_BYTES } from '../big-endian.js'
 import { ApiKey } from '../api-keys.js'
 import { apis } from '../apis.js'
+import { SIZE_BYTES } from '../big-endian.js'
 import { isLibrdkafkaPadding, responseVersion } from '../codec/headers.js'
 import { type AnyMessage, hasVersion } from '../codec/message.js'
 import { DecodeError, EndOfBytesError } from '../codec/reader.js'

@@ -1,4 +1,3 @@
-import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import { LogRateLimiter } from '../../env/log-rate-limiter.js'
 import type { Logger } from '../../env/logger.js'
 import type { Clock } from '../../env/time/clock.js'
@@ -11,6 +10,7 @@ import {
 } from '../../network/handler.js'
 import { userPrincipal } from '../../network/principal.js'
 import { ApiKey, apiName } from '../../protocol/api-keys.js'
+import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { bucketsOfCopiedSet, inHashOrder, javaHashCode } from '../../protocol/java/hash.js'
 import { diagnoseSaslFraming } from '../../protocol/mistakes/credentials.js'

@@ -1,7 +1,7 @@
-import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import type { Clock } from '../../env/time/clock.js'
 import type { FrameListener } from '../../network/frame-listener.js'
 import type { Peer } from '../../network/handler.js'
+import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import { credentialsOffset, diagnoseSaslFraming } from '../../protocol/mistakes/credentials.js'
 import { diagnoseFrame } from '../../protocol/mistakes/diagnose.js'
 import { diagnosisOf, type FrameDiagnosis } from '../../protocol/mistakes/mistake.js'

@@ -1,7 +1,7 @@
-import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import { badRequest } from '../../http/http-error.js'
 import { anyObject, integer, nullable, type Of, object, text } from '../../http/schema.js'
 import { apiNamed } from '../../protocol/apis.js'
+import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import { encodeRequestFrame } from '../../protocol/codec/headers.js'
 import { EncodeError } from '../../protocol/codec/index.js'
 import { isRangeError } from '../../util/realms.js'

@@ -1,6 +1,6 @@
-import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import { ApiKey } from '../../protocol/api-keys.js'
 import { apiNamed, apis } from '../../protocol/apis.js'
+import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import { includes } from '../../protocol/codec/versions.js'
 import { looksLikeToken } from '../../protocol/mistakes/credentials.js'
 import { diagnoseFrame } from '../../protocol/mistakes/diagnose.js'

@@ -1,8 +1,8 @@
-import { counted } from '../../util/format.js'
 import { annotateBatches } from '../../protocol/annotate/batches.js'
 import type { ContextOptions } from '../../protocol/annotate/context.js'
 import { diagnoseBatches } from '../../protocol/mistakes/diagnose.js'
 import { LOG_OVERHEAD } from '../../protocol/records/batch.js'
+import { counted } from '../../util/format.js'
 import { explainBytes, type Part } from '../explain/explain.js'
 import type { ChunkReader } from './chunk-reader.js'
 import { type Section, withDiagnosis } from './section.js'
@@ -47,5 +47,5 @@ function titleOf(parts: readonly Part[]): string {
     return offset === undefined ? 'invalid record batch' : `legacy message at offset ${offset}`
   }
   const last = BigInt(base as number) + BigInt(delta as number)
-  return `record batch: offsets ${base} to ${last}, ${counted(count, 'record')}`
+  return `record batch: offsets ${base} to ${last}, ${counted(Number(count), 'record')}`
 }

@@ -1,5 +1,5 @@
-import { counted } from '../../util/format.js'
 import { crc32c } from '../../protocol/records/crc32c.js'
+import { counted } from '../../util/format.js'
 import { explainBytes } from '../explain/explain.js'
 import type { ChunkReader } from './chunk-reader.js'
 import type { Section } from './section.js'

@@ -1,6 +1,6 @@
-import { partitionName } from '../../protocol/topic-partition.js'
 import { DecodeError } from '../../protocol/codec/index.js'
 import { decodeAssignment, decodeSubscription } from '../../protocol/consumer-protocol.js'
+import { partitionName } from '../../protocol/topic-partition.js'
 
 /** Returns a classic group member's subscribed topics; undefined if it does not use the consumer protocol. */
 export const subscribedIn = (metadata: Buffer): readonly string[] | undefined =>

@@ -1,14 +1,14 @@
-import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import { CLOSED_WITHOUT_RESPONSE } from '../../client/connection-errors.js'
 import { foreignProtocol } from '../../network/foreign-protocol.js'
 import type { FrameListener } from '../../network/frame-listener.js'
 import type { Peer } from '../../network/handler.js'
 import { ApiKey } from '../../protocol/api-keys.js'
 import { apis } from '../../protocol/apis.js'
+import { SIZE_BYTES } from '../../protocol/big-endian.js'
 import { diagnoseFrame } from '../../protocol/mistakes/diagnose.js'
+import { counted } from '../../util/format.js'
 import { contentOf } from '../capture/content.js'
 import { FrameSplitter, sized } from '../capture/frame-splitter.js'
-import { counted } from '../../util/format.js'
 import type { ResponseForwarder } from './response-forwarder.js'
 
 /** Maximum bytes captured per request or response. */

@@ -1,6 +1,6 @@
-import { course } from '../../../src/labs/terminal/index.js'
 import t from 'tap'
 import { startBroker } from '../../../src/index.js'
+import { course } from '../../../src/labs/terminal/index.js'
 import { closeBrowser, openPage } from './browser.js'
 
 t.after(closeBrowser)

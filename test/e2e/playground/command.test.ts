@@ -12,7 +12,9 @@ import { finishLab } from './site.js'
 
 t.after(closeBrowser)
 // The test build of the command omits the site, which no other test needs.
-const { writePlaygroundAsset } = await import(pathToFileURL('scripts/build/playground-site.mjs').href)
+const { writePlaygroundAsset } = await import(
+  pathToFileURL('scripts/build/playground-site.mjs').href
+)
 await writePlaygroundAsset('.', dirname(MAIN))
 
 const originOf = (command: Samsa): Promise<string> =>

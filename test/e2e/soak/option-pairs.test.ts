@@ -29,7 +29,8 @@ const OPTIONS: Readonly<Record<string, string>> = {
   '--control-port 9644': 'curl -fsS localhost:9644/health',
   '--profile test': 'setting group.initial.rebalance.delay.ms 0',
   '--profile fast': 'setting replica.fetch.wait.max.ms 200',
-  '--profile strict': 'client -C -t greetings -o stored -X group.id=g -d cgrp -e | grep COORDINATOR_NOT_AVAILABLE',
+  '--profile strict':
+    'client -C -t greetings -o stored -X group.id=g -d cgrp -e | grep COORDINATOR_NOT_AVAILABLE',
   '--seed orders.csv': 'samsa records orders | grep tea',
   '--clock virtual': `samsa topics create times --set message.timestamp.type=LogAppendTime
     for value in a b; do client -P -t times <<< $value; done
@@ -47,8 +48,21 @@ const CONFLICTS: readonly (readonly [string[], string[]])[] = [
   [['--console-port 9080'], ['--no-console', '--control-port 9644']],
   [['--port 9093'], ['--controller-port 9093']],
   [PROPERTIES_FILES, [...LISTENERS, ...SECURITY]],
-  [['--brokers 3', '--brokers 2 --processes'], [...PROPERTIES_FILES, ...LISTENERS, '--docker-port 19092']],
-  [['--brokers 2 --processes'], [...SECURITY, '--console-port 9080', '--control-port 9644', '--schema-registry', '--seed orders.csv', '--clock virtual']],
+  [
+    ['--brokers 3', '--brokers 2 --processes'],
+    [...PROPERTIES_FILES, ...LISTENERS, '--docker-port 19092'],
+  ],
+  [
+    ['--brokers 2 --processes'],
+    [
+      ...SECURITY,
+      '--console-port 9080',
+      '--control-port 9644',
+      '--schema-registry',
+      '--seed orders.csv',
+      '--clock virtual',
+    ],
+  ],
 ]
 
 const isConflict = (pair: readonly string[]): boolean =>

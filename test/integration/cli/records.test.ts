@@ -326,7 +326,9 @@ t.test('the _schemas topic is not written while Confluent Schema Registry runs',
 
 t.test('groups reset reports each offset that it clamps', async (t) => {
   const records = [0, 0, 0, 1].map((partition) => ({ partition, value: 'a' }))
-  await using broker = await startBroker({ seed: { topics: { orders: { partitions: 2, records } } } })
+  await using broker = await startBroker({
+    seed: { topics: { orders: { partitions: 2, records } } },
+  })
   const notices = async (to: string) =>
     (await run(broker, 'groups', 'reset', 'billing', '--topic', 'orders', '--to', to)).notices
   t.strictSame(await notices('3'), ['offset 3 is outside orders-1; using 1'])

@@ -2,8 +2,8 @@ import t from 'tap'
 import { Histogram } from '../../../src/observe/metrics/histogram.js'
 import { PrometheusText } from '../../../src/observe/metrics/prometheus-text.js'
 import { ApiKey } from '../../../src/protocol/api-keys.js'
-import { RawClient, requestFrame } from '../../support/network/server-fixture.js'
 import { ControlFixture } from '../../support/harness/control/control-fixture.js'
+import { RawClient, requestFrame } from '../../support/network/server-fixture.js'
 import { until } from '../../support/until.js'
 
 t.test('the broker exposes metrics', async (t) => {

@@ -3,7 +3,12 @@ import { JOIN, LEAVE } from '../../support/requests/consumer-requests.js'
 import { batchOf, createTopic, prepareGroups, produceTo } from '../../support/requests/fixtures.js'
 import type { Session } from '../../support/requests/session.js'
 import { until } from '../../support/until.js'
-import { AckType, configureGroup, SHORT_WAIT, ShareSessionMember } from '../support/share-requests.js'
+import {
+  AckType,
+  configureGroup,
+  SHORT_WAIT,
+  ShareSessionMember,
+} from '../support/share-requests.js'
 import type { ReportProblem } from './workload.js'
 
 const TOPIC = 'shared'

@@ -1,7 +1,13 @@
 import t from 'tap'
 import { groupOutput } from '../../../src/cli/commands/groups.js'
 
-const member = { clientId: 'c', instanceId: null, clientHost: '/127.0.0.1', memberId: 'm', subscription: [] }
+const member = {
+  clientId: 'c',
+  instanceId: null,
+  clientHost: '/127.0.0.1',
+  memberId: 'm',
+  subscription: [],
+}
 const assignment = [{ topic: 'lines', partitions: [0, 1] }]
 
 t.test("a consumer group is shown with each member's partitions", (t) => {

@@ -20,7 +20,11 @@ function removedConsumer() {
   const time = { ms: 0 }
   const clock = { monotonicMs: () => time.ms } as Clock
   const watch = new FetchWatch(clock)
-  const removed = new RemovedMembers(watch, { inFlight: new Map() } as unknown as FetchControls, clock)
+  const removed = new RemovedMembers(
+    watch,
+    { inFlight: new Map() } as unknown as FetchControls,
+    clock,
+  )
   /** Opens a connection. Its function sends a request, and returns whether records are withheld from it. */
   const connect = () => {
     const peer = { closeListeners: new Set() }

@@ -1,4 +1,3 @@
-import { describeCluster } from '../../../client/describe-cluster.js'
 import {
   alterConfigs,
   byName,
@@ -7,6 +6,7 @@ import {
   configSourceName,
   describeConfigs,
 } from '../../../admin/configs.js'
+import { describeCluster } from '../../../client/describe-cluster.js'
 import type { RequestClient } from '../../../client/node-client.js'
 import { ConfigResourceType } from '../../../metadata/config/resource.js'
 import { requireTopicName } from '../../../metadata/topic-name.js'
@@ -20,7 +20,6 @@ import {
 import { ToolError } from '../options.js'
 import type { ToolCall } from '../tool.js'
 import type { ConfigChanges, Entity } from './entity.js'
-
 
 /** The resource type of each entity type, and the config source of its own overrides. */
 const RESOURCES: Readonly<Record<string, readonly [type: ConfigResourceType, source: number]>> = {

@@ -174,11 +174,7 @@ function listConsumerGroups(
   return brokers.withRetries(async () => {
     await brokers.topics([])
     const request = { statesFilter, typesFilter }
-    const responses = await Promise.all(
-      brokers.clients.map((each) =>
-        listGroups(each, request),
-      ),
-    )
+    const responses = await Promise.all(brokers.clients.map((each) => listGroups(each, request)))
     for (const { errorCode } of responses) requireNone(errorCode)
     const groups = responses
       .flatMap((response) => response.groups)

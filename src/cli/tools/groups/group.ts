@@ -5,7 +5,6 @@ import { ErrorCode, KafkaError, requireNone } from '../../../protocol/errors.js'
 import type { TopicPartition } from '../../../protocol/topic-partition.js'
 import { ToolError } from '../options.js'
 
-
 export interface Member {
   readonly memberId: string
   readonly instanceId: string | null

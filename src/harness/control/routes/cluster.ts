@@ -7,7 +7,6 @@ import type { ControlContext } from '../context.js'
 import { BrokerModel, Brokers, Done } from '../models.js'
 import { timeoutMs, withDisconnectSignal, withTimeoutResponse } from './waits.js'
 
-
 /** Broker operations, by the last path segment. */
 const CHANGES = {
   stop: ['stopBroker', 'Stop a broker with a controlled shutdown', (b) => b.stop()],

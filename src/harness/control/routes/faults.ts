@@ -4,7 +4,15 @@ import { integer, object, text } from '../../../http/schema.js'
 import type { FaultSpec } from '../../faults/fault-spec.js'
 import type { Fault } from '../../faults/faults.js'
 import type { ControlContext } from '../context.js'
-import { Rebalanced, Evicted, Redelivered, Done, FaultModel, FaultSpecModel, Faults } from '../models.js'
+import {
+  Done,
+  Evicted,
+  FaultModel,
+  FaultSpecModel,
+  Faults,
+  Rebalanced,
+  Redelivered,
+} from '../models.js'
 import { timeoutMs, withTimeoutResponse } from './waits.js'
 
 export const faultRoutes = (): readonly Route<ControlContext>[] => [

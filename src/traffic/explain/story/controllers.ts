@@ -1,4 +1,3 @@
-import { partitionName } from '../../../protocol/topic-partition.js'
 import { type ApiName, apiName } from '../../../protocol/api-keys.js'
 import {
   AlterPartitionRequest,
@@ -10,6 +9,7 @@ import {
 } from '../../../protocol/schema/begin-quorum-epoch.js'
 import { EnvelopeRequest, EnvelopeResponse } from '../../../protocol/schema/envelope.js'
 import { VoteRequest, VoteResponse } from '../../../protocol/schema/vote.js'
+import { partitionName } from '../../../protocol/topic-partition.js'
 import { listed } from '../../../util/format.js'
 import { summarizer } from './sentence.js'
 

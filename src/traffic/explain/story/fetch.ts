@@ -1,6 +1,6 @@
-import { partitionName } from '../../../protocol/topic-partition.js'
 import { ErrorCode, errorName } from '../../../protocol/errors.js'
 import { FetchRequest, FetchResponse } from '../../../protocol/schema/fetch.js'
+import { partitionName } from '../../../protocol/topic-partition.js'
 import { counted, formatDuration, listed } from '../../../util/format.js'
 import type { KnownPartition } from './fetch-sessions.js'
 import { countRecords, type RecordCounts } from './record-counts.js'

@@ -1,4 +1,3 @@
-import { partitionName } from '../../../protocol/topic-partition.js'
 import { ErrorCode } from '../../../protocol/errors.js'
 import {
   ConsumerGroupHeartbeatRequest,
@@ -17,6 +16,7 @@ import {
 } from '../../../protocol/schema/offset-commit.js'
 import { OffsetFetchRequest, OffsetFetchResponse } from '../../../protocol/schema/offset-fetch.js'
 import { SyncGroupRequest, SyncGroupResponse } from '../../../protocol/schema/sync-group.js'
+import { partitionName } from '../../../protocol/topic-partition.js'
 import { counted, listed } from '../../../util/format.js'
 import { assignedIn } from '../consumer-protocol.js'
 import { summarizer, topicOf } from './sentence.js'
@@ -117,7 +117,10 @@ const offsetFetch = summarizer(OffsetFetchRequest, OffsetFetchResponse, (decoded
   ]
   const offsets = results.flatMap(({ name, topicId, partitions }) =>
     partitions.map(({ partitionIndex, committedOffset, errorCode }) => ({
-      partitionName: partitionName({ topic: topicOf(background, name, topicId), partition: partitionIndex }),
+      partitionName: partitionName({
+        topic: topicOf(background, name, topicId),
+        partition: partitionIndex,
+      }),
       committedOffset,
       errorCode,
     })),
@@ -163,7 +166,9 @@ const consumerHeartbeat = summarizer(
     if (response.assignment === null)
       return { action, result: 'assignment unchanged', tone: 'quiet' }
     const partitionNames = response.assignment.topicPartitions.flatMap(({ topicId, partitions }) =>
-      partitions.map((partition) => partitionName({ topic: background.topicName(topicId), partition })),
+      partitions.map((partition) =>
+        partitionName({ topic: background.topicName(topicId), partition }),
+      ),
     )
     return { action, ...assigned(partitionNames) }
   },

@@ -1,10 +1,9 @@
-import { plural } from '../../../util/format.js'
-import { partitionName } from '../../../protocol/topic-partition.js'
 import { ErrorCode } from '../../../protocol/errors.js'
 import { ListOffsetsRequest, ListOffsetsResponse } from '../../../protocol/schema/list-offsets.js'
 import { MetadataRequest, MetadataResponse } from '../../../protocol/schema/metadata.js'
 import { ProduceRequest, ProduceResponse } from '../../../protocol/schema/produce.js'
-import { counted, listed } from '../../../util/format.js'
+import { partitionName } from '../../../protocol/topic-partition.js'
+import { counted, listed, plural } from '../../../util/format.js'
 import { countRecords } from './record-counts.js'
 import { describeFailures, summarizer, topicOf } from './sentence.js'
 
@@ -80,7 +79,10 @@ const listOffsets = summarizer(ListOffsetsRequest, ListOffsetsResponse, ({ reque
   const what = SPECIAL_TIMES[String(time)] ?? `the first offset at or after ${dated(time)}`
   const action = `looks up ${what} in ${listed(wanted.map(({ partitionName }) => partitionName))}`
   const found = response?.topics.flatMap(({ name, partitions }) =>
-    partitions.map((each) => ({ name: partitionName({ topic: name, partition: each.partitionIndex }), ...each })),
+    partitions.map((each) => ({
+      name: partitionName({ topic: name, partition: each.partitionIndex }),
+      ...each,
+    })),
   )
   if (found === undefined) return { action }
   const failure = describeFailures(found)

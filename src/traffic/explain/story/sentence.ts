@@ -1,8 +1,8 @@
 import type { Message } from '../../../protocol/codec/index.js'
 import { ErrorCode, type ErrorName, errorName } from '../../../protocol/errors.js'
 import { errorReferences } from '../../../protocol/reference/errors.js'
-import type { Exchange } from '../../capture/exchange.js'
 import { listed } from '../../../util/format.js'
+import type { Exchange } from '../../capture/exchange.js'
 import type { KnownPartition } from './fetch-sessions.js'
 
 /** The severity of an exchange's result. `quiet` marks routine traffic. */

@@ -1,4 +1,3 @@
-import { partitionName } from '../../../protocol/topic-partition.js'
 import { AcknowledgeType } from '../../../broker/share/in-flight-records.js'
 import { ErrorCode } from '../../../protocol/errors.js'
 import {
@@ -10,6 +9,7 @@ import {
   ShareGroupHeartbeatRequest,
   ShareGroupHeartbeatResponse,
 } from '../../../protocol/schema/share-group-heartbeat.js'
+import { partitionName } from '../../../protocol/topic-partition.js'
 import { counted, formatDuration, listed } from '../../../util/format.js'
 import { type Background, summarizer } from './sentence.js'
 
@@ -38,7 +38,9 @@ const heartbeat = summarizer(
     if (response.assignment === null)
       return { action, result: 'assignment unchanged', tone: 'quiet' }
     const partitionNames = response.assignment.topicPartitions.flatMap(({ topicId, partitions }) =>
-      partitions.map((partition) => partitionName({ topic: background.topicName(topicId), partition })),
+      partitions.map((partition) =>
+        partitionName({ topic: background.topicName(topicId), partition }),
+      ),
     )
     return {
       action,
@@ -103,7 +105,10 @@ const acquired = ({ responses }: ShareFetchResponse, background: Background): re
         (sum, { firstOffset, lastOffset }) => sum + lastOffset - firstOffset + 1,
         0,
       )
-      const name = partitionName({ topic: background.topicName(topicId), partition: partitionIndex })
+      const name = partitionName({
+        topic: background.topicName(topicId),
+        partition: partitionIndex,
+      })
       return count === 0 ? [] : [`${counted(count, 'record')} from ${name}`]
     }),
   )

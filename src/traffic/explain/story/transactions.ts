@@ -1,4 +1,3 @@
-import { partitionName } from '../../../protocol/topic-partition.js'
 import { ErrorCode } from '../../../protocol/errors.js'
 import {
   AddOffsetsToTxnRequest,
@@ -17,6 +16,7 @@ import {
   TxnOffsetCommitRequest,
   TxnOffsetCommitResponse,
 } from '../../../protocol/schema/txn-offset-commit.js'
+import { partitionName } from '../../../protocol/topic-partition.js'
 import { listed } from '../../../util/format.js'
 import { summarizer, topicOf } from './sentence.js'
 

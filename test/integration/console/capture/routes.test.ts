@@ -1,8 +1,8 @@
 import t from 'tap'
 import { ApiKey } from '../../../../src/protocol/api-keys.js'
 import { assertMatch } from '../../../support/assert-match.js'
-import { RawClient, requestFrame } from '../../../support/network/server-fixture.js'
 import { ControlFixture } from '../../../support/harness/control/control-fixture.js'
+import { RawClient, requestFrame } from '../../../support/network/server-fixture.js'
 import type { Teardown } from '../../../support/teardown.js'
 
 const EXCHANGES = '/console/api/exchanges'

@@ -7,8 +7,8 @@ import {
   mayContainBrokerAddresses,
   parseRewritableResponse,
 } from '../../../../src/traffic/tap/broker-addresses.js'
-import { randomMessage } from '../../../support/protocol/random-message.js'
 import { sampleMessage } from '../../../support/harness/faults/sample-message.js'
+import { randomMessage } from '../../../support/protocol/random-message.js'
 
 const apisWithAddresses = [...apis.values()].filter(({ key, request }) =>
   mayContainBrokerAddresses(key, request.versions.max),
