@@ -80,15 +80,19 @@ export class RecordResend {
    * @throws TypeError if a record has no target, KafkaError if a topic is missing or would reject a record
    */
   async plan(brokers: Brokers, to: string | undefined, nowMs: () => number): Promise<ResendPlan> {
-    const records = this.#selected.map(({ at, record, origin }): SourceRecord => {
-      const topic = to ?? origin?.topic
-      if (topic === undefined)
-        throw new NoOriginError(`${at} has no header with its original topic`)
-      return { at, topic, record }
-    })
+    const lost = this.#selected.find(({ origin }) => (to ?? origin) === undefined)
+    if (lost) throw new NoOriginError(`${lost.at} has no header with its original topic`)
     const targets = to === undefined ? this.origins : [{ topic: to, count: this.count }]
     const topics = new Map<string, ImportTopic>()
     for (const { topic } of targets) topics.set(topic, await describeTarget(brokers, topic))
+    const records = this.#selected.map(({ at, record, origin }): SourceRecord => {
+      const topic = to ?? origin!.topic
+      // Without a key, only the original partition retains a record's order.
+      const original =
+        record.key === null && origin?.topic === topic ? (origin.partition ?? -1) : -1
+      const exists = original >= 0 && original < topics.get(topic)!.partitions
+      return { at, topic, record: exists ? { ...record, partition: original } : record }
+    })
     const input = await RecordImport.read(() => [records])
     const warnings = [...input.check(topics, nowMs()), ...this.#partitionWarnings(topics)]
     const write = async (producer: IdempotentProducer): Promise<void> => {

@@ -48,6 +48,11 @@ export class LagHistory {
     return [...this.#waiting.values()].filter(({ sinceMs }) => nowMs - sinceMs >= STALL_MS)
   }
 
+  /** Whether a stall is shorter than the slow progress before it. The batches of such a consumer keep growing. */
+  isLongBatch({ sinceMs }: Stall, nowMs: number): boolean {
+    return this.growingSince !== undefined && nowMs - sinceMs < sinceMs - this.growingSince.atMs
+  }
+
   add({ members, partitions }: Pick<GroupDetail, 'members' | 'partitions'>, atMs: number): void {
     // A consumer that starts is not responsible for the earlier lag.
     if (this.#isEmpty && members.length > 0) this.#restart(atMs)

@@ -37,8 +37,10 @@ export async function progressFindings(
   // A share group reports its unacknowledged records itself.
   const canStall = shouldConsume && group.type !== 'share'
   const stalls = canStall ? await confirmedStalls(group, history.stalls(nowMs), input) : []
-  if (stalls.length > 0) return [stallFinding(stalls, nowMs, absence)]
   const { growingSince: start, points } = history
+  if (stalls.some((each) => absence !== undefined || !history.isLongBatch(each, nowMs))) {
+    return [stallFinding(stalls, nowMs, absence ?? pauseHint(stalls[0]!, traffic))]
+  }
   if (start === undefined || !(shouldConsume || isCommitting(group, traffic))) return []
   const largest = group.partitions.reduce((a, b) => ((b.lag ?? 0) > (a.lag ?? 0) ? b : a))
   const text = `The lag has grown from ${start.lag} to ${points.at(-1)!.lag} in ${formatDuration(nowMs - start.atMs)}. It is largest in \`${partitionName(largest)}\`.`
@@ -97,11 +99,15 @@ async function confirmedStalls(
   return stalls.filter((_, i) => results[i])
 }
 
-function stallFinding(
-  stalls: readonly Stall[],
-  nowMs: number,
-  absence: string | undefined,
-): Finding {
+function pauseHint({ partition }: Stall, { readers }: GroupTraffic): string | undefined {
+  const name = partitionName(partition)
+  const open = readers.filter(({ fetches }) => !fetches.at(-1)!.connection.isClosed)
+  const mayFetch = open.some(({ partitions }) => partitions.size === 0 || partitions.has(name))
+  if (open.length === 0 || mayFetch) return undefined
+  return `No current Fetch request includes \`${name}\`, so the consumer may have paused it.`
+}
+
+function stallFinding(stalls: readonly Stall[], nowMs: number, cause: string | undefined): Finding {
   const partitions = stalls.map(({ partition }) => partition)
   const places = partitions.map((each) => {
     const state =
@@ -111,7 +117,7 @@ function stallFinding(
   const duration = formatDuration(nowMs - Math.max(...stalls.map(({ sinceMs }) => sinceMs)))
   const text = `The group has committed no progress for ${duration}, although records are available in ${listText(places)}.`
   const { topic, partition, committed, logStartOffset = 0 } = partitions[0]!
-  return finding('no-progress', absence === undefined ? text : `${text} ${absence}`, {
+  return finding('no-progress', cause === undefined ? text : `${text} ${cause}`, {
     members: partitions.flatMap(({ owner }) => owner ?? []),
     record: { topic, partition, offset: Math.max(committed ?? 0, logStartOffset) },
   })

@@ -223,10 +223,16 @@ const messageRoutes = (): readonly Route<ConsoleContext>[] => [
       const [partition, offset] = [Number(params.partition), Number(params.offset)]
       const { readers } = await readable(context.brokers(), params.topic!, [partition])
       let found: StoredRecord | undefined
-      await readers[0]!.read(offset, offset + 1, Number.POSITIVE_INFINITY, (stored) => {
-        found = stored
-        return false
-      })
+      await readers[0]!
+        .read(offset, offset + 1, Number.POSITIVE_INFINITY, (stored) => {
+          found = stored
+          return false
+        })
+        .catch((error: unknown) => {
+          const isAbsent =
+            error instanceof KafkaError && error.code === ErrorCode.OFFSET_OUT_OF_RANGE
+          if (!isAbsent) throw error
+        })
       const maxBytes = query.bytes ?? DETAIL_BYTES
       if (found !== undefined) {
         const row = displayedRow(params.topic!, found, query, maxBytes)

@@ -103,7 +103,7 @@ t.test('problems come first, link to their evidence, and end with their cause', 
   const committed = page.getByRole('link', { name: '7', exact: true })
   t.equal(await committed.getAttribute('href'), '#/topics/emails?partition=0&offset=7')
   await page.getByRole('link', { name: 'View record' }).click()
-  await page.getByText('email 7').first().waitFor()
+  await page.getByRole('heading', { name: 'Offset 7' }).waitFor()
 
   isFixed = true
   await transaction.commit()

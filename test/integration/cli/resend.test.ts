@@ -73,3 +73,20 @@ t.test('decimal text in a Spring header is not read as a binary integer', async 
   t.equal(binaryInteger({ key, value: Buffer.from('12345678') }), undefined)
   t.equal(binaryInteger({ key, value: Buffer.alloc(8, 0xff) }), -1n)
 })
+
+t.test('a record without a key returns to its original partition', async (t) => {
+  await using broker = await startBroker({
+    seed: { topics: { dlt: {}, orders: { partitions: 7 } } },
+  })
+  const messages = [5, 3].map((partition) => ({
+    value: `${partition}`,
+    headers: springHeaders('orders', partition),
+  }))
+  await send(broker, 'dlt', messages)
+  await resend(broker)
+  const records = await broker.topic('orders').records()
+  t.strictSame(
+    records.map(({ partition, value }) => `${value} in ${partition}`),
+    ['3 in 3', '5 in 5'],
+  )
+})

@@ -25,5 +25,7 @@ export const Findings = ({ findings }: { findings: readonly Finding[] }) =>
   )
 
 const RecordLink = ({ topic, partition, offset }: NonNullable<Finding['record']>) => (
-  <a href={linkTo(['topics', topic], { partition, offset })}>View record</a>
+  <a href={linkTo(['topics', topic], { partition, offset, record: `${partition}-${offset}` })}>
+    View record
+  </a>
 )

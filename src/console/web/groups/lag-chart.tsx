@@ -28,7 +28,10 @@ export function LagChart({ history, lag, atMs }: LagPoint & { history: readonly 
       </svg>
       <figcaption>
         <strong>{formatNumber(lag)}</strong> {plural(lag, 'record')} of lag
-        <small>{past}</small>
+        <small>
+          {past}
+          {highest > Math.max(1, lag, first.lag) && ` · peak: ${formatNumber(highest)}`}
+        </small>
       </figcaption>
     </figure>
   )

@@ -5,7 +5,7 @@ import { post, useQuery } from '../api.js'
 import { Dialog } from '../components/dialog.js'
 import { ErrorAlert } from '../components/display.js'
 import { Form, TextField } from '../components/form.js'
-import { formatCount, formatNumber } from '../components/format.js'
+import { formatCount } from '../components/format.js'
 import { linkTo } from '../location.js'
 import { pathOf } from './use-messages.js'
 import { Warnings } from './warnings.js'
@@ -67,7 +67,7 @@ function Confirmation(props: ResendProps & { readonly preview: ResendPreview }) 
         required={!allHaveOrigins}
         placeholder={allHaveOrigins ? "Each record's original topic" : ''}
         suggestions={origins.map((each) => each.topic)}
-        help={describeOrigins(origins)}
+        help={describeOrigins(preview)}
         onValue={(value) => {
           setTo(value)
           setResult({ warnings: [] })
@@ -85,8 +85,13 @@ function Confirmation(props: ResendProps & { readonly preview: ResendPreview }) 
   )
 }
 
-function describeOrigins(origins: readonly TopicCount[]): string {
+function describeOrigins({ origins, count }: ResendPreview): string {
   if (origins.length === 0) return 'No header names an original topic.'
-  const list = origins.map(({ topic, count }) => `${topic} (${formatNumber(count)})`)
-  return `Original topic in the headers: ${list.join(', ')}`
+  const list = origins.map((each) => `${each.topic} (${formatCount(each.count, 'record')})`)
+  const missing = count - origins.reduce((sum, each) => sum + each.count, 0)
+  const advice =
+    missing > 0
+      ? ` It is missing in ${formatCount(missing, 'record')}: enter a target, or narrow the filter.`
+      : ''
+  return `Original topic in the headers: ${list.join(', ')}.${advice}`
 }

@@ -32,7 +32,7 @@ interface Outcome {
 export const fetchSummarizer = summarizer(FetchRequest, FetchResponse, (decoded): Summary => {
   const { request, response, exchange, background } = decoded
   const partitions = background.sessionPartitions?.(exchange) ?? partitionsIn(request)
-  const action = describeAction(decoded, partitions)
+  const action = describeAction(decoded, withRecordsFirst(partitions, response))
   if (response === undefined) return { action, ...waiting(decoded) }
   if (response.errorCode !== ErrorCode.NONE) {
     return { action, causes: describeErrors([errorName(response.errorCode)]) }
@@ -52,6 +52,22 @@ export const fetchSummarizer = summarizer(FetchRequest, FetchResponse, (decoded)
 
 const keyOf = (topic: string, topicId: string, partition: number): string =>
   `${topic}/${topicId}/${partition}`
+
+/** A summary names only the first partitions. */
+function withRecordsFirst(
+  partitions: readonly KnownPartition[],
+  response: FetchResponse | undefined,
+): readonly KnownPartition[] {
+  const filled = new Set<string>()
+  for (const { topic, topicId, partitions: results } of response?.responses ?? []) {
+    for (const { partitionIndex, records } of results) {
+      if (records?.length) filled.add(keyOf(topic, topicId, partitionIndex))
+    }
+  }
+  const rank = ({ topic, topicId, partition }: KnownPartition): number =>
+    filled.has(keyOf(topic, topicId, partition)) ? 0 : 1
+  return partitions.toSorted((a, b) => rank(a) - rank(b))
+}
 
 const partitionsIn = ({ topics }: FetchRequest): KnownPartition[] =>
   topics.flatMap(({ topic, topicId, partitions }) =>

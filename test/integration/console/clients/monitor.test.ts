@@ -59,6 +59,11 @@ t.test('the monitor reports a stalled and a slow group, and stops when it is unu
     monitor.lagOf('slow', 0).map(({ lag }) => lag),
     [0, 15, 30, 45, 60],
   )
+  await commit(healthy, 80)
+  await sampleAfter(75_000)
+  t.equal(monitor.findingsOf('slow')[0]!.rule, 'growing-lag', 'a long batch is not a stall')
+  await sampleAfter(75_000)
+  t.equal(monitor.findingsOf('slow')[0]!.rule, 'no-progress')
   await Promise.all([commit(slow, 80), commit(stalled, 80)])
   await sampleAfter(5000)
   t.strictSame(monitor.latest.findings, [])

@@ -85,7 +85,10 @@ t.test('resets offsets unless the group has members', async (t) => {
   await consumer.run({ eachMessage: async () => {} })
   await broker.waitForAssignment('billing')
   const steps = await plan(undefined, END)
-  await t.rejects(reset(brokers, admin, 'billing', steps), { code: 25, message: /stop biller/ })
+  await t.rejects(reset(brokers, admin, 'billing', steps), {
+    code: 68,
+    message: /Stop them first: biller/,
+  })
 })
 
 t.test('rejects an unknown group', async (t) => {
