@@ -42,7 +42,9 @@ const OPTIONS: Options = {
     value: 'N,N',
     help: 'With --brokers, give each broker its own port instead of --port; 0 picks a free one',
   },
-  processes: { help: 'With --brokers, run each broker in its own process' },
+  processes: {
+    help: 'With --brokers, run each broker in its own process, without security, the schema registry or test features',
+  },
   'data-dir': {
     value: 'DIR',
     help: 'Store data here, formatting it if new (default: ./samsa-data)',
