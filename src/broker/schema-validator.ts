@@ -1,5 +1,6 @@
 import { STRATEGY_PACKAGE, type SubjectNameStrategy } from '../metadata/config/schema-validation.js'
 import type { TopicConfig } from '../metadata/config/topic-config.js'
+import type { PreparedBatch } from '../storage/validation/batch-preparation.js'
 
 /** A requirement that the keys or values of a topic reference a registered schema. */
 export interface SchemaCheck {
@@ -13,7 +14,7 @@ export interface SchemaValidator {
    * @param batch one well-formed record batch
    * @throws RecordValidationError for invalid records; a retriable KafkaError if the schemas are unavailable
    */
-  validate(topic: string, batch: Buffer, checks: readonly SchemaCheck[]): Promise<void>
+  validate(topic: string, batch: PreparedBatch, checks: readonly SchemaCheck[]): Promise<void>
   close(): Promise<void>
 }
 

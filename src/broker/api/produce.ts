@@ -159,7 +159,7 @@ async function validateSchemas(
   prepared: PreparedBatch | Promise<PreparedBatch>,
 ): Promise<PreparedBatch> {
   const batch = await prepared
-  await validator.validate(partition.topic, batch.records, partition.settings.schemaChecks)
+  await validator.validate(partition.topic, batch, partition.settings.schemaChecks)
   // A move to another log directory may have paused appends in the meantime.
   await partition.pause.end
   return batch

@@ -1,4 +1,5 @@
 import type { SchemaCheck, SchemaValidator } from '../../broker/schema-validator.js'
+import type { PreparedBatch } from '../../storage/validation/batch-preparation.js'
 import type { ValidatorOptions } from './registry-validator.js'
 
 /** Loads the validator when a topic first needs it. */
@@ -7,7 +8,11 @@ export class LazyValidator implements SchemaValidator {
 
   constructor(private readonly options: ValidatorOptions) {}
 
-  async validate(topic: string, batch: Buffer, checks: readonly SchemaCheck[]): Promise<void> {
+  async validate(
+    topic: string,
+    batch: PreparedBatch,
+    checks: readonly SchemaCheck[],
+  ): Promise<void> {
     this.#validator ??= import('./registry-validator.js').then(
       ({ RegistryValidator }) => new RegistryValidator(this.options),
     )

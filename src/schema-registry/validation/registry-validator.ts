@@ -16,6 +16,7 @@ import {
 import { decompressStream } from '../../protocol/records/compression.js'
 import { TooLargeError } from '../../protocol/records/record-error.js'
 import { canReadInline, MAX_INLINE_DECOMPRESSED_BYTES } from '../../storage/inline-limits.js'
+import type { PreparedBatch } from '../../storage/validation/batch-preparation.js'
 import { contentOf } from '../../storage/validation/record-check.js'
 import { RecordValidationError } from '../../storage/validation/record-validation-error.js'
 import { Mutex } from '../../util/mutex.js'
@@ -51,7 +52,11 @@ export class RegistryValidator implements SchemaValidator {
     this.#warn = throttledWarnings(logger, clocks.pacing)
   }
 
-  async validate(topic: string, batch: Buffer, checks: readonly SchemaCheck[]): Promise<void> {
+  async validate(
+    topic: string,
+    batch: PreparedBatch,
+    checks: readonly SchemaCheck[],
+  ): Promise<void> {
     try {
       await this.#validate(topic, batch, checks)
     } catch (error) {
@@ -65,7 +70,11 @@ export class RegistryValidator implements SchemaValidator {
     return this.#formats.close()
   }
 
-  async #validate(topic: string, batch: Buffer, checks: readonly SchemaCheck[]): Promise<void> {
+  async #validate(
+    topic: string,
+    batch: PreparedBatch,
+    checks: readonly SchemaCheck[],
+  ): Promise<void> {
     const { services } = this.#broker()
     if (!this.#isCurrent(services)) await this.#log.catchUp()
     const decodes = services.config.current.own.get('samsa.schema.validation.payload.enable')
@@ -77,10 +86,10 @@ export class RegistryValidator implements SchemaValidator {
       subjects: this.#subjects,
       formats: this.#formats,
     })
-    const count = recordsCount(batch, 0)
-    const content = decodes ? undefined : smallContent(batch)
+    const count = recordsCount(batch.records, 0)
+    const content = decodes ? undefined : (batch.content ?? smallContent(batch.records))
     const errors = await (content === undefined
-      ? this.#expensiveChecks.run(async () => check.run(await anyContent(batch), count))
+      ? this.#expensiveChecks.run(async () => check.run(await anyContent(batch.records), count))
       : check.run(content, count))
     if (errors.length === 0) return
     // Several clients show only the error code.

@@ -23,6 +23,8 @@ export interface PreparedBatch {
   readonly records: Buffer
   /** The timestamp that the broker assigned, or -1 if the records keep their own. */
   readonly logAppendTimeMs: number
+  /** The uncompressed records, if they were validated on the event loop. */
+  readonly content?: Buffer
 }
 
 interface BatchToPrepare {
@@ -91,9 +93,10 @@ function prepareInline(
   const content = contentOf(batch, Math.min(maxBytes, MAX_INLINE_DECOMPRESSED_BYTES))
   if (content === undefined || content.length > maxBytes) return undefined
   const validated = applyRules(batch, checkContent(batch, content, rules), rules)
-  if (validated.rebuildAs === undefined) return validated
+  const { records, logAppendTimeMs, rebuildAs } = validated
+  if (rebuildAs === undefined) return { records, logAppendTimeMs, content }
   const rebuilt = rebuildBatch(validated, maxMessageBytes, compressionLevel, content)
-  return { records: rebuilt, logAppendTimeMs: validated.logAppendTimeMs }
+  return { records: rebuilt, logAppendTimeMs }
 }
 
 async function prepareInWorker(executor: Executor, input: BatchToPrepare): Promise<PreparedBatch> {
