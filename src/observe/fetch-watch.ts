@@ -146,14 +146,7 @@ export interface WatchedPartition {
 
 export type WatchedConnection = Pick<
   Connection,
-  | 'peer'
-  | 'nodeId'
-  | 'clientId'
-  | 'firstSeen'
-  | 'hasJoined'
-  | 'readerOf'
-  | 'assigned'
-  | 'mayFetchFor'
+  'peer' | 'nodeId' | 'clientId' | 'firstSeen' | 'hasJoined' | 'readerOf' | 'mayFetchFor'
 >
 
 export interface WatchedMember {
@@ -287,6 +280,24 @@ export class FetchWatch implements RequestInterceptor {
     return this.#open(clientId).some(
       (each) => each.readerOf === groupId && each.nodeId === nodeId && each.peer !== peer,
     )
+  }
+
+  /** Counts the fetching connections with the same client id and broker that have been open since `moment`. */
+  readerCount({ nodeId, clientId }: WatchedConnection, moment: number): number {
+    return this.#open(clientId).filter(
+      (each) => each.nodeId === nodeId && each.listed.size > 0 && each.firstSeen <= moment,
+    ).length
+  }
+
+  /** Whether a member requested its committed offsets before its group's readers began to fetch. */
+  startsFromCommitted(groupId: string, memberId: string): boolean {
+    const all = [...this.#connections.values()]
+    const first = (times: ReadonlyMap<string, number>): number =>
+      times.values().next().value ?? Infinity
+    const own = all.filter(({ memberIds }) => memberIds.has(memberId))
+    const readers = all.filter(({ readerOf }) => readerOf === groupId)
+    const requestedAt = Math.min(...own.map(({ assigned }) => first(assigned)))
+    return requestedAt < Math.min(...readers.map(({ firstListed }) => first(firstListed)))
   }
 
   /** Whether a member has fetched from a partition since it joined. */

@@ -28,6 +28,8 @@ import type {
 import { sanitizeMessage } from './journal-message.js'
 import { SharedFetchTopics } from './shared-fetch-topics.js'
 
+/** The total capacity of a journal that retains older entries, as a multiple of its limits. */
+const CAPACITY_FACTOR = 1.5
 const DEFAULT_MAX_ENTRIES = 10_000
 const DEFAULT_MAX_BYTES = 64 * 1024 * 1024
 
@@ -154,6 +156,8 @@ function apiMatcher(api: JournalEntry['api']): (name: string) => boolean {
 }
 
 export interface RequestJournalOptions {
+  /** Whether entries that are not routine can outlast the limits (default: unless a limit is specified). */
+  readonly retainsOlder?: boolean
   /** The system clock. */
   readonly clock: Clock
   readonly maxEntries?: number
@@ -174,12 +178,18 @@ export class RequestJournal implements Journal, RequestInterceptor {
   readonly #fetchTopics = new WeakMap<Peer, Record<'request' | 'response', SharedFetchTopics>>()
   readonly #listeners = new Set<(entry: JournalEntry) => void>()
 
-  constructor({ clock, maxEntries, maxBytes }: RequestJournalOptions) {
+  constructor(options: RequestJournalOptions) {
+    const { clock, maxEntries = DEFAULT_MAX_ENTRIES, maxBytes = DEFAULT_MAX_BYTES } = options
+    const { retainsOlder = (options.maxEntries ?? options.maxBytes) === undefined } = options
+    const factor = retainsOlder ? CAPACITY_FACTOR : 1
     this.#clock = clock
     this.#entries = new RequestBuffer({
-      maxCount: maxEntries ?? DEFAULT_MAX_ENTRIES,
-      maxBytes: maxBytes ?? DEFAULT_MAX_BYTES,
-      isRoutine: (entry) => this.#isDispensable(entry),
+      maxCount: factor * maxEntries,
+      maxBytes: factor * maxBytes,
+      maxRecent: maxEntries,
+      // Tests rely on the latest entries being complete up to the limits.
+      recentShare: 1 / factor,
+      isRoutine: (entry) => !retainsOlder || this.#isDispensable(entry),
       isFailed: ({ outcome, errors }) => outcome === 'disconnected' || hasFailure(errors),
       onRetained: (entry) => this.#noteDelivery(entry),
       onEvicted: (entry) => this.#noteEviction(entry),

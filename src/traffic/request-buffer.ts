@@ -1,4 +1,4 @@
-/** The fraction of a full buffer that holds the latest requests, including routine ones. */
+/** The default fraction of a full buffer that holds the latest requests, including routine ones. */
 const RECENT_SHARE = 0.25
 /** The fraction of a full buffer in which failed requests outlast the others. */
 const FAILED_SHARE = 0.1
@@ -14,6 +14,8 @@ export interface RequestBufferOptions<T> {
   readonly maxBytes: number
   /** Routine requests are evicted after this number of later requests, even if there is capacity. */
   readonly maxRecent?: number
+  /** The fraction of the limits within which the latest requests are complete. */
+  readonly recentShare?: number
   /** Called at most once for each request, oldest first. */
   readonly isRoutine: (request: T) => boolean
   readonly isFailed: (request: T) => boolean
@@ -71,10 +73,10 @@ export class RequestBuffer<T extends BufferedRequest> {
   }
 
   #evict(): void {
-    const { maxRecent = Infinity, onEvicted } = this.options
+    const { maxRecent = Infinity, recentShare = RECENT_SHARE, onEvicted } = this.options
     while (this.#recent.length > maxRecent) this.#shiftRecent()
     while (this.#isFull()) {
-      if (this.#exceeds(this.#recent, RECENT_SHARE) && this.#recent.length > 1) this.#shiftRecent()
+      if (this.#exceeds(this.#recent, recentShare) && this.#recent.length > 1) this.#shiftRecent()
       else if (this.#exceeds(this.#failed, FAILED_SHARE)) onEvicted(this.#failed.shift(), false)
       else if (this.#significant.length > 0) this.#shiftSignificant()
       else this.#shiftRecent()

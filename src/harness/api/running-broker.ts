@@ -45,7 +45,7 @@ export interface BrokerClock {
   advance(duration: Duration): Promise<void>
 }
 
-/** Size limits of the request journal. */
+/** Size limits of the request journal. Without them, it also retains about 5000 older entries that are not routine. */
 export interface JournalOptions {
   /** Maximum number of entries (default: 10000). 0 keeps none. */
   readonly maxEntries?: number

@@ -17,7 +17,7 @@ const SESSION_TIMEOUT_MS = 45_000
 /** Time in ms that a member has to reconnect, or to start rejoining after its heartbeat has failed. */
 const REJOIN_TIMEOUT_MS = 5000
 /** Time in ms that a member has to request its offsets after it has joined, if it is expected to. */
-const OFFSET_FETCH_TIMEOUT_MS = 10_000
+const OFFSET_FETCH_TIMEOUT_MS = 5000
 /** The same for a member that may get no partitions, or that stores its offsets elsewhere. */
 const OPTIONAL_OFFSET_FETCH_TIMEOUT_MS = 1000
 /** Maximum wait in ms of a withheld fetch. kafkajs sends heartbeats only between fetches. */
@@ -47,7 +47,7 @@ interface Absentee {
   readonly hasPosition: boolean
   /** Whether it was its group's only member, and no other has joined. */
   isAlone: boolean
-  /** Whether it has requested its committed offsets before. */
+  /** Whether it requested its committed offsets before its first fetch. */
   readonly requestsOffsets: boolean
   /** Empty if they are unknown, as during a rebalance. */
   readonly topics: ReadonlySet<string>
@@ -55,6 +55,7 @@ interface Absentee {
   readonly peers: Set<Peer>
   /** The connections on which a fetch has been failed; undefined once a client with its id has begun to join. */
   failedPeers: Set<Peer> | undefined
+  readonly firstSeen: number
   readonly removedAt: number
   /** When a new member with its client id joined. Later connections are taken to be that member's. */
   newcomerAt: number
@@ -99,10 +100,11 @@ export class RemovedMembers implements RequestInterceptor {
         hasPosition:
           type !== 'share' && this.watch.mayHavePosition(groupId, { memberId, clientId }),
         isAlone: members.length === 1,
-        requestsOffsets: connections.some(({ assigned }) => assigned.size > 0),
+        requestsOffsets: this.watch.startsFromCommitted(groupId, memberId),
         topics: new Set([...subscription, ...assignment.map(({ topic }) => topic)]),
         peers,
         failedPeers: type === 'classic' ? new Set<Peer>() : undefined,
+        firstSeen: connections[0]?.firstSeen ?? 0,
         removedAt: this.watch.now,
         newcomerAt: Number.POSITIVE_INFINITY,
         deadlineMs:
@@ -283,33 +285,28 @@ export class RemovedMembers implements RequestInterceptor {
   /** Returns the removed members that may have sent a fetch, and withholds their topics from it. */
   #withhold(exchange: Exchange): readonly Absentee[] {
     const { fetchControl } = exchange.context
-    const senders = [
-      ...this.#withClientId(exchange).filter((each) => this.#maySend(each, exchange)),
-      ...this.#overdue().filter((each) => this.#isOwnReader(each, exchange)),
-    ]
+    const senders = this.#withClientId(exchange).filter((each) => this.#maySend(each, exchange))
     if (senders.length === 0 || !(fetchControl instanceof ControlledFetch)) return []
     fetchControl.withheld.push((topic) => consume(senders, topic))
     return senders
   }
 
-  /** Whether a fetch is from the connection that read for a member before the reset. */
-  #isOwnReader({ isAlone, groupId, removedAt }: Absentee, { context }: Exchange): boolean {
-    const connection = this.watch.connection(context.peer)
-    return isAlone && connection?.readerOf === groupId && connection.firstSeen <= removedAt
-  }
-
   /** A Fetch request names no member, so this can also select another consumer with the same client id. */
-  #maySend(member: Absentee, { context, request }: Exchange): boolean {
+  #maySend(member: Absentee, exchange: Exchange): boolean {
+    const { context, request } = exchange
     if (context.apiKey === ApiKey.ShareFetch) {
       return member.memberId === (request as MemberRequest).memberId
     }
     const connection = this.watch.connection(context.peer)
     if (!member.hasPosition || !connection?.mayFetchFor(member.groupId)) return false
+    const hasOtherReader = this.watch.hasOtherReader(connection, member.groupId)
+    const isOlder = connection.readerOf === undefined && connection.firstSeen < member.firstSeen
+    if (isOlder && member.isAlone && hasOtherReader) return false
     if (connection.firstSeen <= member.removedAt) return true
-    return (
-      connection.firstSeen < member.newcomerAt &&
-      !this.watch.hasOtherReader(connection, member.groupId)
-    )
+    if (connection.firstSeen >= member.newcomerAt || hasOtherReader) return false
+    // A new connection can be a member's only if one of them has no reader.
+    const members = this.#withClientId(exchange).length
+    return this.watch.readerCount(connection, member.removedAt) < members
   }
 }
 

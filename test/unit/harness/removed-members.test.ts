@@ -16,7 +16,7 @@ const FETCH = {
 }
 
 /** Returns a consumer that a reset has removed, and whose heartbeat has failed since. */
-function removedConsumer() {
+function removedConsumer({ setsOwnOffsets = false } = {}) {
   const time = { ms: 0 }
   const clock = { monotonicMs: () => time.ms } as Clock
   const watch = new FetchWatch(clock)
@@ -37,21 +37,23 @@ function removedConsumer() {
     }
   }
   const [coordinator, reader] = [connect(), connect()]
+  const bystander = connect()
+  bystander('Fetch', FETCH)
   coordinator('SyncGroup', { memberId: 'old' })
+  if (setsOwnOffsets) reader('Fetch', FETCH)
   coordinator('OffsetFetch', { topics: [{ name: 'orders', partitionIndexes: [0] }], groups: [] })
   reader('Fetch', FETCH)
   const assignment = [{ topic: 'orders', partitions: [0] }]
   const members = [{ memberId: 'old', clientId: 'c', subscription: ['orders'], assignment }]
   removed.add({ groupId: 'g', type: 'classic', members } as unknown as GroupDescription)
   coordinator('Heartbeat', { memberId: 'old' })
-  return { time, removed, connect, coordinator, reader }
+  return { time, removed, connect, coordinator, reader, bystander }
 }
 
-t.test('a connected member that is slow to rejoin stays fenced and awaited', async (t) => {
-  const { time, removed, connect, reader } = removedConsumer()
+t.test('a connected member that is slow to rejoin is still awaited', async (t) => {
+  const { time, removed, reader } = removedConsumer()
   time.ms += 20_000
-  t.ok(reader('Fetch', FETCH), 'its reader gets no records')
-  t.notOk(connect()('Fetch', FETCH), 'another consumer with its client id does')
+  t.notOk(reader('Fetch', FETCH), 'it may have switched to assign()')
   t.strictSame(removed.rejoiningGroups(), { expected: [], overdue: ['g'] })
   time.ms += 60_000
   t.strictSame(removed.rejoiningGroups(), { expected: [], overdue: [] })
@@ -65,4 +67,18 @@ t.test('a member that is slow to request its offsets stays fenced', async (t) =>
   t.ok(removed.isRejoining('new'))
   time.ms += 20_000
   t.notOk(reader('Fetch', FETCH), 'it may have set its position itself')
+})
+
+t.test('a member that sets its own offsets is not expected to request them', async (t) => {
+  const { time, coordinator, reader } = removedConsumer({ setsOwnOffsets: true })
+  coordinator('SyncGroup', { memberId: 'new' })
+  time.ms += 1000
+  t.notOk(reader('Fetch', FETCH))
+})
+
+t.test('consumers without a group that share the client id are not fenced', async (t) => {
+  const { connect, reader, bystander } = removedConsumer()
+  t.ok(reader('Fetch', FETCH))
+  t.notOk(bystander('Fetch', FETCH))
+  t.notOk(connect()('Fetch', FETCH))
 })

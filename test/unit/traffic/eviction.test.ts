@@ -23,7 +23,7 @@ const HOUR_MS = 3_600_000
 /** Creates a journal and a capture that receive the same requests. */
 function recorders() {
   const clock = new ManualClock()
-  const journal = new RequestJournal({ clock, maxEntries: 10_000 / SCALE })
+  const journal = new RequestJournal({ clock, maxEntries: 10_000 / SCALE, retainsOlder: true })
   const limits = { maxExchanges: 20_000 / SCALE, maxRecent: 3000 / SCALE }
   const capture = new Capture({ clock, nowMs: () => clock.now(), limits })
   const listener = capture.listener(1)
@@ -83,13 +83,13 @@ t.test('a failed request outlasts eight hours of idle consumers', async (t) => {
     )
   send('Produce', 7, PRODUCE, produced(ErrorCode.MESSAGE_TOO_LARGE))
   send('Produce', 7, PRODUCE, produced(ErrorCode.NONE))
-  idle(2)
+  idle(1)
   t.strictSame(retained(), ['1,2', '1,2'])
   t.ok(journal.hasEvicted('Fetch', 0))
   t.notOk(journal.hasEvicted('Produce', 0))
   t.strictSame(Object.keys(capture.evictions), ['routineUntilMs'])
   t.equal(capture.window().completeSinceMs, capture.evictions.routineUntilMs)
-  idle(6)
+  idle(7)
   t.strictSame(retained(), ['1', '1'])
   t.ok(journal.hasEvicted('Produce', 1))
   t.ok(capture.evictions.othersUntilMs)
@@ -99,6 +99,14 @@ t.test('a failed request outlasts eight hours of idle consumers', async (t) => {
   )
   const { bytes } = capture.exchanges[0]!.request
   t.equal(bytes.buffer.byteLength, bytes.length, 'it does not retain its shared block')
+})
+
+t.test("older requests never displace the journal's latest ones", async (t) => {
+  const { journal, send } = recorders()
+  for (let i = 0; i < 20_000 / SCALE; i++) send('Produce', 7, PRODUCE, produced(i % 2))
+  const after = journal.lastNumber
+  for (let i = 0; i < 10_000 / SCALE; i++) send('Heartbeat', 3, HEARTBEAT, { errorCode: 0 })
+  t.equal(journal.entries({ after }).length, 10_000 / SCALE)
 })
 
 t.test('records, errors and membership changes are not routine', async (t) => {
