@@ -7,7 +7,7 @@ import { AS_EVENTS, ReadingError } from '../row-options.js'
 import { SAMPLE_ROWS } from './sample.js'
 
 /** Fields that give a record no content. */
-const EMPTY_FIELD = /^(|timestamp|topic)$/i
+const EMPTY_FIELD = /^(|timestamp|topic|offset)$/i
 
 /** The first row decides, unless it has no content as a record. @throws TypeError */
 export async function kindOfJsonRows(

@@ -88,7 +88,9 @@ function requireHeader(sample: Sample, options: RowOptions, doubt: Doubt): 'head
     doubt(`${shown} is used as column names, but may be data`, asData(first))
   if (verdict !== 'data') return 'header'
   const readings = first.length === 1 ? [...keyed, AS_LINES] : [asData(first), ...keyed, AS_LINES]
-  const canBeHeader = new Set(first).size === first.length && !first.includes('', 1)
+  // A trailing delimiter adds a column without any content.
+  const names = first.filter((name, i) => name !== '' || rest.some((row) => row[i]))
+  const canBeHeader = new Set(names).size === names.length && !names.includes('', 1)
   if (canBeHeader) readings.push(AS_HEADER)
   throw new ReadingError(`${shown} looks like data, not like column names`, readings)
 }

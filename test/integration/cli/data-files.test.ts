@@ -84,6 +84,8 @@ t.test('bad input names its line and writes nothing', async (t) => {
   const cases: [string, string | Buffer, RegExp, ...string[]][] = [
     ['x.csv', 'day,value\n1,2', /run: samsa import bad .*x.csv'? --bootstrap \S+ --rows events$/],
     ['x.jsonl', '{"key":1,"vlaue":2}', /line 1: .*vlaue.* --rows events$/],
+    ['x.csv', '1,2,\n3,4,\n', /--first-row header/],
+    ['x.jsonl', '{"timestamp":1,"offset":3}', /--rows records/],
     ['x.csv', 'a,a\n1,2', /duplicate column a: line 1/],
     ['x.json', '[{"a":1},\n{\n"a":}]', /line 3: expected a value/],
     ['x.json', '[1,\n]', /line 2: expected a value/],

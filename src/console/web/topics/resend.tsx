@@ -1,5 +1,4 @@
 import { useState } from 'preact/hooks'
-import type { TopicCount } from '../../../record-io/record-resend.js'
 import type { ResendPreview, ResendResult } from '../../topics/resend.js'
 import { post, useQuery } from '../api.js'
 import { Dialog } from '../components/dialog.js'
