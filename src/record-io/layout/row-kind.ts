@@ -8,6 +8,9 @@ import { SAMPLE_ROWS } from './sample.js'
 
 /** Fields that give a record no content. */
 const EMPTY_FIELD = /^(|timestamp|topic|offset)$/i
+/** Fields that `samsa records --json` adds to a record. */
+const PRINTED_FIELD =
+  /^(timestamp(Ms|Type)|(key|value)Base64|decoded(Key|Value)|producer(Id|Epoch)|isTransactional)$/
 
 /** The first row decides, unless it has no content as a record. @throws TypeError */
 export async function kindOfJsonRows(
@@ -30,8 +33,8 @@ export async function kindOfJsonRows(
 }
 
 function kindOfObject(names: readonly string[]): 'events' | 'records' {
-  // `samsa records --json` prints the timestamp under this name.
-  const fields = names.includes('offset') ? names.filter((name) => name !== 'timestampMs') : names
+  const isPrinted = names.includes('offset') && names.includes('timestampMs')
+  const fields = isPrinted ? names.filter((name) => !PRINTED_FIELD.test(name)) : names
   return areEventFields(fields) ? 'events' : 'records'
 }
 

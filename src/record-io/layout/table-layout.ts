@@ -108,6 +108,8 @@ function delimiterOf(sample: Sample, options: RowOptions, doubt: Doubt): string 
   if (!fitting.includes(usual)) return other
   // A writer that uses another delimiter does not quote commas, so only the comma is in doubt.
   if (usual !== ',') return usual
+  const isPadding = other === '\t' && !header.replace(/,\s+/g, ',').includes('\t')
+  if (isPadding) return usual
   const problem = `both ${JSON.stringify(other)} and "," split all rows evenly`
   const lead = header.split(other).length - header.split(/,(?! )/).length
   // A vertical bar often separates the items of a list within a cell.

@@ -9,7 +9,7 @@ import { run } from '../../support/run.js'
 const { SAMSA_TEST_FAUST = 'python3', SAMSA_TEST_REGISTRY_PYTHON = 'python3' } = process.env
 const HERE = resolve('test/compat/production')
 
-t.test('Faust needs three replicas, as in faust-streaming/faust#449', async (t) => {
+t.test('Faust needs three replicas, as in issue 449 of faust-streaming', async (t) => {
   const broker = await startBroker({
     config: { 'samsa.topic.rules': 'confluent-cloud', 'samsa.reduce.replication.factor': 'true' },
     seed: { topics: { greetings: { records: [{ value: 'hello' }] } } },

@@ -43,6 +43,8 @@ t.test('imports and seeds detect events, and keep their values exact', async (t)
     ['e.json', '{"a":1}\n{"a":2}', '{"a":1}{"a":2}'],
     ['f.json', '[{"key":"k","value":"v"}]', 'v'],
     ['g.csv', 'timestamp,value\n1,v', 'v'],
+    ['h.csv', 'key,\tvalue\n1,\tv\n', 'v'],
+    ['i.jsonl', '{"offset":0,"timestampMs":1,"value":"x","valueBase64":"dg=="}', 'v'],
   ] as const) {
     await broker.seed(file(name, content))
     await samsa('import', name[0]!, file(name, content))
