@@ -1,5 +1,3 @@
-import { dequal } from 'dequal'
-
 interface Topic {
   readonly topic?: string
   readonly topicId?: string
@@ -16,7 +14,7 @@ export class SharedFetchTopics {
   share(topics: readonly Topic[]): readonly Topic[] {
     const shared = topics.map((each) => {
       const previous = this.#previous.get(keyOf(each))
-      return previous !== undefined && dequal(previous, each) ? previous : each
+      return previous !== undefined && isEqual(previous, each) ? previous : each
     })
     this.#previous = new Map(shared.map((each) => [keyOf(each), each]))
     return shared
@@ -24,3 +22,12 @@ export class SharedFetchTopics {
 }
 
 const keyOf = ({ topic, topicId }: Topic): string | undefined => topic || topicId
+
+/** Compares decoded fields. The journal is in the core chunk, which excludes optional packages. */
+function isEqual(a: unknown, b: unknown): boolean {
+  if (a === b) return true
+  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false
+  const keys = Object.keys(a)
+  if (keys.length !== Object.keys(b).length) return false
+  return keys.every((key) => isEqual(Reflect.get(a, key), Reflect.get(b, key)))
+}

@@ -185,7 +185,7 @@ function expiredSessions({ expiredMembers }: ConsoleContext): readonly GroupFind
     const state = isConnected
       ? 'Its client is still connected, and has not rejoined.'
       : 'Its client had not rejoined when the broker closed the connection.'
-    const text = `The session of member ${memberId} expired ${formatDuration(ageMs)} ago: no heartbeat arrived within the session timeout of ${timeoutMs} ms. ${state}`
+    const text = `The session of member ${memberId} in group ${groupId} expired: no heartbeat arrived within the session timeout of ${timeoutMs} ms. That was ${formatDuration(ageMs)} ago. ${state}`
     return { groupId, finding: finding('session-expired', text, { members: [memberId] }) }
   })
 }
