@@ -8,7 +8,7 @@ import type { Peer } from './handler.js'
 const LIMITS = { periodMs: 10_000, maxMessages: 20 }
 /** Without a size prefix, a Produce request starts with its version, which reads as a size below this. */
 const TINY_SIZE = 14
-/** Fewer bytes can be a few valid frames of such a size. */
+/** Minimum length of the input that is examined for a missing size prefix. */
 const MIN_SUSPECT_BYTES = 4 * TINY_SIZE + 1
 
 /** Tests whether the start of a frame looks like a Produce request without its size prefix. */

@@ -1,3 +1,5 @@
+import { isDeepStrictEqual } from '../env/values.js'
+
 interface Topic {
   readonly topic?: string
   readonly topicId?: string
@@ -14,7 +16,7 @@ export class SharedFetchTopics {
   share(topics: readonly Topic[]): readonly Topic[] {
     const shared = topics.map((each) => {
       const previous = this.#previous.get(keyOf(each))
-      return previous !== undefined && isEqual(previous, each) ? previous : each
+      return previous !== undefined && isDeepStrictEqual(previous, each) ? previous : each
     })
     this.#previous = new Map(shared.map((each) => [keyOf(each), each]))
     return shared
@@ -22,12 +24,3 @@ export class SharedFetchTopics {
 }
 
 const keyOf = ({ topic, topicId }: Topic): string | undefined => topic || topicId
-
-/** Compares decoded fields. The journal is in the core chunk, which excludes optional packages. */
-function isEqual(a: unknown, b: unknown): boolean {
-  if (a === b) return true
-  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false
-  const keys = Object.keys(a)
-  if (keys.length !== Object.keys(b).length) return false
-  return keys.every((key) => isEqual(Reflect.get(a, key), Reflect.get(b, key)))
-}

@@ -8,7 +8,7 @@ import type { ConsoleContext } from '../context.js'
 import { messagePage, type PageQuery } from './message-page.js'
 import type { Offsets } from './positions.js'
 
-/** The records that the user is asked to confirm. */
+/** The summary of a selection, shown for confirmation. */
 export interface ResendPreview {
   readonly count: number
   /** The number of matching records that are omitted because their transaction is open or aborted. */

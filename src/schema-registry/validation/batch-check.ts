@@ -17,9 +17,7 @@ const RECORDS_PER_SLICE = 2048
 /** A decoder's message can quote the data. */
 const MAX_PROBLEM_LENGTH = 500
 
-const NO_SCHEMA_ID: Lookup = {
-  problem: 'has no schema id; write it with a schema registry serializer',
-}
+const NO_SCHEMA_ID = 'has no schema id; write it with a schema registry serializer'
 
 type Part = SchemaCheck['part']
 
@@ -31,6 +29,15 @@ export interface BatchCheckOptions {
   readonly state: SchemaState
   readonly subjects: SubjectLookup
   readonly formats: Formats
+}
+
+/** One pass over the keys or the values of a batch. */
+interface Scan {
+  readonly cursor: RecordCursor
+  readonly check: SchemaCheck
+  readonly mayHaveIdHeader: boolean
+  /** Ids whose prefix alone makes a record valid. */
+  readonly validIds: (number | string)[]
 }
 
 interface Payload {
@@ -58,28 +65,49 @@ export class BatchCheck {
   }
 
   async #checkPart(cursor: RecordCursor, check: SchemaCheck): Promise<void> {
-    const { topic, state, subjects, decodes } = this.options
     const { content, record } = cursor
     const { part } = check
-    const mayHaveIdHeader = content.includes(HEADERS[part])
-    /** Ids whose prefix alone makes a record valid. */
-    const validIds: (number | string)[] = []
-    while (this.#errors.size < MAX_ERRORS && nextUnchecked(cursor, part, validIds)) {
-      if (endsSlice(record)) await Promise.all([yieldToEventLoop(), this.#decodePayloads(part)])
-      const start = part === 'key' ? record.keyStart : record.valueStart
-      const size = part === 'key' ? record.keySize : record.valueSize
-      if (size < 0) continue
-
-      const bytes = content.subarray(start, start + size)
-      const headers = mayHaveIdHeader ? headersOf(content, record) : []
-      const data = encodedData({ key: bytes, value: bytes, headers }, part)
-      const pending = data ? subjects.find(state, topic, check, data) : NO_SCHEMA_ID
-      const found = pending instanceof Promise ? await pending : pending
-      if ('problem' in found) this.#reject(record.index, part, found.problem)
-      else if (decodes) this.#addPayload(found.schema, record.index, data!)
-      else if (!mayHaveIdHeader && hasOneSubject(found.schema, check)) validIds.push(data!.schema)
+    const scan: Scan = {
+      cursor,
+      check,
+      mayHaveIdHeader: content.includes(HEADERS[part]),
+      validIds: [],
     }
-    if (decodes) await this.#decodePayloads(part)
+    while (this.#errors.size < MAX_ERRORS && nextUnchecked(cursor, part, scan.validIds)) {
+      if (endsSlice(record)) await Promise.all([yieldToEventLoop(), this.#decodePayloads(part)])
+      const pending = this.#checkRecord(scan)
+      if (pending !== undefined) await pending
+    }
+    if (this.options.decodes) await this.#decodePayloads(part)
+  }
+
+  /** Checks the cursor's record. Returns a promise only if the lookup of its subject needs a worker. */
+  #checkRecord(scan: Scan): Promise<void> | undefined {
+    const { topic, state, subjects } = this.options
+    const { content, record } = scan.cursor
+    const { part } = scan.check
+    const start = part === 'key' ? record.keyStart : record.valueStart
+    const size = part === 'key' ? record.keySize : record.valueSize
+    if (size < 0) return undefined
+
+    const bytes = content.subarray(start, start + size)
+    const headers = scan.mayHaveIdHeader ? headersOf(content, record) : []
+    const data = encodedData({ key: bytes, value: bytes, headers }, part)
+    if (data === undefined) {
+      this.#reject(record.index, part, NO_SCHEMA_ID)
+      return undefined
+    }
+    const found = subjects.find(state, topic, scan.check, data)
+    if (found instanceof Promise) return found.then((each) => this.#applyLookup(scan, data, each))
+    this.#applyLookup(scan, data, found)
+    return undefined
+  }
+
+  #applyLookup(scan: Scan, data: EncodedData, found: Lookup): void {
+    const { cursor, check, mayHaveIdHeader, validIds } = scan
+    if ('problem' in found) this.#reject(cursor.record.index, check.part, found.problem)
+    else if (this.options.decodes) this.#addPayload(found.schema, cursor.record.index, data)
+    else if (!mayHaveIdHeader && hasOneSubject(found.schema, check)) validIds.push(data.schema)
   }
 
   #addPayload(schema: SubjectSchema, index: number, { data }: EncodedData): void {

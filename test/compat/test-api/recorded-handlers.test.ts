@@ -62,7 +62,6 @@ for (const [client, command] of Object.entries(CLIENTS)) {
           )
         t.fail((error as Error).message, {
           steps,
-          received: recorder.received,
           requests: requests.join(', '),
           report: await broker.report(),
         })

@@ -83,6 +83,7 @@ t.test('a failed request outlasts eight hours of idle consumers', async (t) => {
     )
   send('Produce', 7, PRODUCE, produced(ErrorCode.MESSAGE_TOO_LARGE))
   send('Produce', 7, PRODUCE, produced(ErrorCode.NONE))
+  // 2% of the requests are not routine, and fill the journal's older entries in under two hours.
   idle(1)
   t.strictSame(retained(), ['1,2', '1,2'])
   t.ok(journal.hasEvicted('Fetch', 0))

@@ -125,7 +125,7 @@ export const records = {
     cause:
       'A record for a compacted topic has no key, a record fails schema validation, or the batch is inconsistent.',
     reaction:
-      'The client reports the error. From version 8, the response identifies individual invalid records; otherwise, the reason is in the broker log.',
+      'The client reports the error. From version 8, the response identifies individual invalid records. For an invalid batch, the reason is in the broker log.',
     retriable: false,
   },
   OFFSET_MOVED_TO_TIERED_STORAGE: {
