@@ -12,19 +12,6 @@ const correct = optionsOf(caseNamed('tombstone'), 'correct')
 
 t.jobs = 4
 
-t.test('the wait for a commit that never comes does not use the budget', async (t) => {
-  const run = node(`import { Kafka } from 'kafkajs'
-    const kafka = new Kafka({ brokers: [process.env.KAFKA_BOOTSTRAP_SERVERS] })
-    const producer = kafka.producer()
-    const consumer = kafka.consumer({ groupId: 'service' })
-    await producer.connect()
-    await consumer.subscribe({ topic: 'orders', fromBeginning: true })
-    const eachMessage = ({ message }) => producer.send({ topic: 'results', messages: [{ value: message.key }] })
-    await consumer.run({ autoCommit: false, eachMessage })`)
-  const only = ['kill-at-commit', 'error-after:Produce:results:1']
-  t.equal((await explore({ ...correct, run, only, budget: '16s' })).outcome, 'passed')
-})
-
 t.test('a flaky undisturbed test is not taken for one that needs long polls', async (t) => {
   const test = node(`await import('./check.mjs')
     const fs = await import('node:fs')

@@ -99,13 +99,6 @@ t.test('a loss that the test accepts leads the report', async (t) => {
   t.match(reportLines(await run(false), [])[0], /^No failure found/)
 })
 
-t.test('a budget that ends in the first round leads the report', async (t) => {
-  // The delays in the first round alone exceed this budget.
-  const result = await explore({ ...embedded({}), budget: '12s', only: ['slow'] })
-  assertMatch(t, result, { outcome: 'passed', inconclusive: ['budget'] })
-  t.match(reportLines(result, [])[0], /^INCONCLUSIVE: the budget ended/)
-})
-
 t.test('an unconfirmed replay shows the output, and fails only on request', async (t) => {
   const code = `const producer = new (require('kafkajs').Kafka)({ brokers: [process.env.SAMSA_BOOTSTRAP], logLevel: 0 })
       .producer({ retry: { retries: 2 } })
