@@ -46,7 +46,7 @@ const SECURITY = ['--tls', '--user alice']
 const CONFLICTS: readonly (readonly [string[], string[]])[] = [
   [['--memory'], ['--data-dir data']],
   [['--console-port 9080'], ['--no-console', '--control-port 9644']],
-  [['--port 9093'], ['--controller-port 9093']],
+  [['--port 9093'], ['--controller-port 9093', ...PROPERTIES_FILES]],
   [PROPERTIES_FILES, [...LISTENERS, ...SECURITY]],
   [
     ['--brokers 3', '--brokers 2 --processes'],
