@@ -2,6 +2,7 @@ import { type Consumer, Kafka } from 'kafkajs'
 import t from 'tap'
 import type { ConsoleContext } from '../../../../src/console/context.js'
 import { ProblemMonitor } from '../../../../src/console/problems/monitor.js'
+import type { TestParts } from '../../../../src/harness/api/test-brokers.js'
 import { Recording } from '../../../../src/traffic/capture/recording.js'
 import { assertMatch } from '../../../support/assert-match.js'
 import { startKafka } from '../../../support/client/kafka-fixture.js'
@@ -69,4 +70,41 @@ t.test('the monitor reports a stalled and a slow group, and stops when it is unu
   t.strictSame(monitor.latest.findings, [])
   await sampleAfter(600_000)
   t.equal(clock.pendingTimers, 0)
+})
+
+t.test('a stall mentions a pause only if the partition is not fetched', async (t) => {
+  const topics = { orders: { records: [{ value: 'a' }] }, refunds: {} }
+  const groups = { billing: { offsets: { orders: 0 } } }
+  const { broker } = await startKafka(t, { profile: 'fast', seed: { topics, groups } })
+  const { parts } = broker as unknown as { parts: TestParts }
+  const { recording } = parts.instruments
+  recording.begin()
+  const consumer = new Kafka(broker.clients.kafkajs()).consumer({ groupId: 'billing' })
+  t.teardown(() => consumer.disconnect())
+  await consumer.subscribe({ topics: Object.keys(topics) })
+  await consumer.run({ autoCommit: false, eachMessage: async () => {} })
+  await broker.waitForAssignment('billing')
+
+  const clock = new ManualClock()
+  const monitor = new ProblemMonitor({
+    // As in the console, the monitor's own fetches bypass the capture.
+    brokers: () => parts.usable,
+    recording: { ...recording, clock },
+    nowMs: () => clock.now(),
+  } as unknown as ConsoleContext)
+  const findingAfter = async (ms: number) => {
+    const { latest } = monitor
+    clock.advance(ms)
+    await until(() => monitor.latest !== latest)
+    return monitor.findingsOf('billing')[0]?.text
+  }
+  await monitor.keepAlive()
+  t.match(await findingAfter(150_000), /no progress .* `orders-0` \(offset 0, lag 1\)\.$/)
+
+  consumer.pause([{ topic: 'orders' }])
+  let fetches = 0
+  consumer.on(consumer.events.FETCH, () => fetches++)
+  // The first one may have started before the pause.
+  await until(() => fetches >= 2)
+  t.match(await findingAfter(5000), /includes `orders-0`, so the consumer may have paused it/)
 })
