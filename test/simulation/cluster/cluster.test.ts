@@ -86,3 +86,7 @@ t.test('the records that survive a careless operator are served or set aside', a
 })
 
 t.test('the checker can open a segment while reads fail', (t) => t.resolves(simulateCluster(1824)))
+
+t.test('the checker reads a log that commits and moves in one event', (t) =>
+  t.resolves(simulateCluster(2203)),
+)

@@ -1,3 +1,4 @@
+import type { LogManager } from '../../../../src/storage/directories/log-manager.js'
 import type { Log } from '../../../../src/storage/log/log.js'
 import type { PartitionLog } from '../../../../src/storage/log/partition-log.js'
 import { assertInvariant } from '../../../support/broken-invariant.js'
@@ -16,6 +17,7 @@ interface Survivor {
 /** Checks every replica on one machine, and tracks the records that must survive its restarts. */
 export class BrokerChecker {
   #process: NodeProcess | undefined
+  #logs: LogManager | undefined
   readonly #replicas = new Map<Log, ReplicaChecker>()
   /** The replica that each future log replaces. */
   readonly #futures = new WeakMap<Log, ReplicaChecker>()
@@ -36,6 +38,8 @@ export class BrokerChecker {
     this.#process = process
     if (this.machine.replacedDisks.length > 0) this.#disksReplaced()
     if (process?.logs === undefined) return
+    if (process.logs !== this.#logs) this.#checkBeforePromotions(process.logs)
+    this.#logs = process.logs
     for (const log of process.logs.logs() as Iterable<PartitionLog>) {
       if (log.offline && !log.isClosed) {
         assertInvariant(
@@ -53,6 +57,16 @@ export class BrokerChecker {
   /** Allows a replica to lose its records, because it is no longer assigned to this broker. */
   release(history: PartitionHistory): void {
     this.#survivors.delete(history)
+  }
+
+  /** A promotion first renames the current log, whose files cannot be read afterwards on Windows. */
+  #checkBeforePromotions(logs: LogManager): void {
+    const promote = logs.futures.promote.bind(logs.futures)
+    logs.futures.promote = (topic, partition) => {
+      const current = logs.log(topic, partition)
+      if (current !== undefined) this.#replicas.get(current)?.check()
+      return promote(topic, partition)
+    }
   }
 
   /** If the last rename of a move fails, the records of the old log exist only at its destination. */
