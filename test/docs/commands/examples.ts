@@ -17,7 +17,7 @@ export const NOT_RUN: readonly (readonly [command: RegExp, reason: string])[] = 
     /^npm run (release|kit)\b|^install release\//,
     'needs a package registry; the parts release and kit-* cover it',
   ],
-  [/^npm run bench .*--executable/, 'needs a released executable'],
+  [/^npm run bench -- summary$/, 'takes 30 minutes; the part bench runs its benchmarks briefly'],
   [/^npm test\b/, 'is a step of .ci/run'],
   [/^docker /, 'needs a container engine; the part containers covers it'],
 ]
