@@ -109,12 +109,6 @@ export const parts = [
   },
   { name: 'explore', files: ['e2e/explore'], timeoutSeconds: 600 },
   {
-    name: 'example-spring-embedded-kafka',
-    files: ['packaging/examples/spring-embedded-kafka'],
-    tools: ['jdk', 'mvn'],
-    timeoutSeconds: 600,
-  },
-  {
     name: 'docs-commands',
     files: ['docs/commands', 'docs/decode'],
     tools: ['network namespaces', 'curl', 'jq', 'zsh', 'fish', ...apacheKafka],
@@ -173,6 +167,13 @@ export const parts = [
       '@confluentinc/kafka-javascript',
     ],
     timeoutSeconds: 300,
+  },
+  // This build needs much CPU time, so it starts after the many processes of explore and docs-commands.
+  {
+    name: 'example-spring-embedded-kafka',
+    files: ['packaging/examples/spring-embedded-kafka'],
+    tools: ['jdk', 'mvn'],
+    timeoutSeconds: 600,
   },
   {
     name: 'connect',
