@@ -14,7 +14,7 @@ import type { Log } from '../../storage/log/log.js'
  * Returns whether the leader has another batch in the place of a follower's last one, although their leader
  * epochs agree. That happens if the controllers lose metadata, and then assign an epoch again.
  *
- * @param fetched the leader's batches from that batch's base offset on
+ * @param fetched the leader's batches from {@link Log.lastBatchOffset} on
  */
 export async function hasOtherLastBatch(log: Log, fetched: Buffer): Promise<boolean> {
   const offset = log.lastBatchOffset()

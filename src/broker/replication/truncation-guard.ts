@@ -41,7 +41,7 @@ export class TruncationGuard {
   /**
    * Removes the last leader epoch's records if the leader has others with the same epoch.
    *
-   * @param fetched the leader's batches from the base offset of the follower's last batch on
+   * @param fetched the leader's batches from the follower's {@link Log.lastBatchOffset} on
    */
   async compareLastBatch(partition: Partition, fetched: Buffer | null): Promise<void> {
     const { log, leaderEpoch } = partition

@@ -232,7 +232,10 @@ export interface Log {
   updateHighWatermark(offset: number): boolean
   /** Syncs all completed writes and advances the recovery point. */
   flush(done: LogCallback): void
-  /** Returns the base offset of the last batch, or the log end offset if there is none or the log is offline. */
+  /**
+   * Returns the offset at which the last batch can be read: its base offset, or the log start offset if that is
+   * higher. Returns the log end offset if there is no batch or the log is offline.
+   */
   lastBatchOffset(): number
   /** Starts a new segment, unless the active one is empty. */
   roll(): void

@@ -193,7 +193,7 @@ export class PartitionLog implements Log, AvailabilityOwner {
     const segment = this.files.segments.all.findLast(({ visibleSize }) => visibleSize > 0)
     try {
       const header = segment?.readLastHeader()
-      if (header !== undefined) return baseOffset(header, 0)
+      if (header !== undefined) return Math.max(baseOffset(header, 0), this.logStartOffset)
     } catch (error) {
       this.availability.fail(error as Error)
     }

@@ -1,10 +1,13 @@
 import t from 'tap'
 import { emptyPartition } from '../../../../src/broker/fetch/fetch-partition.js'
+import { ElectionHistory } from '../../../../src/broker/replication/election-history.js'
 import {
   type FetchPosition,
   FollowedPartition,
   type LeaderResponse,
 } from '../../../../src/broker/replication/followed-partition.js'
+import { TruncationGuard } from '../../../../src/broker/replication/truncation-guard.js'
+import { silentLogger } from '../../../../src/env/logger.js'
 import { ErrorCode } from '../../../../src/protocol/errors.js'
 import { setBaseOffset, setPartitionLeaderEpoch } from '../../../../src/protocol/records/batch.js'
 import { assertMatch } from '../../../support/assert-match.js'
@@ -96,6 +99,40 @@ t.test(
     }
   },
 )
+
+/** Creates a restarted follower outside the ISR. Its only batch has offsets 0 and 1, and its log starts at 1. */
+async function followerStartingInLastBatch(t: Teardown) {
+  const { cluster, broker } = await followerFor(t)
+  await cluster.world.run(broker.partition.appendFetched(batchAt(0, 0, 'deleted', 'retained')))
+  broker.partition.followLeader(2, 1)
+  cluster.elect(1, [1])
+  cluster.resumeMetadata(broker)
+  const errors: object[] = []
+  const logger = { ...silentLogger, error: (fields: object) => void errors.push(fields) }
+  const guard = new TruncationGuard({ elections: new ElectionHistory(), logger, isInMemory: false })
+  const followed = new FollowedPartition(broker.partition, guard)
+  const applyBatches = (...batches: Buffer[]) =>
+    cluster.world.run(followed.applyResponse(followed.position, responseOf(...batches)))
+  return { log: broker.partition.log, followed, errors, applyBatches }
+}
+
+t.test('a restarted follower replicates if its log starts inside its last batch', async (t) => {
+  const { log, followed, errors, applyBatches } = await followerStartingInLastBatch(t)
+  t.equal(followed.position.fetchOffset, 1, 'in range on a leader with the same log start offset')
+  await applyBatches(batchAt(0, 0, 'deleted', 'retained'))
+  await applyBatches(batchAt(2, 1, 'new'))
+  t.strictSame([log.logStartOffset, log.logEndOffset], [1, 3])
+  t.strictSame(errors, [])
+})
+
+t.test("a partly deleted last batch is set aside if it differs from the leader's", async (t) => {
+  const { log, errors, applyBatches } = await followerStartingInLastBatch(t)
+  const other = batchAt(0, 0, 'deleted', 'other')
+  await applyBatches(other)
+  assertMatch(t, errors, [{ firstOffset: 1, lastOffset: 1, strayLog: /-stray$/ }])
+  await applyBatches(other)
+  t.strictSame([log.logEndOffset, log.size], [2, other.length])
+})
 
 t.test('a replica elected during a truncation becomes leader after it', async (t) => {
   const { cluster, broker, followed, applyBatches } = await followerFor(t)
