@@ -227,11 +227,14 @@ async function idempotent(t: Session): Promise<void> {
   })
   const send = (label: string, baseSequence: number, producerEpoch = 0, values = ['a', 'b']) =>
     producer.request(label, batchOf(values, { producerId, producerEpoch, baseSequence }))
-  await send('a first sequence above 0', 5)
+  // Kafka accepts this batch, so it needs its own producer: the sequences below would be out of order.
+  const other = { producerId: Number(producerId) + 1, producerEpoch: 0, baseSequence: 5 }
+  await producer.request('a first sequence above 0', batchOf(['a', 'b'], other))
   await send('first', 0)
   await send('second', 2)
   await send('second again', 2)
   await send('first again', 0)
+  await send('the same sequences with other records', 2, 0, ['c', 'd'])
   await send('a gap', 9)
   for (const sequence of [4, 6, 8, 10, 12]) await send(`sequence ${sequence}`, sequence)
   await send('a duplicate older than the last five batches', 0)
