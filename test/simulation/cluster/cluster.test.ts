@@ -90,3 +90,7 @@ t.test('the checker can open a segment while reads fail', (t) => t.resolves(simu
 t.test('the checker reads a log that commits and moves in one event', (t) =>
   t.resolves(simulateCluster(2203)),
 )
+
+t.test('a late transactional write retries the unacknowledged batch', (t) =>
+  t.resolves(simulateCluster(346)),
+)

@@ -40,8 +40,8 @@ interface Write {
   readonly history: PartitionHistory
   readonly offset: number
   readonly nextSequence: number
-  /** Whether an unacknowledged batch may have used `nextSequence`. */
-  hasUnconfirmedSuccessor?: boolean
+  /** An unacknowledged batch that may have used `nextSequence`. */
+  unconfirmedSuccessor?: Buffer
 }
 
 /** Commits or aborts transactions of several batches, and reports their outcomes to the model. */
@@ -136,11 +136,12 @@ export class TransactionalProducer {
   ): Promise<Write | undefined> {
     const { history } = target
     const baseSequence = previous?.nextSequence ?? 0
-    const batch = this.#producer.newBatch({ ...identity, baseSequence })
+    // The leader detects duplicates by their sequences alone, so a retry must have the same records.
+    const batch =
+      previous?.unconfirmedSuccessor ?? this.#producer.newBatch({ ...identity, baseSequence })
     // A new leader may never have seen the previous batch, if that was deleted.
     const expectedErrors = (): number[] =>
-      previous !== undefined &&
-      (previous.offset < history.deletableEnd || previous.hasUnconfirmedSuccessor)
+      previous !== undefined && previous.offset < history.deletableEnd
         ? [...FENCED, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER]
         : FENCED
     const offset = await this.#producer.send(target, batch, -1, {
@@ -149,7 +150,7 @@ export class TransactionalProducer {
       expectedErrors,
     })
     if (offset === undefined) {
-      if (previous !== undefined) previous.hasUnconfirmedSuccessor = true
+      if (previous !== undefined) previous.unconfirmedSuccessor = batch
       return undefined
     }
     return { history, offset, nextSequence: baseSequence + recordsCount(batch, 0) }
