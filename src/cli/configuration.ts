@@ -74,15 +74,8 @@ export function buildConfiguration(
   environment: Environment,
 ): StartConfiguration {
   const { configFile, container, memory, port = DEFAULT_PORT } = args
-  const kafkaSettings = new Map([
-    ...(configFile === undefined ? [] : fileProperties(args, configFile, files, environment)),
-    ...(container ? containerProperties(environment) : []),
-    ...javaProperties(environment),
-  ])
-  const usesZooKeeper = [kafkaSettings, args.settings].some((each) =>
-    new Map(each).has('zookeeper.connect'),
-  )
-  const needsRoles = configFile !== undefined && !(container && usesZooKeeper)
+  const kafkaSettings = readKafkaSettings(args, files, environment)
+  const needsRoles = requiresRoles(args, kafkaSettings)
   const { users = [], warnings = [] } = container
     ? applyImageConventions(kafkaSettings, args, environment, files)
     : {}
@@ -102,17 +95,7 @@ export function buildConfiguration(
     addListeners(given, args, protocol)
   }
   const isWildcard = advertiseWildcard(given, args, protocol)
-  if (container && !given.has('listeners')) {
-    // Bitnami's image advertises the container's host name, and other brokers cannot connect to localhost.
-    const host = isForBitnami(environment) || !isAlone(given) ? '' : DEFAULT_HOST
-    const listener = `${protocol}://${host}:${port}`
-    given.set('listeners', onAllInterfaces(listener))
-    if (!given.has('advertised.listeners')) given.set('advertised.listeners', listener)
-  }
-  if (args.port !== undefined && !given.has('listeners') && !isAlone(given)) {
-    given.set('listeners', KAFKA_LISTENERS)
-    setPort(given, args.port)
-  }
+  if (!given.has('listeners')) addDefaultListener(given, args, protocol, environment)
   const securedControllerListeners = isSecured(args)
     ? secureControllerListeners(given, protocol)
     : []
@@ -135,6 +118,46 @@ export function buildConfiguration(
       ...users,
       ...args.scramUsers.map((text) => parseScramArgument(text, systemRandom)),
     ],
+  }
+}
+
+/** Reads the settings that Apache Kafka would also get: those of the file and of the environment. */
+function readKafkaSettings(
+  args: StartArguments,
+  files: Disk,
+  environment: Environment,
+): Map<string, string> {
+  const { configFile, container } = args
+  return new Map([
+    ...(configFile === undefined ? [] : fileProperties(args, configFile, files, environment)),
+    ...(container ? containerProperties(environment) : []),
+    ...javaProperties(environment),
+  ])
+}
+
+/** Returns whether `process.roles` must be set. A container converts a ZooKeeper configuration, which has none. */
+function requiresRoles(args: StartArguments, kafkaSettings: ReadonlyMap<string, string>): boolean {
+  if (args.configFile === undefined) return false
+  const usesZooKeeper = new Map([...kafkaSettings, ...args.settings]).has('zookeeper.connect')
+  return !(args.container && usesZooKeeper)
+}
+
+/** Listens on all interfaces in a container, and on a cluster's node that has `--port`. */
+function addDefaultListener(
+  given: Map<string, string>,
+  args: StartArguments,
+  protocol: string,
+  environment: Environment,
+): void {
+  if (args.container) {
+    // Bitnami's image advertises the container's host name, and other brokers cannot connect to localhost.
+    const host = isForBitnami(environment) || !isAlone(given) ? '' : DEFAULT_HOST
+    const listener = `${protocol}://${host}:${args.port ?? DEFAULT_PORT}`
+    given.set('listeners', onAllInterfaces(listener))
+    if (!given.has('advertised.listeners')) given.set('advertised.listeners', listener)
+  } else if (args.port !== undefined && !isAlone(given)) {
+    given.set('listeners', KAFKA_LISTENERS)
+    setPort(given, args.port)
   }
 }
 

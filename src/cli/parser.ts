@@ -217,16 +217,10 @@ export interface SplitArguments {
  * @throws UsageError for a flag with a value, or an option that is followed by another instead of its value
  */
 export function splitArguments(
-  { forms, common }: CommandDefinition,
+  definition: CommandDefinition,
   args: readonly string[],
 ): SplitArguments {
-  const known = new Map<string, OptionSyntax>()
-  for (const [name, option] of [...forms.map((form) => form.options ?? {}), common].flatMap(
-    (each) => Object.entries(each),
-  )) {
-    for (const long of [name, ...(option.aliases ?? [])]) known.set(`--${long}`, option)
-    if (option.short !== undefined) known.set(`-${option.short}`, option)
-  }
+  const known = optionsByFlag(definition)
   const options: string[] = []
   const operands: string[] = []
   for (let i = 0; i < args.length; i++) {
@@ -236,26 +230,61 @@ export function splitArguments(
       operands.push(arg)
       continue
     }
-    const { flag, hasValue } = lastFlag(arg, known)
-    // commander would read the end of `-s1` as a negative number.
-    if (!looksLikeOption(flag)) throw new UsageError(`unknown option '${flag}'`)
-    const option = known.get(flag)
+    const { flag, option, hasValue } = parseOption(arg, known)
     // commander quotes unknown options in its error, and the value may be a password.
     options.push(option === undefined && hasValue ? flag : arg)
-    if (option === undefined) continue
-    if (hasValue && option.value === undefined) throw new UsageError(`${flag} takes no value`)
-    if (hasValue || option.value === undefined) continue
     const next = args[i + 1]
-    if (option.preset && !/^\d+$/.test(next ?? '')) continue
+    if (option === undefined || hasValue || !takesNextArgument(option, next)) continue
     if (next === undefined) return { options, operands, incomplete: option }
-    if (looksLikeOption(next)) {
-      const inline = flag.startsWith('--') ? `${flag}=-VALUE` : `${flag}-VALUE`
-      throw new UsageError(`${flag} requires a value; write ${inline} if it starts with a dash`)
-    }
+    requireValue(flag, next)
     options.push(next)
     i++
   }
   return { options, operands }
+}
+
+/** Indexes the options of all subcommands by each of their spellings, such as `--topic` and `-t`. */
+function optionsByFlag({ forms, common }: CommandDefinition): Map<string, OptionSyntax> {
+  const tables = [...forms.map((form) => form.options ?? {}), common]
+  const known = new Map<string, OptionSyntax>()
+  for (const [name, option] of tables.flatMap((table) => Object.entries(table))) {
+    for (const long of [name, ...(option.aliases ?? [])]) known.set(`--${long}`, option)
+    if (option.short !== undefined) known.set(`-${option.short}`, option)
+  }
+  return known
+}
+
+interface OptionArgument {
+  readonly flag: string
+  /** Undefined if the flag is unknown. */
+  readonly option: OptionSyntax | undefined
+  /** Whether the argument includes a value, as `--name=value` does. */
+  readonly hasValue: boolean
+}
+
+/** @throws UsageError for a flag with a value */
+function parseOption(arg: string, known: ReadonlyMap<string, OptionSyntax>): OptionArgument {
+  const { flag, hasValue } = lastFlag(arg, known)
+  // commander would read the end of `-s1` as a negative number.
+  if (!looksLikeOption(flag)) throw new UsageError(`unknown option '${flag}'`)
+  const option = known.get(flag)
+  if (option !== undefined && option.value === undefined && hasValue) {
+    throw new UsageError(`${flag} takes no value`)
+  }
+  return { flag, option, hasValue }
+}
+
+function takesNextArgument(option: OptionSyntax, next: string | undefined): boolean {
+  if (option.value === undefined) return false
+  // With a preset, the value is an optional number.
+  return !option.preset || /^\d+$/.test(next ?? '')
+}
+
+/** @throws UsageError if the argument after the flag is another option */
+function requireValue(flag: string, next: string): void {
+  if (!looksLikeOption(next)) return
+  const inline = flag.startsWith('--') ? `${flag}=-VALUE` : `${flag}-VALUE`
+  throw new UsageError(`${flag} requires a value; write ${inline} if it starts with a dash`)
 }
 
 /** Finds the option that can take a value in `--name`, `--name=value`, `-sc` or `-scvalue`. */

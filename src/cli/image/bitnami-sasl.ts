@@ -24,6 +24,14 @@ const DEFAULT_PASSWORD = 'bitnami'
 
 type User = readonly [name: string, password: string]
 
+/** The users that the variables define for one mechanism of a listener. */
+interface Login {
+  readonly mechanism: string
+  readonly users: readonly User[]
+  /** Whether the JAAS configuration was generated from the variables. */
+  readonly isGenerated: boolean
+}
+
 /**
  * Generates the JAAS configuration of each SASL listener that has none, from Bitnami's user variables.
  *
@@ -43,40 +51,68 @@ export function addBitnamiSasl(
   setDefault(settings, JAAS_FILE, mountedFile(files, 'kafka_jaas.conf'))
   if (settings.has(JAAS_FILE) && !hasUsers) return []
   const clients = clientUsers(environment)
-  const created = hasUsers ? [...clients] : []
-  const exposed = new Set<string>()
-  for (const [listener] of listeners) {
-    const { node, users } = listenerUsers(settings, environment, listener, clients)
-    const prefix = `listener.name.${listener.toLowerCase()}`
-    for (const mechanism of mechanismsOf(settings, prefix)) {
-      const setting = `${prefix}.${mechanism.toLowerCase()}.sasl.jaas.config`
-      // A mounted configuration has its own login, but relies on the variables to create that user.
-      const isOwnUser =
-        node !== undefined &&
-        listener === interBrokerListener(settings) &&
-        Boolean(environment.KAFKA_INTER_BROKER_PASSWORD)
-      if (settings.has(setting) && isScram(mechanism) && isOwnUser) created.push(node)
-      if (settings.has(setting) || !(mechanism === 'PLAIN' || isScram(mechanism))) continue
+  const logins = listeners.flatMap(([name]) => addJaasConfigs(settings, environment, name, clients))
+  warnAboutDefaultPasswords(logins, warn)
+  const scramUsers = logins
+    .filter(({ mechanism }) => isScram(mechanism))
+    .flatMap(({ users }) => users)
+  return scramCredentials(settings, hasUsers ? [...clients, ...scramUsers] : scramUsers)
+}
+
+/** Generates the missing JAAS configurations of one listener. */
+function addJaasConfigs(
+  settings: Settings,
+  environment: Environment,
+  listener: string,
+  clients: readonly User[],
+): Login[] {
+  const { node, users } = listenerUsers(settings, environment, listener, clients)
+  const prefix = `listener.name.${listener.toLowerCase()}`
+  const logins: Login[] = []
+  for (const mechanism of mechanismsOf(settings, prefix)) {
+    if (mechanism !== 'PLAIN' && !isScram(mechanism)) continue
+    const setting = `${prefix}.${mechanism.toLowerCase()}.sasl.jaas.config`
+    if (!settings.has(setting)) {
       settings.set(setting, jaasConfig(mechanism, node, users))
-      if (isScram(mechanism)) created.push(...users)
-      for (const [name, password] of users) if (password === DEFAULT_PASSWORD) exposed.add(name)
+      logins.push({ mechanism, users, isGenerated: true })
+    } else if (
+      node !== undefined &&
+      listener === interBrokerListener(settings) &&
+      environment.KAFKA_INTER_BROKER_PASSWORD
+    ) {
+      // A mounted configuration has its own login, but relies on the variables to create that user.
+      logins.push({ mechanism, users: [node], isGenerated: false })
     }
   }
-  if (exposed.size > 0) {
-    warn(
-      `These SASL users have the default password of Bitnami's image: ${[...exposed].join(', ')}. Set ` +
-        'KAFKA_CLIENT_PASSWORDS, KAFKA_INTER_BROKER_PASSWORD and KAFKA_CONTROLLER_PASSWORD to change it',
-    )
-  }
+  return logins
+}
+
+function warnAboutDefaultPasswords(
+  logins: readonly Login[],
+  warn: (message: string) => void,
+): void {
+  const names = logins
+    .filter(({ isGenerated }) => isGenerated)
+    .flatMap(({ users }) => users)
+    .filter(([, password]) => password === DEFAULT_PASSWORD)
+    .map(([name]) => name)
+  if (names.length === 0) return
+  warn(
+    `These SASL users have the default password of Bitnami's image: ${[...new Set(names)].join(', ')}. Set ` +
+      'KAFKA_CLIENT_PASSWORDS, KAFKA_INTER_BROKER_PASSWORD and KAFKA_CONTROLLER_PASSWORD to change it',
+  )
+}
+
+/** Creates a credential for each enabled SCRAM mechanism and user. A repeated user gets the last password. */
+function scramCredentials(settings: Settings, users: readonly User[]): NewRecord[] {
   const enabled = [...settings].flatMap(([name, value]) =>
     name.endsWith(MECHANISMS) ? entriesOf(value) : [],
   )
+  const distinctUsers = [...new Map(users)]
   return [...new Set(enabled)]
     .filter(isScram)
     .flatMap((mechanism) =>
-      [...new Map(created)].map(([name, password]) =>
-        scramRecord(mechanism, name, password, systemRandom),
-      ),
+      distinctUsers.map(([name, password]) => scramRecord(mechanism, name, password, systemRandom)),
     )
 }
 

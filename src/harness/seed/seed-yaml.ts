@@ -6,6 +6,7 @@ import { requireHeapForYaml } from './yaml-memory.js'
 
 type Yaml = typeof import('yaml')
 type Path = readonly (string | number)[]
+type ConvertMember = (item: unknown, name?: string) => Json
 
 /** Limits what aliases add to a file. Each node counts as a few characters beyond its text. */
 const MAX_EXPANSION = 64_000_000
@@ -115,11 +116,7 @@ class Converter {
     return yaml.isSeq(node) ? node.items.map(member) : this.#map(node.items, member, isCopy)
   }
 
-  #map(
-    pairs: readonly Pair[],
-    member: (item: unknown, name?: string) => Json,
-    isCopy: boolean,
-  ): Json {
+  #map(pairs: readonly Pair[], member: ConvertMember, isCopy: boolean): Json {
     const map = new Map<string, Json>()
     const own = new Set<string>()
     for (const { key: written, value } of pairs) {
@@ -128,13 +125,7 @@ class Converter {
       const name = key.source ?? ''
       if (isCopy) this.#expansion += name.length
       if (name === '<<' && key.type === 'PLAIN') {
-        const sources = this.yaml.isSeq(value)
-          ? value.items.map((each) => member(each))
-          : [member(value)]
-        for (const source of sources.flatMap((each) => (isArray(each) ? each : [each]))) {
-          if (!isObject(source)) this.#fail(key, 'the value of the merge key << must be a mapping')
-          for (const [each, item] of source) if (!map.has(each)) map.set(each, item)
-        }
+        this.#merge(map, key, value, member)
       } else {
         if (own.has(name)) this.#fail(key, `duplicate key ${name}`)
         own.add(name)
@@ -142,6 +133,21 @@ class Converter {
       }
     }
     return map
+  }
+
+  /** Applies a merge key, whose value is a mapping or a list of mappings. Existing entries take precedence. */
+  #merge(map: Map<string, Json>, key: Scalar, value: unknown, member: ConvertMember): void {
+    const nodes = this.yaml.isSeq(value) ? value.items : [value]
+    // An alias can also refer to a list.
+    const sources = nodes
+      .map((node) => member(node))
+      .flatMap((json) => (isArray(json) ? json : [json]))
+    for (const source of sources) {
+      if (!isObject(source)) this.#fail(key, 'the value of the merge key << must be a mapping')
+      for (const [name, item] of source) {
+        if (!map.has(name)) map.set(name, item)
+      }
+    }
   }
 
   #scalar(node: Scalar, path: Path): Json {

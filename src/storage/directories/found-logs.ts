@@ -1,3 +1,4 @@
+import type { Disk } from '../../env/disk/disk.js'
 import { yieldToEventLoop } from '../../env/time/scheduler.js'
 import { METADATA_TOPIC } from '../../protocol/metadata-topic.js'
 import type { TopicPartition } from '../../protocol/topic-partition.js'
@@ -37,27 +38,16 @@ export async function findLogs(
   { disk, logger }: LogContext,
 ): Promise<FoundLog[]> {
   const found: FoundLog[] = []
-  for (const { name, isDirectory } of disk.list(directory.path) ?? []) {
+  for (const name of subdirectories(directory, disk)) {
     const path = `${directory.path}/${name}`
-    const future = parseFutureDirectoryName(name)
-    const id = future ?? parseLogDirectoryName(name)
-    if (id?.topic === METADATA_TOPIC) continue
-    // A log's directory can be a symbolic link to another disk.
-    if (!isDirectory) {
-      const target = id || isDeletedDirectoryName(name) ? disk.stat(path) : undefined
-      if (id && target === undefined) {
-        throw new Error(
-          `${path} is a link to a missing directory. Mount or restore its target, or delete the link to accept the loss of its records.`,
-        )
-      }
-      if (!target?.isDirectory) continue
-    }
+    const id = partitionOf(name)
     if (id !== undefined) {
       const metadata = disk.readFile(`${path}/${PARTITION_METADATA_FILE}`)
       // Another node's directory, such as `broker-0`, has the name of a partition.
       if (metadata === undefined && disk.stat(`${path}/${META_PROPERTIES_FILE}`)) continue
       const topicId = metadata && decodePartitionMetadata(metadata)
-      found.push({ ...id, directory, path, topicId, isFuture: future !== undefined })
+      const isFuture = parseFutureDirectoryName(name) !== undefined
+      found.push({ ...id, directory, path, topicId, isFuture })
       if (found.length % LOGS_PER_TURN === 0) await yieldToEventLoop(disk)
     } else if (isDeletedDirectoryName(name)) {
       for (const each of [...linkedLogFiles(disk, path), path]) disk.remove(each)
@@ -69,4 +59,34 @@ export async function findLogs(
     }
   }
   return found
+}
+
+/** Parses the directory name of a current or future log. */
+const partitionOf = (name: string): TopicPartition | undefined =>
+  parseFutureDirectoryName(name) ?? parseLogDirectoryName(name)
+
+/** Yields the names of the subdirectories and linked logs, except for the metadata log. */
+function* subdirectories(directory: DataDirectory, disk: Disk): Generator<string> {
+  for (const { name, isDirectory } of disk.list(directory.path) ?? []) {
+    if (partitionOf(name)?.topic === METADATA_TOPIC) continue
+    if (isDirectory || isLinkedLog(directory, name, disk)) yield name
+  }
+}
+
+/**
+ * Returns whether an entry is a symbolic link to the directory of a log, for example on another disk.
+ *
+ * @throws Error if the target is missing, unless the log is deleted
+ */
+function isLinkedLog(directory: DataDirectory, name: string, disk: Disk): boolean {
+  const isPartition = partitionOf(name) !== undefined
+  if (!isPartition && !isDeletedDirectoryName(name)) return false
+  const path = `${directory.path}/${name}`
+  const target = disk.stat(path)
+  if (isPartition && target === undefined) {
+    throw new Error(
+      `${path} is a link to a missing directory. Mount or restore its target, or delete the link to accept the loss of its records.`,
+    )
+  }
+  return target?.isDirectory ?? false
 }
