@@ -141,31 +141,59 @@ export function parseToolOptions(
   const table = { ...own, ...STANDARD_OPTIONS }
   const options = new ToolOptions()
   const rest = [...args]
-  for (let argument = rest.shift(); argument !== undefined; argument = rest.shift()) {
-    if (argument === '--') options.args.push(...rest.splice(0))
-    else if (!isOption(argument)) options.args.push(argument)
-    else {
-      const [, typed = '', attached] = /^--?([^=]*)(?:=([\s\S]*))?$/.exec(argument)!
-      const [name, spec] = findOption(table, typed)
-      if (spec.unsupported === 'rejected') {
-        throw new ToolError(`--${name} is not supported by samsa: ${spec.help}`)
-      }
-      if (spec.unsupported === 'ignored') warn(`--${name} has no effect in samsa`)
-      if (spec.value === undefined) {
-        if (attached !== undefined) warn(`--${name} takes no value, so '${attached}' is ignored`)
-        options.add(name, '')
-        continue
-      }
-      if (options.has(name) && !spec.isRepeatable && spec.unsupported === undefined) {
-        throw new ToolError(`Found multiple arguments for option ${name}, but it takes only one`)
-      }
-      const isOmitted = spec.isValueOptional && (rest[0] === undefined || isOption(rest[0]))
-      const value = attached ?? (isOmitted ? '' : rest.shift())
-      if (value === undefined) throw new ToolError(`Option ${name} requires an argument`)
-      options.add(name, value)
+  while (rest.length > 0) {
+    const argument = rest.shift()!
+    if (argument === '--') break
+    if (!isOption(argument)) {
+      options.args.push(argument)
+      continue
     }
+    const { name, spec, attached } = parseOption(table, argument, warn)
+    if (spec.value === undefined) {
+      options.add(name, '')
+      continue
+    }
+    if (options.has(name) && !spec.isRepeatable && spec.unsupported === undefined) {
+      throw new ToolError(`Found multiple arguments for option ${name}, but it takes only one`)
+    }
+    options.add(name, attached ?? takeValue(name, spec, rest))
   }
+  options.args.push(...rest)
   return options
+}
+
+interface OptionArgument {
+  readonly name: string
+  readonly spec: OptionSpec
+  /** The value of `--name=value`. */
+  readonly attached: string | undefined
+}
+
+/** Parses one option, and warns about the parts that have no effect. @throws ToolError */
+function parseOption(
+  table: OptionTable,
+  argument: string,
+  warn: (message: string) => void,
+): OptionArgument {
+  const [, typed = '', attached] = /^--?([^=]*)(?:=([\s\S]*))?$/.exec(argument)!
+  const [name, spec] = findOption(table, typed)
+  if (spec.unsupported === 'rejected') {
+    throw new ToolError(`--${name} is not supported by samsa: ${spec.help}`)
+  }
+  if (spec.unsupported === 'ignored') warn(`--${name} has no effect in samsa`)
+  if (spec.value === undefined && attached !== undefined) {
+    warn(`--${name} takes no value, so '${attached}' is ignored`)
+  }
+  return { name, spec, attached }
+}
+
+/** Removes an option's value from the remaining arguments. @throws ToolError */
+function takeValue(name: string, spec: OptionSpec, rest: string[]): string {
+  const [next] = rest
+  if (spec.isValueOptional && (next === undefined || isOption(next))) return ''
+  if (next === undefined) throw new ToolError(`Option ${name} requires an argument`)
+  rest.shift()
+  return next
 }
 
 const isOption = (argument: string): boolean => argument.startsWith('-') && argument !== '-'

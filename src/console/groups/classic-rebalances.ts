@@ -170,51 +170,75 @@ function membersOf(
   })
 }
 
+type MemberName = (memberId: string) => string
+
 function causesOf(
-  { joined, captured, generation }: Round,
+  round: Round,
   previous: Round | undefined,
   names: ReadonlyMap<string, string>,
 ): readonly string[] {
-  const name = (memberId: string) => names.get(memberId) ?? memberId
-  const causes: string[] = []
-  const left = new Set<string>()
-  for (const each of captured) {
-    if (each.api !== 'LeaveGroup') continue
-    for (const { memberId, reason } of leavingMembers(each)) {
-      left.add(memberId)
-      causes.push(`${name(memberId)} left${reason ? `: “${reason}”` : ''}.`)
-    }
+  const name: MemberName = (memberId) => names.get(memberId) ?? memberId
+  if (round.generation === undefined) return leaveCauses(round, name)
+  const causes = [...leaveCauses(round, name), ...joinCause(round, previous, name)]
+  if (previous !== undefined) {
+    causes.push(...subscriptionCauses(round, previous, name))
+    causes.push(...removalCauses(round, previous, name))
+    if (previous.generation === round.generation - 1)
+      causes.push(...secondRoundCause(previous, name))
   }
-  const before = previous?.joined
-  if (generation === undefined) return causes
-  if (before !== undefined || generation === 1) {
-    const newMembers = [...joined.keys()].filter((memberId) => !before?.has(memberId))
-    if (newMembers.length > 0)
-      causes.push(`${listText(newMembers.map(name).sort(inOrder))} joined.`)
-  }
-  for (const [memberId, { topics }] of joined) {
-    const known = before?.get(memberId)?.topics
-    if (known === undefined || topics === undefined) continue
-    if (String(known) !== String(topics)) {
-      causes.push(`${name(memberId)} changed its subscription to ${listText(topics)}.`)
-    }
-  }
+  return causes.length > 0 ? causes : [rejoinCause(round.captured, name)]
+}
+
+function leaveCauses({ captured }: Round, name: MemberName): readonly string[] {
+  return captured.flatMap((each) => {
+    if (each.api !== 'LeaveGroup') return []
+    return leavingMembers(each).map(
+      ({ memberId, reason }) => `${name(memberId)} left${reason ? `: “${reason}”` : ''}.`,
+    )
+  })
+}
+
+function joinCause(
+  { joined, generation }: Round,
+  previous: Round | undefined,
+  name: MemberName,
+): readonly string[] {
+  // Without the previous round, members are known to be new only in the first generation.
+  if (previous === undefined && generation !== 1) return []
+  const newMembers = [...joined.keys()].filter((memberId) => !previous?.joined.has(memberId))
+  if (newMembers.length === 0) return []
+  return [`${listText(newMembers.map(name).sort(inOrder))} joined.`]
+}
+
+function subscriptionCauses(
+  { joined }: Round,
+  previous: Round,
+  name: MemberName,
+): readonly string[] {
+  return [...joined].flatMap(([memberId, { topics }]) => {
+    const before = previous.joined.get(memberId)?.topics
+    if (before === undefined || topics === undefined || String(before) === String(topics)) return []
+    return `${name(memberId)} changed its subscription to ${listText(topics)}.`
+  })
+}
+
+function removalCauses(
+  { joined, captured }: Round,
+  previous: Round,
+  name: MemberName,
+): readonly string[] {
+  const left = new Set(captured.flatMap(leavingMemberIds))
   // A static member gets a new member ID when it restarts.
   const instances = new Set([...joined.values()].map(({ instanceId }) => instanceId))
-  for (const [memberId, { instanceId }] of before ?? []) {
-    if (joined.has(memberId) || left.has(memberId)) continue
-    if (instanceId && instances.has(instanceId)) continue
-    causes.push(`${name(memberId)} was removed without a captured LeaveGroup request.`)
-  }
-  if (previous?.generation === generation - 1) causes.push(...secondRoundCause(previous, name))
-  return causes.length > 0 ? causes : [rejoinCause(captured, name)]
+  return [...previous.joined].flatMap(([memberId, { instanceId }]) => {
+    if (joined.has(memberId) || left.has(memberId)) return []
+    if (instanceId && instances.has(instanceId)) return []
+    return `${name(memberId)} was removed without a captured LeaveGroup request.`
+  })
 }
 
 /** A cooperative member must rejoin after an assignment that lacks some of its partitions. */
-function secondRoundCause(
-  { joined, assigned }: Round,
-  name: (memberId: string) => string,
-): readonly string[] {
+function secondRoundCause({ joined, assigned }: Round, name: MemberName): readonly string[] {
   const revocations = [...joined].flatMap(([memberId, { owned = [] }]) => {
     const retained = new Set(assigned.get(memberId) ?? owned)
     const revoked = owned.filter((each) => !retained.has(each))
@@ -226,10 +250,7 @@ function secondRoundCause(
   ]
 }
 
-function rejoinCause(
-  captured: readonly GroupExchange[],
-  name: (memberId: string) => string,
-): string {
+function rejoinCause(captured: readonly GroupExchange[], name: MemberName): string {
   const first = captured.find((each) => each.api === 'JoinGroup')
   if (first === undefined) return 'The cause was not captured.'
   const { reason } = first.request

@@ -1,3 +1,4 @@
+import type { NewRecord } from '../../metadata/record.js'
 import type { TopicImage } from '../../metadata/topic.js'
 import { ZERO_UUID } from '../../protocol/codec/index.js'
 import { ErrorCode } from '../../protocol/errors.js'
@@ -9,6 +10,12 @@ import { type ApiError, apiError, duplicates, errorOf } from '../api-error.js'
 import type { Decision, DecisionContext } from '../decision.js'
 
 type TopicResponse = DeleteTopicsResponse['responses'][number]
+type Respond = (name: string | null, topicId: string, error: ApiError) => void
+
+interface TopicReferences {
+  readonly names: readonly string[]
+  readonly ids: readonly string[]
+}
 
 const UNKNOWN_NAME = apiError(
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -29,52 +36,62 @@ export function deleteTopics(
     return { records: [], response: { responses } }
   }
   const responses: TopicResponse[] = []
+  const respond: Respond = (name, topicId, error) =>
+    responses.push(topicResponse(name, topicId, error))
+  const references = namesAndIds(requested, respond)
+  const records: NewRecord[] = []
+  for (const { id, name, partitions } of findTopics(image, references, respond)) {
+    const error = errorOf(() => mutations?.change(partitions.size))
+    if (error.errorCode === ErrorCode.NONE) {
+      records.push({ type: 'RemoveTopicRecord', version: 0, data: { topicId: id } })
+    }
+    respond(name, id, error)
+  }
+  return { records, response: { responses } }
+}
+
+/** Separates names from ids, and rejects the entries that have both or neither. */
+function namesAndIds(requested: DeleteTopicsRequest['topics'], reject: Respond): TopicReferences {
   const names: string[] = []
   const ids: string[] = []
   for (const { name, topicId } of requested) {
     const hasId = topicId !== ZERO_UUID
-    if (name !== null && hasId) responses.push(topicResponse(name, topicId, BOTH))
+    if (name !== null && hasId) reject(name, topicId, BOTH)
     else if (name !== null) names.push(name)
     else if (hasId) ids.push(topicId)
-    else responses.push(topicResponse(null, ZERO_UUID, NEITHER))
+    else reject(null, ZERO_UUID, NEITHER)
   }
-  const toDelete = new Map<string, TopicImage>()
-  const rejectDuplicates = (
-    list: readonly string[],
-    reject: (each: string) => TopicResponse,
-  ): string[] => {
-    const repeated = duplicates(list, (each) => each)
-    responses.push(...[...repeated].map(reject))
-    return list.filter((each) => !repeated.has(each))
-  }
-  const singleNames = rejectDuplicates(names, (name) =>
-    topicResponse(name, ZERO_UUID, DUPLICATE_NAME),
-  )
-  for (const id of rejectDuplicates(ids, (each) => topicResponse(null, each, DUPLICATE_ID))) {
+  return { names, ids }
+}
+
+/** Returns the existing topics that are requested exactly once, and rejects the others. */
+function findTopics(
+  image: DecisionContext['image'],
+  { names, ids }: TopicReferences,
+  reject: Respond,
+): TopicImage[] {
+  const repeatedNames = duplicates(names, (name) => name)
+  const repeatedIds = duplicates(ids, (id) => id)
+  for (const name of repeatedNames) reject(name, ZERO_UUID, DUPLICATE_NAME)
+  for (const id of repeatedIds) reject(null, id, DUPLICATE_ID)
+  const found = new Map<string, TopicImage>()
+  for (const id of ids.filter((each) => !repeatedIds.has(each))) {
     const topic = image.topicsById.get(id)
-    if (topic) toDelete.set(id, topic)
-    else responses.push(topicResponse(null, id, UNKNOWN_ID))
+    if (topic) found.set(id, topic)
+    else reject(null, id, UNKNOWN_ID)
   }
-  for (const name of singleNames) {
+  for (const name of names.filter((each) => !repeatedNames.has(each))) {
     const topic = image.topicsByName.get(name)
-    if (!topic) responses.push(topicResponse(name, ZERO_UUID, UNKNOWN_NAME))
-    else if (toDelete.delete(topic.id) || ids.includes(topic.id)) {
-      responses.push(topicResponse(name, topic.id, SUPPLIED_AS_ID))
-    } else toDelete.set(topic.id, topic)
+    if (!topic) {
+      reject(name, ZERO_UUID, UNKNOWN_NAME)
+    } else if (found.has(topic.id) || repeatedIds.has(topic.id)) {
+      found.delete(topic.id)
+      reject(name, topic.id, SUPPLIED_AS_ID)
+    } else {
+      found.set(topic.id, topic)
+    }
   }
-  for (const { id, name, partitions } of toDelete.values()) {
-    const problem = errorOf(() => mutations?.change(partitions.size))
-    if (problem.errorCode !== ErrorCode.NONE) toDelete.delete(id)
-    responses.push(topicResponse(name, id, problem))
-  }
-  return {
-    records: [...toDelete.keys()].map((topicId) => ({
-      type: 'RemoveTopicRecord',
-      version: 0,
-      data: { topicId },
-    })),
-    response: { responses },
-  }
+  return [...found.values()]
 }
 
 const invalidRequest = (message: string): ApiError => apiError(ErrorCode.INVALID_REQUEST, message)

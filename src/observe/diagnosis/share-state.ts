@@ -1,7 +1,8 @@
 import type { GroupDescription } from '../../admin/views.js'
-import { RecordState } from '../../broker/share/run-list.js'
+import { type OffsetRange, RecordState } from '../../broker/share/run-list.js'
 import type { TopicPartition } from '../../protocol/topic-partition.js'
-import type { ShareDeliveries } from '../inspect/share-deliveries.js'
+import { groupBy } from '../../util/group-by.js'
+import type { ShareDeliveries, SharedPartition } from '../inspect/share-deliveries.js'
 
 /** The records that one member of a share group has acquired. */
 export interface AcquiredRecords {
@@ -31,7 +32,8 @@ export async function shareStateOf(
   deliveries: ShareDeliveries,
   group: GroupDescription,
 ): Promise<ShareState> {
-  const holdings = new Map<string, AcquiredRecords>()
+  const { groupId } = group
+  const acquired: AcquiredRecords[] = []
   const passedOver: TopicPartition[] = []
   let available = 0
   let givenUp = 0
@@ -40,39 +42,49 @@ export async function shareStateOf(
   for (const shared of await deliveries.partitions(group)) {
     const { topic, partition, leader, progress } = shared
     const { highWatermark, logStartOffset } = leader.replicas.partition(topic, partition).log
-    const settings = leader.shares.settingsOf(group.groupId)
+    const settings = leader.shares.settingsOf(groupId)
+    const past = deliveries.completed(groupId, shared)
     maxDeliveries = settings.maxDeliveryCount
-    const past = deliveries.completed(group.groupId, shared)
-    hasEvicted ||= deliveries.hasEvicted(group.groupId, shared)
-    let end = progress.startOffset
-    for (const { state, deliveryCount, length, memberId, lockedUntilMs, lastOffset } of progress) {
-      end = lastOffset + 1
-      if (state === RecordState.AVAILABLE) available += length
-      if (state === RecordState.ARCHIVED && deliveryCount >= maxDeliveries) givenUp += length
-      if (state !== RecordState.ACQUIRED) continue
-      const leftMs = Math.max(0, lockedUntilMs - leader.clocks.logical.monotonicMs())
-      const known = holdings.get(memberId)
-      holdings.set(memberId, {
-        memberId,
-        records: length + (known?.records ?? 0),
-        forMs: Math.max(settings.recordLockMs - leftMs, known?.forMs ?? 0),
-        leftMs: Math.min(leftMs, known?.leftMs ?? leftMs),
-      })
-    }
-    available += Math.max(0, highWatermark - end)
-    for (const { state, deliveryCount, firstOffset, lastOffset } of past) {
-      if (state !== RecordState.ARCHIVED || deliveryCount < maxDeliveries) continue
-      givenUp += lastOffset - firstOffset + 1
-    }
+    hasEvicted ||= deliveries.hasEvicted(groupId, shared)
+    acquired.push(...acquiredRuns(shared, settings.recordLockMs))
+    available += countAvailable(shared, highWatermark)
+    givenUp += countRecords(
+      [...progress, ...past].filter(
+        (run) => run.state === RecordState.ARCHIVED && run.deliveryCount >= maxDeliveries,
+      ),
+    )
     const isAtEnd = progress.startOffset === highWatermark && highWatermark > logStartOffset
     if (isAtEnd && past.length === 0 && !hasEvicted) passedOver.push({ topic, partition })
   }
-  return {
-    holdings: [...holdings.values()],
-    available,
-    givenUp,
-    hasEvicted,
-    maxDeliveries,
-    passedOver,
-  }
+  const byMember = groupBy(acquired, ({ memberId }) => memberId)
+  const holdings = [...byMember.values()].map((runs) => runs.reduce(combine))
+  return { holdings, available, givenUp, hasEvicted, maxDeliveries, passedOver }
 }
+
+const countRecords = (ranges: readonly OffsetRange[]): number =>
+  ranges.reduce((sum, { firstOffset, lastOffset }) => sum + lastOffset - firstOffset + 1, 0)
+
+/** Counts the released records, and those that were never delivered. */
+function countAvailable({ progress }: SharedPartition, highWatermark: number): number {
+  const runs = [...progress]
+  const last = runs.at(-1)
+  const end = last === undefined ? progress.startOffset : last.lastOffset + 1
+  const released = runs.filter(({ state }) => state === RecordState.AVAILABLE)
+  return countRecords(released) + Math.max(0, highWatermark - end)
+}
+
+function acquiredRuns({ progress, leader }: SharedPartition, lockMs: number): AcquiredRecords[] {
+  return [...progress]
+    .filter(({ state }) => state === RecordState.ACQUIRED)
+    .map(({ memberId, length, lockedUntilMs }) => {
+      const leftMs = Math.max(0, lockedUntilMs - leader.clocks.logical.monotonicMs())
+      return { memberId, records: length, forMs: Math.max(0, lockMs - leftMs), leftMs }
+    })
+}
+
+const combine = (a: AcquiredRecords, b: AcquiredRecords): AcquiredRecords => ({
+  memberId: a.memberId,
+  records: a.records + b.records,
+  forMs: Math.max(a.forMs, b.forMs),
+  leftMs: Math.min(a.leftMs, b.leftMs),
+})

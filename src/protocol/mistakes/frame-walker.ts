@@ -145,24 +145,42 @@ export class FrameWalker {
     const trial = this.#trial
     const { type } = field
     if (type.kind === 'struct') {
-      let marker = 1
-      if (field.nullable && field.tag === undefined) marker = trial.int8(path)
-      else if (field.nullable) marker = trial.uvarint(path) || -1
-      trial.expect(Math.abs(marker) === 1)
-      if (marker >= 0) this.#struct(type.fields, path)
+      const isPresent = this.#presence(field, path)
+      if (isPresent) this.#struct(type.fields, path)
     } else if (type.kind === 'array') {
-      const count = this.#length(field, path, field)
-      if (count > trial.remaining + trial.missing) {
-        trial.fail(`${path} claims ${count} elements, but only ${trial.remaining} bytes remain`)
-      }
-      const element = elementPlan(field.name, type.element, field.compact)
-      for (let i = 0; i < count; i++) this.#field(element, `${path}[${i}]`, field)
+      this.#array(field, elementPlan(field.name, type.element, field.compact), path)
     } else if (type.kind === 'string') {
       this.#text(this.#length(field, path, owner === field ? field : owner.type), path)
     } else if (type.kind === 'bytes' || type.kind === 'records') {
       const start = trial.skip(this.#length(field, path, owner), path)
       if (type.kind === 'records') this.#records.push({ start, end: trial.position })
-    } else if (type.kind === 'int16' && field.name === 'errorCode') {
+    } else {
+      this.#fixedSize(field, path)
+    }
+  }
+
+  /** Reads the marker before a nullable struct. Returns false for null. */
+  #presence({ nullable, tag }: FieldPlan, path: string): boolean {
+    if (!nullable) return true
+    const trial = this.#trial
+    // A tagged struct marks null with 0 instead of -1.
+    const marker = tag === undefined ? trial.int8(path) : trial.uvarint(path) || -1
+    trial.expect(Math.abs(marker) === 1)
+    return marker >= 0
+  }
+
+  #array(field: FieldPlan, element: FieldPlan, path: string): void {
+    const trial = this.#trial
+    const count = this.#length(field, path, field)
+    if (count > trial.remaining + trial.missing) {
+      trial.fail(`${path} claims ${count} elements, but only ${trial.remaining} bytes remain`)
+    }
+    for (let i = 0; i < count; i++) this.#field(element, `${path}[${i}]`, field)
+  }
+
+  #fixedSize({ name, type }: FieldPlan, path: string): void {
+    const trial = this.#trial
+    if (type.kind === 'int16' && name === 'errorCode') {
       const isReversed = trial.hypothesis?.kind === 'little-endian'
       trial.expect(!errorName(trial.int16(path)).startsWith('ERROR_') || isReversed)
     } else {

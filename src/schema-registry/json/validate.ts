@@ -121,17 +121,8 @@ export class Validator {
   #properties(schema: Schema, instance: Instance<JsonObject>): Violation | undefined {
     const { value, path, evaluated } = instance
     const names = schema.part('propertyNames')
-    const unevaluated = schema.draft >= 2019 ? schema.part('unevaluatedProperties') : undefined
     for (const [name, item] of value) {
-      const named = schema.table('properties').get(name)
-      const parts = named === undefined ? [] : [named]
-      for (const [pattern, part] of schema.table('patternProperties')) {
-        if (this.#matches(pattern, name)) parts.push(part)
-      }
-      const other =
-        schema.part('additionalProperties') ?? (evaluated.has(name) ? undefined : unevaluated)
-      if (parts.length === 0 && other !== undefined) parts.push(other)
-      for (const part of parts) {
+      for (const part of this.#propertySchemas(schema, name, evaluated.has(name))) {
         if (part.isNever) return { value, path, rule: `must not have the property ${name}` }
         const found = this.#child(part, item, `${path}/${name}`)
         if (found !== undefined) return found
@@ -141,6 +132,21 @@ export class Validator {
       if (found !== undefined) return found
     }
     return undefined
+  }
+
+  /** Returns the subschemas that apply to a property's value. */
+  #propertySchemas(schema: Schema, name: string, isEvaluated: boolean): Schema[] {
+    const named = schema.table('properties').get(name)
+    const parts = named === undefined ? [] : [named]
+    for (const [pattern, part] of schema.table('patternProperties')) {
+      if (this.#matches(pattern, name)) parts.push(part)
+    }
+    if (parts.length > 0) return parts
+    const additional = schema.part('additionalProperties')
+    if (additional !== undefined) return [additional]
+    if (isEvaluated || schema.draft < 2019) return []
+    const unevaluated = schema.part('unevaluatedProperties')
+    return unevaluated === undefined ? [] : [unevaluated]
   }
 
   #items(schema: Schema, instance: Instance<readonly Json[]>): Violation | undefined {

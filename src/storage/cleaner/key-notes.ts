@@ -25,6 +25,9 @@ export interface KeysNoted {
   readonly latestOffset: number
 }
 
+/** Adds a record of the batch at the offset `base` to the map. Returns false if the map is full. */
+type NoteKey = (base: number, record: RecordOutline, key: Key) => boolean
+
 /** Records the last offset of each key in the offset map. */
 export const noteKeys: Job<KeysToNote, KeysNoted> = {
   name: 'noteKeys',
@@ -32,8 +35,7 @@ export const noteKeys: Job<KeysToNote, KeysNoted> = {
     const map = new OffsetMap(table, firstOffset, size)
     let latestOffset = -1
     const result = (isFull: boolean): KeysNoted => ({ size: map.flush(), isFull, latestOffset })
-    /** Returns false if the map is full. */
-    const note = (base: number, record: RecordOutline, key: Key): boolean => {
+    const note: NoteKey = (base, record, key) => {
       const { offsetDelta, keyStart, keySize } = record
       const offset = base + offsetDelta
       if (offset < firstOffset) return true
@@ -53,18 +55,33 @@ export const noteKeys: Job<KeysToNote, KeysNoted> = {
         latestOffset = base - 1
         return result(true)
       }
-      if (counts[index++] !== 0) {
+      const isIgnored = counts[index] === 0
+      index++
+      if (!isIgnored) {
         const cursor = RecordCursor.open(batches, at)
-        if (cursor === undefined) {
-          for await (const [record, key] of scanKeys(batchAt(batches, at))) {
-            if (!note(base, record, key)) return result(true)
-          }
-        } else {
-          while (cursor.next()) if (!note(base, cursor.record, cursor.content)) return result(true)
-        }
+        const hasCapacity = cursor
+          ? noteFromCursor(cursor, base, note)
+          : await noteFromStream(batchAt(batches, at), base, note)
+        if (!hasCapacity) return result(true)
       }
       latestOffset = lastOffset(batches, at)
     }
     return result(false)
   },
+}
+
+/** Adds the keys of a batch whose records are in memory. Returns false if the map is full. */
+function noteFromCursor(cursor: RecordCursor, base: number, note: NoteKey): boolean {
+  while (cursor.next()) {
+    if (!note(base, cursor.record, cursor.content)) return false
+  }
+  return true
+}
+
+/** Adds the keys of a batch that is decompressed in chunks. Returns false if the map is full. */
+async function noteFromStream(batch: Buffer, base: number, note: NoteKey): Promise<boolean> {
+  for await (const [record, key] of scanKeys(batch)) {
+    if (!note(base, record, key)) return false
+  }
+  return true
 }

@@ -1,7 +1,7 @@
 import { groupBy } from '../../../util/group-by.js'
 import type { JournalEntry } from '../../journal-entry.js'
 import type { ClientWarning } from '../client-warning.js'
-import type { Commit, Delivery, Write } from '../journal-events.js'
+import type { Commit, Delivery, JournalEvent, Write } from '../journal-events.js'
 import {
   contentOf,
   type Events,
@@ -38,60 +38,99 @@ export function* repeatedResults(
 ): Iterable<ClientWarning> {
   const groupsOf = groupsByClient(entries)
   const commits = events.filter((each) => each.type === 'commit')
-  const offsetsOf = new Map(
-    [...groupBy(commits, ({ end }) => `${end?.number}`).values()].map((all) => [all[0]!.end, all]),
-  )
-  const lastCommits = new Map<string, Commit>()
+  const commitsByEnd = groupBy(commits, ({ end }) => end?.number)
+  const progress = new ConsumerProgress()
   const results = new Map<string, Write>()
-  /** For each client, its latest delivery of an offset that it had passed. */
-  const repeats = new Map<string, Delivery>()
-  const furthest = new Map<string, number>()
-  /** Groups whose offsets were moved back, so that they repeat records on purpose. */
-  const rewound = new Set<string>()
   for (const event of events) {
-    const { client, place, entry } = event
-    if (event.type === 'commit') {
-      const key = `${place} ${event.groupId}`
-      if (!event.isTransactional && !event.isFromMember && lastCommits.has(key)) rewound.add(key)
-      lastCommits.set(key, event)
-    } else if (event.type === 'delivery' && event.fetchOffset !== undefined) {
-      const key = `${place} ${client}`
-      const passed = furthest.get(key) ?? 0
-      if (event.fetchOffset < passed) repeats.set(client, event)
-      furthest.set(key, endOf(event))
-    }
+    progress.add(event)
     if (!isAppended(event) || event.end?.request.committed !== true) continue
-    const earlier = results.get(contentOf(event))
+    const first = results.get(contentOf(event))
     results.set(contentOf(event), event)
-    const again = repeats.get(client)
-    const [groupId, otherGroup] = groupsOf.get(entry.clientId) ?? []
-    if (earlier === undefined || again === undefined || again.entry.number < earlier.end!.number)
-      continue
-    const key = `${again.place} ${groupId}`
-    if (groupId === undefined || otherGroup !== undefined || rewound.has(key)) continue
-    // The application itself has sought back.
-    if ((lastCommits.get(key)?.offset ?? 0) > again.fetchOffset!) continue
-    const offsets = [earlier, event].flatMap(({ end }) => offsetsOf.get(end) ?? [])
-    const subject = `${groupId} ${again.topic}`
-    const observed = `Group ${groupId} received ${again.place} from offset ${again.fetchOffset} again, and committed the same results to ${place} twice.`
-    const isUnchanged = ({ place, offset }: Commit) =>
-      place === again.place && offset === again.fetchOffset
-    if (offsets.length === 0) {
-      const message = `${observed} Neither transaction includes the group's offsets, which exactly-once processing requires (sendOffsetsToTransaction).`
-      yield {
-        kind: 'offsets-outside-transaction',
-        subject,
-        message,
-        evidence: evidenceOf(earlier, again, event),
-      }
-    } else if (offsets.length === 2 && offsets.every(isUnchanged)) {
-      const message = `${observed} Both transactions commit offset ${again.fetchOffset}. A committed offset must be that of the next record to read.`
-      yield {
-        kind: 'commit-one-short',
-        subject,
-        message,
-        evidence: evidenceOf(earlier, offsets[0]!, again, event, offsets[1]!),
-      }
+    if (first === undefined) continue
+    const redelivery = progress.redeliverySince(event.client, first.end!)
+    const [groupId, otherGroup] = groupsOf.get(event.entry.clientId) ?? []
+    if (redelivery === undefined || groupId === undefined || otherGroup !== undefined) continue
+    if (progress.isDeliberate(redelivery, groupId)) continue
+    const offsets = [first, event].flatMap(({ end }) => commitsByEnd.get(end!.number) ?? [])
+    yield* explainRepetition({ groupId, first, redelivery, second: event, offsets })
+  }
+}
+
+/** Tracks deliveries and commits in journal order, to find records that are delivered again. */
+class ConsumerProgress {
+  /** By partition and group. */
+  readonly #lastCommits = new Map<string, Commit>()
+  /** The partitions and groups whose offsets a tool has changed. */
+  readonly #rewound = new Set<string>()
+  /** The offset after the last delivery, by partition and client. */
+  readonly #positions = new Map<string, number>()
+  /** For each client, its latest delivery of an offset that it had passed. */
+  readonly #redeliveries = new Map<string, Delivery>()
+
+  add(event: JournalEvent): void {
+    if (event.type === 'commit') this.#addCommit(event)
+    if (event.type === 'delivery') this.#addDelivery(event)
+  }
+
+  redeliverySince(client: string, since: JournalEntry): Delivery | undefined {
+    const latest = this.#redeliveries.get(client)
+    return latest !== undefined && latest.entry.number >= since.number ? latest : undefined
+  }
+
+  /** Returns whether a tool has reset the group's offset, or the application has sought before it. */
+  isDeliberate({ place, fetchOffset }: Delivery, groupId: string): boolean {
+    const key = `${place} ${groupId}`
+    const committed = this.#lastCommits.get(key)?.offset ?? 0
+    return this.#rewound.has(key) || committed > fetchOffset!
+  }
+
+  #addCommit(commit: Commit): void {
+    const key = `${commit.place} ${commit.groupId}`
+    const isFromTool = !commit.isTransactional && !commit.isFromMember
+    if (isFromTool && this.#lastCommits.has(key)) this.#rewound.add(key)
+    this.#lastCommits.set(key, commit)
+  }
+
+  #addDelivery(delivery: Delivery): void {
+    const { place, client, fetchOffset } = delivery
+    if (fetchOffset === undefined) return
+    const key = `${place} ${client}`
+    if (fetchOffset < (this.#positions.get(key) ?? 0)) this.#redeliveries.set(client, delivery)
+    this.#positions.set(key, endOf(delivery))
+  }
+}
+
+/** Two committed writes of the same records, with a redelivery between them. */
+interface Repetition {
+  readonly groupId: string
+  readonly first: Write
+  readonly redelivery: Delivery
+  readonly second: Write
+  /** The offsets that the two transactions committed. */
+  readonly offsets: readonly Commit[]
+}
+
+/** Yields a warning if the transactions' offsets explain the repetition. */
+function* explainRepetition(repetition: Repetition): Iterable<ClientWarning> {
+  const { groupId, first, redelivery, second, offsets } = repetition
+  const { topic, place, fetchOffset } = redelivery
+  const subject = `${groupId} ${topic}`
+  const observed = `Group ${groupId} received ${place} from offset ${fetchOffset} again, and committed the same results to ${second.place} twice.`
+  const isUnchanged = (commit: Commit): boolean =>
+    commit.place === place && commit.offset === fetchOffset
+  if (offsets.length === 0) {
+    yield {
+      kind: 'offsets-outside-transaction',
+      subject,
+      message: `${observed} Neither transaction includes the group's offsets, which exactly-once processing requires (sendOffsetsToTransaction).`,
+      evidence: evidenceOf(first, redelivery, second),
+    }
+  } else if (offsets.length === 2 && offsets.every(isUnchanged)) {
+    yield {
+      kind: 'commit-one-short',
+      subject,
+      message: `${observed} Both transactions commit offset ${fetchOffset}. A committed offset must be that of the next record to read.`,
+      evidence: evidenceOf(first, offsets[0]!, redelivery, second, offsets[1]!),
     }
   }
 }

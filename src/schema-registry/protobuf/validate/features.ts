@@ -28,6 +28,8 @@ const LOWER = /^[a-z][a-z0-9]*(_[a-z][a-z0-9]*)*$/
 const UPPER = /^[A-Z][A-Z0-9]*(_[A-Z][A-Z0-9]*)*$/
 /** The naming styles that edition 2024 enforces. */
 const STYLES: Readonly<Partial<Record<Kind, RegExp>>> = {
+  // Applies to each part of the package name.
+  [Kind.TARGET_TYPE_FILE]: LOWER,
   [Kind.TARGET_TYPE_MESSAGE]: TITLE,
   [Kind.TARGET_TYPE_FIELD]: LOWER,
   [Kind.TARGET_TYPE_ONEOF]: LOWER,
@@ -39,30 +41,34 @@ const STYLES: Readonly<Partial<Record<Kind, RegExp>>> = {
 
 /** @throws SyntaxError if a file has features or names that its edition does not allow */
 export function checkFeatures(file: FileDescriptorProto): void {
+  const isNew = file.syntax === 'editions' && file.edition >= Edition.EDITION_2024
+  checkDefinition(file, definitionsOf(file), isNew ? Style.STYLE2024 : Style.STYLE_LEGACY)
+}
+
+function checkDefinition(
+  file: FileDescriptorProto,
+  definition: Definition,
+  inherited: Style,
+): void {
+  const { kind, proto, inner } = definition
   const isEdition = file.syntax === 'editions'
-  const check = ({ kind, proto, inner }: Definition, inherited: Style): void => {
-    const where = kind === Kind.TARGET_TYPE_FILE ? 'the file' : (proto.name ?? 'an extension range')
-    const { options } = proto
-    const features = options && (options as { features?: FeatureSet }).features
-    if (options && isEdition) checkOptions(options, where, file.edition, proto.$typeName)
-    if (features) {
-      if (!isEdition) throw new SyntaxError(`${where}: features are allowed only in editions`)
-      checkTargets(features, where, kind, file.edition)
-    }
-    const style = features?.enforceNamingStyle || inherited
-    if (style === Style.STYLE2024) {
-      const names =
-        kind === Kind.TARGET_TYPE_FILE
-          ? file.package.split('.').filter(Boolean)
-          : [proto.name ?? '']
-      const pattern = kind === Kind.TARGET_TYPE_FILE ? LOWER : STYLES[kind]
-      const wrong = names.find((name) => pattern?.test(name) === false)
-      if (wrong) throw new SyntaxError(`${wrong} violates the naming style of edition 2024`)
-    }
-    for (const one of inner) check(one, style)
+  const where = kind === Kind.TARGET_TYPE_FILE ? 'the file' : (proto.name ?? 'an extension range')
+  const { options } = proto
+  const features = options && (options as { features?: FeatureSet }).features
+  if (options && isEdition) checkOptions(options, where, file.edition, proto.$typeName)
+  if (features) {
+    if (!isEdition) throw new SyntaxError(`${where}: features are allowed only in editions`)
+    checkTargets(features, where, kind, file.edition)
   }
-  const isNew = isEdition && file.edition >= Edition.EDITION_2024
-  check(definitionsOf(file), isNew ? Style.STYLE2024 : Style.STYLE_LEGACY)
+  const style = features?.enforceNamingStyle || inherited
+  if (style === Style.STYLE2024) checkNamingStyle(file, definition)
+  for (const each of inner) checkDefinition(file, each, style)
+}
+
+function checkNamingStyle(file: FileDescriptorProto, { kind, proto }: Definition): void {
+  const names = kind === Kind.TARGET_TYPE_FILE ? file.package.split('.') : [proto.name]
+  const wrong = names.find((name) => name && STYLES[kind]?.test(name) === false)
+  if (wrong) throw new SyntaxError(`${wrong} violates the naming style of edition 2024`)
 }
 
 function checkOptions(

@@ -46,31 +46,47 @@ t.test('no valid frame is accused', async (t) => {
   t.strictSame(found.filter(Boolean), [])
 })
 
+/** Yields each sample with each kind of mistake, made everywhere and at one random place. */
+function* mistakenFrames() {
+  for (const { name, encode, options } of samples) {
+    for (const kind of KINDS) {
+      const { frame, places } = encode(kind)
+      if (places > 0) yield { name, kind, options, frame }
+      if (places > 1) yield { name, kind, options, frame: encode(kind, below(places)).frame }
+    }
+  }
+}
+
 t.test('a mistake, made everywhere or at one place, is never given a wrong name', async (t) => {
   const counts = { named: 0, candidates: 0, symptom: 0, stillValid: 0 }
   const wrong: string[] = []
-  for (const { name, encode, options } of samples) {
-    for (const kind of KINDS) {
-      const { frame: everywhere, places } = encode(kind)
-      if (places === 0) continue
-      for (const frame of [
-        everywhere,
-        ...(places > 1 ? [encode(kind, below(places)).frame] : []),
-      ]) {
-        const found = diagnoseFrame(frame, options)
-        const listed = found?.mistake ? [found.mistake] : (found?.candidates ?? [])
-        if (found === undefined) counts.stillValid++
-        else if (listed.length === 0) counts.symptom++
-        else if (listed.some((each) => each.kind === kind))
-          counts[found.mistake ? 'named' : 'candidates']++
-        else wrong.push(`${name} with ${kind}: ${found.description}`)
-      }
-    }
+  for (const { name, kind, options, frame } of mistakenFrames()) {
+    const found = diagnoseFrame(frame, options)
+    const listed = found?.mistake ? [found.mistake] : (found?.candidates ?? [])
+    if (found === undefined) counts.stillValid++
+    else if (listed.length === 0) counts.symptom++
+    else if (listed.every((each) => each.kind !== kind))
+      wrong.push(`${name} with ${kind}: ${found.description}`)
+    else if (found.mistake) counts.named++
+    else counts.candidates++
   }
   t.comment(JSON.stringify(counts))
   t.strictSame(wrong, [])
   t.ok(counts.named >= 0.9 * (counts.named + counts.candidates + counts.symptom))
 })
+
+/** Yields ten truncated copies of each sample, and ten without a size in which one byte is random. */
+function* damagedFrames() {
+  for (const { name, encode, options } of samples) {
+    const { frame } = encode()
+    for (let round = 0; round < 10; round++) {
+      const truncated = frame.subarray(0, round === 0 ? -4 : below(frame.length))
+      const damaged = Buffer.from(frame.subarray(4))
+      damaged[below(damaged.length)] = below(256)
+      yield { name, options, frame, truncated, damaged }
+    }
+  }
+}
 
 t.test(
   'random damage gets a name only if the stated correction makes the frame valid',
@@ -78,26 +94,20 @@ t.test(
     const counts = { invalid: 0, named: 0, restored: 0 }
     const wrong: string[] = []
     const bytesOf = (hex: string) => Buffer.from(hex.replaceAll(' ', ''), 'hex')
-    for (const { name, encode, options } of samples) {
-      const { frame } = encode()
+    for (const { name, options, frame, truncated, damaged } of damagedFrames()) {
+      if (diagnoseFrame(truncated, options)!.mistake)
+        wrong.push(`${name} truncated to ${truncated.length}`)
       const unsized = { responseTo: options.responseTo }
-      for (let round = 0; round < 10; round++) {
-        const truncated = frame.subarray(0, round === 0 ? -4 : below(frame.length))
-        if (diagnoseFrame(truncated, options)!.mistake)
-          wrong.push(`${name} truncated to ${truncated.length}`)
-        const damaged = Buffer.from(frame.subarray(4))
-        damaged[below(damaged.length)] = below(256)
-        const { symptom, mistake } = diagnoseFrame(damaged, unsized) ?? {}
-        if (symptom !== undefined) counts.invalid++
-        if (mistake === undefined) continue
-        counts.named++
-        const { offset, found, expected, count } = mistake
-        if (found === null || count > 1) continue
-        const rest = damaged.subarray(offset + bytesOf(found).length)
-        const corrected = Buffer.concat([damaged.subarray(0, offset), bytesOf(expected!), rest])
-        if (corrected.equals(frame.subarray(4))) counts.restored++
-        if (diagnoseFrame(corrected, unsized)) wrong.push(`${name}: ${damaged.toString('hex')}`)
-      }
+      const { symptom, mistake } = diagnoseFrame(damaged, unsized) ?? {}
+      if (symptom !== undefined) counts.invalid++
+      if (mistake === undefined) continue
+      counts.named++
+      const { offset, found, expected, count } = mistake
+      if (found === null || count > 1) continue
+      const rest = damaged.subarray(offset + bytesOf(found).length)
+      const corrected = Buffer.concat([damaged.subarray(0, offset), bytesOf(expected!), rest])
+      if (corrected.equals(frame.subarray(4))) counts.restored++
+      if (diagnoseFrame(corrected, unsized)) wrong.push(`${name}: ${damaged.toString('hex')}`)
     }
     t.comment(JSON.stringify(counts))
     t.strictSame(wrong, [])
