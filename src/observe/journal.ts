@@ -180,7 +180,8 @@ export class RequestJournal implements Journal, RequestInterceptor {
 
   constructor(options: RequestJournalOptions) {
     const { clock, maxEntries = DEFAULT_MAX_ENTRIES, maxBytes = DEFAULT_MAX_BYTES } = options
-    const { retainsOlder = (options.maxEntries ?? options.maxBytes) === undefined } = options
+    const hasDefaultLimits = options.maxEntries === undefined && options.maxBytes === undefined
+    const retainsOlder = options.retainsOlder ?? hasDefaultLimits
     const factor = retainsOlder ? CAPACITY_FACTOR : 1
     this.#clock = clock
     this.#entries = new RequestBuffer({

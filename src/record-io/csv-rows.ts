@@ -80,15 +80,18 @@ function recordParser(header: Row, topicOf: TopicOf, layout: RowOptions, doubt: 
   const columns = columnsOf(header.cells)
   const timestamps = new TimestampColumn(layout.timestampUnit)
   const isTypical = columns.key >= 0 || columns.partition >= 0
+  const withMilliseconds = (at: string, cells: readonly string[]): readonly string[] => {
+    const ms = timestamps.ofRecord(at, cells[columns.timestamp] ?? '')
+    return ms === undefined ? cells : cells.with(columns.timestamp, String(ms))
+  }
   return ({ line, cells }) => {
     const at = `line ${line}: the record`
     const topic = topicOf((columns.topic >= 0 && cells[columns.topic]) || undefined)
-    const ms =
-      columns.timestamp < 0
-        ? undefined
-        : timestamps.ofRecord(at, cells[columns.timestamp]!, isTypical, doubt)
-    const row = ms === undefined ? cells : cells.with(columns.timestamp, String(ms))
-    return { at, topic, record: recordOf(at, columns, row) }
+    if (layout.timestampUnit)
+      return { at, topic, record: recordOf(at, columns, withMilliseconds(at, cells)) }
+    if (columns.timestamp >= 0)
+      timestamps.checkRecord(at, cells[columns.timestamp]!, isTypical, doubt)
+    return { at, topic, record: recordOf(at, columns, cells) }
   }
 }
 

@@ -112,20 +112,27 @@ function recordParser(topicOf: TopicOf, { timestampUnit }: RowOptions, doubt: Do
   let isExport = false
   const withMilliseconds = (place: string, json: Json): Json => {
     if (!isObject(json)) return json
+    const time = json.get('timestamp')
+    if (!(time instanceof JsonNumber)) return json
+    const ms = timestamps.ofRecord(`${place}: the record`, time.text)
+    return ms === undefined ? json : new Map(json).set('timestamp', new JsonNumber(String(ms)))
+  }
+  const checkTimestampUnit = (place: string, json: Json): void => {
+    if (!isObject(json)) return
     isExport ||= json.has('partitionCount') || json.has('offset')
     const time = json.get('timestamp')
-    if (!(time instanceof JsonNumber) || (isExport && !timestampUnit)) return json
+    if (isExport || !(time instanceof JsonNumber)) return
     const isTypical = json.has('key') || json.has('partition')
-    const ms = timestamps.ofRecord(`${place}: the record`, time.text, isTypical, doubt)
-    return ms === undefined ? json : new Map(json).set('timestamp', new JsonNumber(String(ms)))
+    timestamps.checkRecord(`${place}: the record`, time.text, isTypical, doubt)
   }
   return (item) => {
     const [place, json] = [placeOf(item), parseItem(item)]
     try {
+      if (timestampUnit) return recordsIn(place, withMilliseconds(place, json), topicOf)
       // An unknown field is reported before an unclear unit, because the row is then no record.
-      const records = timestampUnit ? undefined : recordsIn(place, json, topicOf)
-      const converted = withMilliseconds(place, json)
-      return records ?? recordsIn(place, converted, topicOf)
+      const records = recordsIn(place, json, topicOf)
+      checkTimestampUnit(place, json)
+      return records
     } catch (error) {
       if (error instanceof ReadingError) throw error
       throw new MaybeEventsError((error as Error).message, { cause: error })

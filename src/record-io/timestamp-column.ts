@@ -52,24 +52,25 @@ export class TimestampColumn {
     )
   }
 
+  /** Converts a record's `timestamp` from the column's unit, if it is a number. @throws TypeError */
+  ofRecord(at: string, text: string): number | undefined {
+    return NUMBER.test(text) ? this.ofEvent(`${at}.timestamp`, text) : undefined
+  }
+
   /**
-   * Converts a record's `timestamp` if a unit is given, and otherwise only checks it. Tests use small
-   * milliseconds on purpose.
+   * Checks that a record's `timestamp` looks like milliseconds. Tests use small values on purpose.
    *
    * @param isTypical whether the row has a key or partition, so that a doubt does not stop the import
    * @throws TypeError
    */
-  ofRecord(at: string, text: string, isTypical: boolean, doubt: Doubt): number | undefined {
-    if (!NUMBER.test(text)) return undefined
-    if (this.unit) return this.ofEvent(`${at}.timestamp`, text)
+  checkRecord(at: string, text: string, isTypical: boolean, doubt: Doubt): void {
     const isFirst = this.#isFirst
     const likely = this.#likelyUnit(text)
-    if (likely === 'ms' || (likely === 's' && !/^\d{10}\b/.test(text))) return undefined
+    if (likely === 'ms' || (likely === 's' && !/^\d{10}\b/.test(text))) return
     const problem = unclearUnit(`${at}.timestamp`, text)
     if (isFirst && !isTypical)
       throw new ReadingError(problem, [inUnit(likely), inUnit('ms'), AS_EVENTS])
     doubt(problem, inUnit(likely))
-    return undefined
   }
 
   #likelyUnit(text: string): Unit {

@@ -16,7 +16,12 @@ import { type FileOptions, recordFile } from '../../record-io/record-file.js'
 import { describeTarget, type ImportTopic, RecordImport } from '../../record-io/record-import.js'
 import { partitionedByKey, type RecordSource } from '../../record-io/record-source.js'
 import { checkRowOptions, flagOf, ROW_OPTIONS } from '../../record-io/row-options.js'
-import { type Part, RENUMBERINGS, type Renumbering } from '../../record-io/schema-id-evidence.js'
+import {
+  type Part,
+  RENUMBERINGS,
+  type Renumbering,
+  type RenumberingChoice,
+} from '../../record-io/schema-id-evidence.js'
 import { type SchemaSerializer, schemaSerializer } from '../../record-io/schema-serializer.js'
 import { serializedSource } from '../../record-io/serialized-source.js'
 import { Progress } from '../progress.js'
@@ -44,56 +49,46 @@ const REPEATED_OPTIONS = [
 ]
 const REPEATED_FLAGS = ['dry-run', 'partition-by-key', 'skip-schemas', 'json']
 
+/** The arguments and connections of one import. */
+interface ImportContext {
+  readonly call: CommandContext
+  readonly topic: string
+  readonly file: string
+  readonly options: FileOptions
+  /** Undefined with `--skip-schemas`. */
+  readonly renumbering: RenumberingChoice | undefined
+  readonly kafka: KafkaOperations
+  readonly store: SchemaStore
+  readonly progress: Progress
+}
+
+type PlannedTopic = ImportTopic & { readonly isNew?: boolean }
+
+/** A file whose records are valid for the topic. */
+interface CheckedFile {
+  readonly input: RecordImport
+  readonly target: PlannedTopic
+  readonly warnings: readonly string[]
+  readonly serializer: SchemaSerializer | undefined
+  /** Reads the file again, with additional options. */
+  readonly open: (more: Partial<FileOptions>) => RecordSource
+}
+
 /** Runs `samsa import`. */
 export async function importFile(call: CommandContext): Promise<CommandOutput> {
   const [topic, file] = call.args as [string, string]
   if (/\.ya?ml$/i.test(file) && !call.has('format'))
     throw new UsageError(`${file}: load YAML with samsa seed`)
   const options = fileOptions(call)
-  const conflict = call.has('skip-schemas') && SCHEMA_OPTIONS.find((name) => call.has(name))
-  if (conflict) throw new UsageError(`--skip-schemas cannot be used with --${conflict}`)
-  const choice = { key: renumberingOf(call, 'key'), value: renumberingOf(call, 'value') }
+  const renumbering = renumberingChoice(call)
   const kafka = await call.kafka()
   const progress = new Progress(systemClock)
   const store = await openSchemaStore(call)
+  const context: ImportContext = { call, topic, file, options, renumbering, kafka, store, progress }
   try {
-    const content = await contentOf(file)
-    const onLayout = (layout: string): void => printError(`reading ${file} as ${layout}`)
-    const serializer = await serializerOf(call, store)
-    const open = (more: Partial<FileOptions>): RecordSource => {
-      const source = recordFile(content, file, () => topic, { ...options, ...more })
-      const rows = call.has('partition-by-key') ? partitionedByKey(source) : source
-      return serializer ? serializedSource(rows, serializer) : rows
-    }
-    const input = await RecordImport.read(open({ onLayout }), (count) =>
-      progress.update(`checked ${count} records`),
-    )
-    if (!call.has('skip-schemas')) await input.checkSchemas(async () => store, choice)
-    const target = await planTopic(kafka, topic, input)
-    const warnings = input.check(new Map([[topic, target]]), systemClock.now())
-    if (call.has('dry-run')) progress.finish(`checked ${input.count} records`)
-    else {
-      warnings.push(...(await input.registerSchemas(kafka.brokers)))
-      if (target.isNew) await kafka.createTopic({ name: topic, partitions: target.partitions })
-      await write(kafka, input, new Map([[topic, target]]), progress)
-    }
-    warnings.push(...(await subjectWarnings(call, topic, input)))
-    for (const warning of warnings) printWarning(`${file}: ${warning}`)
-    const imported = input.written
-    if (!call.has('dry-run')) {
-      return { json: { imported, warnings }, lines: [`imported ${imported} to ${cell(topic)}`] }
-    }
-    const decode = previewDecoder(store.formats, input.schemas.schemas, serializer)
-    const records = await previewOf(open({ decodesAvro: true }), decode)
-    const subjects = call.has('skip-schemas') ? [] : input.subjects
-    return {
-      json: { imported, count: input.count, records, warnings },
-      lines: [
-        ...previewTable(records),
-        ...subjects.map((each) => `would register any missing schemas of ${cell(each)}`),
-        `would import ${input.count} to ${cell(topic)}`,
-      ],
-    }
+    const checked = await checkFile(context)
+    if (call.has('dry-run')) return await previewImport(context, checked)
+    return await runImport(context, checked)
   } catch (error) {
     progress.clear()
     if (error instanceof Error) error.message = `${file}: ${error.message}`
@@ -101,6 +96,65 @@ export async function importFile(call: CommandContext): Promise<CommandOutput> {
   } finally {
     await store.formats.close()
   }
+}
+
+/** Reads and validates the whole file, without changing the cluster. */
+async function checkFile(context: ImportContext): Promise<CheckedFile> {
+  const { call, topic, file, options, renumbering, kafka, store, progress } = context
+  const content = await contentOf(file)
+  const onLayout = (layout: string): void => printError(`reading ${file} as ${layout}`)
+  const serializer = await serializerOf(call, store)
+  const open = (more: Partial<FileOptions>): RecordSource => {
+    const source = recordFile(content, file, () => topic, { ...options, ...more })
+    const rows = call.has('partition-by-key') ? partitionedByKey(source) : source
+    return serializer ? serializedSource(rows, serializer) : rows
+  }
+  const input = await RecordImport.read(open({ onLayout }), (count) =>
+    progress.update(`checked ${count} records`),
+  )
+  if (renumbering) await input.checkSchemas(async () => store, renumbering)
+  const target = await planTopic(kafka, topic, input)
+  const warnings = input.check(new Map([[topic, target]]), systemClock.now())
+  return { input, target, warnings, serializer, open }
+}
+
+async function previewImport(context: ImportContext, checked: CheckedFile): Promise<CommandOutput> {
+  const { call, topic, store, progress } = context
+  const { input, serializer, open } = checked
+  progress.finish(`checked ${input.count} records`)
+  const warnings = [...checked.warnings, ...(await subjectWarnings(call, topic, input))]
+  printWarnings(context, warnings)
+  const decode = previewDecoder(store.formats, input.schemas.schemas, serializer)
+  const records = await previewOf(open({ decodesAvro: true }), decode)
+  const subjects = call.has('skip-schemas') ? [] : input.subjects
+  return {
+    json: { imported: 0, count: input.count, records, warnings },
+    lines: [
+      ...previewTable(records),
+      ...subjects.map((each) => `would register any missing schemas of ${cell(each)}`),
+      `would import ${input.count} to ${cell(topic)}`,
+    ],
+  }
+}
+
+async function runImport(context: ImportContext, checked: CheckedFile): Promise<CommandOutput> {
+  const { call, topic, kafka, progress } = context
+  const { input, target } = checked
+  const schemaWarnings = await input.registerSchemas(kafka.brokers)
+  if (target.isNew) await kafka.createTopic({ name: topic, partitions: target.partitions })
+  await write(kafka, input, new Map([[topic, target]]), progress)
+  const warnings = [
+    ...checked.warnings,
+    ...schemaWarnings,
+    ...(await subjectWarnings(call, topic, input)),
+  ]
+  printWarnings(context, warnings)
+  const imported = input.written
+  return { json: { imported, warnings }, lines: [`imported ${imported} to ${cell(topic)}`] }
+}
+
+function printWarnings({ file }: ImportContext, warnings: readonly string[]): void {
+  for (const warning of warnings) printWarning(`${file}: ${warning}`)
 }
 
 async function serializerOf(
@@ -159,6 +213,16 @@ function previewTable(records: readonly PreviewRecord[]): readonly string[] {
   return table(['TIME', 'KEY', 'VALUE'], rows)
 }
 
+/** Returns how to renumber schema ids, or undefined if schemas are skipped. @throws UsageError */
+function renumberingChoice(call: CommandContext): RenumberingChoice | undefined {
+  if (!call.has('skip-schemas')) {
+    return { key: renumberingOf(call, 'key'), value: renumberingOf(call, 'value') }
+  }
+  const conflict = SCHEMA_OPTIONS.find((name) => call.has(name))
+  if (conflict) throw new UsageError(`--skip-schemas cannot be used with --${conflict}`)
+  return undefined
+}
+
 /** @throws UsageError */
 function renumberingOf(call: CommandContext, part: Part): Renumbering | undefined {
   const text = call.value(`renumber-${part}s`)
@@ -209,7 +273,7 @@ async function planTopic(
   { brokers }: KafkaOperations,
   name: string,
   input: RecordImport,
-): Promise<ImportTopic & { readonly isNew?: boolean }> {
+): Promise<PlannedTopic> {
   const [found] = await brokers.topics([name])
   if (found!.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
     return describeTarget(brokers, name)

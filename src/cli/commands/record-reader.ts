@@ -23,6 +23,7 @@ import {
   TypeMismatches,
   unquoted,
 } from '../../record-io/record-filter.js'
+import { groupBy } from '../../util/group-by.js'
 import { UsageError, withUsageErrors } from '../usage.js'
 import type { CommandContext, CommandOutput } from './command.js'
 import { type DecodedRecord, RecordDecoder } from './record-decoder.js'
@@ -158,10 +159,10 @@ async function queryPartitions(call: CommandContext, reading: Reading): Promise<
   const operations = await (max > MAX_RECORDS ? call.kafka() : call.operations())
   const { records } = await operations.records(topic, { ...query, max })
   for await (const chunk of select(records)) await printer.add(chunk)
-  // Records are sorted by partition, so these are the last records of the partitions that hit the limit.
-  const lasts = records.filter((each, i) => records[i + 1 - max]?.partition === each.partition)
-  for (const { partition, offset } of lasts) {
-    const next = await operations.records(topic, { ...query, partition, from: offset + 1, max: 1 })
+  for (const [partition, shown] of groupBy(records, (record) => record.partition)) {
+    if (shown.length < max) continue
+    const from = shown.at(-1)!.offset + 1
+    const next = await operations.records(topic, { ...query, partition, from, max: 1 })
     if (next.records.length === 0) continue
     call.notify(`the output stops at ${max} records per partition; ${HOW_TO_CONTINUE}`)
     return true
@@ -172,55 +173,92 @@ async function queryPartitions(call: CommandContext, reading: Reading): Promise<
 const HOW_TO_CONTINUE =
   'use --all for all records, --max N for another limit, or --last N for the newest'
 
-/** Ends a read from its callback. */
-const STOP = Symbol('stop')
+/** Stops a read from one of its callbacks, because the output has reached its limit. */
+class LimitReached extends Error {}
+
+/** Selects and prints records up to a total. Its methods throw {@link LimitReached}. */
+class LimitedOutput {
+  readonly #pending: RecordModel[] = []
+  #remaining: number
+
+  constructor(
+    private readonly reading: Reading,
+    max: number,
+    private readonly follows: boolean,
+  ) {
+    this.#remaining = max
+  }
+
+  /** Queues a record for the next {@link flush}. */
+  add(record: RecordModel): void {
+    if (this.isFull) throw new LimitReached()
+    this.#pending.push(record)
+  }
+
+  get isFull(): boolean {
+    return this.#remaining === 0
+  }
+
+  async flush(): Promise<void> {
+    for await (const chunk of this.reading.select(this.#pending.splice(0))) await this.print(chunk)
+  }
+
+  async print(selected: readonly DecodedRecord[]): Promise<void> {
+    const shown = selected.slice(0, this.#remaining)
+    await this.reading.printer.add(shown)
+    this.#remaining -= shown.length
+    if (shown.length < selected.length || (this.follows && this.isFull)) throw new LimitReached()
+  }
+}
 
 /** Prints the selected records, up to a total. @returns whether records were left out */
 async function scan(call: CommandContext, reading: Reading): Promise<boolean> {
-  const { topic, query, from, select, printer } = reading
-  const [follows, last] = [call.has('follow'), call.integer('last', MAX_LAST)]
+  const follows = call.has('follow')
   const isUnlimited =
     reading.isExport || ['follow', 'last', 'all', 'format'].some((name) => call.has(name))
   const max = call.integer('max') ?? (isUnlimited ? Number.POSITIVE_INFINITY : DEFAULT_MAX_RECORDS)
-  const { brokers } = await call.kafka()
-  let count = 0
-  let isTruncated = false
-  const print = async (records: readonly DecodedRecord[]): Promise<void> => {
-    await printer.add(records.slice(0, max - count))
-    count += records.length
-    isTruncated = count > max
-    if (isTruncated || (follows && count === max)) throw STOP
-  }
-  const pending: RecordModel[] = []
-  const flush = async (): Promise<void> => {
-    for await (const chunk of select(pending.splice(0))) await print(chunk)
-  }
   try {
-    await brokers.topicWithLeaders(topic, query.partition)
-    const tail = last === undefined ? undefined : await lastRecords(brokers, reading, last)
-    await print(tail?.records ?? [])
-    if (tail !== undefined && !follows) return false
-    await readTopic(brokers, systemClock, {
-      topic,
-      ...query,
-      from,
-      follows,
-      ...(tail && { resumeAt: tail.ends }),
-      accepts: (record) => count === max || reading.mayMatch(record),
-      onRecord: (record) => {
-        // Looking for one more match could scan the whole topic, so any unread record counts.
-        isTruncated = count === max
-        return !isTruncated && pending.push(recordModel(record)) > 0
-      },
-      onPause: flush,
-    })
-    await flush()
+    await readInto(new LimitedOutput(reading, max, follows), call, reading)
+    return false
   } catch (error) {
-    if (error !== STOP) throw error
+    if (!(error instanceof LimitReached)) throw error
+    if (follows || reading.isExport) return false
+    call.notify(
+      `the output stops at ${max} records, before the end of the topic; ${HOW_TO_CONTINUE}`,
+    )
+    return true
   }
-  if (follows || reading.isExport || !isTruncated) return false
-  call.notify(`the output stops at ${max} records, before the end of the topic; ${HOW_TO_CONTINUE}`)
-  return true
+}
+
+/** @throws LimitReached, KafkaError */
+async function readInto(
+  output: LimitedOutput,
+  call: CommandContext,
+  reading: Reading,
+): Promise<void> {
+  const { topic, query, from } = reading
+  const follows = call.has('follow')
+  const last = call.integer('last', MAX_LAST)
+  const { brokers } = await call.kafka()
+  await brokers.topicWithLeaders(topic, query.partition)
+  const tail = last === undefined ? undefined : await lastRecords(brokers, reading, last)
+  await output.print(tail?.records ?? [])
+  if (tail !== undefined && !follows) return
+  await readTopic(brokers, systemClock, {
+    topic,
+    ...query,
+    from,
+    follows,
+    ...(tail && { resumeAt: tail.ends }),
+    // Looking for one more match could scan the whole topic, so any unread record counts.
+    accepts: (record) => output.isFull || reading.mayMatch(record),
+    onRecord: (record) => {
+      output.add(recordModel(record))
+      return true
+    },
+    onPause: () => output.flush(),
+  })
+  await output.flush()
 }
 
 /** Returns the newest selected records in timestamp order, and the offset at which each partition ended. */
@@ -262,9 +300,12 @@ async function readBackward(
     const logStartOffset = Math.max(start, endOffset - step)
     const pending: RecordModel[] = []
     let found: readonly DecodedRecord[] = []
-    const visit: Visit = (batch, at, record) =>
-      !mayMatch(record) ||
-      pending.push(recordModel(recordView(topic, partition, batch, at, record))) > 0
+    const visit: Visit = (batch, at, record) => {
+      if (mayMatch(record)) {
+        pending.push(recordModel(recordView(topic, partition, batch, at, record)))
+      }
+      return true
+    }
     const flush = async (): Promise<void> => {
       for await (const chunk of select(pending.splice(0))) {
         found = found.concat(chunk).slice(newest.length - count)

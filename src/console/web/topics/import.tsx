@@ -28,39 +28,48 @@ const MAX_SHOWN_LENGTH = 120
 const isLarge = (file: File): boolean => file.size > MAX_FILE_MIB * 2 ** 20
 const capitalized = (text: string): string => text[0]!.toUpperCase() + text.slice(1)
 
+type Stage =
+  | { readonly name: 'unchecked' }
+  | { readonly name: 'unclear'; readonly result: UnclearFile }
+  | { readonly name: 'ready'; readonly result: CheckedFile }
+  | { readonly name: 'done'; readonly warnings: readonly string[] }
+
 /** Imports a data file. It shows the first records before it writes any. */
 export function Import({ topic, onClose }: { topic: string; onClose: () => void }) {
   const [file, setFile] = useState<File>()
   const [options, setOptions] = useState<RowOptions>({})
   const [partitionByKey, setPartitionByKey] = useState(false)
-  const [checked, setChecked] = useState<FileResult>()
+  const [stage, setStage] = useState<Stage>({ name: 'unchecked' })
   const [status, setStatus] = useState('')
-  const [warnings, setWarnings] = useState<readonly string[]>([])
   const change = (changed: RowOptions) => {
     setOptions(changed)
-    setChecked(undefined)
+    setStage({ name: 'unchecked' })
   }
   const changePartitioning = (isByKey: boolean) => {
     setPartitionByKey(isByKey)
-    setChecked(undefined)
+    setStage({ name: 'unchecked' })
   }
-  const check = async () => setChecked(await checkFile(topic, file!, { options, partitionByKey }))
+  const check = async () => {
+    const result = await checkFile(topic, file!, { options, partitionByKey })
+    setStage('readings' in result ? { name: 'unclear', result } : { name: 'ready', result })
+  }
   const produce = async () => {
-    const found = isLarge(file!)
+    const warnings = isLarge(file!)
       ? await importChunks(topic, file!, partitionByKey, setStatus)
       : (await sendFile<CheckedFile>(topic, file!, { options, partitionByKey })).warnings
-    if (found.length === 0) onClose()
-    setChecked(undefined)
-    setWarnings(found)
+    if (warnings.length === 0) onClose()
+    else setStage({ name: 'done', warnings })
   }
-  const isDone = warnings.length > 0
-  const isReady = checked !== undefined && 'layout' in checked
-  const step = isReady
-    ? { action: 'Produce all', onSubmit: produce }
-    : { action: 'Preview', onSubmit: check }
+  const submits = {
+    unchecked: { action: 'Preview', onSubmit: check },
+    unclear: { action: 'Preview', onSubmit: check },
+    ready: { action: 'Produce all', onSubmit: produce },
+    done: { action: 'Done', onSubmit: onClose },
+  }
+  const isDone = stage.name === 'done'
   return (
     <Dialog title={`Import to ${topic}`} onClose={onClose}>
-      <Form {...(isDone ? { action: 'Done', onSubmit: onClose } : step)} disabled={!file}>
+      <Form {...submits[stage.name]} disabled={!file}>
         <label class="field">
           <span>An export, or a JSON, CSV, TSV, text or Avro file</span>
           <input
@@ -79,12 +88,13 @@ export function Import({ topic, onClose }: { topic: string; onClose: () => void 
           onChecked={changePartitioning}
         />
         {!isDone && <Options options={options} onChange={change} />}
-        {isReady && <Preview {...checked} />}
-        {checked && 'readings' in checked && (
-          <Readings key={checked.problem} {...checked} onChoice={setOptions} />
+        {stage.name === 'ready' && <Preview {...stage.result} />}
+        {stage.name === 'unclear' && (
+          <Readings key={stage.result.problem} {...stage.result} onChoice={setOptions} />
         )}
         {status && <div role="status">{status}</div>}
-        <Warnings warnings={isReady ? checked.warnings : warnings} />
+        {stage.name === 'ready' && <Warnings warnings={stage.result.warnings} />}
+        {stage.name === 'done' && <Warnings warnings={stage.warnings} />}
       </Form>
     </Dialog>
   )
@@ -164,14 +174,21 @@ async function sendFile<Result>(topic: string, file: File, body: object): Promis
 async function checkFile(topic: string, file: File, settings: object): Promise<FileResult> {
   const body = { ...settings, dryRun: true }
   if (!isLarge(file)) return sendFile(topic, file, body)
-  const isJsonLines = /^[\s\0\ufffd]*\{/.test(await file.slice(0, MAX_SHOWN_LENGTH).text())
-  for await (const { lines } of isJsonLines ? linesOf(file) : []) {
-    const result = await sendFile<FileResult>(topic, new File([lines], file.name), body)
+  const start = await firstJsonLines(file)
+  if (start !== undefined) {
+    const result = await sendFile<FileResult>(topic, start, body)
     if ('readings' in result || result.hasRecordLines) return result
-    break
   }
   const message = `${file.name}: above ${MAX_FILE_MIB} MiB, the console imports only exports. Use samsa import`
   throw new ApiError('BODY_TOO_LARGE', message, 413)
+}
+
+/** Returns the first chunk of whole lines, or undefined if the file does not start with a JSON object. */
+async function firstJsonLines(file: File): Promise<File | undefined> {
+  const start = await file.slice(0, MAX_SHOWN_LENGTH).text()
+  if (!/^[\s\0\ufffd]*\{/.test(start)) return undefined
+  for await (const { lines } of linesOf(file)) return new File([lines], file.name)
+  return undefined
 }
 
 /** Checks all lines of an export, and then produces its records. Returns warnings. @throws ApiError */
