@@ -79,9 +79,13 @@ interface Import {
   readonly to: string
 }
 
+const STATIC_IMPORT = /^(?:import|export)\s+(?:[^'"`;]*?\sfrom\s+)?'(\.[^']+)'/gm
+const DYNAMIC_IMPORT = /\bimport\(\s*'(\.[^']+)'/g
+
 function importsOf(file: string): Import[] {
-  const found = text(file).matchAll(/^(?:import|export)\s+(?:[^'"`;]*?\sfrom\s+)?'(\.[^']+)'/gm)
-  return [...found].map(([, specifier]) => {
+  const source = text(file)
+  const found = [...source.matchAll(STATIC_IMPORT), ...source.matchAll(DYNAMIC_IMPORT)]
+  return found.map(([, specifier]) => {
     const to = normalize(join(dirname(file), specifier!.replace(/\.js$/, '.ts')))
     return { from: file, to: code.has(`${to}x`) ? `${to}x` : to }
   })

@@ -5,9 +5,9 @@ import { IdempotentProducer } from '../../record-io/idempotent-producer.js'
 import { NoOriginError, RecordResend } from '../../record-io/record-resend.js'
 import { UsageError } from '../usage.js'
 import type { CommandContext, CommandOutput } from './command.js'
+import { localSchemaOptions } from './record-options.js'
 import type { RecordPrinter } from './record-printer.js'
 import { FILTER_OPTIONS, selectRecords } from './record-reader.js'
-import { localSchemaOptions } from './records.js'
 import { cell } from './table.js'
 
 /** Runs `samsa resend`. */

@@ -12,7 +12,7 @@ import type { Options } from '../parser.js'
 import { escapeJson } from '../terminal.js'
 import { UsageError, withUsageErrors } from '../usage.js'
 import type { CommandContext, CommandForm, CommandOutput } from './command.js'
-import { registryOption } from './records.js'
+import { registryOption } from './record-options.js'
 import type { SchemaStore } from './schema-store.js'
 import { cell, table } from './table.js'
 

@@ -6,7 +6,7 @@ import {
   localSchemaOptions,
   recordOptions,
   subjectOptions,
-} from './records.js'
+} from './record-options.js'
 
 const renumberOption = (part: string): OptionSyntax => ({
   value: 'MODE',
