@@ -6,7 +6,14 @@ import { mustRun } from '../examples/package.js'
 const BUILD_TIMEOUT_MS = 900_000
 
 /** The released commits whose programs and data must keep working, oldest first. */
-export const RELEASES = ['6cc1c055', '56dc353f', '725d4324', '9d296d84', 'f21dfa92'] as const
+export const RELEASES = [
+  '6cc1c055',
+  '56dc353f',
+  '725d4324',
+  '9d296d84',
+  'f21dfa92',
+  '7f9eb37b',
+] as const
 export type Release = (typeof RELEASES)[number]
 
 export const isAtLeast = (release: Release, oldest: Release): boolean =>
