@@ -1,89 +1,11 @@
-// Builds dist/: the library as ESM and CommonJS, the command, their source maps and the type declarations.
-import { spawnSync } from 'node:child_process'
-import { chmodSync, cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+// Builds dist/, unless it is current. npm also runs this for `npm ci`, `npm pack` and `npx samsa`.
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { buildCommand } from './build/command.mjs'
-import { buildLibrary } from './build/library.mjs'
-import { writeNotices } from './build/notices.mjs'
-import { bundlePage } from './build/page.mjs'
-import { writePlaygroundAsset } from './build/playground-site.mjs'
-import { bundleWorkers } from './build/worker.mjs'
+import { buildIfChanged, productInputs } from './build/if-changed.mjs'
+import { buildPackage } from './build/package.mjs'
 
-const root = resolve(dirname(fileURLToPath(import.meta.url)), '..')
-const dist = join(root, 'dist')
-const { dependencies = {}, version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+const root = fileURLToPath(new URL('..', import.meta.url))
 
-const [workers, page] = await Promise.all([
-  bundleWorkers(root, Object.keys(dependencies)),
-  bundlePage(root),
-])
-
-const common = {
-  absWorkingDir: root,
-  bundle: true,
-  platform: 'node',
-  target: 'node20',
-  // Packages in `dependencies` are resolved at run time. All others are bundled.
-  external: Object.keys(dependencies),
-  define: {
-    SAMSA_VERSION: JSON.stringify(version),
-    ...workers.define,
-    SAMSA_PAGE: JSON.stringify(JSON.stringify(page.files)),
-  },
-  legalComments: 'none',
-  metafile: true,
-  logLevel: 'warning',
-}
-
-/** Emits the declarations that are reachable from the public API, once for each module system. */
-function buildTypes() {
-  const emitted = join(dist, '.types')
-  const { status } = spawnSync(
-    process.execPath,
-    [
-      join(root, 'node_modules/typescript/bin/tsc'),
-      '-p',
-      'tsconfig.types.json',
-      // `npm run typecheck` does the checking.
-      '--noCheck',
-      '--singleThreaded',
-      '--outDir',
-      emitted,
-    ],
-    { cwd: root, stdio: 'inherit' },
-  )
-  if (status !== 0) process.exit(status ?? 1)
-  const reached = new Set()
-  const visit = (file) => {
-    if (reached.has(file)) return
-    reached.add(file)
-    const text = readFileSync(join(emitted, file), 'utf8')
-    for (const [, specifier] of text.matchAll(/(?:from|import\()\s*['"](\.[^'"]+)\.js['"]/g)) {
-      visit(join(dirname(file), `${specifier}.d.ts`))
-    }
-  }
-  visit('index.d.ts')
-  for (const [folder, type] of [
-    ['types', 'module'],
-    ['types-cjs', 'commonjs'],
-  ]) {
-    for (const file of reached) cpSync(join(emitted, file), join(dist, folder, file))
-    writeFileSync(join(dist, folder, 'package.json'), `${JSON.stringify({ type })}\n`)
-  }
-  rmSync(emitted, { recursive: true })
-}
-
-rmSync(dist, { recursive: true, force: true })
-const results = await Promise.all([buildLibrary(common, dist), buildCommand(common, dist)])
-// Users' scripts may run the command by this path.
-writeFileSync(join(dist, 'cli.js'), "#!/usr/bin/env node\nimport './cli.cjs'\n")
-// Existing links to the command must still work after a rebuild.
-for (const name of ['cli.cjs', 'cli.js']) chmodSync(join(dist, name), 0o755)
-const metafiles = [
-  ...workers.metafiles,
-  ...[page, ...results.flat()].map(({ metafile }) => metafile),
-]
-writeNotices(root, metafiles, join(dist, 'THIRD-PARTY-LICENSES.txt'))
-await writePlaygroundAsset(root, dist)
-buildTypes()
+await buildIfChanged(join(root, 'dist'), productInputs(root), (folder) =>
+  buildPackage(root, folder),
+)

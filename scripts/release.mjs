@@ -2,10 +2,20 @@
 // Builds the artifacts in docs/install.md into release/ (default: all products for all platforms).
 // --tag first checks that this git tag matches the version, and that the changelog describes it.
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
+import { buildIfChanged, productInputs } from './build/if-changed.mjs'
 import { bundlePlayground, writePlaygroundAsset } from './build/playground-site.mjs'
 import { nodeLicence } from './release/binaries.mjs'
 import { bundleCommand } from './release/bundle.mjs'
@@ -21,6 +31,7 @@ import { zip } from './release/zip.mjs'
 /** The products that contain a platform's executable, and those that do not. */
 const NATIVE = ['executable', 'python', 'java']
 const PORTABLE = ['npm', 'spring', 'go', 'playground', 'image']
+const NOTICES = 'THIRD-PARTY-LICENSES.txt'
 
 const root = resolve(import.meta.dirname, '..')
 const { values, positionals } = parseArgs({
@@ -58,22 +69,43 @@ function writeArchive(product, entries) {
   report(path)
 }
 
+/** Returns a folder with a platform's executable and notices. They are reused while they are current. */
+async function buildExecutable(platform) {
+  const output = join(root, 'build/executables', platform)
+  const inputs = [...productInputs(root), join(root, 'scripts/release'), import.meta.filename]
+  await buildIfChanged(output, inputs, async (staging) => {
+    const command = join(folder, 'command.js')
+    const notices = join(folder, NOTICES)
+    // All platforms share one bundle.
+    if (!existsSync(command)) {
+      await bundleCommand(root, command, notices)
+      await writePlaygroundAsset(root, folder)
+    }
+    await makeExecutable(
+      platform,
+      command,
+      folder,
+      join(staging, executableName(version, platform)),
+    )
+    copyFileSync(notices, join(staging, NOTICES))
+  })
+  return output
+}
+
 /** @param compiled the entries of the Java kit's jar */
 async function makeNative(names, compiled) {
-  const command = join(folder, 'command.js')
-  const notices = join(folder, 'notices.txt')
-  await bundleCommand(root, command, notices)
-  await writePlaygroundAsset(root, folder)
-  const licences = Object.entries({
-    LICENSE: join(root, 'LICENSE'),
-    'THIRD-PARTY-LICENSES.txt': notices,
-    'NODE-LICENSE.txt': nodeLicence(names[0]),
-  }).map(([name, path]) => ({ name, content: readFileSync(path) }))
-  // The kits contain the licences. An executable needs them beside it.
-  if (products.has('executable')) writeArchive('licenses', licences)
   for (const platform of names) {
-    const executable = join(out, executableName(version, platform))
-    await makeExecutable(platform, command, folder, executable)
+    const built = await buildExecutable(platform)
+    const licences = Object.entries({
+      LICENSE: join(root, 'LICENSE'),
+      [NOTICES]: join(built, NOTICES),
+      'NODE-LICENSE.txt': nodeLicence(names[0]),
+    }).map(([name, path]) => ({ name, content: readFileSync(path) }))
+    // The kits contain the licences. The executables need one copy beside them.
+    if (products.has('executable') && platform === names[0]) writeArchive('licenses', licences)
+    const fileName = executableName(version, platform)
+    const executable = join(out, fileName)
+    copyFileSync(join(built, fileName), executable)
     report(executable)
     const kit = { root, version, platform, executable, licences, out }
     if (products.has('python')) report(makeWheel(kit))

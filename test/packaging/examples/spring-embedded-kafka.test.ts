@@ -1,12 +1,15 @@
 import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
+import { released } from '../release/built.js'
 import { copyExample, SAMSA_BEHAVIOURS, surefireReports, tryExample } from './example.js'
 import { mustRun } from './package.js'
 
 const INSTALLING_MS = 600_000
 
 t.test('@EmbeddedKafka tests run on samsa after npm run kit', async (t) => {
+  // The script reuses the executable that the other parts share.
+  await released('executable')
   await mustRun(process.execPath, ['scripts/kit.mjs', 'java'], { timeoutMs: INSTALLING_MS })
   const folder = copyExample(t, 'spring-embedded-kafka')
   cpSync('kits/spring/tests', join(folder, 'src/test/java/samsa/spring'), { recursive: true })

@@ -45,10 +45,9 @@ export async function releasedFiles(
 
 /** Returns the path of a release artifact for this platform. */
 export async function released(product: Product): Promise<string> {
-  // The wheel's build includes the executable's. Only the jar needs Maven.
-  const files = await releasedFiles(product === 'java' ? ['java'] : ['executable', 'python'], [
-    HERE,
-  ])
+  // Concurrent builds of the kits would each build the executable, instead of reusing it.
+  await releasedFiles(['executable'], [HERE])
+  const files = await releasedFiles([product], [HERE])
   return files.find((file) => FILE_NAMES[product].test(basename(file)))!
 }
 
