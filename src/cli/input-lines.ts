@@ -3,17 +3,18 @@ import { inputBytes } from './terminal.js'
 const LINE_FEED = 0x0a
 const CARRIAGE_RETURN = 0x0d
 /** The default `socket.request.max.bytes`, which no record can exceed. */
-export const MAX_LINE_BYTES = 100 * 1024 * 1024
+const MAX_LINE_BYTES = 100 * 1024 * 1024
 
 /**
  * Yields the lines of the input as bytes, in one batch per chunk. As in Java, a line ends at LF, CR or
  * CRLF. `node:readline` is unsuitable for data: it replaces invalid UTF-8, and Node 24's also splits at
  * U+2028 and U+2029.
  *
- * @throws RangeError if a line is longer than {@link MAX_LINE_BYTES}
+ * @throws RangeError if a line is longer than `maxLineBytes`
  */
 export async function* inputLines(
   input: AsyncIterable<Buffer> = inputBytes(),
+  maxLineBytes: number = MAX_LINE_BYTES,
 ): AsyncGenerator<readonly Buffer[]> {
   let unfinished: Buffer[] = []
   let unfinishedBytes = 0
@@ -22,8 +23,8 @@ export async function* inputLines(
   const append = (part: Buffer): void => {
     unfinished.push(part)
     unfinishedBytes += part.length
-    if (unfinishedBytes <= MAX_LINE_BYTES) return
-    throw new RangeError(`input line ${lineNumber} is longer than ${MAX_LINE_BYTES} bytes`)
+    if (unfinishedBytes <= maxLineBytes) return
+    throw new RangeError(`input line ${lineNumber} is longer than ${maxLineBytes} bytes`)
   }
   for await (const chunk of input) {
     const lines: Buffer[] = []

@@ -37,7 +37,7 @@ import { mutationsOf, throttleAtLeast } from './quotas/client-mutations.js'
 import type { TopicRules } from './rules/topic-rules.js'
 
 /** Maximum number of requests waiting for a commit. Further requests get a retriable error. */
-export const MAX_PENDING_REQUESTS = 10_000
+const MAX_PENDING_REQUESTS = 10_000
 
 /** Number of records encoded before yielding to the event loop (about 1 ms of work). */
 const RECORDS_PER_YIELD = 256
@@ -78,6 +78,7 @@ export interface QuorumControllerOptions {
   /** Rejects new topics whose names differ from another topic's only in case. */
   readonly hasCaseInsensitiveStorage?: boolean
   readonly topicRules?: TopicRules | undefined
+  readonly maxPendingRequests?: number
   readonly logger: Logger
   /** The records in `bootstrap.checkpoint`, written to an empty log. */
   readonly bootstrap?: readonly NewRecord[]
@@ -94,7 +95,7 @@ export interface QuorumControllerOptions {
  */
 export class QuorumController implements ControllerChannel, MetadataPublisher {
   readonly #options: QuorumControllerOptions
-  readonly #commits = new CommitQueue(MAX_PENDING_REQUESTS)
+  readonly #commits: CommitQueue
   readonly #warn: (message: string) => void
   #active: ActiveController | undefined
   /** Offset of the last record that all publishers have seen. */
@@ -106,6 +107,7 @@ export class QuorumController implements ControllerChannel, MetadataPublisher {
 
   constructor(options: QuorumControllerOptions) {
     this.#options = options
+    this.#commits = new CommitQueue(options.maxPendingRequests ?? MAX_PENDING_REQUESTS)
     this.#warn = throttledWarnings(options.logger, options.clock)
   }
 

@@ -2,8 +2,7 @@ import type { Clock } from '../../env/time/clock.js'
 import { otlpPoints } from '../../protocol/otlp/metrics.js'
 
 /** Maximum series per client and in total. Additional series are dropped. */
-export const MAX_SERIES_OF_CLIENT = 2000
-export const MAX_SERIES = 50_000
+const MAX_SERIES = { perClient: 2000, total: 50_000 }
 /** Maximum attributes per series, and maximum length of each string. */
 const MAX_LABELS = 16
 const MAX_TEXT_LENGTH = 200
@@ -32,7 +31,10 @@ interface Client {
 export class PushedMetrics {
   readonly #clients = new Map<string, Client>()
 
-  constructor(private readonly clock: Clock) {}
+  constructor(
+    private readonly clock: Clock,
+    private readonly maxSeries: typeof MAX_SERIES = MAX_SERIES,
+  ) {}
 
   /**
    * @param labels identify the client
@@ -52,7 +54,8 @@ export class PushedMetrics {
     client.endMs =
       this.clock.monotonicMs() + Math.max(MIN_RETENTION_MS, RETENTION_INTERVALS * intervalMs)
     const count = [...this.#clients.values()].reduce((sum, { series }) => sum + series.size, 0)
-    let capacity = Math.min(MAX_SERIES_OF_CLIENT - client.series.size, MAX_SERIES - count)
+    const { perClient, total } = this.maxSeries
+    let capacity = Math.min(perClient - client.series.size, total - count)
     for (const { name, isCounter, isDelta, value, attributes } of points) {
       const pairs = [...attributes].slice(0, MAX_LABELS).map((pair) => pair.map(truncate))
       const series = { ...Object.fromEntries(pairs), ...labels }

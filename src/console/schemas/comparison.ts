@@ -63,10 +63,14 @@ export const withVersions = (
 /** @param first first letter of the replaced phrase, whose case is preserved */
 const versionAs = (first: string): string => (first === 'T' ? 'Version' : 'version')
 
-export async function changedLines(older: string, newer: string): Promise<readonly DiffChunk[]> {
+export async function changedLines(
+  older: string,
+  newer: string,
+  maxChanges: number = MAX_CHANGES,
+): Promise<readonly DiffChunk[]> {
   const { diffLines } = await import('diff')
   const [before, after] = [linesOf(older), linesOf(newer)]
-  const changes = diffLines(before, after, { maxEditLength: MAX_CHANGES })
+  const changes = diffLines(before, after, { maxEditLength: maxChanges })
   if (changes === undefined) {
     return [
       { kind: 'removed', lines: lines(before) },

@@ -1,19 +1,17 @@
 import t from 'tap'
-import {
-  MAX_SERIES,
-  MAX_SERIES_OF_CLIENT,
-  PushedMetrics,
-} from '../../../src/broker/telemetry/pushed-metrics.js'
+import { PushedMetrics } from '../../../src/broker/telemetry/pushed-metrics.js'
 import { clientMetrics } from '../../../src/observe/metrics/broker-metrics.js'
 import { PrometheusText } from '../../../src/observe/metrics/prometheus-text.js'
 import { ManualClock } from '../../support/storage/storage-fixture.js'
 import { counter, gauge, metricsData } from '../protocol/otlp-message.js'
 
 const MINUTE_MS = 60_000
+const MAX_SERIES_OF_CLIENT = 20
+const MAX_SERIES = 100
 
 function setUp() {
   const clock = new ManualClock()
-  const pushed = new PushedMetrics(clock)
+  const pushed = new PushedMetrics(clock, { perClient: MAX_SERIES_OF_CLIENT, total: MAX_SERIES })
   const push = (client: string, ...metrics: Buffer[]) =>
     pushed.take(client, { client_id: client }, metricsData({}, ...metrics), 2 * MINUTE_MS)
   const exportedLines = (): string[] => {

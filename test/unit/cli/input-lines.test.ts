@@ -1,10 +1,10 @@
 import { Readable } from 'node:stream'
 import t from 'tap'
-import { inputLines, MAX_LINE_BYTES } from '../../../src/cli/input-lines.js'
+import { inputLines } from '../../../src/cli/input-lines.js'
 
-async function linesOf(chunks: Iterable<Buffer>): Promise<string[]> {
+async function linesOf(chunks: Iterable<Buffer>, maxLineBytes?: number): Promise<string[]> {
   const lines: string[] = []
-  for await (const batch of inputLines(Readable.from(chunks))) {
+  for await (const batch of inputLines(Readable.from(chunks), maxLineBytes)) {
     lines.push(...batch.map((line) => line.toString('latin1')))
   }
   return lines
@@ -22,6 +22,7 @@ t.test('lines keep their bytes, wherever the chunks end', async (t) => {
 })
 
 t.test('an endless line is rejected', async (t) => {
-  const chunks = [Buffer.from('a\n'), Buffer.alloc(MAX_LINE_BYTES + 1)]
-  await t.rejects(linesOf(chunks), /input line 2 is longer than 104857600 bytes/)
+  const chunks = [Buffer.from('a\n'), Buffer.alloc(101)]
+  await t.rejects(linesOf(chunks, 100), /input line 2 is longer than 100 bytes/)
+  t.equal((await linesOf(chunks, 101)).length, 2)
 })

@@ -11,6 +11,8 @@ import type { RaftClient } from '../../../src/raft/client.js'
 import { ClientQuotas } from '../../../src/security/quota/client-quotas.js'
 import { CLUSTER_ID, features, requestOf, unknownQuorum, uuid } from './cluster.js'
 
+export const MAX_PENDING_REQUESTS = 100
+
 const CONTEXT = { principal: 'User:ANONYMOUS', clientId: null }
 /** A controller with its Raft log, metadata loader and a manual clock. */
 export class ControllerFixture<R extends RaftClient> {
@@ -40,6 +42,7 @@ export class ControllerFixture<R extends RaftClient> {
       mutations: quotas.mutations,
       clock: clock ?? this.clock,
       random: seededRandom(1),
+      maxPendingRequests: MAX_PENDING_REQUESTS,
       logger: silentLogger,
       onFault,
     })

@@ -1,5 +1,4 @@
 import t from 'tap'
-import { MAX_PENDING_REQUESTS } from '../../../src/controller/quorum-controller.js'
 import { MemoryDisk } from '../../../src/env/disk/memory-disk.js'
 import { silentLogger } from '../../../src/env/logger.js'
 import { seededRandom } from '../../../src/env/random.js'
@@ -13,7 +12,7 @@ import { openMetadataLog } from '../../support/metadata-log.js'
 import { until } from '../../support/until.js'
 import { activeController, codeOf } from './active-controller.js'
 import { SESSION_MS, uuid } from './cluster.js'
-import { ControllerFixture } from './controller-fixture.js'
+import { ControllerFixture, MAX_PENDING_REQUESTS } from './controller-fixture.js'
 import { FakeRaft } from './fake-raft.js'
 
 /** `metadata.max.idle.interval.ms` */

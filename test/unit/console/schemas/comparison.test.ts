@@ -8,13 +8,13 @@ t.test('diffs added, removed and unchanged lines', async (t) => {
     { kind: 'added', lines: ['x'] },
     { kind: 'same', lines: ['c'] },
   ])
-  const many = (what: string) => Array.from({ length: 3000 }, (_, i) => `${what} ${i}`).join('\n')
-  const all = await changedLines(many('old'), many('new'))
+  const many = (what: string) => Array.from({ length: 30 }, (_, i) => `${what} ${i}`).join('\n')
+  const all = await changedLines(`same\n${many('old')}`, `same\n${many('new')}`, 20)
   t.strictSame(
     all.map(({ kind, lines }) => [kind, lines.length]),
     [
-      ['removed', 3000],
-      ['added', 3000],
+      ['removed', 31],
+      ['added', 31],
     ],
   )
 })
