@@ -1,15 +1,16 @@
 // Runs the tests; see USAGE. The last line is `N passed, N failed`, followed by `, N skipped` if any were.
 
 import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
 import { relative, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { compile, listFiles, outputOf } from './test/compile.mjs'
 import { COVERAGE, COVERAGE_DATA, reportCoverage } from './test/coverage.mjs'
 import { parts } from './test/parts.mjs'
-import { formatCounts, noCounts } from './test/results.mjs'
-import { buildTap, runTap } from './test/run-tap.mjs'
+import { addCounts, formatCounts, noCounts } from './test/results.mjs'
+import { buildTap, formatTimes, runTap } from './test/run-tap.mjs'
 import { runQueue } from './test/schedule.mjs'
-import { environmentOf, isAmong, needsCommand, ownerOf } from './test/selection.mjs'
+import { environmentOf, isAmong, needsCommand, ownerOf, runsNpm } from './test/selection.mjs'
 import { describeMissingTool, missingTool, nodeBinary } from './test/tools.mjs'
 
 /** Many short processes share few cores, so V8's background threads cost more than they save. */
@@ -24,13 +25,15 @@ const QUIET = process.allowedNodeEnvironmentFlags.has('--disable-warning')
   ? ['--disable-warning=TimeoutNegativeWarning']
   : []
 const PROGRESS_MS = 15_000
+/** The total weight of concurrent parts. Most parts also wait, so it exceeds the number of cores. */
+const CAPACITY = Math.min(availableParallelism() + 1, 6)
 const USAGE = `Usage: npm test -- [OPTION]... [PART | FILE | FOLDER | PATH FRAGMENT]...
 
-  --all         Run the parts of CI that are not quick
+  --ci          Run the parts that .ci/run adds to the quick ones
+  --all         Run those, and the parts of .ci/run --full
   --soak        Run the soak suite, or the given parts at their full size
   --install     Install missing tools instead of skipping their parts (default if CI=true)
-  --jobs N      Number of parts to run concurrently (default: 2 to 5, by CPU load; 1 with --soak)
-  --shard I/N   Run every Nth part, starting with the Ith
+  --jobs N      Number of parts to run concurrently (default: by their weights; 1 with --soak)
   --coverage    Report coverage
   --no-compile  Use build/ as it is`
 
@@ -38,13 +41,13 @@ function parseArguments() {
   try {
     return parseArgs({
       options: {
+        ci: { type: 'boolean' },
         all: { type: 'boolean' },
         soak: { type: 'boolean' },
         install: { type: 'boolean' },
         coverage: { type: 'boolean' },
         'no-compile': { type: 'boolean' },
         jobs: { type: 'string' },
-        shard: { type: 'string' },
         help: { type: 'boolean', short: 'h' },
       },
       allowPositionals: true,
@@ -54,12 +57,15 @@ function parseArguments() {
   }
 }
 
+const partsOf = (...tiers) => parts.filter(({ tier }) => tiers.includes(tier))
+
 function printHelp() {
   console.log(USAGE)
   const sections = {
-    'Quick parts (default)': parts.filter(({ quick }) => quick),
-    'Other parts of CI (--all)': parts.filter(({ quick, soak }) => !quick && !soak),
-    'Soak parts (--soak)': parts.filter(({ soak }) => soak),
+    'Quick parts (default)': partsOf('quick'),
+    'Parts of every CI run (--ci, --all)': partsOf('ci'),
+    'Parts of a full CI run (--all)': partsOf('full'),
+    'Soak parts (--soak)': partsOf('soak'),
   }
   for (const [title, listed] of Object.entries(sections)) {
     const rows = listed.map(({ name, files }) => `  ${name.padEnd(35)}${files.join(', ')}`)
@@ -105,13 +111,13 @@ function batch(name, paths, jobs) {
 }
 
 function selectParts() {
-  const select = (test) => parts.filter(test).map((part) => ({ ...part, paths: filesOf(part) }))
+  const select = (selected) => selected.map((part) => ({ ...part, paths: filesOf(part) }))
   if (names.length > 0) {
-    const named = select((part) => names.includes(part.name))
+    const named = select(parts.filter((part) => names.includes(part.name)))
     const others = names.filter((name) => !named.some((part) => part.name === name))
     const files = [...new Set(others.flatMap(filesMatching))]
-    const quick = files.filter((file) => ownerOf(file).quick)
-    const owners = [...new Set(files.map(ownerOf))].filter((part) => !part.quick)
+    const quick = files.filter((file) => ownerOf(file).tier === 'quick')
+    const owners = [...new Set(files.map(ownerOf))].filter((part) => part.tier !== 'quick')
     return [
       ...named,
       ...owners.map((part) => ({ ...part, paths: files.filter((file) => ownerOf(file) === part) })),
@@ -122,29 +128,32 @@ function selectParts() {
     const scalable = testSources
       .filter((file) => readFileSync(file, 'utf8').includes("/support/soak.js'"))
       .map(outputOf)
-    const fullSize = select((part) => !part.soak)
+    const fullSize = select(partsOf('quick', 'ci', 'full'))
       .map((part) => ({ ...part, paths: part.paths.filter((file) => scalable.includes(file)) }))
       .filter(({ paths }) => paths.length > 0)
-    return [...select((part) => part.soak), ...fullSize]
+    return [...select(partsOf('soak')), ...fullSize]
   }
-  if (flags.all) return select((part) => !part.soak && !part.quick)
-  return [batch('quick', parts.filter((part) => part.quick).flatMap(filesOf), 4)]
+  if (flags.all) return select(partsOf('ci', 'full'))
+  if (flags.ci) return select(partsOf('ci'))
+  return [batch('quick', partsOf('quick').flatMap(filesOf), 4)]
 }
 
-/** Runs a part and returns its counts. Without --install, a missing tool skips each of its files. */
-async function runPart(part) {
+/** Runs a part and returns its counts and CPU time. Without --install, a missing tool skips each of its files. */
+async function runPart(part, missing) {
   if (part.paths.length === 0) {
     console.log(`not ok ${part.name} has no test files`)
-    return { ...noCounts(), failed: 1 }
+    return { counts: { ...noCounts(), failed: 1 }, cpuSeconds: 0 }
   }
-  const missing = await missingTool(part, mayInstall)
   if (missing !== undefined) {
     console.log(`${mayInstall ? 'not ok' : '# skip'} ${describeMissingTool(part, missing)}`)
-    return { ...noCounts(), [mayInstall ? 'failed' : 'skipped']: part.paths.length }
+    const counts = { ...noCounts(), [mayInstall ? 'failed' : 'skipped']: part.paths.length }
+    return { counts, cpuSeconds: 0 }
   }
   return runTap(part.paths, {
     env: {
       ...environmentOf(part),
+      // Node reads these certificates at every start, which can take longer than a command does.
+      ...(!part.paths.some(runsNpm) && { NODE_EXTRA_CA_CERTS: undefined }),
       ...(flags.soak && { SAMSA_TEST_SOAK: '1' }),
       ...(flags.coverage && { NODE_V8_COVERAGE: resolve(COVERAGE_DATA) }),
     },
@@ -152,23 +161,27 @@ async function runPart(part) {
     jobs: part.jobs ?? (part.timeoutSeconds ? 1 : 4),
     sandbox: part.sandbox,
     node: part.node && nodeBinary(part.node),
-    nodeFlags: [...QUIET, ...(flags.soak || part.soak || part.node ? [] : SHORT_LIVED)],
+    nodeFlags: [...QUIET, ...(flags.soak || part.tier === 'soak' || part.node ? [] : SHORT_LIVED)],
   })
 }
 
 // Soak parts keep all cores busy.
 const jobs = flags.jobs ?? (flags.soak ? 1 : undefined)
-const concurrency = { min: Number(jobs ?? 2), max: Number(jobs ?? 5) }
-if (!Number.isInteger(concurrency.min) || concurrency.min < 1) {
+const capacity = Number(jobs ?? CAPACITY)
+const weightOf = (part) => (jobs === undefined ? (part.weight ?? 1) : 1)
+if (!Number.isInteger(capacity) || capacity < 1) {
   usageError(`--jobs must be a positive integer, not "${flags.jobs}".`)
 }
-const [shard, shards] = (flags.shard ?? '1/1').split('/').map(Number)
-if (![shard, shards].every(Number.isInteger) || shard < 1 || shard > shards) {
-  usageError(`--shard must be like 1/3, not "${flags.shard}".`)
-}
-const queue = selectParts().filter((_, index) => index % shards === shard - 1)
+// Heavy parts start first, because lighter ones would keep taking the capacity that they need.
+const queue = selectParts().sort((a, b) => weightOf(b) - weightOf(a))
+
 const withCommand = queue.some(({ paths }) => paths.some((file) => needsCommand(file)))
-await Promise.all([buildTap(), flags['no-compile'] || compile({ withCommand })])
+const missingTools = new Map()
+async function prepareTools() {
+  for (const part of queue) missingTools.set(part, await missingTool(part, mayInstall))
+}
+await Promise.all([buildTap(), flags['no-compile'] || compile({ withCommand }), prepareTools()])
+console.log(`# compilation and tools: ${Math.round(process.uptime())} s`)
 if (flags.coverage) rmSync(COVERAGE, { recursive: true, force: true })
 
 const totals = noCounts()
@@ -195,20 +208,24 @@ const progress = setInterval(() => {
 async function runAndReport(part) {
   const startedMs = Date.now()
   running.add(part.name)
-  const counts = await runPart(part)
+  const { counts, cpuSeconds } = await runPart(part, missingTools.get(part))
   running.delete(part.name)
-  for (const key of Object.keys(totals)) totals[key] += counts[key]
-  const seconds = Math.round((Date.now() - startedMs) / 1000)
-  const line = `${part.name}: ${formatCounts(counts)}, ${seconds} s`
+  addCounts(totals, counts)
+  const seconds = (Date.now() - startedMs) / 1000
+  const line = `${part.name}: ${formatCounts(counts)}, ${formatTimes(seconds, cpuSeconds)}`
   console.log(`# ${line}`)
   finished.push({ seconds, line })
 }
-await runQueue(queue, runAndReport, concurrency)
+await runQueue(queue, capacity, runAndReport, weightOf)
 clearInterval(progress)
 
 if (finished.length > 1) {
   console.log('# Parts by duration:')
   for (const { line } of finished.sort((a, b) => b.seconds - a.seconds)) console.log(`#   ${line}`)
+}
+if (flags.ci && !flags.all && names.length === 0) {
+  const omitted = partsOf('full').map(({ name }) => name)
+  console.log(`# Omitted parts, which .ci/run --full includes: ${omitted.sort().join(', ')}`)
 }
 if (flags.coverage) reportCoverage()
 if (totals.todo > 0) console.log(`# ${totals.todo} of the skipped tests are marked todo`)

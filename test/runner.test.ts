@@ -4,12 +4,12 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { basename, dirname } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import t, { type Test } from 'tap'
-import { until } from './support/until.js'
+import { skipUnlessLinux } from './support/platform.js'
 
 type Counts = Record<'passed' | 'failed' | 'skipped' | 'todo', number>
 
 const { runTap } = (await import(pathToFileURL('scripts/test/run-tap.mjs').href)) as {
-  runTap(files: string[], options: object): Promise<Counts>
+  runTap(files: string[], options: object): Promise<{ counts: Counts; cpuSeconds: number }>
 }
 const { formatCounts } = (await import(pathToFileURL('scripts/test/results.mjs').href)) as {
   formatCounts(counts: Counts): string
@@ -18,7 +18,7 @@ const { formatCounts } = (await import(pathToFileURL('scripts/test/results.mjs')
 const PASSING = `t.test('passes', async (t) => t.pass())`
 
 /** Runs files, given as bodies by name. Files in `unit/` share a process. */
-async function run(t: Test, bodies: Record<string, string>, timeoutSeconds = 300) {
+async function run(t: Test, bodies: Record<string, string>, options = {}) {
   const folder = `build/${basename(mkdtempSync('build/runner-'))}`
   t.teardown(() => rmSync(folder, { recursive: true }))
   const files = Object.entries(bodies).map(([name, body]) => {
@@ -28,12 +28,15 @@ async function run(t: Test, bodies: Record<string, string>, timeoutSeconds = 300
     return file
   })
   const lines: string[] = []
-  const counts = await runTap(files, { timeoutSeconds, print: (line: string) => lines.push(line) })
+  const { counts, cpuSeconds } = await runTap(files, {
+    ...options,
+    print: (line: string) => lines.push(line),
+  })
   const output = lines.join('\n')
   const failedFiles = [...output.matchAll(/^not ok \S*?([\w-]+)\.test\.ts/gm)].map(
     ([, name]) => name,
   )
-  return { counts, output, failedFiles: [...new Set(failedFiles)] }
+  return { counts, cpuSeconds, output, failedFiles: [...new Set(failedFiles)] }
 }
 
 t.test('counts tests instead of assertions, and skipped and todo tests separately', async (t) => {
@@ -75,7 +78,7 @@ t.test('a crash, an early exit and an uncaught error are failures', async (t) =>
 
 t.test('a timeout is a failure, and later files still run', async (t) => {
   const hangs = `t.test('hangs', () => { setInterval(() => {}, 1000) })`
-  const { counts, failedFiles } = await run(t, { hangs, later: PASSING }, 5)
+  const { counts, failedFiles } = await run(t, { hangs, later: PASSING }, { timeoutSeconds: 5 })
   t.strictSame(failedFiles, ['hangs'])
   t.match(counts, { passed: 1, failed: 1 })
 })
@@ -88,9 +91,31 @@ t.test('a bail-out is a failure', async (t) => {
   t.match(counts, { passed: 0, failed: 1 })
 })
 
-t.test('tap does not inject its process tracking into child processes', async (t) => {
-  const { stdout } = spawnSync(process.execPath, ['-p', 'process.env.NODE_OPTIONS'])
-  t.notMatch(`${stdout}`, /processinfo/)
+t.test('a blocked process is killed', async (t) => {
+  const blocks = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)'
+  const { counts, failedFiles } = await run(
+    t,
+    { blocks },
+    { timeoutSeconds: 1, killAfterSeconds: 1 },
+  )
+  t.strictSame(failedFiles, ['blocks'])
+  t.equal(counts.passed, 0)
+})
+
+t.test('concurrent tests are counted', async (t) => {
+  const { counts } = await run(t, {
+    concurrent: `t.jobs = 2\n${PASSING}\nt.test('fails', async (t) => t.fail())\n${PASSING}`,
+  })
+  t.match(counts, { passed: 2, failed: 1 })
+})
+
+t.test('the CPU time includes child processes', skipUnlessLinux('reads /proc'), async (t) => {
+  const { cpuSeconds } = await run(t, {
+    parent: `import { spawnSync } from 'node:child_process'
+      spawnSync(process.execPath, ['-e', 'for (let u; u = process.cpuUsage(), u.user + u.system < 2e6; );'])
+      ${PASSING}`,
+  })
+  t.ok(cpuSeconds >= 2)
 })
 
 t.test('a string in a pattern must be equal', async (t) => {
@@ -112,21 +137,17 @@ t.test('--help lists the parts, and a file has the Kafka release of its part', a
   t.equal(environmentOf(ownerOf('build/test/oracle/live.test.js')).SAMSA_TEST_KAFKA, latest)
 })
 
-t.test('additional parts start only while the CPU is idle', async (t) => {
+t.test('parts run concurrently only up to a total weight', async (t) => {
   const { runQueue } = await import(pathToFileURL('scripts/test/schedule.mjs').href)
-  for (const [idleCores, expected] of [
-    [0, 2],
-    [1, 4],
-  ] as const) {
-    const queue = [1, 2, 3, 4, 5, 6]
-    let samples = 0
-    let startedEarly = 0
-    const run = () => {
-      if (samples < 10) startedEarly++
-      return until(() => samples >= 10)
-    }
-    await runQueue(queue, run, { min: 2, max: 4, sampleMs: 1, idleMs: () => idleCores * samples++ })
-    t.equal(startedEarly, expected)
-    t.strictSame(queue, [])
+  const weights: Record<string, number> = { huge: 9, heavy1: 2, heavy2: 2, light1: 1, light2: 1 }
+  const running = new Set<string>()
+  const atStarts: string[] = []
+  const run = async (name: string) => {
+    atStarts.push([...running.add(name)].join(' '))
+    await new Promise(setImmediate)
+    running.delete(name)
   }
+  await runQueue(Object.keys(weights), 3, run, (name: string) => weights[name])
+  t.strictSame(atStarts, ['huge', 'heavy1', 'heavy1 light1', 'light1 heavy2', 'heavy2 light2'])
+  t.equal(running.size, 0)
 })

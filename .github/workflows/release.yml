@@ -12,6 +12,9 @@ permissions:
 concurrency: release-${{ github.event_name }}
 
 jobs:
+  test:
+    uses: ./.github/workflows/full.yml
+
   build:
     name: Tarball, executables, kits and playground
     runs-on: ubuntu-24.04
@@ -26,7 +29,6 @@ jobs:
           distribution: temurin
           java-version: 17
       - run: npm ci
-      - run: npm test
       - run: npm run release -- ${TAG:+--tag "$TAG"} npm executable python java spring go playground
         env:
           TAG: ${{ github.ref_type == 'tag' && github.ref_name || '' }}
@@ -95,7 +97,7 @@ jobs:
 
   publish:
     name: Publish the release and the image
-    needs: [executable, image]
+    needs: [test, executable, image]
     if: ${{ github.event_name == 'push' }}
     runs-on: ubuntu-24.04
     timeout-minutes: 30

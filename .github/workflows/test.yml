@@ -26,30 +26,12 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm test
+      - run: npm test -- slow-unit slow-integration slow-recordings e2e/cli/settings
 
   checks:
-    name: Type check and lint
+    name: Static checks, clients, kits and the package
     runs-on: ubuntu-24.04
-    timeout-minutes: 10
-    steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
-        with:
-          node-version: 20
-          cache: npm
-      - run: npm ci
-      - run: npm run typecheck
-      - run: npm run lint
-      - run: node scripts/try-package.mjs
-
-  all:
-    name: All clients and Apache Kafka, ${{ matrix.shard }} of 3
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        shard: [1, 2, 3]
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
@@ -58,5 +40,4 @@ jobs:
           cache: npm
       # Tests of the default ports run in network namespaces, which Ubuntu restricts.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: npm ci
-      - run: npm run test:all -- --shard ${{ matrix.shard }}/3
+      - run: bash .ci/run

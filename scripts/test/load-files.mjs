@@ -1,17 +1,32 @@
-// The body of the entry files that `tap run` executes.
+// The body of the entry files that run-tap.mjs writes.
+import { readFileSync, writeFileSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 import t from 'tap'
 import './exact-strings.mjs'
+
+const TICKS_PER_SECOND = 100
+
+/** Returns the CPU time of this process and, on Linux, of its descendants that have exited. */
+function cpuSeconds() {
+  const { user, system } = process.cpuUsage()
+  const own = (user + system) / 1e6
+  if (process.platform !== 'linux') return own
+  const fieldsAfterName = readFileSync('/proc/self/stat', 'utf8').split(') ').at(-1).split(' ')
+  const [childUser, childSystem] = fieldsAfterName.slice(13, 15).map(Number)
+  return own + (childUser + childSystem) / TICKS_PER_SECOND
+}
 
 /**
  * Runs compiled test files in sequence in this process. Each file is imported by a marker test
  * that is named after it, and the file's own tests follow the marker.
  *
- * @param {string[]} files
- * @param {number} timeoutMs time limit for all of them
+ * @param {object} options
+ * @param {string[]} options.files
+ * @param {number} options.timeoutMs time limit for all of them
+ * @param {string} options.cpuFile receives the CPU time in seconds at exit
  */
-export async function loadFiles(files, timeoutMs) {
-  // t.setTimeout() would also shorten the runner's timeout, which ends the whole run.
+export async function loadFiles({ files, timeoutMs, cpuFile }) {
+  process.on('exit', () => writeFileSync(cpuFile, String(cpuSeconds())))
   setTimeout(() => t.timeout(), timeoutMs).unref()
 
   for (const event of ['uncaughtException', 'unhandledRejection']) {

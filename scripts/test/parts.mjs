@@ -15,123 +15,237 @@ const inProcess = ['compat/kafkajs', 'unit', 'integration', 'crash/every-byte']
 const apacheKafka = ['java', 'maven', 'kafka']
 const latestKafka = ['java', 'maven', 'latest kafka']
 const kafkajsClusters = ['cluster', 'cluster-groups', 'tap'].map((name) => `compat/kafkajs/${name}`)
-const commandStart = ['e2e/cli/command', 'e2e/cli/settings']
+const commandStart = ['e2e/cli/command']
+const consoleTopics = ['e2e/console/topics']
 const cleanerCrash = ['unit/storage/cleaner/crash']
 const slowStorage = ['unit/storage/large-batches', 'unit/storage/cleaner/model']
 const slowSimulations = ['simulation/cluster/cluster', 'simulation/storage/storage']
 const jsonSchemaPairs = ['unit/schema-registry/json/many-pairs']
 const protobufPairs = ['unit/schema-registry/protobuf/many-pairs']
+const slowUnit = [
+  'unit/cli/table',
+  'unit/harness/faults/error-faults',
+  'unit/protocol/codec-backends',
+  'unit/protocol/mistakes/diagnose',
+  'unit/protocol/record-survey',
+  'unit/security/tls/stores',
+  'unit/traffic/decode/decode',
+  'unit/traffic/eviction',
+]
 const slowIntegration = [
+  'integration/admin/drain-broker',
+  'integration/cli',
+  'integration/console',
+  'integration/harness/control',
+  'integration/harness/faults/every-api',
+  'integration/harness/schemas',
+  'integration/harness/stalled-cluster',
+  'integration/schema-registry',
+  'integration/testing/cluster-close',
+  'integration/testing/missing-data',
+  'integration/testing/security/secured-broker',
+  'integration/testing/share-groups',
+]
+/** Integration tests that have a part of their own. */
+const integrationParts = [
   'integration/testing/behaviours',
   'integration/labs/labs',
   'integration/schema-registry/many-writers',
   'integration/schema-registry/random-bodies',
 ]
 
-/**
- * Parts start in this order, so the longest come first.
- *
- * - `files`, `without`: folders or test files in test/ to include and to exclude.
- * - `quick`: included in `npm test`, which runs these parts as one batch.
- * - `soak`: excluded from CI; runs by name or with `npm run test:soak`.
- * - `tools`: the external tools that it needs. Apache Kafka is the previous release (`kafka`), unless
- *   they include `latest kafka`.
- * - `sandbox`: runs in `test/support/sandbox.sh`, where the default ports are free.
- * - `node`: the major release of Node to use (default: the current process's).
- * - `timeoutSeconds`: the time limit for each test process (default: 300).
- * - `jobs`: the number of concurrent test processes (default: 1 with `timeoutSeconds`, otherwise 4).
- */
-export const parts = [
-  // Quick parts: those that are long or mostly wait start first, and the others use the CPU in the meantime.
-  { name: 'recordings', files: ['oracle/recordings', 'oracle/deviations'], quick: true },
-  { name: 'command-start', files: commandStart, quick: true },
-  { name: 'kafkajs', files: ['compat/kafkajs'], without: kafkajsClusters, quick: true },
-  {
-    name: 'integration',
-    files: ['integration'],
-    without: slowIntegration,
-    quick: true,
-  },
+/** `npm test` runs these as one batch. */
+const quick = [
   {
     name: 'unit',
     files: ['unit'],
-    without: [...cleanerCrash, ...slowStorage, ...jsonSchemaPairs, ...protobufPairs],
-    quick: true,
+    without: [...slowUnit, ...cleanerCrash, ...slowStorage, ...jsonSchemaPairs, ...protobufPairs],
   },
-  { name: 'generated-docs', files: ['docs/compatibility', 'docs/protocol-pages'], quick: true },
-  { name: 'tidy', files: ['tidy'], quick: true },
+  {
+    name: 'integration',
+    files: ['integration'],
+    without: [...slowIntegration, ...integrationParts],
+  },
+  { name: 'recordings', files: ['oracle/recordings', 'oracle/deviations'] },
+  { name: 'kafkajs', files: ['compat/kafkajs'], without: kafkajsClusters },
+  { name: 'command-start', files: commandStart },
+  { name: 'generated-docs', files: ['docs/compatibility', 'docs/protocol-pages'] },
+  { name: 'tidy', files: ['tidy'] },
+]
 
-  // The rest of CI.
-  { name: 'java-tools', files: ['compat/java'], tools: apacheKafka, timeoutSeconds: 900 },
-  {
-    name: 'containers',
-    files: ['packaging/containers'],
-    tools: ['node 24', 'containers', 'jdk', 'mvn', 'python', 'go'],
-    timeoutSeconds: 1800,
-  },
-  { name: 'console', files: ['e2e/console'], tools: ['chromium', 'kcat'], timeoutSeconds: 900 },
-  {
-    name: 'playground',
-    files: ['e2e/playground'],
-    tools: ['chromium', 'firefox'],
-    timeoutSeconds: 1800,
-  },
-  {
-    name: 'kafka-suite',
-    files: ['compat/kafka-suite/sample'],
-    tools: ['jdk', 'mvn', "Kafka's test jars"],
-    timeoutSeconds: 900,
-  },
+/** Every CI run adds these. Together with its other steps, they must fit into 30 minutes on two cores. */
+const ci = [
   { name: 'nodes', files: ['crash/cluster'], timeoutSeconds: 600 },
   {
     name: 'command',
+    weight: 2,
     files: ['e2e/cli'],
     without: [...commandStart, 'e2e/cli/completion', 'e2e/cli/hostile-security'],
   },
   { name: 'crash', files: ['crash/broker'], timeoutSeconds: 600 },
   {
     name: 'swap',
+    weight: 2,
     files: ['oracle/swap', 'oracle/swap-shares'],
     tools: [...latestKafka, 'kafka'],
     timeoutSeconds: 900,
   },
+  { name: 'node-26', weight: 2, files: nodeDependent, tools: ['node 26'], node: 26 },
+  {
+    name: 'java-client',
+    weight: 2,
+    files: ['compat/java-client'],
+    tools: ['jdk', 'maven', 'kafka'],
+    timeoutSeconds: 600,
+  },
+  { name: 'slow-simulations', weight: 2, files: slowSimulations },
+  { name: 'go', files: ['compat/go'], tools: ['go'], timeoutSeconds: 600 },
+  { name: 'chaos', files: ['crash/chaos'], timeoutSeconds: 300 },
+  { name: 'kafkajs-clusters', files: kafkajsClusters },
+  { name: 'kcat', files: ['compat/kcat'], tools: ['kcat'] },
+  {
+    name: 'confluent-kafka',
+    files: ['compat/confluent'],
+    tools: ['python', 'confluent-kafka'],
+  },
+  {
+    name: 'kafka-python',
+    files: ['compat/kafka-python'],
+    tools: ['python', 'kafka-python'],
+  },
+  {
+    name: 'platformatic',
+    files: ['compat/platformatic'],
+    tools: ['node 22', '@platformatic/kafka'],
+  },
+  {
+    name: 'kit-python',
+    files: ['packaging/release/python'],
+    tools: ['python'],
+    timeoutSeconds: 600,
+  },
+  {
+    name: 'kit-java',
+    weight: 2,
+    files: ['packaging/release/java'],
+    tools: ['jdk', 'mvn'],
+    timeoutSeconds: 600,
+  },
+  { name: 'kit-node', files: ['integration/testing/behaviours'] },
+  { name: 'kit-go', files: ['packaging/release/go'], tools: ['go'], timeoutSeconds: 600 },
+  { name: 'every-byte', files: ['crash/every-byte'] },
+  {
+    name: 'simulation',
+    weight: 2,
+    files: ['simulation'],
+    without: ['simulation/soak', ...slowSimulations],
+  },
+  { name: 'runner', files: ['runner'] },
+  { name: 'slow-storage', files: slowStorage },
+  { name: 'cleaner-crash', files: cleanerCrash },
+  { name: 'docs', files: ['docs/api', 'docs/links', 'docs/snippets', 'docs/tables'] },
+  {
+    name: 'schema-registry',
+    files: ['crash/schema-registry', 'integration/schema-registry/many-writers'],
+    timeoutSeconds: 600,
+  },
+  {
+    name: 'console-topics',
+    weight: 2,
+    files: consoleTopics,
+    tools: ['chromium', 'kcat'],
+    timeoutSeconds: 900,
+  },
+  { name: 'slow-recordings', files: ['oracle/slow-recordings'] },
+  {
+    name: 'slow-integration',
+    files: slowIntegration,
+    without: integrationParts,
+    timeoutSeconds: 600,
+  },
+  { name: 'slow-unit', files: slowUnit },
+  { name: 'build', files: ['packaging/build'] },
+]
+
+/** `.ci/run --full` adds these. */
+const full = [
+  {
+    name: 'java-tools',
+    weight: 2,
+    files: ['compat/java'],
+    tools: apacheKafka,
+    timeoutSeconds: 900,
+  },
+  {
+    name: 'containers',
+    weight: 2,
+    files: ['packaging/containers'],
+    tools: ['node 24', 'containers', 'jdk', 'mvn', 'python', 'go'],
+    timeoutSeconds: 1800,
+  },
+  {
+    name: 'console',
+    weight: 2,
+    files: ['e2e/console'],
+    without: consoleTopics,
+    tools: ['chromium', 'kcat'],
+    timeoutSeconds: 900,
+  },
+  {
+    name: 'playground',
+    weight: 2,
+    files: ['e2e/playground'],
+    tools: ['chromium', 'firefox'],
+    timeoutSeconds: 1800,
+  },
+  {
+    name: 'kafka-suite',
+    weight: 2,
+    files: ['compat/kafka-suite/sample'],
+    tools: ['jdk', 'mvn', "Kafka's test jars"],
+    timeoutSeconds: 900,
+  },
   {
     name: 'bench',
+    weight: 2,
     files: ['packaging/bench'],
     tools: ['go', 'jdk', 'mvn', 'python', 'kcat', 'Bun, Deno, Yarn, Jest and Vitest'],
     timeoutSeconds: 600,
   },
   {
     name: 'oracle',
+    weight: 2,
     files: ['oracle/live', 'oracle/everyday', 'oracle/quotas', 'oracle/release'],
     tools: ['jdk', ...latestKafka, 'kafka'],
     timeoutSeconds: 1500,
   },
-  { name: 'explore', files: ['e2e/explore'], timeoutSeconds: 600 },
+  { name: 'explore', weight: 2, files: ['e2e/explore'], timeoutSeconds: 600 },
   {
     name: 'docs-commands',
+    weight: 2,
     files: ['docs/commands', 'docs/decode'],
     tools: ['network namespaces', 'curl', 'jq', 'zsh', 'fish', ...apacheKafka],
     timeoutSeconds: 1200,
   },
   // The code that depends on Node's APIs: files, sockets, threads, TLS, HTTP, codecs and start-up.
-  { name: 'node-24', files: nodeDependent, tools: ['node 24'], node: 24 },
-  { name: 'node-26', files: nodeDependent, tools: ['node 26'], node: 26 },
+  { name: 'node-24', weight: 2, files: nodeDependent, tools: ['node 24'], node: 24 },
   {
     name: 'release-platforms',
     files: ['packaging/release/other-platforms'],
     tools: ['qemu for arm64'],
     timeoutSeconds: 600,
   },
-  { name: 'mixed', files: ['oracle/mixed'], tools: latestKafka, timeoutSeconds: 900 },
+  { name: 'mixed', weight: 2, files: ['oracle/mixed'], tools: latestKafka, timeoutSeconds: 900 },
   {
     name: 'rolling',
+    weight: 2,
     files: ['oracle/rolling'],
     tools: ['python', 'confluent-kafka', ...apacheKafka],
     timeoutSeconds: 900,
   },
   {
     name: 'real-input',
+    weight: 2,
     files: ['e2e/real-input/pairwise'],
     tools: ['kcat', ...apacheKafka],
     timeoutSeconds: 900,
@@ -152,6 +266,7 @@ export const parts = [
   },
   {
     name: 'security',
+    weight: 2,
     files: ['compat/security'],
     tools: [
       'jdk',
@@ -168,27 +283,30 @@ export const parts = [
     ],
     timeoutSeconds: 300,
   },
-  // This build needs much CPU time, so it starts after the many processes of explore and docs-commands.
   {
     name: 'example-spring-embedded-kafka',
+    weight: 2,
     files: ['packaging/examples/spring-embedded-kafka'],
     tools: ['jdk', 'mvn'],
     timeoutSeconds: 600,
   },
   {
     name: 'connect',
+    weight: 2,
     files: ['compat/connect'],
     tools: ['java', 'maven', 'kafka connect'],
     timeoutSeconds: 300,
   },
   {
     name: 'streams-java',
+    weight: 2,
     files: ['compat/streams'],
     tools: ['jdk', 'maven', 'kafka'],
     timeoutSeconds: 600,
   },
   {
     name: 'mixed-groups',
+    weight: 2,
     files: ['compat/mixed'],
     tools: [
       'jdk',
@@ -203,13 +321,8 @@ export const parts = [
     timeoutSeconds: 600,
   },
   {
-    name: 'java-client',
-    files: ['compat/java-client'],
-    tools: ['jdk', 'maven', 'kafka'],
-    timeoutSeconds: 600,
-  },
-  {
     name: 'share-java',
+    weight: 2,
     files: ['compat/share'],
     tools: ['jdk', 'maven', 'kafka'],
     timeoutSeconds: 600,
@@ -221,27 +334,30 @@ export const parts = [
     timeoutSeconds: 900,
   },
   { name: 'wine', files: ['packaging/wine'], tools: ['wine', 'windows node'], timeoutSeconds: 600 },
-  { name: 'slow-simulations', files: slowSimulations },
   {
     name: 'example-explore-kafkajs',
+    weight: 2,
     files: ['packaging/examples/explore-kafkajs'],
     timeoutSeconds: 600,
   },
   { name: 'labs-whole', files: ['integration/labs/labs'] },
   {
     name: 'diagnoses',
+    weight: 2,
     files: ['compat/diagnoses'],
     tools: ['jdk', 'maven', 'kafka', 'go', 'python', 'confluent-kafka'],
     timeoutSeconds: 900,
   },
   {
     name: 'test-api',
+    weight: 2,
     files: ['compat/test-api'],
     tools: ['jdk', 'maven', 'kafka', 'go', 'python', 'confluent-kafka', 'aiokafka'],
     timeoutSeconds: 3600,
   },
   {
     name: 'strict',
+    weight: 2,
     files: ['compat/strict'],
     tools: ['jdk', 'maven', 'latest kafka', 'go', 'python', 'confluent-kafka'],
     timeoutSeconds: 600,
@@ -251,7 +367,6 @@ export const parts = [
     files: ['compat/production'],
     tools: ['python', 'faust', "confluent-kafka's serialisers", ...apacheKafka],
   },
-  { name: 'go', files: ['compat/go'], tools: ['go'], timeoutSeconds: 600 },
   {
     name: 'registry-go',
     files: ['compat/schema-registry/go', 'compat/schema-registry/records'],
@@ -260,22 +375,49 @@ export const parts = [
   },
   {
     name: 'quorum',
+    weight: 2,
     files: ['oracle/quorum', 'oracle/quorum-brokers'],
     tools: apacheKafka,
     timeoutSeconds: 600,
   },
-  { name: 'replication', files: ['oracle/replication'], tools: apacheKafka, timeoutSeconds: 600 },
-  { name: 'lost-logs', files: ['oracle/lost-logs'], tools: latestKafka, timeoutSeconds: 600 },
-  { name: 'formatted', files: ['oracle/formatted'], tools: latestKafka, timeoutSeconds: 600 },
+  {
+    name: 'replication',
+    weight: 2,
+    files: ['oracle/replication'],
+    tools: apacheKafka,
+    timeoutSeconds: 600,
+  },
+  {
+    name: 'lost-logs',
+    weight: 2,
+    files: ['oracle/lost-logs'],
+    tools: latestKafka,
+    timeoutSeconds: 600,
+  },
+  {
+    name: 'formatted',
+    weight: 2,
+    files: ['oracle/formatted'],
+    tools: latestKafka,
+    timeoutSeconds: 600,
+  },
   {
     name: 'mixed-sasl',
+    weight: 2,
     files: ['oracle/mixed-sasl'],
     tools: apacheKafka,
     timeoutSeconds: 300,
   },
-  { name: 'mixed-tls', files: ['oracle/mixed-tls'], tools: apacheKafka, timeoutSeconds: 300 },
+  {
+    name: 'mixed-tls',
+    weight: 2,
+    files: ['oracle/mixed-tls'],
+    tools: apacheKafka,
+    timeoutSeconds: 300,
+  },
   {
     name: 'metadata-versions',
+    weight: 2,
     files: ['oracle/metadata-versions'],
     tools: latestKafka,
     timeoutSeconds: 600,
@@ -287,12 +429,11 @@ export const parts = [
   },
   {
     name: 'installations',
+    weight: 2,
     files: ['e2e/real-input/installations'],
     tools: apacheKafka,
     timeoutSeconds: 600,
   },
-  { name: 'chaos', files: ['crash/chaos'], timeoutSeconds: 300 },
-  { name: 'kafkajs-clusters', files: kafkajsClusters },
   {
     name: 'protoc',
     files: ['compat/protoc'],
@@ -300,18 +441,7 @@ export const parts = [
     timeoutSeconds: 300,
   },
   { name: 'shells', files: ['e2e/cli/completion'], tools: ['zsh', 'fish'] },
-  { name: 'kcat', files: ['compat/kcat'], tools: ['kcat'] },
   { name: 'tshark', files: ['compat/wireshark'], tools: ['tshark'] },
-  {
-    name: 'confluent-kafka',
-    files: ['compat/confluent'],
-    tools: ['python', 'confluent-kafka'],
-  },
-  {
-    name: 'kafka-python',
-    files: ['compat/kafka-python'],
-    tools: ['python', 'kafka-python'],
-  },
   {
     name: 'confluent-node',
     files: ['compat/confluent-node'],
@@ -338,11 +468,6 @@ export const parts = [
     name: 'registry-node',
     files: ['compat/schema-registry/node'],
     tools: ["Node's clients of schema registries"],
-  },
-  {
-    name: 'platformatic',
-    files: ['compat/platformatic'],
-    tools: ['node 22', '@platformatic/kafka'],
   },
   {
     name: 'java-legacy',
@@ -394,20 +519,6 @@ export const parts = [
   },
   { name: 'schemas-kafka', files: ['oracle/schemas'], tools: apacheKafka, timeoutSeconds: 300 },
   {
-    name: 'kit-python',
-    files: ['packaging/release/python'],
-    tools: ['python'],
-    timeoutSeconds: 600,
-  },
-  {
-    name: 'kit-java',
-    files: ['packaging/release/java'],
-    tools: ['jdk', 'mvn'],
-    timeoutSeconds: 600,
-  },
-  { name: 'kit-node', files: ['integration/testing/behaviours'] },
-  { name: 'kit-go', files: ['packaging/release/go'], tools: ['go'], timeoutSeconds: 600 },
-  {
     name: 'example-schema-registry-pytest',
     files: ['packaging/examples/schema-registry-pytest'],
     tools: ['python'],
@@ -427,6 +538,7 @@ export const parts = [
   },
   {
     name: 'example-java-junit',
+    weight: 2,
     files: ['packaging/examples/java-junit'],
     tools: ['jdk', 'mvn'],
     timeoutSeconds: 600,
@@ -437,12 +549,6 @@ export const parts = [
     tools: ['go'],
     timeoutSeconds: 600,
   },
-  { name: 'every-byte', files: ['crash/every-byte'] },
-  { name: 'simulation', files: ['simulation'], without: ['simulation/soak', ...slowSimulations] },
-  { name: 'runner', files: ['runner'] },
-  { name: 'slow-storage', files: slowStorage },
-  { name: 'cleaner-crash', files: cleanerCrash },
-  { name: 'docs', files: ['docs/api', 'docs/links', 'docs/snippets', 'docs/tables'] },
   { name: 'hostile', files: ['e2e/cli/hostile-security'] },
   {
     name: 'registry-bodies',
@@ -453,11 +559,6 @@ export const parts = [
   { name: 'faults-kafkajs', files: ['compat/faults/kafkajs'] },
   { name: 'json-schema', files: jsonSchemaPairs, timeoutSeconds: 600 },
   { name: 'protobuf', files: protobufPairs, timeoutSeconds: 600 },
-  {
-    name: 'schema-registry',
-    files: ['crash/schema-registry', 'integration/schema-registry/many-writers'],
-    timeoutSeconds: 600,
-  },
   { name: 'registry-complaints', files: ['compat/schema-registry/reported-problems'] },
   {
     name: 'example-kafkajs-node-test',
@@ -470,45 +571,42 @@ export const parts = [
     timeoutSeconds: 600,
   },
   { name: 'example-kafkajs-jest', files: ['packaging/examples/kafkajs-jest'], timeoutSeconds: 600 },
+]
 
-  // The soak suite.
+/** These run by name or with `npm run test:soak`. */
+const soak = [
   // This client comes from Confluent's Maven repository, which not every machine can reach.
   {
     name: 'registry-java',
     files: ['compat/schema-registry/java'],
     tools: ['jdk', 'mvn', "Confluent's Java client"],
-    soak: true,
     timeoutSeconds: 300,
   },
   {
     name: 'kafka-suite-whole',
     files: ['compat/kafka-suite/whole'],
     tools: ['jdk', 'mvn', "Kafka's test jars"],
-    soak: true,
     timeoutSeconds: 21_600,
   },
   // These two read earlier releases from the git history.
-  { name: 'upgrade-data', files: ['packaging/upgrade/data'], soak: true, timeoutSeconds: 3600 },
+  { name: 'upgrade-data', files: ['packaging/upgrade/data'], timeoutSeconds: 3600 },
   {
     name: 'upgrade-examples',
     files: ['packaging/upgrade/examples'],
     tools: ['node 22', 'jdk', 'mvn', 'python', 'go'],
-    soak: true,
     timeoutSeconds: 5400,
   },
-  { name: 'voters', files: ['oracle/voters'], tools: apacheKafka, soak: true, timeoutSeconds: 900 },
+  { name: 'voters', files: ['oracle/voters'], tools: apacheKafka, timeoutSeconds: 900 },
   {
     name: 'quorum-observer',
     files: ['oracle/quorum-observer'],
     tools: apacheKafka,
-    soak: true,
     timeoutSeconds: 300,
   },
   {
     name: 'deposed-coordinator',
     files: ['oracle/deposed-coordinator'],
     tools: apacheKafka,
-    soak: true,
     timeoutSeconds: 600,
   },
   {
@@ -516,22 +614,19 @@ export const parts = [
     files: ['oracle/hand-over'],
     sandbox: true,
     tools: ['network namespaces', 'jdk', 'maven', 'kafka', 'python', 'confluent-kafka'],
-    soak: true,
     timeoutSeconds: 1800,
   },
   {
     name: 'real-input-whole',
     files: ['e2e/real-input/whole'],
     tools: ['kcat', ...apacheKafka],
-    soak: true,
     timeoutSeconds: 5400,
   },
-  { name: 'node-24-whole', files: inProcess, tools: ['node 24'], node: 24, soak: true },
-  { name: 'node-26-whole', files: inProcess, tools: ['node 26'], node: 26, soak: true },
+  { name: 'node-24-whole', files: inProcess, tools: ['node 24'], node: 24 },
+  { name: 'node-26-whole', files: inProcess, tools: ['node 26'], node: 26 },
   {
     name: 'soak',
     files: ['crash/soak', 'e2e/soak/hostile', 'simulation/soak/quorums'],
-    soak: true,
     timeoutSeconds: 5400,
     jobs: 2,
   },
@@ -539,18 +634,33 @@ export const parts = [
     name: 'soak-explore',
     files: ['e2e/soak/explore'],
     tools: ['jdk', 'maven', 'kafka', 'python', 'confluent-kafka'],
-    soak: true,
     timeoutSeconds: 7200,
   },
   {
     name: 'soak-options',
     files: ['e2e/soak/option-pairs'],
     tools: ['network namespaces', 'curl', 'kcat'],
-    soak: true,
     timeoutSeconds: 3600,
   },
-  { name: 'action-install', files: ['e2e/soak/action-install'], soak: true, timeoutSeconds: 900 },
-  { name: 'soak-kills', files: ['crash/kills'], soak: true, timeoutSeconds: 1800 },
-  { name: 'soak-storage', files: ['simulation/soak/storage'], soak: true, timeoutSeconds: 5400 },
-  { name: 'soak-clusters', files: ['simulation/soak/clusters'], soak: true, timeoutSeconds: 5400 },
+  { name: 'action-install', files: ['e2e/soak/action-install'], timeoutSeconds: 900 },
+  { name: 'soak-kills', files: ['crash/kills'], timeoutSeconds: 1800 },
+  { name: 'soak-storage', files: ['simulation/soak/storage'], timeoutSeconds: 5400 },
+  { name: 'soak-clusters', files: ['simulation/soak/clusters'], timeoutSeconds: 5400 },
 ]
+
+/**
+ * Parts of one weight start in this order, so the longest come first.
+ *
+ * - `files`, `without`: folders or test files in test/ to include and to exclude.
+ * - `weight`: the number of cores to reserve (default: 1). On two cores, parts with a total of 3 run
+ *   together. Use 2 for a browser, a Maven build or many busy processes, and 0.5 for a part that mostly waits.
+ * - `tools`: the external tools that it needs. Apache Kafka is the previous release (`kafka`), unless
+ *   they include `latest kafka`.
+ * - `sandbox`: runs in `test/support/sandbox.sh`, where the default ports are free.
+ * - `node`: the major release of Node to use (default: the current process's).
+ * - `timeoutSeconds`: the time limit for each test process (default: 300).
+ * - `jobs`: the number of concurrent test processes (default: 1 with `timeoutSeconds`, otherwise 4).
+ */
+export const parts = Object.entries({ quick, ci, full, soak }).flatMap(([tier, list]) =>
+  list.map((part) => ({ ...part, tier })),
+)

@@ -1,15 +1,9 @@
-// Runs before `tap run` loads anything into a test process. It disables two features
-// that tap has no option for. test/runner.test.ts fails if a tap update undoes this.
+// Runs before a test process loads tap.
 const asyncHooks = require('node:async_hooks')
 const Module = require('node:module')
 
-// Process tracking serves tap's coverage and --changed, which are not used here. It sends every
-// import through a loader and injects itself into child processes, including the CLI under test.
-process.env.__TAPJS_PROCESSINFO_TESTING_NO_REGISTER__ = String(process.pid)
-Module.register = () => {}
-if ('registerHooks' in Module) Module.registerHooks = () => {}
+// Child processes and worker threads must not inherit the runner's options.
 process.execArgv = []
-process.env.NODE_OPTIONS &&= process.env.NODE_OPTIONS.replace(/\S*processinfo\S*/g, '').trim()
 
 // tap follows every promise to attribute uncaught errors to a test, which costs more than most
 // tests do. load-files.mjs reports these errors instead.

@@ -1,12 +1,16 @@
-// Counts tests in the output of tap's jsonstream reporter. tap's own totals count assertions.
+// Counts the tests in the TAP output of a test process. tap's own totals count assertions.
+import { Parser } from 'tap-parser'
 
-/** Nesting levels of tap's events: a test process, and a top-level test inside it. */
-const PROCESS = 1
-const TOP_LEVEL = 2
+/** The nesting level of a file's own tests. The process has level 0. */
+const TOP_LEVEL = 1
 /** Tests that take longer than this many ms are listed. */
 const SLOW_MS = Number(process.env.SAMSA_TEST_SLOW_MS ?? Number.POSITIVE_INFINITY)
 
 export const noCounts = () => ({ passed: 0, failed: 0, skipped: 0, todo: 0 })
+
+export function addCounts(totals, counts) {
+  for (const key of Object.keys(totals)) totals[key] += counts[key]
+}
 
 /** Formats totals as the last line of a run. Todo tests did not run either, so they are skipped. */
 export function formatCounts({ passed, failed, skipped, todo }) {
@@ -25,88 +29,93 @@ function formatDiagnostics({ stack, source, diff, at: _, ...rest }) {
 }
 
 /**
- * The results of one `tap run`. A test is a `t.test()` without subtests, and it fails once however
+ * The results of one test process. A test is a `t.test()` without subtests, and it fails once however
  * many of its assertions fail. A crash, timeout or bail-out, a file without tests and a file that
  * never ran each count as a failed test.
  */
 export class Results {
   #counts = noCounts()
-  #entries
+  #label
   #print
-  /** The open process and its open tests, outermost first. */
-  #stack = []
+  #parser = new Parser()
+  /** The process and its open tests, outermost first. @type {Record<string, any>[]} */
+  #stack = [{}]
   /** The test file that is being reported, and whether it has reported anything yet. */
   #file
   #pendingFiles
 
-  /** @param {Map<string, { label: string, files: string[] }>} entries by path */
-  constructor(entries, print) {
-    this.#entries = entries
+  /** @param {{ label: string, files: string[] }} entry */
+  constructor({ label, files }, print) {
+    this.#label = label
     this.#print = print
-    this.#pendingFiles = new Set([...entries.values()].flatMap(({ files }) => files))
+    this.#pendingFiles = new Set(files)
+    this.#listen(this.#parser)
   }
 
-  /** Processes one line of the reporter's output. */
-  read(line) {
-    if (!line.startsWith('["')) return this.#print(line)
-    const [type, event] = JSON.parse(line)
-    if (event.level === 0) return
-    if (type === 'start') this.#start(event)
-    else if (type === 'end') this.#end(event)
-    else if (type === 'fail') this.#fail(event.name, event.diag)
-    else if (type === 'skip' || type === 'todo') this.#skip(type, event)
+  /** Processes the next piece of the process's output. */
+  write(text) {
+    this.#parser.write(text)
   }
 
-  /** Returns the totals. `exit` is tap's exit code or signal. */
+  /** Returns the totals. `exit` is the process's exit code or signal. */
   finish(exit) {
-    this.#closeUnfinished(PROCESS)
+    this.#parser.end()
+    this.#closeUnfinished(TOP_LEVEL)
+    const { ok, plan } = this.#parser.results
+    if (this.#counts.failed === 0 && (exit !== 0 || !ok || plan.skipAll)) {
+      this.#fail(`process ended with ${exit}`)
+    }
+    this.#endFile()
     for (const file of this.#pendingFiles) {
       this.#counts.failed++
       this.#print(`not ok ${sourceOf(file)} did not run`)
     }
-    if (exit !== 0 && this.#counts.failed === 0) this.#fail(`tap exited with ${exit}`)
     return this.#counts
   }
 
-  #start({ name, level }) {
+  #listen(parser) {
+    const subtestLevel = parser.level + 1
+    parser.on('child', (child) => {
+      this.#start(child.name, subtestLevel)
+      this.#listen(child)
+    })
+    parser.on('assert', (result) => {
+      // A subtest ends with a test point of the same name.
+      if (this.#stack[subtestLevel]?.name === result.name) this.#end(result, subtestLevel)
+      else if (result.skip) this.#skip('skip', result)
+      else if (result.todo) this.#skip('todo', result)
+      else if (!result.ok) this.#fail(result.name, result.diag)
+    })
+  }
+
+  #start(name, level) {
     this.#closeUnfinished(level)
     const isMarker = level === TOP_LEVEL && this.#pendingFiles.delete(name)
     if (isMarker) {
       this.#endFile()
       this.#file = { name: sourceOf(name), isEmpty: true }
-    } else if (level >= TOP_LEVEL) {
+    } else {
       this.#stack.at(-1).isTest = false
       if (this.#file) this.#file.isEmpty = false
     }
-    const isTest = level >= TOP_LEVEL && !isMarker
-    this.#stack.push({ name, isMarker, isTest, failedBefore: this.#counts.failed })
+    this.#stack.push({ name, isMarker, isTest: !isMarker, failedBefore: this.#counts.failed })
   }
 
-  #end({ level, ok, skip, todo, diag, time = 0 }) {
+  #end({ ok, skip, todo, diag, time }, level) {
     this.#closeUnfinished(level + 1)
     const block = this.#stack.at(-1)
     const hasFailed = () => this.#counts.failed > block.failedBefore
-    if (!ok && !skip && !todo && !hasFailed()) {
-      const { exitCode, signal } = diag ?? {}
-      if (level === PROCESS) this.#fail(`process ended with ${signal ?? exitCode}`)
-      else this.#fail('failed', diag)
-    }
+    if (!ok && !skip && !todo && !hasFailed()) this.#fail('failed', diag)
     if (level === TOP_LEVEL && time > SLOW_MS) {
       this.#print(`# slow: ${Math.round(time)} ms, ${this.#file?.name} > ${block.name}`)
     }
-    if (level === PROCESS) {
-      this.#endFile()
-      const { label } = this.#entries.get(block.name)
-      this.#print(`#   ${label}: ${hasFailed() ? 'FAILED' : 'ok'}, ${(time / 1000).toFixed(1)} s`)
-    } else if (block.isTest && !hasFailed()) {
-      this.#counts[todo ? 'todo' : skip ? 'skipped' : 'passed']++
-    }
+    if (block.isTest && !hasFailed()) this.#counts[todo ? 'todo' : skip ? 'skipped' : 'passed']++
     this.#stack.pop()
   }
 
-  /** Closes the blocks at `level` and deeper, for which tap reported no result. */
+  /** Closes the tests at `level` and deeper, for which tap reported no result. */
   #closeUnfinished(level) {
-    while (this.#stack.length >= level) {
+    while (this.#stack.length > level) {
       if (this.#counts.failed === this.#stack.at(-1).failedBefore) this.#fail('did not finish')
       this.#stack.pop()
     }
@@ -123,8 +132,8 @@ export class Results {
   #fail(message, diagnostics) {
     const block = this.#stack.at(-1)
     // Failures outside any test may come from different files, so each of them counts.
-    if (!block?.isCounted || this.#stack.length === PROCESS) this.#counts.failed++
-    if (block) block.isCounted = true
+    if (!block.isCounted || this.#stack.length === 1) this.#counts.failed++
+    block.isCounted = true
     if (this.#file) this.#file.isEmpty = false
     this.#print(
       [`not ok ${this.#title(message)}`, ...formatDiagnostics(diagnostics ?? {})].join('\n'),
@@ -139,8 +148,8 @@ export class Results {
   }
 
   #title(message) {
-    const [entry, ...tests] = this.#stack
-    const where = this.#file?.name ?? this.#entries.get(entry?.name)?.label
+    const [, ...tests] = this.#stack
+    const where = this.#file?.name ?? this.#label
     const names = tests.filter(({ isMarker }) => !isMarker).map(({ name }) => name)
     return [where, ...names, message].filter(Boolean).join(' > ')
   }

@@ -1,21 +1,21 @@
-// Runs compiled test files with `tap run`.
+// Runs compiled test files in processes of their own. `tap run` would add 3 s to each part.
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { basename } from 'node:path'
-import { createInterface } from 'node:readline'
+import { resolve } from 'node:path'
 import { promisify } from 'node:util'
-import { Results } from './results.mjs'
+import { addCounts, noCounts, Results } from './results.mjs'
+import { runQueue } from './schedule.mjs'
 
 const TAP = 'node_modules/tap/dist/esm/run.mjs'
 const SANDBOX = 'test/support/sandbox.sh'
 const BUILT_FROM = 'node_modules/.tap-plugins'
 const LOAD_FILES = new URL('load-files.mjs', import.meta.url).href
-/**
- * A test process reports its own timeout. The runner's timeout ends the whole run, so it is only a
- * backstop for a process that is blocked or does not exit.
- */
+const NODE_FLAGS = ['--enable-source-maps', '--require=./scripts/test/preload.cjs']
+/** A test process reports its own timeout. It is killed this much later if it is blocked or does not exit. */
 const KILL_AFTER_SECONDS = 60
+/** Time in ms for which an exited process's output is read. A child that it left can keep the pipe open. */
+const DRAIN_MS = 10_000
 
 /** Generates tap's Test class from the plugins in .taprc, so that concurrent runs do not race to. */
 export async function buildTap() {
@@ -25,68 +25,81 @@ export async function buildTap() {
   writeFileSync(BUILT_FROM, config)
 }
 
-/** Folders whose tests run long enough to justify a process. */
-const OWN_PROCESS =
-  /^(unit\/(broker|env|protocol|storage)|integration\/(cli|harness|schema-registry|testing))(?=\/)/
+/** The unit tests are too long for one process, so these folders share a second one. */
+const DATA_PATH = /^unit\/(broker|protocol|storage)\//
 const SHARED_PROCESS = /^(?:.*\/)?(unit|integration|compat\/kafkajs)(?=\/)/
 
 /**
  * Writes one entry file for each process. Short tests share a process, because loading the sources
- * costs more than most of them do. tap sorts entries by name, so they are numbered.
- *
- * @returns {Map<string, { label: string, files: string[] }>} entries by path
+ * costs more than most of them do.
  */
 function writeEntries(folder, files, timeoutMs) {
   const groups = new Map()
   for (const file of files) {
     const path = file.replace(/^build\/test\/|\.test\.js$/g, '')
-    const label = (OWN_PROCESS.exec(path) ?? SHARED_PROCESS.exec(path))?.[0] ?? path
+    const label = DATA_PATH.test(path)
+      ? 'unit (data path)'
+      : (SHARED_PROCESS.exec(path)?.[0] ?? path)
     groups.set(label, [...(groups.get(label) ?? []), file])
   }
-  const entries = new Map()
-  for (const [label, files] of groups) {
-    const path = `${folder}/${String(entries.size).padStart(3, '0')}.mjs`
-    const call = `await loadFiles(${JSON.stringify(files)}, ${timeoutMs})`
+  return [...groups].map(([label, files], index) => {
+    const path = `${folder}/${index}.mjs`
+    const cpuFile = resolve(folder, `${index}.cpu`)
+    const call = `await loadFiles(${JSON.stringify({ files, timeoutMs, cpuFile })})`
     writeFileSync(path, `import { loadFiles } from ${JSON.stringify(LOAD_FILES)}\n${call}\n`)
-    entries.set(path, { label, files })
-  }
-  return entries
+    return { label, files, path, cpuFile }
+  })
+}
+
+function environmentWith(variables) {
+  // load-files.mjs sets the timeout.
+  const env = { ...process.env, ...variables, TAP_TIMEOUT: '0' }
+  // The filter must also match the tests that load the files.
+  env.TAP_GREP &&= env.TAP_GREP.replace(/^\/?/, '$&^build.test.|')
+  return env
+}
+
+export const formatTimes = (wallSeconds, cpuSeconds) =>
+  `${Math.round(wallSeconds)} s, ${Math.round(cpuSeconds)} s CPU`
+
+async function runEntry(entry, options) {
+  const { node = process.execPath, nodeFlags = [], print = console.log } = options
+  const { timeoutSeconds, killAfterSeconds = KILL_AFTER_SECONDS } = options
+  const startedMs = performance.now()
+  const [command, ...args] = options.sandbox ? [SANDBOX, node] : [node]
+  const child = spawn(command, [...args, ...NODE_FLAGS, ...nodeFlags, entry.path], {
+    env: environmentWith(options.env),
+    stdio: ['ignore', 'pipe', 'inherit'],
+    timeout: (timeoutSeconds + killAfterSeconds) * 1000,
+    killSignal: 'SIGKILL',
+  })
+  const results = new Results(entry, print)
+  child.stdout.setEncoding('utf8').on('data', (text) => results.write(text))
+  child.on('exit', () => setTimeout(() => child.stdout.destroy(), DRAIN_MS).unref())
+  const [status, signal] = await once(child, 'close')
+
+  const counts = results.finish(signal ?? status)
+  const cpuSeconds = existsSync(entry.cpuFile) ? Number(readFileSync(entry.cpuFile, 'utf8')) : 0
+  const times = formatTimes((performance.now() - startedMs) / 1000, cpuSeconds)
+  print(`#   ${entry.label}: ${counts.failed > 0 ? 'FAILED' : 'ok'}, ${times}`)
+  return { counts, cpuSeconds }
 }
 
 /**
  * Runs test files and prints failures as tap reports them. `timeoutSeconds` limits each process.
  *
  * @param {string[]} files paths relative to the project, with `/` as the separator
- * @returns {Promise<{ passed: number, failed: number, skipped: number, todo: number }>}
  */
 export async function runTap(files, options = {}) {
-  const { timeoutSeconds = 300, jobs = 2, node = process.execPath, print = console.log } = options
+  const { timeoutSeconds = 300, jobs = 2 } = options
   mkdirSync('build/entries', { recursive: true })
-  const folder = `build/entries/${basename(mkdtempSync('build/entries/run-'))}`
-  const entries = writeEntries(folder, files, timeoutSeconds * 1000)
-  const args = [
-    'run',
-    '--reporter=jsonstream',
-    `--jobs=${jobs}`,
-    '--node-arg=--require=./scripts/test/preload.cjs',
-    `--timeout=${timeoutSeconds + KILL_AFTER_SECONDS}`,
-    ...(options.nodeFlags ?? []).map((flag) => `--node-arg=${flag}`),
-    ...Object.entries(options.env ?? {}).map(([name, value]) => `--test-env=${name}=${value}`),
-    ...entries.keys(),
-  ]
-  // The variables of an enclosing tap process would override the reporter and .taprc.
-  const env = Object.fromEntries(
-    Object.entries(process.env).filter(([name]) => !/^(TAP$|TAP_(?!GREP$)|_+TAPJS_)/.test(name)),
-  )
-  // The filter must also match the tests that load the files.
-  env.TAP_GREP &&= env.TAP_GREP.replace(/^\/?/, '$&^build.test.|')
-  const [command, ...rest] = [...(options.sandbox ? [SANDBOX] : []), node, TAP, ...args]
-  const child = spawn(command, rest, { env, stdio: ['ignore', 'pipe', 'inherit'] })
-  const results = new Results(entries, print)
-  createInterface({ input: child.stdout }).on('line', (line) => results.read(line))
-  const [status, signal] = await once(child, 'close')
-  for (const path of [folder, `.tap/test-results/${folder}`]) {
-    rmSync(path, { recursive: true, force: true })
-  }
-  return results.finish(signal ?? status)
+  const folder = mkdtempSync('build/entries/run-')
+  const totals = { counts: noCounts(), cpuSeconds: 0 }
+  await runQueue(writeEntries(folder, files, timeoutSeconds * 1000), jobs, async (entry) => {
+    const { counts, cpuSeconds } = await runEntry(entry, { ...options, timeoutSeconds })
+    addCounts(totals.counts, counts)
+    totals.cpuSeconds += cpuSeconds
+  })
+  rmSync(folder, { recursive: true, force: true })
+  return totals
 }

@@ -1,37 +1,23 @@
-// Decides how many parts run concurrently.
-import { cpus } from 'node:os'
-
-/** Long enough for a new part to show its load. */
-const SAMPLE_MS = 3000
-const MIN_IDLE_CORES = 0.4
-
-const totalIdleMs = () => cpus().reduce((sum, { times }) => sum + times.idle, 0)
-
 /**
- * Removes the items from `queue` and runs them, `min` at a time. Many parts mostly wait, so up to `max`
- * run while the CPU has idle time.
+ * Removes the items from `queue` and runs them, with a total weight of at most `capacity`. The first
+ * item that fits starts next. An item that exceeds the capacity runs alone.
  */
-export function runQueue(queue, run, { min, max, sampleMs = SAMPLE_MS, idleMs = totalIdleMs }) {
-  return new Promise((resolve, reject) => {
-    let running = 0
-    let lastIdleMs = idleMs()
-    const sampler = setInterval(() => {
-      const before = lastIdleMs
-      lastIdleMs = idleMs()
-      if (lastIdleMs - before >= MIN_IDLE_CORES * sampleMs) startUpTo(Math.min(running + 1, max))
-    }, sampleMs)
-    function startUpTo(count) {
-      while (running < count && queue.length > 0) {
-        running++
-        run(queue.shift()).then(() => {
-          running--
-          startUpTo(min)
-        }, reject)
-      }
-      if (running > 0) return
-      clearInterval(sampler)
-      resolve(undefined)
+export async function runQueue(queue, capacity, run, weightOf = (_item) => 1) {
+  const running = new Set()
+  let load = 0
+  while (queue.length > 0) {
+    const index = queue.findIndex((item) => running.size === 0 || load + weightOf(item) <= capacity)
+    if (index === -1) {
+      await Promise.race(running)
+      continue
     }
-    startUpTo(min)
-  })
+    const [item] = queue.splice(index, 1)
+    load += weightOf(item)
+    const finished = run(item).then(() => {
+      load -= weightOf(item)
+      running.delete(finished)
+    })
+    running.add(finished)
+  }
+  await Promise.all(running)
 }

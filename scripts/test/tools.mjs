@@ -337,30 +337,27 @@ function isPresent(name) {
   return found.has(name)
 }
 
-async function installTools(part, mayInstall) {
+/** Commands that have succeeded. Several tools share one, such as `apt-get update`. */
+const completed = new Set()
+
+/**
+ * Returns the name of the first tool of a part that is missing, after trying to install it if
+ * `mayInstall` is set. Calls must not overlap, because package managers hold locks.
+ */
+export async function missingTool(part, mayInstall) {
   for (const name of part.tools ?? []) {
     if (isPresent(name)) continue
     const needsApt = tools[name].install.some((command) => command.startsWith(`${sudo}apt-get`))
     if (!mayInstall || (needsApt && !succeeds('command -v apt-get'))) return name
     for (const command of tools[name].install) {
+      if (completed.has(command)) continue
       console.log(`# ${name}: ${command}`)
       if ((await install(command)) !== 0) return name
+      completed.add(command)
     }
     if (!isPresent(name)) return name
   }
   return undefined
-}
-
-let lastInstall = Promise.resolve()
-
-/**
- * Returns the name of the first tool of a part that is missing, after trying to install it if
- * `mayInstall` is set. Installations run one at a time, because package managers hold locks.
- */
-export function missingTool(part, mayInstall) {
-  if ((part.tools ?? []).every((name) => found.has(name))) return Promise.resolve(undefined)
-  lastInstall = lastInstall.then(() => installTools(part, mayInstall))
-  return lastInstall
 }
 
 export const describeMissingTool = ({ name }, tool) =>

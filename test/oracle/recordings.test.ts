@@ -5,21 +5,11 @@ import { bootstrapFor } from '../support/bootstrap.js'
 import { advertisedBy, readAdvertised } from '../support/requests/advertised.js'
 import { authorization } from './scripts/authorization.js'
 import { scripts } from './scripts/index.js'
-import { assertSameResponses } from './support/assert-responses.js'
-import { samsa } from './support/brokers.js'
-import { readDeviations, readRecording } from './support/recordings.js'
+import { isSlow, testAgainstRecording } from './support/recording-tests.js'
+import { readRecording } from './support/recordings.js'
 import { versionsOf } from './support/script.js'
 
-for (const script of scripts) {
-  t.test(`${script.name}: samsa's responses match the Apache Kafka recording`, async (t) => {
-    assertSameResponses(
-      t,
-      await samsa(script),
-      await readRecording(script.name),
-      await readDeviations(script.name),
-    )
-  })
-}
+for (const script of scripts.filter((script) => !isSlow(script))) testAgainstRecording(t, script)
 
 t.test('the advertised APIs and versions match Apache Kafka', async (t) => {
   t.strictSame(await advertisedBy(await bootstrapFor(t)), await readAdvertised())
