@@ -169,6 +169,7 @@ const ci = [
 
 /** `.ci/run --full` adds these. */
 const full = [
+  { name: 'advice', files: ['e2e/advice'], timeoutSeconds: 900 },
   {
     name: 'java-tools',
     weight: 2,

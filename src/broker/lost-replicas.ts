@@ -30,7 +30,7 @@ export interface LostReplicaCheckOptions {
   readonly registered: readonly string[]
   /** `samsa.lost.log.dirs` */
   readonly accepted: readonly string[]
-  /** False if the other brokers share this process, and exit with it. */
+  /** False in a cluster that one command runs. That sets `log.dirs`, and its brokers exit together. */
   readonly runsAlone: boolean
 }
 
@@ -73,7 +73,7 @@ export class LostReplicaCheck {
     throw new Error(
       `${this.#describeCause(refused)} ` +
         `This node is the only ${isReplicated ? 'in-sync ' : ''}replica of ${listReplicas(refused)}. ` +
-        'Their logs were not found, and may hold records. Mount or restore them, or correct log.dirs. ' +
+        `Their logs were not found, and may hold records. Mount or restore them${runsAlone ? ', or correct log.dirs' : ''}. ` +
         (isReplicated ? useOtherReplicas : '') +
         `To accept the loss of all records in those partitions, add --set samsa.lost.log.dirs=${ids} to samsa start ` +
         `(in a container, set KAFKA_SAMSA_LOST_LOG_DIRS=${ids}).`,

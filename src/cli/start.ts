@@ -171,6 +171,7 @@ async function startNode(
       security,
       bindsAllInterfaces,
       registryBindsAllInterfaces,
+      isClusterProcess: process.env[NODE_VARIABLE] !== undefined,
     }
     const servesClients = !isControllerOnly(node)
     if (!servesClients && args.schemaRegistryPort !== undefined) {

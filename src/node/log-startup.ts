@@ -42,7 +42,7 @@ export async function registerAndLoadLogs(
   const accepted = disk.isMemoryStore ? ['*'] : config.current.own.get('samsa.lost.log.dirs')
   const inventory = logs.takeInventory()
   const registered = loader.image.brokers.get(nodeId)?.directories ?? []
-  const runsAlone = shared.options.innerListener === undefined
+  const runsAlone = shared.options.innerListener === undefined && !shared.options.isClusterProcess
   const check = new LostReplicaCheck({ logs, inventory, registered, accepted, runsAlone })
 
   const mayLackLogs = inventory.deleted.size > 0 || check.find(loader.image).length > 0
@@ -100,7 +100,8 @@ function reportLostEpochs(logs: LogManager, { topicsByName }: MetadataImage, log
   logger.error(
     {},
     `The logs of ${listReplicas(names)} have later leader epochs than the metadata, so their replication can stall. ` +
-      "Restore the controllers' latest data, or read the logs with samsa decode --export and import them into a new cluster",
+      "Stop the cluster, restore the controllers' latest data, and move each broker's __cluster_metadata-0 out of its log directory. " +
+      'Otherwise, read the logs with samsa decode --export and import them into a new cluster',
   )
 }
 

@@ -11,6 +11,7 @@ import { bootstrapLevels } from '../metadata/metadata-versions.js'
 import { decodeRecord, encodeRecord, type NewRecord } from '../metadata/record.js'
 import { METADATA_TOPIC } from '../protocol/metadata-topic.js'
 import { type BootstrapServers, parseBootstrapServers } from '../raft/bootstrap-servers.js'
+import { RaftFault } from '../raft/core/follower.js'
 import { defaultRaftConfig, type RaftConfig } from '../raft/core/replica.js'
 import type { RaftDriver } from '../raft/driver.js'
 import { formatMetadataDirectory, readBootstrapCheckpoint } from '../raft/format.js'
@@ -104,10 +105,19 @@ export async function openMetadataQuorum(options: MetadataQuorumOptions): Promis
         return transport
       },
     }),
-    onFault,
+    onFault: (error) => onFault(withRemedy(error, options)),
   })
   const bootstrap = readBootstrapCheckpoint(disk, directory.path)
   return { raft, transport, log, bootstrap: bootstrap?.map(asNewRecord) }
+}
+
+/** Explains a broker's unusable metadata log. A controller cannot discard its own, which holds its votes. */
+function withRemedy(error: Error, { config, logs }: MetadataQuorumOptions): Error {
+  if (!(error instanceof RaftFault) || config.hasRole('controller')) return error
+  return new Error(
+    `This broker's copy of the metadata log is damaged or has diverged from the controllers' log: ${error.message}. ` +
+      `Move ${logs.metadataDirectory.path}/${METADATA_DIRECTORY} out of the log directory, and the broker fetches a new copy`,
+  )
 }
 
 function createTransport(

@@ -4,6 +4,7 @@ import { singleNodeProperties } from '../metadata/config/defaults.js'
 import type { NewRecord } from '../metadata/record.js'
 import { decodeMetaProperties } from '../storage/directories/meta-properties.js'
 import { META_PROPERTIES_FILE } from '../storage/file-names.js'
+import { rejectClusterMember } from './cluster-member.js'
 
 /** The virtual log directory of an in-memory node. */
 export const MEMORY_DIRECTORY = '/samsa-data'
@@ -29,6 +30,8 @@ export interface NodeConfiguration {
   readonly opensControllerListeners?: boolean
   /** Whether the brokers exit with this controller's process, so that no earlier one can still be running. */
   readonly ownsBrokers?: boolean
+  /** Whether a parent process configures this broker, and stops the whole cluster if it exits. */
+  readonly isClusterProcess?: boolean
   /** The name of a listener on all interfaces that advertises the address that each client connected to. */
   readonly wildcardListener?: string | undefined
   /** Credentials that a new cluster is formatted with, so that its nodes can authenticate to each other. */
@@ -51,7 +54,8 @@ export interface NodePropertiesOptions {
  * Completes a node's configuration. A single node gets Kafka's single-node defaults and the node ID of its existing
  * data directory. For a node of a larger cluster, only `log.dirs` is set.
  *
- * @throws Error with a message for the user if `meta.properties` is invalid
+ * @throws Error with a message for the user if `meta.properties` is invalid, or if those defaults would be
+ *   applied to a node of a larger cluster
  */
 export function nodeProperties(
   given: ReadonlyMap<string, string>,
@@ -63,7 +67,12 @@ export function nodeProperties(
   properties.set('log.dirs', paths.join(','))
   if (!isAlone(given)) return properties
   const defaults = new Map(singleNodeProperties)
-  const nodeId = given.get('node.id') ?? given.get('broker.id') ?? storedNodeId(options)
+  const storedId = storedNodeId(options)
+  if (storedId !== undefined && !given.has(VOTERS) && !given.has(BOOTSTRAP)) {
+    const directory = given.get('metadata.log.dir') ?? options.directories[0]!
+    rejectClusterMember(options.disk, directory, storedId)
+  }
+  const nodeId = given.get('node.id') ?? given.get('broker.id') ?? storedId
   if (nodeId !== undefined) defaults.set('node.id', nodeId)
   addListeners(properties, defaults, options)
   for (const [name, value] of defaults) if (!properties.has(name)) properties.set(name, value)

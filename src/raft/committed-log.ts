@@ -1,4 +1,5 @@
 import type { Effect } from './core/effects.js'
+import { RaftFault } from './core/follower.js'
 import type { CommittedRun } from './listeners.js'
 import { committedBatch, encodeEntries, entryBatches } from './records.js'
 import type { Done, RaftLog } from './storage.js'
@@ -56,7 +57,7 @@ export class CommittedLog {
 function runOf(bytes: Buffer, offset: number): CommittedRun {
   const batches = entryBatches(bytes)
   const last = batches.at(-1)
-  if (!last) throw new Error(`no readable batch in the metadata log at offset ${offset}`)
+  if (!last) throw new RaftFault(`no readable batch in the metadata log at offset ${offset}`)
   const data = batches.map(committedBatch).filter((batch) => batch !== undefined)
   return { batches: data, endOffset: last.endOffset }
 }

@@ -15,6 +15,7 @@ import type {
 import { CommitWaits } from './commit-waits.js'
 import { CommittedLog } from './committed-log.js'
 import { RaftCore } from './core/core.js'
+import { RaftFault } from './core/follower.js'
 import type { RaftRequest } from './core/messages.js'
 import { defaultRaftConfig, type RaftConfig } from './core/replica.js'
 import type { VoterChange } from './core/voter-changes.js'
@@ -391,7 +392,9 @@ export class RaftDriver implements RaftClient {
     if (this.#stopped) return
     this.stop()
     const cause = isError(error) ? error : new Error(String(error))
-    this.#options.logger.error({ err: cause }, 'fatal error in the metadata log')
+    // A fault is caused by the data, so a stack trace would not explain it.
+    const fields = cause instanceof RaftFault ? { reason: cause.message } : { err: cause }
+    this.#options.logger.error(fields, 'fatal error in the metadata log')
     this.#options.onFault(cause)
   }
 }

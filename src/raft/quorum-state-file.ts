@@ -17,7 +17,7 @@ export class QuorumStateFile implements QuorumStateStore {
   /** @param directory the absolute path of the metadata log directory */
   constructor(
     private readonly disk: Disk,
-    directory: string,
+    private readonly directory: string,
     /** Read at each write, for the current version and voters. */
     private readonly membership: Membership,
   ) {
@@ -25,13 +25,7 @@ export class QuorumStateFile implements QuorumStateStore {
   }
 
   read(): QuorumState | undefined {
-    const bytes = this.disk.readFile(this.#path)
-    if (!bytes) return undefined
-    try {
-      return parse(JSON.parse(bytes.toString('utf8')))
-    } catch (cause) {
-      throw unreadable(this.#path, cause)
-    }
+    return readQuorumState(this.disk, this.directory)
   }
 
   write(state: QuorumState, done: Done): void {
@@ -60,6 +54,18 @@ export class QuorumStateFile implements QuorumStateStore {
             data_version: 1,
           }
     return JSON.stringify(fields)
+  }
+}
+
+/** @throws Error if the file exists but cannot be read */
+export function readQuorumState(disk: Disk, directory: string): QuorumState | undefined {
+  const path = `${directory}/${FILE_NAME}`
+  const bytes = disk.readFile(path)
+  if (!bytes) return undefined
+  try {
+    return parse(JSON.parse(bytes.toString('utf8')))
+  } catch (cause) {
+    throw unreadable(path, cause)
   }
 }
 
