@@ -23,6 +23,8 @@ import { lineParser } from './text-lines.js'
 export interface FileOptions extends RowOptions {
   /** Whether the values of an Avro file become JSON, instead of keeping their bytes and schema. */
   readonly decodesAvro?: boolean
+  /** Whether an ambiguous file gets its default reading and a warning, as existing seeds require. */
+  readonly acceptsAmbiguity?: boolean
   /** Returns the instruction for reading the file with changed options, such as `run: samsa import …`. */
   readonly advise: (changes: RowOptions) => string
   /** Receives the decision on how to read the file, before the first record. */
@@ -46,7 +48,8 @@ export function recordFile(
     `To ${reading.action}, ${options.advise(reading.options)}`
   /** The first warning for each alternative. */
   const warnings = new Map<string, string>()
-  const doubt: Doubt = (problem, alternative) => {
+  const doubt: Doubt = (problem, alternative, choices) => {
+    if (choices && !options.acceptsAmbiguity) throw new ReadingError(problem, choices)
     if (warnings.has(alternative.action)) return
     warnings.set(alternative.action, `${problem}. ${adviceFor(alternative)}`)
   }
@@ -98,7 +101,8 @@ function checkingTopics(topicOf: TopicOf, doubt: Doubt): TopicOf {
     if (!TOPIC_NAME.test(named)) {
       const discard: Reading = { action: 'discard the field', options: { rows: 'records' } }
       const problem = `the field topic has the value ${JSON.stringify(named.slice(0, 60))}, which is not a valid topic name`
-      throw new ReadingError(problem, [AS_EVENTS, discard])
+      if (topic === named) throw new ReadingError(problem, [AS_EVENTS, discard])
+      doubt(problem, AS_EVENTS, [AS_EVENTS, discard])
     }
     first ??= named
     if (named !== first && topic === topicOf(first)) {

@@ -126,5 +126,10 @@ export class ReadingError extends TypeError {
   }
 }
 
-/** Reports a reading that is likely but not certain, and the alternative. */
-export type Doubt = (problem: string, alternative: Reading) => void
+/**
+ * Reports a reading that is not certain, and the alternative.
+ *
+ * @param choices all readings, if the file is so ambiguous that an import must stop
+ * @throws ReadingError with the choices, except for a seed
+ */
+export type Doubt = (problem: string, alternative: Reading, choices?: readonly Reading[]) => void

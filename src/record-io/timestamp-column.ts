@@ -68,9 +68,12 @@ export class TimestampColumn {
     const likely = this.#likelyUnit(text)
     if (likely === 'ms' || (likely === 's' && !/^\d{10}\b/.test(text))) return
     const problem = unclearUnit(`${at}.timestamp`, text)
-    if (isFirst && !isTypical)
-      throw new ReadingError(problem, [inUnit(likely), inUnit('ms'), AS_EVENTS])
-    doubt(problem, inUnit(likely))
+    // Ten digits are also the milliseconds of a few weeks.
+    const isAmbiguous = isFirst && !isTypical && likely !== 's'
+    const choices = [inUnit(likely), inUnit('ms'), AS_EVENTS]
+    // As milliseconds, these are centuries away. The topic would reject them without naming the unit.
+    if (isAmbiguous && likely !== 'date') throw new ReadingError(problem, choices)
+    doubt(problem, inUnit(likely), isAmbiguous ? choices : undefined)
   }
 
   #likelyUnit(text: string): Unit {

@@ -23,14 +23,21 @@ const YEAR = String.raw`(?<year>\d{4}|\d\d)`
 const TIME = String.raw`(?<hour>\d\d?):(?<minute>\d\d?)(?::(?<second>\d\d?)(?:[.,:](?<fraction>\d+))?)?(?: ?(?<half>[ap])m)?`
 /** A name after an offset is only a comment, as in Go's `+0800 CST`. */
 const OFFSET = String.raw`(?:(?:GMT|UTC) ?)?(?<sign>[+-])(?<hours>\d\d?):?(?<minutes>\d\d)?(?: [a-z]{2,5}| [+-]\d+)?`
-const ZONE = String.raw`(?: ?(?:${OFFSET}|\(?(?<zone>Z|UTC?|GMT|[ECMP][SD]T)\)?)(?: \(.*\)|\[[\w/+-]+\])?)?`
+const ZONE_NAME = 'Z|UTC?|GMT|[ECMP][SD]T'
+const ZONE = String.raw`(?: ?(?:${OFFSET}|\(?(?<zone>${ZONE_NAME})\)?)(?: \(.*\)|\[[\w/+-]+\])?)?`
 const OPTIONAL_TIME = `(?:(?:,? |[T:,_]| [@-] | at )${TIME})?${ZONE}`
+/** Matches a word that is part of a time or its zone, such as `10:00`, `PM`, `UTC` or `GMT+1`. */
+const TIME_WORD = new RegExp(
+  String.raw`^(?:\d\d?:|(?:GMT|UTC)?[+-]\d|(?:[ap]m|${ZONE_NAME})$)`,
+  'i',
+)
 
 const FORMATS: readonly RegExp[] = [
   // 2026/1/15 10:00 UTC
   String.raw`(?<year>\d{4})[-/. ] ?(?<month>\d\d?)(?:[-/. ] ?${DAY}\.?${OPTIONAL_TIME})?`,
-  // 2026-Jan-15 10:00
-  String.raw`(?<year>\d{4})[-/ ]${MONTH}[-/ ]${DAY}${OPTIONAL_TIME}`,
+  // 2026-Jan-15 10:00 and 2026 15 Jan 10:00
+  String.raw`${WEEKDAY}(?<year>\d{4})[-/ ]${MONTH}[-/ ]${DAY}${OPTIONAL_TIME}`,
+  String.raw`${WEEKDAY}(?<year>\d{4}) ${DAY} ${MONTH}${OPTIONAL_TIME}`,
   // Thu, 15 Jan 2026 10:00:00 GMT and 15/Jan/2026:10:00:00 +0000
   String.raw`${WEEKDAY}(?:${DAY}\.?[-/ ]?)?${MONTH},?[-/ ]?(?<year>\d{4})${OPTIONAL_TIME}`,
   String.raw`${WEEKDAY}${DAY}[-/ ]${MONTH}[-/ ](?<year>\d\d)${OPTIONAL_TIME}`,
@@ -76,11 +83,24 @@ function toIso(text: string): string {
   if (text.length > MAX_LENGTH) return ''
   if (/^\d{4}(-\d\d)?$/.test(text)) return `${text}-01-01`.slice(0, 'YYYY-MM-DD'.length)
   const spaced = text.trim().replace(/\s+/g, ' ')
+  const fields = fieldsOf(spaced) ?? fieldsOf(withTimeLast(spaced))
+  return fields === undefined ? '' : `${dateOf(fields)}T${timeOf(fields)}${offsetOf(fields)}`
+}
+
+function fieldsOf(text: string): Fields | undefined {
   for (const format of FORMATS) {
-    const fields: Fields | undefined = format.exec(spaced)?.groups
-    if (fields !== undefined) return `${dateOf(fields)}T${timeOf(fields)}${offsetOf(fields)}`
+    const fields = format.exec(text)?.groups
+    if (fields !== undefined) return fields
   }
-  return ''
+  return undefined
+}
+
+/** Moves the time and the zone after the date: `15 Jan 10:00 UTC 2026` becomes `15 Jan 2026 10:00 UTC`. */
+function withTimeLast(text: string): string {
+  const words = text.split(/,? /)
+  const date = words.filter((word) => !TIME_WORD.test(word))
+  const time = words.filter((word) => TIME_WORD.test(word))
+  return [...date, ...time].join(' ')
 }
 
 const padded = (number: string | number = 0): string => String(number).padStart(2, '0')

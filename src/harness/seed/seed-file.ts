@@ -84,6 +84,7 @@ function withFiles(seed: LoadedSeed, directory: string): LoadedSeed {
     const options = {
       ...topic,
       decodesAvro,
+      acceptsAmbiguity: true,
       advise: (changes: RowOptions) => topicAdvice(topic, changes),
     }
     files.set(
@@ -116,7 +117,8 @@ function dataFile(
     isPath
       ? seedAdvice(topic, at, changes)
       : `run: ${importCommand([topic || 'TOPIC', 'FILE'], changes)}`
-  return recordFile(content, isPath ? at : `.${format}`, (named = topic) => named, { advise })
+  const options = { advise, acceptsAmbiguity: true }
+  return recordFile(content, isPath ? at : `.${format}`, (named = topic) => named, options)
 }
 
 /**

@@ -15,6 +15,7 @@ const KINDS: readonly (readonly [string, RegExp])[] = [
   ['JSON', /^(\{.*\}|\[.*\])$/s],
   ['boolean', /^(true|false)$/i],
   ['address', /^(\w+:\/\/|[\w.+-]+@\w)/],
+  ['path', /^\/\w/],
   ['hash', /^[\da-f-]{16,}$/i],
 ]
 /** Words that end many column names, and few values. */
@@ -24,6 +25,7 @@ const COLUMN_WORD =
 const kindOf = (cell: string): string =>
   KINDS.find(([, pattern]) => pattern.test(cell))?.[0] ?? 'text'
 const shapeOf = (cell: string): string => cell.replace(/\d+/g, '0')
+const isWord = (cell: string): boolean => kindOf(cell) === 'text' && !/\d/.test(cell)
 const isColumnWord = (cell: string): boolean =>
   COLUMN_WORD.test(cell.replace(/([a-z])([A-Z])/g, '$1_$2'))
 
@@ -39,8 +41,12 @@ export function judgeFirstRow(first: Cells, rest: readonly Cells[]): FirstRow {
   const headerVotes = votes.filter((each) => each === 'header').length
   const hasYears = hasLabels && first.every((cell) => YEAR.test(cell) || !NUMBER.test(cell))
   if (data.length === 0) return headerVotes > 0 || hasYears ? 'header' : 'unclear'
+  // One word is weak evidence: a column can be named after its usual value, such as `active`.
+  if (data.length === 1 && isWord(data[0]!)) return 'unclear'
+  const areNumbers = data.every((cell) => NUMBER.test(cell))
+  if (areNumbers && hasUnnamedIndex(first, body)) return 'unclear'
   // Numbers can name columns, so they alone do not outweigh another name.
-  const isOutweighed = data.length > headerVotes && !data.every((cell) => NUMBER.test(cell))
+  const isOutweighed = data.length > headerVotes && !areNumbers
   return headerVotes === 0 || isOutweighed ? 'data' : 'unclear'
 }
 
@@ -57,7 +63,11 @@ function vote(cell: string, below: Cells): FirstRow {
   return isColumnWord(cell) || most(below, (each) => kindOf(each) !== 'text') ? 'header' : 'unclear'
 }
 
-/** Tests whether a row's numbers count up, as years, sizes and column indexes do. */
+/** Tests whether only the first row starts with an empty cell, as in the files of pandas and R. */
+const hasUnnamedIndex = (first: Cells, body: readonly Cells[]): boolean =>
+  first[0] === '' && body.every(([label]) => label !== '')
+
+/** Tests whether a row's numbers form a sequence, as years, sizes, ratings and column indexes do. */
 function hasNumericLabels(first: Cells, body: readonly Cells[]): boolean {
   const columns = [...first.keys()].filter((i) => NUMBER.test(first[i]!))
   const [start = '', second] = columns.map((i) => first[i]!)
@@ -67,7 +77,8 @@ function hasNumericLabels(first: Cells, body: readonly Cells[]): boolean {
   const isAscending = columns.every(
     (column, n) => n === 0 || Number(first[column]) > Number(first[columns[n - 1]!]),
   )
-  if (isAscending && columns.length > 2 && columns[0]! > 0) return true
+  const countsDown = step < 0 && counts(first)
+  if ((isAscending || countsDown) && columns.length > 2 && columns[0]! > 0) return true
   if (!(step > 0) || !counts(first)) return false
   if (YEAR.test(start))
     return step === 1

@@ -110,7 +110,10 @@ async function textLayout(
     format === 'documents' || options.arrayField !== undefined ? 'documents' : jsonSyntaxOf(sample)
   const rows =
     options.rows ??
-    (await kindOfJsonRows(jsonItems(textChunks(content.chunks()), syntax, options.arrayField)))
+    (await kindOfJsonRows(
+      jsonItems(textChunks(content.chunks()), syntax, options.arrayField),
+      doubt,
+    ))
   return { ...options, syntax, rows }
 }
 

@@ -3,7 +3,7 @@ import { isObject } from '../../util/json.js'
 import { areEventFields } from '../events.js'
 import type { JsonItem } from '../json-array.js'
 import { parseItem } from '../json-lines.js'
-import { AS_EVENTS, ReadingError } from '../row-options.js'
+import { AS_EVENTS, type Doubt } from '../row-options.js'
 import { SAMPLE_ROWS } from './sample.js'
 
 /** Fields that give a record no content. */
@@ -15,6 +15,7 @@ const PRINTED_FIELD =
 /** The first row decides, unless it has no content as a record. @throws TypeError */
 export async function kindOfJsonRows(
   chunks: AsyncIterable<readonly JsonItem[]>,
+  doubt: Doubt,
 ): Promise<'events' | 'records'> {
   const fields: string[] = []
   let count = 0
@@ -29,7 +30,7 @@ export async function kindOfJsonRows(
     count += items.length
     if (count > SAMPLE_ROWS) break
   }
-  return kindOfRecords(fields)
+  return kindOfRecords(fields, doubt)
 }
 
 function kindOfObject(names: readonly string[]): 'events' | 'records' {
@@ -38,11 +39,12 @@ function kindOfObject(names: readonly string[]): 'events' | 'records' {
   return areEventFields(fields) ? 'events' : 'records'
 }
 
-/** Confirms that rows with these fields are records. @throws ReadingError if all would be empty */
-export function kindOfRecords(fields: readonly string[]): 'records' {
+/** Confirms that rows with these fields are records, which is doubtful if all would be empty. */
+export function kindOfRecords(fields: readonly string[], doubt: Doubt): 'records' {
   if (fields.length === 0 || !fields.every((name) => EMPTY_FIELD.test(name))) return 'records'
-  throw new ReadingError('the rows have neither a key nor a value field', [
+  doubt('the rows have neither a key nor a value field', AS_EVENTS, [
     AS_EVENTS,
     { action: 'load records with null keys and values', options: { rows: 'records' } },
   ])
+  return 'records'
 }

@@ -48,7 +48,11 @@ export function tableLayout(sample: Sample, given: RowOptions, doubt: Doubt): Ro
   const firstRow = given.firstRow ?? (columns ? 'data' : requireHeader(sample, options, doubt))
   const names = columns ?? (firstRow === 'header' ? first : defaultNames(first))
   const isEvent = columns ? !areRecordColumns(names) : areEventFields(names)
-  return { ...options, firstRow, rows: given.rows ?? (isEvent ? 'events' : kindOfRecords(names)) }
+  return {
+    ...options,
+    firstRow,
+    rows: given.rows ?? (isEvent ? 'events' : kindOfRecords(names, doubt)),
+  }
 }
 
 /** Returns the ways to read a text of unknown format as a table. */
@@ -91,8 +95,13 @@ function requireHeader(sample: Sample, options: RowOptions, doubt: Doubt): 'head
   // A trailing delimiter adds a column without any content.
   const names = first.filter((name, i) => name !== '' || rest.some((row) => row[i]))
   const canBeHeader = new Set(names).size === names.length && !names.includes('', 1)
-  if (canBeHeader) readings.push(AS_HEADER)
-  throw new ReadingError(`${shown} looks like data, not like column names`, readings)
+  if (!canBeHeader)
+    throw new ReadingError(`${shown} looks like data, not like column names`, readings)
+  doubt(`${shown} is expected to name the columns, but looks like data`, readings[0]!, [
+    ...readings,
+    AS_HEADER,
+  ])
+  return 'header'
 }
 
 function delimiterOf(sample: Sample, options: RowOptions, doubt: Doubt): string {
@@ -113,10 +122,9 @@ function delimiterOf(sample: Sample, options: RowOptions, doubt: Doubt): string 
   const problem = `both ${JSON.stringify(other)} and "," split all rows evenly`
   const lead = header.split(other).length - header.split(/,(?! )/).length
   // A vertical bar often separates the items of a list within a cell.
-  if (lead > 0 || (lead === 0 && other !== '|')) {
-    throw new ReadingError(problem, [splitAt(other), splitAt(usual)])
-  }
-  doubt(`${problem}, and the comma is used`, splitAt(other))
+  const isAmbiguous = lead > 0 || (lead === 0 && other !== '|')
+  if (isAmbiguous) doubt(problem, splitAt(other), [splitAt(other), splitAt(usual)])
+  else doubt(`${problem}, and the comma is used`, splitAt(other))
   return usual
 }
 

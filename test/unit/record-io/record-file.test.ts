@@ -35,9 +35,29 @@ t.test('unusual column names remain a header', async (t) => {
     ['service,50%,95%', 'api,12,40'],
     ['user,role', 'admin,admin', 'user,viewer'],
     ['model,64,128,256', 'phone,699,799,899'],
+    ['customer,active', 'ann,active', 'bob,active', 'cy,inactive', 'di,active'],
+    ['hotel,5,4,3,2,1', 'Ritz,80,13,2,1,0', 'Inn,9,8,7,7,2'],
+    ['endpoint,200,404', '/a,10,2', '/b,7,1'],
     ['id,tags|labels', '1,a|b'],
   ]) {
     const [first] = await values([header, ...rows].join('\n'))
     t.equal(first!.match(/[^"]+(?=":)/g)!.join(), header)
+  }
+})
+
+t.test('an unnamed column with an index has a header, as pandas writes it', async (t) => {
+  t.strictSame(await values(',0\n0,5\n1,7'), ['{"":"0","0":"5"}', '{"":"1","0":"7"}'])
+})
+
+t.test('a first row that resembles the others stops an import', async (t) => {
+  for (const rows of [
+    'ann,active,DE bob,active,DE cy,active,DE di,active,DE',
+    'u1,ann u2,bob',
+    'ann,true bob,false',
+    'Ritz,80,13,2 Inn,9,8,2',
+    '/a,10,2 /b,7,1',
+    ',3 ,5 a,7',
+  ]) {
+    await t.rejects(values(rows.replaceAll(' ', '\n')), /looks like data/, rows)
   }
 })

@@ -20,6 +20,11 @@ t.test('each stated format gives the same instant', async (t) => {
     'Thu Jan 15 2026 11:00:00 GMT+0100 (Central European Standard Time)',
     'Thu Jan 15 10:00:00 +0000 2026',
     'Thu Jan 15 11:00:00 2026 +0100',
+    'Thu 15 Jan 10:00:00 UTC 2026',
+    'Jan 15 02:00:00 2026 PST',
+    'Thu 15 Jan 02:00:00 PM +04 2026',
+    'Thu, 2026 Jan 15 10:00Z',
+    '11:00, 15-Jan-2026 GMT+0100',
   ]) {
     t.equal(timestampMs(text), Date.UTC(2026, 0, 15, 10), text)
   }
@@ -31,6 +36,11 @@ t.test('text that would have to be ignored or guessed is rejected', async (t) =>
     '2026-01-15 10:00 IST',
     'due 15 Jan 2026',
     '1/2/2026',
+    '10:00 1/2/2026',
+    'Thu 15 Jan 10:00:00 IST 2026',
+    '15 Jan 10:00 EST 2026 PST',
+    '15 Jan 10:00 UTC',
+    'Jan 15 10:00 2026 11:00',
     '15 Jan 2026 13:00 PM',
   ]) {
     t.equal(timestampMs(text), undefined, text)
