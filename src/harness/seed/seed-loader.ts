@@ -2,7 +2,6 @@ import type { Admin } from '../../admin/admin.js'
 import type { OffsetToCommit } from '../../admin/views.js'
 import { ConfigException } from '../../metadata/config/config-exception.js'
 import { ConfigResourceType } from '../../metadata/config/resource.js'
-import { SHARE_VERSION } from '../../metadata/features.js'
 import { groupIds } from '../../observe/inspect/groups.js'
 import type { LocalBrokers } from '../../observe/local-broker.js'
 import { ErrorCode, errorName, KafkaError } from '../../protocol/errors.js'
@@ -23,6 +22,7 @@ import {
 } from './seed.js'
 import type { SeedSerializer } from './seed-serializer.js'
 import { type RecordRun, runsOf, TransactionWriter } from './seed-transactions.js'
+import { shareGroupsWarning } from './share-groups-warning.js'
 import { registerSubjects } from './subject-registration.js'
 
 const ALL_CONTEXTS = ':*:'
@@ -91,12 +91,9 @@ export class SeedLoader {
         shareGroups: without(seed.shareGroups, groups),
         schemas: without(seed.schemas, subjects),
       }
-      const shareGroupIds = Object.keys(absent.shareGroups ?? {})
-      // One seed can serve a matrix of Kafka versions.
-      if (shareGroupIds.length > 0 && !metadata.features.get(SHARE_VERSION)) {
-        warnings.push(
-          `Skipped the share groups ${shareGroupIds.join(', ')}, because the feature ${SHARE_VERSION} is 0`,
-        )
+      const skipped = shareGroupsWarning(Object.keys(absent.shareGroups ?? {}), metadata.features)
+      if (skipped !== undefined) {
+        warnings.push(skipped)
         absent.shareGroups = {}
       }
       warnings.push(...(await this.apply(absent, filled)))

@@ -9,6 +9,7 @@ import { ErrorCode, KafkaError } from '../../protocol/errors.js'
 import { batchesOf, setPartitionLeaderEpoch } from '../../protocol/records/index.js'
 import { completed } from '../../util/completed.js'
 import type { ServerFaults } from '../instruments/server-faults.js'
+import { shareGroupsWarning } from '../seed/share-groups-warning.js'
 import { resourceConfigs } from './capture.js'
 import { shiftOffsets } from './shift-offsets.js'
 import type {
@@ -119,7 +120,18 @@ export class SnapshotRestorer {
       })
       await this.admin.commitOffsets(groupId, commits)
     }
-    for (const group of snapshot.shareGroups) await this.#restoreShares(group)
+    await this.#restoreShareGroups(snapshot.shareGroups)
+  }
+
+  async #restoreShareGroups(groups: readonly ShareGroupSnapshot[]): Promise<void> {
+    const { metadata, logger } = this.running.services
+    const groupIds = groups.map(({ groupId }) => groupId)
+    const skipped = shareGroupsWarning(groupIds, metadata.features)
+    if (skipped !== undefined) {
+      logger.warn({ snapshot: true }, skipped)
+      return
+    }
+    for (const group of groups) await this.#restoreShares(group)
   }
 
   async #restoreShares({ groupId, partitions }: ShareGroupSnapshot): Promise<void> {

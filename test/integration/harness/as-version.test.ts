@@ -136,3 +136,21 @@ t.test('features that a directory of Kafka 3 lacks cause warnings', async (t) =>
   t.match(await warningsOf({ asVersion: '3.9', seed }), /^Skipped the share groups workers.*$/)
   t.match(await warningsOf({}), /Kafka 3\.9.*kafka-features .* upgrade --release-version 4\.3$/)
 })
+
+t.test('Kafka 3 restores a snapshot without its share groups', async (t) => {
+  const warnings: string[] = []
+  const logger = { ...silentLogger, warn: (_: object, text: string) => void warnings.push(text) }
+  const topics = { jobs: { records: [{ value: 'a' }] } }
+  const seed = { topics, shareGroups: { workers: { offsets: { jobs: 0 } } } }
+  await using source = await startBroker({ seed, logger })
+  const snapshot = await source.snapshot()
+  await source.restore(snapshot)
+  await using broker = await startBroker({ asVersion: '3.9', logger })
+  await broker.reset()
+  t.strictSame(warnings, [])
+  await broker.restore(snapshot)
+  t.equal(await broker.topic('jobs').count(), 1)
+  t.strictSame(warnings, [
+    'Skipped the share groups workers, because the feature share.version is 0',
+  ])
+})
