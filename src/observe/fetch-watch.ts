@@ -46,6 +46,12 @@ class Connection {
   hasJoined = false
   /** The only group that was waiting for a reader when this connection began to fetch. */
   readerOf: string | undefined
+  /** Whether no group was waiting for a reader when it began to fetch, as for a consumer without a group. */
+  isSurplus = false
+  /** When its member last completed a rejoin after a reset, also by the clock. */
+  rejoined = { at: 0, atMs: 0 }
+  /** When it last fetched a partition from a lower offset than before. */
+  rewoundAt = 0
   /** Whether it names topics by id. Such clients fetch all partitions of a broker on one connection. */
   #usesTopicIds = false
   /** The session started before this watcher did, so it may cover any partition. */
@@ -70,6 +76,11 @@ class Connection {
   /** Whether its consumer would use this connection for any of the partitions. */
   serves(partitions: readonly string[]): boolean {
     return this.#usesTopicIds || partitions.some((name) => this.listed.has(name))
+  }
+
+  /** Whether it may fetch for the member that uses another connection to its coordinator. */
+  mayServe({ groupIds, assigned }: Connection): boolean {
+    return [...groupIds].some((id) => this.mayFetchFor(id)) && this.serves([...assigned.keys()])
   }
 
   lastFetch(partition: string): number {
@@ -99,7 +110,7 @@ class Connection {
         const listed = key(topic, topicId, partition)
         this.listed.set(listed, now)
         if (!this.firstListed.has(listed)) this.firstListed.set(listed, now)
-        this.#offsets.set(listed, fetchOffset)
+        this.#setOffset(listed, fetchOffset, now)
         this.#noteStart(listed, now, lastJoin)
         if (sessionEpoch !== SESSIONLESS) this.session.add(listed)
       }
@@ -109,6 +120,11 @@ class Connection {
       for (const partition of this.session) this.#noteStart(partition, now, lastJoin)
     }
     this.#sessionAt = now
+  }
+
+  #setOffset(partition: string, offset: number, now: number): void {
+    if (offset < (this.#offsets.get(partition) ?? 0)) this.rewoundAt = now
+    this.#offsets.set(partition, offset)
   }
 
   #noteStart(partition: string, at: number, lastJoin: number): void {
@@ -146,7 +162,7 @@ export interface WatchedPartition {
 
 export type WatchedConnection = Pick<
   Connection,
-  'peer' | 'nodeId' | 'clientId' | 'firstSeen' | 'hasJoined' | 'readerOf' | 'mayFetchFor'
+  'peer' | 'nodeId' | 'clientId' | 'firstSeen' | 'hasJoined' | 'isSurplus' | 'mayFetchFor'
 >
 
 export interface WatchedMember {
@@ -211,11 +227,12 @@ export class FetchWatch implements RequestInterceptor {
   #fetch(connection: Connection, request: FetchRequest): void {
     const isFirst = connection.listed.size === 0
     connection.fetch(request, this.#now, this.#lastJoin)
-    if (isFirst) connection.readerOf = this.#groupWithoutReader(connection)
+    if (isFirst) this.#attribute(connection)
   }
 
-  /** Returns the only group with this client id whose members lack a connection for these partitions. */
-  #groupWithoutReader({ clientId, nodeId, listed }: Connection): string | undefined {
+  /** Attributes a new reader to the only group with its client id that lacks one for its partitions. */
+  #attribute(connection: Connection): void {
+    const { clientId, nodeId, listed } = connection
     const all = this.#open(clientId)
     const partitions = [...listed.keys()]
     const readers = all.filter((each) => each.nodeId === nodeId && each.serves(partitions))
@@ -224,8 +241,11 @@ export class FetchWatch implements RequestInterceptor {
     const [groupId, other] = [...new Set(all.flatMap(({ groupIds }) => [...groupIds]))].filter(
       (id) => readers.filter(({ readerOf }) => readerOf === id).length < Math.max(1, joins(id)),
     )
+    connection.isSurplus = groupId === undefined
     // After a restart, members reconnect in any order, and some are still unknown.
-    return groupId !== undefined && other === undefined && joins(groupId) > 0 ? groupId : undefined
+    if (groupId !== undefined && other === undefined && joins(groupId) > 0) {
+      connection.readerOf = groupId
+    }
   }
 
   #open(clientId: string | null): readonly Connection[] {
@@ -261,13 +281,41 @@ export class FetchWatch implements RequestInterceptor {
     })
   }
 
-  /** Treats a member as if it had joined just now. */
-  ignoreEarlierFetches(memberId: string): void {
+  /** Notes that a removed member has rejoined and requested its offsets. Its earlier fetches no longer count. */
+  completeRejoin(memberId: string): void {
     this.#lastJoin = this.#now
-    for (const { memberIds } of this.#connections.values()) {
-      const joined = memberIds.get(memberId)
-      if (joined !== undefined) memberIds.set(memberId, { ...joined, at: this.#now })
+    for (const connection of this.#connections.values()) {
+      const joined = connection.memberIds.get(memberId)
+      if (joined === undefined) continue
+      connection.memberIds.set(memberId, { ...joined, at: this.#now })
+      connection.rejoined = { at: this.#now, atMs: this.clock.monotonicMs() }
     }
+  }
+
+  /**
+   * Whether a connection fetches for a member that has rejoined since `moment`. Each such member accounts for one
+   * connection that has moved back to a lower offset or, if positions are unchanged, for one that still fetches.
+   */
+  isRejoinedReader({ peer, nodeId, clientId }: WatchedConnection, moment: number): boolean {
+    const reader = this.#connections.get(peer)!
+    const all = this.#open(clientId)
+    const members = all.filter((each) => each.rejoined.at > moment && reader.mayServe(each))
+    if (members.length === 0) return false
+    const since = Math.min(...members.map(({ rejoined }) => rejoined.at))
+    const candidates = all.filter(
+      (each) => each.nodeId === nodeId && members.some((member) => each.mayServe(member)),
+    )
+    if (reader.rewoundAt > since) {
+      return candidates.filter(({ rewoundAt }) => rewoundAt > since).length <= members.length
+    }
+    // The members' own readers need time to start.
+    const lastRejoinMs = Math.max(...members.map(({ rejoined }) => rejoined.atMs))
+    if (this.clock.monotonicMs() - lastRejoinMs < UNDECIDED_MS) return false
+    const partitions = members.flatMap(({ assigned }) => [...assigned.keys()])
+    const active = candidates.filter((each) =>
+      partitions.some((name) => each.lastFetch(name) > since),
+    )
+    return active.includes(reader) && active.length <= members.length
   }
 
   /** Returns undefined if the connection has neither fetched nor been used by a member. */

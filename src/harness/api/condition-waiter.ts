@@ -77,6 +77,8 @@ export interface ConditionWaiterOptions {
   readonly checks: Pick<UsageChecks, 'options'>
   /** Returns a topic's partition count; undefined if the topic does not exist. */
   readonly partitionCount: (topic: string) => number | undefined
+  /** Returns additional lines for the message of a timeout. */
+  readonly timeoutNotes: () => readonly string[]
   /** Called when a wait's condition holds. */
   readonly onSatisfied?: () => void
   /** Whether a member has fetched from a partition since it joined. */
@@ -355,7 +357,7 @@ export class ConditionWaiter {
         if (leftMs <= 0) {
           // A documented example asserts this text, so users' tests may too.
           const message = `waited ${timeoutMs} ms for ${what}, and saw instead: ${summary}`
-          throw new WaitTimeoutError(message, saw)
+          throw new WaitTimeoutError([message, ...this.#options.timeoutNotes()].join('\n'), saw)
         }
         await traffic.next(Math.min(POLL_MS, leftMs))
       }

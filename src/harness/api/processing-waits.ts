@@ -210,7 +210,8 @@ export class ProcessingWaits {
       const unproven = describeSkipped(group, ranges, 'unproven')
       // Without a scope, the records can be those of an earlier test, unless the group has processed none.
       const isStrict = checks.testStart !== undefined || report.offsets.length === 0
-      if (isStrict && uncommitted) {
+      // A correct test can check that its consumer receives only the later records.
+      if (isStrict && uncommitted && !(await this.#hasProcessedAny(group, ends))) {
         throw new SkippedRecordsError(
           withRemedy(unproven ? `${uncommitted} ${unproven}` : uncommitted),
         )
@@ -220,6 +221,12 @@ export class ProcessingWaits {
       if (warning !== undefined) warnings.push(withRemedy(warning))
     }
     return { found: warnings, saw: undefined, summary: '' }
+  }
+
+  /** Considers all of the group's topics, even if the wait is for one. */
+  async #hasProcessedAny({ groupId }: GroupDescription, ends: PartitionEnds): Promise<boolean> {
+    const report = await this.options.group(groupId).report()
+    return this.options.skipped.hasProcessedAny(groupId, report, ends.values())
   }
 }
 

@@ -260,7 +260,7 @@ export interface RunningBrokers {
    * Resolves when the group has committed all available records, so its lag is 0. The group and the topic
    * must exist.
    * @param topic default: all topics that the group consumes
-   * @throws SkippedRecordsError if the group started after records of the current test, and no commit covers them
+   * @throws SkippedRecordsError if the group started after records of the current test, and has processed none of its records
    */
   waitForProcessed(groupId: string, topic?: string, options?: ProcessedOptions): Promise<void>
   waitForProcessed(groupId: string, options: ProcessedOptions): Promise<void>

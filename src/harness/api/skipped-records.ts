@@ -54,6 +54,29 @@ export class SkippedRecords {
     return skipped
   }
 
+  /** Returns whether a group has received and committed any record of the current test. */
+  async hasProcessedAny(
+    groupId: string,
+    { offsets }: GroupReport,
+    ends: Iterable<PartitionEnd>,
+  ): Promise<boolean> {
+    const committed = new PartitionMap<number>()
+    for (const { topic, partition, offset } of offsets) committed.set(topic, partition, offset)
+    for (const end of ends) {
+      const { topic, partition, logStartOffset } = end
+      const from = Math.max(
+        this.records.firstOffset(end),
+        this.deliveries.lowestOffset(groupId, end),
+      )
+      const endOffset = Math.min(committed.get(topic, partition) ?? 0, end.highWatermark)
+      if (from >= endOffset) continue
+      const leader = this.running().leader(topic, partition)
+      if (await hasUnread(leader, { topic, partition, from, endOffset, logStartOffset }))
+        return true
+    }
+    return false
+  }
+
   /** @param position the committed offset, or `end` for a consumer that started there and has none */
   #range(
     { groupId, type }: GroupDescription,

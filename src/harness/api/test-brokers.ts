@@ -175,7 +175,7 @@ export abstract class TestBrokers implements RunningBrokers {
   }
 
   #createWaiter(parts: TestParts): ConditionWaiter {
-    const { checks, clocks, journal, strict } = parts.instruments
+    const { checks, clocks, journal, removedMembers, strict } = parts.instruments
     return new ConditionWaiter({
       checks,
       clock: clocks.clocks.pacing,
@@ -184,6 +184,7 @@ export abstract class TestBrokers implements RunningBrokers {
       group: (groupId) => this.#groups.polled.group(groupId),
       partitionCount: (topic) => this.metadata.topicsByName.get(topic)?.partitions.size,
       groupIds: () => groupIds(parts.running),
+      timeoutNotes: () => removedMembers.describeWithholding(),
       onSatisfied: () => strict?.revealTransactions(),
       isFetching: (...member) => this.#groups.isFetching(...member),
     })

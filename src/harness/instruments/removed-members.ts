@@ -55,7 +55,8 @@ interface Absentee {
   readonly peers: Set<Peer>
   /** The connections on which a fetch has been failed; undefined once a client with its id has begun to join. */
   failedPeers: Set<Peer> | undefined
-  readonly firstSeen: number
+  /** The connections from whose latest fetch its topics were withheld. */
+  readonly withheldPeers: Set<Peer>
   readonly removedAt: number
   /** When a new member with its client id joined. Later connections are taken to be that member's. */
   newcomerAt: number
@@ -104,7 +105,7 @@ export class RemovedMembers implements RequestInterceptor {
         topics: new Set([...subscription, ...assignment.map(({ topic }) => topic)]),
         peers,
         failedPeers: type === 'classic' ? new Set<Peer>() : undefined,
-        firstSeen: connections[0]?.firstSeen ?? 0,
+        withheldPeers: new Set<Peer>(),
         removedAt: this.watch.now,
         newcomerAt: Number.POSITIVE_INFINITY,
         deadlineMs:
@@ -122,6 +123,17 @@ export class RemovedMembers implements RequestInterceptor {
       expected: this.#current().map(({ groupId }) => groupId),
       overdue: this.#overdue().map(({ groupId }) => groupId),
     }
+  }
+
+  /** Returns a sentence for each group and client id for which records are being withheld. */
+  describeWithholding(): readonly string[] {
+    const sentences = this.#current()
+      .filter(({ withheldPeers }) => [...withheldPeers].some((peer) => !peer.hasEnded))
+      .map(
+        ({ clientId, groupId }) =>
+          `Records are being withheld from client id ${clientId} until its member of group ${groupId} has rejoined after the reset. Close that consumer before the reset, or use keep-topics.`,
+      )
+    return [...new Set(sentences)]
   }
 
   /** Whether a member has its new id, but may still be fetching from its old position. */
@@ -224,7 +236,7 @@ export class RemovedMembers implements RequestInterceptor {
     if (members.length === 0) return proceed()
     return pause(this.clock, WITHHELD_WAIT_MS).then(() => {
       for (const member of members) {
-        if (this.#absentees.delete(member)) this.watch.ignoreEarlierFetches(member.newMemberId!)
+        if (this.#absentees.delete(member)) this.watch.completeRejoin(member.newMemberId!)
       }
       return proceed()
     })
@@ -284,10 +296,21 @@ export class RemovedMembers implements RequestInterceptor {
 
   /** Returns the removed members that may have sent a fetch, and withholds their topics from it. */
   #withhold(exchange: Exchange): readonly Absentee[] {
-    const { fetchControl } = exchange.context
-    const senders = this.#withClientId(exchange).filter((each) => this.#maySend(each, exchange))
-    if (senders.length === 0 || !(fetchControl instanceof ControlledFetch)) return []
-    fetchControl.withheld.push((topic) => consume(senders, topic))
+    const { fetchControl, peer } = exchange.context
+    if (!(fetchControl instanceof ControlledFetch)) return []
+    const senders: Absentee[] = []
+    for (const member of this.#withClientId(exchange)) {
+      if (!this.#maySend(member, exchange)) {
+        member.withheldPeers.delete(peer)
+        continue
+      }
+      senders.push(member)
+      fetchControl.withheld.push((topic) => {
+        const isWithheld = consume([member], topic)
+        if (isWithheld) member.withheldPeers.add(peer)
+        return isWithheld
+      })
+    }
     return senders
   }
 
@@ -300,8 +323,8 @@ export class RemovedMembers implements RequestInterceptor {
     const connection = this.watch.connection(context.peer)
     if (!member.hasPosition || !connection?.mayFetchFor(member.groupId)) return false
     const hasOtherReader = this.watch.hasOtherReader(connection, member.groupId)
-    const isOlder = connection.readerOf === undefined && connection.firstSeen < member.firstSeen
-    if (isOlder && member.isAlone && hasOtherReader) return false
+    if (connection.isSurplus && member.isAlone && hasOtherReader) return false
+    if (this.watch.isRejoinedReader(connection, member.removedAt)) return false
     if (connection.firstSeen <= member.removedAt) return true
     if (connection.firstSeen >= member.newcomerAt || hasOtherReader) return false
     // A new connection can be a member's only if one of them has no reader.

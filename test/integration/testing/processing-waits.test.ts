@@ -11,7 +11,9 @@ const seed = { topics: { orders: { records: [{ value: 'seeded' }] }, payments: {
 const NOW = { timeoutMs: 0 }
 
 async function start(t: Test) {
-  const broker = await startBroker({ profile: 'fast', seed, logger: silentLogger })
+  const warnings: string[] = []
+  const logger = { ...silentLogger, warn: (_: object, text: string) => void warnings.push(text) }
+  const broker = await startBroker({ profile: 'fast', seed, logger })
   const consumers: Consumer[] = []
   t.teardown(async () => {
     await Promise.all(consumers.map(disconnectPermanently))
@@ -33,7 +35,7 @@ async function start(t: Test) {
     await consumer.run({ eachMessage: async () => {}, ...run })
     await broker.waitForAssignment(groupId)
   }
-  return { broker, consume }
+  return { broker, consume, warnings }
 }
 
 t.test('only the records that the test wrote count as skipped', async (t) => {
@@ -62,6 +64,59 @@ t.test('only the records that the test wrote count as skipped', async (t) => {
   await using _ = await broker.beginTest({ reset: 'none' })
   await consume('shipping', 'orders')
   await t.resolves(broker.waitForIdle())
+})
+
+t.test(
+  'skipped records cause only a warning if the group has processed others of the test',
+  async (t) => {
+    const { broker, consume, warnings } = await start(t)
+    const topic = await broker.createTopic('events', { partitions: 2 })
+    await topic.produce({ partition: 1, value: 'of an earlier test' })
+    await broker.seed({ groups: { billing: { offsets: { events: { 1: 0 } } } } })
+    await using _ = await broker.beginTest({ reset: 'none' })
+    await topic.produce({ partition: 0, value: 'old' })
+    await consume('billing', 'events')
+    await t.rejects(broker.waitForProcessed('billing'), SkippedRecordsError)
+    await topic.produce({ partition: 1, value: 'new' })
+    await broker.waitForProcessed('billing')
+    await broker.waitForIdle({ settleMs: 0 })
+    t.match(warnings.join(), /billing skipped events-0@0,/)
+    t.match(await broker.report(), /billing skipped events-0@0,/)
+  },
+)
+
+t.test('a consumer that has rejoined is served while another is in its handler', async (t) => {
+  const { broker, consume } = await start(t)
+  const payments = broker.topic('payments')
+  const mailed: string[] = []
+  let respond = (): void => {}
+  const response = new Promise<void>((resolve) => {
+    respond = resolve
+  })
+  const mail: ConsumerRunConfig['eachMessage'] = ({ message }) => {
+    mailed.push(`${message.value}`)
+    return response
+  }
+  // The fetches of consumers that start together cannot be attributed to their groups.
+  await Promise.all([
+    consume('billing', 'payments'),
+    consume('mailer', 'payments', { eachMessage: mail }),
+  ])
+  const fromStart = { offsets: { payments: 0 } }
+  await using seeded = await startBroker({
+    seed: { ...seed, groups: { billing: fromStart, mailer: fromStart } },
+  })
+  try {
+    await payments.produce('a')
+    await broker.waitForProcessed('billing')
+    await broker.restore(await seeded.snapshot())
+    await payments.produce('b', 'c')
+    await broker.waitForProcessed('billing', { timeoutMs: 20_000 })
+  } finally {
+    respond()
+  }
+  await broker.waitForProcessed('mailer', { timeoutMs: 20_000 })
+  t.strictSame(mailed, ['a', 'b', 'c'])
 })
 
 t.test('a share group skips records too, unless its offsets were set', async (t) => {
@@ -143,9 +198,14 @@ t.test('a removed share member receives nothing until it has rejoined', async (t
   await fixture.broker.reset()
   t.strictSame(await member.fetch(), [])
   await t.rejects(fixture.broker.waitForIdle(NOW), /workers has not rejoined/)
+  await t.rejects(
+    fixture.broker.waitForProcessed('workers', NOW),
+    /Records are being withheld from client id \S+ until its member of group workers has rejoined/,
+  )
   member.memberEpoch = 0
   await member.join()
   t.strictSame(await member.fetch({ maxWaitMs: 5000 }), [0])
+  await t.rejects(fixture.broker.waitForProcessed('workers', NOW), /^(?!.*withheld)/)
 })
 
 t.test('the report names a consumer that an earlier test left running', async (t) => {

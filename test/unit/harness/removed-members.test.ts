@@ -1,4 +1,5 @@
 // A client on an overloaded machine, or with a slow handler, takes seconds for each step of its rejoin.
+import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
 import type { GroupDescription } from '../../../src/admin/views.js'
 import type { Clock } from '../../../src/env/time/clock.js'
@@ -9,16 +10,18 @@ import { FetchWatch } from '../../../src/observe/fetch-watch.js'
 import { ApiKey, type ApiName } from '../../../src/protocol/api-keys.js'
 import { ZERO_UUID } from '../../../src/protocol/codec/index.js'
 
-const FETCH = {
+const fetchAt = (fetchOffset: number) => ({
   sessionEpoch: -1,
-  topics: [{ topic: 'orders', topicId: ZERO_UUID, partitions: [{ partition: 0, fetchOffset: 1 }] }],
+  topics: [{ topic: 'orders', topicId: ZERO_UUID, partitions: [{ partition: 0, fetchOffset }] }],
   forgottenTopicsData: [],
-}
+})
+const FETCH = fetchAt(1)
+const offsetFetchOf = (name: string) => ({ topics: [{ name, partitionIndexes: [0] }], groups: [] })
 
-/** Returns a consumer that a reset has removed, and whose heartbeat has failed since. */
-function removedConsumer({ setsOwnOffsets = false } = {}) {
+function watchedBroker() {
   const time = { ms: 0 }
-  const clock = { monotonicMs: () => time.ms } as Clock
+  const after = (_: number, callback: () => void) => callback()
+  const clock = { monotonicMs: () => time.ms, after } as unknown as Clock
   const watch = new FetchWatch(clock)
   const removed = new RemovedMembers(
     watch,
@@ -33,21 +36,51 @@ function removedConsumer({ setsOwnOffsets = false } = {}) {
       const context = { peer, apiKey: ApiKey[api], clientId: 'c', fetchControl }
       const exchange = { context, request: { groupId: 'g', ...request } } as unknown as Exchange
       watch.intercept(exchange, () => removed.intercept(exchange, () => ({})))
-      return fetchControl.withheld.length > 0
+      return fetchControl.withholds('orders', 0)
     }
   }
+  const remove = (groupId: string, memberId: string): void => {
+    const assignment = [{ topic: 'orders', partitions: [0] }]
+    const members = [{ memberId, clientId: 'c', subscription: ['orders'], assignment }]
+    removed.add({ groupId, type: 'classic', members } as unknown as GroupDescription)
+  }
+  return { time, removed, connect, remove }
+}
+
+/** Returns a consumer that a reset has removed, and whose heartbeat has failed since. */
+function removedConsumer({ setsOwnOffsets = false } = {}) {
+  const { time, removed, connect, remove } = watchedBroker()
   const [coordinator, reader] = [connect(), connect()]
   const bystander = connect()
   bystander('Fetch', FETCH)
   coordinator('SyncGroup', { memberId: 'old' })
   if (setsOwnOffsets) reader('Fetch', FETCH)
-  coordinator('OffsetFetch', { topics: [{ name: 'orders', partitionIndexes: [0] }], groups: [] })
+  coordinator('OffsetFetch', offsetFetchOf('orders'))
   reader('Fetch', FETCH)
-  const assignment = [{ topic: 'orders', partitions: [0] }]
-  const members = [{ memberId: 'old', clientId: 'c', subscription: ['orders'], assignment }]
-  removed.add({ groupId: 'g', type: 'classic', members } as unknown as GroupDescription)
+  const laterBystander = connect()
+  laterBystander('Fetch', FETCH)
+  remove('g', 'old')
   coordinator('Heartbeat', { memberId: 'old' })
-  return { time, removed, connect, coordinator, reader, bystander }
+  return { time, removed, connect, coordinator, reader, bystander, laterBystander }
+}
+
+/** Returns the readers of two removed consumers that started together, so that their groups are unknown. */
+function twoRemovedConsumers() {
+  const { time, removed, connect, remove } = watchedBroker()
+  const coordinator = connect()
+  coordinator('SyncGroup', { groupId: 'billing', memberId: 'b' })
+  connect()('SyncGroup', { groupId: 'mailer', memberId: 'm' })
+  const [billing, mailer] = [connect(), connect()]
+  billing('Fetch', FETCH)
+  mailer('Fetch', FETCH)
+  remove('billing', 'b')
+  remove('mailer', 'm')
+  const rejoinBilling = async (topic = 'orders'): Promise<void> => {
+    coordinator('SyncGroup', { groupId: 'billing', memberId: 'b2' })
+    coordinator('OffsetFetch', offsetFetchOf(topic))
+    await setImmediate()
+  }
+  return { time, removed, remove, billing, mailer, rejoinBilling }
 }
 
 t.test('a connected member that is slow to rejoin is still awaited', async (t) => {
@@ -77,8 +110,55 @@ t.test('a member that sets its own offsets is not expected to request them', asy
 })
 
 t.test('consumers without a group that share the client id are not fenced', async (t) => {
-  const { connect, reader, bystander } = removedConsumer()
+  const { connect, reader, bystander, laterBystander } = removedConsumer()
   t.ok(reader('Fetch', FETCH))
   t.notOk(bystander('Fetch', FETCH))
+  t.notOk(laterBystander('Fetch', FETCH))
   t.notOk(connect()('Fetch', FETCH))
+})
+
+t.test('the connection that rewinds after a rejoin is served', async (t) => {
+  const { remove, billing, mailer, rejoinBilling } = twoRemovedConsumers()
+  await rejoinBilling()
+  t.ok(mailer('Fetch', fetchAt(2)))
+  t.notOk(billing('Fetch', fetchAt(0)))
+  t.notOk(billing('Fetch', fetchAt(5)))
+  t.ok(mailer('Fetch', fetchAt(2)))
+  remove('billing', 'b2')
+  t.ok(billing('Fetch', fetchAt(5)), 'until the next reset')
+})
+
+t.test('a removed member that seeks back stays fenced', async (t) => {
+  const { billing, mailer, rejoinBilling } = twoRemovedConsumers()
+  t.ok(mailer('Fetch', fetchAt(0)))
+  await rejoinBilling()
+  t.ok(mailer('Fetch', FETCH))
+  billing('Fetch', fetchAt(0))
+  t.ok(mailer('Fetch', fetchAt(0)))
+})
+
+t.test('a rejoined member with an unchanged position is served if no other fetches', async (t) => {
+  const { time, billing, mailer, rejoinBilling } = twoRemovedConsumers()
+  await rejoinBilling()
+  t.ok(billing('Fetch', FETCH), 'the rejoined member may not have fetched yet')
+  time.ms += 2000
+  t.notOk(billing('Fetch', FETCH))
+  t.ok(mailer('Fetch', FETCH))
+})
+
+t.test('the rejoin of a consumer of another topic releases no connection', async (t) => {
+  const { time, mailer, rejoinBilling } = twoRemovedConsumers()
+  await rejoinBilling('payments')
+  time.ms += 2000
+  t.ok(mailer('Fetch', fetchAt(0)))
+})
+
+t.test('withholding is reported only while it lasts', async (t) => {
+  const { removed, billing, rejoinBilling } = twoRemovedConsumers()
+  t.strictSame(removed.describeWithholding(), [])
+  await rejoinBilling()
+  billing('Fetch', FETCH)
+  t.match(removed.describeWithholding().join(), /client id c until its member of group mailer/)
+  billing('Fetch', fetchAt(0))
+  t.strictSame(removed.describeWithholding(), [])
 })
